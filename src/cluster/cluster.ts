@@ -258,15 +258,17 @@ export class Cluster {
     };
   }
 
-  /** 16 hexadecimal digits over every event so far, the history, and the state of every node now. */
+  /**
+   * Returns 16 hexadecimal digits that identify the events and the history so far. Program state, message contents, names
+   * (of fields, messages, timers and faults) and the recording level are not included, so refactoring cannot change it.
+   */
   fingerprint(): string {
     const digest = clone(this.kernel.digest);
     this.recorder.mixInto(digest);
-    mixString(digest, this.stateHash());
     return formatDigest(digest);
   }
 
-  /** 16 hexadecimal digits over the state of every node at this moment. */
+  /** Returns 16 hexadecimal digits over the current state of every node, including field names: comparable within one build only. */
   stateHash(): string {
     const digest = createDigest();
     for (const node of this.nodes) {

@@ -70,7 +70,7 @@ export function scheduleFault(cluster: Cluster, planned: PlannedFault, sequence:
   });
 }
 
-/** A 16-bit name for a fault in traces and fingerprints, from its words, so that it does not depend on the rest of the plan. */
+/** A 16-bit name for a fault in traces, from its words, so that it does not depend on the rest of the plan. */
 function hashTag(text: string): number {
   const digest = createDigest();
   mixString(digest, text);

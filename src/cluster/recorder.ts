@@ -112,7 +112,7 @@ export class Recorder {
     mixString(digest, f);
     mixString(digest, key ?? "");
     mix(digest, process);
-    mixValue(digest, value);
+    mixHistoryValue(digest, value);
   }
 
   #keep(node: NodeId, entry: Omit<HistoryEntry, "timeUs">, timeUs: number): void {
@@ -151,5 +151,26 @@ export class Recorder {
     arrivals.forEach((count, kind) => (this.arrivals[kind] = count));
     this.begun = begun;
     this.observer?.restore(observed);
+  }
+}
+
+/** Mixes a history value into the digest. An object counts as the multiset of its values, so field names and order do not matter. */
+function mixHistoryValue(digest: Digest, value: Value): void {
+  if (typeof value !== "object" || value === null) {
+    mixValue(digest, value);
+  } else if (Array.isArray(value)) {
+    mix(digest, 0x40);
+    mix(digest, value.length);
+    for (const element of value as readonly Value[]) mixHistoryValue(digest, element);
+  } else {
+    let [high, low] = [0, 0];
+    for (const field of Object.values(value)) {
+      const own = createDigest();
+      mixHistoryValue(own, field);
+      high = (high + own.high) | 0;
+      low = (low + own.low) | 0;
+    }
+    mix(digest, high);
+    mix(digest, low);
   }
 }

@@ -1,4 +1,4 @@
-import { clone, createDigest, formatDigest, mixFour, type Digest } from "../base/index.ts";
+import { clone, createDigest, mixFour, type Digest } from "../base/index.ts";
 import { EventQueue, type QueueSnapshot } from "./event-queue.ts";
 import { RandomStreams, type StreamsSnapshot } from "./random-streams.ts";
 import { NO_CAUSE, Trace, type TraceLevel } from "./trace.ts";
@@ -80,8 +80,8 @@ export class Kernel {
   record(kind: number, node: number, peer: number, tag: number, cause: number, payload: unknown): void {
     const timeUs = this.queue.nowUs;
     const highUs = timeUs < 4294967296 ? 0 : timeUs / 4294967296;
-    const what = (highUs | (kind << 24)) ^ Math.imul(tag, 0x01000193);
-    mixFour(this.digest, timeUs | 0, node | (peer << 16), what, cause);
+    // The tag is left out: it depends on the order of declarations and on the wording of faults.
+    mixFour(this.digest, timeUs | 0, node | (peer << 16), highUs | (kind << 24), cause);
     if (this.trace.level !== "off") this.trace.append(timeUs, kind, node, peer, tag, cause, payload);
     this.current = this.events++;
   }
@@ -93,10 +93,5 @@ export class Kernel {
       queue: this.queue.snapshot(),
       streams: this.streams.snapshot(),
     };
-  }
-
-  /** The digest of all events recorded so far. */
-  digestText(): string {
-    return formatDigest(this.digest);
   }
 }

@@ -57,7 +57,12 @@ export function verify(scenario: Scenario, options: VerifyOptions = {}): Verific
       return answer(`one execution ends after event ${one.events - 1}, the other goes on`);
     if (!moved) break;
     const { digest } = one.kernel;
-    if (digest.low !== other.kernel.digest.low || digest.high !== other.kernel.digest.high)
+    const last = one.events - 1;
+    if (
+      digest.low !== other.kernel.digest.low ||
+      digest.high !== other.kernel.digest.high ||
+      one.kernel.trace.tag(last) !== other.kernel.trace.tag(last)
+    )
       return answer(describeDifference(one, other));
     if (one.events % STATES_EVERY === 0 && one.stateHash() !== other.stateHash())
       return answer(`the states differ after event ${one.events - 1}`);
@@ -67,7 +72,7 @@ export function verify(scenario: Scenario, options: VerifyOptions = {}): Verific
     const budget = findExceeded(scenario, one) ?? (shouldStop?.() === true ? WALL_TIME : undefined);
     if (budget !== undefined && !isDone(one)) return { ...answer(), same: null, budget };
   }
-  return one.fingerprint() === other.fingerprint()
+  return one.fingerprint() === other.fingerprint() && one.stateHash() === other.stateHash()
     ? answer()
     : answer("the events are the same, the histories or the last states differ");
 }

@@ -136,8 +136,8 @@ describe.each(files)("%s", (file) => {
 });
 
 /**
- * Links, reports and replayed outages hold fingerprints, and an option or a field more in a state changes them. Where only documents have
- * changed, renew the file with `-u`. Where the engine must give other ones, raise ENGINE first, and say why in docs/decisions.md.
+ * Links, reports and saved runs contain fingerprints. `npm run fingerprints` regenerates the file, whose first line is the engine version.
+ * A release that changes the run of an unchanged scenario bumps ENGINE once (docs/decisions.md, "The fingerprint covers events and history").
  */
 it("runs have the fingerprints that this version of the engine gave them before", async () => {
   const lines = Array.from(fingerprints, ([file, fingerprint]) => `${fingerprint()} ${file}\n`);

@@ -7,7 +7,6 @@ export const OPERATION_TIMER = "operation";
 
 /**
  * With the key 0 for the next handoff, armed while there are hints; with any other key for one deletion that this node is to forget.
- * The two share a name, since one more would number the names after it anew, and so change the fingerprint of every run.
  */
 export const UPKEEP_TIMER = "upkeep";
 

@@ -54,7 +54,6 @@ export function completeOptions({ like: preset = {}, ...own }: WrittenBalancer):
     limit,
     work,
     rule: rule ?? "round-robin",
-    // Absent unless given: options are a part of the state, whose fingerprint stays as it was.
     ...(draws === undefined ? {} : { draws }),
     drawsSame: drawsSame ?? false,
     timeout,
