@@ -44,7 +44,7 @@ for (const policy of ["lru", "sieve"] as const) {
 
 function fullCache(policy: PolicyName, entries: number): object {
   const cache = createReplacement<number>(policy, entries);
-  const around = { random: () => 0, localTime: () => 0 };
+  const around = { random: () => 0, monotonicTime: () => 0 };
   for (let key = 0; key < entries; key++) requestKey(cache, key, around);
   return cache;
 }
@@ -78,7 +78,7 @@ function zipf(): Int32Array {
 function cacheOf(policy: PolicyName): Cache {
   const cache = createReplacement<number>(policy, ENTRIES);
   let requests = 0;
-  const around = { random: new RandomStreams("1").get("cache"), localTime: () => requests * 10 };
+  const around = { random: new RandomStreams("1").get("cache"), monotonicTime: () => requests * 10 };
   return (key) => {
     requests++;
     return requestKey(cache, key, around);

@@ -40,7 +40,7 @@ export function backOff(caller: Caller, place: number, call: Call, route: Route)
   const factor = Math.min(16, 1 << Math.min(call.waits, 4));
   call.waits++;
   call.hops = 0;
-  call.pausedSinceUs = route.ctx.localTime();
+  call.pausedSinceUs = route.ctx.monotonicTime();
   route.ctx.cancelTimer("timeout", place);
   route.ctx.setTimer("backoff", Math.max(1, Math.round(backoffUs * factor * (0.5 + call.jitter))), place);
   return undefined;

@@ -63,7 +63,7 @@ export interface Caller {
 }
 
 /** The part of a context that a caller needs: a program with several callers gives each timers of its own. */
-export type CallContext = Pick<Context, "send" | "setTimer" | "cancelTimer" | "localTime" | "random">;
+export type CallContext = Pick<Context, "send" | "setTimer" | "cancelTimer" | "monotonicTime" | "random">;
 
 /** The way from a handler to the system that it calls. */
 export interface Route {
@@ -109,7 +109,7 @@ export function beginCall(caller: Caller, operation: Operation, manner: Manner, 
   }
   const { f, key, value } = operation;
   const { isReadOnly, isDrawn, jitter, origin } = manner;
-  const nowUs = route.ctx.localTime();
+  const nowUs = route.ctx.monotonicTime();
   // Every object costs time here, and a spread a hundred times as much as fields that are written out.
   const call: Call = {
     id: ++caller.begun,
@@ -184,7 +184,7 @@ function onRedirect(
     return backOff(caller, place, call, route);
   call.hops++;
   call.node = leader;
-  attempt(caller, place, call, route, route.ctx.localTime());
+  attempt(caller, place, call, route, route.ctx.monotonicTime());
   return undefined;
 }
 
@@ -198,7 +198,7 @@ export function onCallTimer(
   const call = caller.calls.get(place);
   if (call === undefined) return undefined;
   if (caller.layers !== undefined) return guarded.onTimer(caller, name, place, call, route);
-  const nowUs = route.ctx.localTime();
+  const nowUs = route.ctx.monotonicTime();
   const isLate = nowUs >= call.sinceUs + caller.options.deadlineUs;
   if (name === "backoff") {
     call.pausedUs += nowUs - call.pausedSinceUs;
@@ -234,7 +234,7 @@ export function onDisconnect(caller: Caller, node: NodeId, route: Route): readon
     } else {
       call.hops++;
       call.node = next;
-      attempt(caller, place, call, route, route.ctx.localTime());
+      attempt(caller, place, call, route, route.ctx.monotonicTime());
     }
   }
   return ended;

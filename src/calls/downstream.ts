@@ -45,8 +45,8 @@ export function createDownstream(
     retry: true,
     ...(policy === undefined ? {} : { policy, canCancel: ctx.cancels(to) }),
   };
-  const caller = createCaller(options, ctx.resolve(to), ctx.localTime());
-  caller.begun = callsBefore(ctx.localTime());
+  const caller = createCaller(options, ctx.resolve(to), ctx.monotonicTime());
+  caller.begun = callsBefore(ctx.monotonicTime());
   return { to, caller, madeFor: [] };
 }
 
@@ -161,8 +161,8 @@ class CallsContext implements CallContext {
     return this.#ctx.cancelTimer(name, key * this.#callers + this.#index);
   }
 
-  localTime(): number {
-    return this.#ctx.localTime();
+  monotonicTime(): number {
+    return this.#ctx.monotonicTime();
   }
 
   random(): number {

@@ -3,7 +3,7 @@ import { stepClock } from "./clock.ts";
 import type { Cluster } from "./cluster.ts";
 import type { Fault } from "./fault.ts";
 import { scheduleFaultEnd, type FaultPayload } from "./fault-schedule.ts";
-import { ask, invoke } from "./lifecycle.ts";
+import { ask, execute, invoke } from "./lifecycle.ts";
 import { addOutage, endOutages, type Outage } from "./outages.ts";
 import { affectMessages } from "./message-faults.ts";
 import { endsOf, isEmpty, linksAcross, linksBetween, type LinkSet } from "./link-set.ts";
@@ -93,7 +93,7 @@ function startFault(cluster: Cluster, fault: Fault, id: number): Impact {
       return putNodesOut(cluster, fault.nodes, { id, kind: "load", perUs: perUs / clients, overUs });
     }
     case "change":
-      return onNodes(cluster, fault.nodes, (node) => change(cluster, node, fault.settings));
+      return onNodes(cluster, fault.nodes, (node) => change(node, fault.settings));
     case "ask":
       return onNodes(cluster, fault.nodes, (node) =>
         ask(cluster, node, fault.request, resolveNodes(cluster, fault.about)[0]?.id),
@@ -252,11 +252,10 @@ function freeNodes(cluster: Cluster, selector: readonly string[], kind: Outage["
 }
 
 /** A node that is down begins with the new settings. */
-function change(cluster: Cluster, node: Node, to: Readonly<Record<string, unknown>>): boolean {
-  const { program } = node;
-  if (program.onChange === undefined) return false;
+function change(node: Node, to: Readonly<Record<string, unknown>>): boolean {
+  if (node.program.onChange === undefined) return false;
   node.changed = { ...node.changed, ...to };
-  if (node.status !== "down") program.onChange(node.state, to, cluster.contexts[node.id]!);
+  execute(node, { kind: "change", to });
   return true;
 }
 

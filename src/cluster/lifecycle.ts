@@ -4,20 +4,24 @@ import { loseUnsynced, readDurable } from "./disk.ts";
 import { EventKind, kindOf } from "./event-kind.ts";
 import type { Operation } from "./fault.ts";
 import type { Node } from "./node.ts";
-import type { NodeId } from "./program.ts";
+import type { Load, NodeId } from "./program.ts";
+import { saveTotals } from "./samples.ts";
 import { flushInterval } from "./syncs.ts";
-import { disarm, register } from "./timers.ts";
+import { disarm, register, updateWorkClock } from "./timers.ts";
 
 /** Volatile state and unsynced writes are lost, timers are disarmed, connections closed, whatever waited for the node is gone. */
 export function crash(cluster: Cluster, node: Node): void {
   if (node.status === "down") return;
   const backlog = node.backlog;
+  saveTotals(node, cluster.nowUs);
   node.status = "down";
   node.state = undefined;
   node.backlog = [];
+  node.deferred = [];
   node.outages = node.outages.filter((outage) => outage.kind !== "paused");
   node.busyUntilUs = 0;
   disarm(cluster, node);
+  updateWorkClock(cluster, node);
   loseUnsynced(node.disk, flushInterval(cluster, node));
   const { queue } = cluster.kernel;
   for (const { kind, peer, tag, extra, cause, payload } of backlog) {
@@ -39,10 +43,11 @@ export function restart(cluster: Cluster, node: Node): void {
   cluster.watch(node);
 }
 
-/** The node stops where it is; what is due meanwhile waits. */
+/** The node stops where it is: its work makes no progress, and other events that become due wait. */
 export function pause(cluster: Cluster, node: Node): void {
   if (node.status !== "up") return;
   node.status = "paused";
+  updateWorkClock(cluster, node);
   cluster.recorder.note(node.id, "status", "paused", 0);
 }
 
@@ -59,6 +64,24 @@ export function resume(cluster: Cluster, node: Node): void {
     const slot = queue.schedule(queue.nowUs, kind, node.id, peer, tag, extra, cause, payload);
     register(cluster, node, slot, kind, tag, extra);
   }
+  updateWorkClock(cluster, node);
+  const { deferred } = node;
+  node.deferred = [];
+  for (const command of deferred) execute(node, command);
+}
+
+/** A change that a fault plan makes to a running program. */
+export type Command =
+  | { readonly kind: "change"; readonly to: Readonly<Record<string, unknown>> }
+  | { readonly kind: "load"; readonly load: Load | undefined };
+
+/** Runs the command's handler. A paused node runs no code, so it does so when it resumes. */
+export function execute(node: Node, command: Command): void {
+  const { program, state, status, context } = node;
+  if (status === "down") return;
+  if (status === "paused") node.deferred = [...node.deferred, command];
+  else if (command.kind === "change") program.onChange!(state, command.to, context);
+  else program.onLoad!(state, command.load, context);
 }
 
 /** An operator's request to a node; false when it is not up or does not know it. */

@@ -9,6 +9,7 @@ import type { Node, NodeStatus } from "./node.ts";
 import type { ClientReply, ClientResponse, Context, Disk, Message, NodeId, Program } from "./program.ts";
 import { sync } from "./syncs.ts";
 import { cancelTimer, setTimer } from "./timers.ts";
+import { readWorkClock } from "./work-clock.ts";
 
 /** The cluster as a node's handlers see it: `Context`, bound to one node. */
 export class NodeContext implements Context {
@@ -94,6 +95,14 @@ export class NodeContext implements Context {
 
   localTime(): number {
     return readClock(this.#node.clock, this.#cluster.nowUs);
+  }
+
+  monotonicTime(): number {
+    return this.#cluster.nowUs;
+  }
+
+  workTime(): number {
+    return readWorkClock(this.#node.workClock, this.#cluster.nowUs);
   }
 
   note(kind: string, text: string, value = 0): void {

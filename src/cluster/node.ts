@@ -4,9 +4,11 @@ import { createClock, type Clock } from "./clock.ts";
 import type { Cluster } from "./cluster.ts";
 import { createDisk, type DiskSpec, type DiskState } from "./disk.ts";
 import type { Groups } from "./groups.ts";
+import type { Command } from "./lifecycle.ts";
 import { NodeContext } from "./node-context.ts";
 import type { Outage } from "./outages.ts";
 import type { Program } from "./program.ts";
+import { INITIAL_WORK_CLOCK, type WorkClock } from "./work-clock.ts";
 
 /** One node of a cluster as the scenario asks for it. */
 export interface NodeSpec {
@@ -35,6 +37,7 @@ export interface NodeState {
   /** The program's state; undefined before the start and while the node is down. */
   state: unknown;
   clock: Clock;
+  workClock: WorkClock;
   disk: DiskState;
   /** Processor time an event, µs, and when the processor is free. */
   costUs: number;
@@ -44,6 +47,10 @@ export interface NodeState {
   outages: Outage[];
   /** Events that wait for a paused node, in order. */
   backlog: EventFields[];
+  /** Commands that a paused node executes when it resumes, in order. */
+  deferred: readonly Command[];
+  /** What its earlier processes had counted when they crashed, in the order of `Program.measures`; 0 for levels. */
+  pastTotals: readonly number[] | undefined;
   /** Settings that it was given since the start: they survive a restart, as a configuration does. */
   changed?: Readonly<Record<string, unknown>> | undefined;
 }
@@ -66,12 +73,17 @@ export class Node implements NodeState {
   readonly keyedTimers: (DenseMap<number> | undefined)[] = [];
   /** Slots of the disk's syncs. */
   readonly syncSlots: number[] = [];
+  /** Bit i is set if `Program.timers[i]` is a work timer. */
+  readonly workTimerMask: number;
   clock: Clock;
+  workClock = INITIAL_WORK_CLOCK;
   disk: DiskState = createDisk();
   costFactor = 1;
   busyUntilUs = 0;
   outages: Outage[] = [];
   backlog: EventFields[] = [];
+  deferred: readonly Command[] = [];
+  pastTotals: readonly number[] | undefined;
   changed: Readonly<Record<string, unknown>> | undefined;
 
   constructor(
@@ -90,6 +102,8 @@ export class Node implements NodeState {
     this.stream = stream;
     this.diskStream = diskStream;
     this.timerSlots = new Int32Array(spec.program.timers.length).fill(-1);
+    const { timers, workTimers = [] } = spec.program;
+    this.workTimerMask = workTimers.reduce((mask, name) => mask | (1 << timers.indexOf(name)), 0);
     this.clock = createClock(spec.clockOffsetUs, spec.driftPpm);
     this.context = new NodeContext(cluster, this, groups);
   }
@@ -122,12 +136,15 @@ export function saveNode(node: Node): NodeState {
     status: node.status,
     state: clone(node.state),
     clock: { ...node.clock },
+    workClock: node.workClock,
     disk: clone(node.disk),
     costUs: node.costUs,
     costFactor: node.costFactor,
     busyUntilUs: node.busyUntilUs,
     outages: node.outages.slice(),
     backlog: node.backlog.map((event) => ({ ...event })),
+    deferred: node.deferred,
+    pastTotals: node.pastTotals,
     ...(node.changed === undefined ? {} : { changed: node.changed }),
   };
 }
@@ -143,5 +160,8 @@ export function loadNode(node: Node, saved: NodeState): void {
   node.busyUntilUs = saved.busyUntilUs;
   node.outages = saved.outages.slice();
   node.backlog = saved.backlog.map((event) => ({ ...event }));
+  node.workClock = saved.workClock;
+  node.deferred = saved.deferred;
+  node.pastTotals = saved.pastTotals;
   node.changed = saved.changed;
 }

@@ -1,8 +1,9 @@
 import { setDrift } from "./clock.ts";
 import type { Cluster } from "./cluster.ts";
 import { endLie } from "./disk.ts";
-import { crash, pause, restart, resume } from "./lifecycle.ts";
+import { crash, execute, pause, restart, resume } from "./lifecycle.ts";
 import type { Node } from "./node.ts";
+import { updateWorkClock } from "./timers.ts";
 
 /**
  * The effect of a fault on a node, by the fault's id. Faults may overlap: a node is down, paused, slow, drifting or lied to
@@ -52,10 +53,11 @@ function apply(cluster: Cluster, node: Node, kind: Outage["kind"]): void {
       return;
     case "cost":
       setCost(node);
+      updateWorkClock(cluster, node);
       return;
     case "load": {
       const load = node.outages.findLast((outage) => outage.kind === "load");
-      node.program.onLoad!(node.state, load, cluster.contexts[node.id]!);
+      execute(node, { kind: "load", load });
       return;
     }
     case "slow-disk":

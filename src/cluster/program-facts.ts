@@ -21,6 +21,8 @@ export interface ProgramFacts<O = unknown> {
   tokens?(options: O): "kept" | "needless" | "ignored";
   /** True when it takes `Cancel`: it stops work whose caller has gone. Nobody sends it one unless given. */
   readonly cancels?: boolean;
+  /** True if it never calls `localTime` and its timers run on the monotonic clock: clock offset, drift and steps do not affect it. */
+  readonly ignoresWallClock?: true;
   /** Names of the settings that it can be given while it runs (`Program.onChange`). */
   readonly changes?: readonly string[];
   /** True when its clients read and write the data of the system that it calls: these are held to that store's consistency. */

@@ -10,8 +10,8 @@ export interface ProgramView<S = unknown, M extends Message = Message> {
   describeCell?(cell: string, value: unknown, names: NodeNames): string;
   /** Its numbers over time, by name, for charts and metrics; none when left out. */
   readonly measures?: Readonly<Record<string, Measure>>;
-  /** What they are now, in the same order. `localUs` is the node's clock. */
-  measure?(state: S, localUs: number): readonly number[];
+  /** What they are now, in the same order. `nowUs` is `Context.monotonicTime`. */
+  measure?(state: S, nowUs: number): readonly number[];
   /** The word for a role's number where a person reads it: `ballot`, `epoch`; `term` unless given. */
   readonly termWord?: string;
   /** Kinds of its notes that a reader would stop at, besides roles and commits; none when left out. */
@@ -20,7 +20,10 @@ export interface ProgramView<S = unknown, M extends Message = Message> {
   readonly assumptions?: readonly string[];
 }
 
-/** `total`: counted from the node's start on, never less than before. `level`: as it is at a moment. */
+/**
+ * `total`: a counter that starts at 0 with each process and never decreases; `measureNode` adds what earlier processes counted.
+ * `level`: the current value.
+ */
 export interface Measure {
   readonly kind: "total" | "level";
   readonly says: string;

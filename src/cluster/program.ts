@@ -34,6 +34,11 @@ export interface Program<S = unknown, M extends Message = Message, O = unknown>
   readonly messages: Readonly<Record<string, MessageLook>>;
   /** Every timer it sets. */
   readonly timers: readonly string[];
+  /**
+   * The timers that stand for service time; each is among the first 31 of `timers`. They run on `Context.workTime`, so
+   * `slow-node` stretches them and `pause` suspends them. Default: none.
+   */
+  readonly workTimers?: readonly string[];
   /** Prefix of the node's own random stream: `timer` unless given, so `timer:n3`. */
   readonly stream?: string;
 
@@ -65,11 +70,7 @@ export interface Program<S = unknown, M extends Message = Message, O = unknown>
    */
   onReseed?(state: S, ctx: Context): void;
   /** A fault plan changes the rate at which this client begins operations, within `overUs`; undefined: to its own again. */
-  onLoad?(
-    state: S,
-    load: { readonly perUs: number; readonly overUs: number } | undefined,
-    ctx: Context,
-  ): void;
+  onLoad?(state: S, load: Load | undefined, ctx: Context): void;
   /**
    * This node's own value of each key: its answer if no other node were asked. For the check that replicas agree in the
    * end, and for counting lost updates. A key that was never written is left out. Undefined for
@@ -116,6 +117,12 @@ export interface Program<S = unknown, M extends Message = Message, O = unknown>
   ): readonly (string | undefined)[] | undefined;
 }
 
+/** A new request rate, in operations per microsecond, which is reached linearly within `overUs`. */
+export interface Load {
+  readonly perUs: number;
+  readonly overUs: number;
+}
+
 /**
  * Why a connection ended. `refused`: the other process was not running when it was dialled. `closed`: it was killed, or gave
  * the connection up. `silent`: it answered nothing for too long.
@@ -124,8 +131,7 @@ export const DISCONNECT_REASONS = ["refused", "closed", "silent"] as const;
 export type DisconnectReason = (typeof DISCONNECT_REASONS)[number];
 
 /**
- * The only way out of a handler. A node sees its own skewed clock, never virtual time; it draws only from its
- * own stream.
+ * The only way out of a handler. A node draws only from its own stream.
  */
 export interface Context {
   readonly self: NodeId;
@@ -159,8 +165,15 @@ export interface Context {
   random(): number;
   /** A delay from this node's stream, whole µs. */
   drawUs(distribution: Distribution): number;
-  /** This node's clock, µs: offset, drift and steps included. */
+  /** This node's wall clock, µs: offset, drift and steps included. Protocols that depend on clocks must use this one. */
   localTime(): number;
+  /**
+   * An ideal monotonic clock for durations and measurements, µs. It has no offset, drift or steps, and it continues through
+   * pauses and restarts. Do not compare readings of different nodes: real monotonic clocks have no common origin.
+   */
+  monotonicTime(): number;
+  /** The clock of `Program.workTimers`, in fractional µs. It slows down under `slow-node` and stops during a `pause`. */
+  workTime(): number;
   readonly disk: Disk;
   /** Marks what just happened for people, metrics and moments: `role`, `commit`, … */
   note(kind: string, text: string, value?: number): void;

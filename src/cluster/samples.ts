@@ -1,5 +1,4 @@
 import { createAppendList, forkList, pushTo, type AppendList } from "../base/index.ts";
-import { readClock } from "./clock.ts";
 import type { Node } from "./node.ts";
 import type { NodeId } from "./program.ts";
 
@@ -48,18 +47,15 @@ export class Samples {
     return this.#taken;
   }
 
-  /** Asks all nodes; those that are down have zeros. */
+  /** Measures all nodes. */
   take(nodes: readonly Node[]): void {
     const values = this.#row();
     let at = 0;
     for (let id = 0; id < nodes.length; id++) {
       const count = this.#counts[id]!;
       if (count === 0) continue;
-      const { program, state, status, clock } = nodes[id]!;
-      if (status !== "down") {
-        const measured = program.measure!(state, readClock(clock, this.nextUs));
-        for (let index = 0; index < count; index++) values[at + index] = measured[index]!;
-      }
+      const measured = measureNode(nodes[id]!, this.nextUs);
+      for (let index = 0; index < count; index++) values[at + index] = measured[index]!;
       at += count;
     }
     pushTo(this.#taken, { timeUs: this.nextUs, values });
@@ -89,6 +85,24 @@ export class Samples {
     this.#taken = forkList(taken);
     this.nextUs = nextUs;
   }
+}
+
+/**
+ * Returns a node's measures at `nowUs`, in the order of `Program.measures`. Totals cover all processes of the node, so they never
+ * decrease. The levels of a node that is down are 0.
+ */
+export function measureNode({ program, state, pastTotals }: Node, nowUs: number): readonly number[] {
+  if (state === undefined) return pastTotals ?? Object.keys(program.measures ?? {}).map(() => 0);
+  const measured = program.measure?.(state, nowUs) ?? [];
+  return pastTotals === undefined ? measured : measured.map((value, index) => value + pastTotals[index]!);
+}
+
+/** Saves the totals of a node that is about to lose its state. */
+export function saveTotals(node: Node, nowUs: number): void {
+  const { measures } = node.program;
+  if (measures === undefined) return;
+  const values = measureNode(node, nowUs);
+  node.pastTotals = Object.values(measures).map(({ kind }, index) => (kind === "total" ? values[index]! : 0));
 }
 
 export interface SavedSamples {

@@ -3,6 +3,7 @@ import { toVirtualUs } from "./clock.ts";
 import type { Cluster } from "./cluster.ts";
 import { EventKind, kindOf } from "./event-kind.ts";
 import type { Node } from "./node.ts";
+import { readWorkClock, workDurationUs, type SuspendedTimer } from "./work-clock.ts";
 
 /** Arms a timer of a node, `delayUs` on its own clock. The same name and key again re-arm it. */
 export function setTimer(cluster: Cluster, node: Node, name: string, delayUs: number, key: number): void {
@@ -10,13 +11,20 @@ export function setTimer(cluster: Cluster, node: Node, name: string, delayUs: nu
   if (index < 0 || key !== (key & 0x7fff_ffff)) throw badTimer(node, name, key);
   cancel(cluster, node, index, key);
   const { queue, current } = cluster.kernel;
-  // However fast the clock, a delay takes time: a program that waits for its clock to move would otherwise wait for ever.
-  const waitUs = delayUs <= 0 ? 0 : Math.max(1, Math.round(toVirtualUs(node.clock, delayUs)));
-  const dueUs = queue.nowUs + waitUs;
+  const dueUs = queue.nowUs + virtualDelayUs(node, index, delayUs);
   const tag = cluster.tags.timerTags[node.id]! + index;
   const slot = queue.schedule(dueUs, EventKind.timer, node.id, node.id, tag, key, current, undefined);
   if (key === 0) node.timerSlots[index] = slot;
   else (node.keyedTimers[index] ??= new DenseMap()).set(key, slot);
+}
+
+/** Converts a delay from the clock that the timer runs on to virtual time. */
+function virtualDelayUs(node: Node, index: number, delayUs: number): number {
+  if (((node.workTimerMask >> index) & 1) !== 0) return workDurationUs(node.workClock, delayUs);
+  if (delayUs <= 0) return 0;
+  const drifts = node.clock.driftPpm !== 0 && node.program.ignoresWallClock !== true;
+  // However fast the clock, a delay takes time: a program that waits for its clock to move would otherwise wait for ever.
+  return Math.max(1, Math.round(drifts ? toVirtualUs(node.clock, delayUs) : delayUs));
 }
 
 /** True when the timer was armed. */
@@ -55,6 +63,55 @@ export function disarm(cluster: Cluster, node: Node): void {
   node.timerSlots.fill(-1);
   node.keyedTimers.length = 0;
   node.syncSlots.length = 0;
+}
+
+/** Adjusts the clock to the node's status and cost factor, and reschedules the remainder of all work in progress. */
+export function updateWorkClock(cluster: Cluster, node: Node): void {
+  const before = node.workClock;
+  const slowdown = node.status === "paused" ? Infinity : node.costFactor;
+  if (slowdown === before.slowdown) return;
+  const { queue } = cluster.kernel;
+  const { nowUs } = queue;
+  const timers = node.status === "down" ? [] : [...before.suspended, ...suspendTimers(cluster, node)];
+  const suspended = slowdown === Infinity ? timers : [];
+  node.workClock = { sinceUs: nowUs, workUs: readWorkClock(before, nowUs), slowdown, suspended };
+  if (slowdown === Infinity) return;
+  for (const { kind, peer, tag, extra, cause, payload, leftUs } of timers) {
+    const dueUs = nowUs + workDurationUs(node.workClock, leftUs);
+    const slot = queue.schedule(dueUs, kind, node.id, peer, tag, extra, cause, payload);
+    register(cluster, node, slot, kind, tag, extra);
+  }
+}
+
+/** Removes a node's work timers from the event queue. A timer that has fired and waits for the CPU stays there. */
+function suspendTimers(cluster: Cluster, node: Node): SuspendedTimer[] {
+  const { queue } = cluster.kernel;
+  return (node.program.workTimers ?? [])
+    .flatMap((name) => armedSlots(node, name))
+    .filter((slot) => queue.kind[slot] === EventKind.timer)
+    .sort((a, b) => queue.time[a]! - queue.time[b]! || queue.sequence[a]! - queue.sequence[b]!)
+    .map((slot) => {
+      const timer: SuspendedTimer = {
+        kind: EventKind.timer,
+        node: node.id,
+        peer: node.id,
+        tag: queue.tag[slot]!,
+        extra: queue.extra[slot]!,
+        cause: queue.cause[slot]!,
+        payload: undefined,
+        leftUs: (queue.time[slot]! - queue.nowUs) / node.workClock.slowdown,
+      };
+      unregister(cluster, node, slot, timer.kind, timer.tag, timer.extra);
+      queue.cancel(slot);
+      return timer;
+    });
+}
+
+function armedSlots(node: Node, name: string): number[] {
+  const index = numberOf(name, node);
+  const slots = node.timerSlots[index]! < 0 ? [] : [node.timerSlots[index]!];
+  node.keyedTimers[index]?.forEach((slot) => slots.push(slot));
+  return slots;
 }
 
 /** Remembers the slot of a timer or of a sync, to be found when it is cancelled. */

@@ -182,8 +182,10 @@ const faultForms = (known: typeof workloads) => ({
   "slow-node": z.strictObject({
     ...when,
     "slow-node": selector.describe("nodes whose processor is slow"),
-    factor: factor.default(1).describe("factor of the processor time of an event"),
-    add: duration.prefault("0").describe("time added"),
+    factor: factor
+      .default(1)
+      .describe("multiplies service time, including work in progress, and the CPU time of each event"),
+    add: duration.prefault("0").describe("CPU time added to each event"),
     for: span,
   }),
   ask: z.strictObject({

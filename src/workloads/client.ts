@@ -29,6 +29,7 @@ import {
   type ClientRequest,
   type Context,
   type Distribution,
+  type Load,
   type NodeDescription,
   type NodeId,
   type NodeNames,
@@ -95,6 +96,7 @@ export function createClient(
       ...(workload.choices.freshValue === undefined ? [] : ["again"]),
     ],
     stream: "client",
+    ignoresWallClock: true,
     init: (options, ctx) => client.init(options, ctx),
     onMessage(state, from, message, ctx) {
       if (message.kind === "Response")
@@ -108,13 +110,13 @@ export function createClient(
     onLoad: (state, load, ctx) => client.onLoad(state, load, ctx),
     onReseed: (state, ctx) => client.onReseed(state, ctx),
     changes: ["policy"],
-    onChange: (state, { policy }, ctx) => changePolicy(state, policy as CallPolicy, ctx.localTime()),
+    onChange: (state, { policy }, ctx) => changePolicy(state, policy as CallPolicy, ctx.monotonicTime()),
     onOperation: (state, operation, ctx) => client.onOperation(state, operation, ctx),
     onRestart: (_durable, ctx, options) => client.init(options, ctx),
     describe,
     describeMessage: describeClient,
     measures: clientMeasures,
-    measure: (state, localUs) => measureClient(state, client.loadAt(state, localUs)),
+    measure: (state, nowUs) => measureClient(state, client.loadAt(state, nowUs)),
     assumptions: ["Clients do not crash.", "A client forgets a request once it was answered or given up."],
   };
 }
@@ -135,7 +137,7 @@ class Client {
   }
 
   init(options: ClientOptions, ctx: Context): ClientState {
-    const startUs = ctx.localTime();
+    const startUs = ctx.monotonicTime();
     const { begun, processes, idle, calls, hint, home, tokens, layers } = createCaller(
       options,
       ctx.replicas,
@@ -184,7 +186,7 @@ class Client {
 
   #onNext(state: ClientState, ctx: Context): void {
     const { arrivals, untilUs } = this.#workload;
-    if (state.drawn >= state.options.limit || ctx.localTime() - state.startUs >= untilUs) return;
+    if (state.drawn >= state.options.limit || ctx.monotonicTime() - state.startUs >= untilUs) return;
     state.drawn++;
     const operation = this.#chooseOperation(state, ctx);
     const isReadOnly = this.#workload.choices.isReadOnly(operation);
@@ -202,10 +204,10 @@ class Client {
   }
 
   /** The next operation is drawn anew: with Poisson arrivals the time that has passed changes nothing. */
-  onLoad(state: ClientState, load: Parameters<NonNullable<Program["onLoad"]>>[1], ctx: Context): void {
+  onLoad(state: ClientState, load: Load | undefined, ctx: Context): void {
     const { arrivals, fromUs } = this.#workload;
     if (arrivals.kind !== "open") return;
-    const nowUs = ctx.localTime() - state.startUs;
+    const nowUs = ctx.monotonicTime() - state.startUs;
     const before = rateAt(state.curve ?? curveOf(arrivals), nowUs);
     if (load === undefined) delete state.curve;
     else if (load.overUs === 0) state.curve = [[nowUs, load.perUs]];
@@ -219,9 +221,9 @@ class Client {
   }
 
   /** Operations that it is to begin in a second at a time of its clock. */
-  loadAt({ startUs, curve }: ClientState, localUs: number): number {
+  loadAt({ startUs, curve }: ClientState, nowUs: number): number {
     const { arrivals, fromUs, untilUs } = this.#workload;
-    const sinceUs = localUs - startUs;
+    const sinceUs = nowUs - startUs;
     if (arrivals.kind !== "open" || sinceUs < fromUs || sinceUs >= untilUs) return 0;
     const changing = curve ?? arrivals.curve;
     return (changing === undefined ? 1 / meanOf(arrivals.gap) : rateAt(changing, sinceUs)) * 1e6;
@@ -285,7 +287,7 @@ class Client {
     state.outcomes[type]++;
     if (isAnswer(ended)) {
       state.answered++;
-      addCall(state.time, call, ctx.localTime());
+      addCall(state.time, call, ctx.monotonicTime());
     }
     if (type === "ok") state.seen.set(call.key, this.#workload.choices.resultOf(call, value));
     const entry = entryOf(type, session, call, value);
@@ -317,7 +319,7 @@ class Client {
   #armOnCurve(state: ClientState, curve: LoadCurve, waitUs: number, ctx: Context): void {
     const { gap } = this.#workload.arrivals as Extract<Arrivals, { kind: "open" }>;
     const count = ctx.drawUs(gap) / meanOf(gap);
-    const dueUs = waitFor(curve, ctx.localTime() - state.startUs + waitUs, count);
+    const dueUs = waitFor(curve, ctx.monotonicTime() - state.startUs + waitUs, count);
     // A load of nothing: only another change of it brings an operation.
     if (dueUs !== undefined) ctx.setTimer("next", waitUs + Math.round(dueUs));
   }

@@ -26,7 +26,7 @@ export class LoneCaller {
       setTimer: (name: string, delayUs: number, key: number) =>
         void this.timers.set(`${name} ${key}`, delayUs),
       cancelTimer: (name: string, key: number) => this.timers.delete(`${name} ${key}`),
-      localTime: () => this.localUs,
+      monotonicTime: () => this.localUs,
     } as unknown as Context;
     this.#route = { ctx, replicas: [0, 1, 2], callers: 10 };
     this.caller = createCaller(

@@ -141,7 +141,7 @@ export function measureHits(
   let hits = 0;
   const around = {
     random: new RandomStreams("1").get("cache"),
-    localTime: () => Math.floor((request * 1_000_000) / rate),
+    monotonicTime: () => Math.floor((request * 1_000_000) / rate),
   };
   for (; request < keys.length; request++)
     if (requestKey(cache, keys[request]!, around) && request >= warmUp) hits++;

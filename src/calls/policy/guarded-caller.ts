@@ -16,8 +16,6 @@ import { tellAccepted } from "./throttle.ts";
 /**
  * A caller with a policy. An attempt passes the layers, is sent, and is answered, times out or loses its connection; then its
  * call ends, or another attempt follows. Each step takes constant time, however many calls are under way.
- *
- * Left out: a change of the caller's clock moves its time-outs, which real ones take from a monotonic clock.
  */
 export function beginGuarded(
   caller: Caller,
@@ -28,7 +26,7 @@ export function beginGuarded(
 ): void {
   const policy = caller.options.policy!;
   const layers = caller.layers!;
-  const nowUs = route.ctx.localTime();
+  const nowUs = route.ctx.monotonicTime();
   const call: GuardedCall = {
     id: ++caller.begun,
     f,
@@ -90,7 +88,7 @@ const OWN_ERRORS: Readonly<Record<Failure, string>> = {
 /** An attempt, and with hedges the copies that may follow it. Like all below it gives the error that ends the call, if it does. */
 function beginRound(caller: Caller, place: number, call: GuardedCall, route: Route): string | undefined {
   const { hedge } = caller.options.policy!;
-  const nowUs = route.ctx.localTime();
+  const nowUs = route.ctx.monotonicTime();
   // Before its first attempt a call only waits for room.
   if (call.rounds === 0) call.pooledUs = nowUs - call.sinceUs;
   else call.pausedUs += nowUs - call.pausedSinceUs;
@@ -102,7 +100,7 @@ function beginRound(caller: Caller, place: number, call: GuardedCall, route: Rou
 
 function beginAttempt(caller: Caller, place: number, call: GuardedCall, route: Route): string | undefined {
   const policy = caller.options.policy!;
-  const nowUs = route.ctx.localTime();
+  const nowUs = route.ctx.monotonicTime();
   const attempt: Attempt = {
     ticket: 0,
     standing: "outside",
@@ -128,7 +126,7 @@ function passOn(
 ): string | undefined {
   const policy = caller.options.policy!;
   const layers = caller.layers!;
-  const nowUs = route.ctx.localTime();
+  const nowUs = route.ctx.monotonicTime();
   if (from < policy.inside.length) {
     const random =
       policy.throttle === undefined
@@ -160,7 +158,7 @@ function fail(
   const policy = caller.options.policy!;
   const layers = caller.layers!;
   const { hedge, budget } = policy;
-  const nowUs = route.ctx.localTime();
+  const nowUs = route.ctx.monotonicTime();
   const wasSent = attempt.number > 0;
   unlink(call, attempt);
   leave(layers, policy, attempt, failure, nowUs);
@@ -192,7 +190,7 @@ function sendCopy(caller: Caller, place: number, call: GuardedCall, route: Route
   const { afterUs, attempts } = policy.hedge!;
   call.copies++;
   layers.counts.hedges++;
-  call.hedgeUs = call.copies < attempts ? route.ctx.localTime() + afterUs : Infinity;
+  call.hedgeUs = call.copies < attempts ? route.ctx.monotonicTime() + afterUs : Infinity;
   call.node = otherNode(caller, call, route);
   return beginAttempt(caller, place, call, route);
 }
@@ -232,7 +230,7 @@ export function onGuardedResponse(
   if (token !== undefined && caller.options.hasToken === true) caller.tokens.set(place, token);
   const isTurnedAway = error === "throttled" || error === "refused";
   if (policy.throttle !== undefined && !isTurnedAway)
-    tellAccepted(layers.throttle!, policy.throttle, route.ctx.localTime());
+    tellAccepted(layers.throttle!, policy.throttle, route.ctx.monotonicTime());
   let ended: EndedCall | undefined;
   if (outcome === "redirect") {
     if (follow(caller, place, call, attempt, from, response, route)) return undefined;
@@ -279,7 +277,7 @@ function succeed(
 ): EndedCall {
   const policy = caller.options.policy!;
   const layers = caller.layers!;
-  if (policy.inside.length > 0) leave(layers, policy, attempt, "ok", route.ctx.localTime());
+  if (policy.inside.length > 0) leave(layers, policy, attempt, "ok", route.ctx.monotonicTime());
   if (policy.budget !== undefined) tellSuccess(layers.budget, policy.budget, call.price);
   unlink(call, attempt);
   call.sentUs = attempt.sentUs;
@@ -325,10 +323,10 @@ function finish(
   const layers = caller.layers!;
   for (let attempt = call.open; attempt !== undefined; attempt = attempt.next) {
     cancel(caller, place, call, attempt, route);
-    leave(layers, policy, attempt, "unused", route.ctx.localTime());
+    leave(layers, policy, attempt, "unused", route.ctx.monotonicTime());
   }
   call.open = undefined;
-  if (call.pass !== undefined) leave(layers, policy, call.pass, result, route.ctx.localTime());
+  if (call.pass !== undefined) leave(layers, policy, call.pass, result, route.ctx.monotonicTime());
   if (call.isBackingOff || call.ending !== undefined) route.ctx.cancelTimer("backoff", place);
   return endCall(caller, place, call, type, value, error, route);
 }
@@ -366,7 +364,7 @@ export function onGuardedTimer(
 function onDue(caller: Caller, place: number, call: GuardedCall, route: Route): string | undefined {
   const policy = caller.options.policy!;
   const layers = caller.layers!;
-  const nowUs = route.ctx.localTime();
+  const nowUs = route.ctx.monotonicTime();
   if (nowUs >= call.untilUs) {
     for (let attempt = call.open; attempt !== undefined; attempt = attempt.next) {
       if (attempt.number === 0) continue;
@@ -438,7 +436,7 @@ function letIn(
     return passOn(caller, place, call, attempt, policy.inside.indexOf("room") + 1, route);
   }
   const from = policy.outside.indexOf("room") + 1;
-  const nowUs = route.ctx.localTime();
+  const nowUs = route.ctx.monotonicTime();
   const entered = enter(layers, policy, policy.outside, from, call.pass!, place, call.id, call.jitter, nowUs);
   return entered === undefined ? beginRound(caller, place, call, route) : OWN_ERRORS[entered as Failure];
 }

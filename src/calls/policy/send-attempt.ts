@@ -30,7 +30,7 @@ export function sendAttempt(
   if (tenant !== undefined) request.tenant = tenant;
   if (priority !== undefined) request.priority = priority;
   if (policy.propagates) {
-    const leftUs = Math.min(attempt.dueUs, call.untilUs) - route.ctx.localTime();
+    const leftUs = Math.min(attempt.dueUs, call.untilUs) - route.ctx.monotonicTime();
     if (leftUs < Infinity) request.deadlineUs = Math.max(0, leftUs);
   }
   route.ctx.send<ClientRequest>(attempt.node, request);

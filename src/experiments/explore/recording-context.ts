@@ -101,6 +101,14 @@ export class RecordingContext implements Context {
     return this.#surroundings.nodes[this.self]!.clockOffsetUs ?? 0;
   }
 
+  monotonicTime(): number {
+    return 0;
+  }
+
+  workTime(): number {
+    return 0;
+  }
+
   note(): void {}
   noteDiscard(): void {}
   record(): void {}

@@ -35,6 +35,7 @@ export const transactional: Program<TransactionalState, AnyMessage, Transactiona
   name: "transactional",
   messages: { ...CLIENT_MESSAGES, Forward: FORWARD },
   timers: ["step"],
+  workTimers: ["step"],
   init: (options, ctx) => start(options, [], ctx),
   onRestart: restart,
   onMessage(state, from, message, ctx) {

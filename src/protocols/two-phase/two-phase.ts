@@ -20,6 +20,7 @@ export const twoPhase: Program<TwoPhaseState, TwoPhaseMessage, TwoPhaseOptions> 
     Abort: { family: "other" },
   },
   timers: ["work", "patience", "decide", "timeout"],
+  workTimers: ["work", "decide"],
   fewestReplicas: 2,
   init: start,
   onRestart: restart,

@@ -1,5 +1,5 @@
 import { countLeading, valueAt } from "../../base/index.ts";
-import { readClock, type Node, type NodeId } from "../../cluster/index.ts";
+import { measureNode, type Node, type NodeId } from "../../cluster/index.ts";
 import type { Metric, RunView } from "./metric.ts";
 
 /** Numbers of services, from their samples: exact wherever one was taken, and at the run's end. */
@@ -187,28 +187,14 @@ export function growth(view: RunView, measure: string, counted = view.replicas):
   let sum: number | null = null;
   columns.forEach(({ node, name }, column) => {
     if (name !== measure || counted?.has(node) === false) return;
-    let grown = 0;
-    let before = from === 0 ? 0 : valueAt(taken, from - 1)!.values[column]!;
-    const add = (value: number): void => {
-      // A node that was restarted begins at 0 again.
-      grown += value >= before ? value - before : value;
-      before = value;
-    };
-    for (let index = from; index < to; index++) add(valueAt(taken, index)!.values[column]!);
-    if (untilUs === endUs) add(measureAt(cluster.nodes[node]!, measure, endUs) ?? before);
-    sum = (sum ?? 0) + grown;
+    const after = (samples: number): number =>
+      samples === 0 ? 0 : valueAt(taken, samples - 1)!.values[column]!;
+    const last = untilUs === endUs ? measureAt(cluster.nodes[node]!, measure, endUs) : after(to);
+    sum = (sum ?? 0) + last - after(from);
   });
   return sum;
 }
 
-/** A node's number as it stands at the end of the run. */
-function measureAt(
-  { program, state, status, clock }: Node,
-  measure: string,
-  timeUs: number,
-): number | undefined {
-  const index = Object.keys(program.measures ?? {}).indexOf(measure);
-  return index < 0 || status === "down"
-    ? undefined
-    : program.measure!(state, readClock(clock, timeUs))[index];
+function measureAt(node: Node, measure: string, timeUs: number): number {
+  return measureNode(node, timeUs)[Object.keys(node.program.measures!).indexOf(measure)]!;
 }

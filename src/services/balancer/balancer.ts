@@ -28,6 +28,8 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
   name: "balancer",
   messages: { ...CLIENT_MESSAGES, Cancel: { family: "client" } },
   timers: ["work", "timeout", "check", "return"],
+  workTimers: ["work"],
+  ignoresWallClock: true,
   init: (options, ctx) => createBalancer(options, ctx),
   onRestart: (_durable, ctx, options) => createBalancer(options, ctx),
   onMessage(state, from, message, ctx) {

@@ -30,7 +30,7 @@ export function choose(
     if (alive.length === 0) return "full";
   }
   // Weights matter only where they differ, now or because a node has just come back.
-  const nowUs = slowStart === 0 ? 0 : ctx.localTime();
+  const nowUs = slowStart === 0 ? 0 : ctx.monotonicTime();
   const areEqual =
     servers.areEqual && (slowStart === 0 || alive.every((place) => isWarm(all[place]!, slowStart, nowUs)));
   if (rule === "least-connections" && areEqual) return fewest(servers, alive, undefined);

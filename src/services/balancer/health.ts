@@ -26,7 +26,7 @@ export function onChecked(
   const changes = server.isDown ? server.streak >= up : -server.streak >= down;
   if (!changes) return;
   server.isDown = !server.isDown;
-  server.sinceUs = ctx.localTime();
+  server.sinceUs = ctx.monotonicTime();
   refresh(servers);
   ctx.note("health", `${ctx.nameOf(server.node)} ${server.isDown ? "is out" : "is back"}`);
 }
@@ -42,7 +42,7 @@ export function onFailure(
   const server = servers.all[place]!;
   if (ejects === undefined || !ejects.on.includes(failure)) return;
   if (server.outUntilUs > 0 || servers.all.length === 1) return;
-  const nowUs = ctx.localTime();
+  const nowUs = ctx.monotonicTime();
   server.failures.push(nowUs);
   while (server.failures.length > ejects.failures || nowUs - server.failures[0]! > ejects.of)
     server.failures.shift();
@@ -58,7 +58,7 @@ export function onFailure(
 export function onReturn({ servers }: BalancerState, place: number, ctx: Context): void {
   const server = servers.all[place]!;
   server.outUntilUs = 0;
-  server.sinceUs = ctx.localTime();
+  server.sinceUs = ctx.monotonicTime();
   refresh(servers);
   ctx.note("health", `${ctx.nameOf(server.node)} is back`);
 }
@@ -74,7 +74,7 @@ export function drain(
   if (server === undefined) return false;
   if (server.isDraining === isDraining) return true;
   server.isDraining = isDraining;
-  if (!isDraining) server.sinceUs = ctx.localTime();
+  if (!isDraining) server.sinceUs = ctx.monotonicTime();
   refresh(servers);
   ctx.note("health", `${ctx.nameOf(server.node)} ${isDraining ? "drains" : "is back"}`);
   return true;

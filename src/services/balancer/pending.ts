@@ -34,7 +34,7 @@ export function addPending(
   ctx: Context,
 ): number {
   const place = free.pop() ?? pending.length;
-  const nowUs = ctx.localTime();
+  const nowUs = ctx.monotonicTime();
   pending[place] = {
     client,
     request,
@@ -54,7 +54,7 @@ export function addPending(
 
 /** The time since this was called last went into one part, of `TIME_PART`. */
 export function tellTime(pending: Pending, part: number, ctx: Context): void {
-  const nowUs = ctx.localTime();
+  const nowUs = ctx.monotonicTime();
   pending.time[part]! += nowUs - pending.toldUs;
   pending.toldUs = nowUs;
 }

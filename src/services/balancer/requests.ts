@@ -20,7 +20,7 @@ import type { BalancerState } from "./state.ts";
 export function onRequest(state: BalancerState, client: NodeId, request: ClientRequest, ctx: Context): void {
   state.arrived++;
   const { limit, work } = state.options;
-  const retryAfterUs = limit && checkRate(state.limiter, limit, client, request, ctx.localTime());
+  const retryAfterUs = limit && checkRate(state.limiter, limit, client, request, ctx.monotonicTime());
   if (retryAfterUs !== undefined) {
     state.throttled++;
     answer(client, request, { outcome: "fail", error: "throttled", retryAfterUs }, ctx);
@@ -119,7 +119,7 @@ function sendTo(state: BalancerState, place: number, server: number, ctx: Contex
   if (priority !== undefined) request.priority = priority;
   if (token !== undefined) request.token = token;
   if (deadlineUs !== undefined)
-    request.deadlineUs = Math.max(0, deadlineUs - (ctx.localTime() - pending.arrivedUs));
+    request.deadlineUs = Math.max(0, deadlineUs - (ctx.monotonicTime() - pending.arrivedUs));
   ctx.send<ClientRequest>(node, request);
   const { timeout, checks } = state.options;
   ctx.setTimer("timeout", pending.client === undefined ? checks!.timeout : timeout, place);
@@ -146,7 +146,7 @@ export function onResponse(state: BalancerState, reply: ClientReply, ctx: Contex
   state.answered++;
   // This node has not done it, but one that was asked before may have.
   const isUnknown = pending.isUncertain && reply.outcome === "fail";
-  addAnswer(pending.time, ctx.localTime() - pending.toldUs, reply.spent);
+  addAnswer(pending.time, ctx.monotonicTime() - pending.toldUs, reply.spent);
   answer(client, pending.request, isUnknown ? { ...reply, outcome: "info" } : reply, ctx, pending.time);
 }
 

@@ -53,7 +53,7 @@ export function createBalancer(written: WrittenBalancer, ctx: Context): Balancer
     waiting: 0,
     limiter: new Map(),
     shards: new Map(),
-    sent: callsBefore(ctx.localTime()),
+    sent: callsBefore(ctx.monotonicTime()),
     arrived: 0,
     throttled: 0,
     retried: 0,

@@ -30,6 +30,8 @@ export const cache: Program<CacheState, ClientRequest | ClientReply, CacheOption
   name: "cache",
   messages: CLIENT_MESSAGES,
   timers: ["work", "write-behind", ...CALLER_TIMERS],
+  workTimers: ["work"],
+  ignoresWallClock: true,
   init: createCache,
   onRestart: (_durable, ctx, options) => createCache(options, ctx),
   onMessage(state, from, message, ctx) {
@@ -38,7 +40,7 @@ export const cache: Program<CacheState, ClientRequest | ClientReply, CacheOption
       return;
     }
     const { work } = state.options;
-    const asker = { client: from, request: message, arrivedUs: ctx.localTime() };
+    const asker = { client: from, request: message, arrivedUs: ctx.monotonicTime() };
     if (work === undefined) onRequest(state, asker, ctx);
     else ctx.setTimer("work", ctx.drawUs(work), putIn<Task>(state.tasks, { kind: "request", asker }));
   },

@@ -15,7 +15,7 @@ export function keep(state: CacheState, key: string, value: Value, ctx: Context)
     state.entries.delete(evicted);
     state.evicted++;
   }
-  const nowUs = ctx.localTime();
+  const nowUs = ctx.monotonicTime();
   begin(state, key, { value, storedUs: nowUs }, ttlUs, nowUs);
 }
 

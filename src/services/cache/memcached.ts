@@ -148,5 +148,5 @@ function ageOf(note: number, now: number): number {
 }
 
 function secondsOf(around: Surroundings): number {
-  return Math.floor(around.localTime() / SECOND_US);
+  return Math.floor(around.monotonicTime() / SECOND_US);
 }

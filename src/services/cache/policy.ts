@@ -14,7 +14,7 @@ export interface Replacement<K extends CacheKey = CacheKey, Own = unknown> {
 }
 
 /** All that a policy sees of the world; a node's context has it. */
-export type Surroundings = Pick<Context, "random" | "localTime">;
+export type Surroundings = Pick<Context, "random" | "monotonicTime">;
 
 /** A policy of replacement: functions over its own data. */
 export interface Policy<Own> {

@@ -10,7 +10,7 @@ type Fetch = Extract<Task, { kind: "fetch" }>;
 /** A read: answered from what is kept, or with what the system behind says. */
 export function onRead(state: CacheState, asker: Asker, ctx: Context): void {
   const { key } = asker.request;
-  const nowUs = ctx.localTime();
+  const nowUs = ctx.monotonicTime();
   const unwritten = state.unwritten.size === 0 ? undefined : state.unwritten.get(key);
   const entry = use(state, key, ctx);
   if (unwritten !== undefined) {
@@ -66,7 +66,7 @@ export function onFetched(
   ctx: Context,
 ): void {
   const { key, askers, isVoid } = fetched;
-  const nowUs = ctx.localTime();
+  const nowUs = ctx.monotonicTime();
   if (!isVoid) endFetch(state, key, place);
   if (ended.type === "ok" && isVoid) state.voided++;
   else if (ended.type === "ok" && !hasNewer(state, key, ended.call.sinceUs, nowUs))
@@ -95,6 +95,6 @@ function endFetch({ fetches }: CacheState, key: string, place: number): void {
 
 function reply({ client, request, arrivedUs }: Asker, value: Asker["request"]["value"], ctx: Context): void {
   const time = createTimeParts();
-  time[TIME_PART.work] = ctx.localTime() - arrivedUs;
+  time[TIME_PART.work] = ctx.monotonicTime() - arrivedUs;
   answer(client, request, { outcome: "ok", value }, ctx, time);
 }

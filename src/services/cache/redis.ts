@@ -100,11 +100,11 @@ function offer({ keys, scores }: Pool, key: CacheKey, score: number): void {
 }
 
 function secondsOf(around: Surroundings): number {
-  return Math.floor(around.localTime() / SECOND_US);
+  return Math.floor(around.monotonicTime() / SECOND_US);
 }
 
 function minutesOf(around: Surroundings): number {
-  return Math.floor(around.localTime() / MINUTE_US);
+  return Math.floor(around.monotonicTime() / MINUTE_US);
 }
 
 function noteOf(minutes: number, counter: number): number {

@@ -18,7 +18,7 @@ export function countHits<K extends CacheKey>(
 ): number {
   let hits = 0;
   let request = 0;
-  const around = { random, localTime: () => Math.floor(request / rate) };
+  const around = { random, monotonicTime: () => Math.floor(request / rate) };
   for (; request < keys.length; request++) if (requestKey(cache, keys[request]!, around)) hits++;
   return hits;
 }

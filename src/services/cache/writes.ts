@@ -35,7 +35,7 @@ export function onWritten(
     else forget(state, key);
   }
   const time = createTimeParts();
-  addCall(time, ended.call, ctx.localTime());
+  addCall(time, ended.call, ctx.monotonicTime());
   answer(
     client,
     request,

@@ -42,7 +42,7 @@ function send(state: QueueState, place: number, consumer: number, ctx: Context):
   message.where = "out";
   message.deliveries++;
   message.lastId = id;
-  message.sentUs = ctx.localTime();
+  message.sentUs = ctx.monotonicTime();
   const delivery = putIn<Delivery>(state.deliveries, {
     message: place,
     consumer,

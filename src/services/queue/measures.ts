@@ -1,7 +1,7 @@
 import type { Measure } from "../../cluster/index.ts";
 import type { QueueState } from "./state.ts";
 
-type Measured = Measure & { of(state: QueueState, localUs: number): number };
+type Measured = Measure & { of(state: QueueState, nowUs: number): number };
 
 const total = (says: string, of: Measured["of"]): Measured => ({ kind: "total", says, of });
 const level = (says: string, of: Measured["of"]): Measured => ({ kind: "level", says, of });
@@ -26,16 +26,16 @@ export const queueMeasures = {
   ),
   blocked: level("senders that wait for room", ({ blocked }) => blocked.items.length - blocked.head),
   "dead letters": level("messages that were given up", ({ dead }) => dead.length),
-  age: level("time that the next message has waited, µs", (state, localUs) => ageOfNext(state, localUs)),
+  age: level("time that the next message has waited, µs", (state, nowUs) => ageOfNext(state, nowUs)),
 } satisfies Readonly<Record<string, Measured>>;
 
 const all: readonly Measured[] = Object.values(queueMeasures);
 
-export function measureQueue(state: QueueState, localUs: number): readonly number[] {
-  return all.map(({ of }) => of(state, localUs));
+export function measureQueue(state: QueueState, nowUs: number): readonly number[] {
+  return all.map(({ of }) => of(state, nowUs));
 }
 
-function ageOfNext({ ready, messages }: QueueState, localUs: number): number {
+function ageOfNext({ ready, messages }: QueueState, nowUs: number): number {
   const next = ready.length === 0 ? undefined : messages.at[ready[0]!];
-  return next === undefined || next.where === "done" ? 0 : localUs - next.storedUs;
+  return next === undefined || next.where === "done" ? 0 : nowUs - next.storedUs;
 }

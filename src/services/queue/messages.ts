@@ -14,7 +14,7 @@ const FLUSH_US = 1_000_000;
 export type Stored = Operation & Pick<Message, "tenant" | "priority">;
 
 /** Stores a message at the end of the queue; one that was restored waits no longer than it had to. */
-export function store(state: QueueState, stored: Stored, ctx: Context, storedUs = ctx.localTime()): void {
+export function store(state: QueueState, stored: Stored, ctx: Context, storedUs = ctx.monotonicTime()): void {
   const { f, key, value, tenant, priority } = stored;
   const message: Message = {
     f,
@@ -42,7 +42,7 @@ export function store(state: QueueState, stored: Stored, ctx: Context, storedUs 
     return;
   }
   if (perKey) state.behind.set(message.key, createFifo());
-  makeReady(state, place, storedUs + delay - ctx.localTime(), ctx);
+  makeReady(state, place, storedUs + delay - ctx.monotonicTime(), ctx);
 }
 
 /** A message can be delivered after a wait. */
@@ -59,7 +59,7 @@ export function onDue(state: QueueState, place: number, ctx: Context): void {
 /** The next message to be delivered; undefined when none is ready. It is still among those that wait. */
 export function takeReady(state: QueueState, ctx: Context): number | undefined {
   const { ready, messages, options, counts } = state;
-  const nowUs = ctx.localTime();
+  const nowUs = ctx.monotonicTime();
   for (;;) {
     const place = popFromHeap(ready, orderOf(state));
     if (place === undefined) return undefined;
@@ -139,7 +139,7 @@ export function putBack(state: QueueState, place: number, to: BackTo, ctx: Conte
   if (to === "front") message.position = --state.first;
   else if (to === "end") message.position = ++state.last;
   // Without a network that takes time, a message that is refused at once would come back for ever in one moment.
-  const least = message.sentUs === ctx.localTime() ? LEAST_PAUSE_US : 0;
+  const least = message.sentUs === ctx.monotonicTime() ? LEAST_PAUSE_US : 0;
   makeReady(state, place, Math.max(state.options.pause, least), ctx);
 }
 

@@ -28,6 +28,7 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, WrittenQueu
   name: "queue",
   messages: CLIENT_MESSAGES,
   timers: ["lease", "due", "check", "flush"],
+  ignoresWallClock: true,
   init(options, ctx) {
     const state = createQueueState(options, ctx);
     if (!ctx.hasRoles(state.options.calls)) checkAll(state, ctx);

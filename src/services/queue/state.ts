@@ -122,7 +122,7 @@ export function createQueueState(written: WrittenQueue, ctx: Context): QueueStat
     isFlushing: false,
     first: 0,
     last: 0,
-    sent: callsBefore(ctx.localTime()),
+    sent: callsBefore(ctx.monotonicTime()),
     counts: {
       arrived: 0,
       refused: 0,

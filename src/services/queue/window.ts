@@ -11,7 +11,7 @@ export function isKnown(state: QueueState, message: Operation, ctx: Context): bo
   const { deduplicates, durable } = state.options;
   if (deduplicates === 0 || message.value === null) return false;
   const { window, names, known } = state;
-  const nowUs = ctx.localTime();
+  const nowUs = ctx.monotonicTime();
   while (fifoLength(window) > 0 && known.at[window.items[window.head]!]!.untilUs <= nowUs) {
     const place = dequeue(window)!;
     names.delete(takeOut(known, place).name);
@@ -23,7 +23,7 @@ export function isKnown(state: QueueState, message: Operation, ctx: Context): bo
 export function remember(state: QueueState, message: Operation, ctx: Context): void {
   const { deduplicates, durable } = state.options;
   if (deduplicates === 0 || message.value === null) return;
-  const one = { name: nameOf(message), untilUs: ctx.localTime() + deduplicates };
+  const one = { name: nameOf(message), untilUs: ctx.monotonicTime() + deduplicates };
   const place = add(state, one);
   if (durable) ctx.disk.write(CELL + place, one);
 }

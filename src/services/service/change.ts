@@ -18,10 +18,10 @@ export const SERVICE_CHANGES: readonly (keyof ServiceOptions)[] = [
 export function onServiceChange(state: ServiceState, to: Partial<ServiceOptions>, ctx: Context): void {
   const { slots } = state.options;
   state.options = { ...state.options, ...to };
-  changeOccupancy(state.capacity, state.options.slots - slots, ctx.localTime());
+  changeOccupancy(state.capacity, state.options.slots - slots, ctx.monotonicTime());
   const { patience } = to;
   if (patience !== undefined) {
-    const nowUs = ctx.localTime();
+    const nowUs = ctx.monotonicTime();
     for (const place of waitingPlaces(state.queue, state.jobs)) {
       const leftUs = state.jobs.at[place]!.arrivedUs + ctx.drawUs(patience) - nowUs;
       ctx.setTimer("patience", Math.max(0, leftUs), place);

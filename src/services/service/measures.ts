@@ -2,7 +2,7 @@ import type { Measure } from "../../cluster/index.ts";
 import { areaUntil } from "../occupancy.ts";
 import { roomOf, type ServiceState } from "./state.ts";
 
-type Measured = Measure & { of(state: ServiceState, localUs: number): number };
+type Measured = Measure & { of(state: ServiceState, nowUs: number): number };
 
 const total = (says: string, of: Measured["of"]): Measured => ({ kind: "total", says, of });
 const level = (says: string, of: Measured["of"]): Measured => ({ kind: "level", says, of });
@@ -22,19 +22,19 @@ export const serviceMeasures = {
   busy: level("slots in use", ({ inUse }) => inUse.present),
   slots: level("slots", ({ options }) => options.slots),
   room: level("requests that may be inside, 0 where there is no bound", (state) => roomOf(state) ?? 0),
-  "time inside": total("time that requests have spent inside, µs", ({ occupancy }, localUs) =>
-    areaUntil(occupancy, localUs),
+  "time inside": total("time that requests have spent inside, µs", ({ occupancy }, nowUs) =>
+    areaUntil(occupancy, nowUs),
   ),
-  "time of slots": total("time that all slots together were there, µs", ({ capacity }, localUs) =>
-    areaUntil(capacity, localUs),
+  "time of slots": total("time that all slots together were there, µs", ({ capacity }, nowUs) =>
+    areaUntil(capacity, nowUs),
   ),
-  "time in slots": total("time for which slots were in use, µs", ({ inUse }, localUs) =>
-    areaUntil(inUse, localUs),
+  "time in slots": total("time for which slots were in use, µs", ({ inUse }, nowUs) =>
+    areaUntil(inUse, nowUs),
   ),
 } satisfies Readonly<Record<string, Measured>>;
 
 const all: readonly Measured[] = Object.values(serviceMeasures);
 
-export function measureService(state: ServiceState, localUs: number): readonly number[] {
-  return all.map(({ of }) => of(state, localUs));
+export function measureService(state: ServiceState, nowUs: number): readonly number[] {
+  return all.map(({ of }) => of(state, nowUs));
 }

@@ -44,7 +44,7 @@ export function createProgress({ pauses, start, weights }: ServiceOptions, ctx: 
   const all = new Set([1, ...Object.values(weights)]);
   return {
     shares: [...all].sort((a, b) => b - a).map((weight) => ({ weight, given: 0, inWork: [] })),
-    sinceUs: ctx.localTime(),
+    sinceUs: ctx.workTime(),
     stalledUntilUs: 0,
     isOff: start !== undefined,
     startedUs: -Infinity,
@@ -101,7 +101,7 @@ function stall(progress: Progress, us: number, nowUs: number): void {
 }
 
 function advance(progress: Progress, options: ServiceOptions, ctx: Context): number {
-  const nowUs = ctx.localTime();
+  const nowUs = ctx.workTime();
   const fromUs = Math.max(progress.sinceUs, Math.min(progress.stalledUntilUs, nowUs));
   progress.sinceUs = nowUs;
   if (nowUs > fromUs)

@@ -41,7 +41,7 @@ export function onRequest(state: ServiceState, client: NodeId, request: ClientRe
   if (isRepeat(state, client, request, ctx)) return;
   state.arrived++;
   if (request.attempt !== undefined && request.attempt > 1) state.repeated++;
-  const nowUs = ctx.localTime();
+  const nowUs = ctx.monotonicTime();
   if (options.limit !== undefined) {
     const retryAfterUs = checkRate(state.limiter, options.limit, client, request, nowUs);
     if (retryAfterUs !== undefined) {
@@ -96,7 +96,7 @@ export function onPatience(state: ServiceState, place: number, ctx: Context): vo
   leaveQueue(state.queue, state.jobs, place);
   if (state.options.shed?.by === "timeout") state.shed++;
   else state.expired++;
-  depart(state, job, ctx.localTime());
+  depart(state, job, ctx.monotonicTime());
   reply(state, job.client, job.request, REFUSED, ctx);
 }
 
@@ -110,7 +110,7 @@ export function onCancel(state: ServiceState, message: Cancel, ctx: Context): vo
   const waits = job.step < 0 && !isInWork && state.progress === undefined;
   if (!isInWork && !waits) return;
   state.expired++;
-  const nowUs = ctx.localTime();
+  const nowUs = ctx.monotonicTime();
   depart(state, job, nowUs);
   if (waits) {
     leaveQueue(state.queue, state.jobs, place);
@@ -126,7 +126,7 @@ export function onWorkDone(state: ServiceState, place: number, ctx: Context): vo
   const job = state.jobs.at[place]!;
   const { arrivedUs } = job;
   const time = job.time!;
-  const nowUs = ctx.localTime();
+  const nowUs = ctx.monotonicTime();
   time[TIME_PART.work] = nowUs - arrivedUs - time[TIME_PART.queue]!;
   if (!state.options.holds && state.options.calls.length > 0) freeSlot(state, nowUs, ctx);
   nextStep(state, place, job, nowUs, ctx);
@@ -135,7 +135,7 @@ export function onWorkDone(state: ServiceState, place: number, ctx: Context): vo
 /** A call that was made for a request has ended. */
 export function onCallEnded(state: ServiceState, { place, call: ended }: Answered, ctx: Context): void {
   const job = state.jobs.at[place]!;
-  const nowUs = ctx.localTime();
+  const nowUs = ctx.monotonicTime();
   job.unanswered--;
   if (job.hasLeft) {
     if (job.unanswered === 0) takeOut(state.jobs, place);
@@ -231,7 +231,7 @@ function freeSlot(state: ServiceState, nowUs: number, ctx: Context): void {
 /** Slots that are free are filled: there may be more of them than before. */
 export function startWaiting(state: ServiceState, ctx: Context): void {
   while (state.queue.length > 0 && state.inUse.present < state.options.slots)
-    takeOne(state, ctx.localTime(), ctx);
+    takeOne(state, ctx.monotonicTime(), ctx);
 }
 
 function takeOne(state: ServiceState, nowUs: number, ctx: Context): void {

@@ -32,10 +32,12 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
   name: "service",
   messages: { ...CLIENT_MESSAGES, Cancel: { family: "client" } },
   timers: ["work", "progress", "pause", "patience", ...CALLER_TIMERS],
+  workTimers: ["work", "progress"],
+  ignoresWallClock: true,
   init: (options, ctx) => createService(options, ctx),
   onRestart(_durable, ctx, options) {
     const state = createService(options, ctx);
-    if (state.progress !== undefined) state.progress.startedUs = ctx.localTime();
+    if (state.progress !== undefined) state.progress.startedUs = ctx.workTime();
     return state;
   },
 

@@ -63,8 +63,8 @@ export function createService(options: ServiceOptions, ctx: Context): ServiceSta
     places: new Map(),
     taken: new Map(),
     queue: createQueue(options.weights),
-    inUse: createOccupancy(ctx.localTime()),
-    capacity: { ...createOccupancy(ctx.localTime()), present: options.slots },
+    inUse: createOccupancy(ctx.monotonicTime()),
+    capacity: { ...createOccupancy(ctx.monotonicTime()), present: options.slots },
     progress: hasSharedWork(options) ? createProgress(options, ctx) : undefined,
     limiter: new Map(),
     codel: options.shed?.by === "codel" ? createCodel() : undefined,
@@ -81,7 +81,7 @@ export function createService(options: ServiceOptions, ctx: Context): ServiceSta
     waited: 0,
     sojourn: createHistogram(),
     wait: createHistogram(),
-    occupancy: createOccupancy(ctx.localTime()),
+    occupancy: createOccupancy(ctx.monotonicTime()),
     arrivalsInsideUs: 0,
   };
 }

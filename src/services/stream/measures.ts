@@ -3,7 +3,7 @@ import type { Measure } from "../../cluster/index.ts";
 import { busyIn, type ConsumerGroup } from "./consumer-group.ts";
 import { lagOf, type StreamState } from "./state.ts";
 
-type Measured = Measure & { of(state: StreamState, localUs: number): number };
+type Measured = Measure & { of(state: StreamState, nowUs: number): number };
 
 const level = (says: string, of: Measured["of"]): Measured => ({ kind: "level", says, of });
 const ofGroups = (says: string, of: (group: ConsumerGroup) => number): Measured => ({
@@ -14,7 +14,11 @@ const ofGroups = (says: string, of: (group: ConsumerGroup) => number): Measured 
 
 /** The numbers of a stream over time, over all its groups. */
 export const streamMeasures = {
-  arrived: { kind: "total", says: "messages that clients have sent", of: ({ appended }) => appended },
+  arrived: {
+    kind: "total",
+    says: "messages that clients have sent",
+    of: ({ appended, restored }) => appended - restored,
+  },
   delivered: ofGroups("messages sent to consumers, repeated ones too", ({ delivered }) => delivered),
   redelivered: ofGroups("of these, the ones that were repeated", ({ redelivered }) => redelivered),
   processed: ofGroups("messages that a consumer has processed", ({ processed }) => processed),
@@ -23,8 +27,8 @@ export const streamMeasures = {
   lag: level("messages that a group has not processed, of the group that is furthest behind", (state) =>
     Math.max(0, ...state.groups.map((group) => lagOf(state, group))),
   ),
-  age: level("age of the oldest of these, µs", (state, localUs) =>
-    Math.max(0, ...state.groups.map((group) => oldestUs(state, group, localUs))),
+  age: level("age of the oldest of these, µs", (state, nowUs) =>
+    Math.max(0, ...state.groups.map((group) => oldestUs(state, group, nowUs))),
   ),
   waiting: level("messages that are not under way to a consumer", (state) =>
     state.groups.reduce((sum, group) => sum + lagOf(state, group) - busyIn(group), 0),
@@ -39,16 +43,16 @@ export const streamMeasures = {
 
 const all: readonly Measured[] = Object.values(streamMeasures);
 
-export function measureStream(state: StreamState, localUs: number): readonly number[] {
-  return all.map(({ of }) => of(state, localUs));
+export function measureStream(state: StreamState, nowUs: number): readonly number[] {
+  return all.map(({ of }) => of(state, nowUs));
 }
 
 /** The age of the oldest message that a group has not processed; 0 without one. */
-function oldestUs({ logs }: StreamState, { done }: ConsumerGroup, localUs: number): number {
-  let atUs = localUs;
+function oldestUs({ logs }: StreamState, { done }: ConsumerGroup, nowUs: number): number {
+  let atUs = nowUs;
   logs.forEach(({ messages, first }, partition) => {
     const offset = Math.max(first, done[partition]!);
     if (offset < messages.length) atUs = Math.min(atUs, valueAt(messages, offset)!.atUs);
   });
-  return localUs - atUs;
+  return nowUs - atUs;
 }

@@ -39,7 +39,7 @@ export function dropOld(log: PartitionLog, partition: number, retention: Retenti
   const { messages } = log;
   const { length } = messages;
   log.first = Math.max(log.first, length - retention.messages);
-  const oldestUs = ctx.localTime() - retention.for;
+  const oldestUs = ctx.monotonicTime() - retention.for;
   while (log.first < length && valueAt(messages, log.first)!.atUs < oldestUs) log.first++;
   if (log.first < (messages.fold?.count ?? 0) + FOLD_EVERY) return;
   foldList(messages, log.first, null);

@@ -29,7 +29,7 @@ const UNSUPPORTED = { outcome: "fail", error: "unsupported" } as const;
 function append(state: StreamState, { session, id, f, key, value }: ClientRequest, ctx: Context): void {
   const { options, newest, logs, groups } = state;
   const partition = hashText(key) % options.partitions;
-  const message = { session, id, f, key, value, atUs: ctx.localTime() };
+  const message = { session, id, f, key, value, atUs: ctx.monotonicTime() };
   newest.set(session, id);
   state.appended++;
   addMessage(logs[partition]!, partition, message, options.retention, ctx);

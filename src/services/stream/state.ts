@@ -18,6 +18,8 @@ export interface StreamState extends SyncedSteps<Waiting> {
   readonly groups: readonly ConsumerGroup[];
   /** Messages in all partitions, those included that are no longer kept. */
   appended: number;
+  /** Of these, the ones that this process found on disk when it started. */
+  readonly restored: number;
   /** The number of the last request to a consumer. */
   sent: number;
 }
@@ -37,6 +39,7 @@ export function createStream(options: StreamOptions, ctx: Context, { cells, file
       newest.set(session, Math.max(id, newest.get(session) ?? 0));
     }
   }
+  const restored = logs.reduce((sum, { messages }) => sum + messages.length, 0);
   return {
     options,
     logs,
@@ -52,8 +55,9 @@ export function createStream(options: StreamOptions, ctx: Context, { cells, file
         });
       return group;
     }),
-    appended: logs.reduce((sum, { messages }) => sum + messages.length, 0),
-    sent: callsBefore(ctx.localTime()),
+    appended: restored,
+    restored,
+    sent: callsBefore(ctx.monotonicTime()),
   };
 }
 

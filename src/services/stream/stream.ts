@@ -30,6 +30,7 @@ export const stream: Program<StreamState, ClientRequest | ClientReply, StreamOpt
   answersFirst: true,
   messages: CLIENT_MESSAGES,
   timers: ["heartbeat", "session", "poll", "retry", "rebalance", "commit"],
+  ignoresWallClock: true,
   init: (options, ctx) => start(createStream(options, ctx), ctx),
   onRestart: (durable, ctx, options) => start(createStream(options, ctx, durable), ctx),
   onMessage(state, from, message, ctx) {

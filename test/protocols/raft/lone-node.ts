@@ -127,6 +127,8 @@ export class LoneNode {
       random: () => this.random,
       drawUs: () => 0,
       localTime: () => this.localUs,
+      monotonicTime: () => this.localUs,
+      workTime: () => this.localUs,
       note: (kind, text) => void this.notes.push(`${kind}: ${text}`),
       noteDiscard: () => {},
       record: () => {},

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { valuesOf } from "../../../src/base/index.ts";
+import { measureNode } from "../../../src/cluster/index.ts";
 import type { Run } from "../../../src/scenario/index.ts";
 import { answersOf, runOf, WITH_CONNECTIONS } from "../answers-of.ts";
 
@@ -20,9 +21,9 @@ function rebalancesOf({ cluster }: Run): (readonly [number, string])[] {
 
 /** What the stream measures at the end of a run. */
 function numbersOf({ cluster }: Run): Readonly<Record<string, number>> {
-  const { program, state } = cluster.nodes[0]!;
-  const values = program.measure!(state, cluster.nowUs);
-  return Object.fromEntries(Object.keys(program.measures!).map((name, index) => [name, values[index]!]));
+  const node = cluster.nodes[0]!;
+  const values = measureNode(node, cluster.nowUs);
+  return Object.fromEntries(Object.keys(node.program.measures!).map((name, index) => [name, values[index]!]));
 }
 
 describe("a consumer", () => {

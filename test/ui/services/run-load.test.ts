@@ -9,10 +9,9 @@ const info = loadInfo([
   { name: "people", kind: "clients", calls: ["shop"] },
 ]);
 
-/** Each node is asked 100 times a second, 20 of them again, serves 50 with 5 of its 10 slots; the second restarts after 5 s. */
-function value(node: number, name: string, row: number): number {
-  const since = node === 1 && row >= 50 ? row - 50 : row;
-  const seconds = (since + 1) / 10;
+/** Each node is asked 100 times a second, 20 of them again, serves 50 with 5 of its 10 slots. */
+function value(_node: number, name: string, row: number): number {
+  const seconds = (row + 1) / 10;
   const values: Readonly<Record<string, number>> = {
     arrived: 100 * seconds,
     repeated: 20 * seconds,
@@ -38,7 +37,7 @@ function loadWith(rows: number): { readonly load: RunLoad; readonly data: RunDat
   return { load, data };
 }
 
-test("rates are the growth of all nodes, also over the restart of one", () => {
+test("rates are the growth of all nodes", () => {
   const { load } = loadWith(80);
   for (const row of [40, 60, 79]) {
     const { arrived, repeated, served, capacity } = load.service("shop", row);

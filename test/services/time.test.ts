@@ -1,0 +1,88 @@
+import { describe, expect, it } from "vitest";
+import { valuesOf } from "../../src/base/index.ts";
+import { answersOf, runOf } from "./answers-of.ts";
+
+const ONE_READ = "p: { calls: s, nodes: [c], policy: {}, script: [{ at: 1s, client: c, read: x }] }";
+
+/** Systems whose entry `s` has a service time of 1 s. */
+const WITH_SERVICE_TIME = [
+  "s: { work: 1s }",
+  "s: { work: 1s, slots: 2, cores: 1 }",
+  "s: { program: cache, work: 1s, calls: db }\ndb: { work: 0 }",
+  "s: { program: balancer, work: 1s, calls: db }\ndb: { work: 0 }",
+];
+
+describe.each(WITH_SERVICE_TIME)("service time of %s", (services) => {
+  it.each([
+    ["stops during a pause", "{ at: 1100ms, pause: s, for: 800ms }", 2800],
+    ["stops during a pause that outlasts it", "{ at: 1100ms, pause: s, for: 3s }", 5000],
+    ["is multiplied by slow-node", "{ at: 0s, slow-node: s, factor: 10 }", 11_000],
+    ["slows down for work in progress", "{ at: 1500ms, slow-node: s, factor: 4 }", 3500],
+    ["speeds up when slow-node ends", "{ at: 0s, slow-node: s, factor: 4, for: 3s }", 3500],
+    [
+      "combines a pause with a slowdown that begins during it",
+      "{ at: 1250ms, pause: s, for: 1s }, { at: 2s, slow-node: s, factor: 2 }",
+      3750,
+    ],
+    ["does not drift with the clock", "{ at: 0s, clock-drift: s, by: 20% }", 2000],
+    ["ignores a clock step", "{ at: 1500ms, clock-step: s, by: -60s }", 2000],
+  ])("%s", (_, faults, doneMs) => {
+    expect(answersOf(services, ONE_READ, `faults: [${faults}]`)).toEqual([["x", doneMs]]);
+  });
+});
+
+/** The entry `s` of each kind of component, without its closing brace. */
+const COMPONENTS = [
+  "s: { work: 10ms, slots: 4, cores: 1, limit: 70/s, shed: codel, calls: db, policy: { timeout: 15ms }",
+  "s: { program: cache, work: 1ms, ttl: 300ms, evicts: memcached, calls: db",
+  "s: { program: balancer, work: 1ms, limit: 70/s, calls: db",
+  "s: { program: queue, delay: 20ms, calls: db",
+  "s: { program: stream, groups: { g: { calls: db } }",
+];
+
+function simulate(entry: string, faults: string) {
+  const clients = "p: { calls: s, rate: 80/s, mix: { write: 1 }, policy: { timeout: 200ms } }";
+  const { cluster } = runOf(
+    `${entry} }\ndb: { work: exponential(5ms) }`,
+    clients,
+    `faults: [${faults}]`,
+    "3s",
+  );
+  const samples = valuesOf(cluster.samples.taken).map(({ values }) => Array.from(values));
+  return { cluster, samples, history: valuesOf(cluster.history).map((entry) => ({ ...entry, event: 0 })) };
+}
+
+describe.each(COMPONENTS)("%s }", (entry) => {
+  it("has the same history and measures under clock offset, steps and drift", () => {
+    const expected = simulate(entry, "");
+    const { history, samples } = simulate(
+      `${entry}, clocks: { s1: { offset: -5500ms } }`,
+      "{ at: 1s, clock-step: [s, p], by: 60s }, { at: 1500ms, clock-drift: [s, p], by: -100000ppm }",
+    );
+    expect(history).toEqual(expected.history);
+    expect(samples).toEqual(expected.samples);
+  });
+
+  it("counts each request once across crashes", () => {
+    const { cluster, samples, history } = simulate(entry, "{ at: 190ms, crash: s, for: 20ms, every: 200ms }");
+    const { columns } = cluster.samples;
+    const isDown = (timeUs: number): boolean => timeUs >= 190_000 && (timeUs + 10_000) % 200_000 < 20_000;
+    const sent = history.filter(({ type, timeUs }) => type === "invoke" && !isDown(timeUs));
+    const arrived = columns.findIndex(({ node, name }) => node === 0 && ["arrived", "writes"].includes(name));
+    // The cache counts a write after its service time, so a crash can come between arrival and count.
+    const counted = sent.filter(({ timeUs }) => !entry.includes("cache") || !isDown(timeUs + 1000));
+    expect(samples.at(-1)![arrived]).toBe(counted.length);
+    columns.forEach(({ node, name }, column) => {
+      if (cluster.nodes[node]!.program.measures![name]!.kind === "level") return;
+      const series = samples.map((values) => values[column]!);
+      expect(series, name).toEqual(series.toSorted((a, b) => a - b));
+    });
+  });
+});
+
+it("applies a load change to a paused client once, when it resumes", () => {
+  const faults = "faults: [{ at: 1s, pause: p, for: 1s }, { at: 1500ms, load: p, to: 20/s }]";
+  const clients = "p: { calls: s, rate: 10/s, arrivals: constant, mix: { read: 1 } }";
+  const times = answersOf("s: { work: 0 }", clients, faults, "4s").map(([, ms]) => ms);
+  expect(times.filter((ms) => ms > 3000)).toHaveLength(20);
+});
