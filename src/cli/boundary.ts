@@ -11,6 +11,7 @@ import {
   rangeValue,
   readCombination,
   readCondition,
+  RESERVED_BY_CONDITION,
   USUAL_PRECISION,
   USUAL_RUNS,
   USUAL_SHARE,
@@ -84,7 +85,7 @@ export function addBoundary(program: Command, exit: (code: ExitCode) => void): v
 
 async function boundary(name: string, options: BoundaryOptions): Promise<ExitCode> {
   const { json = false, out, time, workers } = options;
-  const asked = readSource(name, options.set);
+  const asked = readSource(name, options.set, { varied: [options.vary[0]], reserved: RESERVED_BY_CONDITION });
   if (!asked.ok) return printInputErrors(asked.error, json);
   const condition = readCondition(options.until);
   const source = { ...asked.value, set: [...options.set, ...conditionSettings(condition)] };

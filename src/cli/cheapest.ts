@@ -10,6 +10,7 @@ import {
   readCombination,
   readCondition,
   readCost,
+  RESERVED_BY_CONDITION,
   type CheapestPlan,
   type CheapestResult,
   type SweepSet,
@@ -84,7 +85,10 @@ export function addCheapest(program: Command, exit: (code: ExitCode) => void): v
 
 async function cheapest(name: string, options: CheapestOptions): Promise<ExitCode> {
   const { json = false, set, workers } = options;
-  const asked = readSource(name, set);
+  const asked = readSource(name, set, {
+    varied: options.vary.map(([path]) => path),
+    reserved: RESERVED_BY_CONDITION,
+  });
   if (!asked.ok) return printInputErrors(asked.error, json);
   const forMs = readWallTime(options.time);
   if (!forMs.ok) return printInputErrors([forMs.error], json);

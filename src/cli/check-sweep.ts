@@ -1,6 +1,5 @@
 import type { InputError } from "../base/index.ts";
 import { countCombinations, type Shard, type Variations } from "../experiments/index.ts";
-import type { Scenario } from "../scenario/index.ts";
 import { MOST_RUNS } from "./precision-options.ts";
 import { thousands } from "./print.ts";
 import type { Settings } from "./settings.ts";
@@ -32,7 +31,7 @@ export interface SweepOptions extends SweepQuestion {
 const MOST_COMBINATIONS = 100_000;
 
 /** What is wrong with a question whatever the scenario is. */
-export function checkQuestion({ vary, seeds, against }: SweepQuestion): InputError[] {
+export function checkQuestion({ vary, seeds, against, metric }: SweepQuestion): InputError[] {
   const errors: InputError[] = [];
   const count = countCombinations(vary);
   const tooMany = (number: number, what: string, most: number): void => {
@@ -41,6 +40,11 @@ export function checkQuestion({ vary, seeds, against }: SweepQuestion): InputErr
   };
   if (count > MOST_COMBINATIONS) tooMany(count, "combinations", MOST_COMBINATIONS);
   else if (count * seeds > MOST_RUNS) tooMany(count * seeds, "runs", MOST_RUNS);
+  if (metric.length > 0 && vary.some(([path]) => path === "metrics"))
+    errors.push({
+      ...placeOf("--metric"),
+      problem: "--vary metrics overrides it; add it to each varied list",
+    });
   for (const [path, values, together] of vary) {
     if (together !== undefined) continue;
     const seen = new Set<string>();
@@ -59,17 +63,6 @@ export function checkQuestion({ vary, seeds, against }: SweepQuestion): InputErr
       accepted: vary.flatMap(([path, values]) => values.map((value) => `${path}=${value}`)),
     });
   return errors;
-}
-
-/** A parameter and the path it stands for are one thing, to be varied once; seeds have an option of their own. */
-export function findMisused(vary: Variations, { params }: Scenario): InputError | undefined {
-  const paths = vary.map(([path]) => params.find(({ name }) => name === path)?.path ?? path);
-  if (paths.includes("seed"))
-    return { ...placeOf("--vary"), problem: "seeds are varied by --seeds", found: "seed" };
-  const again = vary.find((_, index) => paths.indexOf(paths[index]!) < index);
-  if (again === undefined) return undefined;
-  const problem = "one thing is varied twice; give all its values at once";
-  return { ...placeOf("--vary"), problem, found: again[0] };
 }
 
 function placeOf(file: string): { file: string; line: number; column: number } {

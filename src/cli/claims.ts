@@ -35,7 +35,7 @@ function judgeClaims(name: string, options: ClaimsOptions): ExitCode {
   const variants: Variant[] = [];
   let code: ExitCode = EXIT.valid;
   for (const set of settingsOf(opened.value.scenario)) {
-    const variant = openRun(name, { ...options, set: [...options.set, ...set] });
+    const variant = openRun(name, options, set);
     if (!variant.ok) return printInputErrors(variant.error, json);
     const { scenario, limits } = variant.value;
     const run = createRun(scenario, limits);

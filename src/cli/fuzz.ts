@@ -51,7 +51,9 @@ export function addFuzz(program: Command, exit: (code: ExitCode) => void): void 
 
 async function fuzz(name: string, options: FuzzOptions): Promise<ExitCode> {
   const { json = false, seed, runs, keepGoing = false, workers, out } = options;
-  const opened = openScenario(name, options.set);
+  const opened = openScenario(name, options.set, {
+    reserved: { seed: "each trial has its own seed, derived from --seed" },
+  });
   if (!opened.ok) return printInputErrors(opened.error, json);
   const time = options.time ?? (runs === undefined ? USUAL_TIME : undefined);
   const timeUs = time === undefined ? undefined : readPositive("--time", time);

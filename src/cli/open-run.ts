@@ -28,13 +28,20 @@ export function addRunFlags(command: Command, time: string): Command {
     .option("--time <duration>", time);
 }
 
-export function openRun(name: string, flags: RunFlags): Result<OpenedRun, readonly InputError[]> {
-  const opened = openScenario(name, flags.set);
+/** `overrides`: the command's own settings, which are applied last and may replace those of `--set`. */
+export function openRun(
+  name: string,
+  flags: RunFlags,
+  overrides: Settings = [],
+): Result<OpenedRun, readonly InputError[]> {
+  const reserved = flags.seed === undefined ? {} : { seed: "--seed overrides it" };
+  const opened = openScenario(name, flags.set, { reserved, overrides });
   if (!opened.ok) return opened;
   const { scenario, saved } = opened.value;
   const limits = readLimits(flags, scenario);
   if (!limits.ok) return limits;
-  const isOther = flags.set.length > 0 || flags.seed !== undefined || flags.until !== undefined;
+  const isOther =
+    flags.set.length + overrides.length > 0 || flags.seed !== undefined || flags.until !== undefined;
   const value = { scenario, limits: limits.value };
   return { ok: true, value: saved === undefined || isOther ? value : { ...value, saved } };
 }

@@ -1,5 +1,11 @@
-import { decodeUtf8, type InputError, type Result } from "../base/index.ts";
-import { decodeDocument, parseScenario, type Scenario } from "../scenario/index.ts";
+import { decodeUtf8, err, ok, type InputError, type Result } from "../base/index.ts";
+import {
+  decodeDocument,
+  findSettingConflicts,
+  parseScenario,
+  type LaterSettings,
+  type Scenario,
+} from "../scenario/index.ts";
 import { isRunFile, readRunFile, readTraceFile, scenarioOf, type SavedRun } from "../session/index.ts";
 import { readLessonBeside, readScenarioFile } from "./files.ts";
 import { tell } from "./print.ts";
@@ -12,18 +18,33 @@ export interface Opened {
   readonly saved?: SavedFingerprint;
 }
 
+interface OpenOptions extends Pick<LaterSettings, "reserved"> {
+  /** The command's own settings, which are applied last and may replace the user's. */
+  readonly overrides?: Settings;
+}
+
 /**
- * Opens a scenario by file or gallery name, or the branch that a saved run or an exported trace shows; errors are
- * already for people.
+ * Opens a scenario by file or gallery name, or the branch that a saved run or an exported trace shows. Conflicting `settings`
+ * are an input error.
  */
-export function openScenario(name: string, settings: Settings): Result<Opened, readonly InputError[]> {
+export function openScenario(
+  name: string,
+  settings: Settings,
+  { overrides = [], ...later }: OpenOptions = {},
+): Result<Opened, readonly InputError[]> {
   const read = readScenarioFile(name);
   if (!read.ok) return read;
   const { bytes, file } = read.value;
   const saved = readSaved(bytes, file);
-  if (saved !== undefined) return saved.ok ? ofSaved(saved.value, settings) : saved;
-  const scenario = parseScenario(bytes, file, { set: settings, readLesson: readLessonBeside(file) });
-  return scenario.ok ? { ok: true, value: { scenario: scenario.value } } : scenario;
+  const set = [...settings, ...overrides];
+  let opened: Result<Opened, readonly InputError[]>;
+  if (saved === undefined) {
+    const scenario = parseScenario(bytes, file, { set, readLesson: readLessonBeside(file) });
+    opened = scenario.ok ? ok({ scenario: scenario.value }) : scenario;
+  } else opened = saved.ok ? ofSaved(saved.value, set) : saved;
+  if (!opened.ok) return opened;
+  const conflicts = findSettingConflicts({ file, text: opened.value.scenario.text, set: settings }, later);
+  return conflicts.length > 0 ? err(conflicts) : opened;
 }
 
 /** The text of the scenario that `openScenario` opens, and its file, before it is checked. */
@@ -57,5 +78,10 @@ function ofSaved(saved: SavedRun, settings: Settings): Result<Opened, readonly I
   if (notice !== undefined) tell(notice, true);
   if (settings.length === 0) return { ok: true, value: { scenario, ...known } };
   const set = parseScenario(scenario.text, scenario.file, { set: settings });
-  return set.ok ? { ok: true, value: { scenario: { ...set.value, seed: scenario.seed }, ...known } } : set;
+  if (!set.ok) return set;
+  // The saved seed applies unless a setting names another one.
+  const setsSeed = settings.some(
+    ([name]) => (scenario.params.find((param) => param.name === name)?.path ?? name) === "seed",
+  );
+  return ok({ scenario: setsSeed ? set.value : { ...set.value, seed: scenario.seed }, ...known });
 }

@@ -4,6 +4,7 @@ import {
   prepareRare,
   provenanceOf,
   RareSearch,
+  RESERVED_BY_RARE,
   type RarePath,
   type RareQuestion,
   type RareResult,
@@ -80,7 +81,7 @@ async function rare(name: string, options: RareOptions): Promise<ExitCode> {
     workers,
     out,
   } = options;
-  const source = readSource(name, options.set);
+  const source = readSource(name, options.set, { reserved: RESERVED_BY_RARE });
   if (!source.ok) return printInputErrors(source.error, json);
   const question = { watch, calm, reach, effort };
   const prepared = prepareRare(source.value, question);

@@ -12,7 +12,7 @@ import {
   withMetrics,
 } from "../experiments/index.ts";
 import type { ParseOptions } from "../scenario/index.ts";
-import { checkQuestion, findMisused, type SweepQuestion } from "./check-sweep.ts";
+import { checkQuestion, type SweepQuestion } from "./check-sweep.ts";
 import { asMetricErrors } from "./metric-option.ts";
 import { CONFIDENCE } from "./precision-options.ts";
 import { thousands } from "./print.ts";
@@ -50,8 +50,6 @@ export function readySweep(
     readLesson === undefined ? {} : { readLesson },
   );
   if (!first.ok) return first;
-  const misused = findMisused(vary, first.value);
-  if (misused !== undefined) return err([misused]);
   const { columns, source: measured } = prepared.value;
   const cells = new CellSweep(columns.results, planOf(question));
   return ok({ title: first.value.title, columns, asked, source: measured, cells });

@@ -142,8 +142,7 @@ function openMeasured(name: string, { record, ...others }: RunOptions): ReturnTy
     record === undefined ? others : { ...others, set: [...others.set, ["run.record", record] as const] };
   const opened = openRun(name, options);
   if (!opened.ok || options.metric.length === 0) return opened;
-  const set = [...options.set, metricsSetting(opened.value.scenario, options.metric)];
-  const measured = openRun(name, { ...options, set });
+  const measured = openRun(name, options, [metricsSetting(opened.value.scenario, options.metric)]);
   return measured.ok ? measured : { ok: false, error: asMetricErrors(measured.error, options.metric) };
 }
 

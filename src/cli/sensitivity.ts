@@ -60,7 +60,7 @@ export function addSensitivity(program: Command, exit: (code: ExitCode) => void)
 
 async function sensitivity(name: string, options: SensitivityOptions): Promise<ExitCode> {
   const { json = false, metric, set, workers, vary, walks, points, seeds, confidence = CONFIDENCE } = options;
-  const source = withMetrics(readSource(name, set), metric);
+  const source = withMetrics(readSource(name, set, { varied: vary.map(({ path }) => path) }), metric);
   if (!source.ok) return printInputErrors(asMetricErrors(source.error, metric), json);
   const factors = factorsFor(source.value, vary);
   if (!factors.ok) return printInputErrors(asMetricErrors(factors.error, metric), json);

@@ -1,12 +1,25 @@
-import type { InputError, Result } from "../base/index.ts";
-import type { SweepSource } from "../experiments/index.ts";
+import { err, ok, type InputError, type Result } from "../base/index.ts";
+import { RESERVED_SEED, type SweepSource } from "../experiments/index.ts";
+import { findSettingConflicts, type LaterSettings } from "../scenario/index.ts";
 import { readScenarioText } from "./open-scenario.ts";
 import type { Settings } from "./settings.ts";
 
-/** A scenario to be run many times, by file or gallery name, with its settings. */
-export function readSource(name: string, set: Settings): Result<SweepSource, readonly InputError[]> {
+/**
+ * Reads a scenario to be run many times, by file or gallery name, with its settings.
+ *
+ * @param later - What the command varies or sets itself. A setting that conflicts with these, or sets the seed, is an input error.
+ */
+export function readSource(
+  name: string,
+  set: Settings,
+  later: LaterSettings = {},
+): Result<SweepSource, readonly InputError[]> {
   const read = readScenarioText(name);
   if (!read.ok) return read;
-  const { file, text } = read.value;
-  return { ok: true, value: { file, text, set } };
+  const source = { file: read.value.file, text: read.value.text, set };
+  const conflicts = findSettingConflicts(source, {
+    ...later,
+    reserved: { ...RESERVED_SEED, ...later.reserved },
+  });
+  return conflicts.length > 0 ? err(conflicts) : ok(source);
 }

@@ -74,7 +74,7 @@ type SweepFlags = Omit<SweepOptions, "vary"> & VariedText;
 
 async function sweep(name: string, flags: SweepFlags): Promise<ExitCode> {
   const { json = false, set, time, shard, out, resume = false, redis } = flags;
-  const source = readSource(name, set);
+  const source = readSource(name, set, { varied: flags.vary.map(([path]) => path) });
   if (!source.ok) return printInputErrors(source.error, json);
   const vary = readVaried(source.value, flags);
   if (!vary.ok) return printInputErrors(vary.error, json);

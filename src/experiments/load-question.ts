@@ -2,7 +2,7 @@ import { err, faultWords, formatInputError, ok, parseRate, type Result } from ".
 import { clientGroupsOf, ENGINE, plannedFaults, type Param, type Scenario } from "../scenario/index.ts";
 import { conditionSettings, readCondition } from "./boundary/condition.ts";
 import { parseRange, type ValueRange } from "./boundary/range.ts";
-import { readCombination, type SweepSet, type SweepSource } from "./sweep.ts";
+import { heldSettings, readCombination, type SweepSet, type SweepSource } from "./sweep.ts";
 
 /** "Up to which load does it come back by itself?", put to one document. Rates are requests a second. */
 export interface LoadQuestion {
@@ -10,6 +10,8 @@ export interface LoadQuestion {
   readonly engine: string;
   /** The parameter or document path of the load, and the values among which the answer is searched. */
   readonly vary: readonly [parameter: string, range: ValueRange];
+  /** The source's settings, without those that the varied load replaces. */
+  readonly set: SweepSet;
   /** What the document itself asks for. */
   readonly load: number;
   /** What is the same in every run, in words. */
@@ -45,6 +47,7 @@ export function readLoadQuestion(source: SweepSource, range?: string): Result<Lo
     title: scenario.title,
     engine: ENGINE,
     vary: [parameter, asked.value],
+    set: heldSettings(source.set, scenario.params, [parameter]),
     load,
     held: [
       ["fault", faults.map(({ text }) => faultWords(text)).join(", ")],

@@ -16,6 +16,7 @@ import {
   combinationAt,
   combinationsOf,
   countCombinations,
+  findVariedConflicts,
   readCombination,
   type SweepSet,
   type SweepSource,
@@ -84,6 +85,11 @@ export function prepareSweep(
   vary: Variations,
   most = MOST_READ,
 ): Result<PreparedSweep, RefusedSweep> {
+  const conflicts = findVariedConflicts(
+    source,
+    vary.map(([path]) => path),
+  );
+  if (conflicts.length > 0) return err({ errors: conflicts, refused: 1, tried: 1, accepted: [] });
   const scenarios: Scenario[] = [];
   const accepted: SweepSet[] = [];
   const refusals: (readonly InputError[])[] = [];

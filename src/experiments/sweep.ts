@@ -3,7 +3,10 @@ import { err, ok, recordOf } from "../base/index.ts";
 import {
   columnsOf,
   createRun,
+  findSettingConflicts,
   parseScenario,
+  withoutOverridden,
+  type Param,
   type ParseOptions,
   type Run,
   type RunResult,
@@ -30,6 +33,11 @@ export interface SweepSource {
   /** Settings of every run, applied before those that vary. */
   readonly set: SweepSet;
 }
+
+/** For `findSettingConflicts`: every experiment chooses the seeds of its runs. */
+export const RESERVED_SEED = {
+  seed: "the experiment chooses the seed of each run (in a sweep, see --seeds)",
+};
 
 /** One run of a sweep. */
 export interface SweepJob {
@@ -61,6 +69,16 @@ export interface SweepRow {
   readonly verdict: RunResult["verdict"];
   /** The budget that ran out. */
   readonly budget?: string;
+}
+
+/** Finds varied settings that overlap or name the seed. They may replace `source.set`, which in the web app holds the sliders' values. */
+export function findVariedConflicts(source: SweepSource, varied: readonly string[]): InputError[] {
+  return findSettingConflicts({ ...source, set: [] }, { varied, reserved: RESERVED_SEED });
+}
+
+/** Returns the settings of `set` that reach the runs of an experiment that varies `varied`. */
+export function heldSettings(set: SweepSet, params: readonly Param[], varied: readonly string[]): SweepSet {
+  return withoutOverridden(set, params, [...varied, "seed"]);
 }
 
 /** The number of combinations of values. */

@@ -48,6 +48,7 @@ export { replayCommand, RunBug } from "./run-bug.ts";
 export { worstVerdict, type Param, type Scenario, type Verdict } from "./scenario.ts";
 export { knownPaths, schemasAt, type JsonSchema } from "./schema-walk.ts";
 export { standaloneText } from "./standalone-text.ts";
+export { findSettingConflicts, withoutOverridden, type LaterSettings } from "./setting-conflicts.ts";
 export { settablePaths, type SettingText } from "./settings.ts";
 export { clientsOfStores, keyNames } from "./stores.ts";
 export { callsBetween, clientGroupsOf } from "./systems.ts";

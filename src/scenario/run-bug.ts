@@ -1,6 +1,7 @@
 import { shellWord } from "../base/index.ts";
 import type { Cluster } from "../cluster/index.ts";
 import type { Scenario } from "./scenario.ts";
+import { withoutOverridden } from "./setting-conflicts.ts";
 
 /** A bug of ours, or of a program, that ended a run: where it happened and how to see it again. */
 export class RunBug extends Error {
@@ -29,7 +30,9 @@ export function toRunBug(error: unknown, scenario: Scenario, seed: string, clust
 }
 
 /** The command that runs this scenario with this seed. */
-export function replayCommand(scenario: Pick<Scenario, "file" | "set">, seed: string): string {
-  const settings = scenario.set.map(([path, value]) => ` --set ${shellWord(`${path}=${value}`)}`).join("");
+export function replayCommand(scenario: Pick<Scenario, "file" | "set" | "params">, seed: string): string {
+  const settings = withoutOverridden(scenario.set, scenario.params, ["seed"])
+    .map(([path, value]) => ` --set ${shellWord(`${path}=${value}`)}`)
+    .join("");
   return `npx lightcone run ${shellWord(scenario.file)} --seed ${shellWord(seed)}${settings}`;
 }

@@ -75,7 +75,7 @@ function isPartOfUnknownSystem(yaml: DocumentData, path: Path): boolean {
 }
 
 /** Parameters by name, also of a document with errors. */
-function paramPaths(data: unknown): Map<string, string> {
+export function paramPaths(data: unknown): Map<string, string> {
   const found = new Map<string, string>();
   const params = isRecord(data) ? data["params"] : undefined;
   if (!isRecord(params)) return found;

@@ -2,7 +2,8 @@ import type { SweepRow } from "../sweep.ts";
 
 /** What has to hold: an expression as claims have it, or a metric that is 1 or 0. */
 export type Condition =
-  { readonly kind: "expression"; readonly text: string } | { readonly kind: "metric"; readonly text: string };
+  | { readonly kind: "expression"; readonly text: string }
+  | { readonly kind: "metric"; readonly text: string };
 
 /** A metric's name has none of the signs that an expression needs to ask anything. */
 export function readCondition(text: string): Condition {
@@ -22,6 +23,11 @@ export function conditionSettings({ kind, text }: Condition): (readonly [path: s
     ["claims", isClaim ? JSON.stringify([{ say: SAY, expect: text }]) : "[]"],
   ];
 }
+
+/** For `findSettingConflicts`: the paths that `conditionSettings` replaces. */
+export const RESERVED_BY_CONDITION = Object.fromEntries(
+  ["checks", "metrics", "claims"].map((path) => [path, "the runs evaluate only the condition of the search"]),
+);
 
 /** Whether it held; undefined where the run cannot tell: an unknown claim, a metric without a number or with another than 1 and 0. */
 export function hasHeld({ kind, text }: Condition, { claims, metrics }: SweepRow): boolean | undefined {

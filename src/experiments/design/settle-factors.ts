@@ -1,6 +1,6 @@
 import { err, ok, type InputError, type Result } from "../../base/index.ts";
 import { rangeValue } from "../boundary/range.ts";
-import { readCombination, type SweepSource } from "../sweep.ts";
+import { findVariedConflicts, readCombination, type SweepSource } from "../sweep.ts";
 import { factorValue, wholeFactor, type Factor } from "./factor.ts";
 
 /** Tries both ends of each factor in the document. One that refuses a fraction takes whole numbers only. */
@@ -8,6 +8,11 @@ export function settleFactors(
   source: SweepSource,
   factors: readonly Factor[],
 ): Result<readonly Factor[], readonly InputError[]> {
+  const conflicts = findVariedConflicts(
+    source,
+    factors.map(({ path }) => path),
+  );
+  if (conflicts.length > 0) return err(conflicts);
   const settled: Factor[] = [];
   for (const factor of factors) {
     const read = (value: string): ReturnType<typeof readCombination> =>

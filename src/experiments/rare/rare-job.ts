@@ -21,6 +21,11 @@ const ENDLESS: SweepSource["set"] = [
   ["claims", "[]"],
 ];
 
+/** For `findSettingConflicts`: the paths that a rare-event search replaces. */
+export const RESERVED_BY_RARE = Object.fromEntries(
+  ENDLESS.map(([path]) => [path, "the runs continue until they reach a level, and measure nothing else"]),
+);
+
 export interface PreparedRare {
   readonly scenario: Scenario;
   readonly spec: ClusterSpec;

@@ -24,7 +24,7 @@ export function BoundaryFacts({ boundary }: { readonly boundary: Boundary }): Re
   const command = boundaryCommand(source.file, {
     vary,
     until: COMES_BACK.text,
-    set: source.set,
+    set: question.set,
     precision: PRECISION,
     runs: MOST_RUNS,
   });

@@ -1,5 +1,5 @@
 import { shellWord } from "../../base/index.ts";
-import type { SweepSource } from "../../experiments/index.ts";
+import { heldSettings, type Sweepable, type SweepSource } from "../../experiments/index.ts";
 import { toFactorTexts } from "./matter/factor-text.ts";
 import type { SweepAddress } from "./sweep-address.ts";
 
@@ -7,12 +7,17 @@ import type { SweepAddress } from "./sweep-address.ts";
 export function sweepCommand(
   { file, set }: Pick<SweepSource, "file" | "set">,
   { vary, sample, metrics = [], seeds }: Pick<SweepAddress, "vary" | "sample" | "metrics" | "seeds">,
+  params: Sweepable["params"],
 ): string {
   const varied = sample === undefined ? vary : toFactorTexts(vary);
   return [
     "npx lightcone sweep",
     shellWord(file),
-    ...set.map(([path, value]) => `--set ${shellWord(`${path}=${value}`)}`),
+    ...heldSettings(
+      set,
+      params,
+      vary.map(([name]) => name),
+    ).map(([path, value]) => `--set ${shellWord(`${path}=${value}`)}`),
     ...varied.map(([path, values]) => `--vary ${shellWord(`${path}=${values.replace(/,\s+/g, ",")}`)}`),
     ...(sample === undefined ? [] : [`--sample ${sample}`]),
     ...metrics.map((metric) => `--metric ${shellWord(metric)}`),

@@ -33,7 +33,7 @@ export function SweepFacts({ document, address, sweep, onChange }: Props): React
   const areFaultsHeld = vary.every(([name]) => !pathOf(name).startsWith("faults"));
   const allHeld: Settings =
     faults.length === 0 || !areFaultsHeld ? held : [...held, ["fault", faults.join(", ")]];
-  const command = sweepCommand(from.source, address);
+  const command = sweepCommand(from.source, address, params);
   return (
     <>
       {vary.length > 0 && <h3>Varied</h3>}

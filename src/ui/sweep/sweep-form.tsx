@@ -209,7 +209,9 @@ function Forecast({ document, draft, plan, preview, isReadable }: ForecastProps)
           That would be {countText(runs)} runs; a page takes up to {countText(MOST_RUNS)}. Choose fewer values
           or seeds, or run it from a terminal:
         </p>
-        <code>{sweepCommand(document.from.source, { ...draft, metrics: metricsOf(draft) })}</code>
+        <code>
+          {sweepCommand(document.from.source, { ...draft, metrics: metricsOf(draft) }, document.params)}
+        </code>
       </div>
     );
   }

@@ -28,7 +28,7 @@ export function CheapestView({ document, address, vary, onChange }: Props): Reac
   const work = useWork(NOTHING_TRIED, (crew, tell) => findCheapest(crew, source, { vary, keep, cost }, tell));
   const { result } = work.found;
   const asked = [`--keep ${shellWord(keep)}`, `--cost ${shellWord(cost)}`, `--runs ${MOST_OF_ONE}`];
-  const sweep = sweepCommand(source, { vary: address.vary });
+  const sweep = sweepCommand(source, { vary: address.vary }, document.params);
   const command = [sweep.replace("lightcone sweep", "lightcone cheapest"), ...asked].join(" ");
   return (
     <>

@@ -1,5 +1,6 @@
 import { useId, useState, type ReactNode } from "react";
 import { shellWord } from "../../../base/index.ts";
+import { heldSettings } from "../../../experiments/index.ts";
 import { CopyButton } from "../../parts/copy-button.tsx";
 import type { Settings } from "../../route/route.ts";
 import type { SweepAddress } from "../sweep-address.ts";
@@ -91,7 +92,11 @@ function Command({ document, address }: Pick<Props, "document" | "address">): Re
   const { vary, metrics = [] } = address;
   const command = [
     `npx lightcone sensitivity ${shellWord(file)}`,
-    ...set.map(([path, value]) => `--set ${shellWord(`${path}=${value}`)}`),
+    ...heldSettings(
+      set,
+      document.params,
+      vary.map(([name]) => name),
+    ).map(([path, value]) => `--set ${shellWord(`${path}=${value}`)}`),
     ...toFactorTexts(vary).map(([name, text]) => `--vary ${shellWord(`${name}=${text}`)}`),
     ...metrics.map((metric) => `--metric ${shellWord(metric)}`),
     `--walks ${WALKS} --points ${POINTS}`,

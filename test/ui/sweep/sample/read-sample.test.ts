@@ -21,7 +21,7 @@ test("a sample is a text of a link and of a command", () => {
   const address = { of: "x", vary, seeds: 5, sample };
   const [of, query] = sweepHash(address).replace("#/sweep/", "").split("?");
   expect(readSweepAddress(of!, query!)).toEqual(address);
-  expect(sweepCommand({ file: "a.yaml", set: [] }, address)).toBe(
+  expect(sweepCommand({ file: "a.yaml", set: [] }, address, [])).toBe(
     "npx lightcone sweep a.yaml --vary loss=0..0.3 --vary order=fifo,lifo --sample latin:32 --seeds 5",
   );
 });

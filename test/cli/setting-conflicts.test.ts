@@ -1,0 +1,93 @@
+import { expect, it } from "vitest";
+import { prepareSweep, readCombination } from "../../src/experiments/index.ts";
+import { replayCommand } from "../../src/scenario/run-bug.ts";
+import { workplace } from "./command.ts";
+
+const { run, write } = workplace();
+
+const text = `lightcone: 1
+title: One service
+services: { s: { slots: 9, work: 10ms } }
+clients: { p: { calls: s, rate: 10/s, policy: {} } }
+run: { until: 1s }
+params: { work: { path: services.s.work } }
+metrics: [latency mean]
+`;
+
+const condition = "metric(latency mean) < 1s";
+const COMMANDS: Record<string, readonly string[]> = {
+  run: ["run"],
+  repeat: ["run", "--repeat", "2"],
+  claims: ["claims"],
+  verify: ["verify"],
+  fuzz: ["fuzz", "--runs", "1"],
+  sweep: ["sweep"],
+  sensitivity: ["sensitivity", "--vary", "network.loss=0..0.1"],
+  cheapest: ["cheapest", "--vary", "network.loss=0,0.1", "--cost", "network.loss", "--keep", condition],
+  boundary: ["boundary", "--vary", "network.loss=0..0.1", "--until", condition],
+  rare: ["rare", "--watch", "waiting", "--reach", "3"],
+};
+
+async function expectInputError(command: string, flags: readonly string[], problem: string): Promise<void> {
+  const { code, err } = await run(...COMMANDS[command]!, write("a.yaml", text), ...flags);
+  expect([code, err]).toEqual([3, expect.stringContaining(problem)]);
+}
+
+it.each(Object.keys(COMMANDS))("%s rejects a setting that a later one overrides", async (command) => {
+  await expectInputError(
+    command,
+    ["--set", "services.s.work=1ms", "--set", "work=2ms"],
+    "--set work overrides it",
+  );
+  await expectInputError(command, ["--set", "work=1ms", "--set", "services.s={ slots: 2 }"], "given twice");
+});
+
+it.each(["repeat", "fuzz", "sweep", "sensitivity", "cheapest", "boundary", "rare"])(
+  "%s rejects a seed that it would ignore",
+  (command) => expectInputError(command, ["--set", "seed=42"], "--set seed: this would have no effect"),
+);
+
+it.each(["sweep", "sensitivity", "cheapest"])("%s rejects overlapping varied settings", async (command) => {
+  const [part, whole] = ["work=1ms,20ms", "services.s={ work: 3ms },{ work: 4ms }"];
+  await expectInputError(command, ["--vary", part, "--vary", "services.s.work=2ms,3ms"], "varied twice");
+  await expectInputError(command, ["--vary", part, "--vary", whole], "varied twice");
+  await expectInputError(command, ["--vary", whole, "--vary", part], "varied twice");
+  await expectInputError(command, ["--vary", "seed=1,2,3"], "no effect");
+  await expectInputError(
+    command,
+    ["--vary", part, "--set", "services.s.work=5ms"],
+    "--vary work overrides it",
+  );
+});
+
+it("rejects settings that a flag or the search replaces", async () => {
+  await expectInputError("run", ["--seed", "1", "--set", "seed=2"], "--seed overrides it");
+  await expectInputError("boundary", ["--set", "network.loss=0.05"], "--vary network.loss overrides it");
+  await expectInputError("boundary", ["--set", "checks=[linearizable]"], "only the condition");
+  await expectInputError("rare", ["--set", "run.until=5s"], "no effect");
+});
+
+it("lets a later setting refine a map only if part of the map survives", async () => {
+  const flags = ["--vary", "work=1ms,2ms", "--seeds", "1"];
+  await expectInputError("sweep", ["--set", "services.s={ work: 3ms }", ...flags], "given twice");
+  expect((await run("sweep", "a.yaml", "--set", "services.s={ slots: 2, work: 3ms }", ...flags)).code).toBe(
+    0,
+  );
+});
+
+it("rejects overlapping varied settings in the web app, too", () => {
+  const prepared = prepareSweep({ file: "a.yaml", text, set: [] }, [
+    ["work", ["1ms"]],
+    ["services.s.work", ["2ms"]],
+  ]);
+  expect(prepared).toMatchObject({ error: { errors: [{ file: "--vary work" }] } });
+});
+
+it("leaves overridden settings out of a replay command", () => {
+  const scenario = readCombination({ file: "a.yaml", text, set: [["work", "1ms"]] }, [
+    ["services.s.work", "2ms"],
+  ]);
+  expect(scenario.ok && replayCommand(scenario.value, "7")).toBe(
+    "npx lightcone run a.yaml --seed 7 --set services.s.work=2ms",
+  );
+});
