@@ -22,10 +22,18 @@ export function replicasByGroup(nodes: readonly NodeSpec[]): ReadonlyMap<unknown
 export class Groups {
   readonly #replicas: readonly NodeId[];
   readonly #members: ReadonlyMap<unknown, readonly NodeId[]>;
+  readonly #indexes: Int32Array;
 
   constructor(nodes: readonly NodeSpec[]) {
     this.#members = replicasByGroup(nodes);
     this.#replicas = Array.from(nodes.keys()).filter((id) => nodes[id]!.kind === "replica");
+    this.#indexes = new Int32Array(nodes.length).fill(-1);
+    for (const members of this.#members.values()) members.forEach((id, index) => (this.#indexes[id] = index));
+  }
+
+  /** Returns a replica's position in its group, or −1 for a client. */
+  indexOf(id: NodeId): number {
+    return this.#indexes[id]!;
   }
 
   /** For a replica those of its own group; for a client those of the group that it calls, all unless it names one. */

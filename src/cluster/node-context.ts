@@ -27,6 +27,7 @@ export class NodeContext implements Context {
   readonly traced: boolean;
   readonly keepsPast: boolean;
   readonly replicas: readonly NodeId[];
+  readonly index: number;
   readonly disk: Disk;
   #peers: readonly NodeId[] | undefined;
   readonly #groups: Groups;
@@ -40,6 +41,7 @@ export class NodeContext implements Context {
     this.#at = node.stream.at;
     this.#node = node;
     this.replicas = groups.replicasOf(node.spec);
+    this.index = groups.indexOf(node.id);
     this.#groups = groups;
     this.traced = cluster.kernel.trace.level !== "off";
     this.keepsPast = cluster.observer === undefined;

@@ -4,8 +4,8 @@ import type { Message, NodeId } from "./program.ts";
 export interface ProgramView<S = unknown, M extends Message = Message> {
   /** A description of the state for people, at a glance and in the inspector. */
   describe(state: S, names: NodeNames): NodeDescription;
-  /** A description of one message, in a few words. */
-  describeMessage?(message: M, names: NodeNames): string;
+  /** A description of one message, in a few words. `replicas` is the group of the node that runs this program. */
+  describeMessage?(message: M, names: NodeNames, replicas: readonly NodeId[]): string;
   /** A description of one cell of the disk; its fields when left out. */
   describeCell?(cell: string, value: unknown, names: NodeNames): string;
   /** Its numbers over time, by name, for charts and metrics; none when left out. */

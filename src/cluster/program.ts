@@ -5,7 +5,10 @@ import type { Operation } from "./fault.ts";
 import type { ProgramFacts } from "./program-facts.ts";
 import type { NodeNames, ProgramView, Role } from "./program-view.ts";
 
-/** A node of the cluster, by its index in the scenario's order: 0 ≤ id < number of nodes. Names are for people. */
+/**
+ * Identifies a node among all nodes of the scenario: 0 ≤ id < number of nodes. It changes when systems are added or reordered, so it is
+ * not a position in the node's group; that is `Context.index`.
+ */
 export type NodeId = number;
 
 /** One thing sent. Plain data, never changed after it was sent. `kind` is one of the program's declared messages. */
@@ -135,6 +138,8 @@ export type DisconnectReason = (typeof DISCONNECT_REASONS)[number];
  */
 export interface Context {
   readonly self: NodeId;
+  /** This node's position in its group, so that `replicas[index] === self`; −1 for a client. */
+  readonly index: number;
   /** The replicas of this node's group, in order; for a client, those of the group that it calls. */
   readonly replicas: readonly NodeId[];
   /** The replicas other than this node. */

@@ -41,6 +41,7 @@ export function warningsOf(
     ]),
     ...remarksOnCalls(system, systems, answers),
     ...shortLives(system, answers),
+    ...balancedSpares(system, systems),
   ]);
 }
 
@@ -53,6 +54,17 @@ function remarksOnCalls(
   return programs[program]!.calls(options).flatMap(({ system, warnings }) => [
     ...(warnings?.(systems.find(({ name }) => name === system)!.replicas, answers.get(system)!) ?? []),
   ]);
+}
+
+/** Warns about a load balancer in front of a store whose additional nodes are spares, not shards. */
+function balancedSpares({ name, program, settings }: System, systems: readonly System[]): string[] {
+  if (program.name !== "balancer") return [];
+  const { calls } = settings.options as { readonly calls: string };
+  const store = systems.find((system) => system.name === calls)!;
+  if (store.replicas.length === 1 || store.program.roles?.join() !== "primary,spare") return [];
+  return [
+    `The nodes of "${calls}" are not shards: with the program "${store.program.name}", ${store.replicas[0]} holds all data and the others are spares, so every request from "${name}" ends up there.`,
+  ];
 }
 
 /** A cache whose entries are over before the next one could be fetched. */

@@ -91,7 +91,11 @@ export function messageText(cluster: Names, sender: number, payload: unknown): s
   const program = cluster.nodes[sender]?.program;
   const message = payload as Message;
   if (program?.describeMessage !== undefined)
-    return program.describeMessage(message, (id) => cluster.nameOf(id));
+    return program.describeMessage(
+      message,
+      (id) => cluster.nameOf(id),
+      cluster.nodes[sender]!.context.replicas,
+    );
   return fieldsText(Object.entries(message).filter(([name]) => name !== "kind" && name !== "spent"));
 }
 

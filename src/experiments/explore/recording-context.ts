@@ -23,6 +23,7 @@ export interface Sent {
  */
 export class RecordingContext implements Context {
   readonly self: NodeId;
+  readonly index: number;
   readonly replicas: readonly NodeId[];
   readonly peers: readonly NodeId[];
   readonly traced = false;
@@ -40,6 +41,7 @@ export class RecordingContext implements Context {
     this.self = self;
     this.#surroundings = surroundings;
     this.replicas = surroundings.groups.replicasOf(surroundings.nodes[self]!);
+    this.index = surroundings.groups.indexOf(self);
     this.peers = this.replicas.filter((id) => id !== self);
     this.disk = this.#createDisk();
   }

@@ -5,31 +5,50 @@ import type { DocumentData } from "./subject.ts";
 
 /** A system that answers none of so many operations, one after another, will not recover by itself. */
 const ATTEMPTS = 12;
-const GAP_US = 3_000_000;
+/** Minimum time between two of them, µs. It covers the default timeouts of all programs. */
+const MIN_GAP_US = 3_000_000;
 
 /**
- * The document of a trial that is asked again and again long after its last fault; undefined when it then answers. A system may recover
- * slowly, and a network that loses messages may lose a single operation.
+ * Returns the scenario of a trial that still completes no operation long after its last fault, or undefined if it recovers. A system may
+ * recover slowly, and a lossy network may drop a single operation. The wait grows in steps, so that one long timeout in the scenario
+ * does not make every trial long.
  */
 export function confirmStuck(data: DocumentData, runner: TrialRunner): DocumentData | undefined {
+  const maxGapUs = requiredGapUs(data);
+  for (let gapUs = MIN_GAP_US; ; gapUs = Math.min(4 * gapUs, maxGapUs)) {
+    const extended = withAttempts(data, gapUs);
+    const run = runner.run(extended);
+    if (run === undefined || !brokenBy(run).some(({ property }) => property === PROGRESS)) return undefined;
+    if (gapUs === maxGapUs) return extended;
+  }
+}
+
+/** Replaces the last operation of a trial by `ATTEMPTS` copies of it, `gapUs` apart. */
+function withAttempts(data: DocumentData, gapUs: number): DocumentData {
   const workload = data["workload"] as DocumentData;
   const script = workload["script"] as readonly DocumentData[];
   const last = script.at(-1)!;
   const atUs = timeOf(last["at"]);
   const attempts = Array.from({ length: ATTEMPTS }, (_, index) => ({
     ...last,
-    at: formatDuration(atUs + (index + 1) * GAP_US),
+    at: formatDuration(atUs + (index + 1) * gapUs),
   }));
-  const patient = {
+  return {
     ...data,
     workload: { ...workload, script: [...script.slice(0, -1), ...attempts] },
-    run: { until: formatDuration(atUs + (ATTEMPTS + 2) * GAP_US) },
+    run: { until: formatDuration(atUs + (ATTEMPTS + 2) * gapUs) },
   };
-  const run = runner.run(patient);
-  return run !== undefined && brokenBy(run).some(({ property }) => property === PROGRESS)
-    ? patient
-    : undefined;
 }
+
+/** Returns the time between attempts, µs: twice the longest duration in the settings of the system, its network and its clients. */
+function requiredGapUs(data: DocumentData): number {
+  const { script: _, ...clients } = (data["workload"] ?? {}) as DocumentData;
+  // Durations also occur inside ranges and distributions: `30s..60s`, `uniform(1s, 2min)`.
+  const quantities = JSON.stringify([data["cluster"], data["network"], clients]).matchAll(QUANTITY);
+  return Array.from(quantities).reduce((gapUs, [text]) => Math.max(gapUs, 2 * timeOf(text)), MIN_GAP_US);
+}
+
+const QUANTITY = /\d+(?:\.\d+)?(?:e[+-]?\d+)? *[a-zµ]+/g;
 
 /** False for a document that shows no more than that a system needs some time. */
 export function isPatient(data: DocumentData): boolean {
@@ -38,15 +57,15 @@ export function isPatient(data: DocumentData): boolean {
     ({ client }) => client === `c${String(clients)}`,
   );
   const faults = (data["faults"] ?? []) as readonly DocumentData[];
-  const healedUs = faults.reduce((end, { at, for: span }) => Math.max(end, timeOf(at) + timeOf(span)), 0);
+  const healedUs = faults.reduce((end, { at, for: span = 0 }) => Math.max(end, timeOf(at) + timeOf(span)), 0);
   const { until } = data["run"] as DocumentData;
-  const isLate = (index: number): boolean =>
-    timeOf(attempts[index]!["at"]) >= healedUs + (index + 1) * GAP_US;
+  const gapUs = requiredGapUs(data);
+  const isLate = (index: number): boolean => timeOf(attempts[index]!["at"]) >= healedUs + (index + 1) * gapUs;
   return (
     attempts.length === ATTEMPTS &&
     isLate(0) &&
     isLate(ATTEMPTS - 1) &&
-    timeOf(until) >= healedUs + (ATTEMPTS + 2) * GAP_US
+    timeOf(until) >= healedUs + (ATTEMPTS + 2) * gapUs
   );
 }
 

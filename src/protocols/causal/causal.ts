@@ -55,7 +55,8 @@ function start(options: CausalOptions, durable: Durable | undefined, ctx: Contex
   const logs = readLogs(durable, ctx);
   const state: CausalState = {
     options,
-    self: ctx.self,
+    index: ctx.index,
+    replicas: ctx.replicas,
     logs,
     early: logs.map(() => new Map()),
     durable: logs.map(({ length }) => length),
@@ -80,7 +81,7 @@ function remember(state: CausalState): void {
   for (const log of state.logs) {
     for (const { origin, number, stamp, session, id } of valuesOf(log)) {
       state.clock = Math.max(state.clock, stamp.counter);
-      if (origin === state.self) state.taken.set(session, { id, number });
+      if (origin === state.index) state.taken.set(session, { id, number });
     }
   }
 }

@@ -1,4 +1,4 @@
-import { valueText, type NodeDescription, type NodeNames } from "../../cluster/index.ts";
+import { valueText, type NodeDescription, type NodeId, type NodeNames } from "../../cluster/index.ts";
 import { valueAt } from "../../base/index.ts";
 import { describeRequest } from "../state-machines/key-value.ts";
 import type { VectorClock } from "../timestamps/vector.ts";
@@ -10,20 +10,24 @@ import { awaitedBy, firstMissing, type Missing } from "./visibility.ts";
 
 type Row = readonly [label: string, value: string];
 
+/** Returns the name of the replica at a position in the group. */
+type OriginNames = (origin: number) => string;
+
 /** Keys shown, and writes of one message in full. */
 const MOST_KEYS = 16;
 const MOST_WRITES = 3;
 
 /** A replica for the inspector: what can be read here, and what waits for what. */
 export function describe(state: CausalState, names: NodeNames): NodeDescription {
+  const origins: OriginNames = (origin) => names(state.replicas[origin]!);
   const received = state.logs.map(({ length }) => length);
   return {
     rows: [
-      ["visible", countsText(state.visible, names)],
-      ["received", countsText(received, names)],
+      ["visible", countsText(state.visible, origins)],
+      ["received", countsText(received, origins)],
       ["Lamport clock", String(state.clock)],
-      ...heldWrites(state).map((write) => heldRow(state, write, names)),
-      ...waitingRows(state, names),
+      ...heldWrites(state).map((write) => heldRow(state, write, origins)),
+      ...waitingRows(state, names, origins),
       ...keyRows(state),
     ],
   };
@@ -37,23 +41,23 @@ function heldWrites(state: CausalState): Write[] {
   });
 }
 
-function heldRow(state: CausalState, write: Write, names: NodeNames): Row {
+function heldRow(state: CausalState, write: Write, origins: OriginNames): Row {
   const missing = awaitedBy(state, write);
   return [
     `held ${describeWrite(write)}`,
-    missing === undefined ? "waits for the disk" : waitText(missing, names),
+    missing === undefined ? "waits for the disk" : waitText(missing, origins),
   ];
 }
 
-function waitingRows(state: CausalState, names: NodeNames): Row[] {
+function waitingRows(state: CausalState, names: NodeNames, origins: OriginNames): Row[] {
   return state.waiting.map(({ client, request }) => [
     `${names(client)} ${request.f} ${describeRequest(request)}`,
-    waitText(firstMissing(state, seenBy(request))!, names),
+    waitText(firstMissing(state, seenBy(request))!, origins),
   ]);
 }
 
-function waitText({ origin, number }: Missing, names: NodeNames): string {
-  return `waits for write ${number} of ${names(origin)}`;
+function waitText({ origin, number }: Missing, origins: OriginNames): string {
+  return `waits for write ${number} of ${origins(origin)}`;
 }
 
 function keyRows({ store }: CausalState): Row[] {
@@ -66,14 +70,19 @@ function keyRows({ store }: CausalState): Row[] {
 }
 
 /** One message in a few words. */
-export function describeMessage(message: CausalMessage, names: NodeNames): string {
+export function describeMessage(
+  message: CausalMessage,
+  names: NodeNames,
+  replicas: readonly NodeId[],
+): string {
+  const origins: OriginNames = (origin) => names(replicas[origin]!);
   switch (message.kind) {
     case "Writes":
       return message.writes.length > MOST_WRITES
         ? `${message.writes.length} writes`
-        : message.writes.map((write) => writeText(write, names)).join("; ");
+        : message.writes.map((write) => writeText(write, origins)).join("; ");
     case "Digest":
-      return `has ${countsText(message.received, names)}`;
+      return `has ${countsText(message.received, origins)}`;
     case "Request":
       return `${message.f} ${describeRequest(message)}`;
     case "Response":
@@ -83,13 +92,13 @@ export function describeMessage(message: CausalMessage, names: NodeNames): strin
   }
 }
 
-function writeText(write: Write, names: NodeNames): string {
-  const depends = countsText(write.dependencies, names);
-  return `${describeWrite(write)}, write ${write.number} of ${names(write.origin)}${depends === "nothing" ? "" : ` after ${depends}`}`;
+function writeText(write: Write, origins: OriginNames): string {
+  const depends = countsText(write.dependencies, origins);
+  return `${describeWrite(write)}, write ${write.number} of ${origins(write.origin)}${depends === "nothing" ? "" : ` after ${depends}`}`;
 }
 
 /** `n1 3, n3 1`: the number of writes of each. */
-function countsText(clock: VectorClock, names: NodeNames): string {
-  const counts = clock.flatMap((count, node) => (count === 0 ? [] : [`${names(node)} ${count}`]));
+function countsText(clock: VectorClock, origins: OriginNames): string {
+  const counts = clock.flatMap((count, origin) => (count === 0 ? [] : [`${origins(origin)} ${count}`]));
   return counts.length === 0 ? "nothing" : counts.join(", ");
 }

@@ -4,7 +4,6 @@ import {
   type ClientRequest,
   type Message,
   type MessageLook,
-  type NodeId,
   type Value,
 } from "../../cluster/index.ts";
 import type { LamportStamp } from "../timestamps/lamport.ts";
@@ -12,8 +11,8 @@ import type { VectorClock } from "../timestamps/vector.ts";
 
 /** One write; never changed once made, and shared by all who hold it. `origin` and `number` name it for ever. */
 export interface Write {
-  /** The replica that took it from a client. */
-  readonly origin: NodeId;
+  /** Position in the group of the replica that took it from a client. */
+  readonly origin: number;
   /** Counts the writes of its origin from 1. */
   readonly number: number;
   /** Writes that must be visible before it: a number for each replica. Earlier ones of its own origin are implied. */

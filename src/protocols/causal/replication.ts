@@ -11,7 +11,7 @@ import { apply, noteHeld, showReady } from "./visibility.ts";
 export function onWritesDurable(state: CausalState, ctx: Context): void {
   const fresh = takeDurable(state);
   showReady(state, ctx);
-  const own = fresh.filter(({ origin }) => origin === state.self);
+  const own = fresh.filter(({ origin }) => origin === state.index);
   if (own.length > 0) {
     for (const peer of ctx.peers) ctx.send<Writes>(peer, { kind: "Writes", writes: own, hasMore: false });
     answerWrites(state, ctx);
@@ -44,7 +44,7 @@ export function onWrites(state: CausalState, from: NodeId, { writes, hasMore }: 
   if (hasMore && isNew) ctx.send<Digest>(from, { kind: "Digest", received: receivedOf(state) });
 }
 
-function keepInOrder(state: CausalState, origin: NodeId, ctx: Context): void {
+function keepInOrder(state: CausalState, origin: number, ctx: Context): void {
   const early = state.early[origin]!;
   for (let number = state.logs[origin]!.length + 1; early.has(number); number++) {
     keep(state, early.get(number)!, ctx);

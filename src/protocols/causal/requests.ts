@@ -15,7 +15,7 @@ export function onRequest(state: CausalState, from: NodeId, request: ClientReque
     ctx.respond(from, { session, id, outcome: "fail", error: refusal });
   } else if (request.token === null && request.f === "write") {
     // A new session: with a token its write is the same one wherever it is sent next (see `Token`).
-    ctx.respond(from, { session, id, outcome: "redirect", leader: state.self, token: tokenOfAll(state) });
+    ctx.respond(from, { session, id, outcome: "redirect", leader: ctx.self, token: tokenOfAll(state) });
   } else if (firstMissing(state, seenBy(request)) === undefined) {
     carryOut(state, from, request, ctx);
   } else {
@@ -37,15 +37,15 @@ function answerRead(state: CausalState, client: NodeId, request: ClientRequest, 
 
 /** Makes a write of a request, unless it was made before (the `cid` of lazy replication, as far as one replica goes). */
 function take(state: CausalState, client: NodeId, request: ClientRequest, ctx: Context): void {
-  const { self, taken } = state;
+  const { index, taken } = state;
   const { session, id } = request;
   const known = taken.get(session);
   if (known !== undefined && id <= known.id) {
     const asked = { client, request, number: known.number };
-    if (id === known.id && known.number <= state.durable[self]!) answerWrite(state, asked, ctx);
+    if (id === known.id && known.number <= state.durable[index]!) answerWrite(state, asked, ctx);
     return;
   }
-  const number = state.logs[self]!.length + 1;
+  const number = state.logs[index]!.length + 1;
   const write = toWrite(state, request, number, ctx);
   state.clock = Math.max(state.clock, write.stamp.counter);
   taken.set(session, { id, number });
@@ -59,12 +59,12 @@ function take(state: CausalState, client: NodeId, request: ClientRequest, ctx: C
  * here, which holds for one that always asks this replica.
  */
 function toWrite(state: CausalState, request: ClientRequest, number: number, ctx: Context): Write {
-  const { self } = state;
+  const { index } = state;
   const { key, value, session, id } = request;
   const token = tokenOf(request);
-  const common = { origin: self, number, key, value, session, id };
+  const common = { origin: index, number, key, value, session, id };
   if (token === undefined) {
-    const stamp = { counter: tickLamport(state.clock), node: self };
+    const stamp = { counter: tickLamport(state.clock), node: index };
     return { ...common, dependencies: state.visible.slice(), stamp };
   }
   // Sessions count as nodes of their own, behind the replicas.
@@ -74,9 +74,9 @@ function toWrite(state: CausalState, request: ClientRequest, number: number, ctx
 
 /** Answers those whose writes are durable now. */
 export function answerWrites(state: CausalState, ctx: Context): void {
-  const { unanswered, self } = state;
+  const { unanswered, index } = state;
   let answered = 0;
-  while (answered < unanswered.length && unanswered[answered]!.number <= state.durable[self]!) {
+  while (answered < unanswered.length && unanswered[answered]!.number <= state.durable[index]!) {
     answerWrite(state, unanswered[answered]!, ctx);
     answered++;
   }
@@ -100,7 +100,7 @@ function wait(state: CausalState, client: NodeId, request: ClientRequest, ctx: C
   const { origin, number } = firstMissing(state, seenBy(request))!;
   ctx.note(
     "session-waits",
-    `lets ${ctx.nameOf(client)} wait: it has seen write ${number} of ${ctx.nameOf(origin)}`,
+    `lets ${ctx.nameOf(client)} wait: it has seen write ${number} of ${ctx.nameOf(ctx.replicas[origin]!)}`,
   );
 }
 
@@ -122,6 +122,6 @@ export function onPatience(state: CausalState, timer: number, ctx: Context): voi
   if (place < 0) return;
   const [{ client, request }] = state.waiting.splice(place, 1) as [CausalState["waiting"][number]];
   const { session, id } = request;
-  const leader = firstMissing(state, seenBy(request))!.origin;
+  const leader = ctx.replicas[firstMissing(state, seenBy(request))!.origin]!;
   ctx.respond(client, { session, id, outcome: "redirect", leader });
 }

@@ -4,10 +4,12 @@ import type { LamportStamp } from "../timestamps/lamport.ts";
 import type { CausalOptions } from "./options.ts";
 import type { Write } from "./messages.ts";
 
-/** The state of a replica: plain data. Arrays over replicas are indexed by node id. */
+/** The state of a replica: plain data. Arrays over replicas are indexed by position in the group, as is the origin of a write. */
 export interface CausalState {
   readonly options: CausalOptions;
-  readonly self: NodeId;
+  /** Position of this replica in `replicas`. */
+  readonly index: number;
+  readonly replicas: readonly NodeId[];
   /** By origin: its writes without a gap; number k stands at place k − 1. */
   readonly logs: readonly AppendList<Write>[];
   /** By origin: writes that overtook an earlier one on the way, by number. Gone after a crash. */

@@ -1,5 +1,5 @@
 import { createAppendList, pushTo, valueAt, type AppendList } from "../../base/index.ts";
-import type { Context, Durable, NodeId } from "../../cluster/index.ts";
+import type { Context, Durable } from "../../cluster/index.ts";
 import type { Write } from "./messages.ts";
 import type { CausalState } from "./state.ts";
 
@@ -36,11 +36,11 @@ export function takeDurable(state: CausalState): Write[] {
 /** The logs that a disk holds, by origin; empty ones where it holds none. */
 export function readLogs(durable: Durable | undefined, ctx: Context): AppendList<Write>[] {
   return ctx.replicas.map(
-    (origin) =>
+    (_node, origin) =>
       (durable?.files[fileOf(origin, ctx)] as AppendList<Write> | undefined) ?? createAppendList<Write>(),
   );
 }
 
-function fileOf(origin: NodeId, ctx: Context): string {
-  return `writes of ${ctx.nameOf(origin)}`;
+function fileOf(origin: number, ctx: Context): string {
+  return `writes of ${ctx.nameOf(ctx.replicas[origin]!)}`;
 }

@@ -39,9 +39,13 @@ export function tokenOfAll({ visible, clock }: CausalState): Value {
 }
 
 /** For a session that has made write `number` of this replica, and saw nothing new by it. */
-export function tokenAfterWrite({ self, clock }: CausalState, request: ClientRequest, number: number): Value {
+export function tokenAfterWrite(
+  { index, clock }: CausalState,
+  request: ClientRequest,
+  number: number,
+): Value {
   const seen = seenBy(request).slice();
-  while (seen.length <= self) seen.push(0);
-  seen[self] = number;
+  while (seen.length <= index) seen.push(0);
+  seen[index] = number;
   return { seen, clock } satisfies Token;
 }

@@ -1,5 +1,5 @@
 import { valueAt } from "../../base/index.ts";
-import type { Context, NodeId } from "../../cluster/index.ts";
+import type { Context } from "../../cluster/index.ts";
 import { describeWrite } from "./describe-write.ts";
 import { compareLamport } from "../timestamps/lamport.ts";
 import { entryOf, includes, type VectorClock } from "../timestamps/vector.ts";
@@ -8,7 +8,7 @@ import type { CausalState } from "./state.ts";
 
 /** A write that is not visible: number `number` of `origin`. */
 export interface Missing {
-  readonly origin: NodeId;
+  readonly origin: number;
   readonly number: number;
 }
 
@@ -26,7 +26,7 @@ export function showReady(state: CausalState, ctx?: Context): void {
   }
 }
 
-function showNext(state: CausalState, origin: NodeId, ctx: Context | undefined): boolean {
+function showNext(state: CausalState, origin: number, ctx: Context | undefined): boolean {
   const place = state.visible[origin]!;
   if (place >= state.durable[origin]!) return false;
   const write = valueAt(state.logs[origin]!, place)!;
@@ -51,7 +51,7 @@ export function apply(state: CausalState, write: Write, ctx?: Context): void {
   if (ctx === undefined || held === undefined || state.options.conflicts !== "lww") return;
   if (isOver && held.stamp !== stamp) ctx.noteDiscard(key, value, held.value);
   // A write of this replica may lose to one that was here too late to be seen before it.
-  else if (held.stamp.node === state.self && stamp.node !== state.self)
+  else if (held.stamp.node === state.index && stamp.node !== state.index)
     ctx.noteDiscard(key, held.value, value);
 }
 
@@ -82,5 +82,8 @@ export function noteHeld(state: CausalState, write: Write, ctx: Context): void {
   const missing = awaitedBy(state, write);
   if (missing === undefined) return;
   const { origin, number } = missing;
-  ctx.note("held", `holds ${describeWrite(write)} back: write ${number} of ${ctx.nameOf(origin)} is missing`);
+  ctx.note(
+    "held",
+    `holds ${describeWrite(write)} back: write ${number} of ${ctx.nameOf(ctx.replicas[origin]!)} is missing`,
+  );
 }

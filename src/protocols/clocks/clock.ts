@@ -1,4 +1,3 @@
-import type { NodeId } from "../../cluster/index.ts";
 import { compareHybrid, receiveHybrid, tickHybrid, type HybridStamp } from "../timestamps/hybrid.ts";
 import { compareLamport, receiveLamport, tickLamport, type LamportStamp } from "../timestamps/lamport.ts";
 import { compareVector, increment, merge, type Causality, type VectorClock } from "../timestamps/vector.ts";
@@ -11,7 +10,8 @@ export type Stamp = number | LamportStamp | VectorClock | HybridStamp;
 
 /** The place and time of an event: its node, and the reading of the node's physical clock. */
 export interface Place {
-  readonly node: NodeId;
+  /** Position in the group. */
+  readonly node: number;
   readonly physicalUs: number;
 }
 

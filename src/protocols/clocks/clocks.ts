@@ -65,10 +65,11 @@ export const clocks: Program<ClocksState, Tell, ClocksOptions> = {
 
 function start(options: ClocksOptions, ctx: Context): ClocksState {
   const physicalUs = ctx.localTime();
-  const stamp = CLOCKS[options.clock].start({ node: ctx.self, physicalUs });
+  const stamp = CLOCKS[options.clock].start({ node: ctx.index, physicalUs });
   ctx.setTimer("act", ctx.drawUs(options.wait));
   return {
     options,
+    replicas: ctx.replicas,
     events: 0,
     stamp,
     previous: stamp,
@@ -88,7 +89,7 @@ function onAct(state: ClocksState, ctx: Context): void {
   const { options } = state;
   const clock = CLOCKS[options.clock];
   const physicalUs = ctx.localTime();
-  happen(state, clock.tick(state.stamp, { node: ctx.self, physicalUs }), state.past, physicalUs, ctx);
+  happen(state, clock.tick(state.stamp, { node: ctx.index, physicalUs }), state.past, physicalUs, ctx);
   const isSend = ctx.random() < options.sends;
   const peer = ctx.peers[Math.floor(ctx.random() * ctx.peers.length)];
   if (isSend && peer !== undefined) {
@@ -103,7 +104,7 @@ function onTell(state: ClocksState, from: NodeId, message: Tell, ctx: Context): 
   const clock = CLOCKS[state.options.clock];
   const physicalUs = ctx.localTime();
   if (state.events > 0) compareWithLast(state, clock, from, message, ctx);
-  const stamp = clock.receive(state.stamp, message.stamp, { node: ctx.self, physicalUs });
+  const stamp = clock.receive(state.stamp, message.stamp, { node: ctx.index, physicalUs });
   happen(state, stamp, merge(state.past, message.past), physicalUs, ctx);
   state.received = message.stamp;
   state.from = from;
@@ -126,7 +127,7 @@ function happen(
   state.previous = state.stamp;
   state.stamp = stamp;
   state.received = null;
-  state.past = increment(before, ctx.self);
+  state.past = increment(before, ctx.index);
   state.physicalUs = physicalUs;
   state.greatestUs = Math.max(state.greatestUs, physicalUs);
   if (ctx.traced) {
@@ -142,7 +143,7 @@ function compareWithLast(state: ClocksState, clock: Clock, from: NodeId, sent: T
   const isOrdered = order === "before" || order === "after";
   if (isOrdered) state.ordered++;
   else state.unordered++;
-  const pair = `event ${state.events} (${clock.text(state.stamp)}) and event ${entryOf(sent.past, from)} of ${ctx.nameOf(from)} (${clock.text(sent.stamp)})`;
+  const pair = `event ${state.events} (${clock.text(state.stamp)}) and event ${entryOf(sent.past, ctx.replicas.indexOf(from))} of ${ctx.nameOf(from)} (${clock.text(sent.stamp)})`;
   if (isOrdered) ctx.note("ordered", `${pair} are concurrent, and stamped one ${order} the other`);
   else ctx.note("concurrent", `${pair} are concurrent, and their stamps say so`);
 }

@@ -16,7 +16,10 @@ export function describe(state: ClocksState, names: NodeNames): NodeDescription 
       ["physical clock", millisecondsText(state.physicalUs)],
       ["events", String(state.events)],
       ["last event", state.events === 0 ? "none yet" : what],
-      ["its causal past", past.map((count, node) => `${names(node)} ${count}`).join(", ") || "nothing"],
+      [
+        "its causal past",
+        past.map((count, index) => `${names(state.replicas[index]!)} ${count}`).join(", ") || "nothing",
+      ],
       ["concurrent pairs met", String(ordered + unordered)],
       ["of these, stamped in order", String(ordered)],
       ["received before sent", String(backwards)],

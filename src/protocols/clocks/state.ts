@@ -11,6 +11,8 @@ export interface ClocksOptions {
 /** The state of a node: plain data. */
 export interface ClocksState {
   readonly options: ClocksOptions;
+  /** The group. Vector clocks are indexed by position in it. */
+  readonly replicas: readonly NodeId[];
   /** Events so far. */
   events: number;
   /** The stamp of the last event: the node's clock. */

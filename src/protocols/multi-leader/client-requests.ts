@@ -38,7 +38,7 @@ function update(state: MultiLeaderState, from: NodeId, request: ClientRequest, c
   }
   let stamp: Stamp | undefined;
   const prepared = typeOf(state).prepare(contentOf(state, key), request, {
-    node: state.self,
+    node: ctx.index,
     count: state.count + 1,
     stamp: () => (stamp = stampNow(state, ctx)),
   });

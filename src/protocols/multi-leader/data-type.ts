@@ -30,7 +30,7 @@ export interface Prepared<Effect> {
   readonly answer?: Value;
 }
 
-/** The replica that made an update, and the update's number among its own, from 1. */
+/** The position in its group of the replica that made an update, and the update's number among its own, from 1. */
 export interface Origin {
   readonly node: number;
   readonly count: number;

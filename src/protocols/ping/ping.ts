@@ -21,7 +21,7 @@ export const ping: Program<PingState, Ping, z.output<typeof pingOptions>> = {
   messages: { Ping: { family: "other" } },
   timers: ["pass-on"],
   init({ wait }, ctx) {
-    if (ctx.self === ctx.replicas[0]) ctx.setTimer("pass-on", wait);
+    if (ctx.index === 0) ctx.setTimer("pass-on", wait);
     return { waitUs: wait, received: 0 };
   },
   onMessage(state, _from, _message, ctx) {
@@ -29,7 +29,7 @@ export const ping: Program<PingState, Ping, z.output<typeof pingOptions>> = {
     ctx.setTimer("pass-on", state.waitUs);
   },
   onTimer(_state, _name, ctx) {
-    ctx.send(ctx.replicas[(ctx.self + 1) % ctx.replicas.length]!, { kind: "Ping" });
+    ctx.send(ctx.replicas[(ctx.index + 1) % ctx.replicas.length]!, { kind: "Ping" });
   },
   onRestart: (_durable, _ctx, { wait }) => ({ waitUs: wait, received: 0 }),
   notes: [],

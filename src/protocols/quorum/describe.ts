@@ -49,7 +49,8 @@ function keyRows(state: QuorumState, names: NodeNames): Row[] {
 
 /** The value and what orders it: its clock's time and its coordinator, or all that it has seen of each coordinator. */
 function copyText(copy: Copy, { options, placement }: QuorumState, names: NodeNames): string {
-  const nameOf = (coordinator: number): string => names(coordinator % placement.nodes.length);
+  const nameOf = (coordinator: number): string =>
+    names(placement.nodes[coordinator % placement.nodes.length]!);
   const { time, coordinator } = newestOf(copy);
   if (options.versions === "vector") {
     const seen = copy.seen.flatMap((count, other) => (count === 0 ? [] : `${nameOf(other)}:${count}`));

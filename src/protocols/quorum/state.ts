@@ -100,5 +100,5 @@ export function countOf(operation: number): number {
 
 /** Its name in versions: another one after each restart, for a restart loses what was in memory only. */
 export function coordinatorName({ self, incarnation, placement }: QuorumState): number {
-  return self + incarnation * placement.nodes.length;
+  return placement.nodes.indexOf(self) + incarnation * placement.nodes.length;
 }

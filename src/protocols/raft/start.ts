@@ -15,7 +15,7 @@ import { resetElectionTimer } from "./timers.ts";
 /** A disk's contents before the start, as the options give them: entries of term 1, and the vote for the initial leader. */
 export function formatDisk(options: RaftOptions, ctx: Context): Durable {
   const leader = initialLeaderOf(options, ctx);
-  const length = options.initialLog[ctx.self] ?? 0;
+  const length = options.initialLog[ctx.index] ?? 0;
   const isPastTerm1 = leader !== NOBODY || options.initialLog.some((other) => other > 0);
   const vote: StoredVote = { currentTerm: isPastTerm1 ? 1 : 0, votedFor: leader };
   const entry: Entry = { term: 1, command: null, client: NOBODY };

@@ -40,7 +40,8 @@ export interface Info {
 
 export interface InfoReply {
   readonly kind: "InfoReply";
-  readonly isPrimary: boolean;
+  /** The node that the sender replicates; the sender itself if it is a primary. */
+  readonly primary: NodeId;
   readonly offset: number;
 }
 

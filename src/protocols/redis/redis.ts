@@ -85,7 +85,7 @@ function onMessage(state: RedisState, from: NodeId, message: RedisMessage, ctx: 
     case "Info":
       ctx.send<InfoReply>(from, {
         kind: "InfoReply",
-        isPrimary: isPrimary(state),
+        primary: state.primary,
         offset: state.log.length,
       });
       return;
@@ -139,7 +139,7 @@ export function describeMessage(message: RedisMessage, names: NodeNames): string
     case "Commands":
       return `${message.commands.length} after ${message.from}`;
     case "InfoReply":
-      return `${message.isPrimary ? "primary" : "replica"}, ${message.offset} writes`;
+      return `primary is ${names(message.primary)}, ${message.offset} writes`;
     case "ReplicaOf":
       return `copy ${names(message.primary)}, configuration ${message.epoch}`;
     case "Ping":

@@ -25,9 +25,12 @@ export function sendSync({ primary, history, log }: RedisState, ctx: Context): v
   ctx.send<Sync>(primary, { kind: "Sync", history, offset: log.length });
 }
 
-/** A replica of the same history gets what it lacks; any other one gets everything. */
+/**
+ * A replica of the same history gets what it lacks; any other one gets everything. Replication can be chained: a demoted primary
+ * keeps serving its replicas once it has synchronized with the new primary.
+ */
 export function onSync(state: RedisState, from: NodeId, { history, offset }: Sync, ctx: Context): void {
-  if (!isPrimary(state)) return;
+  if (!isPrimary(state) && !state.isLinked) return;
   hearCopy(state, from, offset, ctx);
   const { log, before } = state;
   const goesOn =
@@ -51,12 +54,8 @@ function hearCopy({ copies }: RedisState, node: NodeId, offset: number, ctx: Con
   else Object.assign(known, { offset, heardUs });
 }
 
-export function onCommands(
-  state: RedisState,
-  from: NodeId,
-  { history, follows, from: start, commands }: Commands,
-  ctx: Context,
-): void {
+export function onCommands(state: RedisState, from: NodeId, message: Commands, ctx: Context): void {
+  const { history, follows, from: start, commands } = message;
   if (from !== state.primary || isPrimary(state)) return;
   if (follows === 0) forget(state, ctx);
   else if (follows !== state.history) return;
@@ -64,7 +63,10 @@ export function onCommands(
     sendSync(state, ctx);
     return;
   }
+  const isNew = history !== state.history || start + commands.length > state.log.length;
+  if (isNew) for (const { node } of state.copies) ctx.send(node, message);
   state.history = history;
+  state.isLinked = true;
   const answer: Outcome = { outcome: "ok", value: null };
   for (const command of commands.slice(state.log.length - start)) carryOut(state, command, answer);
 }
@@ -76,6 +78,7 @@ function forget(state: RedisState, ctx: Context): void {
     ctx.note("discards", `discards its ${length} writes for those of ${ctx.nameOf(state.primary)}`, length);
   state.log = createAppendList();
   state.data = createKeyValue();
+  state.before = { history: 0, offset: 0 };
 }
 
 /** Replicas that have acknowledged something within the greatest lag. */
@@ -90,6 +93,7 @@ export function onReplicaOf(state: RedisState, { primary, epoch }: ReplicaOf, ct
   if (primary === state.primary) return;
   state.primary = primary;
   state.copies = [];
+  state.isLinked = false;
   if (isPrimary(state)) {
     state.before = { history: state.history, offset: state.log.length };
     state.history = drawHistory(ctx);

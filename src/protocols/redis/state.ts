@@ -18,7 +18,9 @@ export interface RedisState {
   /** Every write that was carried out, in order. Their number is the offset. */
   log: AppendList<ClientRequest>;
   data: KeyValue;
-  /** Of a primary: the replicas that copy it, in the order of their first request. */
+  /** Whether this replica has received data from its current primary. Only then does it serve replicas of its own. */
+  isLinked: boolean;
+  /** The replicas that copy this node, in the order of their first request. */
   copies: Copy[];
 }
 
@@ -41,6 +43,7 @@ export function createRedisState(options: RedisOptions, ctx: Context): RedisStat
     before: { history: 0, offset: 0 },
     log: createAppendList(),
     data: createKeyValue(),
+    isLinked: false,
     copies: [],
   };
 }

@@ -107,7 +107,7 @@ function takeStep(state: SentinelState, failover: Failover, nowUs: number, ctx: 
       failover.step = "wait";
       return;
     case "wait":
-      if (watchedNode(state, failover.replica)!.isPrimary) finish(state, failover, ctx);
+      if (watchedNode(state, failover.replica)!.primary === failover.replica) finish(state, failover, ctx);
       else if (nowUs - startedUs > state.options.failoverTimeoutUs) giveUp(state, ctx);
   }
 }
@@ -153,12 +153,12 @@ export function onHello(state: SentinelState, hello: Hello, ctx: Context): void 
   ctx.note("leader-heard", `hears of ${ctx.nameOf(hello.primary)}`, hello.configuration);
 }
 
-function adopt(state: SentinelState, primary: NodeId, configuration: number, ctx: Context): void {
+export function adopt(state: SentinelState, primary: NodeId, configuration: number, ctx: Context): void {
   state.primary = primary;
   state.configuration = configuration;
   state.failover = undefined;
   for (const one of state.watched) {
-    one.isPrimary = one.node === primary;
+    one.primary = primary;
     one.roleSinceUs = ctx.localTime();
     one.reportedUs = -1;
   }

@@ -34,8 +34,9 @@ export interface Watched {
   askedUs: number;
   /** When its last report came; −1 before the first. */
   reportedUs: number;
-  isPrimary: boolean;
-  /** When it first reported the role that it has. */
+  /** The primary that it last reported; the node itself if it is a primary. */
+  primary: NodeId;
+  /** When it first reported that primary. */
   roleSinceUs: number;
   offset: number;
 }
@@ -66,7 +67,7 @@ export function createSentinelState(options: SentinelOptions, ctx: Context): Sen
   return {
     options,
     self: ctx.self,
-    watched: nodes.map((node, index) => ({
+    watched: nodes.map((node) => ({
       node,
       pingedUs: nowUs,
       pendingSinceUs: -1,
@@ -74,7 +75,7 @@ export function createSentinelState(options: SentinelOptions, ctx: Context): Sen
       isDown: false,
       askedUs: -Infinity,
       reportedUs: -1,
-      isPrimary: index === 0,
+      primary: nodes[0]!,
       roleSinceUs: nowUs,
       offset: 0,
     })),

@@ -1,5 +1,6 @@
 import type { Context, NodeId } from "../../cluster/index.ts";
 import type { Info, InfoReply, Ping, ReplicaOf } from "../redis/messages.ts";
+import { adopt } from "./failover.ts";
 import { isPrimaryDown, watchedNode, type SentinelState, type Watched } from "./state.ts";
 
 /** Intervals of sentinel.c, µs. */
@@ -63,14 +64,21 @@ export function onReport(state: SentinelState, from: NodeId, report: InfoReply, 
   const nowUs = ctx.localTime();
   one.reportedUs = nowUs;
   one.offset = report.offset;
-  if (report.isPrimary !== one.isPrimary) {
-    one.isPrimary = report.isPrimary;
+  if (report.primary !== one.primary) {
+    one.primary = report.primary;
     one.roleSinceUs = nowUs;
   }
-  const isAstray = one.isPrimary && from !== state.primary && state.failover === undefined;
-  if (!isAstray || nowUs - one.roleSinceUs <= PATIENCE_US || isPrimaryDown(state)) return;
-  const name = ctx.nameOf(from);
-  ctx.note("demoted", `makes ${name} a replica: it still called itself primary`);
+  if (report.primary === state.primary || state.failover !== undefined) return;
+  if (from === state.primary) {
+    // Before it knows of any failover, a sentinel takes the primary from the store, which need not be the first node.
+    if (state.configuration === 0) adopt(state, report.primary, 0, ctx);
+    return;
+  }
+  // `+convert-to-slave` and `+fix-slave-config` in sentinel.c.
+  const isPrimary = report.primary === from;
+  const waitUs = isPrimary ? PATIENCE_US : state.options.failoverTimeoutUs;
+  if (nowUs - one.roleSinceUs <= waitUs || isPrimaryDown(state)) return;
+  if (isPrimary) ctx.note("demoted", `makes ${ctx.nameOf(from)} a replica: it still called itself primary`);
   ctx.send<ReplicaOf>(from, {
     kind: "ReplicaOf",
     primary: state.primary,

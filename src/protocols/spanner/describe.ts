@@ -55,7 +55,7 @@ function lockRows(state: SpannerState, names: NodeNames): Row[] {
 
 /** `n1@105200`: who coordinates it, and when it began on that clock. */
 function idText(state: SpannerState, id: number, names: NodeNames): string {
-  return `${names(coordinatorOf(state, id))}@${Math.floor(id / state.nodes)}`;
+  return `${names(coordinatorOf(state, id))}@${Math.floor(id / state.replicas.length)}`;
 }
 
 export function describeMessage(message: AnyMessage): string {

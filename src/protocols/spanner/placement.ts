@@ -2,21 +2,21 @@ import { hashText } from "../../base/index.ts";
 import type { NodeId } from "../../cluster/index.ts";
 import type { SpannerState } from "./state.ts";
 
-/** The node that holds a key. Replicas are the first nodes, so a place among them is an id. */
-export function shardOf({ options, nodes }: SpannerState, key: string): NodeId {
-  if (options.placement === "hash") return hashText(key) % nodes;
-  return key === "" ? 0 : key.charCodeAt(key.length - 1) % nodes;
+/** The node that holds a key. */
+export function shardOf({ options, replicas }: SpannerState, key: string): NodeId {
+  if (options.placement === "hash") return replicas[hashText(key) % replicas.length]!;
+  return replicas[key === "" ? 0 : key.charCodeAt(key.length - 1) % replicas.length]!;
 }
 
 /** The coordinator of a transaction: the last digits of its id name it. */
-export function coordinatorOf({ nodes }: SpannerState, id: number): NodeId {
-  return ((id % nodes) + nodes) % nodes;
+export function coordinatorOf({ replicas }: SpannerState, id: number): NodeId {
+  return replicas.at(id % replicas.length)!;
 }
 
 /** Ids rise with the clock of their node, and no two are the same, however clocks are stepped while it runs. */
 export function nextId(state: SpannerState, localUs: number): number {
   state.lastBase = Math.max(state.lastBase + 1, localUs);
-  return state.lastBase * state.nodes + state.self;
+  return state.lastBase * state.replicas.length + state.index;
 }
 
 /** The keys of each shard, shards in the order in which they come up. */

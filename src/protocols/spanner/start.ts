@@ -16,7 +16,8 @@ export function start(options: SpannerOptions, ctx: Context): SpannerState {
   return {
     options,
     self: ctx.self,
-    nodes: ctx.replicas.length,
+    index: ctx.index,
+    replicas: ctx.replicas,
     shard: {
       versions: new PersistentMap(),
       locks: createLockTable(),
@@ -120,5 +121,5 @@ function finishAgain(state: SpannerState, id: number): void {
 
 /** However this node's clock was stepped meanwhile, its ids go on rising. */
 function noteId(state: SpannerState, id: number): void {
-  state.lastBase = Math.max(state.lastBase, Math.floor(id / state.nodes));
+  state.lastBase = Math.max(state.lastBase, Math.floor(id / state.replicas.length));
 }

@@ -10,7 +10,9 @@ import type { SpannerOptions } from "./options.ts";
 export interface SpannerState {
   readonly options: SpannerOptions;
   readonly self: NodeId;
-  readonly nodes: number;
+  /** Position of this node in `replicas`. */
+  readonly index: number;
+  readonly replicas: readonly NodeId[];
   readonly shard: Shard;
   /** Read-write transactions that this node coordinates, by id, oldest first. */
   readonly coordinated: Map<number, Coordinated>;

@@ -1,7 +1,7 @@
 /**
  * Vector clocks (Fidge, ACSC 1988; Mattern, Parallel and Distributed Algorithms 1989).
  *
- * A dense array by node id: entry n counts the events of node n in the causal past of whoever holds it. An entry past
+ * A dense array by node number: entry n counts the events of node n in the causal past of whoever holds it. An entry past
  * the end is 0, so `[]` is the clock before everything, and clocks of different lengths may be compared. A clock is a
  * value: functions return a new one and change none, so one can be sent, stored and shown as it is.
  *

@@ -79,7 +79,10 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
     servers.all.reduce((sum, { inFlight }) => sum + inFlight, 0),
     servers.alive.length,
   ],
-  assumptions: ["A balancer takes any number of requests, unless it has a rate limit."],
+  assumptions: [
+    "A balancer takes any number of requests, unless it has a rate limit.",
+    "A balancer follows the redirect of a store to its leader.",
+  ],
 };
 
 function total(says: string): Measure {

@@ -14,6 +14,7 @@ export interface Pending {
   /** The place of the node that works on it, or that it is to be sent to again; -1 while it has none. */
   server: number;
   retries: number;
+  redirects: number;
   /** Places of the nodes at which it has failed. */
   failedAt: readonly number[];
   /** One of them may have carried it out. */
@@ -42,6 +43,7 @@ export function addPending(
     id: 0,
     server: -1,
     retries: 0,
+    redirects: 0,
     failedAt: NOWHERE,
     isUncertain: false,
     waits: undefined,

@@ -106,12 +106,12 @@ export function sendCheck(state: BalancerState, server: number, ctx: Context): v
   sendTo(state, addPending(state, undefined, request, ctx), server, ctx);
 }
 
-function sendTo(state: BalancerState, place: number, server: number, ctx: Context): void {
+function sendTo(state: BalancerState, place: number, server: number, ctx: Context, id = ++state.sent): void {
   const pending = state.pending[place]!;
   const { attempt, tenant, priority, token, deadlineUs } = pending.request;
   const { node } = state.servers.all[server]!;
   pending.server = server;
-  pending.id = ++state.sent;
+  pending.id = id;
   if (pending.client !== undefined) state.servers.all[server]!.inFlight++;
   const session = sessionAt(ctx.self, 0, place);
   const request = createRequest(session, pending.id, attempt, pending.request);
@@ -136,6 +136,7 @@ export function onResponse(state: BalancerState, reply: ClientReply, ctx: Contex
     onChecked(state, server, reply.error !== "refused", ctx);
     return;
   }
+  if (reply.outcome === "redirect" && followRedirect(state, place, reply, ctx)) return;
   const failure = failureOf(reply);
   if (failure !== undefined) {
     if (reply.outcome === "info") pending.isUncertain = true;
@@ -148,6 +149,24 @@ export function onResponse(state: BalancerState, reply: ClientReply, ctx: Contex
   const isUnknown = pending.isUncertain && reply.outcome === "fail";
   addAnswer(pending.time, ctx.monotonicTime() - pending.toldUs, reply.spent);
   answer(client, pending.request, isUnknown ? { ...reply, outcome: "info" } : reply, ctx, pending.time);
+}
+
+/**
+ * Sends a redirected request to the leader that the response names, because the caller can reach that node only through the balancer.
+ * The request keeps its id, so that the store executes it at most once.
+ *
+ * @returns False if there is no such leader, it has no free connection, or the request has been redirected once per node.
+ */
+function followRedirect(state: BalancerState, place: number, { leader }: ClientReply, ctx: Context): boolean {
+  const pending = state.pending[place]!;
+  const { all } = state.servers;
+  const server = all.findIndex(({ node }) => node === leader);
+  if (server < 0 || server === pending.server || isFull(state, server) || pending.redirects === all.length)
+    return false;
+  pending.redirects++;
+  all[pending.server]!.inFlight--;
+  sendTo(state, place, server, ctx, pending.id);
+  return true;
 }
 
 /** An answer that speaks of the node rather than of the request. */

@@ -70,6 +70,6 @@ describe("a message reads as", () => {
     ],
     [{ kind: "ContentsReply", version: 7 }, "has version 7"],
   ])("%j", (message, words) => {
-    expect(multiLeader.describeMessage!(message as never, names)).toBe(words);
+    expect(multiLeader.describeMessage!(message as never, names, [0, 1, 2])).toBe(words);
   });
 });

@@ -18,7 +18,7 @@ describe("what a person reads", () => {
       write(9, 1, 7),
       { kind: "Response", session: 9, id: 1, outcome: "redirect", leader: 2 } as const,
     ];
-    expect(messages.map((message) => raft.describeMessage!(message, names))).toEqual([
+    expect(messages.map((message) => raft.describeMessage!(message, names, [0, 1, 2]))).toEqual([
       "term 3, heartbeat, after 6/2, commit 0",
       "term 3, entry 7, after 6/2, commit 5",
       "term 3, entries 7–8, after 6/2, commit 0",

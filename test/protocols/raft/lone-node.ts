@@ -111,6 +111,7 @@ export class LoneNode {
     const disk = this.#disk;
     return {
       self: 0,
+      index: 0,
       replicas,
       peers: replicas.slice(1),
       resolve: () => [],

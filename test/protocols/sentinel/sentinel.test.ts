@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import type { RedisState } from "../../../src/protocols/redis/state.ts";
 import type { Run } from "../../../src/scenario/index.ts";
 import { createRun } from "../../../src/scenario/index.ts";
 import { open } from "../../scenario/open.ts";
@@ -96,5 +97,54 @@ describe("Sentinels", () => {
   it("choose the replica with most data", () => {
     const faults = "[{ at: 1s, isolate: store2, for: 3500ms }, { at: 4s, crash: store1 }]";
     expect(rolesOf(runOf(faults, { store: "nodes: 3" }))).toEqual(["down", "replica", "primary"]);
+  });
+});
+
+describe("a store with three nodes", () => {
+  const resultOf = (faults: string, store = "", sentinel = "") => {
+    const run = createRun(
+      open(`
+lightcone: 1
+title: Chained replication
+services:
+  store: { program: redis, nodes: 3, options: { ${store} } }
+  sentinel: { program: sentinel, options: { downAfter: 1s, ${sentinel} } }
+clients:
+  app: { calls: store, target: store1, script: [{ at: 3s, client: app1, write: [x, 1] }, { at: 40s, client: app1, write: [y, 2] }] }
+faults: ${faults}
+checks: [convergence]
+metrics: [lost-updates]
+run: { until: 50s }
+`),
+    );
+    run.advance();
+    const stores = run.cluster.nodes.slice(0, 3).map(({ state }) => state as RedisState);
+    return {
+      data: stores.map(({ data }) => Object.fromEntries(data)),
+      primaries: stores.map(({ primary }) => run.cluster.nameOf(primary)),
+      lost: run.result().metrics["lost-updates"],
+    };
+  };
+  const partition = "[{ at: 2s, partition: [[store1, store2], [store3, sentinel]], for: 8s }]";
+
+  it("replicates through a demoted primary to the replica that was partitioned with it", () => {
+    expect(resultOf(partition)).toEqual({
+      data: [{ y: 2 }, { y: 2 }, { y: 2 }],
+      primaries: ["store3", "store1", "store3"],
+      lost: 1,
+    });
+  });
+
+  it("has that replica pointed at the new primary after the failover timeout", () => {
+    expect(resultOf(partition, "", "failoverTimeout: 10s").primaries).toEqual(["store3", "store3", "store3"]);
+  });
+
+  it("keeps an initial primary that is not its first node, and fails over from it", () => {
+    expect(resultOf("[]", "primary: store2").primaries).toEqual(["store2", "store2", "store2"]);
+    expect(resultOf("[{ at: 20s, pause: store2, for: 5s }]", "primary: store2").primaries).toEqual([
+      "store1",
+      "store1",
+      "store1",
+    ]);
   });
 });

@@ -11,7 +11,7 @@ export const causalOrder: Invariant<CausalState, Ghost> = {
   name: "causal-order",
   says: "Where a write is visible, so is everything that it depends on.",
   source: "Ladin et al., TOCS 1992; Lloyd et al., SOSP 2011, §3",
-  ghost: (nodes) => Array.from({ length: nodes }, () => new Array<number>(nodes).fill(0)),
+  ghost: (nodes, replicas) => Array.from({ length: nodes }, () => new Array<number>(replicas).fill(0)),
   check(ghost, state, node, names) {
     const seen = ghost[node]!;
     for (let origin = 0; origin < state.logs.length; origin++) {
@@ -19,7 +19,7 @@ export const causalOrder: Invariant<CausalState, Ghost> = {
         const write = valueAt(state.logs[origin]!, seen[origin]!++)!;
         const missing = firstMissing(state, write.dependencies);
         if (missing === undefined) continue;
-        return `${names(node)} shows ${describeWrite(write)} of ${names(origin)} without write ${missing.number} of ${names(missing.origin)}, which it depends on`;
+        return `${names(node)} shows ${describeWrite(write)} of ${names(state.replicas[origin]!)} without write ${missing.number} of ${names(state.replicas[missing.origin]!)}, which it depends on`;
       }
     }
     return undefined;

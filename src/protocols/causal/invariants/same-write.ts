@@ -14,9 +14,9 @@ export const sameWrite: Invariant<CausalState, Ghost> = {
   name: "same-write",
   says: "Wherever a write of a replica is on disk under a number, it is the same write.",
   source: "Ladin et al., TOCS 1992: a timestamp names one update",
-  ghost: (nodes) => ({
-    first: Array.from({ length: nodes }, () => createAppendList<Write>()),
-    seen: Array.from({ length: nodes }, () => new Array<number>(nodes).fill(0)),
+  ghost: (nodes, replicas) => ({
+    first: Array.from({ length: replicas }, () => createAppendList<Write>()),
+    seen: Array.from({ length: nodes }, () => new Array<number>(replicas).fill(0)),
   }),
   check({ first, seen }, state, node, names) {
     for (let origin = 0; origin < state.logs.length; origin++) {
@@ -26,7 +26,7 @@ export const sameWrite: Invariant<CausalState, Ghost> = {
         const other = valueAt(first[origin]!, place);
         if (other === undefined) pushTo(first[origin]!, write);
         else if (other.session !== write.session || other.id !== write.id)
-          return `${names(node)} has another write ${write.number} of ${names(origin)} than was there before`;
+          return `${names(node)} has another write ${write.number} of ${names(state.replicas[origin]!)} than was there before`;
       }
     }
     return undefined;

@@ -1,0 +1,31 @@
+import { expect, it } from "vitest";
+import { TrialRunner } from "../../../src/experiments/index.ts";
+import { PROGRESS_CLAIM, progressBy } from "../../../src/experiments/fuzz/properties.ts";
+import { confirmStuck, isPatient } from "../../../src/experiments/fuzz/stuck.ts";
+
+/** A trial in which one write must succeed after the first node has crashed and restarted. */
+const trial = (cluster: object, outage: object = { for: "500ms" }) => ({
+  lightcone: 1,
+  title: "T",
+  cluster,
+  workload: { clients: 1, script: [{ at: "2s", client: "c1", write: ["x", 1] }] },
+  faults: [{ at: "1s", crash: "n1", ...outage }],
+  run: { until: "3s" },
+  claims: [{ say: PROGRESS_CLAIM, expect: progressBy("c1") }],
+});
+
+it.each([
+  ["raft", { electionTimeout: "60s..120s", heartbeat: "5s" }],
+  ["multi-paxos", { timeout: "2min..4min", heartbeat: "5s" }],
+  ["primary-backup", { failoverTimeout: "90s", heartbeat: "5s" }],
+])("waits for the long timeouts of %s", (program, options) => {
+  expect(confirmStuck(trial({ program, options }), new TrialRunner())).toBeUndefined();
+});
+
+it("reports a system that never recovers, after 14 times twice its longest timeout", () => {
+  const cluster = { program: "raft", nodes: 2, options: { electionTimeout: "30s..60s", heartbeat: "5s" } };
+  const stuck = confirmStuck(trial(cluster, {}), new TrialRunner())!;
+  expect(stuck["run"]).toEqual({ until: `${2 + 14 * 120}s` });
+  expect(isPatient(stuck)).toBe(true);
+  expect(isPatient({ ...stuck, network: { latency: "5min" } })).toBe(false);
+});
