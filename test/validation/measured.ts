@@ -1,11 +1,11 @@
 import { inFirstTerm, inSecondTerm, withPreVote } from "./etcd-failovers.ts";
-import { inBrief, metric, within, type Figure, type Published } from "./published.ts";
+import { metric, within, type Figure, type Published } from "./published.ts";
 import { distance, mean, quantile } from "./statistics.ts";
 
 /** Running systems, each with the sweep that must behave like it: over the whole distribution, not its mean alone. */
-export const measured = inBrief([
+export const measured: readonly Published[] = [
   etcdFailover(false, [...inFirstTerm, ...inSecondTerm], inSecondTerm.length),
-  { ...etcdFailover(true, withPreVote, 0), onlyAtLarge: true },
+  etcdFailover(true, withPreVote, 0),
   zookeeperFailover("pause", "stopped", 10, {
     expected: 9_900,
     low: 0.9 * 9_900,
@@ -13,27 +13,21 @@ export const measured = inBrief([
     tolerance: "± 10 %",
   }),
   // Measured until it served again. What follows the election is not simulated, so this is a lower bound.
-  {
-    ...zookeeperFailover("crash", "killed", 25, {
-      expected: 460,
-      low: 200,
-      high: 460,
-      tolerance: "200 to 460",
-    }),
-    onlyAtLarge: true,
-  },
-  {
-    ...sentinelFailover("crash: store1", "killed", 40, {
-      "time-to-leader": 1389,
-      "time-to-leader-heard": 2297,
-    }),
-    onlyAtLarge: true,
-  },
+  zookeeperFailover("crash", "killed", 25, {
+    expected: 460,
+    low: 200,
+    high: 460,
+    tolerance: "200 to 460",
+  }),
+  sentinelFailover("crash: store1", "killed", 40, {
+    "time-to-leader": 1389,
+    "time-to-leader-heard": 2297,
+  }),
   sentinelFailover("pause: store1, for: 4s", "stopped", 12, {
     "time-to-leader": 1778,
     "split-brain": 10_040,
   }),
-]);
+];
 
 /** ZooKeeper 3.8.0 with default settings, three servers on one machine, by SIGSTOP and SIGKILL: the medians. */
 function zookeeperFailover(

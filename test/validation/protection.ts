@@ -61,11 +61,10 @@ const rows: readonly Row[] = [
     services: `s: { program: cache, calls: t, ttl: 2s${setting} }, t: { slots: 1000, work: 0 }`,
     clients: people("1/s", "keys: 1, policy: {}"),
     runs: 16,
-    onlyAtLarge: true,
     figures: [{ metric: "hit-ratio", expected, within: "0.3", scale: 100 }],
   })),
   madeAnew("single flight", "singleFlight: true", 0.0951),
-  { ...madeAnew("without it", "singleFlight: false", 4.85), onlyAtLarge: true },
+  madeAnew("without it", "singleFlight: false", 4.85),
   {
     what: "two tenants share a processor 2 : 1",
     source: "Fayolle et al. 1980",

@@ -1,5 +1,4 @@
 import type { SweepRow } from "../../src/experiments/index.ts";
-import { isThorough } from "../thorough.ts";
 import { mean, quantile } from "./statistics.ts";
 import type { Sweep } from "./sweeps.ts";
 
@@ -13,8 +12,6 @@ export interface Published {
   readonly what: string;
   readonly source: string;
   readonly sweep: Sweep;
-  /** Left out of `npm test`, where another row has the like. */
-  readonly onlyAtLarge?: boolean;
   readonly figures: readonly Figure[];
 }
 
@@ -36,7 +33,7 @@ type Settings = Sweep["set"];
 
 const folder = "scenarios/validation";
 
-const atFullLength: readonly Published[] = [
+export const published: readonly Published[] = [
   splitVote(4, 0.2),
   availSim(0, { mean: 429.9, median: 409.5, p99: 836 }),
   figure16("150ms..200ms", "3s", { p10: 111, p25: 125, p50: 147, p75: 167, p90: 194 }),
@@ -44,53 +41,13 @@ const atFullLength: readonly Published[] = [
   termRise(true),
   termRise(false),
   commitLatency(),
-  ...(isThorough ? moreOfTheSame() : []),
+  splitVote(3, 0.2),
+  splitVote(4, 0.01),
+  splitVote(4, 0.1),
+  availSim(1, { mean: 468.6, median: 423.3, p99: 1029 }),
+  figure16("12ms..24ms", "1200ms", { p10: 20, p25: 24, p50: 30, p75: 42, p90: 53 }),
+  figure16("150ms..155ms", "8s", { p10: 119, p25: 154, p50: 287, p75: 435, p90: 609 }, { p75: 20, p90: 20 }),
 ];
-
-/** Other settings of the same experiments. */
-function moreOfTheSame(): readonly Published[] {
-  return [
-    splitVote(3, 0.2),
-    splitVote(4, 0.01),
-    splitVote(4, 0.1),
-    availSim(1, { mean: 468.6, median: 423.3, p99: 1029 }),
-    figure16("12ms..24ms", "1200ms", { p10: 20, p25: 24, p50: 30, p75: 42, p90: 53 }),
-    figure16(
-      "150ms..155ms",
-      "8s",
-      { p10: 119, p25: 154, p50: 287, p75: 435, p90: 609 },
-      { p75: 20, p90: 20 },
-    ),
-  ];
-}
-
-export const published = inBrief(atFullLength);
-
-/**
- * Without `isThorough` it is mistakes of a model that are looked for, not the last per cent: of thousands of runs a sixteenth, of
- * hundreds a quarter, within four times the tolerance, which is what so few allow.
- */
-export function inBrief(all: readonly Published[]): readonly Published[] {
-  return isThorough ? all : all.map(shorten);
-}
-
-function shorten({ sweep, figures, ...row }: Published): Published {
-  const seeds = Math.ceil(Math.min(sweep.seeds / 4, Math.max(300, sweep.seeds / 16)));
-  return {
-    ...row,
-    sweep: { ...sweep, seeds },
-    figures: figures.map((figure) => {
-      const { expected, low, high, tolerance } = figure;
-      if (!/^±.*\d/.test(tolerance)) return figure;
-      return {
-        ...figure,
-        low: expected - 4 * (expected - low),
-        high: expected + 4 * (high - expected),
-        tolerance: `4 × ${tolerance}`,
-      };
-    }),
-  };
-}
 
 /** Thesis, section 9.2: s of 5 servers up, one-way latency l as a share of the timeout range of 150 ms. */
 function splitVote(up: number, share: number): Published {

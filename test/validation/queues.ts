@@ -1,6 +1,6 @@
 import { createMoments, meanInterval, type SweepRow } from "../../src/experiments/index.ts";
-import { isThorough } from "../thorough.ts";
 import { metric, type Figure, type Published } from "./published.ts";
+import { mean } from "./statistics.ts";
 
 /**
  * Queues whose numbers are known exactly, by the components that users have. Arrivals are Poisson and service is
@@ -20,7 +20,6 @@ export interface Row {
   readonly until?: string;
   /** With "full" an operation's time is exact. */
   readonly record?: "full";
-  readonly onlyAtLarge?: boolean;
   readonly figures: readonly Exact[];
 }
 
@@ -39,7 +38,7 @@ export const people = (rate: string, more = "policy: {}"): string =>
   `people: { calls: s, rate: ${rate}, mix: { read: 100 }, ${more} }`;
 
 /** Those who come at the very end are left out: only the quick ones among them would be counted. */
-const END = isThorough ? "19800s" : "4800s";
+const END = "19800s";
 
 /** Mean time inside, s. */
 export const inside = (expected: number, percent: number, of = ""): Exact => ({
@@ -91,7 +90,6 @@ const rows: readonly Row[] = [
     services: "s: { work: exponential(1s) }",
     clients: people("0.5/s"),
     runs: 60,
-    onlyAtLarge: true,
     figures: [
       { metric: `latency p50 from 1000s to ${END}`, expected: 1.3863, within: "2 %", scale: 1 / 1000 },
       { metric: `latency p90 from 1000s to ${END}`, expected: 4.6052, within: "2 %", scale: 1 / 1000 },
@@ -100,7 +98,6 @@ const rows: readonly Row[] = [
   },
   {
     what: "M/M/2, a = 1.6",
-    onlyAtLarge: true,
     source: "Erlang C",
     services: "s: { slots: 2, work: exponential(1s) }",
     clients: people("1.6/s"),
@@ -109,7 +106,6 @@ const rows: readonly Row[] = [
   },
   {
     what: "M/M/10, a = 8",
-    onlyAtLarge: true,
     source: "Erlang C",
     services: "s: { slots: 10, work: exponential(1s) }",
     clients: people("8/s"),
@@ -118,7 +114,6 @@ const rows: readonly Row[] = [
   },
   ...anyLaw.map((work, index): Row => ({
     what: `M/G/5/5, a = 3, C² = ${squares[index]!}`,
-    onlyAtLarge: index > 0,
     source: "Erlang B",
     services: `s: { slots: 5, room: 5, work: "${work}" }`,
     clients: people("3/s"),
@@ -127,7 +122,6 @@ const rows: readonly Row[] = [
   })),
   {
     what: "M/M/1/5, ρ = 0.8",
-    onlyAtLarge: true,
     source: "birth–death chain",
     services: "s: { room: 5, work: exponential(1s) }",
     clients: people("0.8/s"),
@@ -153,7 +147,6 @@ const rows: readonly Row[] = [
   },
   {
     what: "newest first, ρ = 0.8",
-    onlyAtLarge: true,
     source: "Kingman 1962",
     services: "s: { work: exponential(1s), queue: lifo }",
     clients: people("0.8/s"),
@@ -171,7 +164,6 @@ const rows: readonly Row[] = [
   },
   ...anyLaw.map((work, index): Row => ({
     what: `processor sharing, C² = ${squares[index]!}`,
-    onlyAtLarge: index > 0,
     source: "insensitivity",
     services: `s: { slots: 100000, cores: 1, work: "${work}" }`,
     clients: people("0.8/s"),
@@ -180,7 +172,6 @@ const rows: readonly Row[] = [
   })),
   {
     what: "M/D/2, ρ = 0.8",
-    onlyAtLarge: true,
     source: "Crommelin 1932",
     services: "s: { slots: 2, work: 1s }",
     clients: people("1.6/s"),
@@ -197,7 +188,6 @@ const rows: readonly Row[] = [
   },
   {
     what: "patience, exponential, 10 servers, a = 10",
-    onlyAtLarge: true,
     source: "Garnett et al. 2002",
     services: "s: { slots: 10, work: exponential(1s), patience: exponential(1s) }",
     clients: people("10/s"),
@@ -209,7 +199,6 @@ const rows: readonly Row[] = [
   },
   {
     what: "round robin, 2 servers, ρ = 0.8",
-    onlyAtLarge: true,
     source: "Erlang arrivals",
     services: "b: { program: balancer, calls: s }, s: { replicas: 2, work: exponential(1s) }",
     clients: people("1.6/s").replace("calls: s", "calls: b"),
@@ -218,7 +207,6 @@ const rows: readonly Row[] = [
   },
   {
     what: "least connections, 2 servers, ρ = 0.8",
-    onlyAtLarge: true,
     source: "exact chain",
     services:
       "b: { program: balancer, calls: s, rule: least-connections }, s: { replicas: 2, work: exponential(1s) }",
@@ -232,7 +220,6 @@ const rows: readonly Row[] = [
     { load: 0.9, draws: 3, expected: 2.028 },
   ].map(({ load, draws, expected }): Row => ({
     what: `the best of ${draws}, 500 servers, ρ = ${load}`,
-    onlyAtLarge: true,
     source: "Mitzenmacher 1996",
     services: `b: { program: balancer, calls: s, rule: two-choices, draws: ${draws} }, s: { replicas: 500, work: exponential(1s) }`,
     clients: people(`${500 * load}/s`).replace("calls: s", "calls: b"),
@@ -242,7 +229,6 @@ const rows: readonly Row[] = [
   })),
   {
     what: "two copies at once, the other cancelled",
-    onlyAtLarge: true,
     source: "Gardner et al. 2017",
     services: "s: { replicas: 10, work: exponential(1s), cancels: true }",
     clients: people("7/s", "target: random, policy: { hedge: { after: 0, attempts: 2 }, cancels: true }"),
@@ -252,7 +238,6 @@ const rows: readonly Row[] = [
   // Without cancelling, two copies help below ρ = 1/3 and harm above: one copy takes 1/(1−ρ).
   ...[0.32, 0.345].map((load): Row => ({
     what: `two copies of everything, ρ = ${load}, one copy ${(1 / (1 - load)).toFixed(3)}`,
-    onlyAtLarge: true,
     source: "Vulimiri et al. 2013",
     services: "s: { replicas: 200, work: exponential(1s) }",
     clients: people(`${200 * load}/s`, "target: random, policy: { hedge: { after: 0, attempts: 2 } }"),
@@ -269,7 +254,6 @@ const rows: readonly Row[] = [
   })),
   {
     what: "four attempts, of which 51 % fail",
-    onlyAtLarge: true,
     source: "(1−f⁴)/(1−f)",
     services: "s: { slots: 100000, work: 0 }",
     clients: people("50/s", "policy: { timeout: 100ms, retry: { attempts: 4, wait: 1ms } }"),
@@ -293,7 +277,6 @@ const rows: readonly Row[] = [
   },
   {
     what: "ten parallel calls, one in a hundred takes a second",
-    onlyAtLarge: true,
     source: "1 − (1−p)ⁿ",
     services: `s: { slots: 100000, work: 0, calls: [[${new Array(10).fill("a").join(", ")}]], policy: {} }, a: { slots: 100000, work: "mix(99% constant(0s), 1% constant(1s))" }`,
     clients: people("20/s"),
@@ -311,7 +294,6 @@ const rows: readonly Row[] = [
   },
   {
     what: "pauses as a higher priority",
-    onlyAtLarge: true,
     source: "Cobham 1954",
     services: "s: { work: exponential(10ms), pauses: { every: exponential(2s), for: 200ms } }",
     clients: people("60/s"),
@@ -329,7 +311,6 @@ const rows: readonly Row[] = [
   },
   {
     what: "three calls in a row, none holds a slot",
-    onlyAtLarge: true,
     source: "Reich 1957",
     services:
       "s: { work: exponential(10ms), holds: false, calls: t, policy: {} }, t: { work: exponential(10ms), holds: false, calls: u, policy: {} }, u: { work: exponential(10ms) }",
@@ -379,7 +360,6 @@ export function toPublished({
   runs,
   until,
   record,
-  onlyAtLarge = false,
   figures,
 }: Row): Published {
   const metrics = figures.flatMap((figure) => [
@@ -389,7 +369,6 @@ export function toPublished({
   return {
     what,
     source,
-    onlyAtLarge,
     sweep: {
       file: "scenarios/validation/service.yaml",
       set: [
@@ -400,9 +379,9 @@ export function toPublished({
         ["metrics", JSON.stringify(metrics)],
         ["claims", "[]"],
         ["run.record", record ?? "metrics"],
-        ["run.until", until ?? (isThorough ? "20000s" : "5000s")],
+        ["run.until", until ?? "20000s"],
       ],
-      seeds: isThorough ? runs : Math.max(4, Math.ceil(runs / (until === undefined ? 3 : 8))),
+      seeds: runs,
     },
     figures: figures.map(toFigure),
   };
@@ -410,8 +389,7 @@ export function toPublished({
 
 function toFigure({ metric: name, expected, within, scale = 1, of }: Exact): Figure {
   const isPercent = within.endsWith("%");
-  const given = isPercent ? (expected * Number.parseFloat(within)) / 100 : Number(within);
-  const tolerance = isThorough ? given : 4 * given;
+  const tolerance = isPercent ? (expected * Number.parseFloat(within)) / 100 : Number(within);
   const valuesOf = (runs: readonly SweepRow[]): number[] => {
     const values = metric(runs, name);
     const wholes = of === undefined ? undefined : metric(runs, of);
@@ -423,8 +401,8 @@ function toFigure({ metric: name, expected, within, scale = 1, of }: Exact): Fig
     expected,
     low: expected - tolerance,
     high: expected + tolerance,
-    tolerance: `${isThorough ? "" : "4 × "}${isPercent ? within : `${within} points`}`,
-    measure: (runs) => meanInterval(createMoments(valuesOf(runs)), 0.95)!.value,
+    tolerance: isPercent ? within : `${within} points`,
+    measure: (runs) => mean(valuesOf(runs)),
     precision: (runs) => {
       const { low, high } = meanInterval(createMoments(valuesOf(runs)), 0.95)!;
       return (high - low) / 2 / tolerance;

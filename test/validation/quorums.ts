@@ -1,5 +1,4 @@
-import { isThorough } from "../thorough.ts";
-import { inBrief, metric, within, type Figure, type Published } from "./published.ts";
+import { metric, within, type Figure, type Published } from "./published.ts";
 import { mean } from "./statistics.ts";
 import type { Sweep } from "./sweeps.ts";
 
@@ -9,32 +8,26 @@ const folder = "scenarios/validation";
  * Latency and freshness of partial quorums. Source: Bailis, Venkataraman, Franklin, Hellerstein & Stoica, "Probabilistically
  * Bounded Staleness for Practical Partial Quorums", VLDB 2012.
  */
-export const quorums = inBrief([
+export const quorums: readonly Published[] = [
   boundedStaleness("ssd", 2, 2, [1.62, 1.64]),
   freshAfter("disk", "10ms", 0.925),
-  ...(isThorough ? moreOfTheSame() : []),
-]);
-
-function moreOfTheSame(): readonly Published[] {
-  return [
-    boundedStaleness("ssd", 1, 1, [0.66, 0.66]),
-    boundedStaleness("ssd", 1, 2, [0.66, 1.63]),
-    boundedStaleness("ssd", 2, 1, [1.63, 0.65]),
-    boundedStaleness("ssd", 3, 1, [4.14, 0.65]),
-    boundedStaleness("ssd", 1, 3, [0.65, 4.09]),
-    boundedStaleness("disk", 1, 1, [0.66, 10.99]),
-    boundedStaleness("disk", 1, 2, [0.65, 20.97]),
-    boundedStaleness("disk", 2, 1, [1.63, 10.9]),
-    boundedStaleness("disk", 2, 2, [1.64, 20.96]),
-    boundedStaleness("disk", 3, 1, [4.12, 10.89]),
-    boundedStaleness("disk", 1, 3, [0.65, 112.65]),
-    freshAfter("ssd", "0s", 0.974),
-    freshAfter("disk", "0s", 0.439),
-    // 1 − C(n−w, r) / C(n, r)
-    missedByAll({ n: 3, r: 1, w: 1 }, 1 / 3),
-    missedByAll({ n: 5, r: 2, w: 2 }, 0.7),
-  ];
-}
+  boundedStaleness("ssd", 1, 1, [0.66, 0.66]),
+  boundedStaleness("ssd", 1, 2, [0.66, 1.63]),
+  boundedStaleness("ssd", 2, 1, [1.63, 0.65]),
+  boundedStaleness("ssd", 3, 1, [4.14, 0.65]),
+  boundedStaleness("ssd", 1, 3, [0.65, 4.09]),
+  boundedStaleness("disk", 1, 1, [0.66, 10.99]),
+  boundedStaleness("disk", 1, 2, [0.65, 20.97]),
+  boundedStaleness("disk", 2, 1, [1.63, 10.9]),
+  boundedStaleness("disk", 2, 2, [1.64, 20.96]),
+  boundedStaleness("disk", 3, 1, [4.12, 10.89]),
+  boundedStaleness("disk", 1, 3, [0.65, 112.65]),
+  freshAfter("ssd", "0s", 0.974),
+  freshAfter("disk", "0s", 0.439),
+  // 1 − C(n−w, r) / C(n, r)
+  missedByAll({ n: 3, r: 1, w: 1 }, 1 / 3),
+  missedByAll({ n: 5, r: 2, w: 2 }, 0.7),
+];
 
 type Millis = readonly [read: number, write: number];
 
@@ -53,7 +46,7 @@ function boundedStaleness(law: "ssd" | "disk", r: number, w: number, [read, writ
   const set: Sweep["set"] = [
     ["r", String(r)],
     ["w", String(w)],
-    ["run.until", law === "disk" ? "260s" : isThorough ? "60s" : "15s"],
+    ["run.until", law === "disk" ? "260s" : "60s"],
   ];
   return {
     what: `quorums, ${law}, N=3 R=${r} W=${w}`,

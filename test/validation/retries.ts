@@ -1,4 +1,3 @@
-import { isThorough } from "../thorough.ts";
 import { metric, within, type Figure, type Published } from "./published.ts";
 import { mean } from "./statistics.ts";
 import { inside, people, toPublished, type Row } from "./queues.ts";
@@ -20,17 +19,16 @@ const rows: readonly Row[] = [
       inside(9, 3),
       // Each of those who wait to retry does so once a second on average, so their mean number is the rate of retries.
       {
-        metric: `requests repeated from 1000s to ${isThorough ? "20000s" : "5000s"}`,
+        metric: "requests repeated from 1000s to 20000s",
         expected: 6.4,
         within: "3 %",
-        scale: isThorough ? 1 / 19000 : 1 / 4000,
+        scale: 1 / 19000,
       },
     ],
   },
   {
     what: "five layers of three attempts",
     source: "3⁵",
-    onlyAtLarge: true,
     services: `${["a", "b", "c", "d"].map((name, layer) => `${name}: { slots: 1000, work: 0, calls: ${"bcde"[layer]!}, ${THREE} }`).join(", ")}, e: { room: 1, work: 1000000s }`,
     clients: people("2/s", THREE).replace("calls: s", "calls: a"),
     runs: 4,
@@ -42,7 +40,6 @@ const rows: readonly Row[] = [
     // Of r retries as many succeed as of first attempts, and ten successes pay for one: r = 0.1 · 0.49 · (1 + r).
     what: "retries for a tenth of all successes, 51 % fail",
     source: "token bucket",
-    onlyAtLarge: true,
     services: "s: { slots: 1000, work: 0 }",
     clients: people(
       "100/s",
@@ -60,7 +57,10 @@ export const retries: readonly Published[] = [
   afterOutage("100/s", { name: "recovery-time", unit: "ms", ...within(20_000, 2_000, "10 %") }),
   afterOutage("155/s", { name: "comes-back", unit: "", ...within(0, 0, "none") }),
   backoff("full jitter", "wait: 10ms, jitter: 0%..100%", [796, 4955]),
-  ...(isThorough ? otherWaits() : []),
+  backoff("no jitter", "wait: 10ms, jitter: 100%", [1857, 63_616]),
+  backoff("no backoff", "wait: 0ms, jitter: 100%", [2423, 2027]),
+  backoff("equal jitter", "wait: 10ms, jitter: 50%..100%", [811, 6531]),
+  backoff("decorrelated jitter", "wait: 5ms, jitter: decorrelated", [1003, 4617]),
 ];
 
 /**
@@ -71,7 +71,6 @@ function afterOutage(rate: string, figure: Omit<Figure, "measure">): Published {
   return {
     what: `a stall of 10 s, ${rate} requests that come twice`,
     source: "Bronson et al. 2021",
-    onlyAtLarge: true,
     sweep: {
       file: "scenarios/validation/metastability.yaml",
       set: [
@@ -88,15 +87,6 @@ function afterOutage(rate: string, figure: Omit<Figure, "measure">): Published {
   };
 }
 
-function otherWaits(): readonly Published[] {
-  return [
-    backoff("no jitter", "wait: 10ms, jitter: 100%", [1857, 63_616]),
-    backoff("no backoff", "wait: 0ms, jitter: 100%", [2423, 2027]),
-    backoff("equal jitter", "wait: 10ms, jitter: 50%..100%", [811, 6531]),
-    backoff("decorrelated jitter", "wait: 5ms, jitter: decorrelated", [1003, 4617]),
-  ];
-}
-
 /** Conditional writes that a hundred clients need to change one row once each, and the time until the last has done so, ms. */
 function backoff(
   what: string,
@@ -109,7 +99,6 @@ function backoff(
     ...within(expected, (expected * percent) / 100, `${percent} %`),
     measure: (runs) => mean(metric(runs, name)),
   });
-  const times = isThorough ? 1 : 2;
   return {
     what: `a hundred clients update one row, ${what}`,
     source: "Brooker 2015 and its simulator",
@@ -120,8 +109,8 @@ function backoff(
         ["claims", "[]"],
         ["run.until", "300s"],
       ],
-      seeds: isThorough ? 200 : 25,
+      seeds: 200,
     },
-    figures: [figure("cas", "", calls, 5 * times), figure("time-to-finish", "ms", time, 8 * times)],
+    figures: [figure("cas", "", calls, 5), figure("time-to-finish", "ms", time, 8)],
   };
 }

@@ -11,7 +11,6 @@ const rows: readonly Row[] = [
     runs: 5_600,
     until: "750s",
     record: "full",
-    onlyAtLarge: true,
     figures: [customer(100, 6.399), customer(500, 8.703)],
   },
 ];
@@ -50,7 +49,6 @@ function hittingTime(
   return {
     what: `a metastable service, ${way}`,
     source: "birth–death chain",
-    onlyAtLarge: true,
     sweep: {
       file: "scenarios/validation/service.yaml",
       set: [
