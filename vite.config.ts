@@ -65,8 +65,6 @@ const testProjects: TestProjectConfiguration[] = [
       // Several waits of `LONGEST_WAIT_MS`.
       testTimeout: 600_000,
       hookTimeout: 600_000,
-      // What waits for a browser on a busy machine may come too late once; the report marks whatever was tried again.
-      retry: 1,
     },
   },
   {

@@ -1,8 +1,8 @@
-// `npm test`: everything a change must pass, one step after another, all of them even if one fails.
-// `npm test -- lint unit` runs only the named steps; `npm run test:all` sets THOROUGH=1, with which tests look at more
-// (see test/thorough.ts). The last line counts tests; the exit code is 1 if any failed.
+// `npm test`: runs the setup script, then every step, even if one fails. `npm test -- lint unit` runs only the named steps.
+// `npm run test:all` sets THOROUGH=1 (see test/thorough.ts). The last line counts tests; the exit code is 1 if any failed.
 import { spawn } from "node:child_process";
 import { existsSync, readFileSync, rmSync } from "node:fs";
+import { relative } from "node:path";
 
 const steps = {
   types: ["tsc", "-b", "--checkers", "1"],
@@ -38,6 +38,11 @@ if (unknown.length > 0) {
   process.exit(3);
 }
 
+if ((await run("setup", "node", [".ci/setup.js", ...wanted], "inherit")) !== 0) {
+  console.log("\n✗ setup\n\n0 passed, 1 failed, 0 skipped");
+  process.exit(1);
+}
+
 const asked = Object.entries(steps).filter(([name]) => wanted.length === 0 || wanted.includes(name));
 const results = new Map();
 // Checks use one core each for most of their time. Browsers wait for some of theirs: their tests run beside those that compute.
@@ -48,17 +53,41 @@ await Promise.all([runTests(computing), runTests(["browser"], beside), isBuilt &
 // A package that builds for itself replaces what the others look at.
 if (!isBuilt) await inPackage();
 
-console.log("");
 const inOrder = asked.map(([name]) => ({ name, ...results.get(name) }));
-for (const { name, seconds, passed, failed, skipped } of inOrder) {
-  const note = skipped > 0 ? `, ${skipped} skipped` : "";
+const sum = (key) => inOrder.reduce((count, result) => count + result[key], 0);
+const total = {
+  passed: sum("passed"),
+  failed: sum("failed"),
+  skips: inOrder.flatMap(({ skips }) => skips),
+  deferred: sum("deferred"),
+};
+printSkips(total.skips);
+console.log("");
+for (const result of inOrder) {
   console.log(
-    `${failed > 0 ? "✗" : "✓"} ${name.padEnd(10)} ${seconds.padStart(6)} s  ${passed} passed, ${failed} failed${note}`,
+    `${markOf(result)} ${result.name.padEnd(10)} ${result.seconds.padStart(6)} s  ${formatCounts(result)}`,
   );
 }
-const total = (key) => inOrder.reduce((sum, result) => sum + result[key], 0);
-console.log(`\n${total("passed")} passed, ${total("failed")} failed`);
-process.exitCode = total("failed") > 0 ? 1 : 0;
+console.log(`\n${formatCounts(total)}`);
+process.exitCode = total.failed > 0 ? 1 : 0;
+
+function printSkips(skips) {
+  for (const reason of new Set(skips.map((skip) => skip.reason))) {
+    const names = skips.filter((skip) => skip.reason === reason).map(({ name }) => `  ${name}`);
+    console.log(`\n── ${names.length} skipped because ${reason}\n${names.join("\n")}`);
+  }
+}
+
+/** A step that was mostly skipped gets no check mark. */
+function markOf({ passed, failed, skips }) {
+  if (failed > 0) return "✗";
+  return skips.length >= passed ? "○" : "✓";
+}
+
+function formatCounts({ passed, failed, skips, deferred }) {
+  const note = deferred > 0 ? ` (${deferred} more in \`npm run test:all\`)` : "";
+  return `${passed} passed, ${failed} failed, ${skips.length} skipped${note}`;
+}
 
 function runChecks() {
   return asked.filter(([, step]) => step !== "vitest").map(([name, step]) => runCheck(name, step));
@@ -77,7 +106,13 @@ async function buildOnce() {
 async function runCheck(name, [tool, ...args]) {
   const start = performance.now();
   const ok = (await run(name, tool, args, "pipe")) === 0;
-  results.set(name, { seconds: secondsSince(start), passed: ok ? 1 : 0, failed: ok ? 0 : 1, skipped: 0 });
+  results.set(name, {
+    seconds: secondsSince(start),
+    passed: ok ? 1 : 0,
+    failed: ok ? 0 : 1,
+    skips: [],
+    deferred: 0,
+  });
 }
 
 function secondsSince(start) {
@@ -104,7 +139,7 @@ async function runTests(names, output = "inherit") {
   }));
   const isExplained = code === 0 || counted.some(({ failed }) => failed > 0);
   for (const { name, ...counts } of counted) {
-    const isEmpty = counts.passed + counts.failed + counts.skipped === 0;
+    const isEmpty = counts.passed + counts.failed + counts.skips.length + counts.deferred === 0;
     const isBlamed = isEmpty || (!isExplained && name === projects[0]);
     results.set(name, isBlamed ? { ...counts, failed: counts.failed + 1 } : counts);
   }
@@ -116,18 +151,25 @@ function projectOf({ name }) {
   return folder in steps ? folder : "unit";
 }
 
+/** `skips` are tests that should have run, with the reason. `deferred` counts those that only the full suite runs. */
 function countTests(files) {
-  const tests = files.flatMap((file) => file.assertionResults);
-  const count = (...states) => tests.filter(({ status }) => states.includes(status)).length;
+  const tests = files.flatMap((file) => file.assertionResults.map((test) => ({ ...test, file })));
   const broken = files.filter(
     ({ status, assertionResults }) => status === "failed" && !assertionResults.some(isFailed),
   );
-  const ms = files.reduce((sum, { startTime, endTime }) => sum + endTime - startTime, 0);
+  const notRun = tests.filter(({ status }) => status !== "passed" && status !== "failed");
+  const skips = notRun.flatMap(({ file, ancestorTitles, title, meta }) => {
+    const reason = meta?.skipReason ?? (broken.includes(file) ? "a hook in the file failed" : undefined);
+    const name = [relative(".", file.name), ...ancestorTitles, title].join(" > ");
+    return reason === undefined ? [] : [{ name, reason }];
+  });
+  const ms = files.reduce((elapsed, { startTime, endTime }) => elapsed + endTime - startTime, 0);
   return {
     seconds: (ms / 1000).toFixed(1),
-    passed: count("passed"),
-    failed: count("failed") + broken.length,
-    skipped: count("pending", "todo", "skipped", "disabled"),
+    passed: tests.filter(({ status }) => status === "passed").length,
+    failed: tests.filter(isFailed).length + broken.length,
+    skips,
+    deferred: notRun.length - skips.length,
   };
 }
 

@@ -1,7 +1,7 @@
 import { mkdirSync, rmSync } from "node:fs";
 import { chromium, type Page } from "playwright-core";
 import { build, preview } from "vite";
-import { findChromium } from "../test/browser/find-chromium.ts";
+import { findChromium } from "../test/setup/programs.ts";
 import { isQuick, scaled, speedOf, type Speed } from "./measure.ts";
 import { raftSeconds } from "./models/raft-worker.ts";
 import { reportMissing, reportSpeed } from "./row.ts";

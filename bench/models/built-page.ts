@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { chromium, type Browser } from "playwright-core";
 import { build, preview } from "vite";
-import { findChromium } from "../../test/browser/find-chromium.ts";
+import { findChromium } from "../../test/setup/programs.ts";
 
 /** The page as users get it, served, and a Chromium beside it. */
 export interface BuiltPage {

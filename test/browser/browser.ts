@@ -3,6 +3,8 @@ import { createRequire } from "node:module";
 import type { AxeResults } from "axe-core";
 import { chromium, type Browser, type BrowserContextOptions, type Locator, type Page } from "playwright-core";
 import { inject, test as vitestTest } from "vitest";
+import { programs } from "../setup/programs.ts";
+import { needs } from "../setup/skips.ts";
 import { isThorough } from "../thorough.ts";
 import { escape, LONGEST_WAIT_MS } from "./lab-steps.ts";
 
@@ -42,13 +44,25 @@ interface Shared {
 }
 
 interface Fixtures {
+  skipWithoutChromium: void;
   browser: Browser;
   openPage: OpenPage;
   shared: Shared;
   visit: Visit;
 }
 
-const withBrowser = vitestTest.extend<Fixtures>({
+/** A vitest `test` with `browser`, `openPage` and `visit`. Skipped without Chromium. */
+export const browserTest = vitestTest.extend<Fixtures>({
+  // Listed first so that it runs before the browser is launched.
+  skipWithoutChromium: [
+    async ({ task, skip }, provide) => {
+      const { meta } = needs(programs.chromium, launch);
+      Object.assign(task.meta, meta);
+      skip(meta !== undefined);
+      await provide();
+    },
+    { auto: true },
+  ],
   browser: [
     // vitest reads the fixtures a fixture needs from this pattern, so it must be there although it is empty.
     // oxlint-disable-next-line no-empty-pattern
@@ -78,11 +92,6 @@ const withBrowser = vitestTest.extend<Fixtures>({
     { scope: "worker" },
   ],
   visit: async ({ browser, shared, task }, provide) => {
-    // What failed is tried again in a page of its own.
-    if ((task.result?.retryCount ?? 0) > 0) {
-      await shared.opened?.page.context().close();
-      shared.opened = undefined;
-    }
     await provide(async (path, look = {}) => {
       if (shared.opened === undefined) {
         shared.file = task.file.filepath;
@@ -99,6 +108,11 @@ const withBrowser = vitestTest.extend<Fixtures>({
       await page.evaluate((hash) => void (location.hash = hash), path);
       return shared.opened;
     });
+    // A failed test may leave the page in any state, which must not fail the next test.
+    if (task.result?.state === "fail") {
+      await shared.opened?.page.context().close();
+      shared.opened = undefined;
+    }
   },
 });
 
@@ -125,11 +139,8 @@ async function forget(page: Page): Promise<void> {
   await page.getByRole("heading", { name: ELSEWHERE }).waitFor();
 }
 
-/** A vitest `test` with `browser` and `openPage`; skipped where there is no browser, which CI does not allow. */
-export const browserTest = launch === null ? withBrowser.skip : withBrowser;
-
 /** A test at large: what it shows of the page is shown of a smaller part by another. */
-export const thoroughTest = isThorough ? browserTest : withBrowser.skip;
+export const thoroughTest = isThorough ? browserTest : browserTest.skip;
 
 /** Without a service worker, which would fetch the whole page for later in every test; `offline.test.ts` allows it. */
 const usual = {

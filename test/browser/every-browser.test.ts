@@ -1,5 +1,7 @@
 import { readFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, inject, test } from "vitest";
+import { programs } from "../setup/programs.ts";
+import { needs } from "../setup/skips.ts";
 import { isThorough } from "../thorough.ts";
 import { browserNames, openDrivenPage, type DrivenPage } from "./driven-page.ts";
 import { testLaboratory } from "./laboratory-anywhere.ts";
@@ -11,7 +13,7 @@ import { until } from "./lab-steps.ts";
 /** What holds in every browser. Each is started once: that takes longer than most of its tests. */
 for (const name of browserNames) {
   const launch = inject(name);
-  describe.skipIf(launch === null)(`in ${name}`, () => {
+  describe(`in ${name}`, needs(programs[name], launch), () => {
     let page: DrivenPage;
     beforeAll(async () => {
       page = await openDrivenPage(name, launch!);

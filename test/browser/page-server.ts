@@ -1,10 +1,15 @@
 import { cpSync, rmSync } from "node:fs";
 import { build, preview } from "vite";
 import type { TestProject } from "vitest/node";
+import {
+  findChromium,
+  findFirefox,
+  findWebkit,
+  type ChromiumLaunch,
+  type FirefoxLaunch,
+  type WebkitLaunch,
+} from "../setup/programs.ts";
 import { asProduction } from "./as-production.ts";
-import { findChromium, howToGetChromium, type ChromiumLaunch } from "./find-chromium.ts";
-import { findFirefox, howToGetFirefox, type FirefoxLaunch } from "./find-firefox.ts";
-import { findWebkit, howToGetWebkit, type WebkitLaunch } from "./find-webkit.ts";
 
 declare module "vitest" {
   export interface ProvidedContext {
@@ -21,11 +26,9 @@ declare module "vitest" {
 
 /** Before the browser tests: builds the page as users get it, serves it on a free port, finds the browsers. */
 export default async function setup(project: TestProject): Promise<() => Promise<void>> {
-  const browsers = { chromium: await findChromium(), firefox: findFirefox(), webkit: findWebkit() };
-  project.provide("chromium", browsers.chromium ?? null);
-  project.provide("firefox", browsers.firefox ?? null);
-  project.provide("webkit", browsers.webkit ?? null);
-  tellMissing(browsers);
+  project.provide("chromium", (await findChromium()) ?? null);
+  project.provide("firefox", findFirefox() ?? null);
+  project.provide("webkit", findWebkit() ?? null);
 
   const pageFolder = `dist/test/page-${process.pid}`;
   const config = { logLevel: "warn", build: { outDir: pageFolder, emptyOutDir: true } } as const;
@@ -41,17 +44,4 @@ export default async function setup(project: TestProject): Promise<() => Promise
     await server.close();
     rmSync(pageFolder, { recursive: true });
   };
-}
-
-const howToGet = { chromium: howToGetChromium, firefox: howToGetFirefox, webkit: howToGetWebkit };
-
-/** Says how to get the browsers that are not here; CI must have them all. */
-function tellMissing(browsers: { readonly [name in keyof typeof howToGet]: object | undefined }): void {
-  const missing = Object.entries(howToGet).filter(
-    ([name]) => browsers[name as keyof typeof howToGet] === undefined,
-  );
-  if (missing.length === 0) return;
-  const ways = missing.map(([, way]) => way).join("; ");
-  if (process.env["CI"]) throw new Error(`browsers are missing. Install ${ways}`);
-  console.log(`Tests in browsers that are not here are skipped. To run them, install ${ways}.`);
 }

@@ -1,7 +1,7 @@
 import type { ChildProcess } from "node:child_process";
 import { createServer, type AddressInfo } from "node:net";
 import type { DrivenPage } from "./driven-page.ts";
-import type { WebkitLaunch } from "./find-webkit.ts";
+import type { WebkitLaunch } from "../setup/programs.ts";
 import { endGroups, hasEnded, startGroup } from "./process-group.ts";
 import { WebDriver } from "./web-driver.ts";
 

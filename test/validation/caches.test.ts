@@ -18,15 +18,14 @@ afterAll(() => {
 });
 
 describe("hits of caches", () => {
-  test.for(caches.map(({ what }, index) => [what, index] as const))("%s", ([what, index], { skip }) => {
+  test.for(caches.map(({ what }, index) => [what, index] as const))("%s", ([what, index]) => {
     const { trace, warmUp, rows } = replays.caches[index]!;
     const keys = trace();
-    if (keys === undefined) return skip("the trace is not at hand");
     const outside = rows.filter((row) => {
       const value = replays.measureHits(keys, warmUp, row);
       const isMet = Math.abs(value - row.expected) <= row.tolerance;
       const tolerance = row.tolerance === 0 ? "exact" : `± ${row.tolerance} points`;
-      table.push(tableRow(what, { ...row, name: row.policy, tolerance }, value, isMet));
+      table.push(tableRow(what, { ...row, name: row.policy, unit: "%", tolerance }, value, isMet));
       return !isMet;
     });
     expect(outside).toEqual([]);

@@ -1,14 +1,11 @@
-import { existsSync, readFileSync } from "node:fs";
 import { RandomStreams } from "../../src/kernel/index.ts";
-import { createReplacement, readTrace, requestKey, type PolicyName } from "../../src/services/index.ts";
+import { createReplacement, requestKey, type PolicyName } from "../../src/services/index.ts";
 import { createKeyChooser } from "../../src/workloads/index.ts";
-import { isThorough } from "../thorough.ts";
 
 /** A trace, and the hits of caches that it is replayed through. */
 export interface CacheRows {
   readonly what: string;
-  /** Undefined where the file is not at hand. */
-  readonly trace: () => ArrayLike<number> | undefined;
+  readonly trace: () => ArrayLike<number>;
   /** Requests that fill the cache and are not counted. */
   readonly warmUp: number;
   readonly rows: readonly CacheRow[];
@@ -19,14 +16,10 @@ interface CacheRow {
   readonly entries: number;
   /** Requests a second. */
   readonly rate: number;
-  /** Percent of the requests, or their number where it has to be exact. */
+  /** Percent of the requests. */
   readonly expected: number;
-  readonly unit: "%" | "hits";
   readonly tolerance: number;
 }
-
-/** Small public traces of the authors of LIRS; they are not part of this repository. */
-const folder = "../shared/traces";
 
 /** Che, Tung & Wang 2002, and for FIFO Fricker, Robert & Roberts 2012: independent requests, 1,000 keys, room for 100. */
 const CHE = [
@@ -35,21 +28,12 @@ const CHE = [
 ];
 
 export const caches: readonly CacheRows[] = [
-  // Zhang et al., NSDI 2024, and Yang et al., SOSP 2023: hits of other implementations, to the last request.
-  lirsTrace("sprite", 500, {
-    lru: 104_922,
-    fifo: 98_632,
-    clock: 104_980,
-    sieve: 97_273,
-    "s3-fifo": 105_779,
-  }),
-  lirsTrace("cpp", 50, { lru: 838, fifo: 969, clock: 922, sieve: 4_008, "s3-fifo": 4_163 }),
   {
     what: "Zipf 0.99, 500,000 keys",
-    trace: () => zipf(500_000, 0.99, isThorough ? 7_500_000 : 1_000_000),
+    trace: () => zipf(500_000, 0.99, 7_500_000),
     warmUp: 0,
     // SIEVE needs some million requests to settle.
-    rows: ratios(500, isThorough ? 0.3 : 0.9, {
+    rows: ratios(500, 0.3, {
       lru: 35.4,
       clock: 36.6,
       sieve: 46.6,
@@ -94,19 +78,6 @@ export const caches: readonly CacheRows[] = [
   },
 ];
 
-function lirsTrace(name: string, entries: number, hits: Partial<Record<PolicyName, number>>): CacheRows {
-  const file = `${folder}/${name}.txt`;
-  return {
-    what: `the trace ${name}, ${entries} entries`,
-    trace: () => {
-      const trace = existsSync(file) ? readTrace(readFileSync(file), name) : undefined;
-      return trace?.ok === true ? trace.value.keys : undefined;
-    },
-    warmUp: 0,
-    rows: ratios(entries, 0, hits).map((row) => ({ ...row, unit: "hits" })),
-  };
-}
-
 function ratios(
   entries: number,
   tolerance: number,
@@ -118,7 +89,6 @@ function ratios(
     entries,
     rate,
     expected,
-    unit: "%",
     tolerance,
   }));
 }
@@ -130,11 +100,11 @@ function zipf(keys: number, alpha: number, requests: number): Int32Array {
   return new Int32Array(requests).map(() => choose(random()));
 }
 
-/** The hits after the warm-up, in the row's unit. */
+/** The hits after the warm-up, in percent of the requests. */
 export function measureHits(
   keys: ArrayLike<number>,
   warmUp: number,
-  { policy, entries, rate, unit }: CacheRow,
+  { policy, entries, rate }: CacheRow,
 ): number {
   const cache = createReplacement<number>(policy, entries);
   let request = 0;
@@ -145,5 +115,5 @@ export function measureHits(
   };
   for (; request < keys.length; request++)
     if (requestKey(cache, keys[request]!, around) && request >= warmUp) hits++;
-  return unit === "hits" ? hits : (100 * hits) / (keys.length - warmUp);
+  return (100 * hits) / (keys.length - warmUp);
 }

@@ -1,8 +1,10 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { check } from "../../src/judge/index.ts";
+import { findMariadb, findPostgresql, programs } from "../setup/programs.ts";
+import { needs, type SkipOptions } from "../setup/skips.ts";
 import { isThorough } from "../thorough.ts";
-import { hasMariadb, startMariadb } from "./databases/mariadb.ts";
-import { hasPostgresql, startPostgresql } from "./databases/postgresql.ts";
+import { startMariadb } from "./databases/mariadb.ts";
+import { startPostgresql } from "./databases/postgresql.ts";
 import { interleave, load, Recording, setUp, type Kind } from "./databases/record.ts";
 import type { Database, Isolation } from "./databases/server.ts";
 
@@ -28,34 +30,42 @@ const usual: Strongest = {
  */
 const mixed: Strongest = { ...usual, "repeatable read": "read-committed" };
 
-type Tried = readonly [name: string, isTried: boolean, start: () => Promise<Database>, appends: Strongest];
-const databases: readonly Tried[] = [
-  ["PostgreSQL", hasPostgresql, startPostgresql, usual],
-  ["MariaDB", isThorough && hasMariadb, () => startMariadb({ snapshots: false }), mixed],
-  [
-    "MariaDB with snapshot isolation",
-    isThorough && hasMariadb,
-    () => startMariadb({ snapshots: true }),
-    usual,
-  ],
-];
+const postgresql = findPostgresql();
+const mariadb = findMariadb();
+const needsMariadb = isThorough ? needs(programs.mariadb, mariadb) : { skip: true };
 
-describe.each(databases)("%s", (_name, isTried, start, appends) => {
-  let database: Database;
-  beforeAll(async () => {
-    if (isTried) database = await start();
-  });
-  afterAll(() => database?.stop());
+testDatabase("PostgreSQL", needs(programs.postgresql, postgresql), () => startPostgresql(postgresql!), usual);
+testDatabase("MariaDB", needsMariadb, () => startMariadb(mariadb!, { snapshots: false }), mixed);
+testDatabase(
+  "MariaDB with snapshot isolation",
+  needsMariadb,
+  () => startMariadb(mariadb!, { snapshots: true }),
+  usual,
+);
 
-  const tried = (Object.keys(usual) as Isolation[]).filter((one) => isThorough || one !== "read committed");
-  it.skipIf(!isTried).each(tried)("%s", async (isolation) => {
-    expect(strongest(await recorded(database, isolation, "append"))).toBe(appends[isolation]);
-    const isHidden = appends[isolation] === "read-committed";
-    expect(strongest(await recorded(database, isolation, "w"))).toBe(
-      isHidden ? "monotonic-atomic-view" : appends[isolation],
-    );
+function testDatabase(
+  name: string,
+  options: SkipOptions,
+  start: () => Promise<Database>,
+  appends: Strongest,
+): void {
+  describe(`isolation levels of ${name}`, options, () => {
+    let database: Database;
+    beforeAll(async () => {
+      database = await start();
+    });
+    afterAll(() => database?.stop());
+
+    const tried = (Object.keys(usual) as Isolation[]).filter((one) => isThorough || one !== "read committed");
+    it.each(tried)("%s", async (isolation) => {
+      expect(strongest(await recorded(database, isolation, "append"))).toBe(appends[isolation]);
+      const isHidden = appends[isolation] === "read-committed";
+      expect(strongest(await recorded(database, isolation, "w"))).toBe(
+        isHidden ? "monotonic-atomic-view" : appends[isolation],
+      );
+    });
   });
-});
+}
 
 /** The strongest level that holds, where all weaker ones do too. */
 function strongest(history: Recording["entries"]): string | undefined {

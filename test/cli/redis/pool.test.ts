@@ -3,11 +3,13 @@ import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { Redis } from "ioredis";
-import { afterAll, beforeAll, expect, it, vi } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { connectPool } from "../../../src/cli/redis/pool.ts";
 import { Refusals } from "../../../src/cli/redis/refusals.ts";
 import { planSweep, runJobs, type SweepTask } from "../../../src/experiments/index.ts";
 import { ENGINE } from "../../../src/scenario/index.ts";
+import { findRedis, programs } from "../../setup/programs.ts";
+import { needs } from "../../setup/skips.ts";
 import { small } from "../documents.ts";
 import { workplace } from "../command.ts";
 import { RedisServer } from "./redis-server.ts";
@@ -15,16 +17,6 @@ import { RedisServer } from "./redis-server.ts";
 const { run, start, write, mkdir, path, files } = workplace();
 const started: ChildProcess[] = [];
 let server: RedisServer;
-
-beforeAll(async () => {
-  write("small.yaml", small);
-  mkdir("redis");
-  server = await RedisServer.start(join(path(), "redis"));
-});
-afterAll(async () => {
-  for (const process of started) process.kill("SIGKILL");
-  await server?.kill();
-});
 
 function begin(...words: string[]): ChildProcess {
   const process = start(...words);
@@ -35,88 +27,101 @@ function begin(...words: string[]): ChildProcess {
 const list = (state: "active" | "wait"): string => `bull:${ENGINE}:${state}`;
 const tasks = (state: "active" | "wait"): Promise<number> => server.ask((redis) => redis.llen(list(state)));
 
-it("a sweep that is cancelled leaves nothing in Redis; engines of other versions are told on both sides", async () => {
-  const old = ["worker:4", "sweep:1"].map(
-    (role) => new Redis(server.url, { connectionName: `lightcone/0.1.0:${role}` }),
-  );
-  await Promise.all(old.map((redis) => redis.ping()));
-  const { code, err } = await run("sweep", "small.yaml", "--redis", server.url, "--time", "2s");
-  expect(code).toBe(2);
-  expect(err).toContain(`4 workers of lightcone/0.1.0 cannot take part: this sweep is of ${ENGINE}`);
-  expect(err).toContain(`no worker of ${ENGINE} is there yet`);
-  expect(await tasks("wait")).toBe(0);
-  expect(await server.ask((redis) => redis.keys("sweep-*"))).toEqual([]);
-  const said = vi.spyOn(process.stderr, "write").mockReturnValue(true);
-  await new Refusals(old[0]!).look();
-  expect(said.mock.calls.join("")).toContain(
-    `refused: a sweep of lightcone/0.1.0; this worker is of ${ENGINE}`,
-  );
-  said.mockRestore();
-  for (const redis of old) redis.disconnect();
-});
+describe("with a Redis server", needs(programs.redis, findRedis()), () => {
+  beforeAll(async () => {
+    write("small.yaml", small);
+    mkdir("redis");
+    server = await RedisServer.start(join(path(), "redis"));
+  });
+  afterAll(async () => {
+    for (const process of started) process.kill("SIGKILL");
+    await server?.kill();
+  });
 
-it("three workers, one killed and one stopped in the middle of their runs, Redis killed: the same table", async () => {
-  const question = ["sweep", "small.yaml", "--vary", "loss=0,0.1", "--seeds", "100"];
-  expect(await run(...question, "--out", "alone.csv")).toMatchObject({ code: 0 });
-  const workers = [1, 2, 3].map(() => begin("worker", "--redis", server.url, "--workers", "1"));
-  await server.ask((redis) =>
-    vi.waitFor(
-      async () => expect(String(await redis.client("LIST")).match(/:worker:1 /g)).toHaveLength(3),
-      300_000,
-    ),
-  );
-  const sweep = begin(...question, "--redis", server.url, "--out", "together.csv");
-  // A worker has one task at a time, and takes the next one in the moment in which it gives the answer back.
-  await server.ask((redis) =>
-    vi.waitFor(async () => expect(await redis.llen(list("active"))).toBe(3), {
-      timeout: 300_000,
-      interval: 10,
-    }),
-  );
-  workers[0]!.kill("SIGKILL");
-  workers[1]!.kill("SIGSTOP");
-  expect(await tasks("active")).toBeGreaterThanOrEqual(2);
-  await server.kill();
-  await server.restart();
-  expect(await once(sweep, "exit")).toEqual([0, null]);
-  const read = (name: string): string => readFileSync(join(path(), name), "utf8");
-  expect(read("together.csv")).toBe(read("alone.csv"));
-  expect(files()).not.toContain("together.csv.resume");
-});
+  it("a sweep that is cancelled leaves nothing in Redis; engines of other versions are told on both sides", async () => {
+    const old = ["worker:4", "sweep:1"].map(
+      (role) => new Redis(server.url, { connectionName: `lightcone/0.1.0:${role}` }),
+    );
+    await Promise.all(old.map((redis) => redis.ping()));
+    const { code, err } = await run("sweep", "small.yaml", "--redis", server.url, "--time", "2s");
+    expect(code).toBe(2);
+    expect(err).toContain(`4 workers of lightcone/0.1.0 cannot take part: this sweep is of ${ENGINE}`);
+    expect(err).toContain(`no worker of ${ENGINE} is there yet`);
+    expect(await tasks("wait")).toBe(0);
+    expect(await server.ask((redis) => redis.keys("sweep-*"))).toEqual([]);
+    const said = vi.spyOn(process.stderr, "write").mockReturnValue(true);
+    await new Refusals(old[0]!).look();
+    expect(said.mock.calls.join("")).toContain(
+      `refused: a sweep of lightcone/0.1.0; this worker is of ${ENGINE}`,
+    );
+    said.mockRestore();
+    for (const redis of old) redis.disconnect();
+  });
 
-it("two sweeps at once get their own answers from the worker that is left", async () => {
-  const pools = await Promise.all([connectPool(server.url), connectPool(server.url)]);
-  const asked = pools.map(async (pool, index) => {
+  it("three workers, one killed and one stopped in the middle of their runs, Redis killed: the same table", async () => {
+    const question = ["sweep", "small.yaml", "--vary", "loss=0,0.1", "--seeds", "100"];
+    expect(await run(...question, "--out", "alone.csv")).toMatchObject({ code: 0 });
+    const workers = [1, 2, 3].map(() => begin("worker", "--redis", server.url, "--workers", "1"));
+    await server.ask((redis) =>
+      vi.waitFor(
+        async () => expect(String(await redis.client("LIST")).match(/:worker:1 /g)).toHaveLength(3),
+        300_000,
+      ),
+    );
+    const sweep = begin(...question, "--redis", server.url, "--out", "together.csv");
+    // A worker has one task at a time, and takes the next one in the moment in which it gives the answer back.
+    await server.ask((redis) =>
+      vi.waitFor(async () => expect(await redis.llen(list("active"))).toBe(3), {
+        timeout: 300_000,
+        interval: 10,
+      }),
+    );
+    workers[0]!.kill("SIGKILL");
+    workers[1]!.kill("SIGSTOP");
+    expect(await tasks("active")).toBeGreaterThanOrEqual(2);
+    await server.kill();
+    await server.restart();
+    expect(await once(sweep, "exit")).toEqual([0, null]);
+    const read = (name: string): string => readFileSync(join(path(), name), "utf8");
+    expect(read("together.csv")).toBe(read("alone.csv"));
+    expect(files()).not.toContain("together.csv.resume");
+  });
+
+  it("two sweeps at once get their own answers from the worker that is left", async () => {
+    const pools = await Promise.all([connectPool(server.url), connectPool(server.url)]);
+    const asked = pools.map(async (pool, index) => {
+      if (!pool.ok) throw new Error(pool.error.problem);
+      const source = { file: "small.yaml", text: small, set: [["loss", `0.${index}`]] } as const;
+      const task: SweepTask = { source, jobs: planSweep([], ["1", "2"]) };
+      const answer = await pool.value.run(task);
+      await pool.value.close();
+      const rows = runJobs(source, task.jobs);
+      return expect(answer).toEqual(JSON.parse(JSON.stringify(rows)));
+    });
+    await Promise.all(asked);
+    expect(await tasks("wait")).toBe(0);
+    expect(await server.ask((redis) => redis.keys("sweep-*"))).toEqual([]);
+  });
+
+  it("a second answer that differs from the first ends the sweep, and names the runs", async () => {
+    const pool = await connectPool(server.url);
     if (!pool.ok) throw new Error(pool.error.problem);
-    const source = { file: "small.yaml", text: small, set: [["loss", `0.${index}`]] } as const;
-    const task: SweepTask = { source, jobs: planSweep([], ["1", "2"]) };
+    const source = { file: "small.yaml", text: small, set: [] };
+    const task: SweepTask = { source, jobs: planSweep([["loss", ["0.1"]]], ["1"]) };
     const answer = await pool.value.run(task);
-    await pool.value.close();
-    const rows = runJobs(source, task.jobs);
-    return expect(answer).toEqual(JSON.parse(JSON.stringify(rows)));
+    const other = JSON.stringify(answer).replace(/"events":\d+/, '"events":7');
+    await server.ask(async (redis) => {
+      const [stream] = await redis.keys("sweep-*");
+      await redis.xadd(stream!, "*", "task", `${stream}-1`, "answer", other);
+    });
+    const problem = /different results of the runs from loss=0\.1 seed=1 on/;
+    await expect(pool.value.run(task)).rejects.toThrow(problem);
+    await expect(pool.value.close()).rejects.toThrow(problem);
   });
-  await Promise.all(asked);
-  expect(await tasks("wait")).toBe(0);
-  expect(await server.ask((redis) => redis.keys("sweep-*"))).toEqual([]);
-});
-
-it("a second answer that differs from the first ends the sweep, and names the runs", async () => {
-  const pool = await connectPool(server.url);
-  if (!pool.ok) throw new Error(pool.error.problem);
-  const source = { file: "small.yaml", text: small, set: [] };
-  const task: SweepTask = { source, jobs: planSweep([["loss", ["0.1"]]], ["1"]) };
-  const answer = await pool.value.run(task);
-  const other = JSON.stringify(answer).replace(/"events":\d+/, '"events":7');
-  await server.ask(async (redis) => {
-    const [stream] = await redis.keys("sweep-*");
-    await redis.xadd(stream!, "*", "task", `${stream}-1`, "answer", other);
-  });
-  const problem = /different results of the runs from loss=0\.1 seed=1 on/;
-  await expect(pool.value.run(task)).rejects.toThrow(problem);
-  await expect(pool.value.close()).rejects.toThrow(problem);
 });
 
 it("a Redis that is not there is told at once", async () => {
+  write("small.yaml", small);
   for (const words of [["sweep", "small.yaml"], ["worker"]]) {
     const { code, err } = await run(...words, "--redis", "redis://127.0.0.1:1");
     expect(code).toBe(3);

@@ -1,4 +1,4 @@
-import { spawn, spawnSync, type ChildProcess } from "node:child_process";
+import { spawn, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { createServer, type AddressInfo } from "node:net";
 import { Redis } from "ioredis";
@@ -17,8 +17,6 @@ export class RedisServer {
 
   /** `folder`: for what it keeps. */
   static async start(folder: string): Promise<RedisServer> {
-    if (spawnSync("redis-server", ["--version"]).status !== 0)
-      throw new Error("this test needs `redis-server` on the PATH; Debian's package has that name");
     const server = new RedisServer(await findPort(), folder);
     await server.restart();
     return server;

@@ -1,15 +1,13 @@
 import { join } from "node:path";
 import { createConnection } from "mariadb";
-import { answers, findServer, ServerProcess, type Database, type Session } from "./server.ts";
-
-const server = findServer("mariadbd");
-const installer = findServer("mariadb-install-db");
-
-export const hasMariadb =
-  server !== undefined && installer !== undefined && answers(join(server, "mariadbd"));
+import type { DatabasePaths } from "../../setup/programs.ts";
+import { ServerProcess, type Database, type Session } from "./server.ts";
 
 /** `snapshots`: whether a transaction that would write over what it has not seen is refused. Off unless asked for in MariaDB 10. */
-export async function startMariadb({ snapshots }: { snapshots: boolean }): Promise<Database> {
+export async function startMariadb(
+  paths: DatabasePaths,
+  { snapshots }: { snapshots: boolean },
+): Promise<Database> {
   const started = new ServerProcess();
   const { folder } = started;
   const socketPath = join(folder, "socket");
@@ -18,14 +16,14 @@ export async function startMariadb({ snapshots }: { snapshots: boolean }): Promi
     return { ask: (sql) => connection.query(sql), end: () => connection.end() };
   };
   const data = `--datadir=${join(folder, "data")}`;
-  started.prepare(join(installer!, "mariadb-install-db"), [
+  started.prepare(paths.initializer, [
     "--no-defaults",
     "--auth-root-authentication-method=normal",
     "--skip-test-db",
     data,
   ]);
   await started.start(
-    join(server!, "mariadbd"),
+    paths.server,
     [
       "--no-defaults",
       "--skip-networking",
