@@ -1,81 +1,138 @@
-// `npm run bench [-- --quick] [-- --strict] [-- NAME…]`: builds every bench/NAME.bench.ts as users get the engine,
-// bundled and unminified, and runs each in a process of its own, so that none warms up or litters the heap of another.
-// Prints one table: ours, target, peers and limits measured in the same run. Targets missed are no error
-// unless it is `--strict`: wall time depends on who else uses the machine.
+// `npm run bench -- [--quick] [--strict] [--baseline REF] [NAME…]`: bundles each bench/NAME.bench.ts as users get the engine, runs it in
+// its own process, and prints one table. A missed target is an error only with `--strict`. See docs/measuring.md.
 import { fork } from "node:child_process";
-import { readdirSync } from "node:fs";
-import { availableParallelism, cpus, loadavg } from "node:os";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { availableParallelism, constants, cpus, loadavg } from "node:os";
+import { join, resolve } from "node:path";
+import { Command, InvalidArgumentError } from "commander";
 import { build } from "vite";
-import manifest from "../package.json" with { type: "json" };
+import {
+  compareRows,
+  createWorktree,
+  findFormerFile,
+  installDependencies,
+  measureCpuTime,
+  resolveCommit,
+} from "./baseline.js";
 
-const ending = ".bench.ts";
+const SUFFIX = ".bench.ts";
+const COLUMN_WIDTHS = [60, 34, 9, 0];
+/** Packages that benchmarks load at run time, in addition to the engine's dependencies. */
+const TOOLS = ["vite", "playwright-core"];
+
 const known = readdirSync("bench")
-  .filter((file) => file.endsWith(ending))
-  .map((file) => file.slice(0, -ending.length))
+  .filter((file) => file.endsWith(SUFFIX))
+  .map((file) => file.slice(0, -SUFFIX.length))
   .sort();
-const flags = process.argv.slice(2).filter((word) => word.startsWith("--"));
-const named = process.argv.slice(2).filter((word) => !word.startsWith("--"));
-const unknown = [
-  ...named.filter((name) => !known.includes(name)),
-  ...flags.filter((flag) => !["--quick", "--strict"].includes(flag)),
-];
-if (unknown.length > 0) {
-  console.error(`unknown ${unknown.join(", ")}; there are: --quick, --strict, ${known.join(", ")}`);
-  process.exit(3);
+const command = new Command("npm run bench --")
+  .argument("[names...]", `benchmarks to run (default: all): ${known.join(", ")}`)
+  .option("--quick", "do a quarter of the work")
+  .option("--strict", "exit with 1 if a target is missed")
+  .option("--baseline <ref>", "also run the benchmarks of this commit, and print ratios to them", parseCommit)
+  .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : 3))
+  .parse();
+const options = command.opts();
+const unknown = command.args.filter((name) => !known.includes(name));
+if (unknown.length > 0)
+  command.error(`error: unknown benchmark ${unknown.join(", ")}; expected: ${known.join(", ")}`);
+const files = (command.args.length > 0 ? command.args : known).map((name) => `${name}${SUFFIX}`);
+
+let running;
+// Without these handlers, a signal would skip the "exit" listener that removes the baseline's worktree.
+for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) {
+  process.on(signal, () => {
+    running?.kill();
+    process.exit(128 + constants.signals[signal]);
+  });
 }
 
-/** Packages that benches use besides the engine. */
-const tools = ["vite", "playwright-core"];
-const wanted = named.length > 0 ? named : known;
-const input = Object.fromEntries(wanted.map((name) => [name, `bench/${name}${ending}`]));
-await build({
-  configFile: false,
-  logLevel: "warn",
-  ssr: { noExternal: true, external: [...Object.keys(manifest.dependencies), ...tools] },
-  build: {
-    ssr: true,
-    outDir: "dist/bench",
-    target: "node20",
-    copyPublicDir: false,
-    rolldownOptions: { input },
-  },
-});
+await bundle(resolve("."), files);
+const baseline = options.baseline === undefined ? undefined : await prepareBaseline(options.baseline);
 
-const columns = [60, 34, 9, 0];
 const load = loadavg()[0].toFixed(1);
 console.log(
   `Node ${process.version}, ${cpus()[0]?.model}, ${availableParallelism()} cores, load ${load} at the start\n`,
 );
-printLine("what", "ours: median (quartiles)", "target", "beside it, in the same run", "met");
-const rows = [];
-for (const name of wanted) {
-  const code = await run(name, (row) => {
-    rows.push(row);
-    printLine(row.what, row.ours, row.target, row.beside, verdict(row));
+printLine("met", "benchmark", "median (quartiles)", "target", "compared with, in the same run");
+const allRows = [];
+for (const file of files) {
+  const formerFile = baseline?.files.get(file);
+  const baselineRows = formerFile === undefined ? [] : await run(baseline.root, formerFile);
+  const rows = await run(".", file);
+  printRows(rows, baseline && compareRows(rows, baselineRows, options.baseline));
+  allRows.push(...rows);
+}
+const count = (outcome) => allRows.filter((row) => row.met === outcome).length;
+console.log(`\n${count(true)} targets met, ${count(false)} missed`);
+if (count(false) > 0 && options.strict) process.exitCode = 1;
+
+function parseCommit(ref) {
+  const commit = resolveCommit(ref);
+  if (commit !== undefined) return commit;
+  throw new InvalidArgumentError(
+    "Expected a commit, branch or tag of this repository. In a shallow clone, run `git fetch --unshallow`.",
+  );
+}
+
+/** Returns the worktree's folder, and a map from our benchmark files to those that the commit has. */
+async function prepareBaseline(commit) {
+  const root = createWorktree(commit);
+  const pairs = files
+    .map((file) => [file, findFormerFile(file, commit)])
+    .filter(([, former]) => existsSync(join(root, "bench", former)));
+  if (pairs.length === 0) command.error(`error: commit ${commit} has none of the selected benchmarks`);
+  installDependencies(root);
+  await bundle(
+    root,
+    pairs.map(([, former]) => former),
+    [measureCpuTime],
+  );
+  return { root, files: new Map(pairs) };
+}
+
+async function bundle(root, entries, plugins = []) {
+  const { dependencies = {} } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
+  const input = Object.fromEntries(entries.map((file) => [file, join(root, "bench", file)]));
+  await build({
+    root,
+    plugins,
+    configFile: false,
+    logLevel: "warn",
+    ssr: { noExternal: true, external: [...Object.keys(dependencies), ...TOOLS] },
+    build: {
+      ssr: true,
+      outDir: "dist/bench",
+      target: "node20",
+      copyPublicDir: false,
+      rolldownOptions: { input },
+    },
   });
-  if (code !== 0) {
-    console.error(`bench ${name} ended with ${code}`);
+}
+
+/** Runs a bundled benchmark and returns its rows. */
+async function run(root, file) {
+  const rows = [];
+  const flags = options.quick ? ["--quick"] : [];
+  running = fork(resolve(root, `dist/bench/${file}.js`), flags, { cwd: root, execArgv: ["--expose-gc"] });
+  running.on("message", (row) => rows.push(row));
+  const status = await new Promise((done) => running.on("close", (code, signal) => done(code ?? signal)));
+  if (status !== 0) {
+    console.error(`${join(root, "bench", file)} exited with ${status}`);
     process.exitCode = 1;
   }
-}
-const count = (outcome) => rows.filter((row) => row.met === outcome).length;
-console.log(`\n${count(true)} targets met, ${count(false)} missed`);
-if (count(false) > 0 && flags.includes("--strict")) process.exitCode = 1;
-
-function run(name, onRow) {
-  const child = fork(`dist/bench/${name}.js`, flags, { execArgv: ["--expose-gc"] });
-  child.on("message", onRow);
-  return new Promise((resolve) => {
-    child.on("exit", (code, signal) => resolve(code ?? signal));
-  });
+  return rows;
 }
 
-function verdict({ met }) {
-  if (met === undefined) return " ";
-  return met ? "✓" : "✗";
+function printRows(rows, comparison) {
+  for (const [index, { what, ours, target, beside, met }] of rows.entries()) {
+    printLine(met === undefined ? "" : met ? "✓" : "✗", what, ours, target, beside);
+    if (comparison !== undefined) printLine("", `  ${comparison.lines[index]}`);
+  }
+  for (const { what, ours } of comparison?.unmatched ?? [])
+    printLine("", `only in ${options.baseline}: ${what}`, ours);
 }
 
-function printLine(what, ours, target, beside, mark) {
-  const cells = [what, ours, target, beside].map((cell, index) => cell.padEnd(columns[index]));
-  console.log(`${mark.padEnd(3)} ${cells.join("  ")}`.trimEnd());
+function printLine(mark, ...cells) {
+  const padded = cells.map((cell, index) => cell.padEnd(COLUMN_WIDTHS[index]));
+  console.log(`${mark.padEnd(3)} ${padded.join("  ")}`.trimEnd());
 }

@@ -1,4 +1,3 @@
-import { existsSync, readFileSync } from "node:fs";
 import {
   checkLevels,
   checkLinearizable,
@@ -9,14 +8,15 @@ import {
 import { readHistory, toOperations, type HistoryEntry } from "../src/history/index.ts";
 import { createKinds } from "../test/checkers/kinds.ts";
 import { createDraw, randomHistory, type Shape } from "../test/checkers/random-history.ts";
-import { isServing, measure, type Measured } from "./measure.ts";
+import { listLabeledHistories, readCorpusFile } from "../test/setup/corpora.ts";
+import { cpuMs, isServing, measure, type Measured } from "./measure.ts";
 import { elleWorkload } from "./models/elle-workload.ts";
 import { manyOperations } from "./models/many-operations.ts";
 import { laggingHistory, refusedHistory } from "./models/growing-histories.ts";
-import { reportFigure, reportSeconds, short } from "./row.ts";
+import { reportFigure, reportMissing, reportSeconds, short } from "./row.ts";
 
 /**
- * Stand-ins for labelled histories, drawn from a seed: clients that call a correct object, and in half of the small
+ * Stand-ins for labeled histories, drawn from a seed: clients that call a correct object, and in half of the small
  * ones a few answers are wrong. Joining the entries to operations and checking them is timed, reading text is not.
  */
 const etcdLike = Array.from({ length: 102 }, (_, index) =>
@@ -57,9 +57,7 @@ const tenClients = history("kv", "unique values", 3, {
 /** Its reads late in the history are of the past: strong levels do not hold, so none follows from them. */
 const tenClientsStale = withStaleReads(tenClients);
 
-/** Histories of other people's systems, with the verdict that others reached; they are not part of this repository. */
-const folder = "../shared/histories/";
-const labelled = existsSync(`${folder}labels.tsv`) ? readLabelled() : [];
+const labeled = readLabeled();
 
 const speeds = await measure({
   etcd: check("cas-register", etcdLike),
@@ -68,7 +66,7 @@ const speeds = await measure({
   all: checkAll("kv", tenClients),
   alone: checkEach("kv", tenClients),
   stale: checkAll("kv", tenClientsStale),
-  labelled: { units: 1, work: () => labelled.map(checkLabelled) },
+  labeled: { units: 1, work: () => labeled.map(checkLabeled) },
 });
 
 // porcupine (Go, one thread) needs 0.49 s and 0.19 s for the real histories that the first two are like.
@@ -78,9 +76,9 @@ reportSeconds("checker: register, 100,000 operations, unique writes", speeds.reg
 reportSeconds("levels: kv, 10,000 operations of 10 clients, all", speeds.all, 5);
 reportSeconds("levels: the same, each without what others tell", speeds.alone, 5);
 reportSeconds("levels: the same with stale reads, all, with witnesses", speeds.stale, 5);
-if (labelled.length > 0)
-  reportSeconds(`checker: ${labelled.length} labelled histories, to linearizability`, speeds.labelled, 0.3);
-else console.log(`labelled histories: skipped, ${folder} is not at hand`);
+if (labeled.length > 0)
+  reportSeconds(`checker: ${labeled.length} labeled histories, to linearizability`, speeds.labeled, 0.3);
+else reportMissing("checker: labeled histories", "LIGHTCONE_CORPORA is not set (see docs/testing.md)");
 reportMany();
 await reportTransactions();
 await reportGrowth();
@@ -114,9 +112,9 @@ function reportMany(): void {
 }
 
 function secondsOf(work: () => unknown): number {
-  const start = performance.now();
+  const start = cpuMs();
   work();
-  return (performance.now() - start) / 1000;
+  return (cpuMs() - start) / 1000;
 }
 
 /** Histories on which a check was once quadratic, each beside a tenth of it in the same run. */
@@ -184,23 +182,21 @@ function checkEach(model: string, entries: readonly HistoryEntry[]): Measured {
   return { units: 1, work };
 }
 
-interface Labelled {
+interface Labeled {
   readonly entries: readonly HistoryEntry[];
   readonly model: string;
   readonly verdict: string;
 }
 
-function readLabelled(): Labelled[] {
-  const rows = readFileSync(`${folder}labels.tsv`, "utf8").trim().split("\n").slice(1);
-  return rows.map((row) => {
-    const [file, model, verdict] = row.split("\t") as [string, string, string];
-    const read = readHistory(readFileSync(`${folder}${file}`), file);
+function readLabeled(): Labeled[] {
+  return listLabeledHistories().map(({ file, model, verdict }) => {
+    const read = readHistory(readCorpusFile(file), file);
     if (!read.ok) throw new Error(`${file} cannot be read`);
     return { entries: read.value, model, verdict };
   });
 }
 
-function checkLabelled({ entries, model, verdict }: Labelled): string {
+function checkLabeled({ entries, model, verdict }: Labeled): string {
   const found = checkLinearizable(toOperations(entries), models[model]!).verdict;
   if (found !== verdict) throw new Error(`${model}: ${found} instead of ${verdict}`);
   return found;

@@ -1,5 +1,5 @@
-import * as scenario from "../src/scenario/index.ts";
-import { isServing, measure, scaled } from "./measure.ts";
+import { findExceeded } from "../src/scenario/index.ts";
+import { cpuMs, isServing, measure, scaled } from "./measure.ts";
 import { workOf } from "./models/scenario.ts";
 import { reportFigure } from "./row.ts";
 
@@ -22,8 +22,8 @@ run: { until: 3s }
 
 const cut = `faults: [{ at: 1s, partition: [[${half}], [rest]], for: 1s }]`;
 const { whole, partitioned } = await measure({
-  whole: { units: 1, work: workOf(scenario, readsOf(""), "off", Infinity) },
-  partitioned: { units: 1, work: workOf(scenario, readsOf(cut), "off", Infinity) },
+  whole: { units: 1, work: workOf(readsOf(""), "off", Infinity) },
+  partitioned: { units: 1, work: workOf(readsOf(cut), "off", Infinity) },
 });
 reportFigure({
   what: `run with a partition among ${NODES} nodes, against the same without`,
@@ -44,17 +44,17 @@ run: { until: 1h }
 
 if (!isServing) {
   const events = scaled(300_000);
-  const start = performance.now();
-  const run = workOf(scenario, FAR, "off", events)();
-  const runMs = performance.now() - start;
+  const start = cpuMs();
+  const run = workOf(FAR, "off", events)();
+  const runMs = cpuMs() - start;
   const { queue } = run.cluster.kernel;
   // As often as a run looks at its budget: every 2,000 events.
   const looks = events / 2000;
-  const from = performance.now();
-  for (let look = 0; look < looks; look++) scenario.findExceeded(run.scenario, run.cluster);
+  const from = cpuMs();
+  for (let look = 0; look < looks; look++) findExceeded(run.scenario, run.cluster);
   reportFigure({
     what: "share of a run spent on its budget, counting the queue",
-    value: ((performance.now() - from) / runMs) * 100,
+    value: ((cpuMs() - from) / runMs) * 100,
     unit: "%",
     atMost: 1,
     beside: `${queue.count} pending events at the end`,

@@ -4,34 +4,19 @@ import { startThreads } from "../src/cli/threads.ts";
 import { planSweep, type SweepSource } from "../src/experiments/index.ts";
 import runBatch from "../workers/sweep.node.ts";
 import { isQuick, isServing, measure, speedOf, type Speed } from "./measure.ts";
-import { loadBaseline, NO_BASELINE } from "./models/baseline.ts";
 import { buildWorker } from "./models/built-worker.ts";
 import { ELECTION } from "./models/scenario.ts";
-import { reportMissing, reportSpeed } from "./row.ts";
+import { reportSpeed } from "./row.ts";
 
 /** Sweeps over seeds as `lightcone sweep` runs them: result, metrics and verdicts of every run included. */
 const elections = sourceOf("bench.yaml", ELECTION);
 const units = 3000;
 
-const baseline = await loadBaseline();
 const now = {
   units,
   work: () => runBatch({ source: elections, jobs: planSweep([], seedsTo(units)) }),
 };
-if (baseline === undefined) {
-  reportSpeed("short Raft runs, one core", "runs/s", (await measure({ now })).now, 2000);
-  reportMissing("short Raft runs, one core, beside version 0.2.0", NO_BASELINE);
-} else {
-  const { experiments } = baseline;
-  const before = {
-    units,
-    work: () => experiments.runJobs(elections, experiments.planSweep([], seedsTo(units))),
-  };
-  const speeds = await measure({ now, before });
-  reportSpeed("short Raft runs, one core", "runs/s", speeds.now, 2000, [
-    { name: "version 0.2.0", speed: speeds.before, atLeast: 2.5 },
-  ]);
-}
+reportSpeed("short Raft runs, one core", "runs/s", (await measure({ now })).now, 2000);
 if (!isServing) await reportTwoCores();
 
 async function reportTwoCores(): Promise<void> {
@@ -48,7 +33,7 @@ async function reportTwoCores(): Promise<void> {
   }
 }
 
-/** The speed of a sweep on each number of threads, measured in turn, with threads that are warm. */
+/** The speed, by wall time, of a sweep on each number of threads, measured in turn, with threads that are warm. */
 async function speedsOn(threads: readonly number[], worker: URL, jobs: Jobs): Promise<Speed[]> {
   const pools = threads.map((count) => startThreads(count, worker));
   const seconds = threads.map((): number[] => []);

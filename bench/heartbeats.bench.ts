@@ -1,9 +1,9 @@
 import { measure, scaled } from "./measure.ts";
-import { runHeartbeats, runHeartbeatsBare, runHeartbeatsSimjs } from "./models/heartbeats.ts";
+import { createHeartbeatsSimjs, runHeartbeats, runHeartbeatsBare } from "./models/heartbeats.ts";
 import { loadSimjs } from "./models/simjs.ts";
 import { reportSpeed } from "./row.ts";
 
-const simjs = await loadSimjs();
+const runSimjs = createHeartbeatsSimjs(await loadSimjs());
 const units = scaled(1_000_000);
 
 for (const { level, atLeast, besideSimjs, besideBare } of [
@@ -12,7 +12,7 @@ for (const { level, atLeast, besideSimjs, besideBare } of [
 ] as const) {
   const { ours, peer, bare } = await measure({
     ours: { units, work: () => runHeartbeats(units, level).fingerprint() },
-    peer: { units, work: () => runHeartbeatsSimjs(simjs, units) },
+    peer: { units, work: () => runSimjs(units) },
     bare: { units, work: () => runHeartbeatsBare(units, level) },
   });
   reportSpeed(`W3 heartbeats, trace ${level}`, "events/s", ours, atLeast, [

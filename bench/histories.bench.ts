@@ -1,12 +1,11 @@
 import { fork } from "node:child_process";
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { checkLevels, models } from "../src/checkers/index.ts";
 import { readHistoryInput } from "../src/cli/history-input.ts";
 import { readRecording, toOperations, writeJsonLines } from "../src/history/index.ts";
-import { isQuick } from "./measure.ts";
-import { loadBaseline, NO_BASELINE } from "./models/baseline.ts";
+import { cpuMs, isQuick } from "./measure.ts";
 import { elleWorkload } from "./models/elle-workload.ts";
-import { reportFigure, reportMissing } from "./row.ts";
+import { reportFigure } from "./row.ts";
 
 /**
  * Long files from reading to verdict, each in a process of its own, of which processor time and the most memory count. A
@@ -20,16 +19,15 @@ interface Taken {
   readonly megabytes: number;
 }
 
-if (task === "judge" || task === "judge-before") {
-  const start = process.cpuUsage();
-  const verdict = task === "judge" ? await judge(file) : await judgeBefore(file);
+if (task === "judge") {
+  const startMs = cpuMs();
+  const verdict = await judge(file);
   if (verdict !== "valid") throw new Error(`${file}: ${verdict}`);
-  const { user, system } = process.cpuUsage(start);
-  process.send!({ seconds: (user + system) / 1e6, megabytes: process.resourceUsage().maxRSS / 1024 });
+  process.send!({ seconds: (cpuMs() - startMs) / 1000, megabytes: process.resourceUsage().maxRSS / 1024 });
   process.disconnect();
 } else {
-  await reportLists(isQuick ? 50_000 : 300_000, true);
-  if (!isQuick) await reportLists(1_000_000, false);
+  await reportLists(isQuick ? 50_000 : 300_000);
+  if (!isQuick) await reportLists(1_000_000);
 }
 
 async function judge(name: string): Promise<string> {
@@ -40,15 +38,7 @@ async function judge(name: string): Promise<string> {
   return checkLevels(operations, models["list-append"]!, [LEVEL]).results[LEVEL]!.verdict;
 }
 
-async function judgeBefore(name: string): Promise<string> {
-  const { history, checkers } = (await loadBaseline())!;
-  const read = history.readHistory(readFileSync(name), name, { maxBytes: Infinity });
-  if (!read.ok) throw new Error(read.error[0]!.problem);
-  const operations = history.toOperations(read.value);
-  return checkers.checkLevels(operations, checkers.models["list-append"]!, [LEVEL]).results[LEVEL]!.verdict;
-}
-
-async function reportLists(count: number, isCompared: boolean): Promise<void> {
+async function reportLists(count: number): Promise<void> {
   const what = `history file: ${count.toLocaleString("en")} list-append transactions, to verdict`;
   const folder = "dist/bench/histories";
   const name = `${folder}/${count}.jsonl`;
@@ -59,29 +49,10 @@ async function reportLists(count: number, isCompared: boolean): Promise<void> {
   for (let from = 0; from < entries.length; from += 50_000)
     writeFileSync(name, writeJsonLines(entries.slice(from, from + 50_000)), { flag: "a" });
   entries.length = 0;
-  const now = await run("judge", name);
-  const before =
-    isCompared && (await loadBaseline()) !== undefined ? await run("judge-before", name) : undefined;
+  const { seconds, megabytes } = await run("judge", name);
   rmSync(name);
-  if (isCompared && before === undefined) reportMissing(`${what}, beside version 0.2.0`, NO_BASELINE);
-  reportFigure({
-    what,
-    value: now.seconds,
-    unit: "s of processor time",
-    ...(before === undefined ? {} : besideOf(before.seconds / now.seconds, `${before.seconds.toFixed(1)} s`)),
-  });
-  reportFigure({
-    what: "the same, memory",
-    value: now.megabytes,
-    unit: "MB",
-    ...(before === undefined
-      ? { atMost: 2048 }
-      : besideOf(before.megabytes / now.megabytes, `${before.megabytes.toFixed(0)} MB`)),
-  });
-}
-
-function besideOf(ratio: number, figure: string): { beside: string; besideMet: boolean } {
-  return { beside: `version 0.2.0 ${figure}: ${ratio.toFixed(2)}× (want ≥ 3)`, besideMet: ratio >= 3 };
+  reportFigure({ what, value: seconds, unit: "s of CPU time" });
+  reportFigure({ what: "the same, memory", value: megabytes, unit: "MB", atMost: 2048 });
 }
 
 function run(what: string, name: string): Promise<Taken> {

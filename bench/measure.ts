@@ -24,13 +24,19 @@ export function scaled(units: number): number {
   return isQuick ? Math.ceil(units / 4) : units;
 }
 
+/** Returns this process's CPU time in milliseconds: user and system, on all threads, including garbage collection and compilation. */
+export function cpuMs(): number {
+  const { user, system } = process.cpuUsage();
+  return (user + system) / 1000;
+}
+
 /** In a process that serves one candidate: the number of its `measure` call, and its name. */
 const served = process.argv.find((word) => word.startsWith("--serve="))?.slice("--serve=".length);
 export const isServing = served !== undefined;
 let calls = 0;
 
 /**
- * Measures by wall time. Every candidate has a process of its own, this same file started again, so that none pays for
+ * Measures CPU time. Every candidate has a process of its own, this same file started again, so that none pays for
  * another's garbage or meets another's types in its inline caches; they run in turn, so that a slow spell of
  * the machine falls on all alike; each is warmed up alike.
  *
@@ -97,9 +103,9 @@ const kept: unknown[] = [];
 /** Runs `work` whenever the parent asks and answers with the seconds it took. Ends with the parent's connection. */
 async function serve(work: () => unknown): Promise<never> {
   process.on("message", () => {
-    const start = performance.now();
+    const startMs = cpuMs();
     kept[0] = work();
-    process.send!((performance.now() - start) / 1000);
+    process.send!((cpuMs() - startMs) / 1000);
     kept.length = 0;
   });
   process.send!(0);

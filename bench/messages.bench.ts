@@ -1,5 +1,5 @@
 import { createRun } from "../src/scenario/index.ts";
-import { scaled } from "./measure.ts";
+import { cpuMs, scaled } from "./measure.ts";
 import { scenarioOf } from "./models/scenario.ts";
 import { reportFigure } from "./row.ts";
 
@@ -25,12 +25,11 @@ interface Cost {
 
 function measure(system: string, updates: number): Cost {
   const run = createRun(scenarioOf(updatesTo(system, updates)));
-  const before = process.cpuUsage();
+  const startMs = cpuMs();
   let peak = 0;
   while (run.advance({ maxEvents: run.cluster.events + 100_000 }) === "running")
     peak = Math.max(peak, process.memoryUsage.rss());
-  const { user, system: kernel } = process.cpuUsage(before);
-  return { perSecond: (updates * 1e6) / (user + kernel), peakMb: peak / 1e6 };
+  return { perSecond: (updates * 1000) / (cpuMs() - startMs), peakMb: peak / 1e6 };
 }
 
 const updates = scaled(100_000);

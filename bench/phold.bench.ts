@@ -1,9 +1,9 @@
 import { measure, scaled } from "./measure.ts";
-import { runPhold, runPholdBare, runPholdSimjs } from "./models/phold.ts";
+import { createPholdSimjs, runPhold, runPholdBare } from "./models/phold.ts";
 import { loadSimjs } from "./models/simjs.ts";
 import { reportSpeed } from "./row.ts";
 
-const simjs = await loadSimjs();
+const runSimjs = createPholdSimjs(await loadSimjs());
 const units = scaled(1_000_000);
 
 for (const { level, atLeast, besideSimjs, besideBare } of [
@@ -12,7 +12,7 @@ for (const { level, atLeast, besideSimjs, besideBare } of [
 ] as const) {
   const { ours, peer, bare } = await measure({
     ours: { units, work: () => runPhold(units, level).fingerprint() },
-    peer: { units, work: () => runPholdSimjs(simjs, units) },
+    peer: { units, work: () => runSimjs(units) },
     bare: { units, work: () => runPholdBare(units, level) },
   });
   reportSpeed(`W1 PHOLD, trace ${level}`, "events/s", ours, atLeast, [

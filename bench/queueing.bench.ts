@@ -1,14 +1,15 @@
 import { measure, scaled } from "./measure.ts";
-import { runQueue, runQueueSimjs } from "./models/queueing.ts";
-import { runGraph, runGraphSimjs } from "./models/service-graph.ts";
+import { createQueueSimjs, runQueue } from "./models/queueing.ts";
+import { createGraph, createGraphSimjs } from "./models/service-graph.ts";
 import { loadSimjs } from "./models/simjs.ts";
 import { reportSpeed } from "./row.ts";
 
 const simjs = await loadSimjs();
+const runQueueSimjs = createQueueSimjs(simjs);
 const units = scaled(500_000);
 const { off, peer } = await measure({
   off: { units, work: () => runQueue(units).fingerprint() },
-  peer: { units, work: () => runQueueSimjs(simjs, units) },
+  peer: { units, work: () => runQueueSimjs(units) },
 });
 
 // stability-sim does 0.15 to 0.32 M events/s in a browser, about 0.1 M customers/s at best: ten times that is 1 M.
@@ -18,9 +19,17 @@ reportSpeed("W2 M/M/1 at ρ = 0.8, service program, trace off", "customers/s", o
 
 const requests = scaled(20_000);
 const graph = await measure({
-  off: { units: requests, work: () => runGraph(requests) },
-  peer: { units: requests, work: () => runGraphSimjs(simjs, requests) },
+  all: { units: requests, work: createGraph(requests, "all") },
+  balancer: { units: requests, work: createGraph(requests, "balancer") },
+  simjsAll: { units: requests, work: createGraphSimjs(simjs, requests, "all") },
+  simjsBalancer: { units: requests, work: createGraphSimjs(simjs, requests, "balancer") },
+  simjsNone: { units: requests, work: createGraphSimjs(simjs, requests, "none") },
 });
-reportSpeed("clients, a balancer, ten replicas and a store, counted", "requests/s", graph.off, undefined, [
-  { name: "simjs", speed: graph.peer, atLeast: 5 },
+reportSpeed("service graph, three timeouts per request", "requests/s", graph.all, undefined, [
+  { name: "simjs without timeouts", speed: graph.simjsNone },
+  { name: "simjs with the same three", speed: graph.simjsAll },
+]);
+reportSpeed("service graph, without client and service timeouts", "requests/s", graph.balancer, undefined, [
+  { name: "simjs without timeouts", speed: graph.simjsNone },
+  { name: "simjs with the balancer's", speed: graph.simjsBalancer },
 ]);

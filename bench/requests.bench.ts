@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { isQuick, scaled } from "./measure.ts";
+import { cpuMs, isQuick, scaled } from "./measure.ts";
 import { requestsTo } from "./models/scenario.ts";
 import { reportFigure } from "./row.ts";
 import { createRun, parseScenario } from "../src/scenario/index.ts";
@@ -16,7 +16,7 @@ function measureRun(text: string, record: "full" | "metrics"): Cost {
     set: [["run.record", record]],
   });
   if (!parsed.ok) throw new Error(parsed.error.map(({ problem }) => problem).join("; "));
-  const before = process.cpuUsage();
+  const startMs = cpuMs();
   const run = createRun(parsed.value);
   let peak = 0;
   const look = (): void => {
@@ -25,8 +25,7 @@ function measureRun(text: string, record: "full" | "metrics"): Cost {
   while (run.advance({ maxEvents: run.cluster.events + 100_000 }) === "running") look();
   run.result();
   look();
-  const { user, system } = process.cpuUsage(before);
-  return { seconds: (user + system) / 1e6, peakMb: peak / 1e6 };
+  return { seconds: (cpuMs() - startMs) / 1000, peakMb: peak / 1e6 };
 }
 
 const requests = scaled(1_000_000);

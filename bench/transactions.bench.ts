@@ -2,7 +2,7 @@ import { checkLevels, models } from "../src/checkers/index.ts";
 import { toOperations, type Operation } from "../src/history/index.ts";
 import { auctions, mixed, orders, posts, type MixedShape } from "./models/database-workloads.ts";
 import { recordDatabase, type Load, type Workload } from "./models/database.ts";
-import { isQuick, isServing, measure, scaled, type Measured } from "./measure.ts";
+import { cpuMs, isQuick, isServing, measure, scaled, type Measured } from "./measure.ts";
 import { searchPlainly } from "./models/plain-search.ts";
 import { reportFigure, reportSeconds, reportTimes } from "./row.ts";
 
@@ -66,11 +66,11 @@ function reportShapes(): void {
     for (const fault of FAULTS) {
       const load = { sessions: 20, transactions: scaled(2000), workload: create(), seed: 1, faultEvery: 100 };
       const operations = record(fault === undefined ? load : { ...load, fault }, false);
-      const start = performance.now();
+      const start = cpuMs();
       const { verdict } = checkLevels(operations, models["rw-register"]!, ["snapshot-isolation"]).results[
         "snapshot-isolation"
       ]!;
-      times.push(performance.now() - start);
+      times.push(cpuMs() - start);
       if (verdict === "unknown") open.push(`${name}, ${fault ?? "correct"}`);
       if (verdict === "invalid") invalid++;
       if (fault === undefined && answersPlainly(operations)) plain++;
@@ -88,6 +88,6 @@ function reportShapes(): void {
 }
 
 function answersPlainly(operations: readonly Operation[]): boolean {
-  const end = performance.now() + (isQuick ? 1 : PLAIN_SECONDS) * 1000;
-  return searchPlainly(operations, () => performance.now() > end) !== undefined;
+  const end = cpuMs() + (isQuick ? 1 : PLAIN_SECONDS) * 1000;
+  return searchPlainly(operations, () => cpuMs() > end) !== undefined;
 }

@@ -66,8 +66,8 @@ export function runHeartbeats(events: number, level: TraceLevel): Cluster {
  * simjs: entities, `send` and `setTimer`. Its `cancel` marks a timer, which stays in its heap until its time
  * comes; only handled events are counted.
  */
-export function runHeartbeatsSimjs(sim: SimJs, events: number): number {
-  const random = new sim.Random(1);
+export function createHeartbeatsSimjs(sim: SimJs): (events: number) => number {
+  let random: InstanceType<SimJs["Random"]>;
   let handled = 0;
   const latency = (): number => random.uniform(0.5, 1.5);
   class Follower extends sim.Entity {
@@ -82,7 +82,7 @@ export function runHeartbeatsSimjs(sim: SimJs, events: number): number {
       this.send(round, latency(), sender);
     }
   }
-  const followers: Follower[] = [];
+  let followers: Follower[];
   class Leader extends sim.Entity {
     round = 0;
     heard = 0;
@@ -100,11 +100,15 @@ export function runHeartbeatsSimjs(sim: SimJs, events: number): number {
       this.heard++;
     }
   }
-  const run = new sim.Sim();
-  for (let id = 0; id < FOLLOWERS; id++) followers.push(run.addEntity(Follower));
-  run.addEntity(Leader);
-  run.simulate((events / EVENTS_A_ROUND) * 50, Infinity);
-  return handled;
+  return (events) => {
+    random = new sim.Random(1);
+    handled = 0;
+    const run = new sim.Sim();
+    followers = Array.from({ length: FOLLOWERS }, () => run.addEntity(Follower));
+    run.addEntity(Leader);
+    run.simulate((events / EVENTS_A_ROUND) * 50, Infinity);
+    return handled;
+  };
 }
 
 /** The limit: our queue with its cancel, the draws, and for a full trace a record an event and its message; no model. */

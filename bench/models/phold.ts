@@ -44,9 +44,9 @@ export function runPhold(events: number, level: TraceLevel): Cluster {
  * simjs: one Entity a node, `send` with a delay, `onMessage`; delays and targets from its own Random (Mersenne
  * Twister). It keeps no trace and no causes.
  */
-export function runPholdSimjs(sim: SimJs, events: number): number {
-  const random = new sim.Random(1);
-  const entities: InstanceType<SimJs["Entity"]>[] = [];
+export function createPholdSimjs(sim: SimJs): (events: number) => number {
+  let random: InstanceType<SimJs["Random"]>;
+  let entities: Node[];
   let handled = 0;
   class Node extends sim.Entity {
     jobs = 0;
@@ -61,11 +61,15 @@ export function runPholdSimjs(sim: SimJs, events: number): number {
       this.send(hops, 0.1 + random.exponential(1), target);
     }
   }
-  const run = new sim.Sim();
-  for (let id = 0; id < NODES; id++) entities.push(run.addEntity(Node));
-  for (const entity of entities) (entity as Node).pass(0);
-  run.simulate(Infinity, events);
-  return handled;
+  return (events) => {
+    random = new sim.Random(1);
+    handled = 0;
+    const run = new sim.Sim();
+    entities = Array.from({ length: NODES }, () => run.addEntity(Node));
+    for (const entity of entities) entity.pass(0);
+    run.simulate(Infinity, events);
+    return handled;
+  };
 }
 
 /**

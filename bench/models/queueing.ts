@@ -2,7 +2,7 @@ import { Cluster } from "../../src/cluster/index.ts";
 import { services, type ServiceState } from "../../src/services/index.ts";
 import { arrivals } from "../../test/services/arrivals.ts";
 import { clusterOf, distribution, node } from "./setup.ts";
-import type { SimJs } from "./simjs.ts";
+import type { Facility, SimJs } from "./simjs.ts";
 
 const SLICE_US = 10_000_000;
 
@@ -29,9 +29,9 @@ export function runQueue(customers: number): Cluster {
 }
 
 /** simjs: an Entity whose timer lets customers arrive, and its Facility, first come first served, with statistics. */
-export function runQueueSimjs(sim: SimJs, customers: number): number {
-  const random = new sim.Random(1);
-  const station = new sim.Facility("server");
+export function createQueueSimjs(sim: SimJs): (customers: number) => number {
+  let random: InstanceType<SimJs["Random"]>;
+  let station: Facility;
   let served = 0;
   class Source extends sim.Entity {
     start(): void {
@@ -42,8 +42,13 @@ export function runQueueSimjs(sim: SimJs, customers: number): number {
       this.setTimer(random.exponential(1 / 100)).done(() => this.arrive());
     }
   }
-  const run = new sim.Sim();
-  run.addEntity(Source);
-  run.simulate(customers * 100, Infinity);
-  return served;
+  return (customers) => {
+    random = new sim.Random(1);
+    station = new sim.Facility("server");
+    served = 0;
+    const run = new sim.Sim();
+    run.addEntity(Source);
+    run.simulate(customers * 100, Infinity);
+    return served;
+  };
 }

@@ -1,4 +1,3 @@
-import type { Library } from "./baseline.ts";
 import { createRun, parseScenario, type Run, type Scenario } from "../../src/scenario/index.ts";
 import type { TraceLevel } from "../../src/kernel/index.ts";
 
@@ -16,20 +15,10 @@ export function runScenario(scenario: Scenario, seed: string, trace: TraceLevel,
   return run;
 }
 
-/** Runs a scenario for a number of events each time it is called; `engine` is that of any version (see `loadBaseline`). */
-export function workOf(
-  engine: Pick<Library["scenario"], "parseScenario" | "createRun">,
-  text: string,
-  trace: TraceLevel,
-  maxEvents: number,
-): () => Run {
-  const parsed = engine.parseScenario(text, "bench.yaml");
-  if (!parsed.ok) throw new Error(parsed.error.map(({ problem }) => problem).join("; "));
-  return () => {
-    const run = engine.createRun(parsed.value, { seed: "1", trace });
-    while (run.cluster.events < maxEvents && run.advance({ maxEvents }) === "running");
-    return run;
-  };
+/** Parses a scenario once, and returns a function that runs it for a number of events. */
+export function workOf(text: string, trace: TraceLevel, maxEvents: number): () => Run {
+  const scenario = scenarioOf(text);
+  return () => runScenario(scenario, "1", trace, maxEvents);
 }
 
 /** Raft as a class would use it: five nodes, five clients that wait for their answers, all invariants watched. */

@@ -1,4 +1,9 @@
-/** The parts of simjs 2.0.3 (btelles/simjs-updated) that the models use; it has no types of its own. */
+/**
+ * The parts of simjs 2.0.3 (btelles/simjs-updated) that the models use; it has no types of its own.
+ *
+ * Each model declares its classes once and returns the function to measure. A class declared in every round would make simjs's call sites
+ * megamorphic and slow it down by up to a third.
+ */
 export interface SimJs {
   readonly Sim: new () => {
     addEntity<E extends Entity>(kind: new (...args: never[]) => E): E;
@@ -26,7 +31,7 @@ export interface Facility {
   systemStats(): { readonly durationSeries: { average(): number; count(): number } };
 }
 
-interface Request {
+export interface Request {
   done(callback: () => void): Request;
   cancel(): unknown;
 }

@@ -1,0 +1,100 @@
+// `npm run bench -- --baseline REF`: checks out another commit and compares rows with its rows.
+//
+// The baseline runs its own benchmarks on its own engine and scenarios, so the two commits need not share an API or a scenario format.
+// They share only the row messages of bench/row.ts.
+import { execFileSync, spawnSync } from "node:child_process";
+import { mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { basename, join, resolve } from "node:path";
+
+/** Returns the abbreviated hash of a commit, or undefined if `ref` does not name one. */
+export function resolveCommit(ref) {
+  const args = ["rev-parse", "--verify", "--quiet", "--short", "--end-of-options", `${ref}^{commit}`];
+  const { status, stdout } = spawnSync("git", args, { encoding: "utf8" });
+  return status === 0 ? stdout.trim() : undefined;
+}
+
+/** Checks out the commit in a temporary worktree, which is removed when this process exits. Returns its folder. */
+export function createWorktree(commit) {
+  const root = mkdtempSync(join(tmpdir(), "lightcone-baseline-"));
+  process.on("exit", () => {
+    rmSync(root, { recursive: true, force: true, maxRetries: 5 });
+    spawnSync("git", ["worktree", "remove", "--force", root]);
+  });
+  execFileSync("git", ["worktree", "add", "--quiet", "--detach", root, commit]);
+  return root;
+}
+
+/** Shares this checkout's node_modules if it has all of the worktree's packages in the same versions. */
+export function installDependencies(root) {
+  const [ours, theirs] = [".", root].map(
+    (folder) => JSON.parse(readFileSync(join(folder, "package-lock.json"), "utf8")).packages,
+  );
+  if (Object.entries(theirs).every(([path, { version }]) => path === "" || ours[path]?.version === version)) {
+    symlinkSync(resolve("node_modules"), join(root, "node_modules"), "junction");
+  } else {
+    execFileSync("npm", ["ci", "--ignore-scripts", "--no-audit", "--no-fund"], {
+      cwd: root,
+      stdio: "inherit",
+    });
+  }
+}
+
+/** Returns the file name that a benchmark had in the commit, according to Git's rename detection. */
+export function findFormerFile(file, commit) {
+  const args = [
+    "diff",
+    "--name-status",
+    "--find-renames=30%",
+    "--diff-filter=R",
+    commit,
+    "--",
+    "bench/*.bench.ts",
+  ];
+  const renames = execFileSync("git", args, { encoding: "utf8" }).split("\n");
+  const rename = renames.map((line) => line.split("\t")).find(([, , to]) => to === `bench/${file}`);
+  return rename === undefined ? file : basename(rename[1]);
+}
+
+/** Up to version 0.6.0 these files measured wall time. A Vite plugin that makes them measure CPU time, as they do now. */
+export const measureCpuTime = {
+  name: "lightcone:measure-cpu-time",
+  transform: {
+    filter: { id: /\/bench\/(measure|(checkers|crowd|transactions)\.bench)\.ts$/ },
+    handler: (code) =>
+      code.replaceAll(
+        "performance.now()",
+        "((({ user, system }) => (user + system) / 1000)(process.cpuUsage()))",
+      ),
+  },
+};
+
+/**
+ * Compares each row with the baseline's row that has the same label, or else with the unclaimed row at the same position, which covers
+ * reworded labels. Returns a line for each row, and the baseline's rows that have no counterpart.
+ */
+export function compareRows(rows, baselineRows, commit) {
+  const unclaimed = new Set(baselineRows);
+  const claim = (row) => (unclaimed.delete(row) ? row : undefined);
+  const byLabel = rows.map(({ what }) => claim([...unclaimed].find((row) => row.what === what)));
+  const lines = rows.map((row, index) => {
+    const former = byLabel[index] ?? claim(baselineRows[index]);
+    if (former === undefined) return `${commit} has no such row`;
+    const [now, then] = [parseFigure(row.ours), parseFigure(former.ours)];
+    const ratio = now.value / then.value;
+    const noise = now.low <= then.high && then.low <= now.high ? ", within the noise" : "";
+    const label = former.what === row.what ? "" : `, matched by position with "${former.what}"`;
+    return `${Number.isFinite(ratio) ? `${ratio.toFixed(2)} ×` : "no ratio to"} ${commit}: ${former.ours}${noise}${label}`;
+  });
+  return { lines, unmatched: [...unclaimed] };
+}
+
+/** Parses a text such as `4.71M events/s (4.5M – 4.8M)`. Missing numbers are NaN. */
+function parseFigure(text) {
+  const [, low, high] = /\((\S+) – (\S+)\)$/.exec(text) ?? [];
+  return { value: parseNumber(text.split(" ")[0]), low: parseNumber(low), high: parseNumber(high) };
+}
+
+function parseNumber(text = "") {
+  return Number.parseFloat(text) * ({ k: 1e3, M: 1e6 }[text.at(-1)] ?? 1);
+}
