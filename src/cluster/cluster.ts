@@ -8,7 +8,7 @@ import {
   recordOf,
   type AppendList,
 } from "../base/index.ts";
-import { Kernel, NO_CAUSE, type KernelCheckpoint, type Trace, type TraceLevel } from "../kernel/index.ts";
+import { Kernel, NO_CAUSE, Trace, type KernelCheckpoint, type TraceLevel } from "../kernel/index.ts";
 import { readClock } from "./clock.ts";
 import { ConnectionTable, type ConnectionsCheckpoint } from "./connection-table.ts";
 import { sendConnected } from "./connections.ts";
@@ -18,6 +18,7 @@ import { EventKind } from "./event-kind.ts";
 import type { PlannedFault } from "./fault.ts";
 import { FAULT_SEQUENCES, planFaults, replanFaults, scheduleFault } from "./fault-schedule.ts";
 import { Groups } from "./groups.ts";
+import { restart } from "./lifecycle.ts";
 import { Monitors, type Violation } from "./monitors.ts";
 import { hasConnections, Network, type NetworkCheckpoint, type NetworkSpec } from "./network.ts";
 import { loadNode, Node, saveNode, type NodeSpec, type NodeState } from "./node.ts";
@@ -256,6 +257,14 @@ export class Cluster {
       samples: this.samples.checkpoint(),
       standstill: this.#standstill.checkpoint(),
     };
+  }
+
+  /** Returns a copy in which every crashed node has just restarted from its disk, or this cluster if no node is down. For inspection only. */
+  withAllRestarted(): Cluster {
+    if (this.nodes.every(({ status }) => status !== "down")) return this;
+    const copy = Cluster.restore(this.spec, this.kernel.seed, this.checkpoint(), new Trace("off"));
+    for (const node of copy.nodes) restart(copy, node);
+    return copy;
   }
 
   /**

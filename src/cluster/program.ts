@@ -86,10 +86,10 @@ export interface Program<S = unknown, M extends Message = Message, O = unknown>
    */
   commands?(state: S): readonly (ClientRequest | null)[] | undefined;
   /**
-   * Updates that it has acknowledged and has still to hand on to another system: messages that wait, writes that a store does not have
-   * yet. Nothing unless given.
+   * Returns the requests that this node holds and has yet to forward to another system: queued messages, unflushed writes, requests
+   * in service. Delivery checks treat them as pending, not lost. Default: none.
    */
-  owes?(state: S): readonly Operation[];
+  owes?(state: S): readonly PendingUpdate[];
   /** False for a key of which this node is to keep no copy, for others do; each keeps all unless given. */
   keeps?(state: S, key: string): boolean;
   /**
@@ -124,6 +124,12 @@ export interface Program<S = unknown, M extends Message = Message, O = unknown>
 export interface Load {
   readonly perUs: number;
   readonly overUs: number;
+}
+
+/** An operation that a node has yet to forward. */
+export interface PendingUpdate extends Operation {
+  /** The system that will receive it. Default: every system that the node calls. */
+  readonly to?: string;
 }
 
 /**

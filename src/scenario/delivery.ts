@@ -1,183 +1,219 @@
 import { counted } from "../base/index.ts";
-import type { ClientRequest, Cluster, Node, Note } from "../cluster/index.ts";
-import { valueText, type Operation, type Value } from "../history/index.ts";
+import type { Cluster, Node, Note } from "../cluster/index.ts";
+import { valueText, type Operation } from "../history/index.ts";
 import { leaderAt } from "./metrics/role-history.ts";
+import {
+  coalescedUpdates,
+  operationNames,
+  pendingUpdates,
+  updateName,
+  type UpdateCounts,
+} from "./pending-updates.ts";
 import type { Verdict } from "./scenario.ts";
-import { allDataBehind } from "./stores.ts";
+import { allDataBehind, frontsOf } from "./stores.ts";
 
-/** The fate of clients' updates in one system that keeps data: each is known by its name, its key and its value. */
+/**
+ * The outcome of the clients' updates in one store. An update is identified by its operation, key and value. Updates that share all
+ * three are matched by count: a value that was written twice must be applied twice.
+ */
 export interface Delivery {
   readonly system: string;
-  /** Acknowledged, or carried out in another system, and without effect here, though no node still has them to hand on. */
+  /** Acknowledged, or applied in another store, but neither applied here nor still pending. */
   readonly lost: readonly Operation[];
-  /** Carried out more than once. */
+  /** Applied more than once. */
   readonly doubled: readonly Operation[];
-  /** Carried out after an update of the same key that was begun when they had already been acknowledged. */
+  /** Applied after an update of the same key that was invoked after they had been acknowledged. */
   readonly reordered: readonly Operation[];
-  /** Acknowledged, without effect yet, and still to be handed on: dead letters among them. */
+  /** Not applied yet, but in flight, queued (including dead letters) or on the disk of a crashed node. */
   readonly open: readonly Operation[];
+  /** Updates with a repeated value for which a duplicate cannot be distinguished from a pending or indeterminate update. */
+  readonly ambiguous: readonly Operation[];
 }
 
-/** For each system that clients call, one for each log behind it. None where all such systems are down. */
+/** The positions in a store's log at which each update was applied, by `updateName`, in ascending order. */
+export type AppliedUpdates = ReadonlyMap<string, readonly number[]>;
+
+/**
+ * Returns one result for each store with a log that the clients' updates can reach. Stores without a running node are left out.
+ *
+ * @param operations - All operations, with the key names of `withKeyNames`.
+ */
 export function deliveriesOf(
   cluster: Cluster,
   notes: readonly Note[],
-  /** With the names that their keys have among all systems. */
   operations: readonly Operation[],
 ): readonly Delivery[] {
+  const restarted = cluster.withAllRestarted();
+  const stores = new Map<Node, { fronts: Set<string | undefined>; applied: AppliedUpdates | undefined }>();
   const fronts = new Set(cluster.nodes.flatMap(({ isReplica, spec }) => (isReplica ? [] : [spec.calls])));
-  const owed = owedUpdates(cluster);
-  return Array.from(fronts).flatMap((front) => {
-    const prefix = fronts.size < 2 ? "" : `${front}/`;
-    const updates = operations.flatMap((one) =>
-      one.f !== "read" && one.input !== null && isOf(one, prefix) ? [update(one, prefix)] : [],
-    );
-    const logs = allDataBehind(front, cluster).flatMap((members) => {
-      const effects = effectsIn(members, notes);
-      return effects === undefined ? [] : [{ members, effects }];
-    });
-    return logs.map((log) => {
-      const covered = coveredUpdates(cluster, notes, (name) => owed.has(name) || log.effects.has(name));
-      return deliveryIn(log, logs, updates, owed, covered);
-    });
+  for (const front of fronts)
+    for (const members of allDataBehind(front, cluster)) {
+      const first = members[0]!;
+      if (!stores.has(first))
+        stores.set(first, { fronts: new Set(), applied: appliedUpdates(members, notes, restarted) });
+      stores.get(first)!.fronts.add(front);
+    }
+  const [frontOf, nameOf] = [frontsOf(cluster), operationNames(cluster)];
+  const pendingByStore = pendingUpdates(restarted, operations);
+  return Array.from(stores).flatMap(([{ spec, program }, { fronts: own, applied }]) => {
+    if (applied === undefined) return [];
+    const updates = operations.filter((one) => isUpdate(one) && own.has(frontOf(one)));
+    const pending = pendingByStore.get(spec.group) ?? new Map<string, number>();
+    const evidence = {
+      applied,
+      pending,
+      coalesced: coalescedUpdates(cluster, notes, (name) => pending.has(name) || applied.has(name)),
+      related: Array.from(stores.values())
+        .filter((other) => Array.from(other.fronts).some((front) => own.has(front)))
+        .flatMap((other) => other.applied ?? []),
+    };
+    return [{ system: spec.group ?? program.name, ...classify(groupByName(updates, nameOf), evidence) }];
   });
 }
 
-/** An update by the name that it has everywhere. */
-interface Update {
-  readonly name: string;
-  readonly operation: Operation;
+export function isUpdate({ f, key }: Operation): boolean {
+  return f !== "read" && key !== undefined;
 }
 
-function isOf({ key }: Operation, prefix: string): boolean {
-  return key?.startsWith(prefix) === true;
-}
-
-function update(operation: Operation, prefix: string): Update {
-  const { f, key = "", input } = operation;
-  return { name: updateName(f, key.slice(prefix.length), input), operation };
-}
-
-interface Log {
-  readonly members: readonly Node[];
-  readonly effects: ReadonlyMap<string, Effect>;
-}
-
-function deliveryIn(
-  { members, effects }: Log,
-  all: readonly Log[],
-  updates: readonly Update[],
-  owed: ReadonlySet<string>,
-  covered: ReadonlySet<string>,
-): Delivery {
-  const isDue = ({ name, operation: { type } }: Update): boolean =>
-    !owed.has(name) && (type === "ok" || all.some((log) => log.effects.has(name)));
-  const pick = (isMeant: (one: Update) => boolean): Operation[] =>
-    updates.filter(isMeant).map(({ operation }) => operation);
-  return {
-    system: members[0]!.spec.group ?? members[0]!.program.name,
-    lost: pick((one) => isDue(one) && !effects.has(one.name) && !covered.has(one.name)),
-    open: pick((one) => owed.has(one.name) && !effects.has(one.name)),
-    doubled: pick(({ name }) => (effects.get(name)?.count ?? 0) > 1),
-    reordered: findReordered(updates, effects),
-  };
-}
-
-interface Effect {
-  /** Times that it was carried out: requests that the system knows for the same count once. */
-  count: number;
-  /** Place of the first time in the system's log. */
-  readonly at: number;
-}
-
-/** By the updates' names. */
-function effectsIn(
-  members: readonly Node[],
-  notes: readonly Note[],
-): ReadonlyMap<string, Effect> | undefined {
-  const log = logOf(members, notes);
-  if (log === undefined) return undefined;
-  const effects = new Map<string, Effect>();
-  const seen = new Set<string>();
-  log.forEach((command, at) => {
-    if (command === null) return;
-    const call = `${command.session} ${command.id}`;
-    if (seen.has(call)) return;
-    seen.add(call);
-    const name = updateName(command.f, command.key, command.value);
-    const known = effects.get(name);
-    if (known === undefined) effects.set(name, { count: 1, at });
-    else known.count++;
-  });
-  return effects;
-}
-
-/** The commands of the leader, or where nobody leads, of the replica that has most. */
-function logOf(
-  members: readonly Node[],
-  notes: readonly Note[],
-): readonly (ClientRequest | null)[] | undefined {
-  const ids = new Set(members.map(({ id }) => id));
-  const own = notes.filter(({ node }) => ids.has(node));
-  const leader = leaderAt(own, Infinity);
-  const logs = members
-    .filter(({ id, status }) => status === "up" && (leader?.node ?? id) === id)
-    .flatMap(({ program, state }) => {
-      const commands = program.commands?.(state);
-      return commands === undefined ? [] : [commands];
-    });
-  return logs.sort((one, other) => other.length - one.length)[0];
-}
-
-/** Updates that a node still has to hand on, each by `updateName`. */
-export function owedUpdates({ nodes }: Cluster): ReadonlySet<string> {
-  const owing = nodes.filter(({ status, program }) => status !== "down" && program.owes !== undefined);
-  return new Set(
-    owing.flatMap(({ program, state }) =>
-      program.owes!(state).map(({ f, key, value }) => updateName(f, key, value)),
-    ),
-  );
+/** Groups operations by name, keeping their order. */
+export function groupByName(
+  operations: readonly Operation[],
+  nameOf: (operation: Operation) => string,
+): ReadonlyMap<string, readonly Operation[]> {
+  const groups = new Map<string, Operation[]>();
+  for (const operation of operations) {
+    const name = nameOf(operation);
+    if (groups.has(name)) groups.get(name)!.push(operation);
+    else groups.set(name, [operation]);
+  }
+  return groups;
 }
 
 /**
- * Updates whose place a newer one of the same key took before they were handed on, if that one arrived or will: a cache that
- * writes behind tells the store the newest value only. By `updateName`.
+ * Reads the log of a store's leader or, without a leader, the longest log, including those on the disks of crashed nodes.
+ * Requests that the store recognizes as retries count once. Returns undefined if the store has no log or no running node.
  */
-export function coveredUpdates(
-  { nodes }: Cluster,
+export function appliedUpdates(
+  members: readonly Node[],
   notes: readonly Note[],
-  isThere: (name: string) => boolean,
-): ReadonlySet<string> {
-  const covered = new Set<string>();
-  if (nodes.every(({ program }) => program.owes === undefined)) return covered;
-  // The newest first: what took an update's place may have been replaced in its turn.
-  for (const { discard, node } of notes.toReversed()) {
-    if (discard === undefined || nodes[node]!.program.owes === undefined) continue;
-    const kept = updateName("write", discard.key, discard.kept);
-    if (covered.has(kept) || isThere(kept)) covered.add(updateName("write", discard.key, discard.dropped));
-  }
-  return covered;
+  restarted: Cluster,
+): AppliedUpdates | undefined {
+  const ids = new Set(members.map(({ id }) => id));
+  const leader = leaderAt(
+    notes.filter(({ node }) => ids.has(node)),
+    Infinity,
+  );
+  const candidates = members.filter(({ id }) => (leader?.node ?? id) === id);
+  if (!candidates.some(({ status }) => status === "up")) return undefined;
+  const [log] = candidates
+    .map(({ id, program }) => program.commands?.(restarted.nodes[id]!.state))
+    .filter((commands) => commands !== undefined)
+    .sort((one, other) => other.length - one.length);
+  if (log === undefined) return undefined;
+  const applied = new Map<string, number[]>();
+  const seen = new Set<string>();
+  log.forEach((command, position) => {
+    if (command === null || seen.has(`${command.session} ${command.id}`)) return;
+    seen.add(`${command.session} ${command.id}`);
+    const name = updateName(command);
+    if (applied.has(name)) applied.get(name)!.push(position);
+    else applied.set(name, [position]);
+  });
+  return applied;
 }
 
-function findReordered(updates: readonly Update[], effects: ReadonlyMap<string, Effect>): Operation[] {
-  const inOrder = updates
-    .flatMap(({ name, operation }) => {
-      const effect = effects.get(name);
-      return effect === undefined ? [] : [{ operation, at: effect.at }];
-    })
-    .sort((one, other) => one.at - other.at);
-  const newest = new Map<string, number>();
-  return inOrder.flatMap(({ operation }) => {
-    const { key = "", type, completeEntry, invokeEntry } = operation;
-    const before = newest.get(key) ?? -1;
-    newest.set(key, Math.max(before, invokeEntry));
-    return type === "ok" && before > completeEntry ? [operation] : [];
+interface Evidence {
+  readonly applied: AppliedUpdates;
+  readonly pending: UpdateCounts;
+  readonly coalesced: UpdateCounts;
+  /** The logs of all stores that receive updates from the same clients. */
+  readonly related: readonly AppliedUpdates[];
+}
+
+/** One entry of a store's log, with bounds on the update that it came from. */
+interface Application {
+  readonly position: number;
+  readonly operation: Operation;
+  /** Up to this entry, the store has applied an update that was invoked at this history index or later. */
+  readonly minInvokeEntry: number;
+  /** From this entry on, the store first applies an update that was acknowledged at this history index or earlier. */
+  readonly maxCompleteEntry: number;
+}
+
+function classify(
+  groups: ReadonlyMap<string, readonly Operation[]>,
+  { applied, pending, coalesced, related }: Evidence,
+): Omit<Delivery, "system"> {
+  const results = Array.from(groups, ([name, all]) => {
+    // A rejected update cannot account for a log entry, unless nothing else can.
+    const accepted = all.filter(({ type, error }) => type !== "fail" || error === undefined);
+    const updates = accepted.length > 0 ? accepted : all;
+    const positions = applied.get(name) ?? [];
+    const pendingCount = pending.get(name) ?? 0;
+    const acknowledged = updates.filter(({ type }) => type === "ok").length;
+    const appliedAnywhere = Math.max(...related.map((log) => log.get(name)?.length ?? 0));
+    const due = Math.max(acknowledged, Math.min(updates.length, appliedAnywhere));
+    // The number of these updates that must be in the log by now.
+    const settled = Math.max(0, due - pendingCount - (coalesced.get(name) ?? 0));
+    const isAmbiguous = positions.length > Math.max(1, settled) && positions.length <= updates.length;
+    return {
+      lost: updates.slice(positions.length, settled),
+      open: updates.slice(positions.length, positions.length + pendingCount),
+      doubled: updates.slice(0, Math.max(0, positions.length - updates.length)),
+      ambiguous: isAmbiguous ? updates : [],
+      applications: boundApplications(updates, positions, Math.max(1, settled)),
+    };
+  });
+  return {
+    lost: results.flatMap(({ lost }) => lost),
+    open: results.flatMap(({ open }) => open),
+    doubled: results.flatMap(({ doubled }) => doubled),
+    ambiguous: results.flatMap(({ ambiguous }) => ambiguous),
+    reordered: findReordered(results.flatMap(({ applications }) => applications)),
+  };
+}
+
+/**
+ * Derives bounds that hold however the log entries of one name are matched to its updates, given that `distinct` entries come from
+ * different updates and the others are duplicates. The bounds are exact for a unique value and for sequential updates without duplicates.
+ */
+function boundApplications(
+  updates: readonly Operation[],
+  positions: readonly number[],
+  distinct: number,
+): Application[] {
+  // Order is promised only among the clients of one system, and key names differ between systems.
+  if (updates.some(({ key }) => key !== updates[0]!.key)) return [];
+  const matched = Math.min(distinct, positions.length);
+  const duplicates = positions.length - matched;
+  const lastAcknowledged = updates
+    .toSorted((one, other) => acknowledgedAt(one) - acknowledgedAt(other) || 0)
+    .slice(updates.length - matched);
+  return positions.map((position, index) => {
+    const operation = lastAcknowledged[index];
+    return {
+      position,
+      operation: operation ?? updates[0]!,
+      minInvokeEntry: updates[Math.max(0, index - duplicates)]!.invokeEntry,
+      maxCompleteEntry: operation === undefined ? Infinity : acknowledgedAt(operation),
+    };
   });
 }
 
-/** The same in each system that an update reaches. */
-export function updateName(f: string, key: string, value: Value): string {
-  return `${f} ${key} ${valueText(value)}`;
+/** The history index of an operation's acknowledgment; Infinity if there was none. */
+export function acknowledgedAt({ type, completeEntry }: Operation): number {
+  return type === "ok" ? completeEntry : Infinity;
+}
+
+function findReordered(applications: Application[]): Operation[] {
+  const lastInvoked = new Map<string | undefined, number>();
+  return applications
+    .sort((one, other) => one.position - other.position)
+    .flatMap(({ operation, minInvokeEntry, maxCompleteEntry }) => {
+      const before = lastInvoked.get(operation.key) ?? -1;
+      lastInvoked.set(operation.key, Math.max(before, minInvokeEntry));
+      return before > maxCompleteEntry ? [operation] : [];
+    });
 }
 
 /** Checks of delivery: what each promises, and which updates break it. */
@@ -188,7 +224,7 @@ export const DELIVERY_CHECKS: Readonly<
   >
 > = {
   delivered: {
-    says: "Every update that was acknowledged, or took effect anywhere, has taken effect in every log behind the system that clients call, or waits somewhere to be handed on.",
+    says: "Every update that was acknowledged, or took effect anywhere, has taken effect in every log behind the system that clients call, or is still in flight, queued or on the disk of a crashed node.",
     breaks: "lost",
     words: "never reached",
   },
@@ -218,6 +254,12 @@ export function judgeDelivery(
   if (deliveries.length === 0)
     return { verdict: "unknown", why: "no system that is up has a log of what took effect" };
   const broken = deliveries.find((delivery) => delivery[breaks].length > 0);
+  const [ambiguous] = breaks === "lost" ? [] : deliveries.flatMap((delivery) => delivery.ambiguous);
+  if (broken === undefined && ambiguous !== undefined)
+    return {
+      verdict: "unknown",
+      why: `${ambiguous.key} = ${valueText(ambiguous.input)} is written more than once, and some of these updates are pending or indeterminate, so a duplicate cannot be ruled out; write unique values, or let the run drain`,
+    };
   if (broken === undefined)
     return {
       verdict: "valid",

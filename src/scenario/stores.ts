@@ -80,7 +80,7 @@ export function calledReplicas(cluster: Cluster): Node[] {
 }
 
 /** The replicas of a system where it keeps data; otherwise those of the nearest systems behind it that do, if there are any. */
-function dataOf(group: string | undefined, { nodes }: Nodes): Node[] {
+export function dataOf(group: string | undefined, { nodes }: Nodes): Node[] {
   const own = membersOf(group, nodes);
   if (keepsData(own)) return own;
   const behind = systemsBehind(group, nodes, keepsData).filter(keepsData).flat();
@@ -134,6 +134,12 @@ export function keyNames(cluster: Nodes): (key: string, node: NodeId) => string 
 /** The other way round: a key as the store knows it, by its name among all systems. */
 export function plainKeys(cluster: Nodes): (key: string) => string {
   return calledSystems(cluster).size < 2 ? (key) => key : (key) => key.slice(key.indexOf("/") + 1);
+}
+
+/** Returns a function that gives the system that an operation was sent to. Keys must have the names of {@link withKeyNames}. */
+export function frontsOf(cluster: Nodes): (operation: Operation) => string | undefined {
+  const called = Array.from(calledSystems(cluster));
+  return called.length < 2 ? () => called[0] : ({ key = "" }) => key.slice(0, key.indexOf("/"));
 }
 
 /** Clients whose answers can contradict each other: those of systems that keep data. All clients where no system does. */

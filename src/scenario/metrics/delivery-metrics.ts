@@ -6,7 +6,7 @@ export const deliveryMetrics: readonly Metric[] = [
   count(
     "updates lost",
     "lost",
-    "Updates that were acknowledged, or took effect elsewhere, and never did so, though no node still has to hand them on.",
+    "Updates that were acknowledged, or took effect elsewhere, but were never applied. Updates that are in flight, queued or on the disk of a crashed node are not lost.",
   ),
   count("updates doubled", "doubled", "Updates that took effect more than once."),
   count(
@@ -16,7 +16,7 @@ export const deliveryMetrics: readonly Metric[] = [
   ),
 ];
 
-function count(name: string, what: keyof Omit<Delivery, "system" | "open">, says: string): Metric {
+function count(name: string, what: keyof Pick<Delivery, "lost" | "doubled" | "reordered">, says: string): Metric {
   return {
     name,
     unit: "",

@@ -1,101 +1,79 @@
-import type { NodeId, Note } from "../../cluster/index.ts";
+import type { Note } from "../../cluster/index.ts";
 import type { Operation } from "../../history/index.ts";
-import { coveredUpdates, owedUpdates, updateName } from "../delivery.ts";
-import { calledReplicas, keyNames, plainKeys } from "../stores.ts";
+import { acknowledgedAt, appliedUpdates, groupByName, isUpdate, type AppliedUpdates } from "../delivery.ts";
+import { coalescedUpdates, operationNames, pendingUpdates, updateName } from "../pending-updates.ts";
+import { calledReplicas, dataOf, frontsOf, keyNames } from "../stores.ts";
 import type { Metric, RunView } from "./metric.ts";
-import { leaderAt } from "./role-history.ts";
 
-/** Assumes that no value is written twice under one key, as drawn workloads do. */
+/** Updates that write the same value to the same key are matched by count. */
 export const discarded: Metric = {
   name: "discarded",
   unit: "",
   says:
     "Acknowledged updates that the store threw away, overwritten since or not. Stores with a log: those that are missing in the " +
-    "log of the latest leader, or of all replicas while nobody leads. Stores that keep the write with the latest timestamp: " +
+    "log of the latest leader, or in the longest log while there is no leader. Stores that keep the write with the latest timestamp: " +
     "writes that lost to one that had been acknowledged before they began, a lower bound. None for stores that show neither.",
   hasWindow: true,
   needsHistory: true,
   scope: "clients",
   compute(view) {
-    const updates = view.operations.filter(
-      ({ f, key, type }) => f !== "read" && key !== undefined && type === "ok",
-    );
-    const nameKey = keyNames(view.cluster);
-    const kept = keptCommands(view, nameKey);
+    const whole = { ...view, ...view.whole };
+    const unlogged = findUnlogged(whole);
     const isStamped = calledReplicas(view.cluster).some(({ program }) => program.notes?.includes("discard"));
-    if (kept === undefined && !isStamped) return null;
-    const losers = isStamped ? losersOf(view) : undefined;
-    const missing = updates.filter((update) => kept?.has(nameOf(update)) === false || losers?.has(update));
-    return missing.length === 0 ? 0 : missing.length - countHandedOn(missing, view);
+    if (unlogged === undefined && !isStamped) return null;
+    const found = new Set([...(unlogged ?? []), ...(isStamped ? findLosers(whole) : [])]);
+    return view.operations.filter((operation) => found.has(operation)).length;
   },
 };
 
-/** Updates that are not in the store because a cache, a queue or a stream still has them, or handed on a newer value instead. */
-function countHandedOn(updates: readonly Operation[], view: RunView): number {
-  const { cluster, notes, whole } = view;
-  const owed = owedUpdates(cluster);
-  const kept = keptCommands(view, (key) => key);
-  const isThere = (name: string): boolean => owed.has(name) || kept?.has(name) === true;
-  const covered = coveredUpdates(cluster, whole?.notes ?? notes, isThere);
-  const plainKey = plainKeys(cluster);
-  return updates.filter(({ f, key = "", input }) => {
-    const name = updateName(f, plainKey(key), input);
-    return owed.has(name) || covered.has(name);
-  }).length;
-}
-
-/** The commands that will stay, by name; undefined where no replica that is up has a log. */
-function keptCommands(
-  { cluster, notes, whole }: RunView,
-  nameKey: (key: string, node: NodeId) => string,
-): ReadonlySet<string> | undefined {
+/** Finds acknowledged updates that are neither in their store's log nor pending. Returns undefined if no running store has a log. */
+function findUnlogged({ cluster, notes, operations }: RunView): Operation[] | undefined {
   const called = calledReplicas(cluster);
-  const systems = Array.from(new Set(called.map(({ spec }) => spec.group)));
-  const logs = systems.flatMap((group) => {
-    const replicas = called.filter(({ spec }) => spec.group === group);
-    const ids = new Set(replicas.map(({ id }) => id));
-    const own = (whole?.notes ?? notes).filter(({ node }) => ids.has(node));
-    const leader = leaderAt(own, Infinity);
-    return replicas
-      .filter(({ id, status }) => status === "up" && (leader?.node ?? id) === id)
-      .flatMap(({ id, program, state }) => {
-        const log = program.commands?.(state);
-        return log === undefined ? [] : [{ id, log }];
-      });
-  });
-  if (logs.length === 0) return undefined;
-  const kept = new Set<string>();
-  for (const { id, log } of logs)
-    for (const command of log)
-      if (command !== null)
-        kept.add(nameOf({ f: command.f, key: nameKey(command.key, id), input: command.value }));
-  return kept;
+  if (!called.some(({ program }) => program.commands !== undefined)) return undefined;
+  const restarted = cluster.withAllRestarted();
+  const logs = new Map<string | undefined, AppliedUpdates>();
+  for (const store of new Set(called.map(({ spec }) => spec.group))) {
+    const members = called.filter(({ spec }) => spec.group === store);
+    const applied = appliedUpdates(members, notes, restarted);
+    if (applied !== undefined) logs.set(store, applied);
+  }
+  if (logs.size === 0) return undefined;
+  const fronts = new Set(cluster.nodes.flatMap(({ isReplica, spec }) => (isReplica ? [] : [spec.calls])));
+  for (const front of fronts)
+    if (!dataOf(front, cluster).every(({ spec }) => logs.has(spec.group))) fronts.delete(front);
+  const pending = pendingUpdates(restarted, operations);
+  const countStoredOrPending = (name: string): number =>
+    Array.from(logs).reduce(
+      (sum, [store, log]) => sum + (log.get(name)?.length ?? 0) + (pending.get(store)?.get(name) ?? 0),
+      0,
+    );
+  const coalesced = coalescedUpdates(cluster, notes, (name) => countStoredOrPending(name) > 0);
+  const frontOf = frontsOf(cluster);
+  const updates = operations.filter((one) => isUpdate(one) && one.type === "ok" && fronts.has(frontOf(one)));
+  return Array.from(groupByName(updates, operationNames(cluster))).flatMap(([name, same]) =>
+    same.slice(countStoredOrPending(name) + (coalesced.get(name) ?? 0)),
+  );
 }
 
-/** Writes that were dropped for one that had been acknowledged before they began. */
-function losersOf({ cluster, notes, operations, whole }: RunView): ReadonlySet<Operation> {
-  // Deletions of a key all write null: the first of them may have lost, and the last may have been kept.
-  const first = new Map<string, Operation>();
-  const last = new Map<string, Operation>();
-  for (const one of whole?.operations ?? operations) {
-    if (one.f !== "write" || one.type !== "ok") continue;
-    const name = nameOf(one);
-    if (!first.has(name)) first.set(name, one);
-    if (one.completeEntry > (last.get(name)?.completeEntry ?? -1)) last.set(name, one);
-  }
+/** Finds writes that were dropped in favor of a write that had been acknowledged before they were invoked. */
+function findLosers({ cluster, notes, operations }: RunView): Operation[] {
+  const writes = groupByName(
+    operations.filter(({ f, type }) => f === "write" && type !== "fail"),
+    ({ f, key = "", input }) => updateName({ f, key, value: input }),
+  );
+  // If a value repeats, assume the least harmful case: its first write was dropped, and its last write was kept.
+  const lastAcknowledged = new Map(
+    Array.from(writes, ([name, same]) => [
+      name,
+      same.reduce((last, write) => Math.max(last, acknowledgedAt(write)), -1),
+    ]),
+  );
   const nameKey = keyNames(cluster);
-  const isLoser = ({ discard, node }: Note): Operation[] => {
+  return notes.flatMap(({ discard, node }: Note) => {
     if (discard === undefined) return [];
     const key = nameKey(discard.key, node);
-    const dropped = first.get(nameOf({ f: "write", key, input: discard.dropped }));
-    const kept = last.get(nameOf({ f: "write", key, input: discard.kept }));
-    return dropped !== undefined && kept !== undefined && kept.completeEntry < dropped.invokeEntry
-      ? [dropped]
-      : [];
-  };
-  return new Set((whole?.notes ?? notes).flatMap(isLoser));
-}
-
-function nameOf({ f, key = "", input }: Pick<Operation, "f" | "key" | "input">): string {
-  return updateName(f, key, input);
+    const [dropped] = writes.get(updateName({ f: "write", key, value: discard.dropped })) ?? [];
+    const keptAt = lastAcknowledged.get(updateName({ f: "write", key, value: discard.kept })) ?? Infinity;
+    return dropped?.type === "ok" && keptAt < dropped.invokeEntry ? [dropped] : [];
+  });
 }

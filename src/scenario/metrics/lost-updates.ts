@@ -1,5 +1,7 @@
 import { valueText, type Operation, type Value } from "../../history/index.ts";
 import { copiesOf, copiesWith } from "../copies.ts";
+import { groupByName, isUpdate } from "../delivery.ts";
+import { operationNames, pendingUpdates } from "../pending-updates.ts";
 import { groupByKey } from "./group-by-key.ts";
 import type { Metric } from "./metric.ts";
 
@@ -16,15 +18,24 @@ export const lostUpdates: Metric = {
     "that nobody tried to remove, and that no replica holds. Counters: how much the greatest replica lacks of what was " +
     "acknowledged, every unanswered subtraction taken for done. Texts: inserted characters that no replica holds and no " +
     "deletion was answered with, less those that unanswered deletions may have taken. What a store takes away twice when " +
-    "it is asked twice counts as gone. None where no replica says what it holds.",
+    "it is asked twice counts as gone. Updates that are still in flight or queued in front of the store do not count. None where no replica says what it holds.",
   hasWindow: false,
   needsHistory: true,
-  compute({ cluster, operations, kind }) {
+  compute({ cluster, operations, whole, kind }) {
     const copies = copiesOf(cluster);
     if (copies.length === 0) return null;
-    const updates = operations.filter(
-      ({ f, key, type }) => f !== "read" && key !== undefined && type !== "fail",
+    const pending = Array.from(pendingUpdates(cluster.withAllRestarted(), whole?.operations ?? operations))
+      .filter(([store]) => copies.some(({ id }) => cluster.nodes[id]!.spec.group === store))
+      .map(([, counts]) => counts);
+    const all = operations.filter((operation) => isUpdate(operation) && operation.type !== "fail");
+    const censored = new Set(
+      Array.from(groupByName(all, operationNames(cluster))).flatMap(([name, same]) => {
+        const count = Math.max(0, ...pending.map((counts) => counts.get(name) ?? 0));
+        return count === 0 ? [] : same.filter(({ type }) => type === "ok").slice(-count);
+      }),
     );
+    // An acknowledged update that has yet to reach the store is as indeterminate as one without a response.
+    const updates = all.map((one): Operation => (censored.has(one) ? { ...one, type: "info" } : one));
     return groupByKey(updates).reduce((sum, group) => {
       const { f, key = "" } = group[0]!;
       const rule = rules[f === "add" && kind === "counter" ? "counter" : f];

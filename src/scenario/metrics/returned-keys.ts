@@ -2,7 +2,6 @@ import { groupByKey } from "./group-by-key.ts";
 import type { Metric } from "./metric.ts";
 import { findStale } from "./stale-reads.ts";
 
-/** Assumes that no value is written twice under one key, as drawn workloads do. */
 export const returnedKeys: Metric = {
   name: "returned-keys",
   unit: "",

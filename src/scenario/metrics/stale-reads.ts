@@ -1,9 +1,10 @@
 import { countLeading } from "../../base/index.ts";
 import { valueText, type Operation } from "../../history/index.ts";
+import { acknowledgedAt, groupByName } from "../delivery.ts";
 import { groupByKey } from "./group-by-key.ts";
 import type { Metric } from "./metric.ts";
 
-/** Reads of the past. Assumes that no value is written twice under one key, as drawn workloads do. */
+/** Reads of the past. A value that was written several times is attributed to the latest write that the read could have seen. */
 export const staleReads: Metric = {
   name: "stale-reads",
   unit: "",
@@ -48,13 +49,21 @@ export function findStale(
   const writes = answered.filter(overwrites);
   const latestInvoked: number[] = [];
   for (const { invokeEntry } of writes) latestInvoked.push(Math.max(latestInvoked.at(-1) ?? -1, invokeEntry));
-  const completedAt = new Map(answered.map((write) => [writtenText(write), write.completeEntry]));
-  const unknown = new Set(operations.filter((one) => isWrite(one) && one.type === "info").map(writtenText));
+  const sources = groupByName(
+    operations.filter((one) => isWrite(one) && one.type !== "fail"),
+    writtenText,
+  );
+  const lastAcknowledged = new Map<Operation, number>();
+  for (const same of sources.values()) {
+    let last = -1;
+    for (const write of same) lastAcknowledged.set(write, (last = Math.max(last, acknowledgedAt(write))));
+  }
   return operations.filter((read) => {
     if (read.f !== "read" || read.type !== "ok") return false;
-    const seen = valueText(read.output);
-    if (unknown.has(seen)) return false;
-    const seenAt = completedAt.get(seen) ?? (read.output === null ? -1 : undefined);
+    const same = sources.get(valueText(read.output)) ?? [];
+    const source = same[countLeading(same.length, (at) => same[at]!.invokeEntry < read.completeEntry) - 1];
+    const initialAt = read.output === null ? -1 : undefined;
+    const seenAt = source === undefined ? initialAt : lastAcknowledged.get(source);
     const before = countCompletedBefore(writes, read.invokeEntry);
     return seenAt !== undefined && before > 0 && latestInvoked[before - 1]! > seenAt;
   });

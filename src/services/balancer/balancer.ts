@@ -59,6 +59,7 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
   describe,
   notes: ["health"],
   moments: ["health"],
+  owes: ({ pending }) => pending.flatMap((one) => one?.request ?? []),
   measures: {
     arrived: total("requests that arrived"),
     throttled: total("requests over the rate limit"),

@@ -60,7 +60,10 @@ export const cache: Program<CacheState, ClientRequest | ClientReply, CacheOption
   },
   showsData: true,
   notes: ["discard"],
-  owes: ({ unwritten }) => Array.from(unwritten, ([key, { value }]) => ({ f: "write", key, value })),
+  owes: ({ unwritten, tasks }) => [
+    ...Array.from(unwritten, ([key, { value }]) => ({ f: "write", key, value })),
+    ...tasks.at.flatMap((task) => (task !== undefined && "asker" in task ? task.asker.request : [])),
+  ],
   describe,
   measures: cacheMeasures,
   measure: measureCache,

@@ -70,6 +70,8 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
       onCallEnded(state, answered, ctx);
   },
 
+  owes: ({ jobs }) =>
+    jobs.at.flatMap((job) => (job === undefined || (job.hasLeft && job.unanswered === 0) ? [] : job.request)),
   cancels: true,
   changes: SERVICE_CHANGES,
   onChange: onServiceChange,

@@ -17,6 +17,7 @@ export function onReply(state: StreamState, reply: ClientReply, ctx: Context): v
   const delivery = group.deliveries.at[place];
   // An answer to a delivery that was given up.
   if (delivery?.request?.id !== reply.id) return;
+  if (reply.outcome === "ok") group.processed++;
   if (delivery.isLate) comeBack(state, group, endDelivery(group, place, ctx).member, ctx);
   else if (reply.outcome === "ok") onProcessed(state, group, place, ctx);
   else onError(state, group, place, ctx);
@@ -24,7 +25,6 @@ export function onReply(state: StreamState, reply: ClientReply, ctx: Context): v
 
 function onProcessed(state: StreamState, group: ConsumerGroup, place: number, ctx: Context): void {
   const { partition } = endDelivery(group, place, ctx);
-  group.processed++;
   if (group.options.commit === "after") commitLater(state, group, partition, ctx);
   deliver(state, group, partition, ctx);
 }
@@ -53,16 +53,13 @@ export function onRetry(state: StreamState, group: ConsumerGroup, place: number,
   deliver(state, group, partition, ctx);
 }
 
-/** A message is not answered. A consumer that has taken too long for it leaves; one that has left for that may come back with its next heartbeat. */
+/** A delivery has no response yet. It is retransmitted until `maxPoll` has passed; then its consumer must leave the group. */
 export function onPoll(group: ConsumerGroup, place: number, ctx: Context): void {
   if (sendAgain(group, place, ctx)) return;
-  const { isLate, member } = group.deliveries.at[place]!;
-  if (isLate) {
-    endDelivery(group, place, ctx);
-  } else if (!group.members[member]!.isOverdue) {
-    group.members[member]!.isOverdue = true;
-    sendHeartbeat(group, member, ctx);
-  }
+  const { member } = group.deliveries.at[place]!;
+  if (group.members[member]!.isOverdue) return;
+  group.members[member]!.isOverdue = true;
+  sendHeartbeat(group, member, ctx);
 }
 
 /** An operator sets a group back to the oldest message that is kept. */

@@ -73,12 +73,17 @@ export function send(state: StreamState, group: ConsumerGroup, place: number, ct
 /** RFC 6298, 2.1 and 5.5: a packet without an answer is sent again after a second, and each time after twice the wait. */
 const RESEND_AFTER_US = 1_000_000;
 
-/** A message is not answered yet: it, or its answer, may be lost. False when its consumer has had it for as long as it may. */
+/**
+ * Retransmits a message, because it or its response may have been lost; the consumer processes it only once. Returns false when
+ * `maxPoll` has passed. A consumer that has already left the group is polled until it responds, restarts or its session expires.
+ */
 export function sendAgain(group: ConsumerGroup, place: number, ctx: Context): boolean {
-  const { request, member, waitUs } = group.deliveries.at[place]!;
-  if (waitUs >= group.options.maxPoll) return false;
+  const { request, member, waitUs, isLate } = group.deliveries.at[place]!;
+  const isOverdue = waitUs >= group.options.maxPoll;
+  if (isOverdue && !isLate) return false;
   ctx.send<ClientRequest>(group.members[member]!.node, request!);
-  waitFor(group, place, ctx, waitUs);
+  if (isOverdue) ctx.setTimer("poll", Math.max(group.options.maxPoll, RESEND_AFTER_US), timerKey(group, place));
+  else waitFor(group, place, ctx, waitUs);
   return true;
 }
 

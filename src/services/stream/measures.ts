@@ -30,8 +30,8 @@ export const streamMeasures = {
   age: level("age of the oldest of these, µs", (state, nowUs) =>
     Math.max(0, ...state.groups.map((group) => oldestUs(state, group, nowUs))),
   ),
-  waiting: level("messages that are not under way to a consumer", (state) =>
-    state.groups.reduce((sum, group) => sum + lagOf(state, group) - busyIn(group), 0),
+  waiting: level("messages that have yet to be sent to a consumer", ({ groups, appended }) =>
+    groups.reduce((sum, { next }) => sum + next.reduce((left, offset) => left - offset, appended), 0),
   ),
   busy: level("messages that consumers work on", ({ groups }) =>
     groups.reduce((sum, group) => sum + busyIn(group), 0),

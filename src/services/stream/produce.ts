@@ -7,6 +7,7 @@ import {
   type NodeId,
 } from "../../cluster/index.ts";
 import { answer } from "../answer.ts";
+import { HEARTBEAT } from "../heartbeat.ts";
 import { deliver } from "./deliveries.ts";
 import { addMessage } from "./partition-log.ts";
 import { syncToken, type StreamState } from "./state.ts";
@@ -14,8 +15,8 @@ import { syncToken, type StreamState } from "./state.ts";
 /** What changes something is a message. One that comes again is acknowledged, and not appended again. */
 export function onRequest(state: StreamState, client: NodeId, request: ClientRequest, ctx: Context): void {
   const { f, session, id } = request;
-  if (f === "check" || f === "read") {
-    answer(client, request, f === "check" ? { outcome: "ok" } : UNSUPPORTED, ctx);
+  if (f === "check" || f === HEARTBEAT.f || f === "read") {
+    answer(client, request, f === "read" ? UNSUPPORTED : { outcome: "ok" }, ctx);
     return;
   }
   if (id > (state.newest.get(session) ?? 0)) append(state, request, ctx);

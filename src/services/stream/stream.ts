@@ -3,6 +3,7 @@ import {
   type ClientReply,
   type ClientRequest,
   type Context,
+  type PendingUpdate,
   type Program,
 } from "../../cluster/index.ts";
 import { MOST_SYSTEMS } from "../../calls/index.ts";
@@ -15,7 +16,6 @@ import type { StreamOptions } from "./options.ts";
 import { onRequest, onSynced } from "./produce.ts";
 import { valuesOf } from "../../base/index.ts";
 import { onRebalanced, sharePartitions } from "./rebalance.ts";
-import type { StoredMessage } from "./partition-log.ts";
 import { createStream, type StreamState } from "./state.ts";
 
 /**
@@ -83,9 +83,11 @@ function start(state: StreamState, ctx: Context): StreamState {
   return state;
 }
 
-/** Messages that some group has still to process. */
-function unprocessed({ logs, groups }: StreamState): readonly StoredMessage[] {
-  return logs.flatMap(({ messages, first }, partition) =>
-    valuesOf(messages, Math.max(first, Math.min(...groups.map(({ done }) => done[partition]!)))),
+/** Returns each message once for every consumer group that has yet to process it. */
+function unprocessed({ logs, groups }: StreamState): readonly PendingUpdate[] {
+  return groups.flatMap(({ done, options: { calls: to } }) =>
+    logs.flatMap(({ messages, first }, partition) =>
+      valuesOf(messages, Math.max(first, done[partition]!)).map(({ f, key, value }) => ({ f, key, value, to })),
+    ),
   );
 }

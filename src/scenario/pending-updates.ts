@@ -1,0 +1,92 @@
+import {
+  EventKind,
+  kindOf,
+  type ClientRequest,
+  type Cluster,
+  type Message,
+  type Note,
+  type PendingUpdate,
+} from "../cluster/index.ts";
+import { valueText, type Operation } from "../history/index.ts";
+import { allDataBehind, frontsOf, plainKeys } from "./stores.ts";
+
+/** Number of updates by {@link updateName}. Several updates share a name if they write the same value to the same key. */
+export type UpdateCounts = ReadonlyMap<string, number>;
+
+/** Identifies an update in every system that it reaches. */
+export function updateName({ f, key, value }: PendingUpdate): string {
+  return `${f} ${key} ${valueText(value)}`;
+}
+
+/** Returns a function that gives the {@link updateName} of a client's operation. */
+export function operationNames(cluster: Cluster): (operation: Operation) => string {
+  const plainKey = plainKeys(cluster);
+  return ({ f, key = "", input }) => updateName({ f, key: plainKey(key), value: input });
+}
+
+export function increment(counts: Map<string, number>, name: string): void {
+  counts.set(name, (counts.get(name) ?? 0) + 1);
+}
+
+/**
+ * Counts the updates that may still reach each store, by the store's name: those that a client, a message in flight or a component
+ * in front of the store still holds. They are censored, not lost. An update that is held in several places counts several times, so
+ * the counts are upper bounds.
+ *
+ * @param cluster - The result of `Cluster.withAllRestarted`, so that the disks of crashed nodes are included.
+ * @param operations - All operations, with the key names of `withKeyNames`.
+ */
+export function pendingUpdates(
+  cluster: Cluster,
+  operations: readonly Operation[],
+): ReadonlyMap<string | undefined, UpdateCounts> {
+  const byHolder = new Map<string | undefined, Map<string, number>>();
+  const add = (system: string | undefined, name: string): void => {
+    if (!byHolder.has(system)) byHolder.set(system, new Map());
+    increment(byHolder.get(system)!, name);
+  };
+  const addMessage = (node: number, kind: number, payload: unknown): void => {
+    if (kindOf(kind) === EventKind.deliver && (payload as Message).kind === "Request")
+      add(cluster.nodes[node]!.spec.group, updateName(payload as ClientRequest));
+  };
+  const { queue } = cluster.kernel;
+  queue.forEachWaiting((slot) => addMessage(queue.node[slot]!, queue.kind[slot]!, queue.payload[slot]));
+  for (const { id, spec, program, state, backlog } of cluster.nodes) {
+    for (const { kind, payload } of backlog) addMessage(id, kind, payload);
+    if (state === undefined) continue;
+    for (const update of program.owes?.(state) ?? []) add(update.to ?? spec.group, updateName(update));
+  }
+  const [frontOf, nameOf] = [frontsOf(cluster), operationNames(cluster)];
+  for (const operation of operations)
+    if (operation.completeEntry < 0) add(frontOf(operation), nameOf(operation));
+
+  const byStore = new Map<string | undefined, Map<string, number>>();
+  for (const [holder, held] of byHolder)
+    for (const [store] of allDataBehind(holder, cluster)) {
+      const counts = byStore.get(store!.spec.group) ?? new Map<string, number>();
+      byStore.set(store!.spec.group, counts);
+      for (const [name, count] of held) counts.set(name, (counts.get(name) ?? 0) + count);
+    }
+  return byStore;
+}
+
+/**
+ * Counts the writes that a write-behind cache replaced with a newer write of the same key before it flushed them, provided that
+ * the newer write reached the store or still can.
+ */
+export function coalescedUpdates(
+  { nodes }: Cluster,
+  notes: readonly Note[],
+  isStoredOrPending: (name: string) => boolean,
+): UpdateCounts {
+  const coalesced = new Map<string, number>();
+  // Newest first: the replacement may itself have been replaced.
+  for (const { discard, node } of notes.toReversed()) {
+    if (discard === undefined || nodes[node]!.program.owes === undefined) continue;
+    const { key, kept, dropped } = discard;
+    const replacement = updateName({ f: "write", key, value: kept });
+    if (coalesced.has(replacement) || isStoredOrPending(replacement))
+      increment(coalesced, updateName({ f: "write", key, value: dropped }));
+  }
+  return coalesced;
+}
