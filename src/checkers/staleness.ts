@@ -18,7 +18,7 @@ export interface Staleness {
 
 /**
  * The staleness of every read that returned a value: the k and t in "at most k versions or t seconds old". A value names its write.
- * If several wrote it, the one that makes the read freshest counts. An unknown write may take effect at any time, so its
+ * If several wrote it before the read completed, the one that makes the read freshest counts. An unknown write may take effect at any time, so its
  * value is never certainly stale. Reads of values that nobody wrote are left out, and keys that are appended to: there a
  * value does not name its write. `initial` is the value at first; left out, it is nil, or the empty text.
  */
@@ -35,19 +35,25 @@ export function measureStaleness(operations: readonly Operation[], initial: Init
 function measureKey(operations: readonly Operation[], initial: Value): Staleness[] {
   if (operations.some(({ f }) => f === "append")) return [];
   const writes = operations.filter((one) => one.type !== "fail" && writtenText(one) !== undefined);
-  const lastAnswered = new Map(
-    (initial === null ? ["null", '""'] : [valueText(initial)]).map((text) => [text, -1]),
-  );
-  for (const write of writes) {
+  const initialTexts = initial === null ? ["null", '""'] : [valueText(initial)];
+  // For each value, its writes in order of invocation, with the latest acknowledgment up to each.
+  const sources = new Map(initialTexts.map((text) => [text, [{ invokeEntry: -1, since: -1 }]]));
+  for (const write of writes.toSorted((a, b) => a.invokeEntry - b.invokeEntry)) {
     const text = writtenText(write)!;
-    const answeredAt = write.type === "ok" ? write.completeEntry : Infinity;
-    lastAnswered.set(text, Math.max(lastAnswered.get(text) ?? -1, answeredAt));
+    const same = sources.get(text) ?? [];
+    const since = Math.max(same.at(-1)?.since ?? -1, write.type === "ok" ? write.completeEntry : Infinity);
+    same.push({ invokeEntry: write.invokeEntry, since });
+    sources.set(text, same);
   }
   const overwrites = new Overwrites(writes.filter(({ type }) => type === "ok"));
   const measured: Staleness[] = [];
   for (const read of operations.toSorted((a, b) => a.invokeEntry - b.invokeEntry)) {
-    const since = isRead(read) ? lastAnswered.get(valueText(read.output)) : undefined;
-    if (since !== undefined) measured.push({ read, ...overwrites.between(since, read), since });
+    const same = isRead(read) ? sources.get(valueText(read.output)) : undefined;
+    if (same === undefined) continue;
+    // A write that is invoked after the read has completed cannot explain it.
+    const visible = countLeading(same.length, (at) => same[at]!.invokeEntry < read.completeEntry);
+    const { since } = same[Math.max(0, visible - 1)]!;
+    measured.push({ read, ...overwrites.between(since, read), since });
   }
   return measured;
 }

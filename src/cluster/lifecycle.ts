@@ -14,6 +14,7 @@ export function crash(cluster: Cluster, node: Node): void {
   if (node.status === "down") return;
   const backlog = node.backlog;
   saveTotals(node, cluster.nowUs);
+  node.accounting = node.program.saveAccounting?.(node.state);
   node.status = "down";
   node.state = undefined;
   node.backlog = [];
@@ -38,7 +39,7 @@ export function restart(cluster: Cluster, node: Node): void {
   cluster.recorder.note(node.id, "status", "up", 0);
   cluster.monitors.onRestart(node.id);
   const context = cluster.contexts[node.id]!;
-  node.state = node.program.onRestart(readDurable(node.disk), context, node.spec.options);
+  node.state = node.program.onRestart(readDurable(node.disk), context, node.spec.options, node.accounting);
   if (node.changed !== undefined) node.program.onChange!(node.state, node.changed, context);
   cluster.watch(node);
 }

@@ -51,6 +51,8 @@ export interface NodeState {
   deferred: readonly Command[];
   /** What its earlier processes had counted when they crashed, in the order of `Program.measures`; 0 for levels. */
   pastTotals: readonly number[] | undefined;
+  /** The result of `Program.saveAccounting` at the last crash; immutable. */
+  accounting: unknown;
   /** Settings that it was given since the start: they survive a restart, as a configuration does. */
   changed?: Readonly<Record<string, unknown>> | undefined;
 }
@@ -84,6 +86,7 @@ export class Node implements NodeState {
   backlog: EventFields[] = [];
   deferred: readonly Command[] = [];
   pastTotals: readonly number[] | undefined;
+  accounting: unknown;
   changed: Readonly<Record<string, unknown>> | undefined;
 
   constructor(
@@ -145,6 +148,7 @@ export function saveNode(node: Node): NodeState {
     backlog: node.backlog.map((event) => ({ ...event })),
     deferred: node.deferred,
     pastTotals: node.pastTotals,
+    accounting: node.accounting,
     ...(node.changed === undefined ? {} : { changed: node.changed }),
   };
 }
@@ -163,5 +167,6 @@ export function loadNode(node: Node, saved: NodeState): void {
   node.workClock = saved.workClock;
   node.deferred = saved.deferred;
   node.pastTotals = saved.pastTotals;
+  node.accounting = saved.accounting;
   node.changed = saved.changed;
 }

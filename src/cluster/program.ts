@@ -59,8 +59,15 @@ export interface Program<S = unknown, M extends Message = Message, O = unknown>
    * The next message to that node dials a new one.
    */
   onDisconnect?(state: S, peer: NodeId, reason: DisconnectReason, ctx: Context): void;
-  /** The state after a restart: whatever is not in `durable` is gone. */
-  onRestart(durable: Durable, ctx: Context, options: O): S;
+  /**
+   * The state after a restart: whatever is not in `durable` is gone. `accounting` is what `saveAccounting` returned at the crash.
+   */
+  onRestart(durable: Durable, ctx: Context, options: O, accounting?: unknown): S;
+  /**
+   * Returns plain data that the next process needs to keep its measures exact, such as which messages were already delivered.
+   * A real process would have lost it, so it must not influence behavior.
+   */
+  saveAccounting?(state: S): unknown;
   /** An operator asks something of this node (a fault plan's `ask`): true when the program knows the request. */
   onAsk?(state: S, request: string, about: NodeId | undefined, ctx: Context): boolean;
   /** A fault plan has this client issue an operation; its workload knows such operations. */

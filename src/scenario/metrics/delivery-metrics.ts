@@ -16,7 +16,11 @@ export const deliveryMetrics: readonly Metric[] = [
   ),
 ];
 
-function count(name: string, what: keyof Pick<Delivery, "lost" | "doubled" | "reordered">, says: string): Metric {
+function count(
+  name: string,
+  what: keyof Pick<Delivery, "lost" | "doubled" | "reordered">,
+  says: string,
+): Metric {
   return {
     name,
     unit: "",

@@ -1,5 +1,6 @@
+import type { Cluster } from "../../cluster/index.ts";
 import { valueText, type Operation, type Value } from "../../history/index.ts";
-import { copiesOf, copiesWith } from "../copies.ts";
+import { copiesOf, copiesWith, type Copy } from "../copies.ts";
 import { groupByName, isUpdate } from "../delivery.ts";
 import { operationNames, pendingUpdates } from "../pending-updates.ts";
 import { groupByKey } from "./group-by-key.ts";
@@ -21,21 +22,13 @@ export const lostUpdates: Metric = {
     "it is asked twice counts as gone. Updates that are still in flight or queued in front of the store do not count. None where no replica says what it holds.",
   hasWindow: false,
   needsHistory: true,
-  compute({ cluster, operations, whole, kind }) {
+  compute({ cluster, operations, kind }) {
     const copies = copiesOf(cluster);
     if (copies.length === 0) return null;
-    const pending = Array.from(pendingUpdates(cluster.withAllRestarted(), whole?.operations ?? operations))
-      .filter(([store]) => copies.some(({ id }) => cluster.nodes[id]!.spec.group === store))
-      .map(([, counts]) => counts);
     const all = operations.filter((operation) => isUpdate(operation) && operation.type !== "fail");
-    const censored = new Set(
-      Array.from(groupByName(all, operationNames(cluster))).flatMap(([name, same]) => {
-        const count = Math.max(0, ...pending.map((counts) => counts.get(name) ?? 0));
-        return count === 0 ? [] : same.filter(({ type }) => type === "ok").slice(-count);
-      }),
-    );
+    const pending = findPending(cluster, copies, all);
     // An acknowledged update that has yet to reach the store is as indeterminate as one without a response.
-    const updates = all.map((one): Operation => (censored.has(one) ? { ...one, type: "info" } : one));
+    const updates = all.map((one): Operation => (pending.has(one) ? { ...one, type: "info" } : one));
     return groupByKey(updates).reduce((sum, group) => {
       const { f, key = "" } = group[0]!;
       const rule = rules[f === "add" && kind === "counter" ? "counter" : f];
@@ -44,6 +37,19 @@ export const lostUpdates: Metric = {
     }, 0);
   },
 };
+
+/** Finds the acknowledged updates that a component in front of the replicas may still hold. */
+function findPending(cluster: Cluster, copies: readonly Copy[], updates: readonly Operation[]): ReadonlySet<Operation> {
+  if (cluster.nodes.every(({ program }) => program.owes === undefined)) return new Set();
+  const stores = new Set(copies.map(({ id }) => cluster.nodes[id]!.spec.group));
+  const pending = pendingUpdates(cluster.withAllRestarted(), updates);
+  return new Set(
+    Array.from(groupByName(updates, operationNames(cluster))).flatMap(([name, same]) => {
+      const count = Math.max(...Array.from(stores, (store) => pending.get(store)?.get(name) ?? 0));
+      return count === 0 ? [] : same.filter(({ type }) => type === "ok").slice(-count);
+    }),
+  );
+}
 
 /** Number of lost updates of one key, given each copy's value. */
 type Rule = (updates: readonly Operation[], held: readonly Held[]) => number;

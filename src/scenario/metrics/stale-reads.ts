@@ -1,6 +1,6 @@
 import { countLeading } from "../../base/index.ts";
-import { valueText, type Operation } from "../../history/index.ts";
-import { acknowledgedAt, groupByName } from "../delivery.ts";
+import { measureStaleness } from "../../checkers/index.ts";
+import type { Operation } from "../../history/index.ts";
 import { groupByKey } from "./group-by-key.ts";
 import type { Metric } from "./metric.ts";
 
@@ -49,33 +49,15 @@ export function findStale(
   const writes = answered.filter(overwrites);
   const latestInvoked: number[] = [];
   for (const { invokeEntry } of writes) latestInvoked.push(Math.max(latestInvoked.at(-1) ?? -1, invokeEntry));
-  const sources = groupByName(
-    operations.filter((one) => isWrite(one) && one.type !== "fail"),
-    writtenText,
-  );
-  const lastAcknowledged = new Map<Operation, number>();
-  for (const same of sources.values()) {
-    let last = -1;
-    for (const write of same) lastAcknowledged.set(write, (last = Math.max(last, acknowledgedAt(write))));
-  }
-  return operations.filter((read) => {
-    if (read.f !== "read" || read.type !== "ok") return false;
-    const same = sources.get(valueText(read.output)) ?? [];
-    const source = same[countLeading(same.length, (at) => same[at]!.invokeEntry < read.completeEntry) - 1];
-    const initialAt = read.output === null ? -1 : undefined;
-    const seenAt = source === undefined ? initialAt : lastAcknowledged.get(source);
+  return measureStaleness(operations).flatMap(({ read, since }) => {
     const before = countCompletedBefore(writes, read.invokeEntry);
-    return seenAt !== undefined && before > 0 && latestInvoked[before - 1]! > seenAt;
+    return before > 0 && latestInvoked[before - 1]! > since ? [read] : [];
   });
 }
 
 /** The value of a set or a counter is no single operation's, so its reads are not counted. */
 function isWrite({ f }: Operation): boolean {
   return f === "write" || f === "cas";
-}
-
-function writtenText({ f, input }: Operation): string {
-  return valueText(f === "cas" ? (input as readonly Operation["input"][])[1]! : input);
 }
 
 function countCompletedBefore(writes: readonly Operation[], entry: number): number {

@@ -1,7 +1,7 @@
 import type { Metric } from "./metric.ts";
 import { count, highest, timeUntil } from "./service-metrics.ts";
 
-/** Numbers of streams, from their samples. Where a stream has several groups of consumers, each message counts once for each. */
+/** Numbers of queues and streams, from their samples. Where a stream has several groups of consumers, each message counts once for each. */
 export const streamMetrics: readonly Metric[] = [
   count("messages processed", "processed", "Messages that consumers have processed, repeated ones included."),
   count(

@@ -1,6 +1,6 @@
 import { enqueue } from "../../base/index.ts";
 import { createRequest, placeOf, sessionAt } from "../../calls/index.ts";
-import type { ClientReply, ClientRequest, Context } from "../../cluster/index.ts";
+import type { ClientReply, ClientRequest, Context, NodeId } from "../../cluster/index.ts";
 import { HEARTBEAT } from "../heartbeat.ts";
 import { endDelivery, expire } from "./failures.ts";
 import type { QueueState } from "./state.ts";
@@ -53,14 +53,41 @@ export function onThere(state: QueueState, { session, value }: ClientReply, ctx:
   consumer.startedUs = startedUs;
   if (isAnother) endAll(state, index, ctx);
   if (!consumer.isLost) return;
-  consumer.isLost = false;
   ctx.cancelTimer("check", index);
   if (consumer.isSilent && ctx.traced) ctx.note("consumer", `hears from ${ctx.nameOf(consumer.node)} again`);
   consumer.isSilent = false;
-  for (; consumer.withheld > 0; consumer.withheld--) enqueue(state.free, index);
+  resume(state, index);
 }
 
-function endAll(state: QueueState, index: number, ctx: Context): void {
+/** Lets a consumer receive messages again. */
+export function resume({ consumers, free }: QueueState, index: number): void {
+  const consumer = consumers[index]!;
+  consumer.isLost = false;
+  for (; consumer.withheld > 0; consumer.withheld--) enqueue(free, index);
+}
+
+/** Backoff while a store has no leader, with the defaults of a client. */
+const INITIAL_BACKOFF_US = 20_000;
+const MAX_BACKOFF_US = 16 * INITIAL_BACKOFF_US;
+
+/**
+ * Switches to another node of a store with a leader, which counts as one consumer. The first leader hint is followed
+ * immediately. Otherwise, deliveries pause with exponential backoff.
+ */
+export function findLeader(state: QueueState, index: number, hint: NodeId | undefined, ctx: Context): void {
+  const consumer = state.consumers[index]!;
+  // Prefetched deliveries fail together and count as one failure.
+  if (consumer.isLost || hint === consumer.node) return;
+  const nodes = ctx.resolve(state.options.calls);
+  consumer.node = hint ?? nodes[(nodes.indexOf(consumer.node) + 1) % nodes.length]!;
+  const misses = consumer.misses++;
+  if (hint !== undefined && misses === 0) return;
+  consumer.isLost = true;
+  ctx.setTimer("backoff", Math.min(INITIAL_BACKOFF_US << Math.min(misses, 8), MAX_BACKOFF_US), index);
+}
+
+/** Expires all deliveries to a consumer and frees their slots. */
+export function endAll(state: QueueState, index: number, ctx: Context): void {
   state.deliveries.at.forEach((delivery, place) => {
     if (delivery?.consumer !== index) return;
     expire(state, delivery, ctx);

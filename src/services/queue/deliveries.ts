@@ -2,7 +2,7 @@ import { dequeue, fifoLength } from "../../base/index.ts";
 import { createRequest, placeOf, sessionAt } from "../../calls/index.ts";
 import type { ClientReply, ClientRequest, Context, NodeId } from "../../cluster/index.ts";
 import { putIn } from "../places.ts";
-import { doubt } from "./consumers.ts";
+import { doubt, endAll, findLeader } from "./consumers.ts";
 import { endDelivery, expire, putBackOrBury } from "./failures.ts";
 import { putBack, remove, removeWaiting, takeReady } from "./messages.ts";
 import type { Delivery, QueueState } from "./state.ts";
@@ -41,7 +41,7 @@ function send(state: QueueState, place: number, consumer: number, ctx: Context):
   state.waiting--;
   message.where = "out";
   message.deliveries++;
-  message.lastId = id;
+  if (message.deliveries > 1) state.counts.redelivered++;
   message.sentUs = ctx.monotonicTime();
   const delivery = putIn<Delivery>(state.deliveries, {
     message: place,
@@ -50,6 +50,7 @@ function send(state: QueueState, place: number, consumer: number, ctx: Context):
     hasEnded: isForgotten,
     isOverdue: false,
   });
+  message.delivery = delivery;
   const attempt = message.deliveries > 1 ? message.deliveries : undefined;
   const request = createRequest(sessionAt(ctx.self, 0, delivery), id, attempt, message);
   if (tenant !== undefined) request.tenant = tenant;
@@ -64,47 +65,48 @@ function acknowledge(state: QueueState, place: number, ctx: Context): void {
   remove(state, place, ctx);
 }
 
-/** A consumer has answered. */
+/** Handles a consumer's response to a delivery. */
 export function onAnswer(state: QueueState, reply: ClientReply, ctx: Context): void {
   const { session, id, outcome, leader } = reply;
   const place = placeOf(session, ctx.self, 0);
-  const delivery = state.deliveries.at[place];
-  if (delivery?.id !== id) return;
+  const delivery = state.deliveries.at[place]?.id === id ? state.deliveries.at[place] : undefined;
+  const lateFor = state.unanswered.get(id);
+  if (delivery === undefined && lateFor === undefined) return;
+  state.unanswered.delete(id);
+  if (outcome === "ok") state.counts.processed++;
+  if (outcome === "ok" && lateFor !== undefined) onLateAnswer(state, lateFor, id, ctx);
+  if (delivery === undefined) return;
   endDelivery(state, place, ctx);
-  if (delivery.hasEnded) {
-    if (outcome === "ok") onLateAnswer(state, delivery, ctx);
-  } else if (outcome === "ok") {
+  if (outcome === "redirect") findLeader(state, delivery.consumer, leader, ctx);
+  else state.consumers[delivery.consumer]!.misses = 0;
+  if (delivery.hasEnded) return;
+  const message = state.messages.at[delivery.message]!;
+  if (outcome === "ok") {
     acknowledge(state, delivery.message, ctx);
   } else if (outcome === "redirect") {
-    askAnother(state, delivery.consumer, leader, ctx);
+    // The store did not accept the message, so the next attempt does not repeat this one.
+    message.deliveries--;
     putBack(state, delivery.message, "place", ctx);
   } else {
     state.counts.rejected++;
-    state.messages.at[delivery.message]!.rejections++;
+    message.rejections++;
     putBackOrBury(state, delivery.message, "rejected", ctx);
   }
 }
 
-/** A store with a leader is one consumer: its messages go to the node that it names, or to the next one. */
-function askAnother(
-  { consumers, options }: QueueState,
-  index: number,
-  leader: NodeId | undefined,
-  ctx: Context,
-): void {
-  const consumer = consumers[index]!;
-  const nodes = ctx.resolve(options.calls);
-  consumer.node = leader ?? nodes[(nodes.indexOf(consumer.node) + 1) % nodes.length]!;
-}
-
-/** Its lease was over. What another consumer has by now is left to that one. */
-function onLateAnswer(state: QueueState, { message: place, id }: Delivery, ctx: Context): void {
+/** A delivery succeeded after its lease expired. With `late: accepted` this acknowledges the message, even if it has been redelivered. */
+function onLateAnswer(state: QueueState, place: number, deliveryId: number, ctx: Context): void {
   const message = state.messages.at[place];
-  const { acknowledges, late } = state.options;
-  if (acknowledges === "before" || late === "refused" || message?.lastId !== id) return;
+  // A message with a greater id has reused the index.
+  if (state.options.late === "refused" || message === undefined || message.id > deliveryId) return;
   if (message.where === "done") return;
-  state.counts.acknowledged++;
-  removeWaiting(state, place, ctx);
+  if (message.where === "out") {
+    state.deliveries.at[message.delivery]!.hasEnded = true;
+    acknowledge(state, place, ctx);
+  } else {
+    state.counts.acknowledged++;
+    removeWaiting(state, place, ctx);
+  }
 }
 
 /** No answer came in time: the message is delivered again. Its consumer may still be at work on it. */
@@ -119,7 +121,7 @@ export function onLeaseOver(state: QueueState, place: number, ctx: Context): voi
   ctx.setTimer("lease", FURTHER_LEASES * state.options.lease, place);
   expire(state, delivery, ctx);
   if (ctx.hasRoles(state.options.calls)) {
-    askAnother(state, consumer, undefined, ctx);
+    findLeader(state, consumer, undefined, ctx);
     endDelivery(state, place, ctx);
   } else doubt(state, consumer, ctx);
 }
@@ -128,7 +130,11 @@ export function onLeaseOver(state: QueueState, place: number, ctx: Context): voi
 export function onLost(state: QueueState, node: NodeId, ctx: Context): void {
   const index = state.consumers.findIndex((consumer) => consumer.node === node);
   if (index < 0) return;
+  if (ctx.hasRoles(state.options.calls)) {
+    endAll(state, index, ctx);
+    findLeader(state, index, undefined, ctx);
+    return;
+  }
   for (const delivery of state.deliveries.at) if (delivery?.consumer === index) expire(state, delivery, ctx);
-  if (ctx.hasRoles(state.options.calls)) askAnother(state, index, undefined, ctx);
-  else doubt(state, index, ctx);
+  doubt(state, index, ctx);
 }

@@ -13,6 +13,7 @@ export function endDelivery(state: QueueState, place: number, ctx: Context): voi
 
 /** Its time is over, or its consumer is gone. */
 export function expire(state: QueueState, delivery: Delivery, ctx: Context): void {
+  state.unanswered.set(delivery.id, delivery.message);
   if (delivery.hasEnded) return;
   delivery.hasEnded = true;
   state.counts.expired++;
@@ -34,6 +35,5 @@ export function putBackOrBury(
     bury(state, place, ctx);
     return;
   }
-  state.counts.redelivered++;
   putBack(state, place, back[why], ctx);
 }

@@ -10,7 +10,14 @@ const level = (says: string, of: Measured["of"]): Measured => ({ kind: "level", 
 export const queueMeasures = {
   arrived: total("messages that arrived, repeated ones too", ({ counts }) => counts.arrived),
   acknowledged: total("messages that a consumer has acknowledged", ({ counts }) => counts.acknowledged),
-  redelivered: total("messages that went back into the queue", ({ counts }) => counts.redelivered),
+  processed: total(
+    "deliveries that a consumer completed, including late ones",
+    ({ counts }) => counts.processed,
+  ),
+  redelivered: total(
+    "deliveries of messages that had been delivered before",
+    ({ counts }) => counts.redelivered,
+  ),
   rejected: total("deliveries that ended with an error", ({ counts }) => counts.rejected),
   unanswered: total("deliveries without an answer in time", ({ counts }) => counts.expired),
   refused: total("messages refused for want of room", ({ counts }) => counts.refused),

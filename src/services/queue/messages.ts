@@ -13,10 +13,17 @@ const FLUSH_US = 1_000_000;
 /** The part of a message that lasts. */
 export type Stored = Operation & Pick<Message, "tenant" | "priority">;
 
-/** Stores a message at the end of the queue; one that was restored waits no longer than it had to. */
-export function store(state: QueueState, stored: Stored, ctx: Context, storedUs = ctx.monotonicTime()): void {
+/** Stores a message at the end of the queue. A restored message keeps its id, age and delivery count. */
+export function store(
+  state: QueueState,
+  stored: Stored,
+  ctx: Context,
+  restored?: Pick<Message, "id" | "storedUs" | "deliveries">,
+): void {
   const { f, key, value, tenant, priority } = stored;
+  const storedUs = restored?.storedUs ?? ctx.monotonicTime();
   const message: Message = {
+    id: restored?.id ?? ++state.sent,
     f,
     key,
     value,
@@ -24,11 +31,11 @@ export function store(state: QueueState, stored: Stored, ctx: Context, storedUs 
     priority,
     storedUs,
     position: ++state.last,
-    deliveries: 0,
+    deliveries: restored?.deliveries ?? 0,
     rejections: 0,
     expiries: 0,
     where: "ready",
-    lastId: 0,
+    delivery: 0,
     sentUs: 0,
   };
   const place = putIn(state.messages, message);
@@ -143,11 +150,22 @@ export function putBack(state: QueueState, place: number, to: BackTo, ctx: Conte
   makeReady(state, place, Math.max(state.options.pause, least), ctx);
 }
 
-/** The messages that the disk has, in their order: those that were out are delivered again. */
-export function restore(state: QueueState, { cells }: Durable, ctx: Context): void {
+/** Returns the ids of the messages that have never been delivered. */
+export function undeliveredIds({ messages }: QueueState): readonly number[] {
+  return messages.at.flatMap((message) => (message?.deliveries === 0 ? [message.id] : []));
+}
+
+/** Restores the messages on disk in their order. Those that are not in `undelivered` were delivered before the crash. */
+export function restore(
+  state: QueueState,
+  { cells }: Durable,
+  undelivered: ReadonlySet<number>,
+  ctx: Context,
+): void {
   const names = Object.keys(cells).filter((cell) => cell.startsWith(CELL));
   const found = names.flatMap((cell) => (cells[cell] as Message | null) ?? []);
   for (const cell of names) ctx.disk.write(cell, null);
   found.sort((one, other) => one.position - other.position);
-  for (const message of found) store(state, message, ctx, message.storedUs);
+  for (const message of found)
+    store(state, message, ctx, { ...message, deliveries: undelivered.has(message.id) ? 0 : 1 });
 }

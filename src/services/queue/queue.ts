@@ -11,11 +11,11 @@ import {
   type Program,
 } from "../../cluster/index.ts";
 import { admit, onSend, tell } from "./arrivals.ts";
-import { check, checkAll, isAboutConsumer, onThere } from "./consumers.ts";
+import { check, checkAll, isAboutConsumer, onThere, resume } from "./consumers.ts";
 import { redrive, restoreDeadLetters } from "./dead-letters.ts";
 import { deliver, onAnswer, onLeaseOver, onLost } from "./deliveries.ts";
 import { measureQueue, queueMeasures } from "./measures.ts";
-import { onDue, restore } from "./messages.ts";
+import { onDue, restore, undeliveredIds } from "./messages.ts";
 import type { WrittenQueue } from "./options.ts";
 import { createQueueState, type QueueState } from "./state.ts";
 import { restoreWindow } from "./window.ts";
@@ -27,22 +27,23 @@ import { restoreWindow } from "./window.ts";
 export const queue: Program<QueueState, ClientRequest | ClientReply, WrittenQueue> = {
   name: "queue",
   messages: CLIENT_MESSAGES,
-  timers: ["lease", "due", "check", "flush"],
+  timers: ["lease", "due", "check", "flush", "backoff"],
   ignoresWallClock: true,
   init(options, ctx) {
     const state = createQueueState(options, ctx);
     if (!ctx.hasRoles(state.options.calls)) checkAll(state, ctx);
     return state;
   },
-  onRestart(durable, ctx, options) {
+  onRestart(durable, ctx, options, undelivered) {
     const state = createQueueState(options, ctx);
     if (!ctx.hasRoles(state.options.calls)) checkAll(state, ctx);
     restoreDeadLetters(state, durable);
     restoreWindow(state, durable, ctx);
-    restore(state, durable, ctx);
+    restore(state, durable, new Set(undelivered as readonly number[] | undefined), ctx);
     deliver(state, ctx);
     return state;
   },
+  saveAccounting: undeliveredIds,
   onMessage(state, from, message, ctx) {
     if (message.kind === "Request") onSend(state, { client: from, request: message }, ctx);
     else if (isAboutConsumer(message)) onThere(state, message, ctx);
@@ -52,6 +53,7 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, WrittenQueu
   onTimer(state, name, ctx, key) {
     if (name === "due") onDue(state, key, ctx);
     else if (name === "check") check(state, key, ctx);
+    else if (name === "backoff") resume(state, key);
     else if (name === "flush") flush(state, ctx);
     else onLeaseOver(state, key, ctx);
     goOn(state, ctx);

@@ -16,6 +16,8 @@ export interface QueueState extends SyncedSteps<Sender> {
   /** Messages that are neither out nor done. */
   waiting: number;
   readonly deliveries: Places<Delivery>;
+  /** The message index of each delivery that expired without a response, by delivery id. A late response may still acknowledge it. */
+  readonly unanswered: Map<number, number>;
   readonly consumers: readonly Consumer[];
   /** Consumers by place, one entry for each further message that they can take; entries of lost ones are passed over. */
   readonly free: Fifo<number>;
@@ -31,7 +33,7 @@ export interface QueueState extends SyncedSteps<Sender> {
   /** Positions given last at the front and at the end. */
   first: number;
   last: number;
-  /** Number of the last delivery. */
+  /** The last id given to a message or a delivery. Ids increase, also across restarts. */
   sent: number;
   readonly counts: QueueCounts;
 }
@@ -45,6 +47,7 @@ export interface QueueCounts {
   rejected: number;
   expired: number;
   redelivered: number;
+  processed: number;
   acknowledged: number;
 }
 
@@ -59,6 +62,8 @@ export interface Sender {
 }
 
 export interface Message extends Operation {
+  /** Smaller than the ids of its deliveries. */
+  readonly id: number;
   readonly tenant: string | undefined;
   readonly priority: number;
   readonly storedUs: number;
@@ -69,8 +74,8 @@ export interface Message extends Operation {
   rejections: number;
   expiries: number;
   where: "ready" | "later" | "behind" | "out" | "done";
-  /** The number and the time of its newest delivery. */
-  lastId: number;
+  /** The index and the time of its newest delivery. */
+  delivery: number;
   sentUs: number;
 }
 
@@ -95,6 +100,8 @@ export interface Consumer {
   isSilent: boolean;
   /** Its entries of `free` that were passed over meanwhile. */
   withheld: number;
+  /** For a store with a leader: consecutive failures to reach the leader. */
+  misses: number;
 }
 
 export function createQueueState(written: WrittenQueue, ctx: Context): QueueState {
@@ -112,6 +119,7 @@ export function createQueueState(written: WrittenQueue, ctx: Context): QueueStat
     behind: new Map(),
     waiting: 0,
     deliveries: createPlaces(),
+    unanswered: new Map(),
     consumers,
     free,
     blocked: createFifo(),
@@ -131,11 +139,12 @@ export function createQueueState(written: WrittenQueue, ctx: Context): QueueStat
       rejected: 0,
       expired: 0,
       redelivered: 0,
+      processed: 0,
       acknowledged: 0,
     },
   };
 }
 
 function createConsumer(node: NodeId): Consumer {
-  return { node, startedUs: undefined, isLost: false, isSilent: false, withheld: 0 };
+  return { node, startedUs: undefined, isLost: false, isSilent: false, withheld: 0, misses: 0 };
 }

@@ -82,7 +82,8 @@ export function sendAgain(group: ConsumerGroup, place: number, ctx: Context): bo
   const isOverdue = waitUs >= group.options.maxPoll;
   if (isOverdue && !isLate) return false;
   ctx.send<ClientRequest>(group.members[member]!.node, request!);
-  if (isOverdue) ctx.setTimer("poll", Math.max(group.options.maxPoll, RESEND_AFTER_US), timerKey(group, place));
+  if (isOverdue)
+    ctx.setTimer("poll", Math.max(group.options.maxPoll, RESEND_AFTER_US), timerKey(group, place));
   else waitFor(group, place, ctx, waitUs);
   return true;
 }

@@ -26,8 +26,13 @@ export interface StreamState extends SyncedSteps<Waiting> {
 
 const NOTHING: Durable = { cells: {}, files: {} };
 
-/** With what a disk has of it: logs, and the offsets that were committed. */
-export function createStream(options: StreamOptions, ctx: Context, { cells, files } = NOTHING): StreamState {
+/** With what a disk has of it: logs, and the offsets that were committed. `reached` is each group's field of that name at the crash. */
+export function createStream(
+  options: StreamOptions,
+  ctx: Context,
+  { cells, files } = NOTHING,
+  reached?: readonly Float64Array[],
+): StreamState {
   const partitions = Array.from({ length: options.partitions }, (_, partition) => partition);
   const logs = partitions.map((partition) =>
     openLog(files[fileOf(partition)] as AppendList<StoredMessage> | undefined),
@@ -48,11 +53,9 @@ export function createStream(options: StreamOptions, ctx: Context, { cells, file
     syncing: [],
     groups: Object.entries(options.groups).map(([name, own], index) => {
       const group = createGroup(name, index, own, keptOf(name, partitions, cells), ctx);
-      // As many were under way, and come again.
-      if (own.commit === "after")
-        logs.forEach(({ messages }, partition) => {
-          group.reached[partition] = Math.min(messages.length, group.done[partition]! + own.inFlight);
-        });
+      logs.forEach(({ messages }, partition) => {
+        group.reached[partition] = Math.min(messages.length, reached?.[index]![partition] ?? 0);
+      });
       return group;
     }),
     appended: restored,

@@ -32,7 +32,9 @@ export const stream: Program<StreamState, ClientRequest | ClientReply, StreamOpt
   timers: ["heartbeat", "session", "poll", "retry", "rebalance", "commit"],
   ignoresWallClock: true,
   init: (options, ctx) => start(createStream(options, ctx), ctx),
-  onRestart: (durable, ctx, options) => start(createStream(options, ctx, durable), ctx),
+  onRestart: (durable, ctx, options, reached) =>
+    start(createStream(options, ctx, durable, reached as readonly Float64Array[] | undefined), ctx),
+  saveAccounting: ({ groups }) => groups.map(({ reached }) => reached),
   onMessage(state, from, message, ctx) {
     if (message.kind === "Request") onRequest(state, from, message, ctx);
     else onReply(state, message, ctx);
@@ -87,7 +89,12 @@ function start(state: StreamState, ctx: Context): StreamState {
 function unprocessed({ logs, groups }: StreamState): readonly PendingUpdate[] {
   return groups.flatMap(({ done, options: { calls: to } }) =>
     logs.flatMap(({ messages, first }, partition) =>
-      valuesOf(messages, Math.max(first, done[partition]!)).map(({ f, key, value }) => ({ f, key, value, to })),
+      valuesOf(messages, Math.max(first, done[partition]!)).map(({ f, key, value }) => ({
+        f,
+        key,
+        value,
+        to,
+      })),
     ),
   );
 }

@@ -1,0 +1,146 @@
+import { describe, expect, it } from "vitest";
+import { open, resultOf } from "./open.ts";
+
+const store = (name: string): string => `${name}: { program: single-node, nodes: 1 }`;
+const METRICS = ["updates lost", "updates doubled", "updates reordered", "discarded", "lost-updates"];
+
+function outcome(services: string, clients: string, faults = "", until = "10s") {
+  const { checks, metrics } = resultOf(
+    open(`lightcone: 1
+title: Pending updates
+services: { ${services} }
+clients: { ${clients} }
+faults: [${faults}]
+run: { until: ${until} }
+checks: [delivered, delivered-once, delivered-in-order]
+metrics: [${METRICS.join(", ")}, stale-reads]`),
+  );
+  return {
+    verdicts: checks.map(({ verdict }) => verdict),
+    counts: METRICS.map((name) => metrics[name]),
+    metrics,
+  };
+}
+
+/** One write per second from 1 s on. */
+function writes(values: readonly (number | null)[], calls = "q", group = "p"): string {
+  const steps = values.map((value, index) => {
+    const operation = value === null ? "delete: x" : `write: [x, ${value}]`;
+    return `{ at: ${index + 1}s, client: ${group}1, ${operation} }`;
+  });
+  return `${group}: { calls: ${calls}, script: [${steps.join(", ")}] }`;
+}
+
+const NONE = [0, 0, 0, 0, 0];
+const VALID = ["valid", "valid", "valid"];
+const SLOW_WORKER = `w: { work: 1h, calls: db }, ${store("db")}`;
+
+describe("updates that are pending at the end of a run", () => {
+  it.each([
+    ["a durable queue", "{ program: queue, calls: w }", 0],
+    ["a durable stream", "{ program: stream, durable: true, groups: { g: { calls: w } } }", 0],
+    // The first of the three is still with the worker.
+    ["a queue without a disk", "{ program: queue, calls: w, durable: false }", 2],
+  ])("in %s that is down: %s loses %i", (_, broker, lost) => {
+    const { verdicts, counts } = outcome(
+      `q: ${broker}, ${SLOW_WORKER}`,
+      writes([1, 2, 3]),
+      "{ at: 5s, crash: q }",
+    );
+    expect(verdicts[0]).toBe(lost === 0 ? "valid" : "invalid");
+    expect(counts).toEqual([lost, 0, 0, lost, lost]);
+  });
+
+  it("are lost if the disk did not keep them", () => {
+    const faults = "{ at: 1500ms, disk-lose: q }, { at: 5s, crash: q }";
+    const { counts } = outcome(`q: { program: queue, calls: w }, ${SLOW_WORKER}`, writes([1, 2, 3]), faults);
+    expect(counts[0]).toBe(2);
+  });
+
+  it.each([
+    `q: { slots: 100, work: 1ms, calls: [a, b] }`,
+    `q: { slots: 100, work: 1ms, calls: [a, lb] }, lb: { program: balancer, work: 90ms, calls: b }`,
+    `q: { slots: 100, work: 1ms, calls: [a, c] }, c: { program: cache, work: 90ms, calls: b }`,
+    `q: { program: queue, acknowledges: before, prefetch: 99, calls: w }, w: { slots: 99, work: 90ms, calls: [a, b] }`,
+  ])("are not lost while in flight, even if the client has timed out: %s", (front) => {
+    const clients = "p: { calls: q, rate: 100/s, mix: { write: 1 }, policy: { timeout: 3ms } }";
+    const { counts } = outcome(`${front}, ${store("a")}, ${store("b")}`, clients, "", "1s");
+    expect([counts[0], counts[1], counts[3], counts[4]]).toEqual([0, 0, 0, 0]);
+  });
+
+  it("do not hide a loss in another store", () => {
+    const groups = "slow: { calls: w }, careless: { calls: v, commit: before }";
+    const services = `q: { program: stream, groups: { ${groups} } }, ${SLOW_WORKER}, v: { work: 500ms, calls: b }, ${store("b")}`;
+    expect(outcome(services, writes([1]), "{ at: 1200ms, crash: v, for: 1s }").counts[0]).toBe(1);
+  });
+
+  it("are not lost if only a lagging replica is up", () => {
+    const faults = "{ at: 0s, isolate: db3 }, { at: 5s, crash: [db1, db2] }";
+    const { counts } = outcome(
+      "q: { program: queue, lease: 200ms, calls: db }, db: { program: raft }",
+      writes([1, 2]),
+      faults,
+    );
+    expect([counts[0], counts[3]]).toEqual([0, 0]);
+  });
+});
+
+describe("updates that repeat a value", () => {
+  const queue = (options = ""): string => `q: { program: queue, calls: w${options} }`;
+  const worker = `w: { replicas: 2, work: 100ms, calls: db }, ${store("db")}`;
+
+  it.each([[[1, 0, 1]], [[1, 1, 1]], [[1, null, 1, null, 0, 1]]])(
+    "are valid if each is applied once: %j",
+    (values) => {
+      expect(outcome(`${queue()}, ${worker}`, writes(values))).toMatchObject({
+        verdicts: VALID,
+        counts: NONE,
+      });
+    },
+  );
+
+  it("are valid if they come through different systems", () => {
+    const { verdicts, counts } = outcome(
+      `${queue()}, ${worker}`,
+      `${writes([1, 0])}, ${writes([1, 0], "db", "d")}`,
+    );
+    expect([verdicts, counts[3]]).toEqual([VALID, 0]);
+  });
+
+  it("show a loss", () => {
+    const found = outcome(
+      `${queue(", acknowledges: before")}, ${worker}`,
+      writes([1, 0, 1]),
+      "{ at: 3050ms, crash: w }",
+    );
+    expect(found).toMatchObject({ verdicts: ["invalid", "valid", "valid"], counts: [1, 0, 0, 1, 1] });
+  });
+
+  it("show a duplicate", () => {
+    // The acknowledgment of the last message has not reached the disk yet.
+    const found = outcome(`${queue()}, ${worker}`, writes([1, 0, 1]), "{ at: 3500ms, crash: q, for: 1s }");
+    expect(found).toMatchObject({ verdicts: ["valid", "invalid", "valid"], counts: [0, 1, 0, 0, 0] });
+  });
+
+  it("show a reordering", () => {
+    // The store applies 1, 1, 0.
+    const found = outcome(`${queue()}, ${worker}`, writes([1, 0, 1]), "{ at: 2010ms, pause: w2, for: 2s }");
+    expect([found.verdicts, found.counts[2]]).toEqual([["valid", "valid", "invalid"], 1]);
+  });
+
+  it("are inconclusive if a duplicate looks like a pending update", () => {
+    const faults = "{ at: 1500ms, crash: q, for: 100ms }, { at: 2500ms, crash: w }";
+    expect(outcome(`${queue()}, ${worker}`, writes([1, 0, 1]), faults).verdicts).toEqual([
+      "valid",
+      "unknown",
+      "unknown",
+    ]);
+  });
+
+  it("do not hide a stale read", () => {
+    const steps = ["write: [x, 1]", "read: x", "write: [x, 0]", "read: x", "write: [x, 1]", "read: x"];
+    const script = steps.map((step, index) => `{ at: ${index + 1}s, client: p1, ${step} }`).join(", ");
+    const services = `q: { program: cache, writes: around, calls: db }, ${store("db")}`;
+    expect(outcome(services, `p: { calls: q, script: [${script}] }`).metrics["stale-reads"]).toBe(1);
+  });
+});

@@ -1,0 +1,121 @@
+import { describe, expect, it } from "vitest";
+import { open, resultOf } from "../../scenario/open.ts";
+
+function metricsOf(body: string, metrics: readonly string[]): (number | null)[] {
+  const { metrics: found } = resultOf(
+    open(`lightcone: 1\ntitle: Messaging\n${body}\nchecks: []\nmetrics: [${metrics.join(", ")}]`),
+  );
+  return metrics.map((name) => found[name]!);
+}
+
+const ONE_MESSAGE = "clients: { p: { calls: q, script: [{ at: 1s, client: p1, write: [x, 1] }] } }";
+const DB = "db: { program: single-node, nodes: 1 }";
+const BROKERS = {
+  queue: "{ program: queue, calls: w }",
+  stream: "{ program: stream, durable: true, groups: { g: { calls: w } } }",
+};
+
+describe.each(Object.entries(BROKERS))("counters of a %s", (_, broker) => {
+  const producer =
+    "clients: { p: { calls: q, rate: 50/s, arrivals: constant, until: 2010ms, mix: { write: 1 } } }";
+
+  it.each([
+    "{ at: 3020ms, crash: q, for: 1s }",
+    "{ at: 3020ms, crash: q, for: 1s }, { at: 4500ms, crash: q, for: 1s }",
+    "{ at: 9s, crash: q, for: 1s }",
+  ])("count every redelivery after %s", (faults) => {
+    const [redelivered, requests] = metricsOf(
+      `services: { q: ${broker}, w: { work: 50ms, calls: db }, ${DB} }
+${producer}
+faults: [${faults}]
+run: { until: 20s }`,
+      ["messages redelivered", "requests of w"],
+    );
+    // 100 messages: every further request at the consumer is a redelivery.
+    expect(redelivered).toBe(requests! - 100);
+  });
+
+  it("report the backlog while the only consumer is dead", () => {
+    const [processed, served, backlog] = metricsOf(
+      `services: { q: ${broker}, w: { work: 5ms } }
+${producer}
+faults: [{ at: 1015ms, crash: w }]
+run: { until: 10s }`,
+      ["messages processed", "requests served of w", "longest queue of q"],
+    );
+    // 50 messages arrive before the crash, and one more is sent to the dead consumer.
+    expect([processed, served, backlog]).toEqual([50, 50, 49]);
+  });
+
+  it("back off while the store has no leader", () => {
+    const [attempts] = metricsOf(
+      `services:
+  q: ${broker.replace("queue, calls: w", "queue, calls: db")}
+  ${broker.includes("stream") ? "w: { work: 0, calls: db }" : ""}
+  db: { program: raft, options: { electionTimeout: 6s..7s } }
+clients: { p: { calls: q, rate: 5/s, arrivals: constant, mix: { write: 1 } } }
+run: { until: 5s }`,
+      ["delivered"],
+    );
+    // The backoff is at least 20 ms, so there are at most 250 round trips, plus 25 from the producer.
+    expect(attempts).toBeLessThan(2 * (250 + 25));
+  });
+});
+
+describe("a late acknowledgment", () => {
+  const deliveries = (late: string, workSeconds: number): (number | null)[] =>
+    metricsOf(
+      `services: { q: { program: queue, calls: w, lease: 10s, late: ${late} }, w: { replicas: 20, work: ${workSeconds}s } }
+${ONE_MESSAGE}
+run: { until: 120s }`,
+      ["requests of w", "messages redelivered", "messages processed"],
+    );
+
+  it.each([5, 15, 25, 55])("ends the redeliveries of a job that takes %i s", (seconds) => {
+    const expected = Math.ceil(seconds / 10);
+    expect(deliveries("accepted", seconds)).toEqual([expected, expected - 1, expected]);
+  });
+
+  it("is ignored with late: refused", () => {
+    // One delivery per lease from 1 s on; those that start by 105 s finish.
+    expect(deliveries("refused", 15)).toEqual([12, 11, 11]);
+  });
+});
+
+describe("a stream consumer that exceeds maxPoll", () => {
+  it.each([
+    ["55s", [1, 1, 0]],
+    // It rejoins at 61 s, receives the uncommitted message again and leaves once more.
+    ["100s", [3, 2, 1]],
+  ])("stays out of its group until it is done (run of %s)", (until, expected) => {
+    const found = metricsOf(
+      `services: { q: { program: stream, groups: { g: { calls: w, maxPoll: 5s } } }, w: { work: 60s } }
+${ONE_MESSAGE}
+run: { until: ${until} }`,
+      ["rebalances", "requests of w", "messages processed"],
+    );
+    expect(found).toEqual(expected);
+  });
+});
+
+describe("a queue in front of", () => {
+  it.each([
+    ["another queue", `b: { program: queue, calls: db }, ${DB}`],
+    ["a stream", `b: { program: stream, groups: { g: { calls: w } } }, w: { work: 1ms, calls: db }, ${DB}`],
+    ["a store that elects its leader late", "b: { program: raft, options: { electionTimeout: 3s..4s } }"],
+  ])("%s delivers every message once", (_, services) => {
+    const { checks, metrics } = resultOf(
+      open(`lightcone: 1
+title: Chained
+services: { q: { program: queue, calls: b, prefetch: 4 }, ${services} }
+clients: { p: { calls: q, rate: 25/s, operations: 50, mix: { write: 1 } } }
+run: { until: 10s }
+checks: [delivered, delivered-once]
+metrics: [messages processed of q, messages redelivered of q]`),
+    );
+    expect(checks.map(({ why }) => why)).toEqual(
+      checks.map(() => expect.stringMatching(/^it holds for \w+$/)),
+    );
+    expect(Object.values(metrics)).toEqual([50, 0]);
+  });
+});
