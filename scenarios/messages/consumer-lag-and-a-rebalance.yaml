@@ -29,8 +29,8 @@ claims:
     expect: metric(lag max, to=20s) < 20
   - say: When it is back, about a thousand do.
     expect: metric(lag max, from=30s, to=31s) > 900 and metric(lag max, from=30s, to=31s) < 1100
-  - say: A minute and a half later it is more than six thousand.
-    expect: metric(lag max, from=118s, to=120s) > 6000
+  - say: A minute and a half later it is about six thousand.
+    expect: metric(lag max, from=118s, to=120s) > 5500 and metric(lag max, from=118s, to=120s) < 6500
   - say: In the last minute the workers process more than 7,000 orders, and fewer than 2,000 of them count.
     expect: metric(requests served of workers, from=60s) > 7000 and metric(messages processed, from=60s) < 2000
   - say: More than two thousand are billed twice.

@@ -27,6 +27,8 @@ export interface ProgramFacts<O = unknown> {
   readonly changes?: readonly string[];
   /** True when its clients read and write the data of the system that it calls: these are held to that store's consistency. */
   readonly showsData?: true;
+  /** True if it treats an update with the same key and value as an earlier one as a duplicate, and drops it. Default: false. */
+  deduplicates?(options: O): boolean;
   /** True when it answers before it calls: requests may go round in a circle through it. */
   readonly answersFirst?: true;
   /** Kinds of workload whose operations it answers; those that read and write keys unless given. */

@@ -24,7 +24,7 @@ export function operationNames(cluster: Cluster): (operation: Operation) => stri
   return ({ f, key = "", input }) => updateName({ f, key: plainKey(key), value: input });
 }
 
-export function increment(counts: Map<string, number>, name: string): void {
+function increment(counts: Map<string, number>, name: string): void {
   counts.set(name, (counts.get(name) ?? 0) + 1);
 }
 
@@ -71,14 +71,16 @@ export function pendingUpdates(
 }
 
 /**
- * Counts the writes that a write-behind cache replaced with a newer write of the same key before it flushed them, provided that
- * the newer write reached the store or still can.
+ * Counts the updates that need not be applied because another one stands for them: writes that a write-behind cache replaced with
+ * a newer write that reached the store or still can, and, if a component deduplicates, immediate repetitions of an update.
  */
 export function coalescedUpdates(
-  { nodes }: Cluster,
+  cluster: Cluster,
   notes: readonly Note[],
+  operations: readonly Operation[],
   isStoredOrPending: (name: string) => boolean,
 ): UpdateCounts {
+  const { nodes } = cluster;
   const coalesced = new Map<string, number>();
   // Newest first: the replacement may itself have been replaced.
   for (const { discard, node } of notes.toReversed()) {
@@ -87,6 +89,14 @@ export function coalescedUpdates(
     const replacement = updateName({ f: "write", key, value: kept });
     if (coalesced.has(replacement) || isStoredOrPending(replacement))
       increment(coalesced, updateName({ f: "write", key, value: dropped }));
+  }
+  if (!nodes.some(({ program, spec }) => program.deduplicates?.(spec.options))) return coalesced;
+  const nameOf = operationNames(cluster);
+  const previous = new Map<string | undefined, string>();
+  for (const operation of operations.filter(({ f, type }) => f !== "read" && type === "ok")) {
+    const name = nameOf(operation);
+    if (previous.get(operation.key) === name) increment(coalesced, name);
+    previous.set(operation.key, name);
   }
   return coalesced;
 }

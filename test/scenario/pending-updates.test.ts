@@ -107,6 +107,12 @@ describe("updates that repeat a value", () => {
     expect([verdicts, counts[3]]).toEqual([VALID, 0]);
   });
 
+  it("may be deduplicated, unless another value was written in between", () => {
+    const services = `${queue(", deduplicates: 1min")}, ${worker}`;
+    expect(outcome(services, writes([1, 1])).verdicts).toEqual(VALID);
+    expect(outcome(services, writes([1, 0, 1])).counts[0]).toBe(1);
+  });
+
   it("show a loss", () => {
     const found = outcome(
       `${queue(", acknowledges: before")}, ${worker}`,

@@ -93,6 +93,7 @@ export const singleNode: Program<SingleNodeState, ClientRequest | ClientReply, S
   describeMessage: describeClientMessage,
   contents: ({ self, server, machine }) => (self === server ? machine.store : undefined),
   commands: ({ self, server, log }) => (self === server ? commandsOf(log) : undefined),
+  deduplicates: ({ idempotency }) => idempotency !== undefined,
   owes: ({ publisher, log }) => (publisher === undefined ? [] : unpublished(publisher, log)),
   roleOf: (state) => ({ role: roleOf(state), term: 0 }),
   roles: ["primary", "spare"],

@@ -47,7 +47,7 @@ function findUnlogged({ cluster, notes, operations }: RunView): Operation[] | un
       (sum, [store, log]) => sum + (log.get(name)?.length ?? 0) + (pending.get(store)?.get(name) ?? 0),
       0,
     );
-  const coalesced = coalescedUpdates(cluster, notes, (name) => countStoredOrPending(name) > 0);
+  const coalesced = coalescedUpdates(cluster, notes, operations, (name) => countStoredOrPending(name) > 0);
   const frontOf = frontsOf(cluster);
   const updates = operations.filter((one) => isUpdate(one) && one.type === "ok" && fronts.has(frontOf(one)));
   return Array.from(groupByName(updates, operationNames(cluster))).flatMap(([name, same]) =>

@@ -39,7 +39,11 @@ export const lostUpdates: Metric = {
 };
 
 /** Finds the acknowledged updates that a component in front of the replicas may still hold. */
-function findPending(cluster: Cluster, copies: readonly Copy[], updates: readonly Operation[]): ReadonlySet<Operation> {
+function findPending(
+  cluster: Cluster,
+  copies: readonly Copy[],
+  updates: readonly Operation[],
+): ReadonlySet<Operation> {
   if (cluster.nodes.every(({ program }) => program.owes === undefined)) return new Set();
   const stores = new Set(copies.map(({ id }) => cluster.nodes[id]!.spec.group));
   const pending = pendingUpdates(cluster.withAllRestarted(), updates);

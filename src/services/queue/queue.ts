@@ -75,6 +75,7 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, WrittenQueu
     return true;
   },
   answersFirst: true,
+  deduplicates: ({ deduplicates = 0 }) => deduplicates > 0,
   owes,
   describe,
   notes: ["consumer", "dead-letter"],

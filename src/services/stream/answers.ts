@@ -17,7 +17,6 @@ export function onReply(state: StreamState, reply: ClientReply, ctx: Context): v
   const delivery = group.deliveries.at[place];
   // An answer to a delivery that was given up.
   if (delivery?.request?.id !== reply.id) return;
-  if (reply.outcome === "ok") group.processed++;
   if (delivery.isLate) comeBack(state, group, endDelivery(group, place, ctx).member, ctx);
   else if (reply.outcome === "ok") onProcessed(state, group, place, ctx);
   else onError(state, group, place, ctx);
@@ -25,6 +24,7 @@ export function onReply(state: StreamState, reply: ClientReply, ctx: Context): v
 
 function onProcessed(state: StreamState, group: ConsumerGroup, place: number, ctx: Context): void {
   const { partition } = endDelivery(group, place, ctx);
+  group.processed++;
   if (group.options.commit === "after") commitLater(state, group, partition, ctx);
   deliver(state, group, partition, ctx);
 }

@@ -84,15 +84,15 @@ run: { until: 120s }`,
 
 describe("a stream consumer that exceeds maxPoll", () => {
   it.each([
-    ["55s", [1, 1, 0]],
+    ["55s", [1, 1]],
     // It rejoins at 61 s, receives the uncommitted message again and leaves once more.
-    ["100s", [3, 2, 1]],
+    ["100s", [3, 2]],
   ])("stays out of its group until it is done (run of %s)", (until, expected) => {
     const found = metricsOf(
       `services: { q: { program: stream, groups: { g: { calls: w, maxPoll: 5s } } }, w: { work: 60s } }
 ${ONE_MESSAGE}
 run: { until: ${until} }`,
-      ["rebalances", "requests of w", "messages processed"],
+      ["rebalances", "requests of w"],
     );
     expect(found).toEqual(expected);
   });

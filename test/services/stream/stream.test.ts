@@ -65,7 +65,7 @@ describe("a consumer", () => {
       [8200, "workers1 joins"],
       [9300, "workers2 is too slow"],
     ]);
-    expect(numbersOf(run)).toMatchObject({ arrived: 1, processed: 3, redelivered: 4 });
+    expect(numbersOf(run)).toMatchObject({ arrived: 1, processed: 0, redelivered: 4 });
   });
 });
 
