@@ -62,7 +62,12 @@ export function deliveriesOf(
     const evidence = {
       applied,
       pending,
-      coalesced: coalescedUpdates(cluster, notes, operations, (name) => pending.has(name) || applied.has(name)),
+      coalesced: coalescedUpdates(
+        cluster,
+        notes,
+        operations,
+        (name) => pending.has(name) || applied.has(name),
+      ),
       related: Array.from(stores.values())
         .filter((other) => Array.from(other.fronts).some((front) => own.has(front)))
         .flatMap((other) => other.applied ?? []),

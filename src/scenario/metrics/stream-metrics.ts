@@ -3,7 +3,11 @@ import { count, highest, timeUntil } from "./service-metrics.ts";
 
 /** Numbers of queues and streams, from their samples. Where a stream has several groups of consumers, each message counts once for each. */
 export const streamMetrics: readonly Metric[] = [
-  count("messages processed", "processed", "Messages of queues and streams that consumers have processed, including redeliveries. A stream does not count the results of a consumer that has left its group."),
+  count(
+    "messages processed",
+    "processed",
+    "Messages of queues and streams that consumers have processed, including redeliveries. A stream does not count the results of a consumer that has left its group.",
+  ),
   count(
     "messages redelivered",
     "redelivered",
