@@ -9,10 +9,7 @@ export function attempt(caller: Caller, place: number, call: Call, route: Route,
   const { timeoutUs, deadlineUs, hasToken } = caller.options;
   const { tenant, priority } = call.origin ?? caller.options;
   const leftUs = call.sinceUs + deadlineUs - nowUs;
-  if (call.attempts > 0) {
-    const { sentUs, pausedUs, earlier } = call;
-    call.earlier = { sentUs, pausedUs, earlier };
-  }
+  if (call.attempts > 0) (call.earlier ??= []).push({ sentUs: call.sentUs, pausedUs: call.pausedUs });
   call.sentUs = nowUs;
   call.attempts++;
   const session = sessionOf(caller, place, route);
@@ -26,11 +23,10 @@ export function attempt(caller: Caller, place: number, call: Call, route: Route,
 }
 
 /** The call is answered: it tells of the attempt that was. A store does not say which; then it is the newest. */
-export function tellAnswered(call: Call, { attempt: number = 1, spent }: ClientResponse): void {
+export function tellAnswered(call: Call, { attempt: number = 1, spent, isStateless }: ClientResponse): void {
   call.spent = spent;
-  if (spent === undefined) return;
-  for (let newer = call.attempts; newer > number && call.earlier !== undefined; newer--)
-    Object.assign(call, call.earlier);
+  call.isStateless = isStateless === true;
+  if (spent !== undefined && number < call.attempts) Object.assign(call, call.earlier![number - 1]);
 }
 
 /** No node is known that would take the call now: it is repeated after a while. Gives the call if there are no repeats. */

@@ -41,14 +41,16 @@ export interface Call extends Operation, Omit<Manner, "node"> {
   pausedSinceUs: number;
   /** Time for which its policy's room was full, µs. */
   pooledUs: number;
-  /** The attempts before the newest one, which may still be answered. */
-  earlier: Sent | undefined;
+  /** The attempts before the newest one, oldest first. They may still get a response. */
+  earlier: Sent[] | undefined;
   /** Of the answer. */
   spent: readonly number[] | undefined;
+  /** See `ClientResponse.isStateless`. */
+  isStateless: boolean;
 }
 
 /** An attempt that was repeated. */
-type Sent = Pick<Call, "sentUs" | "pausedUs" | "earlier">;
+type Sent = Pick<Call, "sentUs" | "pausedUs">;
 
 /**
  * A call that is over. `ok`: done, and `value` is the result. `fail`: certainly not done. `info`: unknown, for the caller

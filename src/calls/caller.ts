@@ -93,13 +93,6 @@ export function createCaller(options: CallerOptions, replicas: Route["replicas"]
     : { ...caller, layers: guarded.createLayers(options.policy, nowUs) };
 }
 
-/** Another policy from now on, for calls under way as well; what its breaker, limit and budget knew is forgotten. */
-export function changePolicy(caller: Caller, policy: CallPolicy, nowUs: number): void {
-  const { counts, inside, waiting, queue } = caller.layers!;
-  caller.options = { ...caller.options, policy };
-  caller.layers = { ...guarded.createLayers(policy, nowUs), counts, inside, waiting, queue };
-}
-
 /** Sends the first request of a call, and gives its session. */
 export function beginCall(caller: Caller, operation: Operation, manner: Manner, route: Route): number {
   const place = caller.idle.pop() ?? caller.processes++;
@@ -130,6 +123,7 @@ export function beginCall(caller: Caller, operation: Operation, manner: Manner, 
     pooledUs: 0,
     earlier: undefined,
     spent: undefined,
+    isStateless: false,
     origin,
   };
   caller.calls.set(place, call);
@@ -156,6 +150,9 @@ export function onResponse(
   if (outcome === "info") return giveUp(caller, place, call, error ?? "unknown", route);
   if (outcome === "ok" || error === undefined) {
     learn(caller, from);
+    // A store deduplicates attempts. A service does not, so a failed `cas` may have seen the effect of its own other attempt.
+    if (outcome === "fail" && call.attempts > 1 && response.spent !== undefined)
+      return giveUp(caller, place, call, "unknown", route);
     tellAnswered(call, response);
     const value = outcome === "ok" ? (response.value ?? call.value) : call.value;
     return endCall(caller, place, call, outcome, value, undefined, route);

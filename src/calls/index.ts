@@ -18,7 +18,7 @@ export { callPolicy, guarded, loadPolicies } from "./policies.ts";
 export type { CallPolicy } from "./policy/call-policy.ts";
 export type { Layers } from "./policy/layers.ts";
 export { createLimit, passLimit, retryAfterUs, type Limit, type LimitPolicy } from "./policy/limit.ts";
-export { callRate, completeLimit, limitFields, problemOfLimit } from "./policy/limit-fields.ts";
+export { rateLimit, type RateLimit } from "./policy/limit-fields.ts";
 export { drawFor } from "./policy/draw.ts";
 export { retryWaitUs } from "./policy/retry.ts";
 export { PRESETS as policyPresets } from "./policy/presets.ts";

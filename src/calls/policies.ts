@@ -1,6 +1,7 @@
 import { describeLayers } from "./policy/describe-layers.ts";
 import {
   beginGuarded,
+  changePolicy,
   onGuardedDisconnect,
   onGuardedResponse,
   onGuardedTimer,
@@ -14,6 +15,7 @@ export { callPolicy } from "./policy/schema.ts";
 export const guarded = {
   createLayers,
   begin: beginGuarded,
+  changePolicy,
   onResponse: onGuardedResponse,
   onTimer: onGuardedTimer,
   onDisconnect: onGuardedDisconnect,

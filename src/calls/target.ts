@@ -19,16 +19,27 @@ export function firstNode(caller: Caller, { replicas }: Route, isReadOnly: boole
   return target === "random" ? any : (caller.hint ?? any);
 }
 
-/** The node to ask when one did not answer: any other one where the target is `random` and 0 ≤ random < 1 is given. */
+/**
+ * Returns the node for another attempt: the next replica, or any other one if the target is `random` and 0 ≤ random < 1 is given.
+ * Replicas in `excluded` are skipped unless there are no others.
+ */
 export function nextNode(
   caller: Caller,
   { replicas }: Route,
   { node, isReadOnly }: Call,
   random = 0,
+  excluded: readonly NodeId[] = [],
 ): NodeId {
   const target = targetOf(caller, isReadOnly);
   if (typeof target === "number") return target;
   if (target === "named") return caller.hint ?? replicas[0]!;
+  if (excluded.length > 0) {
+    const start = replicas.indexOf(node) + 1;
+    const others = [...replicas.slice(start), ...replicas.slice(0, start)].filter(
+      (id) => !excluded.includes(id),
+    );
+    if (others.length > 0) return others[target === "random" ? Math.floor(random * others.length) : 0]!;
+  }
   const step = target === "random" ? 1 + Math.floor(random * (replicas.length - 1)) : 1;
   return replicas[(replicas.indexOf(node) + step) % replicas.length]!;
 }

@@ -252,8 +252,11 @@ function freeNodes(cluster: Cluster, selector: readonly string[], kind: Outage["
 }
 
 /** A node that is down begins with the new settings. */
-function change(node: Node, to: Readonly<Record<string, unknown>>): boolean {
-  if (node.program.onChange === undefined) return false;
+function change(node: Node, settings: Readonly<Record<string, unknown>>): boolean {
+  // A selector such as `all` can cover programs with different settings.
+  const own = Object.entries(settings).filter(([name]) => node.program.changes?.includes(name));
+  if (own.length === 0) return false;
+  const to = Object.fromEntries(own);
   node.changed = { ...node.changed, ...to };
   execute(node, { kind: "change", to });
   return true;

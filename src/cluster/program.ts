@@ -292,6 +292,8 @@ export interface ClientResponse {
   readonly attempt?: number;
   /** From servers that tell where their time went, from the request's arrival to this answer: µs by `TIME_PART` of `calls`. */
   readonly spent?: readonly number[] | undefined;
+  /** The request reached no system with state: the response has no value, and no data was changed. */
+  readonly isStateless?: true;
   readonly leader?: NodeId;
   /**
    * The state that the session has seen, in the store's own form. It comes back with the session's next request, so that any

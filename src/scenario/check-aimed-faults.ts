@@ -5,7 +5,7 @@ import { systemsMeantBy, type Nodes } from "./readable-sections.ts";
 import { earliestUs } from "./fault-plan.ts";
 import type { FaultEntry } from "./fault-schema.ts";
 import type { Path } from "./place-of-path.ts";
-import { unknownAt, unknownKeys, type Problem } from "./problem.ts";
+import { unknownAt, type Problem } from "./problem.ts";
 import { takesOperation, workloadOf } from "./workload-of.ts";
 
 /** Faults that are aimed at one client or one message, and can hit nothing: no such client, operation or kind of message. */
@@ -56,7 +56,7 @@ function checkChange(
   path: Path,
 ): Problem[] {
   if (Object.keys(to).length === 0) return [{ path: [...path, "to"], problem: "nothing is changed" }];
-  return change.flatMap((word) => {
+  return change.flatMap((word): Problem[] => {
     const groups = nodes.groups.filter(({ name, clients }) => name === word || clients.includes(word));
     if (
       groups.some(({ workload }) => (workload as { policy?: unknown }).policy === undefined) &&
@@ -82,12 +82,15 @@ function checkChange(
           found: word,
         },
       ];
-    return unknownKeys(
-      Object.keys(to).filter((key) => !known.includes(key)),
-      [...path, "to"],
-      "setting",
-      known,
-    );
+    return Object.keys(to)
+      .filter((key) => !known.includes(key))
+      .map((key) => ({
+        path: [...path, "to", key],
+        atKey: true,
+        problem: `"${key}" cannot be changed in ${word} while it runs`,
+        found: key,
+        accepted: [...new Set(known)],
+      }));
   });
 }
 

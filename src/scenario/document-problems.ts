@@ -61,12 +61,43 @@ export function unknownKey(path: Path, data: unknown): Problem {
   const accepted = keysAt(map, data);
   const problem = `unknown key "${key}"${isTail(key) ? `: ${CUT_OFF}` : ""}`;
   const unknown = { path, atKey: true, problem, found: key, accepted };
+  if (changesSystem(map, data)) {
+    // Hints into `policy` would mislead: only clients can change theirs.
+    const settings = accepted.filter((name) => name !== "policy");
+    if (programsWith(key).length > 0)
+      return { ...unknown, problem: `"${key}" cannot be changed while a system runs`, accepted: settings };
+    return {
+      ...unknown,
+      accepted: settings,
+      names: settings,
+      nearest: findMeant(key, (name) => settings.includes(name)),
+    };
+  }
   const meant = findMeant(key, (name) => schemasAt([...map, ...name.split(".")], data).length > 0);
   if (meant === undefined)
     return { ...unknown, names: accepted, elsewhere: () => below(path, data) ?? ofProgram(path) };
   return meant.includes(".")
     ? { ...unknown, elsewhere: () => deeper(map, meant.split("."), data) }
     : { ...unknown, nearest: meant };
+}
+
+/** True if `map` is the `to` of a `change` fault that names only systems or their nodes. */
+function changesSystem(map: Path, data: unknown): boolean {
+  if (map.length !== 3 || map[0] !== "faults" || map[2] !== "to") return false;
+  const systems = Object.keys(valueAtPath(data, ["services"]) ?? {});
+  return [valueAtPath(data, [...map.slice(0, 2), "change"])]
+    .flat()
+    .every(
+      (word) =>
+        typeof word === "string" &&
+        systems.some((name) => word.startsWith(name) && /^\d*$/.test(word.slice(name.length))),
+    );
+}
+
+function programsWith(option: string): string[] {
+  return Object.keys(programs).filter((name) =>
+    Object.hasOwn((programs[name]!.options as Partial<z.ZodObject>).shape ?? {}, option),
+  );
 }
 
 /** `retries` is the key `attempts` of `retry`. */
@@ -90,9 +121,7 @@ function below(path: Path, data: unknown): string | undefined {
 function ofProgram(path: Path): string | undefined {
   const key = String(path.at(-1));
   if (path[0] !== "services" && path[0] !== "cluster") return undefined;
-  const owners = Object.keys(programs).filter((name) =>
-    Object.hasOwn((programs[name]!.options as Partial<z.ZodObject>).shape ?? {}, key),
-  );
+  const owners = programsWith(key);
   if (owners.length === 0) return undefined;
   return `"${key}" is an option of ${owners.map((name) => `program: ${name}`).join(", ")}`;
 }

@@ -8,7 +8,7 @@ import {
   signedDuration,
   wholeNumber,
 } from "../cluster/index.ts";
-import { callPolicy } from "../calls/index.ts";
+import { callPolicy, rateLimit } from "../calls/index.ts";
 import { name, type workloads } from "../workloads/index.ts";
 
 /** `n1`, `leader`, `store`, `store.leader` */
@@ -200,11 +200,14 @@ const faultForms = (known: typeof workloads) => ({
     to: z
       .strictObject({
         policy: callPolicy.describe("of clients that have a policy"),
-        slots: wholeNumber(1, 100_000).describe("of a service, as all that follow"),
-        work: distribution,
-        queue: z.enum(["fifo", "lifo"]),
-        room: wholeNumber(1),
-        patience: distribution,
+        slots: wholeNumber(1, 100_000).describe("of a service; requests in service finish first"),
+        work: distribution.describe("of a service, cache or balancer; applies to requests that start later"),
+        queue: z
+          .enum(["fifo", "lifo", "priority", "fair"])
+          .describe("of a service; also reorders queued requests. `shed.newestFirst` applies only with fifo"),
+        room: wholeNumber(1).describe("of a service"),
+        patience: distribution.describe("of a service; also applies to queued requests"),
+        limit: rateLimit.describe("rate limit of a service or balancer"),
       })
       .partial()
       .describe("the new settings: `{ policy: { timeout: 1s } }`, `{ room: 40 }`"),

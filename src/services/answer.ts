@@ -1,20 +1,22 @@
 import type { ClientReply, ClientRequest, ClientResponse, Context, NodeId } from "../cluster/index.ts";
 
 /** What a service says to a request; the rest of the answer follows from the request. */
-export type Answer = Pick<ClientResponse, "outcome" | "value" | "error" | "retryAfterUs">;
+export type Answer = Pick<ClientResponse, "outcome" | "value" | "error" | "retryAfterUs" | "isStateless">;
 
 /** As `Context.respond`, with where the time went, and without the response as an object of its own: services answer many requests. */
 export function answer(
   client: NodeId,
   { session, id, attempt }: Pick<ClientRequest, "session" | "id" | "attempt">,
-  { outcome, value, error, retryAfterUs }: Answer,
+  { outcome, value, error, retryAfterUs, isStateless }: Answer,
   ctx: Context,
   spent?: readonly number[],
 ): void {
   const reply: { -readonly [field in keyof ClientReply]: ClientReply[field] } =
-    value === undefined
-      ? { kind: "Response", session, id, outcome, spent }
-      : { kind: "Response", session, id, outcome, value, spent };
+    isStateless === true
+      ? { kind: "Response", session, id, outcome, spent, isStateless }
+      : value === undefined
+        ? { kind: "Response", session, id, outcome, spent }
+        : { kind: "Response", session, id, outcome, value, spent };
   if (error !== undefined) reply.error = error;
   if (retryAfterUs !== undefined) reply.retryAfterUs = retryAfterUs;
   if (attempt !== undefined) reply.attempt = attempt;

@@ -1,40 +1,6 @@
-import * as z from "zod";
-import {
-  callRate,
-  completeLimit,
-  createLimit,
-  limitFields,
-  passLimit,
-  problemOfLimit,
-  retryAfterUs,
-  type Limit,
-  type LimitPolicy,
-} from "../calls/index.ts";
+import { createLimit, passLimit, retryAfterUs, type Limit, type RateLimit } from "../calls/index.ts";
 import type { ClientRequest, NodeId } from "../cluster/index.ts";
 import { tenantOf } from "./tenant.ts";
-
-/** A service's limit on the requests that it takes, for all together or for each tenant. */
-export interface RateLimit extends LimitPolicy {
-  readonly per: "all" | "tenant";
-}
-
-const fields = limitFields.extend({
-  rate: callRate.describe("requests in a time"),
-  per: z
-    .enum(["all", "tenant"])
-    .optional()
-    .describe("tenant: each tenant has a limit of its own. all unless given"),
-});
-
-/** `100/s`, or the same knobs as in the policy of a call. */
-export const rateLimit = z
-  .union([callRate.transform((rate): z.output<typeof fields> => ({ rate })), fields])
-  .transform((written, context): RateLimit => {
-    const limit: RateLimit = { ...completeLimit(written), per: written.per ?? "all" };
-    const problem = problemOfLimit(limit);
-    if (problem !== undefined) context.addIssue({ code: "custom", message: problem });
-    return limit;
-  });
 
 /** By tenant; by "" where all have one. */
 export type RateLimiter = Map<string, Limit>;

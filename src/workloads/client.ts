@@ -2,7 +2,6 @@ import { DenseMap, PersistentMap } from "../base/index.ts";
 import {
   addCall,
   beginCall,
-  changePolicy,
   CALLER_TIMERS,
   createCaller,
   createTimeParts,
@@ -110,7 +109,8 @@ export function createClient(
     onLoad: (state, load, ctx) => client.onLoad(state, load, ctx),
     onReseed: (state, ctx) => client.onReseed(state, ctx),
     changes: ["policy"],
-    onChange: (state, { policy }, ctx) => changePolicy(state, policy as CallPolicy, ctx.monotonicTime()),
+    onChange: (state, { policy }, ctx) =>
+      guarded.changePolicy(state, policy as CallPolicy, client.route(ctx)),
     onOperation: (state, operation, ctx) => client.onOperation(state, operation, ctx),
     onRestart: (_durable, ctx, options) => client.init(options, ctx),
     describe,

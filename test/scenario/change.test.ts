@@ -70,7 +70,7 @@ run: { until: 2s }
     "wrong.yaml",
   );
   expect(parsed.ok ? [] : parsed.error.map(({ line, problem }) => [line, problem])).toEqual([
-    [8, 'unknown setting "policy"'],
+    [8, '"policy" cannot be changed in s while it runs'],
     [9, "nothing can be changed in store while it runs"],
     [10, "people has no policy that could be changed"],
     [11, 'unknown key "rom"'],

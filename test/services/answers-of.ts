@@ -42,3 +42,28 @@ export function answersOf(
 function indented(text: string): string {
   return text.trim().replaceAll(/^/gm, "  ");
 }
+
+/** The completed operations of a run as `type value`, in order of time: `ok 1`, `info 2`. */
+export function outcomesOf(services: string, clients: string, more = ""): string[] {
+  return valuesOf(runOf(services, clients, more).cluster.history)
+    .filter(({ type }) => type !== "invoke")
+    .map(({ type, value }) => `${type} ${JSON.stringify(value)}`);
+}
+
+/** The values of metrics at the end of a run, in the order of `names`. */
+export function metricsOf(
+  names: readonly string[],
+  services: string,
+  clients: string,
+  more = "",
+  until?: string,
+): (number | null)[] {
+  const { metrics } = runOf(services, clients, `${more}\nmetrics: [${names.join(", ")}]`, until).result();
+  return names.map((name) => metrics[name]!);
+}
+
+/** One client of `s` that begins the given operations at 1 s, 2 s, and so on: `write: [x, 1]`. */
+export function script(operations: readonly string[], settings = "policy: {}"): string {
+  const steps = operations.map((operation, index) => `{ at: ${index + 1}s, client: c, ${operation} }`);
+  return `p: { calls: s, nodes: [c], ${settings}, script: [${steps.join(", ")}] }`;
+}

@@ -49,7 +49,7 @@ function simulate(entry: string, faults: string) {
     "3s",
   );
   const samples = valuesOf(cluster.samples.taken).map(({ values }) => Array.from(values));
-  return { cluster, samples, history: valuesOf(cluster.history).map((entry) => ({ ...entry, event: 0 })) };
+  return { cluster, samples, history: valuesOf(cluster.history).map((line) => ({ ...line, event: 0 })) };
 }
 
 describe.each(COMPONENTS)("%s }", (entry) => {
@@ -85,4 +85,16 @@ it("applies a load change to a paused client once, when it resumes", () => {
   const clients = "p: { calls: s, rate: 10/s, arrivals: constant, mix: { read: 1 } }";
   const times = answersOf("s: { work: 0 }", clients, faults, "4s").map(([, ms]) => ms);
   expect(times.filter((ms) => ms > 3000)).toHaveLength(20);
+});
+
+describe("Little's law holds when sums exceed 2^53 µs:", () => {
+  it.each([
+    ["of the arrival times", "rate: 1000/s, from: 700h, operations: 5000", "work: 10ms"],
+    ["of the times in the system", "rate: 1000/s, operations: 9000", "work: exponential(280s)"],
+  ])("%s", (_, load, work) => {
+    const run = runOf(`s: { ${work} }`, `p: { calls: s, ${load}, mix: { read: 1 }, policy: {} }`, "", "720h");
+    expect(run.result().checks).toContainEqual(
+      expect.objectContaining({ name: "service/littles-law", verdict: "valid" }),
+    );
+  });
 });

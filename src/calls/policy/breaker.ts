@@ -86,8 +86,6 @@ export function askBreaker(breaker: Breaker, policy: BreakerPolicy, nowUs: numbe
     addTo(breaker.slots, 1, 0);
   }
   if (breaker.state === "closed") return breaker.era;
-  if (breaker.state === "open" && policy.whenAsked && isDue(breaker, policy, nowUs))
-    changeState(breaker, "half-open", nowUs);
   if (breaker.state === "open" || breaker.tried >= policy.tries) return 0;
   breaker.tried++;
   return breaker.era;
@@ -106,7 +104,7 @@ export function tellBreaker(
   isGood: boolean,
   nowUs: number,
 ): void {
-  if (breaker.state === "open") halfOpenIfDue(breaker, policy, nowUs);
+  if (breaker.state === "open" && !policy.whenAsked) halfOpenIfDue(breaker, policy, nowUs);
   const isLate = ticket !== breaker.era;
   if (isLate && policy.late === "good-counts" && !isGood) return;
   if (!isGood) breaker.failedUs = nowUs;
@@ -153,9 +151,9 @@ function changeState(breaker: Breaker, state: Breaker["state"], nowUs: number): 
   }
 }
 
-/** An open breaker whose time is over does not wait for a call, unless its policy says so. */
+/** Ends the open state once its duration has passed. A breaker without trial calls closes directly. */
 function halfOpenIfDue(breaker: Breaker, policy: BreakerPolicy, nowUs: number): void {
-  if (policy.whenAsked || !isDue(breaker, policy, nowUs)) return;
+  if (!isDue(breaker, policy, nowUs)) return;
   changeState(breaker, policy.tries === 0 ? "closed" : "half-open", nowUs);
   if (policy.tries === 0) forget(breaker);
 }

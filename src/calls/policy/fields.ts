@@ -151,7 +151,7 @@ export const writtenPolicy = z
         after: duration.describe(
           "a request that is not answered by then is sent again beside it; 50ms unless given",
         ),
-        attempts: wholeNumber(2).describe("copies in all; 2 unless given"),
+        attempts: wholeNumber(2, 100).describe("copies in all; 2 unless given"),
         atFailure: flag.describe("a failure sends the next copy at once; true unless given"),
       })
       .partial()

@@ -9,12 +9,16 @@ export interface GuardedCall extends Call {
   /** Its attempts that are not over, the newest first. */
   open: Attempt | undefined;
   /** Of the layers outside of its retries; undefined where there are none. */
-  readonly pass: Pass | undefined;
+  pass: Pass | undefined;
+  /** When it stops waiting for a bulkhead outside of its retries; Infinity if it does not wait. */
+  queueDeadlineUs: number;
   /** Attempts so far, hedges not counted. */
   rounds: number;
   /** Copies sent in this round, the first one included, and when the next one is due. */
   copies: number;
   hedgeUs: number;
+  /** The nodes that got a copy in this round; undefined before the second copy. */
+  hedgedAt: NodeId[] | undefined;
   /** The wait before the last retry, µs, and what it cost. */
   waitedUs: number;
   price: number;
@@ -39,6 +43,13 @@ export interface Attempt extends Pass {
   readonly begunUs: number;
   sentUs: number;
   next: Attempt | undefined;
+}
+
+/** Returns the attempts that are not over, oldest first. */
+export function openAttempts({ open }: GuardedCall): Attempt[] {
+  const attempts: Attempt[] = [];
+  for (let attempt = open; attempt !== undefined; attempt = attempt.next) attempts.unshift(attempt);
+  return attempts;
 }
 
 /** Takes an attempt that is over from its call. */

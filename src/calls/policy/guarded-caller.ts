@@ -5,9 +5,10 @@ import type { Call, EndedCall, Manner } from "../call.ts";
 import type { Caller, Route } from "../caller.ts";
 import { firstNode, forgetNode, learn, nextNode } from "../target.ts";
 import { tellFailure, tellSuccess } from "./budget.ts";
+import type { CallPolicy } from "./call-policy.ts";
 import { drawFor } from "./draw.ts";
-import { findAnswered, unlink, type Attempt, type GuardedCall } from "./guarded-call.ts";
-import { enter, leave } from "./layers.ts";
+import { findAnswered, openAttempts, unlink, type Attempt, type GuardedCall } from "./guarded-call.ts";
+import { createLayers, enter, leave } from "./layers.ts";
 import { planRetry } from "./plan-retry.ts";
 import type { Failure } from "./retry.ts";
 import { cancel, sendAttempt } from "./send-attempt.ts";
@@ -25,7 +26,6 @@ export function beginGuarded(
   route: Route,
 ): void {
   const policy = caller.options.policy!;
-  const layers = caller.layers!;
   const nowUs = route.ctx.monotonicTime();
   const call: GuardedCall = {
     id: ++caller.begun,
@@ -46,13 +46,16 @@ export function beginGuarded(
     pooledUs: 0,
     earlier: undefined,
     spent: undefined,
+    isStateless: false,
     origin,
     untilUs: Math.min(nowUs + policy.deadlineUs, (policy.propagates && origin?.untilUs) || Infinity),
     open: undefined,
-    pass: policy.outside.length === 0 ? undefined : { ticket: 0, standing: "outside" },
+    pass: undefined,
+    queueDeadlineUs: Infinity,
     rounds: 0,
     copies: 0,
     hedgeUs: Infinity,
+    hedgedAt: undefined,
     waitedUs: 0,
     price: 0,
     isUncertain: false,
@@ -61,15 +64,69 @@ export function beginGuarded(
     ending: undefined,
   };
   caller.calls.set(place, call);
-  if (call.pass === undefined) {
+  start(caller, place, call, route, nowUs);
+}
+
+/** Takes a call that has sent nothing through the layers outside of its retries, and begins its first round. */
+function start(caller: Caller, place: number, call: GuardedCall, route: Route, nowUs: number): void {
+  const policy = caller.options.policy!;
+  if (policy.outside.length === 0) {
     endSoon(place, call, beginRound(caller, place, call, route), route);
     return;
   }
-  const random = drawFor(jitter, caller.options.index, call.id, 0);
-  const entered = enter(layers, policy, policy.outside, 0, call.pass, place, call.id, random, nowUs);
-  if (entered === "waits") arm(place, call, route, nowUs);
-  else if (entered !== undefined) endSoon(place, call, OWN_ERRORS[entered], route);
+  call.pass = { ticket: 0, standing: "outside" };
+  const random = drawFor(call.jitter, caller.options.index, call.id, 0);
+  const entered = enter(caller.layers!, policy, policy.outside, 0, call.pass, place, call.id, random, nowUs);
+  if (entered === "waits") {
+    call.queueDeadlineUs = nowUs + policy.room!.waitUs;
+    arm(place, call, route, nowUs);
+  } else if (entered !== undefined) endSoon(place, call, OWN_ERRORS[entered], route);
   else endSoon(place, call, beginRound(caller, place, call, route), route);
+}
+
+/**
+ * Replaces the caller's policy. The circuit breaker, rate limit and retry budget start afresh. Calls keep their deadlines, and
+ * attempts that were sent keep their timeouts and count toward the new bulkhead. Whatever waited for the old bulkhead passes
+ * through the new layers, oldest first.
+ */
+export function changePolicy(caller: Caller, policy: CallPolicy, route: Route): void {
+  const nowUs = route.ctx.monotonicTime();
+  const layers = { ...createLayers(policy, nowUs), counts: caller.layers!.counts };
+  caller.options = { ...caller.options, policy };
+  caller.layers = layers;
+  const calls = Array.from(caller.calls as Iterable<[number, GuardedCall]>).sort(
+    ([, a], [, b]) => a.id - b.id,
+  );
+  for (const [, call] of calls) {
+    const hasSeat = policy.outside.includes("room") && call.attempts > 0;
+    call.pass = hasSeat ? { ticket: 0, standing: "inside" } : undefined;
+    call.queueDeadlineUs = Infinity;
+    if (hasSeat) layers.inside++;
+    if (call.copies >= (policy.hedge?.attempts ?? 0)) call.hedgeUs = Infinity;
+    for (const attempt of openAttempts(call)) {
+      attempt.ticket = 0;
+      attempt.standing = policy.inside.includes("room") && attempt.number > 0 ? "inside" : "outside";
+      if (attempt.standing === "inside") layers.inside++;
+    }
+  }
+  for (const [place, call] of calls)
+    if (call.ending === undefined) reenter(caller, place, call, route, nowUs);
+}
+
+/** Takes the parts of a call that were not sent yet through the layers of a new policy. */
+function reenter(caller: Caller, place: number, call: GuardedCall, route: Route, nowUs: number): void {
+  if (call.attempts === 0) {
+    if (call.isBackingOff) route.ctx.cancelTimer("backoff", place);
+    Object.assign(call, { open: undefined, rounds: 0, pausedUs: 0, hedgeUs: Infinity, isBackingOff: false });
+    start(caller, place, call, route, nowUs);
+    return;
+  }
+  const { timesQueue, timeoutUs } = caller.options.policy!;
+  arm(place, call, route, nowUs);
+  for (const attempt of openAttempts(call).filter(({ number }) => number === 0)) {
+    attempt.dueUs = timesQueue ? attempt.begunUs + timeoutUs : Infinity;
+    endSoon(place, call, passOn(caller, place, call, attempt, 0, route), route);
+  }
 }
 
 /** Errors of a call that layers of its own caller refused, or that got no answer. */
@@ -94,6 +151,7 @@ function beginRound(caller: Caller, place: number, call: GuardedCall, route: Rou
   else call.pausedUs += nowUs - call.pausedSinceUs;
   call.rounds++;
   call.copies = 1;
+  call.hedgedAt = undefined;
   if (hedge !== undefined) call.hedgeUs = nowUs + hedge.afterUs;
   return beginAttempt(caller, place, call, route);
 }
@@ -183,7 +241,7 @@ function fail(
   return undefined;
 }
 
-/** Hedges: the same request once more, to another node if there are several. */
+/** Hedges: the same request once more, to a node that has no copy yet if there is one. */
 function sendCopy(caller: Caller, place: number, call: GuardedCall, route: Route): string | undefined {
   const policy = caller.options.policy!;
   const layers = caller.layers!;
@@ -191,7 +249,8 @@ function sendCopy(caller: Caller, place: number, call: GuardedCall, route: Route
   call.copies++;
   layers.counts.hedges++;
   call.hedgeUs = call.copies < attempts ? route.ctx.monotonicTime() + afterUs : Infinity;
-  call.node = otherNode(caller, call, route);
+  (call.hedgedAt ??= []).push(call.node);
+  call.node = otherNode(caller, call, route, call.hedgedAt);
   return beginAttempt(caller, place, call, route);
 }
 
@@ -201,12 +260,13 @@ function nodeForRetry(caller: Caller, call: GuardedCall, route: Route): NodeId {
   return options.target === "leader-hint" && hint !== undefined ? hint : otherNode(caller, call, route);
 }
 
-function otherNode(caller: Caller, call: GuardedCall, route: Route): NodeId {
+function otherNode(caller: Caller, call: GuardedCall, route: Route, excluded?: readonly NodeId[]): NodeId {
   return nextNode(
     caller,
     route,
     call,
     drawFor(call.jitter, caller.options.index, call.id, -2 - call.attempts),
+    excluded,
   );
 }
 
@@ -235,7 +295,7 @@ export function onGuardedResponse(
   if (outcome === "redirect") {
     if (follow(caller, place, call, attempt, from, response, route)) return undefined;
     ended = end(caller, place, call, fail(caller, place, call, attempt, "refused", response, route), route);
-  } else if (outcome === "ok" || error === undefined || error === "unsupported") {
+  } else if (outcome === "ok" || (outcome === "fail" && (error === undefined || error === "unsupported"))) {
     learn(caller, from);
     ended = succeed(caller, place, call, attempt, response, route);
   } else {
@@ -272,7 +332,7 @@ function succeed(
   place: number,
   call: GuardedCall,
   attempt: Attempt,
-  { outcome, value, error, spent }: ClientResponse,
+  { outcome, value, error, spent, isStateless }: ClientResponse,
   route: Route,
 ): EndedCall {
   const policy = caller.options.policy!;
@@ -283,6 +343,11 @@ function succeed(
   call.sentUs = attempt.sentUs;
   call.pooledUs += attempt.sentUs - attempt.begunUs;
   call.spent = spent;
+  call.isStateless = isStateless === true;
+  // A store deduplicates attempts. A service does not, so a failed `cas` may have seen the effect of its own other attempt.
+  const isAmbiguous = outcome === "fail" && spent !== undefined && !call.isReadOnly;
+  if (isAmbiguous && (call.isUncertain || openAttempts(call).some(({ number }) => number > 0)))
+    return finish(caller, place, call, "info", call.value, error ?? "unknown", "ok", route);
   const type = outcome === "ok" ? "ok" : "fail";
   return finish(
     caller,
@@ -374,6 +439,11 @@ function onDue(caller: Caller, place: number, call: GuardedCall, route: Route): 
     }
     return OWN_ERRORS.timeout;
   }
+  if (nowUs >= call.queueDeadlineUs) {
+    layers.counts.room++;
+    leave(layers, policy, call.pass!, "room", nowUs);
+    return OWN_ERRORS.room;
+  }
   let error: string | undefined;
   for (let due = findDue(call, nowUs); due !== undefined; due = findDue(call, nowUs)) {
     const isTooLong = due.number === 0 && !policy.timesQueue;
@@ -395,7 +465,7 @@ function findDue({ open }: GuardedCall, nowUs: number): Attempt | undefined {
 
 /** Sets the one timer of a call to what comes first: its deadline, an attempt's time-out, or a hedge. */
 function arm(place: number, call: GuardedCall, { ctx }: Route, nowUs: number): void {
-  let dueUs = Math.min(call.untilUs, call.hedgeUs);
+  let dueUs = Math.min(call.untilUs, call.hedgeUs, call.queueDeadlineUs);
   for (let attempt = call.open; attempt !== undefined; attempt = attempt.next)
     if (attempt.dueUs < dueUs) dueUs = attempt.dueUs;
   if (dueUs === call.armedUs) return;
@@ -435,6 +505,7 @@ function letIn(
     attempt.dueUs = policy.timesQueue ? attempt.dueUs : Infinity;
     return passOn(caller, place, call, attempt, policy.inside.indexOf("room") + 1, route);
   }
+  call.queueDeadlineUs = Infinity;
   const from = policy.outside.indexOf("room") + 1;
   const nowUs = route.ctx.monotonicTime();
   const entered = enter(layers, policy, policy.outside, from, call.pass!, place, call.id, call.jitter, nowUs);

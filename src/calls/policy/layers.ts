@@ -122,12 +122,11 @@ export function leave(
   result: "ok" | "unused" | Failure,
   nowUs: number,
 ): void {
-  // Without a breaker, another policy has come in since.
-  if (pass.ticket !== 0 && layers.breaker !== undefined) {
+  if (pass.ticket !== 0) {
     const isOwn = result === "room" || result === "limit" || result === "throttle" || result === "breaker";
     if (result === "unused" || (isOwn && !policy.breaker!.countsFull))
-      returnTicket(layers.breaker, pass.ticket);
-    else tellBreaker(layers.breaker, policy.breaker!, pass.ticket, result === "ok", nowUs);
+      returnTicket(layers.breaker!, pass.ticket);
+    else tellBreaker(layers.breaker!, policy.breaker!, pass.ticket, result === "ok", nowUs);
     pass.ticket = 0;
   }
   if (pass.standing === "inside") layers.inside--;

@@ -32,6 +32,29 @@ export function problemOfLimit({ by, calls }: LimitPolicy): string | undefined {
   return `no request ever passes this limit: a ${by} counts whole requests, so it needs a longer time, such as 1/min`;
 }
 
+/** A service's limit on the requests that it takes, for all together or for each tenant. */
+export interface RateLimit extends LimitPolicy {
+  readonly per: "all" | "tenant";
+}
+
+const serverFields = limitFields.extend({
+  rate: callRate.describe("requests in a time"),
+  per: z
+    .enum(["all", "tenant"])
+    .optional()
+    .describe("tenant: each tenant has a limit of its own. all unless given"),
+});
+
+/** `100/s`, or the same knobs as in the policy of a call. */
+export const rateLimit = z
+  .union([callRate.transform((rate): z.output<typeof serverFields> => ({ rate })), serverFields])
+  .transform((written, context): RateLimit => {
+    const limit: RateLimit = { ...completeLimit(written), per: written.per ?? "all" };
+    const problem = problemOfLimit(limit);
+    if (problem !== undefined) context.addIssue({ code: "custom", message: problem });
+    return limit;
+  });
+
 function readCallRate(
   text: string | number,
 ): Result<{ readonly calls: number; readonly perUs: number }, QuantityError> {

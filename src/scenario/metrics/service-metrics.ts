@@ -20,7 +20,10 @@ export const serviceMetrics: readonly Metric[] = [
     "served",
     "Requests that services answered with success, whether anybody still waited or not.",
   ),
-  count("cache hits", "hits", "Reads that caches answered from memory."),
+  {
+    ...sampled("cache hits", "Reads that caches served from memory, with a fresh or a stale value."),
+    compute: cacheHits,
+  },
   count("cache misses", "misses", "Reads for which a cache needed the system behind it."),
   count(
     "cache fetches",
@@ -31,11 +34,8 @@ export const serviceMetrics: readonly Metric[] = [
   {
     ...sampled("hit-ratio", "The share of reads that caches answered from memory, 0 to 1."),
     compute(view) {
-      const [hits, misses] = [growth(view, "hits"), growth(view, "misses")];
-      const answered = (hits ?? 0) + (growth(view, "stale") ?? 0);
-      return hits === null || misses === null || answered + misses === 0
-        ? null
-        : answered / (answered + misses);
+      const [hits, misses] = [cacheHits(view), growth(view, "misses")];
+      return hits === null || misses === null || hits + misses === 0 ? null : hits / (hits + misses);
     },
   },
   ofClients("attempts", "attempts", "Requests that clients sent, repeated ones included."),
@@ -98,6 +98,11 @@ export const serviceMetrics: readonly Metric[] = [
   timeUntil("busy", "so many slots are in use"),
   timeUntil("waiting", "so many requests wait for a slot"),
 ];
+
+function cacheHits(view: RunView): number | null {
+  const fresh = growth(view, "hits");
+  return fresh === null ? null : fresh + growth(view, "stale")!;
+}
 
 /** The highest value of a level at any one node, of those sampled: µs are given in ms. */
 export function highest(name: string, measure: string, unit: "" | "ms", says: string): Metric {

@@ -56,6 +56,11 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
     return isKnown;
   },
   cancels: true,
+  changes: ["limit", "work"],
+  onChange(state, to) {
+    state.options = { ...state.options, ...to };
+    if ("limit" in to) state.limiter.clear();
+  },
   describe,
   notes: ["health"],
   moments: ["health"],

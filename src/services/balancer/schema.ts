@@ -1,7 +1,6 @@
 import * as z from "zod";
-import { override } from "../../calls/index.ts";
+import { override, rateLimit } from "../../calls/index.ts";
 import { distribution, wholeNumber, type OptionProblem, type SystemCall } from "../../cluster/index.ts";
-import { rateLimit } from "../rate-limit.ts";
 import { balancerKnobs, FAILURES, type BalancerOptions, type Ejection } from "./options.ts";
 import { like } from "./presets.ts";
 

@@ -9,7 +9,7 @@ import type { Shards } from "./shards.ts";
 import { createServers, type Servers } from "./servers.ts";
 
 export interface BalancerState {
-  readonly options: BalancerOptions;
+  options: BalancerOptions;
   readonly servers: Servers;
   /** By place; undefined where the place is free. */
   readonly pending: (Pending | undefined)[];

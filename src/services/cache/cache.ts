@@ -58,6 +58,10 @@ export const cache: Program<CacheState, ClientRequest | ClientReply, CacheOption
     purge(state);
     return true;
   },
+  changes: ["work"],
+  onChange(state, to) {
+    state.options = { ...state.options, ...to };
+  },
   showsData: true,
   notes: ["discard"],
   owes: ({ unwritten, tasks }) => [
@@ -73,7 +77,12 @@ export const cache: Program<CacheState, ClientRequest | ClientReply, CacheOption
   ],
 };
 
-function onRequest(state: CacheState, asker: Asker, ctx: Context): void {
+function onRequest(
+  state: CacheState,
+  { client, request, arrivedUs }: Omit<Asker, "readyUs">,
+  ctx: Context,
+): void {
+  const asker = { client, request, arrivedUs, readyUs: ctx.monotonicTime() };
   if (asker.request.f === "read") onRead(state, asker, ctx);
   else onWrite(state, asker, ctx);
 }

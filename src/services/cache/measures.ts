@@ -8,7 +8,7 @@ const level = (says: string, of: Measured["of"]): Measured => ({ kind: "level", 
 
 /** The numbers of a cache over time. */
 export const cacheMeasures = {
-  hits: total("reads answered from memory", ({ hits }) => hits),
+  hits: total("reads served from memory with a fresh value", ({ hits }) => hits),
   misses: total("reads that needed the system behind", ({ misses }) => misses),
   joined: total("of these, the ones that waited for another's fetch", ({ joined }) => joined),
   stale: total("reads answered with a value whose time was over", ({ stale }) => stale),

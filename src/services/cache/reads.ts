@@ -1,9 +1,9 @@
-import { addCall, callFor, createTimeParts, TIME_PART, type EndedCall } from "../../calls/index.ts";
+import { addCall, callFor, TIME_PART, type EndedCall } from "../../calls/index.ts";
 import type { Context } from "../../cluster/index.ts";
 import { answer } from "../answer.ts";
 import { putIn } from "../places.ts";
 import { begin, keep, use } from "./entries.ts";
-import type { Asker, CacheState, Task } from "./state.ts";
+import { ownTime, type Asker, type CacheState, type Task } from "./state.ts";
 
 type Fetch = Extract<Task, { kind: "fetch" }>;
 
@@ -71,11 +71,12 @@ export function onFetched(
   if (ended.type === "ok" && isVoid) state.voided++;
   else if (ended.type === "ok" && !hasNewer(state, key, ended.call.sinceUs, nowUs))
     keep(state, key, ended.value, ctx);
-  askers.forEach(({ client, request, arrivedUs }, index) => {
-    const time = createTimeParts();
-    if (index === 0) addCall(time, ended.call, nowUs);
-    // Who has joined has waited for another's call.
-    else time[TIME_PART.queue] = nowUs - arrivedUs;
+  askers.forEach((asker, index) => {
+    const { client, request, readyUs } = asker;
+    const time = ownTime(asker);
+    if (index === 0 && readyUs === ended.call.sinceUs) addCall(time, ended.call, nowUs);
+    // A request that joined another one's fetch, or a refresh, counts its wait as queue time.
+    else time[TIME_PART.queue] = nowUs - readyUs;
     const { type: outcome, value, error } = ended;
     answer(client, request, error === undefined ? { outcome, value } : { outcome, error }, ctx, time);
   });
@@ -93,8 +94,6 @@ function endFetch({ fetches }: CacheState, key: string, place: number): void {
   else fetches.set(key, others);
 }
 
-function reply({ client, request, arrivedUs }: Asker, value: Asker["request"]["value"], ctx: Context): void {
-  const time = createTimeParts();
-  time[TIME_PART.work] = ctx.monotonicTime() - arrivedUs;
-  answer(client, request, { outcome: "ok", value }, ctx, time);
+function reply(asker: Asker, value: Asker["request"]["value"], ctx: Context): void {
+  answer(asker.client, asker.request, { outcome: "ok", value }, ctx, ownTime(asker));
 }

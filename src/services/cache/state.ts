@@ -1,5 +1,11 @@
 import { PersistentMap } from "../../base/index.ts";
-import { createDownstream, type Downstream } from "../../calls/index.ts";
+import {
+  createDownstream,
+  createTimeParts,
+  TIME_PART,
+  type Downstream,
+  type TimeParts,
+} from "../../calls/index.ts";
 import type { ClientRequest, Context, NodeId, Value } from "../../cluster/index.ts";
 import { createPlaces, type Places } from "../places.ts";
 import type { CacheOptions } from "./options.ts";
@@ -7,7 +13,7 @@ import type { Replacement } from "./policy.ts";
 import { createReplacement } from "./replacement.ts";
 
 export interface CacheState {
-  readonly options: CacheOptions;
+  options: CacheOptions;
   /** The keys of `entries`, and which of them goes next. */
   readonly keys: Replacement<string>;
   readonly entries: PersistentMap<string, Entry>;
@@ -44,10 +50,12 @@ export interface Asker {
   readonly client: NodeId;
   readonly request: ClientRequest;
   readonly arrivedUs: number;
+  /** When the cache finished its own `work` on the request. */
+  readonly readyUs: number;
 }
 
 export type Task =
-  | { readonly kind: "request"; readonly asker: Asker }
+  | { readonly kind: "request"; readonly asker: Omit<Asker, "readyUs"> }
   | {
       readonly kind: "fetch";
       readonly key: string;
@@ -71,6 +79,13 @@ export interface Unwritten {
   readonly version: number;
   /** The version that is on its way to the store; undefined for none. */
   readonly sent?: number;
+}
+
+/** Returns a latency breakdown that holds the cache's own service time for a request. */
+export function ownTime({ arrivedUs, readyUs }: Asker): TimeParts {
+  const time = createTimeParts();
+  time[TIME_PART.work] = readyUs - arrivedUs;
+  return time;
 }
 
 export function createCache(options: CacheOptions, ctx: Context): CacheState {

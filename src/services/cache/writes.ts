@@ -1,10 +1,10 @@
-import { addCall, callFor, createTimeParts, type EndedCall } from "../../calls/index.ts";
+import { addCall, callFor, type EndedCall } from "../../calls/index.ts";
 import type { ClientRequest, Context, Value } from "../../cluster/index.ts";
 import { answer } from "../answer.ts";
 import { putIn } from "../places.ts";
 import { forget, keep } from "./entries.ts";
 import { originOf } from "./reads.ts";
-import type { Asker, CacheState, Task } from "./state.ts";
+import { ownTime, type Asker, type CacheState, type Task } from "./state.ts";
 
 export function onWrite(state: CacheState, asker: Asker, ctx: Context): void {
   const { request } = asker;
@@ -19,12 +19,8 @@ export function onWrite(state: CacheState, asker: Asker, ctx: Context): void {
 }
 
 /** The store has carried out a write, or has not, or nobody knows. */
-export function onWritten(
-  state: CacheState,
-  { client, request }: Asker,
-  ended: EndedCall,
-  ctx: Context,
-): void {
+export function onWritten(state: CacheState, asker: Asker, ended: EndedCall, ctx: Context): void {
+  const { client, request } = asker;
   const { key } = request;
   const { type, value, error } = ended;
   const isUnchanged = type === "fail" && error === undefined;
@@ -34,7 +30,7 @@ export function onWritten(
       keep(state, key, writtenBy(request), ctx);
     else forget(state, key);
   }
-  const time = createTimeParts();
+  const time = ownTime(asker);
   addCall(time, ended.call, ctx.monotonicTime());
   answer(
     client,
@@ -78,7 +74,8 @@ function writtenBy({ f, value }: ClientRequest): Value {
 }
 
 /** Answered from memory: what the store is told later, a crash takes away. */
-function writeBehind(state: CacheState, { client, request }: Asker, ctx: Context): void {
+function writeBehind(state: CacheState, asker: Asker, ctx: Context): void {
+  const { client, request } = asker;
   const { f, key, value } = request;
   if (f !== "write") {
     answer(client, request, { outcome: "fail", error: "unsupported" }, ctx);
@@ -90,7 +87,7 @@ function writeBehind(state: CacheState, { client, request }: Asker, ctx: Context
   if (before !== undefined) ctx.noteDiscard(key, before.value, value);
   state.unwritten.set(key, { ...before, value, version: state.writes });
   keep(state, key, value, ctx);
-  answer(client, request, { outcome: "ok", value }, ctx, createTimeParts());
+  answer(client, request, { outcome: "ok", value }, ctx, ownTime(asker));
 }
 
 /** A round: the newest value of each key that has changed goes to the store, one write a key at a time. */

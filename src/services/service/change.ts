@@ -1,9 +1,11 @@
 import type { Context } from "../../cluster/index.ts";
 import { changeOccupancy } from "../occupancy.ts";
 import type { ServiceOptions } from "./options.ts";
+import { hasSharedWork } from "./progress.ts";
 import { startWaiting } from "./requests.ts";
 import type { ServiceState } from "./state.ts";
-import { waitingPlaces } from "./waiting-queue.ts";
+import { reorderQueue, waitingPlaces } from "./waiting-queue.ts";
+import { shareCpus } from "./work.ts";
 
 /** Settings that a service can be given while it runs. */
 export const SERVICE_CHANGES: readonly (keyof ServiceOptions)[] = [
@@ -12,19 +14,24 @@ export const SERVICE_CHANGES: readonly (keyof ServiceOptions)[] = [
   "queue",
   "room",
   "patience",
+  "limit",
 ];
 
 /** The new settings hold for those who wait, too; what is in work goes on as it began. */
 export function onServiceChange(state: ServiceState, to: Partial<ServiceOptions>, ctx: Context): void {
-  const { slots } = state.options;
-  state.options = { ...state.options, ...to };
-  changeOccupancy(state.capacity, state.options.slots - slots, ctx.monotonicTime());
-  const { patience } = to;
-  if (patience !== undefined) {
-    const nowUs = ctx.monotonicTime();
-    for (const place of waitingPlaces(state.queue, state.jobs)) {
-      const leftUs = state.jobs.at[place]!.arrivedUs + ctx.drawUs(patience) - nowUs;
-      ctx.setTimer("patience", Math.max(0, leftUs), place);
+  const { capacity, inUse, jobs, options: before } = state;
+  const nowUs = ctx.monotonicTime();
+  const options = { ...before, ...to };
+  state.options = options;
+  changeOccupancy(capacity, Math.max(options.slots, inUse.present) - capacity.present, nowUs);
+  if (hasSharedWork(options)) shareCpus(state, ctx);
+  if (options.queue !== before.queue) state.queue = reorderQueue(state.queue, options.queue, jobs);
+  if (to.room !== undefined) state.room = undefined;
+  if (to.limit !== undefined) state.limiter.clear();
+  if (to.patience !== undefined) {
+    for (const place of waitingPlaces(state.queue, jobs)) {
+      const { arrivedUs, maxWaitUs } = jobs.at[place]!;
+      ctx.setTimer("patience", arrivedUs + Math.min(maxWaitUs, ctx.drawUs(to.patience)) - nowUs, place);
     }
   }
   startWaiting(state, ctx);

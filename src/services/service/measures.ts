@@ -17,10 +17,10 @@ export const serviceMeasures = {
   shed: total("requests turned away from the queue so that others wait less", ({ shed }) => shed),
   expired: total("requests that left the queue without an answer of use", ({ expired }) => expired),
   failed: total("requests that failed because a call did", ({ failed }) => failed),
-  served: total("requests answered with success", ({ served }) => served),
+  served: total("requests completed without an error", ({ served }) => served),
   waiting: level("requests that wait for a slot", ({ queue }) => queue.length),
   busy: level("slots in use", ({ inUse }) => inUse.present),
-  slots: level("slots", ({ options }) => options.slots),
+  slots: level("slots", ({ capacity }) => capacity.present),
   room: level("requests that may be inside, 0 where there is no bound", (state) => roomOf(state) ?? 0),
   "time inside": total("time that requests have spent inside, µs", ({ occupancy }, nowUs) =>
     areaUntil(occupancy, nowUs),

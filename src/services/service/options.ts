@@ -8,8 +8,7 @@ import {
   type OptionProblem,
   type SystemCall,
 } from "../../cluster/index.ts";
-import { callPolicy, type CallPolicy } from "../../calls/index.ts";
-import { rateLimit, type RateLimit } from "../rate-limit.ts";
+import { callPolicy, rateLimit, type CallPolicy, type RateLimit } from "../../calls/index.ts";
 import type { Weights } from "../tenant.ts";
 import { adaptiveRoom, type AdaptiveRoom } from "./adaptive-room.ts";
 import { callList, type CallStep } from "./call-list.ts";
@@ -86,12 +85,12 @@ export const serviceOptions = z.strictObject({
   calls: callList
     .prefault([])
     .describe(
-      "systems that a request needs, one after another: `store`, or `[cache, store]`; an inner list is called side by side: `[[users, stock], store]`. A call that only a share of the requests needs, or with a policy of its own, is `{ to: store, share: 10%, policy: … }`",
+      "systems that a request needs, one after another: `store`, or `[cache, store]`; an inner list is called side by side: `[[users, stock], store]`. A call that only a share of the requests needs, or with a policy of its own, is `{ to: store, share: 10%, policy: … }`. The response has the value of the last call that reached a system with state. A failed `cas` ends the request, and a write that fails after it may have had an effect is `info`",
     ),
   policy: callPolicy
     .optional()
     .describe(
-      "time-outs, retries, budgets, breakers, limits and hedges of its calls; unless given, an attempt that is not answered within 500 ms is repeated, for 2 s",
+      "time-outs, retries, budgets, breakers, limits and hedges of its calls; unless given, an attempt that is not answered within 500 ms is repeated, for 2 s. Calls to the same system with the same policy share one bulkhead, rate limit, retry budget and circuit breaker",
     ),
   holds: z
     .boolean()

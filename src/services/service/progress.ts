@@ -6,7 +6,7 @@ import type { ServiceOptions } from "./options.ts";
  * The work of requests whose speed changes: they share processors, slow each other down, or stand still together.
  *
  * All of one weight have the same speed at any time, so one number says how much work each of them has been given since the start. A
- * request is done when that number has grown by its own work; the next to be done is the top of a heap.
+ * request is done when that number has grown by its own work; the next to be done is the top of a heap. All times are on the work clock.
  */
 export interface Progress {
   /** By weight, the heaviest first. */
@@ -14,10 +14,10 @@ export interface Progress {
   sinceUs: number;
   /** No work is done before this time: a pause, or a start. */
   stalledUntilUs: number;
-  /** Scaled to zero: the next request starts it. */
-  isOff: boolean;
-  /** When the process started, µs; -Infinity for one that is warm from the beginning. */
-  startedUs: number;
+  /** The number of requests added so far. */
+  added: number;
+  /** By place: the `number` of the request in service and its share; undefined if there is none. */
+  readonly active: ({ readonly number: number; readonly share: number } | undefined)[];
 }
 
 /** Requests of one weight. */
@@ -25,58 +25,66 @@ interface Share {
   readonly weight: number;
   /** Work given to each that was there all the time, µs of a processor of its own; up to `sinceUs`. */
   given: number;
-  /** A heap: the smallest `doneAt` first. */
+  /** Requests in service. */
+  count: number;
+  /** A heap: the smallest `doneAt` first. Canceled requests stay until they reach the top. */
   readonly inWork: InWork[];
 }
 
 interface InWork {
   readonly place: number;
+  /** Its position in the order in which requests were added. */
+  readonly number: number;
   /** The value of `given` at which it is done. */
   readonly doneAt: number;
 }
 
-export function hasSharedWork({ cores, contention, pauses, start, warmUp }: ServiceOptions): boolean {
-  return [cores, contention, pauses, start, warmUp].some((option) => option !== undefined);
+/** True if the speed of a request can vary from its start. Pauses count only once the first one begins. */
+export function hasSharedWork({ slots, cores = slots, contention, start }: ServiceOptions): boolean {
+  return cores < slots || contention !== undefined || start !== undefined;
 }
 
-export function createProgress({ pauses, start, weights }: ServiceOptions, ctx: Context): Progress {
-  if (pauses !== undefined) ctx.setTimer("pause", ctx.drawUs(pauses.every));
+export function createProgress({ weights }: ServiceOptions, ctx: Context): Progress {
   const all = new Set([1, ...Object.values(weights)]);
   return {
-    shares: [...all].sort((a, b) => b - a).map((weight) => ({ weight, given: 0, inWork: [] })),
+    shares: [...all].sort((a, b) => b - a).map((weight) => ({ weight, given: 0, count: 0, inWork: [] })),
     sinceUs: ctx.workTime(),
     stalledUntilUs: 0,
-    isOff: start !== undefined,
-    startedUs: -Infinity,
+    added: 0,
+    active: [],
   };
 }
 
-/** A request of a tenant with this weight begins. */
-export function beginWork(
+/** Adds a request of a tenant with this weight. It needs `workUs` on a CPU of its own. */
+export function addWork(
   progress: Progress,
   options: ServiceOptions,
   place: number,
   weight: number,
+  workUs: number,
   ctx: Context,
 ): void {
   const nowUs = advance(progress, options, ctx);
-  if (progress.isOff) {
-    progress.isOff = false;
-    stall(progress, ctx.drawUs(options.start!), nowUs);
-    progress.startedUs = progress.stalledUntilUs;
-  }
-  const { inWork, given } = progress.shares.find((share) => share.weight === weight)!;
-  const workUs = ctx.drawUs(options.work) / warmth(progress, options, nowUs);
-  pushOnHeap(inWork, { place, doneAt: given + workUs }, isSooner);
+  const index = progress.shares.findIndex((share) => share.weight === weight);
+  const share = progress.shares[index]!;
+  const number = ++progress.added;
+  progress.active[place] = { number, share: index };
+  share.count++;
+  pushOnHeap(share.inWork, { place, number, doneAt: share.given + workUs }, isSooner);
   arm(progress, options, nowUs, ctx);
 }
 
-/** Another pause begins; one that is under way becomes longer. */
-export function pause(progress: Progress, options: ServiceOptions, ctx: Context): void {
-  const { every, for: length } = options.pauses!;
+/** Removes a request that is in service; the others get its CPU time. */
+export function cancelWork(progress: Progress, options: ServiceOptions, place: number, ctx: Context): void {
   const nowUs = advance(progress, options, ctx);
-  stall(progress, ctx.drawUs(length), nowUs);
-  ctx.setTimer("pause", ctx.drawUs(every));
+  remove(progress, place);
+  arm(progress, options, nowUs, ctx);
+}
+
+/** Stops all work until `untilUs` on the work clock, or longer if it is stopped for longer already. */
+export function stallUntil(progress: Progress, options: ServiceOptions, untilUs: number, ctx: Context): void {
+  const nowUs = advance(progress, options, ctx);
+  progress.stalledUntilUs = Math.max(progress.stalledUntilUs, untilUs);
   arm(progress, options, nowUs, ctx);
 }
 
@@ -86,7 +94,7 @@ export function takeDone(progress: Progress, options: ServiceOptions, ctx: Conte
   for (const { inWork, given } of progress.shares) {
     const [first] = inWork;
     if (first === undefined || first.doneAt > given + ROUNDING) continue;
-    popFromHeap(inWork, isSooner);
+    remove(progress, first.place);
     return first.place;
   }
   arm(progress, options, nowUs, ctx);
@@ -96,8 +104,15 @@ export function takeDone(progress: Progress, options: ServiceOptions, ctx: Conte
 /** Sums of many small steps differ from the whole in their last digits. */
 const ROUNDING = 1e-3;
 
-function stall(progress: Progress, us: number, nowUs: number): void {
-  progress.stalledUntilUs = Math.max(progress.stalledUntilUs, nowUs) + us;
+function remove({ shares, active }: Progress, place: number): void {
+  const share = shares[active[place]!.share]!;
+  const { inWork } = share;
+  active[place] = undefined;
+  share.count--;
+  while (inWork.length > 0 && active[inWork[0]!.place]?.number !== inWork[0]!.number)
+    popFromHeap(inWork, isSooner);
+  // Small numbers keep their precision in long runs.
+  if (share.count === 0) share.given = 0;
 }
 
 function advance(progress: Progress, options: ServiceOptions, ctx: Context): number {
@@ -121,7 +136,7 @@ function arm(progress: Progress, options: ServiceOptions, nowUs: number, ctx: Co
     return;
   }
   const stalledUs = Math.max(0, progress.stalledUntilUs - nowUs);
-  ctx.setTimer("progress", stalledUs + Math.max(0, Math.ceil(leftUs - ROUNDING)));
+  ctx.setTimer("progress", stalledUs + (leftUs > ROUNDING ? leftUs : 0));
 }
 
 /**
@@ -135,18 +150,18 @@ function forEachSpeed(
 ): void {
   let count = 0;
   let weights = 0;
-  for (const { weight, inWork } of shares) {
-    count += inWork.length;
-    weights += weight * inWork.length;
+  for (const share of shares) {
+    count += share.count;
+    weights += share.weight * share.count;
   }
   const slowness = contention === undefined ? 1 : 1 + power(count / contention.at, contention.power);
   let left = cores;
   for (const share of shares) {
-    const { weight, inWork } = share;
-    if (inWork.length === 0) continue;
+    const { weight } = share;
+    if (share.count === 0) continue;
     const speed = Math.min(1, (left * weight) / weights);
-    left -= speed * inWork.length;
-    weights -= weight * inWork.length;
+    left -= speed * share.count;
+    weights -= weight * share.count;
     visit(share, speed / slowness);
   }
 }
@@ -157,13 +172,6 @@ function power(base: number, exponent: number): number {
   return product;
 }
 
-/** The speed of a request that begins now, as a share of a warm process's. */
-function warmth({ startedUs }: Progress, { warmUp }: ServiceOptions, nowUs: number): number {
-  if (warmUp === undefined) return 1;
-  const { from, for: lengthUs } = warmUp;
-  return Math.min(1, from + ((1 - from) * Math.max(0, nowUs - startedUs)) / lengthUs);
-}
-
 function isSooner(one: InWork, other: InWork): boolean {
-  return one.doneAt < other.doneAt;
+  return one.doneAt === other.doneAt ? one.number < other.number : one.doneAt < other.doneAt;
 }

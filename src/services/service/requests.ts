@@ -3,6 +3,7 @@ import {
   addCall,
   callFor,
   createTimeParts,
+  MOST_SYSTEMS,
   TIME_PART,
   type Answered,
   type Origin,
@@ -14,19 +15,18 @@ import { HEARTBEAT } from "../heartbeat.ts";
 import { changeOccupancy } from "../occupancy.ts";
 import { putIn, takeOut } from "../places.ts";
 import { checkRate } from "../rate-limit.ts";
-import { tenantOf, weightOf } from "../tenant.ts";
 import { adaptRoom } from "./adaptive-room.ts";
 import { isShed, onEmptyQueue } from "./codel.ts";
 import type { CallStep, CallTo } from "./call-list.ts";
 import type { Job } from "./jobs.ts";
 import type { ServiceOptions } from "./options.ts";
-import { beginWork } from "./progress.ts";
 import { isRepeat, reply } from "./repeats.ts";
 import { isStanding, longestWaitUs } from "./shedding.ts";
 import { roomOf, type ServiceState } from "./state.ts";
 import { joinQueue, leaveQueue, takeNext } from "./waiting-queue.ts";
+import { beginWork, stopWork } from "./work.ts";
 
-const DONE: Answer = { outcome: "ok" };
+const DONE: Answer = { outcome: "ok", isStateless: true };
 const REFUSED: Answer = { outcome: "fail", error: "refused" };
 /** For those between this service and the caller, who waits no more. */
 const TOO_LATE: Answer = { outcome: "fail", error: "too-late" };
@@ -63,12 +63,15 @@ export function onRequest(state: ServiceState, client: NodeId, request: ClientRe
     unanswered: 0,
     hasLeft: false,
     time: undefined,
+    maxWaitUs: Infinity,
+    workEndUs: 0,
+    results: undefined,
     lane: 0,
   };
   const place = putIn(state.jobs, job);
   if (options.cancels) state.places.set(attemptNumber(request), place);
   changeOccupancy(occupancy, 1, nowUs);
-  state.arrivalsInsideUs += nowUs;
+  state.arrivalsInsideUs = (state.arrivalsInsideUs + nowUs) | 0;
   if (state.inUse.present < options.slots) {
     begin(state, place, job, nowUs, ctx);
     return;
@@ -77,8 +80,8 @@ export function onRequest(state: ServiceState, client: NodeId, request: ClientRe
   joinQueue(state.queue, options.queue, state.jobs, place);
   if (!hasPatience(options)) return;
   const patienceUs = options.patience === undefined ? Infinity : ctx.drawUs(options.patience);
-  const longestUs = longestWaitUs(options.shed, state.queue.emptyUs, nowUs);
-  ctx.setTimer("patience", Math.min(patienceUs, longestUs), place);
+  job.maxWaitUs = longestWaitUs(options.shed, state.queue.emptyUs, nowUs);
+  ctx.setTimer("patience", Math.min(patienceUs, job.maxWaitUs), place);
 }
 
 function isFull(state: ServiceState): boolean {
@@ -100,22 +103,20 @@ export function onPatience(state: ServiceState, place: number, ctx: Context): vo
   reply(state, job.client, job.request, REFUSED, ctx);
 }
 
-/** A caller no longer waits. Its request is forgotten; where processors are shared, the work on it is still done. */
+/** Drops a canceled request that is queued or in service. One that has started its calls runs to completion. */
 export function onCancel(state: ServiceState, message: Cancel, ctx: Context): void {
   const place = state.places.get(attemptNumber(message));
   if (place === undefined) return;
   const job = state.jobs.at[place]!;
-  if (job.request.id !== message.id) return;
-  const isInWork = ctx.cancelTimer("work", place);
-  const waits = job.step < 0 && !isInWork && state.progress === undefined;
-  if (!isInWork && !waits) return;
+  if (job.request.id !== message.id || job.step >= 0) return;
   state.expired++;
   const nowUs = ctx.monotonicTime();
   depart(state, job, nowUs);
-  if (waits) {
+  if (job.time === undefined) {
     leaveQueue(state.queue, state.jobs, place);
     if (hasPatience(state.options)) ctx.cancelTimer("patience", place);
   } else {
+    stopWork(state, place, ctx);
     takeOut(state.jobs, place);
     freeSlot(state, nowUs, ctx);
   }
@@ -133,45 +134,51 @@ export function onWorkDone(state: ServiceState, place: number, ctx: Context): vo
 }
 
 /** A call that was made for a request has ended. */
-export function onCallEnded(state: ServiceState, { place, call: ended }: Answered, ctx: Context): void {
+export function onCallEnded(state: ServiceState, { place: tag, call: ended }: Answered, ctx: Context): void {
+  // The tag is the request's place and the call's index; see `nextStep`.
+  const index = tag % MOST_SYSTEMS;
+  const place = (tag - index) / MOST_SYSTEMS;
   const job = state.jobs.at[place]!;
   const nowUs = ctx.monotonicTime();
   job.unanswered--;
   if (job.hasLeft) {
     if (job.unanswered === 0) takeOut(state.jobs, place);
-  } else if (ended.type !== "ok" && ended.error !== undefined) {
-    state.failed++;
-    finish(state, place, job, { outcome: ended.type, value: ended.value, error: ended.error }, nowUs, ctx);
-  } else if (job.unanswered === 0) {
-    addCall(job.time!, ended.call, nowUs);
-    if (job.step === state.options.calls.length - 1)
-      finish(state, place, job, { outcome: ended.type, value: ended.value }, nowUs, ctx);
-    else nextStep(state, place, job, nowUs, ctx);
+    return;
   }
+  const { type, value, error, call } = ended;
+  if (type !== "ok" && error !== undefined) {
+    finish(state, place, job, { outcome: mayHaveEffect(job) ? "info" : type, value, error }, nowUs, ctx);
+    return;
+  }
+  const results = (job.results ??= { hasSuccess: false, hasMismatch: false, valueIndex: -1, value: null });
+  if (type === "ok") results.hasSuccess = true;
+  else results.hasMismatch = true;
+  if (type === "ok" && !call.isStateless && index > results.valueIndex) {
+    results.valueIndex = index;
+    results.value = value;
+  }
+  if (job.unanswered > 0) return;
+  addCall(job.time!, call, nowUs);
+  nextStep(state, place, job, nowUs, ctx);
 }
 
 function begin(state: ServiceState, place: number, job: Job, nowUs: number, ctx: Context): void {
-  const { progress, options } = state;
-  const { client, request, arrivedUs } = job;
-  const waitedUs = nowUs - arrivedUs;
+  const waitedUs = nowUs - job.arrivedUs;
   changeOccupancy(state.inUse, 1, nowUs);
   recordValue(state.wait, waitedUs);
   job.time = createTimeParts(waitedUs);
-  if (progress === undefined) ctx.setTimer("work", ctx.drawUs(options.work), place);
-  else beginWork(progress, options, place, weightOf(options.weights, tenantOf(client, request)), ctx);
+  beginWork(state, place, job, ctx);
 }
 
 function nextStep(state: ServiceState, place: number, job: Job, nowUs: number, ctx: Context): void {
   // A health check asks for this service alone.
   const step = job.request.f === "check" ? undefined : state.options.calls[++job.step];
-  if (step === undefined) {
-    finish(state, place, job, DONE, nowUs, ctx);
+  if (step === undefined || job.results?.hasMismatch === true) {
+    finish(state, place, job, resultOf(job), nowUs, ctx);
     return;
   }
   if (isTooLate(job, nowUs)) {
-    state.expired++;
-    // Earlier calls may have changed something.
-    finish(state, place, job, job.step === 0 ? TOO_LATE : { ...TOO_LATE, outcome: "info" }, nowUs, ctx);
+    finish(state, place, job, mayHaveEffect(job) ? { ...TOO_LATE, outcome: "info" } : TOO_LATE, nowUs, ctx);
     return;
   }
   const needed = step.some(isConditional) ? drawCalls(step, job.request, ctx) : step;
@@ -181,8 +188,29 @@ function nextStep(state: ServiceState, place: number, job: Job, nowUs: number, c
   }
   job.unanswered = needed.length;
   const origin = originOf(job);
-  for (let index = 0; index < needed.length; index++)
-    callFor(state.downstream, needed[index]!, place, job.request, origin, ctx);
+  for (const { index } of needed)
+    callFor(
+      state.downstream,
+      { index: state.callerOf[index]! },
+      place * MOST_SYSTEMS + index,
+      job.request,
+      origin,
+      ctx,
+    );
+}
+
+/** True for a write of which some call has succeeded or is still in flight: it can no longer fail definitely. */
+function mayHaveEffect({ request, unanswered, results }: Job): boolean {
+  return request.f !== "read" && (unanswered > 0 || results?.hasSuccess === true);
+}
+
+/** The response to a request whose calls have all ended without an error. */
+function resultOf({ results }: Job): Answer {
+  if (results === undefined) return DONE;
+  const { hasMismatch, valueIndex, value } = results;
+  if (!hasMismatch) return valueIndex < 0 ? DONE : { outcome: "ok", value };
+  // One system has applied the `cas`, and another one has not.
+  return valueIndex < 0 ? { outcome: "fail" } : { outcome: "info", error: "partial" };
 }
 
 function isConditional({ share, only }: CallTo): boolean {
@@ -212,10 +240,12 @@ function finish(
 ): void {
   const { room } = state.options;
   if (typeof room === "object")
-    adaptRoom(state.room!, room, nowUs - job.arrivedUs, state.occupancy.present, result.outcome !== "ok");
+    adaptRoom(state.room!, room, nowUs - job.arrivedUs, state.occupancy.present, result.error !== undefined);
   depart(state, job, nowUs);
   reply(state, job.client, job.request, result, ctx, result.error === undefined ? job.time : undefined);
-  if (result.outcome === "ok") state.served++;
+  if (result.error === undefined) state.served++;
+  else if (result.error === "too-late" && isTooLate(job, nowUs)) state.expired++;
+  else state.failed++;
   const hadSlot = state.options.holds || state.options.calls.length === 0;
   if (job.unanswered === 0) takeOut(state.jobs, place);
   else job.hasLeft = true;
@@ -225,6 +255,7 @@ function finish(
 /** The next request begins, of those that somebody still waits for and that are not shed. */
 function freeSlot(state: ServiceState, nowUs: number, ctx: Context): void {
   changeOccupancy(state.inUse, -1, nowUs);
+  if (state.capacity.present > state.options.slots) changeOccupancy(state.capacity, -1, nowUs);
   if (state.inUse.present < state.options.slots) takeOne(state, nowUs, ctx);
 }
 
@@ -237,7 +268,8 @@ export function startWaiting(state: ServiceState, ctx: Context): void {
 function takeOne(state: ServiceState, nowUs: number, ctx: Context): void {
   const { queue, jobs, options, codel } = state;
   const { shed } = options;
-  const isNewestNext = shed?.newestFirst === true && isStanding(shed, queue.emptyUs, nowUs);
+  const isNewestNext =
+    shed?.newestFirst === true && options.queue === "fifo" && isStanding(shed, queue.emptyUs, nowUs);
   const order = isNewestNext ? "lifo" : options.queue;
   for (let place = takeNext(queue, order, jobs); place !== undefined; place = takeNext(queue, order, jobs)) {
     const job = jobs.at[place]!;
@@ -265,7 +297,6 @@ function depart(state: ServiceState, { arrivedUs, request }: Job, nowUs: number)
   if (state.options.cancels) state.places.delete(attemptNumber(request));
   recordValue(state.sojourn, nowUs - arrivedUs);
   changeOccupancy(state.occupancy, -1, nowUs);
-  state.arrivalsInsideUs -= arrivedUs;
-  const { progress, options, occupancy } = state;
-  if (progress !== undefined && options.start !== undefined && occupancy.present === 0) progress.isOff = true;
+  state.arrivalsInsideUs = (state.arrivalsInsideUs - arrivedUs) | 0;
+  if (state.options.start !== undefined && state.occupancy.present === 0) state.isOff = true;
 }

@@ -16,14 +16,15 @@ import { describeService } from "./describe.ts";
 import { littlesLaw } from "./littles-law.ts";
 import { measureService, serviceMeasures } from "./measures.ts";
 import type { ServiceOptions } from "./options.ts";
-import { pause, takeDone } from "./progress.ts";
+import { takeDone } from "./progress.ts";
 import { onServiceChange, SERVICE_CHANGES } from "./change.ts";
 import { onCallEnded, onCancel, onPatience, onRequest, onWorkDone } from "./requests.ts";
 import { createService, type ServiceState } from "./state.ts";
+import { beginWork, onPause } from "./work.ts";
 
 /**
  * A service: requests take a slot or wait for one, are worked on, and may need calls to other systems before they are answered. It
- * keeps no data: an answer has the value that the last call gave.
+ * keeps no data: a response has the value of the last call that reached a system with state.
  *
  * It goes on working when a caller has left, unless it is told: what callers do not wait for any more is work all the same, and
  * repeated requests are further work. Without that no retry storm outlives its cause.
@@ -37,7 +38,7 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
   init: (options, ctx) => createService(options, ctx),
   onRestart(_durable, ctx, options) {
     const state = createService(options, ctx);
-    if (state.progress !== undefined) state.progress.startedUs = ctx.workTime();
+    state.startedUs = ctx.workTime();
     return state;
   },
 
@@ -58,7 +59,7 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
     if (name === "work") onWorkDone(state, key, ctx);
     else if (name === "patience") onPatience(state, key, ctx);
     else if (name === "progress") onProgress(state, ctx);
-    else if (name === "pause") pause(state.progress!, state.options, ctx);
+    else if (name === "pause") onPause(state, ctx);
     else {
       const answered = onDownstreamTimer(state.downstream, name, key, ctx);
       if (answered !== undefined) onCallEnded(state, answered, ctx);
@@ -78,7 +79,7 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
   onReseed(state, ctx) {
     if (state.options.work.kind !== "exponential") return;
     for (const place of state.jobs.at.keys())
-      if (ctx.cancelTimer("work", place)) ctx.setTimer("work", ctx.drawUs(state.options.work), place);
+      if (ctx.cancelTimer("work", place)) beginWork(state, place, state.jobs.at[place]!, ctx);
   },
   describe: describeService,
   measures: serviceMeasures,

@@ -20,19 +20,25 @@ export interface ServiceState {
   readonly places: Map<number, number>;
   /** By session. */
   readonly taken: Map<number, Taken>;
-  readonly queue: WaitingQueue;
-  /** Slots in use, 0 ≤ present ≤ slots, over time. */
+  queue: WaitingQueue;
+  /** Slots in use, 0 ≤ present ≤ capacity, over time. */
   readonly inUse: Occupancy;
-  /** Slots that there are, over time. */
+  /** Slots that there are, over time. After a reduction, a busy slot remains until its request is done. */
   readonly capacity: Occupancy;
-  /** Given where requests in work have no processor each, or not always. */
-  readonly progress: Progress | undefined;
+  /** Set once requests in service can affect each other's speed. Until then, each has its own `work` timer. */
+  progress: Progress | undefined;
+  /** When the process started, on the work clock, µs; −Infinity if it is warm from the beginning. */
+  startedUs: number;
+  /** Scaled to zero: the next request starts it. */
+  isOff: boolean;
   readonly limiter: RateLimiter;
   /** Given where the options say so. */
   readonly codel: Codel | undefined;
-  readonly room: RoomNow | undefined;
-  /** By the calls' `index`. */
+  room: RoomNow | undefined;
+  /** One for each combination of system and policy. */
   readonly downstream: readonly Downstream[];
+  /** The index in `downstream`, by the `index` of a call. */
+  readonly callerOf: readonly number[];
   /** Requests so far, whatever became of them; those that were repeated among them. */
   arrived: number;
   repeated: number;
@@ -48,15 +54,19 @@ export interface ServiceState {
   served: number;
   /** Requests that found no free slot. */
   waited: number;
-  /** Times on this node's clock, µs: from arrival to departure, and to the begin of work. */
+  /** Durations, µs: from arrival to departure, and to the begin of work. */
   readonly sojourn: Histogram;
   readonly wait: Histogram;
   readonly occupancy: Occupancy;
-  /** Sum of the arrival times of all who are inside, µs. */
+  /** Sum of the arrival times of all who are inside, µs, modulo 2^32: the full sum can exceed 2^53. */
   arrivalsInsideUs: number;
 }
 
 export function createService(options: ServiceOptions, ctx: Context): ServiceState {
+  if (options.pauses !== undefined) ctx.setTimer("pause", ctx.drawUs(options.pauses.every));
+  const calls = options.calls.flat();
+  const names = calls.map(({ to, policy = options.policy }) => JSON.stringify([to, policy]));
+  const distinct = Array.from(new Set(names));
   return {
     options,
     jobs: createPlaces(),
@@ -66,10 +76,15 @@ export function createService(options: ServiceOptions, ctx: Context): ServiceSta
     inUse: createOccupancy(ctx.monotonicTime()),
     capacity: { ...createOccupancy(ctx.monotonicTime()), present: options.slots },
     progress: hasSharedWork(options) ? createProgress(options, ctx) : undefined,
+    startedUs: -Infinity,
+    isOff: options.start !== undefined,
     limiter: new Map(),
     codel: options.shed?.by === "codel" ? createCodel() : undefined,
     room: typeof options.room === "object" ? createRoom(options.room) : undefined,
-    downstream: options.calls.flat().map((one) => createDownstream(one, options.policy, ctx)),
+    downstream: distinct.map((name, index) =>
+      createDownstream({ ...calls[names.indexOf(name)]!, index }, options.policy, ctx),
+    ),
+    callerOf: names.map((name) => distinct.indexOf(name)),
     arrived: 0,
     repeated: 0,
     refused: 0,

@@ -96,6 +96,18 @@ export function waitingPlaces({ lanes }: WaitingQueue, jobs: Jobs): readonly num
   return lanes.flatMap(({ places, head }) => places.slice(head)).filter((place) => !jobs.at[place]!.hasLeft);
 }
 
+/** Returns a queue with the same requests, in lanes for another order. */
+export function reorderQueue(queue: WaitingQueue, order: QueueOrder, jobs: Jobs): WaitingQueue {
+  const reordered = createQueue(queue.weights);
+  const all = queue.lanes.flatMap(({ places, head }) => places.slice(head));
+  for (const place of all.sort((a, b) => jobs.at[a]!.arrivedUs - jobs.at[b]!.arrivedUs)) {
+    if (jobs.at[place]!.hasLeft) takeOut(jobs, place);
+    else joinQueue(reordered, order, jobs, place);
+  }
+  reordered.emptyUs = queue.emptyUs;
+  return reordered;
+}
+
 function takeTurn(queue: WaitingQueue, index: number): void {
   const lane = queue.lanes[index]!;
   if (!lane.hasTurn) enqueue(queue.turns, index);

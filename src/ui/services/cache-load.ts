@@ -68,7 +68,7 @@ export function cacheFacts(now: CacheLoad): readonly Fact[] {
   const rate = (value: number): string => `${countText(value)}/s`;
   return [
     { label: "entries", value: entries, isLong: true },
-    { label: "hits", value: rate(now.hits) },
+    { label: "hits", value: rate(now.hits + now.stale) },
     { label: "misses", value: rate(now.misses) },
     { label: "stale", value: rate(now.stale) },
     { label: "evicted", value: rate(now.evicted) },

@@ -6,14 +6,14 @@ import { open } from "../open.ts";
 const PARTS = Object.keys(TIME_PART);
 
 /** Parts of the mean latency in ms, those of nothing left out. They add up, whether the run keeps its history or only counts. */
-function partsOf(services: string, clients: string, more = ""): Record<string, number> {
+function partsOf(services: string, clients: string, more = "", f = "read"): Record<string, number> {
   const metricsOf = (record: string): Readonly<Record<string, number | null>> => {
     const run = createRun(
       open(`lightcone: 1
 title: Parts of a latency
 network: { latency: 5ms }
 services: { ${services} }
-clients: { people: { calls: front, mix: { read: 100 }, ${clients} } }
+clients: { people: { calls: front, mix: { ${f}: 100 }, ${clients} } }
 metrics: [latency mean, ${PARTS.map((part) => `latency ${part}`).join(", ")}]
 run: { until: 10s, record: ${record} }
 ${more}`),
@@ -38,6 +38,23 @@ describe("the parts of the mean latency are exact where every time is given:", (
   it("calls one after the other all count", () => {
     const services = "front: { work: 10ms, calls: [a, b] }, a: { work: 20ms }, b: { work: 30ms }";
     expect(partsOf(services, SELDOM)).toEqual({ work: 60, network: 30 });
+  });
+
+  it.each([
+    ["a miss", "read", "ttl: 1ms", { work: 30, network: 20 }],
+    ["a write", "write", "writes: update", { work: 30, network: 20 }],
+    ["a write-behind", "write", "writes: behind", { work: 20, network: 10 }],
+  ])("a cache's own work counts as work on %s", (_, f, options, parts) => {
+    const services = `front: { program: cache, work: 20ms, ${options}, calls: a }, a: { work: 10ms }`;
+    expect(partsOf(services, SELDOM, "", f)).toEqual(parts);
+  });
+
+  it("a miss that joins a refresh waits for the rest of it", () => {
+    // Reads come every 500 ms and a fetch takes 760 ms; a refresh is still running when the entry expires.
+    const cache = "program: cache, ttl: 600ms, refresh: 10%, singleFlight: true, calls: a, policy: {}";
+    const { network } = partsOf(`front: { ${cache} }, a: { work: 750ms }`, SELDOM);
+    // Only the first read makes a call of its own; 19 reads complete.
+    expect(network).toBeCloseTo(10 + 10 / 19, 6);
   });
 
   it("of calls side by side the last one counts", () => {

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { createRun } from "../../../src/scenario/index.ts";
 import { open } from "../../scenario/open.ts";
-import { answersOf, runOf } from "../answers-of.ts";
+import { answersOf, metricsOf, runOf } from "../answers-of.ts";
 import { problemsOf } from "../problems-of.ts";
 import { tries } from "../../thorough.ts";
 
@@ -159,4 +159,14 @@ it("settings without effect are refused, with what they need", () => {
     "4:42 renews has no effect without `ttl`: no entry ever ends",
   );
   expect(problemsOf("s: { program: cache, calls: u }\nt: {}")).toContain('4:31 unknown system "u" (s?)');
+});
+
+it("counts stale responses as cache hits", () => {
+  const services = "s: { program: cache, calls: t, ttl: 500ms, stale: 1h }\nt: { work: 10ms }";
+  const found = metricsOf(
+    ["cache hits", "cache misses", "hit-ratio"],
+    services,
+    people([1000, "read: x"], [2000, "read: x"], [3000, "read: x"], [4000, "read: x"]),
+  );
+  expect(found).toEqual([3, 1, 0.75]);
 });

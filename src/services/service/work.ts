@@ -1,0 +1,61 @@
+// A request's own service time: a `work` timer while requests are independent, and `Progress` once they are not.
+import type { Context } from "../../cluster/index.ts";
+import { tenantOf, weightOf } from "../tenant.ts";
+import type { Job } from "./jobs.ts";
+import { addWork, cancelWork, createProgress, stallUntil, type Progress } from "./progress.ts";
+import type { ServiceState } from "./state.ts";
+
+/** Draws the service time of a request that has got a slot, and starts it. */
+export function beginWork(state: ServiceState, place: number, job: Job, ctx: Context): void {
+  const { options, progress } = state;
+  if (state.isOff) {
+    state.isOff = false;
+    stallUntil(progress!, options, ctx.workTime() + ctx.drawUs(options.start!), ctx);
+    state.startedUs = progress!.stalledUntilUs;
+  }
+  const workUs = ctx.drawUs(options.work) / warmth(state, ctx);
+  if (progress !== undefined) {
+    addWork(progress, options, place, weightOfJob(state, job), workUs, ctx);
+    return;
+  }
+  if (options.cores !== undefined || options.pauses !== undefined) job.workEndUs = ctx.workTime() + workUs;
+  ctx.setTimer("work", workUs, place);
+}
+
+/** Abandons the work on a request that is in service. */
+export function stopWork({ progress, options }: ServiceState, place: number, ctx: Context): void {
+  if (progress === undefined) ctx.cancelTimer("work", place);
+  else cancelWork(progress, options, place, ctx);
+}
+
+/** Another of the service's `pauses` begins; one that is in progress becomes longer. */
+export function onPause(state: ServiceState, ctx: Context): void {
+  const { every, for: length } = state.options.pauses!;
+  const progress = shareCpus(state, ctx);
+  const untilUs = Math.max(progress.stalledUntilUs, ctx.workTime()) + ctx.drawUs(length);
+  ctx.setTimer("pause", Math.max(1, ctx.drawUs(every)));
+  stallUntil(progress, state.options, untilUs, ctx);
+}
+
+/** Returns the service's `Progress`. The first call creates it, and moves the requests in service from their timers into it. */
+export function shareCpus(state: ServiceState, ctx: Context): Progress {
+  if (state.progress !== undefined) return state.progress;
+  const progress = createProgress(state.options, ctx);
+  state.progress = progress;
+  state.jobs.at.forEach((job, place) => {
+    if (job === undefined || !ctx.cancelTimer("work", place)) return;
+    addWork(progress, state.options, place, weightOfJob(state, job), job.workEndUs - ctx.workTime(), ctx);
+  });
+  return progress;
+}
+
+function weightOfJob({ options }: ServiceState, { client, request }: Job): number {
+  return weightOf(options.weights, tenantOf(client, request));
+}
+
+/** The speed of a request that begins now, as a fraction of a warm process's. */
+function warmth({ startedUs, options: { warmUp } }: ServiceState, ctx: Context): number {
+  if (warmUp === undefined || startedUs === -Infinity) return 1;
+  const { from, for: lengthUs } = warmUp;
+  return Math.min(1, from + ((1 - from) * Math.max(0, ctx.workTime() - startedUs)) / lengthUs);
+}

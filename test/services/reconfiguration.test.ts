@@ -1,0 +1,157 @@
+import { describe, expect, it } from "vitest";
+import { valuesOf } from "../../src/base/index.ts";
+import { parseScenario } from "../../src/scenario/index.ts";
+import { answersOf, metricsOf, runOf } from "./answers-of.ts";
+
+const change = (who: string, to: string, at = "1500ms"): string =>
+  `faults: [{ at: ${at}, change: ${who}, to: { ${to} } }]`;
+
+/** Reads of the keys a, b, … at 1 s, 1.01 s, …, all by one client. */
+function burst(keys: string, policy = "{}"): string {
+  const steps = Array.from(keys, (key, index) => `{ at: ${1000 + index * 10}ms, client: c, read: ${key} }`);
+  return `p: { calls: s, nodes: [c], policy: ${policy}, script: [${steps.join(", ")}] }`;
+}
+
+describe("a new queue discipline orders the requests that are already queued", () => {
+  const ORDERS = { fifo: "abcde", lifo: "aedcb", priority: "adebc", fair: "abdce" };
+  const clients = `p: { calls: s, nodes: [c], priority: 7, policy: {}, script: [{ at: 1s, client: c, read: a }, { at: 1010ms, client: c, read: b }, { at: 1020ms, client: c, read: c }] }
+q: { calls: s, nodes: [d], priority: 2, policy: {}, script: [{ at: 1030ms, client: d, read: d }, { at: 1040ms, client: d, read: e }] }`;
+
+  it.each(Object.keys(ORDERS).flatMap((from) => Object.entries(ORDERS).map((to) => [from, ...to])))(
+    "from %s to %s",
+    (from, to, order) => {
+      const answers = answersOf(`s: { work: 1s, queue: ${from} }`, clients, change("s", `queue: ${to}`));
+      expect(answers).toEqual(Array.from(order, (key, index) => [key, 2000 + index * 1000]));
+    },
+  );
+});
+
+it("fewer slots never make the utilization exceed 1", () => {
+  const names = ["utilization from 1500ms to 2s", "utilization from 1500ms to 4s"];
+  expect(metricsOf(names, "s: { slots: 4, work: 1s }", burst("abcdef"), change("s", "slots: 1"))).toEqual([
+    1, 1,
+  ]);
+});
+
+it("more slots than cores make requests in service share the cores", () => {
+  // `a` has 500 ms left when `b` starts, and both run at half speed until `a` is done.
+  expect(answersOf("s: { cores: 1, work: 1s }", burst("ab"), change("s", "slots: 2"))).toEqual([
+    ["a", 2500],
+    ["b", 3000],
+  ]);
+});
+
+it("a paused service applies a change when it resumes", () => {
+  const faults = "faults: [{ at: 1100ms, pause: s, for: 1s }, { at: 2s, change: s, to: { slots: 2 } }]";
+  expect(answersOf("s: { work: 1s, patience: 500ms }", burst("ab"), faults)).toEqual([
+    ["a", 3000],
+    ["b", 3100],
+  ]);
+});
+
+it.each([
+  "s: { work: 0, limit: 1000/s }",
+  "s: { work: 0 }",
+  "s: { program: balancer, calls: t, limit: 1000/s }\nt: { work: 0 }",
+])("a new rate limit applies in %s", (entry) => {
+  const clients = "p: { calls: s, rate: 100/s, arrivals: constant, mix: { read: 1 }, policy: {} }";
+  const names = ["requests throttled to 1s", "requests throttled from 2s"];
+  const found = metricsOf(names, entry, clients, change("s", "limit: 10/s"), "4s");
+  expect(found).toEqual([0, 180]);
+});
+
+it("each system takes only its own settings from a change of several", () => {
+  const services = "s: { program: cache, calls: t }\nt: { work: 1s }";
+  expect(answersOf(services, burst("ab"), change("all", "slots: 2, work: 200ms", "0s"))).toEqual([
+    ["a", 1400],
+    ["b", 1410],
+  ]);
+});
+
+it.each([
+  ["timeout: 1s", '"timeout" cannot be changed while a system runs'],
+  ["cores: 2", '"cores" cannot be changed while a system runs'],
+  ["slots: 2", '"slots" cannot be changed in s while it runs'],
+])("a change of a balancer to { %s } is rejected with the true reason", (to, problem) => {
+  const parsed = parseScenario(
+    `lightcone: 1
+title: A change
+services: { s: { program: balancer, calls: t }, t: {} }
+clients: { p: { calls: s, rate: 1/s } }
+${change("s", to)}
+run: { until: 2s }`,
+    "change.yaml",
+  );
+  expect(parsed.ok ? [] : parsed.error.map((error) => error.problem)).toEqual([problem]);
+});
+
+describe("a new policy", () => {
+  const bulkhead = (calls: number, order = ""): string => `{ room: { calls: ${calls}, queue: 9 }${order} }`;
+  const OUTSIDE = ", order: [room, retry]";
+
+  describe.each([bulkhead(1), bulkhead(1, OUTSIDE)])("after %s", (before) => {
+    it.each([
+      ["{}", [2000, 2500, 2500, 2500]],
+      [bulkhead(1), [2000, 3000, 4000, 5000]],
+      [bulkhead(1, OUTSIDE), [2000, 3000, 4000, 5000]],
+      [bulkhead(2), [2000, 2500, 3000, 3500]],
+      [bulkhead(2, OUTSIDE), [2000, 2500, 3000, 3500]],
+    ])("admits queued calls in order: %s", (after, times) => {
+      const answers = answersOf(
+        "s: { slots: 9, work: 1s }",
+        burst("abcd", before),
+        change("p", `policy: ${after}`),
+      );
+      expect(answers).toEqual(times.map((ms, index) => ["abcd"[index], ms]));
+    });
+  });
+
+  it("counts calls in flight toward a new bulkhead", () => {
+    const faults = change("p", "policy: { room: 2 }", "1015ms");
+    expect(answersOf("s: { slots: 9, work: 1s }", burst("abc"), faults)[0]).toEqual(["c", 1020, "no-room"]);
+  });
+
+  it("sends no hedges if it has none", () => {
+    const clients = burst("a", "{ hedge: { after: 700ms } }");
+    expect(
+      metricsOf(["attempts", "operations ok"], "s: { work: 1s }", clients, change("p", "policy: {}")),
+    ).toEqual([1, 1]);
+  });
+
+  const POLICIES = [
+    "timeout: 150ms, retry: { attempts: 3 }, budget: {}",
+    "hedge: { after: 20ms, attempts: 3 }, room: { calls: 4, queue: 50, wait: 300ms }",
+    "room: { calls: 2, queue: 50 }, timeout: 90ms, retry: { attempts: 2 }, order: [room, retry]",
+    "timeout: 60ms, breaker: { opens: 2, openFor: 100ms }, room: { calls: 3, queue: 9 }, order: [breaker, retry]",
+    "limit: 40/s, throttle: {}, deadline: 200ms, cancels: true",
+  ];
+
+  it.each(POLICIES)("under load ends every call and frees the bulkhead, after { %s }", (before) => {
+    for (const after of POLICIES) {
+      const clients = `p: { calls: s, nodes: 1, rate: 100/s, until: 1s, mix: { read: 1 }, policy: { ${before} } }`;
+      const faults = change("p", `policy: { ${after} }`, "600ms");
+      const { cluster } = runOf(
+        "s: { replicas: 2, work: exponential(30ms), cancels: true }",
+        clients,
+        faults,
+        "20s",
+      );
+      const history = valuesOf(cluster.history);
+      expect(history.filter(({ type }) => type === "invoke").length * 2, after).toBe(history.length);
+      expect(cluster.nodes[2]!.state, after).toMatchObject({ layers: { inside: 0, waiting: 0 } });
+    }
+  });
+});
+
+it.each(["cores: 2", "warmUp: { for: 1s }", "pauses: { every: 1h, for: 1s }"])(
+  "{ %s } changes nothing where it never applies",
+  (option) => {
+    const historyOf = (options: string) => {
+      const clients =
+        "p: { calls: s, rate: 250/s, arrivals: constant, policy: { timeout: 25ms, cancels: true } }";
+      const services = `s: { slots: 2, room: 6, work: 12ms, cancels: true, ${options} }`;
+      return valuesOf(runOf(services, clients, "", "2s").cluster.history);
+    };
+    expect(historyOf(option)).toEqual(historyOf(""));
+  },
+);

@@ -1,0 +1,144 @@
+import { describe, expect, it, vi } from "vitest";
+import { Cluster, type ClientReply } from "../../../src/cluster/index.ts";
+import { answersOf, metricsOf, outcomesOf, runOf, script } from "../answers-of.ts";
+
+const DB = "db: { program: single-node, nodes: 1 }";
+
+describe.each([
+  "[db, { to: mail, only: writes }]",
+  "[db, { to: mail, share: 0% }]",
+  "[db, mail]",
+  "[mail, db]",
+  "[[db, mail]]",
+  "[[mail, db]]",
+  "[db, front]",
+])("a service with the calls %s", (calls) => {
+  const services = `s: { work: 1ms, calls: ${calls} }\n${DB}\nmail: { work: 100ms }\nfront: { program: balancer, calls: mail }`;
+
+  it("behaves like the store behind it", () => {
+    const operations = ["read: x", "write: [x, 1]", "read: x", "cas: [x, 5, 6]", "cas: [x, 1, 2]", "read: x"];
+    expect(outcomesOf(services, script(operations))).toEqual([
+      "ok null",
+      "ok 1",
+      "ok 1",
+      "fail [5,6]",
+      "ok [1,2]",
+      "ok 2",
+    ]);
+  });
+});
+
+it("makes no further calls after a failed cas", () => {
+  const services = `s: { work: 1ms, calls: [db, mail] }\n${DB}\nmail: { work: 1ms }`;
+  expect(metricsOf(["requests of mail"], services, script(["cas: [x, 5, 6]"]))).toEqual([0]);
+});
+
+it("returns the value of the last parallel call in the list, not of the slowest one", () => {
+  const services = `s: { work: 0, calls: [[slow, db]] }\nslow: { work: 100ms, calls: other }\n${DB}\nother: { program: single-node, nodes: 1 }`;
+  const writer = "w: { calls: db, nodes: [d], script: [{ at: 0s, client: d, write: [x, 1] }] }";
+  expect(outcomesOf(services, `${script(["read: x"])}\n${writer}`)).toEqual(["ok 1", "ok 1"]);
+});
+
+describe("a write is indeterminate", () => {
+  it.each([
+    ["[db, mail]", "info 2"],
+    ["[[db, mail]]", "info 2"],
+    ["[mail, db]", "fail 2"],
+  ])("if a call is rejected after another one may have had an effect: %s", (calls, outcome) => {
+    const services = `s: { work: 1ms, calls: ${calls}, policy: {} }\n${DB}\nmail: { work: 1ms, limit: 1/min }`;
+    expect(outcomesOf(services, script(["write: [x, 1]", "write: [x, 2]", "read: x"]))).toEqual([
+      "ok 1",
+      outcome,
+      "fail null",
+    ]);
+  });
+
+  it("if one store applies a cas and another one does not", () => {
+    const services = `s: { work: 0, calls: [db, other] }\n${DB}\nother: { program: single-node, nodes: 1 }`;
+    const writer = "w: { calls: db, nodes: [d], script: [{ at: 0s, client: d, write: [x, 1] }] }";
+    expect(outcomesOf(services, `${script(["cas: [x, 1, 2]"])}\n${writer}`)).toEqual(["ok 1", "info [1,2]"]);
+  });
+
+  it.each([
+    ["a client with a policy", "", "policy: { timeout: 300ms, retry: { attempts: 2, wait: 1ms } }"],
+    ["a client without one", "", "timeout: 300ms"],
+    ["a balancer", "s: { program: balancer, calls: app, timeout: 300ms, retries: 1 }", "policy: {}"],
+  ])("if %s retries a cas that then fails because of its own first attempt", (_, front, settings) => {
+    // The first attempt of the cas reaches the store at once, and then spends 2 s in `mail`.
+    const app = `${front === "" ? "s" : "app"}: { work: 0, slots: 9, calls: [db, mail], policy: {} }`;
+    const services = `${front}\n${app}\n${DB}\nmail: { work: 2s }`;
+    const writer = "w: { calls: db, nodes: [d], script: [{ at: 0s, client: d, write: [x, 1] }] }";
+    expect(outcomesOf(services, `${script(["cas: [x, 1, 2]"], settings)}\n${writer}`)).toEqual([
+      "ok 1",
+      "info [1,2]",
+    ]);
+  });
+});
+
+/** Outcome and error of each response that `s` sends. The caller has left by then, so its history does not show them. */
+function responsesOf(services: string, clients: string): string[] {
+  const respond = vi.spyOn(Cluster.prototype, "send");
+  runOf(services, clients);
+  const sent = respond.mock.calls.filter(([from, , { kind }]) => from === 0 && kind === "Response");
+  respond.mockRestore();
+  return sent
+    .map(([, , message]) => message as ClientReply)
+    .map(({ outcome, error }) => `${outcome} ${error}`);
+}
+
+describe("a propagated deadline", () => {
+  const policy = "policy: { deadline: 500ms, propagates: true }";
+
+  it.each([
+    ["[db, slow, db]", "info"],
+    ["[{ to: slow, only: reads }, db]", "fail"],
+  ])("that expires before a call of %s makes a write %s", (calls, outcome) => {
+    const work = outcome === "fail" ? "600ms" : "0";
+    const services = `s: { work: ${work}, calls: ${calls}, policy: {} }\n${DB}\nslow: { work: 600ms }`;
+    expect(responsesOf(services, script(["write: [x, 1]"], policy))).toEqual([`${outcome} too-late`]);
+  });
+
+  it("is reduced by the time that a request spends in a balancer", () => {
+    const services = (work: string): string =>
+      `s: { program: balancer, work: 300ms, calls: app }\napp: { work: ${work}, calls: db }\ndb: { work: 0 }`;
+    const reached = (work: string) =>
+      metricsOf(["requests of db"], services(work), script(["read: x"], policy));
+    expect([reached("199ms"), reached("200ms")]).toEqual([[1], [0]]);
+  });
+});
+
+it("shares one bulkhead among the calls to the same system", () => {
+  const concurrency = (calls: string): number => {
+    const services = `s: { slots: 50, work: 0, calls: ${calls}, policy: { room: { calls: 2, queue: 99 } } }\ndb: { slots: 99, work: 50ms }`;
+    const clients = "p: { calls: s, nodes: 20, think: 0, mix: { read: 1 }, policy: {} }";
+    return metricsOf(["inside mean of db from 1s"], services, clients, "", "3s")[0]!;
+  };
+  expect(concurrency("[db, db]")).toBe(2);
+  expect(concurrency("[[db, { to: db, policy: { room: { calls: 2, queue: 99 } } }]]")).toBe(2);
+  expect(concurrency("[[db, { to: db, policy: { room: { calls: 3, queue: 99 } } }]]")).toBeCloseTo(4, 1);
+});
+
+describe.each([
+  "",
+  "slots: 2, cores: 1,",
+  "warmUp: { for: 1s },",
+  "start: 0,",
+  "pauses: { every: 100ms, for: 0 },",
+])("cancellation with { %s }", (options) => {
+  it("removes requests that are queued or in service", () => {
+    const steps = [1000, 1010, 1020].map((ms) => `{ at: ${ms}ms, client: c, read: a }`).join(", ");
+    const clients = `p: { calls: s, nodes: [c], policy: { timeout: 100ms, cancels: true }, script: [${steps}] }
+q: { calls: s, nodes: [d], policy: {}, script: [{ at: 1200ms, client: d, read: b }] }`;
+    expect(answersOf(`s: { ${options} work: 1s, cancels: true }`, clients).at(-1)).toEqual(["b", 2200]);
+  });
+});
+
+it("gives the CPU time of a canceled request to the others", () => {
+  const clients = `${script(["read: a"], "policy: { timeout: 400ms, cancels: true }")}
+q: { calls: s, nodes: [d], policy: {}, script: [{ at: 1s, client: d, read: b }] }`;
+  // 400 ms at half speed, and the remaining 800 ms at full speed.
+  expect(answersOf("s: { slots: 2, cores: 1, work: 1s, cancels: true }", clients).at(-1)).toEqual([
+    "b",
+    2200,
+  ]);
+});
