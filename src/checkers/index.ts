@@ -6,7 +6,14 @@ export { describeOperation, describeValue } from "./describe.ts";
 export { judgeNothing } from "./evidence.ts";
 export { fitHistory } from "./fit-history.ts";
 export * from "./consistency-levels.ts";
-export { initialOf, initialUnder, startWith, suggestInitial, type Initial } from "./initial-value.ts";
+export {
+  initialOf,
+  initialUnder,
+  parseInitial,
+  startWith,
+  suggestInitial,
+  type Initial,
+} from "./initial-value.ts";
 export { LEVEL_NAMES } from "./level-names.ts";
 export * from "./level-result.ts";
 export { createLevelJudge, type LevelJudge } from "./level-judge.ts";

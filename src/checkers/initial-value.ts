@@ -2,6 +2,7 @@ import { err, ok, unknownName, type InputError, type Result } from "../base/inde
 import {
   keyText,
   microOperationsOf,
+  readJson,
   TRANSACTION,
   valueText,
   type Operation,
@@ -22,53 +23,110 @@ export function modelUnder(model: AnyModel, key: string | undefined): AnyModel {
 }
 
 /** The model over objects that hold this at first; an input error for a model whose objects always begin empty. */
-export function startWith(
-  model: AnyModel,
-  initial: Initial,
-  place = { file: "--initial", line: 0, column: 0 },
-): Result<AnyModel, InputError> {
+export function startWith(model: AnyModel, initial: Initial, place = FLAG): Result<AnyModel, InputError> {
   if (model.startingWith === undefined) {
     const problem = `the model ${model.name} always begins empty: it takes no initial value`;
     return err({ ...place, problem });
   }
   if (typeof initial !== "function") return ok(model.startingWith(initial));
+  return ok(modelByKey((key) => model.startingWith!(initial(key))));
+}
+
+function modelByKey(create: (key: string | undefined) => AnyModel): AnyModel {
   const known = new Map<string | undefined, AnyModel>();
   const under = (key: string | undefined): AnyModel => {
-    const one = known.get(key) ?? model.startingWith!(initial(key));
+    const one = known.get(key) ?? create(key);
     known.set(key, one);
     return one;
   };
-  return ok({ ...under(undefined), under });
+  const model = { ...under(undefined), under };
+  if (model.blame !== undefined)
+    model.blame = (operation, all) => under(operation.key).blame!(operation, all);
+  if (model.learn !== undefined)
+    model.learn = (all) => modelByKey((key) => under(key).learn!(all.filter((one) => one.key === key)));
+  return model;
 }
 
 /** Stands for all keys that are not named. */
 const OTHERS = "*";
+const FLAG = { file: "--initial", line: 0, column: 0 };
 
 /**
- * What a given value means for this history. An object whose names are keys of the history gives each of them its own value, and the
- * others that of `*`, or nothing; it may also be meant for all, where no name is a key.
+ * Parses an initial value as users type it: JSON (`0`, `"0"`, `[1,2]`), pairs (`x=1,y=2`, with `*` for all other keys), or
+ * plain text. Returns an error for text that begins like JSON and is not.
  */
-export function initialOf(value: Value, operations: readonly Operation[]): Result<Initial, InputError> {
-  if (typeof value !== "object" || value === null || Array.isArray(value)) return ok(value);
+export function parseInitial(text: string): Result<Value, InputError> {
+  const plainValue = (part: string): Value => {
+    const json = readJson(part, FLAG.file);
+    return json.ok ? json.value : part;
+  };
+  if (/^\s*[{["]/.test(text)) return readJson(text, FLAG.file);
+  if (!text.includes("=")) return ok(plainValue(text));
+  // A comma separates two pairs only if a name and `=` follow, so a value may be a list.
+  const pairs = text.split(/,(?=[^,="[\]{}]+=)/).map((pair) => /^\s*([^\s,=]+)\s*=\s*(.*?)\s*$/.exec(pair));
+  if (pairs.includes(null))
+    return err({
+      ...FLAG,
+      problem: "expected key=value pairs",
+      found: text,
+      accepted: ["x=1,y=2", '"text with ="'],
+    });
+  return ok({
+    [OTHERS]: null,
+    ...Object.fromEntries(pairs.map((pair) => [pair![1]!, plainValue(pair![2]!)])),
+  });
+}
+
+/**
+ * Resolves a given initial value against a history. An object whose names are keys of the history, or parts of the model's
+ * object, gives each its own value, and the others that of `*` or null. Any other value applies to every object. Returns an
+ * error for a name that the history does not have, and for a value that the model cannot hold.
+ */
+export function initialOf(
+  value: Value,
+  operations: readonly Operation[],
+  model: AnyModel,
+): Result<Initial, InputError> {
+  const checked = (initial: Initial, values: readonly Value[]): Result<Initial, InputError> => {
+    for (const one of values) {
+      const accepted = model.rejectInitial?.(one);
+      const problem = `${valueText(one)} is not an initial value for the model ${model.name}`;
+      if (accepted !== undefined) return err({ ...FLAG, problem, found: valueText(one), accepted });
+    }
+    return ok(initial);
+  };
+  if (typeof value !== "object" || value === null || Array.isArray(value)) return checked(value, [value]);
   const { [OTHERS]: others, ...named } = value as { readonly [name: string]: Value };
-  const keys = new Set(operations.flatMap(keysOf));
-  const names = Object.keys(named);
-  const isNamed = (name: string): boolean => keys.has(name) || keys.has(`:${name}`);
-  if (keys.size === 0 || (others === undefined && !names.some(isNamed)))
-    return ok(others === undefined ? value : named);
-  const stranger = names.find((name) => !isNamed(name));
-  if (stranger === undefined)
-    return ok((key = "") => named[key] ?? named[key.replace(/^:/, "")] ?? others ?? null);
-  return err(
-    unknownName({ file: "--initial", line: 0, column: 0 }, "key", stranger, [...keys].slice(0, MOST_KEYS)),
-  );
+  const given = new Map(Object.entries(named));
+  const names = [...given.keys()];
+  const isIn = (all: ReadonlySet<string>, name: string): boolean => all.has(name) || all.has(`:${name}`);
+  const objects = new Set(operations.flatMap((operation) => keysOf(operation, model)));
+  const isByObject = names.some((name) => isIn(objects, name));
+  const isByPart = model.partsOf !== undefined && !isByObject;
+  if (!isByObject && !isByPart && others === undefined) return checked(value, [value]);
+  const keys = isByPart ? new Set(operations.flatMap((operation) => model.partsOf!(operation))) : objects;
+  const stranger = names.find((name) => !isIn(keys, name));
+  if (stranger !== undefined && keys.size === 0)
+    return err({
+      ...FLAG,
+      problem: `the history has no keys, so "${stranger}" cannot have a value of its own`,
+    });
+  if (stranger !== undefined) return err(unknownName(FLAG, "key", stranger, [...keys].slice(0, MOST_KEYS)));
+  const valueOf = (key = ""): Value => {
+    const name = [key, key.replace(/^:/, "")].find((one) => given.has(one));
+    return name === undefined ? (others ?? null) : given.get(name)!;
+  };
+  if (!isByPart) return checked(valueOf, Object.values(value));
+  const parts = Object.fromEntries([...keys].map((key) => [key, valueOf(key)]));
+  return checked(parts, [parts]);
 }
 
 /** Keys that an error lists at most. */
 const MOST_KEYS = 20;
 
-function keysOf({ f, key, input }: Operation): readonly string[] {
-  if (f === TRANSACTION) return (microOperationsOf(input) ?? []).map(([, name]) => keyText(name));
+function keysOf({ f, key, input }: Operation, model: AnyModel): readonly string[] {
+  if (f === TRANSACTION && model.partsOf === undefined)
+    return (microOperationsOf(input) ?? []).map(([, name]) => keyText(name));
   return key === undefined ? [] : [key];
 }
 

@@ -23,8 +23,8 @@ export function findLevels(
   const levels = family === undefined ? [...OBJECT_LEVELS, ...TRANSACTION_LEVELS] : levelsOf(family);
   const accepted = Array.from(new Set(levels.map(({ name }) => name)));
   const wanted = Array.from(new Set((list ?? "all").split(",").map((name) => name.trim())));
-  if (wanted.includes("all")) return ok(accepted);
-  const unknown = wanted.filter((name) => !accepted.includes(name));
-  if (unknown.length === 0) return ok(accepted.filter((name) => wanted.includes(name)));
+  const unknown = wanted.filter((name) => name !== "all" && !accepted.includes(name));
+  if (unknown.length === 0)
+    return ok(accepted.filter((name) => wanted.includes("all") || wanted.includes(name)));
   return err(unknown.map((name) => unknownName(place, "level", name, [...accepted, "all"])));
 }

@@ -27,6 +27,13 @@ export interface Model<State> {
   readonly init: State;
   /** The same model over objects that hold `value` at first. Left out where an object always begins empty. */
   startingWith?(value: Value): Model<State>;
+  /** Returns the accepted forms if `value` cannot be an initial value. Default: every value can. */
+  rejectInitial?(value: Value): readonly string[] | undefined;
+  /**
+   * The names that an operation mentions, for an object with named parts such as registers or accounts. `startingWith`
+   * then also takes an object with a value for each name.
+   */
+  partsOf?(operation: Operation): readonly string[];
   /** The model of the object under one key, where not all hold the same at first. Left out: this one is that of every object. */
   under?(key: string | undefined): Model<State>;
   /** The state after the operation took effect, or undefined when it cannot take effect (with this answer) here. */

@@ -1,7 +1,6 @@
-import { ok, shorten, type InputError, type Result } from "../base/index.ts";
+import { shorten, type InputError, type Result } from "../base/index.ts";
 import type { Command } from "commander";
-import { levelsOf, modelNames } from "../checkers/index.ts";
-import { readJson, type Value } from "../history/index.ts";
+import { levelsOf, modelNames, parseInitial } from "../checkers/index.ts";
 import { compareJudgements, findMistakes, judgeFile, type Judgement, type Question } from "../judge/index.ts";
 import { describeComparison } from "./describe-comparison.ts";
 import { readBound } from "./check-staleness.ts";
@@ -64,11 +63,11 @@ async function checkAll(files: readonly string[], options: CheckOptions): Promis
   const question = readQuestion(options);
   const json = options.json === true;
   if (!question.ok) return printInputErrors(question.error, json);
-  if (options.compare === true) return compare(files, { level: "all", ...question.value }, json);
   let code: ExitCode = EXIT.valid;
   const judged: Judgement[] = [];
   const asked = options.report === undefined ? question.value : drawn(question.value, files.length);
-  for (const file of files) code = worse(code, await checkFile(file, asked, json, judged));
+  if (options.compare === true) code = await compare(files, { level: "all", ...asked }, json, judged);
+  else for (const file of files) code = worse(code, await checkFile(file, asked, json, judged));
   if (options.report === undefined) return code;
   return worse(code, await writeReportFile(options.report, judged, json));
 }
@@ -88,7 +87,7 @@ function readQuestion({
 }: CheckOptions): Result<Question, InputError[]> {
   const timeUs = readPositive("--time", time);
   const bound = staleBy === undefined ? undefined : readBound(staleBy);
-  const held = initial === undefined ? undefined : readInitial(initial);
+  const held = initial === undefined ? undefined : parseInitial(initial);
   const question: Question = {
     ...(model === undefined ? {} : { model }),
     ...(level === undefined ? {} : { level }),
@@ -102,19 +101,6 @@ function readQuestion({
   if (bound?.ok === false) errors.push(bound.error);
   if (held?.ok === false) errors.push(held.error);
   return errors.length > 0 ? { ok: false, error: errors } : { ok: true, value: question };
-}
-
-/** `0`, `null`, `"0"`, `[1,2]`; `x=1,y=2` for each key its own; anything else that does not begin as JSON does is text. */
-function readInitial(text: string): Result<Value, InputError> {
-  const pairs = /^[^\s",={}[\]]+=[^",={}[\]]*(?:,[^\s",={}[\]]+=[^",={}[\]]*)*$/.test(text);
-  if (!pairs) return /^\s*[{["]/.test(text) ? readJson(text, "--initial") : ok(plainValue(text));
-  const named = text.split(",").map((pair) => pair.split("=") as [string, string]);
-  return ok({ "*": null, ...Object.fromEntries(named.map(([key, value]) => [key, plainValue(value)])) });
-}
-
-function plainValue(text: string): Value {
-  const json = readJson(text, "--initial");
-  return json.ok ? json.value : text;
 }
 
 /** `all` gains the judgement, for a report. */
@@ -149,13 +135,19 @@ function toJson({ linearization, ...judgement }: Judgement): object {
   return { ...linearization, ...judgement, operations: linearization?.operations };
 }
 
-async function compare(files: readonly string[], question: Question, json: boolean): Promise<ExitCode> {
+async function compare(
+  files: readonly string[],
+  question: Question,
+  json: boolean,
+  all: Judgement[],
+): Promise<ExitCode> {
   const [a, b, ...more] = files;
   if (a === undefined || b === undefined || more.length > 0) return printInputErrors([NOT_TWO], json);
   const one = await judge(a, question);
   if (!one.ok) return refuse(a, one.error, json);
   const other = await judge(b, question);
   if (!other.ok) return refuse(b, other.error, json);
+  all.push(one.value, other.value);
   const comparison = compareJudgements(one.value, other.value);
   if (json) printJson({ files: [a, b], ...comparison });
   else tellPeople(describeComparison([one.value, other.value], comparison));

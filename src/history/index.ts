@@ -13,6 +13,8 @@ export {
   readRecording,
   type ReadHistoryOptions,
   type Recording,
+  isEntryFormat,
+  keysAlreadyNamed,
 } from "./read-history.ts";
 export { sortedElements } from "./number-text.ts";
 export * from "./transaction.ts";

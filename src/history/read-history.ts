@@ -205,7 +205,7 @@ function toRecording(
   return ok({ entries: timed, format, notes, hasClock: true, faults: read.faults });
 }
 
-function isEntryFormat(format: HistoryFormat | undefined): format is EntryFormat {
+export function isEntryFormat(format: HistoryFormat | undefined): format is EntryFormat {
   return format !== undefined && format in READERS;
 }
 
@@ -267,9 +267,17 @@ function withKeys(
   entries: LocatedEntry[],
   independent: boolean | undefined,
 ): { entries: LocatedEntry[]; errors: InputError[] } {
+  if (independent === true && entries.length > 0 && entries.every(({ key }) => key !== undefined))
+    return { entries, errors: [keysAlreadyNamed(file)] };
   const split = independent ?? hasIndependentKeys(entries);
   const keyed = split ? splitIndependentKeys(file, entries) : { entries, errors: [] };
   return { entries: withinObjects(keyed.entries), errors: keyed.errors };
+}
+
+/** The error for `independent: true` with a file that names its keys in another way. */
+export function keysAlreadyNamed(file: string): InputError {
+  const problem = `${file} names its keys itself, so its values are not read as [key value] pairs`;
+  return { file: "--independent", line: 0, column: 0, problem };
 }
 
 function fileError(file: string, problem: string, found?: string): InputError {

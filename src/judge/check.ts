@@ -24,7 +24,7 @@ export interface RecordedEntry {
 }
 
 export interface CheckOptions extends Omit<Question, "model" | "level"> {
-  /** `performance.now`, for `timeUs` to count. Left out, steps are counted: then the same history has the same verdict on any machine. */
+  /** Wall time in ms, required with `timeUs`. Left out, steps are counted: then the same history has the same verdict on any machine. */
   readonly clock?: Clock;
 }
 
@@ -53,6 +53,10 @@ export function check(
   level?: string,
   { clock, ...more }: CheckOptions = {},
 ): Judgement {
+  if (more.timeUs !== undefined && clock === undefined) {
+    const problem = "a time limit requires a clock, such as `clock: () => performance.now()`";
+    throw new HistoryError([{ file: "timeUs", line: 0, column: 0, problem }]);
+  }
   const source = typeof history === "string" || history instanceof Uint8Array ? history : toLines(history);
   const question = {
     ...more,

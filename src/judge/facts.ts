@@ -5,6 +5,7 @@ import { reportConvergence, reportElements } from "./elements.ts";
 import type { JudgedOccurrence, Judgement } from "./judgement.ts";
 import { countInObjects, type FoundOccurrence } from "./occurrences.ts";
 import { placeOperation } from "./place-operations.ts";
+import { holdsOneValue } from "./question.ts";
 import { reportStaleness } from "./staleness.ts";
 
 interface Judged {
@@ -46,9 +47,4 @@ export function findFacts(
       : {}),
     ...(convergence === undefined ? {} : { convergence }),
   };
-}
-
-/** Registers and stores of texts: there a read names the write that it saw. */
-function holdsOneValue({ holding, name }: AnyModel): boolean {
-  return holding !== undefined || name === "kv";
 }

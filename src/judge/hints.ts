@@ -15,11 +15,11 @@ export function findHints(
 ): string[] {
   const hints: string[] = [];
   const initial = hasInitial ? undefined : suggestInitial(operations);
-  const meant = initial === undefined ? undefined : initialOf(initial, operations);
+  const meant = initial === undefined ? undefined : initialOf(initial, operations, model);
   if (meant?.ok === true) {
     const started = startWith(model, meant.value);
     if (started.ok && judge(operations, started.value) === "valid") {
-      const text = typeof meant.value === "function" ? eachText(initial!) : keyText(initial!);
+      const text = meant.value !== initial ? eachText(initial!) : keyText(initial);
       const read = text === keyText(initial!) ? `${text} was` : "each was";
       hints.push(`With --initial ${text} it is valid: ${read} read, and no operation wrote it.`);
     }

@@ -1,6 +1,8 @@
 import { err, ok, type InputError, type Result } from "../base/index.ts";
 import { familyOf, fitHistory, worstOf, type LevelResult, type LevelsReport } from "../checkers/index.ts";
 import {
+  isEntryFormat,
+  keysAlreadyNamed,
   readRecording,
   readRecordingOf,
   toOperations,
@@ -46,6 +48,7 @@ function judgeRecording(
   clock: Clock | undefined,
 ): Result<Judgement, InputError[]> {
   const { entries } = recording;
+  if (question.independent === true && !isEntryFormat(recording.format)) return err([keysAlreadyNamed(file)]);
   const operations = toOperations(entries);
   const expected = expectationOf(question, operations, recording.initial);
   if (!expected.ok) return expected;
@@ -53,7 +56,7 @@ function judgeRecording(
   const misfits = fitHistory(file, entries, operations, model);
   if (misfits.length > 0) return err(misfits);
   const family = familyOf(operations, model);
-  const names = levelsFor(question, family);
+  const names = levelsFor(question, family, model);
   if (!names.ok) return names;
   const answer = answerQuestion({ ...expected.value, operations, names: names.value, question, clock });
   const { levels, linearization, hints } = answer;

@@ -72,9 +72,9 @@ export function expectationOf(
   const model = findModel(name ?? guessed!.name);
   if (!model.ok) return err([model.error]);
   const guess = guessed === undefined ? {} : { guess: guessed.why };
-  const given = initial === undefined ? undefined : initialOf(initial, operations);
+  const given = initial === undefined ? undefined : initialOf(initial, operations, model.value);
   if (given?.ok === false) return err([given.error]);
-  const value = given?.value ?? recorded;
+  const value = given === undefined ? recorded : given.value;
   const started = value === undefined ? model : startWith(model.value, value);
   if (started.ok) return ok({ model: started.value, ...guess, initial: value });
   return initial === undefined ? ok({ model: model.value, ...guess, initial }) : err([started.error]);
@@ -84,8 +84,13 @@ export function expectationOf(
 export function levelsFor(
   { level, staleBy }: Question,
   family: Family,
+  model: AnyModel,
 ): Result<readonly string[], InputError[]> {
   if (family === "transactions" && staleBy !== undefined) return err([BOUND_OF_NOTHING]);
+  if (staleBy !== undefined && !holdsOneValue(model)) {
+    const problem = `staleness is defined for registers, and the model is ${model.name}`;
+    return err([{ ...BOUND_OF_NOTHING, problem }]);
+  }
   return findLevels(level ?? UNLESS_NAMED[family], family);
 }
 
@@ -95,3 +100,8 @@ const BOUND_OF_NOTHING: InputError = {
   column: 0,
   problem: "the staleness of reads is measured for single operations only, and these are transactions",
 };
+
+/** Registers and stores of texts: there a read names the write that it saw. */
+export function holdsOneValue({ holding, name }: AnyModel): boolean {
+  return holding !== undefined || name === "kv";
+}

@@ -36,7 +36,21 @@ function createBank(
     misfit,
     init: { amount },
     startingWith: (value) =>
-      createBank(name, also, hasOverdraft, typeof value === "number" ? value : sumOf(balancesOf(value))),
+      createBank(
+        name,
+        also,
+        hasOverdraft,
+        typeof value === "object" && value !== null
+          ? sumOf(balancesOf(value))
+          : ((value ?? undefined) as number | undefined),
+      ),
+    rejectInitial: (value) =>
+      (typeof value === "object" ? balancesOf(value) : [value]).every(
+        (one) => one === null || typeof one === "number",
+      )
+        ? undefined
+        : ["the total: 100", "balances: a=10,b=90"],
+    partsOf: (operation) => (isRead(operation) ? Object.keys(operation.output ?? {}) : []),
     step: (total, operation) => (isRead(operation) ? read(total, operation, hasOverdraft) : total),
     key: (total) => String(total.amount),
     describe: (total) =>

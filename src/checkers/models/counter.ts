@@ -17,6 +17,7 @@ function createCounter(init: number): Model<number> {
     misfit,
     init,
     startingWith: (value) => createCounter(typeof value === "number" ? value : 0),
+    rejectInitial: (value) => (value === null || typeof value === "number" ? undefined : ["a number"]),
     step: (state, operation) =>
       isRead(operation) ? (state === readBy(operation) ? state : undefined) : state + addedBy(operation),
     key: String,

@@ -38,6 +38,7 @@ function createMultiRegister(initialOf: (name: string) => string): Model<Registe
     misfit,
     init: new Map(),
     startingWith: (value) => createMultiRegister(toInitial(value)),
+    partsOf: (operation) => stepsOf(operation).map(({ name }) => name),
     step(state, operation) {
       let next = state;
       for (const { isRead, name, text } of stepsOf(operation)) {

@@ -183,7 +183,8 @@ class ObjectJudge {
     const { callerOf = callerName } = this.#options;
     const found =
       name === "pram"
-        ? judgeOwnViews(this.#operations, this.#model, this.#options, callerOf)
+        ? (judgeOwnViews(this.#operations, this.#model, this.#options, callerOf) ??
+          judgeByContent(this.#operations, this.#model, name, this.#options))
         : (judgeByContent(this.#operations, this.#model, name, this.#options) ??
           (isCausal(name) ? judgeCausality(this.#operations, this.#model, name, this.#options) : undefined));
     if (found === undefined) return { verdict: "unknown", why };

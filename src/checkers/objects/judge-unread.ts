@@ -1,6 +1,7 @@
 import { valueText, type Operation } from "../../history/index.ts";
 import { Budget } from "../budget.ts";
 import { describeOperation } from "../describe.ts";
+import { modelUnder } from "../initial-value.ts";
 import type { LevelOptions } from "../level-result.ts";
 import type { AnyModel } from "../model.ts";
 import { canCount } from "../sets/counters.ts";
@@ -79,7 +80,7 @@ export function judgeByContent(
   name: string,
   options: LevelOptions,
 ): Unread | undefined {
-  const { amountOf, elementOf, init } = model;
+  const { amountOf, elementOf } = model;
   if (elementOf !== undefined && name.startsWith("causal")) {
     const stranger = findStranger(operations, elementOf);
     if (stranger === undefined) return undefined;
@@ -87,7 +88,7 @@ export function judgeByContent(
     return { verdict: "invalid", why, stranger, pattern: "ThinAirRead" };
   }
   if (amountOf === undefined) return undefined;
-  const counter = { amountOf, initial: init as number };
+  const counter = { amountOf, initialOf: (key: string | undefined) => modelUnder(model, key).init as number };
   const canBe = canCount(operations, counter, setFinders[name]!, new Budget(options));
   if (canBe === undefined) return undefined;
   return canBe

@@ -6,7 +6,7 @@ import { toSetHistory, type SetHistory } from "./set-history.ts";
 interface Counter {
   /** How much an operation adds; undefined for a read. */
   amountOf(operation: Operation): number | undefined;
-  readonly initial: number;
+  initialOf(key: string | undefined): number;
 }
 
 /** Search limits: adds to one key, of which all sets are looked at, and histories that are judged. */
@@ -60,7 +60,7 @@ function toHistory(adds: readonly Operation[], reads: readonly Operation[]): Set
 
 /** The sets of adds with the sum that was read; first those most like what had been added when the read ended. */
 function subsetsOf(adds: readonly Operation[], read: Operation, counter: Counter): Operation[][] {
-  const sum = (typeof read.output === "number" ? read.output : 0) - counter.initial;
+  const sum = (typeof read.output === "number" ? read.output : 0) - counter.initialOf(read.key);
   const amounts = adds.map((add) => counter.amountOf(add)!);
   const likely = adds.reduce(
     (bits, add, at) => bits | (add.invokeEntry < read.completeEntry ? 1 << at : 0),

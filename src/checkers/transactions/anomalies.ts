@@ -5,6 +5,7 @@ import { buildGraph, wholeLayout, type DependencyGraph } from "./dependencies.ts
 import { KIND } from "./edge-list.ts";
 import { findComponents } from "./graph.ts";
 import type { Inference } from "./inference.ts";
+import type { Judge } from "./levels.ts";
 import { Occurrence } from "./occurrence.ts";
 
 const { ww, wr, rw, gate } = KIND;
@@ -24,11 +25,26 @@ const FORMS: readonly (CycleForm & { readonly skipsWith?: readonly string[] })[]
 /** So many components are looked at for their cycles; more have more of the same. */
 const MOST_COMPONENTS = 10_000;
 
+/** The anomalies of a history, and where they occur if that is known. */
+export interface Anomalies {
+  readonly names: ReadonlySet<string>;
+  readonly occurrences: readonly Occurrence[];
+}
+
+/** Lists what the checks so far have found, plus the cycles of the dependency graph unless it is known to be acyclic. */
+export function listAnomalies({ inference, budget, anomalies }: Judge, isAcyclic: boolean): Anomalies {
+  const occurrences = [
+    ...inference.findings.map(({ occurrence }) => occurrence),
+    ...(isAcyclic ? [] : findAnomalies(inference, budget)),
+  ];
+  return { names: new Set([...anomalies, ...occurrences.map(({ name }) => name)]), occurrences };
+}
+
 /**
  * All anomalies that the graph of known dependencies shows, as Elle tells them: cycles of data, then those that need
  * the order of processes, then those that need real time, each only where there are none of the kinds before. Some may be missing when the budget runs out.
  */
-export function findAnomalies(inference: Inference, budget: Budget): Occurrence[] {
+function findAnomalies(inference: Inference, budget: Budget): Occurrence[] {
   const naming = new Naming(inference, budget);
   for (const { key, readers } of inference.versions) {
     const both = writersAmong(inference, key, readers);

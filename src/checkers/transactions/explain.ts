@@ -164,7 +164,7 @@ function tellOrder(
   const reader = inference.shownBy[before.key] ?? -1;
   const shown = reader < 0 || reader === from || reader === to ? "" : `, as ${nameOf(reader)} read it`;
   if (after.position === undefined)
-    return `nobody read ${b}'s append of ${fresh} to ${key}, so it came after ${a}'s ${old}, which was read`;
+    return `a read of ${key} contains ${a}'s append of ${old} but not ${b}'s append of ${fresh}`;
   return `${b} appended ${fresh} to ${key} after ${a} had appended ${old}${shown}`;
 }
 

@@ -23,7 +23,6 @@ export function inferLists(operations: readonly Operation[], keepsUnknown = true
       numbers[number] = transactions.push(operation) - 1;
   }
   const versions = new ListVersions(orders, numbers, reads);
-  const doubtful = keys.findIndex((_, key) => isDoubtful(orders, key));
   return {
     style: "list-append",
     transactions,
@@ -40,17 +39,6 @@ export function inferLists(operations: readonly Operation[], keepsUnknown = true
     },
     findings: findings.all,
     shownBy: longest.map(({ shownBy }) => (shownBy === NONE ? undefined : numbers[shownBy]!)),
-    ...(doubtful < 0
-      ? {}
-      : { ambiguity: `an element that two transactions appended to ${keys[doubtful]!} was read` }),
+    hasRepeatedWrites: orders.hasRepeatedAppends,
   };
-}
-
-/** True when a read shows an element that two transactions appended. */
-function isDoubtful(orders: ListOrders, key: number): boolean {
-  for (let place = orders.starts[key]! + 1; place < orders.endOfRead(key); place++) {
-    const append = orders.appendAt(place);
-    if (append !== NONE && orders.isDoubtful(append)) return true;
-  }
-  return false;
 }

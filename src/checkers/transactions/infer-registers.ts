@@ -12,9 +12,6 @@ interface Write {
   readonly value: Value;
   /** False when the same transaction writes the key again. */
   isLast: boolean;
-  /** True when another transaction that may have committed wrote an equal value. */
-  isDoubtful: boolean;
-  isRead: boolean;
 }
 
 /** By key, by value. */
@@ -34,7 +31,7 @@ interface ExternalRead {
 export function inferRegisters(operations: readonly Operation[], initial: Initial = null): Inference {
   const steps = readSteps(operations);
   const { keys } = steps;
-  const writes = readWrites(operations, keys, steps, initial);
+  const { writes, hasRepeatedWrites } = readWrites(operations, keys, steps, initial);
   const findings = new Findings(operations);
   const reads = operations.map((_, operation) =>
     readExternally(operation, steps.of(operation), { operations, keys, writes, findings, initial }),
@@ -43,9 +40,6 @@ export function inferRegisters(operations: readonly Operation[], initial: Initia
   const kept = operations.flatMap(({ type }, operation) =>
     type === "ok" || (type === "info" && seen.has(operation)) ? [operation] : [],
   );
-  const doubtful = writes.findIndex((key) =>
-    [...key.values()].some((write) => write.isDoubtful && write.isRead),
-  );
   return {
     style: "rw-register",
     transactions: kept.map((operation) => operations[operation]!),
@@ -53,13 +47,8 @@ export function inferRegisters(operations: readonly Operation[], initial: Initia
     ...joinVersions(kept, operations.length, writes, reads, steps, (key) => initialUnder(initial, keys[key])),
     findings: findings.all,
     shownBy: keys.map(() => undefined),
-    ...(doubtful < 0 ? {} : { ambiguity: tellDoubt(keys[doubtful]!, initialUnder(initial, keys[doubtful])) }),
+    hasRepeatedWrites,
   };
-}
-
-function tellDoubt(key: string, initial: Value): string {
-  const orAtFirst = initial === null ? "" : `, or one that equals the initial ${describeValue(initial)},`;
-  return `a value that two transactions wrote to ${key}${orAtFirst} was read`;
 }
 
 function readWrites(
@@ -67,7 +56,8 @@ function readWrites(
   keys: readonly string[],
   steps: Steps,
   initial: Initial,
-): Writes {
+): { readonly writes: Writes; readonly hasRepeatedWrites: boolean } {
+  let hasRepeatedWrites = false;
   const writes = keys.map(() => new Map<unknown, Write>());
   const first = keys.map((key) => identity(initialUnder(initial, key)));
   for (const [operation, { type }] of operations.entries()) {
@@ -75,20 +65,17 @@ function readWrites(
     for (const { isRead, key, value } of steps.of(operation)) {
       if (isRead) continue;
       const other = writes[key]!.get(identity(value));
-      if (other !== undefined && other.operation !== operation && type === "fail") continue;
-      const isDoubtful =
-        identity(value) === first[key] ||
-        (other !== undefined &&
-          other.operation !== operation &&
-          operations[other.operation]!.type !== "fail");
+      const isRepeated = other !== undefined || identity(value) === first[key];
+      hasRepeatedWrites ||= isRepeated;
+      if (isRepeated && type === "fail") continue;
       const before = own.get(key);
       if (before !== undefined) before.isLast = false;
-      const write = { operation, value, isLast: true, isDoubtful, isRead: false };
+      const write = { operation, value, isLast: true };
       own.set(key, write);
       writes[key]!.set(identity(value), write);
     }
   }
-  return writes;
+  return { writes, hasRepeatedWrites };
 }
 
 interface Surroundings {
@@ -113,7 +100,6 @@ function readExternally(operation: number, steps: readonly Step[], all: Surround
     const write = all.writes[key]!.get(identity(value));
     const isInitial =
       write === undefined && identity(value) === identity(initialUnder(all.initial, all.keys[key]));
-    if (write !== undefined) write.isRead = true;
     if (!isInitial) judgeRead(operation, key, value, write, made.has(write), all);
     if (isInitial || write !== undefined) found.push({ key, write });
   }

@@ -57,6 +57,9 @@ export interface Inference {
   readonly findings: readonly Finding[];
   /** By key: the transaction with the longest read, which shows the order of versions. Lists only. */
   readonly shownBy: readonly (number | undefined)[];
-  /** Why nothing can be said: a value that two transactions wrote was read. */
-  readonly ambiguity?: string;
+  /**
+   * True when a value is written to a key more than once, or equals its initial value. A read then does not identify its
+   * write, and the other fields are a guess: see `assignment-search.ts`.
+   */
+  readonly hasRepeatedWrites: boolean;
 }

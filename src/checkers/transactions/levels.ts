@@ -25,6 +25,8 @@ export interface Judge {
   readonly anomalies: Set<string>;
   /** Answers to questions that several levels ask. */
   readonly answers: Map<string, LevelResult>;
+  /** True when only the verdict is used, so that no time is spent on a minimal witness. */
+  readonly isVerdictOnly: boolean;
 }
 
 /** The levels that look for one order: of transactions, or of snapshots and commits where those are `isSplit`. */
@@ -166,7 +168,8 @@ function searchOrder(judge: Judge, level: OrderLevel, form: OrderForm): LevelRes
   budget.spend(share.steps);
   if (answer === "found")
     return valid(`A search found an order of ${count(inference)} as ${level} wants it.`);
-  return answer === "running" ? unknown(judge, share) : withoutOrder(judge, level, answer);
+  if (answer === "running") return unknown(judge, share);
+  return judge.isVerdictOnly ? { verdict: "invalid", why: "" } : withoutOrder(judge, level, answer);
 }
 
 /**
@@ -179,19 +182,10 @@ function withoutOrder(judge: Judge, level: OrderLevel, evidence: readonly number
   const part = findCore(judge.inference, formOfPart, evidence, budget);
   const form = formOf(level, part.transactions.length);
   const ofPart = { ...judge, inference: part };
-  const drawn = concludeCycle(part, form, budget);
-  if (drawn !== undefined) return invalid(ofPart, drawn, form.time);
-  const cases = findEitherOrder(
-    part,
-    (assumed) =>
-      findAnyCycle({ ...ofPart, inference: assumed, budget }, knownOf(form), ALL) ??
-      concludeCycle(assumed, form, budget),
-  );
-  if (cases !== undefined) {
-    const names = cases.map(({ cycle }) => nameCycleOf(part, cycle));
-    const pattern = names[0] === names[1] ? names[0]! : "G2-item";
-    judge.anomalies.add(pattern);
-    return { verdict: "invalid", ...explainCases(part, cases, pattern, judge.callerOf) };
+  // A derived edge can depend on session or real-time order although the cycle has no such edge, so try without them first.
+  for (const time of TIMES.slice(0, TIMES.indexOf(form.time) + 1)) {
+    const result = explainNoOrder(ofPart, { ...form, time }, budget);
+    if (result !== undefined) return result;
   }
   judge.anomalies.add("no-order");
   const { transactions } = part;
@@ -201,6 +195,26 @@ function withoutOrder(judge: Judge, level: OrderLevel, evidence: readonly number
     why,
     witness: { operations: transactions, relations: [], pattern: "no-order" },
   };
+}
+
+const TIMES: readonly Time[] = ["none", "sessions", "real-time"];
+const SUFFIXES: Readonly<Record<Time, string>> = { none: "", sessions: "-process", "real-time": "-realtime" };
+
+function explainNoOrder(judge: Judge, form: OrderForm, budget: Budget): LevelResult | undefined {
+  const { inference } = judge;
+  const nameOf = (cycle: readonly Reasoned[]): string =>
+    nameCycleOf(inference, cycle).replace(/-(?:process|realtime)$/, "");
+  const findCycleWith = (assumed: Inference): readonly Reasoned[] | undefined =>
+    findAnyCycle({ ...judge, inference: assumed, budget }, knownOf(form), ALL) ??
+    concludeCycle(assumed, form, budget);
+  const drawn = concludeCycle(inference, form, budget);
+  if (drawn !== undefined) return invalid(judge, drawn, form.time, nameOf(drawn) + SUFFIXES[form.time]);
+  const cases = findEitherOrder(inference, findCycleWith);
+  if (cases === undefined) return undefined;
+  const names = cases.map(({ cycle }) => nameOf(cycle));
+  const pattern = (names[0] === names[1] ? names[0]! : "G2-item") + SUFFIXES[form.time];
+  judge.anomalies.add(pattern);
+  return { verdict: "invalid", ...explainCases(inference, cases, pattern, judge.callerOf) };
 }
 
 function concludeCycle(

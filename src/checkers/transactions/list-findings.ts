@@ -97,7 +97,7 @@ export class ListFindings {
       "duplicate-elements",
       "read-uncommitted",
       [reader],
-      ([t1]) => `${t1} read ${describeValue(element)} twice under ${name}, and it was appended once.`,
+      ([t1]) => `${t1} read ${describeValue(element)} under ${name} more often than it was appended.`,
     );
   }
 

@@ -17,6 +17,8 @@ export class ListOrders {
   readonly appends: ListAppends;
   /** By key the place of its empty list, and behind the last key the number of places. */
   readonly starts: Int32Array;
+  /** True when an element is appended to the same key more than once. */
+  hasRepeatedAppends = false;
   readonly #operations: readonly Operation[];
   readonly #appendAt = new IntList();
   readonly #placeOf: Int32Array;
@@ -24,8 +26,6 @@ export class ListOrders {
   readonly #before: Int32Array;
   /** By append: 1 when the same transaction appends to the key again. */
   readonly #isFollowed: Uint8Array;
-  /** By append: 1 when another transaction that may have committed appended an equal element. */
-  readonly #isDoubtful: Uint8Array;
   /** For keys that were asked for an element: the appends of all elements. */
   readonly #byElement = new Map<number, ReadonlyMap<unknown, number>>();
 
@@ -36,7 +36,6 @@ export class ListOrders {
     this.#placeOf = new Int32Array(values.length).fill(NONE);
     this.#before = new Int32Array(values.length).fill(NONE);
     this.#isFollowed = new Uint8Array(values.length);
-    this.#isDoubtful = new Uint8Array(values.length);
     this.starts = new Int32Array(keys.length + 1);
     const { starts, sorted } = sortByKey(this.appends);
     for (let key = 0; key < keys.length; key++) {
@@ -67,10 +66,6 @@ export class ListOrders {
   /** False when the same transaction appends to the key again. */
   isLast(append: number): boolean {
     return this.#isFollowed[append] === 0;
-  }
-
-  isDoubtful(append: number): boolean {
-    return this.#isDoubtful[append] === 1;
   }
 
   operationOf(append: number): number {
@@ -128,8 +123,8 @@ export class ListOrders {
       const id = identity(this.appends.values[append]!);
       const other = byElement.get(id);
       if (other !== undefined) {
+        this.hasRepeatedAppends = true;
         if (this.typeOf(append) === "fail") continue;
-        if (this.typeOf(other) !== "fail") this.#isDoubtful[append] = 1;
         replaced.push(other);
       }
       if (latest !== NONE && this.operationOf(latest) === this.operationOf(append)) {

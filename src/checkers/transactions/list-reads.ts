@@ -22,6 +22,9 @@ class Expected {
   base: List | undefined = undefined;
   outer = 0;
   own: Value[] = [];
+  /** The longest `base` so far, and its `outer`. A later read may be shorter. */
+  longestBase: List = [];
+  longestOuter = 0;
 }
 
 /** Follows every transaction's steps and holds what it read against what it did itself and what the key's order says. */
@@ -66,6 +69,7 @@ export class ListReads {
     if (expected.operation === this.#operation) return expected;
     expected.operation = this.#operation;
     expected.base = undefined;
+    expected.longestOuter = 0;
     if (expected.own.length > 0) expected.own = [];
     return expected;
   }
@@ -79,8 +83,8 @@ export class ListReads {
     const known = orders.placeOf(append);
     const place = known === NONE ? orders.placeOf(orders.find(key, element)) : known;
     const position = place - orders.starts[key]! - 1;
-    const isKnown = position < expected.outer && place < orders.endOfRead(key);
-    if (isKnown && identity(expected.base[position]!) === identity(element))
+    const isKnown = position < expected.longestOuter && place < orders.endOfRead(key);
+    if (isKnown && identity(expected.longestBase[position]!) === identity(element))
       this.#findings.addFuture(this.#operation, key, element);
   }
 
@@ -98,6 +102,10 @@ export class ListReads {
     expected.base = list;
     expected.outer = fits ? outer : length;
     if (!fits) expected.own = [];
+    if (expected.outer >= expected.longestOuter) {
+      expected.longestBase = list;
+      expected.longestOuter = expected.outer;
+    }
     this.#noteOutside(key, list, expected.outer, isInOrder);
   }
 

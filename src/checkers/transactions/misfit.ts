@@ -22,10 +22,7 @@ export function styleOf(
   return unlessWritten;
 }
 
-/**
- * The first mistake in the form of a transaction. Elements that are appended twice are no matter of form: Elle refuses
- * them, here they make levels `unknown` whose verdict depends on which of the two was read.
- */
+/** Returns the first error in the form of a transaction. Unlike in Elle, a value may be written more than once. */
 export function misfitOfTransaction(operation: Operation, style: TransactionStyle): Misfit | undefined {
   const asked = misfitOfValue(operation.input, style, false);
   if (asked !== undefined) return { part: "input", ...asked };

@@ -54,8 +54,26 @@ export class KeyNumbers {
   }
 }
 
+/** The value of one particular write. It equals no other value, and messages print it as the plain value. */
+class TaggedValue {
+  readonly #value: Value;
+
+  constructor(value: Value) {
+    this.#value = value;
+  }
+
+  toJSON(): Value {
+    return this.#value;
+  }
+}
+
+/** Returns a stand-in for `value` with an {@link identity} of its own. It must not leave this folder. */
+export function tagValue(value: Value): Value {
+  return new TaggedValue(value) as unknown as Value;
+}
+
 /** Equal for equal values, different for different ones; quick for numbers. */
 export function identity(value: Value): unknown {
-  if (typeof value === "number") return value;
+  if (typeof value === "number" || value instanceof TaggedValue) return value;
   return typeof value === "string" ? `"${value}` : valueText(value);
 }

@@ -1,6 +1,6 @@
-import type { ReactNode } from "react";
-import { levelsOf, modelNames } from "../../checkers/index.ts";
-import { readJson, type Value } from "../../history/index.ts";
+import { useState, type ReactNode } from "react";
+import { levelsOf, modelNames, parseInitial } from "../../checkers/index.ts";
+import type { Value } from "../../history/index.ts";
 import type { Judgement, Question } from "../../judge/index.ts";
 import { useIsPhone } from "../parts/use-media.ts";
 
@@ -25,8 +25,12 @@ export function QuestionForm({ question, judgement, onChange }: Props): ReactNod
     onChange(Object.fromEntries(entries));
   };
   const guessed = judgement?.guess === undefined ? "" : `: ${judgement.model}`;
-  const setInitial = (text: string): void => {
-    const value = text.trim() === "" ? undefined : valueOf(text);
+  const [initialError, setInitialError] = useState<string>();
+  const setInitial = (input: HTMLInputElement): void => {
+    const parsed = input.value.trim() === "" ? undefined : parseInitial(input.value);
+    setInitialError(parsed?.ok === false ? parsed.error.problem : undefined);
+    if (parsed?.ok === false) return;
+    const value = parsed?.value;
     if (JSON.stringify(value) !== JSON.stringify(initial)) change({ initial: value });
   };
   const isPhone = useIsPhone();
@@ -56,11 +60,12 @@ export function QuestionForm({ question, judgement, onChange }: Props): ReactNod
           type="text"
           placeholder="nothing"
           defaultValue={initial === undefined ? "" : textOf(initial)}
-          onBlur={(event) => setInitial(event.currentTarget.value)}
+          onBlur={(event) => setInitial(event.currentTarget)}
           onKeyDown={(event) => {
-            if (event.key === "Enter") setInitial(event.currentTarget.value);
+            if (event.key === "Enter") setInitial(event.currentTarget);
           }}
         />
+        {initialError !== undefined && <span role="alert">Not applied: {initialError}</span>}
       </label>
       <label>
         Keys
@@ -100,12 +105,6 @@ export function QuestionForm({ question, judgement, onChange }: Props): ReactNod
       {form}
     </details>
   );
-}
-
-/** JSON, or text, as `--initial` takes it. */
-function valueOf(text: string): Value {
-  const json = readJson(text, "");
-  return json.ok ? json.value : text;
 }
 
 const textOf = (value: Value): string => (typeof value === "string" ? value : JSON.stringify(value));

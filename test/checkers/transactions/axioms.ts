@@ -28,11 +28,16 @@ export type Axiomatic =
   | "strict-serializable";
 
 /** True when the level allows the history. Unknown transactions may have committed or not. */
-export function allows(level: Axiomatic, operations: readonly Operation[], style: TransactionStyle): boolean {
+export function allows(
+  level: Axiomatic,
+  operations: readonly Operation[],
+  style: TransactionStyle,
+  initial: Value = null,
+): boolean {
   const certain = operations.filter(({ type }) => type === "ok");
   const open = operations.filter(({ type }) => type === "info");
   return subsetsOf(open).some((some) =>
-    permutationsOf([...certain, ...some]).some((order) => new Axioms(order, style).hold(level)),
+    permutationsOf([...certain, ...some]).some((order) => new Axioms(order, style, initial).hold(level)),
   );
 }
 
@@ -40,8 +45,10 @@ export function allows(level: Axiomatic, operations: readonly Operation[], style
 class Axioms {
   readonly #order: readonly Operation[];
   readonly #style: TransactionStyle;
+  readonly #initial: Value;
 
-  constructor(order: readonly Operation[], style: TransactionStyle) {
+  constructor(order: readonly Operation[], style: TransactionStyle, initial: Value) {
+    this.#initial = initial;
     this.#order = order;
     this.#style = style;
   }
@@ -54,12 +61,17 @@ class Axioms {
   #isTraceable(): boolean {
     if (this.#style === "rw-register") return true;
     return this.#order.every(
-      (operation) =>
+      (operation, at) =>
         operation.type !== "ok" ||
-        stepsOf(operation).every(([f, key, value]) => {
-          const all = this.#versionOf(keyText(key), this.#order.length - 1) as Value[];
+        stepsOf(operation).every(([f, name, value], step, steps) => {
+          if (f !== "r") return true;
+          const key = keyText(name);
+          const all = this.#versionOf(key, this.#order.length - 1) as Value[];
           const list = (value ?? []) as Value[];
-          return f !== "r" || valueText(all.slice(0, list.length)) === valueText(list);
+          // Equal elements are still different appends: a transaction sees its own where they end up.
+          const own = steps.slice(0, step).filter((one) => one[0] !== "r" && keyText(one[1]) === key).length;
+          if (own > 0 && list.length !== (this.#versionOf(key, at - 1) as Value[]).length + own) return false;
+          return valueText(all.slice(0, list.length)) === valueText(list);
         }),
     );
   }
@@ -250,7 +262,7 @@ class Axioms {
         f !== "r" && keyText(name) === key ? [value] : [],
       ),
     );
-    return this.#style === "list-append" ? all : (all.at(-1) ?? null);
+    return this.#style === "list-append" ? all : (all.at(-1) ?? this.#initial);
   }
 
   #write(held: Value, value: Value): Value {

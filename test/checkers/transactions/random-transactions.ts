@@ -16,6 +16,8 @@ export interface Shape {
   readonly wild: number;
   readonly info: number;
   readonly fail: number;
+  /** Writes draw from 1 to this number, so values repeat. Default: every value is unique. */
+  readonly values?: number;
 }
 
 interface Call {
@@ -46,7 +48,9 @@ export function randomTransactions(shape: Shape, draw: Draw): HistoryEntry[] {
     const isStart = started < shape.transactions && idle.length > 0 && draw(2) === 0;
     if (isStart) {
       const process = idle.splice(draw(idle.length), 1)[0]!;
-      const input = drawInput(shape, draw, () => fresh++);
+      const input = drawInput(shape, draw, () =>
+        shape.values === undefined ? fresh++ : 1 + draw(shape.values),
+      );
       for (const [f, key, value] of input) if (f !== "r") note(store.asked, key as number, value);
       calls.push({ process, input, output: undefined });
       entries.push({ type: "invoke", process, f: "txn", value: input });

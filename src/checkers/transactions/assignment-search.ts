@@ -1,0 +1,243 @@
+import { keyText, microOperationsOf, valueText, type Operation, type Value } from "../../history/index.ts";
+import { Budget } from "../budget.ts";
+import { describeExceeded, type LevelResult } from "../level-result.ts";
+import { listAnomalies, type Anomalies } from "./anomalies.ts";
+import { Assignments, type Assignment, type Choice } from "./assignments.ts";
+import { createJudge, judgeLevel, type CheckContext } from "./check-level.ts";
+import type { Finding } from "./inference.ts";
+import type { Judge } from "./levels.ts";
+
+/**
+ * The work limit of one search, in micro-operations checked. It does not depend on the time limit, so the verdict is the
+ * same on every machine and in every front end.
+ */
+const MAX_SEARCH_STEPS = 400_000;
+/** A step of a check, such as visiting an edge, costs much less than tagging and inferring a micro-operation. */
+const CHECK_STEPS_PER_SEARCH_STEP = 8;
+/** The work limit for making a witness smaller. */
+const MAX_SHRINK_STEPS = 50_000;
+
+/** The assignments of a history, and the two that need no search. */
+interface Space {
+  readonly assignments: Assignments;
+  /** Contains only the reads whose write is known. What it violates, every assignment violates. */
+  readonly certain: Judge;
+  /** Every read observes its most likely write. */
+  readonly likely: () => Judge;
+}
+
+/** A partial assignment is `rejected` when all its completions are, and `undecided` when its check ran out of budget. */
+type Outcome = "accepted" | "rejected" | "undecided";
+
+/**
+ * Checks a history in which values repeat, so that a read does not identify its write. The history satisfies a level if some
+ * assignment of reads to writes does, and has an anomaly if every assignment does. The problem is NP-complete (Gibbons &
+ * Korach, SIAM J. Comput. 1997), so the search is bounded, and a large history may be `unknown`.
+ */
+export class AssignmentSearch {
+  readonly #operations: readonly Operation[];
+  readonly #byIndex: ReadonlyMap<number, Operation>;
+  readonly #context: CheckContext;
+  readonly #findings: readonly Finding[];
+  /** Attributing a read to a dirty write violates read committed, so that level and stronger ones need not try it. */
+  readonly #committed: Space;
+  #all: Space | undefined;
+  #hasViolation = false;
+
+  /** @param findings - The findings of the untagged history. Those that hold whichever write a read observed are kept. */
+  constructor(operations: readonly Operation[], context: CheckContext, findings: readonly Finding[]) {
+    this.#operations = operations;
+    this.#byIndex = new Map(operations.map((operation) => [operation.index, operation]));
+    this.#context = context;
+    this.#findings = findings.filter(dependsOnlyOnValues);
+    this.#committed = this.#createSpace(false);
+  }
+
+  check(level: string): LevelResult {
+    const result = this.#decide(level, this.#createBudget(MAX_SEARCH_STEPS));
+    this.#hasViolation ||= result?.verdict !== "valid" && result?.verdict !== "unknown";
+    if (result === undefined) return this.#explainExhaustion(level);
+    const { witness } = result;
+    if (witness === undefined) return result;
+    return { ...result, witness: { ...witness, operations: witness.operations.map(this.#untag) } };
+  }
+
+  /** Lists the anomalies that every assignment has. `no-order` stands for a violation that has no common cause. */
+  listAnomalies(isValid: boolean): Anomalies {
+    if (isValid) return { names: new Set(), occurrences: [] };
+    const { assignments, certain } = this.#spaceWithDirtyReads();
+    const known = listAnomalies(certain, false);
+    const likely =
+      assignments.choices.length === 0 ? [] : graphAnomalies(this.#committed.likely()).occurrences;
+    const budget = this.#createBudget(MAX_SEARCH_STEPS);
+    const shared = likely.filter(({ name }) => {
+      const lacksIt = (assignment: Assignment): Outcome => {
+        const { names } = graphAnomalies(this.#judgeOf(assignments.apply(assignment)));
+        return names.has(name) ? "rejected" : "accepted";
+      };
+      return !known.names.has(name) && searchAssignments(assignments, lacksIt, budget) === "rejected";
+    });
+    // Other assignments may have the anomaly in other transactions, so these have no occurrences.
+    const names = new Set([...known.names, ...shared.map(({ name }) => name)]);
+    if (this.#hasViolation && names.size === 0) names.add("no-order");
+    for (const occurrence of known.occurrences) {
+      occurrence.first = this.#untag(occurrence.first);
+      occurrence.last = this.#untag(occurrence.last);
+    }
+    return { names, occurrences: known.occurrences };
+  }
+
+  /** Returns undefined when the search has rejected every assignment, each possibly for another reason. */
+  #decide(level: string, budget: Budget): LevelResult | undefined {
+    const { assignments, certain } =
+      level === "read-uncommitted" ? this.#spaceWithDirtyReads() : this.#committed;
+    const { choices } = assignments;
+    const known = judgeLevel(level, certain);
+    if (known.verdict !== "valid" || choices.length === 0) return known;
+    const test = (assignment: Assignment): Outcome => {
+      const operations = [...assignments.prefixReaders(assignment), ...assignments.apply(assignment)];
+      const judge = this.#judgeOf(operations);
+      const { verdict } = judgeLevel(level, judge);
+      budget.spend(Math.floor(judge.budget.steps / CHECK_STEPS_PER_SEARCH_STEP));
+      return verdict === "valid" ? "accepted" : verdict === "invalid" ? "rejected" : "undecided";
+    };
+    const isLikelyValid = judgeLevel(level, this.#committed.likely()).verdict === "valid";
+    const outcome = isLikelyValid ? "accepted" : searchAssignments(assignments, test, budget);
+    if (outcome === "rejected") return undefined;
+    if (outcome === "accepted")
+      return {
+        verdict: "valid",
+        why: `Some values are written more than once, and there is an assignment of reads to writes that satisfies ${level}.`,
+      };
+    const { exceeded } = budget;
+    if (exceeded?.kind === "stopped")
+      return {
+        verdict: "unknown",
+        why: `This was not decided: ${describeExceeded(exceeded)}.`,
+        budget: exceeded,
+      };
+    return {
+      verdict: "unknown",
+      why: `More than one write can explain ${choices.length} of the values read, such as ${choices[0]!.describe()}, and there are too many assignments of reads to writes to try them all. Write each value only once per key, or check a shorter history.`,
+    };
+  }
+
+  /** Builds a witness by dropping transactions that no remaining read can have observed, while the violation persists. */
+  #explainExhaustion(level: string): LevelResult {
+    const budget = this.#createBudget(MAX_SHRINK_STEPS);
+    const { size, choices } = this.#committed.assignments;
+    let operations = this.#operations;
+    for (const candidate of this.#operations.toReversed()) {
+      if (!budget.spend(size) || budget.steps > budget.maxSteps) break;
+      const rest = operations.filter((operation) => operation !== candidate);
+      if (isObserved(candidate, rest)) continue;
+      const result = new AssignmentSearch(rest, this.#context, []).#decide(level, budget);
+      if (result === undefined || result.verdict === "invalid") operations = rest;
+    }
+    return {
+      verdict: "invalid",
+      why: `Some values are written more than once, such as ${choices[0]?.describe() ?? "those of aborted transactions"}. Whichever write each read observed, these ${operations.length} transactions violate ${level}.`,
+      witness: { operations, relations: [], pattern: "no-order" },
+    };
+  }
+
+  #spaceWithDirtyReads(): Space {
+    this.#all ??= this.#committed.assignments.hasDirtyAlternatives
+      ? this.#createSpace(true)
+      : this.#committed;
+    return this.#all;
+  }
+
+  #createSpace(allowsDirty: boolean): Space {
+    const assignments = new Assignments(this.#operations, this.#context, allowsDirty);
+    const judge = createJudge(assignments.apply(new Map()), this.#context);
+    const others = judge.inference.findings.filter(({ anomaly }) =>
+      this.#findings.every((finding) => finding.anomaly !== anomaly),
+    );
+    const inference = { ...judge.inference, findings: [...this.#findings, ...others] };
+    let likely: Judge | undefined;
+    return {
+      assignments,
+      certain: { ...judge, inference },
+      likely: () =>
+        (likely ??= this.#judgeOf(
+          assignments.apply(new Map(assignments.choices.map((one) => [one, one.likely]))),
+        )),
+    };
+  }
+
+  #judgeOf(operations: readonly Operation[]): Judge {
+    return { ...createJudge(operations, this.#context), isVerdictOnly: true };
+  }
+
+  #createBudget(maxSteps: number): Budget {
+    return new Budget(this.#context.options).aside(maxSteps);
+  }
+
+  readonly #untag = ({ index }: Operation): Operation => this.#byIndex.get(index)!;
+}
+
+/**
+ * Searches depth first for a complete assignment that `test` accepts. The choice that was rejected most often goes first
+ * (Boussemart et al., ECAI 2004), so that a conflict is not rediscovered under every combination of unrelated choices.
+ */
+function searchAssignments(
+  { choices, size }: Assignments,
+  test: (assignment: Assignment) => Outcome,
+  budget: Budget,
+): Outcome {
+  const assignment = new Map<Choice, Value>();
+  const conflicts = new Map(choices.map((choice) => [choice, 0]));
+  const nextChoice = (): Choice | undefined => {
+    let best: Choice | undefined;
+    for (const choice of choices) {
+      if (assignment.has(choice) || (choice.after !== undefined && !assignment.has(choice.after))) continue;
+      if (best === undefined || conflicts.get(choice)! > conflicts.get(best)!) best = choice;
+    }
+    return best;
+  };
+  const extend = (choice: Choice): Outcome => {
+    let outcome: Outcome = "rejected";
+    for (const tag of choice.candidates(assignment)) {
+      if (!budget.spend(size)) return "undecided";
+      assignment.set(choice, tag);
+      const tested = test(assignment);
+      const next = tested === "rejected" ? undefined : nextChoice();
+      const found = next === undefined ? tested : extend(next);
+      if (found === "accepted") return found;
+      if (found === "undecided") outcome = found;
+      if (tested === "rejected")
+        for (let one: Choice | undefined = choice; one !== undefined; one = one.after)
+          conflicts.set(one, conflicts.get(one)! + 1);
+    }
+    assignment.delete(choice);
+    return outcome;
+  };
+  return extend(nextChoice()!);
+}
+
+/** The anomalies of one assignment, whichever levels have been checked on it. */
+function graphAnomalies(judge: Judge): Anomalies {
+  return listAnomalies({ ...judge, anomalies: new Set() }, false);
+}
+
+/** An `incompatible-order` with a relation names the writer, which is a guess; one without compares two reads. */
+function dependsOnlyOnValues({ anomaly, relations }: Finding): boolean {
+  if (anomaly === "incompatible-order") return relations.length === 0;
+  return ["garbage-read", "internal", "G1a"].includes(anomaly);
+}
+
+/** Returns true if one of `readers` read a value that `writer` wrote. */
+function isObserved(writer: Operation, readers: readonly Operation[]): boolean {
+  const nameOf = (key: Value, value: Value): string => `${keyText(key)} ${valueText(value)}`;
+  const writes = microOperationsOf(writer.input)!.filter(([f]) => f !== "r");
+  const written = new Set(writes.map(([, key, value]) => nameOf(key, value)));
+  const isList = writes[0]?.[0] === "append";
+  return readers.some(({ output }) =>
+    (microOperationsOf(output) ?? []).some(
+      ([f, key, value]) =>
+        f === "r" &&
+        (isList ? ((value ?? []) as readonly Value[]) : [value]).some((one) => written.has(nameOf(key, one))),
+    ),
+  );
+}

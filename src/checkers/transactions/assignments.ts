@@ -1,0 +1,366 @@
+/**
+ * The ways to attribute reads to writes when values repeat. Every write gets a tag of its own. Choosing a
+ * tag for every read turns the history into one with unique values, which the other modules can check.
+ */
+import { countLeading } from "../../base/index.ts";
+import {
+  keyText,
+  microOperationsOf,
+  TRANSACTION,
+  type MicroOperation,
+  type Operation,
+  type Value,
+} from "../../history/index.ts";
+import { describeValue } from "../describe.ts";
+import { initialUnder } from "../initial-value.ts";
+import type { CheckContext } from "./check-level.ts";
+import { identity, tagValue } from "./steps.ts";
+
+/** A register read, or a position in a list, that more than one write can explain. */
+export interface Choice {
+  /** The key and value, for messages. */
+  readonly describe: () => string;
+  /** A choice that must be made before this one. */
+  readonly after: Choice | undefined;
+  /** The tag that a serial execution in completion order would produce. */
+  readonly likely: Value;
+  /** All tags that are possible given the earlier choices, the likely ones first. Never empty. */
+  readonly candidates: (assignment: Assignment) => readonly Value[];
+}
+
+/** The tag of each choice that has been made. */
+export type Assignment = ReadonlyMap<Choice, Value>;
+
+interface Transaction {
+  readonly operation: Operation;
+  readonly steps: readonly MicroOperation[];
+  readonly keys: Key[];
+  /** By step. */
+  readonly writes: (Write | undefined)[];
+  /** By step: the tagged result of a read, or undefined while a choice that it depends on is open. */
+  readonly reads: (((assignment: Assignment) => Value | undefined) | undefined)[];
+}
+
+interface Write {
+  readonly transaction: Transaction;
+  readonly value: Value;
+  readonly tag: Value;
+  /** The same transaction's next write to the key. */
+  next: Write | undefined;
+  /** The list position at which its own transaction read it. */
+  readAt: Position | undefined;
+}
+
+/** The writes of one value to one key. */
+interface Writers {
+  /** Writes that read committed lets other transactions see, in completion order. */
+  readonly committed: Write[];
+  /** Aborted writes and overwritten intermediate writes, in invocation order. */
+  readonly dirty: Write[];
+  /** How many times the value occurs in one list, at most. */
+  maxCount: number;
+}
+
+interface Key {
+  readonly name: Value;
+  readonly initial: Value;
+  readonly writers: Map<unknown, Writers>;
+  /** Lists only: the first elements of its reads. */
+  readonly positions: Map<unknown, Position>;
+  longestRead: readonly Position[];
+}
+
+/** A node in the trie of a key's list reads. A list has one history, so reads with equal prefixes saw the same appends. */
+interface Position {
+  readonly value: Value;
+  readonly writers: Writers | undefined;
+  readonly parent: Position | undefined;
+  readonly children: Map<unknown, Position>;
+  /** The nearest ancestor with an equal value, and the number of such ancestors. */
+  readonly previous: Position | undefined;
+  readonly rank: number;
+  /** Appends that their own transactions read here. */
+  readonly owners: Write[];
+  tag: Value;
+  choice: Choice | undefined;
+  /** The last choice on the path to this position, inclusive. */
+  lastChoice: Choice | undefined;
+}
+
+export class Assignments {
+  readonly choices: Choice[] = [];
+  /** True when some read could be attributed to a dirty write as well as to a committed one. */
+  hasDirtyAlternatives = false;
+  /** The number of micro-operations and list elements, which measures the cost of one check. */
+  size = 0;
+  readonly #transactions: readonly Transaction[];
+  readonly #keys = new Map<string, Key>();
+  readonly #writeOf = new Map<Value, Write>();
+  readonly #positions: Position[] = [];
+  readonly #context: CheckContext;
+  readonly #allowsDirty: boolean;
+
+  /** @param allowsDirty - If false, dirty writes are candidates only for reads that no committed write explains. */
+  constructor(operations: readonly Operation[], context: CheckContext, allowsDirty: boolean) {
+    this.#context = context;
+    this.#allowsDirty = allowsDirty;
+    this.#transactions = operations.map((operation) => this.#collectWrites(operation));
+    for (const { writers } of this.#keys.values())
+      for (const { committed } of writers.values()) committed.sort((a, b) => endOf(a) - endOf(b));
+    for (const transaction of this.#transactions) this.#collectReads(transaction);
+    for (const position of this.#positions) this.#addListChoice(position);
+  }
+
+  /**
+   * Returns the history with tagged values, without the reads that depend on an open choice. Omitting a read only removes
+   * constraints, so a violation in the result is a violation under every completion of the assignment.
+   */
+  apply(assignment: Assignment): Operation[] {
+    return this.#transactions.map(({ operation, steps, keys, writes, reads }) => {
+      const tagged: MicroOperation[] = [];
+      // Under cursor stability the last read before a write is special, so an earlier read must not take its place.
+      const omitted = new Set<Key>();
+      for (let at = steps.length - 1; at >= 0; at--) {
+        const [f, name, plain] = steps[at]!;
+        const read = reads[at];
+        const value = read === undefined ? (writes[at]?.tag ?? plain) : read(assignment);
+        if (value === undefined) omitted.add(keys[at]!);
+        else if (f !== "r" || !omitted.has(keys[at]!)) tagged.push([f, name, value]);
+      }
+      tagged.reverse();
+      return { ...operation, input: tagged, output: operation.type === "ok" ? tagged : null };
+    });
+  }
+
+  /**
+   * Returns, for each partly assigned list, an extra transaction that reads the assigned prefix. It is concurrent with all
+   * others, so it constrains only the order of appends. This refutes a wrong prefix before the whole list is assigned.
+   */
+  prefixReaders(assignment: Assignment): Operation[] {
+    const completeEntry = 2 * this.#transactions.length;
+    return [...this.#keys.values()].flatMap(({ name, longestRead }, number): Operation[] => {
+      const open = longestRead.findIndex(({ choice }) => choice !== undefined && !assignment.has(choice));
+      if (open <= 0) return [];
+      const prefix = longestRead.slice(0, open).map((position) => tagAt(position, assignment));
+      // A committed version ends with a transaction's last append.
+      for (let write = this.#writeOf.get(prefix.at(-1)!)?.next; write !== undefined; write = write.next)
+        if (!prefix.includes(write.tag)) prefix.push(write.tag);
+      const steps = [["r", name, prefix]];
+      const identifiers = { index: -1 - number, process: -1 - number, invokeEntry: -1, completeEntry };
+      return [{ ...identifiers, f: TRANSACTION, type: "ok", input: steps, output: steps }];
+    });
+  }
+
+  #collectWrites(operation: Operation): Transaction {
+    const steps = microOperationsOf(operation.type === "ok" ? operation.output : operation.input)!;
+    const transaction: Transaction = { operation, steps, keys: [], writes: [], reads: [] };
+    const latest = new Map<Key, Write>();
+    for (const [f, name, value] of steps) {
+      const key = this.#keyOf(name);
+      const write =
+        f === "r"
+          ? undefined
+          : { transaction, value, tag: tagValue(value), next: undefined, readAt: undefined };
+      transaction.keys.push(key);
+      transaction.writes.push(write);
+      this.size += 1 + (Array.isArray(value) ? value.length : 0);
+      if (write === undefined) continue;
+      const before = latest.get(key);
+      if (before !== undefined) before.next = write;
+      latest.set(key, write);
+      this.#writeOf.set(write.tag, write);
+    }
+    for (const [at, write] of transaction.writes.entries()) {
+      if (write === undefined) continue;
+      const { writers } = transaction.keys[at]!;
+      const same = writers.get(identity(write.value)) ?? { committed: [], dirty: [], maxCount: 0 };
+      writers.set(identity(write.value), same);
+      const isOverwritten = this.#context.style === "rw-register" && write.next !== undefined;
+      (operation.type === "fail" || isOverwritten ? same.dirty : same.committed).push(write);
+    }
+    return transaction;
+  }
+
+  #keyOf(name: Value): Key {
+    const text = keyText(name);
+    let key = this.#keys.get(text);
+    if (key === undefined) {
+      const initial = initialUnder(this.#context.initial, text);
+      key = { name, initial, writers: new Map(), positions: new Map(), longestRead: [] };
+      this.#keys.set(text, key);
+    }
+    return key;
+  }
+
+  #collectReads(transaction: Transaction): void {
+    const { operation, steps, keys, writes, reads } = transaction;
+    if (operation.type !== "ok") return;
+    const ownWrites = new Map<Key, Write[]>();
+    const ownBefore = steps.map((_, at) => {
+      const own = ownWrites.get(keys[at]!) ?? [];
+      const write = writes[at];
+      if (write !== undefined) ownWrites.set(keys[at]!, [...own, write]);
+      return own;
+    });
+    const laterChoices = new Map<Key, Choice>();
+    for (let at = steps.length - 1; at >= 0; at--) {
+      const [f, , value] = steps[at]!;
+      if (f !== "r") continue;
+      const [key, own] = [keys[at]!, ownBefore[at]!];
+      if (this.#context.style === "list-append") {
+        reads[at] = this.#addListRead(key, (value ?? []) as readonly Value[], own);
+        continue;
+      }
+      const source = this.#findSource(transaction, key, value, own);
+      if ("tag" in source) {
+        reads[at] = () => source.tag;
+        continue;
+      }
+      const describe = (): string => `${keyText(key.name)} = ${describeValue(value)}`;
+      const choice = { ...source, describe, after: laterChoices.get(key) };
+      this.choices.push(choice);
+      laterChoices.set(key, choice);
+      reads[at] = (assignment) => assignment.get(choice);
+    }
+  }
+
+  /** Returns the one write that explains a register read, or the candidates. */
+  #findSource(
+    reader: Transaction,
+    key: Key,
+    value: Value,
+    own: readonly Write[],
+  ): { readonly tag: Value } | Pick<Choice, "likely" | "candidates"> {
+    const id = identity(value);
+    const writers = key.writers.get(id);
+    const source = own.findLast((write) => identity(write.value) === id);
+    if (source !== undefined || writers === undefined) return { tag: source?.tag ?? value };
+    const { committed, dirty } = writers;
+    const { completeEntry } = reader.operation;
+    const before = countLeading(committed.length, (at) => endOf(committed[at]!) < completeEntry);
+    const isOther = ({ transaction }: Write): boolean => transaction !== reader;
+    // Generators, because a long history has thousands of candidates for each read and uses only the first.
+    function* committedTags(): Generator<Value> {
+      for (let at = before - 1; at >= 0; at--) yield committed[at]!.tag;
+      if (id === identity(key.initial)) yield value;
+      for (let at = before; at < committed.length; at++)
+        if (isOther(committed[at]!)) yield committed[at]!.tag;
+    }
+    function* dirtyTags(invokedBefore: number): Generator<Value> {
+      for (const write of dirty) {
+        if (write.transaction.operation.invokeEntry > invokedBefore) return;
+        if (isOther(write)) yield write.tag;
+      }
+    }
+    const isExplained = committedTags().next().done !== true;
+    this.hasDirtyAlternatives ||= isExplained && dirtyTags(completeEntry).next().done !== true;
+    const allowsDirty = this.#allowsDirty;
+    function* tags(): Generator<Value> {
+      yield* committedTags();
+      if (allowsDirty || !isExplained) yield* dirtyTags(isExplained ? completeEntry : Infinity);
+    }
+    const [likely, second] = tags();
+    // Without any candidate, the transaction read a value that only it writes, later.
+    if (second === undefined) return { tag: likely ?? (committed[0] ?? dirty[0]!).tag };
+    return { likely: likely!, candidates: () => [...tags()] };
+  }
+
+  #addListRead(key: Key, list: readonly Value[], own: readonly Write[]): Transaction["reads"][number] {
+    const path: Position[] = [];
+    const latest = new Map<unknown, Position>();
+    for (const value of list) {
+      const id = identity(value);
+      const parent = path.at(-1);
+      const siblings = parent?.children ?? key.positions;
+      const position =
+        siblings.get(id) ?? this.#addPosition(value, key.writers.get(id), parent, latest.get(id));
+      siblings.set(id, position);
+      latest.set(id, position);
+      path.push(position);
+    }
+    if (path.length > key.longestRead.length) key.longestRead = path;
+    // A list that ends with the values that the reader appended ends with those very appends.
+    const start = path.length - own.length;
+    const endsWithOwn = own.every((write, at) => {
+      const position = path[start + at];
+      if (position === undefined) return false;
+      return identity(position.value) === identity(write.value) && (write.readAt ?? position) === position;
+    });
+    const tail = endsWithOwn ? own : [];
+    for (const [at, write] of tail.entries()) {
+      if (write.readAt === undefined) path[start + at]!.owners.push(write);
+      write.readAt = path[start + at];
+    }
+    const head = path.slice(0, path.length - tail.length);
+    return (assignment) => {
+      const last = head.at(-1)?.lastChoice;
+      if (last !== undefined && !assignment.has(last)) return undefined;
+      return [...head.map((position) => tagAt(position, assignment)), ...tail.map(({ tag }) => tag)];
+    };
+  }
+
+  #addPosition(
+    value: Value,
+    writers: Writers | undefined,
+    parent: Position | undefined,
+    previous: Position | undefined,
+  ): Position {
+    const rank = previous === undefined ? 0 : previous.rank + 1;
+    if (writers !== undefined) writers.maxCount = Math.max(writers.maxCount, rank + 1);
+    const unassigned = { tag: value, choice: undefined, lastChoice: undefined };
+    const position = {
+      value,
+      writers,
+      parent,
+      previous,
+      rank,
+      children: new Map(),
+      owners: [],
+      ...unassigned,
+    };
+    this.#positions.push(position);
+    return position;
+  }
+
+  /** Requires that the position's ancestors have been processed. */
+  #addListChoice(position: Position): void {
+    const { writers, owners, rank, value } = position;
+    const after = position.parent?.lastChoice;
+    position.lastChoice = after;
+    if (writers === undefined) return;
+    const { committed, dirty, maxCount } = writers;
+    const isExplained = maxCount <= committed.length;
+    this.hasDirtyAlternatives ||= isExplained && owners.length === 0 && dirty.length > 0;
+    const groups =
+      owners.length > 0 ? [owners] : this.#allowsDirty || !isExplained ? [committed, dirty] : [committed];
+    position.tag = (
+      owners[0] ??
+      committed[rank] ??
+      dirty[rank - committed.length] ??
+      committed[0] ??
+      dirty[0]!
+    ).tag;
+    if (groups.reduce((count, group) => count + group.length, 0) === 1) return;
+    position.choice = position.lastChoice = {
+      describe: () => `the element ${describeValue(value)}`,
+      after,
+      likely: position.tag,
+      candidates(assignment) {
+        const unused = new Set([position.tag, ...groups.flat().map(({ tag }) => tag)]);
+        for (let other = position.previous; other !== undefined; other = other.previous)
+          unused.delete(tagAt(other, assignment));
+        return unused.size > 0 ? [...unused] : [position.tag];
+      },
+    };
+    this.choices.push(position.choice);
+  }
+}
+
+function tagAt({ choice, tag }: Position, assignment: Assignment): Value {
+  return choice === undefined ? tag : assignment.get(choice)!;
+}
+
+/** The history entry at which a write's transaction completed, or began if it never did. */
+function endOf({ transaction: { operation } }: Write): number {
+  return Math.max(operation.invokeEntry, operation.completeEntry);
+}

@@ -1,0 +1,120 @@
+import { callerName, type Operation } from "../../history/index.ts";
+import { Budget } from "../budget.ts";
+import type { Initial } from "../initial-value.ts";
+import type { LevelOptions, LevelResult } from "../level-result.ts";
+import { findLostUpdate } from "./anomalies.ts";
+import { throughCursors } from "./cursors.ts";
+import { KIND } from "./edge-list.ts";
+import { explainCycle } from "./explain.ts";
+import { inferLists } from "./infer-lists.ts";
+import { inferRegisters } from "./infer-registers.ts";
+import {
+  judgeCausal,
+  judgeCycles,
+  judgeFinding,
+  judgeMonotonicView,
+  judgeOnce,
+  judgeOrder,
+  judgeReadAtomic,
+  type Judge,
+  type OrderLevel,
+} from "./levels.ts";
+import type { TransactionStyle } from "./misfit.ts";
+
+/** The parameters of a check, apart from the history. */
+export interface CheckContext {
+  readonly style: TransactionStyle;
+  readonly initial: Initial;
+  readonly options: LevelOptions;
+}
+
+/** Infers the dependencies of a history and returns the state that the checks of all its levels share. */
+export function createJudge(
+  operations: readonly Operation[],
+  { style, initial, options }: CheckContext,
+): Judge {
+  const inference = style === "list-append" ? inferLists(operations) : inferRegisters(operations, initial);
+  return {
+    inference,
+    inferCertain: () => inferLists(operations, false),
+    budget: new Budget(options),
+    callerOf: options.callerOf ?? callerName,
+    anomalies: new Set(inference.findings.map(({ anomaly }) => anomaly)),
+    answers: new Map(),
+    isVerdictOnly: false,
+  };
+}
+
+/** Checks one level. Findings that violate a weaker level count too, whether or not that level was requested. */
+export function judgeLevel(name: string, judge: Judge): LevelResult {
+  const dirty = judgeFinding(judge, "read-uncommitted");
+  if (dirty !== undefined) return dirty;
+  if (name === "read-uncommitted") return judgeUncommitted(judge);
+  const found = judgeFinding(judge, "read-committed");
+  if (found !== undefined) return found;
+  if (name === "read-committed") return judgeCircular(judge);
+  const answer = judgeCommitted(name, judge);
+  if (answer.verdict !== "invalid") return answer;
+  const circular = judgeCircular(judge);
+  return circular.verdict === "invalid" ? circular : answer;
+}
+
+/** The levels above read committed, of which most want that a transaction does not contradict itself. */
+function judgeCommitted(name: string, judge: Judge): LevelResult {
+  if (name === "monotonic-atomic-view") return judgeMonotonicView(judge);
+  if (name === "cursor-stability") return judgeCursorStability(judge);
+  return judgeFinding(judge, "read-atomic") ?? judgeAtomic(name, judge);
+}
+
+/** A violation of PL-2 is the plainest reason for all levels that imply it. */
+function judgeCircular(judge: Judge): LevelResult {
+  return judgeOnce(judge, "G1c", () => judgeCycles(judge, KIND.ww | KIND.wr));
+}
+
+/**
+ * Registers do not show the order of what was written: only reads do, and here those may be dirty. An unknown transaction
+ * whose writes were read may have aborted, so a cycle counts only when it is there without such transactions.
+ */
+function judgeUncommitted(judge: Judge): LevelResult {
+  if (judge.inference.style === "list-append") {
+    const answer = judgeCycles({ ...judge, anomalies: new Set() }, KIND.ww);
+    if (answer.verdict !== "invalid") return answer;
+    const hasUnknown = judge.inference.transactions.some(({ type }) => type === "info");
+    return judgeCycles(hasUnknown ? { ...judge, inference: judge.inferCertain() } : judge, KIND.ww);
+  }
+  return {
+    verdict: "valid",
+    why: "Nothing shows in which order registers were written, so no two orders contradict each other.",
+  };
+}
+
+/** The levels at which a transaction reads what it wrote itself and sees others whole. */
+function judgeAtomic(name: string, judge: Judge): LevelResult {
+  if (name === "read-atomic") return judgeReadAtomic(judge);
+  if (name === "causal") return judgeCausal(judge);
+  const lost = name.endsWith("snapshot-isolation") ? judgeLostUpdate(judge) : undefined;
+  return lost ?? judgeOrder(judge, name as OrderLevel);
+}
+
+/** Read committed without lost updates: one order in which nobody writes between a read and the write that follows from it. */
+function judgeCursorStability(judge: Judge): LevelResult {
+  const part = {
+    ...judge,
+    inference: throughCursors(judge.inference),
+    answers: new Map<string, LevelResult>(),
+  };
+  return judgeLostUpdate(part) ?? judgeOrder(part, "cursor-stability");
+}
+
+/** Of two that read the same version of a key and both wrote the key, neither saw the other: no order mends that. */
+function judgeLostUpdate({ inference, callerOf, anomalies }: Judge): LevelResult | undefined {
+  const pair = findLostUpdate(inference);
+  if (pair === undefined) return undefined;
+  anomalies.add("lost-update");
+  const [a, b] = pair;
+  const cycle = [
+    { from: a, to: b, kind: KIND.rw },
+    { from: b, to: a, kind: KIND.rw },
+  ];
+  return { verdict: "invalid", ...explainCycle(inference, cycle, "lost-update", callerOf) };
+}
