@@ -1,4 +1,5 @@
-import type { MeanOfRuns, ShareOfRuns } from "../experiments/index.ts";
+import type { MeanOfRuns, ReplicationResult, ShareOfRuns } from "../experiments/index.ts";
+import { isYesOrNo, unitOfMetric } from "../scenario/index.ts";
 import { thousands } from "./print.ts";
 
 /** `2 %`, `0.5 %`. */
@@ -13,12 +14,9 @@ export function digits(value: number, half: number): string {
   return half > 0 ? rounded : String(Number(rounded));
 }
 
-/** `234.1 ms  229.6 to 238.5  ±1.9 %`, for the metric of a run that was repeated `all` times. */
-export function meanText(
-  { value, low, high, runs, tooFew }: MeanOfRuns,
-  unit: string,
-  all: number,
-): readonly string[] {
+/** Returns the table cells for a mean over `all` runs: `234.1 ms  229.6 to 238.5  ±1.9 %`, and a note on what it leaves out. */
+function meanText(mean: MeanOfRuns, unit: string, all: number): readonly string[] {
+  const { value, low, high, runs, tooFew, maxDifferingFraction } = mean;
   if (tooFew !== undefined) {
     const { operations, atLeast } = tooFew;
     return [
@@ -29,7 +27,13 @@ export function meanText(
         `let the run take ${Math.ceil(atLeast / Math.max(1, operations))} times as long`,
     ];
   }
-  const few = runs === all ? "" : runs === 0 ? "no run gave a number" : `in ${thousands(runs)} of the runs`;
+  const constant =
+    maxDifferingFraction === undefined
+      ? []
+      : [
+          `the same in ${thousands(runs)} runs; up to ${percentText(maxDifferingFraction)} of runs may differ`,
+        ];
+  const few = [...constant, ...excludedText(mean, all)].join("; ");
   if (value === undefined) return ["–", "", "", few];
   if (low === undefined || high === undefined) return [`${digits(value, 0)} ${unit}`.trimEnd(), "", "", few];
   const half = (high - low) / 2;
@@ -42,14 +46,43 @@ export function meanText(
   ];
 }
 
+/** Returns the table cells for a metric over `all` runs: a fraction of the runs if it is boolean, and a mean otherwise. */
+export function metricText(name: string, mean: MeanOfRuns, all: number): readonly string[] {
+  if (!isYesOrNo(name) || mean.value === undefined) return meanText(mean, unitOfMetric(name), all);
+  const held = Math.round(mean.value * mean.runs);
+  return [...shareText({ ...mean, held }, mean.runs), excludedText(mean, all).join("; ")];
+}
+
+/** Describes the runs that a mean leaves out; empty if there are none. */
+function excludedText({ runs, missing }: MeanOfRuns, all: number): string[] {
+  const of = (count: number, what: string): string[] =>
+    count === 0 ? [] : [`${thousands(count)} of ${thousands(all)} runs ${what}`];
+  const excluded = [...of(missing, "gave no value"), ...of(all - runs - missing, "stopped early")];
+  if (excluded.length === 0) return [];
+  return [runs === 0 ? `no run gave a number: ${excluded.join(", ")}` : `left out: ${excluded.join(", ")}`];
+}
+
+/** The sentence for runs that exhausted a budget. */
+export function stoppedEarlyText(stoppedEarly: number, all: number): string {
+  return `${thousands(stoppedEarly)} of ${thousands(all)} runs stopped early and are left out, which can bias the results; raise run.budget`;
+}
+
+/** Explains why a precision was not reached for these metrics, whatever the number of runs. */
+export function unattainableText({ unattainable = [], metrics }: ReplicationResult): string[] {
+  return unattainable.map((name) => {
+    const { tooFew, runs } = metrics[name]!;
+    return `${name} ${tooFew ? "has too few operations" : runs === 0 ? "has no value" : "is 0 in every run"}`;
+  });
+}
+
 /** `98.5 %  94.2 to 99.8 %  197 of 200`: the share of runs in which a check or claim held. */
-export function shareText({ value, low, high, held, runs }: ShareOfRuns): readonly string[] {
+export function shareText({ value, low, high, held, runs }: ShareOfRuns, all: number): readonly string[] {
   if (value === undefined) return ["–", "", "no run could decide it"];
   const points = (share: number): string => String(Math.round(share * 1000) / 10);
   return [
     `${points(value)} %`,
-    `${points(low!)} to ${points(high!)} %`,
-    `${thousands(held)} of ${thousands(runs)} runs`,
+    `${points(Math.min(low!, 0.999))} to ${points(Math.max(high!, 0.001))} %`,
+    `${thousands(held)} of ${thousands(runs)} runs${runs < all ? `; ${thousands(all - runs)} more could not decide it` : ""}`,
   ];
 }
 

@@ -1,19 +1,27 @@
 import type { InputError } from "../base/index.ts";
 import {
+  companionMetrics,
   provenanceOf,
   readCombination,
   Replication,
-  sampleOf,
   sweepColumns,
   type ReplicationResult,
+  unitsOf,
   withMetrics,
 } from "../experiments/index.ts";
-import { unitOfMetric, type Scenario } from "../scenario/index.ts";
+import type { Scenario } from "../scenario/index.ts";
 import { conduct, type Conducted } from "./conduct.ts";
 import { ENDED_TEXT } from "./ending.ts";
 import { EXIT, worse, type ExitCode } from "./exit-code.ts";
 import { readLessonBeside } from "./files.ts";
-import { meanText, percentText, shareText, table } from "./interval-text.ts";
+import {
+  metricText,
+  percentText,
+  shareText,
+  stoppedEarlyText,
+  table,
+  unattainableText,
+} from "./interval-text.ts";
 import { readPositive } from "./limits.ts";
 import { asMetricErrors } from "./metric-option.ts";
 import { CONFIDENCE, type Repeat } from "./precision-options.ts";
@@ -43,10 +51,11 @@ export async function repeatRun(name: string, options: RepeatOptions): Promise<E
   const timeUs = time === undefined ? undefined : readPositive("--time", time);
   if (timeUs?.ok === false) return printInputErrors([timeUs.error], json);
   // Quantiles are told only where there are enough operations for them, so these are counted, too.
-  const samples = scenario.value.metrics.flatMap(({ text }) => sampleOf(text)?.countedBy ?? []);
+  const samples = scenario.value.metrics.flatMap(({ text }) => companionMetrics(text));
   const source = withMetrics(asked, samples);
   if (!source.ok) return printInputErrors(source.error, json);
-  const replication = new Replication(sweepColumns([], [scenario.value]).results, {
+  const columns = sweepColumns([], [scenario.value]);
+  const replication = new Replication(columns.results, {
     confidence,
     ...("runs" in repeat
       ? { mostRuns: repeat.runs }
@@ -63,11 +72,12 @@ export async function repeatRun(name: string, options: RepeatOptions): Promise<E
       title: scenario.value.title,
       ...provenanceOf(asked.value, options.set),
       seeds: seedsOf(result),
+      units: unitsOf(columns),
       ...result,
       ...(ended === undefined ? {} : { ended }),
       wallMs,
     });
-  } else tell(describe(scenario.value, result, conducted), false);
+  } else tell(describe(scenario.value, result, conducted, options.runs), false);
   const isComplete = conducted.ended === undefined && result.isPrecise !== false;
   return worse(conducted.code, isComplete ? EXIT.valid : EXIT.unknown);
 }
@@ -90,7 +100,12 @@ function seedsOf({ runs }: ReplicationResult): string {
   return runs === 0 ? "none" : `1 to ${runs}`;
 }
 
-function describe({ title }: Scenario, result: ReplicationResult, { ended, wallMs }: Conducted): string {
+function describe(
+  { title }: Scenario,
+  result: ReplicationResult,
+  { ended, wallMs }: Conducted,
+  maxRuns: number,
+): string {
   const { runs, metrics, checks, claims, confidence } = result;
   if (runs === 0) {
     const why = ended === undefined ? "" : ` (${ENDED_TEXT[ended]})`;
@@ -101,32 +116,38 @@ function describe({ title }: Scenario, result: ReplicationResult, { ended, wallM
     ].join("\n");
   }
   const shares = (all: ReplicationResult["checks"]): string[][] =>
-    Object.entries(all).map(([name, share]) => [name, ...shareText(share)]);
+    Object.entries(all).map(([name, share]) => [name, ...shareText(share, runs)]);
   const interval = `${percentText(confidence)} interval`;
   return [
     title,
     "",
     `  runs         ${thousands(runs)}, with the seeds ${seedsOf(result)}, in ${Math.round(wallMs / 100) / 10} s`,
-    `  precision    ${precisionText(result, ended)}`,
+    ...(result.stoppedEarly === 0 ? [] : [`  incomplete   ${stoppedEarlyText(result.stoppedEarly, runs)}`]),
+    `  precision    ${precisionText(result, ended, maxRuns)}`,
     ...section(
       `Metrics: mean over the runs, ${interval}`,
-      Object.entries(metrics).map(([name, mean]) => [name, ...meanText(mean, unitOfMetric(name), runs)]),
+      Object.entries(metrics).map(([name, mean]) => [name, ...metricText(name, mean, runs)]),
     ),
     ...section(`Checks: share of runs in which they are valid, ${interval}`, shares(checks)),
     ...section(`Claims: share of runs in which they hold, ${interval}`, shares(claims)),
   ].join("\n");
 }
 
-function precisionText(
-  { precision, isPrecise, slowest }: ReplicationResult,
-  ended: Conducted["ended"],
-): string {
+function precisionText(result: ReplicationResult, ended: Conducted["ended"], maxRuns: number): string {
+  const { precision, isPrecise, slowest } = result;
   const cut = ended === undefined ? "" : `cut short: ${ENDED_TEXT[ended]}`;
   if (precision === undefined) return cut === "" ? "as many runs as asked" : cut;
   const wanted = `±${percentText(precision)}`;
   const most = slowest === undefined ? "" : `; ${slowest} needs the most runs`;
   if (isPrecise === true) return `${wanted} reached${most}`;
-  return `${wanted} not reached, ${cut === "" ? "all runs of --runs are used up" : cut}${most}`;
+  const stopped =
+    cut !== "" ? `, ${cut}${most}` : result.runs >= maxRuns ? `, all runs of --runs are used up${most}` : "";
+  const reasons = unattainableText(result);
+  const unattainable =
+    reasons.length === 0
+      ? ""
+      : `${stopped === "" ? ":" : ";"} ${reasons.join(", ")}; --metric selects the metrics that must be precise`;
+  return `${wanted} not reached${stopped}${unattainable}`;
 }
 
 function section(heading: string, rows: readonly (readonly string[])[]): string[] {

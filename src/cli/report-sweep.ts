@@ -1,4 +1,10 @@
-import { provenanceOf, type CellResult } from "../experiments/index.ts";
+import {
+  provenanceOf,
+  quantitiesOf,
+  unitsOf,
+  type CellResult,
+  type SweepColumns,
+} from "../experiments/index.ts";
 import type { SweepQuestion } from "./check-sweep.ts";
 import { EXIT, worse, type ExitCode } from "./exit-code.ts";
 import type { ReadySweep } from "./ready-sweep.ts";
@@ -7,14 +13,14 @@ import { describeSweep, type SweepCourse } from "./sweep-text.ts";
 
 /** Tells what a sweep found: for people, as JSON, or not at all where its rows were printed; and gives its exit code. */
 export function reportSweep(
-  { title, asked, cells }: ReadySweep,
+  { title, asked, cells, columns }: ReadySweep,
   question: SweepQuestion,
   course: SweepCourse,
   as: { readonly json?: boolean; readonly rows?: boolean },
 ): ExitCode {
   const results = cells.result();
   if (as.rows !== true && as.json === true)
-    printJson({ title, ...provenanceOf(asked, question.set), ...toJson(question, results, course) });
+    printJson({ title, ...provenanceOf(asked, question.set), ...toJson(question, columns, results, course) });
   else if (as.rows !== true) tell(describeSweep(title, question, results, course), false);
   const isComplete = course.ended === undefined && results.every(({ isPrecise }) => isPrecise !== false);
   return worse(course.code, isComplete ? EXIT.valid : EXIT.unknown);
@@ -22,14 +28,18 @@ export function reportSweep(
 
 function toJson(
   { vary, against }: SweepQuestion,
+  columns: SweepColumns,
   cells: readonly CellResult[],
   { ended, wallMs }: SweepCourse,
 ): object {
   return {
     vary: Object.fromEntries(vary),
     ...(against === undefined ? {} : { against: Object.fromEntries([against]) }),
+    units: unitsOf(columns),
+    stoppedEarly: cells.reduce((sum, cell) => sum + cell.stoppedEarly, 0),
     cells: cells.map(({ set, ...cell }) => ({
       parameters: Object.fromEntries(set),
+      quantities: quantitiesOf(columns, set),
       ...cell,
     })),
     ...(ended === undefined ? {} : { ended }),

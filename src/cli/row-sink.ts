@@ -1,5 +1,12 @@
 import type { InputError } from "../base/index.ts";
-import { csvHeader, csvRow, rowObject, type SweepColumns, type SweepRow } from "../experiments/index.ts";
+import {
+  csvHeader,
+  csvRows,
+  rowObject,
+  unitsOf,
+  type SweepColumns,
+  type SweepRow,
+} from "../experiments/index.ts";
 import type { Target } from "./target.ts";
 
 /** The rows of a sweep, written as CSV or as one JSON object while they come. Without a target they go to stdout. */
@@ -16,11 +23,10 @@ export class RowSink {
   }
 
   write(rows: readonly SweepRow[]): void {
-    let text = "";
-    for (const row of rows)
-      text +=
-        this.#before() +
-        (this.#json ? JSON.stringify(rowObject(this.#columns, row)) : `${csvRow(this.#columns, row)}\n`);
+    const lines = this.#json
+      ? rows.map((row) => JSON.stringify(rowObject(this.#columns, row)))
+      : csvRows(this.#columns, rows).map((line) => `${line}\n`);
+    const text = lines.map((line) => this.#before() + line).join("");
     if (text !== "") this.#put(text);
   }
 
@@ -41,7 +47,7 @@ export class RowSink {
   #before(): string {
     const isFirst = this.#isFirst;
     this.#isFirst = false;
-    if (this.#json) return isFirst ? '{"rows":[' : ",";
+    if (this.#json) return isFirst ? `{"units":${JSON.stringify(unitsOf(this.#columns))},"rows":[` : ",";
     return isFirst ? `${csvHeader(this.#columns)}\n` : "";
   }
 

@@ -1,13 +1,16 @@
 import { Option, type Command } from "commander";
 import type { InputError } from "../base/index.ts";
 import {
+  companionMetrics,
   provenanceOf,
   readCombination,
   Sensitivity,
   withMetrics,
   type Factor,
   type SensitivityPlan,
+  type SensitivityResult,
 } from "../experiments/index.ts";
+import { unitOfMetric } from "../scenario/index.ts";
 import { conduct } from "./conduct.ts";
 import { EXIT, type ExitCode } from "./exit-code.ts";
 import { factorsFor, factorsOption, readWallTime } from "./experiment-parts.ts";
@@ -41,16 +44,16 @@ export function addSensitivity(program: Command, exit: (code: ExitCode) => void)
     .addOption(metricOption())
     .option(
       "--walks <n>",
-      "screening: walks through all settings, in which each changes once",
+      "Morris screening: base points from which each setting takes each of its levels",
       wholeNumber(10_000),
-      20,
+      50,
     )
     .addOption(
-      new Option("--points <n>", "then: points for the shares of the variance; 0 for none")
+      new Option("--points <n>", "Sobol indices: base points for the shares of the variance; 0 for none")
         .argParser((text) => (text === "0" ? 0 : wholeNumber(1_000_000)(text)))
         .default(128),
     )
-    .option("--seeds <n>", "run each point with the seeds 1 to n", wholeNumber(100_000), 1)
+    .option("--seeds <n>", "runs to average at each point", wholeNumber(100_000), 1)
     .addOption(confidenceOption())
     .option("--time <duration>", "wall time at most; what is known by then is told")
     .addOption(workersOption())
@@ -78,8 +81,10 @@ async function sensitivity(name: string, options: SensitivityOptions): Promise<E
     seeds,
     confidence,
   };
+  const measured = withMetrics(source, metrics.flatMap(companionMetrics));
+  if (!measured.ok) return printInputErrors(measured.error, json);
   const search = new Sensitivity(plan);
-  const conducted = await conduct(search, source.value, { workers, forMs: forMs.value });
+  const conducted = await conduct(search, measured.value, { workers, forMs: forMs.value });
   const { errors, ended, wallMs } = conducted;
   if (errors !== undefined) return printInputErrors(errors, json);
   const result = search.result();
@@ -89,12 +94,25 @@ async function sensitivity(name: string, options: SensitivityOptions): Promise<E
       title,
       ...provenanceOf(source.value, set),
       factors: plan.factors,
+      confidence,
+      units: { metrics: Object.fromEntries(metrics.map((one) => [one, unitOfMetric(one) || "number"])) },
       ...result,
       ...(ended === undefined ? {} : { ended }),
       wallMs,
     });
   else tell(describeSensitivity(title, plan, result, conducted), false);
-  return ended === undefined ? EXIT.valid : EXIT.unknown;
+  return ended === undefined && isConclusive(result) ? EXIT.valid : EXIT.unknown;
+}
+
+function isConclusive({ stoppedEarly, metrics }: SensitivityResult): boolean {
+  return (
+    stoppedEarly === 0 &&
+    Object.values(metrics).every(
+      ({ effects, inconclusive }) =>
+        inconclusive === undefined &&
+        effects.every(({ verdict, decidesExclusion }) => verdict !== "inconclusive" && !decidesExclusion),
+    )
+  );
 }
 
 const noMetric: InputError = {

@@ -4,7 +4,15 @@ import { isYesOrNo, unitOfMetric } from "../scenario/index.ts";
 import type { SweepQuestion } from "./check-sweep.ts";
 import type { Conducted } from "./conduct.ts";
 import { ENDED_TEXT } from "./ending.ts";
-import { digits, meanText, percentText, shareText, table } from "./interval-text.ts";
+import {
+  digits,
+  metricText,
+  percentText,
+  shareText,
+  stoppedEarlyText,
+  table,
+  unattainableText,
+} from "./interval-text.ts";
 import { CONFIDENCE } from "./precision-options.ts";
 import { thousands } from "./print.ts";
 
@@ -19,6 +27,7 @@ export function describeSweep(
   { ended, wallMs }: SweepCourse,
 ): string {
   const runs = all.reduce((sum, cell) => sum + cell.runs, 0);
+  const stoppedEarly = all.reduce((sum, cell) => sum + cell.stoppedEarly, 0);
   const cells = all.filter((cell) => cell.runs > 0);
   const interval = `${percentText(options.confidence ?? CONFIDENCE)} interval`;
   const timeText = wallMs === undefined ? "" : `, in ${Math.round(wallMs / 100) / 10} s`;
@@ -31,6 +40,7 @@ export function describeSweep(
     title,
     "",
     `  runs       ${thousands(runs)}, ${countsText(all)}${timeText}`,
+    ...(stoppedEarly === 0 ? [] : [`  incomplete ${stoppedEarlyText(stoppedEarly, runs)}`]),
     ...(cells.length === all.length
       ? []
       : [`  not run    ${counted(all.length - cells.length, "combination")} of ${thousands(all.length)}`]),
@@ -46,13 +56,17 @@ export function describeSweep(
     ...Object.keys(cells[0]!.metrics).flatMap((name) => {
       const only = onlyValue(name, cells);
       if (only !== undefined)
-        return ["", `${name}: ${digits(only, 0)} ${unitOfMetric(name)}`.trimEnd() + " in every run"];
+        return [
+          "",
+          `${name}: ${digits(only, 0)} ${unitOfMetric(name)}`.trimEnd() +
+            ` in every run; ${differingText(name, cells)}`,
+        ];
       const what = isYesOrNo(name) ? "share of runs" : "mean over the runs";
-      return section(`${name}: ${what}, ${interval}${against}`, cells, (cell) => metricText(name, cell));
+      return section(`${name}: ${what}, ${interval}${against}`, cells, (cell) => cellText(name, cell));
     }),
     ...varied.flatMap((name) =>
       section(`${name.replace(/\.$/, "")}: share of runs in which it holds, ${interval}`, cells, (cell) =>
-        shareText(sharesOf(cell)[name]!),
+        shareText(sharesOf(cell)[name]!, cell.runs),
       ),
     ),
   ].join("\n");
@@ -63,9 +77,14 @@ function onlyValue(name: string, cells: readonly CellResult[]): number | undefin
   const first = cells[0]!.metrics[name]!.value;
   const isSame = cells.every(({ metrics, runs }) => {
     const mean = metrics[name]!;
-    return mean.runs === runs && mean.low === first && mean.high === first;
+    return mean.runs === runs && mean.value === first && mean.maxDifferingFraction !== undefined;
   });
   return isSame ? first : undefined;
+}
+
+function differingText(name: string, cells: readonly CellResult[]): string {
+  const fraction = cells.reduce((max, { metrics }) => Math.max(max, metrics[name]!.maxDifferingFraction!), 0);
+  return `up to ${percentText(fraction)} of a combination's runs may differ`;
 }
 
 function section(
@@ -81,24 +100,23 @@ function nameOf({ set }: CellResult): string {
   return set.length === 0 ? "as it is" : set.map(([path, value]) => `${path}=${value}`).join("  ");
 }
 
-function metricText(name: string, { metrics, runs, difference }: CellResult): readonly string[] {
-  const mean = metrics[name]!;
-  const cells = isYesOrNo(name)
-    ? shareText({ held: Math.round((mean.value ?? 0) * mean.runs), ...mean })
-    : meanText(mean, unitOfMetric(name), runs);
+function cellText(name: string, { metrics, runs, difference }: CellResult): readonly string[] {
+  const cells = metricText(name, metrics[name]!, runs);
   const found = difference?.[name];
-  return found === undefined ? cells : [...cells, differenceText(name, found)];
+  return found === undefined ? cells : [...cells, differenceText(name, found, runs)];
 }
 
 /** `+15.9 ms, +10.1 to +21.7`; one whose interval has both signs is not clear. */
-function differenceText(name: string, { value, low, high, pairs }: MeanDifference): string {
-  if (value === undefined || low === undefined || high === undefined)
-    return `too few to compare: ${pairs} seeds gave a number in both`;
-  if (low === 0 && high === 0) return "no difference";
+function differenceText(name: string, { value, low, high, pairs }: MeanDifference, runs: number): string {
+  if (value === undefined || pairs < 2) return `too few to compare: ${pairs} seeds gave a number in both`;
+  if (low === undefined || high === undefined) {
+    const size = `${value > 0 ? "+" : ""}${digits(value, 0)} ${unitOfMetric(name)}`.trimEnd();
+    return `${value === 0 ? "no difference" : size} with each of ${thousands(pairs)} seeds`;
+  }
   const [scale, unit] = isYesOrNo(name) ? [100, " points"] : [1, ` ${unitOfMetric(name)}`.trimEnd()];
   const signed = (number: number): string =>
     `${number > 0 ? "+" : ""}${digits(scale * number, (scale * (high - low)) / 2)}`;
-  const range = `${signed(low)} to ${signed(high)}${unit}`;
+  const range = `${signed(low)} to ${signed(high)}${unit}${pairs < runs ? `, from ${pairs} of ${runs} seeds` : ""}`;
   return low <= 0 && high >= 0 ? `no clear difference: ${range}` : `${signed(value)}${unit}, ${range}`;
 }
 
@@ -116,7 +134,7 @@ function precisionText(precision: number, cells: readonly CellResult[]): string 
   const wanted = `±${percentText(precision)}`;
   const missing = cells.filter(({ isPrecise }) => isPrecise === false);
   if (missing.length === 0) return `${wanted} reached`;
-  return `${wanted} not reached by ${missing.map((cell) => `${nameOf(cell)} (${cell.slowest ?? "no run"})`).join(", ")}`;
+  return `${wanted} not reached by ${missing.map((cell) => `${nameOf(cell)} (${unattainableText(cell).join(", ") || (cell.slowest ?? "no run")})`).join(", ")}`;
 }
 
 function sharesOf({ checks, claims }: CellResult): Readonly<Record<string, ShareOfRuns>> {

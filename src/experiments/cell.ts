@@ -1,18 +1,27 @@
 import { isYesOrNo } from "../scenario/index.ts";
-import { sampleOf, tooFewFor, type TooFew } from "./quantile-sample.ts";
+import { companionMetrics, tooFewFor, type TooFew } from "./quantile-sample.ts";
 import type { SweepColumns } from "./sweep-columns.ts";
 import type { SweepRow } from "./sweep.ts";
 import { halfWidth, type Estimate } from "./statistics/estimate.ts";
-import { addValue, createMoments, meanInterval, type Moments } from "./statistics/mean.ts";
+import {
+  addToTally,
+  createTally,
+  relativeError,
+  sampleMean,
+  type SampleMean,
+  type Tally,
+} from "./statistics/sample-mean.ts";
 import { shareInterval } from "./statistics/share.ts";
 
 /** The results of many runs of one scenario that differ in their seeds only. */
 export interface Cell {
   runs: number;
-  /** By metric: of the runs that gave a number. */
-  readonly metrics: ReadonlyMap<string, Moments>;
+  /** Runs that exhausted a budget before their end. */
+  stoppedEarly: number;
+  /** By metric: the values of the runs that reached their end. */
+  readonly metrics: ReadonlyMap<string, Tally>;
   /** The numbers of operations that quantiles among the metrics are taken from, by the metric that counts them. */
-  readonly samples: ReadonlyMap<string, Moments>;
+  readonly samples: ReadonlyMap<string, Tally>;
   /** By check and by claim. */
   readonly checks: ReadonlyMap<string, Held>;
   readonly claims: ReadonlyMap<string, Held>;
@@ -25,9 +34,11 @@ interface Held {
 }
 
 /** The mean of a metric over runs. */
-export interface MeanOfRuns extends Partial<Estimate> {
-  /** Runs that gave a number; without two of them there is no interval. */
+export interface MeanOfRuns extends Partial<SampleMean> {
+  /** Runs that the mean is taken over: those that reached their end and gave a value. */
   readonly runs: number;
+  /** Runs that reached their end but gave no value. */
+  readonly missing: number;
   /** Why a quantile has neither value nor interval. */
   readonly tooFew?: TooFew;
 }
@@ -40,7 +51,10 @@ export interface ShareOfRuns extends Partial<Estimate> {
 }
 
 export interface CellSummary {
+  /** All runs, including those that stopped early. */
   readonly runs: number;
+  /** Runs that exhausted a budget before their end. They count only where they violated a check. */
+  readonly stoppedEarly: number;
   readonly metrics: Readonly<Record<string, MeanOfRuns>>;
   readonly checks: Readonly<Record<string, ShareOfRuns>>;
   readonly claims: Readonly<Record<string, ShareOfRuns>>;
@@ -52,30 +66,45 @@ export function createCell(results: SweepColumns["results"]): Cell {
   const held = (kind: string): ReadonlyMap<string, Held> =>
     new Map(namesOf(kind).map((name) => [name, { held: 0, runs: 0 }]));
   const metrics = namesOf("metric");
-  const samples = metrics.flatMap((name) => sampleOf(name)?.countedBy ?? []);
+  const samples = metrics.flatMap(companionMetrics);
   return {
     runs: 0,
-    metrics: new Map(metrics.map((name) => [name, createMoments()])),
-    samples: new Map(samples.map((name) => [name, createMoments()])),
+    stoppedEarly: 0,
+    metrics: new Map(metrics.map((name) => [name, createTally()])),
+    samples: new Map(samples.map((name) => [name, createTally()])),
     checks: held("check"),
     claims: held("claim"),
   };
 }
 
-export function addRow(cell: Cell, { metrics, verdicts, claims }: SweepRow): void {
+export function addRow(cell: Cell, row: SweepRow): void {
   cell.runs++;
-  for (const numbers of [cell.metrics, cell.samples])
-    for (const [name, moments] of numbers) {
-      const value = metrics[name];
-      if (typeof value === "number") addValue(moments, value);
+  if (row.budget !== undefined) cell.stoppedEarly++;
+  for (const tallies of [cell.metrics, cell.samples])
+    for (const [name, tally] of tallies) {
+      const value = observedValue(row, { kind: "metric", name });
+      if (value !== null) addToTally(tally, value);
     }
-  for (const [name, held] of cell.checks) addVerdict(held, verdicts[name]);
-  for (const [name, held] of cell.claims) addVerdict(held, claims[name]);
+  for (const [name, held] of cell.checks) addVerdict(held, observedValue(row, { kind: "check", name }));
+  for (const [name, held] of cell.claims) addVerdict(held, observedValue(row, { kind: "claim", name }));
 }
 
-function addVerdict(held: Held, verdict: string | undefined): void {
-  if (verdict === "valid") held.held++;
-  if (verdict === "valid" || verdict === "invalid") held.runs++;
+/**
+ * Returns what a run contributes to statistics: a metric's value, or 1 for a valid check or claim and 0 for an invalid one.
+ *
+ * @returns Null if the run gave no value or stopped early. A check that was violated before the run stopped is still 0.
+ */
+export function observedValue(row: SweepRow, { kind, name }: SweepColumns["results"][number]): number | null {
+  if (row.budget !== undefined) return kind === "check" && row.verdicts[name] === "invalid" ? 0 : null;
+  if (kind === "metric") return row.metrics[name] ?? null;
+  const verdict = (kind === "check" ? row.verdicts : row.claims)[name];
+  return verdict === "valid" ? 1 : verdict === "invalid" ? 0 : null;
+}
+
+function addVerdict(held: Held, value: number | null): void {
+  if (value === null) return;
+  held.held += value;
+  held.runs++;
 }
 
 /** Why a quantile of the runs says too little; undefined where it does not, and for every other metric. */
@@ -87,7 +116,7 @@ export function tooFewIn({ samples }: Cell, metric: string, confidence: number):
 }
 
 export function summarizeCell(cell: Cell, confidence: number): CellSummary {
-  const { runs, metrics, checks, claims } = cell;
+  const { runs, stoppedEarly, metrics, checks, claims } = cell;
   const shares = (all: ReadonlyMap<string, Held>): Record<string, ShareOfRuns> =>
     Object.fromEntries(
       Array.from(all, ([name, { held, runs: of }]) => [
@@ -97,44 +126,34 @@ export function summarizeCell(cell: Cell, confidence: number): CellSummary {
     );
   return {
     runs,
+    stoppedEarly,
     metrics: Object.fromEntries(
-      Array.from(metrics, ([name, moments]) => [
-        name,
-        meanOfRuns(name, moments, tooFewIn(cell, name, confidence), confidence),
-      ]),
+      Array.from(metrics.keys(), (name) => [name, meanOfRuns(cell, name, confidence)]),
     ),
     checks: shares(checks),
     claims: shares(claims),
   };
 }
 
-function meanOfRuns(
-  metric: string,
-  moments: Moments,
-  tooFew: TooFew | undefined,
-  confidence: number,
-): MeanOfRuns {
-  const { count: runs, mean: value } = moments;
-  if (tooFew !== undefined) return { runs, tooFew };
-  const interval = intervalOf(metric, moments, confidence);
-  return interval === undefined && runs > 0 ? { runs, value } : { runs, ...interval };
+function meanOfRuns(cell: Cell, metric: string, confidence: number): MeanOfRuns {
+  const tally = cell.metrics.get(metric)!;
+  const counts = { runs: tally.count, missing: cell.runs - cell.stoppedEarly - tally.count };
+  const tooFew = tooFewIn(cell, metric, confidence);
+  if (tooFew !== undefined) return { ...counts, tooFew };
+  return {
+    ...counts,
+    ...(isYesOrNo(metric) ? proportion(tally, confidence) : sampleMean(tally, confidence)),
+  };
 }
 
-/** Of a metric that is 1 or 0 the mean is a share: its interval has a width also where every run says the same. */
-function intervalOf(metric: string, moments: Moments, confidence: number): Estimate | undefined {
-  const { count, mean } = moments;
-  return isYesOrNo(metric)
-    ? shareInterval(Math.round(mean * count), count, confidence)
-    : meanInterval(moments, confidence);
+/** The mean of a boolean metric, with an interval that has a width even if all runs agree. */
+function proportion({ count, mean }: Tally, confidence: number): Estimate | undefined {
+  return shareInterval(Math.round(mean * count), count, confidence);
 }
 
-/**
- * Half of the interval of a metric's mean, relative to it; of a share, in itself. 0 where all runs gave one value, also where that is 0.
- * Undefined without an interval.
- */
-export function relativeHalfWidth({ metrics }: Cell, metric: string, confidence: number): number | undefined {
-  const interval = intervalOf(metric, metrics.get(metric)!, confidence);
-  if (interval === undefined) return undefined;
-  const half = halfWidth(interval);
-  return half === 0 || isYesOrNo(metric) ? half : half / Math.abs(interval.value);
+/** Returns the error of a metric's mean: relative to the mean, or absolute for a boolean metric. Infinity if it is unknown. */
+export function errorOfMean({ metrics }: Cell, metric: string, confidence: number): number {
+  const tally = metrics.get(metric)!;
+  if (!isYesOrNo(metric)) return relativeError(tally, confidence);
+  return tally.count === 0 ? Infinity : halfWidth(proportion(tally, confidence)!);
 }

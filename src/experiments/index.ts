@@ -43,15 +43,24 @@ export * from "./remedies.ts";
 export * from "./replication.ts";
 export { runsOfShard, ShardRuns, type Shard } from "./shard.ts";
 export * from "./sensitivity.ts";
+export * from "./sensitivity-text.ts";
 export * from "./statistics/batch-means.ts";
 export * from "./statistics/effective-samples.ts";
 export * from "./statistics/estimate.ts";
 export * from "./statistics/mean.ts";
 export * from "./statistics/quantile.ts";
+export * from "./statistics/sample-mean.ts";
 export * from "./statistics/share.ts";
 export * from "./statistics/steady-mean.ts";
 export * from "./statistics/warm-up.ts";
-export { csvHeader, csvRow, sweepColumns, type SweepColumns } from "./sweep-columns.ts";
+export {
+  csvHeader,
+  csvRows,
+  quantitiesOf,
+  sweepColumns,
+  unitsOf,
+  type SweepColumns,
+} from "./sweep-columns.ts";
 export * from "./sweep-question.ts";
 export * from "./sweep-table.ts";
 export * from "./sweep.ts";

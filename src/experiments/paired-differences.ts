@@ -1,6 +1,5 @@
 import { isYesOrNo } from "../scenario/index.ts";
-import type { Estimate } from "./statistics/estimate.ts";
-import { differenceInterval } from "./statistics/mean.ts";
+import { differenceInterval, type SampleMean } from "./statistics/sample-mean.ts";
 import { shareDifferenceInterval } from "./statistics/share.ts";
 import type { SweepRow } from "./sweep.ts";
 
@@ -8,12 +7,13 @@ import type { SweepRow } from "./sweep.ts";
 export type ValuesBySeed = Map<string, Map<string, number>>;
 
 /** By how much the mean of a metric differs between two variants. Without two pairs there is no interval. */
-export interface MeanDifference extends Partial<Estimate> {
-  /** Seeds with which both gave a number. */
+export interface MeanDifference extends Partial<SampleMean> {
+  /** Seeds with which both runs reached their end and gave a value. */
   readonly pairs: number;
 }
 
-export function recordBySeed(values: ValuesBySeed, { metrics, seed }: SweepRow): void {
+export function recordBySeed(values: ValuesBySeed, { metrics, seed, budget }: SweepRow): void {
+  if (budget !== undefined) return;
   for (const [name, value] of Object.entries(metrics)) {
     if (value === null) continue;
     const ofMetric = values.get(name);

@@ -11,7 +11,7 @@ const QUANTILE = /^(?:(read|write|cas) )?latency p([\d.]+)(?= |$)(.*)$/;
 const COUNTS: Readonly<Record<string, string>> = { read: "reads", write: "writes", cas: "cas" };
 
 /** Undefined for a metric that is no quantile of operations. */
-export function sampleOf(metric: string): QuantileSample | undefined {
+function sampleOf(metric: string): QuantileSample | undefined {
   const match = QUANTILE.exec(metric);
   if (match === null) return undefined;
   const [, f, percent, clauses] = match;
@@ -19,6 +19,12 @@ export function sampleOf(metric: string): QuantileSample | undefined {
     share: Number(percent) / 100,
     countedBy: `${f === undefined ? "operations" : COUNTS[f]!} ok${clauses!}`,
   };
+}
+
+/** Returns the metrics that must also be measured to summarize this one over many runs. */
+export function companionMetrics(metric: string): string[] {
+  const sample = sampleOf(metric);
+  return sample === undefined ? [] : [sample.countedBy];
 }
 
 /** Too few operations a run for a quantile: how many there are on average, and how many it needs. */

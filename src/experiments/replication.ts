@@ -1,7 +1,7 @@
 import {
   addRow,
   createCell,
-  relativeHalfWidth,
+  errorOfMean,
   summarizeCell,
   tooFewIn,
   type Cell,
@@ -29,10 +29,14 @@ export interface ReplicationResult extends CellSummary {
   readonly isPrecise?: boolean;
   /** The metric that is the least precise in proportion to its mean: it needed the most runs. */
   readonly slowest?: string;
+  /** Metrics for which more runs would not reach the precision: always 0, never a value, or a percentile of too few requests. */
+  readonly unattainable?: readonly string[];
 }
 
 /** Before the first look: a small sample whose values are equal by chance would end it at once. */
 const FIRST_LOOK = 30;
+/** Runs after which a metric that is still 0 or without values no longer prolongs the experiment: the event is rarer than about 1 %. */
+const MAX_RUNS_WITHOUT_EVIDENCE = 300;
 /** Runs from one look to the next, at least, as a share of those that are done. */
 const BETWEEN_LOOKS = 0.1;
 /** Runs between two looks, at most, as a multiple of those that are done: the first estimates are rough. */
@@ -83,10 +87,15 @@ export class Replication implements Experiment {
     const { confidence, precision } = this.#plan;
     const summary = { ...summarizeCell(this.#cell, confidence), confidence };
     const slowest = this.#slowest();
+    const unattainable =
+      precision === undefined ? [] : this.#metrics().filter((name) => this.#isUnattainable(name));
     return {
       ...summary,
       ...(slowest === undefined ? {} : { slowest: slowest.name }),
-      ...(precision === undefined ? {} : { precision, isPrecise: this.#isPrecise() }),
+      ...(precision === undefined
+        ? {}
+        : { precision, isPrecise: this.#isDone() && unattainable.length === 0 }),
+      ...(unattainable.length === 0 ? {} : { unattainable }),
     };
   }
 
@@ -95,7 +104,7 @@ export class Replication implements Experiment {
     const { runs } = this.#cell;
     if (precision === undefined) return mostRuns;
     if (runs === 0) return Math.min(FIRST_LOOK, mostRuns);
-    if (this.#isPrecise()) return runs;
+    if (this.#isDone()) return runs;
     const least = Math.ceil(runs * (1 + BETWEEN_LOOKS));
     const most = runs * (1 + FARTHEST_LOOK);
     return Math.min(mostRuns, Math.max(least, Math.min(most, this.#expected())));
@@ -106,26 +115,48 @@ export class Replication implements Experiment {
     const { precision, mostRuns } = this.#plan;
     if (precision === undefined) return mostRuns;
     const { runs } = this.#cell;
+    if (runs === 0) return Math.min(FIRST_LOOK, mostRuns);
     const ratio = (this.#slowest()?.relative ?? precision) / boundOf(precision);
+    if (ratio === Infinity)
+      return Math.min(mostRuns, runs < MAX_RUNS_WITHOUT_EVIDENCE ? MAX_RUNS_WITHOUT_EVIDENCE : 2 * runs);
     return Math.min(mostRuns, Math.max(FIRST_LOOK, Math.ceil(runs * ratio * ratio)));
   }
 
-  #isPrecise(): boolean {
+  /** True when more runs are not needed, or would not help. */
+  #isDone(): boolean {
     const { precision } = this.#plan;
     const slowest = this.#slowest();
     const isMeasured = this.#cell.runs >= Math.min(FIRST_LOOK, this.#plan.mostRuns);
     return isMeasured && (slowest === undefined || slowest.relative <= boundOf(precision ?? Infinity));
   }
 
-  /** Of the metrics that count; undefined where none gave two numbers. */
-  #slowest(): { readonly name: string; readonly relative: number } | undefined {
+  #metrics(): readonly string[] {
+    return this.#plan.metrics ?? Array.from(this.#cell.metrics.keys());
+  }
+
+  #isUnattainable(metric: string): boolean {
     const cell = this.#cell;
-    const { metrics = Array.from(cell.metrics.keys()), confidence } = this.#plan;
+    if (tooFewIn(cell, metric, this.#plan.confidence) !== undefined) return true;
+    if (cell.runs >= FIRST_LOOK && cell.stoppedEarly === cell.runs) return true;
+    if (cell.runs < MAX_RUNS_WITHOUT_EVIDENCE) return false;
+    const { count, min, max } = cell.metrics.get(metric)!;
+    return count === 0 || (min === 0 && max === 0 && this.#errorOf(metric) === Infinity);
+  }
+
+  /** Infinity until the metric has as many values as the first look needs. */
+  #errorOf(metric: string): number {
+    const { confidence, mostRuns } = this.#plan;
+    const isMeasured = this.#cell.metrics.get(metric)!.count >= Math.min(FIRST_LOOK, mostRuns);
+    return isMeasured ? errorOfMean(this.#cell, metric, confidence) : Infinity;
+  }
+
+  /** The least precise of the metrics that more runs can improve. */
+  #slowest(): { readonly name: string; readonly relative: number } | undefined {
     let slowest: { name: string; relative: number } | undefined;
-    for (const name of metrics) {
-      if (tooFewIn(cell, name, confidence) !== undefined) continue;
-      const relative = relativeHalfWidth(cell, name, confidence);
-      if (relative !== undefined && relative > (slowest?.relative ?? -1)) slowest = { name, relative };
+    for (const name of this.#metrics()) {
+      if (this.#isUnattainable(name)) continue;
+      const relative = this.#errorOf(name);
+      if (relative > (slowest?.relative ?? -1)) slowest = { name, relative };
     }
     return slowest;
   }

@@ -1,18 +1,41 @@
 import { csvLine } from "../base/index.ts";
-import { columnsOf, type Column, type Scenario } from "../scenario/index.ts";
-import type { SweepRow } from "./sweep.ts";
+import {
+  columnsOf,
+  parseQuantity,
+  settingQuantities,
+  unitOfMetric,
+  type Column,
+  type Scenario,
+  type SettingQuantity,
+} from "../scenario/index.ts";
+import type { SweepRow, SweepSet } from "./sweep.ts";
 
 /** The columns of a sweep's CSV that other sweeps do not have. */
 export interface SweepColumns {
   /** Parameters that vary, in the order of a row's `set`. */
   readonly parameters: readonly string[];
+  /** By parameter; undefined for one that is not a quantity. */
+  readonly quantities: readonly (SettingQuantity | undefined)[];
   /** Each metric, check and claim of any combination. */
   readonly results: readonly Pick<Column, "kind" | "name">[];
 }
 
-/** Columns that every sweep has. */
-const BEFORE_RESULTS = ["seed", "fingerprint", "events"];
-const AFTER_RESULTS = ["verdict", "budget"];
+/** One column of a result table. Its type follows from its meaning, so tables of the same scenario can be concatenated. */
+interface TableColumn {
+  readonly name: string;
+  readonly type: "number" | "text";
+  readonly valueOf: (row: SweepRow) => string | number | null;
+}
+
+const BEFORE_RESULTS: readonly TableColumn[] = [
+  { name: "seed", type: "number", valueOf: ({ seed }) => Number(seed) },
+  { name: "fingerprint", type: "text", valueOf: ({ fingerprint }) => fingerprint },
+  { name: "events", type: "number", valueOf: ({ events }) => events },
+];
+const AFTER_RESULTS: readonly TableColumn[] = [
+  { name: "verdict", type: "text", valueOf: ({ verdict }) => verdict },
+  { name: "budget", type: "text", valueOf: ({ budget }) => budget ?? null },
+];
 
 /** The columns of a sweep over these scenarios: values that vary may change what is measured and checked. */
 export function sweepColumns(parameters: readonly string[], scenarios: readonly Scenario[]): SweepColumns {
@@ -22,45 +45,87 @@ export function sweepColumns(parameters: readonly string[], scenarios: readonly 
     parameters.length === 0 || scenarios.every(({ claimsElsewhere }) => claimsElsewhere.length === 0);
   for (const { kind, name } of scenarios.flatMap(columnsOf))
     if (kind !== "claim" || haveClaims) results.set(`${kind} ${name}`, { kind, name });
-  return { parameters, results: Array.from(results.values()) };
+  return {
+    parameters,
+    quantities: settingQuantities(scenarios[0]!, parameters),
+    results: Array.from(results.values()),
+  };
+}
+
+/**
+ * Returns the columns of a sweep's table in order. A parameter with a unit has two: the value as written, and `NAME [UNIT]` with the
+ * number. A metric with a unit is followed by `NAME unit`. Names are unique: a claim called "seed" becomes `claim: seed`.
+ */
+export function tableColumns({ parameters, quantities, results }: SweepColumns): TableColumn[] {
+  const taken = new Set([...BEFORE_RESULTS, ...AFTER_RESULTS].map(({ name }) => name));
+  const column = (
+    kind: string,
+    name: string,
+    type: TableColumn["type"],
+    valueOf: TableColumn["valueOf"],
+  ): TableColumn => {
+    const unique = taken.has(name) ? `${kind}: ${name}` : name;
+    taken.add(unique);
+    return { name: unique, type, valueOf };
+  };
+  const parameterColumns = parameters.flatMap((name, index) => {
+    const quantity = quantities[index];
+    const text = ({ set }: SweepRow): string => set[index]![1];
+    if (quantity === undefined) return [column("parameter", name, "text", text)];
+    const number = (row: SweepRow): number | null => parseQuantity(text(row), quantity.unit) ?? null;
+    return quantity.isPlainNumber
+      ? [column("parameter", name, "number", number)]
+      : [
+          column("parameter", name, "text", text),
+          column("parameter", `${name} [${quantity.unit}]`, "number", number),
+        ];
+  });
+  const resultColumns = results.flatMap(({ kind, name }) => {
+    if (kind !== "metric")
+      return [
+        column(kind, name, "text", (row) => (kind === "check" ? row.verdicts : row.claims)[name] ?? null),
+      ];
+    const value = column(kind, name, "number", ({ metrics }) => metrics[name] ?? null);
+    const unit = unitOfMetric(name);
+    return unit === "" ? [value] : [value, column(kind, `${name} unit`, "text", () => unit)];
+  });
+  return [...parameterColumns, ...BEFORE_RESULTS, ...resultColumns, ...AFTER_RESULTS];
 }
 
 /** The header of a sweep's CSV. */
 export function csvHeader(columns: SweepColumns): string {
-  return csvLine(columnNames(columns));
+  return csvLine(tableColumns(columns).map(({ name }) => name));
 }
 
-/** All columns of a sweep's table in their order. A claim called "seed" is `claim: seed`: no two have one name. */
-export function columnNames({ parameters, results }: SweepColumns): string[] {
-  const taken = new Set([...BEFORE_RESULTS, ...AFTER_RESULTS]);
-  const own = (kind: string, name: string): string => {
-    const unique = taken.has(name) ? `${kind}: ${name}` : name;
-    taken.add(unique);
-    return unique;
+/** Returns one line of CSV per run, without line ends. A missing value is an empty field. */
+export function csvRows(columns: SweepColumns, rows: readonly SweepRow[]): string[] {
+  const table = tableColumns(columns);
+  return rows.map((row) => csvLine(table.map(({ valueOf }) => String(valueOf(row) ?? ""))));
+}
+
+/** Returns the unit of each metric and of each parameter that is a quantity. */
+export function unitsOf({
+  parameters,
+  quantities,
+  results,
+}: SweepColumns): Record<"parameters" | "metrics", Record<string, string>> {
+  return {
+    parameters: Object.fromEntries(
+      parameters.flatMap((name, index) => (quantities[index] ? [[name, quantities[index].unit]] : [])),
+    ),
+    metrics: Object.fromEntries(
+      results.flatMap(({ kind, name }) =>
+        kind === "metric" ? [[name, unitOfMetric(name) || "number"]] : [],
+      ),
+    ),
   };
-  return [
-    ...parameters.map((name) => own("parameter", name)),
-    ...BEFORE_RESULTS,
-    ...results.map(({ kind, name }) => own(kind, name)),
-    ...AFTER_RESULTS,
-  ];
 }
 
-/** One run as a line of CSV. */
-export function csvRow(columns: SweepColumns, row: SweepRow): string {
-  return csvLine(rowValues(columns, row).map((value) => String(value ?? "")));
-}
-
-/** One run by column. A result that this combination does not have is null, as is a budget that held. */
-export function rowValues({ results }: SweepColumns, row: SweepRow): (string | number | null)[] {
-  const groups = { metric: row.metrics, check: row.verdicts, claim: row.claims };
-  return [
-    ...row.set.map(([, value]) => value),
-    row.seed,
-    row.fingerprint,
-    row.events,
-    ...results.map(({ kind, name }) => groups[kind][name] ?? null),
-    row.verdict,
-    row.budget ?? null,
-  ];
+/** Returns each parameter that is a quantity as a number in its unit; null for a value such as a distribution. */
+export function quantitiesOf({ quantities }: SweepColumns, set: SweepSet): Record<string, number | null> {
+  return Object.fromEntries(
+    set.flatMap(([name, text], index) =>
+      quantities[index] ? [[name, parseQuantity(text, quantities[index].unit) ?? null]] : [],
+    ),
+  );
 }

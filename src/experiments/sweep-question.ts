@@ -10,7 +10,7 @@ import {
   type Scenario,
   type Unit,
 } from "../scenario/index.ts";
-import { sampleOf } from "./quantile-sample.ts";
+import { companionMetrics } from "./quantile-sample.ts";
 import { sweepColumns, type SweepColumns } from "./sweep-columns.ts";
 import {
   combinationAt,
@@ -106,7 +106,7 @@ export function prepareSweep(
     vary.map(([path]) => path),
     scenarios,
   );
-  const samples = columns.results.flatMap(({ name }) => sampleOf(name)?.countedBy ?? []);
+  const samples = columns.results.flatMap(({ name }) => companionMetrics(name));
   const measured = withMetrics(ok(source), samples, vary);
   if (!measured.ok) return err({ errors: measured.error, refused: tried, tried, accepted: [] });
   const units = columns.results

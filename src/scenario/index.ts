@@ -49,6 +49,7 @@ export { worstVerdict, type Param, type Scenario, type Verdict } from "./scenari
 export { knownPaths, schemasAt, type JsonSchema } from "./schema-walk.ts";
 export { standaloneText } from "./standalone-text.ts";
 export { findSettingConflicts, withoutOverridden, type LaterSettings } from "./setting-conflicts.ts";
+export { parseQuantity, settingQuantities, type SettingQuantity } from "./setting-unit.ts";
 export { settablePaths, type SettingText } from "./settings.ts";
 export { clientsOfStores, keyNames } from "./stores.ts";
 export { callsBetween, clientGroupsOf } from "./systems.ts";

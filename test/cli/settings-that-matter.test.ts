@@ -14,7 +14,9 @@ it("tells which settings matter, and which do nothing", async () => {
     "--metric",
     "operations",
     "--walks",
-    "4",
+    "8",
+    "--points",
+    "0",
     "--json",
   );
   const { factors, metrics } = JSON.parse(out) as {

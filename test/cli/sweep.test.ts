@@ -54,7 +54,9 @@ describe("means of a sweep", () => {
   it("are one line where every run has the same", async () => {
     write("small.yaml", small);
     const args = ["--vary", "loss=0,0.01", "--seeds", "2", "--set", "faults=[]", "--metric", "elections"];
-    expect((await run("sweep", "small.yaml", ...args)).out).toContain("\nelections: 1 in every run\n");
+    expect((await run("sweep", "small.yaml", ...args)).out).toContain(
+      "\nelections: 1 in every run; up to 84.19 % of a combination's runs may differ\n",
+    );
   });
 
   it("are as precise as asked, each combination with the runs that it needs", async () => {
@@ -90,9 +92,9 @@ describe("lightcone sweep", () => {
     expect(two.out).toBe(one.out);
     expect(lines).toHaveLength(1 + 2 * 2 * 5);
     expect(lines[0]).toMatch(
-      /^loss,network\.latency,seed,fingerprint,events,time-to-leader,latency p99,linearizable,raft\/election-safety,/,
+      /^loss,network\.latency,network\.latency \[ms\],seed,fingerprint,events,time-to-leader,time-to-leader unit,latency p99,latency p99 unit,linearizable,raft\/election-safety,/,
     );
-    expect(lines[6]).toMatch(/^0,"uniform\(1ms, 2ms\)",1,[0-9a-f]{16},/);
+    expect(lines[6]).toMatch(/^0,"uniform\(1ms, 2ms\)",,1,[0-9a-f]{16},/);
     expect(new Set(lines.map((line) => line.split(",").slice(-20).join())).size).toBe(lines.length);
   });
 
@@ -117,7 +119,7 @@ describe("lightcone sweep", () => {
     const { out } = await run("sweep", "small.yaml", "--rows", "--metric", metric);
     const [header, row] = out.trimEnd().split("\n");
     expect(header).toMatch(
-      /,latency p99,latency p50 of c1 from 1s to 2s,linearizable,.*,Nothing is lost,verdict,budget$/,
+      /,latency p99,.*,latency p50 of c1 from 1s to 2s,.*,linearizable,.*,Nothing is lost,verdict,budget$/,
     );
     expect(row).toMatch(/,valid,valid,$/);
   });

@@ -58,14 +58,52 @@ describe("a scenario repeated until its metrics are precise", () => {
     expect([runs, isPrecise]).toEqual([5000, false]);
   });
 
-  it("is done at once where every run gives the same, zero included, or no number", () => {
+  it("claims no precision for a metric that is always 0 or has no value", () => {
     const plan = { confidence: 0.95, precision: 0.01, mostRuns: 1000 };
     const result = repeat(plan, () => ({ errors: 0, leader: null }));
-    expect(result).toMatchObject({ runs: 30, isPrecise: true });
+    expect(result).toMatchObject({ runs: 300, isPrecise: false, unattainable: ["errors", "leader"] });
     expect(result.metrics).toEqual({
-      errors: { runs: 30, value: 0, low: 0, high: 0 },
-      leader: { runs: 0 },
+      errors: {
+        runs: 300,
+        missing: 0,
+        value: 0,
+        maxDifferingFraction: expect.closeTo(1 - 0.025 ** (1 / 300), 9) as number,
+      },
+      leader: { runs: 0, missing: 300 },
     });
+  });
+
+  it("accepts a constant only once differing runs must be rarer than the precision", () => {
+    const { runs, isPrecise } = repeat({ confidence: 0.95, precision: 0.02, mostRuns: 1000 }, () => ({
+      elections: 1,
+    }));
+    expect(isPrecise).toBe(true);
+    expect(0.98 ** runs).toBeLessThan(0.025);
+  });
+
+  it("needs 30 values, not 30 runs", () => {
+    const result = repeat({ confidence: 0.95, precision: 0.05, mostRuns: 100 }, (seed) => ({
+      wait: Number(seed) % 10 === 0 ? 1000 + Number(seed) : null,
+    }));
+    expect(result).toMatchObject({ isPrecise: false, metrics: { wait: { runs: 10, missing: 90 } } });
+  });
+
+  it.each([
+    [0, 0.02],
+    [0, 0.12],
+    [1, 0.06],
+  ])("covers the mean of %d plus an event with probability %d", (base, probability) => {
+    const random = new RandomStreams("rare").get("events");
+    const measure = () => ({ count: base + (random() < probability ? 1 : 0) });
+    const misses = (plan: ReplicationPlan): number =>
+      Array.from({ length: tries(1000) }, () => repeat(plan, measure).metrics["count"]!).filter(
+        ({ value, low = value!, high = value!, maxDifferingFraction = 0 }) =>
+          base + probability < low || base + probability > high + maxDifferingFraction,
+      ).length;
+    expect(misses({ confidence: 0.95, mostRuns: 30 })).toBeLessThanOrEqual(0.08 * tries(1000));
+    expect(misses({ confidence: 0.95, precision: 0.3, mostRuns: 5000 })).toBeLessThanOrEqual(
+      0.08 * tries(1000),
+    );
   });
 
   it("runs exactly as often as it is told where no precision is asked", () => {

@@ -4,7 +4,7 @@ import {
   countCombinations,
   sweepColumns,
   csvHeader,
-  csvRow,
+  csvRows,
   planSweep,
   runJobs,
   type SweepRow,
@@ -46,9 +46,11 @@ describe("a sweep's rows", () => {
 
   it("have a verdict for each check and claim; no two columns have one name", () => {
     expect(csvHeader(columns)).toBe(
-      'seed,fingerprint,events,time-to-leader,raft/election-safety,"One leader, ""at most""",claim: seed,seed (2),verdict,budget',
+      'seed,fingerprint,events,time-to-leader,time-to-leader unit,raft/election-safety,"One leader, ""at most""",claim: seed,seed (2),verdict,budget',
     );
-    expect(csvRow(columns, row!)).toMatch(/^1,[0-9a-f]{16},\d+,[\d.]+,valid,valid,invalid,valid,invalid,$/);
+    expect(csvRows(columns, [row!])[0]).toMatch(
+      /^1,[0-9a-f]{16},\d+,[\d.]+,ms,valid,valid,invalid,valid,invalid,$/,
+    );
   });
 
   it("leave a column empty that a combination does not have", () => {
@@ -56,7 +58,9 @@ describe("a sweep's rows", () => {
       ...columns,
       results: [{ kind: "check", name: "linearizable" } as const, ...columns.results],
     };
-    expect(csvRow(wider, row!)).toMatch(/^1,[0-9a-f]{16},\d+,,[\d.]+,valid,valid,invalid,valid,invalid,$/);
+    expect(csvRows(wider, [row!])[0]).toMatch(
+      /^1,[0-9a-f]{16},\d+,,[\d.]+,ms,valid,valid,invalid,valid,invalid,$/,
+    );
   });
 
   it("are not given when values are valid alone but not together: the error names both", () => {

@@ -1,7 +1,7 @@
 import { err, ok, type Result } from "../../base/index.ts";
 import { parseRange, RANGE_FORMS, rangeValue, type ValueRange } from "../boundary/range.ts";
 import type { SweepSet } from "../sweep.ts";
-import { linearly, logarithmically, readValues, splitValues } from "./read-values.ts";
+import { linearly, logarithmically, readValues, roundWithin, splitValues } from "./read-values.ts";
 
 /** A parameter of a sample: any value between two, or one of a list. */
 export type Factor = { readonly path: string } & (
@@ -24,7 +24,11 @@ export function readFactor(path: string, text: string): Result<Factor, string> {
   const inside = LOGARITHMIC.exec(text.trim())?.[1];
   if (inside === undefined && splitValues(text).length > 1) {
     const values = readValues(text);
-    return values.ok ? ok({ path, kind: "list", values: values.value }) : values;
+    if (!values.ok) return values;
+    const isDistinct = new Set(values.value).size === values.value.length;
+    return isDistinct
+      ? ok({ path, kind: "list", values: values.value })
+      : err(`a value of ${path} is given twice`);
   }
   const range = parseRange(inside ?? text);
   if (!range.ok) return err(`${range.error}, and a list needs two values`);
@@ -45,7 +49,7 @@ export function factorValue(factor: Factor, share: number): string {
     return factor.values[Math.min(factor.values.length - 1, Math.floor(share * factor.values.length))]!;
   const { range, isLogarithmic, isWhole } = factor;
   if (isLogarithmic) {
-    const value = logarithmically(range, share);
+    const value = logarithmically(range, share, 32);
     return rangeValue(range, isWhole ? Math.round(value) : value);
   }
   if (isWhole)
@@ -53,7 +57,7 @@ export function factorValue(factor: Factor, share: number): string {
       range,
       Math.min(range.high, range.low + Math.floor(share * (range.high - range.low + 1))),
     );
-  return rangeValue(range, Number(linearly(range, share).toPrecision(6)));
+  return rangeValue(range, roundWithin(range, linearly(range, share), 6, (range.high - range.low) / 1000));
 }
 
 /** The settings of a point of the unit cube: one share for each factor. */

@@ -35,11 +35,14 @@ function readSeries(text: string, isLogarithmic: boolean, inside: string): Resul
   const range = parseRange(ends);
   if (!range.ok) return err(`${range.error}; ranges look like ${RANGE_FORMS.join(", ")}`);
   if (isLogarithmic && range.value.low <= 0) return err(`a logarithm needs values above 0, not "${ends}"`);
-  const placeAt = isLogarithmic ? logarithmically : linearly;
   return ok(
-    Array.from({ length: steps }, (_, index) =>
-      rangeValue(range.value, placeAt(range.value, index / (steps - 1))),
-    ),
+    Array.from({ length: steps }, (_, index) => {
+      const share = index / (steps - 1);
+      const value = isLogarithmic
+        ? logarithmically(range.value, share, steps - 1)
+        : linearly(range.value, share);
+      return rangeValue(range.value, value);
+    }),
   );
 }
 
@@ -48,11 +51,29 @@ export function linearly({ low, high }: ValueRange, share: number): number {
   return low + share * (high - low);
 }
 
-/** As {@link linearly}, by factors and not by differences; between the ends with three digits, which a document can be read with. */
-export function logarithmically({ low, high }: ValueRange, share: number): number {
+/** Returns the value at a fraction of a range on a logarithmic scale, rounded so that `steps` equal steps stay distinct. */
+export function logarithmically(range: ValueRange, share: number, steps: number): number {
+  const { low, high } = range;
   if (share <= 0) return low;
   if (share >= 1) return high;
-  return Number((low * exp(share * ln(high / low))).toPrecision(3));
+  const value = low * exp(share * ln(high / low));
+  // A value that is exact apart from floating-point error, such as 1024 or 1.331, is not rounded further.
+  const exact = [Number(value.toPrecision(6)), Math.round(value)].find(
+    (near) => Math.abs(near - value) <= 1e-13 * value,
+  );
+  return exact ?? roundWithin(range, value, 3, (value * ln(high / low)) / steps / 20);
+}
+
+/** Rounds to at least `minDigits` significant digits, and to more if the error would exceed `tolerance`. The result stays in the range. */
+export function roundWithin(
+  { low, high }: ValueRange,
+  value: number,
+  minDigits: number,
+  tolerance: number,
+): number {
+  let digits = minDigits;
+  while (digits < 12 && Math.abs(Number(value.toPrecision(digits)) - value) > tolerance) digits++;
+  return Math.min(high, Math.max(low, Number(value.toPrecision(digits))));
 }
 
 /** Divides a list at its commas; those inside parentheses and brackets do not divide. */

@@ -30,9 +30,14 @@ export function sampleVariations(factors: readonly Factor[], plan: SamplePlan): 
 
 function cubePoints(dimensions: number, method: SampleMethod, points: number): readonly number[][] {
   if (method === "sobol") return sobolPoints(dimensions, points);
-  const random = new RandomStreams("1").get(`sample:${method}`);
-  if (method === "random")
-    return Array.from({ length: points }, () => Array.from({ length: dimensions }, random));
+  if (method === "latin") return latinHypercube(dimensions, points);
+  const random = new RandomStreams("1").get("sample:random");
+  return Array.from({ length: points }, () => Array.from({ length: dimensions }, random));
+}
+
+/** Returns points of the unit cube, one in each of `points` equal parts of every dimension. */
+export function latinHypercube(dimensions: number, points: number): number[][] {
+  const random = new RandomStreams("1").get("sample:latin");
   const columns = Array.from({ length: dimensions }, () => shuffled(points, random));
   return Array.from({ length: points }, (_, point) =>
     columns.map((column) => (column[point]! + random()) / points),
@@ -40,7 +45,7 @@ function cubePoints(dimensions: number, method: SampleMethod, points: number): r
 }
 
 /** The numbers 0 … `count` − 1 in a random order (Fisher & Yates). */
-export function shuffled(count: number, random: RandomStream): number[] {
+function shuffled(count: number, random: RandomStream): number[] {
   const row = Array.from({ length: count }, (_, index) => index);
   for (let index = count - 1; index > 0; index--) {
     const other = Math.floor(random() * (index + 1));

@@ -1,70 +1,72 @@
-import type { RandomStream } from "../../kernel/index.ts";
 import type { Estimate } from "../statistics/estimate.ts";
-import { addValue, createMoments, meanInterval } from "../statistics/mean.ts";
-import { shuffled } from "./sample.ts";
+import { createMoments } from "../statistics/mean.ts";
+import { SimultaneousIntervals } from "../statistics/simultaneous.ts";
+import { factorValue, type Factor } from "./factor.ts";
 
-/** Values of each factor that screening tries, and how far a step goes, as a share of its range (Morris 1991: p = 4, Δ = p / 2(p − 1)). */
-const LEVELS = 4;
-const STEP = LEVELS / (2 * (LEVELS - 1));
+/** Where a range is sampled, as fractions of it (Morris 1991, p = 4). */
+const RANGE_LEVELS = [0, 1 / 3, 2 / 3, 1];
 
-/** A walk through the unit cube in which each factor changes once. */
-export interface Trajectory {
-  /** One more than there are factors. */
-  readonly points: readonly (readonly number[])[];
-  /** By step: the factor that changes, and by how much. */
-  readonly steps: readonly (readonly [factor: number, by: number])[];
-}
+/** Fewer paired observations can all be equal by chance, which would look like an exact effect. */
+export const MIN_WALKS = 5;
 
-/** The effect of a factor on a result over its whole range, in the unit of the result. */
-export interface Effect {
-  /** Mean size of the effect, whatever its sign: μ* of Campolongo, Cariboni & Saltelli (2007). */
+/** The largest difference between the means at two levels of a factor, averaged over the other factors and the seeds. */
+export interface MainEffect {
+  /** In the unit of the result, at least 0. */
   readonly size: Estimate;
-  /** Mean effect with its sign. */
-  readonly mean: number;
-  /** Standard deviation of the effects: large where the factor interacts with others, or where its effect is not a straight line. */
-  readonly spread: number;
+  /** Indexes of the levels with the lowest and the highest mean. */
+  readonly lowest: number;
+  readonly highest: number;
+  /** Over the levels in order; `none` if no two levels differ significantly. */
+  readonly direction: "up" | "down" | "mixed" | "none";
 }
 
-/** Morris, "Factorial sampling plans for preliminary computational experiments" (Technometrics 1991). */
-export function drawTrajectory(factors: number, random: RandomStream): Trajectory {
-  let point: readonly number[] = Array.from(
-    { length: factors },
-    () => Math.floor(random() * LEVELS) / (LEVELS - 1),
-  );
-  const points = [point];
-  const steps = shuffled(factors, random).map((factor) => {
-    const by = point[factor]! < 0.5 ? STEP : -STEP;
-    point = point.with(factor, point[factor]! + by);
-    points.push(point);
-    return [factor, by] as const;
-  });
-  return { points, steps };
+/** Returns the values at which a factor is screened: every value of a list, or up to four that span a range. */
+export function screeningLevels(factor: Factor): readonly string[] {
+  if (factor.kind === "list") return factor.values;
+  return Array.from(new Set(RANGE_LEVELS.map((fraction) => factorValue(factor, fraction))));
 }
 
-/** By factor, from the results at the points of each trajectory; a step next to NaN is left out. Undefined where fewer than two are left. */
-export function effectsOf(
-  trajectories: readonly Trajectory[],
-  results: readonly (readonly number[])[],
-  factors: number,
+/**
+ * Estimates a factor's main effect from elementary effects (Morris 1991) in a radial design (Campolongo, Saltelli and Cariboni 2011).
+ * Differences keep their sign until they are averaged, so noise cancels instead of adding up to an effect.
+ *
+ * @param walks - By independent walk, then by level: the result, or NaN if there is none.
+ * @param factors - Number of factors whose intervals must all hold with probability `confidence`.
+ * @returns Undefined if no two levels both have results in `MIN_WALKS` walks.
+ */
+export function mainEffect(
+  walks: readonly (readonly number[])[],
   confidence: number,
-): readonly (Effect | undefined)[] {
-  const effects = Array.from({ length: factors }, (): number[] => []);
-  for (const [index, { steps }] of trajectories.entries())
-    for (const [at, [factor, by]] of steps.entries()) {
-      const effect = (results[index]![at + 1]! - results[index]![at]!) / by;
-      if (!Number.isNaN(effect)) effects[factor]!.push(effect);
+  factors: number,
+): MainEffect | undefined {
+  const levels = walks[0]?.length ?? 0;
+  const intervals = new SimultaneousIntervals(confidence, (factors * levels * (levels - 1)) / 2);
+  let largest: { value: number; lowest: number; highest: number } | undefined;
+  let [low, high, rises, falls] = [0, 0, false, false];
+  for (let a = 0; a < levels; a++)
+    for (let b = a + 1; b < levels; b++) {
+      const differences = walks.map((walk) => walk[b]! - walk[a]!).filter((one) => !Number.isNaN(one));
+      if (differences.length < MIN_WALKS) continue;
+      const mean = intervals.mean(differences);
+      rises ||= mean.low > 0;
+      falls ||= mean.high < 0;
+      low = Math.max(low, mean.low, -mean.high);
+      high = Math.max(high, mean.high, -mean.low);
+      const value = Math.abs(mean.value);
+      if (value > (largest?.value ?? -1))
+        largest = mean.value < 0 ? { value, lowest: b, highest: a } : { value, lowest: a, highest: b };
     }
-  return effects.map((values) => {
-    const sizes = createMoments();
-    for (const value of values) addValue(sizes, Math.abs(value));
-    const size = meanInterval(sizes, confidence);
-    const { mean, squares, count } = createMoments(values);
-    return (
-      size && {
-        size: { ...size, low: Math.max(0, size.low) },
-        mean,
-        spread: Math.sqrt(squares / (count - 1)),
-      }
-    );
+  if (largest === undefined) return undefined;
+  const { value, lowest, highest } = largest;
+  const direction = rises ? (falls ? "mixed" : "up") : falls ? "down" : "none";
+  return { size: { value, low, high }, lowest, highest, direction };
+}
+
+/** Returns the mean spread between the levels within a walk, like Morris's μ*. It includes noise, so it can only rule an effect out. */
+export function meanSpread(walks: readonly (readonly number[])[]): number {
+  const spreads = walks.map((walk) => {
+    const values = walk.filter((value) => !Number.isNaN(value)).sort((a, b) => a - b);
+    return values.length === 0 ? 0 : values.at(-1)! - values[0]!;
   });
+  return createMoments(spreads).mean;
 }

@@ -1,128 +1,121 @@
-import normalQuantile from "@stdlib/stats-base-dists-normal-quantile";
-import type { RandomStream } from "../../kernel/index.ts";
 import type { Estimate } from "../statistics/estimate.ts";
 import { createMoments } from "../statistics/mean.ts";
-import { sobolPoints } from "./sobol-sequence.ts";
+import { shareInterval } from "../statistics/share.ts";
+import { SimultaneousIntervals } from "../statistics/simultaneous.ts";
 
-/** The points at which a result is needed. All groups have the same number of them; in `mixed[i]` the factor i comes from the other half. */
-export interface VarianceDesign<Point> {
-  readonly first: readonly Point[];
-  readonly second: readonly Point[];
-  readonly mixedFirst: readonly (readonly Point[])[];
-  /** Only for interactions of pairs; without them, none. */
-  readonly mixedSecond: readonly (readonly Point[])[];
-}
-
-/** Shares of a result's variance, 0 to 1, apart from errors of sampling. */
+/** Sobol indices: fractions of the variance of a result's mean over seeds, from 0 to 1. */
 export interface VarianceIndices {
-  /** By factor: what it explains alone. */
+  /** By group of factors: the first-order index. */
   readonly alone: readonly Estimate[];
-  /** By factor: what it explains alone and together with others. */
+  /** By group of factors: the total index, which includes interactions. */
   readonly total: readonly Estimate[];
-  /** What two factors explain only together. */
+  /** Second-order indices: what two groups explain only together. */
   readonly pairs: readonly { readonly one: number; readonly other: number; readonly share: Estimate }[];
+  /** False if the variance cannot be told from sampling error. Each interval is then 0 to 1, and the values assume that only `detected` groups have an effect. */
+  readonly isResolved: boolean;
+  /** Standard deviation of the result between seeds at the same point. It is not part of the variance above. */
+  readonly noise: number;
 }
 
-/** Saltelli's plan: `points` × (factors + 2) points of the unit cube; with pairs × (2 · factors + 2). */
-export function varianceDesign(
-  factors: number,
-  points: number,
-  withPairs: boolean,
-): VarianceDesign<readonly number[]> {
-  // The first points lie at the corner and are few for their dimensions, so a later stretch of the same length is taken.
-  const rows = sobolPoints(2 * factors, points, atLeastPowerOfTwo(points));
-  const first = rows.map((row) => row.slice(0, factors));
-  const second = rows.map((row) => row.slice(factors));
-  const mix = (base: readonly number[][], other: readonly number[][]): number[][][] =>
-    Array.from({ length: factors }, (_, factor) =>
-      base.map((point, index) => point.with(factor, other[index]![factor]!)),
-    );
-  return { first, second, mixedFirst: mix(first, second), mixedSecond: withPairs ? mix(second, first) : [] };
-}
-
-function atLeastPowerOfTwo(count: number): number {
-  let power = 1;
-  while (power < count) power *= 2;
-  return power;
-}
-
-/** Samples that are drawn again for the intervals. */
-const RESAMPLES = 200;
+/** The results at the points of `sampleBlock`, once with each of two independent seeds. */
+export type BlockResults = readonly [readonly number[], readonly number[]];
 
 /**
- * Sobol's indices from the results at the points of a plan. Alone: Saltelli et al., "Variance based sensitivity analysis of model
- * output" (2010), table 2 (b); in total: Jansen (1999), (f) there; pairs: Saltelli (2002). Intervals by bootstrap: rows are drawn again.
- * Rows with a result that is NaN are left out. Undefined where the result does not vary.
+ * Returns the points of one sample of Saltelli's (2002) design: `a`, `b`, and for each group of factors `a` with the group's
+ * coordinates from `b`, then `b` with those from `a`.
+ */
+export function sampleBlock(
+  a: readonly number[],
+  b: readonly number[],
+  groups: readonly (readonly number[])[],
+): (readonly number[])[] {
+  const mix = (base: readonly number[], other: readonly number[], group: readonly number[]): number[] =>
+    base.map((own, factor) => (group.includes(factor) ? other[factor]! : own));
+  return [a, b, ...groups.flatMap((group) => [mix(a, b, group), mix(b, a, group)])];
+}
+
+/** The difference between the results at two points of a block. */
+type Difference = readonly [point: number, minus: number];
+
+const [A, B] = [0, 1];
+const aWith = (group: number): number => 2 + 2 * group;
+const bWith = (group: number): number => 3 + 2 * group;
+
+/**
+ * Estimates Sobol indices with the symmetric estimators of Azzini, Mara and Rosati (2021), which are products of two differences.
+ * Each product takes its two differences from different seeds. Noise is independent between them, so it averages out instead of
+ * being squared, and a factor that only changes which random numbers are drawn has an expected index of 0.
+ *
+ * @param blocks - At least two independent blocks without NaN.
+ * @param detected - By group: whether an effect is already known.
+ * @param confidence - Probability that the intervals of one kind hold for all groups together.
  */
 export function varianceIndices(
-  results: VarianceDesign<number>,
+  blocks: readonly BlockResults[],
+  detected: readonly boolean[],
   confidence: number,
-  random: RandomStream,
-): VarianceIndices | undefined {
-  const { first, second, mixedFirst, mixedSecond } = results;
-  const columns = [first, second, ...mixedFirst, ...mixedSecond];
-  const rows = Array.from(first.keys()).filter((row) =>
-    columns.every((column) => !Number.isNaN(column[row]!)),
-  );
-  const whole = estimate(results, rows);
-  if (whole === undefined) return undefined;
-  const again = Array.from({ length: RESAMPLES }, () =>
-    estimate(
-      results,
-      rows.map(() => rows[Math.floor(random() * rows.length)]!),
-    ),
-  ).filter((one) => one !== undefined);
-  const z = normalQuantile((1 + confidence) / 2, 0, 1);
-  const withInterval = (read: (from: RawIndices) => number): Estimate => {
-    const { squares, count } = createMoments(again.map(read));
-    const [value, half] = [read(whole), z * Math.sqrt(squares / Math.max(1, count - 1))];
-    return { value, low: value - half, high: value + half };
+): VarianceIndices {
+  const products = (...terms: (readonly [Difference, Difference])[]): number[] =>
+    blocks.map(([x, y]) => {
+      let sum = 0;
+      for (const [[p, q], [r, s]] of terms)
+        sum += (x[p]! - x[q]!) * (y[r]! - y[s]!) + (y[p]! - y[q]!) * (x[r]! - x[s]!);
+      return sum / (4 * terms.length);
+    });
+  const squares = (...differences: Difference[]): number[] =>
+    products(...differences.map((one) => [one, one] as const));
+  const groups = Array.from(detected.keys());
+  const variances = groups.map((i) => squares([A, B], [aWith(i), bWith(i)]));
+  const totals = groups.map((i) => squares([A, aWith(i)], [B, bWith(i)]));
+  const pairs = groups.flatMap((one) => groups.slice(one + 1).map((other) => ({ one, other })));
+
+  const byGroup = new SimultaneousIntervals(confidence, groups.length);
+  const byPair = new SimultaneousIntervals(confidence, pairs.length);
+  const isResolved = variances.every((variance) => byGroup.mean(variance).low > 0);
+  const explained = groups.reduce((sum, i) => sum + (detected[i] ? Math.max(0, meanOf(totals[i]!)) : 0), 0);
+  // An effect that is confined to this fraction of the space can be missed by every block.
+  const unseen = shareInterval(0, blocks.length, confidence)!.high;
+  const index = (terms: readonly number[], i: number, j = i): Estimate => {
+    const ratio = isResolved ? (i === j ? byGroup : byPair).ratio(terms, variances[i]!) : undefined;
+    if (ratio !== undefined)
+      return {
+        value: clamp(ratio.value),
+        low: Math.min(1 - unseen, clamp(ratio.low)),
+        high: Math.max(unseen, clamp(ratio.high)),
+      };
+    const value = detected[i] && detected[j] && explained > 0 ? clamp(meanOf(terms) / explained) : 0;
+    return { value, low: 0, high: 1 };
   };
+  const firstOrder = (i: number): number[] =>
+    products([
+      [B, bWith(i)],
+      [aWith(i), A],
+    ]);
+  const secondOrder = (i: number, j: number): number[] =>
+    products(
+      [
+        [bWith(i), B],
+        [aWith(j), A],
+      ],
+      [
+        [bWith(j), B],
+        [aWith(i), A],
+      ],
+    ).map((term) => 2 * term);
+  const noises = blocks.flatMap(([x, y]) => x.map((value, at) => (value - y[at]!) * (value - y[at]!)));
   return {
-    alone: whole.alone.map((_, index) => withInterval(({ alone }) => alone[index]!)),
-    total: whole.total.map((_, index) => withInterval(({ total }) => total[index]!)),
-    pairs: whole.pairs.map(([one, other], index) => ({
-      one,
-      other,
-      share: withInterval(({ pairs }) => pairs[index]![2]),
-    })),
+    alone: groups.map((i) => index(firstOrder(i), i)),
+    total: groups.map((i) => index(totals[i]!, i)),
+    pairs: pairs.map(({ one, other }) => ({ one, other, share: index(secondOrder(one, other), one, other) })),
+    isResolved,
+    noise: Math.sqrt(meanOf(noises) / 2),
   };
 }
 
-interface RawIndices {
-  readonly alone: readonly number[];
-  readonly total: readonly number[];
-  readonly pairs: readonly (readonly [one: number, other: number, share: number])[];
+function meanOf(values: readonly number[]): number {
+  return createMoments(values).mean;
 }
 
-function estimate(
-  { first, second, mixedFirst, mixedSecond }: VarianceDesign<number>,
-  rows: readonly number[],
-): RawIndices | undefined {
-  const { mean, squares, count } = createMoments(rows.flatMap((row) => [first[row]!, second[row]!]));
-  const variance = squares / count;
-  if (!(variance > 0)) return undefined;
-  const average = (term: (row: number) => number): number => {
-    let sum = 0;
-    for (const row of rows) sum += term(row);
-    return sum / rows.length / variance;
-  };
-  // Centred results make the estimates of products more exact.
-  const alone = mixedFirst.map((mixed) =>
-    average((row) => (second[row]! - mean) * (mixed[row]! - first[row]!)),
-  );
-  const total = mixedFirst.map(
-    (mixed) => average((row) => (first[row]! - mixed[row]!) * (first[row]! - mixed[row]!)) / 2,
-  );
-  const pairs = mixedSecond.flatMap((fromSecond, one) =>
-    mixedFirst.slice(one + 1).map((fromFirst, index) => {
-      const other = one + 1 + index;
-      const together = average(
-        (row) =>
-          (fromSecond[row]! - mean) * (fromFirst[row]! - mean) - (first[row]! - mean) * (second[row]! - mean),
-      );
-      return [one, other, together - alone[one]! - alone[other]!] as const;
-    }),
-  );
-  return { alone, total, pairs };
+function clamp(fraction: number): number {
+  return Math.min(1, Math.max(0, fraction));
 }

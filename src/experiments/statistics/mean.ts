@@ -32,14 +32,3 @@ export function meanInterval({ count, mean, squares }: Moments, confidence: numb
   const half = t * Math.sqrt(squares / (count - 1) / count);
   return { value: mean, low: mean - half, high: mean + half };
 }
-
-/**
- * The mean difference of pairs with its interval. Two variants that run with the same seeds share their luck (common random
- * numbers), so their difference varies less than either of them (Law, §11.2). Variants that do not differ give 0 ± 0.
- */
-export function differenceInterval(
-  pairs: readonly (readonly [one: number, other: number])[],
-  confidence: number,
-): Estimate | undefined {
-  return meanInterval(createMoments(pairs.map(([one, other]) => other - one)), confidence);
-}

@@ -1,6 +1,13 @@
 import type { ReactNode } from "react";
 import { csvLine } from "../../base/index.ts";
-import { csvHeader, csvRow, parquetTable, provenanceOf, rowObject } from "../../experiments/index.ts";
+import {
+  csvHeader,
+  csvRows,
+  parquetTable,
+  provenanceOf,
+  rowObject,
+  unitsOf,
+} from "../../experiments/index.ts";
 import { DownloadButton } from "../parts/download-button.tsx";
 import { saveFile } from "../parts/save-file.ts";
 import type { SweptDocument } from "./use-document.ts";
@@ -25,14 +32,14 @@ export function Downloads({ document, sweep, command }: Props): ReactNode {
   const csv = (): void => {
     const { engine, scenario } = provenanceOf(source);
     const from = csvLine([engine, scenario]);
-    const lines = runs.rows.map((row) => `${csvRow(columns, row)},${from}\n`);
+    const lines = csvRows(columns, runs.rows).map((line) => `${line},${from}\n`);
     save("csv", `${csvHeader(columns)},engine,scenario\n${lines.join("")}`);
   };
   const json = (): void => {
     const rows = runs.rows.map((row) => rowObject(columns, row));
     save(
       "json",
-      `${JSON.stringify({ title: document.title, ...provenanceOf(source), command, rows }, undefined, 1)}\n`,
+      `${JSON.stringify({ title: document.title, ...provenanceOf(source), command, units: unitsOf(columns), rows }, undefined, 1)}\n`,
     );
   };
   const parquet = async (): Promise<void> =>

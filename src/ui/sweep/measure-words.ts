@@ -40,9 +40,15 @@ export function toldText(told: Told, measure: Measure, units: Units, all: number
     return `${countText(tooFew.operations)} operations a run are too few for it: it takes ${countText(tooFew.atLeast)}`;
   if (all === 0) return "no run yet";
   const gave = measure.kind === "metric" ? "gave a number" : "could decide it";
-  if (value === undefined) return `none of ${countText(all)} runs ${gave}`;
+  const stoppedEarly = all - runs - (told.missing ?? all - runs);
+  const stopped = stoppedEarly === 0 ? "" : `; ${countText(stoppedEarly)} stopped early (raise run.budget)`;
+  if (value === undefined) return `none of ${countText(all)} runs ${gave}${stopped}`;
   const few = runs < all ? `; only ${countText(runs)} of ${countText(all)} runs ${gave}` : "";
-  return `${intervalText({ value, low, high }, measure, units)}${few}`;
+  const constant =
+    told.maxDifferingFraction === undefined
+      ? ""
+      : ` in ${countText(runs)} runs; up to ${Math.ceil(100 * told.maxDifferingFraction)} % of runs may differ`;
+  return `${intervalText({ value, low, high }, measure, units)}${constant}${few}${stopped}`;
 }
 
 function intervalText(

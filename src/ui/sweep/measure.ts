@@ -1,4 +1,10 @@
-import type { CellSummary, SweepColumns, SweepRow, TooFew } from "../../experiments/index.ts";
+import {
+  observedValue,
+  type CellSummary,
+  type SweepColumns,
+  type SweepRow,
+  type TooFew,
+} from "../../experiments/index.ts";
 
 /** A column of results: a metric, or the share of runs in which a check or a claim holds. */
 export type Measure = SweepColumns["results"][number];
@@ -11,6 +17,10 @@ export interface Told {
   /** Runs that it is made of; the others have no number, or cannot decide. */
   readonly runs?: number;
   readonly tooFew?: TooFew;
+  /** Runs that reached their end but gave no value for a metric. */
+  readonly missing?: number;
+  /** Only if all runs gave the same value: the largest plausible fraction of runs that would give another one. */
+  readonly maxDifferingFraction?: number;
 }
 
 const GROUPS = { metric: "metrics", check: "checks", claim: "claims" } as const;
@@ -45,13 +55,6 @@ export function worstCell(summaries: readonly CellSummary[], measure: Measure): 
   );
 }
 
-/** The number of one run: of a check or claim 1 where it holds and 0 where it is violated; null where there is none. */
-export function valueOfRun({ metrics, verdicts, claims }: SweepRow, { kind, name }: Measure): number | null {
-  if (kind === "metric") return metrics[name] ?? null;
-  const verdict = (kind === "check" ? verdicts : claims)[name];
-  return verdict === "valid" ? 1 : verdict === "invalid" ? 0 : null;
-}
-
 /** Metrics of which more is better. */
 const MORE_IS_BETTER =
   /^(throughput|answered|comes-back|fresh-reads|hit-ratio|cache hits|requests served|messages processed|delivered|error-budget|(operations|reads|writes|cas)( ok)?)( of | from | to | number |$)/;
@@ -64,7 +67,7 @@ export function isMoreBetter({ kind, name }: Measure): boolean {
 export function worstFirst(rows: readonly SweepRow[], measure: Measure): SweepRow[] {
   const sign = isMoreBetter(measure) ? 1 : -1;
   const badness = (row: SweepRow): number => {
-    const value = valueOfRun(row, measure);
+    const value = observedValue(row, measure);
     return value === null ? -Infinity : sign * value;
   };
   return rows.toSorted((a, b) => compare(badness(a), badness(b)) || a.index - b.index);
@@ -77,7 +80,7 @@ const LEAST_FOR_TENTH = 10;
 export function worstTenth(rows: readonly SweepRow[], measure: Measure): number | undefined {
   if (measure.kind !== "metric" || rows.length < LEAST_FOR_TENTH) return undefined;
   const row = worstFirst(rows, measure)[Math.floor(rows.length / 10)]!;
-  return valueOfRun(row, measure) ?? undefined;
+  return observedValue(row, measure) ?? undefined;
 }
 
 function compare(a: number, b: number): number {

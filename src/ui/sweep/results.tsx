@@ -1,5 +1,6 @@
 import { useCallback, type ReactNode } from "react";
 import type { PreparedSweep, Variations } from "../../experiments/index.ts";
+import { countText } from "../format/time.ts";
 import { Curve } from "./curve.tsx";
 import { HeatMaps } from "./heat-maps.tsx";
 import { isPartial, tellCell, worstCell } from "./measure.ts";
@@ -43,9 +44,16 @@ export function Results({ document, vary, runs, prepared, isStill, address, onLo
   const selected = cell !== undefined && cell < runs.points.length ? cell : worstCell(summaries, measure);
   const common = { vary, runs, measure, units, selected, onSelect: select };
   const summary = summaries[selected]!;
+  const stoppedEarly = summaries.reduce((sum, one) => sum + one.stoppedEarly, 0);
   return (
     <>
       <MeasureChoice {...{ results, measure, against, onLook }} hasSeveral={runs.points.length > 1} />
+      {stoppedEarly > 0 && (
+        <p className="sweep-told">
+          {countText(stoppedEarly)} of {countText(runs.done)} runs stopped early and are left out, which can
+          bias the results. Raise <code>run.budget</code>.
+        </p>
+      )}
       <div className="sweep-pictures">
         {isSample && (
           <Scatters

@@ -1,9 +1,9 @@
 import { useState, type ReactNode } from "react";
-import type { PreparedSweep, SweepRow } from "../../experiments/index.ts";
+import { observedValue, type PreparedSweep, type SweepRow } from "../../experiments/index.ts";
 import { countText, secondsText } from "../format/time.ts";
 import { VerdictMark } from "../parts/verdict-mark.tsx";
 import type { CheckResult } from "../../scenario/index.ts";
-import { isMoreBetter, valueOfRun, worstFirst, type Measure } from "./measure.ts";
+import { isMoreBetter, worstFirst, type Measure } from "./measure.ts";
 import { isShare, setText, valueText } from "./measure-words.ts";
 import type { SweepRuns } from "./sweep-runs.ts";
 import { useMoments, type Opener } from "./use-moments.ts";
@@ -32,7 +32,7 @@ export function RunTable(props: Props): ReactNode {
     isStill ? shown.slice(0, FEW) : [],
     measure.name,
   );
-  const most = Math.max(...all.map((row) => valueOfRun(row, measure) ?? 0));
+  const most = Math.max(...all.map((row) => observedValue(row, measure) ?? 0));
   const checks = runs.columns.results
     .filter(({ kind, name }) => kind === "check" && (measure.kind !== "check" || name !== measure.name))
     .slice(0, MOST_CHECKS);
@@ -96,7 +96,9 @@ export function RunTable(props: Props): ReactNode {
                   {!isOfAll && (
                     <span className="wide-only bar">
                       <i
-                        style={{ width: `${most > 0 ? ((valueOfRun(row, measure) ?? 0) / most) * 100 : 0}%` }}
+                        style={{
+                          width: `${most > 0 ? ((observedValue(row, measure) ?? 0) / most) * 100 : 0}%`,
+                        }}
                       />
                     </span>
                   )}
@@ -130,7 +132,8 @@ function RunValue({
   measure,
   units,
 }: Pick<Props, "measure" | "units"> & { readonly row: SweepRow }): ReactNode {
-  const value = valueOfRun(row, measure);
+  const value = observedValue(row, measure);
+  if (value === null && row.budget !== undefined) return `stopped early: ${row.budget}`;
   if (measure.kind !== "metric") {
     const isClaim = measure.kind === "claim";
     const verdict = (isClaim ? row.claims : row.verdicts)[measure.name] as CheckResult["verdict"] | undefined;
@@ -139,6 +142,6 @@ function RunValue({
     const word = isClaim ? { valid: "true", invalid: "false" }[verdict as string] : undefined;
     return <VerdictMark verdict={verdict} {...(word === undefined ? {} : { word })} />;
   }
-  if (value === null) return "none";
+  if (value === null) return "no value";
   return isShare(measure, units) ? (value === 1 ? "yes" : "no") : valueText(value, measure, units);
 }

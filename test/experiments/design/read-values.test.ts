@@ -8,6 +8,9 @@ it.each([
   ["linear(100/s..300/s, 3)", ["100/s", "200/s", "300/s"]],
   ["log(1ms..1s, 4)", ["1ms", "10ms", "100ms", "1000ms"]],
   ["log(1..100, 5)", ["1", "3.16", "10", "31.6", "100"]],
+  ["log(1..1048576, 21)", Array.from({ length: 21 }, (_, power) => String(2 ** power))],
+  ["log(1..1.4641, 5)", ["1", "1.1", "1.21", "1.331", "1.4641"]],
+  ["log(1000ms..1020ms, 6)", ["1000ms", "1004ms", "1008ms", "1012ms", "1016ms", "1020ms"]],
   ["0, log(0.001..0.1, 3)", ["0", "0.001", "0.01", "0.1"]],
 ])("reads the values %s", (text, values) => {
   expect(readValues(text)).toEqual({ ok: true, value: values });

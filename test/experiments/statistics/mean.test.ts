@@ -16,7 +16,10 @@ it("has no interval for a single value", () => {
 it("finds no difference between variants that do not differ: 0 ± 0, whatever they measured", () => {
   const values = Array.from({ length: 50 }, (_, index) => Math.sqrt(index) / 7);
   const pairs = values.map((value) => [value, value] as const);
-  expect(differenceInterval(pairs, 0.95)).toEqual({ value: 0, low: 0, high: 0 });
+  expect(differenceInterval(pairs, 0.95)).toEqual({
+    value: 0,
+    maxDifferingFraction: expect.closeTo(1 - 0.025 ** (1 / pairs.length), 9) as number,
+  });
 });
 
 it("tells a difference that each variant's own variation would hide", () => {

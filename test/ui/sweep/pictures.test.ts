@@ -86,7 +86,8 @@ describe("few runs, or runs without a number", () => {
     const cells = [{ runs: 20, value: 200 }, { runs: 1, value: 150 }, { runs: 0 }, { runs: 20, value: 700 }];
     const summaries = cells.map((cell): CellSummary => ({
       runs: 20,
-      metrics: { "time-to-leader": cell },
+      stoppedEarly: 0,
+      metrics: { "time-to-leader": { ...cell, missing: 20 - cell.runs } },
       checks: {},
       claims: {},
     }));

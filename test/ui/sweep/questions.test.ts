@@ -47,11 +47,11 @@ it("settings that do nothing have no effect, and those that do are found", async
     ["cluster.nodes", "3, 9"],
     ["network.loss", "linear(0..0.000001, 3)"],
   ] as const;
-  const error = await findMatter(crewOfOne(), source, vary, ["messages"], (news) => {
+  const error = await findMatter(crewOfOne(), source, vary, ["messages"], 1, (news) => {
     found = { ...found, ...news };
   });
   expect(error).toBeUndefined();
   const [nodes, loss] = found.result!.metrics["messages"]!.effects;
-  expect(nodes!.size.low).toBeGreaterThan(0);
-  expect(loss!.size.value).toBe(0);
+  expect(nodes!.size!.low).toBeGreaterThan(0);
+  expect(loss!.verdict).toBe("not-detected");
 });

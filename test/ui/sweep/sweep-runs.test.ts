@@ -13,7 +13,11 @@ const vary: Variations = [
   ["loss", ["0", "0.1"]],
   ["nodes", ["3", "5", "7"]],
 ];
-const columns = { parameters: ["loss", "nodes"], results: [{ kind: "metric", name: "elections" } as const] };
+const columns = {
+  parameters: ["loss", "nodes"],
+  quantities: [],
+  results: [{ kind: "metric", name: "elections" } as const],
+};
 
 /** A number that depends on combination and seed, with fractions whose sum depends on their order. */
 function rowOf({ index, seed, set }: SweepJob): SweepRow {

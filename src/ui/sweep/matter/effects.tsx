@@ -1,5 +1,12 @@
 import type { ReactNode } from "react";
-import type { Effect, Factor, SensitivityResult } from "../../../experiments/index.ts";
+import {
+  detectedPairs,
+  rankFactors,
+  sensitivityNotes,
+  type Estimate,
+  type Factor,
+  type SensitivityResult,
+} from "../../../experiments/index.ts";
 import type { Measure } from "../measure.ts";
 import { measureTitle, valueText } from "../measure-words.ts";
 import type { Matter } from "./find-matter.ts";
@@ -11,46 +18,28 @@ interface Props {
   readonly units: Matter["units"];
 }
 
-interface Row {
-  readonly index: number;
-  readonly name: string;
-  readonly effect: Effect | undefined;
-}
-
-/** The setting with the largest effect first. */
-export function rowsOf({ factors, result, metric }: Omit<Props, "units">): Row[] {
-  const effects = result.metrics[metric]?.effects ?? [];
-  return factors
-    .map(({ path }, index) => ({ index, name: path, effect: effects[index] }))
-    .toSorted((a, b) => (b.effect?.size.value ?? -1) - (a.effect?.size.value ?? -1));
-}
-
-/** By how much each setting changes a metric over its whole range, and which settings act together. */
+/** Shows how much each setting changes a metric, which settings interact, and what limits these results. */
 export function Effects({ factors, result, metric, units }: Props): ReactNode {
   const measure: Measure = { kind: "metric", name: metric };
-  const rows = rowsOf({ factors, result, metric });
-  const { variance } = result.metrics[metric] ?? {};
-  const most = Math.max(...rows.map(({ effect }) => effect?.size.high ?? 0)) || 1;
-  const text = (value: number): string => valueText(value, measure, units);
-  const shareOf = (kind: "alone" | "total", index: number): string => {
-    const at = result.examined.indexOf(index);
-    const share = at < 0 ? undefined : variance?.[kind][at];
-    if (share === undefined) return "–";
-    const [low, high] = [share.low, share.high].map((end) => Math.round(100 * Math.min(1, Math.max(0, end))));
-    return low === high ? `${low!} %` : `${low!} to ${high!} %`;
-  };
+  const format = (value: number): string => valueText(value, measure, units);
+  const rows = rankFactors(factors, result, metric, format);
+  const hasShares = result.metrics[metric]!.variance !== undefined;
+  const scale = 100 / (Math.max(...rows.map(({ size }) => size?.high ?? 0)) || 1);
+  const pairs = detectedPairs(factors, result, metric).map(
+    ({ name, share }) => `${name}: ${shareText(share)}`,
+  );
   return (
     <div className="sweep-runs-frame">
       <table className="effects" aria-label={`What changes ${metric}`}>
-        <caption>{measureTitle(measure, units)}: change over the whole range of each setting</caption>
+        <caption>{measureTitle(measure, units)}: largest change over the values of each setting</caption>
         <thead>
           <tr>
             <th scope="col">setting</th>
             <th scope="col">change</th>
             <th scope="col" className="wide-only">
-              more of it
+              direction
             </th>
-            {variance !== undefined && (
+            {hasShares && (
               <>
                 <th scope="col" className="number wide-only">
                   explains alone
@@ -63,66 +52,51 @@ export function Effects({ factors, result, metric, units }: Props): ReactNode {
           </tr>
         </thead>
         <tbody>
-          {rows.map(({ index, name, effect }) => (
+          {rows.map(({ name, size, finding, alone, total }) => (
             <tr key={name}>
               <th scope="row">{name}</th>
               <td>
-                {effect === undefined ? (
-                  "too few runs gave a number"
+                {size === undefined ? (
+                  finding.charAt(0).toUpperCase() + finding.slice(1)
                 ) : (
-                  <span className="effect">
-                    <i style={{ width: `${(100 * effect.size.value) / most}%` }} />
-                    <b
-                      style={{
-                        left: `${(100 * Math.max(0, effect.size.low)) / most}%`,
-                        right: `${100 - (100 * effect.size.high) / most}%`,
-                      }}
-                    />
-                    <span>{effect.size.high === 0 ? "none" : text(effect.size.value)}</span>
+                  <span className="effect" title={`${format(size.low)} to ${format(size.high)}`}>
+                    <i style={{ width: `${scale * size.value}%` }} />
+                    <b style={{ left: `${scale * size.low}%`, right: `${100 - scale * size.high}%` }} />
+                    <span>{format(size.value)}</span>
                   </span>
                 )}
               </td>
-              <td className="wide-only">{effect === undefined ? "" : directionOf(effect)}</td>
-              {variance !== undefined && (
+              <td className="wide-only">{size === undefined ? "" : finding}</td>
+              {hasShares && (
                 <>
-                  <td className="number wide-only">{shareOf("alone", index)}</td>
-                  <td className="number wide-only">{shareOf("total", index)}</td>
+                  <td className="number wide-only">{shareText(alone)}</td>
+                  <td className="number wide-only">{shareText(total)}</td>
                 </>
               )}
             </tr>
           ))}
         </tbody>
       </table>
-      <Pairs {...{ factors, result, metric }} />
+      {hasShares && (
+        <p className="sweep-told">
+          {pairs.length === 0
+            ? "No interaction of two settings was detected."
+            : `Interactions: ${pairs.join("; ")}.`}
+        </p>
+      )}
+      {sensitivityNotes(factors, result, metric, format).map((note) => (
+        <p key={note} className="sweep-told">
+          {note}
+        </p>
+      ))}
+      <p className="quiet">
+        Method: Morris screening{hasShares && " and Sobol indices"}, with 95 % intervals that include the
+        variation between seeds.
+      </p>
     </div>
   );
 }
 
-/** Of an effect whose sign changes the mean is near zero. */
-function directionOf({ size, mean }: Effect): string {
-  if (size.high === 0) return "";
-  if (Math.abs(mean) < 0.8 * size.value) return "up here, down there";
-  return mean > 0 ? "up" : "down";
-}
-
-/** Settings that surely explain something only together. */
-function Pairs({ factors, result, metric }: Omit<Props, "units">): ReactNode {
-  const { variance } = result.metrics[metric] ?? {};
-  const nameOf = (at: number): string => factors[result.examined[at]!]!.path;
-  const clear = (variance?.pairs ?? [])
-    .filter(({ share }) => share.low > 0)
-    .toSorted((a, b) => b.share.value - a.share.value);
-  if (variance === undefined) return null;
-  return (
-    <p className="sweep-told">
-      {clear.length === 0
-        ? "No two of them clearly act only together."
-        : `Only together: ${clear
-            .map(
-              ({ one, other, share }) =>
-                `${nameOf(one)} and ${nameOf(other)} explain ${Math.round(100 * share.value)} %`,
-            )
-            .join("; ")}.`}
-    </p>
-  );
+function shareText(share: Estimate | undefined): string {
+  return share === undefined ? "–" : `${Math.floor(100 * share.low)} to ${Math.ceil(100 * share.high)} %`;
 }

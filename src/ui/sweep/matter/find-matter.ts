@@ -25,15 +25,16 @@ export interface Matter {
 export const NOTHING_YET: Matter = { factors: [], units: {}, runs: 0, expected: 1 };
 
 /** Fewer than the command line's: somebody waits for the answer. */
-export const WALKS = 10;
+export const WALKS = 32;
 export const POINTS = 64;
 
-/** Screens settings over their ranges: each metric's change by each of them, and what they explain together. */
+/** Screens settings over their ranges: each metric's change by each of them, and what they explain together. `effort` multiplies the runs. */
 export async function findMatter(
   crew: Crew,
   document: SweepSource,
   vary: Settings,
   asked: readonly string[],
+  effort: number,
   tell: (news: Partial<Matter>) => void,
 ): Promise<string | undefined> {
   const all: Factor[] = [];
@@ -55,7 +56,13 @@ export async function findMatter(
   if (metrics.length === 0) return "The scenario names no metrics. Name one to measure.";
   const factors = settled.value;
   const common = { seeds: 1, confidence: 0.95 };
-  const search = new Sensitivity({ factors, metrics, trajectories: WALKS, points: POINTS, ...common });
+  const search = new Sensitivity({
+    factors,
+    metrics,
+    trajectories: WALKS * effort,
+    points: POINTS * effort,
+    ...common,
+  });
   tell({ factors, units, expected: search.progress.expected });
   for (let jobs = search.next(); jobs.length > 0; jobs = search.next()) {
     const { runs } = search.progress;

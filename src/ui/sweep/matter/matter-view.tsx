@@ -1,13 +1,13 @@
 import { useId, useState, type ReactNode } from "react";
 import { shellWord } from "../../../base/index.ts";
-import { heldSettings } from "../../../experiments/index.ts";
+import { heldSettings, rankFactors } from "../../../experiments/index.ts";
 import { CopyButton } from "../../parts/copy-button.tsx";
 import type { Settings } from "../../route/route.ts";
 import type { SweepAddress } from "../sweep-address.ts";
 import type { SweptDocument } from "../use-document.ts";
 import { useWork } from "../use-work.ts";
 import { WorkProgress } from "../work-progress.tsx";
-import { Effects, rowsOf } from "./effects.tsx";
+import { Effects } from "./effects.tsx";
 import { toFactorTexts } from "./factor-text.ts";
 import { findMatter, NOTHING_YET, POINTS, WALKS } from "./find-matter.ts";
 
@@ -22,19 +22,40 @@ interface Props {
 const TOP = 2;
 
 /** Which of many settings matter for each metric: to be known before a sweep over all of them would take for ever. */
-export function MatterView({ document, address, onVary }: Props): ReactNode {
+export function MatterView(props: Props): ReactNode {
+  const [effort, setEffort] = useState(1);
+  const [shown, setShown] = useState(props.address.show);
+  return (
+    <Analysis
+      key={effort}
+      {...props}
+      {...{ effort, shown }}
+      onShow={setShown}
+      onMore={() => setEffort(4 * effort)}
+    />
+  );
+}
+
+interface AnalysisProps extends Props {
+  /** Multiplies the number of runs. */
+  readonly effort: number;
+  readonly shown: string | undefined;
+  readonly onShow: (metric: string) => void;
+  readonly onMore: () => void;
+}
+
+function Analysis({ document, address, onVary, effort, shown, onShow, onMore }: AnalysisProps): ReactNode {
   const id = useId();
   const { vary, metrics = [] } = address;
   const { source } = document.from;
-  const work = useWork(NOTHING_YET, (crew, tell) => findMatter(crew, source, vary, metrics, tell));
+  const work = useWork(NOTHING_YET, (crew, tell) => findMatter(crew, source, vary, metrics, effort, tell));
   const { result, factors, units } = work.found;
-  const [shown, setShown] = useState(address.show);
   const names = Object.keys(result?.metrics ?? {});
   const metric = names.find((name) => name === shown) ?? names[0];
   const top =
     result === undefined || metric === undefined
       ? []
-      : rowsOf({ factors, result, metric })
+      : rankFactors(factors, result, metric, String)
           .slice(0, TOP)
           .flatMap(({ name }) => vary.filter(([other]) => other === name));
   return (
@@ -56,19 +77,19 @@ export function MatterView({ document, address, onVary }: Props): ReactNode {
             Change
           </button>
         </p>
-        <Command {...{ document, address }} />
+        <Command {...{ document, address, effort }} />
       </aside>
       <main>
         {result === undefined || metric === undefined ? (
           <p className="sweep-empty">
-            Each setting is changed alone, from many different places. Those that matter are then varied
-            together, for what they explain only as a pair.
+            Morris screening changes one setting at a time, from many base points. Sobol indices then divide
+            the variance among the settings and their interactions.
           </p>
         ) : (
           <>
             <p className="sweep-choice">
               <label htmlFor={id}>What changes</label>
-              <select id={id} value={metric} onChange={(event) => setShown(event.currentTarget.value)}>
+              <select id={id} value={metric} onChange={(event) => onShow(event.currentTarget.value)}>
                 {names.map((name) => (
                   <option key={name}>{name}</option>
                 ))}
@@ -79,6 +100,11 @@ export function MatterView({ document, address, onVary }: Props): ReactNode {
               <button type="button" className="outline" onClick={() => onVary(top)}>
                 Sweep {top.map(([name]) => name).join(" and ")}
               </button>
+              {work.phase === "done" && (
+                <button type="button" className="outline" onClick={onMore}>
+                  Repeat with 4 × the runs
+                </button>
+              )}
             </p>
           </>
         )}
@@ -87,7 +113,11 @@ export function MatterView({ document, address, onVary }: Props): ReactNode {
   );
 }
 
-function Command({ document, address }: Pick<Props, "document" | "address">): ReactNode {
+function Command({
+  document,
+  address,
+  effort,
+}: Pick<AnalysisProps, "document" | "address" | "effort">): ReactNode {
   const { file, set } = document.from.source;
   const { vary, metrics = [] } = address;
   const command = [
@@ -99,7 +129,7 @@ function Command({ document, address }: Pick<Props, "document" | "address">): Re
     ).map(([path, value]) => `--set ${shellWord(`${path}=${value}`)}`),
     ...toFactorTexts(vary).map(([name, text]) => `--vary ${shellWord(`${name}=${text}`)}`),
     ...metrics.map((metric) => `--metric ${shellWord(metric)}`),
-    `--walks ${WALKS} --points ${POINTS}`,
+    `--walks ${WALKS * effort} --points ${POINTS * effort}`,
   ].join(" ");
   return (
     <>

@@ -1,0 +1,84 @@
+import { addValue, createMoments, meanInterval, type Moments } from "./mean.ts";
+import { shareInterval } from "./share.ts";
+
+/** Moments of a stream of values, plus its extremes and how often each occurred. */
+export interface Tally extends Moments {
+  min: number;
+  max: number;
+  countAtMin: number;
+  countAtMax: number;
+}
+
+/** The mean of independent runs. It has no interval if there is one run, or if all runs gave the same value. */
+export interface SampleMean {
+  readonly value: number;
+  readonly low?: number;
+  readonly high?: number;
+  /** Only if all runs gave the same value: upper confidence limit on the fraction of runs that would give another one. */
+  readonly maxDifferingFraction?: number;
+}
+
+export function createTally(values: readonly number[] = []): Tally {
+  const tally = { ...createMoments(), min: Infinity, max: -Infinity, countAtMin: 0, countAtMax: 0 };
+  for (const value of values) addToTally(tally, value);
+  return tally;
+}
+
+export function addToTally(tally: Tally, value: number): void {
+  addValue(tally, value);
+  if (value < tally.min) [tally.min, tally.countAtMin] = [value, 0];
+  if (value > tally.max) [tally.max, tally.countAtMax] = [value, 0];
+  if (value === tally.min) tally.countAtMin++;
+  if (value === tally.max) tally.countAtMax++;
+}
+
+/**
+ * Returns the mean with Student's t interval, corrected for rare events, where the sample variance is too small too often.
+ *
+ * If most runs gave the same extreme value (29 zeros and a one), the interval is widened to include the exact binomial limits on the
+ * fraction of other runs, times their mean deviation. If all runs did, nothing is known about the size of a deviation, so only that
+ * fraction is bounded.
+ *
+ * @returns Undefined if the tally is empty.
+ */
+export function sampleMean(tally: Tally, confidence: number): SampleMean | undefined {
+  const { count, mean: value } = tally;
+  const interval = meanInterval(tally, confidence);
+  if (interval === undefined) return count === 0 ? undefined : { value };
+  const mode = dominantValue(tally);
+  if (mode === undefined) return interval;
+  const others = shareInterval(count - mode.count, count, confidence)!;
+  if (mode.count === count) return { value, maxDifferingFraction: others.high };
+  const limits = [others.low, others.high].map(
+    (fraction) => mode.value + ((value - mode.value) * fraction) / others.value,
+  );
+  const low = Math.min(interval.low, ...limits);
+  return { value, low: tally.min === 0 ? Math.max(0, low) : low, high: Math.max(interval.high, ...limits) };
+}
+
+/** Returns the mean of `other - one` over runs with the same seed (common random numbers; Law, Simulation Modeling and Analysis, §11.2). */
+export function differenceInterval(
+  pairs: readonly (readonly [one: number, other: number])[],
+  confidence: number,
+): SampleMean | undefined {
+  return sampleMean(createTally(pairs.map(([one, other]) => other - one)), confidence);
+}
+
+/**
+ * Returns the distance from the mean to the far end of its interval, relative to the mean. Where most runs gave one value, it is at
+ * least the fraction of runs with another outcome that a sample of this size can miss entirely.
+ *
+ * @returns Infinity for fewer than two values and for a mean of 0.
+ */
+export function relativeError(tally: Tally, confidence: number): number {
+  if (tally.count < 2 || tally.mean === 0) return Infinity;
+  const { value, low = value, high = value } = sampleMean(tally, confidence)!;
+  const unseen = dominantValue(tally) === undefined ? 0 : shareInterval(0, tally.count, confidence)!.high;
+  return Math.max(unseen, Math.max(high - value, value - low) / Math.abs(value));
+}
+
+/** The minimum or maximum, if more than half of the values equal it. */
+function dominantValue(tally: Tally): { readonly value: number; readonly count: number } | undefined {
+  if (2 * tally.countAtMin > tally.count) return { value: tally.min, count: tally.countAtMin };
+  return 2 * tally.countAtMax > tally.count ? { value: tally.max, count: tally.countAtMax } : undefined;
+}
