@@ -3,6 +3,8 @@ import { formatDuration } from "../base/index.ts";
 import { metricsSetting } from "../experiments/index.ts";
 import {
   createRun,
+  formatCoverage,
+  formatRecovery,
   STANDSTILL,
   unitOfMetric,
   WALL_TIME,
@@ -129,11 +131,14 @@ async function run(name: string, options: RunOptions): Promise<ExitCode> {
 }
 
 /** What is printed, and nothing else, decides how much the run has to keep. */
-function recordingFor({ document }: Scenario, { trace, steady }: RunOptions): Pick<RunSettings, "record"> {
+function recordingFor(
+  { document }: Scenario,
+  { trace, steady }: RunOptions,
+): Pick<RunSettings, "record" | "analyzesRecovery"> {
   // A trace file and a steady mean are made of single operations.
   if (trace !== undefined || steady === true) return { record: "full" };
   // Numbers over time are for the page.
-  return document.run.record === "metrics" ? { record: "least" } : {};
+  return document.run.record === "metrics" ? { record: "least", analyzesRecovery: true } : {};
 }
 
 /** The run as `--record` has it, with the metrics of `--metric` beside its own. */
@@ -175,6 +180,8 @@ function describeResult(
   causes: (check: CheckResult) => string[],
 ): string {
   const { invoke, ok, fail, info } = result.operations;
+  const inFlight = invoke - ok - fail - info;
+  const recovery = result.recovery && formatRecovery(result.recovery);
   const marks = result.checks.map(checkMark);
   const width = marks.reduce((most, mark) => Math.max(most, mark.length), 0);
   return [
@@ -183,7 +190,10 @@ function describeResult(
     `  seed         ${result.seed}`,
     `  fingerprint  ${result.fingerprint}`,
     `  events       ${thousands(result.events)} in ${result.virtualTimeUs / 1e6} s of virtual time, ${wallMs} ms of wall time`,
-    `  operations   ${thousands(invoke)} invoked: ${thousands(ok)} ok, ${thousands(fail)} fail, ${thousands(info)} info`,
+    `  operations   ${thousands(invoke)} invoked: ${thousands(ok)} ok, ${thousands(fail)} fail, ${thousands(info + inFlight)} info${inFlight === 0 ? "" : ` (${thousands(inFlight)} still in flight)`}`,
+    ...(recovery === undefined
+      ? []
+      : [`  recovery     ${recovery.title}${recovery.reason === "" ? "" : `: ${recovery.reason}`}`]),
     ...(result.discarded === undefined
       ? []
       : [`  discarded    ${thousands(result.discarded)} acknowledged updates, overwritten since or not`]),
@@ -212,9 +222,10 @@ function describeResult(
       : [`  ${claimsElsewhere.length} more, with other settings: lightcone claims ${file}`]),
     ...section(
       "Metrics",
-      Object.entries(result.metrics).map(
-        ([name, value]) => `${name.padEnd(24)} ${value === null ? "–" : metricText(name, value)}`,
-      ),
+      Object.entries(result.metrics).map(([name, value]) => {
+        const coverage = formatCoverage(result.coverage[name]);
+        return `${name.padEnd(24)} ${value === null ? "–" : metricText(name, value)}${coverage === "" ? "" : ` (${coverage})`}`;
+      }),
     ),
   ].join("\n");
 }

@@ -26,7 +26,7 @@ import type { NodeContext } from "./node-context.ts";
 import type { Message, NodeId } from "./program.ts";
 import { Recorder, type Note, type Recorded, type RecordedEntry } from "./recorder.ts";
 import type { Observer, Recording } from "./recording.ts";
-import { Samples, type SavedSamples } from "./samples.ts";
+import { Samples, type Sampling, type SavedSamples } from "./samples.ts";
 import { Standstill, type SavedStandstill } from "./standstill.ts";
 import { TagTable } from "./tag-table.ts";
 import { registerAll } from "./timers.ts";
@@ -44,6 +44,8 @@ export interface ClusterSpec {
   /** Names of invariants to watch, as `program/name`. */
   readonly invariants: readonly string[];
   readonly untilUs: number;
+  /** Changes neither the run nor its fingerprint. */
+  readonly sampling?: Sampling | undefined;
 }
 
 /** Everything needed to go on from a moment; immutable. Its size follows the state, never the past. */
@@ -106,7 +108,7 @@ export class Cluster {
     this.#groups = like === undefined ? new Groups(spec.nodes) : like.#groups;
     this.nodes = this.#createNodes(drawing);
     this.contexts = this.nodes.map(({ context }) => context);
-    this.samples = new Samples(this.nodes);
+    this.samples = new Samples(this.nodes, spec.sampling);
     this.network = drawing?.network ?? new Network(spec.network, kernel.streams, namesOf(spec));
     this.monitors = new Monitors(spec, this.#names, like?.monitors);
     this.isWatched = this.monitors.count > 0;
@@ -226,7 +228,7 @@ export class Cluster {
         continue;
       }
       if (samples.nextUs > limitUs) return true;
-      samples.take(this.nodes);
+      samples.take(this.nodes, kernel.queue.count);
     }
     return false;
   }

@@ -29,7 +29,7 @@ export * from "./program.ts";
 export * from "./program-entry.ts";
 export type * from "./program-facts.ts";
 export type * from "./program-view.ts";
-export type { FaultNote, Note, RecordedEntry } from "./recorder.ts";
+export type { ClientEntry, FaultNote, Note, RecordedEntry, UpdateStep } from "./recorder.ts";
 export type { Observer, Recording } from "./recording.ts";
 export { measureNode, stepAt, type Sample, type SampleColumn, type Samples } from "./samples.ts";
 export { resolveNodes } from "./select-nodes.ts";

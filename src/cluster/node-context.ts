@@ -1,5 +1,5 @@
 import { BugError, foldList } from "../base/index.ts";
-import type { HistoryEntry, Value } from "../history/index.ts";
+import type { Value } from "../history/index.ts";
 import { drawUs, stepAlea, type Distribution } from "../kernel/index.ts";
 import { readClock } from "./clock.ts";
 import type { Cluster } from "./cluster.ts";
@@ -10,6 +10,7 @@ import type { ClientReply, ClientResponse, Context, Disk, Message, NodeId, Progr
 import { sync } from "./syncs.ts";
 import { cancelTimer, setTimer } from "./timers.ts";
 import { readWorkClock } from "./work-clock.ts";
+import type { ClientEntry } from "./recorder.ts";
 
 /** The cluster as a node's handlers see it: `Context`, bound to one node. */
 export class NodeContext implements Context {
@@ -118,7 +119,7 @@ export class NodeContext implements Context {
     this.#cluster.recorder.noteDiscard(this.self, { key, dropped, kept });
   }
 
-  record(entry: Omit<HistoryEntry, "timeUs">): void {
+  record(entry: ClientEntry): void {
     this.#cluster.recorder.recordHistory(this.self, entry);
   }
 }

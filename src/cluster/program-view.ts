@@ -12,6 +12,8 @@ export interface ProgramView<S = unknown, M extends Message = Message> {
   readonly measures?: Readonly<Record<string, Measure>>;
   /** What they are now, in the same order. `nowUs` is `Context.monotonicTime`. */
   measure?(state: S, nowUs: number): readonly number[];
+  /** The cooldowns in effect at `nowUs`. A run that is short compared with one of them cannot show that a system stays down. */
+  cooldowns?(state: S, nowUs: number): readonly Cooldown[];
   /** The word for a role's number where a person reads it: `ballot`, `epoch`; `term` unless given. */
   readonly termWord?: string;
   /** Kinds of its notes that a reader would stop at, besides roles and commits; none when left out. */
@@ -27,6 +29,21 @@ export interface ProgramView<S = unknown, M extends Message = Message> {
 export interface Measure {
   readonly kind: "total" | "level";
   readonly says: string;
+  /**
+   * How the recovery analysis reads the measure, if at all.
+   * - `backlog`: a level of waiting work. It must return to its baseline.
+   * - `in-flight`: a level of accepted work. Only its trend matters, because requests that were lost can stay in it forever.
+   * - `dropped`: a total of work that was turned away or discarded.
+   */
+  readonly role?: "backlog" | "in-flight" | "dropped";
+}
+
+/** A state in which a node restricts traffic and that ends without a timer, such as an open circuit breaker. */
+export interface Cooldown {
+  /** A noun phrase, such as "open circuit breaker". */
+  readonly name: string;
+  /** Total duration, µs. */
+  readonly durationUs: number;
 }
 
 export type NodeNames = (id: NodeId) => string;

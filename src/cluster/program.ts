@@ -1,9 +1,10 @@
 import type { AppendList } from "../base/index.ts";
-import type { HistoryEntry, Value } from "../history/index.ts";
+import type { Value } from "../history/index.ts";
 import type { Distribution } from "../kernel/index.ts";
 import type { Operation } from "./fault.ts";
 import type { ProgramFacts } from "./program-facts.ts";
 import type { NodeNames, ProgramView, Role } from "./program-view.ts";
+import type { ClientEntry } from "./recorder.ts";
 
 /**
  * Identifies a node among all nodes of the scenario: 0 ≤ id < number of nodes. It changes when systems are added or reordered, so it is
@@ -198,7 +199,7 @@ export interface Context {
   /** Notes `discard`: of two writes of a key this node keeps one, and drops the other because it is older. */
   noteDiscard(key: string, dropped: Value, kept: Value): void;
   /** Records one line of the history; clients only. */
-  record(entry: Omit<HistoryEntry, "timeUs">): void;
+  record(entry: ClientEntry): void;
 }
 
 /** A node's disk. Writes are ordered; they survive a crash once a sync issued after them has completed. */

@@ -15,8 +15,21 @@ import type { Fault } from "./fault.ts";
 import type { NodeId } from "./program.ts";
 import type { Observer, Recording } from "./recording.ts";
 
+/** A history entry as a client records it. */
+export interface ClientEntry extends Omit<HistoryEntry, "timeUs"> {
+  readonly update?: UpdateStep;
+}
+
+/** Marks an entry as part of a read-modify-write. Checkers see its operations; metrics count it as one request. */
+export interface UpdateStep {
+  /** Unique within the run. */
+  readonly id: number;
+  /** `first` is the invocation of the first read. `last` is the completion after which the client sends nothing more. */
+  readonly position: "first" | "inner" | "last";
+}
+
 /** A history entry, with the event at which it was recorded and the client node that recorded it. */
-export interface RecordedEntry extends HistoryEntry {
+export interface RecordedEntry extends ClientEntry {
   readonly timeUs: number;
   readonly event: number;
   readonly node: NodeId;
@@ -101,7 +114,7 @@ export class Recorder {
     return { event: this.#kernel.current, timeUs: this.#kernel.queue.nowUs, node };
   }
 
-  recordHistory(node: NodeId, entry: Omit<HistoryEntry, "timeUs">): void {
+  recordHistory(node: NodeId, entry: ClientEntry): void {
     const { nowUs: timeUs } = this.#kernel.queue;
     if (this.observer === undefined) this.#keep(node, entry, timeUs);
     else this.observer.onEntry(timeUs, node, entry);
@@ -115,8 +128,8 @@ export class Recorder {
     mixHistoryValue(digest, value);
   }
 
-  #keep(node: NodeId, entry: Omit<HistoryEntry, "timeUs">, timeUs: number): void {
-    const { type, process, f, key, value, error } = entry;
+  #keep(node: NodeId, entry: ClientEntry, timeUs: number): void {
+    const { type, process, f, key, value, error, update } = entry;
     const event = this.#kernel.current;
     // Written out: a spread followed by more fields is slow, and a field added later takes memory of its own.
     const recorded: { -readonly [field in keyof RecordedEntry]: RecordedEntry[field] } =
@@ -124,6 +137,7 @@ export class Recorder {
         ? { type, process, f, value, timeUs, event, node }
         : { type, process, f, key, value, timeUs, event, node };
     if (error !== undefined) recorded.error = error;
+    if (update !== undefined) recorded.update = update;
     pushTo(this.history, recorded);
   }
 

@@ -1,6 +1,6 @@
-import type { HistoryEntry } from "../history/index.ts";
 import type { EventKind } from "./event-kind.ts";
 import type { NodeId } from "./program.ts";
+import type { ClientEntry } from "./recorder.ts";
 
 /**
  * The part of its past that a run keeps, besides its trace: everything unless given. Neither the run nor its fingerprint
@@ -22,7 +22,7 @@ export interface Observer {
   /** The message is handled, or dropped: `fate` is `deliver` or one of the drops. Every message sent comes to this once. */
   onArrival(timeUs: number, from: NodeId, to: NodeId, fate: EventKind): void;
   /** A client begins or completes an operation. */
-  onEntry(timeUs: number, client: NodeId, entry: Omit<HistoryEntry, "timeUs">): void;
+  onEntry(timeUs: number, client: NodeId, entry: ClientEntry): void;
   /** A copy that later changes leave alone. Its cost follows what is new, or is small. */
   checkpoint(): unknown;
   /** Goes on from what `checkpoint` gave. */

@@ -7,7 +7,15 @@ export interface Sample {
   readonly timeUs: number;
   /** By column of the samples. */
   readonly values: Float64Array;
+  /** Events in the kernel's queue. This includes work that waits for a CPU, a disk or a link, which no program measures. */
+  readonly pendingEvents: number;
 }
+
+/**
+ * Which measures a run samples. `all`: those of every node. `recovery`: only those with a `Measure.role`. By default a run samples all
+ * measures if a replica has any, and otherwise none.
+ */
+export type Sampling = "all" | "recovery";
 
 /** A number of one node over time. */
 export interface SampleColumn {
@@ -25,21 +33,31 @@ export interface SampleColumn {
  */
 export class Samples {
   readonly columns: readonly SampleColumn[];
-  /** Time of the next sample, µs; Infinity where no program has measures. */
+  /** Time of the next sample, µs; Infinity in a run with neither measures nor clients. */
   nextUs: number;
   #taken: AppendList<Sample> = createAppendList();
-  /** Columns of each node. */
-  readonly #counts: readonly number[];
+  /** For each node, the indexes of its sampled measures. */
+  readonly #sampled: readonly (readonly number[])[];
   /** The memory of the newest samples, and how many of them are in it. */
   #page = NO_PAGE;
   #rows = ROWS_A_PAGE;
 
-  constructor(nodes: readonly Node[]) {
-    const isMeasured = nodes.some(({ isReplica, program }) => isReplica && program.measures !== undefined);
-    const names = isMeasured ? nodes.map(({ program }) => Object.keys(program.measures ?? {})) : [];
-    this.columns = names.flatMap((some, node) => some.map((name): SampleColumn => ({ node, name })));
-    this.#counts = names.map(({ length }) => length);
-    this.nextUs = isMeasured ? FIRST_STEP_US : Infinity;
+  constructor(nodes: readonly Node[], sampling?: Sampling) {
+    const isMeasured =
+      sampling === "all" ||
+      nodes.some(({ isReplica, program }) => isReplica && program.measures !== undefined);
+    const columns: SampleColumn[] = [];
+    this.#sampled = (isMeasured ? nodes : []).map(({ id: node, program }) => {
+      const indexes: number[] = [];
+      Object.entries(program.measures ?? {}).forEach(([name, { role }], index) => {
+        if (sampling === "recovery" && role === undefined) return;
+        indexes.push(index);
+        columns.push({ node, name });
+      });
+      return indexes;
+    });
+    this.columns = columns;
+    this.nextUs = isMeasured || nodes.some(({ isReplica }) => !isReplica) ? FIRST_STEP_US : Infinity;
   }
 
   /** In order of time. */
@@ -48,17 +66,16 @@ export class Samples {
   }
 
   /** Measures all nodes. */
-  take(nodes: readonly Node[]): void {
+  take(nodes: readonly Node[], pendingEvents: number): void {
     const values = this.#row();
     let at = 0;
-    for (let id = 0; id < nodes.length; id++) {
-      const count = this.#counts[id]!;
-      if (count === 0) continue;
+    for (let id = 0; id < this.#sampled.length; id++) {
+      const indexes = this.#sampled[id]!;
+      if (indexes.length === 0) continue;
       const measured = measureNode(nodes[id]!, this.nextUs);
-      for (let index = 0; index < count; index++) values[at + index] = measured[index]!;
-      at += count;
+      for (let index = 0; index < indexes.length; index++) values[at++] = measured[indexes[index]!]!;
     }
-    pushTo(this.#taken, { timeUs: this.nextUs, values });
+    pushTo(this.#taken, { timeUs: this.nextUs, values, pendingEvents });
     this.nextUs += stepAt(this.nextUs);
   }
 

@@ -1,12 +1,11 @@
 import { assert, formatInputError } from "../base/index.ts";
 import {
-  answeredOfRun,
   createRun,
   plannedFaults,
-  recoveryOfRun,
-  type AnsweredOverTime,
+  successesOverTime,
   type MarkedFault,
   type Scenario,
+  type SuccessesOverTime,
 } from "../scenario/index.ts";
 import { variedLoad } from "./load-question.ts";
 import { readCombination, type SweepSet, type SweepSource } from "./sweep.ts";
@@ -32,10 +31,10 @@ export interface Remedies {
 
 /** One run with a remedy, or without. */
 export interface RemedyRun {
-  /** From then on it serves its clients for good; Infinity when it does not, undefined where the run is too short to tell. */
+  /** From then on it serves its clients for good; Infinity when it does not, undefined where the run is inconclusive. */
   readonly backUs?: number;
   readonly untilUs: number;
-  readonly answered: AnsweredOverTime;
+  readonly answered: SuccessesOverTime;
   /** Since the remedy: operations, those that were not answered, and attempts after the first. */
   readonly asked: number;
   readonly errors: number;
@@ -66,7 +65,9 @@ export function readRemedies(source: SweepSource, next?: SweepSource): Remedies 
 
 /** Runs it to its end. `seed`: the same for all that are compared. */
 export function runRemedy(source: SweepSource, { set, atUs }: Remedy, seed: string): RemedyRun {
-  const counts = ["operations", "operations ok", "attempts"].map((name) => `${name} from ${atUs / 1e6}s`);
+  const counts = ["operations", "operations ok", "attempts", "operations in-flight"].map(
+    (name) => `${name} from ${atUs / 1e6}s`,
+  );
   const measured = [
     ["checks", "[]"],
     ["claims", "[]"],
@@ -76,19 +77,25 @@ export function runRemedy(source: SweepSource, { set, atUs }: Remedy, seed: stri
     seed,
     trace: "off",
     record: "least",
+    analyzesRecovery: true,
   });
   while (run.advance({ maxEvents: Infinity }) === "running");
-  const { metrics } = run.result();
-  const [asked, ok, attempts] = counts.map((name) => metrics[name] ?? 0) as [number, number, number];
-  const answered = answeredOfRun(run.cluster);
+  const { metrics, recovery } = run.result();
+  const [asked, ok, attempts, inFlight] = counts.map((name) => metrics[name] ?? 0) as [
+    number,
+    number,
+    number,
+    number,
+  ];
+  const answered = successesOverTime(run.cluster);
   assert(answered !== undefined, "a run that only counts has its operations in bins");
-  const recovery = recoveryOfRun(run.cluster);
   return {
-    ...(recovery === undefined ? {} : { backUs: recovery.fromUs }),
+    ...(recovery?.kind === "recovered" ? { backUs: recovery.faultEndUs + recovery.recoveryTimeUs } : {}),
+    ...(recovery?.kind === "not-recovered" ? { backUs: Infinity } : {}),
     untilUs: run.cluster.spec.untilUs,
     answered,
     asked,
-    errors: asked - ok,
+    errors: asked - ok - inFlight,
     retries: Math.max(0, attempts - asked),
   };
 }

@@ -1,11 +1,4 @@
 export {
-  ANSWERED_BIN_US,
-  countBegun,
-  countEnded,
-  createAnsweredBins,
-  type AnsweredBins,
-} from "./answered-bins.ts";
-export {
   BURN_ALERTS,
   BurnWatch,
   firingsOf,
@@ -13,7 +6,12 @@ export {
   type Answers,
   type Firing,
 } from "./burn-rate.ts";
+export { formatCoverage, type Coverage } from "./coverage.ts";
 export { createCounts, sumCounts, type CountsByKind, type OperationCounts } from "./operation-counts.ts";
 export { flowOf, nodeCountsOf, type Flow, type NodeCounts } from "./read-series.ts";
-export { RunMetrics, type Part, type Tally } from "./run-metrics.ts";
+export { analyzeRecovery } from "./recovery/analyze.ts";
+export type { ClientGroupEvidence, RecoveryEvidence, SystemEvidence } from "./recovery/evidence.ts";
+export { formatRecovery, type Recovery } from "./recovery/recovery.ts";
+export { REQUEST_BIN_US, sumBins, truncateSeries, type RequestLog } from "./request-log.ts";
+export { isSuccess, RunMetrics, type Part, type Tally } from "./run-metrics.ts";
 export type { Bin, Series } from "./run-series.ts";

@@ -1,5 +1,6 @@
 import { addHistogram, createHistogram, recordValue, type Histogram } from "../base/index.ts";
 import type { RecordedEntry } from "../cluster/index.ts";
+import { isAnswer } from "../history/index.ts";
 
 /** Operations by outcome: `ok + fail + info ≤ begun`, and what is missing is still under way. Plain data. */
 export interface OperationCounts {
@@ -7,9 +8,7 @@ export interface OperationCounts {
   ok: number;
   fail: number;
   info: number;
-  /** Of `fail`, the cas that were answered: the register held another value. */
-  refused: number;
-  /** From invocation to answer of those that ended ok, µs. */
+  /** Latencies of the operations that got a response, µs: `ok`, or a cas that found another value. */
   latency: Histogram;
 }
 
@@ -19,24 +18,19 @@ export type CountsByKind = Map<string, OperationCounts>;
 type Entry = Pick<RecordedEntry, "type" | "f" | "error">;
 
 export function createCounts(): OperationCounts {
-  return { begun: 0, ok: 0, fail: 0, info: 0, refused: 0, latency: createHistogram() };
+  return { begun: 0, ok: 0, fail: 0, info: 0, latency: createHistogram() };
 }
 
 /** Counts an entry of a history; `latencyUs` since its invocation, 0 for an invocation itself. */
-export function countEntry(counts: CountsByKind, { type, f, error }: Entry, latencyUs: number): void {
+export function countEntry(counts: CountsByKind, entry: Entry, latencyUs: number): void {
+  const { type, f } = entry;
   let kind = counts.get(f);
   if (kind === undefined) counts.set(f, (kind = createCounts()));
-  if (type === "invoke") {
-    kind.begun++;
-  } else if (type === "ok") {
-    kind.ok++;
-    recordValue(kind.latency, latencyUs);
-  } else if (type === "fail") {
-    kind.fail++;
-    if (f === "cas" && error === undefined) kind.refused++;
-  } else {
-    kind.info++;
-  }
+  if (type === "invoke") kind.begun++;
+  else if (type === "ok") kind.ok++;
+  else if (type === "fail") kind.fail++;
+  else kind.info++;
+  if (isAnswer(entry)) recordValue(kind.latency, latencyUs);
 }
 
 /** The operations of one kind, or of all kinds together. */
@@ -60,6 +54,5 @@ function addTo(sum: OperationCounts, one: OperationCounts): void {
   sum.ok += one.ok;
   sum.fail += one.fail;
   sum.info += one.info;
-  sum.refused += one.refused;
   addHistogram(sum.latency, one.latency);
 }

@@ -1,8 +1,8 @@
-import { assert, clone, DenseMap } from "../base/index.ts";
+import { assert, clone, createHistogram, DenseMap, recordValue, type Histogram } from "../base/index.ts";
 import type { EventKind, NodeId, Observer, RecordedEntry } from "../cluster/index.ts";
 import { isAnswer } from "../history/index.ts";
-import { countBegun, countEnded, createAnsweredBins, type AnsweredBins } from "./answered-bins.ts";
 import { countEntry, type CountsByKind } from "./operation-counts.ts";
+import { recordEnd, recordStart, seriesOf, type RequestLog } from "./request-log.ts";
 import { RunSeries, type SavedSeries, type Series } from "./run-series.ts";
 
 /** Operations that were begun in a span of time, fromUs ≤ t < toUs, by some clients; by all unless they are given. */
@@ -16,20 +16,43 @@ export interface Part {
 export interface Tally {
   readonly part: Part;
   readonly counts: CountsByKind;
+  requests: RequestCounts;
+}
+
+/** Client requests by outcome. A request is one operation of the history, or an update with all its reads and compare-and-sets. */
+interface RequestCounts {
+  started: number;
+  failed: number;
+  /** Latencies of the started requests that succeeded, µs. The remaining requests are in flight. */
+  readonly latency: Histogram;
+  /** Requests that succeeded within the part's time span, whenever they started. */
+  completed: number;
+}
+
+type Entry = Pick<RecordedEntry, "type" | "process" | "f" | "error" | "update">;
+
+/** The operation name under which updates are logged. */
+const UPDATE = "update";
+
+/** Whether the last entry of a request reports success. A cas that found another value succeeds by itself, but not as an update. */
+export function isSuccess(entry: Pick<Entry, "type" | "error" | "update">): boolean {
+  return entry.update === undefined ? isAnswer(entry) : entry.type === "ok";
 }
 
 interface Saved {
   readonly series: SavedSeries | undefined;
   readonly tallies: readonly CountsByKind[];
-  readonly answered: AnsweredBins;
+  readonly requests: readonly RequestCounts[];
+  readonly log: RequestLog;
+  readonly updateStarts: Map<number, number>;
   readonly reads: DenseMap<number>;
   readonly updates: DenseMap<number>;
   readonly lastUpdateUs: number;
 }
 
 /**
- * The numbers of a run that keeps no history, counted while it goes. Its memory follows the nodes, the links in use and the
- * operations under way, never the length of the run.
+ * The numbers of a run that keeps no history, counted while it goes. Its memory follows the nodes, the links in use, the
+ * operations in flight and the time bins of the request log, not the number of operations.
  *
  * A span of time that is asked for afterwards could only be answered to the width of a bin. The parts that a scenario asks
  * for are known before it runs, so each has a tally of its own, and is exact.
@@ -37,26 +60,37 @@ interface Saved {
 export class RunMetrics implements Observer {
   /** Of the whole run, then of each part. */
   readonly tallies: readonly Tally[];
-  /** All operations, by when they were begun. */
-  answered: AnsweredBins = createAnsweredBins();
+  /** All requests over time. */
+  log: RequestLog = new Map();
+  readonly #groups: readonly string[];
+  /** Start time of each update in flight, µs, by `UpdateStep.id`. */
+  #updateStarts = new Map<number, number>();
   readonly #series: RunSeries | undefined;
   /** Begin of each operation under way, µs, by process. */
   #reads = new DenseMap<number>();
   #updates = new DenseMap<number>();
   #lastUpdateUs = 0;
 
-  /** `nodes`: their number, for a series over time; 0 for none. */
-  constructor(nodes: number, parts: readonly Part[] = []) {
+  /**
+   * @param nodes - Number of nodes, for a series over time; 0 for no series.
+   * @param groups - Client group of each node, for the request log. Nodes without an entry form the group "".
+   */
+  constructor(nodes: number, parts: readonly Part[] = [], groups: readonly string[] = []) {
+    this.#groups = groups;
     this.#series = nodes === 0 ? undefined : new RunSeries(nodes);
     const all: readonly Part[] = [{ fromUs: 0, toUs: Infinity }, ...parts];
     this.tallies = all
       .filter((part, index) => all.findIndex((other) => isSame(part, other)) === index)
-      .map((part) => ({ part, counts: new Map() }));
+      .map((part) => ({
+        part,
+        counts: new Map(),
+        requests: { started: 0, failed: 0, latency: createHistogram(), completed: 0 },
+      }));
   }
 
   /** The operations of a part; undefined for one that was not asked for before the run. */
-  countsOf(wanted: Part): CountsByKind | undefined {
-    return this.tallies.find(({ part }) => isSame(part, wanted))?.counts;
+  tallyOf(wanted: Part): Tally | undefined {
+    return this.tallies.find(({ part }) => isSame(part, wanted));
   }
 
   onSend(timeUs: number, from: NodeId, to: NodeId): void {
@@ -67,23 +101,17 @@ export class RunMetrics implements Observer {
     this.#series?.onArrival(timeUs, from, to, fate);
   }
 
-  onEntry(
-    timeUs: number,
-    client: NodeId,
-    entry: Pick<RecordedEntry, "type" | "process" | "f" | "error">,
-  ): void {
+  onEntry(timeUs: number, client: NodeId, entry: Entry): void {
     const { type, process, f } = entry;
     const underWay = f === "read" ? this.#reads : this.#updates;
     let beganUs = timeUs;
     if (type === "invoke") {
       underWay.set(process, timeUs);
-      countBegun(this.answered, timeUs);
     } else {
       const since = underWay.get(process);
       assert(since !== undefined, "a process completes an operation that it has not begun");
       beganUs = since;
       underWay.delete(process);
-      countEnded(this.answered, since, isAnswer(entry));
       if (f !== "read" && type !== "fail") this.#lastUpdateUs = timeUs;
     }
     const latencyUs = timeUs - beganUs;
@@ -91,8 +119,37 @@ export class RunMetrics implements Observer {
     // An iterator would cost as much as the counting.
     for (let index = 0; index < this.tallies.length; index++) {
       const { part, counts } = this.tallies[index]!;
-      if (beganUs >= part.fromUs && beganUs < part.toUs && part.clients?.has(client) !== false)
-        countEntry(counts, entry, latencyUs);
+      if (includes(part, client, beganUs)) countEntry(counts, entry, latencyUs);
+    }
+    const { update } = entry;
+    if (update === undefined) this.#countRequest(timeUs, client, entry, beganUs);
+    else if (update.position === "first") {
+      this.#updateStarts.set(update.id, timeUs);
+      this.#countRequest(timeUs, client, entry, timeUs);
+    } else if (update.position === "last") {
+      this.#countRequest(timeUs, client, entry, this.#updateStarts.get(update.id)!);
+      this.#updateStarts.delete(update.id);
+    }
+  }
+
+  /** Counts the first or the last entry of a request. */
+  #countRequest(timeUs: number, client: NodeId, entry: Entry, startUs: number): void {
+    const series = seriesOf(
+      this.log,
+      this.#groups[client] ?? "",
+      entry.update === undefined ? entry.f : UPDATE,
+    );
+    const isStart = entry.type === "invoke";
+    const hasSucceeded = isSuccess(entry);
+    if (isStart) recordStart(series, startUs);
+    else recordEnd(series, startUs, timeUs, hasSucceeded);
+    for (let index = 0; index < this.tallies.length; index++) {
+      const { part, requests } = this.tallies[index]!;
+      if (hasSucceeded && includes(part, client, timeUs)) requests.completed++;
+      if (!includes(part, client, startUs)) continue;
+      if (isStart) requests.started++;
+      else if (hasSucceeded) recordValue(requests.latency, timeUs - startUs);
+      else requests.failed++;
     }
   }
 
@@ -112,7 +169,9 @@ export class RunMetrics implements Observer {
     return {
       series: this.#series?.checkpoint(),
       tallies: this.tallies.map(({ counts }) => clone(counts)),
-      answered: clone(this.answered),
+      requests: this.tallies.map(({ requests }) => clone(requests)),
+      log: clone(this.log),
+      updateStarts: new Map(this.#updateStarts),
       reads: clone(this.#reads),
       updates: clone(this.#updates),
       lastUpdateUs: this.#lastUpdateUs,
@@ -121,18 +180,25 @@ export class RunMetrics implements Observer {
 
   /** The parts must be those of the run that was saved. */
   restore(saved: unknown): void {
-    const { series, tallies, answered, reads, updates, lastUpdateUs } = saved as Saved;
+    const { series, tallies, requests, log, updateStarts, reads, updates, lastUpdateUs } = saved as Saved;
     assert(tallies.length === this.tallies.length, "a run goes on with other parts than it was saved with");
     if (series !== undefined) this.#series?.restore(series);
-    this.tallies.forEach(({ counts }, index) => {
+    this.tallies.forEach((tally, index) => {
+      const { counts } = tally;
+      tally.requests = clone(requests[index]!);
       counts.clear();
       for (const [kind, one] of clone(tallies[index]!)) counts.set(kind, one);
     });
-    this.answered = clone(answered);
+    this.log = clone(log);
+    this.#updateStarts = new Map(updateStarts);
     this.#reads = clone(reads);
     this.#updates = clone(updates);
     this.#lastUpdateUs = lastUpdateUs;
   }
+}
+
+function includes({ fromUs, toUs, clients }: Part, client: NodeId, timeUs: number): boolean {
+  return timeUs >= fromUs && timeUs < toUs && clients?.has(client) !== false;
 }
 
 function isSame(one: Part, other: Part): boolean {

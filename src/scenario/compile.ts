@@ -1,5 +1,6 @@
 import type { ClusterSpec, NodeSpec } from "../cluster/index.ts";
 import { checksAskedFor } from "./claims/checks-asked-for.ts";
+import { samplingOf } from "./metrics-asked-for.ts";
 import { networkOf } from "./network-of.ts";
 import { withPlannedOrder } from "./planned-order.ts";
 import { planOf, strikingFaults } from "./plan.ts";
@@ -35,6 +36,7 @@ function withoutPlan(scenario: Scenario): Omit<ClusterSpec, "faults" | "drawnFau
       check.includes("/"),
     ),
     untilUs,
+    sampling: samplingOf(scenario),
   };
   return document.run.order === "planned" ? withPlannedOrder(spec) : spec;
 }

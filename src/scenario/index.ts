@@ -43,7 +43,8 @@ export {
   type RunOptions,
   type RunResult,
 } from "./run.ts";
-export { answeredOfRun, recoveryOfRun, type AnsweredOverTime } from "./run-recovery.ts";
+export { formatCoverage, formatRecovery, type Coverage, type Recovery } from "../metrics/index.ts";
+export { successesOverTime, type SuccessesOverTime } from "./metrics/requests.ts";
 export { replayCommand, RunBug } from "./run-bug.ts";
 export { worstVerdict, type Param, type Scenario, type Verdict } from "./scenario.ts";
 export { knownPaths, schemasAt, type JsonSchema } from "./schema-walk.ts";

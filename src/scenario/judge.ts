@@ -1,14 +1,15 @@
-import { valuesOf } from "../base/index.ts";
+import { recordOf, valuesOf } from "../base/index.ts";
 import type { Cluster } from "../cluster/index.ts";
 import { toOperations, type EntryType } from "../history/index.ts";
-import { RunMetrics, sumCounts } from "../metrics/index.ts";
+import { RunMetrics, sumCounts, type Coverage, type Recovery } from "../metrics/index.ts";
 import { NO_HISTORY, outcomeOf, type CheckResult } from "./checks.ts";
 import type { Claim, ClaimResult } from "./claims/claim.ts";
 import { checksAskedFor } from "./claims/checks-asked-for.ts";
 import { judgeClaim } from "./claims/judge-claim.ts";
-import { computeMetric } from "./metrics/compute-metric.ts";
+import { computeCoverage, computeMetric } from "./metrics/compute-metric.ts";
 import { discarded } from "./metrics/discarded.ts";
 import type { RunView } from "./metrics/metric.ts";
+import { recoveryOfView } from "./metrics/recovery.ts";
 import { runChecks } from "./run-check.ts";
 import { worstVerdict, type Scenario, type Verdict } from "./scenario.ts";
 import { storesOf, withKeyNames } from "./stores.ts";
@@ -21,6 +22,10 @@ export interface Judgement {
   readonly claims: readonly ClaimResult[];
   /** In each metric's own unit; null where the run gives none. */
   readonly metrics: readonly (readonly [name: string, value: number | null])[];
+  /** For each latency and availability among `metrics`, the requests that it is computed from. */
+  readonly coverage: Readonly<Record<string, Coverage>>;
+  /** Given for a finished run with a fault and with clients that have a rate or a think time. */
+  readonly recovery?: Recovery;
   /** The worst of checks and claims; at best unknown for a run that is not done, or to which none of its checks applies. */
   readonly verdict: Verdict;
   /** See `JudgeOptions.countsDiscarded`; given where there are some. */
@@ -66,8 +71,15 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
   const isCounting = done && options.countsDiscarded === true && counted === undefined;
   const isAsked = scenario.metrics.some(({ text }) => text === discarded.name);
   const lost = isCounting && !isAsked ? discarded.compute(view) : null;
+  const recovery = done ? recoveryOfView(view) : undefined;
+  const coverage = scenario.metrics.flatMap((metric) => {
+    const covered = computeCoverage(metric, view);
+    return covered === undefined ? [] : [[metric.text, covered] as const];
+  });
   return {
     done,
+    coverage: recordOf(coverage),
+    ...(recovery === undefined ? {} : { recovery }),
     operations: counted === undefined ? countEntries(history) : countCounted(counted),
     checks,
     claims,

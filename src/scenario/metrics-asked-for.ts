@@ -13,3 +13,13 @@ export function metricsAskedFor({ metrics, claims }: Scenario): readonly MetricR
 export function asksForSamples(scenario: Scenario): boolean {
   return metricsAskedFor(scenario).some(({ name }) => knownMetric(name)!.isSampled);
 }
+
+/** Returns `all` if a metric needs samples: it may be one of the clients, which are not sampled by default in front of a store. */
+export function samplingOf(scenario: Scenario): "all" | undefined {
+  return asksForSamples(scenario) ? "all" : undefined;
+}
+
+/** Whether a metric or a claim depends on the recovery verdict. */
+export function asksForRecovery(scenario: Scenario): boolean {
+  return metricsAskedFor(scenario).some(({ name }) => knownMetric(name)!.readsRecovery);
+}

@@ -7,6 +7,7 @@ import type { Call } from "./claims/expression.ts";
 import { partOfRequest } from "./metrics/compute-metric.ts";
 import { requiresHistory } from "./metrics/metric-request.ts";
 import { metricsAskedFor } from "./metrics-asked-for.ts";
+import { groupNames } from "./metrics/recovery-evidence.ts";
 import { findMetric } from "./metrics/registry.ts";
 import type { Scenario } from "./scenario.ts";
 
@@ -33,7 +34,7 @@ export function countingOnly(
   const moments = nodes.flatMap(({ program }) => program.moments ?? []);
   return {
     notes: new Set([...NEEDED_NOTES, ...moments, ...counted]),
-    observer: new RunMetrics(hasSeries ? nodes.length : 0, parts),
+    observer: new RunMetrics(hasSeries ? nodes.length : 0, parts, groupNames(nodes)),
   };
 }
 

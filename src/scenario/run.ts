@@ -2,6 +2,7 @@ import { recordOf } from "../base/index.ts";
 import { Cluster, type Checkpoint, type ClusterSpec } from "../cluster/index.ts";
 import type { EntryType } from "../history/index.ts";
 import { Trace, type TraceLevel } from "../kernel/index.ts";
+import type { Coverage, Recovery } from "../metrics/index.ts";
 import { findExceeded, nextLook } from "./budget.ts";
 import type { CheckResult } from "./checks.ts";
 import { callsIn } from "./claims/calls-in.ts";
@@ -10,7 +11,7 @@ import { compile, withPlan } from "./compile.ts";
 import { ENGINE } from "./engine.ts";
 import { judge, type JudgeOptions } from "./judge.ts";
 import { missedFaults, type MissedFault } from "./missed-faults.ts";
-import { asksForSamples } from "./metrics-asked-for.ts";
+import { asksForRecovery, asksForSamples, samplingOf } from "./metrics-asked-for.ts";
 import { isPlanEmpty } from "./plan.ts";
 import { countingOnly, needsHistory } from "./recording.ts";
 import { toRunBug } from "./run-bug.ts";
@@ -26,6 +27,8 @@ export interface RunOptions {
    * result: a history is kept only if the result depends on it.
    */
   readonly record?: "full" | "least";
+  /** With `record: "least"`, samples the backlogs for `RunResult.recovery` even if the scenario has no recovery metric. */
+  readonly analyzesRecovery?: boolean;
   /** Ends the run earlier than the document does. */
   readonly untilUs?: number;
   /** A run that is over and that nobody looks at any more: its memory is used again, which makes short runs cheaper. */
@@ -56,11 +59,19 @@ export interface RunResult {
   readonly engine: string;
   readonly events: number;
   readonly virtualTimeUs: number;
+  /** Entries of the history by type. `invoke - ok - fail - info` operations are in flight, and `info` in the history too. */
   readonly operations: Readonly<Record<EntryType, number>>;
   readonly checks: readonly CheckResult[];
   readonly claims: readonly ClaimResult[];
   /** In each metric's own unit; null where the run gives none. */
   readonly metrics: Readonly<Record<string, number | null>>;
+  /** For each latency and availability among `metrics`, the requests that it is computed from. */
+  readonly coverage: Readonly<Record<string, Coverage>>;
+  /**
+   * Whether the system recovers after its last fault. Given for a finished run with a fault and with clients that have a rate or a
+   * think time; with `record: "least"` only if the scenario or `RunOptions.analyzesRecovery` asks for it.
+   */
+  readonly recovery?: Recovery;
   /** Entries of `faults` that had no effect. */
   readonly missedFaults: readonly MissedFault[];
   /** Acknowledged updates that the store threw away, where there are some: see `JudgeOptions.countsDiscarded`. */
@@ -87,10 +98,12 @@ export const WALL_TIME = "wall time";
 export function createRun(scenario: Scenario, options: RunOptions = {}): Run {
   const seed = options.seed ?? scenario.seed;
   const { used } = options;
-  const spec =
+  const compiled =
     used?.scenario === scenario
       ? endingAt(replanned(used.cluster.spec, scenario, seed), options.untilUs)
       : compileUntil(scenario, seed, options.untilUs);
+  const isLeast = options.record === "least" && !asksForSamples(scenario);
+  const spec: ClusterSpec = { ...compiled, sampling: isLeast ? "recovery" : samplingOf(scenario) };
   const level = traceLevel(scenario, options.trace);
   const recording = keepsHistory(scenario, options.record)
     ? undefined
@@ -102,7 +115,7 @@ export function createRun(scenario: Scenario, options: RunOptions = {}): Run {
           ...(recording === undefined ? {} : { recording }),
         })
       : Cluster.restore(spec, seed, options.from, new Trace(level), recording);
-  if (options.record === "least" && !asksForSamples(scenario)) cluster.samples.stop();
+  if (isLeast && options.analyzesRecovery !== true && !asksForRecovery(scenario)) cluster.samples.stop();
   return new ScenarioRun(scenario, seed, cluster);
 }
 
@@ -177,6 +190,8 @@ class ScenarioRun implements Run {
       checks: judgement.checks,
       claims: judgement.claims,
       metrics: recordOf(judgement.metrics),
+      coverage: judgement.coverage,
+      ...(judgement.recovery === undefined ? {} : { recovery: judgement.recovery }),
       missedFaults: missedFaults(this.scenario, seed, cluster),
       ...(judgement.discarded === undefined ? {} : { discarded: judgement.discarded }),
       verdict: isOver ? judgement.verdict : worstVerdict([judgement.verdict, "unknown"]),

@@ -1,3 +1,4 @@
+import type { Coverage, Recovery } from "../scenario/index.ts";
 import type { InputError, Result } from "../base/index.ts";
 import type { Note, PartitionView, RecordedEntry } from "../cluster/index.ts";
 import type { Value } from "../history/index.ts";
@@ -457,17 +458,12 @@ export interface Judgement {
   }[];
   /** `unit` is empty where things are counted. */
   readonly metrics: readonly (readonly [name: string, value: number | null, unit: "ms" | "per s" | ""])[];
-  /** Of a run with services: whether they serve their clients again after the last fault; left out where the run does not tell. */
+  /** For each latency and availability among `metrics`, the requests that it is computed from. */
+  readonly coverage: Readonly<Record<string, Coverage>>;
+  /** Whether the system recovers after its last fault; left out for a run without faults or without load. */
   readonly recovery?: Recovery;
   /** Acknowledged updates that the store threw away, where there are some and no metric says it. */
   readonly discarded?: number;
-}
-
-export interface Recovery {
-  /** The end of the last fault, µs. */
-  readonly causeEndsUs: number;
-  /** From then on the clients are served up to the end; Infinity when they are not. */
-  readonly fromUs: number;
 }
 
 export type Verdict = "valid" | "invalid" | "unknown";

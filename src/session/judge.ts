@@ -1,2 +1,2 @@
 /** A file of its own, so that `session` can load it on demand. */
-export { describeChecks, judge, recoveryOfRun } from "../scenario/index.ts";
+export { describeChecks, judge } from "../scenario/index.ts";

@@ -43,7 +43,11 @@ export function runInfo(branch: Branch, cluster: Cluster, facts: RunFacts): RunI
     untilUs: cluster.spec.untilUs,
     nodes: cluster.nodes.map((node) => nodeInfo(node, groupOf.get(node.name))),
     calls: callsBetween(scenario.document),
-    measures: cluster.samples.columns.map(({ node, name }) => ({
+    // Client measures alone, sampled for a metric, do not make a run one of services.
+    measures: (cluster.samples.columns.some(({ node }) => cluster.nodes[node]!.isReplica)
+      ? cluster.samples.columns
+      : []
+    ).map(({ node, name }) => ({
       node,
       name,
       kind: cluster.nodes[node]!.program.measures![name]!.kind,

@@ -315,14 +315,13 @@ function infoOf(open: Open, branch: Branch, keepFrom = branch.id): RunInfo {
 
 /** The checkers are loaded when the first run is over: they are not needed before. */
 async function judgementOf(open: Open, branch: Branch): Promise<Judgement> {
-  const { describeChecks, judge, recoveryOfRun } = await withParser(import("./judge.ts"));
+  const { describeChecks, judge } = await withParser(import("./judge.ts"));
   const { frontier } = open.branches.timelineOf(branch);
   const judged = judge(branch.scenario, frontier, { countsDiscarded: true });
-  const recovery = recoveryOfRun(frontier);
   const metrics = judged.metrics.map(([name, value]) => [name, value, unitOfMetric(name)] as const);
   const says = new Map(describeChecks());
   const checks = judged.checks.map((check) => ({ ...check, says: says.get(check.name) ?? "" }));
-  return { ...judged, checks, metrics, ...(recovery === undefined ? {} : { recovery }) };
+  return { ...judged, checks, metrics };
 }
 
 /** The run as it stands now. The writers of the formats are loaded when the first is wanted. */

@@ -266,11 +266,24 @@ function toClientOptions(
     ...(tenant === undefined ? {} : { tenant }),
     ...(priority === undefined ? {} : { priority }),
     ...(objective === undefined ? {} : { objective }),
-    ...(Array.isArray(options.rate) ? { steadyFromUs: options.rate[options.rate.length - 1]![0] } : {}),
+    ...loadShapeOf(options),
     ...(policy === undefined ? {} : { policy }),
     ...(canCancel === true && policy !== undefined ? { canCancel } : {}),
     limit: own.operations ?? options.operations ?? Number.MAX_SAFE_INTEGER,
   };
+}
+
+function loadShapeOf({ rate, think }: ClientFields): Pick<ClientOptions, "load"> {
+  if (!Array.isArray(rate)) {
+    const isOpenLoop = rate !== undefined && rate > 0;
+    return isOpenLoop || think !== undefined ? { load: { isClosedLoop: !isOpenLoop } } : {};
+  }
+  const [initial, final] = [rate[0]![1], rate.at(-1)![1]];
+  const first = rate.findIndex(([, perUs]) => perUs !== initial);
+  if (first < 0) return { load: { isClosedLoop: false } };
+  const last = rate.findLastIndex(([, perUs]) => perUs !== final);
+  const change = { fromUs: rate[first - 1]![0], toUs: rate[last + 1]![0], isLasting: final !== initial };
+  return { load: { isClosedLoop: false, change } };
 }
 
 /** With a directory, clients ask the node that it names instead of looking for the leader; of nodes that are alike, any. */

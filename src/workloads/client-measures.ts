@@ -30,17 +30,16 @@ export const clientMeasures: Readonly<Record<string, Measure>> = {
 };
 
 export function measureClient(
-  { begun, outcomes, answered, time, layers }: ClientState,
+  { begun, requests, time, layers }: ClientState,
   load: number,
 ): readonly number[] {
-  const { ok, fail, info } = outcomes;
   const counts = layers?.counts;
   // Every client is asked ten times a second: written out, for the spread of `time` took most of it.
   return [
-    begun,
-    answered,
-    ok + fail - answered,
-    info,
+    requests.started,
+    requests.succeeded,
+    requests.failed,
+    requests.unknown,
     counts?.attempts ?? begun,
     counts?.retries ?? 0,
     counts?.hedges ?? 0,

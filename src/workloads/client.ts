@@ -5,6 +5,7 @@ import {
   CALLER_TIMERS,
   createCaller,
   createTimeParts,
+  cooldownsOf,
   DIRECTORY_MESSAGES,
   guarded,
   onCallTimer,
@@ -13,6 +14,7 @@ import {
   onResponse,
   RENEW_US,
   subscribe,
+  TIME_PART,
   type Caller,
   type CallPolicy,
   type EndedCall,
@@ -34,6 +36,7 @@ import {
   type NodeNames,
   type Operation,
   type Program,
+  type UpdateStep,
 } from "../cluster/index.ts";
 import { isAnswer, type HistoryEntry, type Value } from "../history/index.ts";
 import { clientMeasures, measureClient } from "./client-measures.ts";
@@ -55,7 +58,8 @@ export interface ClientState extends Caller {
   /** The value last seen under each key: what a cas expects. */
   readonly seen: PersistentMap<string, Value>;
   outcomes: { ok: number; fail: number; info: number };
-  answered: number;
+  /** Requests by outcome. Unlike in `outcomes`, an update counts once. */
+  readonly requests: { started: number; succeeded: number; failed: number; unknown: number };
   /** Where the time of its answered operations went. */
   readonly time: TimeParts;
   /** Updates by the id of their last request; only where the workload has any. */
@@ -115,6 +119,7 @@ export function createClient(
     onRestart: (_durable, ctx, options) => client.init(options, ctx),
     describe,
     describeMessage: describeClient,
+    cooldowns: cooldownsOf,
     measures: clientMeasures,
     measure: (state, nowUs) => measureClient(state, client.loadAt(state, nowUs)),
     assumptions: ["Clients do not crash.", "A client forgets a request once it was answered or given up."],
@@ -158,7 +163,7 @@ class Client {
       seen: new PersistentMap(),
       tokens,
       outcomes: { ok: 0, fail: 0, info: 0 },
-      answered: 0,
+      requests: { started: 0, succeeded: 0, failed: 0, unknown: 0 },
       time: createTimeParts(),
     };
     if (layers !== undefined) state.layers = layers;
@@ -191,9 +196,16 @@ class Client {
     const operation = this.#chooseOperation(state, ctx);
     const isReadOnly = this.#workload.choices.isReadOnly(operation);
     const manner = { isReadOnly, isDrawn: true, node: ctx.random(), jitter: ctx.random() };
-    if (operation.isUpdate === true)
-      this.#beginUpdate(state, { key: operation.key, ...manner, conflicts: 0, waitedUs: 0 }, ctx);
-    else this.#begin(state, operation, manner, ctx);
+    if (operation.isUpdate === true) {
+      const { node, jitter } = manner;
+      const id = state.options.index + this.#workload.clients * state.drawn;
+      const [startUs, time] = [ctx.monotonicTime(), createTimeParts()];
+      this.#beginUpdate(
+        state,
+        { id, startUs, time, key: operation.key, node, jitter, conflicts: 0, waitedUs: 0 },
+        ctx,
+      );
+    } else this.#begin(state, operation, manner, ctx);
     if (arrivals.kind === "open") this.#armNext(state, 0, ctx);
   }
 
@@ -253,31 +265,23 @@ class Client {
 
   /** A request of an update, which is known by the request's id from now on. */
   #ask(state: ClientState, update: Update, operation: Operation, ctx: Context): void {
-    const { node, jitter } = update;
-    this.#begin(state, operation, { isReadOnly: operation.f === "read", isDrawn: true, node, jitter }, ctx);
+    const { id, node, jitter, conflicts } = update;
+    const isReadOnly = operation.f === "read";
+    const position = isReadOnly && conflicts === 0 ? "first" : "inner";
+    this.#begin(state, operation, { isReadOnly, isDrawn: true, node, jitter }, ctx, { id, position });
     state.updates!.set(state.begun, update);
   }
 
-  /** False when the update is over, whatever has become of it. */
-  #goOn(state: ClientState, update: Update, { call, type, value, error }: EndedCall, ctx: Context): boolean {
-    if (type === "ok" && call.f === "read") {
-      const fresh = this.#chooseValue(state);
-      this.#ask(state, update, { f: "cas", key: call.key, value: [value, fresh] }, ctx);
-      return true;
-    }
-    if (type !== "fail" || error !== undefined) return false;
-    update.conflicts++;
-    const waitUs = waitAfterConflict(state.options, update, call.id);
-    if (waitUs < 0) return false;
-    update.waitedUs = waitUs;
-    state.updates!.set(call.id, update);
-    ctx.setTimer("again", Math.round(waitUs), call.id);
-    return true;
-  }
-
-  #begin(state: ClientState, operation: Operation, manner: Manner, ctx: Context): void {
-    const process = beginCall(state, operation, manner, this.route(ctx));
-    ctx.record(entryOf("invoke", process, operation, operation.value));
+  #begin(state: ClientState, operation: Operation, manner: Manner, ctx: Context, step?: UpdateStep): void {
+    const entry = entryOf(
+      "invoke",
+      beginCall(state, operation, manner, this.route(ctx)),
+      operation,
+      operation.value,
+    );
+    if (step !== undefined) entry.update = step;
+    if (step?.position !== "inner") state.requests.started++;
+    ctx.record(entry);
   }
 
   /** A call is over, if there is one. */
@@ -285,16 +289,45 @@ class Client {
     if (ended === undefined) return;
     const { session, call, type, value, error } = ended;
     state.outcomes[type]++;
-    if (isAnswer(ended)) {
-      state.answered++;
-      addCall(state.time, call, ctx.monotonicTime());
-    }
     if (type === "ok") state.seen.set(call.key, this.#workload.choices.resultOf(call, value));
     const entry = entryOf(type, session, call, value);
     if (error !== undefined) entry.error = error;
+    if (state.updates?.get(call.id) !== undefined) {
+      this.#onUpdateStep(state, takeFrom(state.updates, call.id), ended, entry, ctx);
+      return;
+    }
     ctx.record(entry);
-    const update = state.updates?.get(call.id);
-    if (update !== undefined && this.#goOn(state, takeFrom(state.updates!, call.id), ended, ctx)) return;
+    if (isAnswer(ended)) addCall(state.time, call, ctx.monotonicTime());
+    this.#endRequest(state, ended, isAnswer(ended), ctx);
+  }
+
+  /** Continues an update after a read or a conflict, or ends it. */
+  #onUpdateStep(state: ClientState, update: Update, ended: EndedCall, entry: NewEntry, ctx: Context): void {
+    const { call, type, value } = ended;
+    const nowUs = ctx.monotonicTime();
+    const hasRead = type === "ok" && call.f === "read";
+    const isConflict = type === "fail" && isAnswer(ended);
+    if (isConflict) update.conflicts++;
+    const waitUs = isConflict ? waitAfterConflict(state.options, update, call.id) : -1;
+    entry.update = { id: update.id, position: hasRead || waitUs >= 0 ? "inner" : "last" };
+    ctx.record(entry);
+    if (isAnswer(ended)) addCall(update.time, call, nowUs);
+    if (hasRead) {
+      this.#ask(state, update, { f: "cas", key: call.key, value: [value, this.#chooseValue(state)] }, ctx);
+    } else if (waitUs >= 0) {
+      update.waitedUs = waitUs;
+      state.updates!.set(call.id, update);
+      ctx.setTimer("again", Math.round(waitUs), call.id);
+    } else {
+      if (type === "ok") addUpdate(state.time, update, nowUs);
+      this.#endRequest(state, ended, type === "ok", ctx);
+    }
+  }
+
+  #endRequest(state: ClientState, { call, type }: EndedCall, isSuccess: boolean, ctx: Context): void {
+    if (isSuccess) state.requests.succeeded++;
+    else if (type === "info") state.requests.unknown++;
+    else state.requests.failed++;
     if (call.isDrawn && this.#workload.arrivals.kind === "closed") this.#armNext(state, 0, ctx);
   }
 
@@ -325,6 +358,12 @@ class Client {
   }
 }
 
+/** Adds the latency breakdown of a successful update. The time between its operations is backoff. */
+function addUpdate(sum: TimeParts, { startUs, time }: Update, nowUs: number): void {
+  time.forEach((us, part) => (sum[part]! += us));
+  sum[TIME_PART.backoff]! += nowUs - startUs - time.reduce((total, us) => total + us, 0);
+}
+
 function takeFrom(updates: DenseMap<Update>, id: number): Update {
   const update = updates.get(id)!;
   updates.delete(id);
@@ -349,7 +388,7 @@ function meanOf(gap: Distribution): number {
   return gap.kind === "exponential" ? gap.meanUs : (gap as Extract<Distribution, { kind: "constant" }>).us;
 }
 
-type NewEntry = Omit<HistoryEntry, "timeUs"> & { error?: string };
+type NewEntry = Omit<HistoryEntry, "timeUs"> & { error?: string; update?: UpdateStep };
 
 /** An entry of the history; with a key where the operation has one. */
 function entryOf(type: HistoryEntry["type"], process: number, { f, key }: Operation, value: Value): NewEntry {

@@ -3,3 +3,4 @@ export { createKeyChooser, type Popularity } from "./key-popularity.ts";
 export * from "./registry.ts";
 export * from "./workload-fields.ts";
 export * from "./workload-kind.ts";
+export type { ClientOptions } from "./workload.ts";

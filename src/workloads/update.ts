@@ -1,4 +1,4 @@
-import { drawFor, retryWaitUs } from "../calls/index.ts";
+import { drawFor, retryWaitUs, type TimeParts } from "../calls/index.ts";
 import type { ClientOptions } from "./workload.ts";
 
 /**
@@ -6,6 +6,12 @@ import type { ClientOptions } from "./workload.ts";
  * compare-and-set. Where another client was first it begins again, after a wait. Each request is an operation of its own in the history.
  */
 export interface Update {
+  /** Unique among all clients. */
+  readonly id: number;
+  /** Start time on the monotonic clock, µs. */
+  readonly startUs: number;
+  /** Latency breakdown of the operations that have completed so far. */
+  readonly time: TimeParts;
   readonly key: string;
   /** Drawn with its first read, for all its requests. */
   readonly node: number;

@@ -86,6 +86,13 @@ export interface ClientOptions extends CallerOptions {
   readonly objective?: number;
   /** Its first operation comes so much earlier than a whole gap after the beginning, µs. */
   readonly headStartUs?: number;
-  /** The time from which on its rate stays as it is, µs; only where that follows a curve. */
-  readonly steadyFromUs?: number;
+  /** How its load behaves. Only the recovery analysis reads it; undefined for a client that only follows a script. */
+  readonly load?: LoadShape;
+}
+
+/** A closed loop, or an open loop whose rate may follow a curve. */
+export interface LoadShape {
+  readonly isClosedLoop: boolean;
+  /** The time span in which the rate changes, µs, and whether the final rate differs from the initial one. */
+  readonly change?: { readonly fromUs: number; readonly toUs: number; readonly isLasting: boolean };
 }

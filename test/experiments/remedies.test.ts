@@ -43,6 +43,8 @@ claims:
   expect(helped.backUs).toBeLessThan(6_000_000);
   expect(helped.retries).toBe(0);
   expect(helped.errors).toBeLessThan(alone.errors / 2);
-  const { begun, binUs } = helped.answered;
-  expect(begun.slice(3_000_000 / binUs).reduce((sum, one) => sum + one, 0)).toBe(helped.asked);
+  const { ok, binUs } = helped.answered;
+  const successes = ok.slice(3_000_000 / binUs).reduce((sum, one) => sum + one, 0);
+  // The remainder is in flight at the end.
+  expect(helped.asked - helped.errors - successes).toBeOneOf([0, 1, 2, 3]);
 });

@@ -76,7 +76,9 @@ describe("a run that counts instead of keeping", () => {
     expect(whole.begun).toBe(sum(clients.flat().map(({ begun }) => begun)));
     expect(whole.ok).toBe(sum(clients.flat().map(({ ok }) => ok)));
     expect(whole.ok).toBe(sum(series.bins.map(({ operations }) => sumCounts(operations).ok)));
-    expect(sumCounts(metrics.countsOf(parts[1]!)!).begun).toBe(sum(clients[1]!.map(({ begun }) => begun)));
+    expect(sumCounts(metrics.tallyOf(parts[1]!)!.counts).begun).toBe(
+      sum(clients[1]!.map(({ begun }) => begun)),
+    );
   });
 
   it("goes on from a checkpoint as if there had been none", () => {

@@ -17,8 +17,16 @@ test("docs/scenario-format.md is what the schema says", async () => {
 
 test("src/scenario/metrics/known-metrics.ts is what the metrics say", async () => {
   const groups = new Map<string, string[]>();
-  for (const { name, unit, hasWindow, scope, needsHistory, isSampled, hasLevel } of metrics) {
-    const needs = needsHistory ? "history" : hasLevel ? "level" : isSampled ? "samples" : undefined;
+  for (const { name, unit, hasWindow, scope, needsHistory, isSampled, hasLevel, readsRecovery } of metrics) {
+    const needs = needsHistory
+      ? "history"
+      : hasLevel
+        ? "level"
+        : isSampled
+          ? "samples"
+          : readsRecovery
+            ? "recovery"
+            : undefined;
     const facts = [unit, hasWindow, scope, needs]
       .map((fact) => JSON.stringify(fact) ?? "undefined")
       .join(", ");
@@ -31,7 +39,7 @@ type KnownMetrics = readonly [
   unit: Unit,
   hasWindow: boolean,
   scope: Scope | undefined,
-  needs: "history" | "samples" | "level" | undefined,
+  needs: "history" | "samples" | "level" | "recovery" | undefined,
   names: readonly string[],
 ];
 

@@ -88,9 +88,11 @@ describe.each(["1", "2", "3", "4"])("metrics of a run in trouble, seed %s", (see
     const history = valuesOf(cluster.history);
     const latencies: number[] = [];
     const openSince = new Map<number, number>();
-    for (const { type, process, timeUs } of history) {
+    for (const { type, process, timeUs, error } of history) {
       if (type === "invoke") openSince.set(process, timeUs);
-      if (type === "ok") latencies.push((timeUs - openSince.get(process)!) / 1000);
+      // A cas that found another value has a response too.
+      if (type === "ok" || (type === "fail" && error === undefined))
+        latencies.push((timeUs - openSince.get(process)!) / 1000);
     }
     latencies.sort((a, b) => a - b);
     expect(compute("latency p50", cluster)).toBe(latencies[Math.ceil(latencies.length / 2) - 1]);

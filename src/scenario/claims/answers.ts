@@ -1,7 +1,8 @@
 import { isLeadingRole, valuesOf } from "../../base/index.ts";
 import { valueText, type Operation } from "../../history/index.ts";
 import { NO_HISTORY, type CheckResult } from "../checks.ts";
-import { computeMetric } from "../metrics/compute-metric.ts";
+import { formatCoverage } from "../../metrics/index.ts";
+import { computeCoverage, computeMetric, whyUnknown } from "../metrics/compute-metric.ts";
 import { partOf, type RunView } from "../metrics/metric.ts";
 import { requiresHistory, type MetricRequest } from "../metrics/metric-request.ts";
 import { knownMetric } from "../metrics/metric-names.ts";
@@ -16,7 +17,9 @@ export interface JudgedRun {
 }
 
 /** The answer to a question: `null` is none. A verdict that is itself unknown makes the claim unknown. */
-export type Answer = { readonly value: boolean | number | string | null } | { readonly unknown: string };
+export type Answer =
+  | { readonly value: boolean | number | string | null; readonly note?: string }
+  | { readonly unknown: string };
 
 /** The answer to each question; apart from the questions, because a document is read without it. */
 export const answers: Readonly<Record<QuestionName, (call: Call, run: JudgedRun) => Answer>> = {
@@ -32,8 +35,11 @@ export const answers: Readonly<Record<QuestionName, (call: Call, run: JudgedRun)
     return { value: check.verdict === "invalid" };
   },
   metric({ metric }, { view }) {
-    const isKnown = view.counted === undefined || !requiresHistory(metric!);
-    return isKnown ? { value: metricValue(metric!, view) } : { unknown: NO_HISTORY };
+    if (view.counted !== undefined && requiresHistory(metric!)) return { unknown: NO_HISTORY };
+    const unknown = whyUnknown(metric!, view);
+    if (unknown !== undefined) return { unknown };
+    const note = formatCoverage(computeCoverage(metric!, view));
+    return { value: metricValue(metric!, view), ...(note === "" ? {} : { note }) };
   },
   leader({ times }, { view }) {
     const leader = leaderAt(view.notes, times.at ?? Infinity);

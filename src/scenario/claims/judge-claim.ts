@@ -22,8 +22,9 @@ function evaluate(expression: Expression, run: JudgedRun, found: string[]): Valu
     case "call": {
       const { call, kind } = expression;
       const answer = answers[call.name as QuestionName](call, run);
+      const note = "note" in answer ? ` (${answer.note})` : "";
       found.push(
-        `${call.text} is ${"unknown" in answer ? `unknown: ${answer.unknown}` : describe(answer.value, kind)}`,
+        `${call.text} is ${"unknown" in answer ? `unknown: ${answer.unknown}` : describe(answer.value, kind)}${note}`,
       );
       return "unknown" in answer ? undefined : answer.value;
     }

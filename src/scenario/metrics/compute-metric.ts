@@ -1,27 +1,44 @@
 import { assert } from "../../base/index.ts";
 import type { NodeId } from "../../cluster/index.ts";
-import type { Part } from "../../metrics/index.ts";
+import type { Coverage, Part, Tally } from "../../metrics/index.ts";
 import { partOf, type Level, type RunView } from "./metric.ts";
 import type { MetricRequest } from "./metric-request.ts";
 import { findMetric } from "./registry.ts";
 
 /** The number that a request asks for, in its metric's unit; null where the run gives none. */
 export function computeMetric(request: MetricRequest, run: RunView): number | null {
+  const metric = findMetric(request.name)!;
+  const tally = tallyOf(request, run);
+  if (tally === undefined) return metric.compute(viewOf(request, run));
+  const spanUs = Math.min(run.untilUs, tally.part.toUs) - Math.max(run.fromUs, tally.part.fromUs);
+  return metric.fromCounts!(tally, spanUs);
+}
+
+/** Returns the requests that a metric's value is computed from; undefined for a metric that leaves none out. */
+export function computeCoverage(request: MetricRequest, run: RunView): Coverage | undefined {
+  return findMetric(request.name)!.coverage?.(viewOf(request, run), tallyOf(request, run));
+}
+
+/** Returns why the run does not decide a metric, if that is the reason why it has no value. */
+export function whyUnknown(request: MetricRequest, run: RunView): string | undefined {
+  return findMetric(request.name)!.whyUnknown?.(viewOf(request, run));
+}
+
+/** Returns the counts that answer a request in a run that keeps no history. */
+function tallyOf(request: MetricRequest, { counted, cluster }: RunView): Tally | undefined {
+  if (counted === undefined || findMetric(request.name)!.fromCounts === undefined) return undefined;
+  const tally = counted.tallyOf(partOfRequest(request, cluster.nodes));
+  assert(tally !== undefined, "the run was not asked beforehand for a part that a metric needs");
+  return tally;
+}
+
+function viewOf(request: MetricRequest, run: RunView): RunView {
   const { name, of, fromUs, toUs, number } = request;
-  const metric = findMetric(name)!;
   const level = levelOf(request);
   const view = level === undefined ? run : { ...run, level };
-  const { counted, cluster } = view;
-  if (counted !== undefined && metric.fromCounts !== undefined) {
-    const wanted = partOfRequest(request, cluster.nodes);
-    const counts = counted.countsOf(wanted);
-    assert(counts !== undefined, "the run was not asked beforehand for a part that a metric needs");
-    const spanUs = Math.min(view.untilUs, wanted.toUs) - Math.max(view.fromUs, wanted.fromUs);
-    return metric.fromCounts(counts, spanUs);
-  }
-  if ([of, fromUs, toUs, number].every((limit) => limit === undefined)) return metric.compute(view);
-  const limit = of === undefined ? {} : { [metric.scope!]: idsOf(of, cluster.nodes) };
-  return metric.compute(partOf(view, { fromUs, toUs, number, ...limit }));
+  if ([of, fromUs, toUs, number].every((limit) => limit === undefined)) return view;
+  const limit = of === undefined ? {} : { [findMetric(name)!.scope!]: idsOf(of, run.cluster.nodes) };
+  return partOf(view, { fromUs, toUs, number, ...limit });
 }
 
 function levelOf({ atLeast, atMost }: MetricRequest): Level | undefined {

@@ -10,6 +10,8 @@ interface KnownMetric {
   readonly needsHistory: boolean;
   /** Its span begins and ends when a sample is taken. */
   readonly isSampled: boolean;
+  /** It follows from the recovery verdict. */
+  readonly readsRecovery: boolean;
   /** It is a time until some level is reached, which a request names. */
   readonly hasLevel: boolean;
 }
@@ -22,6 +24,7 @@ const byName = new Map<string, KnownMetric>(
       scope,
       needsHistory: needs === "history",
       isSampled: needs === "samples" || needs === "level",
+      readsRecovery: needs === "recovery",
       hasLevel: needs === "level",
     };
     return names.map((name) => [name, known] as const);

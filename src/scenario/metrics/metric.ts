@@ -1,7 +1,7 @@
 import { valueAt } from "../../base/index.ts";
 import type { Cluster, NodeId, Note } from "../../cluster/index.ts";
 import type { Operation } from "../../history/index.ts";
-import type { CountsByKind, RunMetrics } from "../../metrics/index.ts";
+import type { Coverage, RunMetrics, Tally } from "../../metrics/index.ts";
 
 /**
  * The unit of a metric's number: milliseconds, operations (or whatever is named) per second, a plain count or share, or 1 for yes
@@ -27,7 +27,13 @@ export interface Metric {
    * The same number of a run that keeps no history, from its counted operations. Without it, `compute` is asked at every
    * level of recording: it looks at notes and counters only.
    */
-  fromCounts?(counts: CountsByKind, spanUs: number): number | null;
+  fromCounts?(tally: Tally, spanUs: number): number | null;
+  /** Given for a metric that leaves some requests out. A run that keeps no history has `tally`. */
+  coverage?(view: RunView, tally?: Tally): Coverage;
+  /** Why the run does not decide a metric that has no value. A claim about the metric is then unknown instead of false. */
+  whyUnknown?(view: RunView): string | undefined;
+  /** True for a metric of the recovery verdict, which needs samples of the backlogs. */
+  readonly readsRecovery?: true;
   /** True when `fromCounts` may differ: from `compute` by 1/128 at most. */
   readonly isEstimated?: boolean;
   /** True for what only a history can tell: a run must be recorded in full. */
@@ -59,6 +65,8 @@ export interface RunView {
   readonly level?: Level | undefined;
   /** The run that this is a part of; undefined for a whole run. */
   readonly whole?: RunView;
+  /** The part that this is; undefined for a whole run. */
+  readonly part?: Part;
 }
 
 /** A span of numbers, both ends included. */
@@ -77,10 +85,8 @@ export interface Part {
   readonly number?: number | undefined;
 }
 
-export function partOf(
-  view: RunView,
-  { fromUs = 0, toUs = Infinity, clients, replicas, number }: Part,
-): RunView {
+export function partOf(view: RunView, part: Part): RunView {
+  const { fromUs = 0, toUs = Infinity, clients, replicas, number } = part;
   const isWithin = (us: number | undefined): boolean => us !== undefined && us >= fromUs && us < toUs;
   const { history } = view.cluster;
   const isCounted = ({ invokeEntry }: Operation): boolean =>
@@ -91,6 +97,7 @@ export function partOf(
   return {
     ...view,
     whole: view.whole ?? view,
+    part,
     fromUs: Math.max(view.fromUs, fromUs),
     untilUs: Math.min(view.untilUs, toUs),
     notes: view.notes.filter((note) => isWithin(note.timeUs)),

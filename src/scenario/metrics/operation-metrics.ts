@@ -1,6 +1,7 @@
-import { isObservedMismatch, type Operation } from "../../history/index.ts";
-import { sumCounts, type OperationCounts } from "../../metrics/index.ts";
-import type { Metric } from "./metric.ts";
+import { isAnswer, type Operation } from "../../history/index.ts";
+import { sumCounts, type OperationCounts, type Tally } from "../../metrics/index.ts";
+import type { Metric, RunView } from "./metric.ts";
+import { requestsOf } from "./requests.ts";
 import { STATISTICS, summarize, summarizeHistogram } from "./summary-statistics.ts";
 
 const NAMES = ["read", "write", "cas"] as const;
@@ -16,30 +17,45 @@ const ENDED = {
 
 /** Metrics of clients' operations. */
 export const operationMetrics: readonly Metric[] = [
-  ...["", ...NAMES].flatMap((f) => Object.keys(STATISTICS).map((statistic) => latency(f, statistic))),
+  ...[undefined, ...NAMES].flatMap((f) => Object.keys(STATISTICS).map((statistic) => latency(f, statistic))),
   {
     name: "throughput",
     unit: "per s",
-    says: "Operations that ended ok, a second of virtual time.",
+    says: "Successful requests per second of virtual time (goodput). A request counts when it completes. An `update` is one request.",
     hasWindow: true,
     scope: "clients",
-    compute: ({ operations, fromUs, untilUs }) =>
-      perSecond(operations.filter(({ type }) => type === "ok").length, untilUs - fromUs),
-    fromCounts: (counts, spanUs) => perSecond(sumCounts(counts).ok, spanUs),
+    compute: (view) =>
+      perSecond(
+        requestsOf(view, "endUs").filter(({ isSuccess }) => isSuccess).length,
+        view.untilUs - view.fromUs,
+      ),
+    fromCounts: ({ requests }, spanUs) => perSecond(requests.completed, spanUs),
   },
   {
     name: "answered",
     unit: "",
     says:
-      "The fraction of operations begun that were answered: they ended ok, or were a cas that was refused because the " +
-      "register held another value.",
+      "Availability: the fraction of requests that succeeded. A cas that found another value is a success, and an `update` is one " +
+      "request. Requests in flight at the end of the run are left out, and their number is reported. None if no request completed.",
     hasWindow: true,
     scope: "clients",
-    compute: ({ operations }) =>
-      operations.length === 0 ? null : operations.filter(isAnswered).length / operations.length,
-    fromCounts(counts) {
-      const { begun, ok, refused } = sumCounts(counts);
-      return begun === 0 ? null : (ok + refused) / begun;
+    compute: (view) => availability(outcomesOf(view)),
+    fromCounts: (tally) => availability(outcomesOfTally(tally)),
+    coverage(view, tally) {
+      const { started, succeeded, failed } = tally === undefined ? outcomesOf(view) : outcomesOfTally(tally);
+      return { requests: started, covered: succeeded + failed, inFlight: started - succeeded - failed };
+    },
+  },
+  {
+    name: "operations in-flight",
+    unit: "",
+    says: "Operations that were still in flight at the end of the run. They are `info` in the history, and `operations info` includes them.",
+    hasWindow: true,
+    scope: "clients",
+    compute: ({ operations }) => operations.filter(({ completeEntry }) => completeEntry < 0).length,
+    fromCounts({ counts }) {
+      const { begun, ok, fail, info } = sumCounts(counts);
+      return begun - ok - fail - info;
     },
   },
   {
@@ -78,29 +94,69 @@ export const operationMetrics: readonly Metric[] = [
   ]),
 ];
 
-function isAnswered(operation: Operation): boolean {
-  return operation.type === "ok" || isObservedMismatch(operation);
+/** Requests by outcome. The remaining ones are in flight. */
+interface Outcomes {
+  readonly started: number;
+  readonly succeeded: number;
+  readonly failed: number;
 }
 
-function latency(f: string, statistic: string): Metric {
-  const of = f === "" ? "operations" : `operations ${f}`;
+/** Counts all requests, or with `f` the operations of that name, including those inside updates. */
+function outcomesOf(view: RunView, f?: string): Outcomes {
+  const isCompleted =
+    f === undefined
+      ? requestsOf(view).map(({ endUs }) => endUs !== undefined)
+      : view.operations.filter((one) => one.f === f).map(({ completeEntry }) => completeEntry >= 0);
+  const succeeded = latenciesMs(view, f).length;
+  return { started: isCompleted.length, succeeded, failed: isCompleted.filter(Boolean).length - succeeded };
+}
+
+function outcomesOfTally({ counts, requests }: Tally, f?: string): Outcomes {
+  if (f === undefined)
+    return { started: requests.started, succeeded: requests.latency.count, failed: requests.failed };
+  const {
+    begun,
+    ok,
+    fail,
+    info,
+    latency: { count: succeeded },
+  } = sumCounts(counts, f);
+  return { started: begun, succeeded, failed: ok + fail + info - succeeded };
+}
+
+function availability({ succeeded, failed }: Outcomes): number | null {
+  return succeeded + failed === 0 ? null : succeeded / (succeeded + failed);
+}
+
+function latency(f: string | undefined, statistic: string): Metric {
   return {
-    name: `${f === "" ? "" : `${f} `}latency ${statistic}`,
+    name: `${f === undefined ? "" : `${f} `}latency ${statistic}`,
     unit: "ms",
-    says: `From invocation to answer, ${of} that ended ok: ${statistic}.`,
+    says: `Time from invocation to response of successful ${f === undefined ? "requests" : `${f} operations`}: ${statistic}. It is reported with the fraction of requests that it covers.`,
     hasWindow: true,
     scope: "clients",
-    compute: ({ operations }) =>
-      summarize(
-        operations.filter((one) => one.type === "ok" && (f === "" || one.f === f)).map(latencyMs),
+    compute: (view) => summarize(latenciesMs(view, f), statistic),
+    fromCounts({ counts, requests }) {
+      const us = summarizeHistogram(
+        f === undefined ? requests.latency : sumCounts(counts, f).latency,
         statistic,
-      ),
-    fromCounts(counts) {
-      const us = summarizeHistogram(sumCounts(counts, f === "" ? undefined : f).latency, statistic);
+      );
       return us === null ? null : us / 1000;
+    },
+    coverage(view, tally) {
+      const { started, succeeded, failed } =
+        tally === undefined ? outcomesOf(view, f) : outcomesOfTally(tally, f);
+      return { requests: started, covered: succeeded, inFlight: started - succeeded - failed };
     },
     isEstimated: STATISTICS[statistic]!.isExact !== true,
   };
+}
+
+function latenciesMs(view: RunView, f: string | undefined): number[] {
+  if (f !== undefined) return view.operations.filter((one) => one.f === f && isAnswer(one)).map(latencyMs);
+  return requestsOf(view)
+    .filter(({ isSuccess }) => isSuccess)
+    .map(({ startUs, endUs }) => (endUs! - startUs) / 1000);
 }
 
 function begunOf({ begun }: OperationCounts): number {
@@ -127,7 +183,7 @@ function count(
     scope: "clients",
     compute: ({ operations }) =>
       operations.reduce((sum, operation) => sum + (isCounted(operation) ? 1 : 0), 0),
-    fromCounts: (counts) => numberOf(sumCounts(counts, f)),
+    fromCounts: ({ counts }) => numberOf(sumCounts(counts, f)),
   };
 }
 

@@ -1,3 +1,4 @@
+import { limitCooldowns } from "../../calls/index.ts";
 import {
   CLIENT_MESSAGES,
   type Cancel,
@@ -65,13 +66,14 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
   notes: ["health"],
   moments: ["health"],
   owes: ({ pending }) => pending.flatMap((one) => one?.request ?? []),
+  cooldowns: ({ limiter, options }, nowUs) => limitCooldowns(limiter.values(), options.limit, nowUs),
   measures: {
     arrived: total("requests that arrived"),
     throttled: total("requests over the rate limit"),
     retried: total("attempts at a second node, or the same again"),
     failed: total("requests that no node answered"),
     answered: total("requests that were answered"),
-    waiting: { kind: "level", says: "requests that wait for a connection to a node" },
+    waiting: { kind: "level", says: "requests that wait for a connection to a node", role: "backlog" },
     "in flight": { kind: "level", says: "requests under way at nodes" },
     alive: { kind: "level", says: "nodes that get requests" },
   },

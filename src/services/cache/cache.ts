@@ -1,5 +1,6 @@
 import {
   CALLER_TIMERS,
+  cooldownsOf,
   onDownstreamAnswer,
   onDownstreamDisconnect,
   onDownstreamTimer,
@@ -69,6 +70,7 @@ export const cache: Program<CacheState, ClientRequest | ClientReply, CacheOption
     ...tasks.at.flatMap((task) => (task !== undefined && "asker" in task ? task.asker.request : [])),
   ],
   describe,
+  cooldowns: ({ downstream }, nowUs) => downstream.flatMap(({ caller }) => cooldownsOf(caller, nowUs)),
   measures: cacheMeasures,
   measure: measureCache,
   assumptions: [

@@ -17,10 +17,13 @@ export const cacheMeasures = {
   writes: total("requests that change something", ({ writes }) => writes),
   entries: level("entries", ({ entries }) => entries.size),
   room: level("entries that it has room for", ({ options }) => options.entries),
-  unwritten: level(
-    "writes that were answered and that the store does not have yet",
-    ({ unwritten }) => unwritten.size,
-  ),
+  unwritten: {
+    ...level(
+      "writes that were answered and that the store does not have yet",
+      ({ unwritten }) => unwritten.size,
+    ),
+    role: "backlog",
+  },
 } satisfies Readonly<Record<string, Measured>>;
 
 const all: readonly Measured[] = Object.values(cacheMeasures);

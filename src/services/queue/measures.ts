@@ -20,10 +20,13 @@ export const queueMeasures = {
   ),
   rejected: total("deliveries that ended with an error", ({ counts }) => counts.rejected),
   unanswered: total("deliveries without an answer in time", ({ counts }) => counts.expired),
-  refused: total("messages refused for want of room", ({ counts }) => counts.refused),
-  dropped: total("messages dropped: no room, or too old", ({ counts }) => counts.dropped),
+  refused: { ...total("messages refused for want of room", ({ counts }) => counts.refused), role: "dropped" },
+  dropped: {
+    ...total("messages dropped: no room, or too old", ({ counts }) => counts.dropped),
+    role: "dropped",
+  },
   deduplicated: total("messages that had come before", ({ counts }) => counts.deduplicated),
-  waiting: level("messages that wait", ({ waiting }) => waiting),
+  waiting: { ...level("messages that wait", ({ waiting }) => waiting), role: "backlog" },
   room: level("messages that may wait, 0 where there is no bound", ({ options: { room } }) =>
     room === Infinity ? 0 : room,
   ),
@@ -31,8 +34,11 @@ export const queueMeasures = {
     "messages in the hands of consumers",
     ({ deliveries }) => deliveries.at.length - deliveries.free.length,
   ),
-  blocked: level("senders that wait for room", ({ blocked }) => blocked.items.length - blocked.head),
-  "dead letters": level("messages that were given up", ({ dead }) => dead.length),
+  blocked: {
+    ...level("senders that wait for room", ({ blocked }) => blocked.items.length - blocked.head),
+    role: "backlog",
+  },
+  "dead letters": { ...level("messages that were given up", ({ dead }) => dead.length), role: "dropped" },
   age: level("time that the next message has waited, µs", (state, nowUs) => ageOfNext(state, nowUs)),
 } satisfies Readonly<Record<string, Measured>>;
 

@@ -1,5 +1,7 @@
 import {
   CALLER_TIMERS,
+  cooldownsOf,
+  limitCooldowns,
   onDownstreamAnswer,
   onDownstreamDisconnect,
   onDownstreamTimer,
@@ -82,6 +84,13 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
       if (ctx.cancelTimer("work", place)) beginWork(state, place, state.jobs.at[place]!, ctx);
   },
   describe: describeService,
+  cooldowns: ({ downstream, limiter, options, startedUs }, nowUs) => [
+    ...downstream.flatMap(({ caller }) => cooldownsOf(caller, nowUs)),
+    ...limitCooldowns(limiter.values(), options.limit, nowUs),
+    ...(options.warmUp !== undefined && nowUs < startedUs + options.warmUp.for
+      ? [{ name: "warm-up", durationUs: options.warmUp.for }]
+      : []),
+  ],
   measures: serviceMeasures,
   measure: measureService,
   invariants: [littlesLaw],

@@ -22,7 +22,7 @@ export const streamMeasures = {
   delivered: ofGroups("messages sent to consumers, repeated ones too", ({ delivered }) => delivered),
   redelivered: ofGroups("of these, the ones that were repeated", ({ redelivered }) => redelivered),
   processed: ofGroups("messages that a consumer has processed", ({ processed }) => processed),
-  lost: ofGroups("messages that a group has given up", ({ lost }) => lost),
+  lost: { ...ofGroups("messages that a group has given up", ({ lost }) => lost), role: "dropped" },
   rebalances: ofGroups("times that consumers came or went", ({ rebalances }) => rebalances),
   lag: level("messages that a group has not processed, of the group that is furthest behind", (state) =>
     Math.max(0, ...state.groups.map((group) => lagOf(state, group))),
@@ -30,9 +30,12 @@ export const streamMeasures = {
   age: level("age of the oldest of these, µs", (state, nowUs) =>
     Math.max(0, ...state.groups.map((group) => oldestUs(state, group, nowUs))),
   ),
-  waiting: level("messages that have yet to be sent to a consumer", ({ groups, appended }) =>
-    groups.reduce((sum, { next }) => sum + next.reduce((left, offset) => left - offset, appended), 0),
-  ),
+  waiting: {
+    ...level("messages that have yet to be sent to a consumer", ({ groups, appended }) =>
+      groups.reduce((sum, { next }) => sum + next.reduce((left, offset) => left - offset, appended), 0),
+    ),
+    role: "backlog",
+  },
   busy: level("messages that consumers work on", ({ groups }) =>
     groups.reduce((sum, group) => sum + busyIn(group), 0),
   ),

@@ -1,5 +1,6 @@
 import { useMemo, useState, type ReactNode } from "react";
-import { dataOf, type Recovery } from "../../session/index.ts";
+import { formatRecovery, type Recovery } from "../../metrics/index.ts";
+import { dataOf } from "../../session/index.ts";
 import { secondsText } from "../format/time.ts";
 import { VerdictShape } from "../parts/verdict-mark.tsx";
 import { playheadNow } from "../state/playhead-store.ts";
@@ -50,6 +51,8 @@ export function Trial(): ReactNode {
   );
 }
 
+const VERDICTS = { recovered: "valid", "not-recovered": "invalid", inconclusive: "unknown" } as const;
+
 interface Told {
   readonly text: string;
   readonly words: string;
@@ -63,7 +66,7 @@ function Result({ text, what }: { readonly text: string; readonly what: string }
   const [told, setTold] = useState<Told>();
   const words = judgement === undefined ? undefined : wordsOf(judgement.recovery);
   if (words !== undefined && told?.text !== text) setTold({ text, words, before: told?.words });
-  const isBack = judgement?.recovery !== undefined && judgement.recovery.fromUs < Infinity;
+  const verdict = VERDICTS[judgement?.recovery?.kind ?? "inconclusive"];
   return (
     <output className="trial-result">
       {words === undefined ? (
@@ -71,10 +74,8 @@ function Result({ text, what }: { readonly text: string; readonly what: string }
           {what}: computed to {secondsText(computedUs, 0)} s
         </span>
       ) : (
-        <b className={isBack ? "valid" : "invalid"}>
-          <VerdictShape
-            verdict={judgement?.recovery === undefined ? "unknown" : isBack ? "valid" : "invalid"}
-          />
+        <b className={verdict}>
+          <VerdictShape verdict={verdict} />
           {words}
         </b>
       )}
@@ -86,10 +87,5 @@ function Result({ text, what }: { readonly text: string; readonly what: string }
 }
 
 function wordsOf(recovery: Recovery | undefined): string {
-  if (recovery === undefined) return "too short to tell";
-  const { fromUs, causeEndsUs } = recovery;
-  if (fromUs === Infinity) return "stays down";
-  return fromUs <= causeEndsUs
-    ? "comes back at once"
-    : `comes back after ${secondsText(fromUs - causeEndsUs, 1)} s`;
+  return recovery === undefined ? "No load to recover" : formatRecovery(recovery).title;
 }

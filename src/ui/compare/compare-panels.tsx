@@ -1,4 +1,5 @@
 import type { ReactNode } from "react";
+import { formatCoverage } from "../../metrics/index.ts";
 import type { CheckView, Judgement } from "../../session/index.ts";
 import { metricText } from "../format/metric.ts";
 import { commitPrediction, isWithheld, useLesson } from "../lesson/lesson-store.ts";
@@ -128,9 +129,18 @@ function checkOf(checks: readonly CheckView[] | undefined, name: string): CheckV
 function numbersOf(judgement: Judgement | undefined): Map<string, string> {
   if (judgement === undefined) return new Map();
   const { invoke, ok, fail, info } = judgement.operations;
-  const counts = { "operations begun": invoke, ok, fail, unknown: info };
+  const counts = {
+    "operations begun": invoke,
+    ok,
+    fail,
+    unknown: info,
+    "in flight": invoke - ok - fail - info,
+  };
   return new Map([
-    ...judgement.metrics.map(([name, value, unit]) => [name, metricText(value, unit)] as const),
+    ...judgement.metrics.map(([name, value, unit]) => {
+      const coverage = formatCoverage(judgement.coverage[name]);
+      return [name, `${metricText(value, unit)}${coverage === "" ? "" : ` (${coverage})`}`] as const;
+    }),
     ...Object.entries(counts).map(([name, value]) => [name, String(value)] as const),
   ]);
 }

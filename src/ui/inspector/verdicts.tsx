@@ -1,4 +1,5 @@
 import { Suspense, type ReactNode } from "react";
+import { formatCoverage } from "../../metrics/index.ts";
 import type { CheckView, Judgement } from "../../session/index.ts";
 import { isEmbedded } from "../embed/is-embedded.ts";
 import { listed } from "../format/listed.ts";
@@ -57,7 +58,7 @@ function Operations({ operations }: { readonly operations: Judgement["operations
     <p className="operation-counts">
       {countText(invoke)} {invoke === 1 ? "operation" : "operations"}: {countText(ok)} ok, {countText(fail)}{" "}
       fail, {countText(info)} unknown
-      {waiting > 0 && `, ${countText(waiting)} waiting`}
+      {waiting > 0 && `, ${countText(waiting)} in flight`}
     </p>
   );
 }
@@ -92,7 +93,7 @@ function Judged({ judgement }: { readonly judgement: Judgement }): ReactNode {
           {judgement.discarded === 1 ? "update was" : "updates were"} discarded.
         </p>
       )}
-      {judgement.metrics.length > 0 && <Metrics metrics={judgement.metrics} />}
+      {judgement.metrics.length > 0 && <Metrics {...judgement} />}
     </>
   );
 }
@@ -195,7 +196,7 @@ function showOperation({ index, invokeEvent, completeEvent }: Operation): void {
   goToEvent(event, { kind: "operation", index });
 }
 
-function Metrics({ metrics }: { readonly metrics: Judgement["metrics"] }): ReactNode {
+function Metrics({ metrics, coverage }: Judgement): ReactNode {
   return (
     <>
       <h3>
@@ -205,7 +206,12 @@ function Metrics({ metrics }: { readonly metrics: Judgement["metrics"] }): React
         {metrics.map(([name, value, unit]) => (
           <div key={name} className="long">
             <dt>{name}</dt>
-            <dd>{metricText(value, unit)}</dd>
+            <dd>
+              {metricText(value, unit)}
+              {coverage[name] !== undefined && (
+                <div className="xs second">{formatCoverage(coverage[name])}</div>
+              )}
+            </dd>
           </div>
         ))}
       </dl>

@@ -4,7 +4,6 @@ import { isWithheld, useLesson } from "../lesson/lesson-store.ts";
 import { pause, seek } from "../state/player.ts";
 import { usePlayhead } from "../state/playhead-store.ts";
 import { useRun } from "../state/run-store.ts";
-import { backlogAt } from "./backlog.ts";
 import { answerTimes, loadStory } from "./load-story.ts";
 import { outcomeAt } from "./outcome-at.ts";
 import type { RunLoad } from "./run-load.ts";
@@ -19,8 +18,9 @@ interface Props {
 export function LoadStory({ load, service, row }: Props): ReactNode {
   const data = useRun((state) => state.data);
   const recovery = useRun((state) => state.judgement?.recovery);
+  const untilUs = useRun((state) => state.info?.untilUs ?? 0);
   const isAsked = useLesson(isWithheld);
-  const outcome = usePlayhead(({ timeUs }) => recovery && !isAsked && outcomeAt(recovery, timeUs));
+  const outcome = usePlayhead(({ timeUs }) => recovery && !isAsked && outcomeAt(recovery, timeUs, untilUs));
   if (data === undefined) return null;
   const turns = loadStory(load, data, service, row);
   if (turns.length === 0) return null;
@@ -28,9 +28,12 @@ export function LoadStory({ load, service, row }: Props): ReactNode {
   const times = clients && answerTimes(load, data, { clients: clients.name, service }, row);
   const { staysUs } = load.service(service, row);
   const isForNobody = clients !== undefined && load.clients(clients.name, row).ok < 0.5;
-  const isBack = outcome === "valid" && backlogAt(load, recovery!.causeEndsUs, row) === undefined;
   const title =
-    outcome === "invalid" ? "Why does it not come back?" : isBack ? "How it came back" : "What happened";
+    outcome === "invalid"
+      ? "Why does it not come back?"
+      : outcome === "valid"
+        ? "How it came back"
+        : "What happened";
   return (
     <>
       <h3>

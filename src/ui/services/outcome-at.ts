@@ -1,13 +1,16 @@
-import type { Recovery } from "../../session/index.ts";
+import type { Recovery } from "../../metrics/index.ts";
 
-/** Who sees the last fault end does not expect everything back in the same moment, µs. */
-const PATIENCE_US = 5_000_000;
+/** A negative or inconclusive verdict appears this long after the fault, or at the end of the run if that is earlier, µs. */
+const REVEAL_DELAY_US = 5_000_000;
 
-/** What can be said of a recovery at a moment of the run: nothing before it shows. */
+/** Returns the recovery verdict once the playhead has reached the time at which it becomes visible. */
 export function outcomeAt(
-  { causeEndsUs, fromUs }: Recovery,
+  recovery: Recovery,
   timeUs: number,
-): "valid" | "invalid" | undefined {
-  if (fromUs === Infinity) return timeUs >= causeEndsUs + PATIENCE_US ? "invalid" : undefined;
-  return timeUs >= fromUs ? "valid" : undefined;
+  untilUs: number,
+): "valid" | "invalid" | "unknown" | undefined {
+  if (recovery.kind === "recovered")
+    return timeUs >= recovery.faultEndUs + recovery.recoveryTimeUs ? "valid" : undefined;
+  if (timeUs < Math.min(untilUs, recovery.faultEndUs + REVEAL_DELAY_US)) return undefined;
+  return recovery.kind === "not-recovered" ? "invalid" : "unknown";
 }

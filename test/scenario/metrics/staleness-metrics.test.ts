@@ -32,7 +32,8 @@ it("tells how old reads were, over the whole run or a part of it, and how much w
     "staleness p50": 0,
     "staleness-versions max": 1,
     "stale-reads": 1,
-    answered: 0.8,
+    // The last write is still in flight.
+    answered: 1,
   });
   expect(metrics["staleness max"]).toBeGreaterThan(400);
   expect(metrics["staleness max"]).toBeLessThan(1000);

@@ -19,6 +19,7 @@ const judged = (...events: number[]): Judgement => ({
   checks: events.map((event) => ({ name: "linearizable", says: "", verdict: "invalid", why: "", event })),
   claims: [],
   metrics: [],
+  coverage: {},
 });
 
 test("a finished run is worth opening at its first violation, or else where somebody last came to lead", () => {

@@ -1,12 +1,24 @@
 import { expect, test } from "vitest";
+import type { Recovery } from "../../../src/metrics/index.ts";
 import { outcomeAt } from "../../../src/ui/services/outcome-at.ts";
 
-test("a run that comes back has done so from then on", () => {
-  const recovery = { causeEndsUs: 23e6, fromUs: 25.8e6 };
-  expect([20e6, 25e6, 26e6].map((us) => outcomeAt(recovery, us))).toEqual([undefined, undefined, "valid"]);
+const at = (recovery: Recovery, untilUs: number): unknown[] =>
+  [20e6, 24e6, 28e6].map((timeUs) => outcomeAt(recovery, timeUs, untilUs));
+
+test("shows a recovery from the time at which it happens", () => {
+  expect(at({ kind: "recovered", faultEndUs: 20e6, recoveryTimeUs: 4e6 }, 40e6)).toEqual([
+    undefined,
+    "valid",
+    "valid",
+  ]);
 });
 
-test("nobody is told that a run does not come back while its cause lasts", () => {
-  const recovery = { causeEndsUs: 23e6, fromUs: Infinity };
-  expect([20e6, 24e6, 28e6].map((us) => outcomeAt(recovery, us))).toEqual([undefined, undefined, "invalid"]);
+test("shows a missing recovery five seconds after the fault", () => {
+  const recovery: Recovery = { kind: "not-recovered", faultEndUs: 20e6, withinUs: 20e6, reason: "" };
+  expect(at(recovery, 40e6)).toEqual([undefined, undefined, "invalid"]);
+});
+
+test("shows an inconclusive verdict at the end of a run that is too short", () => {
+  const recovery: Recovery = { kind: "inconclusive", faultEndUs: 23e6, reason: "", needsLongerRun: true };
+  expect(at(recovery, 24e6)).toEqual([undefined, "unknown", "unknown"]);
 });

@@ -1,0 +1,18 @@
+/** The requests that a latency statistic or an availability is computed from. */
+export interface Coverage {
+  /** Requests that started in the metric's time span. */
+  readonly requests: number;
+  /** Those that the value is computed from: the successful ones for a latency, the completed ones for availability. */
+  readonly covered: number;
+  /** Those that were still in flight at the end of the run. They are censored: neither covered nor failed. */
+  readonly inFlight: number;
+}
+
+/** Formats a coverage to be shown next to its value, such as "covers 83.6% of 1000 requests; 164 in flight". Empty without one. */
+export function formatCoverage(coverage: Coverage | undefined): string {
+  if (coverage === undefined || coverage.requests === 0) return "";
+  const { requests, covered, inFlight } = coverage;
+  // Rounded down, so that 100% means every request.
+  const percent = Math.floor((covered * 1000) / requests) / 10;
+  return `covers ${percent}% of ${requests} ${requests === 1 ? "request" : "requests"}${inFlight === 0 ? "" : `; ${inFlight} in flight`}`;
+}

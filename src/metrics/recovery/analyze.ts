@@ -1,0 +1,122 @@
+/**
+ * Decides whether a system recovers after its last fault.
+ *
+ * Each signal is compared with its baseline from before the first fault: the goodput and latency of every client group and
+ * operation, and every backlog. The system has recovered if all signals are normal again and stay so. It has not recovered if one
+ * is degraded throughout the second half of the observation and nothing suggests that this will change. This is the sustaining
+ * effect of a metastable failure (Bronson et al., HotOS 2021), or a fault that the system does not tolerate. Everything else is
+ * inconclusive.
+ */
+import { sumBins } from "../request-log.ts";
+import { checkDraining, checkSystem } from "./backlogs.ts";
+import type { Finding, RecoveryEvidence } from "./evidence.ts";
+import { formatTime, type Recovery } from "./recovery.ts";
+import { checkClientGroup } from "./requests.ts";
+
+/** The time for which a system must be observed before it is called down, or healthy under a lasting fault, µs. */
+const MIN_OBSERVATION_US = 5_000_000;
+/** The time for which all signals must stay normal, µs. */
+const MIN_STABLE_US = 2_000_000;
+/** Successful requests that show that a lasting fault is tolerated. */
+const MIN_LASTING_SUCCESSES = 20;
+/** Under a lasting fault, a backlog may settle this much higher than before, in µs of client traffic. */
+const LASTING_SLACK_US = 100_000;
+
+const RUN_LONGER = "Increase run.until";
+
+/** Returns the recovery verdict for a finished run. The cost is linear in the number of time bins and samples. */
+export function analyzeRecovery(evidence: RecoveryEvidence): Recovery {
+  const recovery = analyzeAfterFault(evidence);
+  const { triggerEndUs, faultEndUs } = evidence;
+  if (recovery.kind !== "recovered" || triggerEndUs === faultEndUs) return recovery;
+  // The time after a mitigation decides the verdict, but the recovery time includes the outage before it.
+  const whole = analyzeAfterFault({ ...evidence, faultEndUs: triggerEndUs });
+  const recoveryTimeUs = faultEndUs - triggerEndUs + recovery.recoveryTimeUs;
+  return whole.kind === "recovered" ? whole : { kind: "recovered", faultEndUs: triggerEndUs, recoveryTimeUs };
+}
+
+function analyzeAfterFault(evidence: RecoveryEvidence): Recovery {
+  const { faultEndUs, endUs, groups, systems, isLasting, pendingAction } = evidence;
+  const observedUs = endUs - faultEndUs;
+  if (observedUs <= 0)
+    return inconclusive(evidence, `the last fault is not over until ${formatTime(faultEndUs)}`);
+  const tooShort = `the run ends ${formatTime(observedUs)} after the last fault`;
+  if (observedUs < (isLasting ? MIN_OBSERVATION_US : MIN_STABLE_US)) return inconclusive(evidence, tooShort);
+
+  const slack = isLasting
+    ? (countRequests(evidence, faultEndUs, "requests") / observedUs) * LASTING_SLACK_US
+    : 0;
+  const findings = [
+    ...groups.flatMap((group) => checkClientGroup(group, evidence)),
+    ...systems.flatMap((system) => checkSystem(system, slack, evidence)),
+  ];
+  const abnormal = findings.filter(({ state }) => state !== "normal");
+  if (abnormal.length === 0) return confirmRecovery(findings, evidence);
+
+  const degraded = abnormal.filter(({ state }) => state === "degraded");
+  const down = systems.find(({ isDown }) => isDown);
+  const improving = [
+    ...abnormal,
+    checkDraining("the number of pending events", evidence.pendingEvents, evidence),
+  ].filter(({ state }) => state === "improving");
+  // Backlogs come last, and they explain more than the symptoms at the clients do.
+  const undecided =
+    improving.find(({ description }) => description!.startsWith("recovery is slow")) ?? improving.at(-1);
+  if (undecided !== undefined && (down === undefined || degraded.length === 0))
+    return inconclusive(evidence, undecided.description!);
+  if (degraded.length === 0) return inconclusive(evidence, abnormal[0]!.description!, abnormal[0]!.advice);
+  if (observedUs < MIN_OBSERVATION_US) return inconclusive(evidence, tooShort);
+  const symptoms = Array.from(new Set([degraded[0]!.description!, degraded.at(-1)!.description!]));
+  if (down === undefined && pendingAction !== undefined)
+    return inconclusive(evidence, `${symptoms[0]!}, but ${pendingAction}`);
+  const cause = down === undefined ? [] : [`${down.name === "" ? "every node" : `"${down.name}"`} is down`];
+  return {
+    kind: "not-recovered",
+    faultEndUs,
+    withinUs: observedUs,
+    reason: [...cause, ...symptoms].join("; "),
+  };
+}
+
+/** All signals are normal at the end. They must have been so for long enough, and under load. */
+function confirmRecovery(findings: readonly Finding[], evidence: RecoveryEvidence): Recovery {
+  const { faultEndUs, endUs, isLasting } = evidence;
+  const normalFromUs = findings.reduce(
+    (latest, finding) => Math.max(latest, finding.normalFromUs ?? 0),
+    faultEndUs,
+  );
+  const recoveryTimeUs = normalFromUs - faultEndUs;
+  if (endUs - normalFromUs < Math.max(MIN_STABLE_US, recoveryTimeUs / 8))
+    return inconclusive(
+      evidence,
+      `the system has been back to normal for only ${formatTime(Math.max(0, endUs - normalFromUs))}`,
+    );
+  const successes = countRequests(evidence, faultEndUs, "succeeded");
+  if (successes >= (isLasting ? MIN_LASTING_SUCCESSES : 1))
+    return { kind: "recovered", faultEndUs, recoveryTimeUs };
+  if (countRequests(evidence, faultEndUs, "requests") === 0)
+    return inconclusive(
+      evidence,
+      "no request started after the last fault",
+      "Keep the clients sending after the fault",
+    );
+  return inconclusive(evidence, `only ${successes} requests succeeded after the last fault`);
+}
+
+function countRequests(
+  { groups }: RecoveryEvidence,
+  fromUs: number,
+  column: "requests" | "succeeded",
+): number {
+  const series = groups.flatMap(({ operations }) => Array.from(operations.values()));
+  return series.reduce((sum, { byStart }) => sum + sumBins(byStart, fromUs, Infinity)[column], 0);
+}
+
+function inconclusive({ faultEndUs }: RecoveryEvidence, reason: string, advice = RUN_LONGER): Recovery {
+  return {
+    kind: "inconclusive",
+    faultEndUs,
+    reason: `${reason}. ${advice}`,
+    needsLongerRun: advice === RUN_LONGER,
+  };
+}

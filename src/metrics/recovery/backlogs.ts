@@ -1,0 +1,165 @@
+/** Checks the signals that clients may not see: the backlogs of services, queues and streams, and the messages that they discard. */
+import { countLeading } from "../../base/index.ts";
+import type { Finding, RecoveryEvidence, SystemEvidence } from "./evidence.ts";
+import { formatNumber, formatTime } from "./recovery.ts";
+import {
+  BLOCKS,
+  decline,
+  differences,
+  maximum,
+  mean,
+  settlingIndex,
+  standardDeviation,
+  standardError,
+} from "./trend.ts";
+
+/** A backlog is normal if it is at its baseline level in at least this fraction of the recent samples. An overloaded queue never is. */
+const MIN_NORMAL_FRACTION = 0.1;
+
+/** A sampled level, summarized. */
+interface Level {
+  /** The samples after the fault, and those of the second half of that time. */
+  readonly after: readonly number[];
+  readonly late: readonly number[];
+  /** The means of `BLOCKS` blocks of `late`; empty if there are too few samples. */
+  readonly blocks: readonly number[];
+  /** Length of one block, µs. */
+  readonly blockUs: number;
+  /** Values up to this one are normal. */
+  readonly normal: number;
+  readonly baselineMax: number;
+}
+
+/**
+ * Returns the findings for one system.
+ *
+ * @param slack - Backlog that is normal in addition to the baseline's, in requests.
+ */
+export function checkSystem(system: SystemEvidence, slack: number, evidence: RecoveryEvidence): Finding[] {
+  const name = system.name === "" ? "the service" : `"${system.name}"`;
+  const drops = differences([0, ...system.dropped]).map((count) => Math.max(0, count));
+  const dropped = toLevel(drops, 0, evidence);
+  const isDropping = dropped.blocks.length > 0 && dropped.blocks.every((rate) => rate > 0);
+  const backlog = checkBacklog(
+    `the backlog of ${name}`,
+    toLevel(system.backlog, slack, evidence),
+    isDropping,
+    evidence,
+  );
+  return [
+    backlog,
+    // The requests in flight include the backlog, so they add information only if the backlog is normal.
+    ...(backlog.state === "normal"
+      ? [checkInFlight(`the number of requests in ${name}`, system.inFlight, evidence)]
+      : []),
+    ...(system.isAsync ? [checkLoss(name, dropped, evidence)] : []),
+  ];
+}
+
+/** Returns a finding that is `improving` if the level is above its baseline and falling, and otherwise normal. */
+export function checkDraining(label: string, values: readonly number[], evidence: RecoveryEvidence): Finding {
+  const level = toLevel(values, 0, evidence);
+  const isElevated = Math.min(level.blocks.at(-1) ?? 0, level.after.at(-1) ?? 0) > 2 * level.baselineMax + 10;
+  return isElevated && driftScore(level) < -3 ? draining(label, level, evidence) : { state: "normal" };
+}
+
+function checkInFlight(label: string, values: readonly number[], evidence: RecoveryEvidence): Finding {
+  const level = toLevel(values, 0, evidence);
+  return isGrowing(level) && level.blocks.at(-1)! > 2 * level.baselineMax + 10
+    ? growing(label, level)
+    : checkDraining(label, values, evidence);
+}
+
+function checkBacklog(label: string, level: Level, isDropping: boolean, evidence: RecoveryEvidence): Finding {
+  const { after, late, blocks, normal } = level;
+  if (after.length === 0) return { state: "normal" };
+  if (isGrowing(level)) return growing(label, level);
+  const settled = settlingIndex(after, normal, evidence.isLasting);
+  const recent = after.slice(
+    Math.max(Math.floor((settled + after.length) / 2), Math.floor(after.length * 0.75)),
+  );
+  if (
+    recent.length > 0 &&
+    recent.filter((value) => value <= normal).length >= MIN_NORMAL_FRACTION * recent.length
+  )
+    return { state: "normal", normalFromUs: timeOfIndex(settled, evidence) };
+  const description = `${label} stays at about ${formatNumber(Math.round(mean(late)))}`;
+  if (blocks.length === 0) return { state: "improving", description: `${label} is still ${after.at(-1)!}` };
+  if (driftScore(level) < -2 && blocks.at(-1)! < 0.95 * blocks[0]!) return draining(label, level, evidence);
+  // A backlog at a bound reverts to its mean. One that wanders like a random walk will drain sooner or later.
+  const isBounded =
+    isDropping || standardDeviation(differences(blocks)) <= standardDeviation(differences(late));
+  if (!isBounded)
+    return { state: "improving", description: `${label} is ${after.at(-1)!}, with no clear trend` };
+  return { state: blocks.every((value) => value > normal) ? "degraded" : "unclear", description };
+}
+
+/** A queue that discards messages keeps its backlog short and its clients content, but it has not recovered. */
+function checkLoss(name: string, { after, blocks, normal }: Level, evidence: RecoveryEvidence): Finding {
+  // `normal` allows one message per sample on top of twice the baseline, which is too much for a loss.
+  const tolerated = normal - 1;
+  if (mean(blocks.slice(-BLOCKS / 2)) <= tolerated) {
+    const last = tolerated === 0 ? after.findLastIndex((count) => count > 0) + 1 : 0;
+    return { state: "normal", normalFromUs: timeOfIndex(Math.min(last, after.length - 1), evidence) };
+  }
+  const isPersistent = mean(blocks) - 3 * standardError(blocks) > tolerated;
+  return { state: isPersistent ? "degraded" : "unclear", description: `${name} keeps discarding messages` };
+}
+
+function isGrowing(level: Level): boolean {
+  const { blocks, baselineMax } = level;
+  return blocks.length > 0 && driftScore(level) > 3 && blocks.at(-1)! > Math.max(baselineMax, blocks[0]!) + 5;
+}
+
+function growing(label: string, level: Level): Finding {
+  const steps = differences(level.blocks);
+  const perSecond = (mean(steps) * 1e6) / level.blockUs;
+  const description = `${label} grows by ${formatNumber(perSecond)} per second, to ${level.after.at(-1)!}`;
+  // Growth that slows down can turn around, for example while a cache fills.
+  const isSlowing = decline(steps, 1) > 0.25 * mean(steps);
+  return isSlowing
+    ? { state: "improving", description: `${description}, but the growth is slowing` }
+    : { state: "degraded", description };
+}
+
+function draining(label: string, level: Level, { endUs }: RecoveryEvidence): Finding {
+  const length = level.after.at(-1)!;
+  const emptyUs = endUs + (length * level.blockUs) / -mean(differences(level.blocks));
+  const description = `recovery is slow: ${label} is still ${length}, and at this rate it drains at about ${formatTime(emptyUs)}`;
+  return { state: "improving", description };
+}
+
+/** Returns the t statistic of the drift, treating the block means as a random walk. It is 0 for a constant level. */
+function driftScore({ blocks }: Level): number {
+  const steps = differences(blocks);
+  const drift = mean(steps);
+  return drift === 0 ? 0 : drift / standardError(steps);
+}
+
+function toLevel(values: readonly number[], slack: number, evidence: RecoveryEvidence): Level {
+  const { faultStartUs, faultEndUs, endUs } = evidence;
+  const baseline = values.slice(indexAt(faultStartUs / 2, evidence), indexAt(faultStartUs, evidence));
+  const late = values.slice(indexAt((faultEndUs + endUs) / 2, evidence));
+  const bound = (block: number): number => Math.floor((late.length * block) / BLOCKS);
+  return {
+    after: values.slice(indexAt(faultEndUs, evidence)),
+    late,
+    blocks: Array.from({ length: late.length < BLOCKS ? 0 : BLOCKS }, (_, block) =>
+      mean(late.slice(bound(block), bound(block + 1))),
+    ),
+    blockUs: (endUs - faultEndUs) / 2 / BLOCKS,
+    normal: 2 * mean(baseline) + 1 + slack,
+    baselineMax: maximum(baseline),
+  };
+}
+
+/** Returns the index of the first sample at or after a time. */
+function indexAt(timeUs: number, { sampleTimesUs }: RecoveryEvidence): number {
+  return countLeading(sampleTimesUs.length, (index) => sampleTimesUs[index]! < timeUs);
+}
+
+/** Returns the time of a sample, counted from the first one after the fault, which stands for the end of the fault. */
+function timeOfIndex(index: number, evidence: RecoveryEvidence): number {
+  const { sampleTimesUs, faultEndUs } = evidence;
+  return index <= 0 ? faultEndUs : sampleTimesUs[indexAt(faultEndUs, evidence) + index]!;
+}

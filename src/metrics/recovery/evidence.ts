@@ -1,0 +1,59 @@
+import type { RequestSeries } from "../request-log.ts";
+
+/** What the recovery analysis knows about a finished run. Plain data; times are virtual, in µs. */
+export interface RecoveryEvidence {
+  /** Start of the first fault. The time before it is the baseline. */
+  readonly faultStartUs: number;
+  /** End of the last fault, or its start if it never ends. */
+  readonly faultEndUs: number;
+  /** Like `faultEndUs`, but without the reconfigurations and load reductions that follow a fault as its mitigation. */
+  readonly triggerEndUs: number;
+  readonly endUs: number;
+  /** Whether a fault, a reconfiguration or a changed load is still in effect at the end. */
+  readonly isLasting: boolean;
+  /** Whether the load differs from the baseline's at the end. Latencies are then not comparable. */
+  readonly isLoadChanged: boolean;
+  readonly groups: readonly ClientGroupEvidence[];
+  readonly sampleTimesUs: readonly number[];
+  readonly systems: readonly SystemEvidence[];
+  /** Events in the kernel's queue at each sample: the backlogs of CPUs, disks and links. */
+  readonly pendingEvents: readonly number[];
+  /** Describes a timer, cooldown or scheduled fault that can still change the outcome after the end of the run. */
+  readonly pendingAction: string | undefined;
+}
+
+export interface ClientGroupEvidence {
+  readonly name: string;
+  /** The number of clients if each waits for its response before it sends the next request; otherwise 0. */
+  readonly closedLoopClients: number;
+  readonly operations: ReadonlyMap<string, RequestSeries>;
+}
+
+/** The measures of a system by `Measure.role`, summed over its replicas, at each sample. */
+export interface SystemEvidence {
+  readonly name: string;
+  /** Whether it responds before it processes a request, so that its clients do not notice a backlog or a loss. */
+  readonly isAsync: boolean;
+  /** Whether all its replicas are down or paused at the end, with no fault scheduled to change that. */
+  readonly isDown: boolean;
+  readonly backlog: readonly number[];
+  readonly inFlight: readonly number[];
+  /** Cumulative. */
+  readonly dropped: readonly number[];
+}
+
+/** What one signal shows, such as the failure rate of a client group or the length of a queue. */
+export interface Finding {
+  /**
+   * - `normal`: back at its baseline since `normalFromUs`.
+   * - `degraded`: worse than its baseline throughout the second half of the observation, and not improving.
+   * - `improving`: worse than its baseline, but it may return to it. This rules out "not recovered".
+   * - `unclear`: neither normal nor degraded with confidence.
+   */
+  readonly state: "normal" | "degraded" | "improving" | "unclear";
+  readonly normalFromUs?: number;
+  /** A clause that describes the signal; required unless the state is `normal`. */
+  readonly description?: string;
+  /** What would decide an unclear signal, if a longer run does not. */
+  readonly advice?: string;
+}

@@ -1,0 +1,44 @@
+/**
+ * Whether a system returns to normal after the last fault, reconfiguration or load change. Plain data.
+ * `faultEndUs` is the virtual time at which the last one ended, or began if it never ends, µs.
+ */
+export type Recovery =
+  | { readonly kind: "recovered"; readonly faultEndUs: number; readonly recoveryTimeUs: number }
+  | {
+      readonly kind: "not-recovered";
+      readonly faultEndUs: number;
+      /** Time from `faultEndUs` to the end of the run, µs. */
+      readonly withinUs: number;
+      /** The symptoms, as a clause without a final period. */
+      readonly reason: string;
+    }
+  | {
+      readonly kind: "inconclusive";
+      readonly faultEndUs: number;
+      /** Why the run does not decide the question, and what to change, without a final period. */
+      readonly reason: string;
+      /** Whether a longer run of the same scenario can decide the question. */
+      readonly needsLongerRun: boolean;
+    };
+
+/** Formats a recovery as a short title, such as "No recovery within 20 s", and a reason, which is empty if the system recovered. */
+export function formatRecovery(recovery: Recovery): { readonly title: string; readonly reason: string } {
+  if (recovery.kind === "inconclusive") return { title: "Recovery inconclusive", reason: recovery.reason };
+  if (recovery.kind === "not-recovered")
+    return { title: `No recovery within ${formatTime(recovery.withinUs)}`, reason: recovery.reason };
+  const { recoveryTimeUs } = recovery;
+  return {
+    title: recoveryTimeUs === 0 ? "Recovered immediately" : `Recovered after ${formatTime(recoveryTimeUs)}`,
+    reason: "",
+  };
+}
+
+/** Formats µs in ms or s with at most three significant digits. */
+export function formatTime(us: number): string {
+  return us < 999_500 ? `${formatNumber(us / 1e3)} ms` : `${formatNumber(us / 1e6)} s`;
+}
+
+/** Formats a number with three significant digits, or as an integer from 100 on. */
+export function formatNumber(value: number): string {
+  return String(value >= 100 ? Math.round(value) : Number(value.toPrecision(3)));
+}

@@ -1,0 +1,262 @@
+/** Checks the signals that clients see: the success rate and the latency of each client group and operation. */
+import { countLeading } from "../../base/index.ts";
+import {
+  REQUEST_BIN_US,
+  sumBins,
+  type RequestBins,
+  type RequestSeries,
+  type RequestTotals,
+} from "../request-log.ts";
+import type { ClientGroupEvidence, Finding, RecoveryEvidence } from "./evidence.ts";
+import { formatNumber, formatTime } from "./recovery.ts";
+import { blockBounds, decline, mean, settlingIndex, standardError } from "./trend.ts";
+
+/** Goodput must reach this fraction of the rate of new requests. */
+const MIN_GOODPUT = 0.95;
+/** A baseline failure rate up to this one counts as normal for the system. Above it, the system was not healthy to begin with. */
+const MAX_BASELINE_FAILURES = 0.2;
+/** Mean latency must return to within this multiple of the baseline. */
+const MAX_LATENCY_FACTOR = 3;
+/** Fewer requests than this give no usable mean. */
+const MIN_REQUESTS = 10;
+/** A request in flight is never considered overdue before this age, µs. */
+const MIN_OVERDUE_US = 500_000;
+/** Failures that amount to less than this much traffic are noise, unless they directly follow the fault, µs. */
+const MIN_OUTAGE_US = 500_000;
+
+/** The requests of one client group and operation, with what was normal for them before the fault. */
+interface Stream {
+  /** For messages, such as `read requests of "users"`. */
+  readonly label: string;
+  readonly bins: RequestBins;
+  readonly baseline: RequestTotals;
+  /** Requests that started before this time and are still in flight count as failed. Later ones are censored. */
+  readonly overdueBeforeUs: number;
+}
+
+/** Returns the findings for all operations of a client group. */
+export function checkClientGroup(group: ClientGroupEvidence, evidence: RecoveryEvidence): Finding[] {
+  const owner = group.name === "" ? "" : ` of "${group.name}"`;
+  const streams = Array.from(group.operations, ([operation, series]) =>
+    toStream(`${group.operations.size > 1 ? `${operation} ` : ""}requests${owner}`, series, evidence),
+  );
+  return [
+    ...streams.flatMap((stream) => [checkGoodput(stream, evidence), checkLatency(stream, evidence)]),
+    checkBlockedClients(group, streams, evidence),
+  ];
+}
+
+function toStream(label: string, { byStart, byEnd }: RequestSeries, evidence: RecoveryEvidence): Stream {
+  // The baseline is binned by completion time, so the fault cannot affect it. Its first half may be a cold start.
+  const endUs = evidence.faultStartUs - REQUEST_BIN_US + 1;
+  const recent = sumBins(byEnd, endUs / 2, endUs);
+  const baseline = recent.requests >= 5 * MIN_REQUESTS ? recent : sumBins(byEnd, 0, endUs);
+  const typical = baseline.succeeded >= MIN_REQUESTS ? baseline : sumBins(byEnd, 0, Infinity);
+  // Under a different load, a higher latency can be normal. The backlogs show whether it is stable.
+  const current = evidence.isLoadChanged ? sumBins(byEnd, evidence.faultEndUs, Infinity) : typical;
+  const limitsUs = [typical, current].map(
+    (one) => MAX_LATENCY_FACTOR * meanLatency(one) + 4 * latencyDeviation(one),
+  );
+  const overdueUs = Math.max(MIN_OVERDUE_US, ...limitsUs);
+  return { label, bins: byStart, baseline, overdueBeforeUs: evidence.endUs - overdueUs - REQUEST_BIN_US };
+}
+
+function checkGoodput(stream: Stream, evidence: RecoveryEvidence): Finding {
+  const { faultEndUs, endUs } = evidence;
+  const { label, baseline } = stream;
+  const before = baseline.requests < MIN_REQUESTS ? 0 : baseline.failed / baseline.requests;
+  const beforeError = Math.sqrt((before * (1 - before)) / Math.max(1, baseline.requests));
+  const background = before > MAX_BASELINE_FAILURES ? 0 : before + 2 * beforeError;
+  const tolerated = 1 - MIN_GOODPUT * (1 - background);
+  const outages = findOutages(stream, tolerated, background, evidence);
+  const late = outcomesIn(stream, (faultEndUs + endUs) / 2, Infinity);
+  const last = outages[0];
+  if (last === undefined && late.failed <= tolerated * late.known + 2 * Math.sqrt(tolerated * late.known))
+    return { state: "normal", normalFromUs: faultEndUs };
+  if (last !== undefined && hasEnded(stream, outages, tolerated, evidence))
+    return { state: "normal", normalFromUs: last.toUs };
+  if (late.known === 0) {
+    const description = `the last ${label} failed, and none followed`;
+    return {
+      state: "unclear",
+      description,
+      advice: "Keep the clients sending after the fault, or raise their rate",
+    };
+  }
+  const rate = late.failed / late.known;
+  const isWaiting = sumBins(stream.bins, (faultEndUs + endUs) / 2, Infinity).failed < late.failed / 2;
+  const description = `${formatPercent(rate)} of the recent ${label} ${isWaiting ? "are overdue" : "failed"}`;
+  if (
+    before > MAX_BASELINE_FAILURES &&
+    before < MIN_GOODPUT &&
+    rate <= before + 2 * beforeError + 1 - MIN_GOODPUT
+  ) {
+    const advice = "Remove the cause of these failures to get a healthy baseline";
+    return {
+      state: "unclear",
+      description: `${description}, and ${formatPercent(before)} failed before the fault too`,
+      advice,
+    };
+  }
+  const bounds = blockBounds((faultEndUs + endUs) / 2, endUs);
+  const blocks = bounds.slice(1).map((toUs, index) => outcomesIn(stream, bounds[index]!, toUs));
+  const rates = blocks.filter(({ known }) => known > 0).map(({ failed, known }) => failed / known);
+  if (decline(rates, 2) > 0.02)
+    return { state: "improving", description: `${description}, but the fraction is falling` };
+  const isPersistent = rates.length >= 3 && mean(rates) - 3 * standardError(rates) > tolerated;
+  const isRecent = last !== undefined && last.toUs >= Math.min(bounds.at(-3)!, stream.overdueBeforeUs);
+  return { state: isPersistent && isRecent ? "degraded" : "unclear", description };
+}
+
+/** A time span in which more requests failed than is tolerated. */
+interface Outage {
+  fromUs: number;
+  readonly toUs: number;
+}
+
+/**
+ * Returns the outages after the fault, the latest first. This is a CUSUM test (Page 1954) that runs backward from the end of the
+ * run, so the point where the sum last left zero estimates the end of an outage.
+ */
+function findOutages(
+  stream: Stream,
+  tolerated: number,
+  background: number,
+  { faultEndUs, endUs }: RecoveryEvidence,
+): Outage[] {
+  const { timesUs } = stream.bins;
+  const perUs = sumBins(stream.bins, faultEndUs, Infinity).requests / (endUs - faultEndUs);
+  const threshold = Math.max(4 + 70 * background, perUs * MIN_OUTAGE_US);
+  const outages: Outage[] = [];
+  let [sum, toUs] = [0, 0];
+  for (let row = timesUs.length - 1; row >= 0 && timesUs[row]! >= faultEndUs; row--) {
+    const { known, failed } = outcomesOfRow(stream, row);
+    if (sum === 0) toUs = timesUs[row]! + REQUEST_BIN_US;
+    sum = Math.min(threshold, Math.max(0, sum + failed - tolerated * known));
+    if (sum < threshold) continue;
+    if (outages.at(-1)?.toUs !== toUs) outages.push({ fromUs: timesUs[row]!, toUs });
+    outages.at(-1)!.fromUs = timesUs[row]!;
+  }
+  // Failures that directly follow the fault belong to it, however few they are.
+  if (sum > 0 && outages.at(-1)?.toUs !== toUs && sum > 70 * background)
+    outages.push({ fromUs: faultEndUs, toUs });
+  return outages;
+}
+
+/** Whether the requests since the last outage show that it is over, and that it is not one in a series. */
+function hasEnded(
+  stream: Stream,
+  outages: readonly Outage[],
+  tolerated: number,
+  { faultEndUs, endUs }: RecoveryEvidence,
+): boolean {
+  const { toUs } = outages[0]!;
+  const since = outcomesIn(stream, toUs, Infinity);
+  const longestGapUs = outages.reduce(
+    (longest, { fromUs }, index) => Math.max(longest, fromUs - (outages[index + 1]?.toUs ?? fromUs)),
+    0,
+  );
+  // The run of successes must be too long to be a coincidence at the failure rate of the outages.
+  const during = outcomesIn(stream, faultEndUs, toUs);
+  const isConvincing =
+    (since.known * during.failed) / during.known >= Math.min(3, during.failed) + 2 * since.failed * tolerated;
+  return since.known > 0 && isConvincing && endUs - toUs >= 2 * longestGapUs;
+}
+
+function checkLatency({ label, bins, baseline }: Stream, evidence: RecoveryEvidence): Finding {
+  const { faultEndUs, endUs, isLasting, isLoadChanged } = evidence;
+  if (isLoadChanged || baseline.succeeded < MIN_REQUESTS)
+    return { state: "normal", normalFromUs: faultEndUs };
+  const before = meanLatency(baseline);
+  const limitUs =
+    MAX_LATENCY_FACTOR * (before + (2 * latencyDeviation(baseline)) / Math.sqrt(baseline.succeeded));
+  const batches = latencyBatches(bins, faultEndUs);
+  const latencies = batches.map(({ meanUs }) => meanUs);
+  const settled = settlingIndex(latencies, limitUs, isLasting);
+  const normalFromUs = settled === 0 ? faultEndUs : batches[settled]?.fromUs;
+  // Batches, not requests, are the samples: one long busy period must not outweigh the time around it.
+  const since = latencies.slice(settled);
+  const recent = since.slice(Math.floor(since.length / 2));
+  if (normalFromUs !== undefined && 4 * recent.filter((us) => us <= limitUs).length >= recent.length)
+    return { state: "normal", normalFromUs };
+  const bounds = blockBounds((faultEndUs + endUs) / 2, endUs);
+  const blocks = bounds
+    .slice(1)
+    .map((toUs, index) => sumBins(bins, bounds[index]!, toUs))
+    .filter(({ requests, succeeded, failed }) => succeeded > 0 && succeeded + failed >= requests / 2)
+    .map(meanLatency);
+  const description = `the mean latency of ${label} is ${formatTime(latencies.at(-1)!)}, up from ${formatTime(before)}`;
+  if (decline(blocks, 2) > 0.05 * mean(blocks))
+    return { state: "improving", description: `${description}, and falling` };
+  // Without a lasting cause, a busy queue can exceed its baseline for a long time by chance.
+  const isPersistent =
+    blocks.length >= 3 && blocks.every((us) => us > (isLasting ? 1 : MAX_LATENCY_FACTOR) * limitUs);
+  return { state: isPersistent ? "degraded" : "unclear", description };
+}
+
+/** Groups the bins from `fromUs` on into batches of at least `MIN_REQUESTS` successes, except for a short last one. */
+function latencyBatches(bins: RequestBins, fromUs: number): { fromUs: number; meanUs: number }[] {
+  const { timesUs, succeeded, latencyUs } = bins;
+  const batches = [];
+  let [count, sumUs, startUs] = [0, 0, fromUs];
+  for (let row = countLeading(timesUs.length, (at) => timesUs[at]! < fromUs); row < timesUs.length; row++) {
+    if (count === 0) startUs = timesUs[row]!;
+    count += succeeded[row]!;
+    sumUs += latencyUs[row]!;
+    const isLast = row === timesUs.length - 1;
+    if (count < MIN_REQUESTS && !(isLast && count > 0)) continue;
+    batches.push({ fromUs: startUs, meanUs: sumUs / count });
+    [count, sumUs] = [0, 0];
+  }
+  return batches;
+}
+
+/** A closed-loop client that waits for a response sends nothing, so its missing goodput does not show as failures. */
+function checkBlockedClients(
+  { name, closedLoopClients }: ClientGroupEvidence,
+  streams: readonly Stream[],
+  { faultEndUs, endUs }: RecoveryEvidence,
+): Finding {
+  const blockedSince = (timeUs: number): number =>
+    streams.reduce((sum, { bins, overdueBeforeUs }) => {
+      const { requests, succeeded, failed } = sumBins(bins, 0, Math.min(timeUs, overdueBeforeUs));
+      return sum + requests - succeeded - failed;
+    }, 0);
+  const tolerated = (1 - MIN_GOODPUT) * closedLoopClients;
+  const blocked = closedLoopClients === 0 ? 0 : blockedSince(endUs - (endUs - faultEndUs) / 8);
+  if (blocked <= tolerated) return { state: "normal", normalFromUs: faultEndUs };
+  const description = `${blocked} of ${closedLoopClients} clients${name === "" ? "" : ` of "${name}"`} are blocked waiting for a response`;
+  return { state: blockedSince((faultEndUs + endUs) / 2) > tolerated ? "degraded" : "unclear", description };
+}
+
+/** Requests whose outcome is known, and the failed ones among them. */
+interface Outcomes {
+  readonly known: number;
+  readonly failed: number;
+}
+
+function outcomesOfRow({ bins, overdueBeforeUs }: Stream, row: number): Outcomes {
+  const succeeded = bins.succeeded[row]!;
+  const known = bins.timesUs[row]! < overdueBeforeUs ? bins.requests[row]! : succeeded + bins.failed[row]!;
+  return { known, failed: known - succeeded };
+}
+
+function outcomesIn({ bins, overdueBeforeUs }: Stream, fromUs: number, toUs: number): Outcomes {
+  const old = sumBins(bins, fromUs, Math.min(toUs, overdueBeforeUs));
+  const young = sumBins(bins, Math.max(fromUs, overdueBeforeUs), toUs);
+  const known = old.requests + young.succeeded + young.failed;
+  return { known, failed: known - old.succeeded - young.succeeded };
+}
+
+function meanLatency({ succeeded, latencyUs }: RequestTotals): number {
+  return succeeded === 0 ? 0 : latencyUs / succeeded;
+}
+
+function latencyDeviation(totals: RequestTotals): number {
+  const meanUs = meanLatency(totals);
+  return Math.sqrt(Math.max(0, totals.latencySquares / Math.max(1, totals.succeeded) - meanUs * meanUs));
+}
+
+function formatPercent(fraction: number): string {
+  return `${formatNumber(Math.round(fraction * 1000) / 10)}%`;
+}

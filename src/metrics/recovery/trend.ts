@@ -1,0 +1,61 @@
+/** The second half of the observation is divided into this many blocks, whose means are treated as batch means. */
+export const BLOCKS = 8;
+
+/** Returns the `BLOCKS + 1` boundaries of equal blocks between two times. */
+export function blockBounds(fromUs: number, toUs: number): number[] {
+  return Array.from({ length: BLOCKS + 1 }, (_, index) => fromUs + ((toUs - fromUs) * index) / BLOCKS);
+}
+
+/** Returns the arithmetic mean, or 0 for an empty list. */
+export function mean(values: readonly number[]): number {
+  return values.length === 0 ? 0 : values.reduce((sum, value) => sum + value, 0) / values.length;
+}
+
+/** Returns the sample standard deviation, or 0 for fewer than two values. */
+export function standardDeviation(values: readonly number[]): number {
+  if (values.length < 2) return 0;
+  const center = mean(values);
+  return Math.sqrt(
+    values.reduce((sum, value) => sum + (value - center) * (value - center), 0) / (values.length - 1),
+  );
+}
+
+export function standardError(values: readonly number[]): number {
+  return standardDeviation(values) / Math.sqrt(Math.max(1, values.length));
+}
+
+/** Returns the largest value, or 0 for an empty list. The values must not be negative. */
+export function maximum(values: readonly number[]): number {
+  return values.reduce((largest, value) => Math.max(largest, value), 0);
+}
+
+export function differences(values: readonly number[]): number[] {
+  return values.slice(1).map((value, index) => value - values[index]!);
+}
+
+/** Returns how far the mean of the second half of the values lies below that of the first half, less `z` standard errors. */
+export function decline(values: readonly number[], z: number): number {
+  const middle = Math.floor(values.length / 2);
+  if (middle === 0) return 0;
+  const [early, late] = [values.slice(0, middle), values.slice(middle)];
+  const [earlyError, lateError] = [standardError(early), standardError(late)];
+  return mean(early) - mean(late) - z * Math.sqrt(earlyError * earlyError + lateError * lateError);
+}
+
+/** A signal has settled if this many values in a row are no excursions. */
+const SETTLED_VALUES = 10;
+
+/**
+ * Returns the index at which a signal settles at or below `normal`, or `values.length` if it does not.
+ *
+ * An excursion is a value far above both `normal` and the last quarter of the signal. After a fault that is over, the signal has
+ * settled at its first calm return to normal, because later peaks are the random ones of a busy queue. A lasting fault can take
+ * effect late, so there the signal settles after its last excursion.
+ */
+export function settlingIndex(values: readonly number[], normal: number, isLasting: boolean): number {
+  const excursion = 3 * Math.max(normal, maximum(values.slice(Math.floor(values.length * 0.75))));
+  const isCalm = (from: number): boolean => maximum(values.slice(from, from + SETTLED_VALUES)) <= excursion;
+  let index = isLasting ? values.findLastIndex((value) => value > excursion) + 1 : 0;
+  while (index < values.length && (values[index]! > normal || !isCalm(index))) index++;
+  return index;
+}

@@ -1,0 +1,118 @@
+import { countLeading } from "../base/index.ts";
+
+/** Time resolution of a request log, µs. */
+export const REQUEST_BIN_US = 100_000;
+
+/**
+ * Request totals per time bin, as parallel columns. Only bins with at least one request have a row, so the size follows the number
+ * of requests and not the length of the run. Plain data.
+ */
+export interface RequestBins {
+  /** Start of each bin, µs, in ascending order. */
+  readonly timesUs: number[];
+  readonly requests: number[];
+  readonly succeeded: number[];
+  readonly failed: number[];
+  /** Sum and sum of squares of the latencies of the successful requests, µs and µs². */
+  readonly latencyUs: number[];
+  readonly latencySquares: number[];
+}
+
+/** The requests of one client group and one operation. */
+export interface RequestSeries {
+  /** Binned by start time. `requests - succeeded - failed` are still in flight. */
+  readonly byStart: RequestBins;
+  /** Binned by completion time. */
+  readonly byEnd: RequestBins;
+}
+
+/** Request series by client group, then by operation. Plain data. */
+export type RequestLog = Map<string, Map<string, RequestSeries>>;
+
+/** Returns the series of a client group and operation, creating it on first use. */
+export function seriesOf(log: RequestLog, group: string, operation: string): RequestSeries {
+  let operations = log.get(group);
+  if (operations === undefined) log.set(group, (operations = new Map()));
+  let series = operations.get(operation);
+  if (series === undefined)
+    operations.set(operation, (series = { byStart: createBins(), byEnd: createBins() }));
+  return series;
+}
+
+/** Records the start of a request. Calls must be in time order. */
+export function recordStart({ byStart }: RequestSeries, startUs: number): void {
+  appendRequest(byStart, startUs);
+}
+
+/** Records the completion of a request whose start was recorded. Calls must be in order of `endUs`. */
+export function recordEnd(series: RequestSeries, startUs: number, endUs: number, isSuccess: boolean): void {
+  const { timesUs } = series.byStart;
+  const last = timesUs.length - 1;
+  const row = timesUs[last]! <= startUs ? last : countLeading(last, (at) => timesUs[at]! <= startUs) - 1;
+  addOutcome(series.byStart, row, endUs - startUs, isSuccess);
+  addOutcome(series.byEnd, appendRequest(series.byEnd, endUs), endUs - startUs, isSuccess);
+}
+
+/** The sums of the columns of `RequestBins` over a time span. */
+export type RequestTotals = Record<Exclude<keyof RequestBins, "timesUs">, number>;
+
+/** Sums the bins that start in `fromUs` ≤ t < `toUs`. */
+export function sumBins(bins: RequestBins, fromUs: number, toUs: number): RequestTotals {
+  const { timesUs } = bins;
+  const totals = { requests: 0, succeeded: 0, failed: 0, latencyUs: 0, latencySquares: 0 };
+  for (let row = countLeading(timesUs.length, (at) => timesUs[at]! < fromUs); timesUs[row]! < toUs; row++) {
+    totals.requests += bins.requests[row]!;
+    totals.succeeded += bins.succeeded[row]!;
+    totals.failed += bins.failed[row]!;
+    totals.latencyUs += bins.latencyUs[row]!;
+    totals.latencySquares += bins.latencySquares[row]!;
+  }
+  return totals;
+}
+
+/** Returns a copy of the series without the bins from `toUs` on. */
+export function truncateSeries({ byStart, byEnd }: RequestSeries, toUs: number): RequestSeries {
+  const truncate = (bins: RequestBins): RequestBins => {
+    const rows = countLeading(bins.timesUs.length, (row) => bins.timesUs[row]! < toUs);
+    const { timesUs, requests, succeeded, failed, latencyUs, latencySquares } = bins;
+    return {
+      timesUs: timesUs.slice(0, rows),
+      requests: requests.slice(0, rows),
+      succeeded: succeeded.slice(0, rows),
+      failed: failed.slice(0, rows),
+      latencyUs: latencyUs.slice(0, rows),
+      latencySquares: latencySquares.slice(0, rows),
+    };
+  };
+  return { byStart: truncate(byStart), byEnd: truncate(byEnd) };
+}
+
+function createBins(): RequestBins {
+  return { timesUs: [], requests: [], succeeded: [], failed: [], latencyUs: [], latencySquares: [] };
+}
+
+/** Counts a request in the bin of `timeUs` and returns the bin's row. */
+function appendRequest(bins: RequestBins, timeUs: number): number {
+  const last = bins.timesUs.length - 1;
+  if (last >= 0 && timeUs < bins.timesUs[last]! + REQUEST_BIN_US) {
+    bins.requests[last]!++;
+    return last;
+  }
+  bins.timesUs.push(timeUs - (timeUs % REQUEST_BIN_US));
+  bins.requests.push(1);
+  bins.succeeded.push(0);
+  bins.failed.push(0);
+  bins.latencyUs.push(0);
+  bins.latencySquares.push(0);
+  return last + 1;
+}
+
+function addOutcome(bins: RequestBins, row: number, latencyUs: number, isSuccess: boolean): void {
+  if (!isSuccess) {
+    bins.failed[row]!++;
+    return;
+  }
+  bins.succeeded[row]!++;
+  bins.latencyUs[row]! += latencyUs;
+  bins.latencySquares[row]! += latencyUs * latencyUs;
+}

@@ -1,0 +1,66 @@
+import { valuesOf } from "../../base/index.ts";
+import type { Cluster, NodeId } from "../../cluster/index.ts";
+import { isSuccess, REQUEST_BIN_US, RunMetrics } from "../../metrics/index.ts";
+import type { RunView } from "./metric.ts";
+
+/** What a client sets out to do: one operation of the history, or an update with all its reads and compare-and-sets. */
+interface Request {
+  readonly client: NodeId;
+  readonly startUs: number;
+  /** Undefined while the request is in flight. */
+  endUs: number | undefined;
+  isSuccess: boolean;
+}
+
+const requestsOfRun = new WeakMap<RunView, readonly Request[]>();
+
+/** Returns the requests of the view's clients that started in its time span, or that ended in it, in order of their start. */
+export function requestsOf(view: RunView, time: "startUs" | "endUs" = "startUs"): readonly Request[] {
+  const { whole = view, part } = view;
+  const all = requestsOfRun.get(whole) ?? joinEntries(whole);
+  requestsOfRun.set(whole, all);
+  if (part === undefined) return all;
+  const { fromUs = 0, toUs = Infinity, clients, number } = part;
+  const requests = all.filter(
+    ({ client, [time]: us }) =>
+      us !== undefined && us >= fromUs && us < toUs && clients?.has(client) !== false,
+  );
+  return number === undefined ? requests : requests.slice(number - 1, number);
+}
+
+function joinEntries({ cluster, operations }: RunView): Request[] {
+  const history = valuesOf(cluster.history);
+  const updates = new Map<number, Request>();
+  const requests: Request[] = [];
+  for (const { invokeEntry, completeEntry } of operations) {
+    const { node: client, timeUs: startUs, update } = history[invokeEntry]!;
+    let request = update && updates.get(update.id);
+    if (request === undefined) {
+      request = { client, startUs, endUs: undefined, isSuccess: false };
+      requests.push(request);
+      if (update !== undefined) updates.set(update.id, request);
+    }
+    const completion = completeEntry < 0 ? undefined : history[completeEntry]!;
+    if (completion === undefined || completion.update?.position === "inner") continue;
+    request.endUs = completion.timeUs;
+    request.isSuccess = isSuccess(completion);
+  }
+  return requests;
+}
+
+/** Successful requests by start time, in consecutive bins of `binUs` from time 0. */
+export interface SuccessesOverTime {
+  readonly binUs: number;
+  readonly ok: readonly number[];
+}
+
+/** Returns the successes of all clients of a run that keeps no history; undefined for a run that keeps one. */
+export function successesOverTime({ observer, spec }: Cluster): SuccessesOverTime | undefined {
+  if (!(observer instanceof RunMetrics)) return undefined;
+  const ok = Array.from({ length: Math.floor(spec.untilUs / REQUEST_BIN_US) + 1 }, () => 0);
+  for (const operations of observer.log.values()) {
+    for (const { byStart } of operations.values())
+      byStart.timesUs.forEach((timeUs, row) => (ok[timeUs / REQUEST_BIN_US]! += byStart.succeeded[row]!));
+  }
+  return { binUs: REQUEST_BIN_US, ok };
+}
