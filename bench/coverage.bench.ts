@@ -1,4 +1,4 @@
-import { steadyLatencies } from "../src/cli/steady.ts";
+import { steadyLatencies } from "../src/experiments/index.ts";
 import { createRun, parseScenario } from "../src/scenario/index.ts";
 import { isQuick } from "./measure.ts";
 import { reportFigure } from "./row.ts";
@@ -57,14 +57,14 @@ const known: readonly Known[] = [
 
 const runs = isQuick ? 12 : 100;
 /** The first is too short for most of these queues. */
-const lengths = [5_000, 60_000];
+const lengths = [15_000, 60_000];
 const shares: string[] = [];
 let [found, covered] = [0, 0];
 for (const { what, service, clients, inside } of known) {
   let [ownFound, ownCovered] = [0, 0];
   for (const operations of lengths)
     for (let seed = 1; seed <= runs; seed++) {
-      const mean = steadyOf(service, `${clients}, operations: ${operations}`, String(seed));
+      const mean = await steadyOf(service, `${clients}, operations: ${operations}`, String(seed));
       if (mean === undefined) continue;
       ownFound++;
       if (mean.low <= inside * 1000 && inside * 1000 <= mean.high) ownCovered++;
@@ -90,7 +90,11 @@ reportFigure({
   atMost: 7,
 });
 
-function steadyOf(service: string, clients: string, seed: string): { low: number; high: number } | undefined {
+async function steadyOf(
+  service: string,
+  clients: string,
+  seed: string,
+): Promise<{ low: number; high: number } | undefined> {
   const text = `lightcone: 1
 title: A queue
 services: { s: { ${service} } }
@@ -103,7 +107,7 @@ checks: []
   if (!parsed.ok) throw new Error(parsed.error.map(({ problem }) => problem).join("\n"));
   const run = createRun(parsed.value, { seed });
   while (run.advance({ maxEvents: Infinity }) === "running");
-  const mean = steadyLatencies(run, 0.95)["people"]!;
+  const mean = (await steadyLatencies(run, 0.95, (pilot) => pilot.advance()))["people"]!;
   return mean.kind === "found" ? mean : undefined;
 }
 

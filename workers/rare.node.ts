@@ -1,11 +1,8 @@
-import { RareRunner, type RareEstimate, type RareJob } from "../src/experiments/index.ts";
+import { RareRunner, type RareAnswer, type RareJob } from "../src/experiments/index.ts";
 
 const runner = new RareRunner();
 
-/** A worker thread of `lightcone rare`: one estimate. */
-export default function estimate({ source, question, seed }: RareJob): {
-  seed: string;
-  estimate: RareEstimate;
-} {
-  return { seed, estimate: runner.run(source, question, seed) };
+/** A worker thread of `lightcone rare`: the direct run, or one estimate. */
+export default function run(job: RareJob): RareAnswer {
+  return runner.run(job);
 }

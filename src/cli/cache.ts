@@ -9,6 +9,7 @@ import {
   type KeyTrace,
   type PolicyName,
 } from "../services/index.ts";
+import { ENDED_TEXT, withEnding } from "./ending.ts";
 import { EXIT, type ExitCode } from "./exit-code.ts";
 import { readInput } from "./files.ts";
 import { hitRatioChart } from "./hit-ratio-chart.ts";
@@ -68,25 +69,28 @@ export function addCache(program: Command, exit: (code: ExitCode) => void): void
     .option("--seed <seed>", "for policies that draw keys at random", parseSeed, "1")
     .option("--svg <file>", "write a chart of hit ratio over cache size")
     .option("--json", "print one JSON object")
-    .action((file: string, options: CacheOptions) => exit(replay(file, options)));
+    .action(async (file: string, options: CacheOptions) => exit(await replay(file, options)));
 }
 
-function replay(file: string, options: CacheOptions): ExitCode {
+async function replay(file: string, options: CacheOptions): Promise<ExitCode> {
   const { column, svg, json = false } = options;
   const bytes = readInput(file);
   const trace = bytes.ok ? readTrace(bytes.value, file, column) : bytes;
   if (!trace.ok) return printInputErrors(trace.error, json);
-  const chart = svg === undefined ? undefined : Target.open("--svg", svg);
-  if (chart?.ok === false) return printInputErrors([chart.error], json);
+  const unwritable = svg === undefined ? undefined : Target.check("--svg", svg);
+  if (unwritable !== undefined) return printInputErrors([unwritable], json);
   const entries = options.entries ?? sizesUpTo(trace.value.distinct);
-  const rows = replayAll(trace.value, entries, options);
-  chart?.value.write(chartOf(file, trace.value, entries, rows));
-  chart?.value.finish();
+  const rows = await replayAll(trace.value, entries, options);
+  const finished = rows.filter(({ hits }) => hits.length === entries.length);
+  if (svg !== undefined && finished.length > 0)
+    Target.save("--svg", svg, chartOf(file, trace.value, entries, finished));
   for (const remark of remarksOn(trace.value, column)) tell(remark, json);
   const requests = trace.value.keys.length;
   if (json) printJson({ file, requests, keys: trace.value.distinct, entries, policies: rows });
   else tell(report(file, trace.value, entries, rows), false);
-  return EXIT.valid;
+  if (finished.length === rows.length) return EXIT.valid;
+  tell(`Stopped ${ENDED_TEXT.interrupted}: only the finished replays are shown.`, true);
+  return EXIT.unknown;
 }
 
 /** What counts as a request in a table, and what does not. */
@@ -107,11 +111,12 @@ function sizesUpTo(distinct: number): readonly number[] {
   return [...new Set(sizes)];
 }
 
-function replayAll(
+/** After Ctrl+C, a row has the hits of only the first sizes, or none. */
+async function replayAll(
   { keys, distinct }: KeyTrace,
   entries: readonly number[],
   { policy: policies, rate, seed }: CacheOptions,
-): readonly Row[] {
+): Promise<readonly Row[]> {
   const progress = new Progress();
   let done = 0;
   const hitsOf = (policy: PolicyName, size: number): number => {
@@ -121,7 +126,12 @@ function replayAll(
     progress.update(++done, policies.length * entries.length, "replays", done);
     return hits;
   };
-  const rows = policies.map((policy) => ({ policy, hits: entries.map((size) => hitsOf(policy, size)) }));
+  const rows = policies.map((policy) => ({ policy, hits: [] as number[] }));
+  const fillRows = (): readonly Row[] => {
+    for (const { policy, hits } of rows) for (const size of entries) hits.push(hitsOf(policy, size));
+    return rows;
+  };
+  await withEnding((ending) => ending.attempt(fillRows));
   progress.end();
   return rows;
 }
@@ -150,7 +160,10 @@ function report(
     "",
     ...table([
       ["entries", ...entries.map(thousands)],
-      ...rows.map(({ policy, hits }) => [policy, ...hits.map(cell)]),
+      ...rows.map(({ policy, hits }) => [
+        policy,
+        ...entries.map((_, at) => (at < hits.length ? cell(hits[at]!) : "–")),
+      ]),
     ]),
   ].join("\n");
 }

@@ -5,11 +5,12 @@ import { compareJudgements, findMistakes, judgeFile, type Judgement, type Questi
 import { describeComparison } from "./describe-comparison.ts";
 import { readBound } from "./check-staleness.ts";
 import { describeCheck } from "./describe-check.ts";
+import { ENDED_TEXT, withEnding } from "./ending.ts";
 import { EXIT, exitCodeOf, worse, type ExitCode } from "./exit-code.ts";
 import { readHistoryFiles } from "./history-files.ts";
 import { readPositive } from "./limits.ts";
 import { writeReportFile } from "./check-report.ts";
-import { printInputErrors, printJson, tell } from "./print.ts";
+import { printInputErrors, printJson, tell, verdictMark } from "./print.ts";
 import { Progress } from "./progress.ts";
 import { wrap } from "./wrap.ts";
 
@@ -67,7 +68,12 @@ async function checkAll(files: readonly string[], options: CheckOptions): Promis
   const judged: Judgement[] = [];
   const asked = options.report === undefined ? question.value : drawn(question.value, files.length);
   if (options.compare === true) code = await compare(files, { level: "all", ...asked }, json, judged);
-  else for (const file of files) code = worse(code, await checkFile(file, asked, json, judged));
+  else
+    for (const file of files) {
+      const checked = await checkFile(file, asked, json, judged);
+      code = worse(code, checked ?? EXIT.unknown);
+      if (checked === undefined) break;
+    }
   if (options.report === undefined) return code;
   return worse(code, await writeReportFile(options.report, judged, json));
 }
@@ -103,14 +109,15 @@ function readQuestion({
   return errors.length > 0 ? { ok: false, error: errors } : { ok: true, value: question };
 }
 
-/** `all` gains the judgement, for a report. */
+/** `all` gains the judgement, for a report. Returns undefined after Ctrl+C. */
 async function checkFile(
   file: string,
   question: Question,
   json: boolean,
   all: Judgement[],
-): Promise<ExitCode> {
-  const judged = await judge(file, question);
+): Promise<ExitCode | undefined> {
+  const judged = await judge(file, question, json);
+  if (judged === undefined) return undefined;
   if (!judged.ok) return refuse(file, judged.error, json);
   all.push(judged.value);
   if (json) printJson(toJson(judged.value));
@@ -118,16 +125,28 @@ async function checkFile(
   return exitCodeOf(judged.value.verdict);
 }
 
-async function judge(file: string, question: Question): Promise<Result<Judgement, readonly InputError[]>> {
+/** After Ctrl+C, reports the verdict of the file as unknown and returns undefined. */
+async function judge(
+  file: string,
+  question: Question,
+  json: boolean,
+): Promise<Result<Judgement, readonly InputError[]> | undefined> {
   const files = await readHistoryFiles(file);
   if (!files.ok) return files;
   const progress = new Progress();
-  const judged = judgeFile(files.value, file, question, () => {
+  const clock = (): number => {
     progress.wait(`checking ${shorten(file)}`, question.timeUs! / 1e6);
     return performance.now();
-  });
+  };
+  const judged = await withEnding((ending) =>
+    ending.attempt(() => judgeFile(files.value, file, question, clock)),
+  );
   progress.end();
-  return judged;
+  if (judged !== undefined) return judged;
+  const why = `stopped ${ENDED_TEXT.interrupted}`;
+  if (json) printJson({ file, verdict: "unknown", why });
+  else tell(`${verdictMark("unknown")}  ${file}: ${why}`, false);
+  return undefined;
 }
 
 /** With linearizability asked for alone, what was found of it stands on top. The list of operations is for reports. */
@@ -143,9 +162,11 @@ async function compare(
 ): Promise<ExitCode> {
   const [a, b, ...more] = files;
   if (a === undefined || b === undefined || more.length > 0) return printInputErrors([NOT_TWO], json);
-  const one = await judge(a, question);
+  const one = await judge(a, question, json);
+  if (one === undefined) return EXIT.unknown;
   if (!one.ok) return refuse(a, one.error, json);
-  const other = await judge(b, question);
+  const other = await judge(b, question, json);
+  if (other === undefined) return EXIT.unknown;
   if (!other.ok) return refuse(b, other.error, json);
   all.push(one.value, other.value);
   const comparison = compareJudgements(one.value, other.value);

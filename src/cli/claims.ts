@@ -1,11 +1,12 @@
 import type { Command } from "commander";
 import { settingWords } from "../base/index.ts";
 import { createRun, type RunResult, type Scenario, type SettingText } from "../scenario/index.ts";
+import { ENDED_TEXT, withEnding, type Ending } from "./ending.ts";
 import { exitCodeOf, worse, EXIT, type ExitCode } from "./exit-code.ts";
 import { table } from "./interval-text.ts";
 import { addRunFlags, openRun, type RunFlags } from "./open-run.ts";
 import { printInputErrors, printJson, tell, verdictMark } from "./print.ts";
-import { complete, metricText } from "./run.ts";
+import { complete, evaluate, metricText } from "./run.ts";
 
 interface ClaimsOptions extends RunFlags {
   readonly json?: boolean;
@@ -25,10 +26,12 @@ export function addClaims(program: Command, exit: (code: ExitCode) => void): voi
     );
   addRunFlags(command, "wall time that each run may take; without end unless given")
     .option("--json", "print one JSON object")
-    .action((file: string, options: ClaimsOptions) => exit(judgeClaims(file, options)));
+    .action(async (file: string, options: ClaimsOptions) =>
+      exit(await withEnding((ending) => judgeClaims(file, options, ending))),
+    );
 }
 
-function judgeClaims(name: string, options: ClaimsOptions): ExitCode {
+async function judgeClaims(name: string, options: ClaimsOptions, ending: Ending): Promise<ExitCode> {
   const json = options.json === true;
   const opened = openRun(name, options);
   if (!opened.ok) return printInputErrors(opened.error, json);
@@ -39,14 +42,22 @@ function judgeClaims(name: string, options: ClaimsOptions): ExitCode {
     if (!variant.ok) return printInputErrors(variant.error, json);
     const { scenario, limits } = variant.value;
     const run = createRun(scenario, limits);
-    complete(run, limits.shouldStop);
-    const result = run.result(limits);
+    await complete(run, limits.shouldStop, ending);
+    // An interrupted variant is left out: its metrics cover less time than those of the others.
+    const result = ending.why === undefined ? await evaluate(run, limits, ending) : undefined;
+    if (result === undefined || ending.why !== undefined) break;
     code = worse(code, exitCodeOf(result.verdict));
     variants.push({ set, result });
   }
-  if (json) printJson({ title: opened.value.scenario.title, runs: variants });
-  else tell(describe(opened.value.scenario, variants), false);
-  return code;
+  const { scenario } = opened.value;
+  if (json) printJson({ title: scenario.title, runs: variants, ended: ending.why });
+  else if (variants.length > 0) tell(describe(scenario, variants), false);
+  if (ending.why === undefined) return code;
+  tell(
+    `Stopped ${ENDED_TEXT.interrupted} after ${variants.length} of ${settingsOf(scenario).length} runs.`,
+    json,
+  );
+  return worse(code, EXIT.unknown);
 }
 
 /** The document's own first, then each that a claim names, once. */

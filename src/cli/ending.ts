@@ -1,3 +1,7 @@
+import { constants } from "node:os";
+import { setImmediate } from "node:timers/promises";
+import { Script } from "node:vm";
+
 /** Why an experiment ended before its time. */
 export type Ended = "time" | "interrupted" | "disconnected";
 
@@ -8,23 +12,40 @@ export const ENDED_TEXT: Readonly<Record<Ended, string>> = {
   disconnected: "Redis did not come back",
 };
 
-const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
+/** Signals that ask the process to stop. */
+export const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
-/** The end of a long piece of work: when its wall time is up, or at Ctrl+C or another signal to end. A second one ends the process at once. `Other`: further reasons. */
+/** Time after a signal that a command may spend on its partial result, ms. It leaves time for a smaller fallback within the second. */
+export const GRACE_MS = 500;
+
+const CALL_WORK = new Script("work()");
+
+/**
+ * Tracks when a long computation has to stop: at a wall time limit, or at Ctrl+C or another termination signal.
+ * Another signal after the grace period exits immediately. `Other` lists additional reasons.
+ */
 export class Ending<Other extends string = never> {
-  /** Kept when the work is to end. */
+  static #active = 0;
+  /** Resolves when the work has to stop. */
   readonly reached: Promise<undefined>;
   #reach: () => void = () => undefined;
   readonly #timer: NodeJS.Timeout | undefined;
   #why: "time" | "interrupted" | Other | undefined;
+  #graceEndMs = Infinity;
 
-  /** `afterMs`: wall time from now on; without end unless given. */
+  /** @param afterMs - Wall time limit from now. Default: none. */
   constructor(afterMs?: number) {
     this.reached = new Promise((resolve) => {
       this.#reach = () => resolve(undefined);
     });
     this.#timer = afterMs === undefined ? undefined : setTimeout(() => this.end("time"), afterMs);
-    for (const signal of SIGNALS) process.once(signal, this.#onInterrupt);
+    for (const signal of SIGNALS) process.on(signal, this.#onSignal);
+    Ending.#active++;
+  }
+
+  /** True while a command handles signals itself in order to keep its partial result. */
+  static get isActive(): boolean {
+    return Ending.#active > 0;
   }
 
   /** Undefined while nothing has ended it. */
@@ -38,11 +59,62 @@ export class Ending<Other extends string = never> {
     this.#reach();
   }
 
-  /** Nothing is left to be ended. */
-  forget(): void {
-    clearTimeout(this.#timer);
-    for (const signal of SIGNALS) process.off(signal, this.#onInterrupt);
+  /**
+   * Runs synchronous work that Ctrl+C can abort; Node calls signal listeners only between tasks. After an earlier signal, the
+   * work gets what is left of the grace period.
+   *
+   * Aborted work stops at an arbitrary statement and runs no `finally` block, so it must publish partial results by assigning
+   * complete values. While it runs, SIGTERM and SIGHUP kill the process, unless an open `Target` defers them.
+   *
+   * @returns The result of `work`, or undefined if it was aborted.
+   */
+  async attempt<T extends object>(work: () => T): Promise<T | undefined> {
+    await setImmediate();
+    const leftMs = Math.max(1, Math.ceil(this.#graceEndMs - performance.now()));
+    const options = {
+      breakOnSigint: true,
+      displayErrors: false,
+      ...(leftMs < Infinity ? { timeout: leftMs } : {}),
+    };
+    const [, ...others] = SIGNALS;
+    for (const signal of others) process.off(signal, this.#onSignal);
+    try {
+      return CALL_WORK.runInNewContext({ work }, options) as T;
+    } catch (error) {
+      const { code } = error as NodeJS.ErrnoException;
+      if (code !== "ERR_SCRIPT_EXECUTION_INTERRUPTED" && code !== "ERR_SCRIPT_EXECUTION_TIMEOUT") throw error;
+      this.#interrupt();
+      return undefined;
+    } finally {
+      for (const signal of others) process.on(signal, this.#onSignal);
+    }
   }
 
-  readonly #onInterrupt = (): void => this.end("interrupted");
+  /** Stops listening. Call it exactly once. */
+  forget(): void {
+    clearTimeout(this.#timer);
+    for (const signal of SIGNALS) process.off(signal, this.#onSignal);
+    Ending.#active--;
+  }
+
+  #interrupt(): void {
+    this.#graceEndMs = Math.min(this.#graceEndMs, performance.now() + GRACE_MS);
+    this.end("interrupted");
+  }
+
+  // npx forwards the terminal's signal, so one Ctrl+C can arrive twice.
+  readonly #onSignal = (signal: NodeJS.Signals): void => {
+    if (performance.now() > this.#graceEndMs) process.exit(128 + constants.signals[signal]);
+    this.#interrupt();
+  };
+}
+
+/** Calls `work` with an `Ending` that listens for signals until the work is done. */
+export async function withEnding<T>(work: (ending: Ending) => Promise<T>): Promise<T> {
+  const ending = new Ending();
+  try {
+    return await work(ending);
+  } finally {
+    ending.forget();
+  }
 }

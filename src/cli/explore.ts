@@ -1,5 +1,4 @@
 import type { Command } from "commander";
-import { ok, type InputError, type Result } from "../base/index.ts";
 import {
   countOrders,
   Exploration,
@@ -7,7 +6,7 @@ import {
   type ExplorationResult,
 } from "../experiments/index.ts";
 import type { Scenario } from "../scenario/index.ts";
-import { Ending } from "./ending.ts";
+import { Ending, withEnding } from "./ending.ts";
 import { EXIT, type ExitCode } from "./exit-code.ts";
 import { describeExploration } from "./explore-text.ts";
 import { readPositive } from "./limits.ts";
@@ -28,7 +27,7 @@ interface ExploreOptions {
 }
 
 /** States between two looks at the clock. */
-const SLICE = 10_000;
+const SLICE = 500;
 
 export function addExplore(program: Command, exit: (code: ExitCode) => void): void {
   program
@@ -58,19 +57,19 @@ async function explore(name: string, options: ExploreOptions): Promise<ExitCode>
   const timeUs = time === undefined ? undefined : readPositive("--time", time);
   if (timeUs?.ok === false) return printInputErrors([timeUs.error], json);
   if (options.orders === true) return printOrders(opened.value.scenario, json);
-  const target = openTarget(out);
-  if (!target.ok) return printInputErrors([target.error], json);
+  const unwritable = out === undefined ? undefined : Target.check("--out", out);
+  if (unwritable !== undefined) return printInputErrors([unwritable], json);
   const { scenario } = opened.value;
   const startMs = performance.now();
   const exploration = new Exploration(scenario);
   const most = { states: options.states, bytes: scenario.budget.memoryBytes };
   const ended = await goOn(exploration, most, timeUs === undefined ? undefined : timeUs.value / 1000);
-  const result = exploration.finish(ended);
+  const result =
+    (await withEnding((ending) => ending.attempt(() => exploration.finish(ended)))) ??
+    exploration.finish("interrupted");
   const wallMs = Math.round(performance.now() - startMs);
   const { counterExample } = exploration;
-  if (counterExample === undefined) target.value?.abandon();
-  else target.value?.write(counterExample);
-  if (counterExample !== undefined) target.value?.finish();
+  if (out !== undefined && counterExample !== undefined) Target.save("--out", out, counterExample);
   if (json)
     printJson({
       title: scenario.title,
@@ -129,10 +128,6 @@ async function goOn(
     progress.end();
     ending.forget();
   }
-}
-
-function openTarget(out: string | undefined): Result<Target | undefined, InputError> {
-  return out === undefined ? ok(undefined) : Target.open("--out", out);
 }
 
 function codeOf({ properties }: ExplorationResult): ExitCode {

@@ -1,7 +1,8 @@
 import type { Command } from "commander";
 import { unknownName, type InputError } from "../base/index.ts";
 import { createRun } from "../scenario/index.ts";
-import { EXPORT_FORMATS } from "../session/index.ts";
+import { EXPORT_FORMATS, exportParts } from "../session/index.ts";
+import { withEnding, type Ending } from "./ending.ts";
 import { EXIT, type ExitCode } from "./exit-code.ts";
 import { addRunFlags, openRun, type RunFlags } from "./open-run.ts";
 import { printInputErrors, tell } from "./print.ts";
@@ -22,10 +23,12 @@ export function addExport(program: Command, exit: (code: ExitCode) => void): voi
   addRunFlags(command, "wall time the run may take; what was computed until then is written")
     .requiredOption("--to <format>", EXPORT_FORMATS.join(", "))
     .option("--out <file>", "write to this file instead of stdout")
-    .action(async (file: string, options: ExportOptions) => exit(await exportFile(file, options)));
+    .action(async (file: string, options: ExportOptions) =>
+      exit(await withEnding((ending) => exportFile(file, options, ending))),
+    );
 }
 
-async function exportFile(name: string, options: ExportOptions): Promise<ExitCode> {
+async function exportFile(name: string, options: ExportOptions, ending: Ending): Promise<ExitCode> {
   const format = EXPORT_FORMATS.find((known) => known === options.to);
   if (format === undefined) return printInputErrors([unknownFormat(options.to)], false);
   const opened = openRun(name, options);
@@ -35,16 +38,17 @@ async function exportFile(name: string, options: ExportOptions): Promise<ExitCod
   if (target?.ok === false) return printInputErrors([target.error], false);
   try {
     const run = createRun(scenario, { ...limits, record: "full", trace: "full" });
-    const { outcome } = complete(run, limits.shouldStop);
+    const { outcome } = await complete(run, limits.shouldStop, ending);
     const facts = factsOf(run, outcome);
-    await writeExport(target?.value, format, facts);
+    await writeExport(target?.value, (some) => exportParts(format, some), { run, outcome }, ending);
     if (saved !== undefined && facts.fingerprint !== undefined) warnOfOther(saved, facts.fingerprint);
-    if (outcome === "done") return EXIT.valid;
+    if (outcome === "done" && ending.why === undefined) return EXIT.valid;
   } catch (error) {
     target?.value.abandon();
     throw error;
   }
-  tell("The budget ran out (run.budget or --time): what came before is written.", true);
+  const why = ending.why === undefined ? "The budget ran out (run.budget or --time)" : "Interrupted";
+  tell(`${why}: the export is incomplete.`, true);
   return EXIT.unknown;
 }
 

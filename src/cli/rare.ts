@@ -1,5 +1,5 @@
 import { Option, type Command } from "commander";
-import { formatDuration, type InputError } from "../base/index.ts";
+import { counted, formatDuration, type InputError } from "../base/index.ts";
 import {
   prepareRare,
   provenanceOf,
@@ -11,7 +11,7 @@ import {
   type SweepSource,
 } from "../experiments/index.ts";
 import { appendFault, editData } from "../scenario/index.ts";
-import { Ending, type Ended } from "./ending.ts";
+import { ENDED_TEXT, Ending, type Ended } from "./ending.ts";
 import { EXIT, type ExitCode } from "./exit-code.ts";
 import { readWallTime } from "./experiment-parts.ts";
 import { percentText } from "./interval-text.ts";
@@ -90,20 +90,16 @@ async function rare(name: string, options: RareOptions): Promise<ExitCode> {
     return printInputErrors([flagError("--reach", `${reach} is not above --calm ${calm}`)], json);
   const forMs = readWallTime(options.time);
   if (!forMs.ok) return printInputErrors([forMs.error], json);
-  const target = out === undefined ? undefined : Target.open("--out", out);
-  if (target?.ok === false) return printInputErrors([target.error], json);
+  const unwritable = out === undefined ? undefined : Target.check("--out", out);
+  if (unwritable !== undefined) return printInputErrors([unwritable], json);
 
-  const search = new RareSearch({ source: source.value, question }, { confidence, precision, most: runs });
+  const search = new RareSearch(prepared.value, { confidence, precision, most: runs });
   const startMs = performance.now();
   const ended = await carryOut(search, workers, forMs.value);
   const wallMs = Math.round(performance.now() - startMs);
   const result = search.result();
   const { path } = result;
-  if (path === undefined) target?.value.abandon();
-  else if (target !== undefined) {
-    target.value.write(rareDocument(source.value, path));
-    target.value.finish();
-  }
+  if (out !== undefined && path !== undefined) Target.save("--out", out, rareDocument(source.value, path));
   const { title } = prepared.value.scenario;
   if (json) printJson({ title, ...provenanceOf(source.value), ...question, ...result, ended, wallMs });
   else tell(describe(title, options, result, { ended, wallMs }), false);
@@ -153,39 +149,56 @@ function rareDocument({ text, file, set }: SweepSource, { seed, reseeds, reached
 function describe(
   title: string,
   { watch, reach, calm, confidence = CONFIDENCE, precision, out }: RareOptions,
-  { estimates, probability, everyS, isPrecise, path }: RareResult,
+  result: RareResult,
   { ended, wallMs }: { readonly ended: Ended | undefined; readonly wallMs: number },
 ): string {
-  const runs = `${thousands(estimates)} independent estimates in ${Math.round(wallMs / 100) / 10} s`;
-  const cut =
-    ended === undefined
-      ? []
-      : [`  cut short    ${ended === "time" ? "the time of --time is up" : "by Ctrl+C"}`];
-  if (probability === undefined || everyS === undefined)
-    return [
-      title,
-      "",
-      estimates === 0
-        ? "  Not one estimate was complete: it needs more time, or a smaller --effort."
-        : `  No branch came to ${watch} = ${reach}; try a larger --effort.`,
-      "",
-      `  runs         ${runs}`,
-      ...cut,
-    ].join("\n");
-  const high = everyS.high === undefined ? "no upper limit yet" : spanText(everyS.high);
+  const { method, inapplicable, observed, estimates, probability, everyS, isPrecise, path } = result;
+  const high = everyS?.high === undefined ? "no upper limit yet" : spanText(everyS.high);
+  const details = {
+    between: everyS && `${spanText(everyS.low)} and ${high}, with ${percentText(confidence)} confidence`,
+    precision: everyS === undefined || isPrecise ? undefined : `worse than ±${percentText(precision)}`,
+    probability: probability && `${probability.value.toPrecision(3)} each time that it rises above ${calm}`,
+    "direct run": observed && formatObserved(observed),
+    splitting:
+      inapplicable === undefined
+        ? method === "direct" && isPrecise
+          ? "not needed: the direct run is precise enough"
+          : `${thousands(estimates)} independent estimates`
+        : `not applicable: ${inapplicable}`,
+    "wall time": `${Math.round(wallMs / 100) / 10} s`,
+    "cut short": ended && ENDED_TEXT[ended],
+    scenario: out && (path ? `${out}: it happens at ${formatDuration(path.reachedUs)}` : "none was written"),
+  };
   return [
     title,
     "",
-    `  ${watch} reaches ${reach} about once in ${spanText(everyS.value)}.`,
+    everyS === undefined
+      ? `  Inconclusive: ${whyInconclusive(result)}.`
+      : `  ${watch} reaches ${reach} about once in ${spanText(everyS.value)}${method === "direct" ? ", as observed in a direct run" : ""}.`,
     "",
-    `  between      ${spanText(everyS.low)} and ${high}, with ${percentText(confidence)} confidence`,
-    `  probability  ${probability.value.toPrecision(3)} each time that it rises above ${calm}`,
-    `  runs         ${runs}${isPrecise ? "" : `; the interval is wider than ±${percentText(precision)}`}`,
-    ...cut,
-    ...(out === undefined || path === undefined
-      ? []
-      : [`  scenario     ${out}: it happens at ${formatDuration(path.reachedUs)}`]),
+    ...Object.entries(details).flatMap(([name, text]) =>
+      text === undefined ? [] : `  ${name.padEnd(13)}${text}`,
+    ),
   ].join("\n");
+}
+
+function whyInconclusive({ inapplicable, estimates }: RareResult): string {
+  if (inapplicable !== undefined) return "splitting does not apply, and the direct run gives no rate";
+  return estimates < 2
+    ? "it needs more time, more --runs or a smaller --effort"
+    : "no branch reached the level; try a larger --effort";
+}
+
+function formatObserved({
+  durationUs,
+  hits,
+  firstHitUs,
+  maxLevel,
+}: NonNullable<RareResult["observed"]>): string {
+  const span = spanText(durationUs / 1e6);
+  return firstHitUs === undefined
+    ? `not reached in ${span}; the maximum was ${maxLevel}`
+    : `reached ${counted(hits, "time")} in ${span}, first at ${formatDuration(firstHitUs)}`;
 }
 
 const SPANS = [
@@ -199,7 +212,8 @@ const SPANS = [
 /** `3.2 years`, `41 s`. */
 function spanText(seconds: number): string {
   const [length, unit] = SPANS.find(([one]) => seconds >= 2 * one) ?? SPANS.at(-1)!;
-  return `${thousands(Number((seconds / length).toPrecision(2)))} ${unit}`;
+  const rounded = Number((seconds / length).toPrecision(2));
+  return `${rounded < 10 ? rounded : thousands(rounded)} ${unit}`;
 }
 
 function flagError(file: string, problem: string): InputError {

@@ -1,6 +1,7 @@
+import { setImmediate } from "node:timers/promises";
 import { Option, type Command } from "commander";
 import { formatDuration } from "../base/index.ts";
-import { metricsSetting } from "../experiments/index.ts";
+import { metricsSetting, steadyLatencies } from "../experiments/index.ts";
 import {
   createRun,
   formatCoverage,
@@ -11,6 +12,7 @@ import {
   warningsOf,
   type Advance,
   type CheckResult,
+  type JudgeOptions,
   type MissedFault,
   type Run,
   type RunOptions as RunSettings,
@@ -18,12 +20,14 @@ import {
   type Scenario,
 } from "../scenario/index.ts";
 import { causesOf } from "./causes.ts";
-import { exitCodeOf, type ExitCode } from "./exit-code.ts";
+import { ENDED_TEXT, withEnding, type Ending } from "./ending.ts";
+import { EXIT, exitCodeOf, worse, type ExitCode } from "./exit-code.ts";
+import { replayPrefix } from "./interrupted-run.ts";
 import { asMetricErrors, metricOption } from "./metric-option.ts";
 import { checkMark, printInputErrors, printJson, tell, thousands, verdictMark } from "./print.ts";
 import { addRunFlags, openRun, type RunFlags } from "./open-run.ts";
 import { RunProgress } from "./progress.ts";
-import { describeSteady, steadyLatencies } from "./steady.ts";
+import { describeSteady } from "./steady.ts";
 import {
   CONFIDENCE,
   confidenceOption,
@@ -36,7 +40,6 @@ import {
 import { misusedWithRepeat, repeatRun } from "./repeat.ts";
 import { warnOfOther } from "./saved-fingerprint.ts";
 import { checkTraceFile, writeTrace } from "./trace-file.ts";
-import { factsOf } from "./write-export.ts";
 
 interface RunOptions extends RunFlags {
   readonly metric: readonly string[];
@@ -51,8 +54,11 @@ interface RunOptions extends RunFlags {
   readonly workers: number;
 }
 
-/** Events between two looks at the wall clock. */
-const SLICE = 50_000;
+/** Events between two checks for a signal. */
+const SLICE = 4_000;
+
+/** The `budget` of a result whose run was stopped by a signal. */
+const INTERRUPTED = "interrupted";
 
 export function addRun(program: Command, exit: (code: ExitCode) => void): void {
   const command = program
@@ -72,7 +78,7 @@ export function addRun(program: Command, exit: (code: ExitCode) => void): void {
     .option("--why", "print the causes of each violated check, in order of time")
     .option(
       "--steady",
-      "print mean latencies once the run has settled: warm-up left out (MSER-5), with an interval by batch means",
+      "estimate the steady-state mean latency with a confidence interval (batch means); adds a pilot run",
     )
     .option("--trace <file>", "write every event to a .ndjson file, or a .json file for Perfetto")
     .option(
@@ -89,7 +95,8 @@ export function addRun(program: Command, exit: (code: ExitCode) => void): void {
 async function runOrRepeat(name: string, options: RunOptions): Promise<ExitCode> {
   const { repeat, confidence, record, set, steady } = options;
   if (repeat === undefined) {
-    if (confidence === undefined || steady === true) return run(name, options);
+    if (confidence === undefined || steady === true)
+      return withEnding((ending) => run(name, options, ending));
     const problem = "a single run has no interval; --repeat gives one, and --steady that of a mean latency";
     return printInputErrors([{ file: "--confidence", line: 0, column: 0, problem }], options.json === true);
   }
@@ -99,7 +106,7 @@ async function runOrRepeat(name: string, options: RunOptions): Promise<ExitCode>
   return repeatRun(name, { ...options, repeat, set: recorded });
 }
 
-async function run(name: string, options: RunOptions): Promise<ExitCode> {
+async function run(name: string, options: RunOptions, ending: Ending): Promise<ExitCode> {
   const json = options.json === true;
   const opened = openMeasured(name, options);
   if (!opened.ok) return printInputErrors(opened.error, json);
@@ -111,14 +118,18 @@ async function run(name: string, options: RunOptions): Promise<ExitCode> {
     ...recordingFor(scenario, options),
     trace: options.trace === undefined && options.why !== true ? "off" : "full",
   });
-  const { wallMs, outcome } = complete(simulation, limits.shouldStop);
-  const result = simulation.result({ ...limits, countsDiscarded: true });
+  const { wallMs, outcome } = await complete(simulation, limits.shouldStop, ending);
+  const result =
+    (await evaluate(simulation, { ...limits, countsDiscarded: true }, ending)) ?? evaluatePrefix(simulation);
   const unwritten =
-    options.trace === undefined ? undefined : await writeTrace(options.trace, factsOf(simulation, outcome));
+    options.trace === undefined ? undefined : await writeTrace(options.trace, simulation, outcome, ending);
   if (unwritten !== undefined) return printInputErrors([unwritten], json);
   for (const warning of warningsOf(scenario)) tell(`Warning: ${warning}`, true);
   const confidence = options.confidence ?? CONFIDENCE;
-  const steady = options.steady === true ? steadyLatencies(simulation, confidence) : undefined;
+  const steady =
+    options.steady === true
+      ? await steadyLatencies(simulation, confidence, (pilot) => complete(pilot, limits.shouldStop, ending))
+      : undefined;
   if (json) printJson({ ...result, ...(steady === undefined ? {} : { steady }), wallMs });
   else {
     const causes = (check: CheckResult): string[] =>
@@ -127,7 +138,24 @@ async function run(name: string, options: RunOptions): Promise<ExitCode> {
     tell([describeResult(scenario, result, wallMs, causes), ...settled].join("\n"), false);
   }
   if (saved !== undefined && outcome === "done") warnOfOther(saved, result.fingerprint);
-  return exitCodeOf(result.verdict);
+  const isInconclusive = Object.values(steady ?? {}).some(({ kind }) => kind === "inconclusive");
+  return worse(
+    exitCodeOf(result.verdict),
+    isInconclusive || ending.why !== undefined ? EXIT.unknown : EXIT.valid,
+  );
+}
+
+/** Evaluates the start of an interrupted run whose history is too large. Invariants violated later are still reported. */
+function evaluatePrefix(simulation: Run): RunResult {
+  const result = replayPrefix(simulation, "The result").result({ shouldStop: () => true });
+  const checks = result.checks.map((check): CheckResult => {
+    const found = simulation.cluster.violations.find(({ invariant }) => invariant === check.name);
+    return found === undefined
+      ? check
+      : { ...check, verdict: "invalid", why: found.message, event: found.event };
+  });
+  const isViolated = checks.some(({ verdict, expected }) => verdict === "invalid" && expected === undefined);
+  return { ...result, checks, verdict: isViolated ? "invalid" : "unknown", budget: INTERRUPTED };
 }
 
 /** What is printed, and nothing else, decides how much the run has to keep. */
@@ -151,20 +179,34 @@ function openMeasured(name: string, { record, ...others }: RunOptions): ReturnTy
   return measured.ok ? measured : { ok: false, error: asMetricErrors(measured.error, options.metric) };
 }
 
-/** Runs to the end, or to the end of its budget, with progress. `wallMs` is the wall time that it took. */
-export function complete(
+/** Runs to the end, the end of its budget or a signal, and shows progress. `wallMs` is the wall time that it took. */
+export async function complete(
   simulation: Run,
   shouldStop: () => boolean,
-): { readonly wallMs: number; readonly outcome: Advance } {
+  ending: Ending,
+): Promise<{ readonly wallMs: number; readonly outcome: Advance }> {
   const progress = new RunProgress(simulation.scenario);
   const startMs = performance.now();
   let outcome: Advance = "running";
-  for (let maxEvents = SLICE; outcome === "running"; maxEvents += SLICE) {
+  for (let maxEvents = SLICE; outcome === "running" && ending.why === undefined; maxEvents += SLICE) {
     outcome = simulation.advance({ maxEvents, shouldStop });
     progress.update(simulation.cluster);
+    await setImmediate();
   }
   progress.end();
   return { wallMs: Math.round((performance.now() - startMs) * 10) / 10, outcome };
+}
+
+/** Computes a run's checks and metrics. After a signal, costly checks are `unknown`; undefined if even that takes too long. */
+export async function evaluate(
+  simulation: Run,
+  options: JudgeOptions,
+  ending: Ending,
+): Promise<RunResult | undefined> {
+  const full = ending.why === undefined ? await ending.attempt(() => simulation.result(options)) : undefined;
+  if (full !== undefined) return full;
+  const partial = await ending.attempt(() => simulation.result({ shouldStop: () => true }));
+  return partial && { ...partial, budget: INTERRUPTED };
 }
 
 /** `! a.yaml:7: crash leader for 3s, at 1ms: nobody leads` */
@@ -231,6 +273,7 @@ function describeResult(
 }
 
 function stoppedText(budget: string): string {
+  if (budget === INTERRUPTED) return ENDED_TEXT.interrupted;
   if (budget === STANDSTILL)
     return `virtual time stands still: ${budget}. Something that repeats itself needs a delay above 0`;
   return `the budget of ${budget} ran out (${budget === WALL_TIME ? "--time" : "run.budget"})`;

@@ -1,6 +1,7 @@
 import type { Command } from "commander";
 import { formatDuration } from "../base/index.ts";
 import { documentText, knownFailure, reduce, TrialRunner } from "../experiments/index.ts";
+import { ENDED_TEXT, withEnding, type Ending } from "./ending.ts";
 import { EXIT, type ExitCode } from "./exit-code.ts";
 import { describeFailure } from "./fuzz-text.ts";
 import { openScenario } from "./open-scenario.ts";
@@ -25,25 +26,42 @@ export function addShrink(program: Command, exit: (code: ExitCode) => void): voi
     .option("--runs <n>", "runs at most", wholeNumber(MOST_RUNS), 20_000)
     .option("--out <file>", "write the small scenario to a .yaml file; it is a regression test")
     .option("--json", "print one JSON object")
-    .action((file: string, options: ShrinkOptions) => exit(shrinkFile(file, options)));
+    .action(async (file: string, options: ShrinkOptions) =>
+      exit(await withEnding((ending) => shrinkFile(file, options, ending))),
+    );
 }
 
-function shrinkFile(name: string, { set, runs, out, json = false }: ShrinkOptions): ExitCode {
+async function shrinkFile(
+  name: string,
+  { set, runs, out, json = false }: ShrinkOptions,
+  ending: Ending,
+): Promise<ExitCode> {
   const opened = openScenario(name, set);
   if (!opened.ok) return printInputErrors(opened.error, json);
+  const unwritable = out === undefined ? undefined : Target.check("--out", out);
+  if (unwritable !== undefined) return printInputErrors([unwritable], json);
   const { scenario } = opened.value;
   const runner = new TrialRunner();
-  const find = knownFailure(scenario, runner);
+  const first = await ending.attempt(() => ({ find: knownFailure(scenario, runner) }));
+  if (first === undefined) {
+    if (json) printJson({ ended: ending.why });
+    tell(`Stopped ${ENDED_TEXT.interrupted} before the violation was reproduced; nothing was written.`, json);
+    return EXIT.unknown;
+  }
+  const { find } = first;
   if (find === undefined) {
     const problem = `its run violates no check up to ${formatDuration(scenario.untilUs)}, so there is nothing to make small`;
     return printInputErrors([{ file: scenario.file, line: 0, column: 0, problem }], json);
   }
-  const target = out === undefined ? undefined : Target.open("--out", out);
-  if (target?.ok === false) return printInputErrors([target.error], json);
-  const failure = reduce({ find, demanded: scenario.checks, tries: runs }, runner);
-  target?.value.write(documentText(failure.data));
-  target?.value.finish();
-  if (json) printJson(failure);
+  let smallest = find;
+  const reduced = await ending.attempt(() =>
+    reduce({ find, demanded: scenario.checks, tries: runs }, runner, (smaller) => (smallest = smaller)),
+  );
+  const failure = reduced ?? { ...smallest, properties: [smallest.property], isSmallest: false };
+  if (out !== undefined) Target.save("--out", out, documentText(failure.data));
+  if (json) printJson({ ...failure, ended: ending.why });
   else tell([scenario.title, ...describeFailure(failure)].join("\n"), false);
+  if (reduced === undefined)
+    tell(`Stopped ${ENDED_TEXT.interrupted}: this is the smallest failing scenario so far.`, true);
   return failure.isSmallest ? EXIT.valid : EXIT.unknown;
 }

@@ -1,46 +1,25 @@
-import { valuesOf } from "../base/index.ts";
-import { steadyMean, type SteadyMean } from "../experiments/index.ts";
-import { isAnswer, toOperations } from "../history/index.ts";
-import type { Run } from "../scenario/index.ts";
+import type { SteadyLatency } from "../experiments/index.ts";
 import { digits, percentText, table } from "./interval-text.ts";
 import { thousands } from "./print.ts";
 
-/** Mean latencies of a run's answered operations once it has settled, ms, by group of clients. */
-export function steadyLatencies({ cluster }: Run, confidence: number): Readonly<Record<string, SteadyMean>> {
-  const entries = valuesOf(cluster.history);
-  const latencies = new Map<string, number[]>();
-  for (const operation of toOperations(entries)) {
-    if (operation.completeUs === undefined || !isAnswer(operation)) continue;
-    const group = cluster.spec.nodes[entries[operation.invokeEntry]!.node]!.group ?? "clients";
-    const known = latencies.get(group) ?? [];
-    latencies.set(group, known);
-    known.push((operation.completeUs - operation.invokeUs!) / 1000);
-  }
-  return Object.fromEntries(
-    Array.from(latencies, ([group, values]) => [group, steadyMean(values, confidence)]),
-  );
-}
-
+/** Formats the result of `run --steady`, one line per client group. */
 export function describeSteady(
-  latencies: Readonly<Record<string, SteadyMean>>,
+  latencies: Readonly<Record<string, SteadyLatency>>,
   confidence: number,
 ): readonly string[] {
-  const rows = Object.entries(latencies).map(([group, mean]) => [group, ...meanCells(mean)]);
-  const lines = rows.length === 0 ? ["  no operation was answered"] : table(rows).map((line) => `  ${line}`);
-  return ["", `Mean latency once the run has settled, ${percentText(confidence)} interval`, ...lines];
+  const rows = Object.entries(latencies).map(([group, latency]) => [group, formatLatency(latency)]);
+  const lines = rows.length === 0 ? ["inconclusive: the scenario has no clients"] : table(rows);
+  return [
+    "",
+    `Steady-state mean latency, ${percentText(confidence)} confidence interval`,
+    ...lines.map((line) => `  ${line}`),
+  ];
 }
 
-function meanCells(mean: SteadyMean): readonly string[] {
-  if (mean.kind === "too-short")
-    return [
-      "–",
-      "",
-      `too short: ${thousands(mean.values)} operations, where some ${thousands(mean.atLeast)} may do`,
-    ];
-  const half = (mean.high - mean.low) / 2;
-  return [
-    `${digits(mean.value, half)} ms`,
-    `${digits(mean.low, half)} to ${digits(mean.high, half)}`,
-    `without the first ${thousands(mean.warmUp)} of ${thousands(mean.values)} operations`,
-  ];
+function formatLatency(latency: SteadyLatency): string {
+  if (latency.kind === "inconclusive") return `inconclusive: ${latency.reason}`;
+  const { value, low, high, values, warmUp, successRatio } = latency;
+  const half = (high - low) / 2;
+  const failed = successRatio === 1 ? "" : `; ${((1 - successRatio) * 100).toPrecision(1)} % failed`;
+  return `${digits(value, half)} ms  ${digits(low, half)} to ${digits(high, half)}  ${thousands(values)} requests, the first ${thousands(warmUp)} discarded as warm-up${failed}`;
 }

@@ -10,11 +10,9 @@ import {
   writeFileSync,
 } from "node:fs";
 import type { InputError, Result } from "../base/index.ts";
+import { Ending, SIGNALS } from "./ending.ts";
 import { fileProblem } from "./files.ts";
 import { OutsideError } from "./outside-error.ts";
-
-/** Signals that end the process. What was begun is removed first. */
-const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
 /**
  * A file to be written. Its text goes to `NAME.partial` beside it, which takes the file's name once it is complete. When the
@@ -47,8 +45,35 @@ export class Target {
     }
   }
 
+  /** Returns why a file cannot be written, without keeping it open; undefined if it can. */
+  static check(flag: string, name: string): InputError | undefined {
+    const target = Target.open(flag, name);
+    if (!target.ok) return target.error;
+    target.value.abandon();
+    return undefined;
+  }
+
+  /** Writes a whole file. @throws OutsideError if it cannot be written. */
+  static save(flag: string, name: string, content: string): void {
+    const target = Target.open(flag, name);
+    if (!target.ok) throw new OutsideError(target.error);
+    target.value.write(content);
+    target.value.finish();
+  }
+
   write(content: string | Uint8Array): void {
     this.#try(() => writeFileSync(this.#out, content));
+  }
+
+  /** Discards what was written. Returns false if that is impossible, as for a device. */
+  rewind(): boolean {
+    const partial = this.#partial;
+    if (partial === undefined) return false;
+    this.#try(() => {
+      closeSync(this.#out);
+      this.#out = openSync(partial, "w");
+    });
+    return true;
   }
 
   /** The text is complete: the file takes its name. */
@@ -97,6 +122,7 @@ export class Target {
   };
 
   readonly #onSignal = (signal: NodeJS.Signals): void => {
+    if (Ending.isActive) return;
     this.abandon();
     process.kill(process.pid, signal);
   };

@@ -1,22 +1,17 @@
-import { setImmediate } from "node:timers/promises";
 import type { InputError } from "../base/index.ts";
 import { EventKind } from "../cluster/index.ts";
 import { NO_CAUSE, NO_NODE } from "../kernel/index.ts";
-import type { ExportFacts } from "../session/index.ts";
+import type { Advance, Run } from "../scenario/index.ts";
+import { exportParts, joinedParts, type ExportFacts } from "../session/index.ts";
+import type { Ending } from "./ending.ts";
 import { Target } from "./target.ts";
 import { writeExport } from "./write-export.ts";
 
 const KIND_NAMES = new Map<number, string>(Object.entries(EventKind).map(([name, kind]) => [kind, name]));
-const BUFFER_CHARACTERS = 1 << 20;
 
 /** Why a trace cannot be written under this name, by its ending or for want of a folder; undefined when it can. */
 export function checkTraceFile(file: string): InputError | undefined {
-  if (file.endsWith(".json") || file.endsWith(".ndjson")) {
-    const target = Target.open("--trace", file);
-    if (!target.ok) return target.error;
-    target.value.abandon();
-    return undefined;
-  }
+  if (file.endsWith(".json") || file.endsWith(".ndjson")) return Target.check("--trace", file);
   const accepted = [
     "a name that ends in .ndjson: one event a line",
     "a name that ends in .json: for Perfetto",
@@ -31,24 +26,18 @@ export function checkTraceFile(file: string): InputError | undefined {
   };
 }
 
-/** Writes every event of a run; the file appears only when it is whole. Waits now and then, so that signals get through. */
-export async function writeTrace(file: string, facts: ExportFacts): Promise<InputError | undefined> {
+/** Writes every event of a run; the file appears only when it is valid. */
+export async function writeTrace(
+  file: string,
+  run: Run,
+  outcome: Advance,
+  ending: Ending,
+): Promise<InputError | undefined> {
   const target = Target.open("--trace", file);
   if (!target.ok) return target.error;
-  if (file.endsWith(".json")) {
-    await writeExport(target.value, "perfetto", facts);
-    return undefined;
-  }
-  let buffer = "";
-  for (const line of traceLines(facts)) {
-    buffer += line;
-    if (buffer.length < BUFFER_CHARACTERS) continue;
-    target.value.write(buffer);
-    buffer = "";
-    await setImmediate();
-  }
-  target.value.write(buffer);
-  target.value.finish();
+  const partsOf = (facts: ExportFacts): Generator<string> =>
+    file.endsWith(".json") ? exportParts("perfetto", facts) : joinedParts(traceLines(facts));
+  await writeExport(target.value, partsOf, { run, outcome }, ending);
   return undefined;
 }
 

@@ -1,5 +1,7 @@
 import type { Command } from "commander";
+import type { Cluster } from "../cluster/index.ts";
 import { verify, type Verification } from "../scenario/index.ts";
+import { ENDED_TEXT, withEnding } from "./ending.ts";
 import { EXIT, exitCodeOf, type ExitCode } from "./exit-code.ts";
 import { RunProgress } from "./progress.ts";
 import { printInputErrors, printJson, tell, thousands, verdictMark } from "./print.ts";
@@ -16,16 +18,24 @@ export function addVerify(program: Command, exit: (code: ExitCode) => void): voi
     .description("run a scenario twice, compare event by event, and print the fingerprint");
   addRunFlags(command, "wall time it may take before the answer is unknown; without end unless given")
     .option("--json", "print one JSON object")
-    .action((file: string, options: VerifyOptions) => exit(verifyFile(file, options)));
+    .action(async (file: string, options: VerifyOptions) => exit(await verifyFile(file, options)));
 }
 
-function verifyFile(name: string, options: VerifyOptions): ExitCode {
+async function verifyFile(name: string, options: VerifyOptions): Promise<ExitCode> {
   const json = options.json === true;
   const opened = openRun(name, options);
   if (!opened.ok) return printInputErrors(opened.error, json);
   const { scenario, limits, saved } = opened.value;
   const progress = new RunProgress(scenario);
-  const result = verify(scenario, { ...limits, onProgress: (cluster) => progress.update(cluster) });
+  const seed = limits.seed ?? scenario.seed;
+  let partial: Verification = { same: null, seed, events: 0, fingerprint: "", budget: "interrupted" };
+  const onProgress = (cluster: Cluster): void => {
+    partial = { ...partial, events: cluster.events, fingerprint: cluster.fingerprint() };
+    progress.update(cluster);
+  };
+  const result =
+    (await withEnding((ending) => ending.attempt(() => verify(scenario, { ...limits, onProgress })))) ??
+    partial;
   progress.end();
   const comparison =
     saved === undefined || result.same !== true ? undefined : compareWithSaved(saved, result.fingerprint);
@@ -47,8 +57,9 @@ function describeComparison(comparison: Comparison | undefined): string[] {
 }
 
 function describeVerification({ same, events, fingerprint, difference, budget }: Verification): string {
-  if (same === null)
-    return `? unknown  the budget of ${budget} ran out; no difference in the ${thousands(events)} events until then`;
+  const why =
+    budget === "interrupted" ? `stopped ${ENDED_TEXT.interrupted}` : `the budget of ${budget} ran out`;
+  if (same === null) return `? unknown  ${why}; no difference in the ${thousands(events)} events until then`;
   if (same) return `✓ same  ${thousands(events)} events, fingerprint ${fingerprint}`;
   return `✗ differs at event ${thousands(events)}: ${difference}`;
 }

@@ -1,7 +1,7 @@
 import type { Command } from "commander";
 import { counted } from "../base/index.ts";
 import { ENGINE } from "../scenario/index.ts";
-import { Ending } from "./ending.ts";
+import { Ending, GRACE_MS } from "./ending.ts";
 import { EXIT, type ExitCode } from "./exit-code.ts";
 import { workersOption } from "./precision-options.ts";
 import { printInputErrors, tell } from "./print.ts";
@@ -49,14 +49,14 @@ async function serve({ redis: url, workers: count }: WorkerOptions): Promise<Exi
   tellLosses(redis.value, url);
   const refusals = new Refusals(redis.value);
   const look = setInterval(() => void refusals.look(), LOOK_MS);
-  tell(
-    `${counted(count, "worker")} of ${ENGINE} at ${placeOf(url)}; Ctrl+C ends after the current runs`,
-    true,
-  );
+  tell(`${counted(count, "worker")} of ${ENGINE} at ${placeOf(url)}; Ctrl+C stops them`, true);
   const ending = new Ending();
   await ending.reached;
   clearInterval(look);
+  // A task that is still running by then is abandoned: its lock expires, and another worker takes it.
+  const deadline = setTimeout(() => process.exit(EXIT.valid), GRACE_MS);
   await Promise.all(workers.map((worker) => worker.close()));
+  clearTimeout(deadline);
   redis.value.removeAllListeners("close").disconnect();
   return EXIT.valid;
 }

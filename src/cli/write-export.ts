@@ -1,8 +1,9 @@
 import { once } from "node:events";
 import { basename } from "node:path";
-import { setImmediate } from "node:timers/promises";
 import { ENGINE, type Advance, type Run } from "../scenario/index.ts";
-import { exportParts, type ExportFacts, type ExportFormat } from "../session/index.ts";
+import type { ExportFacts } from "../session/index.ts";
+import type { Ending } from "./ending.ts";
+import { PREFIX_EVENTS, replayPrefix } from "./interrupted-run.ts";
 import type { Target } from "./target.ts";
 
 /**
@@ -17,16 +18,33 @@ export function factsOf({ cluster, scenario: opened, seed }: Run, outcome: Advan
   return { cluster, trace: cluster.kernel.trace, scenario, seed, engine: ENGINE, ...fingerprint };
 }
 
-/** To the target, or to stdout, at the pace of whoever reads it. Waits between parts, so that signals get through. */
+/**
+ * Writes the parts of a file to the target, or to stdout at the pace of its reader. After a signal, a large run is replaced by its
+ * first events, so that the file is still valid. Output that cannot be taken back ends after the current part.
+ */
 export async function writeExport(
   target: Target | undefined,
-  format: ExportFormat,
-  facts: ExportFacts,
+  partsOf: (facts: ExportFacts) => Generator<string>,
+  { run, outcome }: { readonly run: Run; readonly outcome: Advance },
+  ending: Ending,
 ): Promise<void> {
-  for (const part of exportParts(format, facts)) {
-    if (target !== undefined) target.write(part);
-    else if (!process.stdout.write(part)) await once(process.stdout, "drain");
-    await setImmediate();
-  }
+  let hasStarted = false;
+  const write = async (text: string): Promise<void> => {
+    hasStarted = true;
+    if (target !== undefined) target.write(text);
+    else if (!process.stdout.write(text)) await Promise.race([once(process.stdout, "drain"), ending.reached]);
+  };
+  const writeUntilSignal = async (parts: Generator<string>): Promise<boolean> => {
+    while (ending.why === undefined) {
+      const part = await ending.attempt(() => parts.next());
+      if (part?.done === true) return true;
+      if (part !== undefined) await write(part.value);
+    }
+    return false;
+  };
+  const parts = partsOf(factsOf(run, outcome));
+  if (run.cluster.events <= PREFIX_EVENTS) for (const part of parts) await write(part);
+  else if (!(await writeUntilSignal(parts)) && (!hasStarted || target?.rewind() === true))
+    for (const part of partsOf(factsOf(replayPrefix(run, "The file"), "running"))) await write(part);
   target?.finish();
 }

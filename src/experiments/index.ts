@@ -45,7 +45,7 @@ export { runsOfShard, ShardRuns, type Shard } from "./shard.ts";
 export * from "./sensitivity.ts";
 export * from "./sensitivity-text.ts";
 export * from "./statistics/batch-means.ts";
-export * from "./statistics/effective-samples.ts";
+export { effectiveSamples } from "./statistics/effective-samples.ts";
 export * from "./statistics/estimate.ts";
 export * from "./statistics/mean.ts";
 export * from "./statistics/quantile.ts";
@@ -53,6 +53,7 @@ export * from "./statistics/sample-mean.ts";
 export * from "./statistics/share.ts";
 export * from "./statistics/steady-mean.ts";
 export * from "./statistics/warm-up.ts";
+export * from "./steady-state.ts";
 export {
   csvHeader,
   csvRows,

@@ -53,7 +53,7 @@ export { findSettingConflicts, withoutOverridden, type LaterSettings } from "./s
 export { parseQuantity, settingQuantities, type SettingQuantity } from "./setting-unit.ts";
 export { settablePaths, type SettingText } from "./settings.ts";
 export { clientsOfStores, keyNames } from "./stores.ts";
-export { callsBetween, clientGroupsOf } from "./systems.ts";
+export { callsBetween, clientGroupsOf, systemsOf } from "./systems.ts";
 export { storeFacts } from "./store-facts.ts";
 export { verify, type Verification } from "./verify.ts";
 export { warningsOf } from "./warnings.ts";

@@ -7,6 +7,7 @@ export { ENGINE } from "../scenario/index.ts";
 export {
   EXPORT_FORMATS,
   exportParts,
+  joinedParts,
   isRunFile,
   readRunFile,
   readTraceFile,

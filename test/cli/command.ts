@@ -26,6 +26,8 @@ export interface Workplace {
   readonly link: (to: string, name: string) => void;
   /** Starts it and does not wait. */
   readonly start: (...args: readonly string[]) => ChildProcess;
+  /** As `runAlone`, with Ctrl+C pressed after the command has listened for it for `afterMs` of CPU time. */
+  readonly interrupt: (afterMs: number, ...args: readonly string[]) => Answer;
   readonly files: () => string[];
   /** The folder itself. */
   readonly path: () => string;
@@ -50,6 +52,13 @@ export function workplace(): Workplace {
     runOn: (input, ...args) => start([command, ...args], input),
     runAfter: (script, ...args) =>
       start(["--import", `data:text/javascript,${encodeURIComponent(script)}`, command, ...args]),
+    interrupt: (afterMs, ...args) =>
+      start([
+        "--import",
+        `data:text/javascript,${encodeURIComponent(interrupter(afterMs))}`,
+        command,
+        ...args,
+      ]),
     write(name, content) {
       writeFileSync(join(folder, name), content);
       return name;
@@ -60,6 +69,27 @@ export function workplace(): Workplace {
     files: () => readdirSync(folder).sort(),
     path: () => folder,
   };
+}
+
+/** A script that sends SIGINT from another thread, because the main thread may be busy. */
+function interrupter(afterMs: number): string {
+  const watch = `
+    const usedMs = () => process.cpuUsage().user / 1000;
+    require("node:worker_threads").parentPort.once("message", () => {
+      const endMs = usedMs() + ${afterMs};
+      const timer = setInterval(() => {
+        if (usedMs() < endMs) return;
+        clearInterval(timer);
+        process.kill(process.pid, "SIGINT");
+      }, 10);
+    });`;
+  return `
+    import { isMainThread, Worker } from "node:worker_threads";
+    if (isMainThread) {
+      const watcher = new Worker(${JSON.stringify(watch)}, { eval: true, execArgv: [] });
+      watcher.unref();
+      process.on("newListener", (event) => event === "SIGINT" && watcher.postMessage(0));
+    }`;
 }
 
 /** What would have been printed is caught; one command at a time. */

@@ -186,5 +186,8 @@ run: { until: ${until}, record: metrics }
   expect([people!.low < 20, people!.high > 20]).toEqual([true, true]);
   write("short.yaml", queue("1s"));
   const short = await run("run", "short.yaml", "--steady");
-  expect(short.out).toMatch(/people +– +too short: \d+ operations, where some \d+ may do/);
+  expect(short.out).toMatch(
+    /people +inconclusive: the run is too short: it has \d+ requests and needs about 10000/,
+  );
+  expect(short.code).toBe(2);
 });

@@ -86,7 +86,7 @@ export class Exploration {
   /** `ended`: why it goes no further, where it has neither seen everything nor found a violation. */
   finish(ended: ExplorationEnd): ExplorationResult {
     const { search } = this;
-    const isComplete = search.isDone && !this.#isViolated;
+    const isComplete = search.isDone && !this.#isViolated && ended !== "interrupted";
     const stopped = this.#isViolated ? "violation" : ended;
     if (isComplete) this.#judgeAll();
     const { table, transitions, depth, locals } = search;

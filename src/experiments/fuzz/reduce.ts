@@ -23,10 +23,17 @@ export interface Failure extends Find {
   readonly isSmallest: boolean;
 }
 
-export function reduce({ find, demanded, tries }: ReduceJob, runner: TrialRunner): Failure {
+/** Shrinks a failure. `onSmaller` receives each smaller one as it is found, for callers that may be interrupted. */
+export function reduce(
+  { find, demanded, tries }: ReduceJob,
+  runner: TrialRunner,
+  onSmaller?: (find: Find) => void,
+): Failure {
   const { property } = find;
   const accepts = property === PROGRESS ? isPatient : undefined;
-  const { value, isDone } = shrinkScenario(find.data, runner, { tries }, accepts);
+  const { value, isDone } = shrinkScenario(find.data, runner, { tries }, accepts, (data, trial) =>
+    onSmaller?.({ ...find, ...brokenBy(trial)[0], data }),
+  );
   if (property === PROGRESS) return { ...find, data: value, properties: [PROGRESS], isSmallest: isDone };
   const broken = brokenBy(runner.run({ ...value, checks: demanded })!);
   const properties = broken.map((one) => one.property);

@@ -25,6 +25,10 @@ export interface RareEstimate {
   readonly probability: number;
   /** How often the system leaves the calm, times a second. */
   readonly excursions: number;
+  /** The same probability for each of the requested probe levels. */
+  readonly probes: readonly number[];
+  /** True if the estimate was abandoned because the level stopped returning to the calm. */
+  readonly isStuck: boolean;
   /** A run that reaches it: its seed, and from when on which other seed decides. None where no branch got there. */
   readonly path?: RarePath;
 }
@@ -36,7 +40,7 @@ export interface RarePath {
 }
 
 /** Nobody asks for anything but the level. */
-const NOTHING: Recording = {
+export const NO_RECORDING: Recording = {
   notes: new Set(),
   observer: {
     onSend: () => undefined,
@@ -57,14 +61,21 @@ interface Arrival {
 const PASSING = 0.14;
 /** Branches that choose the next level, as a share of those that count. */
 const SCOUTS = 0.2;
+/** Events within which an excursion has to begin or end. */
+const MAX_EXCURSION_EVENTS = 2_000_000;
 
 /**
  * Forward flux sampling (Allen, Frenkel & ten Wolde, J. Chem. Phys. 124, 024102, 2006): how often the system leaves the calm, times
  * the probabilities with which it gets from each level to the next before it is calm again. A branch goes on from a run that has come to a
  * level, with other luck. The next level is chosen by branches of their own, so that the choice does not bend the estimate.
  */
-export function estimateRareEvent(spec: ClusterSpec, plan: RarePlan, seed: string): RareEstimate {
-  return new Sampler(spec, plan, seed).estimate();
+export function estimateRareEvent(
+  spec: ClusterSpec,
+  plan: RarePlan,
+  seed: string,
+  probes: readonly number[],
+): RareEstimate {
+  return new Sampler(spec, plan, seed).estimate(probes);
 }
 
 class Sampler {
@@ -73,6 +84,7 @@ class Sampler {
   readonly #seed: string;
   readonly #random: RandomStream;
   #branches = 0;
+  #isStuck = false;
 
   constructor(spec: ClusterSpec, plan: RarePlan, seed: string) {
     this.#spec = spec;
@@ -81,16 +93,19 @@ class Sampler {
     this.#random = new RandomStreams(seed).get("splitting");
   }
 
-  estimate(): RareEstimate {
+  estimate(probeLevels: readonly number[]): RareEstimate {
     const { reach, effort, calm } = this.#plan;
     const { arrivals: first, excursions } = this.#leaveCalm();
     let arrivals: readonly Arrival[] = first;
     let probability = 1;
+    const probes = probeLevels.map((probe): number => (probe <= calm + 1 ? 1 : 0));
     for (let level = calm + 1; level < reach && arrivals.length > 0;) {
       const next = this.#nextLevel(arrivals, level);
       const passed: Arrival[] = [];
       for (let branch = 0; branch < effort; branch++) {
-        const { arrival } = this.#branch(this.#draw(arrivals), next);
+        const { arrival, highest } = this.#branch(this.#draw(arrivals), next);
+        for (const [index, probe] of probeLevels.entries())
+          if (level < probe && probe <= Math.min(next, highest)) probes[index]! += probability / effort;
         if (arrival !== undefined) passed.push(arrival);
       }
       probability *= passed.length / effort;
@@ -98,20 +113,21 @@ class Sampler {
       level = next;
     }
     const [one] = arrivals;
-    if (one === undefined) return { probability: 0, excursions };
+    const common = { excursions, probes, isStuck: this.#isStuck };
+    if (one === undefined) return { ...common, probability: 0 };
     const { reseeds, checkpoint } = one;
-    return { probability, excursions, path: { seed: this.#seed, reseeds, reachedUs: checkpoint.timeUs } };
+    return { ...common, probability, path: { seed: this.#seed, reseeds, reachedUs: checkpoint.timeUs } };
   }
 
   /** The runs that have just left the calm, and how often that happens. */
   #leaveCalm(): { readonly arrivals: readonly Arrival[]; readonly excursions: number } {
     const { calm, effort, watched } = this.#plan;
-    const cluster = Cluster.create(this.#spec, this.#seed, "off", { recording: NOTHING });
+    const cluster = Cluster.create(this.#spec, this.#seed, "off", { recording: NO_RECORDING });
     cluster.samples.stop();
     const levelOf = levelReader(cluster, watched);
     const arrivals: Arrival[] = [];
     let isCalm = true;
-    while (arrivals.length < effort && cluster.step()) {
+    while (arrivals.length < effort && this.#step(cluster, arrivals.at(-1)?.checkpoint.events ?? 0)) {
       const level = levelOf();
       if (isCalm && level > calm) arrivals.push({ checkpoint: cluster.checkpoint(), reseeds: [] });
       isCalm = level <= calm;
@@ -141,16 +157,22 @@ class Sampler {
     const reseeds = [...before, { atUs: checkpoint.timeUs + 1, seed: `${this.#seed}.${++this.#branches}` }];
     const faults = [...this.#spec.faults, ...reseeds.map(asFault)];
     const spec = { ...this.#spec, faults };
-    const cluster = Cluster.restore(spec, this.#seed, checkpoint, new Trace("off"), NOTHING);
+    const cluster = Cluster.restore(spec, this.#seed, checkpoint, new Trace("off"), NO_RECORDING);
     const levelOf = levelReader(cluster, this.#plan.watched);
     let highest = levelOf();
-    while (cluster.step()) {
+    while (this.#step(cluster, checkpoint.events)) {
       const level = levelOf();
       if (level > highest) highest = level;
       if (level >= until) return { highest, arrival: { checkpoint: cluster.checkpoint(), reseeds } };
       if (level <= this.#plan.calm) break;
     }
     return { highest };
+  }
+
+  /** Executes one event, unless too many have passed since the event numbered `since`. */
+  #step(cluster: Cluster, since: number): boolean {
+    this.#isStuck ||= cluster.events - since > MAX_EXCURSION_EVENTS;
+    return !this.#isStuck && cluster.step();
   }
 }
 

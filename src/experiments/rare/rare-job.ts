@@ -1,7 +1,9 @@
 import { err, ok, type InputError, type Result } from "../../base/index.ts";
 import type { ClusterSpec } from "../../cluster/index.ts";
 import { compile, type Scenario } from "../../scenario/index.ts";
+import { findScheduledChange, findTemporaryLoad } from "../stationarity.ts";
 import { readCombination, type SweepSource } from "../sweep.ts";
+import { observeDirectly, type DirectRun } from "./direct-run.ts";
 import { estimateRareEvent, type RareEstimate, type RarePlan } from "./flux.ts";
 import { readWatchedLevel } from "./watched-level.ts";
 
@@ -12,6 +14,19 @@ export interface RareQuestion {
   readonly reach: number;
   readonly effort: number;
 }
+
+/** One unit of work for a `RareRunner`, on any thread. */
+export interface RareJob {
+  readonly source: SweepSource;
+  readonly question: RareQuestion;
+  readonly seed: string;
+  /** For a splitting estimate, the levels whose rates it reports as well. Absent for the direct run. */
+  readonly probes?: readonly number[];
+}
+
+export type RareAnswer =
+  | { readonly kind: "direct"; readonly run: DirectRun }
+  | { readonly kind: "splitting"; readonly seed: string; readonly estimate: RareEstimate };
 
 /** Settings of runs that end when a level is reached and not before, and that measure nothing else. */
 const ENDLESS: SweepSource["set"] = [
@@ -27,34 +42,56 @@ export const RESERVED_BY_RARE = Object.fromEntries(
 );
 
 export interface PreparedRare {
+  readonly source: SweepSource;
+  readonly question: RareQuestion;
+  /** Extended indefinitely if it is stationary; otherwise as written. */
   readonly scenario: Scenario;
   readonly spec: ClusterSpec;
   readonly plan: RarePlan;
+  /** Why the scenario is not stationary, if it is not. */
+  readonly change: string | undefined;
 }
 
 export function prepareRare(
   source: SweepSource,
-  { watch, calm, reach, effort }: RareQuestion,
+  question: RareQuestion,
 ): Result<PreparedRare, readonly InputError[]> {
-  const scenario = readCombination({ ...source, set: [...source.set, ...ENDLESS] }, []);
-  if (!scenario.ok) return scenario;
-  const spec = compile(scenario.value);
+  const written = readCombination(source, []);
+  if (!written.ok) return written;
+  const change = findScheduledChange(written.value) ?? findTemporaryLoad(written.value);
+  const endless =
+    change === undefined ? readCombination({ ...source, set: [...source.set, ...ENDLESS] }, []) : written;
+  if (!endless.ok) return endless;
+  const scenario = endless.value;
+  const spec = compile(scenario);
+  const { watch, calm, reach, effort } = question;
   const watched = readWatchedLevel(watch, spec.nodes);
   if (!watched.ok) return err([{ file: "--watch", line: 0, column: 0, problem: watched.error }]);
-  return ok({ scenario: scenario.value, spec, plan: { watched: watched.value, calm, reach, effort } });
+  return ok({
+    source,
+    question,
+    scenario,
+    spec,
+    change,
+    plan: { watched: watched.value, calm, reach, effort },
+  });
 }
 
-/** One estimate after another; the scenario is read once. */
+/** Runs one job after another. The scenario is parsed again only when the question changes. */
 export class RareRunner {
+  #key = "";
   #prepared: PreparedRare | undefined;
 
-  run(source: SweepSource, question: RareQuestion, seed: string): RareEstimate {
-    if (this.#prepared === undefined) {
+  run({ source, question, seed, probes }: RareJob): RareAnswer {
+    const key = JSON.stringify([source, question]);
+    if (this.#prepared === undefined || key !== this.#key) {
       const prepared = prepareRare(source, question);
       if (!prepared.ok) throw new Error(prepared.error[0]!.problem);
-      this.#prepared = prepared.value;
+      [this.#key, this.#prepared] = [key, prepared.value];
     }
     const { spec, plan } = this.#prepared;
-    return estimateRareEvent(spec, plan, seed);
+    return probes === undefined
+      ? { kind: "direct", run: observeDirectly(spec, plan, seed) }
+      : { kind: "splitting", seed, estimate: estimateRareEvent(spec, plan, seed, probes) };
   }
 }

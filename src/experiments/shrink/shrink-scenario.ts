@@ -1,4 +1,4 @@
-import type { TrialRunner } from "../fuzz/run-trial.ts";
+import type { Trial, TrialRunner } from "../fuzz/run-trial.ts";
 import type { DocumentData } from "../fuzz/subject.ts";
 import { scenarioPasses } from "./scenario-passes.ts";
 import { shrink, type ShrinkLimits, type Shrunk } from "./shrink.ts";
@@ -13,12 +13,16 @@ export function shrinkScenario(
   runner: TrialRunner,
   limits: ShrinkLimits = {},
   accepts: (candidate: DocumentData) => boolean = () => true,
+  onSmaller?: (smaller: DocumentData, trial: Trial) => void,
 ): Shrunk<DocumentData> {
   const { value, ...rest } = shrink(
     toSketch(data),
     (candidate) => {
       const smaller = fromSketch(candidate);
-      return accepts(smaller) && runner.run(smaller)?.result.verdict === "valid";
+      const trial = accepts(smaller) ? runner.run(smaller) : undefined;
+      if (trial?.result.verdict !== "valid") return false;
+      onSmaller?.(smaller, trial);
+      return true;
     },
     scenarioPasses,
     limits,

@@ -1,45 +1,37 @@
 import tQuantile from "@stdlib/stats-base-dists-t-quantile";
 import { exp, ln } from "../../base/index.ts";
-import { effectiveSamples } from "./effective-samples.ts";
+import { binMeans, binsOf, effectiveSamples } from "./effective-samples.ts";
 import type { Estimate } from "./estimate.ts";
-
-/** The mean of a series whose neighbours depend on each other, as those of one long run do. */
-export type SeriesMean =
-  | ({ readonly kind: "found"; readonly batches: number; readonly batchSize: number } & Estimate)
-  /** The series tells less than it would have to for an interval that can be trusted. */
-  | { readonly kind: "too-short"; readonly values: number; readonly atLeast: number };
+import { createMoments } from "./mean.ts";
 
 /** Between 10 and 30 batches are enough, and more gain little (Schmeiser, "Batch size effects", Operations Research 1982). */
-const BATCHES = 30;
-/**
- * Independent values that the series has to be worth. With fewer, intervals of runs that happened to be calm are both too low and too
- * narrow: of M/M/1 at ρ = 0.9 three of ten missed.
- */
-const ENOUGH = 400;
-/** How much more is asked for than the estimate says: a short series shows less dependence than there is. */
-const LONGER = 1.5;
+const BATCHES = 20;
+/** Weight of the heavy-tail allowance, calibrated on M/G/1 queues with lognormal service times (squared CV up to 8.5). */
+const TAIL_WEIGHT = 20;
 
 /**
- * The mean with its interval by batch means: the series is cut into batches, whose means are held to Student's t with two corrections, for
- * neighbours that still depend on each other, and for a skewed distribution (Tafazzoli & Wilson, "N-Skart", IEEE Transactions on Automatic
- * Control 2011; Willink 2005). Warm-up has to be cut off before.
+ * Returns the mean of a stationary, autocorrelated series of at least 20 values, with a batch-means interval. The interval is corrected
+ * for correlation between batches and for skewness (Tafazzoli & Wilson, "N-Skart", IEEE Transactions on Automatic Control 2011;
+ * Willink 2005). The caller removes the warm-up and decides whether the series is long enough.
  */
-export function seriesMean(values: readonly number[], confidence: number): SeriesMean {
-  const worth = values.length < BATCHES ? values.length : effectiveSamples(values);
-  if (worth < ENOUGH) {
-    const atLeast = Math.ceil((values.length * LONGER * ENOUGH) / Math.max(1, worth));
-    return { kind: "too-short", values: values.length, atLeast };
-  }
+export function seriesMean(values: readonly number[], confidence: number): Estimate {
   const batchSize = Math.floor(values.length / BATCHES);
-  // The first few values that fill no batch are left out: they are nearest to the warm-up.
-  const first = values.length - batchSize * BATCHES;
-  const means = Array.from({ length: BATCHES }, (_, batch) => {
-    let sum = 0;
-    const from = first + batch * batchSize;
-    for (let index = from; index < from + batchSize; index++) sum += values[index]!;
-    return sum / batchSize;
-  });
-  return { kind: "found", batches: BATCHES, batchSize, ...correctedInterval(means, confidence) };
+  // The remainder is dropped from the start, which is closest to the warm-up.
+  const means = binMeans(values.slice(values.length - batchSize * BATCHES), batchSize);
+  const { value, low, high } = correctedInterval(means, confidence);
+  if (low === high) return { value, low, high };
+  // With a heavy tail, most series lack their share of the rare large values, and 20 batches are too few to show it. The upper
+  // limit therefore grows with skewness² / sample size, the ratio in Cochran's rule (Sampling Techniques, 1977, §2.15).
+  const skewness = skewnessOf(binsOf(values));
+  const allowance = (TAIL_WEIGHT * skewness * skewness) / effectiveSamples(values);
+  return { value, low, high: high + (high - value) * allowance };
+}
+
+function skewnessOf(values: readonly number[]): number {
+  const { count, mean, squares } = createMoments(values);
+  if (squares === 0) return 0;
+  const cubes = values.reduce((sum, value) => sum + (value - mean) * (value - mean) * (value - mean), 0);
+  return (cubes * Math.sqrt(count)) / (squares * Math.sqrt(squares));
 }
 
 function correctedInterval(means: readonly number[], confidence: number): Estimate {
@@ -53,10 +45,7 @@ function correctedInterval(means: readonly number[], confidence: number): Estima
   const neighbours = sumOf((deviation, index) => (index === 0 ? 0 : deviation * deviations[index - 1]!));
   const dependence = Math.max(0, neighbours / squares);
   const error = Math.sqrt((((1 + dependence) / (1 - dependence)) * squares) / (count - 1) / count);
-  const variance = squares / count;
-  const skewness =
-    (sumOf((deviation) => deviation * deviation * deviation) / count / (variance * Math.sqrt(variance))) *
-    (Math.sqrt(count * (count - 1)) / (count - 2));
+  const skewness = (skewnessOf(means) * Math.sqrt(count * (count - 1))) / (count - 2);
   const t = tQuantile((1 + confidence) / 2, count - 1);
   const bend = skewness / (6 * Math.sqrt(count));
   return { value, low: value - unskewed(t, bend) * error, high: value - unskewed(-t, bend) * error };

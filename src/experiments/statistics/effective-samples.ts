@@ -2,6 +2,8 @@
 const MOST_BINS = 2_000;
 /** The window is this many times as long as the dependence found in it (Sokal, "Monte Carlo methods in statistical mechanics", 1997). */
 const WINDOW = 5;
+/** Lags that are always summed. A weak but long-lived correlation, as in a multi-server queue, would otherwise close the window early. */
+const MIN_LAGS = 25;
 
 /**
  * The number of independent values that would tell as much about the mean as a series whose neighbours depend on each other: its length over
@@ -21,13 +23,18 @@ export function effectiveSamples(values: readonly number[]): number {
   const variance = productAt(0);
   if (variance === 0) return Infinity;
   let time = 1;
-  for (let lag = 1; lag < bins.length / 2 && lag <= WINDOW * time; lag++)
+  for (let lag = 1; lag < bins.length / 2 && lag <= Math.max(MIN_LAGS, WINDOW * time); lag++)
     time += (2 * productAt(lag)) / variance;
   return bins.length / Math.max(1, time);
 }
 
-function binsOf(values: readonly number[]): readonly number[] {
-  const size = Math.ceil(values.length / MOST_BINS);
+/** Averages a series into at most 2,000 bins. */
+export function binsOf(values: readonly number[]): readonly number[] {
+  return binMeans(values, Math.ceil(values.length / MOST_BINS));
+}
+
+/** Returns the means of consecutive groups of `size` values. An incomplete last group is dropped. */
+export function binMeans(values: readonly number[], size: number): readonly number[] {
   if (size <= 1) return values;
   return Array.from({ length: Math.floor(values.length / size) }, (_, bin) => {
     let sum = 0;

@@ -1,17 +1,42 @@
-import { seriesMean, type SeriesMean } from "./batch-means.ts";
+import { seriesMean } from "./batch-means.ts";
+import { effectiveSamples } from "./effective-samples.ts";
+import type { Estimate } from "./estimate.ts";
 import { findWarmUp } from "./warm-up.ts";
 
-/** The mean of one long series: of what comes after its warm-up, in batches. */
+/** The mean of a series of `values` after its first `warmUp`, or the length that the series would need. */
 export type SteadyMean =
-  | (Extract<SeriesMean, { kind: "found" }> & { readonly values: number; readonly warmUp: number })
-  | Extract<SeriesMean, { kind: "too-short" }>;
+  | (Estimate & { readonly kind: "found"; readonly values: number; readonly warmUp: number })
+  | { readonly kind: "too-short"; readonly values: number; readonly atLeast: number };
 
-/** For a run that begins empty and settles: without its warm-up, and with an interval although neighbours depend on each other. */
-export function steadyMean(values: readonly number[], confidence: number): SteadyMean {
-  const warmUp = findWarmUp(values);
-  if (warmUp.kind === "too-short") return warmUp;
-  const mean = seriesMean(values.slice(warmUp.cut), confidence);
-  return mean.kind === "found"
-    ? { ...mean, values: values.length, warmUp: warmUp.cut }
-    : { ...mean, values: values.length, atLeast: mean.atLeast + warmUp.cut };
+/** A shorter series can miss the queueing of a multi-server system entirely, and then looks uncorrelated. */
+const MIN_VALUES = 10_000;
+const MIN_EFFECTIVE_SAMPLES = 400;
+/** Margin on the suggested length: a short series underestimates its own autocorrelation. */
+const LENGTH_MARGIN = 2;
+
+/**
+ * Estimates the steady-state mean of an autocorrelated series that starts with a transient.
+ *
+ * The warm-up and the decision whether the series is long enough come from `pilot`, an independent series of the same process
+ * and about the same length. Deciding from `values` would select the series that happen to have no long busy period. Their intervals
+ * are both too low and too narrow: for M/M/1 at ρ = 0.8 with 16,000 requests, only about half of them cover the mean.
+ */
+export function steadyMean(
+  values: readonly number[],
+  pilot: readonly number[],
+  confidence: number,
+): SteadyMean {
+  const tooShort = (atLeast: number): SteadyMean => ({
+    kind: "too-short",
+    values: values.length,
+    atLeast: Math.max(MIN_VALUES, Math.ceil(atLeast / 1000) * 1000),
+  });
+  const warmUp = findWarmUp(pilot);
+  const cut = warmUp.kind === "found" ? warmUp.cut : 0;
+  const effective = pilot.length - cut < 2 ? Infinity : effectiveSamples(pilot.slice(cut));
+  const needed = cut + ((pilot.length - cut) * LENGTH_MARGIN * MIN_EFFECTIVE_SAMPLES) / effective;
+  if (warmUp.kind === "too-short") return tooShort(Math.max(needed, warmUp.atLeast));
+  if (effective < MIN_EFFECTIVE_SAMPLES || values.length < Math.max(MIN_VALUES, 2 * cut))
+    return tooShort(Math.max(needed, 2 * cut));
+  return { kind: "found", values: values.length, warmUp: cut, ...seriesMean(values.slice(cut), confidence) };
 }

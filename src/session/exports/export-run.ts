@@ -43,9 +43,14 @@ export async function exportRun(format: ExportFormat, facts: ExportFacts): Promi
 }
 
 /** The parts of the file one after the other, each made when it is asked for. */
-export function* exportParts(format: ExportFormat, facts: ExportFacts): Generator<string> {
+export function exportParts(format: ExportFormat, facts: ExportFacts): Generator<string> {
+  return joinedParts(FORMATS[format].write(facts));
+}
+
+/** Joins short pieces of text into parts of about a megabyte, without splitting a piece. */
+export function* joinedParts(pieces: Iterable<string>): Generator<string> {
   let part = "";
-  for (const piece of FORMATS[format].write(facts)) {
+  for (const piece of pieces) {
     part += piece;
     if (part.length < PART_CHARACTERS) continue;
     yield part;

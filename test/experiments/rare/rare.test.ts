@@ -5,6 +5,7 @@ import {
   RareRunner,
   RareSearch,
   type RareQuestion,
+  type RareResult,
   type SweepSource,
 } from "../../../src/experiments/index.ts";
 import { appendFault, createRun, parseScenario } from "../../../src/scenario/index.ts";
@@ -17,28 +18,82 @@ const source: SweepSource = {
   set: [["clients.people.rate", "0.5/s"]],
 };
 const effort = isThorough ? 100 : 25;
-const question: RareQuestion = { watch: "waiting + busy of s", calm: 0, reach: 6, effort };
+const question: RareQuestion = { watch: "waiting + busy of s", calm: 0, reach: 12, effort };
 const reaches = [
-  { reach: 6, effort, factor: 1.6 },
+  { reach: 4, method: "direct", factor: 1.2 },
+  { reach: 12, effort: 60, method: "splitting", factor: 1.6 },
   // One in a million.
-  ...(isThorough ? [{ reach: 20, effort: 200, factor: 1.3 }] : []),
+  ...(isThorough ? [{ reach: 20, effort: 200, method: "splitting", factor: 1.3 }] : []),
 ];
+
+function search(from: SweepSource, asked: RareQuestion): RareResult {
+  const prepared = prepareRare(from, asked);
+  if (!prepared.ok) throw new Error(prepared.error[0]!.problem);
+  const rare = new RareSearch(prepared.value, { confidence: 0.99, precision: 0.15, most: 12 });
+  const runner = new RareRunner();
+  rare.take(runner.run(rare.next()!));
+  // Results come in any order.
+  for (const job of Array.from({ length: 12 }, () => rare.next() ?? [])
+    .flat()
+    .reverse())
+    rare.take(runner.run(job));
+  expect(rare.isOver).toBe(true);
+  return rare.result();
+}
+
+/** A queue at 30% load, with more options for its service, more sections, and another rate. */
+function lightQueue(service: string, more = "", rate = "30/s"): SweepSource {
+  const text = `lightcone: 1
+title: A queue
+services: { s: { work: exponential(10ms), ${service} } }
+clients: { users: { calls: s, rate: ${rate}, mix: { read: 1 }, policy: {} } }
+run: { until: 60s }
+${more}`;
+  return { file, text, set: [] };
+}
+
+describe("when the assumptions of splitting fail", () => {
+  it("counts a level that every periodic pause reaches", () => {
+    const { method, everyS } = search(lightQueue("pauses: { every: 40s, for: 1s }"), question);
+    expect(method).toBe("direct");
+    expect(everyS!.value / 40).toBeCloseTo(1, 1);
+  });
+
+  it.each([
+    ['"s" pauses about every', lightQueue("pauses: { every: 24h, for: 1s }"), 0],
+    ['the fault "pause s1 for 1s" at 50s', lightQueue("", "faults: [{ at: 50s, pause: s1, for: 1s }]"), 1],
+    ['the request rate of "users" changes', lightQueue("", "", "[[0s, 1/s], [59s, 1/s], [59s, 1000/s]]"), 1],
+    ["overloaded", lightQueue("", "", "200/s"), 1],
+    ["never rises above 0", lightQueue("", "faults: [{ at: 0s, crash: s }]"), 0],
+  ])("gives no estimate: %s", (reason, scenario, hits) => {
+    const { everyS, inapplicable, observed, isPrecise } = search(scenario, {
+      ...question,
+      reach: 20,
+      effort: 10,
+    });
+    expect(inapplicable).toContain(reason);
+    expect([everyS, isPrecise, observed!.hits]).toEqual([undefined, false, hits]);
+  });
+
+  it("notices from the direct run a rare slow request that splitting never samples", () => {
+    const work = ["services.s.work", "mix(99.98% exponential(10ms), 0.02% 600ms)"] as const;
+    const { everyS, inapplicable } = search(
+      { ...lightQueue(""), set: [work] },
+      { ...question, reach: 40, effort: 10 },
+    );
+    expect(inapplicable).toContain("slow state");
+    expect(everyS).toBeUndefined();
+  });
+});
 
 describe("rare events", () => {
   it.each(reaches)(
     "agrees with the gambler's ruin: a queue comes to $reach before it is empty again",
-    ({ factor, ...some }) => {
+    ({ factor, method, ...some }) => {
       const asked = { ...question, ...some };
-      const search = new RareSearch(
-        { source, question: asked },
-        { confidence: 0.99, precision: 0.05, most: 12 },
-      );
-      const runner = new RareRunner();
-      const jobs = Array.from({ length: 12 }, () => search.next()!);
-      // Results come in any order.
-      for (const job of jobs.reverse())
-        search.take({ seed: job.seed, estimate: runner.run(source, asked, job.seed) });
-      const { probability, everyS, path } = search.result();
+      const result = search(source, asked);
+      const { probability, everyS, path } = result;
+      expect(result.method).toBe(method);
       // From 1, with a load of one half: 1 / (2ⁿ − 1). A busy period begins 0.25 times a second.
       const expected = 1 / (2 ** asked.reach - 1);
       expect(probability!.low).toBeLessThan(expected);

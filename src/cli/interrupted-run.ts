@@ -1,0 +1,23 @@
+import { formatDuration } from "../base/index.ts";
+import { createRun, type Run } from "../scenario/index.ts";
+import { ENDED_TEXT } from "./ending.ts";
+import { tell, thousands } from "./print.ts";
+
+/** Number of events that can be replayed, evaluated and exported in a fraction of a second. */
+export const PREFIX_EVENTS = 5_000;
+
+/**
+ * Replays the start of an interrupted run that is too large to process within a second, and tells the user how to get all of it.
+ *
+ * @param what - What will be made from the replay, such as "The export".
+ */
+export function replayPrefix({ scenario, seed, cluster }: Run, what: string): Run {
+  const prefix = createRun(scenario, { seed, untilUs: cluster.spec.untilUs, record: "full", trace: "full" });
+  prefix.advance({ maxEvents: Math.min(PREFIX_EVENTS, cluster.events) });
+  const until = formatDuration(cluster.nowUs);
+  tell(
+    `Stopped ${ENDED_TEXT.interrupted} after ${thousands(cluster.events)} events. ${what} covers only the first ${thousands(prefix.cluster.events)}; --until ${until} reproduces all of them.`,
+    true,
+  );
+  return prefix;
+}

@@ -1,0 +1,135 @@
+import { valuesOf } from "../base/index.ts";
+import { isAnswer, toOperations } from "../history/index.ts";
+import { clientGroupsOf, createRun, isDone, type Run } from "../scenario/index.ts";
+import { findScheduledChange, findSlowCycle, findTemporaryLoad } from "./stationarity.ts";
+import { steadyMean, type SteadyMean } from "./statistics/steady-mean.ts";
+
+/** The steady-state mean latency of one client group in ms, or the reason why the run does not give one. */
+export type SteadyLatency =
+  | (Extract<SteadyMean, { kind: "found" }> & {
+      /** Fraction of the group's requests that succeeded. The mean covers only those. */
+      readonly successRatio: number;
+    })
+  | Inconclusive;
+
+interface Inconclusive {
+  readonly kind: "inconclusive";
+  readonly reason: string;
+}
+
+interface Latencies {
+  readonly kind: "measured";
+  /** Latencies of successful requests in ms, in order of invocation. */
+  readonly values: readonly number[];
+  readonly successRatio: number;
+}
+
+interface Request {
+  readonly invokeUs: number;
+  /** Undefined if the request failed or is still in flight. */
+  readonly latencyUs: number | undefined;
+}
+
+/** Requests without a latency are usually the slowest ones, so more than a few would bias the mean. */
+const MIN_SUCCESS_RATIO = 0.999;
+/** Number of latencies below which a rising series can be one ordinary busy period. */
+const MIN_VALUES_FOR_TREND = 500;
+
+/**
+ * Estimates the steady-state mean latency of each client group from a finished run that recorded its history.
+ *
+ * @param execute - Advances the pilot run to its end. The pilot is the same scenario with another seed; see `steadyMean`.
+ *   It is only created if the main run can give an estimate.
+ */
+export async function steadyLatencies(
+  run: Run,
+  confidence: number,
+  execute: (pilot: Run) => unknown,
+): Promise<Readonly<Record<string, SteadyLatency>>> {
+  const { scenario, seed, cluster } = run;
+  const groups = clientGroupsOf(scenario.document).map(({ name }) => name ?? "clients");
+  const measured = measureGroups(run, groups);
+  let pilots: readonly (Latencies | Inconclusive)[] = [];
+  if (measured.some(({ kind }) => kind === "measured")) {
+    const pilot = createRun(scenario, {
+      seed: `${seed}.pilot`,
+      record: "full",
+      untilUs: cluster.spec.untilUs,
+    });
+    await execute(pilot);
+    pilots = measureGroups(pilot, groups);
+  }
+  return Object.fromEntries(
+    measured.map((main, index) => [
+      groups[index]!,
+      main.kind === "measured" ? estimate(main, pilots[index]!, confidence) : main,
+    ]),
+  );
+}
+
+function estimate(main: Latencies, pilot: Latencies | Inconclusive, confidence: number): SteadyLatency {
+  if (pilot.kind === "inconclusive") return inconclusive(`in a pilot run with another seed, ${pilot.reason}`);
+  const mean = steadyMean(main.values, pilot.values, confidence);
+  return mean.kind === "found"
+    ? { ...mean, successRatio: main.successRatio }
+    : inconclusive(`the run is too short: it has ${mean.values} requests and needs about ${mean.atLeast}`);
+}
+
+function measureGroups(run: Run, groups: readonly string[]): readonly (Latencies | Inconclusive)[] {
+  const { cluster } = run;
+  const problem = findProblem(run, groups.length);
+  if (problem !== undefined) return groups.map(() => inconclusive(problem));
+  const entries = valuesOf(cluster.history);
+  const requests = new Map(groups.map((group) => [group, [] as Request[]]));
+  for (const operation of toOperations(entries)) {
+    const { invokeEntry, invokeUs = 0, completeUs } = operation;
+    const latencyUs = completeUs !== undefined && isAnswer(operation) ? completeUs - invokeUs : undefined;
+    const group = cluster.spec.nodes[entries[invokeEntry]!.node]!.group ?? "clients";
+    requests.get(group)?.push({ invokeUs, latencyUs });
+  }
+  return groups.map((group) => measure(requests.get(group)!, cluster.spec.untilUs));
+}
+
+function findProblem({ scenario, cluster }: Run, groups: number): string | undefined {
+  if (!isDone(cluster)) return "the run stopped early";
+  // A single group is measured only while it is active, but with several it changes the load that the others see.
+  const change = findScheduledChange(scenario) ?? (groups > 1 ? findTemporaryLoad(scenario) : undefined);
+  if (change !== undefined) return `there is no steady state: ${change}`;
+  const cycle = findSlowCycle(scenario, cluster.spec.untilUs);
+  return cycle && `the run is too short to average over a cycle: ${cycle}`;
+}
+
+function measure(requests: readonly Request[], untilUs: number): Latencies | Inconclusive {
+  const all = latenciesOf(requests);
+  if (all.length === 0) return inconclusive("no request succeeded");
+  if (isRising(all))
+    return inconclusive("latency is still rising at the end: the system is overloaded or still warming up");
+  // Near the end only the fast requests have completed, so that part of the run is left out.
+  const maxUs = requests.reduce((max, { latencyUs = 0 }) => Math.max(max, latencyUs), 0);
+  const early = requests.filter(({ invokeUs }) => invokeUs + maxUs <= untilUs);
+  const values = latenciesOf(early);
+  const missing = early.length - values.length;
+  const successRatio = values.length / early.length;
+  return successRatio < MIN_SUCCESS_RATIO
+    ? inconclusive(
+        `${missing} of ${early.length} requests failed or never completed, so the mean of the others would be biased`,
+      )
+    : { kind: "measured", values, successRatio };
+}
+
+function latenciesOf(requests: readonly Request[]): number[] {
+  return requests.flatMap(({ latencyUs }) => (latencyUs === undefined ? [] : latencyUs / 1000));
+}
+
+/** Returns true if every value in the last fifth exceeds the mean of the first fifth: the queue no longer drains. */
+function isRising(values: readonly number[]): boolean {
+  if (values.length < MIN_VALUES_FOR_TREND) return false;
+  const fifth = Math.floor(values.length / 5);
+  const first = values.slice(0, fifth).reduce((sum, value) => sum + value, 0) / fifth;
+  // The margin keeps rounding from making a constant series look like a rising one.
+  return values.slice(-fifth).every((value) => value > first * 1.01);
+}
+
+function inconclusive(reason: string): Inconclusive {
+  return { kind: "inconclusive", reason };
+}

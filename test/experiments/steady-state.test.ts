@@ -1,0 +1,57 @@
+import { expect, it } from "vitest";
+import { steadyLatencies, type SteadyLatency } from "../../src/experiments/index.ts";
+import { createRun, parseScenario } from "../../src/scenario/index.ts";
+
+interface Variation {
+  readonly service?: string;
+  readonly client?: string;
+  readonly clients?: string;
+  readonly faults?: string;
+  readonly run?: string;
+}
+
+async function estimate(variation: Variation): Promise<SteadyLatency> {
+  const {
+    service = "",
+    client = "rate: 50/s, policy: {}",
+    clients = "",
+    faults = "",
+    run = "until: 30s",
+  } = variation;
+  const text = `lightcone: 1
+title: A queue
+services: { s: { work: exponential(10ms), ${service} } }
+clients: { users: { calls: s, mix: { read: 1 }, ${client} }, ${clients} }
+network: { latency: 0 }
+faults: [${faults}]
+run: { ${run} }
+`;
+  const scenario = parseScenario(text, "queue.yaml");
+  if (!scenario.ok) throw new Error(scenario.error[0]!.problem);
+  const main = createRun(scenario.value, { record: "full" });
+  main.advance();
+  return (await steadyLatencies(main, 0.99, (pilot) => pilot.advance()))["users"]!;
+}
+
+it("covers the mean latency of M/M/1, 1 / (μ − λ)", async () => {
+  const mean = await estimate({ run: "until: 250s" });
+  expect(mean).toMatchObject({ kind: "found", successRatio: 1 });
+  expect(mean.kind === "found" && [mean.low < 20, mean.high > 20]).toEqual([true, true]);
+});
+
+it.each<[string, Variation]>([
+  ["overloaded", { client: "rate: 120/s, policy: {}" }],
+  ["failed or never completed", { client: "rate: 150/s, policy: {}", service: "queue: lifo" }],
+  ["failed or never completed", { client: "rate: 50/s, policy: { timeout: 30ms }" }],
+  ["failed or never completed", { service: "room: 2" }],
+  ["no request succeeded", { client: "rate: 50/s", faults: "{ at: 0s, crash: s }" }],
+  ['the fault "pause s1 for 1s" at 5s', { faults: "{ at: 5s, pause: s1, for: 1s }" }],
+  ["changes the system", { faults: "{ at: 5s, load: users, to: 20/s }" }],
+  ['the request rate of "users" changes', { client: "rate: [[0s, 10/s], [20s, 50/s]]" }],
+  ['"batch" sends requests during only part', { clients: "batch: { calls: s, rate: 5/s, from: 10s }" }],
+  ['"s" pauses about every', { service: "pauses: { every: 1h, for: 1s }" }],
+  ["stopped early", { run: "until: 30s, budget: { events: 100 }" }],
+])("is inconclusive with the reason: %s", async (reason, variation) => {
+  const mean = await estimate(variation);
+  expect(mean.kind === "inconclusive" && mean.reason).toContain(reason);
+});
