@@ -1,4 +1,4 @@
-import { countLeading } from "../base/index.ts";
+import { countLeading, pushAll } from "../base/index.ts";
 
 /** Time resolution of a request log, µs. */
 export const REQUEST_BIN_US = 100_000;
@@ -16,6 +16,8 @@ export interface RequestBins {
   /** Sum and sum of squares of the latencies of the successful requests, µs and µs². */
   readonly latencyUs: number[];
   readonly latencySquares: number[];
+  /** The time at which the last of the completed requests completed, µs; 0 if none has. */
+  readonly lastEndUs: number[];
 }
 
 /** The requests of one client group and one operation. */
@@ -49,12 +51,12 @@ export function recordEnd(series: RequestSeries, startUs: number, endUs: number,
   const { timesUs } = series.byStart;
   const last = timesUs.length - 1;
   const row = timesUs[last]! <= startUs ? last : countLeading(last, (at) => timesUs[at]! <= startUs) - 1;
-  addOutcome(series.byStart, row, endUs - startUs, isSuccess);
-  addOutcome(series.byEnd, appendRequest(series.byEnd, endUs), endUs - startUs, isSuccess);
+  addOutcome(series.byStart, row, startUs, endUs, isSuccess);
+  addOutcome(series.byEnd, appendRequest(series.byEnd, endUs), startUs, endUs, isSuccess);
 }
 
 /** The sums of the columns of `RequestBins` over a time span. */
-export type RequestTotals = Record<Exclude<keyof RequestBins, "timesUs">, number>;
+export type RequestTotals = Record<Exclude<keyof RequestBins, "timesUs" | "lastEndUs">, number>;
 
 /** Sums the bins that start in `fromUs` ≤ t < `toUs`. */
 export function sumBins(bins: RequestBins, fromUs: number, toUs: number): RequestTotals {
@@ -74,21 +76,24 @@ export function sumBins(bins: RequestBins, fromUs: number, toUs: number): Reques
 export function truncateSeries({ byStart, byEnd }: RequestSeries, toUs: number): RequestSeries {
   const truncate = (bins: RequestBins): RequestBins => {
     const rows = countLeading(bins.timesUs.length, (row) => bins.timesUs[row]! < toUs);
-    const { timesUs, requests, succeeded, failed, latencyUs, latencySquares } = bins;
-    return {
-      timesUs: timesUs.slice(0, rows),
-      requests: requests.slice(0, rows),
-      succeeded: succeeded.slice(0, rows),
-      failed: failed.slice(0, rows),
-      latencyUs: latencyUs.slice(0, rows),
-      latencySquares: latencySquares.slice(0, rows),
-    };
+    const copy = createBins();
+    for (const column of Object.keys(copy) as (keyof RequestBins)[])
+      pushAll(copy[column], bins[column].slice(0, rows));
+    return copy;
   };
   return { byStart: truncate(byStart), byEnd: truncate(byEnd) };
 }
 
 function createBins(): RequestBins {
-  return { timesUs: [], requests: [], succeeded: [], failed: [], latencyUs: [], latencySquares: [] };
+  return {
+    timesUs: [],
+    requests: [],
+    succeeded: [],
+    failed: [],
+    latencyUs: [],
+    latencySquares: [],
+    lastEndUs: [],
+  };
 }
 
 /** Counts a request in the bin of `timeUs` and returns the bin's row. */
@@ -104,10 +109,19 @@ function appendRequest(bins: RequestBins, timeUs: number): number {
   bins.failed.push(0);
   bins.latencyUs.push(0);
   bins.latencySquares.push(0);
+  bins.lastEndUs.push(0);
   return last + 1;
 }
 
-function addOutcome(bins: RequestBins, row: number, latencyUs: number, isSuccess: boolean): void {
+function addOutcome(
+  bins: RequestBins,
+  row: number,
+  startUs: number,
+  endUs: number,
+  isSuccess: boolean,
+): void {
+  const latencyUs = endUs - startUs;
+  bins.lastEndUs[row] = endUs;
   if (!isSuccess) {
     bins.failed[row]!++;
     return;

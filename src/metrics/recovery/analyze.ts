@@ -53,17 +53,17 @@ function analyzeAfterFault(evidence: RecoveryEvidence): Recovery {
   const abnormal = findings.filter(({ state }) => state !== "normal");
   if (abnormal.length === 0) return confirmRecovery(findings, evidence);
 
-  const degraded = abnormal.filter(({ state }) => state === "degraded");
+  const pendingEvents = checkDraining("the number of pending events", evidence.pendingEvents, evidence);
+  const inState = (...states: Finding["state"][]): Finding[] =>
+    states.flatMap((wanted) => [...abnormal, pendingEvents].filter(({ state }) => state === wanted));
+  const degraded = inState("degraded", "growing");
   const down = systems.find(({ isDown }) => isDown);
-  const improving = [
-    ...abnormal,
-    checkDraining("the number of pending events", evidence.pendingEvents, evidence),
-  ].filter(({ state }) => state === "improving");
-  // Backlogs come last, and they explain more than the symptoms at the clients do.
-  const undecided =
-    improving.find(({ description }) => description!.startsWith("recovery is slow")) ?? improving.at(-1);
-  if (undecided !== undefined && (down === undefined || degraded.length === 0))
-    return inconclusive(evidence, undecided.description!);
+  const [hopeful] =
+    inState("growing").length > 0
+      ? inState("draining", "improving")
+      : inState("draining", "improving", "wandering");
+  if (hopeful !== undefined && (down === undefined || degraded.length === 0))
+    return inconclusive(evidence, hopeful.description!);
   if (degraded.length === 0) return inconclusive(evidence, abnormal[0]!.description!, abnormal[0]!.advice);
   if (observedUs < MIN_OBSERVATION_US) return inconclusive(evidence, tooShort);
   const symptoms = Array.from(new Set([degraded[0]!.description!, degraded.at(-1)!.description!]));
@@ -86,7 +86,7 @@ function confirmRecovery(findings: readonly Finding[], evidence: RecoveryEvidenc
     faultEndUs,
   );
   const recoveryTimeUs = normalFromUs - faultEndUs;
-  if (endUs - normalFromUs < Math.max(MIN_STABLE_US, recoveryTimeUs / 8))
+  if (endUs - normalFromUs < Math.max(MIN_STABLE_US, recoveryTimeUs / 4))
     return inconclusive(
       evidence,
       `the system has been back to normal for only ${formatTime(Math.max(0, endUs - normalFromUs))}`,

@@ -15,6 +15,8 @@ import {
 
 /** A backlog is normal if it is at its baseline level in at least this fraction of the recent samples. An overloaded queue never is. */
 const MIN_NORMAL_FRACTION = 0.1;
+/** A lasting fault can leave a queue just above its capacity, where it is still short from time to time. */
+const MIN_NORMAL_FRACTION_IF_LASTING = 0.6;
 
 /** A sampled level, summarized. */
 interface Level {
@@ -39,7 +41,7 @@ export function checkSystem(system: SystemEvidence, slack: number, evidence: Rec
   const name = system.name === "" ? "the service" : `"${system.name}"`;
   const drops = differences([0, ...system.dropped]).map((count) => Math.max(0, count));
   const dropped = toLevel(drops, 0, evidence);
-  const isDropping = dropped.blocks.length > 0 && dropped.blocks.every((rate) => rate > 0);
+  const isDropping = [dropped.blocks.slice(0, 3), dropped.blocks.slice(-3)].every((rates) => mean(rates) > 0);
   const backlog = checkBacklog(
     `the backlog of ${name}`,
     toLevel(system.backlog, slack, evidence),
@@ -56,7 +58,7 @@ export function checkSystem(system: SystemEvidence, slack: number, evidence: Rec
   ];
 }
 
-/** Returns a finding that is `improving` if the level is above its baseline and falling, and otherwise normal. */
+/** Returns a finding that is `draining` if the level is above its baseline and falling, and otherwise normal. */
 export function checkDraining(label: string, values: readonly number[], evidence: RecoveryEvidence): Finding {
   const level = toLevel(values, 0, evidence);
   const isElevated = Math.min(level.blocks.at(-1) ?? 0, level.after.at(-1) ?? 0) > 2 * level.baselineMax + 10;
@@ -74,14 +76,15 @@ function checkBacklog(label: string, level: Level, isDropping: boolean, evidence
   const { after, late, blocks, normal } = level;
   if (after.length === 0) return { state: "normal" };
   if (isGrowing(level)) return growing(label, level);
+  const minFraction = evidence.isLasting ? MIN_NORMAL_FRACTION_IF_LASTING : MIN_NORMAL_FRACTION;
   const settled = settlingIndex(after, normal, evidence.isLasting);
   const recent = after.slice(
-    Math.max(Math.floor((settled + after.length) / 2), Math.floor(after.length * 0.75)),
+    Math.max(
+      Math.floor((settled + after.length) / 2),
+      Math.floor(after.length * (evidence.isLasting ? 0.5 : 0.75)),
+    ),
   );
-  if (
-    recent.length > 0 &&
-    recent.filter((value) => value <= normal).length >= MIN_NORMAL_FRACTION * recent.length
-  )
+  if (recent.length > 0 && recent.filter((value) => value <= normal).length >= minFraction * recent.length)
     return { state: "normal", normalFromUs: timeOfIndex(settled, evidence) };
   const description = `${label} stays at about ${formatNumber(Math.round(mean(late)))}`;
   if (blocks.length === 0) return { state: "improving", description: `${label} is still ${after.at(-1)!}` };
@@ -89,8 +92,15 @@ function checkBacklog(label: string, level: Level, isDropping: boolean, evidence
   // A backlog at a bound reverts to its mean. One that wanders like a random walk will drain sooner or later.
   const isBounded =
     isDropping || standardDeviation(differences(blocks)) <= standardDeviation(differences(late));
-  if (!isBounded)
-    return { state: "improving", description: `${label} is ${after.at(-1)!}, with no clear trend` };
+  if (!isBounded) {
+    // A backlog that has been short and has grown again is oscillating: draining did not cure the system.
+    const peak = maximum(late);
+    const isOscillating =
+      differences(late.map((value) => Number(value > peak / 2))).filter((step) => step > 0).length >= 2 &&
+      late.some((value) => value <= peak / 3);
+    const state = isOscillating || evidence.isLasting ? "unclear" : "wandering";
+    return { state, description: `${label} is ${after.at(-1)!}, with no clear trend` };
+  }
   return { state: blocks.every((value) => value > normal) ? "degraded" : "unclear", description };
 }
 
@@ -119,14 +129,14 @@ function growing(label: string, level: Level): Finding {
   const isSlowing = decline(steps, 1) > 0.25 * mean(steps);
   return isSlowing
     ? { state: "improving", description: `${description}, but the growth is slowing` }
-    : { state: "degraded", description };
+    : { state: "growing", description };
 }
 
 function draining(label: string, level: Level, { endUs }: RecoveryEvidence): Finding {
   const length = level.after.at(-1)!;
   const emptyUs = endUs + (length * level.blockUs) / -mean(differences(level.blocks));
   const description = `recovery is slow: ${label} is still ${length}, and at this rate it drains at about ${formatTime(emptyUs)}`;
-  return { state: "improving", description };
+  return { state: "draining", description };
 }
 
 /** Returns the t statistic of the drift, treating the block means as a random walk. It is 0 for a constant level. */

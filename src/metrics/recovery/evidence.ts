@@ -47,10 +47,13 @@ export interface Finding {
   /**
    * - `normal`: back at its baseline since `normalFromUs`.
    * - `degraded`: worse than its baseline throughout the second half of the observation, and not improving.
+   * - `growing`: a degraded backlog that grows steadily.
+   * - `wandering`: a backlog above its baseline that has neither a trend nor a bound, so it may drain by chance.
    * - `improving`: worse than its baseline, but it may return to it. This rules out "not recovered".
+   * - `draining`: an improving backlog with a clear downward trend.
    * - `unclear`: neither normal nor degraded with confidence.
    */
-  readonly state: "normal" | "degraded" | "improving" | "unclear";
+  readonly state: "normal" | "degraded" | "growing" | "wandering" | "improving" | "draining" | "unclear";
   readonly normalFromUs?: number;
   /** A clause that describes the signal; required unless the state is `normal`. */
   readonly description?: string;

@@ -103,9 +103,10 @@ function checkGoodput(stream: Stream, evidence: RecoveryEvidence): Finding {
   const rates = blocks.filter(({ known }) => known > 0).map(({ failed, known }) => failed / known);
   if (decline(rates, 2) > 0.02)
     return { state: "improving", description: `${description}, but the fraction is falling` };
+  const isTotal = late.failed === late.known && late.known >= MIN_REQUESTS / 2;
   const isPersistent = rates.length >= 3 && mean(rates) - 3 * standardError(rates) > tolerated;
   const isRecent = last !== undefined && last.toUs >= Math.min(bounds.at(-3)!, stream.overdueBeforeUs);
-  return { state: isPersistent && isRecent ? "degraded" : "unclear", description };
+  return { state: (isTotal || isPersistent) && isRecent ? "degraded" : "unclear", description };
 }
 
 /** A time span in which more requests failed than is tolerated. */
@@ -151,7 +152,8 @@ function hasEnded(
   { faultEndUs, endUs }: RecoveryEvidence,
 ): boolean {
   const { toUs } = outages[0]!;
-  const since = outcomesIn(stream, toUs, Infinity);
+  // Among the youngest requests, the successes are known before the timeouts are.
+  const since = outcomesIn(stream, toUs, stream.overdueBeforeUs);
   const longestGapUs = outages.reduce(
     (longest, { fromUs }, index) => Math.max(longest, fromUs - (outages[index + 1]?.toUs ?? fromUs)),
     0,
@@ -185,9 +187,9 @@ function checkLatency({ label, bins, baseline }: Stream, evidence: RecoveryEvide
     .map((toUs, index) => sumBins(bins, bounds[index]!, toUs))
     .filter(({ requests, succeeded, failed }) => succeeded > 0 && succeeded + failed >= requests / 2)
     .map(meanLatency);
-  const description = `the mean latency of ${label} is ${formatTime(latencies.at(-1)!)}, up from ${formatTime(before)}`;
+  const description = `the mean latency of ${label} is ${formatTime(blocks.length > 0 ? mean(blocks) : latencies.at(-1)!)}, up from ${formatTime(before)}`;
   if (decline(blocks, 2) > 0.05 * mean(blocks))
-    return { state: "improving", description: `${description}, and falling` };
+    return { state: "unclear", description: `${description}, but falling` };
   // Without a lasting cause, a busy queue can exceed its baseline for a long time by chance.
   const isPersistent =
     blocks.length >= 3 && blocks.every((us) => us > (isLasting ? 1 : MAX_LATENCY_FACTOR) * limitUs);
@@ -223,8 +225,20 @@ function checkBlockedClients(
       return sum + requests - succeeded - failed;
     }, 0);
   const tolerated = (1 - MIN_GOODPUT) * closedLoopClients;
-  const blocked = closedLoopClients === 0 ? 0 : blockedSince(endUs - (endUs - faultEndUs) / 8);
-  if (blocked <= tolerated) return { state: "normal", normalFromUs: faultEndUs };
+  const blocked = blockedSince(endUs - (endUs - faultEndUs) / 8);
+  if (closedLoopClients === 0) return { state: "normal" };
+  if (blocked <= tolerated) {
+    // The group is back when all but the tolerated number of its clients have completed the request that met the fault.
+    const endsUs = streams.flatMap(({ bins }) =>
+      bins.lastEndUs.slice(
+        0,
+        countLeading(bins.timesUs.length, (row) => bins.timesUs[row]! < faultEndUs),
+      ),
+    );
+    const unblockedUs = endsUs.sort((a, b) => b - a)[Math.floor(tolerated)] ?? 0;
+    const overdueUs = endUs - Math.min(...streams.map(({ overdueBeforeUs }) => overdueBeforeUs));
+    return { state: "normal", normalFromUs: unblockedUs > faultEndUs + overdueUs ? unblockedUs : faultEndUs };
+  }
   const description = `${blocked} of ${closedLoopClients} clients${name === "" ? "" : ` of "${name}"`} are blocked waiting for a response`;
   return { state: blockedSince((faultEndUs + endUs) / 2) > tolerated ? "degraded" : "unclear", description };
 }

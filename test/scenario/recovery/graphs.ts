@@ -43,6 +43,15 @@ export function generateGraph(seed: string, isHealthy = false): Settings {
   const bottleneck = dice.pick(...tiers);
   const services: Record<string, Settings> = {};
   let [next, latencyMs] = [undefined as string | undefined, 5];
+  if (dice.between(0, 1) < 0.2) {
+    next = "store";
+    services[next] = {
+      program: "single-node",
+      nodes: 1,
+      cpu: `${Math.ceil((1e6 * utilization * 0.4) / rate)}us`,
+    };
+    latencyMs += (1000 * utilization) / rate;
+  }
   for (const name of tiers.toReversed()) {
     const [replicas, slots] = [dice.pick(1, 1, 2, 3), dice.pick(1, 1, 2, 4, 16)];
     const load = name === bottleneck ? utilization : utilization * dice.between(0.1, 0.8);
@@ -55,6 +64,7 @@ export function generateGraph(seed: string, isHealthy = false): Settings {
       replicas,
       slots: slots + blocked,
       work: serviceTime(dice, workMs),
+      ...dice.maybe(0.1, { warmUp: { for: dice.pick("5s", "60s") } }),
       ...dice.maybe(0.3, { room: slots + blocked + dice.pick(20, 100, 500) }),
       ...dice.pick<Settings>({}, {}, {}, {}, { queue: "lifo" }, { patience: `${Math.ceil(30 * workMs)}ms` }),
       ...(next === undefined ? {} : { calls: next, holds, policy: policy(dice, latencyMs, isHealthy) }),
@@ -65,7 +75,18 @@ export function generateGraph(seed: string, isHealthy = false): Settings {
       undefined,
       undefined,
       undefined,
-      { program: "balancer", calls: name, rule: dice.pick("round-robin", "least-connections", "random") },
+      {
+        program: "balancer",
+        calls: name,
+        rule: dice.pick("round-robin", "least-connections", "random"),
+        ...(isHealthy
+          ? {}
+          : dice.pick<Settings>(
+              {},
+              { checks: { every: "1s" } },
+              { ejects: { for: dice.pick("3s", "45s") } },
+            )),
+      },
       isHealthy ? undefined : { program: "cache", calls: name, ttl: dice.pick("2s", "20s") },
       dice.pick<Settings>(
         { program: "queue", calls: name, prefetch: 4 * (slots + blocked) },
