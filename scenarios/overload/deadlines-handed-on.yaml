@@ -19,7 +19,7 @@ params:
 metrics: [comes-back, recovery-time, operations ok from 5s]
 claims:
   - { say: "It takes more than eight seconds until people are served again.", expect: "metric(recovery-time) > 8s" }
-  - { say: "If every service hands the deadline on, less than half a second.", with: { site: true, orders: true }, expect: "metric(recovery-time) < 500ms" }
+  - { say: "If every service propagates the deadline, requests succeed again within half a second, and latency is normal within six.", with: { site: true, orders: true }, expect: "metric(answered from 9500ms) == 1 and metric(recovery-time) < 6s" }
   - { say: "One service that does not is enough to lose it.", with: { site: true }, expect: "metric(recovery-time) > 8s" }
 lesson: ./deadlines-handed-on.md
 next: overload/the-noisy-neighbour

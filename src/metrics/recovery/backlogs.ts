@@ -84,7 +84,12 @@ function checkBacklog(label: string, level: Level, isDropping: boolean, evidence
       Math.floor(after.length * (evidence.isLasting ? 0.5 : 0.75)),
     ),
   );
-  if (recent.length > 0 && recent.filter((value) => value <= normal).length >= minFraction * recent.length)
+  const isMostlyNormal =
+    recent.length > 0 && recent.filter((value) => value <= normal).length >= minFraction * recent.length;
+  // A stable queue near its capacity is often long, but it returns to its baseline again and again.
+  const isRecurrent =
+    blocks.length > 0 && splitIntoBlocks(late).every((block) => block.some((value) => value <= normal));
+  if (settled < after.length && (isMostlyNormal || isRecurrent))
     return { state: "normal", normalFromUs: timeOfIndex(settled, evidence) };
   const description = `${label} stays at about ${formatNumber(Math.round(mean(late)))}`;
   if (blocks.length === 0) return { state: "improving", description: `${label} is still ${after.at(-1)!}` };
@@ -150,17 +155,19 @@ function toLevel(values: readonly number[], slack: number, evidence: RecoveryEvi
   const { faultStartUs, faultEndUs, endUs } = evidence;
   const baseline = values.slice(indexAt(faultStartUs / 2, evidence), indexAt(faultStartUs, evidence));
   const late = values.slice(indexAt((faultEndUs + endUs) / 2, evidence));
-  const bound = (block: number): number => Math.floor((late.length * block) / BLOCKS);
   return {
     after: values.slice(indexAt(faultEndUs, evidence)),
     late,
-    blocks: Array.from({ length: late.length < BLOCKS ? 0 : BLOCKS }, (_, block) =>
-      mean(late.slice(bound(block), bound(block + 1))),
-    ),
+    blocks: late.length < BLOCKS ? [] : splitIntoBlocks(late).map(mean),
     blockUs: (endUs - faultEndUs) / 2 / BLOCKS,
     normal: 2 * mean(baseline) + 1 + slack,
     baselineMax: maximum(baseline),
   };
+}
+
+function splitIntoBlocks(values: readonly number[]): number[][] {
+  const bound = (block: number): number => Math.floor((values.length * block) / BLOCKS);
+  return Array.from({ length: BLOCKS }, (_, block) => values.slice(bound(block), bound(block + 1)));
 }
 
 /** Returns the index of the first sample at or after a time. */

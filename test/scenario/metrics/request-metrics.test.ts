@@ -1,0 +1,82 @@
+import { describe, expect, it } from "vitest";
+import { formatCoverage, type RunResult } from "../../../src/scenario/index.ts";
+import { open, resultOf } from "../open.ts";
+
+describe.each(["full", "metrics"])("with record: %s", (record) => {
+  const run = (service: string, clients: string, metrics: string, rest = ""): RunResult =>
+    resultOf(
+      open(
+        `lightcone: 1\ntitle: T\nservices: { s: { ${service} } }\nclients: { p: { calls: s, ${clients} } }\nnetwork: { latency: 1ms }\n` +
+          `run: { until: 20050ms, record: ${record} }\nchecks: []\nmetrics: [${metrics}]\n${rest}`,
+      ),
+    );
+  const STEADY = "rate: 10/s, arrivals: constant, mix: { read: 1 }";
+
+  it("counts a request toward throughput when it completes", () => {
+    const spans = "throughput from 6s to 10s, throughput from 10s to 11s";
+    const { metrics } = run(
+      "slots: 100, work: 5ms",
+      `${STEADY}, policy: {}`,
+      spans,
+      "faults: [{ at: 5050ms, pause: s, for: 5s }]",
+    );
+    // The 50 requests of the pause, and the 9 that start from 10.1 s to 10.9 s.
+    expect(Object.values(metrics)).toEqual([0, 59]);
+  });
+
+  it("censors requests in flight at the end", () => {
+    const names = "answered, operations info, operations in-flight, latency p99";
+    const { metrics, coverage } = run("slots: 100, work: 3s", `${STEADY}, policy: { timeout: 10s }`, names);
+    expect(metrics).toMatchObject({ answered: 1, "operations info": 30, "operations in-flight": 30 });
+    const covered = { requests: 200, covered: 170, inFlight: 30 };
+    expect(coverage).toEqual({ answered: covered, "latency p99": covered });
+    expect(formatCoverage(covered)).toBe("covers 85% of 200 requests; 30 in flight");
+  });
+
+  it("shows that a latency leaves out failed requests, also in a claim", () => {
+    const claim = 'claims: [{ say: S, expect: "metric(latency max) < 1s" }]';
+    const { metrics, coverage, claims } = run(
+      "work: 150ms, room: 1",
+      `${STEADY}, until: 10050ms, policy: {}`,
+      "answered, read latency p50",
+      claim,
+    );
+    expect(metrics["answered"]).toBe(0.5);
+    expect(coverage["read latency p50"]).toEqual({ requests: 100, covered: 50, inFlight: 0 });
+    expect(claims[0]!.found).toBe("metric(latency max) is 152ms (covers 50% of 100 requests)");
+  });
+
+  it("counts an update as one request, from its read to its compare-and-set", () => {
+    const clients = "nodes: 1, rate: 10/s, arrivals: constant, until: 10050ms, mix: { update: 1 }";
+    const store = "program: single-node, nodes: 1, disk: { sync: 0 }";
+    const { metrics } = run(
+      store,
+      clients,
+      "operations, throughput from 1s to 5s, latency max, read latency max, latency store",
+    );
+    expect(Object.values(metrics)).toEqual([200, 10, 4, 2, 4]);
+  });
+
+  it("counts an update that gives up after a conflict as failed", () => {
+    const clients = "nodes: 5, rate: 500/s, until: 2s, keys: 1, mix: { update: 1 }, policy: {}";
+    const { metrics } = run("program: single-node, nodes: 1", clients, "answered, cas ok, cas");
+    expect(metrics["cas ok"]).toBeLessThan(0.9 * metrics["cas"]!);
+    expect(metrics["answered"]).toBe(metrics["cas ok"]! / metrics["cas"]!);
+  });
+
+  it("alerts on a store exactly as on a service", () => {
+    const [store, service] = ["program: single-node, nodes: 1", "work: 0"].map(
+      (system) =>
+        run(
+          system,
+          `${STEADY}, objective: 99.99%, policy: { timeout: 1s }`,
+          "time-to-detect 1h, error-budget, attempts",
+          "faults: [{ at: 5050ms, crash: s }]",
+        ).metrics,
+    );
+    // 14.4 × 0.01% of an hour is 5.2 s of failures, and a failure takes up to one timeout to show.
+    expect(store!["time-to-detect 1h"]).toBeGreaterThan(5184);
+    expect(store!["time-to-detect 1h"]).toBeLessThan(6184);
+    expect(store).toEqual(service);
+  });
+});

@@ -1,0 +1,57 @@
+import { expect, it } from "vitest";
+import { createRun, type RunResult } from "../../../src/scenario/index.ts";
+import { tries } from "../../thorough.ts";
+import { open } from "../open.ts";
+import { generateGraph, RUN_SECONDS } from "./graphs.ts";
+
+const GRAPHS = tries(500);
+const LONG_SECONDS = 10 * RUN_SECONDS;
+/** A retry storm through several tiers has far more events than it takes to see that it goes on. */
+const MAX_EVENTS = 3_000_000;
+
+function simulate(graph: object, seconds: number, metrics: readonly string[] = []): RunResult {
+  const text = JSON.stringify({ ...graph, run: { until: `${seconds}s` }, metrics });
+  const run = createRun(open(text), { record: "least", analyzesRecovery: true });
+  run.advance({ maxEvents: MAX_EVENTS });
+  return run.result();
+}
+
+/** Returns how the run, continued ten times as long, contradicts a verdict. It checks "recovered" against plain metrics. */
+function contradiction(graph: object, kind: "recovered" | "not-recovered"): string | undefined {
+  const [early, late] = [
+    `from ${RUN_SECONDS}s to ${2 * RUN_SECONDS}s`,
+    `from ${LONG_SECONDS - RUN_SECONDS}s`,
+  ];
+  const names = [early, late].flatMap((span) => [`answered ${span}`, `longest queue ${span}`]);
+  const { recovery, metrics } = simulate(graph, LONG_SECONDS, names);
+  if (kind === "not-recovered") return recovery?.kind === "recovered" ? "it recovers later" : undefined;
+  const [answeredEarly, queueEarly, answeredLate, queueLate] = names.map((name) => metrics[name] ?? 0);
+  if (Math.max(answeredEarly!, answeredLate!) < 0.8) return "the outage continues";
+  return queueLate! > 5 * queueEarly! + 400 ? "a backlog keeps growing" : undefined;
+}
+
+it(
+  "is never contradicted by a run ten times as long, and is rarely inconclusive",
+  { timeout: 3_600_000 },
+  () => {
+    const verdicts = Array.from({ length: GRAPHS }, (_, index) => {
+      const graph = generateGraph(`graph-${index}`);
+      const { kind } = simulate(graph, RUN_SECONDS).recovery!;
+      return { index, kind, contradiction: kind === "inconclusive" ? undefined : contradiction(graph, kind) };
+    });
+    const fraction = (wanted: string): number =>
+      verdicts.filter(({ kind }) => kind === wanted).length / GRAPHS;
+    expect(verdicts.filter((verdict) => verdict.contradiction !== undefined)).toEqual([]);
+    expect(fraction("inconclusive")).toBeLessThanOrEqual(0.15);
+    expect(fraction("not-recovered")).toBeGreaterThan(0.1);
+  },
+);
+
+it("finds that a lightly loaded system without retries recovers from a short pause", () => {
+  const kinds = Array.from(
+    { length: GRAPHS },
+    (_, index) => simulate(generateGraph(`healthy-${index}`, true), RUN_SECONDS).recovery!.kind,
+  );
+  expect(kinds).not.toContain("not-recovered");
+  expect(kinds.filter((kind) => kind === "recovered").length).toBeGreaterThanOrEqual(0.95 * GRAPHS);
+});

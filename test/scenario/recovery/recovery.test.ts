@@ -1,0 +1,272 @@
+import { describe, expect, it } from "vitest";
+import { createRun, type Recovery, type RunResult } from "../../../src/scenario/index.ts";
+import { open, resultOf } from "../open.ts";
+
+const RETRIES = "policy: { timeout: 500ms, retry: { attempts: 3 } }";
+
+function scenarioOf(services: string, clients: string, faults: string, rest = "run: { until: 40s }"): string {
+  return `lightcone: 1\ntitle: T\nservices: { ${services} }\nclients: { ${clients} }\nfaults: [${faults}]\nchecks: []\n${rest}`;
+}
+
+function run(...parts: Parameters<typeof scenarioOf>): RunResult {
+  return resultOf(open(scenarioOf(...parts)));
+}
+
+function recoveryOf(...parts: Parameters<typeof scenarioOf>): Recovery {
+  return run(...parts).recovery!;
+}
+
+/** The recovery time in seconds. */
+function timeOf(recovery: Recovery): number {
+  if (recovery.kind !== "recovered") throw new Error(recovery.reason);
+  return recovery.recoveryTimeUs / 1e6;
+}
+
+const reads = (settings: string): string => `p: { calls: s, mix: { read: 1 }, ${settings} }`;
+const writes = (settings: string): string => `p: { calls: q, mix: { write: 1 }, keys: 100, ${settings} }`;
+const PAUSE = "{ at: 5s, pause: s, for: 2s }";
+
+describe("recovered", () => {
+  it.each([20, 50, 80])("takes the time of the fluid model to drain a backlog at %d% load", (rate) => {
+    const recovery = recoveryOf(
+      "s: { work: 10ms }",
+      reads(`rate: ${rate}/s, arrivals: constant, policy: {}`),
+      PAUSE,
+    );
+    expect(recovery.faultEndUs).toBe(7e6);
+    expect(Math.abs(timeOf(recovery) - (2 * rate) / (100 - rate))).toBeLessThanOrEqual(0.1 + 1e-9);
+  });
+
+  it.each([
+    ["queue", "q: { program: queue, calls: s }"],
+    ["stream", "q: { program: stream, partitions: 4, groups: { g: { calls: s } } }"],
+  ])("waits for the backlog of a %s, which its clients do not see", (_, front) => {
+    const result = run(`${front}, s: { work: 10ms }`, writes("rate: 50/s, arrivals: constant"), PAUSE);
+    expect(result.operations.ok).toBeGreaterThan(1990);
+    // 100 messages drain at 50 per second, or somewhat slower if the consumer waits for the network.
+    expect(timeOf(result.recovery!)).toBeGreaterThan(1.5);
+    expect(timeOf(result.recovery!)).toBeLessThan(4);
+  });
+
+  it.each(["1", "2", "3", "4", "5"])("ignores requests in flight at the end, with seed %s", (seed) => {
+    const text = scenarioOf(
+      's: { slots: 1000, work: "lognormal(300ms, 1)" }',
+      reads("rate: 50/s, policy: { timeout: 30s }"),
+      "{ at: 2s, pause: s, for: 100ms }",
+      "run: { until: 20s }",
+    );
+    expect(resultOf(open(text), seed).recovery?.kind).toBe("recovered");
+  });
+
+  it("needs only a few requests after a fault that is over", () => {
+    expect(
+      timeOf(recoveryOf("s: { work: 10ms }", reads("rate: 0.3/s, policy: { timeout: 1s }"), PAUSE)),
+    ).toBe(0);
+  });
+
+  it("does not wait for open-loop requests that a crash has lost", () => {
+    expect(
+      timeOf(
+        recoveryOf("s: { work: 10ms }", reads("rate: 50/s, policy: {}"), "{ at: 5s, crash: s, for: 2s }"),
+      ),
+    ).toBe(0);
+  });
+
+  it("waits for closed-loop clients until their lost requests time out", () => {
+    const clients = reads("nodes: 10, think: 100ms, policy: { timeout: 15s }");
+    expect(
+      timeOf(recoveryOf("s: { slots: 10, work: 10ms }", clients, "{ at: 5s, crash: s, for: 2s }")),
+    ).toBeCloseTo(13.1, 0);
+  });
+
+  it("accepts the higher latency of a higher load that the service can carry", () => {
+    const recovery = recoveryOf(
+      "s: { work: exponential(10ms) }",
+      reads("rate: 10/s, policy: {}"),
+      "{ at: 5s, load: p, to: 80/s }",
+    );
+    expect(recovery.kind).toBe("recovered");
+  });
+
+  it("accepts a failure rate that the system had before the fault", () => {
+    const rest = "network: { loss: 5% }\nrun: { until: 60s }";
+    const recovery = recoveryOf(
+      "s: { work: 1ms }",
+      reads("rate: 200/s, policy: { timeout: 100ms }"),
+      PAUSE,
+      rest,
+    );
+    expect(timeOf(recovery)).toBeLessThan(1);
+  });
+});
+
+describe("not recovered", () => {
+  it.each([
+    [
+      "twice the capacity without a timeout",
+      "s: { work: 10ms }",
+      reads("rate: 50/s, policy: {}"),
+      "{ at: 5s, load: p, to: 200/s }",
+      /the backlog of "s" grows by (9\d|10\d)\b/,
+    ],
+    [
+      "a retry storm",
+      "s: { work: 10ms }",
+      reads(`rate: 60/s, ${RETRIES}`),
+      PAUSE,
+      /100% of the recent requests of "p" failed/,
+    ],
+    [
+      "a bad release",
+      "s: { work: 10ms, room: 50 }",
+      reads("rate: 20/s, policy: { timeout: 1s }"),
+      "{ at: 5s, change: s, to: { work: 2s } }",
+      /100% .* failed/,
+    ],
+    [
+      "a release that only raises latency",
+      "s: { work: 10ms, slots: 100 }",
+      reads("rate: 20/s, policy: {}"),
+      "{ at: 5s, change: s, to: { work: 200ms } }",
+      /mean latency .* is 202 ms, up from 12 ms/,
+    ],
+    [
+      "a dead consumer",
+      "q: { program: queue, calls: s }, s: { work: 10ms }",
+      writes("rate: 50/s"),
+      "{ at: 5s, crash: s }",
+      /"s" is down; the backlog of "q" grows/,
+    ],
+    [
+      "a queue that drops what it cannot hold",
+      "q: { program: queue, calls: s, room: 10, overflow: drop-oldest }, s: { work: 10ms }",
+      writes("rate: 50/s"),
+      "{ at: 5s, change: s, to: { work: 100ms } }",
+      /"q" keeps discarding messages/,
+    ],
+    [
+      "closed-loop clients that wait forever",
+      "s: { slots: 10, work: 10ms }",
+      reads("nodes: 20, think: 100ms, policy: {}"),
+      "{ at: 5s, crash: s, for: 2s }",
+      /20 of 20 clients of "p" are blocked/,
+    ],
+    [
+      "a small client group",
+      "s: { work: 1ms }, t: { work: 1ms }",
+      `${reads("rate: 200/s, policy: {}")}, few: { calls: t, rate: 2/s, mix: { read: 1 }, policy: { timeout: 1s } }`,
+      "{ at: 5s, crash: t }",
+      /requests of "few" failed/,
+    ],
+    [
+      "a rare operation",
+      "s: { work: 1ms, slots: 50, calls: [{ to: t, only: writes }], policy: { timeout: 100ms } }, t: { work: 1ms }",
+      "p: { calls: s, rate: 200/s, mix: { read: 99, write: 1 }, policy: { timeout: 1s } }",
+      "{ at: 5s, crash: t }",
+      /write requests of "p" failed/,
+    ],
+  ])("reports %s", (_, services, clients, fault, reason) => {
+    expect(recoveryOf(services, clients, fault)).toMatchObject({
+      kind: "not-recovered",
+      reason: expect.stringMatching(reason),
+    });
+  });
+
+  it("counts an update that keeps conflicting as one request", () => {
+    const clients =
+      "p: { calls: s, nodes: 5, rate: 20/s, keys: 1, mix: { update: 1 }, policy: { timeout: 30s, retry: { attempts: 1000, wait: 0s } } }";
+    const recovery = recoveryOf(
+      "s: { program: single-node, nodes: 1, cpu: 2ms }",
+      clients,
+      "{ at: 5s, pause: s, for: 3s }",
+      "run: { until: 30s }",
+    );
+    expect(recovery).toMatchObject({ kind: "not-recovered", withinUs: 22e6 });
+  });
+});
+
+describe("inconclusive until the run is longer", () => {
+  it.each([
+    [
+      "a backlog that is draining",
+      "s: { work: 10ms }",
+      reads("rate: 90/s, arrivals: constant, policy: { timeout: 500ms }"),
+      "{ at: 5s, pause: s, for: 6s }",
+      /recovery is slow: .* drains at about 6[45](\.\d)? s/,
+    ],
+    [
+      "a CPU queue that is draining",
+      "s: { program: single-node, nodes: 1, cpu: 10ms }",
+      reads("rate: 90/s, arrivals: constant, policy: { timeout: 500ms }"),
+      "{ at: 5s, pause: s, for: 6s }",
+      /recovery is slow/,
+    ],
+    [
+      "an open circuit breaker",
+      "s: { work: 1ms }",
+      reads("nodes: 1, rate: 50/s, policy: { timeout: 100ms, breaker: { opens: 5, openFor: 60s } }"),
+      PAUSE,
+      /open circuit breaker of p1 lasts 60s/,
+    ],
+    [
+      "an ejected server",
+      "s: { program: balancer, calls: t, timeout: 100ms, ejects: { for: 60s } }, t: { replicas: 2, work: 1ms }",
+      reads("rate: 50/s, policy: { timeout: 1s }"),
+      "{ at: 5s, pause: t, for: 2s }",
+      /return timer of s1/,
+    ],
+    [
+      "a fault that ends after the run",
+      "s: { work: 1ms }",
+      reads("rate: 50/s, policy: { timeout: 1s }"),
+      "{ at: 5s, crash: s, for: 50s }",
+      /not over until 55 s/,
+    ],
+    [
+      "a fault just before the end",
+      "s: { work: 1ms }",
+      reads("rate: 50/s, policy: { timeout: 1s }"),
+      "{ at: 38s, pause: s, for: 1s }",
+      /the run ends 1 s after the last fault/,
+    ],
+  ])("explains %s", (_, services, clients, fault, reason) => {
+    expect(recoveryOf(services, clients, fault)).toMatchObject({
+      kind: "inconclusive",
+      needsLongerRun: true,
+      reason: expect.stringMatching(reason),
+    });
+    expect(recoveryOf(services, clients, fault, "run: { until: 120s }").kind).toBe("recovered");
+  });
+
+  it("makes a claim about recovery unknown instead of false", () => {
+    const rest =
+      'run: { until: 8s }\nmetrics: [comes-back]\nclaims: [{ say: S, expect: "metric(comes-back) == 1" }]';
+    const { metrics, verdict } = run("s: { work: 1ms }", reads("rate: 50/s"), PAUSE, rest);
+    expect([metrics["comes-back"], verdict]).toEqual([null, "unknown"]);
+  });
+});
+
+it("asks for load instead of time if the clients stop before the fault", () => {
+  expect(recoveryOf("s: { work: 1ms }", reads("rate: 50/s, until: 4s"), PAUSE)).toMatchObject({
+    kind: "inconclusive",
+    needsLongerRun: false,
+  });
+});
+
+it("gives no verdict without a fault", () => {
+  expect(run("s: { work: 1ms }", reads("rate: 50/s"), "").recovery).toBeUndefined();
+});
+
+it.each(["", " to 20s", " from 8s"])("gives the same recovery-time%s at every level of recording", (span) => {
+  const rest = `run: { until: 40s }\nmetrics: [recovery-time${span}]`;
+  const scenario = open(
+    scenarioOf("s: { work: 10ms }", reads("rate: 60/s, policy: { timeout: 1s }"), PAUSE, rest),
+  );
+  const [full, least] = (["full", "least"] as const).map((record) => {
+    const one = createRun(scenario, { record });
+    one.advance();
+    return one.result();
+  });
+  expect(full!.metrics[`recovery-time${span}`]).toBeGreaterThan(1000);
+  expect([least!.metrics, least!.recovery]).toEqual([full!.metrics, full!.recovery]);
+});
