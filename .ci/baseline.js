@@ -33,7 +33,7 @@ export function installDependencies(root) {
   if (Object.entries(theirs).every(([path, { version }]) => path === "" || ours[path]?.version === version)) {
     symlinkSync(resolve("node_modules"), join(root, "node_modules"), "junction");
   } else {
-    execFileSync("npm", ["ci", "--ignore-scripts", "--no-audit", "--no-fund"], {
+    execFileSync("npm", ["ci", "--include=dev", "--ignore-scripts", "--no-audit", "--no-fund"], {
       cwd: root,
       stdio: "inherit",
     });

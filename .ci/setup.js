@@ -5,8 +5,8 @@
 // As root with apt, it installs the distribution's packages and leaves their services stopped and disabled. Otherwise it tries
 // Playwright's browser download. LIGHTCONE_NO_INSTALL=1 turns both off. A program that is still missing is an error only with CI=true.
 import { spawnSync } from "node:child_process";
-import { existsSync, renameSync, rmSync, writeFileSync } from "node:fs";
-import { basename } from "node:path";
+import { existsSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { basename, join } from "node:path";
 import { runnerImport } from "vite";
 
 const POLICY = "/usr/sbin/policy-rc.d";
@@ -67,8 +67,7 @@ async function installPackages(wanted) {
   if (unavailable.length > 0) console.log(`apt has no package for ${namesOf(unavailable)}.`);
   if (available.length === 0) return;
 
-  const hasService = (service) => existsSync(`/etc/init.d/${service}`);
-  const newServices = available.flatMap(({ service }) => service ?? []).filter((name) => !hasService(name));
+  const enabledBefore = listEnabledServices();
   await withoutStartingServices(() => {
     aptGet(
       "install",
@@ -77,9 +76,25 @@ async function installPackages(wanted) {
       "--no-remove",
       ...available.flatMap(({ packages }) => packages),
     );
-    // update-rc.d also disables the systemd unit of the same name.
-    for (const service of newServices.filter(hasService)) run("/usr/sbin/update-rc.d", [service, "disable"]);
+    // Dependencies bring services too, such as rsync with MariaDB.
+    for (const link of listEnabledServices().filter((one) => !enabledBefore.includes(one)))
+      disableService(link);
   });
+}
+
+/** Returns the links through which System V init and systemd start services at boot. */
+function listEnabledServices() {
+  const list = (folder) =>
+    existsSync(folder) ? readdirSync(folder, { recursive: true }).map((name) => join(folder, name)) : [];
+  return [
+    ...list("/etc/rc2.d").filter((link) => basename(link).startsWith("S")),
+    ...list("/etc/systemd/system").filter((link) => link.includes(".target.wants/")),
+  ];
+}
+
+function disableService(link) {
+  if (link.startsWith("/etc/systemd/")) rmSync(link, { force: true });
+  else run("/usr/sbin/update-rc.d", [basename(link).replace(/^S\d+/, ""), "disable"]);
 }
 
 function isAvailable(name) {

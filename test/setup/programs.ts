@@ -16,8 +16,6 @@ export interface Program {
   readonly isFullSuiteOnly?: boolean;
   /** Debian packages. All are required. */
   readonly packages: readonly string[];
-  /** The system service that the packages enable, which the tests do not use. */
-  readonly service?: string;
   /** The name under which Playwright can download it. */
   readonly download?: string;
   /** An environment variable that gives the executable's path. */
@@ -43,12 +41,11 @@ export const programs = {
     find: findFirefox,
   },
   webkit: { name: "WebKit", step: "browser", packages: ["webkit2gtk-driver", "xvfb"], find: findWebkit },
-  redis: { name: "Redis", step: "cli", packages: ["redis-server"], service: "redis-server", find: findRedis },
+  redis: { name: "Redis", step: "cli", packages: ["redis-server"], find: findRedis },
   postgresql: {
     name: "PostgreSQL",
     step: "validation",
     packages: ["postgresql"],
-    service: "postgresql",
     find: findPostgresql,
   },
   mariadb: {
@@ -56,7 +53,6 @@ export const programs = {
     step: "validation",
     isFullSuiteOnly: true,
     packages: ["mariadb-server"],
-    service: "mariadb",
     find: findMariadb,
   },
 } satisfies Record<string, Program>;
