@@ -18,14 +18,14 @@ export interface Manner {
 export interface Origin {
   readonly tenant?: string | undefined;
   readonly priority?: number | undefined;
-  /** Nobody waits for the answer to that request after this time, on the caller's clock, µs. Obeyed by policies that propagate. */
+  /** Nobody waits for the answer to that request after this time, on the monotonic clock, µs. Obeyed by policies that propagate. */
   readonly untilUs: number;
 }
 
 /** An operation under way. */
 export interface Call extends Operation, Omit<Manner, "node"> {
   readonly id: number;
-  /** On the caller's clock, µs. */
+  /** On the monotonic clock, µs. */
   readonly sinceUs: number;
   /** The node asked last. */
   node: NodeId;
@@ -34,7 +34,7 @@ export interface Call extends Operation, Omit<Manner, "node"> {
   /** Redirects followed since the last wait, and nodes passed over because they were not there. */
   hops: number;
   waits: number;
-  /** When the newest attempt was sent; once the call is answered, the attempt that was. On the caller's clock, µs. */
+  /** When the newest attempt was sent; once the call is answered, the attempt that was. On the monotonic clock, µs. */
   sentUs: number;
   /** Time between attempts before that, and since when it waits for the next one, µs. */
   pausedUs: number;

@@ -102,7 +102,9 @@ const faultForms = (known: typeof workloads) => ({
   restart: z.strictObject({ ...when, restart: selector.describe("nodes that start from their disks") }),
   pause: z.strictObject({
     ...when,
-    pause: selector.describe("nodes that stop and keep their state, as in a garbage collection"),
+    pause: selector.describe(
+      "nodes that stop and keep their state, as in a garbage collection; their work makes no progress",
+    ),
     for: span,
   }),
   resume: z.strictObject({
@@ -153,12 +155,14 @@ const faultForms = (known: typeof workloads) => ({
   }),
   "clock-step": z.strictObject({
     ...when,
-    "clock-step": selector.describe("nodes whose clock jumps"),
+    "clock-step": selector.describe("nodes whose wall clock jumps; services and clients do not read it"),
     by: signedDuration.describe("size of the jump"),
   }),
   "clock-drift": z.strictObject({
     ...when,
-    "clock-drift": selector.describe("nodes whose clock drifts"),
+    "clock-drift": selector.describe(
+      "nodes whose wall clock and timers drift; services and clients are not affected",
+    ),
     by: drift,
     for: span,
   }),

@@ -47,7 +47,7 @@ import type { Arrivals, ClientMemory, ClientOptions, DrawnOperation, Workload } 
 /** A client: plain data. */
 export interface ClientState extends Caller {
   options: ClientOptions;
-  /** On the client's clock at its start, µs. */
+  /** On the monotonic clock at its start, µs. */
   readonly startUs: number;
   /** Its load since that was changed; the workload's unless given. */
   curve?: LoadCurve;

@@ -8,7 +8,7 @@ export interface Workload {
   readonly clients: number;
   readonly arrivals: Arrivals;
   readonly choices: Choices;
-  /** Drawn operations begin no earlier than this and before `untilUs`, on the client's clock. */
+  /** Drawn operations begin no earlier than this and before `untilUs`, on the monotonic clock. */
   readonly fromUs: number;
   readonly untilUs: number;
   readonly steps: readonly Step[];
@@ -73,7 +73,7 @@ export function freshNumber(memory: ClientMemory, above: number): number {
 
 /** An operation that the scenario spells out. */
 export interface Step extends Operation {
-  /** On the client's clock since the start, µs. */
+  /** On the monotonic clock since the start, µs. */
   readonly atUs: number;
   readonly client: number;
 }

@@ -4,7 +4,7 @@ import type { Pass } from "./layers.ts";
 
 /** A call under way whose caller has a policy. */
 export interface GuardedCall extends Call {
-  /** Its deadline, on the caller's clock; Infinity without. */
+  /** Its deadline, on the monotonic clock; Infinity without. */
   readonly untilUs: number;
   /** Its attempts that are not over, the newest first. */
   open: Attempt | undefined;
@@ -37,7 +37,7 @@ export interface Attempt extends Pass {
   /** Its number among the requests of its call; 0 before it is sent. */
   number: number;
   node: NodeId;
-  /** When it is given up, on the caller's clock; Infinity: never. */
+  /** When it is given up, on the monotonic clock; Infinity: never. */
   dueUs: number;
   /** When it came to the caller's layers, and when it was sent, µs. */
   readonly begunUs: number;

@@ -50,7 +50,7 @@ export interface SingleNodeState {
   /** The rest only where the options ask for it. */
   readonly publisher?: Publisher;
   readonly repeats?: Repeats;
-  /** It carries out its log anew until then, and hears nobody; on its clock, µs. */
+  /** It carries out its log anew until then, and hears nobody; on the work clock, µs. */
   readonly readyUs?: number;
 }
 
@@ -66,7 +66,7 @@ export const singleNode: Program<SingleNodeState, ClientRequest | ClientReply, S
   init: (options, ctx) => start(createLog(), options, ctx),
   onRestart: (durable: Durable, ctx, options) => start(createLog(durable), options, ctx, durable),
   onMessage(state, from, message, ctx) {
-    if (state.readyUs !== undefined && ctx.localTime() < state.readyUs) return;
+    if (state.readyUs !== undefined && ctx.workTime() < state.readyUs) return;
     if (message.kind === "Request") onRequest(state, from, message, ctx);
     else if (state.publisher !== undefined)
       onTold(state, onDownstreamAnswer(state.publisher.downstream, from, message, ctx), ctx);
@@ -140,7 +140,7 @@ function replayedAt(
   ctx: Context,
 ): number {
   const left = snapshots === Infinity ? log.durable : log.durable % snapshots;
-  return ctx.localTime() + left * eachUs;
+  return ctx.workTime() + left * eachUs;
 }
 
 /** A system was told of a change, or was not. */

@@ -36,7 +36,7 @@ export interface CacheState {
   writes: number;
 }
 
-/** Never changed once made. Times on the node's clock, µs; Infinity for never. */
+/** Never changed once made. Times on the monotonic clock, µs; Infinity for never. */
 export interface Entry {
   readonly value: Value;
   readonly storedUs: number;

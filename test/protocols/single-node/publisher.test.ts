@@ -75,13 +75,15 @@ others: { calls: db, nodes: [d], script: [{ at: 3s, client: d, write: [k, 1] }, 
 it("a restart takes as long as the log is to carry out, from the newest snapshot on", () => {
   const read =
     "late: { calls: db, nodes: [r], timeout: 100ms, deadline: 50s, script: [{ at: 10s, client: r, read: k }] }";
-  const answeredAt = (options: string): number => {
-    const crash = "faults: [{ at: 9s, crash: db, for: 1s }]";
+  const answeredAt = (options: string, more = ""): number => {
+    const crash = `faults: [{ at: 9s, crash: db, for: 1s }${more}]`;
     return answersOf(db(options), `${writes(50)}\n${read}`, crash).at(-1)![1];
   };
   expect(answeredAt("")).toBeLessThan(10_100);
   expect(answeredAt("replay: 100ms")).toBeGreaterThanOrEqual(15_000);
   expect(answeredAt("replay: 100ms, snapshots: 45")).toBeLessThan(10_900);
+  const paused = answeredAt("replay: 100ms", ", { at: 11s, pause: db, for: 2s }");
+  expect(paused).toBe(answeredAt("replay: 100ms") + 2_000);
 });
 
 it("snapshots that no restart needs are refused", () => {
