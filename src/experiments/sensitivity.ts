@@ -12,6 +12,7 @@ import {
 import type { Experiment } from "./experiment.ts";
 import { PointRuns } from "./point-runs.ts";
 import type { Estimate } from "./statistics/estimate.ts";
+import { difference } from "./statistics/mean.ts";
 import type { SweepJob, SweepRow } from "./sweep.ts";
 
 export interface SensitivityPlan {
@@ -253,7 +254,8 @@ export class Sensitivity implements Experiment {
     if (blocks.length < (1 - MAX_EXCLUDED_FRACTION) * all.length) return { inconclusive: "excluded-runs" };
     if (blocks.length < MIN_POINTS) return { inconclusive: "too-few-points" };
     // No factor changed this metric in any run, so there is no variance to divide.
-    if (blocks.flat().every((results) => results.every((value) => value === results[0]))) return {};
+    if (blocks.flat().every((results) => results.every((value) => difference(value, results[0]!) === 0)))
+      return {};
     const detected = this.#groups.map((group) =>
       group.some((factor) => effects[factor]!.verdict === "detected"),
     );

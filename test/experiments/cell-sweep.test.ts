@@ -59,7 +59,7 @@ it("compares each with the combination that differs in one value, where luck can
   ]);
   const [{ metrics, difference }] = cells as [(typeof cells)[0]];
   expect(metrics["wait"]!.high! - metrics["wait"]!.low!).toBeGreaterThan(0.3);
-  expect(difference!["wait"]!.high! - difference!["wait"]!.low!).toBeLessThan(1e-9);
+  expect(difference!["wait"]!.maxDifferingFraction).toBeCloseTo(1 - 0.025 ** (1 / 40));
 });
 
 it("pairs only seeds with which both gave a number", () => {

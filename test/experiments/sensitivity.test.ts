@@ -116,6 +116,12 @@ it("reports no effect as not detected, and too few runs as inconclusive", () => 
   ]);
 });
 
+it("does not report floating-point error as an effect", () => {
+  const { effects, variance } = analyze(unit(2), ([x, inert]) => x! + 1 + 100 * inert! - 100 * inert!);
+  expect(effects[1]).toMatchObject({ verdict: "not-detected", size: { high: 0 } });
+  expect(variance!.total[1]!.value).toBe(0);
+});
+
 it("calls the shares inconclusive when noise hides the variance", () => {
   const { inconclusive, ranked } = analyze(
     unit(2),

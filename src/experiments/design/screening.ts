@@ -1,5 +1,5 @@
 import type { Estimate } from "../statistics/estimate.ts";
-import { createMoments } from "../statistics/mean.ts";
+import { createMoments, difference } from "../statistics/mean.ts";
 import { SimultaneousIntervals } from "../statistics/simultaneous.ts";
 import { factorValue, type Factor } from "./factor.ts";
 
@@ -45,7 +45,9 @@ export function mainEffect(
   let [low, high, rises, falls] = [0, 0, false, false];
   for (let a = 0; a < levels; a++)
     for (let b = a + 1; b < levels; b++) {
-      const differences = walks.map((walk) => walk[b]! - walk[a]!).filter((one) => !Number.isNaN(one));
+      const differences = walks
+        .map((walk) => difference(walk[b]!, walk[a]!))
+        .filter((one) => !Number.isNaN(one));
       if (differences.length < MIN_WALKS) continue;
       const mean = intervals.mean(differences);
       rises ||= mean.low > 0;
@@ -66,7 +68,7 @@ export function mainEffect(
 export function meanSpread(walks: readonly (readonly number[])[]): number {
   const spreads = walks.map((walk) => {
     const values = walk.filter((value) => !Number.isNaN(value)).sort((a, b) => a - b);
-    return values.length === 0 ? 0 : values.at(-1)! - values[0]!;
+    return values.length === 0 ? 0 : difference(values.at(-1)!, values[0]!);
   });
   return createMoments(spreads).mean;
 }

@@ -1,5 +1,5 @@
 import type { Estimate } from "../statistics/estimate.ts";
-import { createMoments } from "../statistics/mean.ts";
+import { createMoments, difference } from "../statistics/mean.ts";
 import { shareInterval } from "../statistics/share.ts";
 import { SimultaneousIntervals } from "../statistics/simultaneous.ts";
 
@@ -59,7 +59,9 @@ export function varianceIndices(
     blocks.map(([x, y]) => {
       let sum = 0;
       for (const [[p, q], [r, s]] of terms)
-        sum += (x[p]! - x[q]!) * (y[r]! - y[s]!) + (y[p]! - y[q]!) * (x[r]! - x[s]!);
+        sum +=
+          difference(x[p]!, x[q]!) * difference(y[r]!, y[s]!) +
+          difference(y[p]!, y[q]!) * difference(x[r]!, x[s]!);
       return sum / (4 * terms.length);
     });
   const squares = (...differences: Difference[]): number[] =>
@@ -102,13 +104,13 @@ export function varianceIndices(
         [aWith(i), A],
       ],
     ).map((term) => 2 * term);
-  const noises = blocks.flatMap(([x, y]) => x.map((value, at) => (value - y[at]!) * (value - y[at]!)));
+  const noises = blocks.flatMap(([x, y]) => x.map((value, at) => difference(value, y[at]!)));
   return {
     alone: groups.map((i) => index(firstOrder(i), i)),
     total: groups.map((i) => index(totals[i]!, i)),
     pairs: pairs.map(({ one, other }) => ({ one, other, share: index(secondOrder(one, other), one, other) })),
     isResolved,
-    noise: Math.sqrt(meanOf(noises) / 2),
+    noise: Math.sqrt(meanOf(noises.map((one) => one * one)) / 2),
   };
 }
 

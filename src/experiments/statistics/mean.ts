@@ -32,3 +32,8 @@ export function meanInterval({ count, mean, squares }: Moments, confidence: numb
   const half = t * Math.sqrt(squares / (count - 1) / count);
   return { value: mean, low: mean - half, high: mean + half };
 }
+
+/** Returns `a - b`, or 0 if that is within floating-point error: the same latencies summed in another order are not an effect. */
+export function difference(a: number, b: number): number {
+  return Math.abs(a - b) < 1e-11 * Math.abs(a) ? 0 : a - b;
+}

@@ -1,4 +1,4 @@
-import { addValue, createMoments, meanInterval, type Moments } from "./mean.ts";
+import { addValue, createMoments, difference, meanInterval, type Moments } from "./mean.ts";
 import { shareInterval } from "./share.ts";
 
 /** Moments of a stream of values, plus its extremes and how often each occurred. */
@@ -26,10 +26,10 @@ export function createTally(values: readonly number[] = []): Tally {
 
 export function addToTally(tally: Tally, value: number): void {
   addValue(tally, value);
-  if (value < tally.min) [tally.min, tally.countAtMin] = [value, 0];
-  if (value > tally.max) [tally.max, tally.countAtMax] = [value, 0];
-  if (value === tally.min) tally.countAtMin++;
-  if (value === tally.max) tally.countAtMax++;
+  if (difference(value, tally.min) < 0) [tally.min, tally.countAtMin] = [value, 0];
+  if (difference(value, tally.max) > 0) [tally.max, tally.countAtMax] = [value, 0];
+  if (difference(value, tally.min) === 0) tally.countAtMin++;
+  if (difference(value, tally.max) === 0) tally.countAtMax++;
 }
 
 /**
@@ -61,7 +61,7 @@ export function differenceInterval(
   pairs: readonly (readonly [one: number, other: number])[],
   confidence: number,
 ): SampleMean | undefined {
-  return sampleMean(createTally(pairs.map(([one, other]) => other - one)), confidence);
+  return sampleMean(createTally(pairs.map(([one, other]) => difference(other, one))), confidence);
 }
 
 /**
