@@ -1,5 +1,5 @@
 import type { MeanOfRuns, ReplicationResult, ShareOfRuns } from "../experiments/index.ts";
-import { isYesOrNo, unitOfMetric } from "../scenario/index.ts";
+import { formatCoverage, isYesOrNo, unitOfMetric } from "../scenario/index.ts";
 import { thousands } from "./print.ts";
 
 /** `2 %`, `0.5 %`. */
@@ -33,7 +33,9 @@ function meanText(mean: MeanOfRuns, unit: string, all: number): readonly string[
       : [
           `the same in ${thousands(runs)} runs; up to ${percentText(maxDifferingFraction)} of runs may differ`,
         ];
-  const few = [...constant, ...excludedText(mean, all)].join("; ");
+  const few = [formatCoverage(mean.coverage), ...constant, ...excludedText(mean, all)]
+    .filter((note) => note !== "")
+    .join("; ");
   if (value === undefined) return ["–", "", "", few];
   if (low === undefined || high === undefined) return [`${digits(value, 0)} ${unit}`.trimEnd(), "", "", few];
   const half = (high - low) / 2;

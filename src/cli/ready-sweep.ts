@@ -25,8 +25,6 @@ export interface ReadySweep {
   readonly title: string;
   readonly columns: SweepColumns;
   /** The scenario with the metrics that were asked for. */
-  readonly asked: SweepSource;
-  /** The scenario to be run, which measures more. */
   readonly source: SweepSource;
   readonly cells: CellSweep;
 }
@@ -50,9 +48,9 @@ export function readySweep(
     readLesson === undefined ? {} : { readLesson },
   );
   if (!first.ok) return first;
-  const { columns, source: measured } = prepared.value;
+  const { columns } = prepared.value;
   const cells = new CellSweep(columns.results, planOf(question));
-  return ok({ title: first.value.title, columns, asked, source: measured, cells });
+  return ok({ title: first.value.title, columns, source: asked, cells });
 }
 
 /** The errors of the first combination that cannot be run, and how many there are. */

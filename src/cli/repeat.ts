@@ -1,6 +1,5 @@
 import type { InputError } from "../base/index.ts";
 import {
-  companionMetrics,
   provenanceOf,
   readCombination,
   Replication,
@@ -50,10 +49,6 @@ export async function repeatRun(name: string, options: RepeatOptions): Promise<E
   if (!scenario.ok) return printInputErrors(asMetricErrors(scenario.error, metric), json);
   const timeUs = time === undefined ? undefined : readPositive("--time", time);
   if (timeUs?.ok === false) return printInputErrors([timeUs.error], json);
-  // Quantiles are told only where there are enough operations for them, so these are counted, too.
-  const samples = scenario.value.metrics.flatMap(({ text }) => companionMetrics(text));
-  const source = withMetrics(asked, samples);
-  if (!source.ok) return printInputErrors(source.error, json);
   const columns = sweepColumns([], [scenario.value]);
   const replication = new Replication(columns.results, {
     confidence,
@@ -63,7 +58,7 @@ export async function repeatRun(name: string, options: RepeatOptions): Promise<E
     ...(metric.length === 0 ? {} : { metrics: metric }),
   });
   const forMs = timeUs === undefined ? undefined : timeUs.value / 1000;
-  const conducted = await conduct(replication, source.value, { workers, forMs });
+  const conducted = await conduct(replication, asked.value, { workers, forMs });
   if (conducted.errors !== undefined) return printInputErrors(conducted.errors, json);
   const result = replication.result();
   if (json) {

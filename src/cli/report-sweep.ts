@@ -13,14 +13,18 @@ import { describeSweep, type SweepCourse } from "./sweep-text.ts";
 
 /** Tells what a sweep found: for people, as JSON, or not at all where its rows were printed; and gives its exit code. */
 export function reportSweep(
-  { title, asked, cells, columns }: ReadySweep,
+  { title, source, cells, columns }: ReadySweep,
   question: SweepQuestion,
   course: SweepCourse,
   as: { readonly json?: boolean; readonly rows?: boolean },
 ): ExitCode {
   const results = cells.result();
   if (as.rows !== true && as.json === true)
-    printJson({ title, ...provenanceOf(asked, question.set), ...toJson(question, columns, results, course) });
+    printJson({
+      title,
+      ...provenanceOf(source, question.set),
+      ...toJson(question, columns, results, course),
+    });
   else if (as.rows !== true) tell(describeSweep(title, question, results, course), false);
   const isComplete = course.ended === undefined && results.every(({ isPrecise }) => isPrecise !== false);
   return worse(course.code, isComplete ? EXIT.valid : EXIT.unknown);

@@ -1,7 +1,6 @@
 import { Option, type Command } from "commander";
 import type { InputError } from "../base/index.ts";
 import {
-  companionMetrics,
   provenanceOf,
   readCombination,
   Sensitivity,
@@ -81,10 +80,8 @@ async function sensitivity(name: string, options: SensitivityOptions): Promise<E
     seeds,
     confidence,
   };
-  const measured = withMetrics(source, metrics.flatMap(companionMetrics));
-  if (!measured.ok) return printInputErrors(measured.error, json);
   const search = new Sensitivity(plan);
-  const conducted = await conduct(search, measured.value, { workers, forMs: forMs.value });
+  const conducted = await conduct(search, source.value, { workers, forMs: forMs.value });
   const { errors, ended, wallMs } = conducted;
   if (errors !== undefined) return printInputErrors(errors, json);
   const result = search.result();

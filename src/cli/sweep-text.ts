@@ -77,7 +77,13 @@ function onlyValue(name: string, cells: readonly CellResult[]): number | undefin
   const first = cells[0]!.metrics[name]!.value;
   const isSame = cells.every(({ metrics, runs }) => {
     const mean = metrics[name]!;
-    return mean.runs === runs && mean.value === first && mean.maxDifferingFraction !== undefined;
+    // A metric with a coverage needs one line per combination to show it.
+    return (
+      mean.coverage === undefined &&
+      mean.runs === runs &&
+      mean.value === first &&
+      mean.maxDifferingFraction !== undefined
+    );
   });
   return isSame ? first : undefined;
 }

@@ -21,14 +21,14 @@ export function checkTableName(out: string): InputError | undefined {
 /** Writes the rows of a sweep to a file, which appears only when it is whole. Waits now and then, so that signals get through. */
 export async function writeTable(
   out: string,
-  { columns, asked }: ReadySweep,
+  { columns, source }: ReadySweep,
   rows: KnownRows | undefined,
 ): Promise<void> {
   const target = Target.open("--out", out);
   if (!target.ok) throw new OutsideError(target.error);
   if (out.endsWith(".parquet")) {
     target.value.write(
-      await parquetTable(columns, takeRows(rows, Infinity), provenanceOf(asked), asked.text),
+      await parquetTable(columns, takeRows(rows, Infinity), provenanceOf(source), source.text),
     );
     target.value.finish();
     return;

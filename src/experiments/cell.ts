@@ -1,5 +1,5 @@
-import { isYesOrNo } from "../scenario/index.ts";
-import { companionMetrics, tooFewFor, type TooFew } from "./quantile-sample.ts";
+import { isYesOrNo, type Coverage } from "../scenario/index.ts";
+import { tooFewFor, type TooFew } from "./quantile-sample.ts";
 import type { SweepColumns } from "./sweep-columns.ts";
 import type { SweepRow } from "./sweep.ts";
 import { halfWidth, type Estimate } from "./statistics/estimate.ts";
@@ -20,8 +20,8 @@ export interface Cell {
   stoppedEarly: number;
   /** By metric: the values of the runs that reached their end. */
   readonly metrics: ReadonlyMap<string, Tally>;
-  /** The numbers of operations that quantiles among the metrics are taken from, by the metric that counts them. */
-  readonly samples: ReadonlyMap<string, Tally>;
+  /** By metric that has one: summed over the runs that reached their end. */
+  readonly coverage: Map<string, Coverage>;
   /** By check and by claim. */
   readonly checks: ReadonlyMap<string, Held>;
   readonly claims: ReadonlyMap<string, Held>;
@@ -39,6 +39,8 @@ export interface MeanOfRuns extends Partial<SampleMean> {
   readonly runs: number;
   /** Runs that reached their end but gave no value. */
   readonly missing: number;
+  /** For a latency or an availability: its requests, summed over the runs that reached their end. */
+  readonly coverage?: Coverage;
   /** Why a quantile has neither value nor interval. */
   readonly tooFew?: TooFew;
 }
@@ -66,12 +68,11 @@ export function createCell(results: SweepColumns["results"]): Cell {
   const held = (kind: string): ReadonlyMap<string, Held> =>
     new Map(namesOf(kind).map((name) => [name, { held: 0, runs: 0 }]));
   const metrics = namesOf("metric");
-  const samples = metrics.flatMap(companionMetrics);
   return {
     runs: 0,
     stoppedEarly: 0,
     metrics: new Map(metrics.map((name) => [name, createTally()])),
-    samples: new Map(samples.map((name) => [name, createTally()])),
+    coverage: new Map(),
     checks: held("check"),
     claims: held("claim"),
   };
@@ -80,11 +81,12 @@ export function createCell(results: SweepColumns["results"]): Cell {
 export function addRow(cell: Cell, row: SweepRow): void {
   cell.runs++;
   if (row.budget !== undefined) cell.stoppedEarly++;
-  for (const tallies of [cell.metrics, cell.samples])
-    for (const [name, tally] of tallies) {
-      const value = observedValue(row, { kind: "metric", name });
-      if (value !== null) addToTally(tally, value);
-    }
+  for (const [name, tally] of cell.metrics) {
+    const value = observedValue(row, { kind: "metric", name });
+    if (value !== null) addToTally(tally, value);
+    const coverage = row.budget === undefined ? row.coverage?.[name] : undefined;
+    if (coverage !== undefined) cell.coverage.set(name, sumCoverage(coverage, cell.coverage.get(name)));
+  }
   for (const [name, held] of cell.checks) addVerdict(held, observedValue(row, { kind: "check", name }));
   for (const [name, held] of cell.claims) addVerdict(held, observedValue(row, { kind: "claim", name }));
 }
@@ -101,6 +103,16 @@ export function observedValue(row: SweepRow, { kind, name }: SweepColumns["resul
   return verdict === "valid" ? 1 : verdict === "invalid" ? 0 : null;
 }
 
+function sumCoverage(a: Coverage, b: Coverage | undefined): Coverage {
+  return b === undefined
+    ? a
+    : {
+        requests: a.requests + b.requests,
+        covered: a.covered + b.covered,
+        inFlight: a.inFlight + b.inFlight,
+      };
+}
+
 function addVerdict(held: Held, value: number | null): void {
   if (value === null) return;
   held.held += value;
@@ -108,11 +120,15 @@ function addVerdict(held: Held, value: number | null): void {
 }
 
 /** Why a quantile of the runs says too little; undefined where it does not, and for every other metric. */
-export function tooFewIn({ samples }: Cell, metric: string, confidence: number): TooFew | undefined {
-  return tooFewFor(metric, confidence, (name) => {
-    const counted = samples.get(name);
-    return counted === undefined || counted.count === 0 ? undefined : counted.mean;
-  });
+export function tooFewIn(
+  { metrics, coverage }: Cell,
+  metric: string,
+  confidence: number,
+): TooFew | undefined {
+  const [covered, runs] = [coverage.get(metric)?.covered, metrics.get(metric)!.count];
+  return covered === undefined || runs === 0
+    ? undefined
+    : tooFewFor(metric, confidence, Math.round(covered / runs));
 }
 
 export function summarizeCell(cell: Cell, confidence: number): CellSummary {
@@ -137,7 +153,9 @@ export function summarizeCell(cell: Cell, confidence: number): CellSummary {
 
 function meanOfRuns(cell: Cell, metric: string, confidence: number): MeanOfRuns {
   const tally = cell.metrics.get(metric)!;
-  const counts = { runs: tally.count, missing: cell.runs - cell.stoppedEarly - tally.count };
+  const coverage = cell.coverage.get(metric);
+  const missing = cell.runs - cell.stoppedEarly - tally.count;
+  const counts = { runs: tally.count, missing, ...(coverage && { coverage }) };
   const tooFew = tooFewIn(cell, metric, confidence);
   if (tooFew !== undefined) return { ...counts, tooFew };
   return {

@@ -1,3 +1,4 @@
+import { formatCoverage } from "../scenario/index.ts";
 import type { Factor } from "./design/factor.ts";
 import type { Effect, MetricSensitivity, SensitivityResult } from "./sensitivity.ts";
 import type { Estimate } from "./statistics/estimate.ts";
@@ -76,7 +77,7 @@ export function sensitivityNotes(
   metric: string,
   format: (value: number) => string,
 ): string[] {
-  const { effects, variance, inconclusive, missing, tooFew } = metrics[metric]!;
+  const { effects, variance, inconclusive, missing, tooFew, coverage } = metrics[metric]!;
   const notes: string[] = [];
   if (stoppedEarly > 0)
     notes.push(`${stoppedEarly} of ${runs} runs stopped early and are left out. Raise run.budget.`);
@@ -86,6 +87,7 @@ export function sensitivityNotes(
     const counts = levels.map((level) => `${level.excluded} of ${level.runs} at ${level.value}`);
     notes.push(`${factors[index]!.path} decides which runs are left out: ${counts.join(", ")}.`);
   }
+  if (formatCoverage(coverage) !== "") notes.push(`Over all runs, the metric ${formatCoverage(coverage)}.`);
   if (tooFew !== undefined)
     notes.push(
       `This percentile is underestimated: it needs ${tooFew.atLeast} operations per run, and the runs average ${Math.round(tooFew.operations)}.`,

@@ -46,7 +46,7 @@ export interface Effect {
 }
 
 /** What the factors do to one metric. */
-export interface MetricSensitivity extends Pick<MeanOfRuns, "missing" | "tooFew"> {
+export interface MetricSensitivity extends Pick<MeanOfRuns, "missing" | "tooFew" | "coverage"> {
   /** By factor. */
   readonly effects: readonly Effect[];
   /** Indexed like `SensitivityResult.examined`, followed by one entry for all screened-out factors together, if there are any. */
@@ -131,14 +131,17 @@ export class Sensitivity implements Experiment {
     const { runs, stoppedEarly, metrics } = summarizeCell(this.#all, this.#plan.confidence);
     const examined = this.#examined ?? [];
     const entries = Object.entries(metrics).map(
-      ([metric, { missing, tooFew }]): [string, MetricSensitivity] => {
+      ([metric, { missing, tooFew, coverage }]): [string, MetricSensitivity] => {
         const screened = this.#effectsOn(metric);
         const shares = this.#varianceOf(metric, screened);
         const effects = screened.map((effect, factor): Effect => {
           const total = shares.variance?.total[examined.indexOf(factor)];
           return total !== undefined && total.low > 0 ? { ...effect, verdict: "detected" } : effect;
         });
-        return [metric, { missing, ...(tooFew && { tooFew }), effects, ...shares }];
+        return [
+          metric,
+          { missing, ...(tooFew && { tooFew }), ...(coverage && { coverage }), effects, ...shares },
+        ];
       },
     );
     return { runs, stoppedEarly, examined, metrics: Object.fromEntries(entries) };

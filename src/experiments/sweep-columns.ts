@@ -1,6 +1,7 @@
 import { csvLine } from "../base/index.ts";
 import {
   columnsOf,
+  findMetric,
   parseQuantity,
   settingQuantities,
   unitOfMetric,
@@ -16,6 +17,8 @@ export interface SweepColumns {
   readonly parameters: readonly string[];
   /** By parameter; undefined for one that is not a quantity. */
   readonly quantities: readonly (SettingQuantity | undefined)[];
+  /** Metrics that are computed from only some of the requests. */
+  readonly withCoverage: readonly string[];
   /** Each metric, check and claim of any combination. */
   readonly results: readonly Pick<Column, "kind" | "name">[];
 }
@@ -48,15 +51,23 @@ export function sweepColumns(parameters: readonly string[], scenarios: readonly 
   return {
     parameters,
     quantities: settingQuantities(scenarios[0]!, parameters),
+    withCoverage: Array.from(
+      new Set(
+        scenarios.flatMap(({ metrics }) =>
+          metrics.filter(({ name }) => findMetric(name)?.coverage !== undefined).map(({ text }) => text),
+        ),
+      ),
+    ),
     results: Array.from(results.values()),
   };
 }
 
 /**
  * Returns the columns of a sweep's table in order. A parameter with a unit has two: the value as written, and `NAME [UNIT]` with the
- * number. A metric with a unit is followed by `NAME unit`. Names are unique: a claim called "seed" becomes `claim: seed`.
+ * number. A metric with a unit is followed by `NAME unit`, and a latency or an availability by
+ * `NAME coverage` (a fraction of the requests) and `NAME in flight` (a count). Names are unique: a claim called "seed" becomes `claim: seed`.
  */
-export function tableColumns({ parameters, quantities, results }: SweepColumns): TableColumn[] {
+export function tableColumns({ parameters, quantities, withCoverage, results }: SweepColumns): TableColumn[] {
   const taken = new Set([...BEFORE_RESULTS, ...AFTER_RESULTS].map(({ name }) => name));
   const column = (
     kind: string,
@@ -87,7 +98,16 @@ export function tableColumns({ parameters, quantities, results }: SweepColumns):
       ];
     const value = column(kind, name, "number", ({ metrics }) => metrics[name] ?? null);
     const unit = unitOfMetric(name);
-    return unit === "" ? [value] : [value, column(kind, `${name} unit`, "text", () => unit)];
+    const own = unit === "" ? [value] : [value, column(kind, `${name} unit`, "text", () => unit)];
+    if (!withCoverage.includes(name)) return own;
+    return [
+      ...own,
+      column(kind, `${name} coverage`, "number", ({ coverage }) => {
+        const { requests = 0, covered = 0 } = coverage?.[name] ?? {};
+        return requests === 0 ? null : covered / requests;
+      }),
+      column(kind, `${name} in flight`, "number", ({ coverage }) => coverage?.[name]?.inFlight ?? null),
+    ];
   });
   return [...parameterColumns, ...BEFORE_RESULTS, ...resultColumns, ...AFTER_RESULTS];
 }

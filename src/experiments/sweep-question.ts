@@ -10,7 +10,6 @@ import {
   type Scenario,
   type Unit,
 } from "../scenario/index.ts";
-import { companionMetrics } from "./quantile-sample.ts";
 import { sweepColumns, type SweepColumns } from "./sweep-columns.ts";
 import {
   combinationAt,
@@ -22,7 +21,6 @@ import {
   type SweepSource,
   type Variations,
 } from "./sweep.ts";
-import { withMetrics } from "./with-metrics.ts";
 
 /** What a form for sweeps has to know of a document. */
 export interface Sweepable {
@@ -56,7 +54,6 @@ export function readSweepable(source: SweepSource): Result<Sweepable, readonly I
 
 /** A sweep that can begin. */
 export interface PreparedSweep {
-  /** It also measures what the summaries of its metrics need. */
   readonly source: SweepSource;
   readonly columns: SweepColumns;
   /** Of each metric. */
@@ -106,13 +103,10 @@ export function prepareSweep(
     vary.map(([path]) => path),
     scenarios,
   );
-  const samples = columns.results.flatMap(({ name }) => companionMetrics(name));
-  const measured = withMetrics(ok(source), samples, vary);
-  if (!measured.ok) return err({ errors: measured.error, refused: tried, tried, accepted: [] });
   const units = columns.results
     .filter(({ kind }) => kind === "metric")
     .map(({ name }) => [name, isYesOrNo(name) ? "1 or 0" : unitOfMetric(name)] as const);
-  return ok({ source: measured.value, columns, units: Object.fromEntries(units) });
+  return ok({ source, columns, units: Object.fromEntries(units) });
 }
 
 /** The golden section: its multiples spread evenly, in step with no number of values. */

@@ -2,15 +2,9 @@ import type { Provenance } from "./provenance.ts";
 import { quantitiesOf, tableColumns, unitsOf, type SweepColumns } from "./sweep-columns.ts";
 import type { SweepRow } from "./sweep.ts";
 
-/** One run as JSON has it. Metrics that are measured for a summary alone are left out. */
-export function rowObject(columns: SweepColumns, { set, metrics, ...row }: SweepRow): object {
-  const own = columns.results.filter(({ kind, name }) => kind === "metric" && name in metrics);
-  return {
-    parameters: Object.fromEntries(set),
-    quantities: quantitiesOf(columns, set),
-    ...row,
-    metrics: Object.fromEntries(own.map(({ name }) => [name, metrics[name]])),
-  };
+/** Returns one run as the JSON table has it. */
+export function rowObject(columns: SweepColumns, { set, ...row }: SweepRow): object {
+  return { parameters: Object.fromEntries(set), quantities: quantitiesOf(columns, set), ...row };
 }
 
 /**

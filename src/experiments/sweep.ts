@@ -61,6 +61,8 @@ export interface SweepRow {
   readonly fingerprint: string;
   readonly events: number;
   readonly metrics: RunResult["metrics"];
+  /** By metric, for latencies and availabilities: the requests that the value is computed from. Absent if there is no such metric. */
+  readonly coverage?: RunResult["coverage"];
   /** Of each check. */
   readonly verdicts: Readonly<Record<string, string>>;
   /** Of each claim, by the name of its column: its text, numbered where another has the same. */
@@ -184,7 +186,7 @@ export class JobRunner {
     });
     this.#run = run;
     while (run.advance({ maxEvents: Infinity }) === "running");
-    const { fingerprint, events, metrics, checks, claims, verdict, budget } = run.result();
+    const { fingerprint, events, metrics, coverage, checks, claims, verdict, budget } = run.result();
     const { index, set, seed } = job;
     const row = {
       index,
@@ -193,6 +195,7 @@ export class JobRunner {
       fingerprint,
       events,
       metrics,
+      ...(Object.keys(coverage).length === 0 ? {} : { coverage }),
       verdicts: recordOf(checks.map((check) => [check.name, check.verdict])),
       claims: Object.fromEntries(claims.map((claim, at) => [this.#claimNames[at]!, claim.verdict])),
       verdict,

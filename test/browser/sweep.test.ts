@@ -51,3 +51,28 @@ browserTest(
     expect(problems).toEqual([]);
   },
 );
+
+browserTest("a sensitivity analysis names its method and says what it did not detect", async ({ visit }) => {
+  const service = `lightcone: 1
+title: One service
+services: { s: { slots: 9, work: 10ms } }
+clients: { p: { calls: s, rate: 10/s, arrivals: constant, mix: { read: 1 }, policy: {} } }
+run: { until: 450ms }
+params:
+  work: { path: services.s.work, range: [1ms, 9ms] }
+  slots: { path: services.s.slots, range: [5, 9] }
+metrics: [latency mean]
+`;
+  const { page, problems } = await visit(await documentAddress("one-service.yaml", service));
+  await opened(page);
+  await page.getByRole("button", { name: "Vary work" }).click();
+  await page.getByText("Vary another one, too").click();
+  await page.getByRole("button", { name: "Which of them matter?" }).click();
+  await page.getByRole("button", { name: "Repeat with 4 × the runs" }).waitFor();
+  expect(await page.getByRole("row", { name: /^work/ }).textContent()).toContain("8 ms");
+  expect(await page.getByRole("row", { name: /^slots/ }).textContent()).toMatch(/Not detected in \d+ runs/);
+  expect(await page.getByText(/^Method:/).textContent()).toContain("Morris screening and Sobol indices");
+  expect(await axeFindings(page)).toEqual([]);
+  await screenshot(page, "sensitivity");
+  expect(problems).toEqual([]);
+});

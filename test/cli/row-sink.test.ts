@@ -12,7 +12,11 @@ const problem = { file: "--set a=2", line: 0, column: 0, problem: "not with b" }
 it("JSON on stdout stays one object when an input error ends the sweep after the first rows", () => {
   let out = "";
   vi.spyOn(process.stdout, "write").mockImplementation((text) => (out += String(text)) !== "");
-  const sink = new RowSink({ parameters: ["a"], quantities: [undefined], results: [] }, true, undefined);
+  const sink = new RowSink(
+    { parameters: ["a"], quantities: [undefined], withCoverage: [], results: [] },
+    true,
+    undefined,
+  );
   sink.write([row, row]);
   expect(sink.fail([problem])).toBe(true);
   expect(JSON.parse(out)).toMatchObject({ rows: [{ parameters: { a: "1" } }, {}], errors: [problem] });

@@ -52,8 +52,33 @@ describe("runs that stopped early", () => {
 
 it("counts runs without a value", async () => {
   const { out } = await lightcone("sweep", "--vary", "work=10ms,1h", "--seeds", "3");
-  expect(out).toMatch(/work=10ms +12 ms +the same in 3 runs; up to 70.76 % of runs may differ/);
-  expect(out).toMatch(/work=1h +– +no run gave a number: 3 of 3 runs gave no value/);
+  expect(out).toMatch(/work=10ms +12 ms +covers .*; the same in 3 runs; up to 70.76 % of runs may differ/);
+  expect(out).toMatch(
+    /work=1h +– +covers 0% of (\d+) requests; \1 in flight; no run gave a number: 3 of 3 runs gave no value/,
+  );
+});
+
+it("shows a percentile with the fraction of requests that it covers", async () => {
+  // Each response takes 302 ms, and the last two of ten requests, sent 100 ms apart, are still in flight.
+  const flags = [
+    "--set",
+    "run.until=1150ms",
+    "--set",
+    "clients.p.operations=10",
+    "--set",
+    "work=300ms",
+    "--metric",
+    "latency p50",
+  ];
+  expect((await lightcone("run", ...flags, "--repeat", "3")).out).toMatch(
+    /latency p50 .*covers 80% of 30 requests; 6 in flight/,
+  );
+  expect((await lightcone("sweep", ...flags, "--seeds", "3")).out).toMatch(
+    /latency p50: .*\n.*covers 80% of 30 requests; 6 in flight/,
+  );
+  expect((await lightcone("sweep", ...flags, "--seeds", "1", "--rows")).out).toMatch(
+    /,latency p50,latency p50 unit,latency p50 coverage,latency p50 in flight,.*\n.*,ms,0.8,2,[\d.]+,ms,0.8,2,/,
+  );
 });
 
 describe("result tables", () => {

@@ -92,7 +92,7 @@ describe("lightcone sweep", () => {
     expect(two.out).toBe(one.out);
     expect(lines).toHaveLength(1 + 2 * 2 * 5);
     expect(lines[0]).toMatch(
-      /^loss,network\.latency,network\.latency \[ms\],seed,fingerprint,events,time-to-leader,time-to-leader unit,latency p99,latency p99 unit,linearizable,raft\/election-safety,/,
+      /^loss,network\.latency,network\.latency \[ms\],seed,fingerprint,events,time-to-leader,time-to-leader unit,latency p99,latency p99 unit,latency p99 coverage,latency p99 in flight,linearizable,raft\/election-safety,/,
     );
     expect(lines[6]).toMatch(/^0,"uniform\(1ms, 2ms\)",,1,[0-9a-f]{16},/);
     expect(new Set(lines.map((line) => line.split(",").slice(-20).join())).size).toBe(lines.length);

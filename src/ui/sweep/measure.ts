@@ -5,6 +5,7 @@ import {
   type SweepRow,
   type TooFew,
 } from "../../experiments/index.ts";
+import type { Coverage } from "../../metrics/index.ts";
 
 /** A column of results: a metric, or the share of runs in which a check or a claim holds. */
 export type Measure = SweepColumns["results"][number];
@@ -17,6 +18,7 @@ export interface Told {
   /** Runs that it is made of; the others have no number, or cannot decide. */
   readonly runs?: number;
   readonly tooFew?: TooFew;
+  readonly coverage?: Coverage;
   /** Runs that reached their end but gave no value for a metric. */
   readonly missing?: number;
   /** Only if all runs gave the same value: the largest plausible fraction of runs that would give another one. */

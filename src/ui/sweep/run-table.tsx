@@ -1,5 +1,6 @@
 import { useState, type ReactNode } from "react";
 import { observedValue, type PreparedSweep, type SweepRow } from "../../experiments/index.ts";
+import { formatCoverage } from "../../metrics/index.ts";
 import { countText, secondsText } from "../format/time.ts";
 import { VerdictMark } from "../parts/verdict-mark.tsx";
 import type { CheckResult } from "../../scenario/index.ts";
@@ -143,5 +144,12 @@ function RunValue({
     return <VerdictMark verdict={verdict} {...(word === undefined ? {} : { word })} />;
   }
   if (value === null) return "no value";
-  return isShare(measure, units) ? (value === 1 ? "yes" : "no") : valueText(value, measure, units);
+  if (isShare(measure, units)) return value === 1 ? "yes" : "no";
+  const coverage = formatCoverage(row.coverage?.[measure.name]);
+  return (
+    <>
+      {valueText(value, measure, units)}
+      {coverage !== "" && <span className="quiet"> ({coverage})</span>}
+    </>
+  );
 }

@@ -16,6 +16,7 @@ const vary: Variations = [
 const columns = {
   parameters: ["loss", "nodes"],
   quantities: [],
+  withCoverage: [],
   results: [{ kind: "metric", name: "elections" } as const],
 };
 
