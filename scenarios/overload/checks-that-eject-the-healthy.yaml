@@ -11,7 +11,7 @@ clients:
 network: { latency: 500us }
 faults:
   - { at: 10s, pause: shop2, for: 5s }
-run: { until: 45s }
+run: { until: 60s }
 params:
   patience: { path: services.gateway.checks.timeout, choices: [300ms, 3s], label: the balancer waits for }
   load: { path: clients.people.rate, range: [100/s, 380/s], label: requests }

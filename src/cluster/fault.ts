@@ -81,7 +81,8 @@ export interface Operation {
 
 /** Drops or delays what was sent over a link at exactly `sentUs` and is in flight when the fault begins. */
 export type MessageFault = (
-  { readonly do: "drop-message" } | { readonly do: "delay-message"; readonly byUs: number }
+  | { readonly do: "drop-message" }
+  | { readonly do: "delay-message"; readonly byUs: number }
 ) & {
   readonly from: Selector;
   readonly to: Selector;

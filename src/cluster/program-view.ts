@@ -33,9 +33,10 @@ export interface Measure {
    * How the recovery analysis reads the measure, if at all.
    * - `backlog`: a level of waiting work. It must return to its baseline.
    * - `in-flight`: a level of accepted work. Only its trend matters, because requests that were lost can stay in it forever.
+   * - `warmth`: a level whose growth takes load off other systems, such as the entries of a cache.
    * - `dropped`: a total of work that was turned away or discarded.
    */
-  readonly role?: "backlog" | "in-flight" | "dropped";
+  readonly role?: "backlog" | "in-flight" | "warmth" | "dropped";
 }
 
 /** A state in which a node restricts traffic and that ends without a timer, such as an open circuit breaker. */

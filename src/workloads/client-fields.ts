@@ -273,16 +273,16 @@ function toClientOptions(
   };
 }
 
-function loadShapeOf({ rate, think }: ClientFields): Pick<ClientOptions, "load"> {
-  if (!Array.isArray(rate)) {
-    const isOpenLoop = rate !== undefined && rate > 0;
+function loadShapeOf({ rate: load, think }: ClientFields): Pick<ClientOptions, "load"> {
+  if (!Array.isArray(load)) {
+    const isOpenLoop = load !== undefined && load > 0;
     return isOpenLoop || think !== undefined ? { load: { isClosedLoop: !isOpenLoop } } : {};
   }
-  const [initial, final] = [rate[0]![1], rate.at(-1)![1]];
-  const first = rate.findIndex(([, perUs]) => perUs !== initial);
+  const [initial, final] = [load[0]![1], load.at(-1)![1]];
+  const first = load.findIndex(([, perUs]) => perUs !== initial);
   if (first < 0) return { load: { isClosedLoop: false } };
-  const last = rate.findLastIndex(([, perUs]) => perUs !== final);
-  const change = { fromUs: rate[first - 1]![0], toUs: rate[last + 1]![0], isLasting: final !== initial };
+  const last = load.findLastIndex(([, perUs]) => perUs !== final);
+  const change = { fromUs: load[first - 1]![0], toUs: load[last + 1]![0], isLasting: final !== initial };
   return { load: { isClosedLoop: false, change } };
 }
 

@@ -50,21 +50,27 @@ function analyzeAfterFault(evidence: RecoveryEvidence): Recovery {
     ...groups.flatMap((group) => checkClientGroup(group, evidence)),
     ...systems.flatMap((system) => checkSystem(system, slack, evidence)),
   ];
-  const abnormal = findings.filter(({ state }) => state !== "normal");
+  const abnormal = findings.filter(({ state, isHint }) => state !== "normal" && isHint !== true);
   if (abnormal.length === 0) return confirmRecovery(findings, evidence);
 
   const pendingEvents = checkDraining("the number of pending events", evidence.pendingEvents, evidence);
   const inState = (...states: Finding["state"][]): Finding[] =>
-    states.flatMap((wanted) => [...abnormal, pendingEvents].filter(({ state }) => state === wanted));
+    states.flatMap((wanted) => [...findings, pendingEvents].filter(({ state }) => state === wanted));
   const degraded = inState("degraded", "growing");
   const down = systems.find(({ isDown }) => isDown);
   const [hopeful] =
     inState("growing").length > 0
       ? inState("draining", "improving")
       : inState("draining", "improving", "wandering");
-  if (hopeful !== undefined && (down === undefined || degraded.length === 0))
-    return inconclusive(evidence, hopeful.description!);
-  if (degraded.length === 0) return inconclusive(evidence, abnormal[0]!.description!, abnormal[0]!.advice);
+  const [symptom] = [...degraded, ...abnormal];
+  if (hopeful !== undefined && symptom!.advice === undefined && (down === undefined || degraded.length === 0))
+    return inconclusive(
+      evidence,
+      hopeful.isHint === true
+        ? `${symptom!.description!}, but ${hopeful.description!}`
+        : hopeful.description!,
+    );
+  if (degraded.length === 0) return inconclusive(evidence, symptom!.description!, symptom!.advice);
   if (observedUs < MIN_OBSERVATION_US) return inconclusive(evidence, tooShort);
   const symptoms = Array.from(new Set([degraded[0]!.description!, degraded.at(-1)!.description!]));
   if (down === undefined && pendingAction !== undefined)

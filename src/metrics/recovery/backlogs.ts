@@ -18,6 +18,11 @@ const MIN_NORMAL_FRACTION = 0.1;
 /** A lasting fault can leave a queue just above its capacity, where it is still short from time to time. */
 const MIN_NORMAL_FRACTION_IF_LASTING = 0.6;
 
+/** A backlog is held at its bound if it stays above this fraction of its peak. */
+const MIN_PINNED_FRACTION = 0.7;
+/** A queue with a bound below this one drains by chance now and then, unless it is almost always full. */
+const SMALL_BOUND = 100;
+
 /** A sampled level, summarized. */
 interface Level {
   /** The samples after the fault, and those of the second half of that time. */
@@ -48,28 +53,48 @@ export function checkSystem(system: SystemEvidence, slack: number, evidence: Rec
     isDropping,
     evidence,
   );
+  // The requests in flight include the backlog, so they add information only if the backlog is normal.
+  const inFlight =
+    backlog.state === "normal"
+      ? [checkInFlight(`the number of requests in ${name}`, system.inFlight, evidence)]
+      : [];
   return [
     backlog,
-    // The requests in flight include the backlog, so they add information only if the backlog is normal.
-    ...(backlog.state === "normal"
-      ? [checkInFlight(`the number of requests in ${name}`, system.inFlight, evidence)]
-      : []),
+    ...inFlight,
     ...(system.isAsync ? [checkLoss(name, dropped, evidence)] : []),
+    checkWarming(name, system.warmth, evidence),
   ];
 }
 
-/** Returns a finding that is `draining` if the level is above its baseline and falling, and otherwise normal. */
+/** Checks a level that may stay above its baseline without harm, and that matters only while it falls. */
 export function checkDraining(label: string, values: readonly number[], evidence: RecoveryEvidence): Finding {
   const level = toLevel(values, 0, evidence);
-  const isElevated = Math.min(level.blocks.at(-1) ?? 0, level.after.at(-1) ?? 0) > 2 * level.baselineMax + 10;
-  return isElevated && driftScore(level) < -3 ? draining(label, level, evidence) : { state: "normal" };
+  return isFarAboveBaseline(level) && driftScore(level) < -3
+    ? draining(label, level, evidence)
+    : { state: "normal" };
 }
 
 function checkInFlight(label: string, values: readonly number[], evidence: RecoveryEvidence): Finding {
   const level = toLevel(values, 0, evidence);
-  return isGrowing(level) && level.blocks.at(-1)! > 2 * level.baselineMax + 10
-    ? growing(label, level)
-    : checkDraining(label, values, evidence);
+  if (!isFarAboveBaseline(level)) return { state: "normal" };
+  if (isGrowing(level)) return growing(label, level);
+  if (driftScore(level) < -3) return draining(label, level, evidence);
+  return mayDrain(level, false, evidence)
+    ? { ...wandering(label, level), isHint: true }
+    : { state: "normal" };
+}
+
+function isFarAboveBaseline({ blocks, after, baselineMax }: Level): boolean {
+  return Math.min(blocks.at(-1) ?? 0, after.at(-1) ?? 0) > 2 * baselineMax + 10;
+}
+
+/** A cache that is still filling takes more and more load off the system behind it. */
+function checkWarming(name: string, values: readonly number[], evidence: RecoveryEvidence): Finding {
+  const level = toLevel(values, 0, evidence);
+  const isRefilling = driftScore(level) > 3 && level.blocks.at(-1)! > 1.05 * level.blocks[0]! + 5;
+  return isRefilling
+    ? { state: "improving", description: `${name} is still filling`, isHint: true }
+    : { state: "normal" };
 }
 
 function checkBacklog(label: string, level: Level, isDropping: boolean, evidence: RecoveryEvidence): Finding {
@@ -94,19 +119,36 @@ function checkBacklog(label: string, level: Level, isDropping: boolean, evidence
   const description = `${label} stays at about ${formatNumber(Math.round(mean(late)))}`;
   if (blocks.length === 0) return { state: "improving", description: `${label} is still ${after.at(-1)!}` };
   if (driftScore(level) < -2 && blocks.at(-1)! < 0.95 * blocks[0]!) return draining(label, level, evidence);
-  // A backlog at a bound reverts to its mean. One that wanders like a random walk will drain sooner or later.
-  const isBounded =
-    isDropping || standardDeviation(differences(blocks)) <= standardDeviation(differences(late));
-  if (!isBounded) {
-    // A backlog that has been short and has grown again is oscillating: draining did not cure the system.
-    const peak = maximum(late);
-    const isOscillating =
-      differences(late.map((value) => Number(value > peak / 2))).filter((step) => step > 0).length >= 2 &&
-      late.some((value) => value <= peak / 3);
-    const state = isOscillating || evidence.isLasting ? "unclear" : "wandering";
-    return { state, description: `${label} is ${after.at(-1)!}, with no clear trend` };
-  }
-  return { state: blocks.every((value) => value > normal) ? "degraded" : "unclear", description };
+  if (mayDrain(level, isDropping, evidence)) return wandering(label, level);
+  const isStuck = (isDropping || isMeanReverting(level)) && blocks.every((value) => value > normal);
+  return isStuck ? { state: "degraded", description } : { ...wandering(label, level), state: "unclear" };
+}
+
+/** Whether a level without a clear trend can return to its baseline by chance. */
+function mayDrain(level: Level, isDropping: boolean, { isLasting }: RecoveryEvidence): boolean {
+  const { late, blocks } = level;
+  const peak = maximum(late);
+  // If the level has been low and has risen again more than once, draining does not cure the system.
+  const extremes = late
+    .filter((value) => value <= 0.5 * peak || value >= 0.75 * peak)
+    .map((value) => Number(value > peak / 2));
+  if (differences(extremes).filter((step) => step > 0).length >= 2) return false;
+  if (driftScore(level) > 2) return false;
+  const isFree = !isDropping && !isMeanReverting(level);
+  if (isLasting) return isFree && blocks.at(-1)! < blocks[0]!;
+  // A level that is held at a bound can still escape if its fluctuations are large compared with the bound.
+  const isSmallBound = peak < SMALL_BOUND && mean(late) < 0.95 * peak;
+  return isFree || isSmallBound || late.some((value) => value < MIN_PINNED_FRACTION * peak);
+}
+
+/** A variance ratio test. The means of m samples of a random walk change √(2m/3) times as much as the samples do. */
+function isMeanReverting({ blocks, late }: Level): boolean {
+  const ofRandomWalk = standardDeviation(differences(late)) * Math.sqrt((2 * late.length) / (3 * BLOCKS));
+  return standardDeviation(differences(blocks)) <= 0.35 * ofRandomWalk;
+}
+
+function wandering(label: string, { after }: Level): Finding {
+  return { state: "wandering", description: `${label} is ${after.at(-1)!}, with no clear trend` };
 }
 
 /** A queue that discards messages keeps its backlog short and its clients content, but it has not recovered. */
@@ -131,7 +173,9 @@ function growing(label: string, level: Level): Finding {
   const perSecond = (mean(steps) * 1e6) / level.blockUs;
   const description = `${label} grows by ${formatNumber(perSecond)} per second, to ${level.after.at(-1)!}`;
   // Growth that slows down can turn around, for example while a cache fills.
-  const isSlowing = decline(steps, 1) > 0.25 * mean(steps);
+  const drawdown = maximum(level.late) - level.late.at(-1)!;
+  const hasTurned = drawdown > mean(steps) / 4 + 3 * standardDeviation(differences(level.late));
+  const isSlowing = hasTurned || decline(steps, 1) > mean(steps) / 4;
   return isSlowing
     ? { state: "improving", description: `${description}, but the growth is slowing` }
     : { state: "growing", description };

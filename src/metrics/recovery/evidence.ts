@@ -38,6 +38,7 @@ export interface SystemEvidence {
   readonly isDown: boolean;
   readonly backlog: readonly number[];
   readonly inFlight: readonly number[];
+  readonly warmth: readonly number[];
   /** Cumulative. */
   readonly dropped: readonly number[];
 }
@@ -55,6 +56,8 @@ export interface Finding {
    */
   readonly state: "normal" | "degraded" | "growing" | "wandering" | "improving" | "draining" | "unclear";
   readonly normalFromUs?: number;
+  /** True for a signal that can explain a degradation, but that is none by itself. */
+  readonly isHint?: true;
   /** A clause that describes the signal; required unless the state is `normal`. */
   readonly description?: string;
   /** What would decide an unclear signal, if a longer run does not. */

@@ -9,12 +9,12 @@ import {
 } from "../request-log.ts";
 import type { ClientGroupEvidence, Finding, RecoveryEvidence } from "./evidence.ts";
 import { formatNumber, formatTime } from "./recovery.ts";
-import { blockBounds, decline, mean, settlingIndex, standardError } from "./trend.ts";
+import { blockBounds, decline, maximum, mean, settlingIndex, standardError } from "./trend.ts";
 
 /** Goodput must reach this fraction of the rate of new requests. */
 const MIN_GOODPUT = 0.95;
 /** A baseline failure rate up to this one counts as normal for the system. Above it, the system was not healthy to begin with. */
-const MAX_BASELINE_FAILURES = 0.2;
+const MAX_BASELINE_FAILURES = 0.1;
 /** Mean latency must return to within this multiple of the baseline. */
 const MAX_LATENCY_FACTOR = 3;
 /** Fewer requests than this give no usable mean. */
@@ -105,7 +105,13 @@ function checkGoodput(stream: Stream, evidence: RecoveryEvidence): Finding {
     return { state: "improving", description: `${description}, but the fraction is falling` };
   const isTotal = late.failed === late.known && late.known >= MIN_REQUESTS / 2;
   const isPersistent = rates.length >= 3 && mean(rates) - 3 * standardError(rates) > tolerated;
-  const isRecent = last !== undefined && last.toUs >= Math.min(bounds.at(-3)!, stream.overdueBeforeUs);
+  if (last === undefined) return { state: "unclear", description };
+  const since = sumBins(stream.bins, last.toUs, Infinity);
+  const isSucceeding =
+    since.requests * rate >= 3 && since.requests - since.succeeded < (since.requests * rate) / 2;
+  if (isSucceeding && endUs - last.toUs > longestGapUs(outages))
+    return { state: "improving", description: `${description}, but the latest ones succeeded` };
+  const isRecent = last.toUs >= Math.min(bounds.at(-3)!, stream.overdueBeforeUs);
   return { state: (isTotal || isPersistent) && isRecent ? "degraded" : "unclear", description };
 }
 
@@ -154,15 +160,16 @@ function hasEnded(
   const { toUs } = outages[0]!;
   // Among the youngest requests, the successes are known before the timeouts are.
   const since = outcomesIn(stream, toUs, stream.overdueBeforeUs);
-  const longestGapUs = outages.reduce(
-    (longest, { fromUs }, index) => Math.max(longest, fromUs - (outages[index + 1]?.toUs ?? fromUs)),
-    0,
-  );
+  const seriesUs = outages.length > 1 ? toUs - outages.at(-1)!.toUs : 0;
   // The run of successes must be too long to be a coincidence at the failure rate of the outages.
   const during = outcomesIn(stream, faultEndUs, toUs);
   const isConvincing =
     (since.known * during.failed) / during.known >= Math.min(3, during.failed) + 2 * since.failed * tolerated;
-  return since.known > 0 && isConvincing && endUs - toUs >= 2 * longestGapUs;
+  return since.known > 0 && isConvincing && endUs - toUs >= Math.max(2 * longestGapUs(outages), seriesUs);
+}
+
+function longestGapUs(outages: readonly Outage[]): number {
+  return maximum(outages.slice(1).map(({ toUs }, index) => outages[index]!.fromUs - toUs));
 }
 
 function checkLatency({ label, bins, baseline }: Stream, evidence: RecoveryEvidence): Finding {

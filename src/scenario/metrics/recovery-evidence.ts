@@ -148,7 +148,7 @@ function clientGroups(cluster: Cluster, toUs: number): ClientGroupEvidence[] {
   return Array.from(requestLog(cluster), ([name, operations]) => ({
     name,
     closedLoopClients: closedLoopClients.get(name) ?? 0,
-    operations: new Map(Array.from(operations, ([name, series]) => [name, truncateSeries(series, toUs)])),
+    operations: new Map(Array.from(operations, ([f, series]) => [f, truncateSeries(series, toUs)])),
   }));
 }
 
@@ -168,7 +168,7 @@ function systems(
   const zeros = (): number[] => rows.map(() => 0);
   const byName = new Map<
     string,
-    SystemEvidence & { isDown: boolean } & Record<"backlog" | "inFlight" | "dropped", number[]>
+    SystemEvidence & { isDown: boolean } & Record<"backlog" | "inFlight" | "warmth" | "dropped", number[]>
   >();
   for (const { isReplica, spec, program, status } of nodes) {
     if (!isReplica) continue;
@@ -181,6 +181,7 @@ function systems(
         isDown: isFinal,
         backlog: zeros(),
         inFlight: zeros(),
+        warmth: zeros(),
         dropped: zeros(),
       });
     if (status === "up") byName.get(name)!.isDown = false;

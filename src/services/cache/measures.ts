@@ -15,7 +15,7 @@ export const cacheMeasures = {
   fetched: total("reads sent to the system behind", ({ fetched }) => fetched),
   evicted: total("entries that made room for others", ({ evicted }) => evicted),
   writes: total("requests that change something", ({ writes }) => writes),
-  entries: level("entries", ({ entries }) => entries.size),
+  entries: { ...level("entries", ({ entries }) => entries.size), role: "warmth" },
   room: level("entries that it has room for", ({ options }) => options.entries),
   unwritten: {
     ...level(

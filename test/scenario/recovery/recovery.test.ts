@@ -89,7 +89,7 @@ describe("recovered", () => {
   });
 
   it("accepts a failure rate that the system had before the fault", () => {
-    const rest = "network: { loss: 5% }\nrun: { until: 60s }";
+    const rest = "network: { loss: 3% }\nrun: { until: 60s }";
     const recovery = recoveryOf(
       "s: { work: 1ms }",
       reads("rate: 200/s, policy: { timeout: 100ms }"),
