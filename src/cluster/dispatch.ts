@@ -11,6 +11,7 @@ import type { Node } from "./node.ts";
 import type { Message, NodeId } from "./program.ts";
 import { flushInterval } from "./syncs.ts";
 import { register, unregister } from "./timers.ts";
+import { markUsed } from "./unused-faults.ts";
 
 /** Pops and handles one event due by `untilUs`; false when there is none. An event that must wait counts as handled. */
 export function next(cluster: Cluster, untilUs: number): boolean {
@@ -147,6 +148,7 @@ function hasToWait(
     return true;
   }
   const queue = cluster.kernel.queue;
+  markUsed(cluster, node, "cost");
   node.busyUntilUs = Math.max(queue.nowUs, node.busyUntilUs) + Math.round(node.costUs * node.costFactor);
   const dueUs = node.busyUntilUs;
   const slot = queue.schedule(dueUs, queued | PROCESSED, node.id, peer, tag, extra, cause, payload);

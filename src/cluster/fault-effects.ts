@@ -8,11 +8,12 @@ import { addOutage, endOutages, type Outage } from "./outages.ts";
 import { affectMessages } from "./message-faults.ts";
 import { endsOf, isEmpty, linksAcross, linksBetween, type LinkSet } from "./link-set.ts";
 import type { Condition } from "./network.ts";
-import type { Node } from "./node.ts";
+import type { Node, NodeStatus } from "./node.ts";
 import type { FaultNote } from "./recorder.ts";
 import { takeStep } from "./planned-steps.ts";
 import { resolveGroups, resolveNodes } from "./select-nodes.ts";
 import { stallDisk } from "./syncs.ts";
+import { UNUSED_REASONS } from "./unused-faults.ts";
 
 /** The undoing of a fault, with its nodes already known: what a queued end of a fault carries. */
 export type Effect =
@@ -31,6 +32,8 @@ export function applyFault(cluster: Cluster, payload: FaultPayload): void {
   }
   const { fault } = payload.planned;
   const id = ++cluster.conditionCount;
+  const reason = UNUSED_REASONS[fault.do];
+  if (reason !== undefined) cluster.recorder.unusedFaults.set(id, reason);
   const { undoing = [], words, nodes, groups, missed } = startFault(cluster, fault, id);
   const found = missed ?? words;
   const details = {
@@ -69,11 +72,14 @@ function startFault(cluster: Cluster, fault: Fault, id: number): Impact {
         if (node.status === "up") node.program.onReseed?.(node.state, cluster.contexts[node.id]!);
       return { nodes: [] };
     case "clock-step":
-      return onNodes(cluster, fault.nodes, (node) => stepClock(node.clock, cluster.nowUs, fault.byUs));
+      return onNodes(cluster, fault.nodes, (node) => {
+        stepClock(node.clock, cluster.nowUs, fault.byUs);
+        if (fault.byUs !== 0) node.unreadClockFaults.push(id);
+      });
     case "clock-drift":
       return putNodesOut(cluster, fault.nodes, { id, kind: "drift", ppm: fault.ppm });
     case "disk-stall":
-      return onNodes(cluster, fault.nodes, (node) => stallDisk(cluster, node, fault.forUs));
+      return onNodes(cluster, fault.nodes, (node) => stallDisk(cluster, node, fault.forUs, id));
     case "disk-slow": {
       const { factor, addUs } = fault;
       return putNodesOut(cluster, fault.nodes, { id, kind: "slow-disk", factor, addUs });
@@ -90,10 +96,18 @@ function startFault(cluster: Cluster, fault: Fault, id: number): Impact {
     case "load": {
       const clients = resolveNodes(cluster, fault.nodes).length;
       const { perUs, overUs } = fault;
-      return putNodesOut(cluster, fault.nodes, { id, kind: "load", perUs: perUs / clients, overUs });
+      const impact = putNodesOut(cluster, fault.nodes, { id, kind: "load", perUs: perUs / clients, overUs });
+      return impact.missed === undefined
+        ? impact
+        : { ...impact, missed: "these clients have no `rate` to change" };
     }
-    case "change":
-      return onNodes(cluster, fault.nodes, (node) => change(node, fault.settings));
+    case "change": {
+      const nodes = resolveNodes(cluster, fault.nodes);
+      if (nodes.length === 0) return { nodes: [], missed: whyNobody(cluster, fault.nodes) };
+      if (nodes.every((node) => hasSettings(node, fault.settings)))
+        return { nodes: idsOf(nodes), missed: "the settings already have these values" };
+      return affectNodes(nodes, fault.nodes, (node) => change(node, fault.settings));
+    }
     case "ask":
       return onNodes(cluster, fault.nodes, (node) =>
         ask(cluster, node, fault.request, resolveNodes(cluster, fault.about)[0]?.id),
@@ -224,7 +238,11 @@ function heal(cluster: Cluster, what: "all" | "partitions" | "links"): Impact {
     }
   }
   for (const id of ids) cluster.recorder.note(NO_NODE, "fault-end", `heal ${what}`, id);
-  return { nodes: [] };
+  if (ids.size > 0) return { nodes: [] };
+  return {
+    nodes: [],
+    missed: "there is nothing to heal; crashed and paused nodes need `restart` and `resume`",
+  };
 }
 
 function undo(cluster: Cluster, effect: Effect): void {
@@ -237,7 +255,14 @@ function undo(cluster: Cluster, effect: Effect): void {
 
 /** The same outage for every node that is meant; its end releases them all. */
 function putNodesOut(cluster: Cluster, selector: readonly string[], outage: Outage): Impact {
-  const impact = onNodes(cluster, selector, (node) => addOutage(cluster, node, outage));
+  const statuses = new Set<NodeStatus>();
+  const impact = onNodes(cluster, selector, (node) => {
+    statuses.add(node.status);
+    return addOutage(cluster, node, outage);
+  });
+  // It still matters if it outlasts the outage that is in force.
+  if (statuses.size === 1 && statuses.has(outage.kind as NodeStatus))
+    cluster.recorder.unusedFaults.set(outage.id, `the node was already ${outage.kind}`);
   const undoing = impact.nodes.map((node): Effect => ({ do: "release", node, outage: outage.id }));
   return { ...impact, undoing };
 }
@@ -262,10 +287,23 @@ function change(node: Node, settings: Readonly<Record<string, unknown>>): boolea
   return true;
 }
 
+function hasSettings({ spec, changed }: Node, settings: Readonly<Record<string, unknown>>): boolean {
+  const current: Record<string, unknown> = { ...(spec.options as object), ...changed };
+  return Object.keys(settings).every((key) => JSON.stringify(current[key]) === JSON.stringify(settings[key]));
+}
+
 /** `affect` returns false for a node that cannot be affected now. */
 function onNodes(cluster: Cluster, selector: readonly string[], affect: (node: Node) => unknown): Impact {
   const found = resolveNodes(cluster, selector);
   if (found.length === 0) return { nodes: [], missed: whyNobody(cluster, selector) };
+  return affectNodes(found, selector, affect);
+}
+
+function affectNodes(
+  found: readonly Node[],
+  selector: readonly string[],
+  affect: (node: Node) => unknown,
+): Impact {
   const statuses = found.map(({ name, status }) => `${name} is ${status}`);
   const isMissed = found.map((node) => affect(node) === false).every(Boolean);
   const nodes = idsOf(found);

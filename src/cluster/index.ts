@@ -35,3 +35,4 @@ export { measureNode, stepAt, type Sample, type SampleColumn, type Samples } fro
 export { resolveNodes } from "./select-nodes.ts";
 export { stateBytes } from "./state-size.ts";
 export * from "./sync-queue.ts";
+export { whyMissed } from "./unused-faults.ts";

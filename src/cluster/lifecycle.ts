@@ -8,6 +8,7 @@ import type { Load, NodeId } from "./program.ts";
 import { saveTotals } from "./samples.ts";
 import { flushInterval } from "./syncs.ts";
 import { disarm, register, updateWorkClock } from "./timers.ts";
+import { markUsed } from "./unused-faults.ts";
 
 /** Volatile state and unsynced writes are lost, timers are disarmed, connections closed, whatever waited for the node is gone. */
 export function crash(cluster: Cluster, node: Node): void {
@@ -23,6 +24,7 @@ export function crash(cluster: Cluster, node: Node): void {
   node.busyUntilUs = 0;
   disarm(cluster, node);
   updateWorkClock(cluster, node);
+  if (node.disk.lied.length > 0) markUsed(cluster, node, "lie");
   loseUnsynced(node.disk, flushInterval(cluster, node));
   const { queue } = cluster.kernel;
   for (const { kind, peer, tag, extra, cause, payload } of backlog) {

@@ -1,6 +1,7 @@
 import {
   createSampler,
   drawUs,
+  meanUs,
   sampleUs,
   type Distribution,
   type RandomStream,
@@ -68,6 +69,7 @@ export const DropReason = { none: 0, loss: 1, cut: 2, overflow: 3, fault: 4 } as
 
 export interface NetworkCheckpoint {
   readonly conditions: readonly Condition[];
+  readonly unusedConditions: readonly number[];
   readonly busyUntilUs: readonly (readonly [pair: number, us: number])[];
   readonly lastArrivalUs: readonly (readonly [pair: number, us: number])[];
 }
@@ -115,6 +117,8 @@ export class Network {
   copyDelayUs = -1;
 
   conditions: Condition[] = [];
+  /** Ids of current and past conditions that have not affected a message. */
+  unusedConditions = new Set<number>();
   readonly #spec: NetworkSpec;
   readonly #streams: RandomStreams;
   readonly #names: readonly string[];
@@ -157,6 +161,7 @@ export class Network {
     this.conditions = [];
     this.#version++;
     // Clearing a Map makes another table, also for one that is empty.
+    if (this.unusedConditions.size > 0) this.unusedConditions.clear();
     if (this.#busyUntilUs.size > 0) this.#busyUntilUs.clear();
     if (this.#lastArrivalUs.size > 0) this.#lastArrivalUs.clear();
   }
@@ -212,6 +217,7 @@ export class Network {
 
   lay(condition: Condition): void {
     this.conditions.push(condition);
+    this.unusedConditions.add(condition.id);
     this.#version++;
   }
 
@@ -224,6 +230,7 @@ export class Network {
   checkpoint(): NetworkCheckpoint {
     return {
       conditions: this.conditions.slice(),
+      unusedConditions: Array.from(this.unusedConditions),
       busyUntilUs: Array.from(this.#busyUntilUs),
       lastArrivalUs: Array.from(this.#lastArrivalUs),
     };
@@ -231,6 +238,7 @@ export class Network {
 
   restore(checkpoint: NetworkCheckpoint): void {
     this.conditions = checkpoint.conditions.slice();
+    this.unusedConditions = new Set(checkpoint.unusedConditions);
     this.#version++;
     for (const [pair, us] of checkpoint.busyUntilUs) this.#busyUntilUs.set(pair, us);
     for (const [pair, us] of checkpoint.lastArrivalUs) this.#lastArrivalUs.set(pair, us);
@@ -308,7 +316,10 @@ export class Network {
     if (link.current !== undefined) return link.current;
     let current = link;
     for (const condition of this.conditions) {
-      if (hasLink(condition.links, from, to)) current = variantOf(current, condition);
+      if (!hasLink(condition.links, from, to)) continue;
+      if (this.unusedConditions.size > 0 && canAffect(condition, link.spec))
+        this.unusedConditions.delete(condition.id);
+      current = variantOf(current, condition);
     }
     if (!link.isShared) link.current = current;
     return current;
@@ -375,6 +386,14 @@ function variantOf(link: Link, condition: Condition): Link {
   variant.plain = isPlain(variant);
   variants.set(condition.id, variant);
   return variant;
+}
+
+function canAffect(
+  { kind, probability, addUs }: Condition,
+  { connections, latency, latencyOf }: LinkSpec,
+): boolean {
+  if (kind === "slow") return addUs !== 0 || latencyOf !== undefined || meanUs(latency) > 0;
+  return probability !== 0 && (kind !== "duplicate" || connections === undefined);
 }
 
 function applyCondition(link: Link, condition: Condition): void {

@@ -97,6 +97,8 @@ export class NodeContext implements Context {
   }
 
   localTime(): number {
+    const { unreadClockFaults } = this.#node;
+    while (unreadClockFaults.length > 0) this.#cluster.recorder.unusedFaults.delete(unreadClockFaults.pop()!);
     return readClock(this.#node.clock, this.#cluster.nowUs);
   }
 

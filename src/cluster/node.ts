@@ -45,6 +45,8 @@ export interface NodeState {
   busyUntilUs: number;
   /** Outages by faults in force. */
   outages: Outage[];
+  /** Ids of the clock faults since the program last read its wall clock. */
+  unreadClockFaults: number[];
   /** Events that wait for a paused node, in order. */
   backlog: EventFields[];
   /** Commands that a paused node executes when it resumes, in order. */
@@ -83,6 +85,7 @@ export class Node implements NodeState {
   costFactor = 1;
   busyUntilUs = 0;
   outages: Outage[] = [];
+  unreadClockFaults: number[] = [];
   backlog: EventFields[] = [];
   deferred: readonly Command[] = [];
   pastTotals: readonly number[] | undefined;
@@ -145,6 +148,7 @@ export function saveNode(node: Node): NodeState {
     costFactor: node.costFactor,
     busyUntilUs: node.busyUntilUs,
     outages: node.outages.slice(),
+    unreadClockFaults: node.unreadClockFaults.slice(),
     backlog: node.backlog.map((event) => ({ ...event })),
     deferred: node.deferred,
     pastTotals: node.pastTotals,
@@ -163,6 +167,7 @@ export function loadNode(node: Node, saved: NodeState): void {
   node.costFactor = saved.costFactor;
   node.busyUntilUs = saved.busyUntilUs;
   node.outages = saved.outages.slice();
+  node.unreadClockFaults = saved.unreadClockFaults.slice();
   node.backlog = saved.backlog.map((event) => ({ ...event }));
   node.workClock = saved.workClock;
   node.deferred = saved.deferred;

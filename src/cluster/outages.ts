@@ -4,6 +4,7 @@ import { endLie } from "./disk.ts";
 import { crash, execute, pause, restart, resume } from "./lifecycle.ts";
 import type { Node } from "./node.ts";
 import { updateWorkClock } from "./timers.ts";
+import { markUsed } from "./unused-faults.ts";
 
 /**
  * The effect of a fault on a node, by the fault's id. Faults may overlap: a node is down, paused, slow, drifting or lied to
@@ -20,6 +21,7 @@ export type Outage =
 export function addOutage(cluster: Cluster, node: Node, outage: Outage): boolean {
   if (outage.kind === "paused" && node.status === "down") return false;
   if (outage.kind === "load" && (node.status === "down" || node.program.onLoad === undefined)) return false;
+  if (outage.kind === "drift" && outage.ppm !== node.clock.driftPpm) node.unreadClockFaults.push(outage.id);
   node.outages.push(outage);
   if (outage.kind === "down") crash(cluster, node);
   else if (outage.kind === "paused") pause(cluster, node);
@@ -39,10 +41,12 @@ function apply(cluster: Cluster, node: Node, kind: Outage["kind"]): void {
   const isHeld = node.outages.some((outage) => outage.kind === kind);
   switch (kind) {
     case "down":
-      if (!isHeld) restart(cluster, node);
+      if (isHeld) markUsed(cluster, node, kind);
+      else restart(cluster, node);
       return;
     case "paused":
-      if (!isHeld) resume(cluster, node);
+      if (isHeld) markUsed(cluster, node, kind);
+      else resume(cluster, node);
       return;
     case "lie":
       if (isHeld) node.disk.lying = true;

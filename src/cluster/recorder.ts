@@ -68,6 +68,7 @@ export interface Recorded {
   readonly historyDigest: Digest;
   readonly arrivals: readonly number[];
   readonly begun: number;
+  readonly unusedFaults: ReadonlyMap<number, string>;
   /** The observer's part. */
   readonly observed: unknown;
 }
@@ -82,6 +83,11 @@ export class Recorder {
   readonly arrivals: number[] = NO_ARRIVALS.slice();
   /** Operations that clients have begun. */
   begun = 0;
+  /**
+   * Faults that have begun but have not affected anything yet, by id (the value of their note), with the reason to report if they
+   * never do. The code that applies a fault to a sync, timer or event deletes its entry. See also `Network.unusedConditions`.
+   */
+  unusedFaults = new Map<number, string>();
   /** Counts what is not kept; undefined where everything is. */
   readonly observer: Observer | undefined;
   #historyDigest: Digest = createDigest();
@@ -154,16 +160,18 @@ export class Recorder {
       historyDigest: clone(this.#historyDigest),
       arrivals: this.arrivals.slice(),
       begun: this.begun,
+      unusedFaults: new Map(this.unusedFaults),
       observed: this.observer?.checkpoint(),
     };
   }
 
-  restore({ history, notes, historyDigest, arrivals, begun, observed }: Recorded): void {
+  restore({ history, notes, historyDigest, arrivals, begun, unusedFaults, observed }: Recorded): void {
     this.history = forkList(history);
     this.notes = forkList(notes);
     this.#historyDigest = clone(historyDigest);
     arrivals.forEach((count, kind) => (this.arrivals[kind] = count));
     this.begun = begun;
+    this.unusedFaults = new Map(unusedFaults);
     this.observer?.restore(observed);
   }
 }

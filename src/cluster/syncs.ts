@@ -4,12 +4,16 @@ import { issueSync, type DiskSpec } from "./disk.ts";
 import { EventKind } from "./event-kind.ts";
 import type { Node } from "./node.ts";
 import { forgetSlot } from "./timers.ts";
+import { markUsed } from "./unused-faults.ts";
 
 /** Issues a sync of a node's disk; it takes as long as the cluster's disks take, unless given a `latency`. */
 export function sync(cluster: Cluster, node: Node, token: number, latency?: Distribution): void {
   const { sync: usual, flushUs } = diskOf(cluster, node);
   const stream = (node.diskStream ??= cluster.kernel.streams.find(`disk:${node.name}`));
-  const latencyUs = slowedSyncUs(node, drawUs(latency ?? usual, stream));
+  const drawnUs = drawUs(latency ?? usual, stream);
+  const latencyUs = slowedSyncUs(node, drawnUs);
+  if (latencyUs !== drawnUs) markUsed(cluster, node, "slow-disk");
+  if (cluster.nowUs < node.disk.stalledUntilUs) cluster.recorder.unusedFaults.delete(node.disk.stalledBy!);
   const isReal = flushUs !== undefined && latency !== undefined;
   const doneUs = issueSync(node.disk, token, isReal, cluster.nowUs, latencyUs);
   scheduleSync(cluster, node, doneUs, token, cluster.kernel.current);
@@ -27,14 +31,16 @@ function diskOf({ spec }: Cluster, node: Node): DiskSpec {
 }
 
 /** Syncs that are under way or will be issued complete only after the stall. */
-export function stallDisk(cluster: Cluster, node: Node, forUs: number): void {
+export function stallDisk(cluster: Cluster, node: Node, forUs: number, faultId: number): void {
   const { queue } = cluster.kernel;
   const endUs = queue.nowUs + forUs;
   const longerUs = endUs - Math.max(queue.nowUs, node.disk.stalledUntilUs);
   if (longerUs <= 0) return;
   node.disk.stalledUntilUs = endUs;
+  node.disk.stalledBy = faultId;
   // A sync that has completed and waits for the processor has a mark on its kind: the disk is done with it.
   const underWay = node.syncSlots.filter((slot) => queue.kind[slot] === EventKind.disk);
+  if (underWay.length > 0) cluster.recorder.unusedFaults.delete(faultId);
   underWay.sort((a, b) => queue.time[a]! - queue.time[b]! || queue.sequence[a]! - queue.sequence[b]!);
   for (const slot of underWay) {
     const dueUs = queue.time[slot]! + longerUs;

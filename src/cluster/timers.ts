@@ -4,6 +4,7 @@ import type { Cluster } from "./cluster.ts";
 import { EventKind, kindOf } from "./event-kind.ts";
 import type { Node } from "./node.ts";
 import { readWorkClock, workDurationUs, type SuspendedTimer } from "./work-clock.ts";
+import { markUsed } from "./unused-faults.ts";
 
 /** Arms a timer of a node, `delayUs` on its own clock. The same name and key again re-arm it. */
 export function setTimer(cluster: Cluster, node: Node, name: string, delayUs: number, key: number): void {
@@ -11,7 +12,10 @@ export function setTimer(cluster: Cluster, node: Node, name: string, delayUs: nu
   if (index < 0 || key !== (key & 0x7fff_ffff)) throw badTimer(node, name, key);
   cancel(cluster, node, index, key);
   const { queue, current } = cluster.kernel;
-  const dueUs = queue.nowUs + virtualDelayUs(node, index, delayUs);
+  const waitUs = virtualDelayUs(node, index, delayUs);
+  if (node.outages.length > 0 && delayUs > 0 && Math.abs(waitUs - delayUs) >= 1)
+    markUsed(cluster, node, ((node.workTimerMask >> index) & 1) === 0 ? "drift" : "cost");
+  const dueUs = queue.nowUs + waitUs;
   const tag = cluster.tags.timerTags[node.id]! + index;
   const slot = queue.schedule(dueUs, EventKind.timer, node.id, node.id, tag, key, current, undefined);
   if (key === 0) node.timerSlots[index] = slot;
@@ -76,6 +80,7 @@ export function updateWorkClock(cluster: Cluster, node: Node): void {
   const suspended = slowdown === Infinity ? timers : [];
   node.workClock = { sinceUs: nowUs, workUs: readWorkClock(before, nowUs), slowdown, suspended };
   if (slowdown === Infinity) return;
+  if (timers.length > 0 && slowdown !== 1) markUsed(cluster, node, "cost");
   for (const { kind, peer, tag, extra, cause, payload, leftUs } of timers) {
     const dueUs = nowUs + workDurationUs(node.workClock, leftUs);
     const slot = queue.schedule(dueUs, kind, node.id, peer, tag, extra, cause, payload);

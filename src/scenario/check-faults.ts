@@ -77,12 +77,18 @@ function checkWhen({ at, every, until }: FaultEntry, untilUs: number, path: Path
 }
 
 function checkNode(named: NamedNode, nodes: Nodes, path: Path): Problem[] {
-  return named.onlyClients ? checkClient(named, nodes, path) : checkAnyNode(named, nodes, path);
+  const { name, at, onlyClients } = named;
+  // Regions are expanded before validation, unless none of their members is allowed here.
+  if (nodes.regions.includes(name) && !nodes.replicas.includes(name) && (onlyClients || named.onlyReplicas)) {
+    const problem = `the region "${name}" has no ${onlyClients ? "clients" : "replicas"}`;
+    return nodes.areClientsKnown ? [{ path: [...path, ...at], problem, found: name }] : [];
+  }
+  return onlyClients ? checkClient(named, nodes, path) : checkAnyNode(named, nodes, path);
 }
 
 function checkClient({ name, at }: NamedNode, nodes: Nodes, path: Path): Problem[] {
   const { groups, clients, areClientsKnown } = nodes;
-  const accepted = [...groups.flatMap((group) => group.name ?? []), ...clients];
+  const accepted = [...groups.flatMap((group) => group.name ?? []), ...clients, ...nodes.regions];
   if (accepted.includes(name) || !areClientsKnown) return [];
   return [unknownAt([...path, ...at], "client", name, accepted)];
 }
@@ -94,7 +100,13 @@ function checkAnyNode({ name, at, onlyReplicas, onlyNames }: NamedNode, nodes: N
   const words = onlyNames ? [] : SELECTOR_WORDS.filter((word) => isInGroup || word !== "rest");
   const named = onlyNames ? [] : systems.flatMap((system) => wordsOf(system));
   const callers = groups.flatMap((group) => group.name ?? []);
-  const accepted = [...replicas, ...named, ...(onlyReplicas ? [] : [...clients, ...callers]), ...words];
+  const accepted = [
+    ...replicas,
+    ...named,
+    ...(onlyReplicas ? [] : [...clients, ...callers]),
+    ...nodes.regions,
+    ...words,
+  ];
   if (accepted.includes(name)) return [];
   if (name === "rest" && !onlyNames) {
     const problem = `"rest" means something in the groups of a partition only`;

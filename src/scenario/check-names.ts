@@ -16,9 +16,10 @@ import { parseMetric, requiresHistory, type MetricNames } from "./metrics/metric
 import { hasPath, parsePath, type Path } from "./place-of-path.ts";
 import { problemInText, type Problem } from "./problem.ts";
 import { nodesOf, type Nodes, type Sections } from "./readable-sections.ts";
+import { regionMembers } from "./regions.ts";
 import type { RequestedMetric } from "./scenario.ts";
 import { hasRecording } from "./recording.ts";
-import { isKnownPath, settablePaths } from "./settings.ts";
+import { isKnownPath, nearestPath } from "./settings.ts";
 import { programs } from "./programs.ts";
 import { callersOf, idsOf, type System } from "./systems.ts";
 import { workloadOf } from "./workload-of.ts";
@@ -48,7 +49,12 @@ export function checkNames(
   const kinds = Array.from(new Set(nodes.groups.map(({ kind }) => kind)));
   const running = Array.from(new Set(nodes.systems.map(({ program }) => program)));
   const checks = expandChecks(sections.checks, running, kinds, kindsOfData(nodes));
-  const names = { ...nodes, members: membersOf(nodes), untilUs: sections.run?.until ?? Infinity };
+  const names = {
+    ...nodes,
+    members: membersOf(nodes),
+    regions: regionMembers(sections),
+    untilUs: sections.run?.until ?? Infinity,
+  };
   const metrics = checkMetrics(sections, names);
   const claims = checkClaims(sections, yaml, {
     ...names,
@@ -193,7 +199,7 @@ function checkParams({ params = {} }: Sections, yaml: DocumentData): Problem[] {
         problem: `the scenario has no path "${params[name]!.path}"`,
         found: params[name]!.path,
         accepted,
-        names: settablePaths(yaml.data),
+        nearest: nearestPath(params[name]!.path, yaml.data),
       },
     ];
   });

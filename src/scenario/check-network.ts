@@ -1,5 +1,5 @@
 import { pushAll } from "../base/index.ts";
-import { CLIENT_MESSAGES, hasConnections } from "../cluster/index.ts";
+import { CLIENT_MESSAGES, hasConnections, SELECTOR_WORDS } from "../cluster/index.ts";
 import type { Path } from "./place-of-path.ts";
 import { unknownItems, unknownKeys, type Problem } from "./problem.ts";
 import type { Nodes, Sections } from "./readable-sections.ts";
@@ -18,7 +18,7 @@ export function checkNetwork({ network }: Sections, known: Nodes): Problem[] {
   if (!hasConnections() && usesConnections(network))
     problems.push({ path: ["network"], problem: "connections need more than is loaded" });
   for (const region of regions) {
-    if ([...nodes, ...named, ...LINK_WORDS].includes(region)) {
+    if ([...nodes, ...named, ...LINK_WORDS, ...SELECTOR_WORDS].includes(region)) {
       problems.push({
         path: ["network", "regions", region],
         atKey: true,

@@ -88,6 +88,7 @@ function clientSpecs(systems: readonly System[], { document, replicas, untilUs }
       options,
       ...(group.name === undefined ? {} : { group: group.name, calls: system.name! }),
       ...clockOf(system.settings, name),
+      ...(typeof system.settings.cpu === "number" ? {} : cpuOf(system.settings, name)),
     }));
   });
 }

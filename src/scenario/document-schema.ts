@@ -107,7 +107,9 @@ const network = z.strictObject({
   regions: z
     .record(name, names)
     .default({})
-    .describe("named groups of nodes, for `links`; a system or a group of clients stands for all its nodes"),
+    .describe(
+      "named groups of nodes, usable wherever several nodes can be named: links, faults, metrics, `down`, `clocks`, `cpu`, `nodeOptions`, `weights` and `overrides`. In a region, a system or a group of clients stands for all its nodes",
+    ),
   links: z
     .array(keyedUnion("a link", linkForms))
     .default([])

@@ -1,5 +1,4 @@
-import { pushAll } from "../base/index.ts";
-import type { Fault, Operation, PlannedFault } from "../cluster/index.ts";
+import type { Fault, Operation, PlannedFault, Selector } from "../cluster/index.ts";
 import { drawUs, type Distribution, type RandomStream } from "../kernel/index.ts";
 import { workloads } from "../workloads/index.ts";
 import type { FaultEntry } from "./fault-schema.ts";
@@ -27,7 +26,7 @@ export function planFaults(
     const { at, every, until, muted } = one;
     const planned = { entry, muted, fault: toFault(one) };
     const firstUs = drawUs(at, random);
-    if (every === undefined) return [{ ...planned, atUs: firstUs }];
+    if (every === undefined || firstUs > untilUs) return [{ ...planned, atUs: firstUs }];
     const repeated: PlannedEntry[] = [];
     const endUs = Math.min(until ?? untilUs, untilUs);
     for (let atUs = firstUs; atUs < endUs; atUs += every) repeated.push({ ...planned, atUs });
@@ -160,37 +159,34 @@ const FOR_MESSAGES = ["drop-message", "delay-message", "deliver"];
 
 /** Every node that an entry names, with its place. */
 export function nodesNamedBy(entry: FaultEntry): NamedNode[] {
-  const record = entry as unknown as Record<string, unknown>;
   const found: NamedNode[] = [];
-  for (const key of Object.keys(record)) {
-    const isForReplicas = FOR_REPLICAS.includes(key);
-    if (isForReplicas || FOR_ALL.includes(key))
-      pushAll(found, inSelector(record[key] as readonly string[], [key], { onlyReplicas: isForReplicas }));
-    if (key === "load")
-      pushAll(found, inSelector(record[key] as readonly string[], [key], { onlyClients: true }));
-    const onlyNames = FOR_MESSAGES.includes(key);
-    if (FOR_LINKS.includes(key) || onlyNames) {
-      const { from, to } = record[key] as { from: readonly string[]; to: readonly string[] };
-      pushAll(found, inSelector(from, [key, 0], { onlyNames }));
-      pushAll(found, inSelector(to, [key, 1], { onlyNames }));
-    }
-    if (key === "partition" && Array.isArray(record[key])) {
-      (record[key] as string[][]).forEach((group, index) => pushAll(found, inSelector(group, [key, index])));
-    }
-  }
+  mapSelectors(entry, (selector, { at, ...limits }) => {
+    selector.forEach((name, index) => found.push({ name, at: [...at, index], ...limits }));
+    return selector;
+  });
   return found;
 }
 
-function inSelector(
-  names: readonly string[],
-  path: Path,
-  { onlyReplicas = false, onlyClients = false, onlyNames = false }: Partial<NamedNode> = {},
-): NamedNode[] {
-  return names.map((one, index) => ({
-    name: one,
-    at: [...path, index],
-    onlyReplicas,
-    onlyClients,
-    onlyNames,
-  }));
+/** Returns a copy of an entry in which each list of nodes is replaced by the result of `replace`. */
+export function mapSelectors(
+  entry: FaultEntry,
+  replace: (selector: Selector, position: Omit<NamedNode, "name">) => Selector,
+): FaultEntry {
+  const mapValue = (key: string, value: unknown): unknown => {
+    const limits = {
+      onlyReplicas: FOR_REPLICAS.includes(key),
+      onlyClients: key === "load",
+      onlyNames: FOR_MESSAGES.includes(key),
+    };
+    const map = (selector: unknown, ...at: number[]): Selector =>
+      replace(selector as Selector, { at: [key, ...at], ...limits });
+    if (limits.onlyReplicas || limits.onlyClients || FOR_ALL.includes(key)) return map(value);
+    if (key === "partition" && Array.isArray(value)) return value.map((group, index) => map(group, index));
+    if (!FOR_LINKS.includes(key) && !limits.onlyNames) return value;
+    const { from, to } = value as { readonly from: Selector; readonly to: Selector };
+    return { from: map(from, 0), to: map(to, 1) };
+  };
+  return Object.fromEntries(
+    Object.entries(entry).map(([key, value]) => [key, mapValue(key, value)]),
+  ) as FaultEntry;
 }

@@ -25,7 +25,7 @@ const selector = z
   .union([nodeWord, z.array(nodeWord).min(1)])
   .transform((nodes) => (typeof nodes === "string" ? [nodes] : nodes))
   .describe(
-    "a node, a list of nodes, or leader, follower, followers, random, all; of several systems also a system, and its role such as store.leader",
+    "a node, a region, a list of these, or leader, follower, followers, random, all; of several systems also a system, and its role such as store.leader",
   );
 
 /** `200ppm`, `-0.1%` → parts per million; a clock may not stand still or run backwards. */

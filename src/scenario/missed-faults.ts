@@ -1,13 +1,13 @@
 import { valuesOf } from "../base/index.ts";
-import { describeFault, type Cluster } from "../cluster/index.ts";
+import { describeFault, whyMissed, type Cluster } from "../cluster/index.ts";
 import { placeOfPath } from "./place-of-path.ts";
 import { planOf } from "./plan.ts";
 import type { Scenario } from "./scenario.ts";
 import { readYaml } from "./yaml-text.ts";
 
-/** An entry of `faults` that had no effect at least once: its node, link or message was not there. */
+/** An entry of `faults` that had no effect at least once. */
 export interface MissedFault {
-  /** Its line in the document. */
+  /** Its line in the scenario. */
   readonly line: number;
   /** The first time that it had no effect, µs. */
   readonly timeUs: number;
@@ -21,25 +21,41 @@ export interface MissedFault {
 
 /** In the order of their first miss. Faults that a nemesis draws are left out: it cannot know what it will find. */
 export function missedFaults(scenario: Scenario, seed: string, cluster: Cluster): MissedFault[] {
-  if (scenario.document.faults.length === 0) return [];
-  const notes = valuesOf(cluster.notes).filter(({ fault }) => fault?.missed !== undefined);
-  if (notes.length === 0) return [];
-  const yaml = readYaml(scenario.text, scenario.file);
+  const { faults } = scenario.document;
+  if (faults.length === 0) return [];
+  const notes = valuesOf(cluster.notes).filter((note) => whyMissed(cluster, note) !== undefined);
+  if (notes.length === 0 && faults.every(({ at }) => at.kind === "constant")) return [];
+  const { entries } = planOf(scenario, seed);
   const entryAt = new Map(
-    planOf(scenario, seed).entries.map(({ atUs, fault, entry }) => [
-      `${atUs} ${describeFault(fault)}`,
-      entry,
-    ]),
+    entries.map(({ atUs, fault, entry }) => [`${atUs} ${describeFault(fault)}`, entry]),
   );
   const missed = new Map<number, MissedFault>();
-  for (const { timeUs, fault } of notes) {
-    const text = describeFault(fault!.fault);
-    const entry = entryAt.get(`${timeUs} ${text}`);
-    if (entry === undefined || !yaml.ok) continue;
-    const before = missed.get(entry);
-    const line = placeOfPath(yaml.value, ["faults", entry])?.line ?? 0;
-    const first = before ?? { line, timeUs, text, why: fault!.missed!, count: 0 };
+  const add = (entry: number, timeUs: number, text: string, why: string): void => {
+    const first = missed.get(entry) ?? { line: lineOf(scenario, entry), timeUs, text, why, count: 0 };
     missed.set(entry, { ...first, count: first.count + 1 });
+  };
+  for (const note of notes) {
+    const text = describeFault(note.fault!.fault);
+    const entry = entryAt.get(`${note.timeUs} ${text}`);
+    if (entry !== undefined) add(entry, note.timeUs, text, whyMissed(cluster, note)!);
   }
+  for (const { entry, atUs, fault, muted } of entries)
+    if (atUs > scenario.untilUs && !muted)
+      add(entry, atUs, describeFault(fault), "the drawn time is after the end of the run");
   return Array.from(missed.values());
+}
+
+/** Parsed once per scenario: every run of a sweep may miss the same fault. */
+const lines = new WeakMap<Scenario, readonly number[]>();
+
+function lineOf(scenario: Scenario, entry: number): number {
+  if (!lines.has(scenario)) {
+    const yaml = readYaml(scenario.text, scenario.file);
+    if (!yaml.ok) return 0;
+    lines.set(
+      scenario,
+      scenario.document.faults.map((_, index) => placeOfPath(yaml.value, ["faults", index])?.line ?? 0),
+    );
+  }
+  return lines.get(scenario)![entry]!;
 }

@@ -7,6 +7,7 @@ import { withValues } from "./edit-value.ts";
 import { schemasAt } from "./json-schema.ts";
 import { parsePath, valueAtPath } from "./place-of-path.ts";
 import { toInputErrors, type Problem } from "./problem.ts";
+import { expandRegions } from "./regions.ts";
 import type { Param, Scenario } from "./scenario.ts";
 import { applySettings, type Setting, type SettingText } from "./settings.ts";
 import { withLineEndsOf } from "./yaml-edit.ts";
@@ -54,7 +55,8 @@ function readDocument(
   yaml: DocumentData,
   options: ParseOptions,
 ): { readonly scenario?: Scenario; readonly problems: readonly Problem[] } {
-  const { values, problems } = readSections(yaml.data as Record<string, unknown>);
+  const { values: written, problems } = readSections(yaml.data as Record<string, unknown>);
+  const values = expandRegions(written);
   const checked = checkNames(values, yaml, options.readLesson);
   const all = [...problems, ...checked.problems];
   return all.length > 0
@@ -130,6 +132,7 @@ function toScenario(
     text: yaml.text,
     set: options.set ?? [],
     document,
+    written: yaml.data,
     writtenFaults,
     title: document.title,
     concept: document.concept,

@@ -17,6 +17,8 @@ export interface Nodes {
   readonly groups: readonly ClientGroup[];
   readonly replicas: readonly string[];
   readonly clients: readonly string[];
+  /** The names of the regions. */
+  readonly regions: readonly string[];
   /** False when some system could not be read, and so its replicas are not known. */
   readonly areReplicasKnown: boolean;
   /** False when some workload could not be read, and so its clients are not known. */
@@ -35,6 +37,7 @@ export function nodesOf(sections: Sections, yaml: DocumentData): Nodes {
     groups,
     replicas: systems.flatMap(({ replicas }) => replicas),
     clients: groups.flatMap(({ clients }) => clients),
+    regions: Object.keys(sections.network?.regions ?? {}),
     areReplicasKnown: systems.length > 0 && isRead("cluster") && isRead("services"),
     areClientsKnown: isRead("workload") && isRead("clients"),
   };

@@ -12,6 +12,8 @@ export interface Scenario {
   /** Settings that were applied. */
   readonly set: readonly SettingText[];
   readonly document: ScenarioDocument;
+  /** The scenario as plain data, with settings applied but without defaults. */
+  readonly written: unknown;
   /** The entries of `faults` in the words of the document. */
   readonly writtenFaults: readonly Readonly<Record<string, unknown>>[];
   readonly title: string;

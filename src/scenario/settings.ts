@@ -1,7 +1,8 @@
 import { isAlias, isCollection, isNode, visit, type Document } from "yaml";
 import { nearestName, type InputError } from "../base/index.ts";
 import { keysAt, knownPaths, schemasAt } from "./json-schema.ts";
-import { formatPath, hasPath, parsePath, withValueAt, type Path } from "./place-of-path.ts";
+import { findMeant } from "./other-words.ts";
+import { formatPath, hasPath, parsePath, valueAtPath, withValueAt, type Path } from "./place-of-path.ts";
 import { readValue } from "./setting-value.ts";
 import type { DocumentData, YamlText } from "./yaml-text.ts";
 
@@ -54,7 +55,7 @@ function findPath(yaml: DocumentData, name: string): Path | undefined {
 }
 
 /** True for what the document has and for what the format would let it have there. */
-export function isKnownPath(yaml: DocumentData, path: Path): boolean {
+export function isKnownPath(yaml: Pick<DocumentData, "data">, path: Path): boolean {
   if (path.length === 0) return false;
   if (hasPath(yaml.data, path)) return true;
   if (isPartOfUnknownSystem(yaml, path)) return false;
@@ -65,7 +66,7 @@ export function isKnownPath(yaml: DocumentData, path: Path): boolean {
 }
 
 /** A system or group of clients that is not there can be set as a whole only: a part of one is a misspelt name. */
-function isPartOfUnknownSystem(yaml: DocumentData, path: Path): boolean {
+function isPartOfUnknownSystem(yaml: Pick<DocumentData, "data">, path: Path): boolean {
   const [section] = path;
   return (
     (section === "services" || section === "clients") &&
@@ -92,13 +93,40 @@ function isRecord(value: unknown): value is Record<string, unknown> {
 
 function unknownPath(yaml: DocumentData, name: string): Refusal {
   const params = [...paramPaths(yaml.data).keys()];
-  const nearest = nearestName(name, [...params, ...settablePaths(yaml.data)]);
+  const nearest = nearestName(name, params) ?? nearestPath(name, yaml.data);
   return {
     problem: `the scenario has no parameter and no path "${name}"`,
     found: name,
     accepted: [...params, "a path such as network.loss, cluster.options.… or faults[0].at"],
     ...(nearest === undefined ? {} : { nearest }),
   };
+}
+
+/**
+ * Suggests the path that was probably meant, correcting one key at a time. Comparing whole paths would be misleading, because a long
+ * common prefix makes unrelated keys look similar. Returns undefined if some key has no plausible correction.
+ */
+export function nearestPath(text: string, data: unknown): string | undefined {
+  let path: Path = [];
+  for (const part of parsePath(text) ?? []) {
+    const next = typeof part === "number" ? [part] : nearestKeys(part, path, data);
+    if (next === undefined) return undefined;
+    path = [...path, ...next];
+  }
+  return formatPath(path) !== text && isKnownPath({ data }, path) ? formatPath(path) : undefined;
+}
+
+/** Finds the key of the map at `path` that `key` stands for: itself, a synonym, a near match, or the same key one level down. */
+function nearestKeys(key: string, path: Path, data: unknown): Path | undefined {
+  const map = valueAtPath(data, path);
+  const known = [...Object.keys(isRecord(map) ? map : {}), ...keysAt(path, data)];
+  if (known.includes(key)) return [key];
+  const isKnown = (name: string): boolean =>
+    known.includes(name.split(".")[0]!) && isKnownPath({ data }, [...path, ...name.split(".")]);
+  const meant = findMeant(key, isKnown) ?? nearestName(key, known);
+  if (meant !== undefined) return meant.split(".");
+  const parent = known.find((name) => keysAt([...path, name], data).includes(key));
+  return parent === undefined ? undefined : [parent, key];
 }
 
 /** Paths to suggest: keys that the format knows, and those of the faults that are there. */

@@ -40,6 +40,12 @@ export const MOST_ERRORS = 20;
  * what its aliases unfold to are bounded before anything is built from it. JSON is YAML.
  */
 export function readYaml(source: string | Uint8Array, file: string): Result<YamlText, readonly InputError[]> {
+  // Callers in JavaScript can pass anything.
+  if (typeof source !== "string" && !ArrayBuffer.isView(source)) {
+    const problem =
+      "expected YAML or JSON text as a string or Uint8Array; convert an object with JSON.stringify";
+    return refuse(file, problem, source === null ? "null" : typeof source);
+  }
   const decoded =
     typeof source === "string" ? withinLimit(source, source.length, file) : decodeDocument(source, file);
   if (!decoded.ok) return decoded;

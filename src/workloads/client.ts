@@ -110,7 +110,9 @@ export function createClient(
       for (const ended of onDisconnect(state, peer, client.route(ctx))) client.onEnd(state, ended, ctx);
     },
     onTimer: (state, name, ctx, key) => client.onTimer(state, name, ctx, key),
-    onLoad: (state, load, ctx) => client.onLoad(state, load, ctx),
+    ...(workload.arrivals.kind === "open"
+      ? { onLoad: (state, load, ctx) => client.onLoad(state, load, ctx) }
+      : {}),
     onReseed: (state, ctx) => client.onReseed(state, ctx),
     changes: ["policy"],
     onChange: (state, { policy }, ctx) =>

@@ -27,6 +27,8 @@ export function requiresHistory({ name, number }: MetricRequest): boolean {
 export interface MetricNames extends Readonly<Record<Scope, readonly string[]>> {
   /** Nodes by the name of their system or group of clients. */
   readonly members?: ReadonlyMap<string, readonly string[]>;
+  /** Nodes by the name of their region. A metric counts those that are in its scope. */
+  readonly regions?: ReadonlyMap<string, readonly string[]>;
   /** The end of the run, µs. */
   readonly untilUs: number;
 }
@@ -109,7 +111,7 @@ function readClause(
   if (first === undefined)
     return { problem: `"${clause}" is followed by ${FOLLOWED_BY[key] ?? "a number"}`, offset };
   if (key === "of") {
-    request.of = values.flatMap(({ text }) => names.members?.get(text) ?? [text]);
+    request.of = values.flatMap(({ text }) => nodesMeant(text, knownMetric(request.name)!.scope, names));
     return checkNodes(request.name, values, names);
   }
   if (second !== undefined)
@@ -148,12 +150,12 @@ function checkNodes(name: string, nodes: readonly Word[], names: MetricNames): T
   if (scope === undefined)
     return { problem: `${name} is counted over all nodes together`, offset: nodes[0]!.offset };
   const isCounted = ({ text }: Word): boolean =>
-    (names.members?.get(text) ?? [text]).every((node) => names[scope].includes(node));
+    nodesMeant(text, scope, names).every((node) => names[scope].includes(node));
   const unknown = nodes.find((node) => !isCounted(node));
   if (unknown === undefined) return undefined;
   const { text: found, offset } = unknown;
   const other = scope === "clients" ? "replicas" : "clients";
-  const problem = [found, names.members?.get(found)?.[0]].some(
+  const problem = [found, (names.members?.get(found) ?? names.regions?.get(found))?.[0]].some(
     (node) => node !== undefined && names[other].includes(node),
   )
     ? `${name} is counted by ${scope.slice(0, -1)}, and "${found}" is none`
@@ -162,6 +164,13 @@ function checkNodes(name: string, nodes: readonly Word[], names: MetricNames): T
     names.members!.get(group)!.every((node) => names[scope].includes(node)),
   );
   return { problem, offset, found, accepted: [...names[scope], ...groups] };
+}
+
+/** Resolves the name of a node, system, client group or region. */
+function nodesMeant(name: string, scope: Scope | undefined, names: MetricNames): readonly string[] {
+  const inRegion =
+    names.regions?.get(name)?.filter((node) => scope !== undefined && names[scope].includes(node)) ?? [];
+  return inRegion.length > 0 ? inRegion : (names.members?.get(name) ?? [name]);
 }
 
 /** The span of time, once the whole request is known. */

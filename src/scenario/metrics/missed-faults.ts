@@ -1,11 +1,12 @@
+import { whyMissed } from "../../cluster/index.ts";
 import type { Metric } from "./metric.ts";
 
 export const missedFaultsMetric: Metric = {
   name: "missed-faults",
   unit: "",
   says:
-    "Faults that had no effect, because the node, link or message that they name was not there: a leader's crash while " +
-    "nobody leads, a request to a node that is down.",
+    "Faults that had no effect, such as a crash of the leader while there is none, a partition of links without traffic, " +
+    "or a disk stall on a node that did not sync.",
   hasWindow: true,
-  compute: ({ notes }) => notes.filter(({ fault }) => fault?.missed !== undefined).length,
+  compute: ({ cluster, notes }) => notes.filter((note) => whyMissed(cluster, note) !== undefined).length,
 };

@@ -33,6 +33,7 @@ export function namesFor(root: JsonSchema, { path, data }: Place, schema: JsonSc
     return [
       ...nodes,
       ...groupNames(data),
+      ...regionsOf(data),
       ...rolesOf(data),
       ...(key === "partition" ? [{ name: "rest", what: "whoever is left" }] : []),
     ];

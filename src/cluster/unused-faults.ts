@@ -1,0 +1,35 @@
+import type { Cluster } from "./cluster.ts";
+import type { Fault } from "./fault.ts";
+import type { Node } from "./node.ts";
+import type { Outage } from "./outages.ts";
+import type { Note } from "./recorder.ts";
+
+/** Faults that matter only if the run later does something specific, with the reason to report if it does not. */
+export const UNUSED_REASONS: Readonly<Partial<Record<Fault["do"], string>>> = {
+  "clock-step": "the node did not read its wall clock afterward",
+  "clock-drift": "the node did not read its wall clock or set a timer on it",
+  "disk-stall": "the node did not sync its disk during the stall, or an earlier stall outlasted it",
+  "disk-slow": "no sync became slower: there was none, or `factor` multiplies a `disk.sync` of 0",
+  "disk-lose": "the node did not crash with writes that its disk had failed to keep",
+  "slow-node": "nothing became slower: the node was idle, or `factor` multiplies a `work` and `cpu` of 0",
+};
+
+/** Returns why the fault that a note records has had no effect so far; undefined if it has had one, or for other notes. */
+export function whyMissed(
+  { recorder, network }: Cluster,
+  { fault: note, value: id }: Note,
+): string | undefined {
+  if (note === undefined || note.missed !== undefined) return note?.missed;
+  if (!network.unusedConditions.has(id)) return recorder.unusedFaults.get(id);
+  const { fault } = note;
+  if ("probability" in fault && fault.probability === 0) return "the probability is 0";
+  const idle = "no message crossed these links";
+  if (fault.do === "isolate") return `${idle}; \`isolate\` does not cut a node off from its clients`;
+  if (fault.do === "duplicate") return `${idle}, or they use connections, which discard duplicates`;
+  return fault.do === "slow" && fault.addUs === 0 ? `${idle}, or \`factor\` multiplies a latency of 0` : idle;
+}
+
+/** Records that a node's current outages of one kind have had an effect. */
+export function markUsed({ recorder }: Cluster, { outages }: Node, kind: Outage["kind"]): void {
+  for (const outage of outages) if (outage.kind === kind) recorder.unusedFaults.delete(outage.id);
+}
