@@ -42,6 +42,7 @@ predict:
 claims:
   - { say: "The bread is in the cart as soon as it was added, whatever n1's clock says.", expect: "answer(c2, 3) == '[\"bread\",\"milk\"]'" }
   - { say: "In the end everything is there that was added on either side.", expect: "answer(c3, 1) == '[\"bread\",\"eggs\",\"milk\",\"tea\"]'" }
+  - { say: "The clock step has no effect: an OR-set never reads the clock.", expect: "metric(missed-faults) == 1" }
   - { say: "No acknowledged update is lost, and all replicas agree.", expect: "metric(lost-updates) == 0 and check(convergence) == valid" }
   - { say: "Every operation was answered at once, also during the partition.", expect: "metric(operations ok) == 9 and metric(latency max) < 15ms" }
 lesson: ./or-set-keeps-both.md

@@ -19,6 +19,7 @@ import { addShrink } from "./shrink.ts";
 import { addSweep } from "./sweep.ts";
 import { addValidate } from "./validate.ts";
 import { addVerify } from "./verify.ts";
+import { addWarnings } from "./warnings.ts";
 import { addWorker } from "./worker.ts";
 
 /** Does what the words after `lightcone` say, and gives the exit code. What is a bug of ours is thrown. */
@@ -61,6 +62,7 @@ function createProgram(exit: (code: ExitCode) => void): Command {
   addExport(program, exit);
   addList(program);
   addValidate(program, exit);
+  addWarnings(program);
   return program;
 }
 

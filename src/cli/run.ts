@@ -124,13 +124,14 @@ async function run(name: string, options: RunOptions, ending: Ending): Promise<E
   const unwritten =
     options.trace === undefined ? undefined : await writeTrace(options.trace, simulation, outcome, ending);
   if (unwritten !== undefined) return printInputErrors([unwritten], json);
-  for (const warning of warningsOf(scenario)) tell(`Warning: ${warning}`, true);
+  const warnings = warningsOf(scenario);
+  for (const warning of warnings) tell(`Warning: ${warning}`, true);
   const confidence = options.confidence ?? CONFIDENCE;
   const steady =
     options.steady === true
       ? await steadyLatencies(simulation, confidence, (pilot) => complete(pilot, limits.shouldStop, ending))
       : undefined;
-  if (json) printJson({ ...result, ...(steady === undefined ? {} : { steady }), wallMs });
+  if (json) printJson({ ...result, warnings, ...(steady === undefined ? {} : { steady }), wallMs });
   else {
     const causes = (check: CheckResult): string[] =>
       options.why === true && check.verdict === "invalid" ? causesOf(simulation, check) : [];

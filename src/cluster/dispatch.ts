@@ -144,6 +144,7 @@ function hasToWait(
     queued |= ARRIVED;
   }
   if (node.status === "paused") {
+    markUsed(cluster, node, "paused");
     node.backlog.push({ kind: queued, node: node.id, peer, tag, extra, cause, payload });
     return true;
   }

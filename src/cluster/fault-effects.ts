@@ -8,7 +8,7 @@ import { addOutage, endOutages, type Outage } from "./outages.ts";
 import { affectMessages } from "./message-faults.ts";
 import { endsOf, isEmpty, linksAcross, linksBetween, type LinkSet } from "./link-set.ts";
 import type { Condition } from "./network.ts";
-import type { Node, NodeStatus } from "./node.ts";
+import type { Node } from "./node.ts";
 import type { FaultNote } from "./recorder.ts";
 import { takeStep } from "./planned-steps.ts";
 import { resolveGroups, resolveNodes } from "./select-nodes.ts";
@@ -255,14 +255,13 @@ function undo(cluster: Cluster, effect: Effect): void {
 
 /** The same outage for every node that is meant; its end releases them all. */
 function putNodesOut(cluster: Cluster, selector: readonly string[], outage: Outage): Impact {
-  const statuses = new Set<NodeStatus>();
+  let isRedundant = outage.kind === "down";
   const impact = onNodes(cluster, selector, (node) => {
-    statuses.add(node.status);
+    isRedundant &&= node.status === "down";
     return addOutage(cluster, node, outage);
   });
-  // It still matters if it outlasts the outage that is in force.
-  if (statuses.size === 1 && statuses.has(outage.kind as NodeStatus))
-    cluster.recorder.unusedFaults.set(outage.id, `the node was already ${outage.kind}`);
+  // A second crash still matters if it outlasts the first.
+  if (isRedundant) cluster.recorder.unusedFaults.set(outage.id, "the node was already down");
   const undoing = impact.nodes.map((node): Effect => ({ do: "release", node, outage: outage.id }));
   return { ...impact, undoing };
 }

@@ -45,8 +45,7 @@ function apply(cluster: Cluster, node: Node, kind: Outage["kind"]): void {
       else restart(cluster, node);
       return;
     case "paused":
-      if (isHeld) markUsed(cluster, node, kind);
-      else resume(cluster, node);
+      if (!isHeld) resume(cluster, node);
       return;
     case "lie":
       if (isHeld) node.disk.lying = true;

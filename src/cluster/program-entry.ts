@@ -22,6 +22,12 @@ export interface SystemCall {
   /** Its place below the options. */
   readonly at: readonly (string | number)[];
   readonly system: string;
+  /** The only kind of request that leads to this call. Default: all requests that the program accepts. */
+  readonly only?: "reads" | "writes" | undefined;
+  /** The position of the call's policy below the options, if it has one. */
+  readonly policyAt?: readonly (string | number)[];
+  /** The `CallPolicy` at that position, with its defaults. */
+  readonly policy?: unknown;
   /** Programs that understand its messages, by name; all that answer clients unless given. */
   readonly programs?: readonly string[];
   /** Problems of options that speak of its nodes, given their names. */

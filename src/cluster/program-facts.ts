@@ -29,8 +29,48 @@ export interface ProgramFacts<O = unknown> {
   readonly showsData?: true;
   /** True if it treats an update with the same key and value as an earlier one as a duplicate, and drops it. Default: false. */
   deduplicates?(options: O): boolean;
+  /** False if it never syncs its disk with these options. Default: true if it has `onDisk`. */
+  usesDisk?(options: O): boolean;
+  /** True if its behavior depends on the reading of its wall clock, not only on intervals. Default: false. */
+  usesTimeOfDay?(options: O): boolean;
+  /** The parts of a request's context that affect how it serves the request. Default: none. */
+  honors?(options: O): readonly ContextField[];
+  /** The parts of a request's context that it passes on to the systems that it calls. Default: none. */
+  readonly forwards?: readonly ContextField[];
+  /** Lists the options that would have no effect in a scenario. A warning is printed for those that the scenario sets. */
+  ineffectiveOptions?(options: O, usage: Usage): Ineffective;
   /** True when it answers before it calls: requests may go round in a circle through it. */
   readonly answersFirst?: true;
   /** Kinds of workload whose operations it answers; those that read and write keys unless given. */
   answers?(options: O): readonly string[];
+}
+
+/** What a request carries in addition to its operation. */
+export type ContextField = "tenant" | "priority" | "deadline" | "cancellation";
+
+/** By the dotted path of an option: the reason why it has no effect, or false if it has one. */
+export type Ineffective = Readonly<Record<string, string | false>>;
+
+/** How a scenario uses a system, as far as that is known before a run. */
+export interface Usage {
+  readonly replicas: number;
+  /** The number of nodes in the system that it calls; 0 if it calls none or several. */
+  readonly calleeReplicas: number;
+  /** One of its nodes may restart. */
+  readonly restarts: boolean;
+  /** An `ask` fault sends it an operator's request. */
+  readonly isOperated: boolean;
+  /** Some link uses connections. */
+  readonly hasConnections: boolean;
+  /** The kinds of request that can arrive. */
+  readonly hasReads: boolean;
+  readonly hasWrites: boolean;
+  /** The tenants that arriving requests name. */
+  readonly tenants: ReadonlySet<string>;
+  /** Why the tenants cannot be told apart; false if they can. */
+  readonly tenantProblem: string | false;
+  /** Why all requests have the same priority; false if they do not. */
+  readonly priorityProblem: string | false;
+  /** Why no cancellation arrives; false if one can. */
+  readonly cancellationProblem: string | false;
 }

@@ -79,8 +79,8 @@ export function updateWorkClock(cluster: Cluster, node: Node): void {
   const timers = node.status === "down" ? [] : [...before.suspended, ...suspendTimers(cluster, node)];
   const suspended = slowdown === Infinity ? timers : [];
   node.workClock = { sinceUs: nowUs, workUs: readWorkClock(before, nowUs), slowdown, suspended };
+  if (timers.length > 0 && slowdown !== 1) markUsed(cluster, node, slowdown === Infinity ? "paused" : "cost");
   if (slowdown === Infinity) return;
-  if (timers.length > 0 && slowdown !== 1) markUsed(cluster, node, "cost");
   for (const { kind, peer, tag, extra, cause, payload, leftUs } of timers) {
     const dueUs = nowUs + workDurationUs(node.workClock, leftUs);
     const slot = queue.schedule(dueUs, kind, node.id, peer, tag, extra, cause, payload);

@@ -462,6 +462,8 @@ export interface Judgement {
   readonly coverage: Readonly<Record<string, Coverage>>;
   /** Whether the system recovers after its last fault; left out for a run without faults or without load. */
   readonly recovery?: Recovery;
+  /** Warnings about the scenario, and faults that had no effect in this run; omitted if there are none. */
+  readonly warnings?: readonly string[];
   /** Acknowledged updates that the store threw away, where there are some and no metric says it. */
   readonly discarded?: number;
 }

@@ -1,2 +1,2 @@
 /** A file of its own, so that `session` can load it on demand. */
-export { describeChecks, judge } from "../scenario/index.ts";
+export { describeChecks, judge, missedFaults, warningsOf } from "../scenario/index.ts";

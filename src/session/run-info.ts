@@ -5,7 +5,6 @@ import {
   clientGroupsOf,
   historyModelOf,
   plannedFaults,
-  warningsOf,
   type MarkedFault,
 } from "../scenario/index.ts";
 import type { BranchInfo, FaultInfo, NodeInfo, RunInfo, TagInfo } from "./api.ts";
@@ -60,7 +59,7 @@ export function runInfo(branch: Branch, cluster: Cluster, facts: RunFacts): RunI
     claimsElsewhere: scenario.claimsElsewhere,
     ...predictOf(scenario.document),
     ...(historyModel === undefined ? {} : { historyModel }),
-    assumptions: [...warningsOf(scenario), ...assumptionsOf(cluster)],
+    assumptions: assumptionsOf(cluster),
     moments: Array.from(new Set(cluster.nodes.flatMap(({ program }) => program.moments ?? []))),
     keepRecords: sent.records,
     keepNotes: sent.notes,

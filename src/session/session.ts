@@ -1,4 +1,12 @@
-import { countLeading, type InputError, ok, type Result, valueAt, valuesOf } from "../base/index.ts";
+import {
+  countLeading,
+  formatDuration,
+  type InputError,
+  ok,
+  type Result,
+  valueAt,
+  valuesOf,
+} from "../base/index.ts";
 import { NO_NODE } from "../kernel/index.ts";
 import {
   ENGINE,
@@ -315,13 +323,26 @@ function infoOf(open: Open, branch: Branch, keepFrom = branch.id): RunInfo {
 
 /** The checkers are loaded when the first run is over: they are not needed before. */
 async function judgementOf(open: Open, branch: Branch): Promise<Judgement> {
-  const { describeChecks, judge } = await withParser(import("./judge.ts"));
+  const { describeChecks, judge, missedFaults, warningsOf } = await withParser(
+    import("./judge.ts"),
+  );
   const { frontier } = open.branches.timelineOf(branch);
   const judged = judge(branch.scenario, frontier, { countsDiscarded: true });
   const metrics = judged.metrics.map(([name, value]) => [name, value, unitOfMetric(name)] as const);
   const says = new Map(describeChecks());
   const checks = judged.checks.map((check) => ({ ...check, says: says.get(check.name) ?? "" }));
-  return { ...judged, checks, metrics };
+  const warnings = [
+    ...warningsOf(branch.scenario),
+    ...missedFaults(branch.scenario, branch.seed, frontier).map(
+      ({ text, timeUs, why }) => `"${text}" at ${formatDuration(timeUs)} had no effect: ${why}.`,
+    ),
+  ];
+  return {
+    ...judged,
+    checks,
+    metrics,
+    ...(warnings.length === 0 ? {} : { warnings }),
+  };
 }
 
 /** The run as it stands now. The writers of the formats are loaded when the first is wanted. */

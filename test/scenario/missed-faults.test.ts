@@ -40,9 +40,28 @@ it("what a node that is down cannot do is told with its line", () => {
   ]);
 });
 
-it("a fault that met somebody is none, nor is one that another fault made needless", () => {
-  expect(missed("{ at: 1s, crash: leader }", "{ at: 2s, heal: all }")).toEqual([]);
-  expect(missed("{ at: 1s, cut: [n1, n2] }", "{ at: 2s, cut: [n1, n2] }")).toEqual([]);
+it("reports a heal that finds only a crashed node", () => {
+  expect(missed("{ at: 1s, crash: leader }", "{ at: 2s, heal: all }")).toEqual([
+    [7, "heal all", expect.stringContaining("nothing to heal"), 1],
+  ]);
+});
+
+it("reports a second crash only if it does not prolong the outage", () => {
+  expect(missed("{ at: 1s, crash: n1 }", "{ at: 2s, crash: n1 }")).toEqual([
+    [7, "crash n1", "the node was already down", 1],
+  ]);
+  expect(missed("{ at: 1s, crash: n1, for: 1500ms }", "{ at: 2s, crash: n1 }")).toEqual([]);
+});
+
+it("reports a fault whose drawn time is after the end of the run", () => {
+  for (const repeat of ["", ", every: 1s"])
+    expect(missed(`{ at: 2s + exponential(1000h), crash: n1${repeat} }`)).toEqual([
+      [6, "crash n1", "the drawn time is after the end of the run", 1],
+    ]);
+});
+
+it("does not report a link fault that another one made redundant", () => {
+  expect(missed("{ at: 1s, isolate: n1 }", "{ at: 2s, isolate: n1 }")).toEqual([]);
 });
 
 it("an entry that repeats is listed once, and the metric counts every time", () => {

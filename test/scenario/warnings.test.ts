@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { warningsOf } from "../../src/scenario/index.ts";
-import { open } from "./open.ts";
+import { open, resultOf } from "./open.ts";
 
 function warningsFor(program: string, workload: object): readonly string[] {
   const document = {
@@ -73,4 +73,53 @@ run: { until: 1s }
   expect(warnings("s: { program: queue, calls: jobs }")).toEqual([
     expect.stringContaining('the program "queue" does not support: each one fails'),
   ]);
+});
+
+const FAST_LINK = "network: { latency: 200ms, clients: { latency: 1ms } }";
+
+it.each([
+  [
+    "only: writes",
+    "s: { work: 1ms, calls: { to: m, only: writes } }, m: { work: 1s }",
+    "policy: { timeout: 100ms }",
+    "",
+  ],
+  ["a faster link", "s: { work: 1ms }", "policy: { timeout: 100ms }", FAST_LINK],
+  [
+    "a faster replica",
+    "s: { replicas: 2, work: 1s, nodeOptions: { s2: { work: 1ms } } }",
+    "policy: { timeout: 100ms }",
+    "",
+  ],
+  ["a late response", "s: { slots: 99, work: 150ms }", "timeout: 100ms", ""],
+  [
+    "an override",
+    "s: { slots: 99, work: 150ms }",
+    "deadline: 100ms, overrides: { p1: { deadline: 1s } }",
+    "",
+  ],
+  [
+    "a change",
+    "s: { slots: 99, work: 1s }",
+    "policy: { timeout: 100ms }",
+    "faults: [{ at: 1s, change: s, to: { work: 1ms } }]",
+  ],
+])("does not predict that no request succeeds when some do because of %s", (_, services, clients, rest) => {
+  const scenario = open(`lightcone: 1
+title: T
+services: { ${services} }
+clients: { p: { calls: s, rate: 10/s, mix: { read: 1, write: 1 }, ${clients} } }
+${rest}
+run: { until: 3s }`);
+  expect(resultOf(scenario).operations.ok).toBeGreaterThan(0);
+  expect(warningsOf(scenario).filter((text) => text.includes("none will succeed"))).toEqual([]);
+});
+
+it("names the kind of request that cannot succeed", () => {
+  const scenario = open(`lightcone: 1
+title: T
+services: { s: { work: 1ms, calls: { to: m, only: writes } }, m: { work: 1s } }
+clients: { p: { calls: s, rate: 10/s, mix: { read: 1, write: 1 }, policy: { timeout: 100ms } } }
+run: { until: 3s }`);
+  expect(warningsOf(scenario)).toEqual([expect.stringContaining("before 1005ms: no writes will succeed")]);
 });

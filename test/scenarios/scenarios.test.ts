@@ -12,8 +12,7 @@ import {
   ENGINE,
   parseScenario,
   type CheckResult,
-  type Scenario,
-} from "../../src/scenario/index.ts";
+  type Scenario, warningsOf } from "../../src/scenario/index.ts";
 import { compareScenarios } from "../../src/ui/gallery/topics.ts";
 import { isThorough, sample } from "../thorough.ts";
 
@@ -103,6 +102,12 @@ describe.each(files)("%s", (file) => {
     const rest = Cluster.restore(spec, scenario.seed, half.checkpoint(), new Trace("off"));
     rest.run(Infinity);
     expect(rest.fingerprint()).toBe(fingerprint);
+  });
+
+  it("has no warnings and no fault without effect unless it claims so", () => {
+    expect(warningsOf(scenario)).toEqual([]);
+    const isClaimed = scenario.claims.some((claim) => claim.expect.includes("missed-faults"));
+    if (!isClaimed) expect(whole().result.missedFaults).toEqual([]);
   });
 
   it("has another name by which people look for it", () => {

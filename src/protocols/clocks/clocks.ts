@@ -61,6 +61,7 @@ export const clocks: Program<ClocksState, Tell, ClocksOptions> = {
     "Every message also carries what happened before it, for the looker-on; no clock reads that.",
     "A node that restarts begins as a new one: a real one keeps its logical clock on disk.",
   ],
+  usesTimeOfDay: () => true,
 };
 
 function start(options: ClocksOptions, ctx: Context): ClocksState {

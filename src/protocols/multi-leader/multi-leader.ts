@@ -53,6 +53,10 @@ export const multiLeader: Program<MultiLeaderState, AnyMessage, MultiLeaderOptio
     "A client repeats an update at another replica when the first does not answer in time. It may then count twice, unless operation-based replication had already delivered it there.",
     "A message of contents holds whole contents of the keys that changed, however large they are.",
   ],
+  usesTimeOfDay: ({ data, clock }) => data === "lww-register" && clock !== "lamport",
+  ineffectiveOptions: ({ data }) => ({
+    clock: data !== "lww-register" && "it applies only to `data: lww-register`",
+  }),
 };
 
 function onMessage(state: MultiLeaderState, from: NodeId, message: AnyMessage, ctx: Context): void {

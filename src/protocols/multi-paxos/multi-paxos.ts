@@ -56,6 +56,14 @@ export const multiPaxos: Program<PaxosState, AnyMessage, PaxosOptions> = {
     "Reads are commands in the log.",
     "A node that missed what was chosen learns of it with the next heartbeat, or with the next command where anyone proposes.",
   ],
+  ineffectiveOptions: ({ proposers }) => {
+    const hasNoLeader = proposers === "anyone" && "it applies only to `proposers: distinguished`";
+    return {
+      heartbeat: hasNoLeader,
+      timeout: hasNoLeader,
+      backoff: proposers !== "anyone" && "it applies only to `proposers: anyone`",
+    };
+  },
 };
 
 function start(state: PaxosState, ctx: Context): PaxosState {

@@ -76,6 +76,10 @@ export const primaryBackup: Program<PrimaryBackupState, AnyMessage, PrimaryBacku
     "Without fencing a backup obeys whichever primary it hears, and two primaries that hear each other keep the later epoch's log.",
     "A client does not compare epochs itself; the token of its session carries the latest one to the node that it asks.",
   ],
+  ineffectiveOptions: ({ mode }) => ({
+    acks: mode !== "semi-sync" && "it applies only to `mode: semi-sync`",
+    unreachable: mode === "async" && "with `mode: async`, no write waits for a backup",
+  }),
 };
 
 function onMessage(state: PrimaryBackupState, from: NodeId, message: AnyMessage, ctx: Context): void {

@@ -56,6 +56,17 @@ export const quorum: Program<QuorumState, AnyMessage, QuorumOptions> = {
     "A stand-in hands over a hint however old it is. Cassandra drops one that is older than tombstones live.",
     "The members of the cluster never change.",
   ],
+  usesTimeOfDay: ({ versions }) => versions !== "lamport",
+  ineffectiveOptions: ({ placement, hintedHandoff, n }, { replicas }) => {
+    const noFallback =
+      n === replicas && "every node is a replica of every key, so there is no fallback replica";
+    return {
+      virtualNodes: placement !== "ring" && "it applies only to `placement: ring`",
+      handoffInterval: !hintedHandoff && "it requires `hintedHandoff`",
+      sloppy: noFallback,
+      hintedHandoff: noFallback,
+    };
+  },
 };
 
 function onMessage(state: QuorumState, from: NodeId, message: AnyMessage, ctx: Context): void {

@@ -66,6 +66,13 @@ export const raft: Program<RaftState, AnyMessage, RaftOptions> = {
     "Handling an event takes no processor time unless the node is slow.",
     "A node decides by its own clock whether it still hears the leader. This clock may drift and be stepped.",
   ],
+  usesTimeOfDay: ({ tickUs }) => tickUs !== undefined,
+  ineffectiveOptions: ({ reads }, { hasConnections }) => ({
+    clockDriftBound: reads !== "lease" && "it applies only to `reads: lease`",
+    disconnectTimeout:
+      (!hasConnections && "it requires `network.connections`") ||
+      (reads === "lease" && "`reads: lease` ignores it"),
+  }),
 };
 
 function onMessage(state: RaftState, from: NodeId, message: AnyMessage, ctx: Context): void {

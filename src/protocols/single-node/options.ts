@@ -49,7 +49,7 @@ export const singleNodeOptions = z.strictObject({
 }) satisfies z.ZodType<SingleNodeOptions>;
 
 export function singleNodeCalls({ publishes: told }: SingleNodeOptions): readonly SystemCall[] {
-  return told === undefined ? [] : [{ at: ["publishes"], system: told.to }];
+  return told === undefined ? [] : [{ at: ["publishes"], system: told.to, only: "writes" }];
 }
 
 export function singleNodeProblems({ replay, snapshots }: SingleNodeOptions): readonly OptionProblem[] {

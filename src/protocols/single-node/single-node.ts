@@ -103,6 +103,7 @@ export const singleNode: Program<SingleNodeState, ClientRequest | ClientReply, S
     "Client sessions never expire.",
     "The replicas but the first keep nothing.",
   ],
+  ineffectiveOptions: (_, { restarts }) => ({ replay: !restarts && "the node never restarts" }),
 };
 
 function start(log: DurableLog, options: SingleNodeOptions, ctx: Context, disk?: Durable): SingleNodeState {

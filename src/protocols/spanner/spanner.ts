@@ -68,6 +68,7 @@ export const spanner: Program<SpannerState, AnyMessage, SpannerOptions> = {
     "A read-only transaction reads at TT.now().latest, also when it reads one shard only.",
     "Versions older than 10 s are dropped, the log is never cut, and client sessions never expire.",
   ],
+  usesTimeOfDay: () => true,
 };
 
 function drainInbox(state: SpannerState, ctx: Context): void {

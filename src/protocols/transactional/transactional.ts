@@ -60,6 +60,16 @@ export const transactional: Program<TransactionalState, AnyMessage, Transactiona
     "Keys are locked one by one: there are no searches, so there are no phantoms.",
     "The log of endings is never cut, and client sessions never expire.",
   ],
+  ineffectiveOptions: ({ isolation, bug }) => {
+    const level = {
+      "no-read-locks": "serializable",
+      "moving-snapshot": "snapshot-isolation",
+      "no-write-conflict-check": "snapshot-isolation",
+    }[bug as string];
+    return {
+      bug: level !== undefined && level !== isolation && `it applies only to \`isolation: ${level}\``,
+    };
+  },
 };
 
 function restart(durable: Durable, ctx: Context, options: TransactionalOptions): TransactionalState {

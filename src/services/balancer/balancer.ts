@@ -20,7 +20,7 @@ import {
   onWorkDone,
   sendCheck,
 } from "./requests.ts";
-import type { WrittenBalancer } from "./schema.ts";
+import { ineffectiveBalancerOptions, type WrittenBalancer } from "./schema.ts";
 import type { Server } from "./servers.ts";
 import { createBalancer, type BalancerState } from "./state.ts";
 
@@ -91,6 +91,9 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
     "A balancer takes any number of requests, unless it has a rate limit.",
     "A balancer follows the redirect of a store to its leader.",
   ],
+  honors: ({ shards, limit }) => (shards !== undefined || limit?.per === "tenant" ? ["tenant"] : []),
+  forwards: ["tenant", "priority", "deadline", "cancellation"],
+  ineffectiveOptions: ineffectiveBalancerOptions,
 };
 
 function total(says: string): Measure {

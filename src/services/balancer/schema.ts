@@ -1,6 +1,13 @@
 import * as z from "zod";
 import { override, rateLimit } from "../../calls/index.ts";
-import { distribution, wholeNumber, type OptionProblem, type SystemCall } from "../../cluster/index.ts";
+import {
+  distribution,
+  wholeNumber,
+  type Ineffective,
+  type OptionProblem,
+  type SystemCall,
+  type Usage,
+} from "../../cluster/index.ts";
 import { balancerKnobs, FAILURES, type BalancerOptions, type Ejection } from "./options.ts";
 import { like } from "./presets.ts";
 
@@ -122,4 +129,35 @@ function problemsOfWeights(
   if (problems.length > 0 || nodes.some((name) => weights[name] !== 0)) return problems;
   const problem = "these weights sum to nothing: no node would get a request";
   return [{ option: "weights", problem, found: JSON.stringify(weights), accepted: [`${nodes[0]}: 1`] }];
+}
+
+export function ineffectiveBalancerOptions(written: WrittenBalancer, usage: Usage): Ineffective {
+  const { rule, retries, checks, ejects, connections, limit, weights } = completeOptions(written);
+  const isAlone = usage.calleeReplicas === 1 && `"${written.calls}" has only one node`;
+  const isHashed = (rule === "hash" || rule === "consistent-hash") && `\`rule: ${rule}\` ignores weights`;
+  const drawsNone = rule !== "two-choices" && "it applies only to `rule: two-choices`";
+  const retriesNone = retries.most === 0 && "`retries.most` is 0";
+  return {
+    rule: isAlone,
+    draws: drawsNone,
+    drawsSame: drawsNone,
+    weights: !Object.values(weights).includes(0) && (isAlone || isHashed),
+    ejects: isAlone,
+    slowStart:
+      isAlone ||
+      isHashed ||
+      (checks === undefined &&
+        ejects === undefined &&
+        !usage.isOperated &&
+        "without `checks` or `ejects`, no node is taken out of rotation"),
+    shards: written.shards === usage.calleeReplicas ? "every tenant gets all nodes" : false,
+    "retries.to": retriesNone,
+    "retries.on": retriesNone,
+    "retries.onlyIdempotent": retriesNone,
+    "retries.wait":
+      retriesNone || (!retries.to.startsWith("same") && "it applies only to retries on the same node"),
+    "connections.wait": connections === undefined && "it requires `connections.most`",
+    "limit.per": limit?.per === "tenant" && usage.tenantProblem,
+    "limit.burst": limit?.by !== "bucket" && "it applies only to `by: bucket`",
+  };
 }

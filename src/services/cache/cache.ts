@@ -17,7 +17,7 @@ import {
 import { putIn, takeOut } from "../places.ts";
 import { purge } from "./entries.ts";
 import { cacheMeasures, measureCache } from "./measures.ts";
-import type { CacheOptions } from "./options.ts";
+import { ineffectiveCacheOptions, type CacheOptions } from "./options.ts";
 import { onFetched, onRead } from "./reads.ts";
 import { createCache, type Asker, type CacheState, type Task } from "./state.ts";
 import { onWrite, onWriteBehind, onWritten, onWrittenBehind } from "./writes.ts";
@@ -77,6 +77,8 @@ export const cache: Program<CacheState, ClientRequest | ClientReply, CacheOption
     "A cache is empty after a restart, and what it has not written yet is lost.",
     "An application and its cache are one node: the way between them takes no time but `work`.",
   ],
+  forwards: ["tenant", "priority"],
+  ineffectiveOptions: ineffectiveCacheOptions,
 };
 
 function onRequest(

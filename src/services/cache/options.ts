@@ -6,8 +6,10 @@ import {
   probability,
   wholeNumber,
   type Distribution,
+  type Ineffective,
   type OptionProblem,
   type SystemCall,
+  type Usage,
 } from "../../cluster/index.ts";
 import { POLICY_NAMES, type PolicyName } from "./policies.ts";
 
@@ -98,8 +100,8 @@ export const cacheOptions = z.strictObject({
     .describe("time-outs, retries and the rest of its calls, as the `policy` of a service"),
 }) satisfies z.ZodType<CacheOptions>;
 
-export function cacheCalls({ calls }: CacheOptions): readonly SystemCall[] {
-  return [{ at: ["calls"], system: calls }];
+export function cacheCalls({ calls, policy }: CacheOptions): readonly SystemCall[] {
+  return [{ at: ["calls"], system: calls, policy, policyAt: ["policy"] }];
 }
 
 /** Settings that have no effect beside others: somebody meant something else. */
@@ -129,4 +131,20 @@ export function cacheProblems(options: CacheOptions): readonly OptionProblem[] {
       accepted: ["leases: false"],
     });
   return problems;
+}
+
+export function ineffectiveCacheOptions(
+  { writes, leases }: CacheOptions,
+  { hasReads, hasWrites }: Usage,
+): Ineffective {
+  const noReads = !hasReads && "no reads arrive";
+  const noWrites = !hasWrites && "no writes arrive";
+  return {
+    ...Object.fromEntries(
+      ["ttl", "absent", "entries", "evicts", "leases"].map((option) => [option, noReads]),
+    ),
+    singleFlight: noReads || (leases && "`leases` already coalesces fetches"),
+    writes: noWrites,
+    delay: writes !== "behind" && "it applies only to `writes: behind`",
+  };
 }

@@ -120,7 +120,7 @@ export function queueCalls(written: WrittenQueue): readonly SystemCall[] {
       : [
           `A lease of ${formatDuration(lease)} is over before "${calls}" can answer (${formatDuration(answerUs)}): every message goes back to the queue while it is being processed. \`lease: ${formatDuration(10 * answerUs)}\` leaves time for it.`,
         ];
-  return [{ at: ["calls"], system: calls, warnings }];
+  return [{ at: ["calls"], system: calls, only: "writes", warnings }];
 }
 
 /** Settings for what follows a delivery that has failed. */

@@ -87,6 +87,12 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, WrittenQueu
     "A consumer that has died is noticed when a lease is over, or at once where the network has connections.",
     "An acknowledgement reaches the queue's disk within a second: a crash before that has its message delivered again.",
   ],
+  usesDisk: ({ durable = true }) => durable,
+  honors: ({ order }) => (order === "priority" ? ["priority"] : []),
+  forwards: ["tenant", "priority"],
+  ineffectiveOptions: ({ order }, { priorityProblem }) => ({
+    order: order === "priority" && priorityProblem,
+  }),
 };
 
 /** The sync for acknowledgements, beside those that senders wait for. */

@@ -4,9 +4,12 @@ import {
   duration,
   probability,
   wholeNumber,
+  type ContextField,
   type Distribution,
+  type Ineffective,
   type OptionProblem,
   type SystemCall,
+  type Usage,
 } from "../../cluster/index.ts";
 import { callPolicy, rateLimit, type CallPolicy, type RateLimit } from "../../calls/index.ts";
 import type { Weights } from "../tenant.ts";
@@ -141,10 +144,62 @@ export const serviceOptions = z.strictObject({
 }) satisfies z.ZodType<ServiceOptions>;
 
 /** Calls to other systems, for the check of a document. */
-export function serviceCalls({ calls }: ServiceOptions): readonly SystemCall[] {
-  return calls.flatMap((step) =>
-    step.map(({ to, at }): SystemCall => ({ at: ["calls", ...at], system: to })),
-  );
+export function serviceCalls({ calls, policy: common }: ServiceOptions): readonly SystemCall[] {
+  return calls.flat().map(({ to, at, only, policy }) => ({
+    at: ["calls", ...at],
+    system: to,
+    only,
+    policy: policy ?? common,
+    policyAt: policy === undefined ? ["policy"] : ["calls", ...at.slice(0, -1), "policy"],
+  }));
+}
+
+export function serviceHonors({ queue, limit, weights, cancels }: ServiceOptions): readonly ContextField[] {
+  const hasTenants = queue === "fair" || limit?.per === "tenant" || Object.keys(weights).length > 0;
+  return [
+    "deadline",
+    ...(hasTenants ? (["tenant"] as const) : []),
+    ...(queue === "priority" ? (["priority"] as const) : []),
+    ...(cancels ? (["cancellation"] as const) : []),
+  ];
+}
+
+export function ineffectiveServiceOptions(options: ServiceOptions, usage: Usage): Ineffective {
+  const { slots, room, queue, cores = 0, start, limit, weights, holds } = options;
+  const calls = options.calls.flat();
+  const neverQueues =
+    typeof room === "number" &&
+    room <= slots &&
+    "no request ever waits, because `room` does not exceed `slots`";
+  const unused = calls.map(({ at, only, share }) => [
+    ["calls", ...at.slice(0, -1)].join("."),
+    (share === 0 && "its `share` is 0") ||
+      (only !== undefined && !(only === "reads" ? usage.hasReads : usage.hasWrites) && `no ${only} arrive`),
+  ]);
+  return {
+    queue:
+      neverQueues ||
+      (queue === "fair" && usage.tenantProblem) ||
+      (queue === "priority" && usage.priorityProblem),
+    patience: neverQueues,
+    shed: neverQueues,
+    "room.timeout": typeof room === "object" && room.by !== "aimd" && "it applies only to `by: aimd`",
+    cores: cores >= slots && "each of the `slots` already has a core",
+    warmUp:
+      !usage.restarts && start === undefined && "no node of this service restarts or has a cold `start`",
+    cancels: usage.cancellationProblem,
+    holds: !holds && calls.length === 0 && "the service makes no calls",
+    policy: calls.every(({ policy }) => policy !== undefined) && "no call of this service uses it",
+    "limit.per": limit?.per === "tenant" && usage.tenantProblem,
+    "limit.burst": limit?.by !== "bucket" && "it applies only to `by: bucket`",
+    ...Object.fromEntries(
+      Object.keys(weights).map((tenant) => [
+        `weights.${tenant}`,
+        !usage.tenants.has(tenant) && `no request with \`tenant: ${tenant}\` arrives`,
+      ]),
+    ),
+    ...(Object.fromEntries(unused.filter(([, reason]) => reason !== false)) as Ineffective),
+  };
 }
 
 /** What cannot be meant, where it takes several options to see it. */

@@ -17,7 +17,7 @@ import {
 import { describeService } from "./describe.ts";
 import { littlesLaw } from "./littles-law.ts";
 import { measureService, serviceMeasures } from "./measures.ts";
-import type { ServiceOptions } from "./options.ts";
+import { ineffectiveServiceOptions, serviceHonors, type ServiceOptions } from "./options.ts";
 import { takeDone } from "./progress.ts";
 import { onServiceChange, SERVICE_CHANGES } from "./change.ts";
 import { onCallEnded, onCancel, onPatience, onRequest, onWorkDone } from "./requests.ts";
@@ -99,6 +99,9 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
     "Taking a request in and answering it take no time.",
     "A service goes on with a request whose caller has left, and carries out a repeated one again, unless a stream sent it.",
   ],
+  honors: serviceHonors,
+  forwards: ["tenant", "priority", "deadline"],
+  ineffectiveOptions: ineffectiveServiceOptions,
 };
 
 /** Work is done, perhaps that of several requests at once. */

@@ -131,6 +131,7 @@ export function streamCalls({ groups, partitions }: StreamOptions): readonly Sys
     at: ["groups", name, "calls"],
     system: calls,
     programs: ["service"],
+    only: "writes",
     warnings: ({ length }, answerUs) => [
       ...(length <= partitions
         ? []

@@ -72,6 +72,13 @@ export const stream: Program<StreamState, ClientRequest | ClientReply, StreamOpt
     "A stream's disk keeps how far consumers are, which Kafka's consumers know themselves; what they work on when the stream dies comes again.",
     "A rebalance takes a fixed time, in which consumers finish what they have.",
   ],
+  ineffectiveOptions: ({ groups }, { calleeReplicas }) =>
+    Object.fromEntries(
+      Object.keys(groups).map((name) => [
+        `groups.${name}.assignor`,
+        calleeReplicas === 1 && "the group has only one consumer",
+      ]),
+    ),
 };
 
 /** All consumers are taken to be there, until they do not answer. */

@@ -3,6 +3,7 @@ import { InputErrors } from "./input-errors-on-demand.tsx";
 import { BuildPanel } from "../build/on-demand.ts";
 import { LabHeader } from "./lab-header.tsx";
 import { useIsDiagramOpen } from "./use-diagram-open.ts";
+import { useWarnings } from "./use-warnings.ts";
 import { DropFile } from "./drop-file.tsx";
 import { CompareChooser, prefetchDiagram, Stages } from "../compare/on-demand.tsx";
 import { FaultMenu, loadMenus, PartitionDialog } from "../inject/on-demand.ts";
@@ -40,6 +41,7 @@ export function LabPage({ route, visit }: Props): ReactNode {
   useKeys(isPhone);
   const isNarrow = useIsNarrow();
   useOpened(route, visit);
+  useWarnings();
   const phase = useRun((state) => state.phase);
   const hasNothing = useRun((state) => state.info === undefined && state.errors.length > 0);
   const hasRun = useRun((state) => state.info !== undefined);

@@ -1,4 +1,4 @@
-import type { System } from "./systems.ts";
+import type { System } from "../systems.ts";
 
 /** Options of the programs that pass a request on before they answer it. */
 interface PassingOn {

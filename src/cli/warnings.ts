@@ -1,0 +1,83 @@
+import { statSync } from "node:fs";
+import type { Command } from "commander";
+import { factorValue, readFactor, readValues } from "../experiments/index.ts";
+import { parseScenario, warningsOf } from "../scenario/index.ts";
+import { readScenarioText } from "./open-scenario.ts";
+import { tell } from "./print.ts";
+import { parseVaried, type Settings } from "./settings.ts";
+
+/** Commands that inject faults of their own. */
+const FAULT_SEARCHES = ["fuzz", "explore"];
+const COMMANDS = [...FAULT_SEARCHES, "run", "claims", "sweep", "boundary", "sensitivity", "cheapest", "rare"];
+const MAX_VARIANTS = 64;
+
+/**
+ * Makes every experiment command print the scenario's warnings to stderr before it starts. With `--vary`, a warning is printed only
+ * if it applies to all variants, because a varied setting may be what gives another one its effect.
+ */
+export function addWarnings(program: Command): void {
+  for (const command of program.commands.filter((one) => COMMANDS.includes(one.name()))) {
+    const varied: string[] = [];
+    command.on("option:vary", (text: string) => varied.push(text));
+    command.hook("preAction", () => {
+      const { set = [], repeat } = command.opts<{ set?: Settings; repeat?: unknown }>();
+      const file = command.args[0]!;
+      // A single run prints its own warnings, and a pipe can be read only once.
+      if ((command.name() === "run" && repeat === undefined) || isPipe(file)) return;
+      const variants = variantsOf(varied).map((variant) => [...set, ...variant]);
+      for (const warning of commonWarnings(file, variants, FAULT_SEARCHES.includes(command.name())))
+        tell(`Warning: ${warning}`, true);
+    });
+  }
+}
+
+function isPipe(file: string): boolean {
+  try {
+    return !statSync(file).isFile();
+  } catch {
+    // A gallery name, or an error that the command reports.
+    return false;
+  }
+}
+
+/** Returns combinations of the varied values: all of them if there are few, otherwise a sample that includes both extremes. */
+function variantsOf(varied: readonly string[]): Settings[] {
+  const choices = varied.map(parseVaried).map(([path, text]) => {
+    const [factor, list] = [readFactor(path, text), readValues(text)];
+    const ends =
+      factor.ok && factor.value.kind === "range"
+        ? [0, 1].map((end) => factorValue(factor.value, end))
+        : undefined;
+    return { path, values: ends ?? (list.ok ? list.value : [text]) };
+  });
+  const total = choices.reduce((product, { values }) => product * values.length, 1);
+  const count = Math.min(total, MAX_VARIANTS);
+  return Array.from({ length: count }, (_, index) => {
+    let rest = count === 1 ? 0 : Math.round((index * (total - 1)) / (count - 1));
+    return choices.map(({ path, values }) => {
+      const value = values[rest % values.length]!;
+      rest = Math.floor(rest / values.length);
+      return [path, value] as const;
+    });
+  });
+}
+
+/** Invalid variants are skipped: the command reports them. */
+function commonWarnings(name: string, variants: readonly Settings[], addsFaults: boolean): readonly string[] {
+  const source = readScenarioText(name);
+  if (!source.ok) return [];
+  let common: readonly string[] | undefined;
+  for (const set of variants) {
+    const scenario = parseScenario(source.value.text, source.value.file, { set });
+    if (!scenario.ok) continue;
+    const own = warningsOf(scenario.value, { addsFaults });
+    const shapes = new Set(own.map(withoutQuantities));
+    common = common?.filter((warning) => shapes.has(withoutQuantities(warning))) ?? own;
+    if (common.length === 0) break;
+  }
+  return common ?? [];
+}
+
+function withoutQuantities(warning: string): string {
+  return warning.replaceAll(/(?<= )\(?\d[\w.]*/g, "");
+}

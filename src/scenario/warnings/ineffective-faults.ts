@@ -1,0 +1,114 @@
+import { formatDuration } from "../../base/index.ts";
+import { earliestUs } from "../fault-plan.ts";
+import type { FaultEntry, NemesisKind } from "../fault-schema.ts";
+import { expectStrikes } from "../nemesis.ts";
+import { hasPath } from "../place-of-path.ts";
+import { isSystem, settingsOf, type Owner, type Topology } from "./topology.ts";
+
+/**
+ * Warns about faults that cannot affect any run. Faults that happen to affect nothing in one run are found while it executes: see
+ * `missedFaults`.
+ */
+export function ineffectiveFaults(topology: Topology): string[] {
+  const planned = topology.scenario.document.faults.flatMap((fault, index) => {
+    const reason = !fault.muted && (whyNeutral(fault) || whyInapplicable(fault, topology));
+    return reason === false ? [] : [`\`faults[${index}]\` has no effect: ${reason}.`];
+  });
+  return [...planned, ...ofNemesis(topology)];
+}
+
+function whyNeutral(fault: FaultEntry): string | false {
+  if ("probability" in fault && fault.probability === 0) return "its `probability` is 0";
+  if ("clock-step" in fault && fault.by === 0) return "it steps the clock by 0";
+  return "for" in fault && fault.for === 0 && !("crash" in fault) && "its duration is 0";
+}
+
+function whyInapplicable(fault: FaultEntry, topology: Topology): string | false {
+  const all = (selector: readonly string[], why: (owner: Owner) => string | false): string | false => {
+    const reasons = topology.ownersOf(selector).map(why);
+    return !reasons.includes(false) && (reasons[0] ?? false);
+  };
+  const noDisk = (owner: Owner): string | false => isSystem(owner) && topology.whyNoDisk(owner);
+  const idle = (from: readonly string[], to: readonly string[]): string | false =>
+    !topology.communicate(topology.ownersOf(from), topology.ownersOf(to)) && "these nodes never communicate";
+  if ("disk-stall" in fault) return all(fault["disk-stall"], noDisk);
+  if ("disk-lose" in fault) return all(fault["disk-lose"], noDisk);
+  if ("disk-slow" in fault) return all(fault["disk-slow"], noDisk);
+  if ("clock-step" in fault) return all(fault["clock-step"], whyNoClock);
+  if ("clock-drift" in fault) return all(fault["clock-drift"], whyNoClock);
+  if ("slow-node" in fault)
+    return fault.add === 0 && all(fault["slow-node"], (owner) => whyNoWork(owner, topology));
+  if ("load" in fault) return all(fault.load, (owner) => whyNoLoad(owner, earliestUs(fault.at)));
+  if ("isolate" in fault)
+    return (
+      idle(fault.isolate, ["all"]) &&
+      "`isolate` cuts only links between replicas, and these carry no messages"
+    );
+  if ("partition" in fault) {
+    const { partition: groups } = fault;
+    if (typeof groups === "string") return idle(["all"], ["all"]);
+    return (
+      groups.every((group, index) => idle(group, groups.toSpliced(index, 1).flat())) &&
+      "these nodes never communicate"
+    );
+  }
+  const link = Object.values(fault).find(
+    (value): value is { from: string[]; to: string[] } => typeof value === "object" && "from" in value,
+  );
+  return link !== undefined && idle(link.from, link.to);
+}
+
+function whyNoClock(owner: Owner): string | false {
+  return (
+    (!isSystem(owner) || owner.program.ignoresWallClock === true) &&
+    "services and clients use only a monotonic clock"
+  );
+}
+
+function whyNoWork(owner: Owner, topology: Topology): string | false {
+  const system = isSystem(owner) ? owner : topology.systemNamed(owner.calls);
+  const hasWork = isSystem(owner) && owner.program.workTimers !== undefined;
+  const addsCost = topology.faults.some((fault) => "slow-node" in fault && fault.add > 0);
+  return !hasWork && !addsCost && system.settings.cpu === 0 && "`factor` multiplies a `cpu` of 0; use `add`";
+}
+
+function whyNoLoad(owner: Owner, atUs: number): string | false {
+  if (isSystem(owner)) return false;
+  const { rate = 0, until = Infinity } = settingsOf(owner);
+  if (rate === 0)
+    return "it requires clients with a `rate` above 0, or with a rate curve such as `[[0s, 0/s]]`";
+  return atUs >= until && `these clients stop at ${formatDuration(until)}`;
+}
+
+function ofNemesis(topology: Topology): string[] {
+  const { document, untilUs, written } = topology.scenario;
+  const { nemesis } = document;
+  if (nemesis === undefined) return [];
+  if (expectStrikes(nemesis, untilUs) === 0)
+    return [
+      "`nemesis` has no effect: there is no time between `from` and `until`; by default, the last 5s are `quiet`.",
+    ];
+  // The default kinds include crashes, which always apply.
+  if (!hasPath(written, ["nemesis", "kinds"])) return [];
+  return nemesis.kinds.flatMap((kind, index) => {
+    const reason = whyNeverApplies(kind, topology);
+    return reason === false ? [] : [`\`nemesis.kinds[${index}]\` (${kind}) has no effect: ${reason}.`];
+  });
+}
+
+function whyNeverApplies(kind: NemesisKind, topology: Topology): string | false {
+  const { systems, scenario } = topology;
+  if (/^(crash|pause|slow-node)/.test(kind)) return false;
+  if (kind === "disk-stall")
+    return systems.every((system) => topology.whyNoDisk(system)) && "no system uses a disk";
+  if (kind.startsWith("clock")) return systems.every(whyNoClock) && "services use only a monotonic clock";
+  if (!topology.communicate(systems, systems))
+    return "it affects only links between replicas, and these carry no messages";
+  const minReplicas = kind === "majority-ring" ? 4 : kind === "bridge" ? 3 : 0;
+  if (scenario.replicas.length < minReplicas) return `it requires at least ${minReplicas} replicas`;
+  return (
+    kind === "duplicate" &&
+    scenario.document.network.connections !== undefined &&
+    "connections discard duplicates"
+  );
+}

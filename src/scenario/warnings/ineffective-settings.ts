@@ -1,0 +1,293 @@
+import type { CallPolicy } from "../../calls/index.ts";
+import type { Ineffective, Usage } from "../../cluster/index.ts";
+import { formatPath, valueAtPath, type Path } from "../place-of-path.ts";
+import type { ClientGroup, System } from "../systems.ts";
+import {
+  hasTimeout,
+  mergedTenants,
+  priorityOf,
+  tenantOf,
+  tenantProblem,
+  traceFlows,
+  whyIgnored,
+  type Flow,
+} from "./request-flow.ts";
+import { isService, isSystem, settingsOf, type Edge, type Topology } from "./topology.ts";
+
+/** A position in the scenario, and the settings below it that would have no effect. */
+type Findings = readonly [Path, Ineffective];
+
+/**
+ * Warns about settings that cannot affect any run, because they need another setting, caller or fault that the scenario lacks.
+ *
+ * @param addsFaults - The caller injects further faults, so any node may restart.
+ */
+export function ineffectiveSettings(topology: Topology, addsFaults: boolean): string[] {
+  const flows = traceFlows(topology);
+  const findings: Findings[] = [
+    ...topology.systems.flatMap((system) => ofSystem(system, flows.get(system)!, topology, addsFaults)),
+    ...topology.groups.map((group) => ofClients(group, topology)),
+    ...ofPolicies(topology, flows),
+    ...ofNetwork(topology, addsFaults),
+  ];
+  const warnings = findings.flatMap(([parent, reasons]) =>
+    Object.entries(reasons).flatMap(([option, reason]) => {
+      const path = [...parent, ...option.split(".").map((key) => (/^\d+$/.test(key) ? Number(key) : key))];
+      const isSet = reason !== false && !isNeutral(option, valueAtPath(topology.scenario.written, path));
+      return isSet ? [`\`${formatPath(path)}\` has no effect: ${reason}.`] : [];
+    }),
+  );
+  return [...warnings, ...topology.systems.flatMap((system) => partlyMerged(system, flows.get(system)!))];
+}
+
+/** True for a value that is absent or switches its feature off, so that no effect is expected. */
+function isNeutral(option: string, value: unknown): boolean {
+  if (value === false) return option !== "holds";
+  if (value === 0) return option !== "priority";
+  return value === undefined || (typeof value === "string" && /^(0+(\.0*)?[a-z%]*|none)$/.test(value));
+}
+
+function ofSystem(
+  system: System,
+  flows: readonly Flow[],
+  topology: Topology,
+  addsFaults: boolean,
+): Findings[] {
+  const { program, path, optionsAt, settings } = system;
+  const variants = topology.optionsOf(system);
+  const usage = usageOf(system, flows, topology, addsFaults);
+  // An option is ineffective only if it is so on every replica, and no `change` can make it effective.
+  const [first = {}, ...others] = variants.map(
+    (options) => program.ineffectiveOptions?.(options, usage) ?? {},
+  );
+  const isFixed = !topology.isChanged(system, "slots", "room", "queue", "limit");
+  const own = Object.entries(first).filter(
+    ([option]) =>
+      others.every((other) => typeof other[option] === "string") &&
+      (isFixed || !["queue", "patience", "shed", "cores"].includes(option)),
+  );
+  const noDisk = topology.whyNoDisk(system);
+  const usesTime = variants.some((options) => program.usesTimeOfDay?.(options));
+  const clocks = Object.keys(valueAtPath(topology.scenario.written, [...path, "clocks"]) ?? {}).map(
+    (name): [string, string | false] =>
+      topology.ownersOf([name]).includes(system) && program.ignoresWallClock !== true
+        ? [`clocks.${name}.offset`, !usesTime && `the program "${program.name}" measures only intervals`]
+        : [`clocks.${name}`, "services and clients use only a monotonic clock"],
+  );
+  return [
+    [optionsAt, Object.fromEntries(own)],
+    [
+      path,
+      {
+        "disk.sync": noDisk,
+        "disk.flush": noDisk || (settings.disk.flush !== undefined && !usage.restarts && "no node restarts"),
+        ...Object.fromEntries(clocks),
+      },
+    ],
+  ];
+}
+
+function usageOf(system: System, flows: readonly Flow[], topology: Topology, addsFaults: boolean): Usage {
+  const { faults, edges, scenario } = topology;
+  const isTarget = (selector: readonly string[]): boolean => topology.ownersOf(selector).includes(system);
+  const callees = new Set(edges.filter(({ from }) => from === system).map(({ to }) => to));
+  return {
+    replicas: system.replicas.length,
+    calleeReplicas: callees.size === 1 ? Array.from(callees)[0]!.replicas.length : 0,
+    restarts:
+      addsFaults ||
+      scenario.document.nemesis !== undefined ||
+      faults.some((fault) =>
+        "restart" in fault
+          ? isTarget(fault.restart)
+          : "crash" in fault && fault.for !== undefined && isTarget(fault.crash),
+      ),
+    isOperated: faults.some((fault) => "ask" in fault && isTarget(fault.ask)),
+    hasConnections: linksOf(topology).some(([, link]) => link.connections !== undefined),
+    hasReads: flows.some(({ kind }) => kind === "reads"),
+    hasWrites: flows.some(({ kind }) => kind === "writes"),
+    tenants: new Set(flows.flatMap((flow) => tenantOf(flow) ?? [])),
+    tenantProblem: tenantProblem(flows),
+    priorityProblem: new Set(flows.map(priorityOf)).size <= 1 && "all requests have the same `priority`",
+    cancellationProblem:
+      !flows.some(({ carries }) => carries.has("cancellation")) &&
+      "no cancellation arrives; that requires `cancels: true` and a timeout or hedge in the `policy` of the direct caller, because only balancers pass cancellations on",
+  };
+}
+
+/** Warns if a system distinguishes tenants, but some clients have lost their identity on the way to it. */
+function partlyMerged(system: System, flows: readonly Flow[]): string[] {
+  const merged = mergedTenants(flows);
+  const { program, settings } = system;
+  if (merged === false || program.honors?.(settings.options).includes("tenant") !== true) return [];
+  return [`"${system.name}" distinguishes tenants, but ${merged}.`];
+}
+
+function ofClients(group: ClientGroup, topology: Topology): Findings {
+  const {
+    rate,
+    think,
+    from,
+    until = Infinity,
+    keys,
+    retry,
+    timeout,
+    deadline,
+    session,
+    overrides,
+  } = settingsOf(group);
+  const callee = topology.systemNamed(group.calls);
+  const isScripted = rate === undefined && think === undefined && "it requires `rate` or `think`";
+  const isLate =
+    from >= Math.min(until, topology.scenario.untilUs) &&
+    "`from` is not before `until` and the end of the run";
+  const isAlone = callee.replicas.length === 1 && "the system has only one node";
+  const isUniform = Object.keys(overrides).length === 0;
+  const dropsTokens =
+    isService(callee) &&
+    `the ${callee.program.name} "${callee.name ?? callee.replicas[0]}" does not pass session tokens on`;
+  const reasons: Ineffective = {
+    ...Object.fromEntries(["from", "until", "operations", "mix"].map((key) => [key, isScripted])),
+    rate: isLate,
+    think: isLate,
+    arrivals: rate === undefined && "it requires `rate`",
+    popularity:
+      isScripted || ((typeof keys === "number" ? keys : keys?.length) === 1 && "there is only one key"),
+    target: isAlone,
+    reads: isAlone || (!topology.kindsOf(group).includes("reads") && "these clients do not read"),
+    timeout: isUniform && timeout > deadline && "`deadline` expires first",
+    backoff: isUniform && !retry && "`retry` is false",
+    session: session === "token" && dropsTokens,
+    tenant: whyIgnored(callee, "tenant", topology),
+    priority: whyIgnored(callee, "priority", topology),
+  };
+  return [group.path, reasons];
+}
+
+/** A policy that several calls share is ineffective only where it is so for all of them. */
+function ofPolicies(topology: Topology, flows: ReadonlyMap<System, readonly Flow[]>): Findings[] {
+  const byPath = new Map<string, Findings>();
+  for (const edge of topology.edges) {
+    const { from, policy, policyAt } = edge;
+    if (policy === undefined) continue;
+    const reasons = {
+      ...ofLayers(policy),
+      ...ofContext(edge, policy, isSystem(from) ? flows.get(from)! : [], topology),
+    };
+    const before = byPath.get(formatPath(policyAt))?.[1] ?? reasons;
+    const common = Object.entries(before).filter(([option]) => reasons[option] !== false);
+    byPath.set(formatPath(policyAt), [policyAt, Object.fromEntries(common)]);
+  }
+  return Array.from(byPath.values());
+}
+
+function ofLayers({ timeoutUs, retry, hedge, breaker, limit, room }: CallPolicy): Ineffective {
+  const noRetries = (retry?.attempts ?? 1) === 1 && "there are no retries";
+  const backoff = [
+    "wait",
+    "throttledWait",
+    "factor",
+    "upTo",
+    "jitter",
+    "extra",
+    "on",
+    "onlySafe",
+    "retryAfter",
+  ];
+  const noWindow = breaker?.of !== "time" && "it applies only to a window of time";
+  return {
+    ...Object.fromEntries(backoff.map((key) => [`retry.${key}`, noRetries])),
+    "retry.on":
+      noRetries ||
+      (timeoutUs === Infinity &&
+        retry?.on.join() === "timeout" &&
+        "it retries only timeouts, and there is no `timeout`"),
+    "retry.extra": noRetries || (retry?.compounds === true && "`compounds` ignores it"),
+    budget: noRetries,
+    grows: timeoutUs === Infinity && "there is no `timeout`",
+    "hedge.after": hedge !== undefined && hedge.afterUs > timeoutUs && "every attempt times out first",
+    "breaker.atLeast": breaker?.isShare === false && "it applies only if `opens` is a percentage",
+    "breaker.slots": noWindow,
+    "breaker.movedBy": noWindow,
+    "breaker.triesFail": breaker?.tries === 0 && "`tries` is 0",
+    "limit.burst": limit?.by !== "bucket" && "it applies only to `by: bucket`",
+    "room.wait": room?.queue === 0 && "it requires `room.queue`",
+  };
+}
+
+/** @param incoming - The requests on whose behalf the calls are made; none for clients. */
+function ofContext(
+  { from, to }: Edge,
+  policy: CallPolicy,
+  incoming: readonly Flow[],
+  topology: Topology,
+): Ineffective {
+  const lacks = (field: "deadline" | "cancellation"): string => {
+    const isDropped = isSystem(from) && incoming.some(({ carries }) => carries.has(field));
+    return `this policy has no \`timeout\` or \`deadline\`${isDropped ? `, and a ${from.program.name} does not pass on its caller's ${field}` : ""}`;
+  };
+  const inheritsDeadline =
+    policy.propagates &&
+    isSystem(from) &&
+    from.program.forwards?.includes("deadline") === true &&
+    incoming.some(({ carries }) => carries.has("deadline"));
+  const givesUp = hasTimeout(policy) || inheritsDeadline || policy.hedge !== undefined;
+  return {
+    cancels: givesUp ? whyIgnored(to, "cancellation", topology) : lacks("cancellation"),
+    propagates:
+      !inheritsDeadline && (hasTimeout(policy) ? whyIgnored(to, "deadline", topology) : lacks("deadline")),
+  };
+}
+
+type Link = Partial<Topology["scenario"]["document"]["network"]["clients"] & object>;
+
+function linksOf({ scenario }: Topology): readonly (readonly [Path, Link])[] {
+  const { network } = scenario.document;
+  return [
+    [["network"], network],
+    [["network", "clients"], network.clients ?? {}],
+    ...network.links.map((link, index) => [["network", "links", index], link] as const),
+  ];
+}
+
+function ofNetwork(topology: Topology, addsFaults: boolean): Findings[] {
+  const { network, nemesis } = topology.scenario.document;
+  const links = linksOf(topology);
+  const reorders =
+    addsFaults ||
+    nemesis?.kinds.includes("reorder") === true ||
+    topology.faults.some((fault) => "reorder" in fault) ||
+    links.some(([, { reorder = 0 }]) => reorder > 0);
+  const hasBandwidth = links.some(([, { bandwidth }]) => bandwidth !== undefined);
+  // In links, `all` includes the clients.
+  const owners = (ends: readonly string[]) =>
+    topology.ownersOf(ends.includes("all") ? [...ends, "clients"] : ends);
+  const idle = network.links.map((link, index) => {
+    const [from, to] =
+      "within" in link ? [link.within, link.within] : "between" in link ? link.between : [link.from, link.to];
+    return [
+      `links.${index}`,
+      !topology.communicate(owners(from), owners(to)) && "these nodes never communicate",
+    ] as const;
+  });
+  return [
+    ...links.map(([path, link]): Findings => {
+      const isConnected = (link.connections ?? network.connections) !== undefined;
+      return [
+        path,
+        {
+          reorderBy: !reorders && "no message is reordered; it requires `reorder`",
+          buffer:
+            (!hasBandwidth && "it requires `bandwidth`") ||
+            (isConnected && "connections never drop messages"),
+          duplicate: isConnected && "connections discard duplicates",
+          fifo: isConnected && "connections already deliver in order",
+        },
+      ];
+    }),
+    [
+      ["network"],
+      { clients: topology.groups.length === 0 && "there are no clients", ...Object.fromEntries(idle) },
+    ],
+  ];
+}

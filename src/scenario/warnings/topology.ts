@@ -1,0 +1,188 @@
+import type { CallPolicy } from "../../calls/index.ts";
+import { SELECTOR_WORDS } from "../../cluster/index.ts";
+import { toOperation } from "../fault-plan.ts";
+import type { FaultEntry } from "../fault-schema.ts";
+import { formatPath, type Path } from "../place-of-path.ts";
+import { programs } from "../programs.ts";
+import type { Scenario } from "../scenario.ts";
+import { clientGroupsOf, systemsOf, type ClientGroup, type System } from "../systems.ts";
+
+export type RequestKind = "reads" | "writes";
+export type Owner = System | ClientGroup;
+
+/** The calls of a client group or a system to a system. */
+export interface Edge {
+  readonly from: Owner;
+  readonly to: System;
+  readonly only?: RequestKind | undefined;
+  readonly policy: CallPolicy | undefined;
+  readonly policyAt: Path;
+}
+
+/** The settings that most kinds of workload have; durations in µs. */
+export interface WorkloadSettings {
+  readonly rate?: unknown;
+  readonly think?: unknown;
+  readonly from: number;
+  readonly until?: number;
+  readonly keys?: number | readonly string[];
+  readonly mix?: Readonly<Record<string, number>>;
+  readonly script?: readonly object[];
+  readonly policy?: CallPolicy;
+  readonly timeout: number;
+  readonly deadline: number;
+  readonly retry: boolean;
+  readonly session: string;
+  readonly tenant?: string;
+  readonly priority?: number;
+  readonly overrides: Readonly<Record<string, object>>;
+}
+
+export function isSystem(owner: Owner): owner is System {
+  return "program" in owner;
+}
+
+export function settingsOf({ workload }: ClientGroup): WorkloadSettings {
+  return workload as WorkloadSettings;
+}
+
+/** True for services, balancers, caches, queues and streams, whose replicas do not communicate with each other. */
+export function isService({ settings }: System): boolean {
+  return programs[settings.program]!.isFlat === true;
+}
+
+/** The call graph of a valid scenario, and what its names refer to. */
+export class Topology {
+  readonly scenario: Scenario;
+  readonly systems: readonly System[];
+  readonly groups: readonly ClientGroup[];
+  readonly edges: readonly Edge[];
+  /** The entries of `faults` that are not muted. */
+  readonly faults: readonly FaultEntry[];
+  readonly #owners = new Map<string, Owner>();
+  readonly #options = new Map<System, readonly unknown[]>();
+
+  constructor(scenario: Scenario) {
+    const { document, replicaOptions } = scenario;
+    this.scenario = scenario;
+    this.systems = systemsOf(document);
+    this.groups = clientGroupsOf(document);
+    this.faults = document.faults.filter(({ muted }) => !muted);
+    for (const owner of [...this.systems, ...this.groups])
+      for (const name of [owner.name ?? "", ...(isSystem(owner) ? owner.replicas : owner.clients)])
+        this.#owners.set(name, owner);
+    let first = 0;
+    for (const system of this.systems)
+      this.#options.set(
+        system,
+        Array.from(new Set(replicaOptions.slice(first, (first += system.replicas.length)))),
+      );
+    this.edges = [
+      ...this.groups.map((from) => ({
+        from,
+        to: this.systemNamed(from.calls),
+        policy: settingsOf(from).policy,
+        policyAt: [...from.path, "policy"],
+      })),
+      ...this.systems.flatMap((from) =>
+        this.optionsOf(from)
+          .flatMap((options) => programs[from.settings.program]!.calls(options))
+          .map(({ system, only, policy, policyAt = [] }) => ({
+            from,
+            to: this.systemNamed(system),
+            only,
+            policy: policy as CallPolicy | undefined,
+            policyAt: [...from.optionsAt, ...policyAt],
+          })),
+      ),
+    ];
+  }
+
+  systemNamed(name: string | undefined): System {
+    return name === undefined ? this.systems[0]! : (this.#owners.get(name) as System);
+  }
+
+  /** The distinct options of a system's replicas. */
+  optionsOf(system: System): readonly unknown[] {
+    return this.#options.get(system)!;
+  }
+
+  /** Explains that no replica of a system syncs a disk; false if one does. */
+  whyNoDisk(system: System): string | false {
+    const { program } = system;
+    if (program.onDisk === undefined) return `the program "${program.name}" does not use a disk`;
+    const isOff = this.optionsOf(system).every((options) => program.usesDisk?.(options) === false);
+    return isOff && `with these options, the program "${program.name}" does not use a disk`;
+  }
+
+  /** The systems and client groups that the names of a fault or a link can refer to. */
+  ownersOf(selector: readonly string[]): readonly Owner[] {
+    return Array.from(
+      new Set(
+        selector.flatMap((word): readonly Owner[] => {
+          const members = this.scenario.document.network.regions[word];
+          if (Array.isArray(members)) return this.ownersOf(members);
+          if (word === "clients") return this.groups;
+          if (word === "replicas" || SELECTOR_WORDS.includes(word)) return this.systems;
+          return [this.#owners.get(word.split(".")[0]!)!];
+        }),
+      ),
+    );
+  }
+
+  /** True if a node of `one` can send a message to a node of `other`. */
+  communicate(one: readonly Owner[], other: readonly Owner[]): boolean {
+    const [left, right] = [new Set(one), new Set(other)];
+    const joins = (a: Owner, b: Owner): boolean =>
+      (left.has(a) && right.has(b)) || (left.has(b) && right.has(a));
+    return (
+      this.systems.some(
+        (system) => !isService(system) && system.replicas.length > 1 && joins(system, system),
+      ) ||
+      this.edges.some(({ from, to }) => joins(from, to)) ||
+      this.groups.some(
+        (group) => group.directory !== undefined && joins(group, this.systemNamed(group.directory)),
+      )
+    );
+  }
+
+  /** True if a `change` fault gives the owner a new value for one of the settings. */
+  isChanged(owner: Owner, ...settings: readonly string[]): boolean {
+    return this.faults.some(
+      (fault) =>
+        "change" in fault &&
+        settings.some((key) => key in fault.to) &&
+        this.ownersOf(fault.change).includes(owner),
+    );
+  }
+
+  /** True if a parameter of the scenario sets one of the system's options. */
+  hasParameter(system: System, ...options: readonly string[]): boolean {
+    const paths = options.map((option) => `${formatPath([...system.optionsAt, option])}.`);
+    return this.scenario.params.some(({ path }) => paths.some((prefix) => `${path}.`.startsWith(prefix)));
+  }
+
+  /** The names of the operations that a client group issues. */
+  operationsOf(group: ClientGroup): ReadonlySet<string> {
+    const { rate, think, mix = {}, script = [] } = settingsOf(group);
+    const drawn =
+      rate === undefined && think === undefined ? [] : Object.keys(mix).filter((f) => mix[f]! > 0);
+    const injected = this.faults.flatMap((fault) =>
+      "operation" in fault && group.clients.includes(fault.operation) ? [toOperation(fault.do).f] : [],
+    );
+    const scripted = script
+      .flatMap((step) => Object.keys(step))
+      .filter((key) => key !== "at" && key !== "client");
+    return new Set([...drawn, ...scripted, ...injected]);
+  }
+
+  kindsOf(group: ClientGroup): readonly RequestKind[] {
+    const operations = Array.from(this.operationsOf(group));
+    // A workload without a `mix` has its own sequence of reads and writes.
+    const isMixed = settingsOf(group).mix === undefined || operations.includes("update");
+    return [
+      ...(isMixed || operations.includes("read") ? (["reads"] as const) : []),
+      ...(isMixed || operations.some((f) => f !== "read") ? (["writes"] as const) : []),
+    ];
+  }
+}

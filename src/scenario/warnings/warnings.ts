@@ -1,0 +1,136 @@
+import { counted, formatDuration } from "../../base/index.ts";
+import { programs } from "../programs.ts";
+import type { Scenario } from "../scenario.ts";
+import type { ClientGroup, System } from "../systems.ts";
+import { ineffectiveFaults } from "./ineffective-faults.ts";
+import { ineffectiveSettings } from "./ineffective-settings.ts";
+import { minLatencies } from "./min-latency.ts";
+import { reachedSystems, refusedBy } from "./reached-systems.ts";
+import { isService, settingsOf, Topology } from "./topology.ts";
+
+type MinLatency = ReturnType<typeof minLatencies>;
+
+export interface WarningOptions {
+  /** The caller injects further faults, as fuzzing does, so settings that need a fault are not reported. Default: false. */
+  readonly addsFaults?: boolean;
+}
+
+/**
+ * Returns warnings about a valid scenario, one sentence each, without running it: settings and faults that can have no effect,
+ * operations that are always rejected, and timeouts that no response can meet.
+ */
+export function warningsOf(
+  scenario: Scenario,
+  { addsFaults = false }: WarningOptions = {},
+): readonly string[] {
+  const topology = new Topology(scenario);
+  const minLatency = minLatencies(topology);
+  const warnings = [
+    ...topology.groups.flatMap((group) => [
+      ...refusals(group, topology),
+      ...shortTimeouts(group, topology, minLatency),
+      ...idlePartitions(group, topology),
+    ]),
+    ...topology.systems.flatMap((system) => [
+      ...remarksOnCalls(system, topology, minLatency),
+      ...shortLives(system, topology, minLatency),
+      ...balancedStore(system, topology),
+    ]),
+    ...ineffectiveSettings(topology, addsFaults),
+    ...ineffectiveFaults(topology),
+  ];
+  return Array.from(new Set(warnings));
+}
+
+/** Remarks of a program on the systems that it calls. */
+function remarksOnCalls(
+  { settings: { program, options } }: System,
+  topology: Topology,
+  minLatency: MinLatency,
+): string[] {
+  return programs[program]!.calls(options).flatMap(({ system, warnings, only = "writes" }) => {
+    const callee = topology.systemNamed(system);
+    return warnings?.(callee.replicas, minLatency(callee, only)) ?? [];
+  });
+}
+
+/** Warns about a load balancer in front of a store in which only one node accepts writes. */
+function balancedStore({ name, program, settings }: System, topology: Topology): string[] {
+  if (program.name !== "balancer") return [];
+  const { calls } = settings.options as { readonly calls: string };
+  const store = topology.systemNamed(calls);
+  if (store.replicas.length === 1 || store.program.roleOf === undefined) return [];
+  if (store.program.roles?.join() === "primary,spare")
+    return [
+      `The nodes of "${calls}" are not shards: with the program "${store.program.name}", ${store.replicas[0]} holds all data and the others are spares, so every request from "${name}" ends up there.`,
+    ];
+  return [
+    `The balancer "${name}" does not remember which node of "${calls}" leads, so requests that it sends to other nodes take a detour or fail.`,
+  ];
+}
+
+/** A cache whose entries are over before the next one could be fetched. */
+function shortLives(
+  { name, program, path, settings: { options } }: System,
+  topology: Topology,
+  minLatency: MinLatency,
+): string[] {
+  const { ttl = Infinity, calls = "" } = options as { readonly ttl?: number; readonly calls?: string };
+  const answerUs = program.name === "cache" ? minLatency(topology.systemNamed(calls), "reads") : 0;
+  if (ttl >= answerUs) return [];
+  return [
+    `\`${path.join(".")}.ttl\`: what "${name}" keeps is over after ${formatDuration(ttl)}, sooner than "${calls}" can answer (${formatDuration(answerUs)}): nearly every request will have to wait. \`ttl: ${formatDuration(100 * answerUs)}\` lets it answer most of them.`,
+  ];
+}
+
+/** Keys that are too few for the partitions of a system that has no other caller. */
+function idlePartitions(group: ClientGroup, topology: Topology): string[] {
+  const system = topology.systemNamed(group.calls);
+  if (topology.edges.some(({ from, to }) => to === system && from !== group)) return [];
+  const partitions = system.program.partitions?.(system.settings.options) ?? 1;
+  const { keys = partitions, rate, think } = settingsOf(group);
+  const count = typeof keys === "number" ? keys : keys.length;
+  if (count >= partitions || (rate === undefined && think === undefined)) return [];
+  return [
+    `With ${counted(count, "key")} in \`${group.path.join(".")}.keys\`, ${partitions - count} of the ${partitions} partitions of "${system.name}" or more get no message.`,
+  ];
+}
+
+/** Warns about clients that give up before a response can arrive. */
+function shortTimeouts(group: ClientGroup, topology: Topology, minLatency: MinLatency): string[] {
+  const { policy, timeout, deadline, retry, overrides } = settingsOf(group);
+  const hasOwnLimits = Object.values(overrides).some(
+    (own) => "timeout" in own || "deadline" in own || "retry" in own,
+  );
+  if (hasOwnLimits || topology.isChanged(group, "policy")) return [];
+  const callee = topology.systemNamed(group.calls);
+  // The response to an earlier attempt completes a retried request, unless a policy can tell which attempt it belongs to.
+  const acceptsLate =
+    policy === undefined ? retry : !isService(callee) && (policy.retry ?? policy.hedge) !== undefined;
+  const attemptUs = policy === undefined ? timeout : policy.timeoutUs * Math.max(...policy.grows);
+  const longestUs = Math.min(acceptsLate ? Infinity : attemptUs, policy?.deadlineUs ?? deadline);
+  const kinds = topology.kindsOf(group);
+  const hopeless = kinds.filter((kind) => minLatency(callee, kind) >= longestUs);
+  if (hopeless.length === 0) return [];
+  const answerUs = Math.min(...hopeless.map((kind) => minLatency(callee, kind)));
+  const place = `\`${group.path.join(".")}${policy === undefined ? "" : ".policy"}\``;
+  const [answer, outcome] =
+    hopeless.length === kinds.length ? ["answer", "none"] : [`answer to ${hopeless[0]}`, `no ${hopeless[0]}`];
+  return [
+    `${place} gives a request up after ${formatDuration(longestUs)}, and no ${answer} can come before ${formatDuration(answerUs)}: ${outcome} will succeed.`,
+  ];
+}
+
+function refusals(group: ClientGroup, topology: Topology): string[] {
+  const asked = topology.systemNamed(group.calls);
+  return [...topology.operationsOf(group)].flatMap((f) => {
+    const refusers = (f === "update" ? ["read", "cas"] : [f]).flatMap((part) =>
+      [...reachedSystems(asked, part, topology.systems)].filter((system) => refusedBy(system).includes(part)),
+    );
+    return [...new Set(refusers)].map(({ name, program }) => {
+      const [place, which] =
+        name === asked.name ? ["", "each one"] : [` of "${name}"`, "each one that gets there"];
+      return `The workload asks for ${f}, which the program "${program.name}"${place} does not support: ${which} fails. Without ${f} in \`${group.path.join(".")}.mix\` there is none.`;
+    });
+  });
+}

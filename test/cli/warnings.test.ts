@@ -1,0 +1,30 @@
+import { expect, it } from "vitest";
+import { workplace } from "./command.ts";
+
+const { run, write } = workplace();
+
+const SOURCE = `lightcone: 1
+title: T
+services: { s: { work: 10ms, cancels: true } }
+clients: { p: { calls: s, rate: 50/s, policy: { timeout: 20ms } } }
+run: { until: 200ms }
+metrics: [latency mean]
+`;
+const WARNING = "`services.s.cancels` has no effect";
+
+it.each(["run", "validate"])("%s --json lists warnings", async (command) => {
+  const { out, code } = await run(command, write("a.yaml", SOURCE), "--json");
+  expect([code, JSON.parse(out)]).toMatchObject([0, { warnings: [expect.stringContaining(WARNING)] }]);
+});
+
+it.each([
+  ["run", 1],
+  ["run --repeat 2 --workers 1", 1],
+  ["sweep --seeds 1 --workers 1 --vary services.s.work=1ms,2ms", 1],
+  ["sweep --seeds 1 --workers 1 --sample 2 --vary services.s.work=1ms..2ms", 1],
+  ["sweep --seeds 1 --workers 1 --vary clients.p.policy.cancels=false,true", 0],
+])("%s prints the warning %i times", async (line, times) => {
+  const [command, ...flags] = line.split(" ");
+  const { err, code } = await run(command!, write("a.yaml", SOURCE), ...flags);
+  expect([code, err.split(WARNING).length - 1]).toEqual([0, times]);
+});

@@ -1,0 +1,205 @@
+import { describe, expect, it } from "vitest";
+import { parse } from "yaml";
+import { warningsOf, type SettingText } from "../../src/scenario/index.ts";
+import { open, resultOf } from "./open.ts";
+
+const DB = "db: { program: single-node, nodes: 1 }";
+const BACKEND = "b: { replicas: 2, work: 30ms }";
+const store = (program: string, options = ""): string =>
+  `s: { program: ${program}, options: { ${options} } }`;
+
+function scenarioText(services: string, clients = "", rest = ""): string {
+  const data = parse(`lightcone: 1
+title: T
+services: { ${services} }
+clients: { p: { calls: s, nodes: 2, rate: 100/s, keys: 5, mix: { read: 1, write: 1 } } }
+run: { until: 600ms }
+checks: []
+${rest}`) as { clients: { p: object } };
+  Object.assign(data.clients.p, parse(`{ ${clients} }`));
+  return JSON.stringify(data);
+}
+
+const TIMEOUT = "policy: { timeout: 20ms }";
+const CANCELS = "policy: { timeout: 20ms, cancels: true }";
+const RESTART = "faults=[{ at: 100ms, crash: s, for: 50ms }]";
+
+/** A setting, a scenario in which it has no effect, and optionally a further setting with which it has one. */
+const CASES: readonly (readonly [setting: string, scenario: string, enabler?: string])[] = [
+  ["services.s.warmUp={ for: 1s }", scenarioText("s: {}"), RESTART],
+  ["services.s.cancels=true", scenarioText("s: {}", TIMEOUT), "clients.p.policy.cancels=true"],
+  ["services.b.cancels=true", scenarioText(`s: { slots: 99, calls: b }, ${BACKEND}`, CANCELS)],
+  ["services.s.cores=4", scenarioText("s: { slots: 4, work: 50ms }"), "services.s.slots=8"],
+  ["services.s.patience=1ms", scenarioText("s: { slots: 2, room: 2 }"), "services.s.room=9"],
+  ["services.s.queue=priority", scenarioText("s: {}")],
+  ["services.s.queue=fair", scenarioText("s: {}", "nodes: 1"), "clients.p.nodes=5"],
+  ["services.s.weights.gold=5", scenarioText("s: { queue: fair, weights: {} }")],
+  ["services.s.holds=false", scenarioText("s: {}")],
+  ["services.s.policy={ timeout: 1ms }", scenarioText("s: {}")],
+  [
+    "services.s.limit.burst=1",
+    scenarioText("s: { limit: { rate: 50/s, by: window } }"),
+    "services.s.limit.by=bucket",
+  ],
+  ["services.s.disk.sync=5ms", scenarioText("s: {}")],
+  [
+    "services.s.disk.sync=5ms",
+    scenarioText(`s: { program: queue, calls: db, durable: false }, ${DB}`),
+    "services.s.durable=true",
+  ],
+  ["services.s.clocks.s1={ drift: 10% }", scenarioText("s: {}")],
+  ["services.s.clocks.s1.offset=1s", scenarioText(store("raft"))],
+  [
+    "services.s.clocks.s1.offset=1s",
+    scenarioText(store("quorum", "versions: lamport")),
+    "services.s.options.versions=physical",
+  ],
+  [
+    "services.s.draws=3",
+    scenarioText("s: { program: balancer, calls: b }, b: { replicas: 4, work: 30ms }"),
+    "services.s.rule=two-choices",
+  ],
+  [
+    "services.s.weights={ b1: 5 }",
+    scenarioText(`s: { program: balancer, calls: b, rule: consistent-hash }, ${BACKEND}`),
+    "services.s.rule=random",
+  ],
+  ["services.s.slowStart=1s", scenarioText(`s: { program: balancer, calls: b }, ${BACKEND}`)],
+  [
+    "services.s.retries.wait=9ms",
+    scenarioText(`s: { program: balancer, calls: b, timeout: 20ms, retries: { most: 2 } }, ${BACKEND}`),
+    "services.s.retries.to=same",
+  ],
+  [
+    "services.s.delay=5ms",
+    scenarioText(`s: { program: cache, calls: db }, ${DB}`),
+    "services.s.writes=behind",
+  ],
+  ["services.s.order=priority", scenarioText(`s: { program: queue, calls: b }, ${BACKEND}`)],
+  [
+    "services.s.policy.propagates=true",
+    scenarioText(
+      `s: { program: cache, calls: b, policy: {} }, ${BACKEND}`,
+      "policy: { timeout: 20ms, propagates: true }",
+    ),
+    "services.s.policy.timeout=20ms",
+  ],
+  ["services.s.options.replay=1ms", scenarioText(store("single-node")), RESTART],
+  [
+    "services.s.options.clockDriftBound=9",
+    scenarioText(store("raft", "initialLeader: s1")),
+    "services.s.options.reads=lease",
+  ],
+  [
+    "services.s.options.acks=2",
+    scenarioText(store("primary-backup", "mode: async")),
+    "services.s.options.mode=semi-sync",
+  ],
+  ["services.s.options.sloppy=true", scenarioText(store("quorum"), "", "faults: [{ at: 0s, crash: s1 }]")],
+  [
+    "services.s.options.heartbeat=9ms",
+    scenarioText(store("multi-paxos", "proposers: anyone")),
+    "services.s.options.proposers=distinguished",
+  ],
+  ["services.s.options.maxLag=1ms", scenarioText(store("redis")), "services.s.options.minReplicas=1"],
+  ["clients.p.policy.cancels=true", scenarioText("s: {}", TIMEOUT), "services.s.cancels=true"],
+  [
+    "clients.p.policy.cancels=true",
+    scenarioText("s: { program: balancer, calls: b }, b: { cancels: true }", "policy: {}"),
+    "clients.p.policy.timeout=20ms",
+  ],
+  ["clients.p.policy.propagates=true", scenarioText(`s: { program: cache, calls: b }, ${BACKEND}`, TIMEOUT)],
+  [
+    "clients.p.policy.budget={ tokens: 5 }",
+    scenarioText("s: {}", "policy: { timeout: 20ms, retry: { attempts: 1 } }"),
+    "clients.p.policy.retry.attempts=3",
+  ],
+  [
+    "clients.p.policy.room.wait=1ms",
+    scenarioText("s: {}", "policy: { room: { calls: 1 } }"),
+    "clients.p.policy.room.queue=5",
+  ],
+  [
+    "clients.p.policy.grows=[1, 4]",
+    scenarioText("s: {}", "policy: { retry: {} }"),
+    "clients.p.policy.timeout=20ms",
+  ],
+  ["clients.p.tenant=gold", scenarioText("s: {}")],
+  ["clients.p.priority=0", scenarioText("s: {}")],
+  ["clients.p.popularity=zipf(2)", scenarioText("s: {}", "keys: 1"), "clients.p.keys=9"],
+  ["clients.p.backoff=1ms", scenarioText(store("raft"), "retry: false"), "clients.p.retry=true"],
+  ["clients.p.session=token", scenarioText("s: { work: 0, calls: db }, db: { program: causal }")],
+  ["network.reorderBy=1s", scenarioText("s: {}"), "network.reorder=50%"],
+  ["network.buffer=100B", scenarioText("s: {}"), "network.bandwidth=8kbit/s"],
+  ["network.duplicate=50%", scenarioText("s: {}", "", "network: { connections: {} }")],
+  ["network.links=[{ within: s, latency: 1s }]", scenarioText("s: { replicas: 2 }")],
+];
+
+function settingOf(text: string): SettingText {
+  return [text.slice(0, text.indexOf("=")), text.slice(text.indexOf("=") + 1)];
+}
+
+describe.for(CASES)("%s (%#)", ([text, source, enabler]) => {
+  const setting = settingOf(text);
+  const outcome = (set: readonly SettingText[]) => {
+    const { operations, fingerprint, metrics } = resultOf(
+      open(source, [...set, ["metrics", "[latency mean]"]]),
+    );
+    // These two select another implementation of the same service time, whose timers have other keys.
+    return /warmUp|cores/.test(text) ? { operations, metrics } : fingerprint;
+  };
+  const isReported = (set: readonly SettingText[]): boolean =>
+    warningsOf(open(source, set)).some(
+      (warning) => warning.startsWith(`\`${setting[0]}`) && warning.includes("has no effect: "),
+    );
+
+  it("is reported, and does not change the run", () => {
+    expect(isReported([setting])).toBe(true);
+    expect(outcome([setting])).toEqual(outcome([]));
+  });
+
+  if (enabler !== undefined)
+    it(`is not reported with ${enabler}, and changes the run`, () => {
+      expect(isReported([setting, settingOf(enabler)])).toBe(false);
+      expect(outcome([setting, settingOf(enabler)])).not.toEqual(outcome([settingOf(enabler)]));
+    });
+});
+
+it.each([
+  ["nemesis: {}", "`nemesis` has no effect"],
+  ["nemesis: { quiet: 0s, kinds: [crash, disk-stall] }", "`nemesis.kinds[1]` (disk-stall) has no effect"],
+  ["nemesis: { quiet: 0s, kinds: [partition] }", "`nemesis.kinds[0]` (partition) has no effect"],
+  ["faults: [{ at: 1ms, isolate: s1 }]", "only links between replicas"],
+  ["faults: [{ at: 1ms, disk-stall: s, for: 1s }]", "does not use a disk"],
+  ["faults: [{ at: 500ms, load: p, to: 9/s }]", "these clients stop at 400ms"],
+])("warns about %s before the run", (rest, expected) => {
+  expect(warningsOf(open(scenarioText("s: { replicas: 2 }", "until: 400ms", rest)))).toEqual([
+    expect.stringContaining(expected),
+  ]);
+});
+
+it("warns that clients lose their identity behind a balancer, unless they name a tenant", () => {
+  const services = "s: { program: balancer, calls: b }, b: { limit: { rate: 20/s, per: tenant } }";
+  expect(warningsOf(open(scenarioText(services)))).toEqual([
+    expect.stringContaining('behind "s", clients without `tenant` count as one'),
+  ]);
+  const named: SettingText[] = [
+    ["clients.p.tenant", "a"],
+    ["clients.q", "{ calls: s, rate: 1/s, tenant: b }"],
+  ];
+  expect(warningsOf(open(scenarioText(services), named))).toEqual([]);
+});
+
+it("applies `cpu` to a client that it names", () => {
+  const latencyMs = (cpu: string) =>
+    resultOf(
+      open(
+        scenarioText(
+          `s: { work: 1ms, cpu: ${cpu} }`,
+          "nodes: 1, rate: 5/s, arrivals: constant",
+          "metrics: [latency p50]",
+        ),
+      ),
+    ).metrics["latency p50"]!;
+  expect(latencyMs("{ p1: 4ms }") - latencyMs("0")).toBeCloseTo(4, 1);
+});

@@ -1,0 +1,60 @@
+import { expect, it } from "vitest";
+import { parseScenario } from "../../src/scenario/index.ts";
+import { open, resultOf } from "./open.ts";
+
+const SOURCE = `lightcone: 1
+title: Regions
+services:
+  lb: { program: balancer, calls: web }
+  web: { replicas: 3, work: 5ms, calls: db }
+  db: { program: quorum }
+clients: { p: { calls: lb, nodes: 2, rate: 40/s, mix: { write: 1 } } }
+network: { regions: { east: [web1, web2, db1, p1], west: [lb, db2, db3], edge: [p] } }
+run: { until: 1s }
+checks: []
+`;
+
+it.each([
+  [
+    "faults",
+    "[{ at: 200ms, partition: [[east], [west]] }]",
+    "[{ at: 200ms, partition: [[web1, web2, db1, p1], [lb, db2, db3]] }]",
+  ],
+  [
+    "faults",
+    "[{ at: 200ms, crash: east, for: 300ms }]",
+    "[{ at: 200ms, crash: [web1, web2, db1], for: 300ms }]",
+  ],
+  [
+    "faults",
+    "[{ at: 200ms, slow: [edge, west], add: 9ms }]",
+    "[{ at: 200ms, slow: [p, [lb, db2, db3]], add: 9ms }]",
+  ],
+  ["faults", "[{ at: 200ms, load: east, to: 90/s }]", "[{ at: 200ms, load: p1, to: 90/s }]"],
+  ["services.db.down", "[east]", "[db1]"],
+  ["services.db.clocks", "{ west: { drift: 50% } }", "{ db2: { drift: 50% }, db3: { drift: 50% } }"],
+  ["services.web.cpu", "{ web2: 1ms, east: 3ms }", "{ web1: 3ms, web2: 1ms }"],
+  ["services.web.nodeOptions", "{ east: { work: 9ms } }", "{ web1: { work: 9ms }, web2: { work: 9ms } }"],
+  ["services.lb.weights", "{ east: 4 }", "{ web1: 4, web2: 4 }"],
+  ["clients.p.overrides", "{ east: { operations: 1 } }", "{ p1: { operations: 1 } }"],
+])("a region in %s stands for its nodes: %s", (path, withRegion, withNodes) => {
+  const fingerprint = (value: string): string => resultOf(open(SOURCE, [[path, value]])).fingerprint;
+  expect(fingerprint(withRegion)).toBe(fingerprint(withNodes));
+});
+
+it("a metric of a region counts its clients or its replicas", () => {
+  const names = ["operations ok of east", "requests of east", "operations ok of p1", "requests of web1 web2"];
+  const values = Object.values(resultOf(open(SOURCE, [["metrics", JSON.stringify(names)]])).metrics);
+  expect(values.slice(0, 2)).toEqual(values.slice(2));
+});
+
+it.each([
+  ["{ at: 1ms, crash: edge }", { problem: 'the region "edge" has no replicas' }],
+  ["{ at: 1ms, load: west, to: 1/s }", { problem: 'the region "west" has no clients' }],
+  ["{ at: 1ms, pause: eest }", { nearest: "east" }],
+  ["{ at: 1ms, partition: [[east], [db1]] }", { problem: '"db1" is in two groups of the partition' }],
+])("rejects %s", (fault, error) => {
+  expect(parseScenario(`${SOURCE}faults: [${fault}]`, "t.yaml")).toMatchObject({
+    error: [{ line: 11, ...error }],
+  });
+});
