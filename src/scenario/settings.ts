@@ -107,13 +107,18 @@ function unknownPath(yaml: DocumentData, name: string): Refusal {
  * common prefix makes unrelated keys look similar. Returns undefined if some key has no plausible correction.
  */
 export function nearestPath(text: string, data: unknown): string | undefined {
-  let path: Path = [];
+  const path: Path[number][] = [];
   for (const part of parsePath(text) ?? []) {
-    const next = typeof part === "number" ? [part] : nearestKeys(part, path, data);
+    const next =
+      typeof part === "number" ? nearestIndex(part, valueAtPath(data, path)) : nearestKeys(part, path, data);
     if (next === undefined) return undefined;
-    path = [...path, ...next];
+    path.push(...next);
   }
   return formatPath(path) !== text && isKnownPath({ data }, path) ? formatPath(path) : undefined;
+}
+
+function nearestIndex(index: number, list: unknown): Path | undefined {
+  return Array.isArray(list) && list.length > 0 ? [Math.min(index, list.length - 1)] : undefined;
 }
 
 /** Finds the key of the map at `path` that `key` stands for: itself, a synonym, a near match, or the same key one level down. */

@@ -23,7 +23,7 @@ const FAULTS: readonly Record<string, unknown>[] = [
   { lossy: LINK, probability: 0 },
   { duplicate: LINK, probability: 1, ...SPAN },
   { reorder: LINK, probability: 1, ...SPAN },
-  { "clock-step": "s", by: "5s" },
+  { "clock-step": "s", by: "1h" },
   { "clock-step": "c", by: "5s" },
   { "clock-drift": "s", by: "50%" },
   { "disk-stall": "s", ...SPAN },

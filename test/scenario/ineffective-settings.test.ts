@@ -25,7 +25,7 @@ const CANCELS = "policy: { timeout: 20ms, cancels: true }";
 const RESTART = "faults=[{ at: 100ms, crash: s, for: 50ms }]";
 
 /** A setting, a scenario in which it has no effect, and optionally a further setting with which it has one. */
-const CASES: readonly (readonly [setting: string, scenario: string, enabler?: string])[] = [
+const CASES: readonly (readonly [setting: string, scenario: string, ...enablers: string[]])[] = [
   ["services.s.warmUp={ for: 1s }", scenarioText("s: {}"), RESTART],
   ["services.s.cancels=true", scenarioText("s: {}", TIMEOUT), "clients.p.policy.cancels=true"],
   ["services.b.cancels=true", scenarioText(`s: { slots: 99, calls: b }, ${BACKEND}`, CANCELS)],
@@ -51,7 +51,7 @@ const CASES: readonly (readonly [setting: string, scenario: string, enabler?: st
   ["services.s.clocks.s1.offset=1s", scenarioText(store("raft"))],
   [
     "services.s.clocks.s1.offset=1s",
-    scenarioText(store("quorum", "versions: lamport")),
+    scenarioText(store("quorum", "versions: lamport"), "target: random"),
     "services.s.options.versions=physical",
   ],
   [
@@ -139,14 +139,14 @@ function settingOf(text: string): SettingText {
   return [text.slice(0, text.indexOf("=")), text.slice(text.indexOf("=") + 1)];
 }
 
-describe.for(CASES)("%s (%#)", ([text, source, enabler]) => {
+describe.for(CASES)("%s (%#)", ([text, source, ...enablers]) => {
   const setting = settingOf(text);
   const outcome = (set: readonly SettingText[]) => {
     const { operations, fingerprint, metrics } = resultOf(
       open(source, [...set, ["metrics", "[latency mean]"]]),
     );
-    // These two select another implementation of the same service time, whose timers have other keys.
-    return /warmUp|cores/.test(text) ? { operations, metrics } : fingerprint;
+    // These change only internal events: other timers for the same service time, or cancellations that are ignored.
+    return /warmUp|cores|cancels/.test(text) ? { operations, metrics } : fingerprint;
   };
   const isReported = (set: readonly SettingText[]): boolean =>
     warningsOf(open(source, set)).some(
@@ -158,11 +158,10 @@ describe.for(CASES)("%s (%#)", ([text, source, enabler]) => {
     expect(outcome([setting])).toEqual(outcome([]));
   });
 
-  if (enabler !== undefined)
-    it(`is not reported with ${enabler}, and changes the run`, () => {
-      expect(isReported([setting, settingOf(enabler)])).toBe(false);
-      expect(outcome([setting, settingOf(enabler)])).not.toEqual(outcome([settingOf(enabler)]));
-    });
+  it.each(enablers)("is not reported with %s, and changes the run", (enabler) => {
+    expect(isReported([setting, settingOf(enabler)])).toBe(false);
+    expect(outcome([setting, settingOf(enabler)])).not.toEqual(outcome([settingOf(enabler)]));
+  });
 });
 
 it.each([

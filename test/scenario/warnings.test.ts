@@ -80,7 +80,7 @@ const FAST_LINK = "network: { latency: 200ms, clients: { latency: 1ms } }";
 it.each([
   [
     "only: writes",
-    "s: { work: 1ms, calls: { to: m, only: writes } }, m: { work: 1s }",
+    "s: { slots: 99, work: 1ms, calls: { to: m, only: writes } }, m: { work: 1s }",
     "policy: { timeout: 100ms }",
     "",
   ],

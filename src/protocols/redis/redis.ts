@@ -57,7 +57,7 @@ export const redis: Program<RedisState, RedisMessage, RedisOptions> = {
     "A node of redis keeps the commands of its whole life for replicas that come back, not a backlog of limited size.",
     "Retries are not recognised: a write that is sent twice is carried out twice.",
   ],
-  ineffectiveOptions: ({ minReplicas = 0 }) => ({ maxLag: minReplicas === 0 && "it requires `minReplicas`" }),
+  ineffectiveOptions: ({ minReplicas }) => ({ maxLag: minReplicas === 0 && "it requires `minReplicas`" }),
 };
 
 function start(options: RedisOptions, ctx: Context): RedisState {
