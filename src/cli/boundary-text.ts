@@ -1,5 +1,10 @@
-import { formatDuration } from "../base/index.ts";
-import { rangeValue, USUAL_SHARE, type BoundaryResult, type Trials } from "../experiments/index.ts";
+import {
+  rangeValue,
+  safeProbability,
+  USUAL_SHARE,
+  type BoundaryResult,
+  type Trials,
+} from "../experiments/index.ts";
 import type { Scenario } from "../scenario/index.ts";
 import type { BoundaryOptions } from "./boundary.ts";
 import { ENDED_TEXT, type Ended } from "./ending.ts";
@@ -7,7 +12,7 @@ import { percentText, table } from "./interval-text.ts";
 import { thousands } from "./print.ts";
 
 interface Circumstances {
-  readonly scenario: Pick<Scenario, "title" | "untilUs">;
+  readonly scenario: Pick<Scenario, "title">;
   readonly ended: Ended | undefined;
   readonly wallMs: number;
   readonly command: string;
@@ -18,18 +23,21 @@ export function describeBoundary(
   result: BoundaryResult,
   { scenario, ended, wallMs, command }: Circumstances,
 ): string {
-  const { trials, runs, undecided } = result;
+  const { trials, runs, undecided, undecidedReason, extended } = result;
   return [
     scenario.title,
     "",
-    ...findings(options, result).map((line) => `  ${line}`),
+    ...[...safeFinding(options, result), ...findings(options, result)].map((line) => `  ${line}`),
     "",
     `  condition  ${options.until}`,
     `  runs       ${thousands(runs)}, each with a seed of its own, in ${Math.round(wallMs / 100) / 10} s`,
     ...(undecided === 0
       ? []
+      : [`  undecided  ${thousands(undecided)} runs count as neither passed nor failed: ${undecidedReason}`]),
+    ...(extended === 0
+      ? []
       : [
-          `  undecided  ${thousands(undecided)} runs could not tell; longer ones may, with --set run.until=${formatDuration(2 * scenario.untilUs)}`,
+          `  extended   ${thousands(extended)} runs were repeated with a later end, because recovery was still in progress`,
         ]),
     ...(ended === undefined ? [] : [`  cut short  ${ENDED_TEXT[ended]}; this is what is known so far`]),
     "",
@@ -40,47 +48,59 @@ export function describeBoundary(
   ].join("\n");
 }
 
+function safeFinding(
+  { vary: [parameter, range], share = USUAL_SHARE }: BoundaryOptions,
+  { safe, noSafeValue, holds, confidence }: BoundaryResult,
+): string[] {
+  const often = `at least ${percentText(safeProbability(share))} of runs`;
+  if (noSafeValue === "unreliable")
+    return [`No safe value: no value in the range could be shown to hold in ${often}.`];
+  if (noSafeValue === "too-few-runs") return ["No safe value yet: confirming one needs more runs."];
+  if (safe === undefined) return [];
+  return [
+    `Safe ${holds === "up-to" ? "up to" : "from"} ${parameter} = ${rangeValue(range, safe.value)}: there it holds in ${often}, with ${percentText(confidence)} confidence (${safe.held} of ${safe.runs}).`,
+  ];
+}
+
 /** The answer, in a sentence or two. */
 function findings(
   { vary, share = USUAL_SHARE, precision }: BoundaryOptions,
   result: BoundaryResult,
 ): string[] {
   const [parameter, range] = vary;
-  const { kind, holds, low, high, point, confidence, isPrecise, undecided, reversal } = result;
+  const { kind, low, high, point, confidence, isPrecise, undecided, reversal } = result;
   const show = (value: number): string => rangeValue(range, round(value, range.high - range.low));
   const whole = `from ${show(range.low)} to ${show(range.high)}`;
   switch (kind) {
     case "everywhere":
     case "nowhere":
       return [
-        `There is no boundary ${whole}: it holds at ${kind === "everywhere" ? "every" : "no"} value that was tried.`,
+        `There is no boundary ${whole}: it holds in ${kind === "everywhere" ? "at least" : "less than"} ${percentText(share)} of runs throughout (${countOf(result.trials)}).`,
         "Look in another range, or ask for another condition.",
       ];
     case "undecided":
       return [
         undecided === 0
           ? "Too few runs to say anything."
-          : "Most runs are too short to tell whether it held.",
+          : "The threshold is inconclusive: too many runs could not tell whether the condition held.",
       ];
     case "not-monotone":
       return [
-        `There is more than one boundary: ${placeOf(reversal!.lower, show)} it held in ${countOf(reversal!.lower)} runs,`,
+        `The condition is not monotonic: ${placeOf(reversal!.lower, show)} it held in ${countOf(reversal!.lower)} runs,`,
         `${placeOf(reversal!.higher, show)} in ${countOf(reversal!.higher)}. Look for each in a part of the range.`,
       ];
     case "found": {
-      const side = holds === "up-to" ? "up to" : "from";
       const from = low === undefined ? `below ${show(range.low)}` : show(low);
       const to = high === undefined ? `beyond ${show(range.high)}` : show(high);
       return [
-        `It holds ${side} ${parameter} = ${show(point!)}.`,
-        `There ${share === USUAL_SHARE ? "one run in two holds" : `it holds in ${percentText(share)} of the runs`}. The point lies between ${from} and ${to} with ${percentText(confidence)} confidence.`,
+        `${share === USUAL_SHARE ? "Median threshold" : "Threshold"}: at ${parameter} = ${show(point!)} it fails in ${percentText(1 - share)} of runs (between ${from} and ${to} with ${percentText(confidence)} confidence).`,
         ...(result.assumes === "logistic"
           ? ["The interval assumes a logistic response near it, which the runs do not contradict."]
           : []),
         ...(isPrecise
           ? []
           : [
-              `That is wider than the ±${percentText(precision)} asked for: ${undecided === 0 ? "more" : "longer"} runs would narrow it.`,
+              `That is wider than the ±${percentText(precision)} asked for: ${undecided === 0 ? "more runs would narrow it" : "it allows for either outcome of the undecided runs"}.`,
             ]),
       ];
     }
@@ -105,9 +125,16 @@ function countOf(trials: readonly Trials[]): string {
 
 function trialLines({ vary: [, range] }: BoundaryOptions, trials: readonly Trials[]): string[] {
   return table(
-    trials.map(({ at, held, runs }) => {
-      const full = Math.round((20 * held) / runs);
-      return [rangeValue(range, at), `${"█".repeat(full)}${"·".repeat(20 - full)}`, `${held} of ${runs}`];
+    trials.map(({ at, held, runs, undecided }) => {
+      const [full, open] = [held, held + undecided].map((count) =>
+        Math.round((20 * count) / (runs + undecided)),
+      );
+      const bar = "█".repeat(full!).padEnd(open!, "?").padEnd(20, "·");
+      return [
+        rangeValue(range, at),
+        bar,
+        `${held} of ${runs}${undecided === 0 ? "" : `, and ${undecided} undecided`}`,
+      ];
     }),
   );
 }

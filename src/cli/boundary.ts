@@ -51,7 +51,7 @@ export function addBoundary(program: Command, exit: (code: ExitCode) => void): v
   program
     .command("boundary")
     .description(
-      "find the value of a parameter up to which a condition holds in at least half of the runs, or another share, with its interval",
+      "find a safe value of a parameter, at which a condition holds in 95% of runs, and the threshold at which it holds in half of them",
     )
     .argument("<file>", "a scenario or run file, or a name from `lightcone list`")
     .addOption(
@@ -65,7 +65,7 @@ export function addBoundary(program: Command, exit: (code: ExitCode) => void): v
     )
     .addOption(settingsOption())
     .addOption(
-      new Option("--share <percent>", "runs in which it has to hold")
+      new Option("--share <percent>", "fraction of runs in which it holds at the threshold")
         .argParser(parseShare)
         .default(USUAL_SHARE, "50%"),
     )
@@ -101,8 +101,7 @@ async function boundary(name: string, options: BoundaryOptions): Promise<ExitCod
   if (errors !== undefined) return printInputErrors(asOptionErrors(errors, options, condition), json);
   const result = search.result();
   const command = boundaryCommand(name, options);
-  const unwritten = out === undefined ? undefined : writeTable(out, boundaryTable(options.vary, result));
-  if (unwritten !== undefined) return printInputErrors([unwritten], json);
+  if (out !== undefined) Target.save("--out", out, boundaryTable(options.vary, result));
   const { scenario } = plan.value;
   if (json)
     printJson({
@@ -120,7 +119,8 @@ async function boundary(name: string, options: BoundaryOptions): Promise<ExitCod
       command,
     });
   else tell(describeBoundary(options, result, { scenario, ended, wallMs, command }), false);
-  const isKnown = result.kind === "found" && result.isPrecise && ended === undefined;
+  const isKnown =
+    result.kind === "found" && result.isPrecise && result.safe !== undefined && ended === undefined;
   return isKnown ? EXIT.valid : EXIT.unknown;
 }
 
@@ -167,25 +167,13 @@ function asOptionErrors(
   });
 }
 
-/** Before the first run; the file itself is opened after the last one, so that Ctrl+C ends the search and not the command. */
 function checkTable(out: string): InputError | undefined {
   if (!out.endsWith(".csv")) {
     const problem = "the runs are written as CSV";
     const accepted = ["a name that ends in .csv"];
     return { file: "--out", line: 0, column: 0, problem, found: out, accepted };
   }
-  const target = Target.open("--out", out);
-  if (!target.ok) return target.error;
-  target.value.abandon();
-  return undefined;
-}
-
-function writeTable(out: string, text: string): InputError | undefined {
-  const target = Target.open("--out", out);
-  if (!target.ok) return target.error;
-  target.value.write(text);
-  target.value.finish();
-  return undefined;
+  return Target.check("--out", out);
 }
 
 function parseVaried(text: string): readonly [string, ValueRange] {

@@ -5,6 +5,7 @@ import {
   combinationsOf,
   conditionSettings,
   countCombinations,
+  formatCheapest,
   metricsSetting,
   provenanceOf,
   readCombination,
@@ -20,9 +21,10 @@ import {
 } from "../experiments/index.ts";
 import { isYesOrNo } from "../scenario/index.ts";
 import { conduct, type Conducted } from "./conduct.ts";
+import { ENDED_TEXT } from "./ending.ts";
 import { EXIT, type ExitCode } from "./exit-code.ts";
 import { readWallTime } from "./experiment-parts.ts";
-import { digits, percentText, table } from "./interval-text.ts";
+import { percentText, table } from "./interval-text.ts";
 import {
   CONFIDENCE,
   confidenceOption,
@@ -109,13 +111,7 @@ async function cheapest(name: string, options: CheapestOptions): Promise<ExitCod
       wallMs,
     });
   else tell(describe(title, options, result, conducted), false);
-  if (noneKeepsIt(result)) return EXIT.invalid;
-  return result.best?.verdict === "holds" ? EXIT.valid : EXIT.unknown;
-}
-
-/** False as long as some combination was not tried enough. */
-function noneKeepsIt({ tried }: CheapestResult): boolean {
-  return tried.every(({ verdict }) => verdict === "fails");
+  return { found: EXIT.valid, none: EXIT.invalid, inconclusive: EXIT.unknown }[result.kind];
 }
 
 interface Planned {
@@ -171,12 +167,13 @@ function problemOf(file: string, problem: string): InputError {
   return { file, line: 0, column: 0, problem };
 }
 
-function toJson({ keep, cost, share }: CheapestOptions, { best, tried, runs }: CheapestResult): object {
+function toJson({ keep, cost, share }: CheapestOptions, { kind, best, tried, runs }: CheapestResult): object {
   const plain = ({ set, ...rest }: TriedSetting): object => ({
     parameters: Object.fromEntries(set),
     ...rest,
   });
   return {
+    kind,
     keep,
     cost,
     share,
@@ -203,32 +200,21 @@ function describe(
     .map((one) => [
       one === best ? "▸" : "",
       settingText(one.set),
-      digits(one.cost, 0),
-      `${thousands(one.held)} of ${thousands(one.runs)}`,
+      Number.isNaN(one.cost) ? "–" : String(Number(one.cost.toPrecision(6))),
+      `${thousands(one.held)} of ${thousands(one.runs)}${one.undecided === 0 ? "" : `, ${thousands(one.undecided)} undecided`}`,
+      one.evidence ?? "",
     ]);
   return [
     title,
     "",
-    `  ${finding(result, percentText(share))}`,
+    `  ${formatCheapest(result, settingText)}`,
     "",
     `  objective  ${keep}, in ${percentText(share)} of the runs`,
     `  cost       ${cost}`,
     `  runs       ${thousands(runs)} in ${Math.round(wallMs / 100) / 10} s`,
-    ...(ended === undefined
-      ? []
-      : [`  cut short  ${ended === "time" ? "the time of --time is up" : "by Ctrl+C"}`]),
-    ...(rows.length === 0 ? [] : ["", ...table([["", "setting", "cost", "held"], ...rows])]),
+    ...(ended === undefined ? [] : [`  cut short  ${ENDED_TEXT[ended]}`]),
+    ...(rows.length === 0 ? [] : ["", ...table([["", "setting", "cost", "held", "a typical run"], ...rows])]),
   ].join("\n");
-}
-
-function finding(result: CheapestResult, share: string): string {
-  const { best } = result;
-  if (noneKeepsIt(result)) return `No combination keeps the objective in ${share} of the runs.`;
-  if (best === undefined) return "Too few runs to name a combination.";
-  const { set, cost, held, runs, verdict } = best;
-  const found = `${settingText(set)}, at a cost of ${digits(cost, 0)}`;
-  if (verdict === "holds") return `The cheapest: ${found}.`;
-  return `Perhaps ${found}: it held in ${thousands(held)} of ${thousands(runs)} runs, too few to be sure.`;
 }
 
 function settingText(set: SweepSet): string {

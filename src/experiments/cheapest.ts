@@ -1,4 +1,6 @@
+import { counted } from "../base/index.ts";
 import { hasHeld, type Condition } from "./boundary/condition.ts";
+import { observedValue } from "./cell.ts";
 import type { Experiment } from "./experiment.ts";
 import { addValue, createMoments, type Moments } from "./statistics/mean.ts";
 import { shareInterval } from "./statistics/share.ts";
@@ -27,15 +29,23 @@ export interface TriedSetting {
   /** NaN where it is measured and no run has told it. */
   readonly cost: number;
   readonly held: number;
-  /** Runs that could tell. */
+  /** All runs, including the `undecided` ones, which could not tell whether the objective held. */
   readonly runs: number;
+  readonly undecided: number;
+  /** The probability that the objective holds. The interval allows for either outcome of the undecided runs. */
   readonly share?: Estimate;
-  /** `holds` and `fails` with the confidence asked for; `open` otherwise. */
-  readonly verdict: "holds" | "fails" | "open";
+  /** `holds` and `fails` with the requested confidence; `undecided` if undecided runs rule out both; `open` if more runs are needed. */
+  readonly verdict: "holds" | "fails" | "undecided" | "open";
+  /** What a typical run showed: an undecided one if there is any, otherwise the first that agrees with the verdict. */
+  readonly evidence?: string;
 }
 
 export interface CheapestResult {
-  /** The cheapest setting that may keep the objective: with certainty where its verdict is `holds`. */
+  /**
+   * `found`: `best` meets the objective, and every cheaper setting fails. `none`: every setting fails. `inconclusive`: anything else.
+   */
+  readonly kind: "found" | "none" | "inconclusive";
+  /** The cheapest setting that meets the objective or, with the verdict `open`, has met it in some runs and may meet it. */
   readonly best?: TriedSetting;
   /** All, the cheapest first. */
   readonly tried: readonly TriedSetting[];
@@ -49,10 +59,14 @@ interface Candidate {
   /** Runs, and those of them that could tell. */
   runs: number;
   decided: number;
+  /** The evidence of the first run with each outcome. */
+  readonly evidence: Map<boolean | undefined, string | undefined>;
 }
 
 /** Runs of each setting in the first round. */
 const FIRST_RUNS = 4;
+/** Runs of a setting before it is given up as undecided. */
+const MIN_RUNS_UNDECIDED = 16;
 
 /**
  * The cheapest setting that keeps an objective, by halving: all are tried with a few seeds; those that surely fail drop out; the
@@ -78,6 +92,7 @@ export class CheapestSearch implements Experiment {
       held: 0,
       runs: 0,
       decided: 0,
+      evidence: new Map(),
     }));
     this.#width = points.length;
   }
@@ -88,7 +103,7 @@ export class CheapestSearch implements Experiment {
   }
 
   next(): SweepJob[] {
-    const open = this.#inOrder().filter((one) => this.#verdictOf(one) !== "fails");
+    const open = this.#inOrder().filter((one) => ["open", "holds"].includes(this.#verdictOf(one)));
     const isFound = open.length === 0 || this.#isOver(open[0]!);
     const group = isFound ? [] : open.slice(0, this.#width).filter((one) => !this.#isOver(one));
     this.#width = Math.max(2, Math.ceil(Math.min(this.#width, open.length) / 2));
@@ -100,7 +115,7 @@ export class CheapestSearch implements Experiment {
     return this.#placed.map((one, index) => {
       const seed = (next.get(one) ?? one.runs) + 1;
       next.set(one, seed);
-      return { index: this.#runs + index, seed: String(seed), set: one.set };
+      return { index: this.#runs + index, seed: String(seed), set: one.set, isSearch: true };
     });
   }
 
@@ -112,8 +127,9 @@ export class CheapestSearch implements Experiment {
       const held = hasHeld(condition, row);
       if (held !== undefined) one.decided++;
       if (held === true) one.held++;
-      const price = cost.kind === "metric" ? row.metrics[cost.metric] : undefined;
-      if (typeof price === "number") addValue(one.cost, price);
+      if (!one.evidence.has(held)) one.evidence.set(held, row.evidence);
+      const price = cost.kind === "metric" ? observedValue(row, { kind: "metric", name: cost.metric }) : null;
+      if (price !== null) addValue(one.cost, price);
     }
     this.#runs += rows.length;
     this.#placed = [];
@@ -121,14 +137,21 @@ export class CheapestSearch implements Experiment {
 
   result(): CheapestResult {
     const tried = this.#inOrder().map((one) => this.#describe(one));
-    const best = tried.find(({ verdict, runs }) => verdict !== "fails" && runs > 0);
-    return { ...(best === undefined ? {} : { best }), tried, runs: this.#runs };
+    const best = tried.find(({ verdict, held }) => verdict === "holds" || (verdict === "open" && held > 0));
+    const isFound =
+      best?.verdict === "holds" && !Number.isNaN(best.cost) && mayBeCheaper(tried, best).length === 0;
+    const kind = isFound
+      ? "found"
+      : tried.every(({ verdict }) => verdict === "fails")
+        ? "none"
+        : "inconclusive";
+    return { kind, ...(best === undefined ? {} : { best }), tried, runs: this.#runs };
   }
 
   /** The cheapest first; of equally dear ones, those that hold more often. */
   #inOrder(): Candidate[] {
     return this.#candidates.toSorted(
-      (one, other) => priceOf(one) - priceOf(other) || other.held * one.decided - one.held * other.decided,
+      (one, other) => priceOf(one) - priceOf(other) || other.held * one.runs - one.held * other.runs,
     );
   }
 
@@ -139,25 +162,59 @@ export class CheapestSearch implements Experiment {
 
   #verdictOf(one: Candidate): TriedSetting["verdict"] {
     const { share, confidence, mostRuns } = this.#plan;
-    const interval = shareInterval(one.held, one.decided, confidence);
-    if (interval === undefined) return one.runs >= mostRuns ? "fails" : "open";
+    const interval = this.#shareOf(one);
+    if (interval === undefined) return "open";
     if (interval.low >= share) return "holds";
-    return interval.high < share ? "fails" : "open";
+    if (interval.high < share) return "fails";
+    const cannotHold = shareInterval(one.held, one.runs, confidence)!.high < share;
+    return cannotHold && one.runs >= Math.min(mostRuns, MIN_RUNS_UNDECIDED) ? "undecided" : "open";
+  }
+
+  #shareOf({ held, runs, decided }: Candidate): Estimate | undefined {
+    const atLeast = shareInterval(held, runs, this.#plan.confidence);
+    if (atLeast === undefined || decided === runs) return atLeast;
+    return { ...atLeast, high: shareInterval(held + runs - decided, runs, this.#plan.confidence)!.high };
   }
 
   #describe(one: Candidate): TriedSetting {
-    const { set, held, decided: runs } = one;
-    const share = shareInterval(held, runs, this.#plan.confidence);
-    const cost = one.cost.count === 0 ? Number.NaN : one.cost.mean;
+    const { set, held, runs, decided } = one;
+    const [share, verdict] = [this.#shareOf(one), this.#verdictOf(one)];
+    const outcomes = verdict === "fails" ? [false] : verdict === "holds" ? [true] : [undefined, false, true];
+    const evidence = outcomes.map((outcome) => one.evidence.get(outcome)).find((text) => text !== undefined);
     return {
       set,
-      cost,
+      cost: one.cost.count === 0 ? Number.NaN : one.cost.mean,
       held,
       runs,
+      undecided: runs - decided,
       ...(share === undefined ? {} : { share }),
-      verdict: this.#verdictOf(one),
+      verdict,
+      ...(evidence === undefined ? {} : { evidence }),
     };
   }
+}
+
+/** Formats the conclusion of a search, for the CLI and the web app. */
+export function formatCheapest(
+  { kind, best, tried }: CheapestResult,
+  formatSetting: (set: SweepSet) => string,
+): string {
+  if (kind === "none") return "No combination meets the objective.";
+  if (best === undefined) {
+    const undecided = tried.find((one) => one.verdict !== "fails" && one.undecided > 0);
+    return `Inconclusive: ${undecided?.evidence ?? "too few runs to name a combination"}.`;
+  }
+  const { set, cost, held, runs, verdict } = best;
+  if (Number.isNaN(cost)) return "Inconclusive: the runs give no value for the cost.";
+  const found = `${formatSetting(set)}, at a cost of ${Number(cost.toPrecision(6))}`;
+  if (kind === "found") return `The cheapest: ${found}.`;
+  return verdict === "holds"
+    ? `Inconclusive: ${found}, meets the objective, but the runs do not rule out ${counted(mayBeCheaper(tried, best).length, "cheaper combination")}.`
+    : `Perhaps ${found}: it held in ${held} of ${runs} runs, too few to be sure.`;
+}
+
+function mayBeCheaper(tried: readonly TriedSetting[], best: TriedSetting): readonly TriedSetting[] {
+  return tried.filter(({ verdict, cost }) => verdict !== "fails" && (Number.isNaN(cost) || cost < best.cost));
 }
 
 /** A setting whose cost no run has told comes last. */

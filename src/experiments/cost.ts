@@ -1,11 +1,28 @@
-import { err, nearestName, ok, parseDuration, type Result } from "../base/index.ts";
+import {
+  err,
+  nearestName,
+  ok,
+  parseBandwidth,
+  parseBytes,
+  parseDuration,
+  parseRate,
+  type Result,
+} from "../base/index.ts";
 import type { Cost } from "./cheapest.ts";
 
 const TERM = /^(?:(\d+(?:\.\d+)?)\s*\*\s*)?(.+)$/;
 
+/** Parsers of quantities, with the factor from the engine's unit to that of a cost. */
+const UNITS = [
+  [parseDuration, 1e-6],
+  [parseRate, 1e6],
+  [parseBandwidth, 1e6],
+  [parseBytes, 1],
+] as const;
+
 /**
- * Reads what a setting costs: `replicas`, `3*replicas + slots` over parameters that vary, or a metric. A parameter counts with its number, a
- * duration in seconds; the cost is NaN where a value is neither. An error is a sentence.
+ * Reads what a setting costs: `replicas`, `3*replicas + slots` over parameters that vary, or a metric. Durations count in seconds,
+ * rates per second, sizes in bytes and percentages as fractions; the cost is NaN for any other value that is not a number. An error is a sentence.
  */
 export function readCost(text: string, varied: readonly string[]): Result<Cost, string> {
   const terms = text.split("+").map((part) => {
@@ -26,6 +43,9 @@ export function readCost(text: string, varied: readonly string[]): Result<Cost, 
 
 function numberOf(set: readonly (readonly [string, string])[], name: string): number {
   const value = set.find(([path]) => path === name)![1];
-  const duration = parseDuration(value);
-  return duration.ok ? duration.value / 1e6 : Number.parseFloat(value);
+  for (const [parse, scale] of UNITS) {
+    const quantity = parse(value);
+    if (quantity.ok) return Number((quantity.value * scale).toPrecision(12));
+  }
+  return value.endsWith("%") ? Number(value.slice(0, -1)) / 100 : Number(value);
 }

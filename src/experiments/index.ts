@@ -7,6 +7,7 @@ export * from "./boundary/condition.ts";
 export * from "./boundary/curve-interval.ts";
 export * from "./boundary/range.ts";
 export * from "./boundary/reversal.ts";
+export { safeProbability } from "./boundary/safe-value.ts";
 export * from "./boundary/trials.ts";
 export * from "./cell.ts";
 export * from "./cell-sweep.ts";

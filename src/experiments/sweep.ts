@@ -1,5 +1,5 @@
 import type { InputError, Result } from "../base/index.ts";
-import { err, ok, recordOf } from "../base/index.ts";
+import { err, formatDuration, ok, recordOf } from "../base/index.ts";
 import {
   columnsOf,
   createRun,
@@ -45,6 +45,11 @@ export interface SweepJob {
   readonly index: number;
   readonly seed: string;
   readonly set: SweepSet;
+  /**
+   * Set by searches, whose scenario has the condition as its only claim or first metric. The claim is evaluated as an objective
+   * (`JudgeOptions.isObjective`), and a run whose recovery is still in progress is repeated with a later end.
+   */
+  readonly isSearch?: true;
 }
 
 /** Jobs of one scenario, as they travel to whoever runs them. */
@@ -71,7 +76,14 @@ export interface SweepRow {
   readonly verdict: RunResult["verdict"];
   /** The budget that ran out. */
   readonly budget?: string;
+  /** In a search: what the condition was evaluated on, or why the run does not decide it. */
+  readonly evidence?: string;
+  /** In a search: the end of a run that had to be extended, as a value of `run.until`. */
+  readonly extendedTo?: string;
 }
+
+/** Multiples of a scenario's duration with which a search repeats a run whose recovery is still in progress. */
+const EXTENSIONS = [2, 8];
 
 /** Finds varied settings that overlap or name the seed. They may replace `source.set`, which in the web app holds the sliders' values. */
 export function findVariedConflicts(source: SweepSource, varied: readonly string[]): InputError[] {
@@ -171,12 +183,32 @@ export class JobRunner {
       if (rows.length > 0 && shouldStop()) break;
       const scenario = this.#read(source, job.set);
       if (!scenario.ok) return scenario;
-      rows.push(this.#runJob(scenario.value, job));
+      rows.push(
+        job.isSearch === true
+          ? this.#runSearchJob(source, scenario.value, job)
+          : this.#toRow(job, this.#execute(scenario.value, job)),
+      );
     }
     return ok(rows);
   }
 
-  #runJob(scenario: Scenario, job: SweepJob): SweepRow {
+  #runSearchJob(source: SweepSource, scenario: Scenario, job: SweepJob): SweepRow {
+    let result = this.#execute(scenario, job);
+    let extended = {};
+    for (const factor of job.set.some(([path]) => path === "run.until") ? [] : EXTENSIONS) {
+      const { recovery, claims } = result;
+      const isUndecided = claims.every(({ verdict }) => verdict === "unknown");
+      if (!isUndecided || recovery?.kind !== "inconclusive" || !recovery.needsLongerRun) break;
+      const extendedTo = formatDuration(factor * scenario.untilUs);
+      const longer = readCombination(source, [...job.set, ["run.until", extendedTo]]);
+      if (!longer.ok) break;
+      result = this.#execute(longer.value, job);
+      extended = { extendedTo };
+    }
+    return { ...this.#toRow(job, result), evidence: evidenceOf(result), ...extended };
+  }
+
+  #execute(scenario: Scenario, job: SweepJob): RunResult {
     const used = this.#run;
     const run = createRun(scenario, {
       seed: job.seed,
@@ -186,8 +218,11 @@ export class JobRunner {
     });
     this.#run = run;
     while (run.advance({ maxEvents: Infinity }) === "running");
-    const { fingerprint, events, metrics, coverage, checks, claims, verdict, budget } = run.result();
-    const { index, set, seed } = job;
+    return run.result({ isObjective: job.isSearch === true });
+  }
+
+  #toRow({ index, set, seed }: SweepJob, result: RunResult): SweepRow {
+    const { fingerprint, events, metrics, coverage, checks, claims, verdict, budget } = result;
     const row = {
       index,
       set,
@@ -216,6 +251,14 @@ export class JobRunner {
       .map(({ name }) => name);
     return parsed;
   }
+}
+
+function evidenceOf({ budget, claims: [claim], metrics, recovery }: RunResult): string {
+  if (budget !== undefined) return `the run stopped early, at its budget of ${budget}`;
+  if (claim !== undefined) return claim.found;
+  if (recovery !== undefined && recovery.kind !== "recovered") return recovery.reason;
+  const [name, value] = Object.entries(metrics)[0] ?? ["the condition", null];
+  return value === null ? `${name} has no value in this scenario` : `${name} is ${value}`;
 }
 
 function isSameSource(a: SweepSource, b: SweepSource): boolean {

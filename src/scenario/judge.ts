@@ -3,11 +3,13 @@ import type { Cluster } from "../cluster/index.ts";
 import { toOperations, type EntryType } from "../history/index.ts";
 import { RunMetrics, sumCounts, type Coverage, type Recovery } from "../metrics/index.ts";
 import { NO_HISTORY, outcomeOf, type CheckResult } from "./checks.ts";
+import { callsIn } from "./claims/calls-in.ts";
 import type { Claim, ClaimResult } from "./claims/claim.ts";
 import { checksAskedFor } from "./claims/checks-asked-for.ts";
 import { judgeClaim } from "./claims/judge-claim.ts";
 import { computeCoverage, computeMetric } from "./metrics/compute-metric.ts";
 import { discarded } from "./metrics/discarded.ts";
+import type { MetricRequest } from "./metrics/metric-request.ts";
 import type { RunView } from "./metrics/metric.ts";
 import { recoveryOfView } from "./metrics/recovery.ts";
 import { runChecks } from "./run-check.ts";
@@ -33,6 +35,8 @@ export interface Judgement {
 }
 
 export interface JudgeOptions {
+  /** Evaluates claims as the condition of a search, which cannot be met by leaving requests unserved. See `objectiveValue`. */
+  readonly isObjective?: boolean;
   /** Counts the acknowledged updates that the store threw away, unless the document does: all checks may hold without them. */
   readonly countsDiscarded?: boolean;
   /** Asked now and then by costly checks; true ends them with `unknown`. Wall time comes in here. */
@@ -64,7 +68,13 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
     ...(counted === undefined ? {} : { counted }),
   };
   const claims = scenario.claims.map((claim) =>
-    done ? judgeClaim(claim, { view, checks: judged }) : notYet(claim),
+    done
+      ? judgeClaim(claim, {
+          view,
+          checks: judged,
+          ...(options.isObjective === true ? { objectives: metricsOf(claim) } : {}),
+        })
+      : notYet(claim),
   );
   const verdicts = [...checks.map(outcomeOf), ...claims.map(({ verdict }) => verdict)];
   if (!done || (claims.length === 0 && foundNothingToJudge(checks))) verdicts.push("unknown");
@@ -99,6 +109,10 @@ function foundNothingToJudge(checks: readonly CheckResult[]): boolean {
 /** A check that could not look shows neither a violation nor its absence. */
 function withExpectation(check: CheckResult): CheckResult {
   return check.why === NO_HISTORY ? check : { ...check, expected: "invalid" };
+}
+
+function metricsOf({ expression }: Claim): MetricRequest[] {
+  return callsIn(expression).flatMap(({ metric }) => metric ?? []);
 }
 
 function notYet({ say, expect }: Claim): ClaimResult {

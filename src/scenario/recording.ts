@@ -28,7 +28,8 @@ export function countingOnly(
 ): Recording {
   const calls = callsOf(scenario);
   const parts = metricsAskedFor(scenario)
-    .filter(({ name }) => findMetric(name)!.fromCounts !== undefined)
+    // The sampled parts of latency need the counts too, for `objectiveValue`.
+    .filter(({ name }) => findMetric(name)!.fromCounts !== undefined || name.startsWith("latency "))
     .map((request) => partOfRequest(request, nodes));
   const counted = calls.flatMap(({ name, args }) => (name === "count" ? [args[0]!] : []));
   const moments = nodes.flatMap(({ program }) => program.moments ?? []);

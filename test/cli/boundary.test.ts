@@ -36,6 +36,8 @@ describe("lightcone boundary", () => {
     // Two seconds of 100 operations a second.
     expect(found["low"]).toBeGreaterThan(85);
     expect(found["high"]).toBeLessThan(115);
+    // P(Poisson(2λ) < 200) ≥ 95% needs λ ≤ 88.7.
+    expect((found["safe"] as { value: number }).value).toBeLessThan(88.7);
     const again = JSON.parse(two.out) as Record<string, unknown>;
     expect({ ...again, wallMs: 0, workers: 0 }).toEqual({ ...found, wallMs: 0, workers: 0 });
     expect(files()).toContain("trials.csv");
@@ -56,8 +58,8 @@ describe("lightcone boundary", () => {
     ];
     const { code, out } = await run("boundary", "small.yaml", ...args);
     expect(code).toBe(2);
-    expect(out).toContain("It holds up to workload.rate = ");
-    expect(out).toContain("There it holds in 90 % of the runs.");
+    expect(out).toContain("No safe value yet");
+    expect(out).toMatch(/Threshold: at workload.rate = \S+ it fails in 10 % of runs/);
     expect(out).toContain("That is wider than the ±0.01 % asked for");
     expect(out).toContain("--share 90%");
   });
@@ -72,7 +74,7 @@ describe("lightcone boundary", () => {
       "metric(operations) < 9999",
     );
     expect(code).toBe(2);
-    expect(out).toContain("There is no boundary from 10/s to 200/s: it holds at every value that was tried.");
+    expect(out).toMatch(/Safe up to workload.rate = 200\/s.*\n  There is no boundary from 10\/s to 200\/s/);
   });
 
   it.each([

@@ -44,10 +44,10 @@ it("tells whether no setting keeps an objective, or whether there was no time to
   write("small.yaml", small);
   const ask = ["--vary", "loss=0,0.1", "--cost", "loss", "--keep", "metric(operations) > 1000"];
   const none = await run("cheapest", "small.yaml", ...ask);
-  expect([none.code, none.out]).toEqual([1, expect.stringContaining("No combination keeps the objective")]);
+  expect([none.code, none.out]).toEqual([1, expect.stringContaining("No combination meets the objective")]);
   const many = ["--vary", "workload.rate=linear(10/s..100/s, 200)", ...ask];
   const cut = await run("cheapest", "small.yaml", ...many, "--time", "1ms");
-  expect([cut.code, cut.out]).toEqual([2, expect.stringContaining("Too few runs")]);
+  expect([cut.code, cut.out]).toEqual([2, expect.stringContaining("too few runs")]);
 });
 
 it.each([

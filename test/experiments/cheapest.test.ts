@@ -33,7 +33,7 @@ const plan: CheapestPlan = {
 /** `chance`: of keeping the objective, with these replicas and slots. */
 function search(
   changes: Partial<CheapestPlan>,
-  chance: (replicas: number, slots: number) => number,
+  chance: (replicas: number, slots: number) => number | undefined,
 ): CheapestResult {
   const cheapest = new CheapestSearch({ ...plan, ...changes });
   for (let jobs = cheapest.next(); jobs.length > 0; jobs = cheapest.next())
@@ -41,7 +41,11 @@ function search(
       jobs.map(({ seed, set }) => {
         const [replicas, slots] = set.map(([, value]) => Number(value)) as [number, number];
         const luck = new RandomStreams(seed).get("luck")();
-        const metrics = { "comes-back": luck < chance(replicas, slots) ? 1 : 0, price: replicas * slots };
+        const probability = chance(replicas, slots);
+        const metrics = {
+          "comes-back": probability === undefined ? null : Number(luck < probability),
+          price: replicas * slots,
+        };
         return { metrics, claims: {} } as unknown as SweepRow;
       }),
     );
@@ -66,6 +70,18 @@ describe("the search for the cheapest setting", () => {
     expect(search({}, () => 0.2).best).toBeUndefined();
     expect(search({ mostRuns: 8 }, () => 1).best).toMatchObject({ verdict: "open", held: 8, cost: 4 });
   });
+
+  it("counts undecided runs as neither passed nor failed", () => {
+    expect(search({}, () => 0.2).kind).toBe("none");
+    const never = search({}, () => undefined);
+    expect([never.kind, never.best, never.tried[0]!.verdict]).toEqual([
+      "inconclusive",
+      undefined,
+      "undecided",
+    ]);
+    const cheaperUndecided = search({}, (_, slots) => (slots === 1 ? undefined : 1));
+    expect(cheaperUndecided).toMatchObject({ kind: "inconclusive", best: { cost: 5, verdict: "holds" } });
+  });
 });
 
 it("reads costs", () => {
@@ -79,4 +95,16 @@ it("reads costs", () => {
   });
   const pause = readCost("pause", ["pause"]);
   expect(pause.ok && pause.value.kind === "known" && pause.value.of([["pause", "200ms"]])).toBe(0.2);
+});
+
+it.each([
+  ["6000/min", 100],
+  ["200/s", 200],
+  ["1MB/s", 1e6],
+  ["2KiB", 2048],
+  ["5%", 0.05],
+  ["5 apples", Number.NaN],
+])("costs %s as %d", (value, expected) => {
+  const known = cost("slots");
+  expect(known.kind === "known" && known.of([["slots", value]])).toBe(expected);
 });

@@ -32,7 +32,7 @@ it.runIf(isThorough)(
       share: 0.5,
       confidence: 0.95,
       precision: 0.02,
-      mostRuns: 400,
+      mostRuns: 600,
     };
     const search = new BoundarySearch(plan);
     for (let jobs = search.next(); jobs.length > 0; jobs = search.next()) search.take(rowsOf(jobs));
@@ -50,6 +50,7 @@ function shareHeld(rate: number): number {
     index,
     seed: `fresh ${index}`,
     set: [["rate", `${rate}/s`]],
+    isSearch: true,
   }));
   return rowsOf(jobs).filter((row) => hasHeld(condition, row) === true).length / jobs.length;
 }

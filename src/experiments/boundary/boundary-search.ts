@@ -2,10 +2,11 @@ import type { Experiment } from "../experiment.ts";
 import type { SweepJob, SweepRow } from "../sweep.ts";
 import type { BoundaryPlan } from "./boundary-plan.ts";
 import { hasHeld } from "./condition.ts";
-import { locateBoundary, toleranceAt, type Known } from "./locate-boundary.ts";
-import { rangeValue } from "./range.ts";
+import { locateBoundary, oriented, toleranceAt, type Known } from "./locate-boundary.ts";
+import { rangeValue, roundStep } from "./range.ts";
 import { findReversal, type Reversal } from "./reversal.ts";
-import { addTrial, type Trials } from "./trials.ts";
+import { safeProbability, SafeValueSearch, type SafeValue } from "./safe-value.ts";
+import { addTrial, pool, type Trials } from "./trials.ts";
 
 export interface BoundaryResult {
   /**
@@ -16,6 +17,10 @@ export interface BoundaryResult {
   /** `up-to`: it holds below the boundary; `from`: above it. */
   readonly holds: "up-to" | "from";
   readonly confidence: number;
+  /** A value on the holding side at which the condition was confirmed to hold with high probability. */
+  readonly safe?: SafeValue;
+  /** Why there is no safe value although the condition holds in part of the range: none qualifies, or the runs were used up. */
+  readonly noSafeValue?: "unreliable" | "too-few-runs";
   /** At this value it holds in about the share of runs that was asked for. */
   readonly point?: number;
   /** The interval that covers the boundary; without an end where it may lie beyond the range. */
@@ -31,6 +36,10 @@ export interface BoundaryResult {
   readonly runs: number;
   /** Runs that could not tell whether the condition held: the interval has room for either. */
   readonly undecided: number;
+  /** Why the last of those could not tell. */
+  readonly undecidedReason?: string;
+  /** Runs that were repeated with a later end because recovery was still in progress. */
+  readonly extended: number;
 }
 
 /** Values of the first look over the whole range, and runs at each. */
@@ -46,6 +55,10 @@ const NARROW_RUNS = 16;
 const MORE_RUNS = 0.1;
 /** How far from the boundary these are at least where the response is a logistic curve, in widths of it: its slope shows there. */
 const AWAY = 0.5;
+/** Runs that are set aside for the safe value: enough for about three candidates, in failures allowed at the safe probability. */
+const SAFE_RESERVE = 15;
+/** Runs at a value that should be safer than the safe one, but at which a run failed. */
+const RECHECK_RUNS = 32;
 
 /**
  * Searches for the value of a parameter up to which (or from which) a condition holds in at least a share of the runs.
@@ -54,6 +67,8 @@ const AWAY = 0.5;
  * reach: there they decide most. Each run has a seed of its own, so runs do not depend on each other. Where the next ones are
  * placed follows from the results alone. The two sides always get the same number: to stop on the side that has decided first would
  * make the interval cover too seldom.
+ *
+ * Then it looks for a safe value (`SafeValueSearch`), and repeats any failure beyond it to see whether the response is monotonic.
  */
 export class BoundarySearch implements Experiment {
   readonly #plan: BoundaryPlan;
@@ -67,6 +82,10 @@ export class BoundarySearch implements Experiment {
   #isSecondLook = false;
   /** What is known after the last runs. */
   #known: Known | undefined;
+  /** Defined once the boundary is located; `#known` no longer changes then. */
+  #safe: SafeValueSearch | undefined;
+  #undecidedReason: string | undefined;
+  #extended = 0;
 
   constructor(plan: BoundaryPlan) {
     this.#plan = plan;
@@ -83,6 +102,7 @@ export class BoundarySearch implements Experiment {
       index,
       seed: String(this.#runs + index + 1),
       set: [[parameter, rangeValue(range, value)]],
+      isSearch: true,
     }));
   }
 
@@ -93,38 +113,100 @@ export class BoundarySearch implements Experiment {
       const at = this.#placed[index]!;
       const before = this.#trials.get(at) ?? { at, held: 0, runs: 0, undecided: 0 };
       const didHold = hasHeld(this.#plan.condition, row);
-      if (didHold === undefined) this.#undecided++;
+      if (didHold === undefined) {
+        this.#undecided++;
+        this.#undecidedReason = row.evidence;
+      }
+      if (row.extendedTo !== undefined) this.#extended++;
       this.#trials.set(at, addTrial(before, didHold));
     }
-    this.#isStuck = (this.#undecided - undecidedBefore) * 2 > rows.length;
-    const trials = Array.from(this.#trials.values()).sort((one, other) => one.at - other.at);
-    this.#known = trials.length < 2 ? undefined : locateBoundary(trials, this.#plan);
+    if (this.#safe === undefined) {
+      this.#isStuck = (this.#undecided - undecidedBefore) * 2 > rows.length;
+      this.#known = this.#trials.size < 2 ? undefined : locateBoundary(this.#sorted(), this.#plan);
+    } else if (this.#safe.remainingRuns > 0) {
+      this.#safe.take(rows.filter((row) => hasHeld(this.#plan.condition, row) === true).length, rows.length);
+    }
   }
 
   result(): BoundaryResult {
-    const { confidence, precision, range } = this.#plan;
+    const { confidence, precision } = this.#plan;
     const known = this.#known;
-    const counts = { confidence, precision, runs: this.#runs, undecided: this.#undecided };
-    if (known === undefined || this.#isMostlyUndecided()) {
-      const trials = Array.from(this.#trials.values());
-      return { kind: "undecided", holds: "up-to", ...counts, isPrecise: false, trials };
-    }
-    const { trials, isFalling, low, high, point, assumes, isPrecise } = known;
-    const common = { holds: isFalling ? "up-to" : "from", ...counts, trials } as const;
-    const reversal = findReversal(known.falling);
+    const trials = this.#sorted();
+    const common = {
+      holds: known?.isFalling === false ? "from" : "up-to",
+      confidence,
+      precision,
+      runs: this.#runs,
+      undecided: this.#undecided,
+      ...(this.#undecidedReason === undefined ? {} : { undecidedReason: this.#undecidedReason }),
+      extended: this.#extended,
+      trials,
+    } as const;
+    if (known === undefined) return { kind: "undecided", ...common, isPrecise: false };
+    const reversal = this.#reversal(known);
     if (reversal !== undefined)
       return { kind: "not-monotone", ...common, isPrecise: false, reversal: asMeasured(reversal, trials) };
-    if (low === range.high) return { kind: isFalling ? "everywhere" : "nowhere", ...common, isPrecise: true };
-    if (high === range.low) return { kind: isFalling ? "nowhere" : "everywhere", ...common, isPrecise: true };
+    const kind = this.#kindOf(known);
+    const safe = this.#hasSafeSide(known) ? this.#safeResult() : {};
+    if (kind !== "found") return { kind, ...common, ...safe, isPrecise: kind !== "undecided" };
+    const { low, high, point, assumes, isPrecise } = known;
     const ends = { ...(low === undefined ? {} : { low }), ...(high === undefined ? {} : { high }) };
-    return { kind: "found", ...common, point, ...ends, assumes, isPrecise };
+    return { kind, ...common, ...safe, point, ...ends, assumes, isPrecise };
+  }
+
+  #kindOf({ trials, isFalling, low, high }: Known): Exclude<BoundaryResult["kind"], "not-monotone"> {
+    const { range } = this.#plan;
+    const { held, runs } = pool(trials);
+    const undecided = trials.reduce((sum, one) => sum + one.undecided, 0);
+    if (undecided > runs) return "undecided";
+    if (low === range.high) return isFalling ? "everywhere" : "nowhere";
+    if (high === range.low) return isFalling ? "nowhere" : "everywhere";
+    // Undecided runs alone are no boundary.
+    return undecided > 0 && (held === 0 || held === runs) ? "undecided" : "found";
+  }
+
+  #hasSafeSide(known: Known): boolean {
+    return pool(known.trials).held > 0 && this.#kindOf(known) !== "nowhere";
+  }
+
+  #safeResult(): Pick<BoundaryResult, "safe" | "noSafeValue"> {
+    const safe = this.#safe?.result;
+    if (safe !== undefined) return { safe };
+    return { noSafeValue: this.#safe?.isExhausted === true ? "unreliable" : "too-few-runs" };
+  }
+
+  #sorted(): Trials[] {
+    return Array.from(this.#trials.values()).sort((one, other) => one.at - other.at);
+  }
+
+  #reversal({ isFalling }: Known): Reversal | undefined {
+    return findReversal(oriented(this.#sorted(), isFalling));
   }
 
   /** The values of the next runs; none when there is nothing left to find out. */
   #place(): readonly number[] {
     if (this.#runs === 0) return firstValues(this.#plan).flatMap((value) => repeated(value, FIRST_RUNS));
     const known = this.#known;
-    if (known === undefined || this.#isStuck) return [];
+    if (known === undefined) return [];
+    if (this.#safe === undefined) {
+      const values = this.#isStuck
+        ? []
+        : this.#placeForBoundary(known).slice(0, Math.max(0, this.#boundaryBudget() - this.#runs));
+      if (values.length > 0 || !this.#hasSafeSide(known) || this.#reversal(known) !== undefined)
+        return values;
+      this.#safe = new SafeValueSearch(this.#plan, known);
+    }
+    const safe = this.#safe.result;
+    if (safe === undefined) return this.#safe.next();
+    const doubtful = this.#sorted().filter(
+      ({ at, held, runs }) => held < runs && (known.isFalling ? at < safe.value : at > safe.value),
+    );
+    return doubtful.flatMap(({ at, runs, undecided }) =>
+      repeated(at, Math.max(0, RECHECK_RUNS - runs - undecided)),
+    );
+  }
+
+  #placeForBoundary(known: Known): readonly number[] {
     if (this.#runs <= FIRST_VALUES * FIRST_RUNS && !this.#isSecondLook) {
       const rise = findReversal(known.falling, SUSPICIOUS);
       this.#isSecondLook = rise !== undefined;
@@ -133,6 +215,13 @@ export class BoundarySearch implements Experiment {
     }
     if (this.#isSecondLook && findReversal(known.falling) !== undefined) return [];
     return known.isSettled ? [] : this.#pairs(known);
+  }
+
+  /** The runs that locating the boundary may use. It gets all of them if half would be too few for a safe value. */
+  #boundaryBudget(): number {
+    const { mostRuns, share } = this.#plan;
+    const reserve = Math.round(SAFE_RESERVE / (1 - safeProbability(share)));
+    return mostRuns / 2 < reserve / 3 ? mostRuns : mostRuns - Math.min(reserve, Math.floor(mostRuns / 2));
   }
 
   /** Half of the runs below the boundary, half above it. */
@@ -154,14 +243,11 @@ export class BoundarySearch implements Experiment {
     });
   }
 
-  #isMostlyUndecided(): boolean {
-    return this.#undecided * 2 > this.#runs;
-  }
-
   /** The interval narrows at least with the root of the runs. */
   #expected(): number {
     const { range, mostRuns } = this.#plan;
     if (this.#known === undefined) return mostRuns;
+    if (this.#safe !== undefined) return Math.min(mostRuns, this.#runs + this.#safe.remainingRuns);
     const { low = range.low, high = range.high, point, isPrecise } = this.#known;
     if (isPrecise) return this.#runs;
     const ratio = (high - low) / 2 / toleranceAt(point, this.#plan);
@@ -179,15 +265,6 @@ function firstValues({ range, isWhole }: BoundaryPlan): readonly number[] {
 
 function repeated(value: number, times: number): number[] {
   return Array.from({ length: times }, () => value);
-}
-
-/** 1, 2 or 5 times a power of ten, at most `most`: runs are at values that people would choose. */
-function roundStep(most: number): number {
-  let step = 1;
-  while (step > most) step /= 10;
-  while (step * 10 <= most) step *= 10;
-  const factor = most >= step * 5 ? 5 : most >= step * 2 ? 2 : 1;
-  return Number((step * factor).toPrecision(12));
 }
 
 /** A reversal with the numbers of runs that held, whichever way the response runs. */

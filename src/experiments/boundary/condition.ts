@@ -1,3 +1,4 @@
+import { observedValue } from "../cell.ts";
 import type { SweepRow } from "../sweep.ts";
 
 /** What has to hold: an expression as claims have it, or a metric that is 1 or 0. */
@@ -29,12 +30,11 @@ export const RESERVED_BY_CONDITION = Object.fromEntries(
   ["checks", "metrics", "claims"].map((path) => [path, "the runs evaluate only the condition of the search"]),
 );
 
-/** Whether it held; undefined where the run cannot tell: an unknown claim, a metric without a number or with another than 1 and 0. */
-export function hasHeld({ kind, text }: Condition, { claims, metrics }: SweepRow): boolean | undefined {
-  if (kind === "expression") {
-    const verdict = claims[SAY];
-    return verdict === "valid" ? true : verdict === "invalid" ? false : undefined;
-  }
-  const value = metrics[text];
+/** Returns whether the condition held; undefined if the run stopped early, the claim is unknown, or the metric is neither 1 nor 0. */
+export function hasHeld({ kind, text }: Condition, row: SweepRow): boolean | undefined {
+  const value = observedValue(
+    row,
+    kind === "expression" ? { kind: "claim", name: SAY } : { kind: "metric", name: text },
+  );
   return value === 1 ? true : value === 0 ? false : undefined;
 }

@@ -25,7 +25,7 @@ export interface Known extends BoundaryInterval {
 export function locateBoundary(trials: readonly Trials[], plan: BoundaryPlan): Known {
   const { range, isWhole, confidence } = plan;
   const isFalling = doesFall(trials);
-  const falling = isFalling ? trials : trials.map((one) => ({ ...one, held: one.runs - one.held }));
+  const falling = oriented(trials, isFalling);
   const share = isFalling ? plan.share : 1 - plan.share;
   const { middle, width } = fitCurve(falling, range.low, range.high);
   const fitted = middle - width * logitOf(share);
@@ -48,6 +48,11 @@ export function locateBoundary(trials: readonly Trials[], plan: BoundaryPlan): K
   };
 }
 
+/** Returns trials whose share falls: for a rising response, those of the condition's negation. */
+export function oriented(trials: readonly Trials[], isFalling: boolean): readonly Trials[] {
+  return isFalling ? trials : trials.map((one) => ({ ...one, held: one.runs - one.held }));
+}
+
 /** The largest half-width; near zero, where a relative one would have no end, a thousandth of the range. */
 export function toleranceAt(value: number, { range, precision }: BoundaryPlan): number {
   return Math.max(precision * Math.abs(value), (range.high - range.low) / 1000);
@@ -60,6 +65,8 @@ function isNarrow({ low, high }: BoundaryInterval, plan: BoundaryPlan): boolean 
 
 /** True unless the condition holds more often at higher values. */
 function doesFall(trials: readonly Trials[]): boolean {
-  const centre = trials.reduce((sum, { at, runs }) => sum + at * runs, 0) / pool(trials).runs;
+  const all = pool(trials);
+  if (all.held === 0 || all.held === all.runs) return true;
+  const centre = trials.reduce((sum, { at, runs }) => sum + at * runs, 0) / all.runs;
   return trials.reduce((sum, { at, held, runs }) => sum + (at - centre) * (held - runs / 2), 0) <= 0;
 }

@@ -45,3 +45,12 @@ function plain(value: number): string {
   const text = String(rounded);
   return text.includes("e") ? rounded.toFixed(12).replace(/\.?0+$/, "") : text;
 }
+
+/** 1, 2 or 5 times a power of ten, at most `most`: runs are at values that people would choose. */
+export function roundStep(most: number): number {
+  let step = 1;
+  while (step > most) step /= 10;
+  while (step * 10 <= most) step *= 10;
+  const factor = most >= step * 5 ? 5 : most >= step * 2 ? 2 : 1;
+  return Number((step * factor).toPrecision(12));
+}

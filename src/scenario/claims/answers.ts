@@ -5,6 +5,7 @@ import { formatCoverage } from "../../metrics/index.ts";
 import { computeCoverage, computeMetric, whyUnknown } from "../metrics/compute-metric.ts";
 import { partOf, type RunView } from "../metrics/metric.ts";
 import { requiresHistory, type MetricRequest } from "../metrics/metric-request.ts";
+import { objectiveValue } from "../metrics/objective-value.ts";
 import { knownMetric } from "../metrics/metric-names.ts";
 import { leaderAt, rolesAt } from "../metrics/role-history.ts";
 import type { Call } from "./expression.ts";
@@ -12,6 +13,8 @@ import type { QuestionName } from "./questions.ts";
 
 /** A run that is over, as claims see it. */
 export interface JudgedRun {
+  /** Given if the claim is the condition of a search: the metrics that it uses. See `objectiveValue`. */
+  readonly objectives?: readonly MetricRequest[];
   readonly view: RunView;
   readonly checks: readonly CheckResult[];
 }
@@ -34,12 +37,14 @@ export const answers: Readonly<Record<QuestionName, (call: Call, run: JudgedRun)
     if (check.verdict === "inapplicable") return { unknown: `it does not apply: ${check.why}` };
     return { value: check.verdict === "invalid" };
   },
-  metric({ metric }, { view }) {
+  metric({ metric }, { view, objectives }) {
     if (view.counted !== undefined && requiresHistory(metric!)) return { unknown: NO_HISTORY };
     const unknown = whyUnknown(metric!, view);
     if (unknown !== undefined) return { unknown };
     const note = formatCoverage(computeCoverage(metric!, view));
-    return { value: metricValue(metric!, view), ...(note === "" ? {} : { note }) };
+    const value =
+      objectives === undefined ? computeMetric(metric!, view) : objectiveValue(metric!, objectives, view);
+    return { value: inClaimUnits(metric!, value), ...(note === "" ? {} : { note }) };
   },
   leader({ times }, { view }) {
     const leader = leaderAt(view.notes, times.at ?? Infinity);
@@ -77,8 +82,7 @@ function checkOf({ args }: Call, { checks }: JudgedRun): CheckResult | undefined
 }
 
 /** In the units of expressions: µs, and events per µs. */
-function metricValue(request: MetricRequest, view: RunView): number | null {
-  const value = computeMetric(request, view);
+function inClaimUnits(request: MetricRequest, value: number | null): number | null {
   if (value === null) return null;
   const { unit } = knownMetric(request.name)!;
   if (unit === "ms") return value * 1000;

@@ -87,6 +87,8 @@ const NUMERIC: Readonly<
 function describe(value: boolean | number | string | null, kind: Expression["kind"]): string {
   if (value === null) return "none";
   if (typeof value !== "number") return String(value);
+  if (value === Infinity && kind === "duration")
+    return "unbounded, because too many requests failed or never completed";
   if (kind === "duration") return formatDuration(Math.round(value));
   return kind === "rate" ? `${round(value * 1e6)}/s` : String(round(value));
 }

@@ -30,6 +30,8 @@ export interface Metric {
   fromCounts?(tally: Tally, spanUs: number): number | null;
   /** Given for a metric that leaves some requests out. A run that keeps no history has `tally`. */
   coverage?(view: RunView, tally?: Tally): Coverage;
+  /** Given for a latency: any quantile of the same requests, in ms. At least one of them must have succeeded. */
+  quantile?(fraction: number, view: RunView, tally?: Tally): number;
   /** Why the run does not decide a metric that has no value. A claim about the metric is then unknown instead of false. */
   whyUnknown?(view: RunView): string | undefined;
   /** True for a metric of the recovery verdict, which needs samples of the backlogs. */

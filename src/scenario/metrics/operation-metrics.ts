@@ -1,8 +1,9 @@
+import type { Histogram } from "../../base/index.ts";
 import { isAnswer, type Operation } from "../../history/index.ts";
 import { sumCounts, type OperationCounts, type Tally } from "../../metrics/index.ts";
 import type { Metric, RunView } from "./metric.ts";
 import { requestsOf } from "./requests.ts";
-import { STATISTICS, summarize, summarizeHistogram } from "./summary-statistics.ts";
+import { quantile, STATISTICS, summarize, summarizeHistogram } from "./summary-statistics.ts";
 
 const NAMES = ["read", "write", "cas"] as const;
 const PLURALS = { read: "reads", write: "writes", cas: "cas" };
@@ -129,6 +130,8 @@ function availability({ succeeded, failed }: Outcomes): number | null {
 }
 
 function latency(f: string | undefined, statistic: string): Metric {
+  const histogramOf = ({ counts, requests }: Tally): Histogram =>
+    (f === undefined ? requests : sumCounts(counts, f)).latency;
   return {
     name: `${f === undefined ? "" : `${f} `}latency ${statistic}`,
     unit: "ms",
@@ -136,11 +139,8 @@ function latency(f: string | undefined, statistic: string): Metric {
     hasWindow: true,
     scope: "clients",
     compute: (view) => summarize(latenciesMs(view, f), statistic),
-    fromCounts({ counts, requests }) {
-      const us = summarizeHistogram(
-        f === undefined ? requests.latency : sumCounts(counts, f).latency,
-        statistic,
-      );
+    fromCounts(tally) {
+      const us = summarizeHistogram(histogramOf(tally), statistic);
       return us === null ? null : us / 1000;
     },
     coverage(view, tally) {
@@ -148,6 +148,10 @@ function latency(f: string | undefined, statistic: string): Metric {
         tally === undefined ? outcomesOf(view, f) : outcomesOfTally(tally, f);
       return { requests: started, covered: succeeded, inFlight: started - succeeded - failed };
     },
+    quantile: (fraction, view, tally) =>
+      tally === undefined
+        ? quantile(fraction).of(latenciesMs(view, f).sort((a, b) => a - b))
+        : quantile(fraction).ofHistogram(histogramOf(tally)) / 1000,
     isEstimated: STATISTICS[statistic]!.isExact !== true,
   };
 }

@@ -1,11 +1,13 @@
 import { deviation, meanValue, percentile, quantileValue, type Histogram } from "../../base/index.ts";
 
 /** A way to make one number of many: of all values, or of their histogram. */
-interface Statistic {
+export interface Statistic {
   of(sorted: readonly number[]): number;
   ofHistogram(histogram: Histogram): number;
   /** True when both give the same number to the last bit. */
   readonly isExact?: true;
+  /** For a percentile, the minimum and the maximum: the fraction of the values that are at most this one. */
+  readonly fraction?: number;
 }
 
 export const STATISTICS: Readonly<Record<string, Statistic>> = {
@@ -22,7 +24,7 @@ export const STATISTICS: Readonly<Record<string, Statistic>> = {
     },
     ofHistogram: deviation,
   },
-  min: { of: (sorted) => sorted[0]!, ofHistogram: ({ least }) => least, isExact: true },
+  min: { of: (sorted) => sorted[0]!, ofHistogram: ({ least }) => least, isExact: true, fraction: 0 },
   p10: quantile(0.1),
   p25: quantile(0.25),
   p50: quantile(0.5),
@@ -31,11 +33,17 @@ export const STATISTICS: Readonly<Record<string, Statistic>> = {
   p95: quantile(0.95),
   p99: quantile(0.99),
   "p99.9": quantile(0.999),
-  max: { of: (sorted) => sorted[sorted.length - 1]!, ofHistogram: ({ most }) => most, isExact: true },
+  max: {
+    of: (sorted) => sorted[sorted.length - 1]!,
+    ofHistogram: ({ most }) => most,
+    isExact: true,
+    fraction: 1,
+  },
 };
 
-function quantile(share: number): Statistic {
+export function quantile(share: number): Statistic {
   return {
+    fraction: share,
     of: (sorted) => percentile(sorted, share),
     ofHistogram: (histogram) => quantileValue(histogram, share),
   };

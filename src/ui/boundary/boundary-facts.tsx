@@ -36,7 +36,10 @@ export function BoundaryFacts({ boundary }: { readonly boundary: Boundary }): Re
       <h3>Held</h3>
       <Facts facts={held} />
       <h3>Comes back</h3>
-      <p>at least 95 % of requests are answered in time again, in every second up to the end</p>
+      <p>
+        goodput, latency and backlogs return to normal; a run that is still draining is extended up to
+        eightfold
+      </p>
       <h3>Repeated</h3>
       <Facts
         facts={[

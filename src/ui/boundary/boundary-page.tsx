@@ -67,10 +67,18 @@ function Found({ address, boundary }: FoundProps): ReactNode {
   const { from, question, soFar } = boundary;
   if (from === undefined || question === undefined || soFar === undefined)
     return <p className="boundary-answer">Up to which load?</p>;
-  const { says, more, next } = answerOf(question, soFar.result);
+  const { says, more, next } = answerOf(question, soFar.result, soFar.isSettled);
   const [parameter, range] = question.vary;
-  const open = ({ at, seed }: TriedRun): void =>
-    void from.hashOf([[parameter, rangeValue(range, at)]], seed).then(goTo);
+  const open = ({ at, seed, extendedTo }: TriedRun): void =>
+    void from
+      .hashOf(
+        [
+          [parameter, rangeValue(range, at)],
+          ...(extendedTo === undefined ? [] : [["run.until", extendedTo] as const]),
+        ],
+        seed,
+      )
+      .then(goTo);
   return (
     <>
       <p className="boundary-answer">{says}</p>

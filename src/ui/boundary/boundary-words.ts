@@ -1,4 +1,4 @@
-import { formatDuration } from "../../base/index.ts";
+import { counted, formatDuration } from "../../base/index.ts";
 import type { BoundaryResult, LoadQuestion, Trials } from "../../experiments/index.ts";
 import { countText, durationText } from "../format/time.ts";
 import type { BoundaryAddress } from "./boundary-address.ts";
@@ -20,37 +20,79 @@ export function triedText(load: number): string {
   return load >= 100 ? countText(load) : String(Number(load.toPrecision(3)));
 }
 
-/** `result` is undefined before the first look is over. */
+/** `result` is undefined before the first look is over. `isSettled`: no more runs will come. */
 export function answerOf(
-  { vary: [, range], untilUs }: Pick<LoadQuestion, "vary" | "untilUs">,
+  question: Pick<LoadQuestion, "vary" | "untilUs">,
   result: BoundaryResult | undefined,
+  isSettled: boolean,
 ): Answer {
-  const between = (low: number, high: number): string => `${low}/s..${high}/s`;
-  const [least, most] = [rateText(range.low), rateText(range.high)];
+  const [, { low, high }] = question.vary;
   if (result === undefined)
     return {
       says: "Up to which load?",
-      more: `The first runs are spread from ${least} to ${most} requests a second.`,
+      more: `The first runs are spread from ${rateText(low)} to ${rateText(high)} requests a second.`,
     };
+  const threshold = thresholdAnswer(question, result);
+  const safe = safeAnswer(result, isSettled);
+  const { undecided, undecidedReason = "recovery is unknown" } = result;
+  const more = [
+    safe?.more,
+    safe && threshold.says,
+    threshold.more,
+    undecided === 0
+      ? ""
+      : `${counted(undecided, "run")} counted as neither recovered nor failed: ${undecidedReason}.`,
+  ];
+  return { ...threshold, says: (safe ?? threshold).says, more: more.filter(Boolean).join(" ") };
+}
+
+function safeAnswer(
+  { safe, noSafeValue, holds, confidence }: BoundaryResult,
+  isSettled: boolean,
+): Answer | undefined {
+  if (safe !== undefined)
+    return {
+      says: `Safe load: ${holds === "up-to" ? "up to" : "at least"} ${safe.value} requests per second.`,
+      more: `At that load it recovers in at least ${safe.probability * 100} % of runs, with ${confidence * 100} % confidence.`,
+    };
+  if (noSafeValue === "unreliable")
+    return { says: "No load in this range is safe.", more: "None could be shown to recover reliably." };
+  return (
+    noSafeValue && {
+      says: isSettled ? "The runs do not confirm a safe load." : "No safe load is confirmed yet.",
+      more: "",
+    }
+  );
+}
+
+function thresholdAnswer(
+  { vary: [, range], untilUs }: Pick<LoadQuestion, "vary" | "untilUs">,
+  result: BoundaryResult,
+): Answer {
+  const between = (low: number, high: number): string => `${low}/s..${high}/s`;
+  const [least, most] = [rateText(range.low), rateText(range.high)];
   switch (result.kind) {
     case "found":
-      return { says: foundWords(result), more: exactWords(result, { least, most }) };
+      return {
+        says: `Half of the runs do not recover at ${rateText(result.point!)} requests per second.`,
+        more: exactWords(result, { least, most }),
+      };
     case "everywhere":
       return {
-        says: `It always comes back by itself, up to ${most} requests a second.`,
-        more: "No load that was tried keeps it down.",
+        says: `Most runs recover at every load up to ${most} requests per second.`,
+        more: `It recovered in ${countOf(result.trials)} runs.`,
         next: { words: "Try higher loads", change: { range: between(range.high, 3 * range.high) } },
       };
     case "nowhere":
       return {
-        says: `It never comes back by itself, not even at ${least} requests a second.`,
-        more: "Every load that was tried keeps it down.",
+        says: `Most runs do not recover, even at ${least} requests per second.`,
+        more: `It recovered in ${countOf(result.trials)} runs.`,
         next: { words: "Try lower loads", change: { range: between(range.low / 10, range.low) } },
       };
     case "not-monotone": {
       const { lower, higher } = result.reversal!;
       return {
-        says: "It has more than one breaking point.",
+        says: "Recovery is not monotonic in the load.",
         more: `${placeOf(lower)} it comes back in ${countOf(lower)} runs, ${placeOf(higher).toLowerCase()} in ${countOf(higher)}.`,
         next: {
           words: "Look at the lower loads alone",
@@ -61,8 +103,8 @@ export function answerOf(
     case "undecided": {
       const until = formatDuration(2 * untilUs);
       return {
-        says: "The run is too short to tell.",
-        more: "It ends within five seconds of the fault or of the recovery.",
+        says: "The recovery threshold is inconclusive.",
+        more: "",
         next: {
           words: `Let it run for ${durationText(2 * untilUs)}`,
           change: { set: [["run.until", until]] },
@@ -70,13 +112,6 @@ export function answerOf(
       };
     }
   }
-}
-
-function foundWords({ holds, point }: BoundaryResult): string {
-  const rate = `${rateText(point!)} requests a second`;
-  return holds === "up-to"
-    ? `It comes back by itself up to ${rate}.`
-    : `It comes back by itself only from ${rate} on.`;
 }
 
 interface Ends {
@@ -87,7 +122,7 @@ interface Ends {
 function exactWords({ low, high, confidence }: BoundaryResult, { least, most }: Ends): string {
   const from = low === undefined ? `below ${least}` : rateText(low);
   const to = high === undefined ? `beyond ${most}` : rateText(high);
-  return `At that load one run in two comes back. The point lies between ${from} and ${to} with ${confidence * 100} % confidence.`;
+  return `That threshold lies between ${from} and ${to} with ${confidence * 100} % confidence.`;
 }
 
 function placeOf(trials: readonly Trials[]): string {

@@ -16,6 +16,7 @@ const CHARACTER = 6;
 const ZONES = {
   unknown: [],
   back: ["comes back by itself", "comes back"],
+  risky: ["may not recover", "at risk"],
   fragile: ["works until something happens, then stays down", "stays down after a fault", "stays down"],
   tooMuch: ["too much at any time", "too much"],
 } as const satisfies Record<string, readonly string[]>;
@@ -111,7 +112,7 @@ function Marks({ question: { load }, point, scale, top, tooMuch }: MarksProps): 
 export function BandLegend({ load }: Pick<LoadQuestion, "load">): ReactNode {
   return (
     <ul className="band-legend">
-      {(["back", "fragile", "tooMuch"] as const).map((id) => (
+      {(["back", "risky", "fragile", "tooMuch"] as const).map((id) => (
         <li key={id}>
           <svg width="28" height="8" aria-hidden="true">
             <path className={`zone ${id}`} d="M0 4H28" />

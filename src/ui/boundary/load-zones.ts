@@ -1,9 +1,9 @@
 import type { LoadQuestion } from "../../experiments/index.ts";
 import type { BoundarySoFar } from "./search-boundary.ts";
 
-/** Loads with one fate. `fragile`: it works until something happens, and then stays down. `tooMuch`: it never works. */
+/** Loads with one fate. `risky`: most runs recover, but the load is not confirmed to be safe. `fragile`: it works until something happens, and then stays down. `tooMuch`: it never works. */
 export interface LoadZone {
-  readonly id: "unknown" | "back" | "fragile" | "tooMuch";
+  readonly id: "unknown" | "back" | "risky" | "fragile" | "tooMuch";
   readonly from: number;
   readonly to: number;
 }
@@ -15,6 +15,16 @@ export function loadZones(
   top: number,
 ): readonly LoadZone[] {
   const end = Math.min(top, tooMuch);
+  const safe = result?.safe?.value;
+  /** Splits loads at which most runs recover at the safe load. */
+  const recovering = (from: number, to: number): readonly LoadZone[] => {
+    const isRising = result?.holds === "from";
+    const at = safe ?? (isRising ? to : from);
+    return [
+      { id: isRising ? "risky" : "back", from, to: at },
+      { id: isRising ? "back" : "risky", from: at, to },
+    ];
+  };
   const zones = (): readonly LoadZone[] => {
     switch (result?.kind) {
       case "found": {
@@ -22,20 +32,17 @@ export function loadZones(
         if (result.holds === "from")
           return [
             { id: "fragile", from: 0, to: point },
-            { id: "back", from: point, to: range.high },
+            ...recovering(point, range.high),
             { id: "unknown", from: range.high, to: top },
           ];
         return [
-          { id: "back", from: 0, to: point },
+          ...recovering(0, point),
           { id: "fragile", from: point, to: end },
           { id: "tooMuch", from: end, to: top },
         ];
       }
       case "everywhere":
-        return [
-          { id: "back", from: 0, to: range.high },
-          { id: "unknown", from: range.high, to: top },
-        ];
+        return [...recovering(0, range.high), { id: "unknown", from: range.high, to: top }];
       case "nowhere": {
         const least = Math.min(range.low, end);
         return [

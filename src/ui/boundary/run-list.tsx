@@ -21,13 +21,14 @@ export function RunList({ runs, onOpen }: Props): ReactNode {
               <th scope="col">a second</th>
               <th scope="col">came back: seeds</th>
               <th scope="col">stayed down: seeds</th>
+              <th scope="col">inconclusive: seeds</th>
             </tr>
           </thead>
           <tbody>
             {runColumns(runs).map((column) => (
               <tr key={column.at}>
                 <th scope="row">{triedText(column.at)}</th>
-                {[true, false].map((isBack) => (
+                {[true, false, undefined].map((isBack) => (
                   <td key={String(isBack)}>
                     {column.runs
                       .filter(({ didHold }) => didHold === isBack)

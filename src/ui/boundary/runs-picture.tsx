@@ -116,7 +116,7 @@ const MARKS = {
 } as const;
 
 function runWords({ at, seed, didHold }: TriedRun): string {
-  const end = didHold === undefined ? "too short to tell" : didHold ? "comes back" : "stays down";
+  const end = didHold === undefined ? "inconclusive" : didHold ? "comes back" : "stays down";
   return `${triedText(at)} a second, seed ${seed}: ${end}`;
 }
 

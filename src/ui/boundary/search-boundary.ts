@@ -20,6 +20,8 @@ export interface TriedRun {
   readonly seed: string;
   /** Whether it came back; undefined where it was too short to tell. */
   readonly didHold: boolean | undefined;
+  /** The value of `run.until` if the run had to be extended. */
+  readonly extendedTo?: string;
 }
 
 export interface BoundarySoFar {
@@ -39,7 +41,7 @@ export type KnownRows = Map<string, SweepRow>;
 
 /** Wider than the command line's: somebody waits for the answer. */
 export const PRECISION = 0.05;
-export const MOST_RUNS = 400;
+export const MOST_RUNS = 600;
 
 /** Searches for the load up to which the runs of a document come back by themselves: the same runs as `lightcone boundary`. */
 export async function searchBoundary(
@@ -77,7 +79,12 @@ export async function searchBoundary(
 }
 
 function toTried(row: SweepRow): TriedRun {
-  return { at: Number.parseFloat(row.set[0]![1]), seed: row.seed, didHold: hasHeld(COMES_BACK, row) };
+  return {
+    at: Number.parseFloat(row.set[0]![1]),
+    seed: row.seed,
+    didHold: hasHeld(COMES_BACK, row),
+    ...(row.extendedTo === undefined ? {} : { extendedTo: row.extendedTo }),
+  };
 }
 
 function runAll(
@@ -128,7 +135,7 @@ async function leastTooMuch(
       set: [[parameter, rangeValue(range, Math.round(value))]],
     }));
     const rows = await runAll(crew, calm, jobs, known);
-    const first = rows.findIndex((row) => hasHeld(condition, row) !== true);
+    const first = rows.findIndex((row) => hasHeld(condition, row) === false);
     if (first < 0) return Infinity;
     served = values[first - 1] ?? served;
     top = refused = values[first]!;

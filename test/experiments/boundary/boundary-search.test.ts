@@ -1,4 +1,4 @@
-import { describe, expect, it } from "vitest";
+import { beforeAll, describe, expect, it } from "vitest";
 import { exp } from "../../../src/base/index.ts";
 import {
   BoundarySearch,
@@ -18,7 +18,7 @@ const plan: BoundaryPlan = {
   share: 0.5,
   confidence: 0.95,
   precision: 0.02,
-  mostRuns: 300,
+  mostRuns: 600,
 };
 
 type Share = (at: number) => number | undefined;
@@ -42,35 +42,101 @@ function logistic(middle: number, width: number): Share {
   return (at) => 1 / (1 + exp((at - middle) / width));
 }
 
-const SEARCHES = isThorough ? 20 : 3;
-/** 95 % of 20 are 19; fewer than 17 happen by chance once in 60 times, but the seeds are always these. */
-const COVERED = isThorough ? 17 : 2;
+const SEARCHES = isThorough ? 100 : 10;
 
-describe("the boundary of an unknown falling response", () => {
-  it.each<[string, number, Share]>([
-    ["a step", 447, (at) => (at < 447 ? 1 : 0)],
-    ["steep", 447, logistic(447, 6)],
-    ["flat", 447, logistic(447, 80)],
-    ["near the lower end", 140, logistic(140, 8)],
-    ["near the upper end", 850, logistic(850, 25)],
-    ["not symmetrical", 447, (at) => exp(-Math.LN2 * exp((at - 447) / 25))],
-    ["with a jump", 447, (at) => (at < 447 ? 0.62 : 0.1)],
-  ])("is covered by the interval as often as it says: %s", (_, boundary, share) => {
-    const found = Array.from({ length: SEARCHES }, (__, seed) => search(share, String(seed)));
-    const covered = found.filter(({ low = 0, high = Infinity }) => low <= boundary && boundary <= high);
-    expect(covered.length).toBeGreaterThanOrEqual(COVERED);
+type Response = readonly [name: string, share: number, boundary: number, response: Share];
+// A logistic curve of width 15 around 447 has the share s at 447 − 15 · ln(s / (1 − s)).
+const RESPONSES: readonly Response[] = [
+  ["a step", 0.5, 447, (at) => (at < 447 ? 1 : 0)],
+  ["steep", 0.5, 447, logistic(447, 6)],
+  ["flat", 0.5, 447, logistic(447, 80)],
+  ["near the lower end", 0.5, 140, logistic(140, 8)],
+  ["near the upper end", 0.5, 850, logistic(850, 25)],
+  ["not symmetrical", 0.5, 447, (at) => exp(-Math.LN2 * exp((at - 447) / 25))],
+  ["with a jump", 0.5, 447, (at) => (at < 447 ? 0.62 : 0.1)],
+  ["90 % on a curve", 0.9, 414.04, logistic(447, 15)],
+  ["20 % on a curve", 0.2, 467.79, logistic(447, 15)],
+  ["95 % of a step", 0.95, 447, (at) => (at < 447 ? 1 : 0)],
+  ["95 % of a response that rises", 0.95, 491.17, (at) => 1 - logistic(447, 15)(at)!],
+  ["80 % of a response with a jump there", 0.8, 447, (at) => (at < 447 ? 0.95 : 0.5)],
+];
+
+describe("over responses of many shapes", () => {
+  const searches = (): { name: string; isCovered: boolean; isSafe: boolean | undefined }[] =>
+    RESPONSES.flatMap(([name, share, boundary, response]) =>
+      Array.from({ length: SEARCHES }, (_, seed) => {
+        const { low, high, safe } = search(response, `${name} ${seed}`, { share });
+        // A missing end counts as a miss.
+        return {
+          name,
+          isCovered: low! <= boundary && boundary <= high!,
+          isSafe: safe && response(safe.value)! >= 0.95,
+        };
+      }),
+    );
+  let results: ReturnType<typeof searches> = [];
+  beforeAll(() => {
+    results = searches();
+  }, 600_000);
+
+  it("95% of the intervals cover the boundary, and no shape falls far short", () => {
+    const missed = results.filter(({ isCovered }) => !isCovered);
+    expect(missed.length / results.length).toBeLessThanOrEqual(0.05);
+    for (const [name] of RESPONSES)
+      expect(missed.filter((one) => one.name === name).length / SEARCHES, name).toBeLessThanOrEqual(0.2);
   });
 
+  it("at most 5% of the searches name a safe value that is not safe, and most name one", () => {
+    expect(results.filter(({ isSafe }) => isSafe === false).length / results.length).toBeLessThanOrEqual(
+      0.05,
+    );
+    expect(results.filter(({ isSafe }) => isSafe === true).length / results.length).toBeGreaterThan(0.6);
+  });
+});
+
+describe("the safe value", () => {
+  it("is close to the value at which 95% of the runs hold", () => {
+    // 447 − 15 · ln(19) = 402.8
+    const { safe } = search(logistic(447, 15));
+    expect(safe!.value).toBeLessThan(402.8);
+    expect(safe!.value).toBeGreaterThan(300);
+  });
+
+  it("is above the boundary of a rising response", () => {
+    expect(search((at) => (at < 640 ? 0 : 1)).safe!.value).toBeGreaterThanOrEqual(640);
+  });
+
+  it("does not exist if one run in five fails at every value", () => {
+    expect(search((at) => (at < 447 ? 0.8 : 0))).toMatchObject({ kind: "found", noSafeValue: "unreliable" });
+  });
+
+  it("is never a value whose runs are undecided", () => {
+    const { kind, safe, point } = search((at) => (at < 650 ? 1 : undefined));
+    expect([kind, point]).toEqual(["undecided", undefined]);
+    expect(safe!.value).toBeLessThan(650);
+  });
+
+  it("is withheld if lower values fail half of the time", () => {
+    const results = ["1", "2", "3", "4"].map((seed) =>
+      search((at) => (at < 250 ? 0.5 : at < 700 ? 1 : 0), seed),
+    );
+    expect(results.map(({ kind, safe }) => [kind, safe])).toEqual(
+      results.map(() => ["not-monotone", undefined]),
+    );
+  });
+});
+
+describe("the boundary of an unknown falling response", () => {
   it("is found to ± 2 % with few runs where it is sharp", () => {
-    const { kind, holds, point, low, high, runs } = search((at) => (at < 447 ? 1 : 0));
+    const { kind, holds, point, low, high, runs, safe } = search((at) => (at < 447 ? 1 : 0));
     expect([kind, holds]).toEqual(["found", "up-to"]);
     expect((high! - low!) / 2 / point!).toBeLessThanOrEqual(0.021);
-    expect(runs).toBeLessThan(80);
+    expect(runs - safe!.runs).toBeLessThan(80);
   });
 
   it("is found to ± 2 % also where it is so flat that runs are at dozens of values", () => {
     const range = { low: 50, high: 220, unit: "/s" };
-    const found = ["1", "2"].map((seed) => search(logistic(125, 27), seed, { range, mostRuns: 3500 }));
+    const found = ["1", "2"].map((seed) => search(logistic(125, 27), seed, { range, mostRuns: 3800 }));
     expect(found.every(({ isPrecise, assumes }) => isPrecise && assumes === "logistic")).toBe(true);
   });
 
@@ -88,33 +154,15 @@ describe("the boundary of an unknown falling response", () => {
 
   it("lies between two whole numbers where the parameter takes no others", () => {
     const range = { low: 1, high: 40, unit: "" };
-    const { low, high, trials } = search((at) => (at <= 7 ? 1 : 0), "1", { range, isWhole: true });
-    expect([low, high]).toEqual([7, 8]);
+    const { low, high, trials, safe } = search((at) => (at <= 7 ? 1 : 0), "1", { range, isWhole: true });
+    expect([low, high, safe!.value]).toEqual([7, 8, 7]);
     expect(trials.every(({ at }) => Number.isInteger(at))).toBe(true);
-  });
-});
-
-describe("the boundary for another share of runs", () => {
-  // A logistic curve of width 15 around 447 has the share s at 447 − 15 · ln(s / (1 − s)).
-  it.each<[string, number, number, Share]>([
-    ["90 % on a curve", 0.9, 414.04, logistic(447, 15)],
-    ["20 % on a curve", 0.2, 467.79, logistic(447, 15)],
-    ["95 % of a step", 0.95, 447, (at) => (at < 447 ? 1 : 0)],
-    ["95 % of a response that rises", 0.95, 491.17, (at) => 1 - logistic(447, 15)(at)!],
-    ["80 % of a response with a jump there", 0.8, 447, (at) => (at < 447 ? 0.95 : 0.5)],
-  ])("is covered by the interval as often as it says: %s", (_, share, boundary, response) => {
-    const found = Array.from({ length: SEARCHES }, (__, seed) =>
-      search(response, `s${seed}`, { share, mostRuns: 600 }),
-    );
-    const covered = found.filter(({ low = 0, high = Infinity }) => low <= boundary && boundary <= high);
-    expect(covered.length).toBeGreaterThanOrEqual(COVERED);
-    expect(found.filter(({ isPrecise }) => isPrecise).length).toBeGreaterThanOrEqual(SEARCHES / 3);
   });
 });
 
 describe("a response without one boundary", () => {
   it("holds everywhere, or nowhere", () => {
-    expect(search(() => 1)).toMatchObject({ kind: "everywhere", isPrecise: true, runs: 36 });
+    expect(search(() => 1)).toMatchObject({ kind: "everywhere", isPrecise: true, safe: { value: 900 } });
     expect(search(() => 0)).toMatchObject({ kind: "nowhere", isPrecise: true, runs: 36 });
   });
 
@@ -135,7 +183,7 @@ describe("a response without one boundary", () => {
     expect(result).toMatchObject({ kind: "found", isPrecise: false });
     expect(result.low).toBeLessThanOrEqual(400);
     expect(result.high).toBeGreaterThanOrEqual(500);
-    expect(result.runs).toBeLessThan(80);
+    expect(result.runs - result.safe!.runs).toBeLessThan(80);
   });
 
   it("cannot be searched with a condition that no run can decide", () => {

@@ -25,31 +25,33 @@ function answerFor(comesBack: (load: number) => boolean | null): Answer {
         } as unknown as SweepRow;
       }),
     );
-  return answerOf(question, search.result());
+  return answerOf(question, search.result(), true);
 }
 
-test("the breaking point is a sentence, and its interval the next one", () => {
+test("leads with the safe load, then gives the median", () => {
   const { says, more } = answerFor((load) => load < 120);
-  expect(says).toMatch(/^It comes back by itself up to 1[12]\d requests a second\.$/);
-  expect(more).toMatch(/The point lies between 1[01]\d and 12\d with 95 % confidence\.$/);
-  expect(answerFor((load) => load > 120).says).toMatch(/only from 1[12]\d requests a second on/);
+  expect(says).toMatch(/^Safe load: up to 1[01]\d requests per second\.$/);
+  expect(more).toMatch(
+    /Half of the runs do not recover at 1[12]\d .* lies between 1[01]\d and 12\d with 95 % confidence\.$/,
+  );
+  expect(answerFor((load) => load > 120).says).toMatch(/at least 1[23]\d requests per second/);
 });
 
 test("a system without a breaking point in the range, and where to look next", () => {
   expect(answerFor(() => true)).toMatchObject({
-    says: "It always comes back by itself, up to 250 requests a second.",
+    says: "Safe load: up to 250 requests per second.",
     next: { change: { range: "250/s..750/s" } },
   });
   expect(answerFor(() => false)).toMatchObject({
-    says: "It never comes back by itself, not even at 50 requests a second.",
+    says: "Most runs do not recover, even at 50 requests per second.",
     next: { change: { range: "5/s..50/s" } },
   });
-  expect(answerFor((load) => load < 90 || load > 180).says).toContain("more than one");
+  expect(answerFor((load) => load < 90 || load > 180).says).toContain("not monotonic");
 });
 
 test("runs that are too short are let run twice as long", () => {
   expect(answerFor(() => null)).toMatchObject({
-    says: "The run is too short to tell.",
+    says: "The recovery threshold is inconclusive.",
     next: { words: "Let it run for 40 s", change: { set: [["run.until", "40s"]] } },
   });
   expect(conditionSettings(condition)).toContainEqual(["metrics", '["comes-back"]']);

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { findingOf } from "../../../src/ui/sweep/cheapest/cheapest-view.tsx";
+import { formatCheapest } from "../../../src/experiments/index.ts";
+import { setText } from "../../../src/ui/sweep/measure-words.ts";
 import { findCheapest, NOTHING_TRIED, type Cheapest } from "../../../src/ui/sweep/cheapest/find-cheapest.ts";
 import { findMatter, NOTHING_YET, type Matter } from "../../../src/ui/sweep/matter/find-matter.ts";
 import { crewOfOne } from "./crew-of-one.ts";
@@ -26,10 +27,10 @@ describe("the cheapest combination", () => {
 
   it("is the first that keeps the objective; none may do", async () => {
     const kept = (await ask("metric(messages) > 0", "2*cluster.nodes")) as Cheapest;
-    expect(findingOf(kept.result?.best)).toBe("The cheapest: nodes 3, at a cost of 6.");
+    expect(formatCheapest(kept.result!, setText)).toBe("The cheapest: nodes 3, at a cost of 6.");
     expect(kept.failed.size).toBe(0);
     const none = (await ask("metric(messages) > 1000000", "2*cluster.nodes")) as Cheapest;
-    expect(findingOf(none.result?.best)).toBe("No combination keeps the objective.");
+    expect(formatCheapest(none.result!, setText)).toBe("No combination meets the objective.");
     expect(none.failed.size).toBe(3);
   });
 

@@ -1,6 +1,6 @@
 import type { ReactNode } from "react";
 import { shellWord } from "../../../base/index.ts";
-import type { TriedSetting, Variations } from "../../../experiments/index.ts";
+import { formatCheapest, type TriedSetting, type Variations } from "../../../experiments/index.ts";
 import { countText } from "../../format/time.ts";
 import { CopyButton } from "../../parts/copy-button.tsx";
 import { VerdictMark } from "../../parts/verdict-mark.tsx";
@@ -56,7 +56,8 @@ export function CheapestView({ document, address, vary, onChange }: Props): Reac
           </p>
         ) : (
           <>
-            <p className="sweep-answer">{findingOf(result.best)}</p>
+            <p className="sweep-answer">{formatCheapest(result, setText)}</p>
+            {result.best?.evidence !== undefined && <p>In a typical run, {result.best.evidence}.</p>}
             <Tried {...{ document }} found={work.found} />
           </>
         )}
@@ -65,23 +66,15 @@ export function CheapestView({ document, address, vary, onChange }: Props): Reac
   );
 }
 
-export function findingOf(best: TriedSetting | undefined): string {
-  if (best === undefined) return "No combination keeps the objective.";
-  const { set, cost, held, runs, verdict } = best;
-  const found = `${setText(set)}, at a cost of ${costText(cost)}`;
-  return verdict === "holds"
-    ? `The cheapest: ${found}.`
-    : `Perhaps ${found}: it held in ${countText(held)} of ${countText(runs)} runs.`;
-}
-
 function costText(cost: number): string {
+  if (Number.isNaN(cost)) return "–";
   return Math.abs(cost) >= 1_000 ? countText(cost) : String(Number(cost.toPrecision(4)));
 }
 
 /** Rows around the best one. */
 const MOST_ROWS = 12;
-const VERDICTS = { holds: "valid", fails: "invalid", open: "unknown" } as const;
-const WORDS = { holds: "kept", fails: "not kept", open: "not sure" } as const;
+const VERDICTS = { holds: "valid", fails: "invalid", open: "unknown", undecided: "unknown" } as const;
+const WORDS = { holds: "kept", fails: "not kept", open: "not sure", undecided: "undecided" } as const;
 
 function Tried({ document, found }: Pick<Props, "document"> & { readonly found: Cheapest }): ReactNode {
   const { result, failed } = found;
@@ -118,6 +111,7 @@ function Tried({ document, found }: Pick<Props, "document"> & { readonly found: 
               </td>
               <td className="number wide-only">
                 {countText(one.held)} of {countText(one.runs)}
+                {one.undecided > 0 && `, ${countText(one.undecided)} undecided`}
               </td>
               <td>
                 <button type="button" className="textual" onClick={() => open(one)}>

@@ -1,0 +1,108 @@
+import { ln } from "../../base/index.ts";
+import type { BoundaryPlan } from "./boundary-plan.ts";
+import { toleranceAt, type Known } from "./locate-boundary.ts";
+import { roundStep } from "./range.ts";
+import { logitOf } from "./working-curve.ts";
+
+/** A value at which the condition holds in at least `probability` of the runs, with the confidence of the search. */
+export interface SafeValue {
+  readonly value: number;
+  readonly probability: number;
+  /** The runs that confirmed it. A run that could not tell counts as not held. */
+  readonly held: number;
+  readonly runs: number;
+}
+
+const MIN_PROBABILITY = 0.95;
+/** Runs per batch. A candidate that is not safe is usually rejected within the first ones. */
+const BATCH = 16;
+/** The log-likelihood ratio at which a candidate is given up. */
+const REJECT_BELOW = -1;
+
+/** Returns the probability with which the condition has to hold at a safe value. */
+export function safeProbability(share: number): number {
+  return Math.max(MIN_PROBABILITY, share);
+}
+
+/**
+ * Searches for a safe value, starting near the boundary and backing off exponentially. The fitted curve only proposes candidates.
+ * Each is confirmed with fresh runs by Wald's sequential probability ratio test of the required probability against one with a tenth
+ * of the failures, which assumes nothing about the response. The k-th candidate may use 2⁻ᵏ of the allowed error.
+ */
+export class SafeValueSearch {
+  readonly #plan: BoundaryPlan;
+  readonly #probability: number;
+  /** −1 if lower values are safer, 1 if higher ones are. */
+  readonly #direction: number;
+  #stride: number;
+  #error: number;
+  #candidate: number | undefined;
+  #held = 0;
+  #runs = 0;
+
+  constructor(plan: BoundaryPlan, { isFalling, point, width, low, high }: Known) {
+    const { range, share, confidence } = plan;
+    this.#plan = plan;
+    this.#probability = safeProbability(share);
+    this.#direction = isFalling ? -1 : 1;
+    this.#error = (1 - confidence) / 2;
+    const [edge, far] = isFalling ? [low ?? range.low, range.high] : [high ?? range.high, range.low];
+    // Without a boundary in the range, there is no curve to go by.
+    const margin = edge === far ? 0 : width * (logitOf(1 - (1 - this.#probability) / 5) - logitOf(share));
+    const distance = Math.min(
+      Math.max(margin, Math.abs(point - edge)),
+      Math.abs(point - (isFalling ? range.low : range.high)) / 2,
+    );
+    this.#stride = Math.max(distance, (range.high - range.low) / 32);
+    this.#candidate = edge === far ? far : this.#rounded(point + this.#direction * distance);
+  }
+
+  /** Defined once a candidate is confirmed. */
+  get result(): SafeValue | undefined {
+    if (this.#candidate === undefined || this.#missingEvidence() > 0) return undefined;
+    return { value: this.#candidate, probability: this.#probability, held: this.#held, runs: this.#runs };
+  }
+
+  /** True if even the safest end of the range was rejected. */
+  get isExhausted(): boolean {
+    return this.#candidate === undefined;
+  }
+
+  /** The number of further runs if all of them hold. */
+  get remainingRuns(): number {
+    return this.isExhausted ? 0 : Math.max(0, Math.ceil(this.#missingEvidence() / this.#evidence(1, 0)));
+  }
+
+  /** Returns the values of the next runs; none when the search is over. */
+  next(): readonly number[] {
+    return Array.from({ length: Math.min(BATCH, this.remainingRuns) }, () => this.#candidate!);
+  }
+
+  take(held: number, runs: number): void {
+    this.#held += held;
+    this.#runs += runs;
+    if (this.#evidence(this.#held, this.#runs - this.#held) > REJECT_BELOW) return;
+    const next = this.#rounded(this.#candidate! + this.#direction * this.#stride);
+    this.#candidate = next === this.#candidate ? undefined : next;
+    this.#stride *= 2;
+    this.#error /= 2;
+    [this.#held, this.#runs] = [0, 0];
+  }
+
+  #missingEvidence(): number {
+    return -ln(this.#error) - this.#evidence(this.#held, this.#runs - this.#held);
+  }
+
+  /** The log-likelihood ratio. */
+  #evidence(held: number, failed: number): number {
+    return held * ln((1 - (1 - this.#probability) / 10) / this.#probability) + failed * ln(1 / 10);
+  }
+
+  /** Rounds toward the safe side, within the range. */
+  #rounded(value: number): number {
+    const { range, isWhole } = this.#plan;
+    const step = Math.max(isWhole ? 1 : 0, roundStep(toleranceAt(value, this.#plan) / 2));
+    const steps = this.#direction < 0 ? Math.floor(value / step + 1e-9) : Math.ceil(value / step - 1e-9);
+    return Math.min(range.high, Math.max(range.low, Number((steps * step).toPrecision(12))));
+  }
+}

@@ -1,0 +1,89 @@
+import { describe, expect, it } from "vitest";
+import {
+  conditionSettings,
+  hasHeld,
+  readCondition,
+  runJobs,
+  type SweepRow,
+} from "../../src/experiments/index.ts";
+
+/** Runs one job of a search on a service `s` and clients `users`. */
+function evaluate(
+  text: string,
+  service: string,
+  clients: string,
+  more = "run: { until: 10s }",
+): SweepRow & { held: boolean | undefined } {
+  const condition = readCondition(text);
+  const scenario = `lightcone: 1
+title: A service
+services: { s: { ${service} } }
+clients: { users: { calls: s, mix: { read: 1 }, ${clients} } }
+network: { latency: 0 }
+${more}`;
+  const source = { file: "service.yaml", text: scenario, set: conditionSettings(condition) };
+  const rows = runJobs(source, [{ index: 0, seed: "1", set: [], isSearch: true }]);
+  if (!rows.ok) throw new Error(rows.error[0]!.problem);
+  return { ...rows.value[0]!, held: hasHeld(condition, rows.value[0]!) };
+}
+
+const STEADY = "rate: 100/s, arrivals: constant, policy: {}";
+
+describe.each(["full", "metrics"])("a latency objective, recording %s", (record) => {
+  const run = `run: { until: 10s, record: ${record} }`;
+
+  it.each([
+    ["timing out", "work: 20ms", "rate: 100/s, policy: { timeout: 150ms }", ""],
+    ["rejecting", "work: 15ms, room: 1", STEADY, ""],
+    ["starving", "work: 20ms, queue: lifo", STEADY, ""],
+    ["never answering", "work: 1ms", STEADY, "faults: [{ at: 9s, pause: s, for: 1h }]"],
+  ])("cannot be met by %s", (_, service, clients, faults) => {
+    for (const condition of [
+      "metric(latency p99) < 200ms",
+      "metric(read latency mean) < 200ms",
+      "not (metric(latency max) > 200ms)",
+      "metric(latency work, from=1s) < 200ms",
+    ])
+      expect(evaluate(condition, service, clients, `${faults}\n${run}`).held, condition).toBe(false);
+  });
+
+  it("is met although healthy requests are in flight at the end", () => {
+    expect(evaluate("metric(latency max) < 2s", "work: 1s, slots: 200", STEADY, run).held).toBe(true);
+  });
+
+  it("counts a failed request as slower than all others", () => {
+    // Every second request is rejected, and the others take 15 ms.
+    const held = (statistic: string) =>
+      evaluate(`metric(latency ${statistic}) < 16ms`, "work: 15ms, room: 1", STEADY, run).held;
+    expect([held("p25"), held("p75")]).toEqual([true, false]);
+  });
+
+  it("leaves out failures that the condition limits explicitly", () => {
+    const condition = "metric(latency p99) < 16ms and metric(answered) > 0.4";
+    expect(evaluate(condition, "work: 15ms, room: 1", STEADY, run).held).toBe(true);
+  });
+});
+
+it("takes the percentile of all requests, not of the successful ones", () => {
+  // With exponential(10ms) and a 20 ms timeout, 13.5% fail. The p75 is 10 ms · ln 4 = 13.9 ms; that of the others is 10.5 ms.
+  const clients = "rate: 500/s, policy: { timeout: 20ms }";
+  const condition = "metric(latency p75) > 13ms and metric(latency p75) < 15ms";
+  expect(evaluate(condition, "work: exponential(10ms), slots: 100", clients).held).toBe(true);
+});
+
+it("counts requests that never complete against availability", () => {
+  const more = "faults: [{ at: 5s, pause: s, for: 1h }]\nrun: { until: 10s }";
+  expect(evaluate("metric(answered) > 0.6", "work: 1ms", STEADY, more).held).toBe(false);
+});
+
+it("is undecided for a run that stopped early", () => {
+  const more = "run: { until: 10s, budget: { events: 500 } }";
+  const { held, evidence } = evaluate("metric(latency p99) < 1s", "work: 1ms", STEADY, more);
+  expect([held, evidence]).toEqual([undefined, expect.stringContaining("stopped early")]);
+});
+
+it("extends a run whose backlog is still draining", () => {
+  // 400 requests queue up and drain at 11/s, which takes 36 s.
+  const more = "faults: [{ at: 4s, pause: s, for: 4s }]\nrun: { until: 16s }";
+  expect(evaluate("comes-back", "work: 9ms", STEADY, more)).toMatchObject({ held: true, extendedTo: "128s" });
+});
