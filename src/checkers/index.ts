@@ -5,6 +5,7 @@ export { checkLevels, familyOf, worstOf } from "./check-levels.ts";
 export { describeOperation, describeValue } from "./describe.ts";
 export { judgeNothing } from "./evidence.ts";
 export { fitHistory } from "./fit-history.ts";
+export { formatLevelVerdict } from "./format-verdict.ts";
 export * from "./consistency-levels.ts";
 export {
   initialOf,

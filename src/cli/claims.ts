@@ -5,7 +5,7 @@ import { ENDED_TEXT, withEnding, type Ending } from "./ending.ts";
 import { exitCodeOf, worse, EXIT, type ExitCode } from "./exit-code.ts";
 import { table } from "./interval-text.ts";
 import { addRunFlags, openRun, type RunFlags } from "./open-run.ts";
-import { printInputErrors, printJson, tell, verdictMark } from "./print.ts";
+import { formatSummary, printInputErrors, printJson, tell, verdictMark } from "./print.ts";
 import { complete, evaluate, metricText } from "./run.ts";
 
 interface ClaimsOptions extends RunFlags {
@@ -43,8 +43,11 @@ async function judgeClaims(name: string, options: ClaimsOptions, ending: Ending)
     const { scenario, limits } = variant.value;
     const run = createRun(scenario, limits);
     await complete(run, limits.shouldStop, ending);
+    // Expected violations describe the scenario as written, unless the variant has checks of its own.
+    const isVariant = set.length > 0 && !set.some(([path]) => path.startsWith("checks"));
     // An interrupted variant is left out: its metrics cover less time than those of the others.
-    const result = ending.why === undefined ? await evaluate(run, limits, ending) : undefined;
+    const result =
+      ending.why === undefined ? await evaluate(run, { ...limits, isVariant }, ending) : undefined;
     if (result === undefined || ending.why !== undefined) break;
     code = worse(code, exitCodeOf(result.verdict));
     variants.push({ set, result });
@@ -83,7 +86,20 @@ function describe({ title }: Scenario, variants: readonly Variant[]): string {
         `    ${verdictMark(verdict)}  ${say}${verdict === "valid" ? "" : ` (${expect}; found ${found})`}`,
     ),
   ]);
-  return [title, "", ...table([["", ...metrics], ...rows]), "", "Claims", ...claims].join("\n");
+  const results = variants.flatMap(({ set, result }) => [
+    `  ${settingText(set)}`,
+    ...formatSummary(result.summary).map((line) => `    ${line}`),
+  ]);
+  return [
+    title,
+    "",
+    "Results",
+    ...results,
+    ...(metrics.length === 0 ? [] : ["", ...table([["", ...metrics], ...rows])]),
+    "",
+    "Claims",
+    ...claims,
+  ].join("\n");
 }
 
 function settingText(set: readonly SettingText[]): string {

@@ -1,5 +1,5 @@
 import { formatInputError, type InputError } from "../base/index.ts";
-import type { CheckResult, Verdict } from "../scenario/index.ts";
+import type { CheckResult, Conclusion, Summary, Verdict } from "../scenario/index.ts";
 import { EXIT, type ExitCode } from "./exit-code.ts";
 
 /** Text for people: to stderr when stdout carries JSON or CSV, otherwise to stdout. */
@@ -30,6 +30,20 @@ export function checkMark({ verdict, expected }: Pick<CheckResult, "verdict" | "
   if (verdict === "unknown" || expected === undefined) return verdictMark(verdict as Verdict);
   const found = verdict === "inapplicable" ? "does not apply" : verdict;
   return verdict === expected ? `✓ ${found}, as expected` : `✗ ${found}, expected ${expected}`;
+}
+
+const STATUS_MARKS: Readonly<Record<Conclusion["status"], string>> = {
+  ok: "✓",
+  degraded: "!",
+  failed: "✗",
+  unknown: "?",
+};
+
+/** Formats the main result of a run, and under it the other findings, one per line. */
+export function formatSummary(summary: Summary): string[] {
+  const format = ({ status, title, detail }: Conclusion): string =>
+    `${STATUS_MARKS[status]} ${title}${detail === "" ? "" : `: ${detail}`}`;
+  return [format(summary), ...summary.others.map((other) => `  ${format(other)}`)];
 }
 
 /** `12,345` whatever the locale. */

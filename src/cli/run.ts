@@ -5,8 +5,9 @@ import { metricsSetting, steadyLatencies } from "../experiments/index.ts";
 import {
   createRun,
   formatCoverage,
-  formatRecovery,
+  reportedChecks,
   STANDSTILL,
+  summarizeRun,
   unitOfMetric,
   WALL_TIME,
   warningsOf,
@@ -24,7 +25,15 @@ import { ENDED_TEXT, withEnding, type Ending } from "./ending.ts";
 import { EXIT, exitCodeOf, worse, type ExitCode } from "./exit-code.ts";
 import { replayPrefix } from "./interrupted-run.ts";
 import { asMetricErrors, metricOption } from "./metric-option.ts";
-import { checkMark, printInputErrors, printJson, tell, thousands, verdictMark } from "./print.ts";
+import {
+  checkMark,
+  formatSummary,
+  printInputErrors,
+  printJson,
+  tell,
+  thousands,
+  verdictMark,
+} from "./print.ts";
 import { addRunFlags, openRun, type RunFlags } from "./open-run.ts";
 import { RunProgress } from "./progress.ts";
 import { describeSteady } from "./steady.ts";
@@ -156,7 +165,16 @@ function evaluatePrefix(simulation: Run): RunResult {
       : { ...check, verdict: "invalid", why: found.message, event: found.event };
   });
   const isViolated = checks.some(({ verdict, expected }) => verdict === "invalid" && expected === undefined);
-  return { ...result, checks, verdict: isViolated ? "invalid" : "unknown", budget: INTERRUPTED };
+  // The prefix says nothing about the requests of the whole run.
+  const requests = { started: 0, succeeded: 0, failed: 0 };
+  const summary = summarizeRun({
+    checks,
+    claims: [],
+    requests,
+    stoppedEarly: INTERRUPTED,
+    isAboutChecks: true,
+  });
+  return { ...result, summary, checks, verdict: isViolated ? "invalid" : "unknown", budget: INTERRUPTED };
 }
 
 /** What is printed, and nothing else, decides how much the run has to keep. */
@@ -224,19 +242,17 @@ function describeResult(
 ): string {
   const { invoke, ok, fail, info } = result.operations;
   const inFlight = invoke - ok - fail - info;
-  const recovery = result.recovery && formatRecovery(result.recovery);
-  const marks = result.checks.map(checkMark);
+  const checks = reportedChecks(result.checks);
+  const marks = checks.map(checkMark);
   const width = marks.reduce((most, mark) => Math.max(most, mark.length), 0);
   return [
     title,
+    ...formatSummary(result.summary),
     "",
     `  seed         ${result.seed}`,
     `  fingerprint  ${result.fingerprint}`,
     `  events       ${thousands(result.events)} in ${result.virtualTimeUs / 1e6} s of virtual time, ${wallMs} ms of wall time`,
     `  operations   ${thousands(invoke)} invoked: ${thousands(ok)} ok, ${thousands(fail)} fail, ${thousands(info + inFlight)} info${inFlight === 0 ? "" : ` (${thousands(inFlight)} still in flight)`}`,
-    ...(recovery === undefined
-      ? []
-      : [`  recovery     ${recovery.title}${recovery.reason === "" ? "" : `: ${recovery.reason}`}`]),
     ...(result.discarded === undefined
       ? []
       : [`  discarded    ${thousands(result.discarded)} acknowledged updates, overwritten since or not`]),
@@ -247,7 +263,7 @@ function describeResult(
     ),
     ...section(
       "Checks",
-      result.checks.flatMap((check, index) => [
+      checks.flatMap((check, index) => [
         `${marks[index]!.padEnd(width)}  ${check.name}${check.why === "" ? "" : `: ${check.why}`}`,
         ...causes(check).map((line) => `    ${line}`),
       ]),

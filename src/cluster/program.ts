@@ -324,6 +324,8 @@ export interface Invariant<S = unknown, G = unknown, O = unknown> {
   readonly says: string;
   /** Paper and section. */
   readonly source: string;
+  /** True if it tests the simulator's own bookkeeping rather than the simulated system. Reports omit it unless it fails. */
+  readonly isSelfCheck?: true;
   /** For ids 0 ≤ id < nodes; `replicas` of them run this program. */
   ghost(nodes: number, replicas: number): G;
   /** Undefined while the property holds, otherwise the violation in one sentence. */

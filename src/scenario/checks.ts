@@ -18,6 +18,8 @@ export interface CheckResult {
   readonly verdict: CheckVerdict;
   /** Given where the document expects a violation. */
   readonly expected?: "invalid";
+  /** Given for a self-check of the simulator that the scenario does not list by name. */
+  readonly isSelfCheck?: true;
   /** The reason, or the budget that ran out. */
   readonly why: string;
   /** The event that shows it. */

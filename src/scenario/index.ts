@@ -43,7 +43,7 @@ export {
   type RunOptions,
   type RunResult,
 } from "./run.ts";
-export { formatCoverage, formatRecovery, type Coverage, type Recovery } from "../metrics/index.ts";
+export { formatCoverage, type Coverage, type Recovery } from "../metrics/index.ts";
 export { successesOverTime, type SuccessesOverTime } from "./metrics/requests.ts";
 export { replayCommand, RunBug } from "./run-bug.ts";
 export { worstVerdict, type Param, type Scenario, type Verdict } from "./scenario.ts";
@@ -59,3 +59,4 @@ export { verify, type Verification } from "./verify.ts";
 export { warningsOf, type WarningOptions } from "./warnings/warnings.ts";
 export { loadYamlParser } from "./yaml-parser.ts";
 export { decodeDocument } from "./yaml-text.ts";
+export { reportedChecks, summarizeRun, type Conclusion, type Summary } from "./summary.ts";

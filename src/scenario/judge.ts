@@ -1,4 +1,4 @@
-import { recordOf, valuesOf } from "../base/index.ts";
+import { formatDuration, recordOf, valuesOf } from "../base/index.ts";
 import type { Cluster } from "../cluster/index.ts";
 import { toOperations, type EntryType } from "../history/index.ts";
 import { RunMetrics, sumCounts, type Coverage, type Recovery } from "../metrics/index.ts";
@@ -12,12 +12,16 @@ import { discarded } from "./metrics/discarded.ts";
 import type { MetricRequest } from "./metrics/metric-request.ts";
 import type { RunView } from "./metrics/metric.ts";
 import { recoveryOfView } from "./metrics/recovery.ts";
+import { outcomesOfRun } from "./metrics/operation-metrics.ts";
+import { growingBacklog } from "./metrics/recovery-evidence.ts";
 import { runChecks } from "./run-check.ts";
 import { worstVerdict, type Scenario, type Verdict } from "./scenario.ts";
 import { storesOf, withKeyNames } from "./stores.ts";
+import { summarizeRun, type Summary } from "./summary.ts";
 
 /** Verdicts, claims and metrics over a run, or over as much of it as there is: final once it is done. */
 export interface Judgement {
+  readonly summary: Summary;
   readonly done: boolean;
   readonly operations: Readonly<Record<EntryType, number>>;
   readonly checks: readonly CheckResult[];
@@ -39,6 +43,8 @@ export interface JudgeOptions {
   readonly isObjective?: boolean;
   /** Counts the acknowledged updates that the store threw away, unless the document does: all checks may hold without them. */
   readonly countsDiscarded?: boolean;
+  /** The run has other settings than the scenario's own, so a violation that the scenario expects is allowed but not required. */
+  readonly isVariant?: boolean;
   /** Asked now and then by costly checks; true ends them with `unknown`. Wall time comes in here. */
   readonly shouldStop?: () => boolean;
 }
@@ -56,7 +62,11 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
   const judged = runChecks(names, { cluster, counted, stores, operations: named, untilUs, ...options });
   const checks = judged
     .filter(({ name }) => scenario.checks.includes(name))
-    .map((check) => (scenario.violations.includes(check.name) ? withExpectation(check) : check));
+    .map((check) => {
+      const isWaived = options.isVariant === true && check.verdict !== "invalid";
+      if (scenario.violations.includes(check.name) && !isWaived) return withExpectation(check);
+      return isSelfCheck(check.name, scenario, cluster) ? { ...check, isSelfCheck: true as const } : check;
+    });
   const notes = valuesOf(cluster.notes);
   const view: RunView = {
     cluster,
@@ -86,7 +96,20 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
     const covered = computeCoverage(metric, view);
     return covered === undefined ? [] : [[metric.text, covered] as const];
   });
+  const { document } = scenario;
+  const summary = summarizeRun({
+    checks,
+    claims,
+    requests: outcomesOfRun(view),
+    recovery,
+    growingBacklog: done && recovery === undefined ? growingBacklog(cluster) : undefined,
+    stoppedEarly: done
+      ? undefined
+      : `at ${formatDuration(untilUs)} of ${formatDuration(cluster.spec.untilUs)}`,
+    isAboutChecks: document.services === undefined || document.checks !== undefined,
+  });
   return {
+    summary,
     done,
     coverage: recordOf(coverage),
     ...(recovery === undefined ? {} : { recovery }),
@@ -97,6 +120,14 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
     verdict: worstVerdict(verdicts),
     ...(lost === null || lost === 0 ? {} : { discarded: lost }),
   };
+}
+
+/** A scenario that lists a self-check by name wants to see its verdict. */
+function isSelfCheck(check: string, { document }: Scenario, { nodes }: Cluster): boolean {
+  const [name, invariant] = check.split("/");
+  if (invariant === undefined || document.checks?.includes(check) === true) return false;
+  const { program } = nodes.find((node) => node.program.name === name) ?? {};
+  return program?.invariants?.some((one) => one.name === invariant && one.isSelfCheck === true) === true;
 }
 
 /** True when checks were asked for and none of them applies. A run that only counts is not meant to be judged. */

@@ -16,6 +16,7 @@ import { isPlanEmpty } from "./plan.ts";
 import { countingOnly, needsHistory } from "./recording.ts";
 import { toRunBug } from "./run-bug.ts";
 import { worstVerdict, type Scenario, type Verdict } from "./scenario.ts";
+import type { Summary } from "./summary.ts";
 
 export interface RunOptions {
   /** The document's unless given. */
@@ -54,6 +55,8 @@ export type Advance = "running" | "done" | "budget";
 
 /** Everything that a run comes to. Plain data. */
 export interface RunResult {
+  /** The main result in words, such as "No recovery within 22 s". */
+  readonly summary: Summary;
   readonly fingerprint: string;
   readonly seed: string;
   readonly engine: string;
@@ -181,6 +184,7 @@ class ScenarioRun implements Run {
     const judgement = judge(this.scenario, cluster, options);
     const isOver = judgement.done && this.#budget === undefined;
     return {
+      summary: judgement.summary,
       fingerprint: cluster.fingerprint(),
       seed,
       engine: ENGINE,

@@ -1,4 +1,4 @@
-import type { Coverage, Recovery } from "../scenario/index.ts";
+import type { Coverage, Recovery, Summary } from "../scenario/index.ts";
 import type { InputError, Result } from "../base/index.ts";
 import type { Note, PartitionView, RecordedEntry } from "../cluster/index.ts";
 import type { Value } from "../history/index.ts";
@@ -442,6 +442,8 @@ export interface StoryLine {
 }
 
 export interface Judgement {
+  /** The main result in words. */
+  readonly summary: Summary;
   readonly done: boolean;
   readonly operations: {
     readonly invoke: number;

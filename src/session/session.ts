@@ -323,12 +323,17 @@ function infoOf(open: Open, branch: Branch, keepFrom = branch.id): RunInfo {
 
 /** The checkers are loaded when the first run is over: they are not needed before. */
 async function judgementOf(open: Open, branch: Branch): Promise<Judgement> {
-  const { describeChecks, judge, missedFaults, warningsOf } = await withParser(import("./judge.ts"));
+  const { describeChecks, judge, missedFaults, reportedChecks, warningsOf } = await withParser(
+    import("./judge.ts"),
+  );
   const { frontier } = open.branches.timelineOf(branch);
   const judged = judge(branch.scenario, frontier, { countsDiscarded: true });
   const metrics = judged.metrics.map(([name, value]) => [name, value, unitOfMetric(name)] as const);
   const says = new Map(describeChecks());
-  const checks = judged.checks.map((check) => ({ ...check, says: says.get(check.name) ?? "" }));
+  const checks = reportedChecks(judged.checks).map((check) => ({
+    ...check,
+    says: says.get(check.name) ?? "",
+  }));
   const warnings = [
     ...warningsOf(branch.scenario),
     ...missedFaults(branch.scenario, branch.seed, frontier).map(

@@ -58,8 +58,14 @@ export interface ClientState extends Caller {
   /** The value last seen under each key: what a cas expects. */
   readonly seen: PersistentMap<string, Value>;
   outcomes: { ok: number; fail: number; info: number };
-  /** Requests by outcome. Unlike in `outcomes`, an update counts once. */
-  readonly requests: { started: number; succeeded: number; failed: number; unknown: number };
+  /** Requests by outcome. Unlike in `outcomes`, an update counts once. `attempts` sums the last call of each completed one. */
+  readonly requests: {
+    started: number;
+    succeeded: number;
+    failed: number;
+    unknown: number;
+    attempts: number;
+  };
   /** Where the time of its answered operations went. */
   readonly time: TimeParts;
   /** Updates by the id of their last request; only where the workload has any. */
@@ -165,7 +171,7 @@ class Client {
       seen: new PersistentMap(),
       tokens,
       outcomes: { ok: 0, fail: 0, info: 0 },
-      requests: { started: 0, succeeded: 0, failed: 0, unknown: 0 },
+      requests: { started: 0, succeeded: 0, failed: 0, unknown: 0, attempts: 0 },
       time: createTimeParts(),
     };
     if (layers !== undefined) state.layers = layers;
@@ -327,6 +333,7 @@ class Client {
   }
 
   #endRequest(state: ClientState, { call, type }: EndedCall, isSuccess: boolean, ctx: Context): void {
+    state.requests.attempts += call.attempts;
     if (isSuccess) state.requests.succeeded++;
     else if (type === "info") state.requests.unknown++;
     else state.requests.failed++;

@@ -44,10 +44,13 @@ browserTest("two moves lead to a storm, and one out of it", async ({ visit }) =>
   await scrubTo(page, 0.3);
   await turnLoad(page, 50);
   await scrubTo(page, 0.95);
-  await page.getByText("It does not come back").waitFor();
+  await page.locator(".outcome").getByText("No recovery within").waitFor();
   await inspector(page).getByLabel("Who gets no answer behaves").selectOption("aws-sdk");
   await line(page, "like: aws-sdk").waitFor();
-  await page.getByText("It comes back").waitFor();
+  await page
+    .locator(".outcome")
+    .getByText(/^Recovered/)
+    .waitFor();
   expect(await axeFindings(page)).toEqual([]);
   await screenshot(page, "build");
   expect(problems).toEqual([]);
@@ -55,13 +58,13 @@ browserTest("two moves lead to a storm, and one out of it", async ({ visit }) =>
 
 browserTest("a trial is judged again after each move", async ({ visit }) => {
   const { page, problems } = await visit("#/build", { colorScheme: "dark" });
-  await panel(page).getByRole("button", { name: "orders pauses for 3 s" }).click();
-  await panel(page).getByText("stays down").waitFor();
+  await panel(page).getByRole("button", { name: "Pause orders for 3 s" }).click();
+  await panel(page).getByText("No recovery within").waitFor();
   const tries = inspector(page).getByRole("combobox", { name: "tries" });
   await tries.fill("1");
   await tries.press("Enter");
-  await panel(page).getByText("comes back after").waitFor();
-  await panel(page).getByText("before your last move: stays down").waitFor();
+  await panel(page).getByText("Recovered after").waitFor();
+  await panel(page).getByText("before your last move: orders paused for 3 s: No recovery").waitFor();
   expect(await axeFindings(page, "colours")).toEqual([]);
   await screenshot(page, "build-trial");
   expect(problems).toEqual([]);

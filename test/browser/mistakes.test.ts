@@ -11,7 +11,7 @@ browserTest(
   "on a phone the task comes first, and a violated check leads back to the question",
   async ({ visit }) => {
     const { page, problems } = await visit(address, { viewport: { width: 390, height: 844 } });
-    await panelOf(page).getByText("All checks hold").waitFor();
+    await panelOf(page).getByText("No check is violated").waitFor();
     await page.getByRole("tab", { name: "Space-time" }).click();
     await losePower(page);
     await page.getByRole("button", { name: "Say what is wrong" }).click();
@@ -27,7 +27,7 @@ browserTest(
   async ({ visit }) => {
     const { page, problems } = await visit(address);
     const panel = panelOf(page);
-    await panel.getByText("All checks hold").waitFor();
+    await panel.getByText("No check is violated").waitFor();
     await page.getByRole("tab", { name: "Scenario" }).click();
     await page.getByText("it is shown once you have found it").waitFor();
     expect(await page.locator("body").textContent()).not.toMatch(/ack-before-sync|Known bad/);

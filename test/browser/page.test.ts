@@ -117,7 +117,7 @@ browserTest(
     await row.click();
     expect(await clock(page)).toBeLessThanOrEqual(at);
     await page.locator(".verdict").first().waitFor();
-    expect(await page.locator(".inspector .verdict").first().textContent()).toMatch(
+    expect(await page.locator(".inspector .verdicts .verdict").first().textContent()).toMatch(
       /^(valid|invalid|unknown)$/,
     );
     await page.getByRole("tab", { name: "Events" }).click();

@@ -32,9 +32,9 @@ const mark = (page: Page, name: string) =>
 browserTest("a run with services says that it does not come back, and why", async ({ visit }) => {
   const { page, problems } = await openServices(visit);
   await scrubTo(page, 0.15);
-  expect(await page.getByText("It does not come back").count()).toBe(0);
+  expect(await page.locator(".outcome").getByText("No recovery within").count()).toBe(0);
   await scrubTo(page, 0.8);
-  await page.getByText("It does not come back").waitFor();
+  await page.locator(".outcome").getByText("No recovery within").waitFor();
   await page.getByRole("button", { name: /^orders, .*wait, 4 of 4 slots busy/ }).waitFor();
   expect(await axeFindings(page)).toEqual([]);
   await screenshot(page, "services");
@@ -96,7 +96,10 @@ browserTest(
     expect(await load.getAttribute("aria-valuetext")).toBe("20 requests a second");
     await computed(page, before);
     await scrubTo(page, 0.95);
-    await page.getByText("It comes back").waitFor();
+    await page
+      .locator(".outcome")
+      .getByText(/^Recovered/)
+      .waitFor();
     expect(problems).toEqual([]);
   },
 );
@@ -120,7 +123,7 @@ browserTest("each service of a chain tells its queue on the stage", async ({ vis
 browserTest("a phone has the same stage without the words that it has no room for", async ({ visit }) => {
   const { page, problems } = await openServices(visit, { viewport: { width: 390, height: 844 } });
   await scrubTo(page, 0.8);
-  await page.getByText("It does not come back").waitFor();
+  await page.locator(".outcome").getByText("No recovery within").waitFor();
   expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(390);
   await screenshot(page, "services-phone");
   expect(problems).toEqual([]);

@@ -18,3 +18,43 @@ it("lightcone claims runs each setting that a claim names, and judges it there",
     /✗ invalid +None is lost \(metric\(dropped lost\) == 0; found metric\(dropped lost\) is \d+\)/,
   );
 });
+
+const OUTAGE = `lightcone: 1
+title: Split brain
+cluster: { nodes: 2, program: primary-backup, options: { mode: async, fencing: false } }
+workload: { rate: 20/s, keys: 20, mix: { read: 1, write: 1 } }
+faults: [{ at: 1s, isolate: n1, for: 3s }]
+run: { until: 8s }
+`;
+
+it("an expected violation is not required of a variant, and results lead the output", async () => {
+  write(
+    "cure.yaml",
+    `${OUTAGE}checks: [linearizable: invalid]
+claims: [{ say: Cured, with: { cluster.options.failover: manual }, expect: "metric(discarded) == 0" }]`,
+  );
+  const { code, out } = await run("claims", "cure.yaml");
+  expect(out).toMatch(/^Split brain\n\nResults\n {2}as it is\n {4}✗ Not linearizable \(expected\)\n/);
+  expect(out).toMatch(/manual\n {4}✓ Linearizable\n/);
+  expect(code).toBe(0);
+  const cured = await run("run", "cure.yaml", "--set", "cluster.options.failover=manual");
+  expect(cured.out).toMatch(
+    /^Split brain\n✓ Linearizable\n[^]*✗ Expected violation did not occur: linearizable/,
+  );
+  expect(cured.code).toBe(1);
+  expect((await run("run", "cure.yaml", "--json")).out).toMatch(
+    /^\{"summary":\{"status":"failed","title":"Not linearizable \(expected\)"/,
+  );
+});
+
+it("a check that fails in a variant is named, although every claim holds", async () => {
+  write(
+    "broken.yaml",
+    `${OUTAGE.replace("fencing: false", "fencing: false, failover: manual")}claims:
+  - { say: Writes are lost, with: { cluster.options: { mode: async, fencing: false } }, expect: "metric(discarded) > 0" }`,
+  );
+  const { code, out } = await run("claims", "broken.yaml");
+  expect(out).toContain("✗ Not linearizable");
+  expect(out).not.toContain("Claim is false");
+  expect(code).toBe(1);
+});

@@ -35,7 +35,7 @@ describe("lightcone run", () => {
   });
 
   it("prints metrics with their units", async () => {
-    expect((await run("run", "small.yaml")).out).toMatch(/latency p99 +[\d.]+ ms\n/);
+    expect((await run("run", "small.yaml")).out).toMatch(/latency p99 +[\d.]+ ms \(covers /);
   });
 
   it("tells discarded writes without being asked, and how a replayed outage becomes a regression test", async () => {

@@ -22,6 +22,10 @@ const MIN_NORMAL_FRACTION_IF_LASTING = 0.6;
 const MIN_PINNED_FRACTION = 0.7;
 /** A queue with a bound below this one drains by chance now and then, unless it is almost always full. */
 const SMALL_BOUND = 100;
+/** Without a baseline, a shorter backlog is not reported: a busy queue reaches this length by chance. */
+const MIN_REPORTED_BACKLOG = 50;
+
+type Timing = Pick<RecoveryEvidence, "faultStartUs" | "faultEndUs" | "endUs" | "sampleTimesUs">;
 
 /** A sampled level, summarized. */
 interface Level {
@@ -72,6 +76,20 @@ export function checkDraining(label: string, values: readonly number[], evidence
   return isFarAboveBaseline(level) && driftScore(level) < -3
     ? draining(label, level, evidence)
     : { state: "normal" };
+}
+
+/** Describes a backlog that grows steadily in the second half of a run without faults; undefined if there is none. */
+export function findGrowingBacklog(
+  systems: readonly SystemEvidence[],
+  sampleTimesUs: readonly number[],
+  endUs: number,
+): string | undefined {
+  for (const { name, backlog } of systems) {
+    const level = toLevel(backlog, 0, { faultStartUs: 0, faultEndUs: 0, endUs, sampleTimesUs });
+    if (isGrowing(level) && backlog.at(-1)! >= MIN_REPORTED_BACKLOG)
+      return growing(`the backlog of ${name === "" ? "the service" : `"${name}"`}`, level).description;
+  }
+  return undefined;
 }
 
 function checkInFlight(label: string, values: readonly number[], evidence: RecoveryEvidence): Finding {
@@ -195,7 +213,7 @@ function driftScore({ blocks }: Level): number {
   return drift === 0 ? 0 : drift / standardError(steps);
 }
 
-function toLevel(values: readonly number[], slack: number, evidence: RecoveryEvidence): Level {
+function toLevel(values: readonly number[], slack: number, evidence: Timing): Level {
   const { faultStartUs, faultEndUs, endUs } = evidence;
   const baseline = values.slice(indexAt(faultStartUs / 2, evidence), indexAt(faultStartUs, evidence));
   const late = values.slice(indexAt((faultEndUs + endUs) / 2, evidence));
@@ -215,7 +233,7 @@ function splitIntoBlocks(values: readonly number[]): number[][] {
 }
 
 /** Returns the index of the first sample at or after a time. */
-function indexAt(timeUs: number, { sampleTimesUs }: RecoveryEvidence): number {
+function indexAt(timeUs: number, { sampleTimesUs }: Timing): number {
   return countLeading(sampleTimesUs.length, (index) => sampleTimesUs[index]! < timeUs);
 }
 

@@ -96,10 +96,15 @@ export const operationMetrics: readonly Metric[] = [
 ];
 
 /** Requests by outcome. The remaining ones are in flight. */
-interface Outcomes {
+export interface Outcomes {
   readonly started: number;
   readonly succeeded: number;
   readonly failed: number;
+}
+
+/** Counts the requests of all clients over the whole run. */
+export function outcomesOfRun(view: RunView): Outcomes {
+  return view.counted === undefined ? outcomesOf(view) : outcomesOfTally(view.counted.tallies[0]!);
 }
 
 /** Counts all requests, or with `f` the operations of that name, including those inside updates. */

@@ -10,6 +10,7 @@ import {
   type Note,
 } from "../../cluster/index.ts";
 import {
+  findGrowingBacklog,
   RunMetrics,
   sumBins,
   truncateSeries,
@@ -158,6 +159,22 @@ function requestLog({ observer, history, spec }: Cluster): RequestLog {
   const metrics = new RunMetrics(0, [], groupNames(spec.nodes));
   for (const entry of valuesOf(history)) metrics.onEntry(entry.timeUs, entry.node, entry);
   return metrics.log;
+}
+
+/** Describes a backlog that grows steadily in the second half of a finished run; undefined if there is none. */
+export function growingBacklog(cluster: Cluster): string | undefined {
+  const samples = valuesOf(cluster.samples.taken);
+  if (samples.length === 0) return undefined;
+  const all = systems(
+    cluster,
+    samples.map(({ values }) => values),
+    true,
+  );
+  return findGrowingBacklog(
+    all,
+    samples.map(({ timeUs }) => timeUs),
+    cluster.spec.untilUs,
+  );
 }
 
 function systems(

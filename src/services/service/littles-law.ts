@@ -10,6 +10,7 @@ export const littlesLaw: Invariant<ServiceState> = {
   name: "littles-law",
   says: "The mean number of requests inside is their rate of arrival times the mean time that they spend there.",
   source: "Little 1961, A proof for the queuing formula L = λW",
+  isSelfCheck: true,
   ghost: () => null,
   check(_ghost, { occupancy, sojourn, arrived, arrivalsInsideUs }) {
     const { areaUs, present, sinceUs } = occupancy;

@@ -9,7 +9,7 @@ import { useSelection } from "../state/selection-store.ts";
 import { move } from "./moves.ts";
 import { Refusal } from "./refusal.tsx";
 import { componentsOf } from "./systems.ts";
-import { trialOf, withoutTrial, withTrial } from "./trials.ts";
+import { describeTrial, trialOf, withoutTrial, withTrial } from "./trials.ts";
 
 /** A short fault, and whether everything comes back after it: judged again after each move. */
 export function Trial(): ReactNode {
@@ -31,12 +31,12 @@ export function Trial(): ReactNode {
       <h2>Try</h2>
       {target !== undefined && (
         <button type="button" className="outline" onClick={() => begin(target.name)}>
-          {target.name} pauses for 3 s
+          Pause {target.name} for 3 s
         </button>
       )}
       {trial !== undefined && (
         <>
-          <Result text={text} what={`${trial.pause} pauses for 3 s`} />
+          <Result text={text} what={describeTrial(data)} />
           <button
             type="button"
             className="textual xs"
@@ -55,6 +55,7 @@ const VERDICTS = { recovered: "valid", "not-recovered": "invalid", inconclusive:
 
 interface Told {
   readonly text: string;
+  /** The fault and its result. */
   readonly words: string;
   readonly before: string | undefined;
 }
@@ -65,21 +66,21 @@ function Result({ text, what }: { readonly text: string; readonly what: string }
   const computedUs = useRun((state) => state.computedUs);
   const [told, setTold] = useState<Told>();
   const words = judgement === undefined ? undefined : wordsOf(judgement.recovery);
-  if (words !== undefined && told?.text !== text) setTold({ text, words, before: told?.words });
+  if (words !== undefined && told?.text !== text)
+    setTold({ text, words: `${what}: ${words}`, before: told?.words });
   const verdict = VERDICTS[judgement?.recovery?.kind ?? "inconclusive"];
   return (
     <output className="trial-result">
+      <span className="xs second">{what}: </span>
       {words === undefined ? (
-        <span className="second">
-          {what}: computed to {secondsText(computedUs, 0)} s
-        </span>
+        <span className="second">computed to {secondsText(computedUs, 0)} s</span>
       ) : (
         <b className={verdict}>
           <VerdictShape verdict={verdict} />
           {words}
         </b>
       )}
-      {words !== undefined && told?.before !== undefined && told.before !== words && (
+      {words !== undefined && told?.before !== undefined && told.before !== told.words && (
         <span className="xs second">before your last move: {told.before}</span>
       )}
     </output>

@@ -18,6 +18,13 @@ export function trialOf({ faults }: Data): Trial | undefined {
   return Array.isArray(faults) ? faults.findLast(isTrial) : undefined;
 }
 
+/** Names the faults that a trial's result describes. The data must have a trial. */
+export function describeTrial(data: Data): string {
+  const others = (data["faults"] as readonly unknown[]).length - 1;
+  const more = others === 0 ? "" : `, with ${others} other ${others === 1 ? "fault" : "faults"}`;
+  return `${trialOf(data)!.pause} paused for 3 s${more}`;
+}
+
 /** The same system, or another, is tried from now on; one trial replaces the last. */
 export function withTrial(data: Data, pause: string, nowUs: number, untilUs: number): Data {
   const faults: readonly unknown[] = Array.isArray(data["faults"]) ? data["faults"] : [];

@@ -78,11 +78,16 @@ interface Both {
 
 function Verdicts({ a, b }: Both): ReactNode {
   const names = namesOf(a?.checks, b?.checks);
-  if (names.length === 0) return null;
+  if (a === undefined && b === undefined) return null;
   return (
     <table className="compare-table">
       <Heads what="check" />
       <tbody>
+        <tr className={a?.summary.title === b?.summary.title ? "" : "differs"}>
+          <th scope="row">result</th>
+          <td>{a?.summary.title ?? "…"}</td>
+          <td>{b?.summary.title ?? "…"}</td>
+        </tr>
         {names.map((name) => {
           const [left, right] = [checkOf(a?.checks, name), checkOf(b?.checks, name)];
           return (

@@ -1,6 +1,7 @@
 import { useEffect, useMemo, type ReactNode } from "react";
 import { compareWith, showBranch } from "../engine/run-controller.ts";
 import { secondsText } from "../format/time.ts";
+import { RunResult } from "../lab/run-result.tsx";
 import { isWithheld, useLesson } from "../lesson/lesson-store.ts";
 import { announce } from "../parts/announcer.tsx";
 import { CloseIcon } from "../parts/icons.tsx";
@@ -54,6 +55,9 @@ function OneStage({ side, children }: StageProps): ReactNode {
       <figcaption>
         <RunName side={side} />
         {children}
+        <p className="compare-result">
+          <RunResult />
+        </p>
       </figcaption>
       {info !== undefined && data !== undefined && <StageDrawing info={info} data={data} />}
     </figure>

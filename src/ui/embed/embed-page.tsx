@@ -3,6 +3,7 @@ import { SpaceTime } from "../diagram/space-time.tsx";
 import { findScenario, firstScenario } from "../gallery/scenarios.ts";
 import { EngineStopped } from "../lab/engine-stopped.tsx";
 import { InputErrors } from "../lab/input-errors-on-demand.tsx";
+import { RunResult } from "../lab/run-result.tsx";
 import { Logo } from "../parts/icons.tsx";
 import { useIsPhone } from "../parts/use-media.ts";
 import { useVisit } from "../route/address.ts";
@@ -49,6 +50,9 @@ function Run({ route, visit }: { readonly route: LabRoute; readonly visit: numbe
     <>
       <main className="centre">
         <h1 className="visually-hidden">{title}</h1>
+        <p className="embed-result">
+          <RunResult />
+        </p>
         <InputErrors />
         {phase === "bug" ? <EngineStopped /> : <Stage />}
         <div className="views">

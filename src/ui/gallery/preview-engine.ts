@@ -1,7 +1,7 @@
 import { parseDuration } from "../../base/index.ts";
 import { startEngine, type Engine } from "../engine/engine.ts";
 import { RunData } from "../run/run-data.ts";
-import type { RunInfo } from "../../session/index.ts";
+import type { RunInfo, Summary } from "../../session/index.ts";
 import type { GalleryEntry } from "./entries.ts";
 import { scenarioFile } from "./scenarios.ts";
 
@@ -59,19 +59,45 @@ export function previewOf(
   return answer;
 }
 
-async function compute(
+/** Runs a scenario to its end and returns its main result; undefined if it does not run or is no longer wanted. */
+export function summaryOf(entry: GalleryEntry, isWanted: () => boolean): Promise<Summary | undefined> {
+  const run = async (): Promise<Summary | undefined> => {
+    const opened = await open(entry, isWanted);
+    if (opened === undefined) return undefined;
+    while (isWanted()) {
+      const progress = await opened.mine.ask((api) => api.advance(ADVANCE_MS));
+      if (progress === undefined) return undefined;
+      if (progress.done || progress.budget !== undefined)
+        return (await opened.mine.ask((api) => api.judge()))?.summary;
+    }
+    return undefined;
+  };
+  const answer = queue.then(run).catch(() => undefined);
+  queue = answer;
+  return answer;
+}
+
+async function open(
   entry: GalleryEntry,
-  askedUs: number | undefined,
   isWanted: () => boolean,
-): Promise<PreviewRun | undefined> {
+): Promise<{ mine: Engine; info: RunInfo } | undefined> {
   const file = await scenarioFile(entry.name);
   // Whoever left the gallery meanwhile would share the engine of its next visitor.
   if (file === undefined || !isWanted()) return undefined;
   engine ??= startEngine(() => (engine = undefined));
   const mine = engine;
   const opened = await mine.ask((api) => api.open(file));
-  if (opened?.ok !== true) return undefined;
-  const info = opened.value;
+  return opened?.ok === true ? { mine, info: opened.value } : undefined;
+}
+
+async function compute(
+  entry: GalleryEntry,
+  askedUs: number | undefined,
+  isWanted: () => boolean,
+): Promise<PreviewRun | undefined> {
+  const opened = await open(entry, isWanted);
+  if (opened === undefined) return undefined;
+  const { mine, info } = opened;
   const data = new RunData(info);
   const faultUs = usOf(entry.firstFault);
   const window = (): { fromUs: number; toUs: number } =>

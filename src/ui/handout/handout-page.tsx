@@ -1,9 +1,12 @@
 import { useCallback, useEffect, useState, type ReactNode } from "react";
+import type { Summary } from "../../session/index.ts";
 import { entryOf, type GalleryEntry } from "../gallery/entries.ts";
+import { holdPreviewEngine, summaryOf } from "../gallery/preview-engine.ts";
 import { Preview } from "../gallery/preview.tsx";
 import { findScenario, readLesson } from "../gallery/scenarios.ts";
 import { PageHead } from "../laboratory/page-head.tsx";
 import { Markdown } from "../lesson/markdown.tsx";
+import { ResultMark } from "../parts/result-mark.tsx";
 import { findPath } from "../paths/paths.ts";
 import { isFile } from "../route/is-file.ts";
 import { runHash } from "../route/route.ts";
@@ -24,6 +27,8 @@ export function HandoutPage({ of }: Props): ReactNode {
   const [made, setMade] = useState(0);
   const onMade = useCallback(() => setMade((before) => before + 1), []);
   const wanted = sheets.filter(({ entry }) => entry !== undefined).length;
+  const summaries = useSummaries(sheets, hasAnswers);
+  const isComputing = hasAnswers && summaries === undefined;
   return (
     <>
       <PageHead title="Hand-out" />
@@ -33,16 +38,31 @@ export function HandoutPage({ of }: Props): ReactNode {
             <input type="checkbox" checked={hasAnswers} onChange={() => setAnswers(!hasAnswers)} /> With
             answers
           </label>
-          <button type="button" className="primary" disabled={made < wanted} onClick={() => print()}>
+          <button
+            type="button"
+            className="primary"
+            disabled={made < wanted || isComputing}
+            onClick={() => print()}
+          >
             Print
           </button>
-          <output className="quiet">{made < wanted && `Drawing picture ${made + 1} of ${wanted}…`}</output>
+          <output className="quiet">
+            {made < wanted
+              ? `Drawing picture ${made + 1} of ${wanted}…`
+              : isComputing && "Computing the results…"}
+          </output>
         </p>
-        {sheets.map(({ name, entry }) =>
+        {sheets.map(({ name, entry }, index) =>
           entry === undefined ? (
             <p key={name}>There is no lesson “{name}” here.</p>
           ) : (
-            <Sheet key={name} entry={entry} hasAnswers={hasAnswers} onMade={onMade} />
+            <Sheet
+              key={name}
+              entry={entry}
+              hasAnswers={hasAnswers}
+              summary={summaries?.[index]}
+              onMade={onMade}
+            />
           ),
         )}
       </main>
@@ -59,7 +79,29 @@ function sheetsOf(of: string): readonly { readonly name: string; readonly entry?
   });
 }
 
+/** The main result of each sheet's run, computed once answers are wanted; undefined until all are known. */
+function useSummaries(
+  sheets: ReturnType<typeof sheetsOf>,
+  isWanted: boolean,
+): readonly (Summary | undefined)[] | undefined {
+  const [summaries, setSummaries] = useState<readonly (Summary | undefined)[]>();
+  const isMissing = isWanted && summaries === undefined;
+  useEffect(() => {
+    if (!isMissing) return;
+    let isCurrent = true;
+    const release = holdPreviewEngine();
+    const all = sheets.map(async ({ entry }) => entry && summaryOf(entry, () => isCurrent));
+    void Promise.all(all).then((found) => isCurrent && setSummaries(found));
+    return () => {
+      isCurrent = false;
+      release();
+    };
+  }, [sheets, isMissing]);
+  return summaries;
+}
+
 interface SheetProps {
+  readonly summary: Summary | undefined;
   readonly entry: GalleryEntry;
   readonly hasAnswers: boolean;
   /** Told when its picture is there. */
@@ -67,7 +109,7 @@ interface SheetProps {
 }
 
 /** The lesson's text gives the answer away, so it is part of the answers. */
-function Sheet({ entry, hasAnswers, onMade }: SheetProps): ReactNode {
+function Sheet({ entry, hasAnswers, summary, onMade }: SheetProps): ReactNode {
   const { predict } = entry;
   const text = useText(entry.name);
   return (
@@ -87,6 +129,11 @@ function Sheet({ entry, hasAnswers, onMade }: SheetProps): ReactNode {
           </ol>
           {hasAnswers ? <p className="read">{predict.why}</p> : <p className="sheet-lines">Because</p>}
         </section>
+      )}
+      {hasAnswers && summary !== undefined && (
+        <p className="sheet-result">
+          Result: <ResultMark conclusion={summary} />
+        </p>
       )}
       {(hasAnswers || predict === undefined) && text !== undefined && <Markdown text={withoutTitle(text)} />}
       {!isFile() && <p className="xs quiet">{absolute(runHash({ name: entry.name }))}</p>}

@@ -9,6 +9,7 @@ import { openFailures } from "../laboratory/open-experiment.ts";
 import { commitPrediction, isWithheld, useLesson } from "../lesson/lesson-store.ts";
 import { onDemand } from "../parts/on-demand.tsx";
 import { CheckMark } from "../parts/check-mark.tsx";
+import { ResultMark } from "../parts/result-mark.tsx";
 import { operationText, type Operation } from "../run/operations.ts";
 import { goToEvent } from "../state/go-to.ts";
 import { useRun } from "../state/run-store.ts";
@@ -65,8 +66,13 @@ function Operations({ operations }: { readonly operations: Judgement["operations
 
 function Judged({ judgement }: { readonly judgement: Judgement }): ReactNode {
   const first = useRun((state) => state.data?.violations[0]);
+  const { summary } = judgement;
   return (
     <>
+      <p className="run-summary">
+        <ResultMark conclusion={summary} />
+        {summary.detail !== "" && <span className="quiet">{summary.detail}</span>}
+      </p>
       {first !== undefined && (
         <p className="first-violation">
           <button type="button" className="outline" onClick={() => goToEvent(first.event)}>

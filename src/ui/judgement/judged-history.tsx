@@ -1,4 +1,5 @@
 import { useState, type ReactNode } from "react";
+import { formatLevelVerdict } from "../../checkers/index.ts";
 import type { Judgement } from "../../judge/index.ts";
 import { CopyButton } from "../parts/copy-button.tsx";
 import { VerdictMark } from "../parts/verdict-mark.tsx";
@@ -19,12 +20,14 @@ export function JudgedHistory({ judgement, children, question }: Props): ReactNo
   const shown = level in judgement.levels ? level : firstLevel(judgement);
   const name = judgement.file.replace(/^.*[/\\]/, "");
   const verdicts = Object.values(judgement.verdicts);
+  // Levels are ordered from strong to weak.
+  const [decisive] = Object.entries(judgement.verdicts).find(([, verdict]) => verdict === judgement.verdict)!;
   const countOf = (wanted: string): number => verdicts.filter((verdict) => verdict === wanted).length;
   return (
     <>
       <header className="judged-head">
         <h1 title={judgement.file}>{name}</h1>
-        <VerdictMark verdict={judgement.verdict} />
+        <VerdictMark verdict={judgement.verdict} word={formatLevelVerdict(decisive, judgement.verdict)} />
         {verdicts.length > 1 && (
           <span className="second">
             {judgement.verdict === "unknown"

@@ -22,7 +22,7 @@ import { closeMap, openMap } from "../map/open-map.ts";
 import { hasLesson, useLesson } from "../lesson/lesson-store.ts";
 import { goTo } from "../route/address.ts";
 import { ShareButton } from "../share/share-button.tsx";
-import { useRun } from "../state/run-store.ts";
+import { useCompared, useRun } from "../state/run-store.ts";
 import { useFingerprint } from "./use-fingerprint.ts";
 import { useIsDiagramOpen } from "./use-diagram-open.ts";
 import { setView, useView } from "../state/view-store.ts";
@@ -30,7 +30,7 @@ import { toggleDark, toggleProjector, useTheme } from "../theme/theme-store.ts";
 import { OpenFile } from "./open-file.tsx";
 
 // The first verdict comes with the end of the run.
-const VerdictLink = onDemand(async () => (await import("./verdict-link.tsx")).VerdictLink);
+const RunResult = onDemand(async () => (await import("./run-result.tsx")).RunResult);
 
 const PreparedTools = onDemand(async () => (await import("../share/prepared-tools.tsx")).PreparedTools);
 
@@ -44,7 +44,10 @@ export function LabHeader(): ReactNode {
         <span>Lightcone</span>
       </a>
       <span className="sep" />
-      <h1>{title}</h1>
+      <div className="head-title">
+        <h1>{title}</h1>
+        <Result />
+      </div>
       <span className="sep" />
       <Identity />
       <nav className="push" aria-label="Page">
@@ -118,6 +121,21 @@ function SweepButton(): ReactNode {
   );
 }
 
+/** The main result. It links to the inspector where there is one. */
+function Result(): ReactNode {
+  const isJudged = useRun((state) => state.judgement !== undefined);
+  const isCompared = useCompared((state) => state.info !== undefined);
+  const isProjector = useTheme((state) => state.isProjector);
+  const isNarrow = useIsNarrow();
+  return (
+    <div className="head-result">
+      <Suspense fallback={null}>
+        {isJudged && <RunResult side={isCompared ? "A" : undefined} isLink={!isProjector && !isNarrow} />}
+      </Suspense>
+    </div>
+  );
+}
+
 /** Seed and fingerprint: the same two mean the same run. */
 function Identity(): ReactNode {
   const seed = useRun((state) => state.info?.seed);
@@ -134,7 +152,6 @@ function Identity(): ReactNode {
           {fingerprint.isKnown && <CopyButton text={fingerprint.text} what="fingerprint" />}
         </span>
       </span>
-      <Suspense fallback={null}>{fingerprint.isKnown && <VerdictLink />}</Suspense>
     </>
   );
 }

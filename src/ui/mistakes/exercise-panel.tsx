@@ -56,7 +56,7 @@ function Steps({ exercise }: { readonly exercise: Exercise }): ReactNode {
           ? `This run violates ${listed(violated)}.`
           : checks === undefined
             ? "Computing the run…"
-            : "All checks hold in this run."}
+            : "No check is violated in this run."}
       </output>
       {violated.length > 0 && <Question exercise={exercise} onAnswer={answer} />}
       <Hint text={exercise.mistake.hint} />

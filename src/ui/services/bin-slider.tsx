@@ -14,11 +14,11 @@ interface Props {
   /** Bins that were played. */
   readonly shown: number;
   /** What a bin holds, for whoever cannot see it. */
-  readonly words: (bin: number) => string;
+  readonly words: (bin: number, isPointed: boolean) => string;
   /** Besides going to the bin. `height`: 0 at the foot of the plot, 1 at its top; undefined for the keyboard. */
   readonly onChoose?: (bin: number, height?: number) => void;
   /** Draws everything, given the bin that is pointed at or played. */
-  readonly children: (bin: number, room: PlotRoom) => ReactNode;
+  readonly children: (bin: number, room: PlotRoom, isPointed: boolean) => ReactNode;
 }
 
 /** A chart over the run's time: arrow keys or the pointer read it, Enter or a click goes to the moment. */
@@ -51,7 +51,7 @@ export function BinSlider({ label, bins, untilUs, shown, words, onChoose, childr
       aria-valuemin={0}
       aria-valuemax={bins.count - 1}
       aria-valuenow={bin}
-      aria-valuetext={`${at} s: ${shown === 0 ? "not played yet" : words(bin)}`}
+      aria-valuetext={`${at} s: ${shown === 0 ? "not played yet" : words(bin, pointed.bin >= 0)}`}
       onKeyDown={onKeyDown}
       onBlur={() => setPointed({ bin: -1, height: 0 })}
       onClick={() => pointed.bin >= 0 && go(pointed.height)}
@@ -61,7 +61,7 @@ export function BinSlider({ label, bins, untilUs, shown, words, onChoose, childr
         pointed={pointed.bin}
         onPoint={(to, height) => setPointed({ bin: to, height })}
       >
-        {(room) => children(bin, room)}
+        {(room) => children(bin, room, pointed.bin >= 0)}
       </PlotFrame>
     </div>
   );

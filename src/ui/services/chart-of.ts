@@ -3,13 +3,15 @@ import { cacheLoad } from "./cache-load.ts";
 import { cacheRowsOf } from "./cache-rows.ts";
 import type { CallGroup } from "./call-graph.ts";
 import { loadBins } from "./load-bins.ts";
-import { LoadCurves } from "./load-curves.ts";
 import { loadRowsOf, type LoadRow } from "./load-rows.ts";
 import { queueLoad } from "./queue-load.ts";
 import { queueRowsOf } from "./queue-rows.ts";
-import type { RunLoad } from "./run-load.ts";
+import { MEAN_US, type RunLoad } from "./run-load.ts";
+import { clientsOf, servicePoint } from "./service-point.ts";
 import { streamLoad } from "./stream-load.ts";
 import { streamRowsOf } from "./stream-rows.ts";
+
+export type RowValues = ReadonlyMap<string, ReturnType<LoadRow["says"]>>;
 
 /** What a system did over the run's time, bin by bin. It grows with the run, and each bin is counted once. */
 export interface Chart {
@@ -19,6 +21,8 @@ export interface Chart {
   /** Counts the bins that are over by `computedUs`. */
   extend(computedUs: number): void;
   rows(): readonly LoadRow[];
+  /** The values of each row at a sample, by row id. Rates are means over `MEAN_US`, as everywhere else on the screen. */
+  valuesAt(row: number): RowValues;
 }
 
 export function chartOf(load: RunLoad, group: CallGroup, untilUs: number, isCounted: boolean): Chart {
@@ -28,15 +32,13 @@ export function chartOf(load: RunLoad, group: CallGroup, untilUs: number, isCoun
     return binned(load, untilUs, (row, us) => queueLoad(load, group, row, us), queueRowsOf);
   if (group.kind === "stream")
     return binned(load, untilUs, (row, us) => streamLoad(load, group, row, us), streamRowsOf);
-  const curves = new LoadCurves(load, group.name, untilUs);
-  return {
-    bins: curves.bins,
-    get length() {
-      return curves.asked.length;
-    },
-    extend: (computedUs) => curves.extend(computedUs),
-    rows: () => loadRowsOf(curves, isCounted),
-  };
+  const hasClients = clientsOf(load, group.name).length > 0;
+  return binned(
+    load,
+    untilUs,
+    (row, us) => servicePoint(load, group.name, row, us),
+    (points) => loadRowsOf(points, hasClients, isCounted),
+  );
 }
 
 function binned<T>(
@@ -57,5 +59,8 @@ function binned<T>(
         all.push(at(load.rowAt((all.length + 1) * bins.widthUs), bins.widthUs));
     },
     rows: () => rowsOf(all),
+    // Which rows exist depends on the whole run, so the sample is appended to it.
+    valuesAt: (row) =>
+      new Map(rowsOf([...all, at(row, MEAN_US)]).map(({ id, says }) => [id, says(all.length)])),
   };
 }

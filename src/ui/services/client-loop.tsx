@@ -89,7 +89,7 @@ function Words({ place: { box }, target, flows, paths, textSize: size }: WordsPr
       </text>
       {again >= 0.5 && (
         <text x={box.x1 - 10} y={over} className="tb end">
-          {countText(first + again)} arrive
+          {countText(first + again)} sent
         </text>
       )}
       <text x={box.x0} y={under}>

@@ -8,7 +8,8 @@ import type { CallGroup } from "./call-graph.ts";
 import { BIN_US } from "./latencies.ts";
 import { LatencyGrid, rowAt, rowOf } from "./latency-grid.ts";
 import { LatencyPlot } from "./latency-plot.tsx";
-import { LoadCurves } from "./load-curves.ts";
+import { loadBins } from "./load-bins.ts";
+import { clientsOf } from "./service-point.ts";
 import type { RunLoad } from "./run-load.ts";
 
 interface Props {
@@ -20,7 +21,7 @@ interface Props {
 export function LatencyChart({ load, group: { name: service } }: Props): ReactNode {
   const untilUs = useRun((state) => state.info?.untilUs ?? 0);
   const { grid, clients } = useMemo(() => {
-    const { bins, clients: callers } = new LoadCurves(load, service, untilUs);
+    const [bins, callers] = [loadBins(untilUs), clientsOf(load, service)];
     return { grid: new LatencyGrid(load, callers, bins), clients: callers };
   }, [load, service, untilUs]);
   const { bins } = grid;

@@ -3,7 +3,7 @@ import { useRun } from "../state/run-store.ts";
 import { select, useSelection } from "../state/selection-store.ts";
 import { BinSlider, useKnownBins } from "./bin-slider.tsx";
 import { isMeasured, type CallGroup } from "./call-graph.ts";
-import { chartOf } from "./chart-of.ts";
+import { chartOf, type RowValues } from "./chart-of.ts";
 import { LatencyChart } from "./latency-chart.tsx";
 import { LoadPlot } from "./load-plot.tsx";
 import type { RunLoad } from "./run-load.ts";
@@ -92,11 +92,20 @@ function Rows({ load, group }: RowsProps): ReactNode {
   // The chart grows in place.
   // oxlint-disable-next-line react/exhaustive-deps
   const rows = useMemo(() => chart.rows(), [chart, shown]);
-  const words = (bin: number): string =>
-    rows.map(({ title, says }) => `${title} ${says(bin).filter(Boolean).join(", ")}`).join("; ");
+  const now = chart.valuesAt(useLoad()?.row ?? -1);
+  const valuesOf = (bin: number, isPointed: boolean): RowValues =>
+    isPointed ? new Map(rows.map(({ id, says }) => [id, says(bin)])) : now;
+  const words = (bin: number, isPointed: boolean): string => {
+    const values = valuesOf(bin, isPointed);
+    return rows
+      .map(({ id, title }) => `${title} ${(values.get(id) ?? []).filter(Boolean).join(", ")}`)
+      .join("; ");
+  };
   return (
     <BinSlider label={`${group.name} over time`} {...{ bins, untilUs, shown, words }}>
-      {(bin, room) => <LoadPlot {...{ rows, bins, shown, bin, ...room }} />}
+      {(bin, room, isPointed) => (
+        <LoadPlot {...{ rows, bins, shown, ...room }} values={valuesOf(bin, isPointed)} />
+      )}
     </BinSlider>
   );
 }

@@ -79,7 +79,7 @@ export function LoadDial({ load, clients, row }: Props): ReactNode {
           <>
             <i style={{ left: markAt }} />
             <span className="load-mark" style={{ left: `clamp(60px, ${markAt}, 100% - 60px)` }}>
-              {mark.service} can do {countText(mark.perSecond)}
+              {mark.service} full at {countText(mark.perSecond)}
             </span>
           </>
         )}

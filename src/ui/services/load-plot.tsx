@@ -1,6 +1,7 @@
 import { scaleLinear } from "d3";
 import { memo, type ReactNode } from "react";
 import type { TimeBins } from "../charts/time-bins.ts";
+import type { RowValues } from "./chart-of.ts";
 import { topOf, type LoadRow, type Shape } from "./load-rows.ts";
 import type { PlotRoom, Scale } from "./plot-frame.tsx";
 
@@ -9,8 +10,8 @@ interface Props extends PlotRoom {
   readonly bins: TimeBins;
   /** Bins that were played. */
   readonly shown: number;
-  /** The bin whose values stand beside the rows. */
-  readonly bin: number;
+  /** The values next to the rows: those at the playhead, or of the bin under the pointer. */
+  readonly values: RowValues;
 }
 
 /** Rows of charts under each other, with the values of one moment at their end. */
@@ -18,7 +19,7 @@ export function LoadPlot({
   rows,
   bins,
   shown,
-  bin,
+  values,
   x,
   top,
   bottom,
@@ -36,7 +37,7 @@ export function LoadPlot({
       </defs>
       {rows.map((row, index) => {
         const base = top + (index + 1) * each;
-        const [strong, more] = shown === 0 ? ["", ""] : row.says(bin);
+        const [strong, more] = (shown === 0 ? undefined : values.get(row.id)) ?? ["", ""];
         const two = more !== "" || isPhone;
         const middle = base - each / 2 + textSize * 0.35;
         return (

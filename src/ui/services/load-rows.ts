@@ -1,5 +1,5 @@
 import { countText, durationText } from "../format/time.ts";
-import type { LoadCurves } from "./load-curves.ts";
+import type { ServicePoint } from "./service-point.ts";
 
 type Values = readonly (number | undefined)[];
 
@@ -26,8 +26,22 @@ export interface LoadRow {
 }
 
 /** The rows of charts that a service has something for. A run that only counts has no single answers: of their times there is a mean. */
-export function loadRowsOf(curves: LoadCurves, isCounted: boolean): readonly LoadRow[] {
-  const { asked, again, capacity, done, inTime, waiting, p50, p99, stays, tries, burn, clients } = curves;
+export function loadRowsOf(
+  points: readonly ServicePoint[],
+  hasClients: boolean,
+  isCounted: boolean,
+): readonly LoadRow[] {
+  const of = <Name extends keyof ServicePoint>(name: Name): ServicePoint[Name][] =>
+    points.map((point) => point[name]);
+  const [asked, again, done, inTime, waiting] = [
+    of("asked"),
+    of("again"),
+    of("done"),
+    of("inTime"),
+    of("waiting"),
+  ];
+  const [capacity, p50, p99, stays] = [of("capacity"), of("p50"), of("p99"), of("stays")];
+  const [attempts, burn] = [of("attempts"), of("burn")];
   const first = asked.map((all, bin) => all - again[bin]!);
   const rate = (values: Values, bin: number): string => countText(values[bin] ?? 0);
   const time = (us: number | undefined): string => (us === undefined ? "–" : durationText(us));
@@ -50,13 +64,11 @@ export function loadRowsOf(curves: LoadCurves, isCounted: boolean): readonly Loa
       title: "answered",
       detail: "a second",
       shapes: [
-        ...(clients.length === 0 ? [] : [{ look: "good", values: inTime } as const]),
+        ...(hasClients ? [{ look: "good", values: inTime } as const] : []),
         { look: "outline", values: done },
       ],
       says: (bin) =>
-        clients.length === 0
-          ? [rate(done, bin), ""]
-          : [`${rate(inTime, bin)} in time`, `${rate(done, bin)} done`],
+        hasClients ? [`${rate(inTime, bin)} in time`, `${rate(done, bin)} done`] : [rate(done, bin), ""],
     },
     {
       id: "waiting",
@@ -66,7 +78,7 @@ export function loadRowsOf(curves: LoadCurves, isCounted: boolean): readonly Loa
       says: (bin) => [rate(waiting, bin), ""],
     },
   ];
-  if (clients.length === 0) return rows;
+  if (!hasClients) return rows;
   return [
     ...rows,
     isCounted
@@ -92,11 +104,11 @@ export function loadRowsOf(curves: LoadCurves, isCounted: boolean): readonly Loa
               : [time(stays[bin]), inTime[bin]! > 0 ? "in the service" : "for nobody"],
         },
     {
-      id: "tries",
-      title: "tries",
-      detail: "a request",
-      shapes: [{ look: "line", values: tries }],
-      says: (bin) => [tries[bin]?.toFixed(1) ?? "–", ""],
+      id: "attempts",
+      title: "attempts",
+      detail: "per request",
+      shapes: [{ look: "line", values: attempts }],
+      says: (bin) => [attempts[bin]?.toFixed(1) ?? "–", ""],
     },
     {
       id: "budget",

@@ -43,6 +43,8 @@ export interface ClientLoad {
   readonly failed: number;
   /** Requests besides the first of each operation, of clients with a policy. */
   readonly repeated: number;
+  /** Attempts of the requests that completed. */
+  readonly completedAttempts: number;
   /** Operations that they are to begin in a second; 0 for those that wait for their answers first. */
   readonly load: number;
 }
@@ -167,6 +169,7 @@ export class RunLoad {
       ok: rate("ok"),
       failed: rate("failed") + rate("unknown"),
       repeated: rate("attempts") - rate("begun"),
+      completedAttempts: rate("completed attempts"),
       load: this.#series.get(group)?.at("load", row) ?? 0,
     };
   }

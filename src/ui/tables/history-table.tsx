@@ -76,7 +76,7 @@ function Summary(): ReactNode {
   if (withheld) return null;
   return ofHistory.map((check) => (
     <span key={check.name} className="table-verdict">
-      <CheckMark check={check} /> {check.name}
+      {check.name}: <CheckMark check={check} />
     </span>
   ));
 }

@@ -22,6 +22,7 @@ const CLIENT_MEASURES: typeof MEASURES = [
   "failed",
   "unknown",
   "attempts",
+  "completed attempts",
   "load",
   "latency queue",
   "latency network",

@@ -1,7 +1,6 @@
 import { expect, test } from "vitest";
 import { RunData } from "../../../src/ui/run/run-data.ts";
-import { LoadCurves } from "../../../src/ui/services/load-curves.ts";
-import { loadRowsOf } from "../../../src/ui/services/load-rows.ts";
+import { chartOf } from "../../../src/ui/services/chart-of.ts";
 import { RunLoad } from "../../../src/ui/services/run-load.ts";
 import { loadInfo, samplesOf } from "./load-infos.ts";
 
@@ -17,15 +16,39 @@ function value(_: number, name: string, row: number): number {
   return name === "arrived" || name === "served" ? 100 * seconds : 0;
 }
 
-test("without single answers the row of their times is the mean, and says so", () => {
+function chartFrom(valueOf: typeof value, isCounted: boolean): ReturnType<typeof chartOf> {
   const data = new RunData(info);
-  data.samples!.append(samplesOf(info, 100, value));
+  data.samples!.append(samplesOf(info, 100, valueOf));
   const load = new RunLoad(info, data);
   load.extend();
-  const curves = new LoadCurves(load, "shop", 10_000_000);
-  curves.extend(10_000_000);
-  const timesOf = (isCounted: boolean) => loadRowsOf(curves, isCounted).find(({ id }) => id === "latency")!;
+  const chart = chartOf(
+    load,
+    load.groups.find(({ name }) => name === "shop")!,
+    10_000_000,
+    isCounted,
+  );
+  chart.extend(10_000_000);
+  return chart;
+}
+
+test("without single answers the row of their times is the mean, and says so", () => {
+  const timesOf = (isCounted: boolean) =>
+    chartFrom(value, isCounted)
+      .rows()
+      .find(({ id }) => id === "latency")!;
   const { detail, says } = timesOf(true);
-  expect([detail, ...says(curves.asked.length - 1)]).toEqual(["mean", "50 ms", ""]);
+  expect([detail, ...says(99)]).toEqual(["mean", "50 ms", ""]);
   expect(timesOf(false).detail).toBe("p50, p99");
+});
+
+test("the values at the playhead are means over 3 s, and attempts are those of completed requests", () => {
+  // 100 requests per second, each completing after 3 attempts, and a burst of 60 arrivals in the last sample.
+  const perSample: Record<string, number> = { arrived: 30, begun: 10, unknown: 10, "completed attempts": 30 };
+  const chart = chartFrom(
+    (_, name, row) => (perSample[name] ?? 0) * (row + 1) + (name === "arrived" && row === 99 ? 60 : 0),
+    false,
+  );
+  expect(chart.rows()[0]!.says(99)[0]).toBe("900");
+  expect(chart.valuesAt(99).get("asked")![0]).toBe("320");
+  expect(chart.valuesAt(99).get("attempts")![0]).toBe("3.0");
 });

@@ -1,0 +1,205 @@
+/** States the result of a run in words. The command line, the web app and the library all show these sentences. */
+import { formatLevelVerdict } from "../checkers/index.ts";
+import { formatRecovery, type Recovery } from "../metrics/index.ts";
+import type { CheckResult } from "./checks.ts";
+import type { ClaimResult } from "./claims/claim.ts";
+import type { Outcomes } from "./metrics/operation-metrics.ts";
+import type { CheckVerdict } from "./scenario.ts";
+
+/** One finding about a run. Plain data. */
+export interface Conclusion {
+  /** How the simulated system did. Unlike the run's `verdict`, it is `failed` also when the scenario expects the failure. */
+  readonly status: "ok" | "degraded" | "failed" | "unknown";
+  /** A short phrase that is true without an icon, such as "Not linearizable (expected)". */
+  readonly title: string;
+  /** The reason or the underlying numbers; may be empty. */
+  readonly detail: string;
+}
+
+/** The main result of a run, and its other findings in order of importance. */
+export interface Summary extends Conclusion {
+  readonly others: readonly Conclusion[];
+}
+
+interface RunFacts {
+  readonly checks: readonly CheckResult[];
+  readonly claims: readonly ClaimResult[];
+  readonly requests: Outcomes;
+  readonly recovery?: Recovery | undefined;
+  /** Describes a backlog that is still growing at the end of a run that has no recovery verdict. */
+  readonly growingBacklog?: string | undefined;
+  /** Why the run did not reach its end; undefined if it did. */
+  readonly stoppedEarly: string | undefined;
+  /** True if the scenario is about its checks, so that they lead when nothing is wrong. Otherwise recovery or availability leads. */
+  readonly isAboutChecks: boolean;
+}
+
+/** Availability below these fractions is `degraded` and `failed`. */
+const MIN_OK_AVAILABILITY = 0.99;
+const MIN_DEGRADED_AVAILABILITY = 0.5;
+/** Up to this fraction of requests in flight at the end is normal. More is a backlog, which counts against the run. */
+const MAX_NORMAL_IN_FLIGHT = 0.05;
+
+/**
+ * Returns the main result of a run. Bad news comes first: a violated check, no recovery, an outage, an unfinished run. Claims
+ * and expectations describe the scenario rather than the simulated system, so they follow the findings about the system.
+ */
+export function summarizeRun(facts: RunFacts): Summary {
+  const checks = concludeChecks(facts.checks);
+  const recovery = facts.recovery && concludeRecovery(facts.recovery);
+  const requests = concludeRequests(facts.requests);
+  const stopped: Conclusion | undefined =
+    facts.stoppedEarly === undefined
+      ? undefined
+      : { status: "unknown", title: "Stopped early", detail: facts.stoppedEarly };
+  const having = (status: Conclusion["status"], one: Conclusion | undefined): Conclusion | undefined =>
+    one?.status === status ? one : undefined;
+  const isHealthy = requests === undefined || requests.status === "ok" || recovery?.status === "ok";
+  const verdicts = new Set(reportedChecks(facts.checks).map(({ verdict }) => verdict));
+  const checksLead = verdicts.has("unknown") || (facts.isAboutChecks && verdicts.has("valid"));
+  const ranked = [
+    having("failed", checks),
+    having("failed", recovery),
+    stopped,
+    recovery?.status === "ok" ? undefined : having("failed", requests),
+    facts.growingBacklog === undefined
+      ? undefined
+      : { status: "degraded" as const, title: "Backlog keeps growing", detail: facts.growingBacklog },
+    checksLead ? checks : undefined,
+    recovery,
+    requests,
+    checks,
+    ...concludeExpectations(facts),
+  ].filter((one) => one !== undefined);
+  const [main = COMPLETED, ...others] = new Set(ranked);
+  // A check that passes says nothing about the requests that got no response.
+  if (main === checks && main.status === "ok" && !isHealthy)
+    return {
+      status: "degraded",
+      title: `${main.title}; ${requests.title}`,
+      detail: requests.detail,
+      others: others.filter((one) => one !== requests),
+    };
+  return { ...main, others };
+}
+
+const COMPLETED: Conclusion = {
+  status: "ok",
+  title: "Run completed",
+  detail: "it has no requests and no checks",
+};
+
+/** The phrases for checks that are neither consistency levels nor invariants. */
+const PHRASES: ReadonlyMap<string, readonly [valid: string, invalid: string, subject: string]> = new Map([
+  ["convergence", ["Replicas converged", "Replicas diverged", "Convergence"]],
+  ["delivered", ["No update lost", "Update not delivered", "At-least-once delivery"]],
+  ["delivered-once", ["No duplicate delivery", "Duplicate delivery", "At-most-once delivery"]],
+  ["delivered-in-order", ["Delivered in order", "Out-of-order delivery", "Ordered delivery"]],
+]);
+
+const STATUSES: Readonly<Record<CheckVerdict, Conclusion["status"]>> = {
+  valid: "ok",
+  invalid: "failed",
+  unknown: "unknown",
+  inapplicable: "unknown",
+};
+
+/** States a check's verdict as a phrase that is true without an icon, such as "Duplicate delivery". */
+function formatCheck({ name, verdict, isSelfCheck }: CheckResult): string {
+  const phrases = PHRASES.get(name);
+  if (phrases === undefined && !name.includes("/")) return formatLevelVerdict(name, verdict);
+  const kind = isSelfCheck === true ? "Simulator self-check" : "Invariant";
+  const property = name.slice(name.indexOf("/") + 1);
+  // The verdict precedes the name, so that it survives truncation.
+  const [valid, invalid, noun] = phrases ?? [
+    `${kind} holds: ${property}`,
+    `${kind} violated: ${property}`,
+    `${kind} ${property}`,
+  ];
+  return { valid, invalid, unknown: `${noun} unknown`, inapplicable: `${noun} not checked` }[verdict];
+}
+
+/** Returns the checks that a report lists: a self-check of the simulator only if it fails or is expected to. */
+export function reportedChecks(checks: readonly CheckResult[]): CheckResult[] {
+  return checks.filter(
+    ({ isSelfCheck, verdict, expected }) =>
+      isSelfCheck !== true || verdict === "invalid" || expected !== undefined,
+  );
+}
+
+/** The most important check: an unexpected violation, an expected one, an undecided check, one that passed. */
+function concludeChecks(all: readonly CheckResult[]): Conclusion | undefined {
+  const checks = reportedChecks(all);
+  const verdict = (["invalid", "unknown", "valid", "inapplicable"] as const).find((wanted) =>
+    checks.some((check) => check.verdict === wanted),
+  );
+  if (verdict === undefined) return undefined;
+  const alike = checks.filter((check) => check.verdict === verdict);
+  const unexpected = alike.filter(({ expected }) => expected !== verdict);
+  const candidates = unexpected.length > 0 ? unexpected : alike;
+  // What clients observe says more than a protocol's internal invariant.
+  const check = candidates.find(({ name }) => !name.includes("/")) ?? candidates[0]!;
+  if (verdict === "valid") {
+    const title = check.name.includes("/") && alike.length > 1 ? "No invariant violated" : formatCheck(check);
+    return { status: "ok", title, detail: "" };
+  }
+  const more = verdict === "invalid" ? alike.length - 1 : 0;
+  const notes = [
+    ...(check.expected === verdict ? ["expected"] : []),
+    ...(more === 0 ? [] : [`${more} more ${more === 1 ? "violation" : "violations"}`]),
+  ];
+  const title = `${formatCheck(check)}${notes.length === 0 ? "" : ` (${notes.join("; ")})`}`;
+  return { status: STATUSES[verdict], title, detail: verdict === "invalid" ? "" : check.why };
+}
+
+function concludeRecovery(recovery: Recovery): Conclusion {
+  const { title, reason } = formatRecovery(recovery);
+  const status = ({ recovered: "ok", "not-recovered": "failed", inconclusive: "unknown" } as const)[
+    recovery.kind
+  ];
+  return { status, title, detail: reason };
+}
+
+function concludeRequests({ started, succeeded, failed }: Outcomes): Conclusion | undefined {
+  if (started === 0) return undefined;
+  const inFlight = started - succeeded - failed;
+  const detail = `${succeeded} succeeded, ${failed} failed or timed out${inFlight === 0 ? "" : `, ${inFlight} in flight`}`;
+  if (succeeded === 0)
+    return {
+      status: "failed",
+      title: failed === 0 ? "No request completed" : "No request succeeded",
+      detail,
+    };
+  const hasBacklog = inFlight > MAX_NORMAL_IN_FLIGHT * started;
+  const total = hasBacklog ? started : succeeded + failed;
+  const fraction = succeeded / total;
+  const status =
+    fraction >= MIN_OK_AVAILABILITY ? "ok" : fraction >= MIN_DEGRADED_AVAILABILITY ? "degraded" : "failed";
+  // Rounded down, so that 100% means every request.
+  const percent = Math.floor((succeeded * 1000) / total) / 10;
+  const amount = total < 100 || percent === 0 ? `${succeeded} of ${total}` : `${percent}% of`;
+  const title = `${amount} ${total === 1 ? "request" : "requests"} succeeded${hasBacklog && inFlight > failed ? `, ${inFlight} in flight` : ""}`;
+  return { status, title, detail };
+}
+
+/** Claims that do not hold and expected violations that did not occur. Either one keeps the run's verdict from being valid. */
+function concludeExpectations({ checks, claims, stoppedEarly }: RunFacts): Conclusion[] {
+  if (stoppedEarly !== undefined) return [];
+  const missing = checks
+    .filter(
+      ({ expected, verdict }) =>
+        expected === "invalid" && (verdict === "valid" || verdict === "inapplicable"),
+    )
+    .map(({ name }): Conclusion => ({
+      status: "failed",
+      title: "Expected violation did not occur",
+      detail: name,
+    }));
+  const open = claims
+    .filter(({ verdict }) => verdict !== "valid")
+    .map(({ verdict, say }): Conclusion => {
+      const title = verdict === "invalid" ? "Claim is false" : "Claim is undecided";
+      return { status: STATUSES[verdict], title, detail: say };
+    });
+  return [...missing, ...open];
+}

@@ -1,0 +1,46 @@
+import type { ReactNode } from "react";
+import { isWithheld, useLesson } from "../lesson/lesson-store.ts";
+import { ResultMark } from "../parts/result-mark.tsx";
+import { useRun } from "../state/run-store.ts";
+import { setView } from "../state/view-store.ts";
+import "./run-result.css";
+
+interface Props {
+  /** Says which of two compared runs it describes. */
+  readonly side?: "A" | undefined;
+  /** Makes it a button that leads to the verdicts in the inspector. */
+  readonly isLink?: boolean;
+}
+
+/** The main result of the run in words. It is hidden until the lesson's question has been answered. */
+export function RunResult({ side, isLink = false }: Props): ReactNode {
+  const summary = useRun((state) => state.judgement?.summary);
+  const isHidden = useLesson(isWithheld);
+  if (isHidden || summary === undefined) return null;
+  const tooltip = summary.detail === "" ? summary.title : `${summary.title}: ${summary.detail}`;
+  const content = (
+    <>
+      <span className="visually-hidden">Result: </span>
+      {side !== undefined && <b>{side} </b>}
+      <ResultMark conclusion={summary} />
+    </>
+  );
+  return isLink ? (
+    <button type="button" className="run-result" title={tooltip} onClick={goToVerdicts}>
+      {content}
+    </button>
+  ) : (
+    <span className="run-result" title={tooltip}>
+      {content}
+    </span>
+  );
+}
+
+function goToVerdicts(): void {
+  setView({ models: undefined });
+  requestAnimationFrame(() => {
+    const heading = document.getElementById("verdicts");
+    heading?.scrollIntoView({ block: "start" });
+    heading?.focus();
+  });
+}

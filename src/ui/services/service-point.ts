@@ -1,0 +1,60 @@
+import type { CallGroup } from "./call-graph.ts";
+import { BIN_US } from "./latencies.ts";
+import type { RunLoad } from "./run-load.ts";
+
+/** The numbers of one service and its clients over one time span. Rates are per second. */
+export interface ServicePoint {
+  readonly asked: number;
+  readonly again: number;
+  /** What its slots can do; undefined where nothing was done. */
+  readonly capacity: number | undefined;
+  readonly done: number;
+  /** Of these, the ones that a client still waited for. */
+  readonly inTime: number;
+  readonly waiting: number;
+  readonly p50: number | undefined;
+  readonly p99: number | undefined;
+  /** Time in the service, where no client got an answer. */
+  readonly stays: number | undefined;
+  /** Mean attempts of the requests that completed, so it never exceeds the policy's limit. */
+  readonly attempts: number | undefined;
+  /** How many times faster than allowed the clients' error budget was used; undefined where nothing ended. */
+  readonly burn: number | undefined;
+}
+
+/** Returns the client groups that call a service; none if only other services do. */
+export function clientsOf(load: RunLoad, service: string): readonly CallGroup[] {
+  return load.groups.filter(({ kind, calls }) => kind === "clients" && calls.includes(service));
+}
+
+/** Returns the numbers of a service over the `meanUs` that end at a sample row. */
+export function servicePoint(load: RunLoad, service: string, row: number, meanUs: number): ServicePoint {
+  const groups = clientsOf(load, service);
+  const now = load.service(service, row, meanUs);
+  const clients = groups.map(({ name }) => load.clients(name, row, meanUs));
+  const sumOf = (what: "ok" | "failed" | "completedAttempts"): number =>
+    clients.reduce((sum, one) => sum + one[what], 0);
+  const [ok, failed] = [sumOf("ok"), sumOf("failed")];
+  const { capacity, staysUs } = load.service(service, row);
+  const endUs = load.timeAt(row);
+  const [from, to] = [Math.max(0, Math.round((endUs - meanUs) / BIN_US)), Math.round(endUs / BIN_US)];
+  // Several groups of clients are told apart by their own latencies; here the slowest count.
+  const took = (share: number): number | undefined => {
+    const all = groups.flatMap(({ name }) => load.latencies(name).took(share, from, to) ?? []);
+    return all.length === 0 ? undefined : Math.max(...all);
+  };
+  const p50 = took(0.5);
+  return {
+    asked: now.arrived,
+    again: now.repeated,
+    capacity,
+    done: now.served,
+    inTime: Math.min(now.served, ok),
+    waiting: now.waiting,
+    p50,
+    p99: took(0.99),
+    stays: p50 === undefined ? staysUs : undefined,
+    attempts: ok + failed > 0 ? sumOf("completedAttempts") / (ok + failed) : undefined,
+    burn: ok + failed > 0 ? failed / (ok + failed) / (1 - load.objectiveOf(groups)) : undefined,
+  };
+}

@@ -1,0 +1,180 @@
+import { describe, expect, it } from "vitest";
+import { formatLevelVerdict } from "../../src/checkers/index.ts";
+import {
+  createRun,
+  describeChecks,
+  parseScenario,
+  reportedChecks,
+  type CheckResult,
+  type RunResult,
+} from "../../src/scenario/index.ts";
+import { summarizeRun } from "../../src/scenario/summary.ts";
+
+function run(text: string, maxEvents = Infinity): RunResult {
+  const scenario = parseScenario(`lightcone: 1\ntitle: Test\n${text}`, "test.yaml");
+  if (!scenario.ok) throw new Error(JSON.stringify(scenario.error));
+  const simulation = createRun(scenario.value);
+  simulation.advance({ maxEvents });
+  return simulation.result();
+}
+
+type Facts = Parameters<typeof summarizeRun>[0];
+
+function summarize(facts: Partial<Facts>): ReturnType<typeof summarizeRun> {
+  const requests = { started: 1000, succeeded: 1000, failed: 0 };
+  return summarizeRun({
+    checks: [],
+    claims: [],
+    requests,
+    recovery: undefined,
+    stoppedEarly: undefined,
+    isAboutChecks: true,
+    ...facts,
+  });
+}
+
+const check = (
+  name: string,
+  verdict: CheckResult["verdict"],
+  more: Partial<CheckResult> = {},
+): CheckResult => ({ name, verdict, why: "", ...more });
+
+const service = (settings: string, clients: string, rest = ""): string =>
+  `services: { s: { ${settings} } }\nclients: { c: { calls: s, ${clients} } }\nrun: { until: 10s }\n${rest}`;
+
+describe("the main result of a run", () => {
+  it("is an outage, not a passing self-check, when every request times out without a fault", () => {
+    for (const record of ["full", "metrics"]) {
+      const text = service("work: 200ms, slots: 100", "rate: 20/s, policy: { timeout: 100ms }");
+      const { summary, checks } = run(text.replace("until: 10s", `until: 10s, record: ${record}`));
+      expect(summary).toMatchObject({ status: "failed", title: "No request succeeded", others: [] });
+      expect([checks.map(({ name }) => name), reportedChecks(checks)]).toEqual([["service/littles-law"], []]);
+    }
+  });
+
+  it("counts a growing backlog although no request fails", () => {
+    // One server completes 10 requests per second of the 40 that arrive.
+    const { summary, operations } = run(service("work: 100ms", "rate: 40/s, policy: {}"));
+    const { invoke, ok } = operations;
+    expect([summary.status, summary.title]).toEqual([
+      "failed",
+      `${Math.floor((1000 * ok) / invoke) / 10}% of requests succeeded, ${invoke - ok} in flight`,
+    ]);
+  });
+
+  it("is a growing backlog when a queue accepts every request and its consumer cannot keep up", () => {
+    const queue = (work: string): string =>
+      `services: { q: { program: queue, calls: s }, s: { work: ${work} } }
+clients: { c: { calls: q, rate: 50/s, mix: { write: 1 } } }
+run: { until: 10s }`;
+    expect(run(queue("100ms")).summary).toMatchObject({ status: "degraded", title: "Backlog keeps growing" });
+    expect(run(queue("1ms")).summary).toMatchObject({ status: "ok", title: "100% of requests succeeded" });
+  });
+
+  it("is the recovery of a service after a fault", () => {
+    const fault = "faults: [{ at: 3s, pause: s, for: 1s }]";
+    expect(run(service("work: 5ms", "rate: 50/s, policy: {}", fault)).summary.title).toMatch(
+      /^Recovered after/,
+    );
+    const crash = "faults: [{ at: 3s, crash: s }]";
+    expect(run(service("work: 5ms", "rate: 50/s, policy: { timeout: 100ms }", crash)).summary.title).toBe(
+      "No recovery within 7 s",
+    );
+  });
+
+  it("is unknown for a run that has not reached its end", () => {
+    expect(run(service("work: 1ms", "rate: 50/s"), 500).summary).toMatchObject({
+      status: "unknown",
+      title: "Stopped early",
+    });
+  });
+
+  it("lists a self-check that the scenario names", () => {
+    const { checks } = run(service("work: 1ms", "rate: 5/s", "checks: [service/littles-law]"));
+    expect(reportedChecks(checks).map(({ name }) => name)).toEqual(["service/littles-law"]);
+  });
+
+  const expected = { expected: "invalid" } as const;
+  const linearizable = [check("linearizable", "valid"), check("raft/log-matching", "valid")];
+  const recovered = { kind: "recovered", faultEndUs: 0, recoveryTimeUs: 1_200_000 } as const;
+  it.each<[string, string, Partial<Facts>]>([
+    ["Linearizable", "ok", { checks: linearizable, recovery: recovered }],
+    ["Recovered after 1.2 s", "ok", { checks: linearizable, recovery: recovered, isAboutChecks: false }],
+    [
+      "Not linearizable (expected)",
+      "failed",
+      { checks: [check("linearizable", "invalid", expected)], recovery: recovered },
+    ],
+    [
+      "Duplicate delivery (1 more violation)",
+      "failed",
+      { checks: [check("causal", "invalid", expected), check("delivered-once", "invalid")] },
+    ],
+    [
+      "Linearizability unknown",
+      "unknown",
+      { checks: [check("linearizable", "unknown")], isAboutChecks: false },
+    ],
+    [
+      "Simulator self-check violated: littles-law",
+      "failed",
+      { checks: [check("service/littles-law", "invalid", { isSelfCheck: true })] },
+    ],
+    [
+      "No recovery within 22 s",
+      "failed",
+      {
+        checks: linearizable,
+        recovery: { kind: "not-recovered", faultEndUs: 0, withinUs: 22e6, reason: "" },
+      },
+    ],
+    [
+      "Linearizable; 6 of 8 requests succeeded",
+      "degraded",
+      { checks: linearizable, requests: { started: 8, succeeded: 6, failed: 2 } },
+    ],
+    [
+      "2% of requests succeeded",
+      "failed",
+      { checks: linearizable, requests: { started: 1000, succeeded: 20, failed: 980 } },
+    ],
+    ["1 of 5000 requests succeeded", "failed", { requests: { started: 5000, succeeded: 1, failed: 4999 } }],
+    [
+      "No request completed",
+      "failed",
+      { checks: linearizable, requests: { started: 10, succeeded: 0, failed: 0 } },
+    ],
+    ["99.9% of requests succeeded", "ok", { requests: { started: 100_000, succeeded: 99_999, failed: 1 } }],
+    ["100% of requests succeeded", "ok", { requests: { started: 1000, succeeded: 998, failed: 0 } }],
+  ])("is %s", (title, status, facts) => {
+    expect(summarize(facts)).toMatchObject({ title, status });
+  });
+
+  it("is followed by every reason why the run's verdict is not valid", () => {
+    const claims = [{ say: "It is slow", expect: "", verdict: "invalid", found: "" } as const];
+    const { title, others } = summarize({ checks: [check("linearizable", "valid", expected)], claims });
+    expect([title, ...others.map((one) => one.title)]).toEqual([
+      "Linearizable",
+      "100% of requests succeeded",
+      "Expected violation did not occur",
+      "Claim is false",
+    ]);
+  });
+});
+
+describe("the wording of a check", () => {
+  it("differs by verdict for every check, and marks a violation in words", () => {
+    const requests = { started: 0, succeeded: 0, failed: 0 };
+    for (const [name] of describeChecks()) {
+      const titles = (["valid", "invalid", "unknown", "inapplicable"] as const).map(
+        (verdict) => summarize({ checks: [check(name, verdict)], requests }).title,
+      );
+      expect(new Set(titles).size, name).toBe(4);
+      expect(titles[1]).toMatch(/^Not |violated|diverged$|not delivered$|^Duplicate|^Out-of-order/);
+    }
+  });
+
+  it("names a level that has no adjective", () => {
+    expect(formatLevelVerdict("snapshot-isolation", "invalid")).toBe("Snapshot isolation violated");
+  });
+});
