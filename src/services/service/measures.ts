@@ -32,6 +32,21 @@ export const serviceMeasures = {
     ),
     role: "in-flight",
   },
+  "waiting for cpu": {
+    ...level("running requests beyond the number of cores", ({ progress, options }) =>
+      Math.max(
+        0,
+        (progress?.shares ?? []).reduce((sum, { count }) => sum + count, 0) - (options.cores ?? Infinity),
+      ),
+    ),
+    role: "backlog",
+  },
+  "waiting for pool": {
+    ...level("calls that wait in the queue of a bulkhead", ({ downstream }) =>
+      downstream.reduce((sum, { caller }) => sum + (caller.layers?.waiting ?? 0), 0),
+    ),
+    role: "backlog",
+  },
   busy: level("slots in use", ({ inUse }) => inUse.present),
   slots: level("slots", ({ capacity }) => capacity.present),
   room: level("requests that may be inside, 0 where there is no bound", (state) => roomOf(state) ?? 0),

@@ -110,6 +110,13 @@ describe("not recovered", () => {
       /the backlog of "s" grows by (9\d|10\d)\b/,
     ],
     [
+      "overload of shared cores",
+      "s: { work: 10ms, slots: 10000, cores: 1 }",
+      reads("rate: 50/s, policy: {}"),
+      "{ at: 5s, load: p, to: 150/s }",
+      /the backlog of "s" grows/,
+    ],
+    [
       "a retry storm",
       "s: { work: 10ms }",
       reads(`rate: 60/s, ${RETRIES}`),
