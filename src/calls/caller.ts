@@ -10,6 +10,8 @@ import { firstNode, forgetNode, learn, nextNode, type Target } from "./target.ts
 export interface CallerOptions {
   /** Its place among the callers: 0 ≤ index < callers. */
   readonly index: number;
+  /** Varies its jitter and its home replica. Unlike `index`, it does not change when unrelated systems or clients are added. */
+  readonly ordinal: number;
   readonly target: Target;
   /** First node of reads, when it is not `target`. */
   readonly reads?: Target;
@@ -85,7 +87,7 @@ export function createCaller(options: CallerOptions, replicas: Route["replicas"]
     idle: [],
     calls: new DenseMap(),
     hint: undefined,
-    home: options.index % replicas.length,
+    home: options.ordinal % replicas.length,
     tokens: new PersistentMap(),
   };
   return options.policy === undefined
@@ -198,7 +200,6 @@ export function onCallTimer(
   const nowUs = route.ctx.monotonicTime();
   const isLate = nowUs >= call.sinceUs + caller.options.deadlineUs;
   if (name === "backoff") {
-    call.pausedUs += nowUs - call.pausedSinceUs;
     if (isLate) return giveUp(caller, place, call, "no-leader", route);
     call.node = caller.hint ?? nextNode(caller, route, call);
   } else {
@@ -208,6 +209,8 @@ export function onCallTimer(
     call.hops = 0;
   }
   attempt(caller, place, call, route, nowUs);
+  // Added after `attempt` has saved the previous attempt: if that one is answered late, this backoff did not delay its response.
+  if (name === "backoff") call.pausedUs += nowUs - call.pausedSinceUs;
   return undefined;
 }
 

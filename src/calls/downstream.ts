@@ -38,6 +38,7 @@ export function createDownstream(
   const policy = own ?? common;
   const options = {
     index: firstSession(ctx.self, index),
+    ordinal: ctx.index,
     target: ctx.hasRoles(to) ? ("leader-hint" as const) : ("random" as const),
     timeoutUs: 500_000,
     deadlineUs: 2_000_000,

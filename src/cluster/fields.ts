@@ -10,7 +10,7 @@ import {
   type QuantityError,
   type Result,
 } from "../base/index.ts";
-import { DISTRIBUTION_FORMS, parseDistribution, type Distribution } from "../kernel/index.ts";
+import { DISTRIBUTION_FORMS, meanUs, parseDistribution, type Distribution } from "../kernel/index.ts";
 
 /**
  * The fields that scenario documents are made of: text with a unit goes in, the engine's number comes out.
@@ -34,6 +34,12 @@ export const duration: Field<number> = field("a duration", ["150ms", "2s", "400u
   return us.ok && us.value < 0 ? refuse(`the duration ${text} is negative`, ["150ms", "2s"]) : us;
 });
 
+/** A duration above 0, for the period of a timer that rearms itself: with 0, virtual time would never advance. */
+export const positiveDuration: Field<number> = duration.refine(
+  (us) => us > 0,
+  "the duration must be greater than 0",
+);
+
 /** `-5ms`, `150ms` → µs. */
 export const signedDuration: Field<number> = field("a duration", ["5ms", "-5ms"], parseDuration);
 
@@ -49,6 +55,18 @@ export const distribution: Field<Distribution> = field(
   "a distribution",
   DISTRIBUTION_FORMS,
   parseDistribution,
+);
+
+/** A distribution with a mean of at least 1 µs; see {@link positiveDuration}. */
+export const positiveDistribution: Field<Distribution> = distribution.refine(
+  (value) => meanUs(value) >= 1,
+  "the mean must be greater than 0",
+);
+
+/** `150ms..300ms`, whose longest duration is above 0; see {@link positiveDuration}. */
+export const positiveDurationRange: Field<readonly [number, number]> = durationRange.refine(
+  ([, maxUs]) => maxUs > 0,
+  "the duration must be greater than 0",
 );
 
 /** `20/s` → events per µs. */

@@ -12,6 +12,8 @@ export interface ProgramFacts<O = unknown> {
   readonly refuses?: readonly string[];
   /** Partitions of its data, each key in one of them; with fewer keys some are idle. One unless given. */
   partitions?(options: O): number;
+  /** Options that determine the format of messages or the placement of data, so that `nodeOptions` cannot set them; none when left out. */
+  readonly sharedOptions?: readonly string[];
   /** A cluster of fewer replicas does nothing; 1 unless given. */
   readonly fewestReplicas?: number;
   /**

@@ -23,7 +23,8 @@ export function sync(cluster: Cluster, node: Node, token: number, latency?: Dist
 export function flushInterval(cluster: Cluster, node: Node): number | undefined {
   const { flushUs } = diskOf(cluster, node);
   if (flushUs === undefined) return undefined;
-  return Math.floor(cluster.nowUs / flushUs + node.id / cluster.nodes.length);
+  const { index, replicas } = node.context;
+  return Math.floor(cluster.nowUs / flushUs + index / replicas.length);
 }
 
 function diskOf({ spec }: Cluster, node: Node): DiskSpec {

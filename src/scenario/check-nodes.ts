@@ -62,12 +62,21 @@ function checkOptionsOf(
     const own = Object.hasOwn(nodeOptions, name) ? nodeOptions[name] : undefined;
     if (own === undefined) return options;
     const path = [...place, "nodeOptions", name];
+    for (const key of entry.program.sharedOptions ?? [])
+      if (Object.hasOwn(own, key))
+        problems.push({
+          path: [...path, key],
+          atKey: true,
+          problem: `"${key}" must be the same on all nodes of "${program}"; set it under "options"`,
+          found: key,
+        });
     const parsed = entry.options.safeParse({ ...common, ...own });
     if (parsed.success) {
       pushAll(
         problems,
         entry.problems(parsed.data, replicas).map((problem) => optionProblem(problem, path)),
       );
+      pushAll(problems, checkSameCallees(entry, options, parsed.data, path));
       return parsed.data;
     }
     const merged = { cluster: { program, options: { ...common, ...own } } };
@@ -78,6 +87,19 @@ function checkOptionsOf(
     return undefined;
   });
   return { replicaOptions, problems };
+}
+
+/** The call graph is a property of systems, so one node cannot call a system that the others do not call. */
+function checkSameCallees({ calls }: ProgramEntry, common: unknown, own: unknown, path: Path): Problem[] {
+  const callees = calls(common).map(({ system }) => system);
+  return calls(own)
+    .filter(({ system }) => !callees.includes(system))
+    .map(({ at, system }) => ({
+      path: [...path, ...at],
+      problem: `a single node cannot call "${system}", which its system does not call; give the node a system of its own`,
+      found: system,
+      accepted: callees,
+    }));
 }
 
 /** A program's options as they are written; those of a service stand among other keys. */

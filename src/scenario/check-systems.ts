@@ -62,6 +62,9 @@ function checkCalls({ systems, groups, areClientsKnown }: Nodes): Problem[] {
   ];
   if (!areClientsKnown || problems.length > 0) return problems;
   problems.push(...systems.flatMap((system) => checkKinds(system, callersOf(system, groups))));
+  if (problems.length === 0)
+    for (const store of systems.filter(({ program }) => program.contents !== undefined))
+      problems.push(...checkKinds(store, groupsReaching(store, groups, calls)));
   const used = new Set([...groups.map((group) => group.calls), ...calls.flatMap(({ by, to }) => [by, to])]);
   const idle = systems.filter(({ name, program }) => !used.has(name) && answersClients(program));
   return [
@@ -161,6 +164,20 @@ function notADirectory(directory: string, path: Path, systems: readonly System[]
       : `"${directory}" is no directory: its program "${found.program.name}" names no node to ask`;
   const able = Object.keys(programs).filter((name) => isDirectory(programs[name]!.program));
   return { path, problem, found: directory, accepted: known.length > 0 ? known : withPrograms(able) };
+}
+
+/** Returns the client groups whose requests reach a store, directly or through systems that store no data themselves. */
+function groupsReaching(
+  store: System,
+  groups: readonly ClientGroup[],
+  calls: readonly CallBetween[],
+): ClientGroup[] {
+  const reaching = new Set([store.name]);
+  // Iteration over a set includes the elements that are added meanwhile.
+  for (const name of reaching)
+    for (const { by, to, caller } of calls)
+      if (to === name && programs[caller]!.program.contents === undefined) reaching.add(by);
+  return groups.filter((group) => reaching.has(group.calls));
 }
 
 /** The history of a system is judged as a whole, so all its clients speak of the same kind of object. */

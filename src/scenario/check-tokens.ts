@@ -10,7 +10,8 @@ export function checkTokens(
   replicaOptions: readonly unknown[],
 ): Problem[] {
   return systems.flatMap((system) => {
-    const options = system.replicas.map((name) => replicaOptions[replicas.indexOf(name)]);
+    // The options of a node are undefined if they are invalid, which is reported elsewhere.
+    const options = system.replicas.flatMap((name) => replicaOptions[replicas.indexOf(name)] ?? []);
     return callersOf(system, groups).flatMap((group) => checkGroup(group, system, options));
   });
 }

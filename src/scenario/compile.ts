@@ -65,15 +65,19 @@ function clientSpecs(systems: readonly System[], { document, replicas, untilUs }
   const groups = clientGroupsOf(document);
   const total = groups.reduce((sum, { clients }) => sum + clients.length, 0);
   let before = 0;
+  const callerCounts = new Map<System, number>();
   return groups.flatMap((group) => {
     const system = systems.find((one) => callersOf(one, [group]).length > 0)!;
     const others = { before, count: total - group.clients.length };
     before += group.clients.length;
+    const earlierCallers = callerCounts.get(system) ?? 0;
+    callerCounts.set(system, earlierCallers + group.clients.length);
     const directory = systems.find(({ name }) => name === group.directory)?.replicas;
     const surroundings = {
       nodeIds: idsOf(system.replicas, replicas),
       untilUs,
       others,
+      earlierCallers,
       ...(isService(system) ? { areAlike: true } : {}),
       ...(system.program.cancels === true ? { canCancel: true } : {}),
       ...(group.directory === undefined || directory === undefined

@@ -16,7 +16,7 @@ import { outcomesOfRun } from "./metrics/operation-metrics.ts";
 import { growingBacklog } from "./metrics/recovery-evidence.ts";
 import { runChecks } from "./run-check.ts";
 import { worstVerdict, type Scenario, type Verdict } from "./scenario.ts";
-import { storesOf, withKeyNames } from "./stores.ts";
+import { storesOf, withKeyNames, workloadKinds } from "./stores.ts";
 import { summarizeRun, type Summary } from "./summary.ts";
 
 /** Verdicts, claims and metrics over a run, or over as much of it as there is: final once it is done. */
@@ -74,7 +74,7 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
     untilUs,
     notes,
     operations: named,
-    kind: stores[0]?.kind,
+    kindOf: workloadKinds(scenario, cluster),
     ...(counted === undefined ? {} : { counted }),
   };
   const claims = scenario.claims.map((claim) =>

@@ -2,7 +2,7 @@ import { valueAt } from "../base/index.ts";
 import type { Cluster, Node, NodeId } from "../cluster/index.ts";
 import type { Operation } from "../history/index.ts";
 import { programs } from "./programs.ts";
-import { callersOf, clientGroupsOf, systemsOf, type System } from "./systems.ts";
+import { callersOf, clientGroupsOf, systemsOf } from "./systems.ts";
 import type { Scenario } from "./scenario.ts";
 
 /** A system and what its clients asked of it: consistency is a property of one such system. */
@@ -45,14 +45,14 @@ export function storesOf(
   });
 }
 
-interface Shown {
-  readonly systems: readonly System[];
+interface Shown<S> {
+  readonly systems: readonly S[];
   /** The nodes that keep what clients see. */
   readonly data: ReadonlySet<Node>;
 }
 
-function joinSharing(all: readonly Shown[]): readonly Shown[] {
-  return all.reduce<readonly Shown[]>((joined, next) => {
+function joinSharing<S>(all: readonly Shown<S>[]): readonly Shown<S>[] {
+  return all.reduce<readonly Shown<S>[]>((joined, next) => {
     const sharing = joined.filter(({ data }) => Array.from(data).some((node) => next.data.has(node)));
     const one = {
       systems: [...sharing, next].flatMap(({ systems }) => systems),
@@ -122,12 +122,15 @@ function systemsBehind(
 export function keyNames(cluster: Nodes): (key: string, node: NodeId) => string {
   const called = Array.from(calledSystems(cluster));
   if (called.length < 2) return (key) => key;
-  // A store behind another system has the name of that one, by which its clients know it.
-  const fronts = new Map<NodeId, string>();
-  for (const front of called.reverse()) for (const { id } of dataOf(front, cluster)) fronts.set(id, front);
+  // A store has the name of a system through which clients reach it. Systems that show the same data share one name.
+  const prefixes = new Map<string | undefined, string>();
+  const shown = called.map((front) => ({ systems: [front], data: new Set(dataOf(front, cluster)) }));
+  for (const { systems, data } of joinSharing(shown))
+    for (const name of [...systems, ...Array.from(data, ({ spec }) => spec.group)])
+      prefixes.set(name, systems[0]!);
   return (key, node) => {
-    const { group, calls } = cluster.nodes[node]!.spec;
-    return `${calls ?? fronts.get(node) ?? group}/${key}`;
+    const { group, calls = group } = cluster.nodes[node]!.spec;
+    return `${prefixes.get(calls) ?? calls}/${key}`;
   };
 }
 
@@ -136,10 +139,18 @@ export function plainKeys(cluster: Nodes): (key: string) => string {
   return calledSystems(cluster).size < 2 ? (key) => key : (key) => key.slice(key.indexOf("/") + 1);
 }
 
-/** Returns a function that gives the system that an operation was sent to. Keys must have the names of {@link withKeyNames}. */
-export function frontsOf(cluster: Nodes): (operation: Operation) => string | undefined {
-  const called = Array.from(calledSystems(cluster));
-  return called.length < 2 ? () => called[0] : ({ key = "" }) => key.slice(0, key.indexOf("/"));
+/** Returns a function that gives the system that an operation was sent to. */
+export function frontsOf(cluster: Cluster): (operation: Operation) => string | undefined {
+  return (operation) => cluster.nodes[callerOf(operation, cluster)]!.spec.calls;
+}
+
+/** Returns a function that gives the kind of workload of the client that issued an operation. */
+export function workloadKinds(
+  { document }: Pick<Scenario, "document">,
+  cluster: Cluster,
+): (operation: Operation) => string | undefined {
+  const kinds = new Map(clientGroupsOf(document).map(({ name, kind }) => [name, kind]));
+  return (operation) => kinds.get(cluster.nodes[callerOf(operation, cluster)]!.spec.group);
 }
 
 /** Clients whose answers can contradict each other: those of systems that keep data. All clients where no system does. */

@@ -207,6 +207,7 @@ export function buildClients(
     program,
     options: {
       ...toClientOptions(options, client, before + index, surroundings),
+      ordinal: (surroundings.earlierCallers ?? 0) + index,
       ...headStart(options, index, clients.length),
     },
   }));
@@ -249,7 +250,7 @@ function toClientOptions(
   client: string,
   index: number,
   { nodeIds, directory, areAlike, canCancel }: Surroundings,
-): ClientOptions {
+): Omit<ClientOptions, "ordinal"> {
   const own = options.overrides[client] ?? {};
   const toTarget = (target: string): Target => nodeIds.get(target) ?? (target as Exclude<Target, NodeId>);
   const reads = own.reads ?? options.reads;

@@ -27,13 +27,13 @@ export interface Update {
  * `conflicts` is 1 or more.
  */
 export function waitAfterConflict(
-  { policy, retry, backoffUs, index }: ClientOptions,
+  { policy, retry, backoffUs, ordinal }: ClientOptions,
   { conflicts, waitedUs, jitter }: Update,
   id: number,
 ): number {
-  const spread = drawFor(jitter, index, id, 1);
+  const spread = drawFor(jitter, ordinal, id, 1);
   if (policy === undefined)
     return retry ? backoffUs * (1 << Math.min(conflicts - 1, 4)) * (0.5 + spread) : -1;
   if (policy.retry === undefined || conflicts >= policy.retry.attempts) return -1;
-  return retryWaitUs(policy.retry, conflicts, false, waitedUs, spread, drawFor(jitter, index, id, 2));
+  return retryWaitUs(policy.retry, conflicts, false, waitedUs, spread, drawFor(jitter, ordinal, id, 2));
 }

@@ -21,6 +21,8 @@ export interface WorkloadKind<O = unknown> {
 }
 
 export interface Surroundings {
+  /** Number of clients in earlier groups that call the same system. Default: 0. */
+  readonly earlierCallers?: number;
   /** The replicas that the clients call, in order. */
   readonly nodeIds: ReadonlyMap<string, NodeId>;
   /** The nodes that name the replica to ask; none where clients find it themselves. */

@@ -32,6 +32,7 @@ export class LoneCaller {
     this.caller = createCaller(
       {
         index: 4,
+        ordinal: 4,
         target: "leader-hint",
         timeoutUs: 100,
         deadlineUs: 1000,

@@ -75,7 +75,7 @@ function start(caller: Caller, place: number, call: GuardedCall, route: Route, n
     return;
   }
   call.pass = { ticket: 0, standing: "outside" };
-  const random = drawFor(call.jitter, caller.options.index, call.id, 0);
+  const random = drawFor(call.jitter, caller.options.ordinal, call.id, 0);
   const entered = enter(caller.layers!, policy, policy.outside, 0, call.pass, place, call.id, random, nowUs);
   if (entered === "waits") {
     call.queueDeadlineUs = nowUs + policy.room!.waitUs;
@@ -189,7 +189,7 @@ function passOn(
     const random =
       policy.throttle === undefined
         ? 0
-        : drawFor(call.jitter, caller.options.index, call.id, 3 * (call.rounds + call.copies));
+        : drawFor(call.jitter, caller.options.ordinal, call.id, 3 * (call.rounds + call.copies));
     const entered = enter(layers, policy, policy.inside, from, attempt, place, call.id, random, nowUs);
     if (entered === "waits") {
       attempt.dueUs = Math.min(attempt.dueUs, nowUs + policy.room!.waitUs);
@@ -265,7 +265,7 @@ function otherNode(caller: Caller, call: GuardedCall, route: Route, excluded?: r
     caller,
     route,
     call,
-    drawFor(call.jitter, caller.options.index, call.id, -2 - call.attempts),
+    drawFor(call.jitter, caller.options.ordinal, call.id, -2 - call.attempts),
     excluded,
   );
 }

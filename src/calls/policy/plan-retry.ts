@@ -18,8 +18,8 @@ export function planRetry(
   if (retry === undefined || call.rounds >= retry.attempts || !retry.on.includes(failure)) return -1;
   if (retry.onlySafe && !call.isReadOnly) return -1;
   const wasThrottled = failure === "throttled";
-  const spread = drawFor(call.jitter, options.index, call.id, 3 * call.rounds + 1);
-  const extra = drawFor(call.jitter, options.index, call.id, 3 * call.rounds + 2);
+  const spread = drawFor(call.jitter, options.ordinal, call.id, 3 * call.rounds + 1);
+  const extra = drawFor(call.jitter, options.ordinal, call.id, 3 * call.rounds + 2);
   const ownUs = retryWaitUs(retry, call.rounds, wasThrottled, call.waitedUs, spread, extra);
   const waitUs = retryAfterUs === undefined ? ownUs : obeyRetryAfter(retry.retryAfter, ownUs, retryAfterUs);
   if (waitUs < 0) return -1;

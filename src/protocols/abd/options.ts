@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { duration } from "../../cluster/index.ts";
+import { duration, positiveDuration } from "../../cluster/index.ts";
 
 /**
  * Deliberate mistakes. `no-write-back`: a read returns what it found without seeing to it that a majority holds it.
@@ -18,8 +18,7 @@ export interface AbdOptions {
 /** The program's options in a scenario. */
 export const abdOptions = z
   .strictObject({
-    resend: duration
-      .refine((us) => us > 0, "asking again takes time")
+    resend: positiveDuration
       .prefault("100ms")
       .describe("time after which a phase without a majority of answers asks again"),
     giveUp: duration.prefault("10s").describe("time after which a coordinator gives an operation up"),

@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { duration, wholeNumber } from "../../cluster/index.ts";
+import { duration, positiveDuration, wholeNumber } from "../../cluster/index.ts";
 
 /** The program's options in a scenario. */
 export const causalOptions = z.strictObject({
@@ -13,8 +13,7 @@ export const causalOptions = z.strictObject({
     .describe(
       "the concurrent write that a replica keeps: lww, the one with the greatest Lamport timestamp; arrival, the one that arrived last",
     ),
-  interval: duration
-    .refine((us) => us > 0, "replicas that never compare notes lose what a link loses")
+  interval: positiveDuration
     .prefault("100ms")
     .describe("time between two digests, by which replicas find missing writes"),
   patience: duration

@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { duration } from "../../cluster/index.ts";
+import { positiveDuration } from "../../cluster/index.ts";
 
 /** Deliberate mistakes, each one line at the rule it breaks. */
 const BUGS = ["none", "answer-before-tail", "ignore-lease", "join-without-history"] as const;
@@ -14,11 +14,10 @@ export interface ChainOptions {
 /** The program's options in a scenario. */
 export const chainOptions = z
   .strictObject({
-    heartbeat: duration
-      .refine((us) => us > 0, "a heartbeat takes time")
+    heartbeat: positiveDuration
       .prefault("50ms")
       .describe("time between a server's heartbeats to the master and to its successor"),
-    failureTimeout: duration
+    failureTimeout: positiveDuration
       .prefault("300ms")
       .describe("time without a heartbeat after which the master removes a server from the chain"),
     reads: z

@@ -1,6 +1,6 @@
 import * as z from "zod";
 import {
-  distribution,
+  positiveDistribution,
   probability,
   type Context,
   type Message,
@@ -30,7 +30,7 @@ export const clocksOptions: z.ZodType<ClocksOptions> = z.strictObject({
     .enum(CLOCK_NAMES)
     .default("lamport")
     .describe("the clock that stamps events: physical, Lamport, vector or hybrid"),
-  wait: distribution
+  wait: positiveDistribution
     .prefault("exponential(100ms)")
     .describe("time from one event of a node's own to its next"),
   sends: probability
@@ -45,6 +45,7 @@ export const clocksOptions: z.ZodType<ClocksOptions> = z.strictObject({
  */
 export const clocks: Program<ClocksState, Tell, ClocksOptions> = {
   name: "clocks",
+  sharedOptions: ["clock"],
   messages: { Tell: { family: "other" } },
   timers: ["act"],
   init: start,

@@ -30,6 +30,7 @@ const WORKLOADS: Readonly<Record<DataName, readonly string[]>> = {
  */
 export const multiLeader: Program<MultiLeaderState, AnyMessage, MultiLeaderOptions> = {
   name: "multi-leader",
+  sharedOptions: ["data", "replication"],
   messages: MESSAGES,
   timers: ["gossip"],
   init: start,

@@ -1,6 +1,6 @@
 import * as z from "zod";
 import { formatDuration } from "../../base/index.ts";
-import { duration, type OptionProblem } from "../../cluster/index.ts";
+import { duration, positiveDuration, type OptionProblem } from "../../cluster/index.ts";
 import { BUGS, dataTypesWith } from "./bugs.ts";
 import { CLOCKS } from "./clock.ts";
 import { DATA_TYPES, type DataName } from "./data-types.ts";
@@ -26,8 +26,7 @@ export const multiLeaderOptions = z
       .describe(
         "a replica whose clock is more than this ahead of most others' takes no writes (lww-register); no limit unless given",
       ),
-    interval: duration
-      .refine((us) => us > 0, "gossip must take time")
+    interval: positiveDuration
       .prefault("50ms")
       .describe("time between a replica's gossip, each time with the next peer in turn"),
     bug: z.enum(BUGS).default("none").describe("a deliberate mistake, for checks to find"),

@@ -1,8 +1,8 @@
 import * as z from "zod";
 import {
   distribution,
-  duration,
-  durationRange,
+  positiveDuration,
+  positiveDurationRange,
   type Distribution,
   type OptionProblem,
 } from "../../cluster/index.ts";
@@ -37,18 +37,16 @@ export const paxosOptions = z
       .describe(
         "distinguished: one node proposes and the others redirect; anyone: the node that is asked proposes",
       ),
-    heartbeat: duration
-      .refine((us) => us > 0, "a heartbeat takes time")
+    heartbeat: positiveDuration
       .prefault("50ms")
       .describe("time between heartbeats of the distinguished proposer"),
-    timeout: durationRange
+    timeout: positiveDurationRange
       .prefault("150ms..300ms")
       .describe("time without a heartbeat after which a node makes itself the distinguished proposer"),
     backoff: distribution
       .prefault("exponential(50ms)")
       .describe("anyone: time from a rejection to the next attempt"),
-    resend: duration
-      .refine((us) => us > 0, "asking again takes time")
+    resend: positiveDuration
       .prefault("100ms")
       .describe("time after which a phase without a majority of answers asks again"),
     initialLeader: z

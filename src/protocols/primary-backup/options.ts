@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { duration, wholeNumber, type OptionProblem } from "../../cluster/index.ts";
+import { positiveDuration, wholeNumber, type OptionProblem } from "../../cluster/index.ts";
 
 /** The backups that must have a write on disk before it is acknowledged. */
 const MODES = ["sync", "semi-sync", "async"] as const;
@@ -46,8 +46,8 @@ export const primaryBackupOptions = z
       .describe(
         "automatic: a backup takes over when the primary is silent; manual: when an operator asks it to promote",
       ),
-    heartbeat: duration.prefault("50ms").describe("time between a primary's heartbeats"),
-    failoverTimeout: duration
+    heartbeat: positiveDuration.prefault("50ms").describe("time between a primary's heartbeats"),
+    failoverTimeout: positiveDuration
       .prefault("300ms")
       .describe(
         "time without a heartbeat after which the next backup in order takes over; half of it more for each further backup",

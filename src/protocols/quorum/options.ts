@@ -1,6 +1,6 @@
 import * as z from "zod";
 import { formatDuration } from "../../base/index.ts";
-import { duration, wholeNumber, type OptionProblem } from "../../cluster/index.ts";
+import { duration, positiveDuration, wholeNumber, type OptionProblem } from "../../cluster/index.ts";
 
 const PLACEMENTS = ["ring", "first"] as const;
 const VERSIONS = ["physical", "lamport", "vector"] as const;
@@ -69,8 +69,7 @@ export const quorumOptions = z
       .boolean()
       .default(false)
       .describe("stand-ins keep writes for unreachable replicas and hand them over later"),
-    handoffInterval: duration
-      .refine((us) => us > 0, "an interval must last")
+    handoffInterval: positiveDuration
       .prefault("200ms")
       .describe("time between a stand-in's attempts to hand over"),
     antiEntropy: duration
@@ -83,8 +82,7 @@ export const quorumOptions = z
       .describe(
         "deleted keys are remembered for this long, then each replica forgets them; for ever unless given. A replica that was away for longer may bring the old value back",
       ),
-    timeout: duration
-      .refine((us) => us > 0, "a timeout must last")
+    timeout: positiveDuration
       .prefault("100ms")
       .describe("time without an answer after which a replica counts as unreachable"),
     bug: z.enum(BUGS).default("none").describe("a deliberate mistake, for checkers to find"),

@@ -27,6 +27,7 @@ import { onWriteReply, onWriteTimeout } from "./writes.ts";
  */
 export const quorum: Program<QuorumState, AnyMessage, QuorumOptions> = {
   name: "quorum",
+  sharedOptions: ["n", "placement", "virtualNodes", "versions"],
   messages: MESSAGES,
   timers: [OPERATION_TIMER, UPKEEP_TIMER, ANTI_ENTROPY_TIMER],
   init: start,

@@ -2,8 +2,9 @@ import * as z from "zod";
 import { formatDuration } from "../../base/index.ts";
 import {
   distribution,
-  duration,
   durationRange,
+  positiveDuration,
+  positiveDurationRange,
   wholeNumber,
   type Distribution,
   type OptionProblem,
@@ -55,9 +56,14 @@ const SHARE = /^\d*\.?\d+%$/;
 const shareOfTimeout = z
   .unknown()
   .transform((value, context): { share: number } => {
-    if (typeof value === "string" && SHARE.test(value)) return { share: Number(value.slice(0, -1)) / 100 };
+    if (typeof value === "string" && SHARE.test(value) && Number.parseFloat(value) > 0)
+      return { share: Number(value.slice(0, -1)) / 100 };
     const params = { found: JSON.stringify(value), accepted: ["50%"] };
-    context.addIssue({ code: "custom", message: "a share is written as 50%", params });
+    context.addIssue({
+      code: "custom",
+      message: "a share is written as 50%, and must be greater than 0",
+      params,
+    });
     return z.NEVER;
   })
   .meta({ type: "string", pattern: SHARE.source, title: "a share", forms: ["50%"] });
@@ -65,9 +71,11 @@ const shareOfTimeout = z
 /** The options as a scenario writes them. */
 export const raftOptions = z
   .strictObject({
-    electionTimeout: durationRange.prefault("150ms..300ms").describe("shortest and longest election timeout"),
+    electionTimeout: positiveDurationRange
+      .prefault("150ms..300ms")
+      .describe("shortest and longest election timeout"),
     heartbeat: z
-      .union([duration, shareOfTimeout])
+      .union([positiveDuration, shareOfTimeout])
       .prefault("50ms")
       .describe("time between a leader's heartbeats; or a share of the shortest election timeout"),
     disconnectTimeout: durationRange
@@ -75,8 +83,7 @@ export const raftOptions = z
       .describe(
         "shortest and longest election timeout once the connection to the leader is closed or refused; needs network.connections, and has no effect under leases; nothing changes unless given",
       ),
-    tick: duration
-      .refine((us) => us > 0, "a tick takes time")
+    tick: positiveDuration
       .optional()
       .describe(
         "timers count whole ticks of this length, each process at a phase of its own, as etcd's do; exact unless given",

@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { duration, wholeNumber, type OptionProblem, type SystemCall } from "../../cluster/index.ts";
+import { positiveDuration, wholeNumber, type OptionProblem, type SystemCall } from "../../cluster/index.ts";
 
 /** Times in µs. Undefined where the store does nothing of that kind. */
 export interface SingleNodeOptions {
@@ -9,11 +9,9 @@ export interface SingleNodeOptions {
   readonly snapshots?: number | undefined;
 }
 
-const lasting = duration.refine((us) => us > 0, "a time here must last");
-
 const publishes = z.strictObject({
   to: z.string().min(1).describe("the system that is told, by its key under `services`"),
-  every: lasting
+  every: positiveDuration
     .optional()
     .describe(
       "interval at which it looks for new changes, as one that reads an outbox table does; at once unless given",
@@ -33,12 +31,12 @@ export const singleNodeOptions = z.strictObject({
     .describe(
       "change data capture: each change goes to another system as well, in the order of the log, again and again until it is answered. An event that is written together with the data (a transactional outbox) cannot be lost",
     ),
-  idempotency: lasting
+  idempotency: positiveDuration
     .optional()
     .describe(
       "idempotency keys: a write with the same key and value is answered, and not carried out again, for so long after the first",
     ),
-  replay: lasting
+  replay: positiveDuration
     .optional()
     .describe("event sourcing: time to carry out one command of the log after a restart; none unless given"),
   snapshots: wholeNumber(1)

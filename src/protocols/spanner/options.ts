@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { duration } from "../../cluster/index.ts";
+import { duration, positiveDuration } from "../../cluster/index.ts";
 
 /** The placement of keys. */
 const PLACEMENT = ["letter", "hash"] as const;
@@ -35,7 +35,7 @@ export const spannerOptions = z
         "node that holds a key: letter, by the key's last character (x y z are n1 n2 n3 of three); hash, by its hash",
       ),
     timeout: duration.prefault("1s").describe("time after which an undecided transaction is aborted"),
-    inquiry: duration
+    inquiry: positiveDuration
       .prefault("100ms")
       .describe(
         "time after which a prepared shard asks for the outcome again, and a coordinator repeats an unacknowledged commit",

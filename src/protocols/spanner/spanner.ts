@@ -29,6 +29,7 @@ import { onAbortDurable, onCommitted, onPrepared, waitOut } from "./two-phase-co
  */
 export const spanner: Program<SpannerState, AnyMessage, SpannerOptions> = {
   name: "spanner",
+  sharedOptions: ["placement"],
   messages: MESSAGES,
   timers: TIMERS,
   init: start,

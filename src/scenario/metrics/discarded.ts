@@ -1,4 +1,4 @@
-import type { Note } from "../../cluster/index.ts";
+import type { Node, Note } from "../../cluster/index.ts";
 import type { Operation } from "../../history/index.ts";
 import { acknowledgedAt, appliedUpdates, groupByName, isUpdate, type AppliedUpdates } from "../delivery.ts";
 import { coalescedUpdates, operationNames, pendingUpdates, updateName } from "../pending-updates.ts";
@@ -18,17 +18,27 @@ export const discarded: Metric = {
   scope: "clients",
   compute(view) {
     const whole = { ...view, ...view.whole };
-    const unlogged = findUnlogged(whole);
-    const isStamped = calledReplicas(view.cluster).some(({ program }) => program.notes?.includes("discard"));
+    const called = storesOfClients(view);
+    const unlogged = findUnlogged(whole, called);
+    const isStamped = called.some(({ program }) => program.notes?.includes("discard"));
     if (unlogged === undefined && !isStamped) return null;
     const found = new Set([...(unlogged ?? []), ...(isStamped ? findLosers(whole) : [])]);
     return view.operations.filter((operation) => found.has(operation)).length;
   },
 };
 
+/** Returns the replicas that store the data of the view's clients. */
+function storesOfClients({ cluster, clients }: RunView): Node[] {
+  if (clients === undefined) return calledReplicas(cluster);
+  const fronts = new Set(Array.from(clients, (id) => cluster.nodes[id]!.spec.calls));
+  return [...new Set(Array.from(fronts).flatMap((front) => dataOf(front, cluster)))];
+}
+
 /** Finds acknowledged updates that are neither in their store's log nor pending. Returns undefined if no running store has a log. */
-function findUnlogged({ cluster, notes, operations }: RunView): Operation[] | undefined {
-  const called = calledReplicas(cluster);
+function findUnlogged(
+  { cluster, notes, operations }: RunView,
+  called: readonly Node[],
+): Operation[] | undefined {
   if (!called.some(({ program }) => program.commands !== undefined)) return undefined;
   const restarted = cluster.withAllRestarted();
   const logs = new Map<string | undefined, AppliedUpdates>();

@@ -202,10 +202,20 @@ function firstElectionSplit(view: RunView): number | null {
   return isWon ? 0 : null;
 }
 
+/** Terms of different systems are unrelated, so this is the largest increase in any one of them. */
 function termRise(view: RunView): number | null {
-  const first = roleNotes(view).find(({ text }) => isLeadingRole(text));
-  if (first === undefined) return null;
-  return Array.from(termsOf(view)).reduce((most, term) => Math.max(most, term), 0) - first.value;
+  const bySystem = new Map<string | undefined, { firstLed?: number; latest: number }>();
+  for (const { node, text, value } of roleNotes(view)) {
+    const { group } = view.cluster.nodes[node]!.spec;
+    const terms = bySystem.get(group) ?? { latest: 0 };
+    terms.latest = Math.max(terms.latest, value);
+    if (isLeadingRole(text)) terms.firstLed ??= value;
+    bySystem.set(group, terms);
+  }
+  const rises = Array.from(bySystem.values()).flatMap(({ firstLed, latest }) =>
+    firstLed === undefined ? [] : [latest - firstLed],
+  );
+  return rises.length === 0 ? null : Math.max(...rises);
 }
 
 /** Total time in which the nodes that were up and led met a condition, ms. */

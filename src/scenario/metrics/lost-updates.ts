@@ -22,7 +22,7 @@ export const lostUpdates: Metric = {
     "it is asked twice counts as gone. Updates that are still in flight or queued in front of the store do not count. None where no replica says what it holds.",
   hasWindow: false,
   needsHistory: true,
-  compute({ cluster, operations, kind }) {
+  compute({ cluster, operations, kindOf }) {
     const copies = copiesOf(cluster);
     if (copies.length === 0) return null;
     const all = operations.filter((operation) => isUpdate(operation) && operation.type !== "fail");
@@ -31,9 +31,10 @@ export const lostUpdates: Metric = {
     const updates = all.map((one): Operation => (pending.has(one) ? { ...one, type: "info" } : one));
     return groupByKey(updates).reduce((sum, group) => {
       const { f, key = "" } = group[0]!;
-      const rule = rules[f === "add" && kind === "counter" ? "counter" : f];
+      const rule = rules[f === "add" && kindOf?.(group[0]!) === "counter" ? "counter" : f];
       const held = copiesWith(copies, key).map(({ contents }) => contents.get(key));
-      return sum + (rule?.(group, held) ?? 0);
+      // If every replica of this key is down, nothing is known about it.
+      return held.length === 0 ? sum : sum + (rule?.(group, held) ?? 0);
     }, 0);
   },
 };

@@ -57,8 +57,8 @@ export interface RunView {
   readonly notes: readonly Note[];
   /** Operations that were invoked in that time, by the clients that count, in order. */
   readonly operations: readonly Operation[];
-  /** The workload's; undefined when there is none. */
-  readonly kind?: string | undefined;
+  /** Returns the kind of workload that issued an operation. */
+  readonly kindOf?: (operation: Operation) => string | undefined;
   /** The replicas that count; all unless given. */
   readonly replicas?: ReadonlySet<NodeId>;
   /** The same of clients; `operations` are theirs only. */

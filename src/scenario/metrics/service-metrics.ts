@@ -74,7 +74,7 @@ export const serviceMetrics: readonly Metric[] = [
     ),
     compute(view) {
       const inside = growth(view, "time inside");
-      return inside === null ? null : inside / (view.untilUs - view.fromUs);
+      return inside === null || view.untilUs === view.fromUs ? null : inside / (view.untilUs - view.fromUs);
     },
   },
   count(

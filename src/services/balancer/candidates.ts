@@ -1,5 +1,4 @@
 import type { Context } from "../../cluster/index.ts";
-import { tenantOf } from "../tenant.ts";
 import { choose, type Choice } from "./choose.ts";
 import type { Pending } from "./pending.ts";
 import { shardOf, type Shard } from "./shards.ts";
@@ -9,18 +8,18 @@ import type { BalancerState } from "./state.ts";
 export function chooseFor(state: BalancerState, pending: Pending, ctx: Context): Choice {
   const { servers, options } = state;
   const { key } = pending.request;
-  const shard = shardFor(state, pending);
+  const shard = shardFor(state, pending, ctx);
   if (shard === undefined && pending.failedAt.length === 0) return choose(servers, options, key, ctx);
   const turns = shard ?? servers;
-  const some = { ...servers, alive: candidatesFor(state, pending), turn: turns.turn };
+  const some = { ...servers, alive: candidatesFor(state, pending, ctx), turn: turns.turn };
   const chosen = choose(some, options, key, ctx);
   turns.turn = some.turn;
   return chosen;
 }
 
 /** Nodes that may get a request: those of its tenant, and where each is asked once, those at which it has not failed. */
-export function candidatesFor(state: BalancerState, pending: Pending): number[] {
-  const own = shardFor(state, pending)?.places;
+export function candidatesFor(state: BalancerState, pending: Pending, ctx: Context): number[] {
+  const own = shardFor(state, pending, ctx)?.places;
   const except = state.options.retries.to === "another" ? pending.failedAt : [];
   return state.servers.alive.filter((place) => own?.includes(place) !== false && !except.includes(place));
 }
@@ -28,7 +27,9 @@ export function candidatesFor(state: BalancerState, pending: Pending): number[] 
 function shardFor(
   { shards, servers, options }: BalancerState,
   { client, request }: Pending,
+  ctx: Context,
 ): Shard | undefined {
   if (options.shards === undefined) return undefined;
-  return shardOf(shards, tenantOf(client!, request), options.shards, servers.all.length);
+  // The name is hashed, because node ids change when systems are added.
+  return shardOf(shards, request.tenant ?? ctx.nameOf(client!), options.shards, servers.all.length);
 }

@@ -230,7 +230,7 @@ function retry(state: BalancerState, place: number, failure: Failure, ctx: Conte
   if (pending.retries >= most || !on.includes(failure)) return false;
   if (onlyIdempotent && pending.isUncertain && f !== "read" && f !== "write") return false;
   pending.failedAt = [...pending.failedAt, pending.server];
-  if (to === "another" && candidatesFor(state, pending).length === 0) return false;
+  if (to === "another" && candidatesFor(state, pending, ctx).length === 0) return false;
   pending.retries++;
   state.retried++;
   tellTime(pending, TIME_PART["earlier attempts"], ctx);

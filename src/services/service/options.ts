@@ -2,6 +2,7 @@ import * as z from "zod";
 import {
   distribution,
   duration,
+  positiveDistribution,
   probability,
   wholeNumber,
   type ContextField,
@@ -119,7 +120,7 @@ export const serviceOptions = z.strictObject({
     ),
   pauses: z
     .strictObject({
-      every: distribution.describe("from the beginning of one pause to that of the next"),
+      every: positiveDistribution.describe("from the beginning of one pause to that of the next"),
       for: distribution.describe("length of a pause; overlapping ones add up"),
     })
     .optional()

@@ -27,7 +27,7 @@ const neverLose = ["g-counter", "or-set"];
 function lostOf(cluster: Cluster, { kind }: Record<string, unknown>): number | null {
   return lostUpdates.compute({
     cluster,
-    kind: String(kind),
+    kindOf: () => String(kind),
     fromUs: 0,
     untilUs: Infinity,
     notes: [],

@@ -33,7 +33,7 @@ function lost(
   const cluster = { nodes } as unknown as Cluster;
   return lostUpdates.compute({
     cluster,
-    kind,
+    kindOf: () => kind,
     fromUs: 0,
     untilUs: 1,
     notes: [],
