@@ -3,7 +3,7 @@ import { Fuzz, runFuzzJob, subjectOf, TrialRunner } from "../../../src/experimen
 import { open } from "../../scenario/open.ts";
 import { tries } from "../../thorough.ts";
 
-/** `npm run soak` looks at 100,000. */
+/** `npm run soak:fuzz` looks at 100,000. */
 const RUNS = Number(process.env["FUZZ_RUNS"] ?? tries(2_000));
 
 const registers = "workload: { think: 10ms }";
@@ -26,12 +26,34 @@ const STORES: Readonly<Record<string, string>> = {
   transactional: `cluster: { program: transactional, nodes: 1, options: { isolation: serializable }, disk: { sync: 1ms } }\n${transactions}\nchecks: [strict-serializable, transactional/*]`,
 };
 
-it.each(Object.entries(STORES))(
+const graph = (services: string, checks: string): string =>
+  `services: { ${services} }\nclients: { app: { calls: front, nodes: 2, think: 20ms } }\nchecks: [${checks}]`;
+
+/** Service graphs. A proxy turns a duplicated or retried request into a new write, so these promise invariants but no consistency level. */
+const GRAPHS: Readonly<Record<string, string>> = {
+  "a balancer, services and Raft": graph(
+    "front: { program: balancer, calls: api }, api: { replicas: 2, slots: 4, calls: db }, db: { program: raft }",
+    "service/*, raft/*",
+  ),
+  "a cache and a chain": graph("front: { program: cache, calls: db }, db: { program: chain }", "chain/*"),
+  "a queue, workers and a causal store": graph(
+    "front: { program: queue, calls: worker }, worker: { replicas: 2, calls: db }, db: { program: causal }",
+    "service/*, causal/*",
+  ),
+  "a stream, workers and Spanner": graph(
+    "front: { program: stream, groups: { all: { calls: worker } } }, worker: { calls: db }, db: { program: spanner }",
+    "service/*, spanner/*",
+  ),
+};
+
+const SYSTEMS = Object.entries({ ...STORES, ...GRAPHS });
+
+it.each(SYSTEMS)(
   "%s keeps its promises",
   (_, store) => {
     const text = `lightcone: 1\ntitle: T\nnetwork: { latency: 5ms }\nrun: { until: 2s }\n${store}\n`;
     const runner = new TrialRunner();
-    const runs = Math.ceil(RUNS / Object.keys(STORES).length);
+    const runs = Math.ceil(RUNS / SYSTEMS.length);
     const fuzz = new Fuzz({ subject: subjectOf(open(text)), seed: "1", runs });
     for (let job = fuzz.next(); job !== undefined; job = fuzz.next()) fuzz.take(runFuzzJob(job, runner));
     expect(fuzz.result()).toMatchObject({ runs, failures: [] });

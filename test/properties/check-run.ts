@@ -1,0 +1,173 @@
+import { createContext, runInContext } from "node:vm";
+import { valuesOf } from "../../src/base/index.ts";
+import type { Cluster } from "../../src/cluster/index.ts";
+import {
+  createRun,
+  metrics,
+  warningsOf,
+  type Run,
+  type RunResult,
+  type Scenario,
+} from "../../src/scenario/index.ts";
+import { parse } from "./components.ts";
+import type { Generated } from "./draw-scenario.ts";
+
+/** Ends a handler that loops forever. A generated scenario takes milliseconds, so this measures nothing. */
+const HANG_TIMEOUT_MS = 30_000;
+
+const guard = createContext();
+
+/** Calls `action`, and throws if it does not return. Vitest cannot interrupt a synchronous loop; `node:vm` can. */
+export function withHangGuard<T>(action: () => T): T {
+  return runInContext("action()", Object.assign(guard, { action }), { timeout: HANG_TIMEOUT_MS }) as T;
+}
+
+export interface Findings {
+  /** One sentence for each property that does not hold. */
+  readonly failures: readonly string[];
+  /** True if the run reached its event limit while virtual time was still advancing, as in a retry storm without backoff. */
+  readonly stoppedEarly: boolean;
+}
+
+/** Runs a generated scenario with all metrics, and checks the properties that hold for every scenario. */
+export function checkRun(data: Generated): Findings {
+  try {
+    return withHangGuard(() => {
+      const scenario = parse({ ...data, metrics: metrics.map(({ name }) => name) });
+      warningsOf(scenario);
+      const run = createRun(scenario);
+      run.advance({ maxEvents: scenario.budget.events / 2 });
+      const halfwayUs = run.cluster.nowUs;
+      const stoppedEarly = run.advance() === "budget";
+      const result = run.result();
+      describeNodes(run.cluster);
+      const failures = [
+        ...(stoppedEarly && run.cluster.nowUs === halfwayUs ? ["hang: virtual time stands still"] : []),
+        ...falseViolations(data, run, result),
+        ...metricsOutOfRange(scenario, result),
+        ...measuresOutOfRange(run.cluster),
+      ];
+      return { failures, stoppedEarly };
+    });
+  } catch (error) {
+    const { stack } = ((error as Error).cause ?? error) as Error;
+    return {
+      failures: [
+        `crash: ${stack
+          ?.match(/^(\w*Error| +at ).*/gm)
+          ?.slice(0, 4)
+          .join("")}`,
+      ],
+      stoppedEarly: false,
+    };
+  }
+}
+
+/** The inspector of the web app does this for any state. */
+function describeNodes(cluster: Cluster): void {
+  for (const { program, state, status } of cluster.nodes)
+    if (status !== "down") program.describe(state, (id) => cluster.nameOf(id));
+}
+
+/** Settings under which no program promises its invariants: disks that lose acknowledged writes, clocks outside their bounds, timers that fire early, replicas with different options, and causal replication without dependencies. */
+const BREAKS_ASSUMPTIONS =
+  /"(disk-lose|flush|clock-step|clock-drift|clocks|fire|nodeOptions)"|"dependencies":false/;
+
+/** Settings that trade consistency away: a call that only some requests make, and Spanner without commit wait. */
+const WEAKENS_CONSISTENCY = /"(share|only)"|"commitWait":false|"isolation":"(?!serializable)/;
+
+function falseViolations(
+  data: Generated,
+  { cluster }: Run,
+  { checks, metrics: values }: RunResult,
+): string[] {
+  const text = JSON.stringify(data);
+  const replicas = cluster.nodes.filter(({ isReplica }) => isReplica);
+  const keepsInvariants = (check: string): boolean =>
+    !BREAKS_ASSUMPTIONS.test(text) ||
+    replicas.some(({ program }) => check.startsWith(`${program.name}/`) && program.measures !== undefined);
+  const storing = replicas.filter(({ program }) => program.contents !== undefined);
+  const isDirect = replicas.every((node) => storing.includes(node) || !("Response" in node.program.messages));
+  const isConsistent =
+    !BREAKS_ASSUMPTIONS.test(text) &&
+    !WEAKENS_CONSISTENCY.test(text) &&
+    new Set(storing.map(({ spec }) => spec.group)).size === 1 &&
+    storing.every(({ program, spec }) => (program.tokens?.(spec.options) ?? "needless") === "needless") &&
+    // Caches, queues and streams answer before the store has a write.
+    replicas.every((node) => storing.includes(node) || node.program.owes === undefined) &&
+    // A retry through a proxy is a new request for the store, so a write can really be applied twice.
+    (isDirect || values["updates doubled"] === 0);
+  return checks
+    .filter(
+      ({ name, verdict }) =>
+        verdict === "invalid" && (name.includes("/") ? keepsInvariants(name) : isConsistent),
+    )
+    .map(({ name, why }) => `false violation: ${name}: ${why}`);
+}
+
+const FRACTIONS = ["utilization", "answered", "hit-ratio", "wasted-work"];
+/** A budget can be overdrawn. */
+const SIGNED = ["error-budget"];
+
+function metricsOutOfRange({ untilUs }: Scenario, { metrics: values, operations }: RunResult): string[] {
+  const failures = metrics.flatMap(({ name, unit }) => {
+    const value = values[name] ?? 0;
+    const max =
+      FRACTIONS.includes(name) || unit === "1 or 0" ? 1 : unit === "ms" ? untilUs / 1_000 : Number.MAX_VALUE;
+    return (value >= 0 || SIGNED.includes(name)) && value <= max + 1e-9
+      ? []
+      : [`out of range: ${name}: ${value}`];
+  });
+  const { invoke, ok, fail, info } = operations;
+  return invoke - ok - fail - info === values["operations in-flight"]
+    ? failures
+    : [...failures, `not conserved: operations: ${JSON.stringify(operations)}`];
+}
+
+/** Counters of requests that have left a node. */
+export const OUTCOMES = [
+  "served",
+  "answered",
+  "refused",
+  "throttled",
+  "shed",
+  "expired",
+  "failed",
+  "deduplicated",
+];
+
+function measuresOutOfRange({ samples, nodes }: Cluster): string[] {
+  const failures = new Map<string, string>();
+  let previous: Float64Array | undefined;
+  for (const { timeUs, values } of valuesOf(samples.taken)) {
+    const byNode = nodes.map(() => new Map<string, number>());
+    samples.columns.forEach(({ node, name }, column) => {
+      const { program, name: nodeName } = nodes[node]!;
+      const value = values[column]!;
+      const min = program.measures![name]!.kind === "total" ? (previous?.[column] ?? 0) : 0;
+      if (!(value >= min - 1e-6 && value < Infinity))
+        failures.set(
+          name,
+          `out of range: ${program.name} ${name}: ${value} at ${nodeName} at ${timeUs} µs, expected at least ${min}`,
+        );
+      byNode[node]!.set(name, value);
+    });
+    byNode.forEach((measured, node) => {
+      const { program, name } = nodes[node]!;
+      const sum = (names: readonly string[]): number =>
+        names.reduce((total, one) => total + (measured.get(one) ?? 0), 0);
+      if (measured.has("arrived") && sum(OUTCOMES) > sum(["arrived"]))
+        failures.set(
+          "arrived",
+          `not conserved: ${program.name}: ${name} has completed more requests than arrived by ${timeUs} µs`,
+        );
+      if (sum(["time in slots"]) > sum(["time of slots"]) + 1e-6)
+        failures.set(
+          "busy",
+          `out of range: ${program.name} busy time: ${name} exceeds concurrency × elapsed time at ${timeUs} µs`,
+        );
+    });
+    previous = values;
+  }
+  return Array.from(failures.values());
+}

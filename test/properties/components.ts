@@ -1,0 +1,105 @@
+import { formatInputError } from "../../src/base/index.ts";
+import type { ProgramEntry } from "../../src/cluster/index.ts";
+import { parseScenario, type JsonSchema, type Scenario } from "../../src/scenario/index.ts";
+import { programs } from "../../src/scenario/programs.ts";
+import { format, formsOf, valuesWith, type Data } from "./draw-value.ts";
+
+/** A registered program, with what the tests derive from its schema. No test in this folder lists programs. */
+export interface Component extends ProgramEntry {
+  readonly name: string;
+  /** Schemas of its options, by key. */
+  readonly fields: Readonly<Record<string, JsonSchema>>;
+  readonly answersClients: boolean;
+  /** Returns the smallest options with which it calls a system; undefined for a program that cannot call any. */
+  readonly calling: ((system: string) => Data) | undefined;
+}
+
+const systemForms = formsOf(format.properties!["services"]!.additionalProperties as JsonSchema);
+
+/** Schemas of the keys that every system has, such as `disk` and `clocks`. */
+export const systemFields = systemForms.find(({ properties }) => "options" in properties!)!.properties!;
+
+export const components: readonly Component[] = Object.entries(programs).map(([name, entry]) => {
+  const form = systemForms.find(({ properties }) => properties!["program"]!.const === name)!.properties!;
+  const fields =
+    entry.isFlat === true
+      ? Object.fromEntries(
+          Object.entries(form).filter(([key]) => key !== "replicas" && !(key in systemFields)),
+        )
+      : form["options"]!.properties!;
+  const calling = (system: string): Data =>
+    valuesWith({ properties: fields }, system).find((options) => {
+      const parsed = entry.options.safeParse(options);
+      return parsed.success && entry.calls(parsed.data).some((call) => call.system === system);
+    }) as Data;
+  const isCaller = calling("callee") !== undefined;
+  return {
+    ...entry,
+    name,
+    fields,
+    answersClients: "Response" in entry.program.messages,
+    calling: isCaller ? calling : undefined,
+  };
+});
+
+/** Programs that store data and answer clients. */
+export const stores = components.filter(
+  ({ program, answersClients }) => answersClients && program.contents !== undefined,
+);
+
+/** Programs that answer clients and can call another system. */
+export const callers = components.filter(
+  ({ calling, answersClients }) => answersClients && calling !== undefined,
+);
+
+/** Returns false if `caller` declares that it works only with other programs, as a stream does with its consumers. */
+export function canCall({ calls, options, calling }: Component, callee: Component): boolean {
+  return calls(options.parse(calling!("callee"))).every(
+    (call) => call.programs?.includes(callee.name) ?? callee.answersClients,
+  );
+}
+
+/** Returns a program that can stand between two that cannot be connected directly. */
+export function adapterBetween(caller: Component, callee: Component): Component {
+  return callers.find((adapter) => canCall(caller, adapter) && canCall(adapter, callee))!;
+}
+
+/**
+ * Returns `services` in which each of `chain` calls the next, extended until it ends in a store. The systems are named s0, s1 and so
+ * on, so their nodes are s01, s02, s11 and so on.
+ */
+export function servicesOf(chain: readonly Component[], firstOptions: Data = {}): Record<string, Data> {
+  const last = chain.at(-1)!;
+  if (callers.includes(last) && !stores.includes(last)) {
+    const store = stores.find(({ name }) => name === "single-node")!;
+    return servicesOf([...chain, canCall(last, store) ? store : adapterBetween(last, store)], firstOptions);
+  }
+  return Object.fromEntries(
+    chain.map((component, index) => [
+      `s${index}`,
+      systemOf(component, {
+        ...(index + 1 < chain.length ? component.calling!(`s${index + 1}`) : {}),
+        ...(index === 0 ? firstOptions : {}),
+      }),
+    ]),
+  );
+}
+
+/** Returns an entry of `services`, with the program's default number of nodes unless `nodes` is given. */
+export function systemOf({ name, isFlat }: Component, options: Data = {}, nodes?: number): Data {
+  const count = nodes === undefined ? {} : { [isFlat === true ? "replicas" : "nodes"]: nodes };
+  return { program: name, ...count, ...(isFlat === true ? options : { options }) };
+}
+
+/** Returns the scenario, or undefined if the parser rejects it. */
+export function tryParse(data: Data): Scenario | undefined {
+  const parsed = parseScenario("", "generated.yaml", { data });
+  return parsed.ok ? parsed.value : undefined;
+}
+
+/** Returns the scenario, or throws the parser's errors. */
+export function parse(data: Data): Scenario {
+  const parsed = parseScenario(JSON.stringify(data), "generated.yaml", { data });
+  if (!parsed.ok) throw new Error(parsed.error.map(formatInputError).join("\n"));
+  return parsed.value;
+}

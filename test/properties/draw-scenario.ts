@@ -1,0 +1,245 @@
+import { Luck } from "../../src/experiments/fuzz/luck.ts";
+import { withValueAt, type JsonSchema } from "../../src/scenario/index.ts";
+import {
+  adapterBetween,
+  callers,
+  canCall,
+  components,
+  stores,
+  systemFields,
+  systemOf,
+  tryParse,
+  type Component,
+} from "./components.ts";
+import { drawFields, drawValue, format, formsOf, type Data, type Names } from "./draw-value.ts";
+
+export interface Generated extends Data {
+  readonly services: Readonly<Record<string, Data>>;
+  readonly clients: Readonly<Record<string, Data>>;
+  readonly network: Data;
+  readonly faults: readonly Data[];
+}
+
+type Edit = (data: Data) => Data;
+
+interface DrawnSystem {
+  readonly name: string;
+  readonly component: Component;
+  readonly nodes: readonly string[];
+  readonly options: Data;
+}
+
+const clientForms = formsOf(format.properties!["clients"]!.additionalProperties as JsonSchema);
+const faultForms = formsOf(format.properties!["faults"]!.items as JsonSchema);
+const proxies = callers.filter((caller) => !stores.includes(caller));
+const networkFields = format.properties!["network"]!.properties!;
+
+/** Settings that the generator chooses itself, so that every scenario has load and stays small. */
+const FIXED_CLIENT_KEYS = [
+  "calls",
+  "nodes",
+  "kind",
+  "rate",
+  "think",
+  "from",
+  "until",
+  "operations",
+  "script",
+];
+
+/**
+ * Returns a valid scenario that depends only on `seed` and the registry: a graph of a few systems with options drawn from their
+ * schemas, one or two client groups, and up to four faults or reconfigurations. Programs are never given a deliberate `bug`.
+ */
+export function drawScenario(seed: number): Generated {
+  const luck = new Luck(String(seed), "scenario");
+  for (;;) {
+    const systems = drawSystems(luck);
+    const clients = drawClients(systems, luck);
+    const base = {
+      lightcone: 1,
+      title: `Generated scenario ${seed}`,
+      seed,
+      services: Object.fromEntries(
+        systems.map(({ name, component, options, nodes }) => [
+          name,
+          systemOf(component, options, nodes.length),
+        ]),
+      ),
+      clients,
+      network: { latency: luck.pick(["1ms", "0.2ms..3ms", "lognormal(3ms, 0.8)"]) },
+      faults: [],
+      run: { until: "2s", budget: { events: 40_000 } },
+    };
+    if (tryParse(base) !== undefined) return applyValid(base, drawEdits(systems, clients, luck)) as Generated;
+  }
+}
+
+/** Draws systems from the back of the graph to its front. Each calls the previous one, and its options may name any earlier one. */
+function drawSystems(luck: Luck): DrawnSystem[] {
+  const systems: DrawnSystem[] = [];
+  const add = (component: Component, callee?: string): void => {
+    const name = "abcdefghij"[systems.length]!;
+    const count = component.isFlat === true ? luck.pick([1, 1, 2, 3]) : luck.pick([1, 2, 3, 3, 3, 4]);
+    const nodes = Array.from({ length: count }, (_, index) => `${name}${index + 1}`);
+    const callees = systems.map((system) => system.name);
+    const base = callee === undefined ? {} : component.calling!(callee);
+    systems.push({
+      name,
+      component,
+      nodes,
+      options: drawOptions(component, base, { nodes, words: callees.length > 0 ? callees : nodes }, luck),
+    });
+  };
+  const leaves = components.filter(
+    ({ answersClients, options }) => answersClients && options.safeParse({}).success,
+  );
+  add(luck.pick(luck.chance(0.7) ? stores : leaves));
+  if (luck.chance(0.15)) add(luck.pick(leaves));
+  for (let tiers = luck.pick([0, 1, 1, 2, 2]); tiers > 0; tiers--) {
+    const [caller, callee] = [luck.pick(luck.chance(0.7) ? proxies : callers), systems.at(-1)!];
+    if (!canCall(caller, callee.component)) add(adapterBetween(caller, callee.component), callee.name);
+    add(caller, systems.at(-1)!.name);
+  }
+  for (const component of components.filter(({ answersClients }) => !answersClients)) {
+    const isMonitor = component.calling !== undefined;
+    if (isMonitor ? canCall(component, systems[0]!.component) && luck.chance(0.7) : luck.chance(0.04))
+      add(component, isMonitor ? "a" : undefined);
+  }
+  // The order in which systems are listed is part of the input.
+  return luck.chance(0.5) ? systems : systems.toReversed();
+}
+
+function drawOptions({ fields, options, problems }: Component, base: Data, names: Names, luck: Luck): Data {
+  return drawFields(
+    base,
+    without(fields, ["bug"]),
+    options,
+    luck,
+    names,
+    (parsed) => problems(parsed, names.nodes).length === 0,
+  );
+}
+
+/** One client group for each system that no other system calls, and sometimes one for a system inside the graph. */
+function drawClients(systems: readonly DrawnSystem[], luck: Luck): Record<string, Data> {
+  const called = systems
+    .filter(({ component }) => component.answersClients)
+    .flatMap(({ component, options }) =>
+      component.calls(component.options.parse(options)).map(({ system }) => system),
+    );
+  const fronts = systems.filter(
+    ({ name, component }) => component.answersClients && (!called.includes(name) || luck.chance(0.1)),
+  );
+  return Object.fromEntries(
+    fronts.map(({ name, component: { program, options: schema }, options }) => [
+      `to-${name}-`,
+      {
+        calls: name,
+        nodes: luck.between(1, 3),
+        kind: luck.pick(
+          program.answers?.(schema.parse(options)) ?? [
+            "key-value",
+            "key-value",
+            "key-value",
+            "write-then-read",
+          ],
+        ),
+        ...(luck.chance(0.7) ? { rate: luck.pick(["20/s", "60/s"]) } : { think: "exponential(40ms)" }),
+        until: luck.pick(["1200ms", "2s"]),
+      },
+    ]),
+  );
+}
+
+function drawEdits(systems: readonly DrawnSystem[], clients: Record<string, Data>, luck: Luck): Edit[] {
+  const replicas = systems.flatMap(({ nodes }) => nodes);
+  const edits: Edit[] = [];
+  const addEdits = (
+    path: string[],
+    fields: Readonly<Record<string, JsonSchema>>,
+    density: number,
+    names: Names,
+  ): void => {
+    for (const [key, schema] of Object.entries(fields)) {
+      if (!luck.chance(key === "policy" ? 0.4 : density)) continue;
+      const value = drawValue(schema, luck, names);
+      edits.push((data) => withValueAt(data, [...path, key], value) as Data);
+    }
+  };
+  for (const { name, nodes, component } of systems) {
+    const names = { nodes, words: nodes };
+    addEdits(
+      ["services", name],
+      without(systemFields, ["program", "nodes", "options", "nodeOptions"]),
+      0.06,
+      names,
+    );
+    if (luck.chance(0.05))
+      addEdits(["services", name, "nodeOptions", nodes[0]!], without(component.fields, ["bug"]), 0.15, names);
+  }
+  for (const [name, { kind }] of Object.entries(clients)) {
+    const { properties } = clientForms.find((form) => form.properties!["kind"]!.const === kind)!;
+    const names = {
+      nodes: [`${name}1`, ...systems.map((system) => system.name)],
+      words: ["random", "sticky", ...replicas],
+    };
+    addEdits(["clients", name], without(properties!, FIXED_CLIENT_KEYS), 0.12, names);
+  }
+  addEdits(["network"], without(networkFields, ["latency"]), 0.06, { nodes: replicas, words: replicas });
+  for (let count = luck.between(0, 4); count > 0; count--) {
+    const fault = drawFault(systems, Object.keys(clients), luck);
+    edits.push((data) => ({ ...data, faults: [...(data["faults"] as Data[]), fault] }));
+  }
+  return edits;
+}
+
+function drawFault(systems: readonly DrawnSystem[], groups: readonly string[], luck: Luck): Data {
+  const formOf = (action: string): JsonSchema =>
+    faultForms.find(({ required }) => required!.includes(action))!;
+  // Crashes, pauses and reconfigurations interact with the most code, so they get half of the draws.
+  const form = luck.chance(0.5) ? formOf(luck.pick(["crash", "pause", "change"])) : luck.pick(faultForms);
+  const replicas = systems.flatMap(({ name, nodes }) => [name, ...nodes]);
+  const nodes = luck.chance(0.2) ? [...replicas, ...groups.map((name) => `${name}1`)] : replicas;
+  const words = systems.flatMap(({ component: { program } }) => [
+    ...program.timers,
+    ...(program.requests ?? []),
+    "none",
+  ]);
+  const fault = drawValue(
+    { ...form, properties: without(form.properties!, ["muted", "every", "until"]) },
+    luck,
+    { nodes, words },
+  ) as Data;
+  const timing = {
+    at: `${luck.between(50, 1_200)}ms`,
+    ...("for" in form.properties! && luck.chance(0.8) ? { for: `${luck.between(5, 600)}ms` } : {}),
+    ...(luck.chance(0.1) ? { every: "700ms" } : {}),
+  };
+  if ("load" in fault) return { ...fault, ...timing, load: luck.pick(groups) };
+  if (!("change" in fault)) return { ...fault, ...timing };
+  const targets = [
+    ...groups.map((name) => ({ name, keys: ["policy"] })),
+    ...systems.flatMap(({ name, component: { program } }) =>
+      program.changes === undefined ? [] : [{ name, keys: program.changes }],
+    ),
+  ];
+  const { name, keys } = luck.pick(targets);
+  const to = luck
+    .some(keys)
+    .map((key) => [key, drawValue(form.properties!["to"]!.properties![key]!, luck, { nodes, words })]);
+  return { ...timing, change: name, to: Object.fromEntries(to) as Data };
+}
+
+/** Applies the edits that leave the scenario valid, finding the others by bisection. */
+function applyValid(data: Data, edits: readonly Edit[]): Data {
+  if (edits.length === 0) return data;
+  const edited = edits.reduce((current, edit) => edit(current), data);
+  if (tryParse(edited) !== undefined) return edited;
+  const half = edits.length >> 1;
+  return half === 0 ? data : applyValid(applyValid(data, edits.slice(0, half)), edits.slice(half));
+}
+
+function without<T>(record: Readonly<Record<string, T>>, keys: readonly string[]): Record<string, T> {
+  return Object.fromEntries(Object.entries(record).filter(([key]) => !keys.includes(key)));
+}

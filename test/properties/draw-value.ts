@@ -1,0 +1,119 @@
+import { toJSONSchema, type ZodType } from "zod";
+import { callPolicy } from "../../src/calls/index.ts";
+import type { Luck } from "../../src/experiments/fuzz/luck.ts";
+import { documentJsonSchema } from "../../src/scenario/json-schema.ts";
+import type { JsonSchema } from "../../src/scenario/index.ts";
+
+export type Data = Record<string, unknown>;
+
+/** The JSON Schema of the scenario format, generated from the zod schemas of all registered components. */
+export const format = documentJsonSchema();
+
+/** Identifies a call policy. Its fields depend on each other, so that few policies drawn as a whole would be valid. */
+const POLICY_KEYS = Object.keys(
+  toJSONSchema(callPolicy, { io: "input", unrepresentable: "any" }).properties!,
+).join();
+
+/** Values for the format's quantities, by schema title, scaled to runs of about two seconds. Other quantities use their examples. */
+const QUANTITIES: Readonly<Record<string, readonly unknown[]>> = {
+  "a duration": ["0", "2ms", "10ms", "30ms", "50ms", "100ms", "200ms", "400ms", "1s"],
+  "a distribution": [
+    "0",
+    "1ms",
+    "20ms",
+    "exponential(5ms)",
+    "exponential(40ms)",
+    "1ms..9ms",
+    "lognormal(5ms, 1)",
+    "200ms",
+  ],
+  "a range of durations": ["0", "60ms..120ms", "150ms..300ms", "200ms"],
+  "a rate": ["2/s", "20/s", "100/s"],
+  "a probability": [0, 0.05, 0.3, 1],
+};
+
+/** Names that a drawn value can refer to. */
+export interface Names {
+  /** For fields that take the name of a node, and for the keys of maps. */
+  readonly nodes: readonly string[];
+  /** For all other strings. */
+  readonly words: readonly string[];
+}
+
+/** Returns the alternatives of a union; any other schema is its own only alternative. */
+export function formsOf(schema: JsonSchema): readonly JsonSchema[] {
+  return (schema.anyOf ?? schema.oneOf)?.flatMap(formsOf) ?? [schema];
+}
+
+/** Draws a value of the schema's shape. Refinements are not part of a JSON Schema, so the parser may still reject it. */
+export function drawValue(union: JsonSchema, luck: Luck, names: Names): unknown {
+  const schema = luck.pick(formsOf(union));
+  if (Object.keys(schema.properties ?? {}).join() === POLICY_KEYS)
+    return drawFields({}, schema.properties!, callPolicy, luck, names);
+  const { type, title = "", examples = [], properties, required = [], items, prefixItems } = schema;
+  if (schema.const !== undefined) return schema.const;
+  if (schema.enum !== undefined) return luck.pick(schema.enum);
+  if (title === "a name") return luck.pick(names.nodes);
+  if (examples.length > 0)
+    return luck.pick([...(QUANTITIES[title] ?? examples), ...examples.filter(isNegative)]);
+  if (type === "boolean") return luck.chance(0.5);
+  if (type === "integer" || type === "number") {
+    const value = luck.pick(type === "integer" ? [0, 1, 1, 2, 3, 5, 20] : [0.5, 1, 2, 10]);
+    return Math.min(schema.maximum ?? Infinity, Math.max(schema.minimum ?? 0, value));
+  }
+  if (prefixItems !== undefined) return prefixItems.map((item) => drawValue(item, luck, names));
+  if (typeof items === "object")
+    return Array.from({ length: luck.between(1, 2) }, () => drawValue(items, luck, names));
+  if (properties !== undefined) {
+    const keys = Object.keys(properties).filter((key) => required.includes(key) || luck.chance(0.3));
+    return Object.fromEntries(keys.map((key) => [key, drawValue(properties[key]!, luck, names)]));
+  }
+  if (typeof schema.additionalProperties === "object")
+    return { [luck.pick(names.nodes)]: drawValue(schema.additionalProperties, luck, names) };
+  return luck.pick(names.words);
+}
+
+/** Adds random fields to `base`, one at a time, and keeps those that `validator` and `isValid` accept. */
+export function drawFields(
+  base: Data,
+  fields: Readonly<Record<string, JsonSchema>>,
+  validator: ZodType,
+  luck: Luck,
+  names: Names,
+  isValid: (parsed: unknown) => boolean = () => true,
+): Data {
+  const density = luck.pick([0.1, 0.3, 0.6]);
+  const data = { ...base };
+  for (const [key, schema] of Object.entries(fields)) {
+    if (!luck.chance(density)) continue;
+    let value = drawValue(schema, luck, names);
+    let parsed = validator.safeParse({ ...data, [key]: value });
+    // The names of presets are not in the JSON Schema, but the error lists them.
+    const { accepted = [] } =
+      (parsed.error?.issues[0] as { params?: { accepted?: string[] } } | undefined)?.params ?? {};
+    if (typeof value === "string" && accepted.length > 0) {
+      value = luck.pick(accepted);
+      parsed = validator.safeParse({ ...data, [key]: value });
+    }
+    if (parsed.success && isValid(parsed.data)) data[key] = value;
+  }
+  return data;
+}
+
+function isNegative(example: unknown): boolean {
+  return String(example).startsWith("-");
+}
+
+/** Returns the smallest values of the schema that contain `word`: one for each string field. */
+export function valuesWith(union: JsonSchema, word: string): unknown[] {
+  return formsOf(union).flatMap((schema): unknown[] => {
+    const { type, properties, items, additionalProperties } = schema;
+    if (type === "string") return schema.enum === undefined && schema.const === undefined ? [word] : [];
+    if (typeof items === "object") return valuesWith(items, word).map((value) => [value]);
+    const fields =
+      properties ?? (typeof additionalProperties === "object" ? { a: additionalProperties } : {});
+    return Object.entries(fields).flatMap(([key, field]) =>
+      valuesWith(field, word).map((value) => ({ [key]: value })),
+    );
+  });
+}

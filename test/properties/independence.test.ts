@@ -1,0 +1,163 @@
+import { describe, expect, it } from "vitest";
+import { valuesOf } from "../../src/base/index.ts";
+import { createRun, metrics, withValueAt } from "../../src/scenario/index.ts";
+import { tries } from "../thorough.ts";
+import { components, parse, servicesOf, systemOf, tryParse } from "./components.ts";
+import { drawScenario, type Generated } from "./draw-scenario.ts";
+import { format, type Data } from "./draw-value.ts";
+
+/** With a constant latency, events at different nodes coincide, and the order of the systems legitimately breaks the tie. */
+const NETWORK = { latency: "0.2ms..9ms" };
+
+/** Returns everything that a run reports about the systems and clients of `subject`: history, verdicts and metrics. */
+function observe(data: Data, subject?: Generated): Data {
+  const scopes = subject && {
+    replicas: Object.keys(subject.services),
+    clients: Object.keys(subject.clients),
+  };
+  const requested = metrics.flatMap(({ name, scope }) => {
+    if (scopes === undefined) return [name];
+    return scope === undefined ? [] : [`${name} of ${scopes[scope].join(" ")}`];
+  });
+  const run = createRun(parse({ ...data, metrics: requested }));
+  if (run.advance() === "budget") return { stoppedEarly: true };
+  const { checks, metrics: values } = run.result();
+  const history = valuesOf(run.cluster.history).map(({ timeUs, node, type, f, key, value, error }) =>
+    JSON.stringify([timeUs, run.cluster.nameOf(node), type, f, key, value, error]),
+  );
+  return {
+    history,
+    verdicts: Object.fromEntries(checks.map(({ name, verdict }) => [name, verdict])),
+    // Sums over nodes are taken in the order of the systems, which can change their last bits.
+    metrics: Object.fromEntries(
+      Object.entries(values).map(([name, value]) => [name, value?.toPrecision(12)]),
+    ),
+  };
+}
+
+/** Generated scenarios, without the faults that select among all nodes by position. */
+const generated = Array.from({ length: tries(1_200) }, (_, index): Generated => {
+  const data = drawScenario(100_000 + index);
+  return { ...data, network: NETWORK, faults: data.faults.filter((fault) => !("partition" in fault)) };
+}).filter((data) => tryParse(data) !== undefined);
+
+/** Each program with its default options under load, followed by whatever it needs to call. */
+const defaults = components.map((component) => {
+  const isMonitor = !component.answersClients && component.calling !== undefined;
+  const [monitored] = isMonitor ? component.calls(component.options.parse({}))[0]!.programs! : [];
+  const data: Generated = {
+    lightcone: 1,
+    title: component.name,
+    services: servicesOf([component, ...components.filter(({ name }) => name === monitored)]),
+    clients:
+      component.answersClients || isMonitor
+        ? { app: { calls: isMonitor ? "s1" : "s0", rate: "60/s", keys: 5 } }
+        : {},
+    network: NETWORK,
+    faults: [{ at: "700ms", crash: "s01", for: "300ms" }],
+    run: { until: "2s" },
+  };
+  return { name: component.name, component, data };
+});
+
+describe("reordering the systems", () => {
+  it("changes no result of a generated scenario", () => {
+    for (const data of generated.filter(({ services }) => Object.keys(services).length > 1)) {
+      const reversed = { ...data, services: Object.fromEntries(Object.entries(data.services).toReversed()) };
+      expect.soft(observe(reversed), JSON.stringify(data)).toEqual(observe(data));
+    }
+  });
+});
+
+describe("adding an idle system before the others", () => {
+  /** Ten nodes, so that the ids of the other nodes get another digit. Its timer is not due before the end. */
+  const ping = components.find(({ name }) => name === "ping")!;
+  const withIdle = (data: Generated): Data => ({
+    ...data,
+    services: { idle: systemOf(ping, { wait: "1h" }, 10), ...data.services },
+  });
+
+  it.each(defaults)("changes no result and no event count of $name", ({ data }) => {
+    const [alone, second] = [observe(data), observe(withIdle(data))] as { metrics: Data }[];
+    // Each idle node has one event: its start.
+    const events = (Number(alone!.metrics["events"]) + 10).toPrecision(12);
+    expect(second).toEqual({ ...alone, metrics: { ...alone!.metrics, events } });
+  });
+
+  it("changes no result of a generated scenario", () => {
+    for (const data of generated.filter((_, index) => index % 2 === 0))
+      expect.soft(observe(withIdle(data), data), JSON.stringify(data)).toEqual(observe(data, data));
+  });
+
+  it("changes no metric of a generated scenario if the idle system has clients", () => {
+    // Written values and the keys of `write-then-read` contain the number of their client, so histories differ by a renaming.
+    const hasFixedKeys = ({ clients }: Generated): boolean =>
+      Object.values(clients).every(({ kind }) => kind !== "write-then-read");
+    for (const data of generated.filter((one, index) => index % 2 === 1 && hasFixedKeys(one))) {
+      const extended = {
+        ...data,
+        services: { idle: { program: "single-node" }, ...data.services },
+        clients: { nobody: { calls: "idle", nodes: 2, rate: "1/s", operations: 0 }, ...data.clients },
+      };
+      expect
+        .soft(observe(extended, data)["metrics"], JSON.stringify(data))
+        .toEqual(observe(data, data)["metrics"]);
+    }
+  });
+});
+
+describe("a neutral setting", () => {
+  it.each(defaults)("such as an explicit default changes no result of $name", ({ component, data }) => {
+    const path = component.isFlat === true ? ["services", "s0"] : ["services", "s0", "options"];
+    const fields = [
+      ...Object.entries(component.fields).map(([key, schema]) => ({ path: [...path, key], schema })),
+      ...Object.entries(format.properties!["network"]!.properties!).map(([key, schema]) => ({
+        path: ["network", key],
+        schema,
+      })),
+    ];
+    const expected = observe(data);
+    const explicit = fields
+      .filter(
+        ({ path: at, schema }) =>
+          schema.default !== undefined && !["calls", "watches", "latency"].includes(at.at(-1)!),
+      )
+      .map(({ path: at, schema }) => withValueAt(data, at, schema.default) as Data)
+      // The parser rejects a setting that cannot have an effect.
+      .filter((one) => tryParse(one) !== undefined);
+    expect(explicit.length).toBeGreaterThan(0);
+    for (const one of explicit) expect(observe(one), JSON.stringify(one)).toEqual(expected);
+  });
+
+  it.each(defaults.filter(({ component }) => component.isFlat === true))(
+    "such as a wrong wall clock changes no result of $name",
+    ({ data }) => {
+      const skewed = withValueAt(data, ["services", "s0", "clocks"], {
+        s01: { offset: "-5s", drift: "10%" },
+      });
+      expect(observe(skewed as Data)).toEqual(observe(data));
+    },
+  );
+
+  /** Limits that are never reached and mechanisms that never act. */
+  const INERT: readonly Data[] = [
+    { cores: 2 },
+    { warmUp: { for: "1s" } },
+    { start: "0" },
+    { room: 100_000 },
+    { limit: { rate: "1000000/s", burst: 100_000 } },
+    { patience: "1h" },
+  ];
+
+  it.each(INERT)("such as %j changes no result of an overloaded service", (setting) => {
+    const overloaded = (settings: Data): Data => ({
+      lightcone: 1,
+      title: "Overload with cancellation",
+      services: { api: { slots: 2, work: "exponential(20ms)", cancels: true, ...settings } },
+      clients: { app: { calls: "api", rate: "150/s", policy: { timeout: "100ms", cancels: true } } },
+      network: NETWORK,
+      run: { until: "3s" },
+    });
+    expect(observe(overloaded(setting))).toEqual(observe(overloaded({})));
+  });
+});

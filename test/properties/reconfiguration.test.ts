@@ -1,0 +1,91 @@
+import { expect, it } from "vitest";
+import { measureNode } from "../../src/cluster/index.ts";
+import { Luck } from "../../src/experiments/fuzz/luck.ts";
+import { createRun, type JsonSchema } from "../../src/scenario/index.ts";
+import { tries } from "../thorough.ts";
+import { OUTCOMES, withHangGuard } from "./check-run.ts";
+import { components, servicesOf, tryParse } from "./components.ts";
+import { drawValue, format, formsOf, type Data } from "./draw-value.ts";
+
+const changeable = formsOf(format.properties!["faults"]!.items as JsonSchema).find(({ required }) =>
+  required!.includes("change"),
+)!.properties!["to"]!.properties!;
+
+/** Returns every value of an enumeration, or `count` values drawn from any other schema. */
+function valuesOf(schema: JsonSchema, count: number, name: string): unknown[] {
+  const luck = new Luck("1", name);
+  const drawn = Array.from({ length: count }, () =>
+    drawValue(schema, luck, { nodes: ["app1"], words: ["none"] }),
+  );
+  return [...(schema.enum ?? new Map(drawn.map((value) => [JSON.stringify(value), value])).values())];
+}
+
+/**
+ * Sends 100 requests at twice the capacity, reconfigures while they are queued, and checks that all of them end.
+ *
+ * @returns False if the parser rejects the combination.
+ */
+function drains(services: Data, client: Data, change: Data): boolean {
+  const data = {
+    lightcone: 1,
+    title: "A reconfiguration under load",
+    services,
+    clients: { app: { calls: "s0", rate: "200/s", operations: 100, ...client } },
+    faults: [{ at: "300ms", ...change }],
+    run: { until: "10min" },
+  };
+  const scenario = tryParse(data);
+  if (scenario === undefined) return false;
+  const run = createRun(scenario);
+  const context = JSON.stringify(data);
+  expect(
+    withHangGuard(() => run.advance()),
+    context,
+  ).toBe("done");
+  const { invoke, ok, fail, info } = run.result().operations;
+  expect([invoke, ok + fail + info], context).toEqual([100, 100]);
+  const server = run.cluster.nodes[0]!;
+  const measured = measureNode(server, scenario.untilUs);
+  const left = Object.keys(server.program.measures!).filter(
+    (name, index) => ["waiting", "busy"].includes(name) && measured[index] !== 0,
+  );
+  expect(left, context).toEqual([]);
+  const count = (name: string): number => measured[Object.keys(server.program.measures!).indexOf(name)] ?? 0;
+  if (count("arrived") > 0)
+    expect(
+      OUTCOMES.reduce((sum, name) => sum + count(name), 0),
+      context,
+    ).toBe(count("arrived"));
+  return true;
+}
+
+const settings = components.flatMap((component) =>
+  (component.program.changes ?? []).map((key) => ({ name: `${component.name}.${key}`, component, key })),
+);
+
+it.each(settings)("changing $name from any value to any other ends every request", ({ component, key }) => {
+  const before = [{}, ...valuesOf(component.fields[key]!, 6, "before").map((value) => ({ [key]: value }))];
+  const accepted = before.flatMap((options) =>
+    valuesOf(changeable[key]!, 3, "after").filter((value) =>
+      drains(
+        servicesOf([component], options),
+        { policy: { timeout: "1min" } },
+        { change: "s0", to: { [key]: value } },
+      ),
+    ),
+  );
+  expect(accepted.length).toBeGreaterThanOrEqual(before.length);
+});
+
+it("changing a client's policy from any policy to any other ends every request", () => {
+  const count = tries(1_500);
+  const [before, after] = ["before", "after"].map((name) => valuesOf(changeable["policy"]!, count, name));
+  const accepted = before!.filter((policy, index) =>
+    drains(
+      { s0: { work: "10ms" } },
+      { policy },
+      { change: "app", to: { policy: after![index % after!.length] } },
+    ),
+  );
+  expect(accepted.length).toBeGreaterThan(count / 2);
+});
