@@ -1,0 +1,21 @@
+import { expect } from "vitest";
+import { browserTest } from "./browser.ts";
+import { documentAddress } from "./document-address.ts";
+import { opened } from "./lab-steps.ts";
+
+const SOURCE = `lightcone: 1
+title: Without effect
+services: { s: { warmUp: { for: 1s } } }
+clients: { p: { calls: s, rate: 20/s } }
+faults: [{ at: 500ms, heal: all }]
+run: { until: 1s }
+`;
+
+browserTest("shows settings and faults without effect in a notice", async ({ visit }) => {
+  const { page, problems } = await visit(await documentAddress("a.yaml", SOURCE));
+  await opened(page);
+  const text = await page.locator(".notice", { hasText: "Warning:" }).innerText();
+  expect(text).toContain("services.s.warmUp has no effect");
+  expect(text).toContain('"heal all" at 500ms had no effect');
+  expect(problems).toEqual([]);
+});
