@@ -67,6 +67,9 @@ export interface Usage {
   /** The kinds of request that can arrive. */
   readonly hasReads: boolean;
   readonly hasWrites: boolean;
+  readonly hasDeletes: boolean;
+  /** Some clients send session tokens. */
+  readonly hasSessionTokens: boolean;
   /** The tenants that arriving requests name. */
   readonly tenants: ReadonlySet<string>;
   /** Why the tenants cannot be told apart; false if they can. */

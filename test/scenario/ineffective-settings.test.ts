@@ -101,6 +101,12 @@ const CASES: readonly (readonly [setting: string, scenario: string, ...enablers:
     scenarioText(store("multi-paxos", "proposers: anyone")),
     "services.s.options.proposers=distinguished",
   ],
+  [
+    "services.s.options.patience=1ms",
+    scenarioText(store("causal"), "target: random", "network: { links: [{ within: s, latency: 50ms }] }"),
+    "clients.p.session=token",
+  ],
+  ["services.s.options.tombstones=1ms", scenarioText(store("quorum"))],
   ["services.s.options.maxLag=1ms", scenarioText(store("redis")), "services.s.options.minReplicas=1"],
   ["clients.p.policy.cancels=true", scenarioText("s: {}", TIMEOUT), "services.s.cancels=true"],
   [

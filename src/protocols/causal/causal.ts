@@ -24,6 +24,9 @@ export const causal: Program<CausalState, CausalMessage, CausalOptions> = {
   name: "causal",
   messages: MESSAGES,
   timers: ["digest", "patience"],
+  ineffectiveOptions: (_, { hasSessionTokens }) => ({
+    patience: !hasSessionTokens && "it requires clients with `session: token`",
+  }),
   init: (options, ctx) => start(options, undefined, ctx),
   onRestart: (durable, ctx, options) => start(options, durable, ctx),
   onMessage,

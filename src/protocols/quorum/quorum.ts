@@ -58,12 +58,13 @@ export const quorum: Program<QuorumState, AnyMessage, QuorumOptions> = {
     "The members of the cluster never change.",
   ],
   usesTimeOfDay: ({ versions }) => versions !== "lamport",
-  ineffectiveOptions: ({ placement, hintedHandoff, n }, { replicas }) => {
+  ineffectiveOptions: ({ placement, hintedHandoff, n }, { replicas, hasDeletes }) => {
     const noFallback =
       n === replicas && "every node is a replica of every key, so there is no fallback replica";
     return {
       virtualNodes: placement !== "ring" && "it applies only to `placement: ring`",
       handoffInterval: !hintedHandoff && "it requires `hintedHandoff`",
+      tombstones: !hasDeletes && "no client deletes a key",
       sloppy: noFallback,
       hintedHandoff: noFallback,
     };

@@ -106,6 +106,15 @@ function usageOf(system: System, flows: readonly Flow[], topology: Topology, add
     hasConnections: linksOf(topology).some(([, link]) => link.connections !== undefined),
     hasReads: flows.some(({ kind }) => kind === "reads"),
     hasWrites: flows.some(({ kind }) => kind === "writes"),
+    hasDeletes: flows.some(({ group }) => topology.operationsOf(group).has("delete")),
+    hasSessionTokens: flows.some(({ group }) => {
+      const { session, overrides } = settingsOf(group);
+      return (
+        session === "token" ||
+        topology.hasParameter(group, "session") ||
+        Object.values(overrides).some((own) => "session" in own)
+      );
+    }),
     tenants: new Set(flows.flatMap((flow) => tenantOf(flow) ?? [])),
     tenantProblem: tenantProblem(flows),
     priorityProblem: new Set(flows.map(priorityOf)).size <= 1 && "all requests have the same `priority`",

@@ -1,6 +1,5 @@
 import type { CallPolicy } from "../../calls/index.ts";
 import { SELECTOR_WORDS } from "../../cluster/index.ts";
-import { toOperation } from "../fault-plan.ts";
 import type { FaultEntry } from "../fault-schema.ts";
 import { formatPath, type Path } from "../place-of-path.ts";
 import { programs } from "../programs.ts";
@@ -156,9 +155,11 @@ export class Topology {
     );
   }
 
-  /** True if a parameter of the scenario sets one of the system's options. */
-  hasParameter(system: System, ...options: readonly string[]): boolean {
-    const paths = options.map((option) => `${formatPath([...system.optionsAt, option])}.`);
+  /** True if a parameter of the scenario sets one of the owner's options. */
+  hasParameter(owner: Owner, ...options: readonly string[]): boolean {
+    const paths = options.map(
+      (option) => `${formatPath([...(isSystem(owner) ? owner.optionsAt : owner.path), option])}.`,
+    );
     return this.scenario.params.some(({ path }) => paths.some((prefix) => `${path}.`.startsWith(prefix)));
   }
 
@@ -168,7 +169,7 @@ export class Topology {
     const drawn =
       rate === undefined && think === undefined ? [] : Object.keys(mix).filter((f) => mix[f]! > 0);
     const injected = this.faults.flatMap((fault) =>
-      "operation" in fault && group.clients.includes(fault.operation) ? [toOperation(fault.do).f] : [],
+      "operation" in fault && group.clients.includes(fault.operation) ? Object.keys(fault.do) : [],
     );
     const scripted = script
       .flatMap((step) => Object.keys(step))
