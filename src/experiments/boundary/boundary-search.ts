@@ -80,6 +80,7 @@ export class BoundarySearch implements Experiment {
   #isStuck = false;
   /** True once values that looked like a second boundary were looked at again. */
   #isSecondLook = false;
+  #hasSkirted = false;
   /** What is known after the last runs. */
   #known: Known | undefined;
   /** Defined once the boundary is located; `#known` no longer changes then. */
@@ -189,9 +190,7 @@ export class BoundarySearch implements Experiment {
     const known = this.#known;
     if (known === undefined) return [];
     if (this.#safe === undefined) {
-      const values = this.#isStuck
-        ? []
-        : this.#placeForBoundary(known).slice(0, Math.max(0, this.#boundaryBudget() - this.#runs));
+      const values = this.#placeForBoundary(known).slice(0, Math.max(0, this.#boundaryBudget() - this.#runs));
       if (values.length > 0 || !this.#hasSafeSide(known) || this.#reversal(known) !== undefined)
         return values;
       this.#safe = new SafeValueSearch(this.#plan, known);
@@ -207,6 +206,7 @@ export class BoundarySearch implements Experiment {
   }
 
   #placeForBoundary(known: Known): readonly number[] {
+    if (this.#isStuck || this.#hasSkirted) return this.#skirtUndecided(known);
     if (this.#runs <= FIRST_VALUES * FIRST_RUNS && !this.#isSecondLook) {
       const rise = findReversal(known.falling, SUSPICIOUS);
       this.#isSecondLook = rise !== undefined;
@@ -214,7 +214,26 @@ export class BoundarySearch implements Experiment {
         return [...rise.lower, ...rise.higher].flatMap(({ at }) => repeated(at, SECOND_RUNS));
     }
     if (this.#isSecondLook && findReversal(known.falling) !== undefined) return [];
-    return known.isSettled ? [] : this.#pairs(known);
+    return known.isSettled ? this.#skirtUndecided(known) : this.#pairs(known);
+  }
+
+  /** If undecided runs keep the interval wide, places one last look halfway between them and each end of the interval. */
+  #skirtUndecided({ trials, low, high, point, isPrecise }: Known): readonly number[] {
+    if (isPrecise || this.#hasSkirted) return [];
+    this.#hasSkirted = true;
+    const inside = trials.filter(
+      ({ at, undecided }) => undecided > 0 && at > (low ?? -Infinity) && at < (high ?? Infinity),
+    );
+    const tolerance = toleranceAt(point, this.#plan);
+    const step = Math.max(this.#plan.isWhole ? 1 : 0, roundStep(tolerance / 2));
+    return [
+      [low, inside[0]?.at],
+      [inside.at(-1)?.at, high],
+    ].flatMap(([from, to]) =>
+      from === undefined || to === undefined || to - from <= Math.max(tolerance, step)
+        ? []
+        : repeated(Number((Math.round((from + to) / 2 / step) * step).toPrecision(12)), WIDE_RUNS),
+    );
   }
 
   /** The runs that locating the boundary may use. It gets all of them if half would be too few for a safe value. */

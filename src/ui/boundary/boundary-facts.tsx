@@ -9,7 +9,6 @@ import {
 import { countText } from "../format/time.ts";
 import { CopyButton } from "../parts/copy-button.tsx";
 import { DownloadButton } from "../parts/download-button.tsx";
-import { rateText } from "./boundary-words.ts";
 import { MOST_RUNS, PRECISION } from "./search-boundary.ts";
 import type { Boundary } from "./use-boundary.ts";
 
@@ -20,7 +19,6 @@ export function BoundaryFacts({ boundary }: { readonly boundary: Boundary }): Re
   const { vary, held } = question;
   const [parameter, range] = vary;
   const { source, isKnown } = from;
-  const point = soFar?.result?.point;
   const command = boundaryCommand(source.file, {
     vary,
     until: COMES_BACK.text,
@@ -43,10 +41,7 @@ export function BoundaryFacts({ boundary }: { readonly boundary: Boundary }): Re
       <h3>Repeated</h3>
       <Facts
         facts={[
-          [
-            "runs",
-            `${countText(soFar?.runs.length ?? 0)}${point === undefined ? "" : `, most near ${rateText(point)}`}`,
-          ],
+          ["runs", countText(soFar?.runs.length ?? 0)],
           ["took", `${countText(tookMs / 1000)} s on ${workers} ${workers === 1 ? "core" : "cores"}`],
         ]}
       />
