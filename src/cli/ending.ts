@@ -16,7 +16,7 @@ export const ENDED_TEXT: Readonly<Record<Ended, string>> = {
 export const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
 /** Time after a signal that a command may spend on its partial result, ms. It leaves time for a smaller fallback within the second. */
-export const GRACE_MS = 500;
+export const GRACE_MS = 400;
 
 const CALL_WORK = new Script("work()");
 
