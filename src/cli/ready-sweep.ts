@@ -23,6 +23,8 @@ const MOST_CHECKED = 500;
 /** A sweep that was checked and can begin. */
 export interface ReadySweep {
   readonly title: string;
+  /** The checks that the scenario expects to be violated. */
+  readonly violations: readonly string[];
   readonly columns: SweepColumns;
   /** The scenario with the metrics that were asked for. */
   readonly source: SweepSource;
@@ -50,7 +52,7 @@ export function readySweep(
   if (!first.ok) return first;
   const { columns } = prepared.value;
   const cells = new CellSweep(columns.results, planOf(question));
-  return ok({ title: first.value.title, columns, source: asked, cells });
+  return ok({ title: first.value.title, violations: first.value.violations, columns, source: asked, cells });
 }
 
 /** The errors of the first combination that cannot be run, and how many there are. */

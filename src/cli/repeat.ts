@@ -27,6 +27,7 @@ import { CONFIDENCE, type Repeat } from "./precision-options.ts";
 import { printInputErrors, printJson, tell, thousands } from "./print.ts";
 import type { Settings } from "./settings.ts";
 import { readSource } from "./sweep-source.ts";
+import { describeMissingViolations, isPassingSelfCheck } from "./sweep-text.ts";
 
 export interface RepeatOptions {
   readonly repeat: Repeat;
@@ -96,7 +97,7 @@ function seedsOf({ runs }: ReplicationResult): string {
 }
 
 function describe(
-  { title }: Scenario,
+  { title, violations }: Scenario,
   result: ReplicationResult,
   { ended, wallMs }: Conducted,
   maxRuns: number,
@@ -111,7 +112,9 @@ function describe(
     ].join("\n");
   }
   const shares = (all: ReplicationResult["checks"]): string[][] =>
-    Object.entries(all).map(([name, share]) => [name, ...shareText(share, runs)]);
+    Object.entries(all)
+      .filter(([name, share]) => !isPassingSelfCheck(name, [share]))
+      .map(([name, share]) => [name, ...shareText(share, runs)]);
   const interval = `${percentText(confidence)} interval`;
   return [
     title,
@@ -125,6 +128,7 @@ function describe(
     ),
     ...section(`Checks: share of runs in which they are valid, ${interval}`, shares(checks)),
     ...section(`Claims: share of runs in which they hold, ${interval}`, shares(claims)),
+    ...describeMissingViolations(violations, [result]),
   ].join("\n");
 }
 

@@ -9,11 +9,11 @@ import type { SweepQuestion } from "./check-sweep.ts";
 import { EXIT, worse, type ExitCode } from "./exit-code.ts";
 import type { ReadySweep } from "./ready-sweep.ts";
 import { printJson, tell } from "./print.ts";
-import { describeSweep, type SweepCourse } from "./sweep-text.ts";
+import { describeMissingViolations, describeSweep, type SweepCourse } from "./sweep-text.ts";
 
 /** Tells what a sweep found: for people, as JSON, or not at all where its rows were printed; and gives its exit code. */
 export function reportSweep(
-  { title, source, cells, columns }: ReadySweep,
+  { title, violations, source, cells, columns }: ReadySweep,
   question: SweepQuestion,
   course: SweepCourse,
   as: { readonly json?: boolean; readonly rows?: boolean },
@@ -26,6 +26,8 @@ export function reportSweep(
       ...toJson(question, columns, results, course),
     });
   else if (as.rows !== true) tell(describeSweep(title, question, results, course), false);
+  for (const line of describeMissingViolations(violations, results))
+    tell(line, as.rows === true || as.json === true);
   const isComplete = course.ended === undefined && results.every(({ isPrecise }) => isPrecise !== false);
   return worse(course.code, isComplete ? EXIT.valid : EXIT.unknown);
 }

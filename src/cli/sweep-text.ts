@@ -1,6 +1,6 @@
 import { counted } from "../base/index.ts";
 import type { CellResult, MeanDifference, ShareOfRuns } from "../experiments/index.ts";
-import { isYesOrNo, unitOfMetric } from "../scenario/index.ts";
+import { isSelfCheck, isYesOrNo, unitOfMetric } from "../scenario/index.ts";
 import type { SweepQuestion } from "./check-sweep.ts";
 import type { Conducted } from "./conduct.ts";
 import { ENDED_TEXT } from "./ending.ts";
@@ -143,6 +143,22 @@ function precisionText(precision: number, cells: readonly CellResult[]): string 
   return `${wanted} not reached by ${missing.map((cell) => `${nameOf(cell)} (${unattainableText(cell).join(", ") || (cell.slowest ?? "no run")})`).join(", ")}`;
 }
 
+/** A self-check of the simulator is reported only if it fails. */
+export function isPassingSelfCheck(name: string, shares: readonly ShareOfRuns[]): boolean {
+  return isSelfCheck(name) && shares.every(({ held, runs }) => held === runs);
+}
+
+/** Explains the exit code of runs that lack a violation which the scenario expects. One line per check. */
+export function describeMissingViolations(
+  expected: readonly string[],
+  cells: readonly Pick<CellResult, "checks">[],
+): string[] {
+  return expected.flatMap((name) => {
+    const held = cells.reduce((sum, { checks }) => sum + (checks[name]?.held ?? 0), 0);
+    return held === 0 ? [] : [`✗ Expected violation did not occur in ${counted(held, "run")}: ${name}`];
+  });
+}
+
 function sharesOf({ checks, claims }: CellResult): Readonly<Record<string, ShareOfRuns>> {
   return { ...checks, ...claims };
 }
@@ -160,7 +176,7 @@ function divideShares(
     const shares = cells.map((cell) => sharesOf(cell)[name]!);
     const isSteady = shares.every(({ held, runs }, index) => held === runs && runs === cells[index]!.runs);
     const kind = isSteady ? "steady" : shares.every(({ runs }) => runs === 0) ? "undecided" : "varied";
-    groups[kind].push(name);
+    if (!isPassingSelfCheck(name, shares)) groups[kind].push(name);
   }
   return groups;
 }

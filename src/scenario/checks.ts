@@ -35,6 +35,16 @@ export function outcomeOf({ verdict, expected }: Pick<CheckResult, "verdict" | "
   return isViolated === (expected === "invalid") ? "valid" : "invalid";
 }
 
+/** Returns true for the name of an invariant that tests the simulator itself, such as `service/littles-law`. */
+export function isSelfCheck(check: string): boolean {
+  const [name = "", invariant] = check.split("/");
+  if (invariant === undefined || !Object.hasOwn(programs, name)) return false;
+  return (
+    programs[name]!.program.invariants?.some((one) => one.name === invariant && one.isSelfCheck === true) ===
+    true
+  );
+}
+
 /** The checks that apply to the history of one kind of workload. */
 interface JudgedBy {
   /** Undefined when it has no consistency levels. */

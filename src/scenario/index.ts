@@ -60,3 +60,4 @@ export { warningsOf, type WarningOptions } from "./warnings/warnings.ts";
 export { loadYamlParser } from "./yaml-parser.ts";
 export { decodeDocument } from "./yaml-text.ts";
 export { reportedChecks, summarizeRun, type Conclusion, type Summary } from "./summary.ts";
+export { isSelfCheck } from "./checks.ts";

@@ -2,7 +2,7 @@ import { formatDuration, recordOf, valuesOf } from "../base/index.ts";
 import type { Cluster } from "../cluster/index.ts";
 import { toOperations, type EntryType } from "../history/index.ts";
 import { RunMetrics, sumCounts, type Coverage, type Recovery } from "../metrics/index.ts";
-import { NO_HISTORY, outcomeOf, type CheckResult } from "./checks.ts";
+import { isSelfCheck, NO_HISTORY, outcomeOf, type CheckResult } from "./checks.ts";
 import { callsIn } from "./claims/calls-in.ts";
 import type { Claim, ClaimResult } from "./claims/claim.ts";
 import { checksAskedFor } from "./claims/checks-asked-for.ts";
@@ -65,7 +65,10 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
     .map((check) => {
       const isWaived = options.isVariant === true && check.verdict !== "invalid";
       if (scenario.violations.includes(check.name) && !isWaived) return withExpectation(check);
-      return isSelfCheck(check.name, scenario, cluster) ? { ...check, isSelfCheck: true as const } : check;
+      // A scenario that lists a self-check by name wants to see its verdict.
+      return isSelfCheck(check.name) && scenario.document.checks?.includes(check.name) !== true
+        ? { ...check, isSelfCheck: true as const }
+        : check;
     });
   const notes = valuesOf(cluster.notes);
   const view: RunView = {
@@ -120,14 +123,6 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
     verdict: worstVerdict(verdicts),
     ...(lost === null || lost === 0 ? {} : { discarded: lost }),
   };
-}
-
-/** A scenario that lists a self-check by name wants to see its verdict. */
-function isSelfCheck(check: string, { document }: Scenario, { nodes }: Cluster): boolean {
-  const [name, invariant] = check.split("/");
-  if (invariant === undefined || document.checks?.includes(check) === true) return false;
-  const { program } = nodes.find((node) => node.program.name === name) ?? {};
-  return program?.invariants?.some((one) => one.name === invariant && one.isSelfCheck === true) === true;
 }
 
 /** True when checks were asked for and none of them applies. A run that only counts is not meant to be judged. */

@@ -8,7 +8,7 @@ import { computed, inspector, nodeButton, scrubTo, stands, timeline } from "./la
 const text = `lightcone: 1
 title: A store loses its leader
 clients:
-  people: { calls: orders, nodes: 4, rate: 42/s, mix: { read: 100 }, timeout: 500ms, deadline: 2s, objective: 99.99% }
+  people: { calls: orders, nodes: 4, rate: 42/s, from: 2s, mix: { read: 100 }, timeout: 500ms, deadline: 2s, objective: 99.99% }
 services:
   orders: { replicas: 2, slots: 2, work: 60ms, room: 40, calls: store }
   store: { program: raft, nodes: 3, options: { electionTimeout: 500ms..1s, heartbeat: 50ms } }

@@ -42,6 +42,20 @@ claims: [{ say: Cured, with: { cluster.options.failover: manual }, expect: "metr
     /^Split brain\n✓ Linearizable\n[^]*✗ Expected violation did not occur: linearizable/,
   );
   expect(cured.code).toBe(1);
+  const swept = await run(
+    "sweep",
+    "cure.yaml",
+    "--vary",
+    "cluster.options.failover=manual",
+    "--seeds",
+    "2",
+    "--workers",
+    "1",
+  );
+  expect([swept.code, swept.out]).toEqual([
+    1,
+    expect.stringContaining("✗ Expected violation did not occur in 2 runs: linearizable"),
+  ]);
   expect((await run("run", "cure.yaml", "--json")).out).toMatch(
     /^\{"summary":\{"status":"failed","title":"Not linearizable \(expected\)"/,
   );
