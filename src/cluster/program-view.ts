@@ -14,6 +14,11 @@ export interface ProgramView<S = unknown, M extends Message = Message> {
   measure?(state: S, nowUs: number): readonly number[];
   /** The cooldowns in effect at `nowUs`. A run that is short compared with one of them cannot show that a system stays down. */
   cooldowns?(state: S, nowUs: number): readonly Cooldown[];
+  /**
+   * For a node that responds from a copy of another system's data: when it last fetched any, and for how long it serves a copy, µs.
+   * Until the copies expire, they can hide a failure of that system.
+   */
+  storedData?(state: S): { readonly refreshedUs: number; readonly lifetimeUs: number } | undefined;
   /** The word for a role's number where a person reads it: `ballot`, `epoch`; `term` unless given. */
   readonly termWord?: string;
   /** Kinds of its notes that a reader would stop at, besides roles and commits; none when left out. */

@@ -13,7 +13,7 @@ export interface Sample {
 
 /**
  * Which measures a run samples. `all`: those of every node. `recovery`: only those with a `Measure.role`. By default a run samples all
- * measures if a replica has any, and otherwise none.
+ * measures if it has services, and otherwise those with a role.
  */
 export type Sampling = "all" | "recovery";
 
@@ -43,14 +43,13 @@ export class Samples {
   #rows = ROWS_A_PAGE;
 
   constructor(nodes: readonly Node[], sampling?: Sampling) {
-    const isMeasured =
-      sampling === "all" ||
-      nodes.some(({ isReplica, program }) => isReplica && program.measures !== undefined);
+    const isMeasured = sampling === "all" || (sampling === undefined && hasServices(nodes));
     const columns: SampleColumn[] = [];
-    this.#sampled = (isMeasured ? nodes : []).map(({ id: node, program }) => {
+    this.#sampled = nodes.map(({ id: node, program, isReplica }) => {
+      if (program.measures === undefined || !(isMeasured || isReplica)) return NONE;
       const indexes: number[] = [];
-      Object.entries(program.measures ?? {}).forEach(([name, { role }], index) => {
-        if (sampling === "recovery" && role === undefined) return;
+      Object.entries(program.measures).forEach(([name, { role }], index) => {
+        if (!isMeasured && role === undefined) return;
         indexes.push(index);
         columns.push({ node, name });
       });
@@ -122,11 +121,20 @@ export function saveTotals(node: Node, nowUs: number): void {
   node.pastTotals = Object.values(measures).map(({ kind }, index) => (kind === "total" ? values[index]! : 0));
 }
 
+/** Whether a replica reports its load, as services, caches and queues do. Stores report at most a backlog. */
+export function hasServices(nodes: readonly Node[]): boolean {
+  return nodes.some(
+    ({ isReplica, program }) =>
+      isReplica && Object.values(program.measures ?? {}).some(({ role }) => role === undefined),
+  );
+}
+
 export interface SavedSamples {
   readonly taken: AppendList<Sample>;
   readonly nextUs: number;
 }
 
+const NONE: readonly number[] = [];
 const NO_PAGE = new ArrayBuffer(0);
 const ROWS_A_PAGE = 32;
 const FIRST_STEP_US = 100_000;

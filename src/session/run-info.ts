@@ -1,5 +1,5 @@
 import { shellWord } from "../base/index.ts";
-import { connectionAssumptions, type Cluster, type Program } from "../cluster/index.ts";
+import { connectionAssumptions, hasServices, type Cluster, type Program } from "../cluster/index.ts";
 import {
   callsBetween,
   clientGroupsOf,
@@ -43,10 +43,7 @@ export function runInfo(branch: Branch, cluster: Cluster, facts: RunFacts): RunI
     nodes: cluster.nodes.map((node) => nodeInfo(node, groupOf.get(node.name))),
     calls: callsBetween(scenario.document),
     // Client measures alone, sampled for a metric, do not make a run one of services.
-    measures: (cluster.samples.columns.some(({ node }) => cluster.nodes[node]!.isReplica)
-      ? cluster.samples.columns
-      : []
-    ).map(({ node, name }) => ({
+    measures: (hasServices(cluster.nodes) ? cluster.samples.columns : []).map(({ node, name }) => ({
       node,
       name,
       kind: cluster.nodes[node]!.program.measures![name]!.kind,

@@ -8,7 +8,7 @@
  * inconclusive.
  */
 import { sumBins } from "../request-log.ts";
-import { checkDraining, checkSystem } from "./backlogs.ts";
+import { checkDraining, checkSystem, LATER_FAULT } from "./backlogs.ts";
 import type { Finding, RecoveryEvidence } from "./evidence.ts";
 import { formatTime, type Recovery } from "./recovery.ts";
 import { checkClientGroup } from "./requests.ts";
@@ -19,8 +19,6 @@ const MIN_OBSERVATION_US = 5_000_000;
 const MIN_STABLE_US = 2_000_000;
 /** Successful requests that show that a lasting fault is tolerated. */
 const MIN_LASTING_SUCCESSES = 20;
-/** Under a lasting fault, a backlog may settle this much higher than before, in µs of client traffic. */
-const LASTING_SLACK_US = 100_000;
 
 const RUN_LONGER = "Increase run.until";
 
@@ -43,12 +41,10 @@ function analyzeAfterFault(evidence: RecoveryEvidence): Recovery {
   const tooShort = `the run ends ${formatTime(observedUs)} after the last fault`;
   if (observedUs < (isLasting ? MIN_OBSERVATION_US : MIN_STABLE_US)) return inconclusive(evidence, tooShort);
 
-  const slack = isLasting
-    ? (countRequests(evidence, faultEndUs, "requests") / observedUs) * LASTING_SLACK_US
-    : 0;
+  const requestsPerUs = countRequests(evidence, faultEndUs, Infinity, "requests") / observedUs;
   const findings = [
     ...groups.flatMap((group) => checkClientGroup(group, evidence)),
-    ...systems.flatMap((system) => checkSystem(system, slack, evidence)),
+    ...systems.flatMap((system) => checkSystem(system, requestsPerUs, evidence)),
   ];
   const abnormal = findings.filter(({ state, isHint }) => state !== "normal" && isHint !== true);
   if (abnormal.length === 0) return confirmRecovery(findings, evidence);
@@ -97,10 +93,17 @@ function confirmRecovery(findings: readonly Finding[], evidence: RecoveryEvidenc
       evidence,
       `the system has been back to normal for only ${formatTime(Math.max(0, endUs - normalFromUs))}`,
     );
-  const successes = countRequests(evidence, faultEndUs, "succeeded");
+  if (evidence.mask !== undefined) return inconclusive(evidence, evidence.mask);
+  if (evidence.hasLastingFault && countRequests(evidence, 0, evidence.faultStartUs, "succeeded") === 0)
+    return inconclusive(
+      evidence,
+      "no request succeeded before the fault, so there is no baseline",
+      LATER_FAULT,
+    );
+  const successes = countRequests(evidence, faultEndUs, Infinity, "succeeded");
   if (successes >= (isLasting ? MIN_LASTING_SUCCESSES : 1))
     return { kind: "recovered", faultEndUs, recoveryTimeUs };
-  if (countRequests(evidence, faultEndUs, "requests") === 0)
+  if (countRequests(evidence, faultEndUs, Infinity, "requests") === 0)
     return inconclusive(
       evidence,
       "no request started after the last fault",
@@ -112,10 +115,11 @@ function confirmRecovery(findings: readonly Finding[], evidence: RecoveryEvidenc
 function countRequests(
   { groups }: RecoveryEvidence,
   fromUs: number,
+  toUs: number,
   column: "requests" | "succeeded",
 ): number {
   const series = groups.flatMap(({ operations }) => Array.from(operations.values()));
-  return series.reduce((sum, { byStart }) => sum + sumBins(byStart, fromUs, Infinity)[column], 0);
+  return series.reduce((sum, { byStart }) => sum + sumBins(byStart, fromUs, toUs)[column], 0);
 }
 
 function inconclusive({ faultEndUs }: RecoveryEvidence, reason: string, advice = RUN_LONGER): Recovery {

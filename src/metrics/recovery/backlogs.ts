@@ -1,5 +1,6 @@
 /** Checks the signals that clients may not see: the backlogs of services, queues and streams, and the messages that they discard. */
 import { countLeading } from "../../base/index.ts";
+import { stepAt } from "../../cluster/index.ts";
 import type { Finding, RecoveryEvidence, SystemEvidence } from "./evidence.ts";
 import { formatNumber, formatTime } from "./recovery.ts";
 import {
@@ -25,7 +26,19 @@ const SMALL_BOUND = 100;
 /** Without a baseline, a shorter backlog is not reported: a busy queue reaches this length by chance. */
 const MIN_REPORTED_BACKLOG = 50;
 
-type Timing = Pick<RecoveryEvidence, "faultStartUs" | "faultEndUs" | "endUs" | "sampleTimesUs">;
+/** Under a lasting fault, a backlog may settle this much higher than before, in µs of client traffic. */
+const LASTING_SLACK_US = 100_000;
+/** A system that dropped messages at more than this fraction of the request rate before the fault has no healthy baseline. */
+const MAX_BASELINE_LOSS = 0.1;
+/** A baseline with fewer samples does not show what is normal. */
+const MIN_BASELINE_SAMPLES = 10;
+
+export const LATER_FAULT = "Start the first fault later";
+
+type Timing = Pick<
+  RecoveryEvidence,
+  "baselineStartUs" | "faultStartUs" | "faultEndUs" | "endUs" | "sampleTimesUs"
+>;
 
 /** A sampled level, summarized. */
 interface Level {
@@ -39,15 +52,23 @@ interface Level {
   /** Values up to this one are normal. */
   readonly normal: number;
   readonly baselineMax: number;
+  readonly baselineMean: number;
+  /** Whether the baseline is long enough and the level had stopped rising. */
+  readonly isBaselineSteady: boolean;
 }
 
 /**
  * Returns the findings for one system.
  *
- * @param slack - Backlog that is normal in addition to the baseline's, in requests.
+ * @param requestsPerUs - The rate of new requests of all clients after the fault.
  */
-export function checkSystem(system: SystemEvidence, slack: number, evidence: RecoveryEvidence): Finding[] {
+export function checkSystem(
+  system: SystemEvidence,
+  requestsPerUs: number,
+  evidence: RecoveryEvidence,
+): Finding[] {
   const name = system.name === "" ? "the service" : `"${system.name}"`;
+  const slack = evidence.isLasting ? requestsPerUs * LASTING_SLACK_US : 0;
   const drops = differences([0, ...system.dropped]).map((count) => Math.max(0, count));
   const dropped = toLevel(drops, 0, evidence);
   const isDropping = [dropped.blocks.slice(0, 3), dropped.blocks.slice(-3)].every((rates) => mean(rates) > 0);
@@ -65,7 +86,7 @@ export function checkSystem(system: SystemEvidence, slack: number, evidence: Rec
   return [
     backlog,
     ...inFlight,
-    ...(system.isAsync ? [checkLoss(name, dropped, evidence)] : []),
+    ...(system.isAsync ? [checkLoss(name, dropped, requestsPerUs, evidence)] : []),
     checkWarming(name, system.warmth, evidence),
   ];
 }
@@ -85,7 +106,13 @@ export function findGrowingBacklog(
   endUs: number,
 ): string | undefined {
   for (const { name, backlog } of systems) {
-    const level = toLevel(backlog, 0, { faultStartUs: 0, faultEndUs: 0, endUs, sampleTimesUs });
+    const level = toLevel(backlog, 0, {
+      baselineStartUs: 0,
+      faultStartUs: 0,
+      faultEndUs: 0,
+      endUs,
+      sampleTimesUs,
+    });
     if (isGrowing(level) && backlog.at(-1)! >= MIN_REPORTED_BACKLOG)
       return growing(`the backlog of ${name === "" ? "the service" : `"${name}"`}`, level).description;
   }
@@ -137,7 +164,13 @@ function checkBacklog(label: string, level: Level, isDropping: boolean, evidence
   const description = `${label} stays at about ${formatNumber(Math.round(mean(late)))}`;
   if (blocks.length === 0) return { state: "improving", description: `${label} is still ${after.at(-1)!}` };
   if (driftScore(level) < -2 && blocks.at(-1)! < 0.95 * blocks[0]!) return draining(label, level, evidence);
-  if (mayDrain(level, isDropping, evidence)) return wandering(label, level);
+  const canDrain = mayDrain(level, isDropping, evidence);
+  const isFlowing = !isDropping && standardDeviation(differences(late)) > 0;
+  if (isFlowing && !level.isBaselineSteady) {
+    const unsettled = `${description}, and it had not settled before the fault`;
+    return { state: canDrain ? "wandering" : "unclear", description: unsettled, advice: LATER_FAULT };
+  }
+  if (canDrain) return wandering(label, level);
   const isStuck = (isDropping || isMeanReverting(level)) && blocks.every((value) => value > normal);
   return isStuck ? { state: "degraded", description } : { ...wandering(label, level), state: "unclear" };
 }
@@ -170,9 +203,20 @@ function wandering(label: string, { after }: Level): Finding {
 }
 
 /** A queue that discards messages keeps its backlog short and its clients content, but it has not recovered. */
-function checkLoss(name: string, { after, blocks, normal }: Level, evidence: RecoveryEvidence): Finding {
-  // `normal` allows one message per sample on top of twice the baseline, which is too much for a loss.
-  const tolerated = normal - 1;
+function checkLoss(
+  name: string,
+  { after, blocks, baselineMean }: Level,
+  requestsPerUs: number,
+  evidence: RecoveryEvidence,
+): Finding {
+  const tolerated = 2 * baselineMean;
+  const wasLosing = baselineMean > MAX_BASELINE_LOSS * requestsPerUs * stepAt(evidence.faultStartUs);
+  if (wasLosing && mean(blocks) > baselineMean / 2 && mean(blocks) <= tolerated)
+    return {
+      state: "unclear",
+      description: `${name} discards messages, as it did before the fault`,
+      advice: "Remove the cause of this loss to get a healthy baseline",
+    };
   if (mean(blocks.slice(-BLOCKS / 2)) <= tolerated) {
     const last = tolerated === 0 ? after.findLastIndex((count) => count > 0) + 1 : 0;
     return { state: "normal", normalFromUs: timeOfIndex(Math.min(last, after.length - 1), evidence) };
@@ -215,7 +259,10 @@ function driftScore({ blocks }: Level): number {
 
 function toLevel(values: readonly number[], slack: number, evidence: Timing): Level {
   const { faultStartUs, faultEndUs, endUs } = evidence;
-  const baseline = values.slice(indexAt(faultStartUs / 2, evidence), indexAt(faultStartUs, evidence));
+  const baseline = values.slice(
+    indexAt((evidence.baselineStartUs + faultStartUs) / 2, evidence),
+    indexAt(faultStartUs, evidence),
+  );
   const late = values.slice(indexAt((faultEndUs + endUs) / 2, evidence));
   return {
     after: values.slice(indexAt(faultEndUs, evidence)),
@@ -224,6 +271,9 @@ function toLevel(values: readonly number[], slack: number, evidence: Timing): Le
     blockUs: (endUs - faultEndUs) / 2 / BLOCKS,
     normal: 2 * mean(baseline) + 1 + slack,
     baselineMax: maximum(baseline),
+    baselineMean: mean(baseline),
+    isBaselineSteady:
+      baseline.length >= MIN_BASELINE_SAMPLES && decline(baseline.toReversed(), 2) <= mean(baseline) / 4 + 5,
   };
 }
 

@@ -2,7 +2,9 @@ import type { RequestSeries } from "../request-log.ts";
 
 /** What the recovery analysis knows about a finished run. Plain data; times are virtual, in µs. */
 export interface RecoveryEvidence {
-  /** Start of the first fault. The time before it is the baseline. */
+  /** The baseline is the time from here, the end of any warm-up of the load, to `faultStartUs`. */
+  readonly baselineStartUs: number;
+  /** Start of the first fault. */
   readonly faultStartUs: number;
   /** End of the last fault, or its start if it never ends. */
   readonly faultEndUs: number;
@@ -11,7 +13,8 @@ export interface RecoveryEvidence {
   readonly endUs: number;
   /** Whether a fault, a reconfiguration or a changed load is still in effect at the end. */
   readonly isLasting: boolean;
-  /** Whether the load differs from the baseline's at the end. Latencies are then not comparable. */
+  /** Whether a fault or a reconfiguration is among these, and whether a changed load is. */
+  readonly hasLastingFault: boolean;
   readonly isLoadChanged: boolean;
   readonly groups: readonly ClientGroupEvidence[];
   readonly sampleTimesUs: readonly number[];
@@ -20,6 +23,8 @@ export interface RecoveryEvidence {
   readonly pendingEvents: readonly number[];
   /** Describes a timer, cooldown or scheduled fault that can still change the outcome after the end of the run. */
   readonly pendingAction: string | undefined;
+  /** Describes cached data that can still hide a lasting fault. */
+  readonly mask: string | undefined;
 }
 
 export interface ClientGroupEvidence {

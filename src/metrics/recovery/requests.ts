@@ -49,8 +49,9 @@ export function checkClientGroup(group: ClientGroupEvidence, evidence: RecoveryE
 function toStream(label: string, { byStart, byEnd }: RequestSeries, evidence: RecoveryEvidence): Stream {
   // The baseline is binned by completion time, so the fault cannot affect it. Its first half may be a cold start.
   const endUs = evidence.faultStartUs - REQUEST_BIN_US + 1;
-  const recent = sumBins(byEnd, endUs / 2, endUs);
-  const baseline = recent.requests >= 5 * MIN_REQUESTS ? recent : sumBins(byEnd, 0, endUs);
+  const recent = sumBins(byEnd, (evidence.baselineStartUs + endUs) / 2, endUs);
+  const baseline =
+    recent.requests >= 2 * MIN_REQUESTS ? recent : sumBins(byEnd, evidence.baselineStartUs, endUs);
   const typical = baseline.succeeded >= MIN_REQUESTS ? baseline : sumBins(byEnd, 0, Infinity);
   // Under a different load, a higher latency can be normal. The backlogs show whether it is stable.
   const current = evidence.isLoadChanged ? sumBins(byEnd, evidence.faultEndUs, Infinity) : typical;
@@ -71,10 +72,21 @@ function checkGoodput(stream: Stream, evidence: RecoveryEvidence): Finding {
   const outages = findOutages(stream, tolerated, background, evidence);
   const late = outcomesIn(stream, (faultEndUs + endUs) / 2, Infinity);
   const last = outages[0];
-  if (last === undefined && late.failed <= tolerated * late.known + 2 * Math.sqrt(tolerated * late.known))
-    return { state: "normal", normalFromUs: faultEndUs };
-  if (last !== undefined && hasEnded(stream, outages, tolerated, evidence))
-    return { state: "normal", normalFromUs: last.toUs };
+  const isOver =
+    last === undefined ? !exceeds(late, tolerated, 2) : hasEnded(stream, outages, tolerated, evidence);
+  if (isOver) {
+    const normalFromUs = last?.toUs ?? faultEndUs;
+    const since = outcomesIn(stream, normalFromUs, Infinity);
+    // Near the tolerated rate, chance decides whether and when an outage seems to end.
+    if (
+      !evidence.isLasting ||
+      !exceeds(since, (background + tolerated) / 2, 0) ||
+      !exceeds(since, background, 3)
+    )
+      return { state: "normal", normalFromUs };
+    const description = `${formatPercent(since.failed / since.known)} of the ${label} still fail, which is close to the limit of ${formatPercent(tolerated)}`;
+    return { state: "unclear", description, advice: "Compare the metric `answered` with your own objective" };
+  }
   if (late.known === 0) {
     const description = `the last ${label} failed, and none followed`;
     return {
@@ -113,6 +125,11 @@ function checkGoodput(stream: Stream, evidence: RecoveryEvidence): Finding {
     return { state: "improving", description: `${description}, but the latest ones succeeded` };
   const isRecent = last.toUs >= Math.min(bounds.at(-3)!, stream.overdueBeforeUs);
   return { state: (isTotal || isPersistent) && isRecent ? "degraded" : "unclear", description };
+}
+
+/** Whether the failures exceed a rate by more than `z` standard deviations of a Poisson count, and by more than `z` failures. */
+function exceeds({ failed, known }: Outcomes, rate: number, z: number): boolean {
+  return failed > rate * known + z * Math.max(1, Math.sqrt(rate * known));
 }
 
 /** A time span in which more requests failed than is tolerated. */
@@ -173,12 +190,14 @@ function longestGapUs(outages: readonly Outage[]): number {
 }
 
 function checkLatency({ label, bins, baseline }: Stream, evidence: RecoveryEvidence): Finding {
-  const { faultEndUs, endUs, isLasting, isLoadChanged } = evidence;
-  if (isLoadChanged || baseline.succeeded < MIN_REQUESTS)
-    return { state: "normal", normalFromUs: faultEndUs };
+  const { faultEndUs, endUs, isLasting, hasLastingFault, isLoadChanged } = evidence;
+  // A different load has a different normal latency. The backlogs show whether it is stable.
+  if (baseline.succeeded < (hasLastingFault ? 1 : MIN_REQUESTS) || (isLoadChanged && !hasLastingFault))
+    return { state: "normal" };
   const before = meanLatency(baseline);
-  const limitUs =
-    MAX_LATENCY_FACTOR * (before + (2 * latencyDeviation(baseline)) / Math.sqrt(baseline.succeeded));
+  // A few requests give no estimate of the deviation, so it is taken to be twice that of an exponential distribution.
+  const deviationUs = baseline.succeeded < MIN_REQUESTS ? 2 * before : latencyDeviation(baseline);
+  const limitUs = MAX_LATENCY_FACTOR * (before + (2 * deviationUs) / Math.sqrt(baseline.succeeded));
   const batches = latencyBatches(bins, faultEndUs);
   const latencies = batches.map(({ meanUs }) => meanUs);
   const settled = settlingIndex(latencies, limitUs, isLasting);
@@ -197,9 +216,10 @@ function checkLatency({ label, bins, baseline }: Stream, evidence: RecoveryEvide
   const description = `the mean latency of ${label} is ${formatTime(blocks.length > 0 ? mean(blocks) : latencies.at(-1)!)}, up from ${formatTime(before)}`;
   if (decline(blocks, 2) > 0.05 * mean(blocks))
     return { state: "unclear", description: `${description}, but falling` };
-  // Without a lasting cause, a busy queue can exceed its baseline for a long time by chance.
+  // A busy queue can exceed its baseline for a long time by chance, or because of a higher load.
   const isPersistent =
-    blocks.length >= 3 && blocks.every((us) => us > (isLasting ? 1 : MAX_LATENCY_FACTOR) * limitUs);
+    blocks.length >= 3 &&
+    blocks.every((us) => us > (isLasting && !isLoadChanged ? 1 : MAX_LATENCY_FACTOR) * limitUs);
   return { state: isPersistent ? "degraded" : "unclear", description };
 }
 

@@ -3,6 +3,7 @@ import { formatDuration, valuesOf } from "../../base/index.ts";
 import { CALLER_TIMERS } from "../../calls/index.ts";
 import {
   EventKind,
+  whyMissed,
   type Cluster,
   type Fault,
   type FaultPayload,
@@ -23,6 +24,8 @@ import type { ClientOptions } from "../../workloads/index.ts";
 
 /** Entries of `faults` that steer a run without disturbing the system. */
 const HARMLESS: ReadonlySet<Fault["do"]> = new Set(["reseed", "operation", "deliver", "fire", "sync"]);
+/** The time that must lie between a change of the load and the first fault for the two to be separate, µs. */
+const MIN_BASELINE_US = 2_000_000;
 
 /**
  * Returns the evidence for the time span from `fromUs` to `toUs`, or undefined if the run has no fault or no client with a rate or a
@@ -34,48 +37,35 @@ export function recoveryEvidence(
   toUs: number,
 ): RecoveryEvidence | undefined {
   const loads = cluster.nodes.flatMap((node) => loadOf(node) ?? []);
+  if (loads.length === 0) return undefined;
+  const groups = clientGroups(cluster, toUs);
   const changes = loads.flatMap(({ change }) =>
     change !== undefined && change.fromUs < toUs ? [change] : [],
   );
-  const faults = valuesOf(cluster.notes).filter((note) => note.timeUs <= toUs && isDisturbance(note));
-  const scheduled = toUs === cluster.spec.untilUs ? scheduledFaults(cluster) : [];
-  const starts = [
-    ...faults.slice(0, 1).map(({ timeUs }) => timeUs),
-    ...changes.map((change) => change.fromUs),
+  const all = [
+    ...faultsOf(cluster, toUs, groups),
+    ...changes.map((change) => ({ ...change, kind: "load" as const, isMitigation: false })),
   ];
-  if (loads.length === 0 || (starts.length === 0 && fromUs === 0)) return undefined;
-  const ends = [
-    ...faults.map(endOfNote),
-    ...changes.map((change) => change.toUs),
-    ...scheduled.filter(({ isEnd }) => isEnd).map(({ timeUs }) => timeUs),
-  ];
-  const faultEndUs = fromUs > 0 ? fromUs : ends.reduce((latest, us) => Math.max(latest, us), 0);
-  const isLoadChanged =
-    changes.some(({ isLasting }) => isLasting) ||
-    cluster.nodes.some(({ outages }) => outages.some(({ kind }) => kind === "load"));
+  // A load that settles well before the first fault is a warm-up, and the baseline follows it.
+  const firstUs = earliest(all.filter(({ kind, isLasting }) => kind !== "load" || !isLasting));
+  const isWarmUp = (one: Disturbance): boolean => firstUs < Infinity && one.toUs + MIN_BASELINE_US <= firstUs;
+  const disturbances = all.filter((one) => !isWarmUp(one));
+  if (disturbances.length === 0 && fromUs === 0) return undefined;
+  const faultEndUs = fromUs > 0 ? fromUs : latest(disturbances);
+  const triggers = disturbances.filter(({ isMitigation }) => !isMitigation);
+  const lasting = disturbances.filter(({ isLasting }) => isLasting);
+  const hasLastingFault = lasting.some(({ kind }) => kind !== "load");
   const samples = valuesOf(cluster.samples.taken).filter(({ timeUs }) => timeUs <= toUs);
-  const next = scheduled[0];
-  const groups = clientGroups(cluster, toUs);
-  const mitigations = new Set(
-    faults.filter((note) => isMitigation(note, cluster, groups)).map(({ value }) => value),
-  );
-  const triggers = [
-    ...faults.filter(({ value }) => !mitigations.has(value)).map(endOfNote),
-    ...changes.map((change) => change.toUs),
-  ];
+  const [next] = toUs === cluster.spec.untilUs ? scheduledFaults(cluster) : [];
   return {
-    triggerEndUs:
-      fromUs > 0 || triggers.length === 0
-        ? faultEndUs
-        : triggers.reduce((latest, us) => Math.max(latest, us)),
-    faultStartUs: starts.reduce((earliest, us) => Math.min(earliest, us), faultEndUs),
+    baselineStartUs: latest(all.filter(isWarmUp)),
+    faultStartUs: Math.min(earliest(disturbances), faultEndUs),
     faultEndUs,
+    triggerEndUs: fromUs > 0 || triggers.length === 0 ? faultEndUs : latest(triggers),
     endUs: toUs,
-    isLasting:
-      isLoadChanged ||
-      cluster.network.conditions.length > 0 ||
-      cluster.nodes.some(({ outages, changed }) => outages.length > 0 || changed !== undefined),
-    isLoadChanged,
+    isLasting: lasting.length > 0,
+    hasLastingFault,
+    isLoadChanged: lasting.some(({ kind }) => kind === "load"),
     groups,
     sampleTimesUs: samples.map(({ timeUs }) => timeUs),
     systems: systems(
@@ -88,7 +78,56 @@ export function recoveryEvidence(
       next === undefined
         ? pendingAction(cluster, faultEndUs)
         : `"${next.text}" is scheduled for ${formatDuration(next.timeUs)}`,
+    mask: hasLastingFault ? maskOf(cluster, faultEndUs) : undefined,
   };
+}
+
+/** A fault, a reconfiguration or a change of the load. */
+interface Disturbance {
+  readonly kind: Fault["do"];
+  readonly fromUs: number;
+  /** When it ends, which may be after the run; if it never ends, when it has taken full effect. */
+  readonly toUs: number;
+  readonly isLasting: boolean;
+  readonly isMitigation: boolean;
+}
+
+function earliest(disturbances: readonly Disturbance[]): number {
+  return disturbances.reduce((us, { fromUs }) => Math.min(us, fromUs), Infinity);
+}
+
+function latest(disturbances: readonly Disturbance[]): number {
+  return disturbances.reduce((us, { toUs }) => Math.max(us, toUs), 0);
+}
+
+/** Returns the faults up to `toUs`. Those without an effect do not move the baseline or the observation of the others. */
+function faultsOf(cluster: Cluster, toUs: number, groups: readonly ClientGroupEvidence[]): Disturbance[] {
+  const notes = valuesOf(cluster.notes);
+  const endsUs = new Map([
+    ...notes.filter(({ kind }) => kind === "fault-end").map(({ value, timeUs }) => [value, timeUs] as const),
+    ...scheduledFaults(cluster).map(({ id, timeUs }) => [id, timeUs] as const),
+  ]);
+  const active = new Set(
+    [...cluster.network.conditions, ...cluster.nodes.flatMap(({ outages }) => outages)].map(({ id }) => id),
+  );
+  const faults = notes.filter(
+    ({ timeUs, fault }) =>
+      timeUs <= toUs && fault !== undefined && fault.missed === undefined && !HARMLESS.has(fault.fault.do),
+  );
+  const effective = faults.filter((note) => hadEffect(note, cluster));
+  return (effective.length > 0 ? effective : faults).map((note) => {
+    const { fault } = note.fault!;
+    const endUs = endsUs.get(note.value);
+    // A load ramp and a disk stall end without a note of their own.
+    const lengthUs = fault.do === "load" ? fault.overUs : fault.do === "disk-stall" ? fault.forUs : 0;
+    return {
+      kind: fault.do,
+      fromUs: note.timeUs,
+      toUs: endUs ?? note.timeUs + lengthUs,
+      isLasting: endUs === undefined && (fault.do === "change" || active.has(note.value)),
+      isMitigation: isReducing(note, cluster, groups),
+    };
+  });
 }
 
 /** Returns the client group of each node, as `RunMetrics` takes them. */
@@ -100,13 +139,15 @@ function loadOf({ isReplica, spec }: Node): ClientOptions["load"] {
   return isReplica ? undefined : (spec.options as ClientOptions | undefined)?.load;
 }
 
-function isDisturbance({ kind, fault }: Note): boolean {
-  if (kind === "fault-end") return true;
-  return fault !== undefined && fault.missed === undefined && !HARMLESS.has(fault.fault.do);
+function hadEffect(note: Note, cluster: Cluster): boolean {
+  const { fault, nodes } = note.fault!;
+  const isClockFault = fault.do === "clock-step" || fault.do === "clock-drift";
+  if (isClockFault && nodes.every((id) => cluster.nodes[id]!.program.ignoresWallClock === true)) return false;
+  return whyMissed(cluster, note) === undefined;
 }
 
 /** A reconfiguration or a reduction of the load, which may be a response to an earlier fault. */
-function isMitigation(
+function isReducing(
   { fault: note, timeUs }: Note,
   { nodes }: Cluster,
   groups: readonly ClientGroupEvidence[],
@@ -122,20 +163,13 @@ function isMitigation(
   );
 }
 
-/** A load ramp and a disk stall end without a note of their own. */
-function endOfNote({ timeUs, fault: note }: Note): number {
-  const fault = note?.fault;
-  if (fault?.do === "load") return timeUs + Math.min(fault.overUs, fault.forUs ?? Infinity);
-  return fault?.do === "disk-stall" ? timeUs + fault.forUs : timeUs;
-}
-
 /** Returns the faults and fault ends that lie after the end of the run, in time order. */
-function scheduledFaults({ kernel: { queue } }: Cluster): { timeUs: number; text: string; isEnd: boolean }[] {
+function scheduledFaults({ kernel: { queue } }: Cluster): { timeUs: number; text: string; id: number }[] {
   return queue
     .waiting((slot) => queue.kind[slot] === EventKind.fault)
     .map((slot) => {
-      const { text, planned } = queue.payload[slot] as FaultPayload;
-      return { timeUs: queue.time[slot]!, text, isEnd: planned === undefined };
+      const { text, id } = queue.payload[slot] as FaultPayload;
+      return { timeUs: queue.time[slot]!, text, id };
     });
 }
 
@@ -238,6 +272,20 @@ function pendingAction(
     const cooldowns = state === undefined ? [] : (program.cooldowns?.(state, spec.untilUs) ?? []);
     const long = cooldowns.find(({ durationUs }) => durationUs > observedUs / 4);
     if (long !== undefined) return `the ${long.name} of ${name} lasts ${formatDuration(long.durationUs)}`;
+  }
+  return undefined;
+}
+
+/** Describes data from before the fault that a node still serves, and that hides the fault from its clients until it expires. */
+function maskOf({ nodes, spec }: Cluster, faultEndUs: number): string | undefined {
+  for (const { name, program, state } of nodes) {
+    const stored = state === undefined ? undefined : program.storedData?.(state);
+    if (stored === undefined || stored.refreshedUs > (faultEndUs + spec.untilUs) / 2) continue;
+    if (
+      stored.lifetimeUs < Infinity &&
+      stored.refreshedUs + stored.lifetimeUs > (faultEndUs + spec.untilUs) / 2
+    )
+      return `${name} still serves data that it fetched earlier, for up to ${formatDuration(stored.lifetimeUs)}`;
   }
   return undefined;
 }

@@ -71,6 +71,8 @@ export const cache: Program<CacheState, ClientRequest | ClientReply, CacheOption
   ],
   describe,
   cooldowns: ({ downstream }, nowUs) => downstream.flatMap(({ caller }) => cooldownsOf(caller, nowUs)),
+  storedData: ({ refreshedUs, options: { ttl = Infinity, stale } }) =>
+    refreshedUs === undefined ? undefined : { refreshedUs, lifetimeUs: ttl + stale },
   measures: cacheMeasures,
   measure: measureCache,
   assumptions: [

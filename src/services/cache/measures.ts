@@ -17,11 +17,12 @@ export const cacheMeasures = {
   writes: total("requests that change something", ({ writes }) => writes),
   entries: { ...level("entries", ({ entries }) => entries.size), role: "warmth" },
   room: level("entries that it has room for", ({ options }) => options.entries),
-  unwritten: {
-    ...level(
-      "writes that were answered and that the store does not have yet",
-      ({ unwritten }) => unwritten.size,
-    ),
+  unwritten: level(
+    "keys whose acknowledged value the store does not have yet",
+    ({ unwritten }) => unwritten.size,
+  ),
+  unflushed: {
+    ...level("acknowledged writes that the store does not reflect yet", ({ unflushed }) => unflushed),
     role: "backlog",
   },
 } satisfies Readonly<Record<string, Measured>>;

@@ -67,6 +67,7 @@ export function onFetched(
 ): void {
   const { key, askers, isVoid } = fetched;
   const nowUs = ctx.monotonicTime();
+  if (ended.type === "ok") state.refreshedUs = nowUs;
   if (!isVoid) endFetch(state, key, place);
   if (ended.type === "ok" && isVoid) state.voided++;
   else if (ended.type === "ok" && !hasNewer(state, key, ended.call.sinceUs, nowUs))

@@ -26,6 +26,10 @@ export interface CacheState {
   readonly writing: Map<string, Writing>;
   /** Writes that were answered and that the store does not have yet. */
   readonly unwritten: PersistentMap<string, Unwritten>;
+  /** The client writes behind `unwritten`, including those that a later write of the same key has replaced. */
+  unflushed: number;
+  /** When a fetch last succeeded, µs; undefined before the first one. */
+  refreshedUs: number | undefined;
   hits: number;
   misses: number;
   joined: number;
@@ -74,6 +78,9 @@ export interface Writing {
 }
 
 export interface Unwritten {
+  /** The client writes that this value stands for, and how many of them the write in flight covers. */
+  readonly count: number;
+  readonly sentCount?: number;
   readonly value: Value;
   /** Number of the write. */
   readonly version: number;
@@ -99,6 +106,8 @@ export function createCache(options: CacheOptions, ctx: Context): CacheState {
     fetches: new Map(),
     writing: new Map(),
     unwritten: new PersistentMap(),
+    unflushed: 0,
+    refreshedUs: undefined,
     hits: 0,
     misses: 0,
     joined: 0,

@@ -85,7 +85,8 @@ function writeBehind(state: CacheState, asker: Asker, ctx: Context): void {
   if (state.unwritten.size === 0) planRound(state, ctx);
   const before = state.unwritten.get(key);
   if (before !== undefined) ctx.noteDiscard(key, before.value, value);
-  state.unwritten.set(key, { ...before, value, version: state.writes });
+  state.unwritten.set(key, { ...before, value, version: state.writes, count: (before?.count ?? 0) + 1 });
+  state.unflushed++;
   keep(state, key, value, ctx);
   answer(client, request, { outcome: "ok", value }, ctx, ownTime(asker));
 }
@@ -93,8 +94,8 @@ function writeBehind(state: CacheState, asker: Asker, ctx: Context): void {
 /** A round: the newest value of each key that has changed goes to the store, one write a key at a time. */
 export function onWriteBehind(state: CacheState, ctx: Context): void {
   const due = Array.from(state.unwritten).filter(([, { sent }]) => sent === undefined);
-  for (const [key, { value, version }] of due) {
-    state.unwritten.set(key, { value, version, sent: version });
+  for (const [key, { value, version, count }] of due) {
+    state.unwritten.set(key, { value, version, count, sent: version, sentCount: count });
     const place = putIn<Task>(state.tasks, { kind: "write-behind", key, version });
     callFor(state.downstream, { index: 0 }, place, { f: "write", key, value }, undefined, ctx);
   }
@@ -107,7 +108,9 @@ function planRound({ options: { delay = 100_000 } }: CacheState, ctx: Context): 
 
 /** What did not arrive, or has changed since, goes with the next round. */
 export function onWrittenBehind(state: CacheState, key: string, sent: number, { type }: EndedCall): void {
-  const { value, version } = state.unwritten.get(key)!;
+  const { value, version, count, sentCount } = state.unwritten.get(key)!;
+  const flushed = type === "ok" ? sentCount! : 0;
+  state.unflushed -= flushed;
   if (type === "ok" && version === sent) state.unwritten.delete(key);
-  else state.unwritten.set(key, { value, version });
+  else state.unwritten.set(key, { value, version, count: count - flushed });
 }

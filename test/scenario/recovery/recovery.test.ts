@@ -117,6 +117,48 @@ describe("not recovered", () => {
       /the backlog of "s" grows/,
     ],
     [
+      "an outbox that cannot publish",
+      "s: { program: single-node, nodes: 1, options: { publishes: t } }, t: { program: single-node, nodes: 1 }",
+      "p: { calls: s, rate: 50/s, mix: { write: 1 } }",
+      "{ at: 5s, cut: [s, t] }",
+      /the backlog of "s" grows/,
+    ],
+    [
+      "a write-behind cache with few keys and no store",
+      "q: { program: cache, calls: s, writes: behind }, s: { program: single-node, nodes: 1 }",
+      "p: { calls: q, rate: 50/s, keys: 2, mix: { write: 1 } }",
+      "{ at: 5s, crash: s }",
+      /the backlog of "q" grows/,
+    ],
+    [
+      "a slow server although the load has changed too",
+      "s: { work: 10ms, slots: 100 }",
+      reads("rate: 50/s"),
+      "{ at: 5s, slow-node: s, factor: 30 }, { at: 6s, load: p, to: 49/s }",
+      /mean latency/,
+    ],
+    [
+      "a slow server after a warm-up of the load",
+      "s: { work: 10ms, slots: 100 }",
+      reads("rate: [[0s, 1/s], [6s, 50/s]]"),
+      "{ at: 10s, slow-node: s, factor: 5 }",
+      /mean latency/,
+    ],
+    [
+      "a slow server after a fault without effect",
+      "s: { work: 10ms, slots: 100 }",
+      reads("rate: 50/s"),
+      "{ at: 1ms, clock-step: s, by: 1s }, { at: 5s, slow-node: s, factor: 30 }",
+      /mean latency/,
+    ],
+    [
+      "a slow server with a baseline of four requests",
+      "s: { work: 10ms, slots: 100 }",
+      reads("rate: 1/s, arrivals: constant, policy: {}"),
+      "{ at: 4500ms, slow-node: s, factor: 30 }",
+      /mean latency/,
+    ],
+    [
       "a retry storm",
       "s: { work: 10ms }",
       reads(`rate: 60/s, ${RETRIES}`),
@@ -250,6 +292,53 @@ describe("inconclusive until the run is longer", () => {
       'run: { until: 8s }\nmetrics: [comes-back]\nclaims: [{ say: S, expect: "metric(comes-back) == 1" }]';
     const { metrics, verdict } = run("s: { work: 1ms }", reads("rate: 50/s"), PAUSE, rest);
     expect([metrics["comes-back"], verdict]).toEqual([null, "unknown"]);
+  });
+});
+
+it("does not trust a cache that still hides a dead store", () => {
+  const parts = [
+    "s: { program: cache, calls: t, ttl: 60s }, t: { work: 1ms }",
+    reads("rate: 50/s, keys: 5"),
+    "{ at: 5s, crash: t }",
+  ] as const;
+  expect(recoveryOf(...parts)).toMatchObject({ kind: "inconclusive", needsLongerRun: true });
+  expect(recoveryOf(...parts, "run: { until: 200s }").kind).toBe("not-recovered");
+});
+
+it.each([
+  [
+    "a delay queue that was still filling",
+    "q: { program: queue, calls: s, delay: 2s }, s: { work: 1ms }",
+    writes("rate: 50/s"),
+    "{ at: 500ms, pause: q, for: 100ms }",
+    /Start the first fault later/,
+  ],
+  [
+    "a queue that dropped half of its messages all along",
+    "q: { program: queue, calls: s, room: 10, overflow: drop-newest }, s: { work: 10ms }",
+    writes("rate: 200/s"),
+    PAUSE,
+    /as it did before the fault/,
+  ],
+  [
+    "a failure rate just below the limit",
+    "s: { work: 1ms, replicas: 25 }",
+    reads("rate: 200/s, target: random, policy: { timeout: 50ms }"),
+    "{ at: 5s, pause: s1 }",
+    /close to the limit of 5%/,
+  ],
+  [
+    "a fault from the start",
+    "s: { work: 1ms }",
+    reads("rate: 50/s"),
+    "{ at: 0s, slow-node: s, factor: 5 }",
+    /no baseline/,
+  ],
+])("is inconclusive for %s, at any length", (_, services, clients, fault, reason) => {
+  expect(recoveryOf(services, clients, fault)).toMatchObject({
+    kind: "inconclusive",
+    needsLongerRun: false,
+    reason: expect.stringMatching(reason),
   });
 });
 
