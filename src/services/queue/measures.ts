@@ -30,10 +30,13 @@ export const queueMeasures = {
   room: level("messages that may wait, 0 where there is no bound", ({ options: { room } }) =>
     room === Infinity ? 0 : room,
   ),
-  out: level(
-    "messages in the hands of consumers",
-    ({ deliveries }) => deliveries.at.length - deliveries.free.length,
-  ),
+  out: {
+    ...level(
+      "messages in the hands of consumers",
+      ({ deliveries }) => deliveries.at.length - deliveries.free.length,
+    ),
+    role: "in-flight",
+  },
   blocked: {
     ...level("senders that wait for room", ({ blocked }) => blocked.items.length - blocked.head),
     role: "backlog",
