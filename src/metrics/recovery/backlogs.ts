@@ -19,6 +19,8 @@ const MIN_NORMAL_FRACTION = 0.1;
 /** A lasting fault can leave a queue just above its capacity, where it is still short from time to time. */
 const MIN_NORMAL_FRACTION_IF_LASTING = 0.6;
 
+/** The time for which "not recovered" should hold: 20 times the observation. */
+const HORIZON_BLOCKS = 20 * 2 * BLOCKS;
 /** A backlog is held at its bound if it stays above this fraction of its peak. */
 const MIN_PINNED_FRACTION = 0.7;
 /** A queue with a bound below this one drains by chance now and then, unless it is almost always full. */
@@ -185,6 +187,10 @@ function mayDrain(level: Level, isDropping: boolean, { isLasting }: RecoveryEvid
     .map((value) => Number(value > peak / 2));
   if (differences(extremes).filter((step) => step > 0).length >= 2) return false;
   if (driftScore(level) > 2) return false;
+  // A backlog that is huge compared with its fastest plausible decline will not drain in any time worth waiting for.
+  const steps = differences(blocks);
+  const fastest = 2 * standardError(steps) - mean(steps);
+  if (!isDropping && fastest * HORIZON_BLOCKS < blocks.at(-1)! / 2) return false;
   const isFree = !isDropping && !isMeanReverting(level);
   if (isLasting) return isFree && blocks.at(-1)! < blocks[0]!;
   // A level that is held at a bound can still escape if its fluctuations are large compared with the bound.
@@ -236,8 +242,9 @@ function growing(label: string, level: Level): Finding {
   const description = `${label} grows by ${formatNumber(perSecond)} per second, to ${level.after.at(-1)!}`;
   // Growth that slows down can turn around, for example while a cache fills.
   const drawdown = maximum(level.late) - level.late.at(-1)!;
-  const hasTurned = drawdown > mean(steps) / 4 + 3 * standardDeviation(differences(level.late));
-  const isSlowing = hasTurned || decline(steps, 1) > mean(steps) / 4;
+  const noise = Math.max(standardDeviation(differences(level.late)), standardDeviation(steps.slice(0, -1)));
+  const hasTurned = drawdown > mean(steps) / 4 + 3 * noise;
+  const isSlowing = hasTurned || decline(steps, 2) > mean(steps) / 4;
   return isSlowing
     ? { state: "improving", description: `${description}, but the growth is slowing` }
     : { state: "growing", description };
