@@ -166,7 +166,7 @@ function notADirectory(directory: string, path: Path, systems: readonly System[]
   return { path, problem, found: directory, accepted: known.length > 0 ? known : withPrograms(able) };
 }
 
-/** Returns the client groups whose requests reach a store, directly or through systems that store no data themselves. */
+/** Returns the client groups whose requests reach a store, directly or through other systems. */
 function groupsReaching(
   store: System,
   groups: readonly ClientGroup[],
@@ -174,16 +174,17 @@ function groupsReaching(
 ): ClientGroup[] {
   const reaching = new Set([store.name]);
   // Iteration over a set includes the elements that are added meanwhile.
-  for (const name of reaching)
-    for (const { by, to, caller } of calls)
-      if (to === name && programs[caller]!.program.contents === undefined) reaching.add(by);
+  for (const name of reaching) for (const { by, to } of calls) if (to === name) reaching.add(by);
   return groups.filter((group) => reaching.has(group.calls));
 }
 
 /** The history of a system is judged as a whole, so all its clients speak of the same kind of object. */
 function checkKinds({ name }: System, callers: readonly ClientGroup[]): Problem[] {
   const [first, ...others] = callers;
-  const odd = others.filter(({ kind }) => judgementOf(kind).model !== judgementOf(first!.kind).model);
+  const odd = others.filter(({ kind }) => {
+    const [own, expected] = [judgementOf(kind), judgementOf(first!.kind)];
+    return own.model !== expected.model || own.family !== expected.family;
+  });
   return odd.map(({ path, kind }) => ({
     path: [...path, "kind"],
     problem: `"${name}" is already called by clients of the kind "${first!.kind}"`,
