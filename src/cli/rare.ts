@@ -1,6 +1,7 @@
 import { Option, type Command } from "commander";
 import { counted, formatDuration, type InputError } from "../base/index.ts";
 import {
+  MIN_RARE_ESTIMATES,
   prepareRare,
   provenanceOf,
   RareSearch,
@@ -184,8 +185,8 @@ function describe(
 
 function whyInconclusive({ inapplicable, estimates }: RareResult): string {
   if (inapplicable !== undefined) return "splitting does not apply, and the direct run gives no rate";
-  return estimates < 2
-    ? "it needs more time, more --runs or a smaller --effort"
+  return estimates < MIN_RARE_ESTIMATES
+    ? `an interval needs ${MIN_RARE_ESTIMATES} estimates; allow more time, more --runs or a smaller --effort`
     : "no branch reached the level; try a larger --effort";
 }
 

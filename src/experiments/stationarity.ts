@@ -57,6 +57,36 @@ export function findSlowCycle({ document }: Scenario, windowUs: number): string 
   return undefined;
 }
 
+/**
+ * Describes a Pareto distribution whose tail is too heavy for a confidence interval of the mean latency, if there is one. A delay has
+ * an infinite variance up to shape 2. Waiting behind it costs one more moment (Pollaczek–Khinchine), so for `work` the mean wait is
+ * infinite up to shape 2, and its variance up to shape 3.
+ */
+export function findHeavyTail(scenario: Scenario): string | undefined {
+  const { network, disk } = compile(scenario);
+  const owners = [
+    ...systemsOf(scenario.document).map(({ name = "cluster", settings }) => [`"${name}"`, settings] as const),
+    ["the network", network] as const,
+    ["the disk", disk] as const,
+  ];
+  for (const [owner, settings] of owners) {
+    const shape = findHeavyShape(settings, 2);
+    if (shape !== undefined) return `${owner} has a Pareto distribution with shape ${shape}`;
+  }
+  return undefined;
+}
+
+function findHeavyShape(value: unknown, maxShape: number): number | undefined {
+  if (typeof value !== "object" || value === null) return undefined;
+  const distribution = value as Distribution;
+  if (distribution.kind === "pareto") return distribution.shape <= maxShape ? distribution.shape : undefined;
+  // A long time between pauses, or a long patience, delays no request.
+  return Object.entries(value)
+    .filter(([key]) => key !== "every" && key !== "patience")
+    .map(([key, part]) => findHeavyShape(part, key === "work" ? 3 : maxShape))
+    .find((shape) => shape !== undefined);
+}
+
 function isChange({ atUs, fault }: PlannedFault): boolean {
   if (fault.do === "reseed") return false;
   const isTemporary = "forUs" in fault && fault.forUs !== undefined;

@@ -1,7 +1,14 @@
 import { valuesOf } from "../base/index.ts";
 import { isAnswer, toOperations } from "../history/index.ts";
-import { clientGroupsOf, createRun, isDone, type Run } from "../scenario/index.ts";
-import { findScheduledChange, findSlowCycle, findTemporaryLoad } from "./stationarity.ts";
+import {
+  clientGroupsOf,
+  createRun,
+  fillingCache,
+  growingBacklog,
+  isDone,
+  type Run,
+} from "../scenario/index.ts";
+import { findHeavyTail, findScheduledChange, findSlowCycle, findTemporaryLoad } from "./stationarity.ts";
 import { steadyMean, type SteadyMean } from "./statistics/steady-mean.ts";
 
 /** The steady-state mean latency of one client group in ms, or the reason why the run does not give one. */
@@ -96,7 +103,13 @@ function findProblem({ scenario, cluster }: Run, groups: number): string | undef
   const change = findScheduledChange(scenario) ?? (groups > 1 ? findTemporaryLoad(scenario) : undefined);
   if (change !== undefined) return `there is no steady state: ${change}`;
   const cycle = findSlowCycle(scenario, cluster.spec.untilUs);
-  return cycle && `the run is too short to average over a cycle: ${cycle}`;
+  if (cycle !== undefined) return `the run is too short to average over a cycle: ${cycle}`;
+  const growth = growingBacklog(cluster);
+  if (growth !== undefined) return `the system is overloaded: ${growth}`;
+  const filling = fillingCache(cluster);
+  if (filling !== undefined) return `the system is still warming up: ${filling}`;
+  const tail = findHeavyTail(scenario);
+  return tail && `latency may have no finite mean or variance: ${tail}`;
 }
 
 function measure(requests: readonly Request[], untilUs: number): Latencies | Inconclusive {

@@ -214,6 +214,8 @@ export class JobRunner {
       seed: job.seed,
       trace: "off",
       record: "least",
+      // An objective depends on the backlogs.
+      analyzesRecovery: job.isSearch === true && scenario.claims.length > 0,
       ...(used === undefined ? {} : { used }),
     });
     this.#run = run;

@@ -70,6 +70,8 @@ export class RunMetrics implements Observer {
   #reads = new DenseMap<number>();
   #updates = new DenseMap<number>();
   #lastUpdateUs = 0;
+  /** The tallies leave out operations and requests that start later. */
+  #lastStartUs = Infinity;
 
   /**
    * @param nodes - Number of nodes, for a series over time; 0 for no series.
@@ -86,6 +88,14 @@ export class RunMetrics implements Observer {
         counts: new Map(),
         requests: { started: 0, failed: 0, latency: createHistogram(), completed: 0 },
       }));
+  }
+
+  /** Returns an observer that can continue from a checkpoint of this one, and that tallies only what starts by `lastStartUs`. */
+  forRequestsUntil(lastStartUs: number): RunMetrics {
+    const parts = this.tallies.map(({ part }) => part);
+    const metrics = new RunMetrics(0, parts, this.#groups);
+    metrics.#lastStartUs = lastStartUs;
+    return metrics;
   }
 
   /** The operations of a part; undefined for one that was not asked for before the run. */
@@ -119,7 +129,8 @@ export class RunMetrics implements Observer {
     // An iterator would cost as much as the counting.
     for (let index = 0; index < this.tallies.length; index++) {
       const { part, counts } = this.tallies[index]!;
-      if (includes(part, client, beganUs)) countEntry(counts, entry, latencyUs);
+      if (beganUs <= this.#lastStartUs && includes(part, client, beganUs))
+        countEntry(counts, entry, latencyUs);
     }
     const { update } = entry;
     if (update === undefined) this.#countRequest(timeUs, client, entry, beganUs);
@@ -143,6 +154,7 @@ export class RunMetrics implements Observer {
     const hasSucceeded = isSuccess(entry);
     if (isStart) recordStart(series, startUs);
     else recordEnd(series, startUs, timeUs, hasSucceeded);
+    if (startUs > this.#lastStartUs) return;
     for (let index = 0; index < this.tallies.length; index++) {
       const { part, requests } = this.tallies[index]!;
       if (hasSucceeded && includes(part, client, timeUs)) requests.completed++;

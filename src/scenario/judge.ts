@@ -3,13 +3,11 @@ import type { Cluster } from "../cluster/index.ts";
 import { toOperations, type EntryType } from "../history/index.ts";
 import { RunMetrics, sumCounts, type Coverage, type Recovery } from "../metrics/index.ts";
 import { isSelfCheck, NO_HISTORY, outcomeOf, type CheckResult } from "./checks.ts";
-import { callsIn } from "./claims/calls-in.ts";
 import type { Claim, ClaimResult } from "./claims/claim.ts";
 import { checksAskedFor } from "./claims/checks-asked-for.ts";
 import { judgeClaim } from "./claims/judge-claim.ts";
 import { computeCoverage, computeMetric } from "./metrics/compute-metric.ts";
 import { discarded } from "./metrics/discarded.ts";
-import type { MetricRequest } from "./metrics/metric-request.ts";
 import type { RunView } from "./metrics/metric.ts";
 import { recoveryOfView } from "./metrics/recovery.ts";
 import { outcomesOfRun } from "./metrics/operation-metrics.ts";
@@ -85,7 +83,7 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
       ? judgeClaim(claim, {
           view,
           checks: judged,
-          ...(options.isObjective === true ? { objectives: metricsOf(claim) } : {}),
+          ...(options.isObjective === true ? { bounded: [] } : {}),
         })
       : notYet(claim),
   );
@@ -135,10 +133,6 @@ function foundNothingToJudge(checks: readonly CheckResult[]): boolean {
 /** A check that could not look shows neither a violation nor its absence. */
 function withExpectation(check: CheckResult): CheckResult {
   return check.why === NO_HISTORY ? check : { ...check, expected: "invalid" };
-}
-
-function metricsOf({ expression }: Claim): MetricRequest[] {
-  return callsIn(expression).flatMap(({ metric }) => metric ?? []);
 }
 
 function notYet({ say, expect }: Claim): ClaimResult {

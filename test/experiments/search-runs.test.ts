@@ -87,3 +87,61 @@ it("extends a run whose backlog is still draining", () => {
   const more = "faults: [{ at: 4s, pause: s, for: 4s }]\nrun: { until: 16s }";
   expect(evaluate("comes-back", "work: 9ms", STEADY, more)).toMatchObject({ held: true, extendedTo: "128s" });
 });
+
+describe.each(["full", "metrics"])("requests in flight at the end, recording %s", (record) => {
+  const run = (until: string): string => `run: { until: ${until}, record: ${record} }`;
+
+  it.each([
+    ["twice the capacity", "work: 20ms", "5s"],
+    ["25% above the capacity", "work: 12.5ms", "5s"],
+    ["a backlog of few requests", "work: 20ms", "500ms"],
+  ])("meet no objective under overload: %s", (_, service, until) => {
+    for (const condition of ["metric(answered) > 0.99", "metric(latency p99) < 30s"]) {
+      const { held, evidence } = evaluate(condition, service, "rate: 100/s, policy: {}", run(until));
+      expect([held, evidence]).toEqual([false, expect.stringContaining("grows by")]);
+    }
+  });
+
+  it("count with their eventual outcome", () => {
+    const service = 'work: "mix(95% 1ms, 5% 4s)", slots: 100';
+    for (const condition of [
+      "metric(answered) == 1",
+      "metric(latency max) > 3.9s and metric(latency max) < 4.1s",
+    ])
+      expect(evaluate(condition, service, STEADY, run("3s")).held, condition).toBe(true);
+  });
+
+  it("are not mistaken for a backlog while a slow service fills up", () => {
+    expect(evaluate("metric(answered) == 1", "work: 4s, slots: 500", STEADY, run("3s")).held).toBe(true);
+  });
+
+  it("do not include requests that start after the end", () => {
+    const more = `faults: [{ at: 1s, pause: s, for: 500ms }]\n${run("1200ms")}`;
+    // The 21 requests from 1 s on are slow, which is 17.5% of those in the run.
+    const condition = "metric(latency p75) < 2ms and metric(latency p90) > 300ms";
+    expect(evaluate(condition, "work: 1ms, slots: 100", STEADY, more).held).toBe(true);
+  });
+
+  it("stand for the requests that blocked closed-loop clients do not send", () => {
+    const held = (condition: string, fault = "crash: s") =>
+      evaluate(
+        condition,
+        "work: 10ms, slots: 4",
+        "nodes: 4, think: 10ms, policy: {}",
+        `faults: [{ at: 5s, ${fault} }]\n${run("20s")}`,
+      ).held;
+    expect(held("metric(latency max) < 200ms")).toBe(false);
+    expect(held("metric(latency p99) < 200ms and metric(answered) > 0.1")).toBe(false);
+    expect(held("metric(latency p99) < 200ms", "pause: s, for: 16s")).toBe(false);
+    // The service is up for a quarter of the run.
+    expect(held("metric(answered) > 0.24 and metric(answered) < 0.26")).toBe(true);
+  });
+});
+
+it.each([
+  "metric(answered) > 0.99 or metric(latency p99) < 200ms",
+  "metric(answered) < 0.99 and metric(latency p99) < 200ms",
+  "(metric(answered) > 0.99 or metric(operations) > 0) and metric(latency p99) < 200ms",
+])("counts failures as slow if nothing limits them: %s", (condition) => {
+  expect(evaluate(condition, "work: 15ms, room: 1", STEADY).held).toBe(false);
+});

@@ -3,6 +3,9 @@ import { steadyLatencies, type SteadyLatency } from "../../src/experiments/index
 import { createRun, parseScenario } from "../../src/scenario/index.ts";
 
 interface Variation {
+  readonly work?: string;
+  readonly services?: string;
+  readonly calls?: string;
   readonly service?: string;
   readonly client?: string;
   readonly clients?: string;
@@ -12,6 +15,9 @@ interface Variation {
 
 async function estimate(variation: Variation): Promise<SteadyLatency> {
   const {
+    work = "exponential(10ms)",
+    services = "",
+    calls = "s",
     service = "",
     client = "rate: 50/s, policy: {}",
     clients = "",
@@ -20,8 +26,8 @@ async function estimate(variation: Variation): Promise<SteadyLatency> {
   } = variation;
   const text = `lightcone: 1
 title: A queue
-services: { s: { work: exponential(10ms), ${service} } }
-clients: { users: { calls: s, mix: { read: 1 }, ${client} }, ${clients} }
+services: { s: { work: "${work}", ${service} }, ${services} }
+clients: { users: { calls: ${calls}, mix: { read: 1 }, ${client} }, ${clients} }
 network: { latency: 0 }
 faults: [${faults}]
 run: { ${run} }
@@ -41,7 +47,7 @@ it("covers the mean latency of M/M/1, 1 / (μ − λ)", async () => {
 
 it.each<[string, Variation]>([
   ["overloaded", { client: "rate: 120/s, policy: {}" }],
-  ["failed or never completed", { client: "rate: 150/s, policy: {}", service: "queue: lifo" }],
+  ["overloaded", { client: "rate: 150/s, policy: {}", service: "queue: lifo" }],
   ["failed or never completed", { client: "rate: 50/s, policy: { timeout: 30ms }" }],
   ["failed or never completed", { service: "room: 2" }],
   ["no request succeeded", { client: "rate: 50/s", faults: "{ at: 0s, crash: s }" }],
@@ -50,6 +56,17 @@ it.each<[string, Variation]>([
   ['the request rate of "users" changes', { client: "rate: [[0s, 10/s], [20s, 50/s]]" }],
   ['"batch" sends requests during only part', { clients: "batch: { calls: s, rate: 5/s, from: 10s }" }],
   ['"s" pauses about every', { service: "pauses: { every: 1h, for: 1s }" }],
+  [
+    '"c" is still filling',
+    {
+      services: "c: { program: cache, calls: s, entries: 100000 }",
+      calls: "c",
+      client: "rate: 50/s, keys: 100000, policy: {}",
+    },
+  ],
+  ["Pareto distribution with shape 1.8", { work: "pareto(1ms, 1.8)" }],
+  ["Pareto distribution with shape 2.5", { work: "mix(90% 1ms, 10% pareto(1ms, 2.5))" }],
+  ["requests and needs about", { work: "pareto(1ms, 5)" }],
   ["stopped early", { run: "until: 30s, budget: { events: 100 }" }],
 ])("is inconclusive with the reason: %s", async (reason, variation) => {
   const mean = await estimate(variation);

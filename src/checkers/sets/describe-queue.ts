@@ -23,8 +23,13 @@ export function describeQueue(operations: readonly Operation[]): ElementsReport 
     const outcome = outcomeOf(story, isDrained);
     const { key, element, enqueues, dequeues } = story;
     const surplus = enqueues.length === 0 ? undefined : dequeues[enqueues.length];
-    if (outcome === "never-read") counts.neverRead++;
-    else if (outcome !== "stable") counts[outcome]++;
+    // A value can be enqueued several times, and each of them counts, as in `attempted`.
+    const taken = Math.min(enqueues.length, dequeues.length);
+    const lost = outcome === "lost" ? story.acknowledged - taken : 0;
+    counts.taken += taken;
+    counts.lost += lost;
+    counts.neverRead += enqueues.length - taken - lost;
+    if (outcome === "unexpected") counts.unexpected++;
     if (surplus !== undefined) counts.duplicated++;
     if (outcome === "taken" && surplus === undefined) continue;
     elements.push({

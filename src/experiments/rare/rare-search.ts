@@ -35,8 +35,8 @@ interface Limits {
   readonly most: number;
 }
 
-/** Before the first look: fewer independent estimates say little about how far they vary. */
-const FIRST_LOOK = 8;
+/** Splitting estimates are so skewed that fewer than this give no valid interval, and therefore no result. */
+export const MIN_RARE_ESTIMATES = 8;
 /** With fewer hits, the gaps between them say too little about their variance, and the hits are taken to be a Poisson process. */
 const MIN_HITS_FOR_GAPS = 30;
 /** Confidence of both intervals in the comparison of splitting with the direct run. It keeps false alarms rare. */
@@ -131,7 +131,7 @@ export class RareSearch {
     if (cycle !== undefined) return `${cycle}, so the risk depends on the time`;
     if (this.#estimates.some(({ isStuck }) => isStuck))
       return `some branches neither reach the level nor return to ${plan.calm}`;
-    if (this.#estimates.length < FIRST_LOOK) return undefined;
+    if (this.#estimates.length < MIN_RARE_ESTIMATES) return undefined;
     for (const [index, { level, count }] of peaks.entries()) {
       const rates = this.#estimates.map(({ probes, excursions: perS }) => probes[index]! * perS);
       const predicted = positiveMean(rates, CHECK_CONFIDENCE)!;
@@ -164,6 +164,7 @@ export class RareSearch {
   }
 
   #fromSplitting(): Omit<RareResult, "estimates"> | undefined {
+    if (this.#estimates.length < MIN_RARE_ESTIMATES) return undefined;
     const { confidence, precision } = this.#limits;
     const meanOf = (valueOf: (one: RareEstimate) => number): Estimate | undefined =>
       positiveMean(this.#estimates.map(valueOf), confidence);
@@ -175,7 +176,7 @@ export class RareSearch {
       method: "splitting",
       probability: { ...probability, high: Math.min(1, probability.high) },
       everyS: meanTime(rate),
-      isPrecise: this.#estimates.length >= FIRST_LOOK && halfWidth(rate) <= precision * rate.value,
+      isPrecise: halfWidth(rate) <= precision * rate.value,
       path,
     };
   }

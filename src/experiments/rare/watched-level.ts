@@ -1,5 +1,5 @@
 import { err, nearestName, ok, type Result } from "../../base/index.ts";
-import type { Cluster, ClusterSpec, Node } from "../../cluster/index.ts";
+import { measureNode, type Cluster, type ClusterSpec, type Node } from "../../cluster/index.ts";
 
 /** A number that a run is watched by: levels of some nodes, added up. */
 export interface WatchedLevel {
@@ -45,14 +45,14 @@ export function levelReader(cluster: Cluster, { measures, nodes }: WatchedLevel)
       columns: measures.map((name) => Object.keys(node.program.measures!).indexOf(name)),
     }));
   const levelOf = (node: Node, columns: readonly number[]): number => {
-    const values = node.program.measure!(node.state, cluster.nowUs);
+    const values = measureNode(node, cluster.nowUs);
     let sum = 0;
     for (const column of columns) sum += values[column]!;
     return sum;
   };
   return () => {
     let sum = 0;
-    for (const { node, columns } of watched) if (node.status !== "down") sum += levelOf(node, columns);
+    for (const { node, columns } of watched) sum += levelOf(node, columns);
     return sum;
   };
 }

@@ -103,22 +103,34 @@ export function checkDraining(label: string, values: readonly number[], evidence
 
 /** Describes a backlog that grows steadily in the second half of a run without faults; undefined if there is none. */
 export function findGrowingBacklog(
-  systems: readonly SystemEvidence[],
+  systems: readonly Pick<SystemEvidence, "name" | "backlog">[],
   sampleTimesUs: readonly number[],
   endUs: number,
 ): string | undefined {
   for (const { name, backlog } of systems) {
-    const level = toLevel(backlog, 0, {
-      baselineStartUs: 0,
-      faultStartUs: 0,
-      faultEndUs: 0,
-      endUs,
-      sampleTimesUs,
-    });
+    const level = levelOfRun(backlog, sampleTimesUs, endUs);
     if (isGrowing(level) && backlog.at(-1)! >= MIN_REPORTED_BACKLOG)
       return growing(`the backlog of ${name === "" ? "the service" : `"${name}"`}`, level).description;
   }
   return undefined;
+}
+
+/** Describes a cache that is still filling in the second half of a run without faults; undefined if there is none. */
+export function findFillingCache(
+  systems: readonly SystemEvidence[],
+  sampleTimesUs: readonly number[],
+  endUs: number,
+): string | undefined {
+  const filling = systems.find(({ warmth }) => isFilling(levelOfRun(warmth, sampleTimesUs, endUs)));
+  return filling && `"${filling.name}" is still filling`;
+}
+
+function levelOfRun(values: readonly number[], sampleTimesUs: readonly number[], endUs: number): Level {
+  return toLevel(values, 0, { baselineStartUs: 0, faultStartUs: 0, faultEndUs: 0, endUs, sampleTimesUs });
+}
+
+function isFilling(level: Level): boolean {
+  return driftScore(level) > 3 && level.blocks.at(-1)! > 1.05 * level.blocks[0]! + 5;
 }
 
 function checkInFlight(label: string, values: readonly number[], evidence: RecoveryEvidence): Finding {
@@ -137,9 +149,7 @@ function isFarAboveBaseline({ blocks, after, baselineMax }: Level): boolean {
 
 /** A cache that is still filling takes more and more load off the system behind it. */
 function checkWarming(name: string, values: readonly number[], evidence: RecoveryEvidence): Finding {
-  const level = toLevel(values, 0, evidence);
-  const isRefilling = driftScore(level) > 3 && level.blocks.at(-1)! > 1.05 * level.blocks[0]! + 5;
-  return isRefilling
+  return isFilling(toLevel(values, 0, evidence))
     ? { state: "improving", description: `${name} is still filling`, isHint: true }
     : { state: "normal" };
 }

@@ -13,8 +13,8 @@ import type { QuestionName } from "./questions.ts";
 
 /** A run that is over, as claims see it. */
 export interface JudgedRun {
-  /** Given if the claim is the condition of a search: the metrics that it uses. See `objectiveValue`. */
-  readonly objectives?: readonly MetricRequest[];
+  /** Given if the claim is the condition of a search: the metrics that an enclosing `and` bounds from below. See `objectiveValue`. */
+  readonly bounded?: readonly MetricRequest[];
   readonly view: RunView;
   readonly checks: readonly CheckResult[];
 }
@@ -37,13 +37,14 @@ export const answers: Readonly<Record<QuestionName, (call: Call, run: JudgedRun)
     if (check.verdict === "inapplicable") return { unknown: `it does not apply: ${check.why}` };
     return { value: check.verdict === "invalid" };
   },
-  metric({ metric }, { view, objectives }) {
+  metric({ metric }, { view, bounded }) {
     if (view.counted !== undefined && requiresHistory(metric!)) return { unknown: NO_HISTORY };
     const unknown = whyUnknown(metric!, view);
     if (unknown !== undefined) return { unknown };
-    const note = formatCoverage(computeCoverage(metric!, view));
-    const value =
-      objectives === undefined ? computeMetric(metric!, view) : objectiveValue(metric!, objectives, view);
+    const { value, note = formatCoverage(computeCoverage(metric!, view)) } =
+      bounded === undefined
+        ? { value: computeMetric(metric!, view) }
+        : objectiveValue(metric!, bounded, view);
     return { value: inClaimUnits(metric!, value), ...(note === "" ? {} : { note }) };
   },
   leader({ times }, { view }) {

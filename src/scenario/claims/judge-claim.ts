@@ -1,4 +1,5 @@
 import { formatDuration } from "../../base/index.ts";
+import type { MetricRequest } from "../metrics/metric-request.ts";
 import { answers, type JudgedRun } from "./answers.ts";
 import type { Claim, ClaimResult } from "./claim.ts";
 import type { Expression, Operator } from "./expression.ts";
@@ -36,13 +37,27 @@ function evaluate(expression: Expression, run: JudgedRun, found: string[]): Valu
       const value = evaluate(expression.of, run, found);
       return typeof value === "number" ? -value : value;
     }
-    case "binary":
-      return binary(
-        expression.operator,
-        evaluate(expression.left, run, found),
-        evaluate(expression.right, run, found),
-      );
+    case "binary": {
+      const { operator, left, right } = expression;
+      const inner =
+        operator === "and" && run.bounded !== undefined
+          ? { ...run, bounded: [...run.bounded, ...boundedBelow(expression)] }
+          : run;
+      return binary(operator, evaluate(left, inner, found), evaluate(right, inner, found));
+    }
   }
+}
+
+/** Returns the metrics that have a lower bound whenever the expression is true. */
+function boundedBelow(expression: Expression): MetricRequest[] {
+  if (expression.is !== "binary") return [];
+  const { operator, left, right } = expression;
+  if (operator === "and") return [...boundedBelow(left), ...boundedBelow(right)];
+  const larger = [
+    ...([">", ">=", "=="].includes(operator) ? [left] : []),
+    ...(["<", "<=", "=="].includes(operator) ? [right] : []),
+  ];
+  return larger.flatMap((side) => (side.is === "call" ? (side.call.metric ?? []) : []));
 }
 
 function binary(operator: Operator, left: Value, right: Value): Value {

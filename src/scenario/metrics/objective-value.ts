@@ -1,7 +1,9 @@
-import type { Coverage } from "../../metrics/index.ts";
+import { REQUEST_BIN_US, sumBins, type ClientGroupEvidence } from "../../metrics/index.ts";
 import { computeCoverage, computeMetric, computeQuantile } from "./compute-metric.ts";
+import { followUp } from "./follow-up.ts";
 import type { MetricRequest } from "./metric-request.ts";
 import type { RunView } from "./metric.ts";
+import { findMetric } from "./registry.ts";
 import { STATISTICS } from "./summary-statistics.ts";
 
 const LATENCY = /^((?:\w+ )?latency) (.+)$/;
@@ -9,50 +11,102 @@ const AVAILABILITY = "answered";
 /** Fraction of requests that a mean or another statistic that is not a percentile may leave out. */
 const MAX_UNSERVED = 0.01;
 
-/**
- * Returns the value of a metric in the condition of a search, in the metric's unit. A latency statistic normally covers only
- * successful requests, so a configuration could improve it by serving fewer. Here, requests that failed or are overdue at the end of
- * the run count as infinitely slow, as in a latency SLO, and overdue requests count against availability.
- *
- * @param others - All metrics of the condition. If it constrains the availability of the same requests, it states how many may fail,
- *   and failed requests are left out of the latency.
- */
-export function objectiveValue(
-  request: MetricRequest,
-  others: readonly MetricRequest[],
-  run: RunView,
-): number | null {
-  const value = computeMetric(request, run);
-  const [, family = "latency", statistic] = LATENCY.exec(request.name) ?? [];
-  if (statistic === undefined && request.name !== AVAILABILITY) return value;
-  const tail = { ...request, name: `${family} p99` };
-  const coverage = computeCoverage(tail, run)!;
-  const { requests, covered, inFlight } = coverage;
-  const failed = requests - covered - inFlight;
-  const overdue = countOverdue(coverage, tail, run);
-  if (statistic === undefined) return overdue === 0 ? value : covered / (covered + failed + overdue);
-  const allowsFailures = others.some((other) => other.name === AVAILABILITY && hasSameScope(other, request));
-  const unserved = overdue + (allowsFailures ? 0 : failed);
-  if (unserved === 0) return value;
-  if (covered === 0) return Infinity;
-  const fraction = STATISTICS[statistic]?.fraction;
-  if (fraction === undefined) return unserved > MAX_UNSERVED * (covered + unserved) ? Infinity : value;
-  // The margin absorbs rounding when exactly the allowed fraction is unserved.
-  const rank = fraction * (covered + unserved) - 1e-9;
-  return rank > covered ? Infinity : computeQuantile(tail, Math.max(0, rank / covered), run);
+interface ObjectiveValue {
+  /** In the metric's unit. */
+  readonly value: number | null;
+  /** Why the value is worse than the completed requests suggest. */
+  readonly note?: string;
 }
 
 /**
- * Returns how many of the requests in flight must be older than the p99 latency: those beyond the number that can have started
- * within that time before the end, which is the Poisson mean plus four standard deviations.
+ * Returns the value of a metric in the condition of a search. A latency statistic or an availability normally leaves some requests
+ * out, so a configuration could improve it by serving fewer. Here, the requests in flight at the end count with their eventual outcome
+ * (see `followUp`). Those that fail or never complete are infinitely slow, as in a latency SLO. A backlog that keeps growing gives
+ * an infinite latency and an availability of 0, which are the limits for any deadline.
+ *
+ * @param bounded - Metrics with a lower bound that must hold together with this part of the condition. If the availability of the same
+ *   requests is among them, it states how many may fail, and failed requests are left out of the latency.
  */
-function countOverdue({ requests, inFlight }: Coverage, tail: MetricRequest, run: RunView): number {
-  if (inFlight === 0) return 0;
-  const { fromUs = 0, toUs = run.untilUs } = tail;
-  const recentUs = (computeMetric(tail, run) ?? 0) * 1000 - (run.untilUs - toUs);
-  if (recentUs <= 0) return inFlight;
-  const expected = (requests * recentUs) / (toUs - fromUs);
-  return Math.max(0, inFlight - Math.ceil(expected + 4 * Math.sqrt(expected) + 2));
+export function objectiveValue(
+  request: MetricRequest,
+  bounded: readonly MetricRequest[],
+  run: RunView,
+): ObjectiveValue {
+  const [, family = "latency", statistic] = LATENCY.exec(request.name) ?? [];
+  const isLatency = statistic !== undefined;
+  if (!isLatency && request.name !== AVAILABILITY) return { value: computeMetric(request, run) };
+  const { view, growth } = followUp(run);
+  if (growth !== undefined && (request.toUs ?? Infinity) >= run.untilUs)
+    return { value: isLatency ? Infinity : 0, note: growth };
+
+  // A history continues past the end of the run, whereas the tallies of a follow-up leave later requests out by themselves.
+  const started = run.counted === undefined ? { toUs: run.untilUs + 1, ...request } : request;
+  const tail = { ...started, name: `${family} p99` };
+  const { requests, covered, inFlight } = computeCoverage(tail, view)!;
+  const failed = requests - covered - inFlight;
+  const unsent = countUnsent(request, isLatency, run);
+  const note = unsent === 0 ? {} : { note: `blocked clients did not send about ${unsent} requests` };
+  if (!isLatency) return { value: requests + unsent === 0 ? null : covered / (requests + unsent), ...note };
+
+  const value =
+    findMetric(request.name)!.isSampled === true ? computeMetric(request, run) : computeMetric(started, view);
+  const allowsFailures = bounded.some((other) => other.name === AVAILABILITY && hasSameScope(other, request));
+  const unserved = inFlight + unsent + (allowsFailures ? 0 : failed);
+  if (unserved === 0) return { value };
+  const unbounded = { value: Infinity, ...note };
+  if (covered === 0) return unbounded;
+  const fraction = STATISTICS[statistic]?.fraction;
+  if (fraction === undefined) return unserved > MAX_UNSERVED * (covered + unserved) ? unbounded : { value };
+  // The margin absorbs rounding when exactly the allowed fraction is unserved.
+  const rank = fraction * (covered + unserved) - 1e-9;
+  return rank > covered ? unbounded : { value: computeQuantile(tail, Math.max(0, rank / covered), view) };
+}
+
+/**
+ * Estimates the requests that blocked closed-loop clients would have sent in the metric's time span (coordinated omission). A client is
+ * blocked if its request never completes or, for a latency, if it has been waiting for more than half of the run at the end.
+ */
+function countUnsent(
+  { of, fromUs = 0, toUs = Infinity }: MetricRequest,
+  isLatency: boolean,
+  run: RunView,
+): number {
+  const { cluster, untilUs } = run;
+  const { groups, groupsAtEnd } = followUp(run);
+  const inScope = new Set(
+    cluster.nodes.filter(({ name }) => of?.includes(name) !== false).map(({ spec }) => spec.group ?? ""),
+  );
+  let unsent = 0;
+  for (const group of groupsAtEnd) {
+    if (group.closedLoopClients === 0 || !inScope.has(group.name)) continue;
+    const splitUs = isLatency ? untilUs / 2 : 0;
+    const blockedSinceUs = [
+      ...inFlightStarts(group, 0, splitUs),
+      ...inFlightStarts(
+        groups.find(({ name }) => name === group.name)!,
+        splitUs,
+        untilUs,
+      ),
+    ];
+    const blockedUs = (startUs: number, endUs: number): number =>
+      blockedSinceUs.reduce((sum, sinceUs) => sum + Math.max(0, endUs - Math.max(startUs, sinceUs)), 0);
+    const activeUs = Math.max(REQUEST_BIN_US, group.closedLoopClients * untilUs - blockedUs(0, untilUs));
+    for (const { byStart } of group.operations.values())
+      unsent +=
+        (sumBins(byStart, 0, untilUs).requests * blockedUs(fromUs, Math.min(toUs, untilUs))) / activeUs;
+  }
+  return Math.round(unsent);
+}
+
+/** Returns the start time, to the width of a bin, of each request in flight that started in a time span. */
+function inFlightStarts({ operations }: ClientGroupEvidence, fromUs: number, toUs: number): number[] {
+  return Array.from(operations.values()).flatMap(({ byStart: { timesUs, requests, succeeded, failed } }) =>
+    timesUs.flatMap((timeUs, row) =>
+      timeUs < fromUs || timeUs >= toUs
+        ? []
+        : new Array<number>(requests[row]! - succeeded[row]! - failed[row]!).fill(timeUs),
+    ),
+  );
 }
 
 function hasSameScope(one: MetricRequest, other: MetricRequest): boolean {

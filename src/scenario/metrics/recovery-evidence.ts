@@ -11,6 +11,7 @@ import {
   type Note,
 } from "../../cluster/index.ts";
 import {
+  findFillingCache,
   findGrowingBacklog,
   RunMetrics,
   sumBins,
@@ -173,7 +174,8 @@ function scheduledFaults({ kernel: { queue } }: Cluster): { timeUs: number; text
     });
 }
 
-function clientGroups(cluster: Cluster, toUs: number): ClientGroupEvidence[] {
+/** Returns the requests of each client group before `toUs`. */
+export function clientGroups(cluster: Cluster, toUs: number): ClientGroupEvidence[] {
   const closedLoopClients = new Map<string, number>();
   for (const node of cluster.nodes) {
     const group = node.spec.group ?? "";
@@ -197,18 +199,22 @@ function requestLog({ observer, history, spec }: Cluster): RequestLog {
 
 /** Describes a backlog that grows steadily in the second half of a finished run; undefined if there is none. */
 export function growingBacklog(cluster: Cluster): string | undefined {
-  const samples = valuesOf(cluster.samples.taken);
-  if (samples.length === 0) return undefined;
-  const all = systems(
-    cluster,
-    samples.map(({ values }) => values),
-    true,
-  );
-  return findGrowingBacklog(
-    all,
-    samples.map(({ timeUs }) => timeUs),
-    cluster.spec.untilUs,
-  );
+  return findGrowingBacklog(sampledSystems(cluster), sampleTimes(cluster), cluster.spec.untilUs);
+}
+
+/** Describes a cache that is still filling in the second half of a finished run; undefined if there is none. */
+export function fillingCache(cluster: Cluster): string | undefined {
+  return findFillingCache(sampledSystems(cluster), sampleTimes(cluster), cluster.spec.untilUs);
+}
+
+/** Returns the measures of each system over a whole run; no systems if the run took no samples. */
+export function sampledSystems(cluster: Cluster): SystemEvidence[] {
+  const rows = valuesOf(cluster.samples.taken).map(({ values }) => values);
+  return rows.length === 0 ? [] : systems(cluster, rows, true);
+}
+
+function sampleTimes({ samples }: Cluster): number[] {
+  return valuesOf(samples.taken).map(({ timeUs }) => timeUs);
 }
 
 function systems(

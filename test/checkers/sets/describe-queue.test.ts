@@ -23,3 +23,11 @@ it("tells which elements of a queue were lost, came out twice, or were never put
   ]);
   expect(describeElements(toOperations(entriesOf(text)))).toMatchObject({ lost: 0, neverRead: 3 });
 });
+
+it("counts each copy of a value that was enqueued several times", () => {
+  const enqueues = "0 invoke enqueue 1\n0 ok enqueue 1\n".repeat(4);
+  const text = `${enqueues}${"1 invoke dequeue\n1 ok dequeue 1\n".repeat(2)}`;
+  const counts = (history: string) => describeElements(toOperations(entriesOf(history.trim())));
+  expect(counts(text)).toMatchObject({ attempted: 4, taken: 2, neverRead: 2, lost: 0, duplicated: 0 });
+  expect(counts(`${text}2 invoke drain\n2 ok drain []`)).toMatchObject({ taken: 2, neverRead: 0, lost: 2 });
+});

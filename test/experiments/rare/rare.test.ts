@@ -26,10 +26,10 @@ const reaches = [
   ...(isThorough ? [{ reach: 20, effort: 200, method: "splitting", factor: 1.3 }] : []),
 ];
 
-function search(from: SweepSource, asked: RareQuestion): RareResult {
+function search(from: SweepSource, asked: RareQuestion, most = 12): RareResult {
   const prepared = prepareRare(from, asked);
   if (!prepared.ok) throw new Error(prepared.error[0]!.problem);
-  const rare = new RareSearch(prepared.value, { confidence: 0.99, precision: 0.15, most: 12 });
+  const rare = new RareSearch(prepared.value, { confidence: 0.99, precision: 0.15, most });
   const runner = new RareRunner();
   rare.take(runner.run(rare.next()!));
   // Results come in any order.
@@ -87,6 +87,21 @@ describe("when the assumptions of splitting fail", () => {
 });
 
 describe("rare events", () => {
+  it("gives no interval from a few splitting estimates", () => {
+    const { estimates, everyS, probability } = search(source, { ...question, reach: 20, effort: 10 }, 4);
+    expect([estimates, everyS, probability]).toEqual([4, undefined, undefined]);
+  });
+
+  it("watches a service that starts after another system", () => {
+    const { text } = lightQueue("");
+    const behind = text
+      .replace("calls: s", "calls: b")
+      .replace("services: {", "services: { b: { program: balancer, calls: s },");
+    const { probability } = search({ file, text: behind, set: [] }, { ...question, reach: 3, effort: 10 });
+    // Gambler's ruin from 1 to 3 at a load of 0.3.
+    expect(probability!.value).toBeCloseTo((1 / 0.3 - 1) / (1 / 0.3 ** 3 - 1), 1);
+  });
+
   it.each(reaches)(
     "agrees with the gambler's ruin: a queue comes to $reach before it is empty again",
     ({ factor, method, ...some }) => {
