@@ -210,7 +210,17 @@ export class Network {
     return (link.blocked ? Math.max(lostUs, resendUs) : lostUs) + wireUs + travelUs;
   }
 
-  /** True when nothing passes from one to the other now. */
+  /** Whether a partition or a cut separates two nodes now. Unlike `isBlocked`, it does not count as traffic that met the fault. */
+  isCutOff(from: NodeId, to: NodeId): boolean {
+    return (
+      from !== to &&
+      this.conditions.some(
+        ({ kind, links }) => (kind === "partition" || kind === "cut") && hasLink(links, from, to),
+      )
+    );
+  }
+
+  /** True when a message cannot pass from one to the other now. The faults on the link count as having had an effect. */
   isBlocked(from: NodeId, to: NodeId): boolean {
     return this.conditions.length > 0 && this.#linkOf(from, to).blocked;
   }

@@ -57,7 +57,7 @@ function agreement(copies: readonly Copy[]): string {
 function findApart({ network }: Cluster, copies: readonly Copy[]): string | undefined {
   for (const from of copies) {
     for (const to of copies) {
-      if (from !== to && network.isBlocked(from.id, to.id)) return `${to.name} is cut off from ${from.name}`;
+      if (from !== to && network.isCutOff(from.id, to.id)) return `${to.name} is cut off from ${from.name}`;
     }
   }
   return undefined;

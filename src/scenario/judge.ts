@@ -11,7 +11,7 @@ import { discarded } from "./metrics/discarded.ts";
 import type { RunView } from "./metrics/metric.ts";
 import { recoveryOfView } from "./metrics/recovery.ts";
 import { outcomesOfRun } from "./metrics/operation-metrics.ts";
-import { growingBacklog } from "./metrics/recovery-evidence.ts";
+import { discardedMessages, growingBacklog } from "./metrics/recovery-evidence.ts";
 import { runChecks } from "./run-check.ts";
 import { worstVerdict, type Scenario, type Verdict } from "./scenario.ts";
 import { storesOf, withKeyNames, workloadKinds } from "./stores.ts";
@@ -104,6 +104,7 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
     requests: outcomesOfRun(view),
     recovery,
     growingBacklog: done && recovery === undefined ? growingBacklog(cluster) : undefined,
+    discardedMessages: discardedMessages(cluster),
     stoppedEarly: done
       ? undefined
       : `at ${formatDuration(untilUs)} of ${formatDuration(cluster.spec.untilUs)}`,

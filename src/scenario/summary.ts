@@ -1,4 +1,5 @@
 /** States the result of a run in words. The command line, the web app and the library all show these sentences. */
+import { counted } from "../base/index.ts";
 import { formatLevelVerdict } from "../checkers/index.ts";
 import { formatRecovery, type Recovery } from "../metrics/index.ts";
 import type { CheckResult } from "./checks.ts";
@@ -28,6 +29,8 @@ interface RunFacts {
   readonly recovery?: Recovery | undefined;
   /** Describes a backlog that is still growing at the end of a run that has no recovery verdict. */
   readonly growingBacklog?: string | undefined;
+  /** Messages dropped, dead-lettered or refused, by queue or stream. */
+  readonly discardedMessages?: ReadonlyMap<string, number>;
   /** Why the run did not reach its end; undefined if it did. */
   readonly stoppedEarly: string | undefined;
   /** True if the scenario is about its checks, so that they lead when nothing is wrong. Otherwise recovery or availability leads. */
@@ -65,6 +68,7 @@ export function summarizeRun(facts: RunFacts): Summary {
     facts.growingBacklog === undefined
       ? undefined
       : { status: "degraded" as const, title: "Backlog keeps growing", detail: facts.growingBacklog },
+    concludeDiscards(facts.discardedMessages ?? new Map()),
     checksLead ? checks : undefined,
     recovery,
     requests,
@@ -158,6 +162,13 @@ function concludeRecovery(recovery: Recovery): Conclusion {
     recovery.kind
   ];
   return { status, title, detail: reason };
+}
+
+function concludeDiscards(counts: ReadonlyMap<string, number>): Conclusion | undefined {
+  const total = Array.from(counts.values()).reduce((sum, count) => sum + count, 0);
+  if (total === 0) return undefined;
+  const detail = `dropped, dead-lettered or refused by ${Array.from(counts.keys(), (name) => `"${name}"`).join(", ")}`;
+  return { status: "degraded", title: `${counted(total, "message")} discarded`, detail };
 }
 
 function concludeRequests({ started, succeeded, failed }: Outcomes): Conclusion | undefined {

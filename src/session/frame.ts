@@ -83,7 +83,7 @@ function messagesInFlight(cluster: Cluster, trace: Trace): InFlight[] {
       arrivesUs: queue.time[slot]!,
       cause,
       willDrop: willBeDropped(queue.extra[slot]!),
-      blocked: cluster.network.isBlocked(from, queue.node[slot]!),
+      blocked: cluster.network.isCutOff(from, queue.node[slot]!),
       text: messageText(cluster, from, queue.payload[slot]),
     });
   }

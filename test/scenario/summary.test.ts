@@ -96,7 +96,7 @@ run: { until: 10s }`;
 
   const expected = { expected: "invalid" } as const;
   const linearizable = [check("linearizable", "valid"), check("raft/log-matching", "valid")];
-  const recovered = { kind: "recovered", faultEndUs: 0, recoveryTimeUs: 1_200_000 } as const;
+  const recovered = { kind: "recovered", faultEndUs: 0, recoveryTimeUs: 1_200_000, faults: 1 } as const;
   it.each<[string, string, Partial<Facts>]>([
     ["Linearizable", "ok", { checks: linearizable, recovery: recovered }],
     ["Recovered after 1.2 s", "ok", { checks: linearizable, recovery: recovered, isAboutChecks: false }],

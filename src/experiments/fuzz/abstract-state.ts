@@ -26,7 +26,7 @@ export function abstractState({ nodes, network }: Cluster): string {
       `${status} ${role} ${terms.indexOf(term)} ${lengths.indexOf(length)} ${entries.indexOf(last)}`,
   );
   const cuts = replicas.reduce(
-    (sum, from) => sum + replicas.filter((to) => network.isBlocked(from.id, to.id)).length,
+    (sum, from) => sum + replicas.filter((to) => network.isCutOff(from.id, to.id)).length,
     0,
   );
   return `${texts.sort().join("|")}|${cuts}`;

@@ -25,12 +25,16 @@ const RUN_LONGER = "Increase run.until";
 /** Returns the recovery verdict for a finished run. The cost is linear in the number of time bins and samples. */
 export function analyzeRecovery(evidence: RecoveryEvidence): Recovery {
   const recovery = analyzeAfterFault(evidence);
-  const { triggerEndUs, faultEndUs } = evidence;
-  if (recovery.kind !== "recovered" || triggerEndUs === faultEndUs) return recovery;
+  const before = evidence.beforeFollowUp;
+  if (recovery.kind !== "recovered" || before === undefined) return recovery;
+  const earlier = analyzeAfterFault(before);
+  // After a recovery, a follow-up is either harmless or a new incident.
+  if (earlier.kind === "recovered")
+    return recovery.recoveryTimeUs === 0 ? { ...earlier, faults: evidence.faults } : recovery;
   // The time after a mitigation decides the verdict, but the recovery time includes the outage before it.
-  const whole = analyzeAfterFault({ ...evidence, faultEndUs: triggerEndUs });
-  const recoveryTimeUs = faultEndUs - triggerEndUs + recovery.recoveryTimeUs;
-  return whole.kind === "recovered" ? whole : { kind: "recovered", faultEndUs: triggerEndUs, recoveryTimeUs };
+  const whole = analyzeAfterFault({ ...evidence, faultEndUs: before.faultEndUs });
+  const recoveryTimeUs = evidence.faultEndUs - before.faultEndUs + recovery.recoveryTimeUs;
+  return whole.kind === "recovered" ? whole : { ...recovery, faultEndUs: before.faultEndUs, recoveryTimeUs };
 }
 
 function analyzeAfterFault(evidence: RecoveryEvidence): Recovery {
@@ -102,7 +106,7 @@ function confirmRecovery(findings: readonly Finding[], evidence: RecoveryEvidenc
     );
   const successes = countRequests(evidence, faultEndUs, Infinity, "succeeded");
   if (successes >= (isLasting ? MIN_LASTING_SUCCESSES : 1))
-    return { kind: "recovered", faultEndUs, recoveryTimeUs };
+    return { kind: "recovered", faultEndUs, recoveryTimeUs, faults: evidence.faults };
   if (countRequests(evidence, faultEndUs, Infinity, "requests") === 0)
     return inconclusive(
       evidence,

@@ -8,8 +8,13 @@ export interface RecoveryEvidence {
   readonly faultStartUs: number;
   /** End of the last fault, or its start if it never ends. */
   readonly faultEndUs: number;
-  /** Like `faultEndUs`, but without the reconfigurations and load reductions that follow a fault as its mitigation. */
-  readonly triggerEndUs: number;
+  /**
+   * Given if the last faults are reconfigurations or load changes that follow another fault, as a mitigation does: the evidence
+   * up to the first of them.
+   */
+  readonly beforeFollowUp: RecoveryEvidence | undefined;
+  /** The number of faults, reconfigurations and load changes. */
+  readonly faults: number;
   readonly endUs: number;
   /** Whether a fault, a reconfiguration or a changed load is still in effect at the end. */
   readonly isLasting: boolean;

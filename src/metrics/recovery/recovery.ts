@@ -3,7 +3,13 @@
  * `faultEndUs` is the virtual time at which the last one ended, or began if it never ends, µs.
  */
 export type Recovery =
-  | { readonly kind: "recovered"; readonly faultEndUs: number; readonly recoveryTimeUs: number }
+  | {
+      readonly kind: "recovered";
+      readonly faultEndUs: number;
+      readonly recoveryTimeUs: number;
+      /** The number of faults in the run. Earlier ones may have taken longer to recover from. */
+      readonly faults: number;
+    }
   | {
       readonly kind: "not-recovered";
       readonly faultEndUs: number;
@@ -21,15 +27,15 @@ export type Recovery =
       readonly needsLongerRun: boolean;
     };
 
-/** Formats a recovery as a short title, such as "No recovery within 20 s", and a reason, which is empty if the system recovered. */
+/** Formats a recovery as a short title, such as "No recovery within 20 s", and a reason, which is empty if the system recovered from its only fault. */
 export function formatRecovery(recovery: Recovery): { readonly title: string; readonly reason: string } {
   if (recovery.kind === "inconclusive") return { title: "Recovery inconclusive", reason: recovery.reason };
   if (recovery.kind === "not-recovered")
     return { title: `No recovery within ${formatTime(recovery.withinUs)}`, reason: recovery.reason };
-  const { recoveryTimeUs } = recovery;
+  const { recoveryTimeUs, faultEndUs, faults } = recovery;
   return {
     title: recoveryTimeUs === 0 ? "Recovered immediately" : `Recovered after ${formatTime(recoveryTimeUs)}`,
-    reason: "",
+    reason: faults > 1 ? `counted from ${formatTime(faultEndUs)} in a run with ${faults} faults` : "",
   };
 }
 

@@ -15,6 +15,8 @@ import { blockBounds, decline, maximum, mean, settlingIndex, standardError } fro
 const MIN_GOODPUT = 0.95;
 /** A baseline failure rate up to this one counts as normal for the system. Above it, the system was not healthy to begin with. */
 const MAX_BASELINE_FAILURES = 0.1;
+/** Under a lasting fault, the goodput of closed-loop clients must reach this fraction of its baseline. */
+const MIN_CLOSED_LOOP_GOODPUT = 2 / 3;
 /** Mean latency must return to within this multiple of the baseline. */
 const MAX_LATENCY_FACTOR = 3;
 /** Fewer requests than this give no usable mean. */
@@ -43,6 +45,9 @@ export function checkClientGroup(group: ClientGroupEvidence, evidence: RecoveryE
   return [
     ...streams.flatMap((stream) => [checkGoodput(stream, evidence), checkLatency(stream, evidence)]),
     checkBlockedClients(group, streams, evidence),
+    ...(group.closedLoopClients > 0 && evidence.hasLastingFault
+      ? [checkClosedLoopRate(group, owner, evidence)]
+      : []),
   ];
 }
 
@@ -88,6 +93,9 @@ function checkGoodput(stream: Stream, evidence: RecoveryEvidence): Finding {
     return { state: "unclear", description, advice: "Compare the metric `answered` with your own objective" };
   }
   if (late.known === 0) {
+    // Clients that have finished leave the verdict to those that are still sending.
+    const isIdle = sumBins(stream.bins, (faultEndUs + endUs) / 2, Infinity).requests === 0;
+    if (isIdle && isAnyClientSending(evidence)) return { state: "normal", normalFromUs: last!.toUs };
     const description = `the last ${label} failed, and none followed`;
     return {
       state: "unclear",
@@ -125,6 +133,14 @@ function checkGoodput(stream: Stream, evidence: RecoveryEvidence): Finding {
     return { state: "improving", description: `${description}, but the latest ones succeeded` };
   const isRecent = last.toUs >= Math.min(bounds.at(-3)!, stream.overdueBeforeUs);
   return { state: (isTotal || isPersistent) && isRecent ? "degraded" : "unclear", description };
+}
+
+function isAnyClientSending({ groups, faultEndUs, endUs }: RecoveryEvidence): boolean {
+  return groups.some(({ operations }) =>
+    Array.from(operations.values()).some(
+      ({ byStart }) => byStart.timesUs.at(-1)! >= (faultEndUs + endUs) / 2,
+    ),
+  );
 }
 
 /** Whether the failures exceed a rate by more than `z` standard deviations of a Poisson count, and by more than `z` failures. */
@@ -201,11 +217,17 @@ function checkLatency({ label, bins, baseline }: Stream, evidence: RecoveryEvide
   const batches = latencyBatches(bins, faultEndUs);
   const latencies = batches.map(({ meanUs }) => meanUs);
   const settled = settlingIndex(latencies, limitUs, isLasting);
-  const normalFromUs = settled === 0 ? faultEndUs : batches[settled]?.fromUs;
+  const normalFromUs = endOfSlowRequests(
+    bins,
+    faultEndUs,
+    settled === 0 ? faultEndUs : (batches[settled]?.fromUs ?? endUs),
+    limitUs,
+  );
   // Batches, not requests, are the samples: one long busy period must not outweigh the time around it.
-  const since = latencies.slice(settled);
+  const since = latencyBatches(bins, normalFromUs).map(({ meanUs }) => meanUs);
   const recent = since.slice(Math.floor(since.length / 2));
-  if (normalFromUs !== undefined && 4 * recent.filter((us) => us <= limitUs).length >= recent.length)
+  const hasSettled = settled < batches.length || normalFromUs < endUs - (endUs - faultEndUs) / 4;
+  if (hasSettled && 4 * recent.filter((us) => us <= limitUs).length >= recent.length)
     return { state: "normal", normalFromUs };
   const bounds = blockBounds((faultEndUs + endUs) / 2, endUs);
   const blocks = bounds
@@ -223,6 +245,24 @@ function checkLatency({ label, bins, baseline }: Stream, evidence: RecoveryEvide
   return { state: isPersistent ? "degraded" : "unclear", description };
 }
 
+/**
+ * Returns the end of the bin before `toUs` at which the latency in excess of `limitUs` has its largest sum. A batch of a rare
+ * operation spans a long time, and this finds the change within it.
+ */
+function endOfSlowRequests(
+  { timesUs, succeeded, latencyUs }: RequestBins,
+  fromUs: number,
+  toUs: number,
+  limitUs: number,
+): number {
+  let [sum, largest, endUs] = [0, 0, fromUs];
+  for (let row = countLeading(timesUs.length, (at) => timesUs[at]! < fromUs); timesUs[row]! < toUs; row++) {
+    sum += latencyUs[row]! - limitUs * succeeded[row]!;
+    if (sum > largest) [largest, endUs] = [sum, timesUs[row]! + REQUEST_BIN_US];
+  }
+  return endUs;
+}
+
 /** Groups the bins from `fromUs` on into batches of at least `MIN_REQUESTS` successes, except for a short last one. */
 function latencyBatches(bins: RequestBins, fromUs: number): { fromUs: number; meanUs: number }[] {
   const { timesUs, succeeded, latencyUs } = bins;
@@ -238,6 +278,33 @@ function latencyBatches(bins: RequestBins, fromUs: number): { fromUs: number; me
     [count, sumUs] = [0, 0];
   }
   return batches;
+}
+
+/** Closed-loop clients slow down with the system, so their goodput is compared with its baseline. */
+function checkClosedLoopRate(
+  { operations }: ClientGroupEvidence,
+  owner: string,
+  evidence: RecoveryEvidence,
+): Finding {
+  const { baselineStartUs, faultStartUs, faultEndUs, endUs } = evidence;
+  const successes = (fromUs: number, toUs: number): number =>
+    Array.from(operations.values()).reduce(
+      (sum, { byEnd }) => sum + sumBins(byEnd, fromUs, toUs).succeeded,
+      0,
+    );
+  const count = successes(baselineStartUs, faultStartUs);
+  const before = (count * 1e6) / (faultStartUs - baselineStartUs);
+  const bounds = blockBounds((faultEndUs + endUs) / 2, endUs);
+  const rates = bounds
+    .slice(1)
+    .map((toUs, index) => (successes(bounds[index]!, toUs) * 1e6) / (toUs - bounds[index]!));
+  // Clients that have finished, or that are blocked, are not slow.
+  const isLow =
+    rates.every((rate) => rate > 0) &&
+    mean(rates) + 3 * standardError(rates) < MIN_CLOSED_LOOP_GOODPUT * before;
+  if (count < 5 * MIN_REQUESTS || !isLow) return { state: "normal" };
+  const description = `the goodput${owner} is ${formatNumber(mean(rates))} per second, down from ${formatNumber(before)}`;
+  return { state: rates.at(-1)! < MIN_CLOSED_LOOP_GOODPUT * before ? "degraded" : "unclear", description };
 }
 
 /** A closed-loop client that waits for a response sends nothing, so its missing goodput does not show as failures. */

@@ -3,6 +3,7 @@ import { formatDuration, valuesOf } from "../../base/index.ts";
 import { CALLER_TIMERS } from "../../calls/index.ts";
 import {
   EventKind,
+  measureNode,
   whyMissed,
   type Cluster,
   type Fault,
@@ -45,15 +46,26 @@ export function recoveryEvidence(
   );
   const all = [
     ...faultsOf(cluster, toUs, groups),
-    ...changes.map((change) => ({ ...change, kind: "load" as const, isMitigation: false })),
+    ...changes.map((change) => ({ ...change, kind: "load" as const, isFollowUp: false })),
   ];
   // A load that settles well before the first fault is a warm-up, and the baseline follows it.
   const firstUs = earliest(all.filter(({ kind, isLasting }) => kind !== "load" || !isLasting));
-  const isWarmUp = (one: Disturbance): boolean => firstUs < Infinity && one.toUs + MIN_BASELINE_US <= firstUs;
+  // A reconfiguration can be the response to a surge, so only a load that changes from the start is a warm-up for it.
+  const isFirstReconfiguration = all.some(({ kind, fromUs: us }) => kind === "change" && us === firstUs);
+  const isWarmUp = (one: Disturbance): boolean =>
+    firstUs < Infinity &&
+    one.toUs + MIN_BASELINE_US <= firstUs &&
+    (one.fromUs === 0 || !isFirstReconfiguration);
   const disturbances = all.filter((one) => !isWarmUp(one));
   if (disturbances.length === 0 && fromUs === 0) return undefined;
   const faultEndUs = fromUs > 0 ? fromUs : latest(disturbances);
-  const triggers = disturbances.filter(({ isMitigation }) => !isMitigation);
+  // Reconfigurations and load changes after the last other fault follow up on it. So do those after the first one, if there is no other.
+  const triggers = disturbances.filter(({ isFollowUp }) => !isFollowUp);
+  const triggerUs =
+    triggers.length === 0
+      ? earliest(disturbances)
+      : triggers.reduce((us, one) => Math.max(us, one.fromUs), 0);
+  const followUpUs = earliest(disturbances.filter((one) => one.fromUs > triggerUs));
   const lasting = disturbances.filter(({ isLasting }) => isLasting);
   const hasLastingFault = lasting.some(({ kind }) => kind !== "load");
   const samples = valuesOf(cluster.samples.taken).filter(({ timeUs }) => timeUs <= toUs);
@@ -62,7 +74,9 @@ export function recoveryEvidence(
     baselineStartUs: latest(all.filter(isWarmUp)),
     faultStartUs: Math.min(earliest(disturbances), faultEndUs),
     faultEndUs,
-    triggerEndUs: fromUs > 0 || triggers.length === 0 ? faultEndUs : latest(triggers),
+    beforeFollowUp:
+      fromUs === 0 && followUpUs < Infinity ? recoveryEvidence(cluster, 0, followUpUs - 1) : undefined,
+    faults: disturbances.length,
     endUs: toUs,
     isLasting: lasting.length > 0,
     hasLastingFault,
@@ -90,7 +104,8 @@ interface Disturbance {
   /** When it ends, which may be after the run; if it never ends, when it has taken full effect. */
   readonly toUs: number;
   readonly isLasting: boolean;
-  readonly isMitigation: boolean;
+  /** Whether it can be a response to an earlier fault: a reconfiguration, or a load change that is not a burst. */
+  readonly isFollowUp: boolean;
 }
 
 function earliest(disturbances: readonly Disturbance[]): number {
@@ -126,7 +141,9 @@ function faultsOf(cluster: Cluster, toUs: number, groups: readonly ClientGroupEv
       fromUs: note.timeUs,
       toUs: endUs ?? note.timeUs + lengthUs,
       isLasting: endUs === undefined && (fault.do === "change" || active.has(note.value)),
-      isMitigation: isReducing(note, cluster, groups),
+      isFollowUp:
+        fault.do === "change" ||
+        (fault.do === "load" && (endUs === undefined || isReducing(note, cluster, groups))),
     };
   });
 }
@@ -147,13 +164,13 @@ function hadEffect(note: Note, cluster: Cluster): boolean {
   return whyMissed(cluster, note) === undefined;
 }
 
-/** A reconfiguration or a reduction of the load, which may be a response to an earlier fault. */
+/** Whether a note records a load below the mean rate of its clients so far. */
 function isReducing(
   { fault: note, timeUs }: Note,
   { nodes }: Cluster,
   groups: readonly ClientGroupEvidence[],
 ): boolean {
-  if (note?.fault.do !== "load") return note?.fault.do === "change";
+  if (note?.fault.do !== "load") return false;
   const names = new Set(note.nodes.map((id) => nodes[id]!.spec.group ?? ""));
   const series = groups
     .filter(({ name }) => names.has(name))
@@ -215,6 +232,22 @@ export function sampledSystems(cluster: Cluster): SystemEvidence[] {
 
 function sampleTimes({ samples }: Cluster): number[] {
   return valuesOf(samples.taken).map(({ timeUs }) => timeUs);
+}
+
+/** Returns the number of messages that each queue or stream has dropped, dead-lettered or refused so far, if any. */
+export function discardedMessages({ nodes, nowUs }: Cluster): Map<string, number> {
+  const counts = new Map<string, number>();
+  for (const node of nodes) {
+    if (node.program.answersFirst !== true || node.program.measures === undefined) continue;
+    const values = measureNode(node, nowUs);
+    const count = Object.values(node.program.measures).reduce(
+      (sum, { role }, index) => sum + (role === "dropped" ? values[index]! : 0),
+      0,
+    );
+    const name = node.spec.group ?? node.name;
+    if (count > 0) counts.set(name, (counts.get(name) ?? 0) + count);
+  }
+  return counts;
 }
 
 function systems(

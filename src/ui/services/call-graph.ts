@@ -24,7 +24,8 @@ export function callGraphOf({ nodes, calls, measures }: RunInfo): readonly CallG
     if (known === undefined) members.set(name, [id]);
     else known.push(id);
   }
-  const measured = new Set(measures.map(({ node }) => node));
+  // A store counts no requests, although it may report a backlog.
+  const measured = new Set(measures.filter(({ kind }) => kind === "total").map(({ node }) => node));
   const kindOf = (id: number): CallGroup["kind"] => {
     const { kind, program } = nodes[id]!;
     if (kind === "client") return "clients";

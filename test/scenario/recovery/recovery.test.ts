@@ -58,6 +58,44 @@ describe("recovered", () => {
     expect(resultOf(open(text), seed).recovery?.kind).toBe("recovered");
   });
 
+  it.each(["1", "2", "3", "30"])(
+    "does not let a rare operation stretch the recovery time, with seed %s",
+    (seed) => {
+      const clients = "p: { calls: s, rate: 10/s, mix: { read: 90, write: 8, cas: 2 }, policy: {} }";
+      const text = scenarioOf(
+        "s: { work: 10ms }",
+        clients,
+        "{ at: 100s, pause: s, for: 20s }",
+        "run: { until: 150s }",
+      );
+      // About 200 requests drain at 90 per second.
+      expect(timeOf(resultOf(open(text), seed).recovery!)).toBeCloseTo(2.2, 0);
+    },
+  );
+
+  it.each(["load: p, to: 51/s", "change: s, to: { room: 9000 }"])(
+    "keeps the recovery time after a harmless %s",
+    (later) => {
+      const parts = ["s: { work: 10ms }", reads("rate: 50/s, policy: {}")] as const;
+      const alone = timeOf(recoveryOf(...parts, PAUSE));
+      expect(alone).toBeGreaterThan(1);
+      expect(timeOf(recoveryOf(...parts, `${PAUSE}, { at: 25s, ${later} }`))).toBe(alone);
+    },
+  );
+
+  it("counts from a surge, not from the scaling that ends it", () => {
+    const faults = "{ at: 5s, load: p, to: 150/s }, { at: 15s, change: s, to: { slots: 4 } }";
+    // 500 requests pile up in 10 s, and drain at 250 per second.
+    expect(
+      timeOf(recoveryOf("s: { work: 10ms }", reads("rate: 50/s, arrivals: constant, policy: {}"), faults)),
+    ).toBeCloseTo(12, 0);
+  });
+
+  it("ignores a client group that has finished", () => {
+    const clients = `${reads("rate: 50/s, policy: { timeout: 500ms }")}, batch: { calls: s, rate: 200/s, from: 5s, until: 9s, policy: { timeout: 500ms } }`;
+    expect(recoveryOf("s: { work: 10ms }", clients, PAUSE, "run: { until: 60s }").kind).toBe("recovered");
+  });
+
   it("needs only a few requests after a fault that is over", () => {
     expect(
       timeOf(recoveryOf("s: { work: 10ms }", reads("rate: 0.3/s, policy: { timeout: 1s }"), PAUSE)),
@@ -157,6 +195,13 @@ describe("not recovered", () => {
       reads("rate: 1/s, arrivals: constant, policy: {}"),
       "{ at: 4500ms, slow-node: s, factor: 30 }",
       /mean latency/,
+    ],
+    [
+      "closed-loop clients at a third of their goodput",
+      "s: { work: 10ms, slots: 4 }",
+      reads("nodes: 10, think: 0ms"),
+      "{ at: 5s, slow-node: s, factor: 2.8 }",
+      /goodput of "p" is 14\d per second, down from 39\d/,
     ],
     [
       "a retry storm",
@@ -347,6 +392,21 @@ it("asks for load instead of time if the clients stop before the fault", () => {
     kind: "inconclusive",
     needsLongerRun: false,
   });
+});
+
+it("leads with the messages that a queue discarded before it recovered", () => {
+  const services = "q: { program: queue, calls: s, room: 10, overflow: drop-newest }, s: { work: 1ms }";
+  const { summary, metrics } = run(
+    services,
+    writes("rate: 50/s"),
+    PAUSE,
+    "run: { until: 20s }\nmetrics: [messages dropped]",
+  );
+  expect(summary).toMatchObject({
+    status: "degraded",
+    title: `${metrics["messages dropped"]} messages discarded`,
+  });
+  expect(summary.others[0]!.title).toMatch(/^Recovered/);
 });
 
 it("gives no verdict without a fault", () => {

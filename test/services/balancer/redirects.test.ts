@@ -25,5 +25,7 @@ it("warns that the spares of a store are not shards", () => {
   expect(warningsOf(behindBalancer("single-node"))).toEqual([
     expect.stringContaining('The nodes of "db" are not shards'),
   ]);
-  expect(warningsOf(behindBalancer("chain"))).toEqual([]);
+  expect(warningsOf(behindBalancer("chain"))).toEqual([
+    expect.stringContaining("does not remember which node"),
+  ]);
 });

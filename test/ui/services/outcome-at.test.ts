@@ -6,7 +6,7 @@ const at = (recovery: Recovery, untilUs: number): unknown[] =>
   [20e6, 24e6, 28e6].map((timeUs) => outcomeAt(recovery, timeUs, untilUs));
 
 test("shows a recovery from the time at which it happens", () => {
-  expect(at({ kind: "recovered", faultEndUs: 20e6, recoveryTimeUs: 4e6 }, 40e6)).toEqual([
+  expect(at({ kind: "recovered", faultEndUs: 20e6, recoveryTimeUs: 4e6, faults: 1 }, 40e6)).toEqual([
     undefined,
     "valid",
     "valid",
