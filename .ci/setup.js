@@ -5,7 +5,7 @@
 // As root with apt, it installs the distribution's packages and leaves their services stopped and disabled. Otherwise it tries
 // Playwright's browser download. LIGHTCONE_NO_INSTALL=1 turns both off. A program that is still missing is an error only with CI=true.
 import { spawnSync } from "node:child_process";
-import { existsSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { runnerImport } from "vite";
 
@@ -118,12 +118,12 @@ async function withoutStartingServices(install) {
   const signals = ["SIGINT", "SIGTERM", "SIGHUP"];
   const onSignal = () => process.exit(130);
   for (const signal of signals) process.on(signal, onSignal);
-  // An existing backup is from a run that was killed, and holds the original.
-  if (existsSync(POLICY) && !existsSync(POLICY_BACKUP)) renameSync(POLICY, POLICY_BACKUP);
+  // A run that was killed leaves its temporary policy, and the original in the backup if there was one.
+  const temporary = "#!/bin/sh\n# Temporary: written by Lightcone's test setup.\nexit 101\n";
+  const isOriginal = existsSync(POLICY) && readFileSync(POLICY, "utf8") !== temporary;
+  if (isOriginal && !existsSync(POLICY_BACKUP)) renameSync(POLICY, POLICY_BACKUP);
   try {
-    writeFileSync(POLICY, "#!/bin/sh\n# Temporary: written by Lightcone's test setup.\nexit 101\n", {
-      mode: 0o755,
-    });
+    writeFileSync(POLICY, temporary, { mode: 0o755 });
     install();
   } finally {
     rmSync(POLICY, { force: true });

@@ -18,7 +18,7 @@ params:
   orders: { path: services.orders.policy.propagates, choices: [false, true], label: orders hand them on }
 metrics: [comes-back, recovery-time, operations ok from 5s]
 claims:
-  - { say: "It takes more than eight seconds until people are served again.", expect: "metric(recovery-time) > 8s" }
+  - { say: "Without deadline propagation, recovery takes more than eight seconds.", expect: "metric(recovery-time) > 8s" }
   - { say: "If every service propagates the deadline, requests succeed again within half a second, and latency is normal within six.", with: { site: true, orders: true }, expect: "metric(answered from 9500ms) == 1 and metric(recovery-time) < 6s" }
   - { say: "One service that does not is enough to lose it.", with: { site: true }, expect: "metric(recovery-time) > 8s" }
 lesson: ./deadlines-handed-on.md

@@ -19,13 +19,17 @@ export function readInput(file: string): Result<Uint8Array, readonly InputError[
   }
 }
 
+/** A pipe can be read only once, but a command may open its scenario several times. */
+const piped = new Map<string, ReturnType<typeof readInput>>();
+
 /** As `readInput`; a name from `lightcone list` stands for that scenario's file. */
 export function readScenarioFile(
   name: string,
 ): Result<{ file: string; bytes: Uint8Array }, readonly InputError[]> {
   const inGallery = `${scenarioFolder}/${name.replace(/\.yaml$/, "")}.yaml`;
   const file = !existsSync(name) && existsSync(inGallery) ? inGallery : name;
-  const bytes = readInput(file);
+  const bytes = piped.get(file) ?? readInput(file);
+  if (bytes.ok && !statSync(file).isFile()) piped.set(file, bytes);
   if (bytes.ok) return ok({ file, bytes: bytes.value });
   const names = listScenarios().map((scenario) => scenario.name);
   const nearest = names.find((known) => lastPart(known) === lastPart(name)) ?? nearestName(name, names);

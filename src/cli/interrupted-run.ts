@@ -16,7 +16,7 @@ export function replayPrefix({ scenario, seed, cluster }: Run, what: string): Ru
   prefix.advance({ maxEvents: Math.min(PREFIX_EVENTS, cluster.events) });
   const until = formatDuration(cluster.nowUs);
   tell(
-    `Stopped ${ENDED_TEXT.interrupted} after ${thousands(cluster.events)} events. ${what} covers only the first ${thousands(prefix.cluster.events)}; --until ${until} reproduces all of them.`,
+    `Stopped ${ENDED_TEXT.interrupted} after ${thousands(cluster.events)} events. ${what} covers only the first ${thousands(prefix.cluster.events)} events; --until ${until} reproduces all of them.`,
     true,
   );
   return prefix;

@@ -1,4 +1,3 @@
-import { statSync } from "node:fs";
 import type { Command } from "commander";
 import { factorValue, readFactor, readValues } from "../experiments/index.ts";
 import { parseScenario, warningsOf } from "../scenario/index.ts";
@@ -8,7 +7,18 @@ import { parseVaried, type Settings } from "./settings.ts";
 
 /** Commands that inject faults of their own. */
 const FAULT_SEARCHES = ["fuzz", "explore"];
-const COMMANDS = [...FAULT_SEARCHES, "run", "claims", "sweep", "boundary", "sensitivity", "cheapest", "rare"];
+const COMMANDS = [
+  ...FAULT_SEARCHES,
+  "run",
+  "claims",
+  "sweep",
+  "boundary",
+  "sensitivity",
+  "cheapest",
+  "rare",
+  "export",
+  "verify",
+];
 const MAX_VARIANTS = 64;
 
 /**
@@ -22,21 +32,12 @@ export function addWarnings(program: Command): void {
     command.hook("preAction", () => {
       const { set = [], repeat } = command.opts<{ set?: Settings; repeat?: unknown }>();
       const file = command.args[0]!;
-      // A single run prints its own warnings, and a pipe can be read only once.
-      if ((command.name() === "run" && repeat === undefined) || isPipe(file)) return;
+      // A single run prints its own warnings.
+      if (command.name() === "run" && repeat === undefined) return;
       const variants = variantsOf(varied).map((variant) => [...set, ...variant]);
       for (const warning of commonWarnings(file, variants, FAULT_SEARCHES.includes(command.name())))
         tell(`Warning: ${warning}`, true);
     });
-  }
-}
-
-function isPipe(file: string): boolean {
-  try {
-    return !statSync(file).isFile();
-  } catch {
-    // A gallery name, or an error that the command reports.
-    return false;
   }
 }
 

@@ -74,7 +74,7 @@ export interface Usage {
   readonly tenants: ReadonlySet<string>;
   /** Why the tenants cannot be told apart; false if they can. */
   readonly tenantProblem: string | false;
-  /** Why all requests have the same priority; false if they do not. */
+  /** A clause that explains why priorities never differ in this scenario, or false if they can differ. */
   readonly priorityProblem: string | false;
   /** Why no cancellation arrives; false if one can. */
   readonly cancellationProblem: string | false;

@@ -67,7 +67,7 @@ const INCONCLUSIVE: Readonly<Record<NonNullable<MetricSensitivity["inconclusive"
     "they need a value almost everywhere. Narrow the ranges, or choose a metric that every run gives",
   "too-few-points": "too few points were run",
   "sampling-error":
-    "the variance that the settings cause cannot be told from sampling error, so the estimates assume that undetected settings have no effect. Use more points, more seeds or longer runs",
+    "the variance that the settings cause cannot be distinguished from sampling error, so the estimates assume that undetected settings have no effect. Use more points, more seeds or longer runs",
 };
 
 /** Returns sentences on what limits the results for one metric: excluded runs, noise and failed assumptions. */

@@ -33,7 +33,7 @@ it("fewer slots never make the utilization exceed 1", () => {
   ]);
 });
 
-it("more slots than cores make requests in service share the cores", () => {
+it("shares the cores among running requests after slots are raised above cores", () => {
   // `a` has 500 ms left when `b` starts, and both run at half speed until `a` is done.
   expect(answersOf("s: { cores: 1, work: 1s }", burst("ab"), change("s", "slots: 2"))).toEqual([
     ["a", 2500],

@@ -98,3 +98,12 @@ describe("Little's law holds when sums exceed 2^53 µs:", () => {
     );
   });
 });
+
+it("does not count the time of a pause toward the warm-up", () => {
+  const faults = "faults: [{ at: 0s, crash: s, for: 100ms }, { at: 100001us, pause: s, for: 899ms }]";
+  // The process has run for 1 ms of its 1 s warm-up, so the request runs at about half speed.
+  const [[, doneMs]] = answersOf("s: { work: 1s, warmUp: { for: 1s, from: 50% } }", ONE_READ, faults) as [
+    [string, number],
+  ];
+  expect(doneMs).toBeCloseTo(1000 + 1000 / 0.5005, 0);
+});

@@ -37,7 +37,7 @@ export interface Attempt extends Pass {
   /** Its number among the requests of its call; 0 before it is sent. */
   number: number;
   node: NodeId;
-  /** When it is given up, on the monotonic clock; Infinity: never. */
+  /** The deadline on the monotonic clock, µs; Infinity if there is none. */
   dueUs: number;
   /** When it came to the caller's layers, and when it was sent, µs. */
   readonly begunUs: number;

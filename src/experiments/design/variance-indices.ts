@@ -11,7 +11,7 @@ export interface VarianceIndices {
   readonly total: readonly Estimate[];
   /** Second-order indices: what two groups explain only together. */
   readonly pairs: readonly { readonly one: number; readonly other: number; readonly share: Estimate }[];
-  /** False if the variance cannot be told from sampling error. Each interval is then 0 to 1, and the values assume that only `detected` groups have an effect. */
+  /** False if the variance cannot be distinguished from sampling error. Each interval is then 0 to 1, and the values assume that only `detected` groups have an effect. */
   readonly isResolved: boolean;
   /** Standard deviation of the result between seeds at the same point. It is not part of the variance above. */
   readonly noise: number;

@@ -20,7 +20,7 @@ export interface RareJob {
   readonly source: SweepSource;
   readonly question: RareQuestion;
   readonly seed: string;
-  /** For a splitting estimate, the levels whose rates it reports as well. Absent for the direct run. */
+  /** For a splitting estimate, the intermediate levels for which it also reports a rate. Absent for the direct run. */
   readonly probes?: readonly number[];
 }
 

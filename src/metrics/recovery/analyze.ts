@@ -7,6 +7,7 @@
  * effect of a metastable failure (Bronson et al., HotOS 2021), or a fault that the system does not tolerate. Everything else is
  * inconclusive.
  */
+import { counted } from "../../base/index.ts";
 import { sumBins } from "../request-log.ts";
 import { checkDraining, checkSystem, LATER_FAULT } from "./backlogs.ts";
 import type { Finding, RecoveryEvidence } from "./evidence.ts";
@@ -113,7 +114,7 @@ function confirmRecovery(findings: readonly Finding[], evidence: RecoveryEvidenc
       "no request started after the last fault",
       "Keep the clients sending after the fault",
     );
-  return inconclusive(evidence, `only ${successes} requests succeeded after the last fault`);
+  return inconclusive(evidence, `only ${counted(successes, "request")} succeeded after the last fault`);
 }
 
 function countRequests(

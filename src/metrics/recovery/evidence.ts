@@ -66,7 +66,7 @@ export interface Finding {
    */
   readonly state: "normal" | "degraded" | "growing" | "wandering" | "improving" | "draining" | "unclear";
   readonly normalFromUs?: number;
-  /** True for a signal that can explain a degradation, but that is none by itself. */
+  /** True for a signal that can rule out "not recovered" but that does not rule out "recovered". */
   readonly isHint?: true;
   /** A clause that describes the signal; required unless the state is `normal`. */
   readonly description?: string;

@@ -25,6 +25,10 @@ const MIN_REQUESTS = 10;
 const MIN_OVERDUE_US = 500_000;
 /** Failures that amount to less than this much traffic are noise, unless they directly follow the fault, µs. */
 const MIN_OUTAGE_US = 500_000;
+/** An outage needs this many failures above the tolerated rate, which is a likelihood ratio of about 1000 to 1. */
+const MIN_EXCESS_FAILURES = 4;
+/** Background failures at rate b add random excursions to the sum. The same odds need 7b / (2 × 0.05) more failures. */
+const NOISE_PER_BACKGROUND = 70;
 
 /** The requests of one client group and operation, with what was normal for them before the fault. */
 interface Stream {
@@ -166,7 +170,7 @@ function findOutages(
 ): Outage[] {
   const { timesUs } = stream.bins;
   const perUs = sumBins(stream.bins, faultEndUs, Infinity).requests / (endUs - faultEndUs);
-  const threshold = Math.max(4 + 70 * background, perUs * MIN_OUTAGE_US);
+  const threshold = Math.max(MIN_EXCESS_FAILURES + NOISE_PER_BACKGROUND * background, perUs * MIN_OUTAGE_US);
   const outages: Outage[] = [];
   let [sum, toUs] = [0, 0];
   for (let row = timesUs.length - 1; row >= 0 && timesUs[row]! >= faultEndUs; row--) {
@@ -178,7 +182,7 @@ function findOutages(
     outages.at(-1)!.fromUs = timesUs[row]!;
   }
   // Failures that directly follow the fault belong to it, however few they are.
-  if (sum > 0 && outages.at(-1)?.toUs !== toUs && sum > 70 * background)
+  if (sum > 0 && outages.at(-1)?.toUs !== toUs && sum > NOISE_PER_BACKGROUND * background)
     outages.push({ fromUs: faultEndUs, toUs });
   return outages;
 }

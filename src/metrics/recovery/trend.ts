@@ -42,7 +42,7 @@ export function decline(values: readonly number[], z: number): number {
   return mean(early) - mean(late) - z * Math.sqrt(earlyError * earlyError + lateError * lateError);
 }
 
-/** A signal has settled if this many values in a row are no excursions. */
+/** A signal has settled after this many consecutive values without an excursion. */
 const SETTLED_VALUES = 10;
 
 /**

@@ -5,7 +5,7 @@ import { recoveryEvidence } from "./recovery-evidence.ts";
 
 const CRITERIA =
   "A system has recovered when, for every client group and operation, goodput is at least 95% of the rate of new requests and mean " +
-  "latency is within 3 times its baseline, and every backlog is back at its baseline. `from` replaces the end of the last fault";
+  "latency is within 3 times its baseline, and every backlog is back near its baseline (see recovery.md). `from` replaces the end of the last fault";
 
 const common = {
   hasWindow: true,
@@ -21,7 +21,7 @@ export const recoveryMetrics: readonly Metric[] = [
     ...common,
     name: "recovery-time",
     unit: "ms",
-    says: `Time from the end of the last fault, reconfiguration or load change until the system has recovered. ${CRITERIA}. None if it does not recover or the run is inconclusive.`,
+    says: `Time from the end of the last fault until the system has recovered. A reconfiguration or load change counts as a fault, unless it follows one as a mitigation. ${CRITERIA}. None if it does not recover or the run is inconclusive.`,
     compute(view) {
       const recovery = recoveryOfView(view);
       return recovery?.kind === "recovered" ? recovery.recoveryTimeUs / 1000 : null;

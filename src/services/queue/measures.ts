@@ -20,7 +20,10 @@ export const queueMeasures = {
   ),
   rejected: total("deliveries that ended with an error", ({ counts }) => counts.rejected),
   unanswered: total("deliveries without an answer in time", ({ counts }) => counts.expired),
-  refused: { ...total("messages refused for want of room", ({ counts }) => counts.refused), role: "dropped" },
+  refused: {
+    ...total("messages rejected because the queue was full", ({ counts }) => counts.refused),
+    role: "dropped",
+  },
   dropped: {
     ...total("messages dropped: no room, or too old", ({ counts }) => counts.dropped),
     role: "dropped",
@@ -41,7 +44,10 @@ export const queueMeasures = {
     ...level("senders that wait for room", ({ blocked }) => blocked.items.length - blocked.head),
     role: "backlog",
   },
-  "dead letters": { ...level("messages that were given up", ({ dead }) => dead.length), role: "dropped" },
+  "dead letters": {
+    ...level("messages that were dead-lettered", ({ dead }) => dead.length),
+    role: "dropped",
+  },
   age: level("time that the next message has waited, µs", (state, nowUs) => ageOfNext(state, nowUs)),
 } satisfies Readonly<Record<string, Measured>>;
 

@@ -12,7 +12,10 @@ export const serviceMeasures = {
   arrived: total("requests that arrived, repeated ones too", ({ arrived }) => arrived),
   repeated: total("of these, the ones that were repeated", ({ repeated }) => repeated),
   waited: total("requests that had to wait for a slot", ({ waited }) => waited),
-  refused: { ...total("requests refused for want of room", ({ refused }) => refused), role: "dropped" },
+  refused: {
+    ...total("requests rejected because the queue was full", ({ refused }) => refused),
+    role: "dropped",
+  },
   throttled: total("requests over the rate limit", ({ throttled }) => throttled),
   shed: {
     ...total("requests turned away from the queue so that others wait less", ({ shed }) => shed),

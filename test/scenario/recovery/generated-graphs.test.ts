@@ -6,13 +6,15 @@ import { generateGraph, RUN_SECONDS } from "./graphs.ts";
 
 const GRAPHS = tries(500);
 const LONG_SECONDS = 10 * RUN_SECONDS;
-/** A retry storm through several tiers has far more events than it takes to see that it goes on. */
-const MAX_EVENTS = 3_000_000;
 
 function simulate(graph: object, seconds: number, metrics: readonly string[] = []): RunResult {
-  const text = JSON.stringify({ ...graph, run: { until: `${seconds}s` }, metrics });
+  const text = JSON.stringify({
+    ...graph,
+    run: { until: `${seconds}s`, budget: { events: 1e9, memory: "8GB" } },
+    metrics,
+  });
   const run = createRun(open(text), { record: "least", analyzesRecovery: true });
-  run.advance({ maxEvents: MAX_EVENTS });
+  run.advance();
   return run.result();
 }
 
@@ -23,7 +25,8 @@ function contradiction(graph: object, kind: "recovered" | "not-recovered"): stri
     `from ${LONG_SECONDS - RUN_SECONDS}s`,
   ];
   const names = [early, late].flatMap((span) => [`answered ${span}`, `longest queue ${span}`]);
-  const { recovery, metrics } = simulate(graph, LONG_SECONDS, names);
+  const { recovery, metrics, virtualTimeUs } = simulate(graph, LONG_SECONDS, names);
+  expect(virtualTimeUs).toBe(LONG_SECONDS * 1e6);
   if (kind === "not-recovered") return recovery?.kind === "recovered" ? "it recovers later" : undefined;
   const [answeredEarly, queueEarly, answeredLate, queueLate] = names.map((name) => metrics[name] ?? 0);
   if (Math.max(answeredEarly!, answeredLate!) < 0.8) return "the outage continues";

@@ -317,6 +317,13 @@ describe("inconclusive until the run is longer", () => {
       /not over until 55 s/,
     ],
     [
+      "a backlog that drained just before the end",
+      "s: { work: 10ms }",
+      reads("rate: 85/s, arrivals: constant, policy: {}"),
+      "{ at: 5s, pause: s, for: 5s }",
+      /back to normal for only 1\.\d s/,
+    ],
+    [
       "a fault just before the end",
       "s: { work: 1ms }",
       reads("rate: 50/s, policy: { timeout: 1s }"),
