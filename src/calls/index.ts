@@ -18,7 +18,14 @@ export * from "./directory.ts";
 export { callPolicy, guarded, loadPolicies } from "./policies.ts";
 export type { CallPolicy } from "./policy/call-policy.ts";
 export type { Layers } from "./policy/layers.ts";
-export { createLimit, passLimit, retryAfterUs, type Limit, type LimitPolicy } from "./policy/limit.ts";
+export {
+  borrowedRequests,
+  createLimit,
+  passLimit,
+  retryAfterUs,
+  type Limit,
+  type LimitPolicy,
+} from "./policy/limit.ts";
 export { rateLimit, type RateLimit } from "./policy/limit-fields.ts";
 export { drawFor } from "./policy/draw.ts";
 export { retryWaitUs } from "./policy/retry.ts";

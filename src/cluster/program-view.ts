@@ -39,9 +39,10 @@ export interface Measure {
    * - `backlog`: a level of waiting work. It must return to its baseline.
    * - `in-flight`: a level of accepted work. Only its trend matters, because requests that were lost can stay in it forever.
    * - `warmth`: a level whose growth takes load off other systems, such as the entries of a cache.
+   * - `burst`: a level of a finite allowance in use. While it grows, a healthy state will not last.
    * - `dropped`: a total of work that was turned away or discarded.
    */
-  readonly role?: "backlog" | "in-flight" | "warmth" | "dropped";
+  readonly role?: "backlog" | "in-flight" | "warmth" | "burst" | "dropped";
 }
 
 /** A state in which a node restricts traffic and that ends without a timer, such as an open circuit breaker. */

@@ -167,7 +167,7 @@ function concludeRecovery(recovery: Recovery): Conclusion {
 function concludeDiscards(counts: ReadonlyMap<string, number>): Conclusion | undefined {
   const total = Array.from(counts.values()).reduce((sum, count) => sum + count, 0);
   if (total === 0) return undefined;
-  const detail = `dropped, dead-lettered or refused by ${Array.from(counts.keys(), (name) => `"${name}"`).join(", ")}`;
+  const detail = `dropped, lost, dead-lettered or refused by ${Array.from(counts.keys(), (name) => `"${name}"`).join(", ")}`;
   return { status: "degraded", title: `${counted(total, "message")} discarded`, detail };
 }
 

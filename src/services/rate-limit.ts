@@ -1,4 +1,11 @@
-import { createLimit, passLimit, retryAfterUs, type Limit, type RateLimit } from "../calls/index.ts";
+import {
+  borrowedRequests,
+  createLimit,
+  passLimit,
+  retryAfterUs,
+  type Limit,
+  type RateLimit,
+} from "../calls/index.ts";
 import type { ClientRequest, NodeId } from "../cluster/index.ts";
 import { tenantOf } from "./tenant.ts";
 
@@ -17,4 +24,11 @@ export function checkRate(
   let own = limiter.get(key);
   if (own === undefined) limiter.set(key, (own = createLimit(limit, nowUs)));
   return passLimit(own, limit, nowUs) ? undefined : retryAfterUs(own, limit, nowUs);
+}
+
+/** Returns the burst allowance in use, in requests, summed over all tenants. */
+export function burstInUse(limiter: RateLimiter, limit: RateLimit | undefined, nowUs: number): number {
+  let sum = 0;
+  if (limit !== undefined) for (const own of limiter.values()) sum += borrowedRequests(own, limit, nowUs);
+  return sum;
 }

@@ -81,6 +81,19 @@ function passBy(limit: Limit, { by, calls, perUs, burst }: LimitPolicy, nowUs: n
   return true;
 }
 
+/** Returns the requests that have passed in excess of the sustained rate. The limit starts to reject when this exhausts its allowance. */
+export function borrowedRequests(
+  limit: Limit,
+  { by, calls, perUs, burst }: LimitPolicy,
+  nowUs: number,
+): number {
+  if (by === "bucket") return Math.max(0, burst - (limit.parts + (nowUs - limit.filledUs) * calls) / perUs);
+  const { log } = limit;
+  const [count, sinceUs] =
+    by === "log" ? [fifoLength(log), log.items[log.head] ?? nowUs] : [limit.seen, limit.sinceUs];
+  return Math.max(0, count - ((nowUs - sinceUs) * calls) / perUs);
+}
+
 /** After a refusal: the time until the next request would pass if none came before it, µs. */
 export function retryAfterUs(limit: Limit, { by, calls, perUs }: LimitPolicy, nowUs: number): number {
   if (nowUs < limit.blockedUntilUs) return limit.blockedUntilUs - nowUs;

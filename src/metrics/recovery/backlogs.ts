@@ -90,6 +90,7 @@ export function checkSystem(
     ...inFlight,
     ...(system.isAsync ? [checkLoss(name, dropped, requestsPerUs, evidence)] : []),
     checkWarming(name, system.warmth, evidence),
+    checkBurst(name, system.burst, evidence),
   ];
 }
 
@@ -145,6 +146,12 @@ function checkInFlight(label: string, values: readonly number[], evidence: Recov
 
 function isFarAboveBaseline({ blocks, after, baselineMax }: Level): boolean {
   return Math.min(blocks.at(-1) ?? 0, after.at(-1) ?? 0) > 2 * baselineMax + 10;
+}
+
+/** A rate limit that is using up its burst allowance will start to reject requests. */
+function checkBurst(name: string, values: readonly number[], evidence: RecoveryEvidence): Finding {
+  if (!isGrowing(toLevel(values, 0, evidence))) return { state: "normal" };
+  return { state: "unclear", description: `the rate limit of ${name} is using up its burst allowance` };
 }
 
 /** A cache that is still filling takes more and more load off the system behind it. */

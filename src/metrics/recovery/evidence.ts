@@ -49,6 +49,7 @@ export interface SystemEvidence {
   readonly backlog: readonly number[];
   readonly inFlight: readonly number[];
   readonly warmth: readonly number[];
+  readonly burst: readonly number[];
   /** Cumulative. */
   readonly dropped: readonly number[];
 }

@@ -22,7 +22,7 @@ import {
   type RequestLog,
   type SystemEvidence,
 } from "../../metrics/index.ts";
-import type { ClientOptions } from "../../workloads/index.ts";
+import type { ClientOptions, ClientState } from "../../workloads/index.ts";
 
 /** Entries of `faults` that steer a run without disturbing the system. */
 const HARMLESS: ReadonlySet<Fault["do"]> = new Set(["reseed", "operation", "deliver", "fire", "sync"]);
@@ -164,6 +164,15 @@ function hadEffect(note: Note, cluster: Cluster): boolean {
   return whyMissed(cluster, note) === undefined;
 }
 
+function isLoadEnding(node: Node, endUs: number): boolean {
+  const load = loadOf(node);
+  if (load === undefined) return false;
+  const { limit } = node.spec.options as ClientOptions;
+  const hasRequestsLeft =
+    limit < Number.MAX_SAFE_INTEGER && (node.state as ClientState | undefined)?.drawn !== limit;
+  return (load.untilUs ?? 0) > endUs || hasRequestsLeft;
+}
+
 /** Whether a note records a load below the mean rate of its clients so far. */
 function isReducing(
   { fault: note, timeUs }: Note,
@@ -258,7 +267,10 @@ function systems(
   const zeros = (): number[] => rows.map(() => 0);
   const byName = new Map<
     string,
-    SystemEvidence & { isDown: boolean } & Record<"backlog" | "inFlight" | "warmth" | "dropped", number[]>
+    SystemEvidence & { isDown: boolean } & Record<
+        "backlog" | "inFlight" | "warmth" | "burst" | "dropped",
+        number[]
+      >
   >();
   for (const { isReplica, spec, program, status } of nodes) {
     if (!isReplica) continue;
@@ -272,6 +284,7 @@ function systems(
         backlog: zeros(),
         inFlight: zeros(),
         warmth: zeros(),
+        burst: zeros(),
         dropped: zeros(),
       });
     if (status === "up") byName.get(name)!.isDown = false;
@@ -307,6 +320,17 @@ function pendingAction(
     const timer = `the ${tagNames[queue.tag[slot]!]!} timer of ${nodes[queue.node[slot]!]!.name}`;
     return `${timer} does not fire until ${formatDuration(Math.ceil(queue.time[slot]! / 1e6) * 1e6)}`;
   }
+  // A message that a fault delayed, or that a connection retransmits. One that waits for a CPU is part of a backlog instead.
+  const [message] = queue.waiting(
+    (one) =>
+      queue.kind[one] === EventKind.deliver &&
+      queue.time[one]! - queue.since[one]! > observedUs / 4 &&
+      queue.since[one]! <= faultEndUs + observedUs / 2,
+  );
+  if (message !== undefined)
+    return `a message to ${nodes[queue.node[message]!]!.name} does not arrive until ${formatDuration(Math.ceil(queue.time[message]! / 1e6) * 1e6)}`;
+  const finite = nodes.find((node) => isLoadEnding(node, spec.untilUs));
+  if (finite !== undefined) return `the load of ${finite.name} ends after the run`;
   for (const { name, program, state } of nodes) {
     const cooldowns = state === undefined ? [] : (program.cooldowns?.(state, spec.untilUs) ?? []);
     const long = cooldowns.find(({ durationUs }) => durationUs > observedUs / 4);

@@ -16,7 +16,7 @@ export const streamMetrics: readonly Metric[] = [
   count(
     "messages lost",
     "lost",
-    "Messages that a group of consumers has given up: dropped before it got them, or committed and then not processed.",
+    "Messages that a stream dropped before a consumer group got them, or that were committed or acknowledged and then not processed.",
   ),
   count("rebalances", "rebalances", "Times that consumers came into a group or left it."),
   highest("lag max", "lag", "", "The most messages that a group had not processed."),

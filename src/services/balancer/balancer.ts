@@ -9,6 +9,7 @@ import {
   type NodeNames,
   type Program,
 } from "../../cluster/index.ts";
+import { burstInUse } from "../rate-limit.ts";
 import { check, drain, onReturn } from "./health.ts";
 import {
   admit,
@@ -76,8 +77,13 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
     waiting: { kind: "level", says: "requests that wait for a connection to a node", role: "backlog" },
     "in flight": { kind: "level", says: "requests under way at nodes" },
     alive: { kind: "level", says: "nodes that get requests" },
+    "burst in use": {
+      kind: "level",
+      says: "requests admitted in excess of the sustained rate limit",
+      role: "burst",
+    },
   },
-  measure: ({ arrived, throttled, retried, failed, answered, waiting, servers }) => [
+  measure: ({ arrived, throttled, retried, failed, answered, waiting, servers, limiter, options }, nowUs) => [
     arrived,
     throttled,
     retried,
@@ -86,6 +92,7 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
     waiting,
     servers.all.reduce((sum, { inFlight }) => sum + inFlight, 0),
     servers.alive.length,
+    burstInUse(limiter, options.limit, nowUs),
   ],
   assumptions: [
     "A balancer takes any number of requests, unless it has a rate limit.",

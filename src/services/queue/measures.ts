@@ -28,8 +28,22 @@ export const queueMeasures = {
     ...total("messages dropped: no room, or too old", ({ counts }) => counts.dropped),
     role: "dropped",
   },
+  lost: {
+    ...total(
+      "messages acknowledged before delivery that the consumer did not complete",
+      ({ options, counts, deliveries }) =>
+        options.acknowledges === "before"
+          ? counts.acknowledged - counts.processed - (deliveries.at.length - deliveries.free.length)
+          : 0,
+    ),
+    role: "dropped",
+  },
   deduplicated: total("messages that had come before", ({ counts }) => counts.deduplicated),
-  waiting: { ...level("messages that wait", ({ waiting }) => waiting), role: "backlog" },
+  waiting: level("messages that wait", ({ waiting }) => waiting),
+  due: {
+    ...level("waiting messages whose delivery delay is over", ({ waiting, delayed }) => waiting - delayed),
+    role: "backlog",
+  },
   room: level("messages that may wait, 0 where there is no bound", ({ options: { room } }) =>
     room === Infinity ? 0 : room,
   ),

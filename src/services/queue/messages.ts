@@ -54,7 +54,9 @@ export function store(
 
 /** A message can be delivered after a wait. */
 function makeReady(state: QueueState, place: number, waitUs: number, ctx: Context): void {
-  state.messages.at[place]!.where = waitUs > 0 ? "later" : "ready";
+  const message = state.messages.at[place]!;
+  if (message.deliveries === 0) state.delayed += Number(waitUs > 0) - Number(message.where === "later");
+  message.where = waitUs > 0 ? "later" : "ready";
   if (waitUs > 0) ctx.setTimer("due", waitUs, place);
   else pushOnHeap(state.ready, place, orderOf(state));
 }
@@ -108,6 +110,7 @@ export function removeWaiting(state: QueueState, place: number, ctx: Context): v
   message.where = "done";
   erase(state, place, ctx);
   if (where === "later") {
+    if (message.deliveries === 0) state.delayed--;
     ctx.cancelTimer("due", place);
     takeOut(state.messages, place);
   }

@@ -15,6 +15,8 @@ export interface QueueState extends SyncedSteps<Sender> {
   readonly behind: Map<string, Fifo<number>>;
   /** Messages that are neither out nor done. */
   waiting: number;
+  /** The waiting messages whose first delivery is not due yet. */
+  delayed: number;
   readonly deliveries: Places<Delivery>;
   /** The message index of each delivery that expired without a response, by delivery id. A late response may still acknowledge it. */
   readonly unanswered: Map<number, number>;
@@ -118,6 +120,7 @@ export function createQueueState(written: WrittenQueue, ctx: Context): QueueStat
     ready: [],
     behind: new Map(),
     waiting: 0,
+    delayed: 0,
     deliveries: createPlaces(),
     unanswered: new Map(),
     consumers,

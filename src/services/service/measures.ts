@@ -1,5 +1,6 @@
 import type { Measure } from "../../cluster/index.ts";
 import { areaUntil } from "../occupancy.ts";
+import { burstInUse } from "../rate-limit.ts";
 import { roomOf, type ServiceState } from "./state.ts";
 
 type Measured = Measure & { of(state: ServiceState, nowUs: number): number };
@@ -49,6 +50,12 @@ export const serviceMeasures = {
       downstream.reduce((sum, { caller }) => sum + (caller.layers?.waiting ?? 0), 0),
     ),
     role: "backlog",
+  },
+  "burst in use": {
+    ...level("requests admitted in excess of the sustained rate limit", ({ limiter, options }, nowUs) =>
+      burstInUse(limiter, options.limit, nowUs),
+    ),
+    role: "burst",
   },
   busy: level("slots in use", ({ inUse }) => inUse.present),
   slots: level("slots", ({ capacity }) => capacity.present),

@@ -204,6 +204,13 @@ describe("not recovered", () => {
       /goodput of "p" is 14\d per second, down from 39\d/,
     ],
     [
+      "an at-most-once queue whose consumer fails",
+      "q: { program: queue, calls: s, acknowledges: before }, s: { work: 1ms, calls: t, policy: { timeout: 10ms } }, t: { work: 1ms }",
+      writes("rate: 20/s"),
+      "{ at: 5s, crash: t }",
+      /"q" keeps discarding messages/,
+    ],
+    [
       "a retry storm",
       "s: { work: 10ms }",
       reads(`rate: 60/s, ${RETRIES}`),
@@ -324,6 +331,20 @@ describe("inconclusive until the run is longer", () => {
       /back to normal for only 1\.\d s/,
     ],
     [
+      "responses that a fault has delayed",
+      "s: { work: 1ms }",
+      reads("nodes: 5, think: 100ms, policy: {}"),
+      "{ at: 5s, slow: [s, p], add: 50s, for: 1s }",
+      /a message to p\d does not arrive until 56s/,
+    ],
+    [
+      "a batch that is not finished",
+      "s: { work: 10ms }",
+      `${reads("rate: 20/s, policy: {}")}, batch: { calls: s, rate: 120/s, operations: 4500, from: 8s, policy: {} }`,
+      PAUSE,
+      /the load of batch\d ends after the run/,
+    ],
+    [
       "a fault just before the end",
       "s: { work: 1ms }",
       reads("rate: 50/s, policy: { timeout: 1s }"),
@@ -347,6 +368,24 @@ describe("inconclusive until the run is longer", () => {
   });
 });
 
+it.each(["bucket, burst: 2000", "window", "sliding", "log"])(
+  "does not trust the allowance of a rate limit by %s",
+  (rule) => {
+    const service = `s: { work: 1ms, limit: { rate: 3600/h, by: ${rule} } }`;
+    const parts = [service, reads("rate: 0.5/s, policy: {}"), "{ at: 5s, load: p, to: 30/s }"] as const;
+    expect(recoveryOf(...parts)).toMatchObject({
+      kind: "inconclusive",
+      reason: expect.stringContaining("burst allowance"),
+    });
+    expect(recoveryOf(...parts, "run: { until: 400s }").kind).toBe("not-recovered");
+  },
+);
+
+it("does not count the messages of a delay queue that are not due", () => {
+  const services = "q: { program: queue, calls: s, delay: 10s }, s: { work: 1ms }";
+  expect(timeOf(recoveryOf(services, writes("rate: 50/s"), PAUSE))).toBe(0);
+});
+
 it("does not trust a cache that still hides a dead store", () => {
   const parts = [
     "s: { program: cache, calls: t, ttl: 60s }, t: { work: 1ms }",
@@ -359,10 +398,10 @@ it("does not trust a cache that still hides a dead store", () => {
 
 it.each([
   [
-    "a delay queue that was still filling",
-    "q: { program: queue, calls: s, delay: 2s }, s: { work: 1ms }",
+    "a write-behind cache that was still filling",
+    "q: { program: cache, calls: s, writes: behind, delay: 200ms }, s: { work: 400ms, slots: 1000 }",
     writes("rate: 50/s"),
-    "{ at: 500ms, pause: q, for: 100ms }",
+    "{ at: 300ms, pause: q, for: 10ms }",
     /Start the first fault later/,
   ],
   [
