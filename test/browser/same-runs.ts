@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { build } from "vite";
 import { beforeAll, expect, inject, test } from "vitest";
-import { createRun, parseScenario } from "../../src/scenario/index.ts";
+import { createRun, parseScenario, reportedChecks } from "../../src/scenario/index.ts";
 import type { ScenarioSource } from "../../src/session/index.ts";
 import type { BrowserName, DrivenPage } from "./driven-page.ts";
 import { isThorough } from "../thorough.ts";
@@ -102,7 +102,11 @@ function computeInNode({ file, text }: ScenarioSource): RunSummary {
   const run = createRun(scenario.value);
   while (run.advance() === "running");
   const { fingerprint, events, metrics, checks, claims } = run.result();
-  return toSummary(fingerprint, events, { checks, claims, metrics: Object.entries(metrics) });
+  return toSummary(fingerprint, events, {
+    checks: reportedChecks(checks),
+    claims,
+    metrics: Object.entries(metrics),
+  });
 }
 
 /** The worker that the built page starts. */
