@@ -24,6 +24,7 @@ import {
 import { isYesOrNo, type Scenario } from "../scenario/index.ts";
 import { describeBoundary } from "./boundary-text.ts";
 import { conduct } from "./conduct.ts";
+import { startUp } from "./ending.ts";
 import { EXIT, type ExitCode } from "./exit-code.ts";
 import { readPositive } from "./limits.ts";
 import {
@@ -85,11 +86,13 @@ export function addBoundary(program: Command, exit: (code: ExitCode) => void): v
 
 async function boundary(name: string, options: BoundaryOptions): Promise<ExitCode> {
   const { json = false, out, time, workers } = options;
-  const asked = readSource(name, options.set, { varied: [options.vary[0]], reserved: RESERVED_BY_CONDITION });
+  const asked = await startUp(() =>
+    readSource(name, options.set, { varied: [options.vary[0]], reserved: RESERVED_BY_CONDITION }),
+  );
   if (!asked.ok) return printInputErrors(asked.error, json);
   const condition = readCondition(options.until);
   const source = { ...asked.value, set: [...options.set, ...conditionSettings(condition)] };
-  const plan = planOf(source, condition, options);
+  const plan = await startUp(() => planOf(source, condition, options));
   if (!plan.ok) return printInputErrors(asOptionErrors(plan.error, options, condition), json);
   const timeUs = time === undefined ? undefined : readPositive("--time", time);
   if (timeUs?.ok === false) return printInputErrors([timeUs.error], json);
@@ -101,7 +104,8 @@ async function boundary(name: string, options: BoundaryOptions): Promise<ExitCod
   if (errors !== undefined) return printInputErrors(asOptionErrors(errors, options, condition), json);
   const result = search.result();
   const command = boundaryCommand(name, options);
-  if (out !== undefined) Target.save("--out", out, boundaryTable(options.vary, result));
+  if (out !== undefined && result.runs === 0) tell(`No run finished; ${out} was not written.`, true);
+  else if (out !== undefined) Target.save("--out", out, boundaryTable(options.vary, result));
   const { scenario } = plan.value;
   if (json)
     printJson({

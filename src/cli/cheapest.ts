@@ -21,7 +21,7 @@ import {
 } from "../experiments/index.ts";
 import { isYesOrNo } from "../scenario/index.ts";
 import { conduct, type Conducted } from "./conduct.ts";
-import { ENDED_TEXT } from "./ending.ts";
+import { startUp, ENDED_TEXT } from "./ending.ts";
 import { EXIT, type ExitCode } from "./exit-code.ts";
 import { readWallTime } from "./experiment-parts.ts";
 import { percentText, table } from "./interval-text.ts";
@@ -87,18 +87,24 @@ export function addCheapest(program: Command, exit: (code: ExitCode) => void): v
 
 async function cheapest(name: string, options: CheapestOptions): Promise<ExitCode> {
   const { json = false, set, workers } = options;
-  const asked = readSource(name, set, {
-    varied: options.vary.map(([path]) => path),
-    reserved: RESERVED_BY_CONDITION,
-  });
+  const asked = await startUp(() =>
+    readSource(name, set, {
+      varied: options.vary.map(([path]) => path),
+      reserved: RESERVED_BY_CONDITION,
+    }),
+  );
   if (!asked.ok) return printInputErrors(asked.error, json);
   const forMs = readWallTime(options.time);
   if (!forMs.ok) return printInputErrors([forMs.error], json);
-  const planned = planOf(asked.value, options);
+  const deadlineMs = forMs.value && performance.now() + forMs.value;
+  const planned = await startUp(() => planOf(asked.value, options), deadlineMs);
   if (!planned.ok) return printInputErrors(planned.error, json);
   const { plan, source, title } = planned.value;
   const search = new CheapestSearch(plan);
-  const conducted = await conduct(search, source, { workers, forMs: forMs.value });
+  const conducted = await conduct(search, source, {
+    workers,
+    forMs: deadlineMs && Math.max(0, deadlineMs - performance.now()),
+  });
   if (conducted.errors !== undefined) return printInputErrors(conducted.errors, json);
   const result = search.result();
   const { ended, wallMs } = conducted;

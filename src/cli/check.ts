@@ -1,11 +1,11 @@
-import { shorten, type InputError, type Result } from "../base/index.ts";
+import { counted, shorten, type InputError, type Result } from "../base/index.ts";
 import type { Command } from "commander";
 import { levelsOf, modelNames, parseInitial } from "../checkers/index.ts";
 import { compareJudgements, findMistakes, judgeFile, type Judgement, type Question } from "../judge/index.ts";
 import { describeComparison } from "./describe-comparison.ts";
 import { readBound } from "./check-staleness.ts";
 import { describeCheck } from "./describe-check.ts";
-import { ENDED_TEXT, withEnding } from "./ending.ts";
+import { ENDED_TEXT, withEnding, type Ending } from "./ending.ts";
 import { EXIT, exitCodeOf, worse, type ExitCode } from "./exit-code.ts";
 import { readHistoryFiles } from "./history-files.ts";
 import { readPositive } from "./limits.ts";
@@ -51,7 +51,9 @@ export function addCheck(program: Command, exit: (code: ExitCode) => void): void
       "write one page that shows what was found; it opens in any browser, offline",
     )
     .option("--json", "print one JSON object a file")
-    .action(async (files: string[], options: CheckOptions) => exit(await checkAll(files, options)));
+    .action(async (files: string[], options: CheckOptions) =>
+      exit(await withEnding((ending) => checkAll(files, options, ending))),
+    );
 }
 
 function namesOf(family: "objects" | "transactions"): string {
@@ -60,22 +62,31 @@ function namesOf(family: "objects" | "transactions"): string {
     .join(", ");
 }
 
-async function checkAll(files: readonly string[], options: CheckOptions): Promise<ExitCode> {
+async function checkAll(files: readonly string[], options: CheckOptions, ending: Ending): Promise<ExitCode> {
   const question = readQuestion(options);
   const json = options.json === true;
   if (!question.ok) return printInputErrors(question.error, json);
   let code: ExitCode = EXIT.valid;
   const judged: Judgement[] = [];
   const asked = options.report === undefined ? question.value : drawn(question.value, files.length);
-  if (options.compare === true) code = await compare(files, { level: "all", ...asked }, json, judged);
+  if (options.compare === true) code = await compare(files, { level: "all", ...asked }, json, judged, ending);
   else
-    for (const file of files) {
-      const checked = await checkFile(file, asked, json, judged);
+    for (const [index, file] of files.entries()) {
+      const checked = await checkFile(file, asked, json, judged, ending);
       code = worse(code, checked ?? EXIT.unknown);
-      if (checked === undefined) break;
+      if (checked !== undefined) continue;
+      reportSkipped(files.slice(index + 1), json);
+      break;
     }
   if (options.report === undefined) return code;
   return worse(code, await writeReportFile(options.report, judged, json));
+}
+
+function reportSkipped(files: readonly string[], json: boolean): void {
+  const why = `not checked: stopped ${ENDED_TEXT.interrupted}`;
+  if (json) for (const file of files) printJson({ file, verdict: "unknown", why });
+  else if (files.length > 0)
+    tell(`${verdictMark("unknown")}  ${counted(files.length, "more file")} ${why}`, false);
 }
 
 /** A report draws its histories: each has a share of what a browser opens quickly. */
@@ -115,8 +126,9 @@ async function checkFile(
   question: Question,
   json: boolean,
   all: Judgement[],
+  ending: Ending,
 ): Promise<ExitCode | undefined> {
-  const judged = await judge(file, question, json);
+  const judged = await judge(file, question, json, ending);
   if (judged === undefined) return undefined;
   if (!judged.ok) return refuse(file, judged.error, json);
   all.push(judged.value);
@@ -130,17 +142,17 @@ async function judge(
   file: string,
   question: Question,
   json: boolean,
+  ending: Ending,
 ): Promise<Result<Judgement, readonly InputError[]> | undefined> {
-  const files = await readHistoryFiles(file);
-  if (!files.ok) return files;
+  const files = await Promise.race([ending.reached, readHistoryFiles(file)]);
+  if (files === undefined && file === "-") process.stdin.destroy();
+  if (files?.ok === false) return files;
   const progress = new Progress();
   const clock = (): number => {
     progress.wait(`checking ${shorten(file)}`, question.timeUs! / 1e6);
     return performance.now();
   };
-  const judged = await withEnding((ending) =>
-    ending.attempt(() => judgeFile(files.value, file, question, clock)),
-  );
+  const judged = files && (await ending.attempt(() => judgeFile(files.value, file, question, clock)));
   progress.end();
   if (judged !== undefined) return judged;
   const why = `stopped ${ENDED_TEXT.interrupted}`;
@@ -159,13 +171,17 @@ async function compare(
   question: Question,
   json: boolean,
   all: Judgement[],
+  ending: Ending,
 ): Promise<ExitCode> {
   const [a, b, ...more] = files;
   if (a === undefined || b === undefined || more.length > 0) return printInputErrors([NOT_TWO], json);
-  const one = await judge(a, question, json);
-  if (one === undefined) return EXIT.unknown;
+  const one = await judge(a, question, json, ending);
+  if (one === undefined) {
+    reportSkipped([b], json);
+    return EXIT.unknown;
+  }
   if (!one.ok) return refuse(a, one.error, json);
-  const other = await judge(b, question, json);
+  const other = await judge(b, question, json, ending);
   if (other === undefined) return EXIT.unknown;
   if (!other.ok) return refuse(b, other.error, json);
   all.push(one.value, other.value);

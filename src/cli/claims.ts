@@ -33,7 +33,7 @@ export function addClaims(program: Command, exit: (code: ExitCode) => void): voi
 
 async function judgeClaims(name: string, options: ClaimsOptions, ending: Ending): Promise<ExitCode> {
   const json = options.json === true;
-  const opened = openRun(name, options);
+  const opened = await ending.startUp(() => openRun(name, options));
   if (!opened.ok) return printInputErrors(opened.error, json);
   const variants: Variant[] = [];
   let code: ExitCode = EXIT.valid;

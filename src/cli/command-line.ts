@@ -4,13 +4,14 @@ import { addBoundary } from "./boundary.ts";
 import { addCheapest } from "./cheapest.ts";
 import { addCache } from "./cache.ts";
 import { addCheck } from "./check.ts";
+import { StoppedAtStartup } from "./ending.ts";
 import { EXIT, type ExitCode } from "./exit-code.ts";
 import { addClaims } from "./claims.ts";
 import { addExplore } from "./explore.ts";
 import { addExport } from "./export.ts";
 import { addFuzz } from "./fuzz.ts";
 import { addList } from "./list.ts";
-import { printJson } from "./print.ts";
+import { printJson, tell } from "./print.ts";
 import { addMerge } from "./merge.ts";
 import { addRare } from "./rare.ts";
 import { addRun } from "./run.ts";
@@ -33,7 +34,10 @@ export async function execute(words: readonly string[]): Promise<ExitCode> {
     return code;
   } catch (error) {
     if (error instanceof CommanderError) return endOfParsing(error, words.includes("--json"));
-    throw error;
+    if (!(error instanceof StoppedAtStartup)) throw error;
+    tell(error.message, true);
+    if (words.includes("--json")) printJson({ verdict: "unknown", ended: error.ended });
+    return EXIT.unknown;
   }
 }
 

@@ -18,6 +18,16 @@ export const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 /** Time after a signal that a command may spend on its partial result, ms. It leaves time for a smaller fallback within the second. */
 export const GRACE_MS = 400;
 
+/** Thrown when a command is stopped while it still reads and validates its input, so that it has no partial result. */
+export class StoppedAtStartup extends Error {
+  readonly ended: Ended;
+
+  constructor(ended: Ended) {
+    super(`Stopped during startup (${ENDED_TEXT[ended]}); nothing was run or written.`);
+    this.ended = ended;
+  }
+}
+
 const CALL_WORK = new Script("work()");
 
 /**
@@ -66,11 +76,14 @@ export class Ending<Other extends string = never> {
    * Aborted work stops at an arbitrary statement and runs no `finally` block, so it must publish partial results by assigning
    * complete values. While it runs, SIGTERM and SIGHUP kill the process, unless an open `Target` defers them.
    *
+   * @param deadlineMs - Value of `performance.now()` at which the work is aborted for lack of time.
    * @returns The result of `work`, or undefined if it was aborted.
    */
-  async attempt<T extends object>(work: () => T): Promise<T | undefined> {
+  async attempt<T extends object>(work: () => T, deadlineMs = Infinity): Promise<T | undefined> {
+    // Node drops an undelivered signal when the script starts. Only the second turn is sure to follow a poll for signals.
     await setImmediate();
-    const leftMs = Math.max(1, Math.ceil(this.#graceEndMs - performance.now()));
+    await setImmediate();
+    const leftMs = Math.max(1, Math.ceil(Math.min(this.#graceEndMs, deadlineMs) - performance.now()));
     const options = {
       breakOnSigint: true,
       displayErrors: false,
@@ -83,11 +96,19 @@ export class Ending<Other extends string = never> {
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException;
       if (code !== "ERR_SCRIPT_EXECUTION_INTERRUPTED" && code !== "ERR_SCRIPT_EXECUTION_TIMEOUT") throw error;
-      this.#interrupt();
+      if (code === "ERR_SCRIPT_EXECUTION_TIMEOUT") this.end("time");
+      else this.#interrupt();
       return undefined;
     } finally {
       for (const signal of others) process.on(signal, this.#onSignal);
     }
+  }
+
+  /** Like `attempt`, for work that precedes any result. @throws StoppedAtStartup if the command has to stop. */
+  async startUp<T extends object>(work: () => T, deadlineMs?: number): Promise<T> {
+    const result = await this.attempt(work, deadlineMs);
+    if (result !== undefined && this.#why === undefined) return result;
+    throw new StoppedAtStartup(this.#why === "time" ? "time" : "interrupted");
   }
 
   /** Stops listening. Call it exactly once. */
@@ -117,4 +138,9 @@ export async function withEnding<T>(work: (ending: Ending) => Promise<T>): Promi
   } finally {
     ending.forget();
   }
+}
+
+/** `Ending.startUp` for a command that does not listen for signals yet. */
+export function startUp<T extends object>(work: () => T, deadlineMs?: number): Promise<T> {
+  return withEnding((ending) => ending.startUp(work, deadlineMs));
 }

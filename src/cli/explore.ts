@@ -6,7 +6,7 @@ import {
   type ExplorationResult,
 } from "../experiments/index.ts";
 import type { Scenario } from "../scenario/index.ts";
-import { Ending, withEnding } from "./ending.ts";
+import { startUp, Ending, withEnding } from "./ending.ts";
 import { EXIT, type ExitCode } from "./exit-code.ts";
 import { describeExploration } from "./explore-text.ts";
 import { readPositive } from "./limits.ts";
@@ -52,7 +52,7 @@ export function addExplore(program: Command, exit: (code: ExitCode) => void): vo
 
 async function explore(name: string, options: ExploreOptions): Promise<ExitCode> {
   const { json = false, out, set, time } = options;
-  const opened = openScenario(name, set);
+  const opened = await startUp(() => openScenario(name, set));
   if (!opened.ok) return printInputErrors(opened.error, json);
   const timeUs = time === undefined ? undefined : readPositive("--time", time);
   if (timeUs?.ok === false) return printInputErrors([timeUs.error], json);

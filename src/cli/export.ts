@@ -31,7 +31,7 @@ export function addExport(program: Command, exit: (code: ExitCode) => void): voi
 async function exportFile(name: string, options: ExportOptions, ending: Ending): Promise<ExitCode> {
   const format = EXPORT_FORMATS.find((known) => known === options.to);
   if (format === undefined) return printInputErrors([unknownFormat(options.to)], false);
-  const opened = openRun(name, options);
+  const opened = await ending.startUp(() => openRun(name, options));
   if (!opened.ok) return printInputErrors(opened.error, false);
   const { scenario, limits, saved } = opened.value;
   const target = options.out === undefined ? undefined : Target.open("--out", options.out);

@@ -1,7 +1,7 @@
 import type { Command } from "commander";
 import { seedProblem, type InputError } from "../base/index.ts";
 import { documentText, Fuzz, subjectOf, type FuzzResult } from "../experiments/index.ts";
-import { Ending, type Ended } from "./ending.ts";
+import { startUp, Ending, type Ended } from "./ending.ts";
 import { EXIT, type ExitCode } from "./exit-code.ts";
 import { describeFuzz } from "./fuzz-text.ts";
 import { readPositive } from "./limits.ts";
@@ -51,9 +51,11 @@ export function addFuzz(program: Command, exit: (code: ExitCode) => void): void 
 
 async function fuzz(name: string, options: FuzzOptions): Promise<ExitCode> {
   const { json = false, seed, runs, keepGoing = false, workers, out } = options;
-  const opened = openScenario(name, options.set, {
-    reserved: { seed: "each trial has its own seed, derived from --seed" },
-  });
+  const opened = await startUp(() =>
+    openScenario(name, options.set, {
+      reserved: { seed: "each trial has its own seed, derived from --seed" },
+    }),
+  );
   if (!opened.ok) return printInputErrors(opened.error, json);
   const time = options.time ?? (runs === undefined ? USUAL_TIME : undefined);
   const timeUs = time === undefined ? undefined : readPositive("--time", time);

@@ -12,7 +12,7 @@ import {
   type SweepSource,
 } from "../experiments/index.ts";
 import { appendFault, editData } from "../scenario/index.ts";
-import { ENDED_TEXT, Ending, type Ended } from "./ending.ts";
+import { startUp, ENDED_TEXT, Ending, type Ended } from "./ending.ts";
 import { EXIT, type ExitCode } from "./exit-code.ts";
 import { readWallTime } from "./experiment-parts.ts";
 import { percentText } from "./interval-text.ts";
@@ -82,10 +82,10 @@ async function rare(name: string, options: RareOptions): Promise<ExitCode> {
     workers,
     out,
   } = options;
-  const source = readSource(name, options.set, { reserved: RESERVED_BY_RARE });
+  const source = await startUp(() => readSource(name, options.set, { reserved: RESERVED_BY_RARE }));
   if (!source.ok) return printInputErrors(source.error, json);
   const question = { watch, calm, reach, effort };
-  const prepared = prepareRare(source.value, question);
+  const prepared = await startUp(() => prepareRare(source.value, question));
   if (!prepared.ok) return printInputErrors(prepared.error, json);
   if (reach <= calm)
     return printInputErrors([flagError("--reach", `${reach} is not above --calm ${calm}`)], json);

@@ -10,7 +10,7 @@ import {
 } from "../experiments/index.ts";
 import type { Scenario } from "../scenario/index.ts";
 import { conduct, type Conducted } from "./conduct.ts";
-import { ENDED_TEXT } from "./ending.ts";
+import { startUp, ENDED_TEXT } from "./ending.ts";
 import { EXIT, worse, type ExitCode } from "./exit-code.ts";
 import { readLessonBeside } from "./files.ts";
 import {
@@ -43,10 +43,12 @@ export interface RepeatOptions {
 /** Runs a scenario with one seed after another, and tells the mean of each metric with its interval. */
 export async function repeatRun(name: string, options: RepeatOptions): Promise<ExitCode> {
   const { repeat, confidence = CONFIDENCE, metric, time, workers, json = false } = options;
-  const asked = withMetrics(readSource(name, options.set), metric);
+  const asked = await startUp(() => withMetrics(readSource(name, options.set), metric));
   if (!asked.ok) return printInputErrors(asMetricErrors(asked.error, metric), json);
   const { file } = asked.value;
-  const scenario = readCombination(asked.value, [], { readLesson: readLessonBeside(file) });
+  const scenario = await startUp(() =>
+    readCombination(asked.value, [], { readLesson: readLessonBeside(file) }),
+  );
   if (!scenario.ok) return printInputErrors(asMetricErrors(scenario.error, metric), json);
   const timeUs = time === undefined ? undefined : readPositive("--time", time);
   if (timeUs?.ok === false) return printInputErrors([timeUs.error], json);

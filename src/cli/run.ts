@@ -20,6 +20,7 @@ import {
   type RunResult,
   type Scenario,
 } from "../scenario/index.ts";
+import { abridge, formatWarnings } from "./abridge.ts";
 import { causesOf } from "./causes.ts";
 import { ENDED_TEXT, withEnding, type Ending } from "./ending.ts";
 import { EXIT, exitCodeOf, worse, type ExitCode } from "./exit-code.ts";
@@ -117,16 +118,18 @@ async function runOrRepeat(name: string, options: RunOptions): Promise<ExitCode>
 
 async function run(name: string, options: RunOptions, ending: Ending): Promise<ExitCode> {
   const json = options.json === true;
-  const opened = openMeasured(name, options);
+  const opened = await ending.startUp(() => openMeasured(name, options));
   if (!opened.ok) return printInputErrors(opened.error, json);
   const { scenario, limits, saved } = opened.value;
   const traceProblem = options.trace === undefined ? undefined : checkTraceFile(options.trace);
   if (traceProblem !== undefined) return printInputErrors([traceProblem], json);
-  const simulation = createRun(scenario, {
-    ...limits,
-    ...recordingFor(scenario, options),
-    trace: options.trace === undefined && options.why !== true ? "off" : "full",
-  });
+  const simulation = await ending.startUp(() =>
+    createRun(scenario, {
+      ...limits,
+      ...recordingFor(scenario, options),
+      trace: options.trace === undefined && options.why !== true ? "off" : "full",
+    }),
+  );
   const { wallMs, outcome } = await complete(simulation, limits.shouldStop, ending);
   const result =
     (await evaluate(simulation, { ...limits, countsDiscarded: true }, ending)) ?? evaluatePrefix(simulation);
@@ -134,7 +137,7 @@ async function run(name: string, options: RunOptions, ending: Ending): Promise<E
     options.trace === undefined ? undefined : await writeTrace(options.trace, simulation, outcome, ending);
   if (unwritten !== undefined) return printInputErrors([unwritten], json);
   const warnings = warningsOf(scenario);
-  for (const warning of warnings) tell(`Warning: ${warning}`, true);
+  for (const line of formatWarnings(warnings)) tell(line, true);
   const confidence = options.confidence ?? CONFIDENCE;
   const steady =
     options.steady === true
@@ -259,7 +262,11 @@ function describeResult(
     ...(result.budget === undefined ? [] : [`  stopped      ${stoppedText(result.budget)}`]),
     ...section(
       "Faults without effect",
-      result.missedFaults.map((fault) => describeMissed(fault, file)),
+      abridge(
+        result.missedFaults,
+        (fault) => describeMissed(fault, file),
+        ({ why }) => why,
+      ),
     ),
     ...section(
       "Checks",

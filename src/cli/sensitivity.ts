@@ -11,6 +11,7 @@ import {
 } from "../experiments/index.ts";
 import { unitOfMetric } from "../scenario/index.ts";
 import { conduct } from "./conduct.ts";
+import { startUp } from "./ending.ts";
 import { EXIT, type ExitCode } from "./exit-code.ts";
 import { factorsFor, factorsOption, readWallTime } from "./experiment-parts.ts";
 import { asMetricErrors, metricOption } from "./metric-option.ts";
@@ -62,11 +63,13 @@ export function addSensitivity(program: Command, exit: (code: ExitCode) => void)
 
 async function sensitivity(name: string, options: SensitivityOptions): Promise<ExitCode> {
   const { json = false, metric, set, workers, vary, walks, points, seeds, confidence = CONFIDENCE } = options;
-  const source = withMetrics(readSource(name, set, { varied: vary.map(({ path }) => path) }), metric);
+  const source = await startUp(() =>
+    withMetrics(readSource(name, set, { varied: vary.map(({ path }) => path) }), metric),
+  );
   if (!source.ok) return printInputErrors(asMetricErrors(source.error, metric), json);
-  const factors = factorsFor(source.value, vary);
+  const factors = await startUp(() => factorsFor(source.value, vary));
   if (!factors.ok) return printInputErrors(asMetricErrors(factors.error, metric), json);
-  const scenario = readCombination(source.value, []);
+  const scenario = await startUp(() => readCombination(source.value, []));
   if (!scenario.ok) return printInputErrors(asMetricErrors(scenario.error, metric), json);
   const forMs = readWallTime(options.time);
   if (!forMs.ok) return printInputErrors([forMs.error], json);

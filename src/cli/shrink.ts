@@ -36,7 +36,7 @@ async function shrinkFile(
   { set, runs, out, json = false }: ShrinkOptions,
   ending: Ending,
 ): Promise<ExitCode> {
-  const opened = openScenario(name, set);
+  const opened = await ending.startUp(() => openScenario(name, set));
   if (!opened.ok) return printInputErrors(opened.error, json);
   const unwritable = out === undefined ? undefined : Target.check("--out", out);
   if (unwritable !== undefined) return printInputErrors([unwritable], json);

@@ -3,6 +3,7 @@ import { counted, type InputError } from "../base/index.ts";
 import { ShardRuns } from "../experiments/index.ts";
 import type { SweepOptions } from "./check-sweep.ts";
 import { conduct, type Conducted, type Means } from "./conduct.ts";
+import { startUp } from "./ending.ts";
 import { EXIT, type ExitCode } from "./exit-code.ts";
 import { readLessonBeside } from "./files.ts";
 import { readPositive } from "./limits.ts";
@@ -74,17 +75,24 @@ type SweepFlags = Omit<SweepOptions, "vary"> & VariedText;
 
 async function sweep(name: string, flags: SweepFlags): Promise<ExitCode> {
   const { json = false, set, time, shard, out, resume = false, redis } = flags;
-  const source = readSource(name, set, { varied: flags.vary.map(([path]) => path) });
+  const timeUs = time === undefined ? undefined : readPositive("--time", time);
+  if (timeUs?.ok === false) return printInputErrors([timeUs.error], json);
+  const deadlineMs = timeUs && performance.now() + timeUs.value / 1000;
+  const source = await startUp(
+    () => readSource(name, set, { varied: flags.vary.map(([path]) => path) }),
+    deadlineMs,
+  );
   if (!source.ok) return printInputErrors(source.error, json);
-  const vary = readVaried(source.value, flags);
+  const vary = await startUp(() => readVaried(source.value, flags), deadlineMs);
   if (!vary.ok) return printInputErrors(vary.error, json);
   const options: SweepOptions = { ...flags, vary: vary.value };
   const misused = checkOut(options);
   if (misused !== undefined) return printInputErrors([misused], json);
-  const prepared = readySweep(source.value, options, readLessonBeside(source.value.file));
+  const prepared = await startUp(
+    () => readySweep(source.value, options, readLessonBeside(source.value.file)),
+    deadlineMs,
+  );
   if (!prepared.ok) return printInputErrors(prepared.error, json);
-  const timeUs = time === undefined ? undefined : readPositive("--time", time);
-  if (timeUs?.ok === false) return printInputErrors([timeUs.error], json);
   const recording =
     out === undefined ? undefined : Recording.open(out, headOf(source.value, options, shard), resume);
   if (recording?.ok === false) return printInputErrors(recording.error, json);
@@ -92,7 +100,7 @@ async function sweep(name: string, flags: SweepFlags): Promise<ExitCode> {
   if (executor?.ok === false) return printInputErrors([executor.error], json);
   return carryOut(prepared.value, options, recording?.value, {
     executor: executor?.value,
-    forMs: timeUs && timeUs.value / 1000,
+    forMs: deadlineMs && Math.max(0, deadlineMs - performance.now()),
   });
 }
 
@@ -124,7 +132,8 @@ async function carryOut(
   sink?.close();
   if (shard !== undefined) return endShard(options, conducted, recording!);
   // What is known when the time of --time is up was asked for; a sweep that was interrupted has no table.
-  if (ended === undefined || ended === "time") await recording?.tabulate(prepared);
+  if (ended !== undefined && recording?.runs === 0) tell(`No run finished; ${out!} was not written.`, true);
+  else if (ended === undefined || ended === "time") await recording?.tabulate(prepared);
   if (ended === undefined) recording?.remove();
   if (ended === "time") recording?.end();
   if (ended !== undefined && recording?.left !== undefined) tell(recording.left, true);

@@ -1,6 +1,7 @@
 import type { Command } from "commander";
 import type { InputError } from "../base/index.ts";
 import { warningsOf } from "../scenario/index.ts";
+import { formatWarnings } from "./abridge.ts";
 import { EXIT, worse, type ExitCode } from "./exit-code.ts";
 import { printInputErrors, printJson, tell } from "./print.ts";
 import { openScenario } from "./open-scenario.ts";
@@ -22,6 +23,7 @@ function validate(file: string, json: boolean): ExitCode {
   const warnings = opened.ok ? warningsOf(opened.value.scenario) : [];
   if (!opened.ok) printInputErrors(errors, false);
   if (json) printJson({ file, valid: opened.ok, errors, warnings });
-  else if (opened.ok) tell([`✓ ${file}`, ...warnings.map((text) => `  Warning: ${text}`)].join("\n"), false);
+  else if (opened.ok)
+    tell([`✓ ${file}`, ...formatWarnings(warnings).map((line) => `  ${line}`)].join("\n"), false);
   return opened.ok ? EXIT.valid : EXIT.input;
 }

@@ -1,7 +1,7 @@
 import type { Command } from "commander";
 import type { Cluster } from "../cluster/index.ts";
 import { verify, type Verification } from "../scenario/index.ts";
-import { ENDED_TEXT, withEnding } from "./ending.ts";
+import { startUp, ENDED_TEXT, withEnding } from "./ending.ts";
 import { EXIT, exitCodeOf, type ExitCode } from "./exit-code.ts";
 import { RunProgress } from "./progress.ts";
 import { printInputErrors, printJson, tell, thousands, verdictMark } from "./print.ts";
@@ -23,7 +23,7 @@ export function addVerify(program: Command, exit: (code: ExitCode) => void): voi
 
 async function verifyFile(name: string, options: VerifyOptions): Promise<ExitCode> {
   const json = options.json === true;
-  const opened = openRun(name, options);
+  const opened = await startUp(() => openRun(name, options));
   if (!opened.ok) return printInputErrors(opened.error, json);
   const { scenario, limits, saved } = opened.value;
   const progress = new RunProgress(scenario);

@@ -1,6 +1,8 @@
 import type { Command } from "commander";
 import { factorValue, readFactor, readValues } from "../experiments/index.ts";
 import { parseScenario, warningsOf } from "../scenario/index.ts";
+import { formatWarnings } from "./abridge.ts";
+import { startUp } from "./ending.ts";
 import { readScenarioText } from "./open-scenario.ts";
 import { tell } from "./print.ts";
 import { parseVaried, type Settings } from "./settings.ts";
@@ -29,14 +31,16 @@ export function addWarnings(program: Command): void {
   for (const command of program.commands.filter((one) => COMMANDS.includes(one.name()))) {
     const varied: string[] = [];
     command.on("option:vary", (text: string) => varied.push(text));
-    command.hook("preAction", () => {
+    command.hook("preAction", async () => {
       const { set = [], repeat } = command.opts<{ set?: Settings; repeat?: unknown }>();
       const file = command.args[0]!;
       // A single run prints its own warnings.
       if (command.name() === "run" && repeat === undefined) return;
-      const variants = variantsOf(varied).map((variant) => [...set, ...variant]);
-      for (const warning of commonWarnings(file, variants, FAULT_SEARCHES.includes(command.name())))
-        tell(`Warning: ${warning}`, true);
+      const warnings = await startUp(() => {
+        const variants = variantsOf(varied).map((variant) => [...set, ...variant]);
+        return commonWarnings(file, variants, FAULT_SEARCHES.includes(command.name()));
+      });
+      for (const line of formatWarnings(warnings)) tell(line, true);
     });
   }
 }

@@ -5,6 +5,7 @@ import { documentFormat, type ScenarioDocument, type SectionName } from "./docum
 import { missing, toProblems, unknownKey } from "./document-problems.ts";
 import { withValues } from "./edit-value.ts";
 import { schemasAt } from "./json-schema.ts";
+import { recordFaultLines } from "./missed-faults.ts";
 import { parsePath, valueAtPath } from "./place-of-path.ts";
 import { toInputErrors, type Problem } from "./problem.ts";
 import { expandRegions } from "./regions.ts";
@@ -45,9 +46,9 @@ export function parseScenario(
   const edited = settings.length === 0 ? ok(read.value) : readEdited(read.value, settings);
   if (!edited.ok) return edited;
   const { scenario, problems } = readDocument(edited.value, options);
-  return scenario === undefined
-    ? err(toInputErrors(problems, read.value, settings).slice(0, MOST_ERRORS))
-    : ok(scenario);
+  if (scenario === undefined) return err(toInputErrors(problems, read.value, settings).slice(0, MOST_ERRORS));
+  recordFaultLines(scenario, edited.value);
+  return ok(scenario);
 }
 
 /** The scenario, unless there are problems. */

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { beforeAll, expect, it } from "vitest";
 import { workplace } from "./command.ts";
 
-const { interrupt, run, write, files, path } = workplace();
+const { interrupt, run, runAlone, write, files, path } = workplace();
 
 /** None of these commands would end within the test's time limit without the signal. */
 beforeAll(() => {
@@ -71,4 +71,67 @@ run: { until: 20s }
   expect([code, JSON.parse(out)]).toMatchObject([2, { ended: "interrupted", isSmallest: false }]);
   const replayed = await run("run", "small.yaml", "--json");
   expect(JSON.parse(replayed.out)).toMatchObject({ checks: [{ name: "linearizable", verdict: "invalid" }] });
+});
+
+const WIDE = ["--vary", "services.s.work=linear(1ms..10999us, 10000)", "--seeds", "1"];
+
+it("sweep stops while it validates its combinations", () => {
+  const { code, err } = interrupt(300, "sweep", "endless.yaml", ...WIDE, "--out", "wide.csv");
+  expect([code, err]).toEqual([2, expect.stringContaining("Stopped during startup (by Ctrl+C)")]);
+  expect(files().filter((file) => file.startsWith("wide"))).toEqual([]);
+});
+
+it("sweep counts validation toward --time", () => {
+  const { code, out } = runAlone("sweep", "endless.yaml", ...WIDE, "--time", "20ms", "--json");
+  expect([code, JSON.parse(out)]).toEqual([2, { verdict: "unknown", ended: "time" }]);
+});
+
+it.each([
+  ["sweep", "--seeds", "2"],
+  ["boundary", "--vary", "services.s.work=1ms..2ms", "--until", "metric(latency p99) > 1s"],
+])("%s keeps an existing file if no run finishes in time", (command, ...flags) => {
+  write("keep.csv", "earlier results");
+  const limits = ["--time", "500ms", "--workers", "1", "--out", "keep.csv"];
+  expect(runAlone(command, "endless.yaml", ...flags, ...limits).code).toBe(2);
+  expect(readFileSync(join(path(), "keep.csv"), "utf8")).toBe("earlier results");
+});
+
+it("shrink stops while it parses a large scenario", () => {
+  const faults = Array.from(
+    { length: 10_000 },
+    (_, index) => `  - { at: ${index + 1}s, pause: s1, for: 2ms }`,
+  );
+  write("large.yaml", `${readFileSync(join(path(), "endless.yaml"), "utf8")}faults:\n${faults.join("\n")}`);
+  const { code, out } = interrupt(50, "shrink", "large.yaml", "--json");
+  expect([code, JSON.parse(out)]).toMatchObject([2, { ended: "interrupted" }]);
+});
+
+it("cheapest reports that too few runs finished in time", () => {
+  const ask = [
+    "--vary",
+    "services.s.slots=1,2",
+    "--cost",
+    "services.s.slots",
+    "--keep",
+    "metric(latency p99) < 1s",
+  ];
+  const { code, out } = runAlone("cheapest", "endless.yaml", ...ask, "--workers", "1", "--time", "2s");
+  expect([code, out]).toEqual([2, expect.stringContaining("too few runs")]);
+});
+
+it("check reports the files that it skipped", () => {
+  const entries = ["invoke", "ok"].map(
+    (type) => `${JSON.stringify({ type, process: 0, f: "write", value: 1 })}\n`,
+  );
+  write("long.jsonl", entries.join("").repeat(100_000));
+  const names = ["long.jsonl", "b.jsonl", "c.jsonl"];
+  const { code, out } = interrupt(20, "check", ...names, "--json");
+  expect([
+    code,
+    ...out
+      .trim()
+      .split("\n")
+      .map((line): unknown => JSON.parse(line)),
+  ]).toMatchObject([2, ...names.map((file) => ({ file, verdict: "unknown" }))]);
+  expect(interrupt(20, "check", ...names).out).toContain("2 more files not checked");
 });

@@ -47,7 +47,7 @@ it("tells whether no setting keeps an objective, or whether there was no time to
   expect([none.code, none.out]).toEqual([1, expect.stringContaining("No combination meets the objective")]);
   const many = ["--vary", "workload.rate=linear(10/s..100/s, 200)", ...ask];
   const cut = await run("cheapest", "small.yaml", ...many, "--time", "1ms");
-  expect([cut.code, cut.out]).toEqual([2, expect.stringContaining("too few runs")]);
+  expect([cut.code, cut.err]).toEqual([2, expect.stringContaining("Stopped during startup")]);
 });
 
 it.each([

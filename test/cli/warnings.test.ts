@@ -28,3 +28,18 @@ it.each([
   const { err, code } = await run(command!, write("a.yaml", SOURCE), ...flags);
   expect([code, err.split(WARNING).length - 1]).toEqual([0, times]);
 });
+
+it("abridges long lists of warnings and faults without effect, except in JSON", async () => {
+  const faults = Array.from(
+    { length: 50 },
+    (_, index) => `  - { at: ${index + 1}ms, disk-stall: s1, for: 100us }`,
+  );
+  const file = write("many.yaml", `${SOURCE.replace(", cancels: true", "")}faults:\n${faults.join("\n")}`);
+  const { out, err } = await run("run", file);
+  expect(out.match(/many\.yaml:\d+/g)).toEqual(["many.yaml:8", "many.yaml:9", "many.yaml:10"]);
+  expect(err.match(/Warning:/g)).toHaveLength(3);
+  for (const text of [out, err, (await run("validate", file)).out])
+    expect(text).toContain("47 more for the same reason (50 in total)");
+  const all = JSON.parse((await run("run", file, "--json")).out) as Record<string, unknown[]>;
+  expect([all["warnings"]!.length, all["missedFaults"]!.length]).toEqual([50, 50]);
+});
