@@ -11,6 +11,16 @@ export function cooldownsOf({ layers, options: { policy } }: Caller, nowUs: numb
   return [...cooldowns, { name: "open circuit breaker", durationUs }];
 }
 
+/** Returns the name of a reserve that a caller has partly spent: a retry budget that is neither nearly full nor exhausted. */
+export function spentReserveOf({ layers, options: { policy } }: Caller): string | undefined {
+  if (layers === undefined || policy?.budget === undefined) return undefined;
+  const { tokens: maxTokens, retry, above } = policy.budget;
+  // In a steady state, the balance stays within a few retries of its upper or its lower bound.
+  const margin = 10 * retry;
+  const { tokens } = layers.budget;
+  return tokens < maxTokens - margin && tokens > above * maxTokens + margin ? "retry budget" : undefined;
+}
+
 /** Returns one cooldown if any of the rate limits blocks its caller at `nowUs`. */
 export function limitCooldowns(
   limits: Iterable<Limit>,

@@ -19,6 +19,8 @@ export interface ProgramView<S = unknown, M extends Message = Message> {
    * Until the copies expire, they can hide a failure of that system.
    */
   storedData?(state: S): { readonly refreshedUs: number; readonly lifetimeUs: number } | undefined;
+  /** Names a finite reserve that the node has partly spent, such as a retry budget. Until it runs out, it can hide a fault. */
+  spentReserve?(state: S): string | undefined;
   /** The word for a role's number where a person reads it: `ballot`, `epoch`; `term` unless given. */
   readonly termWord?: string;
   /** Kinds of its notes that a reader would stop at, besides roles and commits; none when left out. */
@@ -40,9 +42,10 @@ export interface Measure {
    * - `in-flight`: a level of accepted work. Only its trend matters, because requests that were lost can stay in it forever.
    * - `warmth`: a level whose growth takes load off other systems, such as the entries of a cache.
    * - `burst`: a level of a finite allowance in use. While it grows, a healthy state will not last.
+   * - `completed`: a total of finished work.
    * - `dropped`: a total of work that was turned away or discarded.
    */
-  readonly role?: "backlog" | "in-flight" | "warmth" | "burst" | "dropped";
+  readonly role?: "backlog" | "in-flight" | "warmth" | "burst" | "completed" | "dropped";
 }
 
 /** A state in which a node restricts traffic and that ends without a timer, such as an open circuit breaker. */

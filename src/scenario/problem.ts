@@ -128,7 +128,7 @@ function toInputError(
     problem: hint === undefined ? problem : `${problem}: ${hint}`,
     ...(found === undefined ? {} : { found }),
     ...(accepted.length === 0 ? {} : { accepted: shorten(accepted) }),
-    ...(nearest === undefined ? {} : { nearest }),
+    ...(nearest === undefined || nearest === found ? {} : { nearest }),
   };
 }
 

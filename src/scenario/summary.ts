@@ -189,7 +189,7 @@ function concludeRequests({ started, succeeded, failed }: Outcomes): Conclusion 
   // Rounded down, so that 100% means every request.
   const percent = Math.floor((succeeded * 1000) / total) / 10;
   const amount = total < 100 || percent === 0 ? `${succeeded} of ${total}` : `${percent}% of`;
-  const title = `${amount} ${total === 1 ? "request" : "requests"} succeeded${hasBacklog && inFlight > failed ? `, ${inFlight} in flight` : ""}`;
+  const title = `${amount} ${!hasBacklog && inFlight > started / 100 ? "completed " : ""}${total === 1 ? "request" : "requests"} succeeded${hasBacklog && inFlight > failed ? `, ${inFlight} in flight` : ""}`;
   return { status, title, detail };
 }
 

@@ -18,7 +18,7 @@ function evaluate(
   const scenario = `lightcone: 1
 title: A service
 services: { s: { ${service} } }
-clients: { users: { calls: s, mix: { read: 1 }, ${clients} } }
+clients: { users: { calls: s, mix: { ${service.includes("queue,") ? "write" : "read"}: 1 }, ${clients} } }
 network: { latency: 0 }
 ${more}`;
   const source = { file: "service.yaml", text: scenario, set: conditionSettings(condition) };
@@ -144,4 +144,12 @@ it.each([
   "(metric(answered) > 0.99 or metric(operations) > 0) and metric(latency p99) < 200ms",
 ])("counts failures as slow if nothing limits them: %s", (condition) => {
   expect(evaluate(condition, "work: 15ms, room: 1", STEADY).held).toBe(false);
+});
+
+it.each([
+  ["20ms", false],
+  ["5ms", true],
+])("does not let a queue meet an age objective by dropping messages: consumer at %s", (work, held) => {
+  const services = `program: queue, calls: w, room: 10, overflow: drop-newest }, w: { work: ${work}`;
+  expect(evaluate("metric(oldest message) < 1s", services, STEADY).held).toBe(held);
 });

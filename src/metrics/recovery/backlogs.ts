@@ -91,6 +91,7 @@ export function checkSystem(
     ...(system.isAsync ? [checkLoss(name, dropped, requestsPerUs, evidence)] : []),
     checkWarming(name, system.warmth, evidence),
     checkBurst(name, system.burst, evidence),
+    checkResumed(name, system.completed, evidence),
   ];
 }
 
@@ -146,6 +147,13 @@ function checkInFlight(label: string, values: readonly number[], evidence: Recov
 
 function isFarAboveBaseline({ blocks, after, baselineMax }: Level): boolean {
   return Math.min(blocks.at(-1) ?? 0, after.at(-1) ?? 0) > 2 * baselineMax + 10;
+}
+
+/** A system that was stalled until shortly before the end of the run has had no time to reduce its backlog. */
+function checkResumed(name: string, completed: readonly number[], evidence: RecoveryEvidence): Finding {
+  const { blocks } = toLevel(differences([0, ...completed]), 0, evidence);
+  if (blocks.findIndex((rate) => rate > 0) < BLOCKS - 2) return { state: "normal" };
+  return { state: "improving", description: `${name} has only just resumed its work`, isHint: true };
 }
 
 /** A rate limit that is using up its burst allowance will start to reject requests. */
@@ -283,10 +291,17 @@ function driftScore({ blocks }: Level): number {
 
 function toLevel(values: readonly number[], slack: number, evidence: Timing): Level {
   const { faultStartUs, faultEndUs, endUs } = evidence;
-  const baseline = values.slice(
-    indexAt((evidence.baselineStartUs + faultStartUs) / 2, evidence),
-    indexAt(faultStartUs, evidence),
-  );
+  const [first, middle, end] = [
+    evidence.baselineStartUs,
+    (evidence.baselineStartUs + faultStartUs) / 2,
+    faultStartUs,
+  ].map((us) => indexAt(us, evidence));
+  const recent = values.slice(middle, end);
+  const whole = values.slice(first, end);
+  const isRising = [recent, whole].some((some) => decline(some.toReversed(), 2) > mean(some) / 4 + 5);
+  // A level that was already growing before the fault was not normal then, so only its start is a baseline.
+  const baseline =
+    isRising && recent.length >= MIN_BASELINE_SAMPLES ? whole.slice(0, MIN_BASELINE_SAMPLES) : recent;
   const late = values.slice(indexAt((faultEndUs + endUs) / 2, evidence));
   return {
     after: values.slice(indexAt(faultEndUs, evidence)),
@@ -296,8 +311,7 @@ function toLevel(values: readonly number[], slack: number, evidence: Timing): Le
     normal: 2 * mean(baseline) + 1 + slack,
     baselineMax: maximum(baseline),
     baselineMean: mean(baseline),
-    isBaselineSteady:
-      baseline.length >= MIN_BASELINE_SAMPLES && decline(baseline.toReversed(), 2) <= mean(baseline) / 4 + 5,
+    isBaselineSteady: recent.length >= MIN_BASELINE_SAMPLES && !isRising,
   };
 }
 

@@ -28,7 +28,7 @@ export interface RecoveryEvidence {
   readonly pendingEvents: readonly number[];
   /** Describes a timer, cooldown or scheduled fault that can still change the outcome after the end of the run. */
   readonly pendingAction: string | undefined;
-  /** Describes cached data that can still hide a lasting fault. */
+  /** Describes cached data or a reserve that can still hide a lasting fault. */
   readonly mask: string | undefined;
 }
 
@@ -50,7 +50,8 @@ export interface SystemEvidence {
   readonly inFlight: readonly number[];
   readonly warmth: readonly number[];
   readonly burst: readonly number[];
-  /** Cumulative. */
+  /** These two are cumulative. */
+  readonly completed: readonly number[];
   readonly dropped: readonly number[];
 }
 

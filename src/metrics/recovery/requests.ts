@@ -49,6 +49,7 @@ export function checkClientGroup(group: ClientGroupEvidence, evidence: RecoveryE
   return [
     ...streams.flatMap((stream) => [checkGoodput(stream, evidence), checkLatency(stream, evidence)]),
     checkBlockedClients(group, streams, evidence),
+    ...(evidence.hasLastingFault ? streams.map((stream) => checkHanging(stream, group, evidence)) : []),
     ...(group.closedLoopClients > 0 && evidence.hasLastingFault
       ? [checkClosedLoopRate(group, owner, evidence)]
       : []),
@@ -81,9 +82,11 @@ function checkGoodput(stream: Stream, evidence: RecoveryEvidence): Finding {
   const outages = findOutages(stream, tolerated, background, evidence);
   const late = outcomesIn(stream, (faultEndUs + endUs) / 2, Infinity);
   const last = outages[0];
+  // A system that failed before the fault too may just be between two outages.
+  const isProven = before <= MAX_BASELINE_FAILURES || (last?.toUs ?? 0) <= (faultEndUs + endUs) / 2;
   const isOver =
     last === undefined ? !exceeds(late, tolerated, 2) : hasEnded(stream, outages, tolerated, evidence);
-  if (isOver) {
+  if (isOver && isProven) {
     const normalFromUs = last?.toUs ?? faultEndUs;
     const since = outcomesIn(stream, normalFromUs, Infinity);
     // Near the tolerated rate, chance decides whether and when an outage seems to end.
@@ -282,6 +285,23 @@ function latencyBatches(bins: RequestBins, fromUs: number): { fromUs: number; me
     [count, sumUs] = [0, 0];
   }
   return batches;
+}
+
+/** Requests that hang accumulate under a lasting fault, however small their fraction. In a closed loop, each takes a client with it. */
+function checkHanging(
+  { label, bins, overdueBeforeUs }: Stream,
+  group: ClientGroupEvidence,
+  { faultEndUs, endUs }: RecoveryEvidence,
+): Finding {
+  const marginUs = (endUs - faultEndUs) / 8;
+  const { requests, succeeded, failed } = sumBins(
+    bins,
+    faultEndUs + marginUs,
+    Math.min(overdueBeforeUs, endUs - 2 * marginUs),
+  );
+  const hanging = requests - succeeded - failed;
+  if (hanging < (group.closedLoopClients > 0 ? 1 : 3)) return { state: "normal" };
+  return { state: "unclear", description: `${label} keep hanging without a response (${hanging} so far)` };
 }
 
 /** Closed-loop clients slow down with the system, so their goodput is compared with its baseline. */

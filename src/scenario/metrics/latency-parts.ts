@@ -5,7 +5,8 @@ import { growth } from "./service-metrics.ts";
 const SAYS: Readonly<Record<keyof typeof TIME_PART, string>> = {
   queue: "waiting for slots of services",
   work: "in slots of services, without the calls that they make",
-  network: "on the way between clients, balancers and services, there and back",
+  network:
+    "on the way between clients, balancers and services, there and back, including the time until a paused or CPU-bound node accepts a message",
   backoff: "in pauses before an attempt was repeated",
   pool: "waiting at a caller for room, or at a balancer for a connection",
   store: "asking stores, the way there and back included",

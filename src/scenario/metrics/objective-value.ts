@@ -1,6 +1,7 @@
 import { REQUEST_BIN_US, sumBins, type ClientGroupEvidence } from "../../metrics/index.ts";
 import { computeCoverage, computeMetric, computeQuantile } from "./compute-metric.ts";
 import { followUp } from "./follow-up.ts";
+import { discardedMessages } from "./recovery-evidence.ts";
 import type { MetricRequest } from "./metric-request.ts";
 import type { RunView } from "./metric.ts";
 import { findMetric } from "./registry.ts";
@@ -18,6 +19,9 @@ interface ObjectiveValue {
   readonly note?: string;
 }
 
+/** The latencies of asynchronous work. A message that is discarded waits forever. */
+const BACKLOG_METRICS: ReadonlySet<string> = new Set(["oldest message", "message age max"]);
+
 /**
  * Returns the value of a metric in the condition of a search. A latency statistic or an availability normally leaves some requests
  * out, so a configuration could improve it by serving fewer. Here, the requests in flight at the end count with their eventual outcome
@@ -34,6 +38,10 @@ export function objectiveValue(
 ): ObjectiveValue {
   const [, family = "latency", statistic] = LATENCY.exec(request.name) ?? [];
   const isLatency = statistic !== undefined;
+  if (BACKLOG_METRICS.has(request.name)) {
+    const [discarding] = discardedMessages(run.cluster).keys();
+    if (discarding !== undefined) return { value: Infinity, note: `"${discarding}" discards messages` };
+  }
   if (!isLatency && request.name !== AVAILABILITY) return { value: computeMetric(request, run) };
   const { view, growth } = followUp(run);
   if (growth !== undefined && (request.toUs ?? Infinity) >= run.untilUs)

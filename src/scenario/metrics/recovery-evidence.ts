@@ -268,7 +268,7 @@ function systems(
   const byName = new Map<
     string,
     SystemEvidence & { isDown: boolean } & Record<
-        "backlog" | "inFlight" | "warmth" | "burst" | "dropped",
+        "backlog" | "inFlight" | "warmth" | "burst" | "completed" | "dropped",
         number[]
       >
   >();
@@ -285,6 +285,7 @@ function systems(
         inFlight: zeros(),
         warmth: zeros(),
         burst: zeros(),
+        completed: zeros(),
         dropped: zeros(),
       });
     if (status === "up") byName.get(name)!.isDown = false;
@@ -339,9 +340,11 @@ function pendingAction(
   return undefined;
 }
 
-/** Describes data from before the fault that a node still serves, and that hides the fault from its clients until it expires. */
+/** Describes cached data or a reserve that hides a lasting fault from the clients until it runs out. */
 function maskOf({ nodes, spec }: Cluster, faultEndUs: number): string | undefined {
   for (const { name, program, state } of nodes) {
+    const reserve = state === undefined ? undefined : program.spentReserve?.(state);
+    if (reserve !== undefined) return `${name} is using up its ${reserve}`;
     const stored = state === undefined ? undefined : program.storedData?.(state);
     if (stored === undefined || stored.refreshedUs > (faultEndUs + spec.untilUs) / 2) continue;
     if (

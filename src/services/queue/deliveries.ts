@@ -1,6 +1,6 @@
 import { dequeue, fifoLength } from "../../base/index.ts";
 import { createRequest, placeOf, sessionAt } from "../../calls/index.ts";
-import type { ClientReply, ClientRequest, Context, NodeId } from "../../cluster/index.ts";
+import type { ClientReply, ClientRequest, Context, Cooldown, NodeId } from "../../cluster/index.ts";
 import { putIn } from "../places.ts";
 import { doubt, endAll, findLeader } from "./consumers.ts";
 import { endDelivery, expire, putBackOrBury } from "./failures.ts";
@@ -124,6 +124,15 @@ export function onLeaseOver(state: QueueState, place: number, ctx: Context): voi
     findLeader(state, consumer, undefined, ctx);
     endDelivery(state, place, ctx);
   } else doubt(state, consumer, ctx);
+}
+
+/** Returns a cooldown if most of the consumers' capacity is held by deliveries whose lease has expired. */
+export function overdueCooldowns({ deliveries, options }: QueueState): Cooldown[] {
+  const outstanding = deliveries.at.filter((delivery) => delivery !== undefined);
+  const isStalled = 2 * outstanding.filter(({ isOverdue }) => isOverdue).length > outstanding.length;
+  return isStalled
+    ? [{ name: "wait for overdue deliveries", durationUs: FURTHER_LEASES * options.lease }]
+    : [];
 }
 
 /** The connection to a consumer has ended: what it had goes back at once. */

@@ -10,10 +10,10 @@ const level = (says: string, of: Measured["of"]): Measured => ({ kind: "level", 
 export const queueMeasures = {
   arrived: total("messages that arrived, repeated ones too", ({ counts }) => counts.arrived),
   acknowledged: total("messages that a consumer has acknowledged", ({ counts }) => counts.acknowledged),
-  processed: total(
-    "deliveries that a consumer completed, including late ones",
-    ({ counts }) => counts.processed,
-  ),
+  processed: {
+    ...total("deliveries that a consumer completed, including late ones", ({ counts }) => counts.processed),
+    role: "completed",
+  },
   redelivered: total(
     "deliveries of messages that had been delivered before",
     ({ counts }) => counts.redelivered,

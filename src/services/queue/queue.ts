@@ -13,7 +13,7 @@ import {
 import { admit, onSend, tell } from "./arrivals.ts";
 import { check, checkAll, isAboutConsumer, onThere, resume } from "./consumers.ts";
 import { redrive, restoreDeadLetters } from "./dead-letters.ts";
-import { deliver, onAnswer, onLeaseOver, onLost } from "./deliveries.ts";
+import { deliver, onAnswer, onLeaseOver, onLost, overdueCooldowns } from "./deliveries.ts";
 import { measureQueue, queueMeasures } from "./measures.ts";
 import { onDue, restore, undeliveredIds } from "./messages.ts";
 import type { WrittenQueue } from "./options.ts";
@@ -80,6 +80,7 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, WrittenQueu
   describe,
   notes: ["consumer", "dead-letter"],
   moments: ["consumer", "dead-letter"],
+  cooldowns: overdueCooldowns,
   measures: queueMeasures,
   measure: measureQueue,
   assumptions: [

@@ -27,7 +27,7 @@ export const serviceMeasures = {
     role: "dropped",
   },
   failed: total("requests that failed because a call did", ({ failed }) => failed),
-  served: total("requests completed without an error", ({ served }) => served),
+  served: { ...total("requests completed without an error", ({ served }) => served), role: "completed" },
   waiting: { ...level("requests that wait for a slot", ({ queue }) => queue.length), role: "backlog" },
   "in flight": {
     ...level(

@@ -1,6 +1,7 @@
 import {
   CALLER_TIMERS,
   cooldownsOf,
+  spentReserveOf,
   limitCooldowns,
   onDownstreamAnswer,
   onDownstreamDisconnect,
@@ -91,6 +92,7 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
       ? [{ name: "warm-up", durationUs: options.warmUp.for }]
       : []),
   ],
+  spentReserve: ({ downstream }) => downstream.map(({ caller }) => spentReserveOf(caller)).find(Boolean),
   measures: serviceMeasures,
   measure: measureService,
   invariants: [littlesLaw],

@@ -21,7 +21,10 @@ export const streamMeasures = {
   },
   delivered: ofGroups("messages sent to consumers, repeated ones too", ({ delivered }) => delivered),
   redelivered: ofGroups("of these, the ones that were repeated", ({ redelivered }) => redelivered),
-  processed: ofGroups("messages that a consumer has processed", ({ processed }) => processed),
+  processed: {
+    ...ofGroups("messages that a consumer has processed", ({ processed }) => processed),
+    role: "completed",
+  },
   lost: { ...ofGroups("messages that a group has skipped", ({ lost }) => lost), role: "dropped" },
   rebalances: ofGroups("times that consumers came or went", ({ rebalances }) => rebalances),
   lag: level("messages that a group has not processed, of the group that is furthest behind", (state) =>

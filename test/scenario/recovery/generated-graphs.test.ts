@@ -30,7 +30,11 @@ function contradiction(graph: object, kind: "recovered" | "not-recovered"): stri
   if (kind === "not-recovered") return recovery?.kind === "recovered" ? "it recovers later" : undefined;
   const [answeredEarly, queueEarly, answeredLate, queueLate] = names.map((name) => metrics[name] ?? 0);
   if (Math.max(answeredEarly!, answeredLate!) < 0.8) return "the outage continues";
-  return queueLate! > 5 * queueEarly! + 400 ? "a backlog keeps growing" : undefined;
+  // After a fault that is over, a collapse much later is a new incident. Under a lasting fault, slow growth continues the old one.
+  const isLasting = !("for" in (graph as { faults: object[] }).faults[0]!);
+  return queueEarly! > 400 || (isLasting && queueLate! > 5 * queueEarly! + 400)
+    ? "a backlog keeps growing"
+    : undefined;
 }
 
 it(

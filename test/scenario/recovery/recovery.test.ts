@@ -345,6 +345,13 @@ describe("inconclusive until the run is longer", () => {
       /the load of batch\d ends after the run/,
     ],
     [
+      "a backlog from before a reconfiguration",
+      "s: { work: 10ms }",
+      reads("rate: 180/s, arrivals: constant, policy: {}"),
+      "{ at: 12s, change: s, to: { slots: 2 } }",
+      /recovery is slow/,
+    ],
+    [
       "a fault just before the end",
       "s: { work: 1ms }",
       reads("rate: 50/s, policy: { timeout: 1s }"),
@@ -384,6 +391,43 @@ it.each(["bucket, burst: 2000", "window", "sliding", "log"])(
 it("does not count the messages of a delay queue that are not due", () => {
   const services = "q: { program: queue, calls: s, delay: 10s }, s: { work: 1ms }";
   expect(timeOf(recoveryOf(services, writes("rate: 50/s"), PAUSE))).toBe(0);
+});
+
+it.each([
+  [
+    "a retry budget",
+    "s: { work: 12ms, slots: 10 }",
+    reads(
+      "nodes: 1, rate: 50/s, policy: { timeout: 20ms, retry: { attempts: 9, wait: 1ms }, budget: { tokens: 3000, retry: 3 } }",
+    ),
+    "{ at: 5s, lossy: [p, s], probability: 40% }",
+    /using up its retry budget/,
+  ],
+  [
+    "closed-loop clients that hang one by one",
+    "s: { work: 1ms }",
+    reads("nodes: 100, think: 1s, policy: {}"),
+    "{ at: 5s, lossy: [p, s], probability: 0.1% }",
+    /keep hanging/,
+  ],
+])("does not call a lasting fault tolerated because of %s", (_, services, clients, fault, reason) => {
+  expect(recoveryOf(services, clients, fault)).toMatchObject({
+    kind: "inconclusive",
+    reason: expect.stringMatching(reason),
+  });
+  expect(recoveryOf(services, clients, fault, "run: { until: 400s }").kind).toBe("not-recovered");
+});
+
+it("waits for a queue to reclaim the deliveries that a crash has lost", () => {
+  const parts = [
+    "q: { program: queue, calls: s, prefetch: 4 }, s: { work: 10ms }",
+    writes("rate: 50/s"),
+    "{ at: 5s, crash: s, for: 700ms }",
+  ] as const;
+  // The leases expire at 35 s.
+  for (const until of ["30s", "35200ms", "36s"])
+    expect(recoveryOf(...parts, `run: { until: ${until} }`).kind).toBe("inconclusive");
+  expect(recoveryOf(...parts, "run: { until: 400s }").kind).toBe("recovered");
 });
 
 it("does not trust a cache that still hides a dead store", () => {
