@@ -51,6 +51,8 @@ export function onThere(state: QueueState, { session, value }: ClientReply, ctx:
   const startedUs = typeof value === "number" ? value : undefined;
   const isAnother = consumer.startedUs !== undefined && consumer.startedUs !== startedUs;
   consumer.startedUs = startedUs;
+  if (isAnother && state.options.acknowledges === "before")
+    state.counts.lost += state.deliveries.at.filter((delivery) => delivery?.consumer === index).length;
   if (isAnother) endAll(state, index, ctx);
   if (!consumer.isLost) return;
   ctx.cancelTimer("check", index);

@@ -74,6 +74,7 @@ export function onAnswer(state: QueueState, reply: ClientReply, ctx: Context): v
   if (delivery === undefined && lateFor === undefined) return;
   state.unanswered.delete(id);
   if (outcome === "ok") state.counts.processed++;
+  else if (state.options.acknowledges === "before") state.counts.lost++;
   if (outcome === "ok" && lateFor !== undefined) onLateAnswer(state, lateFor, id, ctx);
   if (delivery === undefined) return;
   endDelivery(state, place, ctx);

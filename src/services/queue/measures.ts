@@ -30,11 +30,8 @@ export const queueMeasures = {
   },
   lost: {
     ...total(
-      "messages acknowledged before delivery that the consumer did not complete",
-      ({ options, counts, deliveries }) =>
-        options.acknowledges === "before"
-          ? counts.acknowledged - counts.processed - (deliveries.at.length - deliveries.free.length)
-          : 0,
+      "messages acknowledged before delivery whose consumer failed or restarted",
+      ({ counts }) => counts.lost,
     ),
     role: "dropped",
   },

@@ -45,6 +45,7 @@ export interface QueueCounts {
   arrived: number;
   refused: number;
   dropped: number;
+  lost: number;
   deduplicated: number;
   rejected: number;
   expired: number;
@@ -138,6 +139,7 @@ export function createQueueState(written: WrittenQueue, ctx: Context): QueueStat
       arrived: 0,
       refused: 0,
       dropped: 0,
+      lost: 0,
       deduplicated: 0,
       rejected: 0,
       expired: 0,
