@@ -149,7 +149,12 @@ it.each([
 it.each([
   ["20ms", false],
   ["5ms", true],
-])("does not let a queue meet an age objective by dropping messages: consumer at %s", (work, held) => {
+])("does not let a queue meet an objective by dropping messages: consumer at %s", (work, held) => {
   const services = `program: queue, calls: w, room: 10, overflow: drop-newest }, w: { work: ${work}`;
-  expect(evaluate("metric(oldest message) < 1s", services, STEADY).held).toBe(held);
+  for (const condition of [
+    "metric(oldest message) < 1s",
+    "metric(latency p99) < 1s",
+    "metric(answered) > 0.99",
+  ])
+    expect(evaluate(condition, services, STEADY).held, condition).toBe(held);
 });

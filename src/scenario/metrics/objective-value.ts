@@ -53,13 +53,20 @@ export function objectiveValue(
   const { requests, covered, inFlight } = computeCoverage(tail, view)!;
   const failed = requests - covered - inFlight;
   const unsent = countUnsent(request, isLatency, run);
-  const note = unsent === 0 ? {} : { note: `blocked clients did not send about ${unsent} requests` };
-  if (!isLatency) return { value: requests + unsent === 0 ? null : covered / (requests + unsent), ...note };
+  // Refused messages are among the failed requests. The others were acknowledged, and never served.
+  const discarded = Math.min(covered, Math.max(0, countDiscarded(request, run) - failed));
+  const notes = [
+    ...(unsent === 0 ? [] : [`blocked clients did not send about ${unsent} requests`]),
+    ...(discarded === 0 ? [] : [`about ${discarded} acknowledged messages were discarded`]),
+  ];
+  const note = notes.length === 0 ? {} : { note: notes.join("; ") };
+  if (!isLatency)
+    return { value: requests + unsent === 0 ? null : (covered - discarded) / (requests + unsent), ...note };
 
   const value =
     findMetric(request.name)!.isSampled === true ? computeMetric(request, run) : computeMetric(started, view);
   const allowsFailures = bounded.some((other) => other.name === AVAILABILITY && hasSameScope(other, request));
-  const unserved = inFlight + unsent + (allowsFailures ? 0 : failed);
+  const unserved = inFlight + unsent + (allowsFailures ? 0 : failed + discarded);
   if (unserved === 0) return { value };
   const unbounded = { value: Infinity, ...note };
   if (covered === 0) return unbounded;
@@ -68,6 +75,16 @@ export function objectiveValue(
   // The margin absorbs rounding when exactly the allowed fraction is unserved.
   const rank = fraction * (covered + unserved) - 1e-9;
   return rank > covered ? unbounded : { value: computeQuantile(tail, Math.max(0, rank / covered), view) };
+}
+
+/** Estimates the messages that queues and streams discarded in the metric's time span. They are not attributed to client groups. */
+function countDiscarded(
+  { of, fromUs = 0, toUs = Infinity }: MetricRequest,
+  { cluster, untilUs }: RunView,
+): number {
+  if (of !== undefined) return 0;
+  const total = Array.from(discardedMessages(cluster).values()).reduce((sum, count) => sum + count, 0);
+  return Math.round((total * (Math.min(toUs, untilUs) - fromUs)) / untilUs);
 }
 
 /**

@@ -353,5 +353,11 @@ function maskOf({ nodes, spec }: Cluster, faultEndUs: number): string | undefine
     )
       return `${name} still serves data that it fetched earlier, for up to ${formatDuration(stored.lifetimeUs)}`;
   }
-  return undefined;
+  // No caller has a fallback, so a system that is down only goes unnoticed while it is rarely needed.
+  const servers = nodes.filter(({ isReplica, program }) => isReplica && "Response" in program.messages);
+  const running = new Set(servers.filter(({ status }) => status === "up").map((node) => node.spec.group));
+  const down = servers.find((node) => !running.has(node.spec.group));
+  return (
+    down && `"${down.spec.group ?? down.name}" is still down, although its callers have not been affected yet`
+  );
 }

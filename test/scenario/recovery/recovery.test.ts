@@ -430,6 +430,14 @@ it("waits for a queue to reclaim the deliveries that a crash has lost", () => {
   expect(recoveryOf(...parts, "run: { until: 400s }").kind).toBe("recovered");
 });
 
+it("does not call a system recovered while a rarely needed dependency is down", () => {
+  const services =
+    "s: { work: 1ms, slots: 20, calls: [{ to: t, share: 0.5% }], policy: {} }, t: { work: 1ms }";
+  const parts = [services, reads("rate: 20/s, policy: { timeout: 1s }"), "{ at: 5s, crash: t }"] as const;
+  expect(recoveryOf(...parts)).toMatchObject({ kind: "inconclusive", needsLongerRun: true });
+  expect(recoveryOf(...parts, "run: { until: 600s }").kind).toBe("not-recovered");
+});
+
 it("does not trust a cache that still hides a dead store", () => {
   const parts = [
     "s: { program: cache, calls: t, ttl: 60s }, t: { work: 1ms }",
