@@ -7,8 +7,8 @@
  * effect of a metastable failure (Bronson et al., HotOS 2021), or a fault that the system does not tolerate. Everything else is
  * inconclusive.
  */
-import { counted } from "../../base/index.ts";
-import { sumBins } from "../request-log.ts";
+import { counted, countLeading } from "../../base/index.ts";
+import { sumBins, truncateSeries } from "../request-log.ts";
 import { checkDraining, checkSystem, LATER_FAULT } from "./backlogs.ts";
 import type { Finding, RecoveryEvidence } from "./evidence.ts";
 import { formatTime, type Recovery } from "./recovery.ts";
@@ -20,6 +20,9 @@ const MIN_OBSERVATION_US = 5_000_000;
 const MIN_STABLE_US = 2_000_000;
 /** Successful requests that show that a lasting fault is tolerated. */
 const MIN_LASTING_SUCCESSES = 20;
+
+/** A system that is normal for this long has gotten over the fault, so a later degradation may have another cause, µs. */
+const MIN_HEALTHY_US = 4_000_000;
 
 const RUN_LONGER = "Increase run.until";
 
@@ -38,7 +41,75 @@ export function analyzeRecovery(evidence: RecoveryEvidence): Recovery {
   return whole.kind === "recovered" ? whole : { ...recovery, faultEndUs: before.faultEndUs, recoveryTimeUs };
 }
 
+/**
+ * A system can be disturbed without a fault: by its own pauses, a burst of arrivals, or cache entries that expire together. One run
+ * cannot distinguish that from a delayed effect of the fault, so a relapse is inconclusive unless the system then stays down.
+ */
 function analyzeAfterFault(evidence: RecoveryEvidence): Recovery {
+  const recovery = analyzeSignals(evidence);
+  if (recovery.kind === "inconclusive") return recovery;
+  const { faultEndUs, endUs } = evidence;
+  const lastUs = recovery.kind === "recovered" ? faultEndUs + recovery.recoveryTimeUs : endUs;
+  const firstUs = firstRecoveryTime(evidence, lastUs);
+  if (firstUs === undefined || (recovery.kind === "not-recovered" && !isIntermittent(evidence)))
+    return recovery;
+  const relapse =
+    recovery.kind === "recovered"
+      ? `until ${formatTime(lastUs)}`
+      : `intermittently until ${formatTime(endUs)}`;
+  return inconclusive(
+    evidence,
+    `the system was back to normal after ${formatTime(firstUs)}, but later degraded again ${relapse} without a new fault`,
+    "Compare with a run without the fault to see whether the fault is the cause",
+  );
+}
+
+/** Returns the recovery time according to the shortest part of the run before `toUs` that ends in a healthy period, if any. */
+function firstRecoveryTime(evidence: RecoveryEvidence, toUs: number): number | undefined {
+  const { faultEndUs } = evidence;
+  for (let spanUs = MIN_OBSERVATION_US; faultEndUs + spanUs < toUs; spanUs *= 1.5) {
+    const early = analyzeSignals(truncate(evidence, faultEndUs + spanUs));
+    if (early.kind === "recovered" && spanUs - early.recoveryTimeUs >= Math.max(MIN_HEALTHY_US, spanUs / 2))
+      return early.recoveryTimeUs;
+  }
+  return undefined;
+}
+
+/** Whether the system is healthy for a while in the last quarter of the observation. */
+function isIntermittent(evidence: RecoveryEvidence): boolean {
+  const stepUs = (evidence.endUs - evidence.faultEndUs) / 64;
+  return Array.from({ length: 16 }, (_, index) => evidence.endUs - index * stepUs).some((toUs) => {
+    const window = analyzeSignals({ ...truncate(evidence, toUs), faultEndUs: toUs - MIN_OBSERVATION_US });
+    return window.kind === "recovered" && window.recoveryTimeUs === 0;
+  });
+}
+
+/** Returns the evidence up to `endUs`. Requests that started by then keep their later outcomes. */
+function truncate(evidence: RecoveryEvidence, endUs: number): RecoveryEvidence {
+  const { groups, sampleTimesUs, systems, pendingEvents } = evidence;
+  const rows = countLeading(sampleTimesUs.length, (row) => sampleTimesUs[row]! <= endUs);
+  return {
+    ...evidence,
+    endUs,
+    groups: groups.map((group) => ({
+      ...group,
+      operations: new Map(Array.from(group.operations, ([f, series]) => [f, truncateSeries(series, endUs)])),
+    })),
+    sampleTimesUs: sampleTimesUs.slice(0, rows),
+    pendingEvents: pendingEvents.slice(0, rows),
+    systems: systems.map((system) => ({
+      ...system,
+      backlog: system.backlog.slice(0, rows),
+      inFlight: system.inFlight.slice(0, rows),
+      warmth: system.warmth.slice(0, rows),
+      burst: system.burst.slice(0, rows),
+      completed: system.completed.slice(0, rows),
+      dropped: system.dropped.slice(0, rows),
+    })),
+  };
+}
+
+function analyzeSignals(evidence: RecoveryEvidence): Recovery {
   const { faultEndUs, endUs, groups, systems, isLasting, pendingAction } = evidence;
   const observedUs = endUs - faultEndUs;
   if (observedUs <= 0)

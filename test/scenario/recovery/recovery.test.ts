@@ -524,3 +524,20 @@ it.each(["", " to 20s", " from 8s"])("gives the same recovery-time%s at every le
   expect(full!.metrics[`recovery-time${span}`]).toBeGreaterThan(1000);
   expect([least!.metrics, least!.recovery]).toEqual([full!.metrics, full!.recovery]);
 });
+
+describe("a relapse without a new fault", () => {
+  it.each([
+    ["2s", "55s"],
+    ["8s", "55s"],
+    ["8s", "360s"],
+  ])("is not blamed on an earlier fault: pauses of %s in a run of %s", (duration, until) => {
+    const recovery = recoveryOf(
+      `s: { work: 10ms, pauses: { every: 30s, for: ${duration} } }`,
+      reads("rate: 10/s, policy: { timeout: 1s }"),
+      "{ at: 10s, pause: s, for: 100ms }",
+      `run: { until: ${until} }`,
+    );
+    expect(recovery).toMatchObject({ kind: "inconclusive", needsLongerRun: false });
+    expect(recovery).toHaveProperty("reason", expect.stringContaining("back to normal after 0 ms"));
+  });
+});
