@@ -15,6 +15,7 @@ export * from "./cluster.ts";
 export { willBeDropped, type ConnectionSpec } from "./connection-table.ts";
 export { connectionAssumptions, hasConnections, loadConnections } from "./connections.ts";
 export * from "./disk.ts";
+export { failureOutcome } from "./duplicates.ts";
 export * from "./event-kind.ts";
 export * from "./fault.ts";
 export * from "./fields.ts";

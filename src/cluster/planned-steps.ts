@@ -1,6 +1,8 @@
 import type { Cluster } from "./cluster.ts";
+import { markDuplicated } from "./duplicates.ts";
 import { EventKind } from "./event-kind.ts";
 import type { StepFault } from "./fault.ts";
+import type { Message } from "./program.ts";
 import { resolveNodes } from "./select-nodes.ts";
 
 /**
@@ -12,7 +14,8 @@ export function takeStep(cluster: Cluster, fault: StepFault): string | undefined
   const slot = findSlot(cluster, fault);
   if (slot === undefined) return undefined;
   const { kind, node, peer, tag, extra, cause, payload } = queue;
-  if (fault.do === "deliver" && fault.isCopy === true)
+  if (fault.do === "deliver" && fault.isCopy === true) {
+    payload[slot] = markDuplicated(payload[slot] as Message);
     queue.schedule(
       queue.nowUs,
       kind[slot]!,
@@ -23,7 +26,7 @@ export function takeStep(cluster: Cluster, fault: StepFault): string | undefined
       cause[slot]!,
       payload[slot],
     );
-  else queue.postpone(slot, queue.nowUs);
+  } else queue.postpone(slot, queue.nowUs);
   return cluster.tagNames[tag[slot]!] ?? "";
 }
 

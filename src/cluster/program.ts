@@ -258,6 +258,8 @@ export interface ClientRequest extends Message {
    * Only services know this, and tell their start in heartbeats.
    */
   readonly process?: number;
+  /** Set by the simulator on both copies of a request that the network duplicates. Only `failureOutcome` may read it. */
+  readonly isDuplicated?: true;
 }
 
 /** The caller no longer waits for the answer to this attempt: only servers that say so are told (`ProgramFacts.cancels`). */

@@ -1,4 +1,11 @@
-import type { ClientReply, ClientRequest, ClientResponse, Context, NodeId } from "../cluster/index.ts";
+import {
+  failureOutcome,
+  type ClientReply,
+  type ClientRequest,
+  type ClientResponse,
+  type Context,
+  type NodeId,
+} from "../cluster/index.ts";
 
 /** What a service says to a request; the rest of the answer follows from the request. */
 export type Answer = Pick<ClientResponse, "outcome" | "value" | "error" | "retryAfterUs" | "isStateless">;
@@ -6,11 +13,16 @@ export type Answer = Pick<ClientResponse, "outcome" | "value" | "error" | "retry
 /** As `Context.respond`, with where the time went, and without the response as an object of its own: services answer many requests. */
 export function answer(
   client: NodeId,
-  { session, id, attempt }: Pick<ClientRequest, "session" | "id" | "attempt">,
-  { outcome, value, error, retryAfterUs, isStateless }: Answer,
+  request: ClientRequest,
+  result: Answer,
   ctx: Context,
   spent?: readonly number[],
 ): void {
+  const { session, id, attempt } = request;
+  const { value, error, retryAfterUs, isStateless } = result;
+  // An unsupported operation fails for every copy of the request.
+  const outcome =
+    result.outcome === "fail" && error !== "unsupported" ? failureOutcome(request) : result.outcome;
   const reply: { -readonly [field in keyof ClientReply]: ClientReply[field] } =
     isStateless === true
       ? { kind: "Response", session, id, outcome, spent, isStateless }

@@ -1,16 +1,16 @@
-import type {
-  ClientRequest,
-  Context,
-  NodeDescription,
-  NodeId,
-  NodeNames,
-  Program,
+import {
+  failureOutcome,
+  type ClientRequest,
+  type Context,
+  type NodeDescription,
+  type NodeId,
+  type NodeNames,
+  type Program,
 } from "../../cluster/index.ts";
 import { valuesOf } from "../../base/index.ts";
 import { describeClientMessage } from "../replicated-log/describe-client-message.ts";
 import { keyRows } from "../replicated-log/describe-log.ts";
 import { readKey, refusalOf, type Outcome } from "../state-machines/key-value.ts";
-import { toResponse } from "../state-machines/sessions.ts";
 import { REDIS_MESSAGES, type InfoReply, type Pong, type RedisMessage } from "./messages.ts";
 import type { RedisOptions } from "./options.ts";
 import {
@@ -110,11 +110,13 @@ function onRequest(state: RedisState, from: NodeId, request: ClientRequest, ctx:
   } else if (!isPrimary(state)) {
     ctx.respond(from, { session, id, outcome: "redirect", leader: state.primary });
   } else if (liveCopies(state, ctx) < state.options.minReplicas) {
-    ctx.respond(from, { session, id, outcome: "fail", error: "too-few-replicas" });
+    ctx.respond(from, { session, id, outcome: failureOutcome(request), error: "too-few-replicas" });
   } else {
     const answer: Outcome = { outcome: "ok", value: null };
     write(state, request, answer, ctx);
-    ctx.respond(from, toResponse(request, answer));
+    // Redis does not deduplicate, so a `cas` can fail because its other copy succeeded.
+    const outcome = answer.outcome === "ok" ? "ok" : failureOutcome(request);
+    ctx.respond(from, { session, id, outcome, value: answer.value });
   }
 }
 
