@@ -291,7 +291,7 @@ function hasSettings({ spec, changed }: Node, settings: Readonly<Record<string, 
   return Object.keys(settings).every((key) => JSON.stringify(current[key]) === JSON.stringify(settings[key]));
 }
 
-/** `affect` returns false for a node that cannot be affected now. */
+/** `affect` returns false if the status of a node prevents an effect, or a string with any other reason. */
 function onNodes(cluster: Cluster, selector: readonly string[], affect: (node: Node) => unknown): Impact {
   const found = resolveNodes(cluster, selector);
   if (found.length === 0) return { nodes: [], missed: whyNobody(cluster, selector) };
@@ -303,10 +303,12 @@ function affectNodes(
   selector: readonly string[],
   affect: (node: Node) => unknown,
 ): Impact {
-  const statuses = found.map(({ name, status }) => `${name} is ${status}`);
-  const isMissed = found.map((node) => affect(node) === false).every(Boolean);
+  const reasons = found.flatMap((node) => {
+    const result = affect(node);
+    return result === false ? `${node.name} is ${node.status}` : typeof result === "string" ? result : [];
+  });
   const nodes = idsOf(found);
-  if (isMissed) return { nodes, missed: statuses.join(", ") };
+  if (reasons.length === found.length) return { nodes, missed: [...new Set(reasons)].join(", ") };
   const names = found.map(({ name }) => name).join(" ");
   return { nodes, words: names === selector.join(" ") ? undefined : names };
 }

@@ -87,12 +87,19 @@ export function execute(node: Node, command: Command): void {
   else program.onLoad!(state, command.load, context);
 }
 
-/** An operator's request to a node; false when it is not up or does not know it. */
-export function ask(cluster: Cluster, node: Node, request: string, about: NodeId | undefined): boolean {
-  if (node.status !== "up" || node.program.onAsk === undefined) return false;
-  const known = node.program.onAsk(node.state, request, about, cluster.contexts[node.id]!);
+/** Sends an admin command to a node. If it has no effect, returns the reason. */
+export function ask(
+  cluster: Cluster,
+  node: Node,
+  request: string,
+  about: NodeId | undefined,
+): string | undefined {
+  const { name, status, program } = node;
+  if (status !== "up") return `${name} is ${status}`;
+  if (program.requests?.includes(request) !== true) return `${name} does not support this command`;
+  const reason = program.onAsk!(node.state, request, about, cluster.contexts[node.id]!);
   cluster.watch(node);
-  return known;
+  return reason;
 }
 
 /** A client issues an operation that its workload did not choose; false when it cannot now. */

@@ -69,8 +69,8 @@ export interface Program<S = unknown, M extends Message = Message, O = unknown>
    * A real process would have lost it, so it must not influence behavior.
    */
   saveAccounting?(state: S): unknown;
-  /** An operator asks something of this node (a fault plan's `ask`): true when the program knows the request. */
-  onAsk?(state: S, request: string, about: NodeId | undefined, ctx: Context): boolean;
+  /** Executes an admin command (a fault plan's `ask`), one of `requests`. If it has no effect, returns the reason. */
+  onAsk?(state: S, request: string, about: NodeId | undefined, ctx: Context): string | undefined;
   /** A fault plan has this client issue an operation; its workload knows such operations. */
   onOperation?(state: S, operation: Operation, ctx: Context): void;
   /** A fault plan gives this node new settings, of those that `changes` names; they are checked like its options. */

@@ -47,11 +47,11 @@ export const primaryBackup: Program<PrimaryBackupState, AnyMessage, PrimaryBacku
     acknowledge(state, ctx);
     answerConfirmedReads(state, ctx);
   },
-  onAsk(state, request, _about, ctx) {
-    if (request !== PROMOTE) return false;
-    if (state.role !== "primary") startTakeover(state, ctx);
+  onAsk(state, _request, _about, ctx) {
+    if (state.role === "primary") return `${ctx.nameOf(ctx.self)} is already the primary`;
+    startTakeover(state, ctx);
     flush(state.log, ctx);
-    return true;
+    return undefined;
   },
   requests: [PROMOTE],
   describe,

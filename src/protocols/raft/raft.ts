@@ -42,7 +42,7 @@ export const raft: Program<RaftState, AnyMessage, RaftOptions> = {
   onTimer,
   onDisk,
   onDisconnect,
-  onAsk,
+  onAsk: (state, _request, about, ctx) => startTransfer(state, about, ctx),
   requests: [TRANSFER_LEADERSHIP],
   describe,
   describeMessage,
@@ -128,10 +128,4 @@ function onDisk(state: RaftState, sync: number, ctx: Context): void {
   if (state.role !== "leader") return;
   countOwnDisk(state, ctx);
   if (advanceCommitIndex(state, ctx)) beginReadRound(state, ctx);
-}
-
-function onAsk(state: RaftState, request: string, about: NodeId | undefined, ctx: Context): boolean {
-  if (request !== TRANSFER_LEADERSHIP) return false;
-  startTransfer(state, about, ctx);
-  return true;
 }

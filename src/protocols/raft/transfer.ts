@@ -10,16 +10,18 @@ import { setTimer } from "./timers.ts";
  * Leadership transfer (thesis §3.10): the leader takes no more requests, brings the target's log up to date, and tells
  * it to start an election at once. After an election timeout without a new leader it gives up and goes on.
  */
-export function startTransfer(state: RaftState, to: NodeId | undefined, ctx: Context): void {
-  if (state.role !== "leader") return;
+export function startTransfer(state: RaftState, to: NodeId | undefined, ctx: Context): string | undefined {
+  if (state.role !== "leader") return `${ctx.nameOf(ctx.self)} is not the leader`;
   const target = to ?? mostUpToDate(state, ctx);
-  if (target === ctx.self || !ctx.peers.includes(target)) return;
+  if (target === ctx.self || !ctx.peers.includes(target))
+    return "the target is not a follower of this leader";
   state.transferTo = target;
   state.reading.isLeaseBarred = true;
   ctx.note("transfer", `hands over to ${ctx.nameOf(target)}`, state.currentTerm);
   setTimer(state, "transfer", state.options.electionTimeoutUs[0], ctx);
   sendEntriesTo(state, target, ctx);
   finishTransfer(state, ctx);
+  return undefined;
 }
 
 /** The target has the whole log: its turn. */

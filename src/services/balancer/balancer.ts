@@ -53,9 +53,9 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
   },
   requests: ["drain", "ready"],
   onAsk(state, request, about, ctx) {
-    const isKnown = drain(state, about, request === "drain", ctx);
+    const reason = drain(state, about, request === "drain", ctx);
     if (state.waiting > 0) admit(state, ctx);
-    return isKnown;
+    return reason;
   },
   cancels: true,
   changes: ["limit", "work"],

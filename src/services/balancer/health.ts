@@ -63,19 +63,20 @@ export function onReturn({ servers }: BalancerState, place: number, ctx: Context
   ctx.note("health", `${ctx.nameOf(server.node)} is back`);
 }
 
-/** An operator has a node drained, or takes that back. False for one that is not among the balancer's. */
+/** Stops or resumes sending new requests to a backend. If that has no effect, returns the reason. */
 export function drain(
   { servers }: BalancerState,
   node: NodeId | undefined,
   isDraining: boolean,
   ctx: Context,
-): boolean {
+): string | undefined {
   const server = servers.all.find((one) => one.node === node);
-  if (server === undefined) return false;
-  if (server.isDraining === isDraining) return true;
+  if (server === undefined) return "the command names no backend of this balancer";
+  if (server.isDraining === isDraining)
+    return `${ctx.nameOf(server.node)} is ${isDraining ? "already" : "not"} draining`;
   server.isDraining = isDraining;
   if (!isDraining) server.sinceUs = ctx.monotonicTime();
   refresh(servers);
   ctx.note("health", `${ctx.nameOf(server.node)} ${isDraining ? "drains" : "is back"}`);
-  return true;
+  return undefined;
 }

@@ -55,10 +55,10 @@ export const cache: Program<CacheState, ClientRequest | ClientReply, CacheOption
     for (const ended of onDownstreamDisconnect(state.downstream, peer, ctx)) onEnded(state, ended, ctx);
   },
   requests: ["purge"],
-  onAsk(state, request) {
-    if (request !== "purge") return false;
+  onAsk(state) {
+    if (state.entries.size === 0) return "the cache is empty";
     purge(state);
-    return true;
+    return undefined;
   },
   changes: ["work"],
   onChange(state, to) {

@@ -68,11 +68,11 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, WrittenQueu
   },
   refuses: ["read"],
   requests: ["redrive"],
-  onAsk(state, request, _about, ctx) {
-    if (request !== "redrive") return false;
+  onAsk(state, _request, _about, ctx) {
+    if (state.dead.length === 0) return "the dead-letter queue is empty";
     redrive(state, ctx);
     deliver(state, ctx);
-    return true;
+    return undefined;
   },
   answersFirst: true,
   deduplicates: ({ deduplicates = 0 }) => deduplicates > 0,

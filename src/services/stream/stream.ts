@@ -55,8 +55,13 @@ export const stream: Program<StreamState, ClientRequest | ClientReply, StreamOpt
     const groups = state.groups.filter(
       ({ members }) => about === undefined || members.some(({ node }) => node === about),
     );
+    if (groups.length === 0) return "no consumer group matches";
+    const hasAdvanced = groups.some(({ next }) =>
+      state.logs.some(({ first }, partition) => next[partition]! > first),
+    );
+    if (!hasAdvanced) return "the consumers are already at the oldest retained message";
     for (const group of groups) replay(state, group, ctx);
-    return groups.length > 0;
+    return undefined;
   },
   refuses: ["read"],
   partitions: ({ partitions }) => partitions,

@@ -53,7 +53,7 @@ export class LoneNode {
     return this;
   }
 
-  ask(request: string, about?: NodeId): boolean {
+  ask(request: string, about?: NodeId): string | undefined {
     return raft.onAsk!(this.state, request, about, this.#ctx);
   }
 

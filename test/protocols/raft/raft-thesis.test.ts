@@ -18,7 +18,7 @@ describe("thesis §3.10 Leadership transfer", () => {
     const node = leader()
       .hear(9, write(9, 1, 7))
       .sync();
-    expect(node.ask("transfer-leadership", 3)).toBe(true);
+    expect(node.ask("transfer-leadership", 3)).toBeUndefined();
     expect(node.sent("TimeoutNow")).toEqual([]);
     node.acknowledge(3, 2);
     expect(node.sent("TimeoutNow")).toMatchObject([{ to: 3, term: 1 }]);
@@ -63,8 +63,8 @@ describe("thesis §3.10 Leadership transfer", () => {
     expect(node.state).toMatchObject({ role: "follower", currentTerm: 2 });
   });
 
-  it("other requests are not understood", () => {
-    expect(leader().ask("make-coffee")).toBe(false);
+  it("rejects a target that is not in the cluster", () => {
+    expect(leader().ask("transfer-leadership", 99)).toBe("the target is not a follower of this leader");
   });
 });
 
