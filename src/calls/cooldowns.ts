@@ -1,14 +1,41 @@
 import type { Cooldown } from "../cluster/index.ts";
 import type { Caller } from "./caller.ts";
-import type { Limit, LimitPolicy } from "./policy/limit.ts";
+import type { GuardedCall } from "./policy/guarded-call.ts";
+import { borrowedRequests, isWindowFull, type Limit, type LimitPolicy } from "./policy/limit.ts";
 
-/** Returns the cooldowns of a caller's policy at `nowUs`: a circuit breaker that is not closed, and a blocking rate limit. */
+/** Returns the cooldowns of a caller's policy at `nowUs`: its rate limit, its adaptive throttling and its circuit breaker. */
 export function cooldownsOf({ layers, options: { policy } }: Caller, nowUs: number): Cooldown[] {
-  const cooldowns = layers?.limit === undefined ? [] : limitCooldowns([layers.limit], policy!.limit, nowUs);
-  if (layers?.breaker === undefined || layers.breaker.state === "closed") return cooldowns;
-  const { openForUs } = policy!.breaker!;
-  const durationUs = openForUs[Math.min(layers.breaker.openings, openForUs.length) - 1]!;
-  return [...cooldowns, { name: "open circuit breaker", durationUs }];
+  if (layers === undefined) return [];
+  const { limit, throttle, breaker } = layers;
+  const cooldowns = limit === undefined ? [] : limitCooldowns([limit], policy!.limit, nowUs);
+  if (throttle !== undefined && throttle.sumAll > policy!.throttle!.factor * throttle.sumMarked) {
+    const { slots, slotUs } = policy!.throttle!;
+    cooldowns.push({ name: "adaptive throttling window", durationUs: slots * slotUs });
+  }
+  if (breaker !== undefined && breaker.state !== "closed") {
+    const { openForUs } = policy!.breaker!;
+    const durationUs = openForUs[Math.min(breaker.openings, openForUs.length) - 1]!;
+    cooldowns.push({ name: "open circuit breaker", durationUs });
+  }
+  return cooldowns;
+}
+
+/**
+ * Returns the name of a reserve that the callers of a server have partly spent: a retry budget, or the concurrency that is held by
+ * calls without a timeout that were sent before `overdueUs`.
+ */
+export function spentServerReserve(
+  downstream: readonly { readonly caller: Caller }[],
+  overdueUs: number,
+): string | undefined {
+  const isHanging = ({ caller: { layers, calls } }: (typeof downstream)[number]): boolean =>
+    layers !== undefined &&
+    Array.from(calls.values() as Iterable<GuardedCall>).some(
+      ({ armedUs, isBackingOff, sentUs }) => armedUs === Infinity && !isBackingOff && sentUs < overdueUs,
+    );
+  return downstream.some(isHanging)
+    ? "concurrency on calls that have no timeout and get no response"
+    : downstream.map(({ caller }) => spentReserveOf(caller)).find(Boolean);
 }
 
 /** Returns the name of a reserve that a caller has partly spent: a retry budget that is neither nearly full nor exhausted. */
@@ -21,12 +48,23 @@ export function spentReserveOf({ layers, options: { policy } }: Caller): string 
   return tokens < maxTokens - margin && tokens > above * maxTokens + margin ? "retry budget" : undefined;
 }
 
-/** Returns one cooldown if any of the rate limits blocks its caller at `nowUs`. */
+/** Returns the calls that a caller has sent in excess of the sustained rate of its own rate limit. */
+export function callerBurst({ layers, options: { policy } }: Caller, nowUs: number): number {
+  return layers?.limit === undefined ? 0 : borrowedRequests(layers.limit, policy!.limit!, nowUs);
+}
+
+/** Returns the cooldowns of rate limits at `nowUs`: one that blocks its caller, and one whose window is full. */
 export function limitCooldowns(
   limits: Iterable<Limit>,
   policy: LimitPolicy | undefined,
   nowUs: number,
 ): Cooldown[] {
-  const isBlocked = Array.from(limits).some(({ blockedUntilUs }) => blockedUntilUs > nowUs);
-  return policy !== undefined && isBlocked ? [{ name: "rate limit block", durationUs: policy.blockUs }] : [];
+  if (policy === undefined) return [];
+  const all = Array.from(limits);
+  const cooldowns: Cooldown[] = [];
+  if (all.some(({ blockedUntilUs }) => blockedUntilUs > nowUs))
+    cooldowns.push({ name: "rate limit block", durationUs: policy.blockUs });
+  if (all.some((limit) => isWindowFull(limit, policy)))
+    cooldowns.push({ name: "rate limit window", durationUs: policy.perUs });
+  return cooldowns;
 }

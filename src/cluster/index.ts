@@ -37,3 +37,4 @@ export { resolveNodes } from "./select-nodes.ts";
 export { stateBytes } from "./state-size.ts";
 export * from "./sync-queue.ts";
 export { whyMissed } from "./unused-faults.ts";
+export { readWorkClock } from "./work-clock.ts";

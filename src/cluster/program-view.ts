@@ -12,15 +12,18 @@ export interface ProgramView<S = unknown, M extends Message = Message> {
   readonly measures?: Readonly<Record<string, Measure>>;
   /** What they are now, in the same order. `nowUs` is `Context.monotonicTime`. */
   measure?(state: S, nowUs: number): readonly number[];
-  /** The cooldowns in effect at `nowUs`. A run that is short compared with one of them cannot show that a system stays down. */
-  cooldowns?(state: S, nowUs: number): readonly Cooldown[];
+  /** The cooldowns in effect at `nowUs`, which is `workUs` on the work clock. A run that is short compared with one of them cannot show that a system stays down. */
+  cooldowns?(state: S, nowUs: number, workUs: number): readonly Cooldown[];
   /**
    * For a node that responds from a copy of another system's data: when it last fetched any, and for how long it serves a copy, µs.
    * Until the copies expire, they can hide a failure of that system.
    */
   storedData?(state: S): { readonly refreshedUs: number; readonly lifetimeUs: number } | undefined;
-  /** Names a finite reserve that the node has partly spent, such as a retry budget. Until it runs out, it can hide a fault. */
-  spentReserve?(state: S): string | undefined;
+  /**
+   * Names a finite reserve that the node has partly spent, such as a retry budget. Until it runs out, it can hide a fault. Calls sent
+   * before `overdueUs` count as hanging.
+   */
+  spentReserve?(state: S, overdueUs: number): string | undefined;
   /** The word for a role's number where a person reads it: `ballot`, `epoch`; `term` unless given. */
   readonly termWord?: string;
   /** Kinds of its notes that a reader would stop at, besides roles and commits; none when left out. */

@@ -3,7 +3,9 @@ import { isAnswer, toOperations } from "../history/index.ts";
 import {
   clientGroupsOf,
   createRun,
+  drainingBurst,
   fillingCache,
+  spentReserve,
   growingBacklog,
   isDone,
   type Run,
@@ -106,6 +108,8 @@ function findProblem({ scenario, cluster }: Run, groups: number): string | undef
   if (cycle !== undefined) return `the run is too short to average over a cycle: ${cycle}`;
   const growth = growingBacklog(cluster);
   if (growth !== undefined) return `the system is overloaded: ${growth}`;
+  const reserve = drainingBurst(cluster) ?? spentReserve(cluster);
+  if (reserve !== undefined) return `the current state will not last: ${reserve}`;
   const filling = fillingCache(cluster);
   if (filling !== undefined) return `the system is still warming up: ${filling}`;
   const tail = findHeavyTail(scenario);

@@ -1,4 +1,4 @@
-import { TIME_PART } from "../calls/index.ts";
+import { callerBurst, TIME_PART } from "../calls/index.ts";
 import type { Measure } from "../cluster/index.ts";
 import type { ClientState } from "./client.ts";
 
@@ -22,6 +22,11 @@ export const clientMeasures: Readonly<Record<string, Measure>> = {
     says: "operations to begin in a second; 0 for a client that waits for its answers first",
     kind: "level",
   },
+  "burst in use": {
+    says: "requests sent in excess of the sustained rate limit",
+    kind: "level",
+    role: "burst",
+  },
   ...Object.fromEntries(
     Object.keys(TIME_PART).map((part) => [
       `latency ${part}`,
@@ -30,10 +35,8 @@ export const clientMeasures: Readonly<Record<string, Measure>> = {
   ),
 };
 
-export function measureClient(
-  { begun, requests, time, layers }: ClientState,
-  load: number,
-): readonly number[] {
+export function measureClient(state: ClientState, load: number, nowUs: number): readonly number[] {
+  const { begun, requests, time, layers } = state;
   const counts = layers?.counts;
   // Every client is asked ten times a second: written out, for the spread of `time` took most of it.
   return [
@@ -49,6 +52,7 @@ export function measureClient(
     counts?.late ?? 0,
     counts === undefined ? 0 : keptBy(counts),
     load,
+    callerBurst(state, nowUs),
     time[0]!,
     time[1]!,
     time[2]!,

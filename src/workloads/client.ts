@@ -131,7 +131,7 @@ export function createClient(
     cooldowns: cooldownsOf,
     spentReserve: spentReserveOf,
     measures: clientMeasures,
-    measure: (state, nowUs) => measureClient(state, client.loadAt(state, nowUs)),
+    measure: (state, nowUs) => measureClient(state, client.loadAt(state, nowUs), nowUs),
     assumptions: ["Clients do not crash.", "A client forgets a request once it was answered or given up."],
   };
 }

@@ -76,6 +76,14 @@ it("counts requests that never complete against availability", () => {
   expect(evaluate("metric(answered) > 0.6", "work: 1ms", STEADY, more).held).toBe(false);
 });
 
+it.each([
+  ["server", "work: 1ms, limit: { rate: 3000/min }", STEADY],
+  ["client", "work: 1ms", "rate: 100/s, policy: { limit: { rate: 3000/min } }"],
+])("does not accept a load that is using up the burst allowance of the %s", (_, service, clients) => {
+  const { held, evidence } = evaluate("metric(answered) > 0.99", service, clients);
+  expect([held, evidence]).toEqual([false, expect.stringContaining("burst allowance")]);
+});
+
 it("is undecided for a run that stopped early", () => {
   const more = "run: { until: 10s, budget: { events: 500 } }";
   const { held, evidence } = evaluate("metric(latency p99) < 1s", "work: 1ms", STEADY, more);

@@ -64,6 +64,7 @@ it.each<[string, Variation]>([
       client: "rate: 50/s, keys: 100000, policy: {}",
     },
   ],
+  ["using up its burst allowance", { service: "limit: { rate: 1/s, burst: 100000 }" }],
   ["Pareto distribution with shape 1.8", { work: "pareto(1ms, 1.8)" }],
   ["Pareto distribution with shape 2.5", { work: "mix(90% 1ms, 10% pareto(1ms, 2.5))" }],
   ["requests and needs about", { work: "pareto(1ms, 5)" }],

@@ -94,6 +94,11 @@ export function borrowedRequests(
   return Math.max(0, count - ((nowUs - sinceUs) * calls) / perUs);
 }
 
+/** Whether the current or the previous window has used up its allowance. A token bucket has no window. */
+export function isWindowFull({ log, seen, before }: Limit, { by, calls }: LimitPolicy): boolean {
+  return (by === "log" ? fifoLength(log) + 1 : seen + before) >= calls && by !== "bucket";
+}
+
 /** After a refusal: the time until the next request would pass if none came before it, µs. */
 export function retryAfterUs(limit: Limit, { by, calls, perUs }: LimitPolicy, nowUs: number): number {
   if (nowUs < limit.blockedUntilUs) return limit.blockedUntilUs - nowUs;

@@ -8,11 +8,13 @@
  * inconclusive.
  */
 import { counted, countLeading } from "../../base/index.ts";
-import { sumBins, truncateSeries } from "../request-log.ts";
+import { stepAt } from "../../cluster/index.ts";
+import { REQUEST_BIN_US, sumBins, truncateSeries } from "../request-log.ts";
 import { checkDraining, checkSystem, LATER_FAULT } from "./backlogs.ts";
 import type { Finding, RecoveryEvidence } from "./evidence.ts";
 import { formatTime, type Recovery } from "./recovery.ts";
 import { checkClientGroup } from "./requests.ts";
+import { BLOCKS } from "./trend.ts";
 
 /** The time for which a system must be observed before it is called down, or healthy under a lasting fault, µs. */
 const MIN_OBSERVATION_US = 5_000_000;
@@ -23,6 +25,8 @@ const MIN_LASTING_SUCCESSES = 20;
 
 /** A system that is normal for this long has gotten over the fault, so a later degradation may have another cause, µs. */
 const MIN_HEALTHY_US = 4_000_000;
+/** Samples of the backlogs after the fault that are needed to see a trend in their second half. */
+const MIN_SAMPLES = 2 * BLOCKS;
 
 const RUN_LONGER = "Increase run.until";
 
@@ -158,7 +162,7 @@ function analyzeSignals(evidence: RecoveryEvidence): Recovery {
 
 /** All signals are normal at the end. They must have been so for long enough, and under load. */
 function confirmRecovery(findings: readonly Finding[], evidence: RecoveryEvidence): Recovery {
-  const { faultEndUs, endUs, isLasting } = evidence;
+  const { faultEndUs, endUs, isLasting, faults, systems, sampleTimesUs } = evidence;
   const normalFromUs = findings.reduce(
     (latest, finding) => Math.max(latest, finding.normalFromUs ?? 0),
     faultEndUs,
@@ -169,6 +173,10 @@ function confirmRecovery(findings: readonly Finding[], evidence: RecoveryEvidenc
       evidence,
       `the system has been back to normal for only ${formatTime(Math.max(0, endUs - normalFromUs))}`,
     );
+  const stepUs = stepAt(faultEndUs);
+  const first = countLeading(sampleTimesUs.length, (row) => sampleTimesUs[row]! <= faultEndUs);
+  if (stepUs > REQUEST_BIN_US && sampleTimesUs.length - first < MIN_SAMPLES)
+    return inconclusive(evidence, `backlogs are sampled only every ${formatTime(stepUs)} this late in a run`);
   if (evidence.mask !== undefined) return inconclusive(evidence, evidence.mask);
   if (evidence.hasLastingFault && countRequests(evidence, 0, evidence.faultStartUs, "succeeded") === 0)
     return inconclusive(
@@ -177,8 +185,14 @@ function confirmRecovery(findings: readonly Finding[], evidence: RecoveryEvidenc
       LATER_FAULT,
     );
   const successes = countRequests(evidence, faultEndUs, Infinity, "succeeded");
-  if (successes >= (isLasting ? MIN_LASTING_SUCCESSES : 1))
-    return { kind: "recovered", faultEndUs, recoveryTimeUs, faults: evidence.faults };
+  if (successes >= (isLasting ? MIN_LASTING_SUCCESSES : 1)) {
+    const recovered = { kind: "recovered", faultEndUs, recoveryTimeUs, faults } as const;
+    const mayHideBacklog = systems.some(({ isAsync, backlog }) => isAsync || backlog[first - 1]! > 0);
+    if (stepUs === REQUEST_BIN_US || !mayHideBacklog) return recovered;
+    // A backlog that clients do not see may have drained at any time before the next sample.
+    const boundUs = Math.max(recoveryTimeUs, sampleTimesUs[first]! - faultEndUs);
+    return { ...recovered, recoveryTimeUs: boundUs, resolutionUs: stepUs };
+  }
   if (countRequests(evidence, faultEndUs, Infinity, "requests") === 0)
     return inconclusive(
       evidence,

@@ -127,6 +127,16 @@ export function findFillingCache(
   return filling && `"${filling.name}" is still filling`;
 }
 
+/** Describes a rate limit that is using up its burst allowance in the second half of a run without faults; undefined if there is none. */
+export function findDrainingBurst(
+  systems: readonly SystemEvidence[],
+  sampleTimesUs: readonly number[],
+  endUs: number,
+): string | undefined {
+  const draining = systems.find(({ burst }) => isGrowing(levelOfRun(burst, sampleTimesUs, endUs)));
+  return draining && `the rate limit of "${draining.name}" is using up its burst allowance`;
+}
+
 function levelOfRun(values: readonly number[], sampleTimesUs: readonly number[], endUs: number): Level {
   return toLevel(values, 0, { baselineStartUs: 0, faultStartUs: 0, faultEndUs: 0, endUs, sampleTimesUs });
 }

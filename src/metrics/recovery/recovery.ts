@@ -9,6 +9,8 @@ export type Recovery =
       readonly recoveryTimeUs: number;
       /** The number of faults in the run. Earlier ones may have taken longer to recover from. */
       readonly faults: number;
+      /** Given if backlogs are sampled less often than every 100 ms: their interval, µs. `recoveryTimeUs` is then an upper bound. */
+      readonly resolutionUs?: number;
     }
   | {
       readonly kind: "not-recovered";
@@ -32,11 +34,13 @@ export function formatRecovery(recovery: Recovery): { readonly title: string; re
   if (recovery.kind === "inconclusive") return { title: "Recovery inconclusive", reason: recovery.reason };
   if (recovery.kind === "not-recovered")
     return { title: `No recovery within ${formatTime(recovery.withinUs)}`, reason: recovery.reason };
-  const { recoveryTimeUs, faultEndUs, faults } = recovery;
-  return {
-    title: recoveryTimeUs === 0 ? "Recovered immediately" : `Recovered after ${formatTime(recoveryTimeUs)}`,
-    reason: faults > 1 ? `counted from ${formatTime(faultEndUs)} in a run with ${faults} faults` : "",
-  };
+  const { recoveryTimeUs, faultEndUs, faults, resolutionUs } = recovery;
+  const notes = [
+    ...(faults > 1 ? [`counted from ${formatTime(faultEndUs)} in a run with ${faults} faults`] : []),
+    ...(resolutionUs === undefined ? [] : [`backlogs are sampled every ${formatTime(resolutionUs)}`]),
+  ];
+  const time = `${resolutionUs === undefined ? "after" : "within"} ${formatTime(recoveryTimeUs)}`;
+  return { title: `Recovered ${recoveryTimeUs === 0 ? "immediately" : time}`, reason: notes.join("; ") };
 }
 
 /** Formats µs in ms or s with at most three significant digits. */

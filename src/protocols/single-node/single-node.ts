@@ -50,8 +50,8 @@ export interface SingleNodeState {
   /** The rest only where the options ask for it. */
   readonly publisher?: Publisher;
   readonly repeats?: Repeats;
-  /** It carries out its log anew until then, and hears nobody; on the work clock, µs. */
-  readonly readyUs?: number;
+  /** After a restart, the node ignores messages while it replays its log. `untilUs` is on the work clock. */
+  readonly replaying?: { readonly untilUs: number; readonly durationUs: number };
 }
 
 /**
@@ -66,7 +66,7 @@ export const singleNode: Program<SingleNodeState, ClientRequest | ClientReply, S
   init: (options, ctx) => start(createLog(), options, ctx),
   onRestart: (durable: Durable, ctx, options) => start(createLog(durable), options, ctx, durable),
   onMessage(state, from, message, ctx) {
-    if (state.readyUs !== undefined && ctx.workTime() < state.readyUs) return;
+    if (state.replaying !== undefined && ctx.workTime() < state.replaying.untilUs) return;
     if (message.kind === "Request") onRequest(state, from, message, ctx);
     else if (state.publisher !== undefined)
       onTold(state, onDownstreamAnswer(state.publisher.downstream, from, message, ctx), ctx);
@@ -99,6 +99,10 @@ export const singleNode: Program<SingleNodeState, ClientRequest | ClientReply, S
   measure: ({ publisher, log }) => [
     publisher === undefined ? 0 : Math.max(0, log.durable - publisher.published),
   ],
+  cooldowns: ({ replaying }, _, workUs) =>
+    replaying !== undefined && workUs < replaying.untilUs + replaying.durationUs
+      ? [{ name: "log replay", durationUs: replaying.durationUs }]
+      : [],
   roleOf: (state) => ({ role: roleOf(state), term: 0 }),
   roles: ["primary", "spare"],
   notes: ["role", "commit"],
@@ -123,7 +127,9 @@ function start(log: DurableLog, options: SingleNodeOptions, ctx: Context, disk?:
       ? {}
       : { publisher: createPublisher(publishes, ctx, disk) }),
     ...(idempotency === undefined ? {} : { repeats: rememberedBy(log, idempotency, ctx) }),
-    ...(disk === undefined || options.replay === undefined ? {} : { readyUs: replayedAt(log, options, ctx) }),
+    ...(disk === undefined || options.replay === undefined
+      ? {}
+      : { replaying: planReplay(log, options, ctx) }),
   };
   ctx.note("role", roleOf(state), 0);
   if (state.publisher !== undefined) publishNext(state.publisher, log, state.applied, ctx);
@@ -138,14 +144,14 @@ function rememberedBy(log: DurableLog, forUs: number, ctx: Context): Repeats {
   return repeats;
 }
 
-/** The time at which the commands since the newest snapshot are carried out. */
-function replayedAt(
+/** Returns the time needed to replay the commands since the latest snapshot. */
+function planReplay(
   log: DurableLog,
   { replay: eachUs = 0, snapshots = Infinity }: SingleNodeOptions,
   ctx: Context,
-): number {
+): NonNullable<SingleNodeState["replaying"]> {
   const left = snapshots === Infinity ? log.durable : log.durable % snapshots;
-  return ctx.workTime() + left * eachUs;
+  return { untilUs: ctx.workTime() + left * eachUs, durationUs: left * eachUs };
 }
 
 /** A system was told of a change, or was not. */

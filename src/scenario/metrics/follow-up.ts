@@ -11,7 +11,7 @@ import {
   type SystemEvidence,
 } from "../../metrics/index.ts";
 import type { RunView } from "./metric.ts";
-import { clientGroups, growingBacklog, sampledSystems } from "./recovery-evidence.ts";
+import { clientGroups, drainingBurst, growingBacklog, sampledSystems } from "./recovery-evidence.ts";
 
 export interface FollowUp {
   /** The requests that started during the run, with their eventual outcomes. */
@@ -19,7 +19,7 @@ export interface FollowUp {
   /** The client groups at the end of the run, and at the end of the follow-up. */
   readonly groupsAtEnd: readonly ClientGroupEvidence[];
   readonly groups: readonly ClientGroupEvidence[];
-  /** Describes a backlog, or a number of requests in flight, that keeps growing. */
+  /** Describes a backlog, a number of requests in flight, or the use of a burst allowance, that keeps growing. */
   readonly growth: string | undefined;
 }
 
@@ -44,7 +44,7 @@ export function followUp(run: RunView): FollowUp {
 function follow(run: RunView): FollowUp {
   const { untilUs } = run;
   const groupsAtEnd = clientGroups(run.cluster, Infinity);
-  const growth = growingBacklog(run.cluster);
+  const growth = growingBacklog(run.cluster) ?? drainingBurst(run.cluster);
   const backlogs = [...sampledSystems(run.cluster), ...inFlightOverTime(groupsAtEnd, untilUs)];
   const mayGrow = growth === undefined && backlogs.some(endsHigh);
   if (!mayGrow && !hasInFlight(groupsAtEnd, untilUs))

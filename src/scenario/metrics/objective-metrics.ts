@@ -1,6 +1,7 @@
 import { valuesOf } from "../../base/index.ts";
-import { BURN_ALERTS, firingsOf, strictestObjective, type Answers } from "../../metrics/index.ts";
+import { BURN_ALERTS, firingsOf, strictestObjective, sumBins, type Answers } from "../../metrics/index.ts";
 import type { Metric, RunView } from "./metric.ts";
+import { clientGroups } from "./recovery-evidence.ts";
 
 const MONTH_US = 30 * 86_400e6;
 
@@ -10,6 +11,14 @@ export const objectiveMetrics: readonly Metric[] = [
   {
     ...ofClients("error-budget", ""),
     says: `The share of a month's error budget that the run has used up, at its mean rate of requests. ${SAYS}.`,
+    coverage({ cluster }) {
+      const totals = clientGroups(cluster, Infinity).flatMap(({ operations }) =>
+        Array.from(operations.values(), ({ byStart }) => sumBins(byStart, 0, Infinity)),
+      );
+      const requests = totals.reduce((sum, one) => sum + one.requests, 0);
+      const covered = totals.reduce((sum, one) => sum + one.succeeded + one.failed, 0);
+      return { requests, covered, inFlight: requests - covered };
+    },
     compute(view) {
       const answers = answersOf(view);
       const last = answers.timesUs.length - 1;

@@ -4,6 +4,7 @@ import { CALLER_TIMERS } from "../../calls/index.ts";
 import {
   EventKind,
   measureNode,
+  readWorkClock,
   whyMissed,
   type Cluster,
   type Fault,
@@ -12,6 +13,7 @@ import {
   type Note,
 } from "../../cluster/index.ts";
 import {
+  findDrainingBurst,
   findFillingCache,
   findGrowingBacklog,
   RunMetrics,
@@ -228,6 +230,11 @@ export function growingBacklog(cluster: Cluster): string | undefined {
   return findGrowingBacklog(sampledSystems(cluster), sampleTimes(cluster), cluster.spec.untilUs);
 }
 
+/** Describes a rate limit that is using up its burst allowance in the second half of a finished run; undefined if there is none. */
+export function drainingBurst(cluster: Cluster): string | undefined {
+  return findDrainingBurst(sampledSystems(cluster), sampleTimes(cluster), cluster.spec.untilUs);
+}
+
 /** Describes a cache that is still filling in the second half of a finished run; undefined if there is none. */
 export function fillingCache(cluster: Cluster): string | undefined {
   return findFillingCache(sampledSystems(cluster), sampleTimes(cluster), cluster.spec.untilUs);
@@ -264,6 +271,8 @@ function systems(
   rows: readonly Float64Array[],
   isFinal: boolean,
 ): SystemEvidence[] {
+  const nameOf = ({ isReplica, spec }: Pick<Node, "isReplica" | "spec">): string =>
+    spec.group ?? (isReplica ? "" : "workload");
   const zeros = (): number[] => rows.map(() => 0);
   const byName = new Map<
     string,
@@ -273,14 +282,13 @@ function systems(
       >
   >();
   for (const { isReplica, spec, program, status } of nodes) {
-    if (!isReplica) continue;
-    const name = spec.group ?? "";
+    const name = nameOf({ isReplica, spec });
     const isAsync = program.answersFirst === true;
     if (!byName.has(name))
       byName.set(name, {
         name,
         isAsync,
-        isDown: isFinal,
+        isDown: isFinal && isReplica,
         backlog: zeros(),
         inFlight: zeros(),
         warmth: zeros(),
@@ -293,8 +301,8 @@ function systems(
   samples.columns.forEach(({ node, name }, column) => {
     const { isReplica, program, spec } = nodes[node]!;
     const { role } = program.measures![name]!;
-    if (role === undefined || !isReplica) return;
-    const sums = byName.get(spec.group ?? "")![role === "in-flight" ? "inFlight" : role];
+    if (role === undefined) return;
+    const sums = byName.get(nameOf({ isReplica, spec }))![role === "in-flight" ? "inFlight" : role];
     rows.forEach((values, row) => (sums[row]! += values[column]!));
   });
   return Array.from(byName.values());
@@ -332,19 +340,31 @@ function pendingAction(
     return `a message to ${nodes[queue.node[message]!]!.name} does not arrive until ${formatDuration(Math.ceil(queue.time[message]! / 1e6) * 1e6)}`;
   const finite = nodes.find((node) => isLoadEnding(node, spec.untilUs));
   if (finite !== undefined) return `the load of ${finite.name} ends after the run`;
-  for (const { name, program, state } of nodes) {
-    const cooldowns = state === undefined ? [] : (program.cooldowns?.(state, spec.untilUs) ?? []);
+  for (const { name, program, state, workClock } of nodes) {
+    const workUs = readWorkClock(workClock, spec.untilUs);
+    const cooldowns = state === undefined ? [] : (program.cooldowns?.(state, spec.untilUs, workUs) ?? []);
     const long = cooldowns.find(({ durationUs }) => durationUs > observedUs / 4);
     if (long !== undefined) return `the ${long.name} of ${name} lasts ${formatDuration(long.durationUs)}`;
   }
   return undefined;
 }
 
-/** Describes cached data or a reserve that hides a lasting fault from the clients until it runs out. */
-function maskOf({ nodes, spec }: Cluster, faultEndUs: number): string | undefined {
+/** Describes a finite reserve that a node is using up, as observed from `fromUs` to the end of a finished run. */
+export function spentReserve({ nodes, spec: { untilUs } }: Cluster, fromUs = 0): string | undefined {
+  const overdueUs = untilUs - (untilUs - fromUs) / 10;
   for (const { name, program, state } of nodes) {
-    const reserve = state === undefined ? undefined : program.spentReserve?.(state);
+    const reserve = state === undefined ? undefined : program.spentReserve?.(state, overdueUs);
     if (reserve !== undefined) return `${name} is using up its ${reserve}`;
+  }
+  return undefined;
+}
+
+/** Describes cached data or a reserve that hides a lasting fault from the clients until it runs out. */
+function maskOf(cluster: Cluster, faultEndUs: number): string | undefined {
+  const { nodes, spec } = cluster;
+  const reserve = spentReserve(cluster, faultEndUs);
+  if (reserve !== undefined) return reserve;
+  for (const { name, program, state } of nodes) {
     const stored = state === undefined ? undefined : program.storedData?.(state);
     if (stored === undefined || stored.refreshedUs > (faultEndUs + spec.untilUs) / 2) continue;
     if (

@@ -1,7 +1,7 @@
 import {
   CALLER_TIMERS,
   cooldownsOf,
-  spentReserveOf,
+  spentServerReserve,
   onDownstreamAnswer,
   onDownstreamDisconnect,
   onDownstreamTimer,
@@ -74,7 +74,7 @@ export const cache: Program<CacheState, ClientRequest | ClientReply, CacheOption
   cooldowns: ({ downstream }, nowUs) => downstream.flatMap(({ caller }) => cooldownsOf(caller, nowUs)),
   storedData: ({ refreshedUs, options: { ttl = Infinity, stale } }) =>
     refreshedUs === undefined ? undefined : { refreshedUs, lifetimeUs: ttl + stale },
-  spentReserve: ({ downstream }) => downstream.map(({ caller }) => spentReserveOf(caller)).find(Boolean),
+  spentReserve: ({ downstream }, overdueUs) => spentServerReserve(downstream, overdueUs),
   measures: cacheMeasures,
   measure: measureCache,
   assumptions: [

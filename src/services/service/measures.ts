@@ -1,3 +1,4 @@
+import { callerBurst } from "../../calls/index.ts";
 import type { Measure } from "../../cluster/index.ts";
 import { areaUntil } from "../occupancy.ts";
 import { burstInUse } from "../rate-limit.ts";
@@ -52,8 +53,13 @@ export const serviceMeasures = {
     role: "backlog",
   },
   "burst in use": {
-    ...level("requests admitted in excess of the sustained rate limit", ({ limiter, options }, nowUs) =>
-      burstInUse(limiter, options.limit, nowUs),
+    ...level(
+      "requests admitted in excess of the sustained rate limit",
+      ({ limiter, options, downstream }, nowUs) =>
+        downstream.reduce(
+          (sum, { caller }) => sum + callerBurst(caller, nowUs),
+          burstInUse(limiter, options.limit, nowUs),
+        ),
     ),
     role: "burst",
   },

@@ -1,7 +1,7 @@
 import {
   CALLER_TIMERS,
   cooldownsOf,
-  spentReserveOf,
+  spentServerReserve,
   limitCooldowns,
   onDownstreamAnswer,
   onDownstreamDisconnect,
@@ -92,7 +92,7 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
       ? [{ name: "warm-up", durationUs: options.warmUp.for }]
       : []),
   ],
-  spentReserve: ({ downstream }) => downstream.map(({ caller }) => spentReserveOf(caller)).find(Boolean),
+  spentReserve: ({ downstream }, overdueUs) => spentServerReserve(downstream, overdueUs),
   measures: serviceMeasures,
   measure: measureService,
   invariants: [littlesLaw],

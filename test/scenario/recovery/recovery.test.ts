@@ -384,7 +384,11 @@ it.each(["bucket, burst: 2000", "window", "sliding", "log"])(
       kind: "inconclusive",
       reason: expect.stringContaining("burst allowance"),
     });
-    expect(recoveryOf(...parts, "run: { until: 400s }").kind).toBe("not-recovered");
+    // The run does not show what happens when a window of one hour resets.
+    expect(recoveryOf(...parts, "run: { until: 400s }")).toMatchObject({
+      kind: rule.startsWith("bucket") ? "not-recovered" : "inconclusive",
+      reason: expect.stringContaining("failed") as string,
+    });
   },
 );
 
@@ -539,5 +543,63 @@ describe("a relapse without a new fault", () => {
     );
     expect(recovery).toMatchObject({ kind: "inconclusive", needsLongerRun: false });
     expect(recovery).toHaveProperty("reason", expect.stringContaining("back to normal after 0 ms"));
+  });
+});
+
+describe("state that outlasts the run", () => {
+  const BURST = "{ at: 5s, load: p, to: 300/s, for: 5s }";
+  it.each([
+    [
+      "log replay",
+      "s: { program: single-node, nodes: 1, options: { replay: 100ms } }",
+      "p: { calls: s, rate: 30/s, mix: { write: 1 } }",
+      "{ at: 10s, crash: s, for: 1s }",
+    ],
+    ["rate limit window", "s: { slots: 4, limit: { rate: 1500/min, by: log } }", reads("rate: 10/s"), BURST],
+    [
+      "rate limit window",
+      "s: { slots: 4 }",
+      reads("rate: 10/s, policy: { limit: { rate: 1500/min, by: window } }"),
+      BURST,
+    ],
+    [
+      "adaptive throttling window",
+      "s: { slots: 4 }",
+      reads("rate: 30/s, policy: { timeout: 1s, throttle: {} }"),
+      "{ at: 2s, change: s, to: { work: 1s, room: 1 } }, { at: 24s, change: s, to: { work: 10ms, room: 99 } }",
+    ],
+  ])("is inconclusive during a %s, and recovers in a longer run", (name, services, clients, faults) => {
+    const short = recoveryOf(services, clients, faults, "run: { until: 30s }");
+    expect(short).toMatchObject({ kind: "inconclusive", reason: expect.stringContaining(name) as string });
+    expect(recoveryOf(services, clients, faults, "run: { until: 300s }").kind).toBe("recovered");
+  });
+
+  it("does not call a service recovered while hanging calls use up its concurrency", () => {
+    const parts = [
+      "s: { slots: 10, work: 10ms, calls: d, policy: {} }, d: { work: 1ms }",
+      reads("rate: 20/s"),
+      "{ at: 10s, lossy: [s1, d1], probability: 1% }",
+    ] as const;
+    expect(recoveryOf(...parts, "run: { until: 30s }").kind).toBe("inconclusive");
+    expect(recoveryOf(...parts, "run: { until: 120s }").kind).toBe("not-recovered");
+  });
+});
+
+describe("a fault late in a long run", () => {
+  const parts = [
+    "q: { program: queue, calls: s }, s: { work: 10ms }",
+    writes("rate: 20/s, from: 6000s"),
+  ] as const;
+
+  it("is inconclusive until the backlog has been sampled often enough", () => {
+    const fault = "{ at: 6101s, change: s, to: { work: 1s } }";
+    expect(recoveryOf(...parts, fault, "run: { until: 6109s }").kind).toBe("inconclusive");
+    expect(recoveryOf(...parts, fault, "run: { until: 6300s }").kind).toBe("not-recovered");
+  });
+
+  it("bounds the time of a backlog that drains between two samples", () => {
+    // 400 messages drain at up to 80 per second.
+    const recovery = recoveryOf(...parts, "{ at: 6101s, pause: s, for: 20s }", "run: { until: 6300s }");
+    expect(recovery).toMatchObject({ kind: "recovered", recoveryTimeUs: 9e6, resolutionUs: 10e6 });
   });
 });
