@@ -14,6 +14,9 @@ export const MEAN_US = 3_000_000;
 /** From this share on the difference of what comes and goes says that a service fills up or runs empty. */
 const UNSTEADY = 0.2;
 
+/** Completions per busy slot that a capacity estimate needs. Partly completed requests then shift it by at most a tenth. */
+const MIN_COMPLETIONS_PER_SLOT = 10;
+
 /** What a service did at a moment: a second, as the mean of the last seconds, and how full it was. */
 export interface ServiceLoad {
   readonly arrived: number;
@@ -32,7 +35,7 @@ export interface ServiceLoad {
   readonly inside: number;
   /** Time that a request spends inside, the mean of the last seconds, µs; undefined while more come than go, or go than come. */
   readonly staysUs: number | undefined;
-  /** Requests a second that its slots can do at the speed of the last seconds; undefined when none was done. */
+  /** Requests per second that its slots can complete at the current speed; undefined if too few have completed to tell. */
   readonly capacity: number | undefined;
 }
 
@@ -136,7 +139,6 @@ export class RunLoad {
     // Before the first sample there is a size already.
     const level = (measure: string, at = row): number => this.#series.get(group)?.at(measure, at) ?? 0;
     const [served, failed, slots] = [rate("served"), rate("failed"), level("slots", Math.max(0, row))];
-    const inUse = rate("time in slots") / 1e6;
     const done = served + failed;
     const expired = rate("expired");
     const inside = rate("time inside") / 1e6;
@@ -158,7 +160,7 @@ export class RunLoad {
       inside,
       // Little's law: it holds for whatever is inside.
       staysUs: isSteady ? (inside / left) * 1e6 : undefined,
-      capacity: done > 0 && inUse > 0 ? (slots * done) / inUse : undefined,
+      capacity: this.#capacity(group, row, meanUs, slots),
     };
   }
 
@@ -204,6 +206,37 @@ export class RunLoad {
   /** Whether a balancer gives a node no requests at a row. */
   isOut(node: number, row: number): boolean {
     return this.#data.takenOut.isOut(this.#info.nodes[node]!.name, this.timeAt(row));
+  }
+
+  /**
+   * Estimates capacity from completions per unit of slot time. Requests in progress at the edges of the window distort that ratio,
+   * so the window doubles until they are negligible. The estimate is discarded if the last `meanUs` contradict it.
+   */
+  #capacity(group: string, row: number, meanUs: number, slots: number): number | undefined {
+    const series = this.#series.get(group);
+    if (series === undefined) return undefined;
+    const busyAtEnd = series.at("busy", row) ?? 0;
+    const windowOf = (spanUs: number): { from: number; done: number; busy: number; slotSeconds: number } => {
+      const from = this.rowAt(this.timeAt(row) - spanUs);
+      return {
+        from,
+        done: series.between("served", from, row) + series.between("failed", from, row),
+        busy: series.at("busy", from) ?? 0,
+        slotSeconds: series.between("time in slots", from, row) / 1e6,
+      };
+    };
+    const recent = windowOf(meanUs);
+    if (recent.slotSeconds <= 0) return undefined;
+    const min = (recent.done - recent.busy) / recent.slotSeconds;
+    const max = (recent.done + busyAtEnd) / recent.slotSeconds;
+    for (let spanUs = meanUs; ; spanUs *= 2) {
+      const { from, done, busy, slotSeconds } = windowOf(spanUs);
+      if (done > 0 && done >= MIN_COMPLETIONS_PER_SLOT * Math.max(busy, busyAtEnd)) {
+        const perSlot = done / slotSeconds;
+        return perSlot >= min && perSlot <= max ? slots * perSlot : undefined;
+      }
+      if (from < 0) return undefined;
+    }
   }
 
   #addRow(row: number): void {

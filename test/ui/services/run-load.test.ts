@@ -89,3 +89,33 @@ test("times to an answer are those of the answers that arrive in a span", () => 
   expect(load.latencies("people").took(0.5, 0, 40)).toBe(50_000);
   expect(load.latencies("people").between(0, 21)).toHaveLength(3);
 });
+
+/** Returns the capacity at each sample of a saturated service whose 4 slots complete their requests in lockstep. */
+function capacities(completedPerSlot: (seconds: number) => number): (number | undefined)[] {
+  const workers = loadInfo([{ name: "workers", kind: "service" }]);
+  const data = new RunData(workers);
+  data.samples!.append(
+    samplesOf(workers, 1_200, (_, name, row) => {
+      const seconds = (row + 1) / 10;
+      const served = 4 * Math.floor(completedPerSlot(seconds));
+      return { served, busy: 4, slots: 4, "time in slots": 4e6 * seconds }[name] ?? 0;
+    }),
+  );
+  const load = new RunLoad(workers, data);
+  load.extend();
+  return Array.from({ length: 1_200 }, (_, row) => load.service("workers", row).capacity);
+}
+
+test.each([0.7, 2.012, 5])("capacity is slots / service time for requests of %d s", (serviceSeconds) => {
+  const found = capacities((seconds) => seconds / serviceSeconds);
+  expect(found.slice(600)).not.toContain(undefined);
+  for (const capacity of found.filter((one) => one !== undefined))
+    expect(Math.abs((capacity * serviceSeconds) / 4 - 1)).toBeLessThanOrEqual(0.1);
+});
+
+test("capacity from before a slowdown is not shown after it", () => {
+  const found = capacities((seconds) => (seconds < 60 ? seconds * 10 : 600 + (seconds - 60) / 2));
+  expect(found[590]).toBeCloseTo(40);
+  expect(found[660]).toBeUndefined();
+  expect(found[1_199]).toBeCloseTo(2);
+});
