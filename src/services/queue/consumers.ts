@@ -6,7 +6,7 @@ import { endDelivery, expire } from "./failures.ts";
 import type { QueueState } from "./state.ts";
 
 /** A consumer that was not heard of is asked at this interval whether it is there, µs. */
-const CHECK_US = 1_000_000;
+export const CHECK_US = 1_000_000;
 /** The id of these questions; deliveries count from 1. */
 const CHECK_ID = 0;
 
@@ -44,16 +44,39 @@ export function check({ consumers }: QueueState, index: number, ctx: Context): v
   ctx.setTimer("check", CHECK_US, index);
 }
 
-/** A consumer is there. If it is another process than before, whatever it had is gone. */
+/** Sends a heartbeat to the consumer of a slow delivery, at most once per `CHECK_US`, to detect a restart before the lease expires. */
+export function probe({ consumers, deliveries }: QueueState, place: number, ctx: Context): void {
+  const { consumer: index, isOrphaned, isOverdue } = deliveries.at[place]!;
+  if (isOrphaned || isOverdue) return;
+  ctx.setTimer("probe", CHECK_US, place);
+  const consumer = consumers[index]!;
+  if (consumer.isLost || ctx.monotonicTime() < consumer.nextProbeUs) return;
+  consumer.nextProbeUs = ctx.monotonicTime() + CHECK_US;
+  ask(consumers, index, ctx);
+}
+
+/** Frees the prefetch slots of a consumer's deliveries from before `beforeUs`. Their messages still wait for the lease. */
+function orphanDeliveries(state: QueueState, index: number, beforeUs: number, ctx: Context): void {
+  state.deliveries.at.forEach((delivery, place) => {
+    if (delivery?.consumer !== index || delivery.isOrphaned || delivery.sentUs >= beforeUs) return;
+    if (state.options.acknowledges === "before") state.counts.lost++;
+    delivery.isOrphaned = true;
+    enqueue(state.free, index);
+    if (!delivery.hasEnded) return;
+    expire(state, delivery, ctx);
+    endDelivery(state, place, ctx);
+  });
+}
+
+/** Handles a heartbeat response. A new process holds none of the messages that were sent before it started. */
 export function onThere(state: QueueState, { session, value }: ClientReply, ctx: Context): void {
   const index = placeOf(session, ctx.self, 1);
   const consumer = state.consumers[index]!;
   const startedUs = typeof value === "number" ? value : undefined;
   const isAnother = consumer.startedUs !== undefined && consumer.startedUs !== startedUs;
+  if (startedUs !== undefined && startedUs !== consumer.startedUs)
+    orphanDeliveries(state, index, isAnother && consumer.isLost ? Infinity : startedUs, ctx);
   consumer.startedUs = startedUs;
-  if (isAnother && state.options.acknowledges === "before")
-    state.counts.lost += state.deliveries.at.filter((delivery) => delivery?.consumer === index).length;
-  if (isAnother) endAll(state, index, ctx);
   if (!consumer.isLost) return;
   ctx.cancelTimer("check", index);
   if (consumer.isSilent && ctx.traced) ctx.note("consumer", `hears from ${ctx.nameOf(consumer.node)} again`);

@@ -2,7 +2,7 @@ import { dequeue, fifoLength } from "../../base/index.ts";
 import { createRequest, placeOf, sessionAt } from "../../calls/index.ts";
 import type { ClientReply, ClientRequest, Context, Cooldown, NodeId } from "../../cluster/index.ts";
 import { putIn } from "../places.ts";
-import { doubt, endAll, findLeader } from "./consumers.ts";
+import { CHECK_US, doubt, endAll, findLeader } from "./consumers.ts";
 import { endDelivery, expire, putBackOrBury } from "./failures.ts";
 import { putBack, remove, removeWaiting, takeReady } from "./messages.ts";
 import type { Delivery, QueueState } from "./state.ts";
@@ -49,6 +49,8 @@ function send(state: QueueState, place: number, consumer: number, ctx: Context):
     id,
     hasEnded: isForgotten,
     isOverdue: false,
+    sentUs: message.sentUs,
+    isOrphaned: false,
   });
   message.delivery = delivery;
   const attempt = message.deliveries > 1 ? message.deliveries : undefined;
@@ -57,6 +59,7 @@ function send(state: QueueState, place: number, consumer: number, ctx: Context):
   if (priority !== 5) request.priority = priority;
   ctx.send<ClientRequest>(state.consumers[consumer]!.node, request);
   ctx.setTimer("lease", state.options.lease, delivery);
+  if (!ctx.hasRoles(state.options.calls)) ctx.setTimer("probe", CHECK_US, delivery);
   if (isForgotten) acknowledge(state, place, ctx);
 }
 
@@ -114,7 +117,8 @@ function onLateAnswer(state: QueueState, place: number, deliveryId: number, ctx:
 export function onLeaseOver(state: QueueState, place: number, ctx: Context): void {
   const delivery = state.deliveries.at[place]!;
   const { consumer } = delivery;
-  if (delivery.isOverdue && !state.consumers[consumer]!.isLost) {
+  if (delivery.isOrphaned) expire(state, delivery, ctx);
+  if (delivery.isOrphaned || (delivery.isOverdue && !state.consumers[consumer]!.isLost)) {
     endDelivery(state, place, ctx);
     return;
   }

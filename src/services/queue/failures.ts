@@ -8,7 +8,9 @@ import type { Delivery, QueueState } from "./state.ts";
 /** The consumer can take another message. */
 export function endDelivery(state: QueueState, place: number, ctx: Context): void {
   ctx.cancelTimer("lease", place);
-  enqueue(state.free, takeOut(state.deliveries, place).consumer);
+  ctx.cancelTimer("probe", place);
+  const { consumer, isOrphaned } = takeOut(state.deliveries, place);
+  if (!isOrphaned) enqueue(state.free, consumer);
 }
 
 /** Its time is over, or its consumer is gone. */

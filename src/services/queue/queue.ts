@@ -11,7 +11,7 @@ import {
   type Program,
 } from "../../cluster/index.ts";
 import { admit, onSend, tell } from "./arrivals.ts";
-import { check, checkAll, isAboutConsumer, onThere, resume } from "./consumers.ts";
+import { check, checkAll, isAboutConsumer, onThere, probe, resume } from "./consumers.ts";
 import { redrive, restoreDeadLetters } from "./dead-letters.ts";
 import { deliver, onAnswer, onLeaseOver, onLost, overdueCooldowns } from "./deliveries.ts";
 import { measureQueue, queueMeasures } from "./measures.ts";
@@ -27,7 +27,7 @@ import { restoreWindow } from "./window.ts";
 export const queue: Program<QueueState, ClientRequest | ClientReply, WrittenQueue> = {
   name: "queue",
   messages: CLIENT_MESSAGES,
-  timers: ["lease", "due", "check", "flush", "backoff"],
+  timers: ["lease", "due", "check", "flush", "backoff", "probe"],
   ignoresWallClock: true,
   init(options, ctx) {
     const state = createQueueState(options, ctx);
@@ -53,6 +53,7 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, WrittenQueu
   onTimer(state, name, ctx, key) {
     if (name === "due") onDue(state, key, ctx);
     else if (name === "check") check(state, key, ctx);
+    else if (name === "probe") probe(state, key, ctx);
     else if (name === "backoff") resume(state, key);
     else if (name === "flush") flush(state, ctx);
     else onLeaseOver(state, key, ctx);
@@ -86,6 +87,7 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, WrittenQueu
   assumptions: [
     "A queue hands its messages out by itself: consumers do not ask for them.",
     "A consumer that has died is noticed when a lease is over, or at once where the network has connections.",
+    "A restarted consumer receives messages again within about a second; those that it held wait for their lease.",
     "An acknowledgement reaches the queue's disk within a second: a crash before that has its message delivered again.",
   ],
   usesDisk: ({ durable = true }) => durable,

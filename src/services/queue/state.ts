@@ -91,6 +91,9 @@ export interface Delivery {
   hasEnded: boolean;
   /** Its first lease is over. */
   isOverdue: boolean;
+  readonly sentUs: number;
+  /** The consumer has restarted since. The delivery waits for its lease, but no longer counts against `prefetch`. */
+  isOrphaned: boolean;
 }
 
 export interface Consumer {
@@ -101,6 +104,8 @@ export interface Consumer {
   /** It gave no answer in time, and gets nothing until it gives one; and it has not answered the question whether it is there. */
   isLost: boolean;
   isSilent: boolean;
+  /** Earliest time of its next probe. */
+  nextProbeUs: number;
   /** Its entries of `free` that were passed over meanwhile. */
   withheld: number;
   /** For a store with a leader: consecutive failures to reach the leader. */
@@ -151,5 +156,13 @@ export function createQueueState(written: WrittenQueue, ctx: Context): QueueStat
 }
 
 function createConsumer(node: NodeId): Consumer {
-  return { node, startedUs: undefined, isLost: false, isSilent: false, withheld: 0, misses: 0 };
+  return {
+    node,
+    startedUs: undefined,
+    isLost: false,
+    isSilent: false,
+    nextProbeUs: 0,
+    withheld: 0,
+    misses: 0,
+  };
 }

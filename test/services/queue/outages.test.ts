@@ -119,3 +119,39 @@ metrics: [messages processed of q, messages redelivered of q]`),
     expect(Object.values(metrics)).toEqual([50, 0]);
   });
 });
+
+describe("a restarted consumer", () => {
+  const restart = (broker: string, metrics: readonly string[]): (number | null)[] =>
+    metricsOf(
+      `services: { q: ${broker}, w: { work: 10ms } }
+clients: { p: { calls: q, rate: 10/s, arrivals: constant, mix: { write: 1 } } }
+faults: [{ at: 2050ms, crash: w, for: 1s }]
+run: { until: 40s }`,
+      metrics,
+    );
+
+  it.each(Object.entries(BROKERS))("of a %s keeps up with the producer again", (_, broker) => {
+    expect(restart(broker, ["requests of w from 15s to 25s"])).toEqual([100]);
+  });
+
+  it.each([1, 3])("gets the %i messages that it lost only after their lease", (prefetch) => {
+    expect(
+      restart(`{ program: queue, calls: w, prefetch: ${prefetch} }`, [
+        "messages redelivered to 32s",
+        "messages redelivered",
+      ]),
+    ).toEqual([0, prefetch]);
+  });
+
+  it("gets no more than its prefetch limit if it was idle when it crashed", () => {
+    expect(
+      metricsOf(
+        `services: { q: ${BROKERS.queue}, w: { work: 10s, slots: 5 } }
+clients: { p: { calls: q, rate: 1/s, arrivals: constant, from: 3s, mix: { write: 1 } } }
+faults: [{ at: 1s, crash: w, for: 1s }]
+run: { until: 12s }`,
+        ["requests of w"],
+      ),
+    ).toEqual([1]);
+  });
+});
