@@ -5,6 +5,9 @@ import { tell } from "../print.ts";
 /** Between two attempts to reach a Redis that went away, ms. */
 const MOST_BETWEEN_ATTEMPTS_MS = 1_000;
 
+/** Wait for Redis to close its side of a connection before the socket is destroyed, ms. An open socket keeps the process alive. */
+const DISCONNECT_TIMEOUT_MS = 50;
+
 /** Commands wait while Redis is away, and are sent again when it is back. */
 export const patient = {
   maxRetriesPerRequest: null,
@@ -20,7 +23,12 @@ export function placeOf(url: string): string {
 /** Connects to a Redis that has to be there now, and may go away later. `name`: for others who look who is there. */
 export async function connect(url: string, name: string): Promise<Result<Redis, InputError>> {
   const { Redis } = await import("ioredis");
-  const redis = new Redis(url, { ...patient, connectionName: name, lazyConnect: true });
+  const redis = new Redis(url, {
+    ...patient,
+    connectionName: name,
+    lazyConnect: true,
+    disconnectTimeout: DISCONNECT_TIMEOUT_MS,
+  });
   let reason = "";
   redis.on("error", (error: NodeJS.ErrnoException) => {
     reason = error.code ?? error.message;

@@ -5,6 +5,7 @@ import type { Redis } from "ioredis";
 import { ok, type InputError, type Result } from "../../base/index.ts";
 import type { SweepJob, SweepTask } from "../../experiments/index.ts";
 import { ENGINE } from "../../scenario/index.ts";
+import { GRACE_MS } from "../ending.ts";
 import type { Answer, Executor } from "../executor.ts";
 import { OutsideError } from "../outside-error.ts";
 import { connect, placeOf } from "./connect.ts";
@@ -20,8 +21,6 @@ const LOOKS_AT_ANSWERS = 10;
 const MOST_ANSWERS_AT_ONCE = 50;
 /** Redis forgets a sweep whose process is gone for so long, s. */
 const KEPT_S = 60;
-/** For tidying up at the end: a Redis that is away is not waited for, ms. */
-const TIDY_MS = 2_000;
 
 interface OpenTask {
   readonly task: SweepTask;
@@ -99,7 +98,7 @@ class Pool implements Executor {
       // One that is being computed stays until it is done, and then removes itself.
       ...names.map((name) => this.#queue.remove(name).catch(() => 0)),
     ]);
-    await Promise.race([tidy.catch(() => undefined), setTimeout(TIDY_MS, undefined, { ref: false })]);
+    await Promise.race([tidy.catch(() => undefined), setTimeout(GRACE_MS, undefined, { ref: false })]);
     this.#redis.disconnect();
     // It may have come up when no task was open.
     if (this.#problem !== undefined) throw this.#problem;
