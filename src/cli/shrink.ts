@@ -1,6 +1,6 @@
 import type { Command } from "commander";
 import { formatDuration } from "../base/index.ts";
-import { documentText, knownFailure, reduce, TrialRunner } from "../experiments/index.ts";
+import { documentText, knownFailure, reduce, TrialRunner, type Find } from "../experiments/index.ts";
 import { ENDED_TEXT, withEnding, type Ending } from "./ending.ts";
 import { EXIT, type ExitCode } from "./exit-code.ts";
 import { describeFailure } from "./fuzz-text.ts";
@@ -42,21 +42,26 @@ async function shrinkFile(
   if (unwritable !== undefined) return printInputErrors([unwritable], json);
   const { scenario } = opened.value;
   const runner = new TrialRunner();
-  const first = await ending.attempt(() => ({ find: knownFailure(scenario, runner) }));
-  if (first === undefined) {
+  let reproduced: Find | undefined;
+  const first = await ending.attempt(() => ({
+    find: knownFailure(scenario, runner, (found) => (reproduced = found)),
+  }));
+  const find = first?.find ?? reproduced;
+  if (first === undefined && find === undefined) {
     if (json) printJson({ ended: ending.why });
     tell(`Stopped ${ENDED_TEXT.interrupted} before the violation was reproduced; nothing was written.`, json);
     return EXIT.unknown;
   }
-  const { find } = first;
   if (find === undefined) {
     const problem = `its run violates no check up to ${formatDuration(scenario.untilUs)}, so there is nothing to make small`;
     return printInputErrors([{ file: scenario.file, line: 0, column: 0, problem }], json);
   }
   let smallest = find;
-  const reduced = await ending.attempt(() =>
-    reduce({ find, demanded: scenario.checks, tries: runs }, runner, (smaller) => (smallest = smaller)),
-  );
+  const reduced =
+    first &&
+    (await ending.attempt(() =>
+      reduce({ find, demanded: scenario.checks, tries: runs }, runner, (smaller) => (smallest = smaller)),
+    ));
   const failure = reduced ?? { ...smallest, properties: [smallest.property], isSmallest: false };
   if (out !== undefined) Target.save("--out", out, documentText(failure.data));
   if (json) printJson({ ...failure, ended: ending.why });

@@ -19,8 +19,15 @@ const LESSON = [
   "view",
 ];
 
-/** The first violation of a check in a document's own run, to be made small; undefined where there is none. */
-export function knownFailure(scenario: Scenario, runner: TrialRunner): Find | undefined {
+/**
+ * Returns the first violation of a check in a scenario's own run, prepared for shrinking, or undefined if there is none.
+ * The preparation takes further runs; `onReproduced` receives the violation before them, for callers that may be interrupted.
+ */
+export function knownFailure(
+  scenario: Scenario,
+  runner: TrialRunner,
+  onReproduced?: (find: Find) => void,
+): Find | undefined {
   const run = createRun(scenario, { record: "full" });
   run.advance();
   const [broken] = brokenBy({ result: { ...run.result(), claims: [] }, cluster: run.cluster });
@@ -29,6 +36,7 @@ export function knownFailure(scenario: Scenario, runner: TrialRunner): Find | un
     { ...except(dataOf(scenario.text), LESSON), seed: seedValue(scenario.seed) },
     broken.property,
   );
+  onReproduced?.({ ...broken, data });
   const scripted = asScript(data, run.cluster);
   const shown = scripted && withLuck(scripted, runner);
   return { ...broken, data: shown ?? data };

@@ -95,3 +95,15 @@ function stepsOf(count: number): readonly (readonly unknown[])[][] {
   ];
   return count === 0 ? [[]] : stepsOf(count - 1).flatMap((before) => each.map((step) => [...before, step]));
 }
+
+it("reports a replayable violation before the runs that prepare it for shrinking", () => {
+  const stopping = new TrialRunner();
+  stopping.run = () => {
+    throw new Error("interrupted");
+  };
+  let text = "";
+  expect(() => knownFailure(open(store), stopping, ({ data }) => (text = documentText(data)))).toThrow(
+    "interrupted",
+  );
+  expect(resultOf(open(text)).checks).toMatchObject([{ name: "linearizable", verdict: "invalid" }]);
+});
