@@ -3,7 +3,7 @@ import { counted, err, ok, type InputError, type Result } from "../base/index.ts
 import type { SweepRow } from "../experiments/index.ts";
 import type { KnownRows } from "./known-rows.ts";
 import type { ReadySweep } from "./ready-sweep.ts";
-import { isWrittenToEnd, RowsReader, RowsWriter } from "./rows-file.ts";
+import { isCutInHeader, isWrittenToEnd, RowsReader, RowsWriter } from "./rows-file.ts";
 import { differencesOf, type RowsHead } from "./rows-head.ts";
 import { writeTable } from "./write-table.ts";
 import { OutsideError } from "./outside-error.ts";
@@ -31,6 +31,7 @@ export class Recording {
     if (!target.ok) return err([target.error]);
     target.value.abandon();
     const file = fileOf(out);
+    if (resume && existsSync(file) && isCutInHeader(file)) rmSync(file);
     if (!existsSync(file)) return ok(new Recording(out, head));
     if (!resume) return isWrittenToEnd(file) ? ok(new Recording(out, head)) : err([unfinished(file)]);
     const before = RowsReader.open(file);

@@ -3,8 +3,10 @@ import {
   existsSync,
   fstatSync,
   openSync,
+  readFileSync,
   readSync,
   rmSync,
+  statSync,
   truncateSync,
   writeFileSync,
 } from "node:fs";
@@ -91,6 +93,13 @@ export function isWrittenToEnd(file: string): boolean {
   readSync(input, tail, 0, tail.length, Math.max(0, fstatSync(input).size - tail.length - 1));
   closeSync(input);
   return tail.toString() === END;
+}
+
+/** Returns true if the writer of a file stopped before the end of the header line, which includes an empty file. */
+export function isCutInHeader(file: string): boolean {
+  if (!statSync(file).isFile()) return false;
+  const [first] = wholeLines(file);
+  return first === undefined && BEGINNING.startsWith(readFileSync(file, "utf8").slice(0, BEGINNING.length));
 }
 
 /** Writes rows to a file as they come. Another writer of the same file is noticed, and ends this one. */

@@ -38,7 +38,32 @@ export function judgeFile(
   const options = question.independent === undefined ? {} : { independent: question.independent };
   const isOne = typeof source === "string" || source instanceof Uint8Array || "pieces" in source;
   const read = isOne ? readRecording(source, file, options) : readRecordingOf(source, options);
-  return read.ok ? judgeRecording(read.value, file, question, clock) : read;
+  if (!read.ok) return read;
+  const judged = judgeRecording(read.value, file, question, clock);
+  if (!judged.ok || judged.value.verdict !== "invalid" || !UNDELIMITED_FORMATS.has(read.value.format))
+    return judged;
+  if ((isOne ? [source] : source.map(({ bytes }) => bytes)).every(endsWithNewline)) return judged;
+  const reading = judged.value.read;
+  return ok({ ...judged.value, read: { ...reading, notes: [...reading.notes, MAY_BE_TRUNCATED] } });
+}
+
+/** Formats in which a truncated line can still be a valid entry, such as `read 12` for `read 1234`. */
+const UNDELIMITED_FORMATS: ReadonlySet<Recording["format"]> = new Set([
+  "jepsen-log",
+  "plume",
+  "awdit-test",
+  "dbcop-text",
+]);
+
+const MAY_BE_TRUNCATED =
+  "The last line has no final newline, so the file may be truncated. If it is, a partial last entry may be the cause of this violation.";
+
+function endsWithNewline(source: string | Uint8Array | TextPieces): boolean {
+  if (typeof source === "string") return source.endsWith("\n");
+  if (source instanceof Uint8Array) return source.at(-1) === 0x0a;
+  let last = "";
+  for (const piece of source.pieces()) last = piece || last;
+  return endsWithNewline(last);
 }
 
 function judgeRecording(

@@ -34,6 +34,19 @@ describe("lightcone check", () => {
     expect((await run("check", "stale.jsonl", "--model", "register")).out).toContain("✗ invalid");
   });
 
+  it.each([
+    ["12", 1, true],
+    ["12\n", 1, false],
+    ["1234", 0, false],
+  ])(
+    "notes possible truncation only for an invalid log without a final newline: %j",
+    async (end, code, isNoted) => {
+      write("cut.txt", `0 :invoke :write 1234\n0 :ok :write 1234\n1 :invoke :read nil\n1 :ok :read ${end}`);
+      const checked = await run("check", "cut.txt", "--model", "register");
+      expect([checked.code, checked.out.includes("may be truncated")]).toEqual([code, isNoted]);
+    },
+  );
+
   it("reads Jepsen's EDN and text log too", async () => {
     write(
       "h.edn",

@@ -84,7 +84,7 @@ describe("a sweep with --resume", () => {
     write(name, text.slice(0, Math.ceil(text.length * share)));
   }
 
-  it.each([0.7, 1])(
+  it.each([0, 0.001, 0.7, 1])(
     "goes on after the last whole row, and ends as if it had never ended: %d",
     async (share) => {
       leave("cut.csv.resume", share);
