@@ -4,6 +4,7 @@ import { ENGINE, type Advance, type Run } from "../scenario/index.ts";
 import type { ExportFacts } from "../session/index.ts";
 import type { Ending } from "./ending.ts";
 import { PREFIX_EVENTS, replayPrefix } from "./interrupted-run.ts";
+import { tell } from "./print.ts";
 import type { Target } from "./target.ts";
 
 /**
@@ -44,7 +45,10 @@ export async function writeExport(
   };
   const parts = partsOf(factsOf(run, outcome));
   if (run.cluster.events <= PREFIX_EVENTS) for (const part of parts) await write(part);
-  else if (!(await writeUntilSignal(parts)) && (!hasStarted || target?.rewind() === true))
-    for (const part of partsOf(factsOf(replayPrefix(run, "The file"), "running"))) await write(part);
+  else if (!(await writeUntilSignal(parts))) {
+    if (!hasStarted || target?.rewind() === true)
+      for (const part of partsOf(factsOf(replayPrefix(run, "The file"), "running"))) await write(part);
+    else tell("The output was cut off while it was being written, so it may not be a valid file.", true);
+  }
   target?.finish();
 }

@@ -32,8 +32,12 @@ it("verify reports an unknown result", () => {
   expect([code, JSON.parse(out)]).toMatchObject([2, { same: null, budget: "interrupted" }]);
 });
 
-it("export leaves a valid file", () => {
-  expect(interrupt(400, "export", "endless.yaml", "--to", "otlp", "--out", "spans.json").code).toBe(2);
+it("export leaves a valid file and says which events it covers", () => {
+  const { code, err } = interrupt(400, "export", "endless.yaml", "--to", "otlp", "--out", "spans.json");
+  expect(code).toBe(2);
+  expect(err).toMatch(
+    /after [\d,]+ events\. The file covers only the first 5,000 events; --until \S+ reproduces all/,
+  );
   expect(files().filter((file) => file.startsWith("spans"))).toEqual(["spans.json"]);
   expect(JSON.parse(readFileSync(join(path(), "spans.json"), "utf8"))).toHaveProperty("resourceSpans");
 });
