@@ -145,7 +145,16 @@ function hasToWait(
   }
   if (node.status === "paused") {
     markUsed(cluster, node, "paused");
-    node.backlog.push({ kind: queued, node: node.id, peer, tag, extra, cause, payload });
+    node.backlog.push({
+      kind: queued,
+      node: node.id,
+      peer,
+      tag,
+      extra,
+      cause,
+      payload,
+      dueUs: cluster.nowUs,
+    });
     return true;
   }
   const queue = cluster.kernel.queue;

@@ -4,7 +4,7 @@ import { loseUnsynced, readDurable } from "./disk.ts";
 import { EventKind, kindOf } from "./event-kind.ts";
 import type { Operation } from "./fault.ts";
 import type { Node } from "./node.ts";
-import type { Load, NodeId } from "./program.ts";
+import type { ClientRequest, Load, Message, NodeId } from "./program.ts";
 import { saveTotals } from "./samples.ts";
 import { flushInterval } from "./syncs.ts";
 import { disarm, register, updateWorkClock } from "./timers.ts";
@@ -63,7 +63,11 @@ export function resume(cluster: Cluster, node: Node): void {
   const backlog = node.backlog;
   node.backlog = [];
   for (const event of backlog) {
-    const { kind, peer, tag, extra, cause, payload } = event;
+    const { kind, peer, tag, extra, cause, dueUs } = event;
+    const payload =
+      kindOf(kind) === EventKind.deliver
+        ? addPause(event.payload as Message, queue.nowUs - dueUs)
+        : event.payload;
     const slot = queue.schedule(queue.nowUs, kind, node.id, peer, tag, extra, cause, payload);
     register(cluster, node, slot, kind, tag, extra);
   }
@@ -71,6 +75,13 @@ export function resume(cluster: Cluster, node: Node): void {
   const { deferred } = node;
   node.deferred = [];
   for (const command of deferred) execute(node, command);
+}
+
+/** Records in a request how long it waited for a paused node. Other messages are returned unchanged. */
+function addPause(message: Message, waitedUs: number): Message | ClientRequest {
+  if (message.kind !== "Request") return message;
+  const request = message as ClientRequest;
+  return { ...request, pausedUs: (request.pausedUs ?? 0) + waitedUs };
 }
 
 /** A change that a fault plan makes to a running program. */

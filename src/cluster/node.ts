@@ -10,6 +10,12 @@ import type { Outage } from "./outages.ts";
 import type { Program } from "./program.ts";
 import { INITIAL_WORK_CLOCK, type WorkClock } from "./work-clock.ts";
 
+/** An event that waits for a paused node. */
+interface WaitingEvent extends EventFields {
+  /** When it became due, µs. */
+  readonly dueUs: number;
+}
+
 /** One node of a cluster as the scenario asks for it. */
 export interface NodeSpec {
   readonly name: string;
@@ -48,7 +54,7 @@ export interface NodeState {
   /** Ids of the clock faults since the program last read its wall clock. */
   unreadClockFaults: number[];
   /** Events that wait for a paused node, in order. */
-  backlog: EventFields[];
+  backlog: WaitingEvent[];
   /** Commands that a paused node executes when it resumes, in order. */
   deferred: readonly Command[];
   /** What its earlier processes had counted when they crashed, in the order of `Program.measures`; 0 for levels. */
@@ -86,7 +92,7 @@ export class Node implements NodeState {
   busyUntilUs = 0;
   outages: Outage[] = [];
   unreadClockFaults: number[] = [];
-  backlog: EventFields[] = [];
+  backlog: WaitingEvent[] = [];
   deferred: readonly Command[] = [];
   pastTotals: readonly number[] | undefined;
   accounting: unknown;

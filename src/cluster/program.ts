@@ -260,6 +260,8 @@ export interface ClientRequest extends Message {
   readonly process?: number;
   /** Set by the simulator on both copies of a request that the network duplicates. Only `failureOutcome` may read it. */
   readonly isDuplicated?: true;
+  /** Set by the simulator: how long the request waited for its paused receiver, µs. For measurements only. */
+  readonly pausedUs?: number;
 }
 
 /** The caller no longer waits for the answer to this attempt: only servers that say so are told (`ProgramFacts.cancels`). */

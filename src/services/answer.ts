@@ -1,3 +1,4 @@
+import { TIME_PART } from "../calls/index.ts";
 import {
   failureOutcome,
   type ClientReply,
@@ -16,9 +17,11 @@ export function answer(
   request: ClientRequest,
   result: Answer,
   ctx: Context,
-  spent?: readonly number[],
+  time?: readonly number[],
 ): void {
-  const { session, id, attempt } = request;
+  const { session, id, attempt, pausedUs } = request;
+  const spent =
+    pausedUs === undefined ? time : time?.with(TIME_PART.queue, time[TIME_PART.queue]! + pausedUs);
   const { value, error, retryAfterUs, isStateless } = result;
   // An unsupported operation fails for every copy of the request.
   const outcome =

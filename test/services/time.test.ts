@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { valuesOf } from "../../src/base/index.ts";
-import { answersOf, runOf } from "./answers-of.ts";
+import { answersOf, metricsOf, runOf } from "./answers-of.ts";
 
 const ONE_READ = "p: { calls: s, nodes: [c], policy: {}, script: [{ at: 1s, client: c, read: x }] }";
 
@@ -28,6 +28,12 @@ describe.each(WITH_SERVICE_TIME)("service time of %s", (services) => {
     ["ignores a clock step", "{ at: 1500ms, clock-step: s, by: -60s }", 2000],
   ])("%s", (_, faults, doneMs) => {
     expect(answersOf(services, ONE_READ, `faults: [${faults}]`)).toEqual([["x", doneMs]]);
+  });
+
+  it("excludes the wait for a paused node, which is queue time", () => {
+    const parts = ["latency queue", "latency work", "latency network"];
+    const faults = "faults: [{ at: 500ms, pause: s, for: 800ms }]";
+    expect(metricsOf(parts, services, ONE_READ, faults)).toEqual([300, 1000, 0]);
   });
 });
 

@@ -3,10 +3,10 @@ import type { Metric } from "./metric.ts";
 import { growth } from "./service-metrics.ts";
 
 const SAYS: Readonly<Record<keyof typeof TIME_PART, string>> = {
-  queue: "waiting for slots of services",
+  queue: "waiting for slots of services, or for a paused service, cache or balancer to resume",
   work: "in slots of services, without the calls that they make",
   network:
-    "on the way between clients, balancers and services, there and back, including the time until a paused or CPU-bound node accepts a message",
+    "on the way between clients, balancers and services, there and back, including the time until a CPU-bound node accepts a message or a paused caller accepts a response",
   backoff: "in pauses before an attempt was repeated",
   pool: "waiting at a caller for room, or at a balancer for a connection",
   store: "asking stores, the way there and back included",
