@@ -1,3 +1,4 @@
+import { formatPercent } from "../base/index.ts";
 import {
   rangeValue,
   safeProbability,
@@ -8,7 +9,7 @@ import {
 import type { Scenario } from "../scenario/index.ts";
 import type { BoundaryOptions } from "./boundary.ts";
 import { ENDED_TEXT, type Ended } from "./ending.ts";
-import { percentText, table } from "./interval-text.ts";
+import { table } from "./interval-text.ts";
 import { thousands } from "./print.ts";
 
 interface Circumstances {
@@ -52,13 +53,13 @@ function safeFinding(
   { vary: [parameter, range], share = USUAL_SHARE }: BoundaryOptions,
   { safe, noSafeValue, holds, confidence }: BoundaryResult,
 ): string[] {
-  const often = `at least ${percentText(safeProbability(share))} of runs`;
+  const often = `at least ${formatPercent(safeProbability(share))} of runs`;
   if (noSafeValue === "unreliable")
     return [`No safe value: no value in the range could be shown to hold in ${often}.`];
   if (noSafeValue === "too-few-runs") return ["No safe value yet: confirming one needs more runs."];
   if (safe === undefined) return [];
   return [
-    `Safe ${holds === "up-to" ? "up to" : "from"} ${parameter} = ${rangeValue(range, safe.value)}: there it holds in ${often}, with ${percentText(confidence)} confidence (${safe.held} of ${safe.runs}).`,
+    `Safe ${holds === "up-to" ? "up to" : "from"} ${parameter} = ${rangeValue(range, safe.value)}: there it holds in ${often}, with ${formatPercent(confidence)} confidence (${safe.held} of ${safe.runs}).`,
   ];
 }
 
@@ -75,7 +76,7 @@ function findings(
     case "everywhere":
     case "nowhere":
       return [
-        `There is no boundary ${whole}: it holds in ${kind === "everywhere" ? "at least" : "less than"} ${percentText(share)} of runs throughout (${countOf(result.trials)}).`,
+        `There is no boundary ${whole}: it holds in ${kind === "everywhere" ? "at least" : "less than"} ${formatPercent(share)} of runs throughout (${countOf(result.trials)}).`,
         "Look in another range, or ask for another condition.",
       ];
     case "undecided":
@@ -93,14 +94,14 @@ function findings(
       const from = low === undefined ? `below ${show(range.low)}` : show(low);
       const to = high === undefined ? `beyond ${show(range.high)}` : show(high);
       return [
-        `${share === USUAL_SHARE ? "Median threshold" : "Threshold"}: at ${parameter} = ${show(point!)} it fails in ${percentText(1 - share)} of runs (between ${from} and ${to} with ${percentText(confidence)} confidence).`,
+        `${share === USUAL_SHARE ? "Median threshold" : "Threshold"}: at ${parameter} = ${show(point!)} it fails in ${formatPercent(1 - share)} of runs (between ${from} and ${to} with ${formatPercent(confidence)} confidence).`,
         ...(result.assumes === "logistic"
           ? ["The interval assumes a logistic response near it, which the runs do not contradict."]
           : []),
         ...(isPrecise
           ? []
           : [
-              `That is wider than the ±${percentText(precision)} asked for: ${undecided === 0 ? "more runs would narrow it" : "it allows for either outcome of the undecided runs"}.`,
+              `That is wider than the ±${formatPercent(precision)} asked for: ${undecided === 0 ? "more runs would narrow it" : "it allows for either outcome of the undecided runs"}.`,
             ]),
       ];
     }

@@ -1,5 +1,5 @@
 import { Option, type Command } from "commander";
-import { err, ok, type InputError, type Result } from "../base/index.ts";
+import { err, formatPercent, ok, type InputError, type Result } from "../base/index.ts";
 import {
   CheapestSearch,
   combinationsOf,
@@ -24,7 +24,7 @@ import { conduct, type Conducted } from "./conduct.ts";
 import { startUp, ENDED_TEXT } from "./ending.ts";
 import { EXIT, type ExitCode } from "./exit-code.ts";
 import { readWallTime } from "./experiment-parts.ts";
-import { percentText, table } from "./interval-text.ts";
+import { table } from "./interval-text.ts";
 import {
   CONFIDENCE,
   confidenceOption,
@@ -215,7 +215,7 @@ function describe(
     "",
     `  ${formatCheapest(result, settingText)}`,
     "",
-    `  objective  ${keep}, in ${percentText(share)} of the runs`,
+    `  objective  ${keep}, in ${formatPercent(share)} of the runs`,
     `  cost       ${cost}`,
     `  runs       ${thousands(runs)} in ${Math.round(wallMs / 100) / 10} s`,
     ...(ended === undefined ? [] : [`  cut short  ${ENDED_TEXT[ended]}`]),

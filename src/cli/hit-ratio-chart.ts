@@ -1,5 +1,5 @@
 import { basename } from "node:path";
-import { element, escapeText, shorten, svgDocument } from "../base/index.ts";
+import { element, escapeText, formatPercent, shorten, svgDocument } from "../base/index.ts";
 import { thousands } from "./print.ts";
 
 /** One line of the chart: the share of requests that were hits, 0 to 1, for each size. */
@@ -61,7 +61,7 @@ export function hitRatioChart(file: string, entries: readonly number[], lines: r
 function summary(entries: readonly number[], lines: readonly HitRatios[]): string {
   const best = entries.map((size, at) => {
     const top = lines.reduce((one, other) => (other.ratios[at]! > one.ratios[at]! ? other : one));
-    return `${thousands(size)}: ${top.name}, ${percent(top.ratios[at]!)}`;
+    return `${thousands(size)}: ${top.name}, ${formatPercent(top.ratios[at]!, 0)}`;
   });
   return `The best policy by number of entries: ${best.join("; ")}.`;
 }
@@ -81,7 +81,7 @@ function gridLines(highest: number, y: (ratio: number) => number): string[] {
   const count = Math.floor(highest / step + 0.001);
   return Array.from({ length: count + 1 }, (_, index) => index * step).flatMap((ratio) => [
     `<path class="grid" d="M0 ${round(y(ratio))}H${PLOT.width}"/>`,
-    text(-8, y(ratio) + 4, percent(ratio), "ratio"),
+    text(-8, y(ratio) + 4, formatPercent(ratio, 0), "ratio"),
   ]);
 }
 
@@ -128,10 +128,6 @@ function styles(): string {
 
 function text(x: number, y: number, content: string, name: string): string {
   return element("text", { x: String(round(x)), y: String(round(y)), class: name }, escapeText(content));
-}
-
-function percent(ratio: number): string {
-  return `${Math.round(100 * ratio)} %`;
 }
 
 function round(px: number): number {

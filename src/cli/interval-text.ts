@@ -1,11 +1,7 @@
+import { formatPercent } from "../base/index.ts";
 import type { MeanOfRuns, ReplicationResult, ShareOfRuns } from "../experiments/index.ts";
 import { formatCoverage, isYesOrNo, unitOfMetric } from "../scenario/index.ts";
 import { thousands } from "./print.ts";
-
-/** `2 %`, `0.5 %`. */
-export function percentText(share: number): string {
-  return `${Math.round(share * 10_000) / 100} %`;
-}
 
 /** A number with as many digits as its interval gives a meaning to: two of the half-width. */
 export function digits(value: number, half: number): string {
@@ -31,7 +27,7 @@ function meanText(mean: MeanOfRuns, unit: string, all: number): readonly string[
     maxDifferingFraction === undefined
       ? []
       : [
-          `the same in ${thousands(runs)} runs; up to ${percentText(maxDifferingFraction)} of runs may differ`,
+          `the same in ${thousands(runs)} runs; up to ${formatPercent(maxDifferingFraction)} of runs may differ`,
         ];
   const few = [formatCoverage(mean.coverage), ...constant, ...excludedText(mean, all)]
     .filter((note) => note !== "")
@@ -39,7 +35,7 @@ function meanText(mean: MeanOfRuns, unit: string, all: number): readonly string[
   if (value === undefined) return ["–", "", "", few];
   if (low === undefined || high === undefined) return [`${digits(value, 0)} ${unit}`.trimEnd(), "", "", few];
   const half = (high - low) / 2;
-  const relative = value === 0 || half === 0 ? "" : `±${percentText(half / Math.abs(value))}`;
+  const relative = value === 0 || half === 0 ? "" : `±${formatPercent(half / Math.abs(value))}`;
   return [
     `${digits(value, half)} ${unit}`.trimEnd(),
     `${digits(low, half)} to ${digits(high, half)}`,

@@ -1,5 +1,5 @@
 import { Option, type Command } from "commander";
-import { counted, formatDuration, type InputError } from "../base/index.ts";
+import { counted, formatDuration, formatPercent, type InputError } from "../base/index.ts";
 import {
   MIN_RARE_ESTIMATES,
   prepareRare,
@@ -15,7 +15,6 @@ import { appendFault, editData } from "../scenario/index.ts";
 import { startUp, ENDED_TEXT, Ending, type Ended } from "./ending.ts";
 import { EXIT, type ExitCode } from "./exit-code.ts";
 import { readWallTime } from "./experiment-parts.ts";
-import { percentText } from "./interval-text.ts";
 import {
   CONFIDENCE,
   confidenceOption,
@@ -156,8 +155,8 @@ function describe(
   const { method, inapplicable, observed, estimates, probability, everyS, isPrecise, path } = result;
   const high = everyS?.high === undefined ? "no upper limit yet" : spanText(everyS.high);
   const details = {
-    between: everyS && `${spanText(everyS.low)} and ${high}, with ${percentText(confidence)} confidence`,
-    precision: everyS === undefined || isPrecise ? undefined : `worse than ±${percentText(precision)}`,
+    between: everyS && `${spanText(everyS.low)} and ${high}, with ${formatPercent(confidence)} confidence`,
+    precision: everyS === undefined || isPrecise ? undefined : `worse than ±${formatPercent(precision)}`,
     probability: probability && `${probability.value.toPrecision(3)} each time that it rises above ${calm}`,
     "direct run": observed && formatObserved(observed),
     splitting:

@@ -1,3 +1,4 @@
+import { formatPercent } from "../base/index.ts";
 import type { InputError } from "../base/index.ts";
 import {
   provenanceOf,
@@ -13,14 +14,7 @@ import { conduct, type Conducted } from "./conduct.ts";
 import { startUp, ENDED_TEXT } from "./ending.ts";
 import { EXIT, worse, type ExitCode } from "./exit-code.ts";
 import { readLessonBeside } from "./files.ts";
-import {
-  metricText,
-  percentText,
-  shareText,
-  stoppedEarlyText,
-  table,
-  unattainableText,
-} from "./interval-text.ts";
+import { metricText, shareText, stoppedEarlyText, table, unattainableText } from "./interval-text.ts";
 import { readPositive } from "./limits.ts";
 import { asMetricErrors } from "./metric-option.ts";
 import { CONFIDENCE, type Repeat } from "./precision-options.ts";
@@ -117,7 +111,7 @@ function describe(
     Object.entries(all)
       .filter(([name, share]) => !isPassingSelfCheck(name, [share]))
       .map(([name, share]) => [name, ...shareText(share, runs)]);
-  const interval = `${percentText(confidence)} interval`;
+  const interval = `${formatPercent(confidence)} interval`;
   return [
     title,
     "",
@@ -138,7 +132,7 @@ function precisionText(result: ReplicationResult, ended: Conducted["ended"], max
   const { precision, isPrecise, slowest } = result;
   const cut = ended === undefined ? "" : `cut short: ${ENDED_TEXT[ended]}`;
   if (precision === undefined) return cut === "" ? "as many runs as asked" : cut;
-  const wanted = `±${percentText(precision)}`;
+  const wanted = `±${formatPercent(precision)}`;
   const most = slowest === undefined ? "" : `; ${slowest} needs the most runs`;
   if (isPrecise === true) return `${wanted} reached${most}`;
   const stopped =

@@ -1,3 +1,4 @@
+import { formatPercent } from "../base/index.ts";
 import {
   detectedPairs,
   halfWidth,
@@ -10,7 +11,7 @@ import {
 import { unitOfMetric } from "../scenario/index.ts";
 import type { Conducted } from "./conduct.ts";
 import { ENDED_TEXT } from "./ending.ts";
-import { digits, percentText, table } from "./interval-text.ts";
+import { digits, table } from "./interval-text.ts";
 import { thousands } from "./print.ts";
 
 export function describeSensitivity(
@@ -68,7 +69,7 @@ function describeMetric(
   const notes = sensitivityNotes(factors, result, metric, format);
   const section = (heading: string, rows: readonly (readonly string[])[]): string[] => [
     "",
-    `${metric}: ${heading}, ${percentText(confidence)} intervals`,
+    `${metric}: ${heading}, ${formatPercent(confidence)} intervals`,
     ...table(rows).map((line) => `  ${line}`),
   ];
   return [
@@ -85,5 +86,5 @@ function describeMetric(
 }
 
 function shareCells({ value, low, high }: Estimate): string[] {
-  return [`${Math.round(100 * value)} %`, `${Math.floor(100 * low)} to ${Math.ceil(100 * high)}`];
+  return [formatPercent(value, 0), `${Math.floor(100 * low)} to ${Math.ceil(100 * high)}`];
 }

@@ -1,5 +1,6 @@
+import { formatPercent } from "../base/index.ts";
 import type { SteadyLatency } from "../experiments/index.ts";
-import { digits, percentText, table } from "./interval-text.ts";
+import { digits, table } from "./interval-text.ts";
 import { thousands } from "./print.ts";
 
 /** Formats the result of `run --steady`, one line per client group. */
@@ -11,7 +12,7 @@ export function describeSteady(
   const lines = rows.length === 0 ? ["inconclusive: the scenario has no clients"] : table(rows);
   return [
     "",
-    `Steady-state mean latency, ${percentText(confidence)} confidence interval`,
+    `Steady-state mean latency, ${formatPercent(confidence)} confidence interval`,
     ...lines.map((line) => `  ${line}`),
   ];
 }

@@ -1,18 +1,10 @@
-import { counted } from "../base/index.ts";
+import { counted, formatPercent } from "../base/index.ts";
 import type { CellResult, MeanDifference, ShareOfRuns } from "../experiments/index.ts";
 import { isSelfCheck, isYesOrNo, unitOfMetric } from "../scenario/index.ts";
 import type { SweepQuestion } from "./check-sweep.ts";
 import type { Conducted } from "./conduct.ts";
 import { ENDED_TEXT } from "./ending.ts";
-import {
-  digits,
-  metricText,
-  percentText,
-  shareText,
-  stoppedEarlyText,
-  table,
-  unattainableText,
-} from "./interval-text.ts";
+import { digits, metricText, shareText, stoppedEarlyText, table, unattainableText } from "./interval-text.ts";
 import { CONFIDENCE } from "./precision-options.ts";
 import { thousands } from "./print.ts";
 
@@ -29,7 +21,7 @@ export function describeSweep(
   const runs = all.reduce((sum, cell) => sum + cell.runs, 0);
   const stoppedEarly = all.reduce((sum, cell) => sum + cell.stoppedEarly, 0);
   const cells = all.filter((cell) => cell.runs > 0);
-  const interval = `${percentText(options.confidence ?? CONFIDENCE)} interval`;
+  const interval = `${formatPercent(options.confidence ?? CONFIDENCE)} interval`;
   const timeText = wallMs === undefined ? "" : `, in ${Math.round(wallMs / 100) / 10} s`;
   const cut = ended === undefined ? "" : ENDED_TEXT[ended];
   if (runs === 0) return [title, "", `  cut short  ${cut}, before the first run ended`].join("\n");
@@ -90,7 +82,7 @@ function onlyValue(name: string, cells: readonly CellResult[]): number | undefin
 
 function differingText(name: string, cells: readonly CellResult[]): string {
   const fraction = cells.reduce((max, { metrics }) => Math.max(max, metrics[name]!.maxDifferingFraction!), 0);
-  return `up to ${percentText(fraction)} of a combination's runs may differ`;
+  return `up to ${formatPercent(fraction)} of a combination's runs may differ`;
 }
 
 function section(
@@ -137,7 +129,7 @@ function countsText(cells: readonly CellResult[]): string {
 }
 
 function precisionText(precision: number, cells: readonly CellResult[]): string {
-  const wanted = `±${percentText(precision)}`;
+  const wanted = `±${formatPercent(precision)}`;
   const missing = cells.filter(({ isPrecise }) => isPrecise === false);
   if (missing.length === 0) return `${wanted} reached`;
   return `${wanted} not reached by ${missing.map((cell) => `${nameOf(cell)} (${unattainableText(cell).join(", ") || (cell.slowest ?? "no run")})`).join(", ")}`;

@@ -1,8 +1,7 @@
-import { counted } from "../base/index.ts";
+import { addValue, counted, createMoments, type Moments } from "../base/index.ts";
 import { hasHeld, type Condition } from "./boundary/condition.ts";
 import { observedValue } from "./cell.ts";
 import type { Experiment } from "./experiment.ts";
-import { addValue, createMoments, type Moments } from "./statistics/mean.ts";
 import { shareInterval } from "./statistics/share.ts";
 import type { Estimate } from "./statistics/estimate.ts";
 import type { SweepJob, SweepRow, SweepSet } from "./sweep.ts";

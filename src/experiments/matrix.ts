@@ -1,7 +1,7 @@
 import { OBJECT_LEVELS, weakerThan } from "../checkers/index.ts";
 import { toOperations, type Operation } from "../history/index.ts";
 import { createRun, parseScenario, type CheckResult, type Run } from "../scenario/index.ts";
-import { assert, formatInputError, valueAt, valuesOf } from "../base/index.ts";
+import { assert, formatInputError, formatPercent, valueAt, valuesOf } from "../base/index.ts";
 import { cellDocument, FAULT_SPAN_US, type MatrixFault, type MatrixStore } from "./matrix-plan.ts";
 
 /** The behaviour of one store under one fault. */
@@ -118,7 +118,7 @@ export function choiceOf(cells: readonly MatrixCell[], alone: MatrixCell | undef
   const otherwise = (calm.writeP50Ms ?? 0) > ALONE * (alone.writeP50Ms ?? 0) ? "C" : "L";
   const kept = isConsistent ? "stayed linearizable" : "did not stay linearizable";
   const why =
-    `During the partition it ${kept} and answered ${Math.floor(least * 100)} % of operations. Without faults a write took ` +
+    `During the partition it ${kept} and answered ${formatPercent(least, 0, Math.floor)} of operations. Without faults a write took ` +
     `${Math.round(calm.writeP50Ms ?? 0)} ms; a single node's takes ${Math.round(alone.writeP50Ms ?? 0)} ms.`;
   return { partitioned, otherwise, why };
 }

@@ -1,3 +1,5 @@
+import { toPercent } from "../base/index.ts";
+
 /** The requests that a latency statistic or an availability is computed from. */
 export interface Coverage {
   /** Requests that started in the metric's time span. */
@@ -13,6 +15,6 @@ export function formatCoverage(coverage: Coverage | undefined): string {
   if (coverage === undefined || coverage.requests === 0) return "";
   const { requests, covered, inFlight } = coverage;
   // Rounded down, so that 100% means every request.
-  const percent = Math.floor((covered * 1000) / requests) / 10;
+  const percent = toPercent(covered / requests, 1, Math.floor);
   return `covers ${percent}% of ${requests} ${requests === 1 ? "request" : "requests"}${inFlight === 0 ? "" : `; ${inFlight} in flight`}`;
 }

@@ -1,5 +1,5 @@
 /** States the result of a run in words. The command line, the web app and the library all show these sentences. */
-import { counted } from "../base/index.ts";
+import { counted, toPercent } from "../base/index.ts";
 import { formatLevelVerdict } from "../checkers/index.ts";
 import { formatRecovery, type Recovery } from "../metrics/index.ts";
 import type { CheckResult } from "./checks.ts";
@@ -187,7 +187,7 @@ function concludeRequests({ started, succeeded, failed }: Outcomes): Conclusion 
   const status =
     fraction >= MIN_OK_AVAILABILITY ? "ok" : fraction >= MIN_DEGRADED_AVAILABILITY ? "degraded" : "failed";
   // Rounded down, so that 100% means every request.
-  const percent = Math.floor((succeeded * 1000) / total) / 10;
+  const percent = toPercent(succeeded / total, 1, Math.floor);
   const amount = total < 100 || percent === 0 ? `${succeeded} of ${total}` : `${percent}% of`;
   const title = `${amount} ${!hasBacklog && inFlight > started / 100 ? "completed " : ""}${total === 1 ? "request" : "requests"} succeeded${hasBacklog && inFlight > failed ? `, ${inFlight} in flight` : ""}`;
   return { status, title, detail };

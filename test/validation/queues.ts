@@ -1,4 +1,5 @@
-import { createMoments, meanInterval, type SweepRow } from "../../src/experiments/index.ts";
+import { createMoments } from "../../src/base/index.ts";
+import { meanInterval, type SweepRow } from "../../src/experiments/index.ts";
 import { metric, type Figure, type Published } from "./published.ts";
 import { mean } from "./statistics.ts";
 

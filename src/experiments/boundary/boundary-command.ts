@@ -1,4 +1,4 @@
-import { shellWord } from "../../base/index.ts";
+import { shellWord, toPercent } from "../../base/index.ts";
 import { rangeValue, type ValueRange } from "./range.ts";
 
 /** What `lightcone boundary` is asked for, apart from the document. */
@@ -39,13 +39,9 @@ export function boundaryCommand(
     `--vary ${shellWord(`${parameter}=${ends}`)}`,
     `--until ${shellWord(until)}`,
     ...set.map(([path, value]) => `--set ${shellWord(`${path}=${value}`)}`),
-    ...(share === USUAL_SHARE ? [] : [`--share ${percentWord(share)}`]),
-    ...(precision === USUAL_PRECISION ? [] : [`--precision ${percentWord(precision)}`]),
-    ...(confidence === undefined ? [] : [`--confidence ${percentWord(confidence)}`]),
+    ...(share === USUAL_SHARE ? [] : [`--share ${toPercent(share)}%`]),
+    ...(precision === USUAL_PRECISION ? [] : [`--precision ${toPercent(precision)}%`]),
+    ...(confidence === undefined ? [] : [`--confidence ${toPercent(confidence)}%`]),
     ...(runs === USUAL_RUNS ? [] : [`--runs ${runs}`]),
   ].join(" ");
-}
-
-function percentWord(share: number): string {
-  return `${Math.round(share * 10_000) / 100}%`;
 }

@@ -1,5 +1,6 @@
+import { createMoments } from "../../base/index.ts";
 import type { Estimate } from "../statistics/estimate.ts";
-import { createMoments, difference } from "../statistics/mean.ts";
+import { difference } from "../statistics/mean.ts";
 import { SimultaneousIntervals } from "../statistics/simultaneous.ts";
 import { factorValue, type Factor } from "./factor.ts";
 

@@ -1,5 +1,6 @@
+import { createMoments } from "../../base/index.ts";
 import type { Estimate } from "../statistics/estimate.ts";
-import { createMoments, difference } from "../statistics/mean.ts";
+import { difference } from "../statistics/mean.ts";
 import { shareInterval } from "../statistics/share.ts";
 import { SimultaneousIntervals } from "../statistics/simultaneous.ts";
 

@@ -1,7 +1,7 @@
-import { exp, formatDuration } from "../../base/index.ts";
+import { createMoments, exp, formatDuration } from "../../base/index.ts";
 import { findSlowCycle } from "../stationarity.ts";
 import { halfWidth, type Estimate } from "../statistics/estimate.ts";
-import { createMoments, meanInterval } from "../statistics/mean.ts";
+import { meanInterval } from "../statistics/mean.ts";
 import { shareInterval } from "../statistics/share.ts";
 import type { DirectRun } from "./direct-run.ts";
 import type { RareEstimate, RarePath } from "./flux.ts";

@@ -1,8 +1,7 @@
 import tQuantile from "@stdlib/stats-base-dists-t-quantile";
-import { exp, ln } from "../../base/index.ts";
+import { createMoments, exp, ln } from "../../base/index.ts";
 import { binMeans, binsOf, effectiveSamples } from "./effective-samples.ts";
 import type { Estimate } from "./estimate.ts";
-import { createMoments } from "./mean.ts";
 
 /** Between 10 and 30 batches are enough, and more gain little (Schmeiser, "Batch size effects", Operations Research 1982). */
 const BATCHES = 20;

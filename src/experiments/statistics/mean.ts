@@ -1,26 +1,6 @@
 import tQuantile from "@stdlib/stats-base-dists-t-quantile";
+import type { Moments } from "../../base/index.ts";
 import type { Estimate } from "./estimate.ts";
-
-/** Count, mean and sum of squared deviations of values that come one by one (Welford 1962): no value is kept. */
-export interface Moments {
-  count: number;
-  mean: number;
-  /** Σ (x − mean)². 0 exactly while all values are equal. */
-  squares: number;
-}
-
-export function createMoments(values: readonly number[] = []): Moments {
-  const moments = { count: 0, mean: 0, squares: 0 };
-  for (const value of values) addValue(moments, value);
-  return moments;
-}
-
-export function addValue(moments: Moments, value: number): void {
-  const before = value - moments.mean;
-  moments.count++;
-  moments.mean += before / moments.count;
-  moments.squares += before * (value - moments.mean);
-}
 
 /**
  * The mean with Student's t interval: x̄ ± t · s / √n, for independent values of one distribution whose mean is nearly normal

@@ -1,4 +1,5 @@
-import { addValue, createMoments, difference, meanInterval, type Moments } from "./mean.ts";
+import { addValue, createMoments, type Moments } from "../../base/index.ts";
+import { difference, meanInterval } from "./mean.ts";
 import { shareInterval } from "./share.ts";
 
 /** Moments of a stream of values, plus its extremes and how often each occurred. */

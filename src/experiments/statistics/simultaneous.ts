@@ -1,6 +1,6 @@
 import tQuantile from "@stdlib/stats-base-dists-t-quantile";
+import { createMoments } from "../../base/index.ts";
 import type { Estimate } from "./estimate.ts";
-import { createMoments } from "./mean.ts";
 
 /**
  * Confidence intervals that all hold at the same time (Bonferroni). They use Student's t with Satterthwaite's degrees of freedom,

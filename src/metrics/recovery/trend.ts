@@ -1,23 +1,13 @@
+import { mean, standardDeviation } from "../../base/index.ts";
+
+export { mean, standardDeviation };
+
 /** The second half of the observation is divided into this many blocks, whose means are treated as batch means. */
 export const BLOCKS = 8;
 
 /** Returns the `BLOCKS + 1` boundaries of equal blocks between two times. */
 export function blockBounds(fromUs: number, toUs: number): number[] {
   return Array.from({ length: BLOCKS + 1 }, (_, index) => fromUs + ((toUs - fromUs) * index) / BLOCKS);
-}
-
-/** Returns the arithmetic mean, or 0 for an empty list. */
-export function mean(values: readonly number[]): number {
-  return values.length === 0 ? 0 : values.reduce((sum, value) => sum + value, 0) / values.length;
-}
-
-/** Returns the sample standard deviation, or 0 for fewer than two values. */
-export function standardDeviation(values: readonly number[]): number {
-  if (values.length < 2) return 0;
-  const center = mean(values);
-  return Math.sqrt(
-    values.reduce((sum, value) => sum + (value - center) * (value - center), 0) / (values.length - 1),
-  );
 }
 
 export function standardError(values: readonly number[]): number {

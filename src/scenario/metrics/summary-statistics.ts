@@ -1,4 +1,12 @@
-import { deviation, meanValue, percentile, quantileValue, type Histogram } from "../../base/index.ts";
+import {
+  createMoments,
+  deviation,
+  mean,
+  meanValue,
+  percentile,
+  quantileValue,
+  type Histogram,
+} from "../../base/index.ts";
 
 /** A way to make one number of many: of all values, or of their histogram. */
 export interface Statistic {
@@ -12,16 +20,11 @@ export interface Statistic {
 
 export const STATISTICS: Readonly<Record<string, Statistic>> = {
   mean: {
-    of: (sorted) => sorted.reduce((sum, value) => sum + value, 0) / sorted.length,
+    of: mean,
     ofHistogram: meanValue,
   },
   sd: {
-    of: (sorted) => {
-      const mean = sorted.reduce((sum, value) => sum + value, 0) / sorted.length;
-      return Math.sqrt(
-        sorted.reduce((sum, value) => sum + (value - mean) * (value - mean), 0) / sorted.length,
-      );
-    },
+    of: (sorted) => Math.sqrt(createMoments(sorted).squares / sorted.length),
     ofHistogram: deviation,
   },
   min: { of: (sorted) => sorted[0]!, ofHistogram: ({ least }) => least, isExact: true, fraction: 0 },

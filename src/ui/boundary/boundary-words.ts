@@ -1,4 +1,4 @@
-import { counted, formatDuration } from "../../base/index.ts";
+import { counted, formatDuration, formatPercent } from "../../base/index.ts";
 import type { BoundaryResult, LoadQuestion, Trials } from "../../experiments/index.ts";
 import { countText, durationText } from "../format/time.ts";
 import type { BoundaryAddress } from "./boundary-address.ts";
@@ -53,7 +53,7 @@ function safeAnswer(
   if (safe !== undefined)
     return {
       says: `Safe load: ${holds === "up-to" ? "up to" : "at least"} ${safe.value} requests per second.`,
-      more: `At that load it recovers in at least ${safe.probability * 100} % of runs, with ${confidence * 100} % confidence.`,
+      more: `At that load it recovers in at least ${formatPercent(safe.probability)} of runs, with ${formatPercent(confidence)} confidence.`,
     };
   if (noSafeValue === "unreliable")
     return { says: "No load in this range is safe.", more: "None could be shown to recover reliably." };
@@ -122,7 +122,7 @@ interface Ends {
 function exactWords({ low, high, confidence }: BoundaryResult, { least, most }: Ends): string {
   const from = low === undefined ? `below ${least}` : rateText(low);
   const to = high === undefined ? `beyond ${most}` : rateText(high);
-  return `That threshold lies between ${from} and ${to} with ${confidence * 100} % confidence.`;
+  return `That threshold lies between ${from} and ${to} with ${formatPercent(confidence)} confidence.`;
 }
 
 function placeOf(trials: readonly Trials[]): string {

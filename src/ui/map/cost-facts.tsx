@@ -1,4 +1,4 @@
-import { counted } from "../../base/index.ts";
+import { counted, formatPercent } from "../../base/index.ts";
 import { useMemo, type ReactNode } from "react";
 import { durationText } from "../format/time.ts";
 import { useRun } from "../state/run-store.ts";
@@ -67,6 +67,6 @@ function Row({ name, latency }: { readonly name: string; readonly latency: Laten
 
 /** `While the network was partitioned, 61 % of 84 operations were answered.` */
 function answeredText(when: string, { share, operations }: Answered, noun: string): string {
-  const percent = `${share === 1 ? 100 : Math.min(99.9, Math.round(share * 1_000) / 10)} %`;
+  const percent = formatPercent(share === 1 ? 1 : Math.min(0.999, share), 1);
   return `${when}${percent} of ${counted(operations, noun)} ${operations === 1 ? "was" : "were"} answered.`;
 }

@@ -1,3 +1,4 @@
+import { formatPercent } from "../../base/index.ts";
 import { metricText } from "../format/metric.ts";
 import { OBJECT_LEVELS } from "../../checkers/index.ts";
 import type { MatrixCell } from "../../experiments/index.ts";
@@ -21,7 +22,7 @@ export function cellWords(cell: MatrixCell): CellWords {
   const first = titles[0] ?? (isOpen ? "not known" : "none of them");
   const strongest =
     shortOf(cell.strongest) ?? (titles.length > 1 ? `${first} + ${titles.length - 1}` : first);
-  const answered = `${percent(cell.answeredDuring)} answered`;
+  const answered = `${formatPercent(cell.answeredDuring, 0, Math.floor)} answered`;
   const p99 =
     cell.latencyP99Ms === null ? "no answer" : `p99 ${metricText(Math.round(cell.latencyP99Ms), "ms")}`;
   const lost = cell.lost === null ? "losses unknown" : `${cell.lost} lost`;
@@ -51,11 +52,6 @@ function shortOf(strongest: readonly string[]): string | undefined {
 }
 
 const SESSION_GUARANTEES = ["read-your-writes", "monotonic-reads", "monotonic-writes", "writes-follow-reads"];
-
-/** Never rounded up to 100 %. */
-function percent(share: number): string {
-  return share === 1 ? "100 %" : `${Math.floor(share * 100)} %`;
-}
 
 /** By the number of models that held with it. */
 function strengthOf(strongest: readonly string[]): number {

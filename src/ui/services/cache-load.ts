@@ -1,3 +1,4 @@
+import { toPercent } from "../../base/index.ts";
 import { countText } from "../format/time.ts";
 import type { Fact } from "../inspector/facts.tsx";
 import type { Wordings } from "./packed-words.ts";
@@ -44,7 +45,7 @@ export function hitRatio(now: CacheLoad): number | undefined {
 /** 100 % and 0 % are said of all and none alone. */
 export function percentText(share: number | undefined): string {
   if (share === undefined) return "–";
-  const rounded = Math.round(share * 100);
+  const rounded = toPercent(share, 0);
   if (rounded === 100 && share < 1) return "> 99 %";
   return rounded === 0 && share > 0 ? "< 1 %" : `${rounded} %`;
 }

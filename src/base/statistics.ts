@@ -1,0 +1,30 @@
+/** Running count, mean and sum of squared deviations (Welford 1962). The values themselves are not stored. */
+export interface Moments {
+  count: number;
+  mean: number;
+  /** Σ (x − mean)². Exactly 0 while all values are equal. */
+  squares: number;
+}
+
+export function createMoments(values: readonly number[] = []): Moments {
+  const moments = { count: 0, mean: 0, squares: 0 };
+  for (const value of values) addValue(moments, value);
+  return moments;
+}
+
+export function addValue(moments: Moments, value: number): void {
+  const before = value - moments.mean;
+  moments.count++;
+  moments.mean += before / moments.count;
+  moments.squares += before * (value - moments.mean);
+}
+
+/** Returns the arithmetic mean, or 0 for an empty list. Unlike a running mean, it rounds only once for integers. */
+export function mean(values: readonly number[]): number {
+  return values.length === 0 ? 0 : values.reduce((sum, value) => sum + value, 0) / values.length;
+}
+
+/** Returns the sample standard deviation, or 0 for fewer than two values. */
+export function standardDeviation(values: readonly number[]): number {
+  return values.length < 2 ? 0 : Math.sqrt(createMoments(values).squares / (values.length - 1));
+}
