@@ -128,3 +128,27 @@ browserTest("a phone has the same stage without the words that it has no room fo
   await screenshot(page, "services-phone");
   expect(problems).toEqual([]);
 });
+
+browserTest(
+  "chart buttons cover no label on a phone, wherever the charts are scrolled",
+  async ({ visit }) => {
+    const { page } = await openServices(visit, { viewport: { width: 390, height: 700 } });
+    await page.getByRole("tab", { name: "Charts" }).click();
+    await scrubTo(page, 0.9);
+    await page.locator(".load-plot text", { hasText: "error budget" }).waitFor({ state: "attached" });
+    const covered = await page.locator(".load-charts").evaluate((charts) => {
+      const labels = Array.from(charts.querySelectorAll("text"));
+      const buttons = Array.from(charts.querySelectorAll(".load-more, .load-latency"));
+      return labels.flatMap((label) => {
+        label.scrollIntoView({ block: "nearest" });
+        const a = label.getBoundingClientRect();
+        const isCovered = buttons.some((button) => {
+          const b = button.getBoundingClientRect();
+          return a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom;
+        });
+        return isCovered ? [label.textContent] : [];
+      });
+    });
+    expect(covered).toEqual([]);
+  },
+);
