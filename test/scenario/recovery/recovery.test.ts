@@ -422,11 +422,11 @@ it.each([
   expect(recoveryOf(services, clients, fault, "run: { until: 400s }").kind).toBe("not-recovered");
 });
 
-it("waits for a queue to reclaim the deliveries that a crash has lost", () => {
+it("waits for a queue to reclaim the deliveries that a partition has lost", () => {
   const parts = [
     "q: { program: queue, calls: s, prefetch: 4 }, s: { work: 10ms }",
     writes("rate: 50/s"),
-    "{ at: 5s, crash: s, for: 700ms }",
+    "{ at: 5s, partition: [[q1], [s1]], for: 700ms }",
   ] as const;
   // The leases expire at 35 s.
   for (const until of ["30s", "35200ms", "36s"])
