@@ -49,6 +49,8 @@ export interface Measure {
    * - `dropped`: a total of work that was turned away or discarded.
    */
   readonly role?: "backlog" | "in-flight" | "warmth" | "burst" | "completed" | "dropped";
+  /** False if it is always 0 with these options of the node, so that the recovery analysis need not sample it. */
+  readonly canChange?: (options: unknown) => boolean;
 }
 
 /** A state in which a node restricts traffic and that ends without a timer, such as an open circuit breaker. */

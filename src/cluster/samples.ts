@@ -45,11 +45,11 @@ export class Samples {
   constructor(nodes: readonly Node[], sampling?: Sampling) {
     const isMeasured = sampling === "all" || (sampling === undefined && hasServices(nodes));
     const columns: SampleColumn[] = [];
-    this.#sampled = nodes.map(({ id: node, program, isReplica }) => {
-      if (program.measures === undefined || !(isMeasured || isReplica)) return NONE;
+    this.#sampled = nodes.map(({ id: node, program, spec }) => {
+      if (program.measures === undefined) return NONE;
       const indexes: number[] = [];
-      Object.entries(program.measures).forEach(([name, { role }], index) => {
-        if (!isMeasured && role === undefined) return;
+      Object.entries(program.measures).forEach(([name, { role, canChange }], index) => {
+        if (!isMeasured && (role === undefined || canChange?.(spec.options) === false)) return;
         indexes.push(index);
         columns.push({ node, name });
       });

@@ -1,5 +1,6 @@
 import { callerBurst, TIME_PART } from "../calls/index.ts";
 import type { Measure } from "../cluster/index.ts";
+import type { ClientOptions } from "./workload.ts";
 import type { ClientState } from "./client.ts";
 
 /** The numbers of a client over time. Attempts and what comes of them are counted where it has a policy. */
@@ -26,6 +27,7 @@ export const clientMeasures: Readonly<Record<string, Measure>> = {
     says: "requests sent in excess of the sustained rate limit",
     kind: "level",
     role: "burst",
+    canChange: (options) => (options as ClientOptions).policy?.limit !== undefined,
   },
   ...Object.fromEntries(
     Object.keys(TIME_PART).map((part) => [
