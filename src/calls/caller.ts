@@ -152,8 +152,12 @@ export function onResponse(
   if (outcome === "info") return giveUp(caller, place, call, error ?? "unknown", route);
   if (outcome === "ok" || error === undefined) {
     learn(caller, from);
-    // A store deduplicates attempts. A service does not, so a failed `cas` may have seen the effect of its own other attempt.
-    if (outcome === "fail" && call.attempts > 1 && response.spent !== undefined)
+    // Most stores deduplicate attempts. A service does not, so a failed `cas` may have seen the effect of its own other attempt.
+    if (
+      outcome === "fail" &&
+      call.attempts > 1 &&
+      (response.spent !== undefined || response.executesRetries === true)
+    )
       return giveUp(caller, place, call, "unknown", route);
     tellAnswered(call, response);
     const value = outcome === "ok" ? (response.value ?? call.value) : call.value;

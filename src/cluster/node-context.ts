@@ -170,5 +170,6 @@ function replyOf(response: ClientResponse): ClientReply {
   if (token !== undefined) reply.token = token;
   if (retryAfterUs !== undefined) reply.retryAfterUs = retryAfterUs;
   if (attempt !== undefined) reply.attempt = attempt;
+  if (response.executesRetries === true) reply.executesRetries = true;
   return reply;
 }

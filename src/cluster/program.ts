@@ -299,6 +299,8 @@ export interface ClientResponse {
   readonly spent?: readonly number[] | undefined;
   /** The request reached no system with state: the response has no value, and no data was changed. */
   readonly isStateless?: true;
+  /** From a store that does not deduplicate attempts, so that another attempt may have had a different outcome. */
+  readonly executesRetries?: true;
   readonly leader?: NodeId;
   /**
    * The state that the session has seen, in the store's own form. It comes back with the session's next request, so that any

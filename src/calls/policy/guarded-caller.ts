@@ -332,7 +332,7 @@ function succeed(
   place: number,
   call: GuardedCall,
   attempt: Attempt,
-  { outcome, value, error, spent, isStateless }: ClientResponse,
+  { outcome, value, error, spent, isStateless, executesRetries }: ClientResponse,
   route: Route,
 ): EndedCall {
   const policy = caller.options.policy!;
@@ -344,8 +344,9 @@ function succeed(
   call.pooledUs += attempt.sentUs - attempt.begunUs;
   call.spent = spent;
   call.isStateless = isStateless === true;
-  // A store deduplicates attempts. A service does not, so a failed `cas` may have seen the effect of its own other attempt.
-  const isAmbiguous = outcome === "fail" && spent !== undefined && !call.isReadOnly;
+  // Most stores deduplicate attempts. A service does not, so a failed `cas` may have seen the effect of its own other attempt.
+  const isAmbiguous =
+    outcome === "fail" && (spent !== undefined || executesRetries === true) && !call.isReadOnly;
   if (isAmbiguous && (call.isUncertain || openAttempts(call).some(({ number }) => number > 0)))
     return finish(caller, place, call, "info", call.value, error ?? "unknown", "ok", route);
   const type = outcome === "ok" ? "ok" : "fail";

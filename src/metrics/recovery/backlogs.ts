@@ -1,18 +1,9 @@
 /** Checks the signals that clients may not see: the backlogs of services, queues and streams, and the messages that they discard. */
-import { countLeading } from "../../base/index.ts";
+import { countLeading, mean, standardDeviation } from "../../base/index.ts";
 import { stepAt } from "../../cluster/index.ts";
 import type { Finding, RecoveryEvidence, SystemEvidence } from "./evidence.ts";
 import { formatNumber, formatTime } from "./recovery.ts";
-import {
-  BLOCKS,
-  decline,
-  differences,
-  maximum,
-  mean,
-  settlingIndex,
-  standardDeviation,
-  standardError,
-} from "./trend.ts";
+import { BLOCKS, decline, differences, maximum, settlingIndex, standardError } from "./trend.ts";
 
 /** A backlog is normal if it is at its baseline level in at least this fraction of the recent samples. An overloaded queue never is. */
 const MIN_NORMAL_FRACTION = 0.1;

@@ -1,5 +1,5 @@
 /** Checks the signals that clients see: the success rate and the latency of each client group and operation. */
-import { countLeading } from "../../base/index.ts";
+import { countLeading, mean, toPercent } from "../../base/index.ts";
 import {
   REQUEST_BIN_US,
   sumBins,
@@ -9,7 +9,7 @@ import {
 } from "../request-log.ts";
 import type { ClientGroupEvidence, Finding, RecoveryEvidence } from "./evidence.ts";
 import { formatNumber, formatTime } from "./recovery.ts";
-import { blockBounds, decline, maximum, mean, settlingIndex, standardError } from "./trend.ts";
+import { blockBounds, decline, maximum, settlingIndex, standardError } from "./trend.ts";
 
 /** Goodput must reach this fraction of the rate of new requests. */
 const MIN_GOODPUT = 0.95;
@@ -390,5 +390,5 @@ function latencyDeviation(totals: RequestTotals): number {
 }
 
 function formatPercent(fraction: number): string {
-  return `${formatNumber(Math.round(fraction * 1000) / 10)}%`;
+  return `${toPercent(fraction, 1)}%`;
 }

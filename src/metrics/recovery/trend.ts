@@ -1,7 +1,5 @@
 import { mean, standardDeviation } from "../../base/index.ts";
 
-export { mean, standardDeviation };
-
 /** The second half of the observation is divided into this many blocks, whose means are treated as batch means. */
 export const BLOCKS = 8;
 

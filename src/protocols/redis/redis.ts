@@ -116,7 +116,7 @@ function onRequest(state: RedisState, from: NodeId, request: ClientRequest, ctx:
     write(state, request, answer, ctx);
     // Redis does not deduplicate, so a `cas` can fail because its other copy succeeded.
     const outcome = answer.outcome === "ok" ? "ok" : failureOutcome(request);
-    ctx.respond(from, { session, id, outcome, value: answer.value });
+    ctx.respond(from, { session, id, outcome, value: answer.value, executesRetries: true });
   }
 }
 
