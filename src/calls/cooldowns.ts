@@ -1,6 +1,5 @@
 import type { Cooldown } from "../cluster/index.ts";
 import type { Caller } from "./caller.ts";
-import type { GuardedCall } from "./policy/guarded-call.ts";
 import { borrowedRequests, isWindowFull, type Limit, type LimitPolicy } from "./policy/limit.ts";
 
 /** Returns the cooldowns of a caller's policy at `nowUs`: its rate limit, its adaptive throttling and its circuit breaker. */
@@ -20,22 +19,9 @@ export function cooldownsOf({ layers, options: { policy } }: Caller, nowUs: numb
   return cooldowns;
 }
 
-/**
- * Returns the name of a reserve that the callers of a server have partly spent: a retry budget, or the concurrency that is held by
- * calls without a timeout that were sent before `overdueUs`.
- */
-export function spentServerReserve(
-  downstream: readonly { readonly caller: Caller }[],
-  overdueUs: number,
-): string | undefined {
-  const isHanging = ({ caller: { layers, calls } }: (typeof downstream)[number]): boolean =>
-    layers !== undefined &&
-    Array.from(calls.values() as Iterable<GuardedCall>).some(
-      ({ armedUs, isBackingOff, sentUs }) => armedUs === Infinity && !isBackingOff && sentUs < overdueUs,
-    );
-  return downstream.some(isHanging)
-    ? "concurrency on calls that have no timeout and get no response"
-    : downstream.map(({ caller }) => spentReserveOf(caller)).find(Boolean);
+/** Returns the start time of each call in flight, µs. */
+export function outstandingOf({ calls }: Caller): number[] {
+  return Array.from(calls.values(), ({ sinceUs }) => sinceUs);
 }
 
 /** Returns the name of a reserve that a caller has partly spent: a retry budget that is neither nearly full nor exhausted. */

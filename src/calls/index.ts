@@ -1,6 +1,6 @@
 export type { Call, EndedCall, Manner, Origin } from "./call.ts";
 export * from "./caller.ts";
-export { callerBurst, cooldownsOf, limitCooldowns, spentReserveOf, spentServerReserve } from "./cooldowns.ts";
+export { callerBurst, cooldownsOf, limitCooldowns, spentReserveOf, outstandingOf } from "./cooldowns.ts";
 export {
   callFor,
   createDownstream,

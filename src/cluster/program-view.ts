@@ -19,11 +19,10 @@ export interface ProgramView<S = unknown, M extends Message = Message> {
    * Until the copies expire, they can hide a failure of that system.
    */
   storedData?(state: S): { readonly refreshedUs: number; readonly lifetimeUs: number } | undefined;
-  /**
-   * Names a finite reserve that the node has partly spent, such as a retry budget. Until it runs out, it can hide a fault. Calls sent
-   * before `overdueUs` count as hanging.
-   */
-  spentReserve?(state: S, overdueUs: number): string | undefined;
+  /** Names a finite reserve that the node has partly spent, such as a retry budget. Until it runs out, it can hide a fault. */
+  spentReserve?(state: S): string | undefined;
+  /** The start times of the calls that hold some of the node's capacity while it waits for their responses, µs. */
+  outstanding?(state: S): readonly number[];
   /** The word for a role's number where a person reads it: `ballot`, `epoch`; `term` unless given. */
   readonly termWord?: string;
   /** Kinds of its notes that a reader would stop at, besides roles and commits; none when left out. */

@@ -274,17 +274,22 @@ function toClientOptions(
   };
 }
 
-function loadShapeOf({ rate: load, think, until: untilUs }: ClientFields): Pick<ClientOptions, "load"> {
+function loadShapeOf({
+  rate: load,
+  think,
+  from: fromUs = 0,
+  until: untilUs,
+}: ClientFields): Pick<ClientOptions, "load"> {
   if (!Array.isArray(load)) {
     const isOpenLoop = load !== undefined && load > 0;
-    return isOpenLoop || think !== undefined ? { load: { isClosedLoop: !isOpenLoop, untilUs } } : {};
+    return isOpenLoop || think !== undefined ? { load: { isClosedLoop: !isOpenLoop, fromUs, untilUs } } : {};
   }
   const [initial, final] = [load[0]![1], load.at(-1)![1]];
   const first = load.findIndex(([, perUs]) => perUs !== initial);
-  if (first < 0) return { load: { isClosedLoop: false, untilUs } };
+  if (first < 0) return { load: { isClosedLoop: false, fromUs, untilUs } };
   const last = load.findLastIndex(([, perUs]) => perUs !== final);
   const change = { fromUs: load[first - 1]![0], toUs: load[last + 1]![0], isLasting: final !== initial };
-  return { load: { isClosedLoop: false, untilUs, change } };
+  return { load: { isClosedLoop: false, fromUs, untilUs, change } };
 }
 
 /** With a directory, clients ask the node that it names instead of looking for the leader; of nodes that are alike, any. */

@@ -13,6 +13,7 @@ import {
   onNamed,
   onResponse,
   RENEW_US,
+  outstandingOf,
   spentReserveOf,
   subscribe,
   TIME_PART,
@@ -130,6 +131,10 @@ export function createClient(
     describeMessage: describeClient,
     cooldowns: cooldownsOf,
     spentReserve: spentReserveOf,
+    outstanding(state) {
+      const { load, policy } = state.options;
+      return load?.isClosedLoop === true || policy?.room !== undefined ? outstandingOf(state) : [];
+    },
     measures: clientMeasures,
     measure: (state, nowUs) => measureClient(state, client.loadAt(state, nowUs), nowUs),
     assumptions: ["Clients do not crash.", "A client forgets a request once it was answered or given up."],

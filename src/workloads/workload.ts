@@ -93,6 +93,8 @@ export interface ClientOptions extends CallerOptions {
 /** A closed loop, or an open loop whose rate may follow a curve. */
 export interface LoadShape {
   readonly isClosedLoop: boolean;
+  /** When the client starts sending, µs. */
+  readonly fromUs: number;
   /** When the client stops sending, µs; undefined if it does not. */
   readonly untilUs: number | undefined;
   /** The time span in which the rate changes, µs, and whether the final rate differs from the initial one. */

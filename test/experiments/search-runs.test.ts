@@ -84,6 +84,13 @@ it.each([
   expect([held, evidence]).toEqual([false, expect.stringContaining("burst allowance")]);
 });
 
+it("does not accept a size whose concurrency is leaking", () => {
+  const service = "slots: 20, work: 1ms, calls: d, policy: {} }, d: { work: 1ms";
+  const clients = "rate: 50/s, policy: { timeout: 200ms, retry: { attempts: 3 } }";
+  const more = "faults: [{ at: 0s, lossy: [s1, d1], probability: 0.5% }]\nrun: { until: 10s }";
+  expect(evaluate("metric(answered) > 0.99", service, clients, more).held).toBe(false);
+});
+
 it("is undecided for a run that stopped early", () => {
   const more = "run: { until: 10s, budget: { events: 500 } }";
   const { held, evidence } = evaluate("metric(latency p99) < 1s", "work: 1ms", STEADY, more);

@@ -297,7 +297,10 @@ function toLevel(values: readonly number[], slack: number, evidence: Timing): Le
     (evidence.baselineStartUs + faultStartUs) / 2,
     faultStartUs,
   ].map((us) => indexAt(us, evidence));
-  const recent = values.slice(middle, end);
+  const half = values.slice(middle, end);
+  // An earlier backlog may still have been draining.
+  const tail = half.slice(-Math.max(MIN_BASELINE_SAMPLES, Math.ceil(half.length / 4)));
+  const recent = mean(half) > 4 * mean(tail) + 5 ? tail : half;
   const whole = values.slice(first, end);
   const isRising = [recent, whole].some((some) => decline(some.toReversed(), 2) > mean(some) / 4 + 5);
   // A level that was already growing before the fault was not normal then, so only its start is a baseline.

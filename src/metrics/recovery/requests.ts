@@ -9,7 +9,7 @@ import {
 } from "../request-log.ts";
 import type { ClientGroupEvidence, Finding, RecoveryEvidence } from "./evidence.ts";
 import { formatNumber, formatTime } from "./recovery.ts";
-import { blockBounds, decline, maximum, settlingIndex, standardError } from "./trend.ts";
+import { blockBounds, BLOCKS, decline, maximum, settlingIndex, standardError } from "./trend.ts";
 
 /** Goodput must reach this fraction of the rate of new requests. */
 const MIN_GOODPUT = 0.95;
@@ -30,6 +30,8 @@ const MIN_EXCESS_FAILURES = 4;
 /** Background failures at rate b add random excursions to the sum. The same odds need 7b / (2 × 0.05) more failures. */
 const NOISE_PER_BACKGROUND = 70;
 
+const OWN_OBJECTIVE = "Compare the metric `answered` with your own objective";
+
 /** The requests of one client group and operation, with what was normal for them before the fault. */
 interface Stream {
   /** For messages, such as `read requests of "users"`. */
@@ -49,6 +51,7 @@ export function checkClientGroup(group: ClientGroupEvidence, evidence: RecoveryE
   return [
     ...streams.flatMap((stream) => [checkGoodput(stream, evidence), checkLatency(stream, evidence)]),
     checkBlockedClients(group, streams, evidence),
+    checkBaseline(group, owner, evidence),
     ...(evidence.hasLastingFault ? streams.map((stream) => checkHanging(stream, group, evidence)) : []),
     ...(group.closedLoopClients > 0 && evidence.hasLastingFault
       ? [checkClosedLoopRate(group, owner, evidence)]
@@ -56,10 +59,33 @@ export function checkClientGroup(group: ClientGroupEvidence, evidence: RecoveryE
   ];
 }
 
+/** A lasting fault may have slowed down the requests of a group that started after it, and nothing shows by how much. */
+function checkBaseline(
+  { operations }: ClientGroupEvidence,
+  owner: string,
+  evidence: RecoveryEvidence,
+): Finding {
+  const hasStarted = Array.from(operations.values()).some(
+    ({ byStart }) => byStart.timesUs[0]! < evidence.faultStartUs,
+  );
+  if (hasStarted || operations.size === 0 || !evidence.hasLastingFault) return { state: "normal" };
+  return {
+    state: "unclear",
+    description: `the requests${owner} have no baseline`,
+    advice: "Start these clients before the first fault",
+  };
+}
+
 function toStream(label: string, { byStart, byEnd }: RequestSeries, evidence: RecoveryEvidence): Stream {
   // The baseline is binned by completion time, so the fault cannot affect it. Its first half may be a cold start.
   const endUs = evidence.faultStartUs - REQUEST_BIN_US + 1;
-  const recent = sumBins(byEnd, (evidence.baselineStartUs + endUs) / 2, endUs);
+  const lastPart = (fraction: number): RequestTotals =>
+    sumBins(byEnd, endUs - fraction * (endUs - evidence.baselineStartUs), endUs);
+  // An earlier backlog may still have been draining.
+  const [half, tail] = [lastPart(1 / 2), lastPart(1 / 8)];
+  const isSettling =
+    tail.succeeded >= 2 * MIN_REQUESTS && meanLatency(half) > MAX_LATENCY_FACTOR * meanLatency(tail);
+  const recent = isSettling ? tail : half;
   const baseline =
     recent.requests >= 2 * MIN_REQUESTS ? recent : sumBins(byEnd, evidence.baselineStartUs, endUs);
   const typical = baseline.succeeded >= MIN_REQUESTS ? baseline : sumBins(byEnd, 0, Infinity);
@@ -97,7 +123,7 @@ function checkGoodput(stream: Stream, evidence: RecoveryEvidence): Finding {
     )
       return { state: "normal", normalFromUs };
     const description = `${formatPercent(since.failed / since.known)} of the ${label} still fail, which is close to the limit of ${formatPercent(tolerated)}`;
-    return { state: "unclear", description, advice: "Compare the metric `answered` with your own objective" };
+    return { state: "unclear", description, advice: OWN_OBJECTIVE };
   }
   if (late.known === 0) {
     // Clients that have finished leave the verdict to those that are still sending.
@@ -113,12 +139,14 @@ function checkGoodput(stream: Stream, evidence: RecoveryEvidence): Finding {
   const rate = late.failed / late.known;
   const isWaiting = sumBins(stream.bins, (faultEndUs + endUs) / 2, Infinity).failed < late.failed / 2;
   const description = `${formatPercent(rate)} of the recent ${label} ${isWaiting ? "are overdue" : "failed"}`;
+  const advice = "Remove the cause of these failures to get a healthy baseline";
+  if (baseline.failed > 0 && sumBins(stream.bins, 0, Infinity).succeeded === 0)
+    return { state: "unclear", description: `the ${label} never succeeded, even before the fault`, advice };
   if (
     before > MAX_BASELINE_FAILURES &&
     before < MIN_GOODPUT &&
     rate <= before + 2 * beforeError + 1 - MIN_GOODPUT
   ) {
-    const advice = "Remove the cause of these failures to get a healthy baseline";
     return {
       state: "unclear",
       description: `${description}, and ${formatPercent(before)} failed before the fault too`,
@@ -133,6 +161,8 @@ function checkGoodput(stream: Stream, evidence: RecoveryEvidence): Finding {
   const isTotal = late.failed === late.known && late.known >= MIN_REQUESTS / 2;
   const isPersistent = rates.length >= 3 && mean(rates) - 3 * standardError(rates) > tolerated;
   if (last === undefined) return { state: "unclear", description };
+  if (evidence.isLasting && outages.length > BLOCKS && rate < tolerated)
+    return { state: "unclear", description: `${description}, in recurring outages`, advice: OWN_OBJECTIVE };
   const since = sumBins(stream.bins, last.toUs, Infinity);
   const isSucceeding =
     since.requests * rate >= 3 && since.requests - since.succeeded < (since.requests * rate) / 2;

@@ -11,7 +11,13 @@ import {
   type SystemEvidence,
 } from "../../metrics/index.ts";
 import type { RunView } from "./metric.ts";
-import { clientGroups, drainingBurst, growingBacklog, sampledSystems } from "./recovery-evidence.ts";
+import {
+  clientGroups,
+  drainingBurst,
+  growingBacklog,
+  hangingCalls,
+  sampledSystems,
+} from "./recovery-evidence.ts";
 
 export interface FollowUp {
   /** The requests that started during the run, with their eventual outcomes. */
@@ -46,7 +52,8 @@ function follow(run: RunView): FollowUp {
   const groupsAtEnd = clientGroups(run.cluster, Infinity);
   const growth = growingBacklog(run.cluster) ?? drainingBurst(run.cluster);
   const backlogs = [...sampledSystems(run.cluster), ...inFlightOverTime(groupsAtEnd, untilUs)];
-  const mayGrow = growth === undefined && backlogs.some(endsHigh);
+  const isHanging = hangingCalls(run.cluster, 0, 0.9 * untilUs) !== undefined;
+  const mayGrow = growth === undefined && (isHanging || backlogs.some(endsHigh));
   if (!mayGrow && !hasInFlight(groupsAtEnd, untilUs))
     return { view: run, groupsAtEnd, groups: groupsAtEnd, growth };
 
@@ -62,7 +69,10 @@ function follow(run: RunView): FollowUp {
     cluster.observer instanceof RunMetrics
       ? { ...run, cluster, counted: cluster.observer }
       : { ...run, cluster, operations: toOperations(valuesOf(cluster.history)) };
-  return { view, groupsAtEnd, groups, growth: mayGrow ? findGrowth(cluster, groups) : growth };
+  if (!mayGrow) return { view, groupsAtEnd, groups, growth };
+  // If new calls keep hanging for longer than the whole run, the run has not reached their steady state.
+  const leak = hangingCalls(cluster, untilUs, cluster.nowUs - untilUs);
+  return { view, groupsAtEnd, groups, growth: findGrowth(cluster, groups) ?? leak };
 }
 
 function copyOf({ cluster, counted, untilUs }: RunView): Cluster {

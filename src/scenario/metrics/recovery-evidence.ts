@@ -72,9 +72,14 @@ export function recoveryEvidence(
   const hasLastingFault = lasting.some(({ kind }) => kind !== "load");
   const samples = valuesOf(cluster.samples.taken).filter(({ timeUs }) => timeUs <= toUs);
   const [next] = toUs === cluster.spec.untilUs ? scheduledFaults(cluster) : [];
+  const faultStartUs = Math.min(earliest(disturbances), faultEndUs);
+  // A client group that starts or stops changes the load, too.
+  const settledUs = loads
+    .flatMap((load) => [load.fromUs, load.untilUs ?? 0])
+    .reduce((last, us) => (us + MIN_BASELINE_US <= faultStartUs ? Math.max(last, us) : last), 0);
   return {
-    baselineStartUs: latest(all.filter(isWarmUp)),
-    faultStartUs: Math.min(earliest(disturbances), faultEndUs),
+    baselineStartUs: Math.max(settledUs, latest(all.filter(isWarmUp))),
+    faultStartUs,
     faultEndUs,
     beforeFollowUp:
       fromUs === 0 && followUpUs < Infinity ? recoveryEvidence(cluster, 0, followUpUs - 1) : undefined,
@@ -350,13 +355,22 @@ function pendingAction(
 }
 
 /** Describes a finite reserve that a node is using up, as observed from `fromUs` to the end of a finished run. */
-export function spentReserve({ nodes, spec: { untilUs } }: Cluster, fromUs = 0): string | undefined {
-  const overdueUs = untilUs - (untilUs - fromUs) / 10;
-  for (const { name, program, state } of nodes) {
-    const reserve = state === undefined ? undefined : program.spentReserve?.(state, overdueUs);
+export function spentReserve(cluster: Cluster, fromUs = 0): string | undefined {
+  for (const { name, program, state } of cluster.nodes) {
+    const reserve = state === undefined ? undefined : program.spentReserve?.(state);
     if (reserve !== undefined) return `${name} is using up its ${reserve}`;
   }
-  return undefined;
+  const { untilUs } = cluster.spec;
+  return hangingCalls(cluster, fromUs, untilUs - (untilUs - fromUs) / 10);
+}
+
+/** Describes calls that started between two times and still hold capacity; undefined if there are none. */
+export function hangingCalls({ nodes }: Cluster, fromUs: number, toUs: number): string | undefined {
+  const node = nodes.find(
+    ({ program, state }) =>
+      state !== undefined && program.outstanding?.(state).some((us) => us > fromUs && us < toUs) === true,
+  );
+  return node && `calls that get no response are using up the capacity of ${node.name}`;
 }
 
 /** Describes cached data or a reserve that hides a lasting fault from the clients until it runs out. */

@@ -67,6 +67,7 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
   notes: ["health"],
   moments: ["health"],
   owes: ({ pending }) => pending.flatMap((one) => one?.request ?? []),
+  outstanding: ({ pending }) => pending.flatMap((one) => (one?.client === undefined ? [] : one.arrivedUs)),
   cooldowns: ({ limiter, options }, nowUs) => limitCooldowns(limiter.values(), options.limit, nowUs),
   measures: {
     arrived: total("requests that arrived"),

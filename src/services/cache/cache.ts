@@ -1,7 +1,8 @@
 import {
   CALLER_TIMERS,
   cooldownsOf,
-  spentServerReserve,
+  outstandingOf,
+  spentReserveOf,
   onDownstreamAnswer,
   onDownstreamDisconnect,
   onDownstreamTimer,
@@ -74,7 +75,8 @@ export const cache: Program<CacheState, ClientRequest | ClientReply, CacheOption
   cooldowns: ({ downstream }, nowUs) => downstream.flatMap(({ caller }) => cooldownsOf(caller, nowUs)),
   storedData: ({ refreshedUs, options: { ttl = Infinity, stale } }) =>
     refreshedUs === undefined ? undefined : { refreshedUs, lifetimeUs: ttl + stale },
-  spentReserve: ({ downstream }, overdueUs) => spentServerReserve(downstream, overdueUs),
+  spentReserve: ({ downstream }) => downstream.map(({ caller }) => spentReserveOf(caller)).find(Boolean),
+  outstanding: ({ downstream }) => downstream.flatMap(({ caller }) => outstandingOf(caller)),
   measures: cacheMeasures,
   measure: measureCache,
   assumptions: [

@@ -81,6 +81,7 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, WrittenQueu
   describe,
   notes: ["consumer", "dead-letter"],
   moments: ["consumer", "dead-letter"],
+  outstanding: ({ deliveries }) => deliveries.at.flatMap((delivery) => delivery?.sentUs ?? []),
   cooldowns: overdueCooldowns,
   measures: queueMeasures,
   measure: measureQueue,

@@ -1,7 +1,8 @@
 import {
   CALLER_TIMERS,
   cooldownsOf,
-  spentServerReserve,
+  outstandingOf,
+  spentReserveOf,
   limitCooldowns,
   onDownstreamAnswer,
   onDownstreamDisconnect,
@@ -92,7 +93,8 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
       ? [{ name: "warm-up", durationUs: options.warmUp.for }]
       : []),
   ],
-  spentReserve: ({ downstream }, overdueUs) => spentServerReserve(downstream, overdueUs),
+  spentReserve: ({ downstream }) => downstream.map(({ caller }) => spentReserveOf(caller)).find(Boolean),
+  outstanding: ({ downstream }) => downstream.flatMap(({ caller }) => outstandingOf(caller)),
   measures: serviceMeasures,
   measure: measureService,
   invariants: [littlesLaw],

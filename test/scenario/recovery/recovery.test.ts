@@ -574,14 +574,21 @@ describe("state that outlasts the run", () => {
     expect(recoveryOf(services, clients, faults, "run: { until: 300s }").kind).toBe("recovered");
   });
 
-  it("does not call a service recovered while hanging calls use up its concurrency", () => {
+  it.each([
+    "slots: 10, work: 10ms, policy: {}",
+    "slots: 10, work: 10ms, policy: { timeout: 1h }",
+    "program: balancer, connections: 10, timeout: 1h",
+    "program: queue, prefetch: 10, lease: 1h",
+  ])("does not call a system recovered while lost calls use up its capacity: %s", (settings) => {
     const parts = [
-      "s: { slots: 10, work: 10ms, calls: d, policy: {} }, d: { work: 1ms }",
-      reads("rate: 20/s"),
+      `s: { calls: d, ${settings} }, d: { work: 1ms }`,
+      "p: { calls: s, rate: 20/s, keys: 100, mix: { write: 1 } }",
       "{ at: 10s, lossy: [s1, d1], probability: 1% }",
     ] as const;
     expect(recoveryOf(...parts, "run: { until: 30s }").kind).toBe("inconclusive");
-    expect(recoveryOf(...parts, "run: { until: 120s }").kind).toBe("not-recovered");
+    expect(run(...parts, "run: { until: 120s }\nmetrics: [requests of d from 100s]").metrics).toEqual({
+      "requests of d from 100s": 0,
+    });
   });
 });
 
@@ -601,5 +608,38 @@ describe("a fault late in a long run", () => {
     // 400 messages drain at up to 80 per second.
     const recovery = recoveryOf(...parts, "{ at: 6101s, pause: s, for: 20s }", "run: { until: 6300s }");
     expect(recovery).toMatchObject({ kind: "recovered", recoveryTimeUs: 9e6, resolutionUs: 10e6 });
+  });
+});
+
+describe("the baseline", () => {
+  const SLOW = "{ at: 20s, slow-node: s, factor: 8 }";
+
+  it("leaves out an earlier burst of another client group", () => {
+    const batch = "b: { calls: s, rate: 150/s, from: 5s, until: 10s, mix: { write: 1 }, policy: {} }";
+    const clients = `${reads("rate: 10/s, policy: {}")}, ${batch}`;
+    expect(recoveryOf("s: { slots: 4, work: 40ms }", clients, SLOW).kind).toBe("not-recovered");
+  });
+
+  it("is missing for a client group that starts after a lasting fault", () => {
+    const clients = `${reads("rate: 10/s")}, b: { calls: t, rate: 10/s, from: 21s, mix: { read: 1 } }`;
+    expect(
+      recoveryOf("s: {}, t: { work: 1ms }", clients, "{ at: 20s, slow-node: t, factor: 8 }"),
+    ).toMatchObject({
+      kind: "inconclusive",
+      reason: expect.stringContaining('the requests of "b" have no baseline') as string,
+    });
+  });
+
+  it("is missing for an operation that never succeeds", () => {
+    expect(
+      recoveryOf(
+        "s: { program: spanner }",
+        "p: { calls: s, rate: 10/s }",
+        "{ at: 20s, pause: s, for: 100ms }",
+      ),
+    ).toMatchObject({
+      kind: "inconclusive",
+      reason: expect.stringContaining("never succeeded") as string,
+    });
   });
 });
