@@ -90,6 +90,12 @@ export class Budget {
     });
   }
 
+  /** Charges the steps of a finished side task. Its own step and memory limits do not end this budget, but a stop request does. */
+  absorb(aside: Budget): void {
+    if (aside.exceeded?.kind === "stopped") this.exceeded ??= aside.exceeded;
+    this.spend(aside.steps);
+  }
+
   /** Work that may take so many steps of this budget and no more; it ends this budget when it needed more. */
   within<T>(maxSteps: number, work: (budget: Budget) => T): T {
     const aside = this.aside(maxSteps);

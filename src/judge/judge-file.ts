@@ -85,7 +85,8 @@ function judgeRecording(
   if (!names.ok) return names;
   const answer = answerQuestion({ ...expected.value, operations, names: names.value, question, clock });
   const { levels, linearization, hints } = answer;
-  const judged = placeLevels(levels, { operations, entries, model, initial: initial ?? null });
+  const { shouldStop } = answer.limits;
+  const judged = placeLevels(levels, { operations, entries, model, initial: initial ?? null, shouldStop });
   const facts = findFacts(answer, { operations, entries, model, initial: initial ?? null });
   const verdict = worstOf(levels);
   return ok({

@@ -17,8 +17,10 @@ export function findNeighbours(
   const keys = new Set(witness.flatMap(objectsOf));
   const found = new Set(witness.map(({ index }) => index));
   const most = found.size + MOST_SHOWN;
+  // A witness that was not minimized can be the whole history.
+  const origins = witness.slice(-MOST_SHOWN);
   for (let step = 1; step <= REACH && found.size < most; step++) {
-    for (const { index } of witness) {
+    for (const { index } of origins) {
       for (const near of [operations[index - step], operations[index + step]]) {
         if (near !== undefined && found.size < most && objectsOf(near).some((key) => keys.has(key)))
           found.add(near.index);

@@ -17,6 +17,7 @@ interface Judged {
   readonly entries: readonly LocatedEntry[];
   readonly model: AnyModel;
   readonly initial: Initial;
+  readonly shouldStop: (() => boolean) | undefined;
 }
 
 /** The results of all levels with the places of their witnesses in the file, and what the reads in these should have returned. */

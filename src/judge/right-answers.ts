@@ -47,6 +47,8 @@ export interface Violated {
   readonly operations: readonly Operation[];
   readonly model: AnyModel;
   readonly initial: Initial;
+  /** Once this returns true, the remaining reads get no answers. */
+  readonly shouldStop: (() => boolean) | undefined;
 }
 
 /**
@@ -64,6 +66,7 @@ export function findRightAnswers(violated: Violated): ReadonlyMap<Operation, rea
       .map((read) => ({ operation, read })),
   );
   for (const { operation, read } of reads.slice(-MOST_READS)) {
+    if (violated.shouldStop?.() === true) break;
     const answers = answersTo(read, operation, violated);
     if (answers.length > 0) found.set(operation, [...(found.get(operation) ?? []), ...answers]);
   }

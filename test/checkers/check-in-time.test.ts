@@ -22,3 +22,28 @@ it("a check with more time takes more steps than usual, and one without ends as 
     "unknown",
   );
 });
+
+it("stops at any point of a check, and names no anomaly that it has not identified", () => {
+  // One session writes and reads 1 to 150 in turn, and then reads 1 again.
+  const steps = Array.from({ length: 150 }, (_, index) => [
+    ["w", 1, index + 1],
+    ["r", 1, index + 1],
+  ]).flat();
+  const lines = [...steps, ["r", 1, 1]].flatMap((step) =>
+    (["invoke", "ok"] as const).map((type) => ({ process: 0, type, f: "txn", value: [step] })),
+  );
+  const operations = toOperations(lines.map((line, index) => ({ ...line, index, time: index })));
+  const level = "strong-session-serializable";
+  const verdicts = new Set<string>();
+  for (let allowed = 0, polls = Infinity; polls > allowed; allowed = 2 * allowed + 1) {
+    polls = 0;
+    const { results, anomalies } = checkLevelsInTime(operations, models["rw-register"]!, [level], {
+      shouldStop: () => ++polls > allowed,
+    });
+    verdicts.add(results[level]!.verdict);
+    expect(anomalies).not.toContain("no-order");
+    // Each nested budget polls once more at most.
+    expect(polls - allowed).toBeLessThanOrEqual(4);
+  }
+  expect([...verdicts].filter((verdict) => verdict !== "unknown")).toEqual(["invalid"]);
+});

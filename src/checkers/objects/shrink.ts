@@ -48,7 +48,7 @@ function leaveOut(
   budget: Budget,
 ): SmallViolation | undefined {
   const all = Array.from(history.reads.keys());
-  for (let end = all.length; end > 0; end -= size) {
+  for (let end = all.length; end > 0 && budget.exceeded === undefined; end -= size) {
     const rest = [...all.slice(0, Math.max(0, end - size)), ...all.slice(end)];
     const smaller = attempt(history, rest, find, budget);
     if (smaller !== undefined && smaller.history.reads.length < all.length) return smaller;

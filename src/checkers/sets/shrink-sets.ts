@@ -35,7 +35,7 @@ export function shrinkSets(
   let small = attempt(whole, found.operations);
   if (small === undefined) return undefined;
   for (let size = small.history.reads.length >> 1; size >= 1; size >>= 1) {
-    for (let end = small.history.reads.length; end > 0; end -= size) {
+    for (let end = small.history.reads.length; end > 0 && aside.exceeded === undefined; end -= size) {
       const all = Array.from(small.history.reads.keys());
       const rest = [...all.slice(0, Math.max(0, end - size)), ...all.slice(end)];
       const smaller = attempt(small.history, rest);

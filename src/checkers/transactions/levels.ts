@@ -102,7 +102,7 @@ function judgeSeen(judge: Judge, seen: "direct" | "monotonic"): LevelResult | un
   const { inference, budget } = judge;
   const share = budget.aside(Math.floor(budget.maxSteps / SHARE));
   const answer = findVisibilityCycle(inference, seen, (steps) => share.spend(steps));
-  budget.spend(share.steps);
+  budget.absorb(share);
   if (answer === "running") return unknown(judge, share);
   if (answer === "valid") return undefined;
   const isInternal = answer.every(({ from, to }) => from === to);
@@ -118,7 +118,7 @@ export function judgeCausal(judge: Judge): LevelResult {
   const spend = (steps: number): boolean => share.spend(steps);
   const answer = findVisibilityCycle(inference, "causal", spend);
   const plain = answer === "valid" ? answer : findVisibilityCycle(inference, "transitive", spend);
-  budget.spend(share.steps);
+  budget.absorb(share);
   if (answer === "running") return unknown(judge, share);
   if (answer === "valid") return explained(judge, "and all that came before those");
   return plain === "valid" || plain === "running"
@@ -165,7 +165,7 @@ function searchOrder(judge: Judge, level: OrderLevel, form: OrderForm): LevelRes
   const { inference, budget } = judge;
   const share = budget.aside(Math.floor(budget.maxSteps / 2));
   const answer = findOrder(inference, form, share);
-  budget.spend(share.steps);
+  budget.absorb(share);
   if (answer === "found")
     return valid(`A search found an order of ${count(inference)} as ${level} wants it.`);
   if (answer === "running") return unknown(judge, share);
@@ -184,12 +184,20 @@ function withoutOrder(judge: Judge, level: OrderLevel, evidence: readonly number
   const ofPart = { ...judge, inference: part };
   // A derived edge can depend on session or real-time order although the cycle has no such edge, so try without them first.
   for (const time of TIMES.slice(0, TIMES.indexOf(form.time) + 1)) {
+    if (budget.exceeded !== undefined) break;
     const result = explainNoOrder(ofPart, { ...form, time }, budget);
     if (result !== undefined) return result;
   }
-  judge.anomalies.add("no-order");
   const { transactions } = part;
   const why = `No order of these ${transactions.length} transactions is as ${level} wants it.`;
+  // The violation is proven, but `no-order` would claim that the search for a cycle found none.
+  if (budget.exceeded?.kind === "stopped")
+    return {
+      verdict: "invalid",
+      why: `${why} The time limit was reached before the anomaly was identified; allow more time for a smaller witness.`,
+      witness: { operations: transactions, relations: [] },
+    };
+  judge.anomalies.add("no-order");
   return {
     verdict: "invalid",
     why,
@@ -209,7 +217,7 @@ function explainNoOrder(judge: Judge, form: OrderForm, budget: Budget): LevelRes
     concludeCycle(assumed, form, budget);
   const drawn = concludeCycle(inference, form, budget);
   if (drawn !== undefined) return invalid(judge, drawn, form.time, nameOf(drawn) + SUFFIXES[form.time]);
-  const cases = findEitherOrder(inference, findCycleWith);
+  const cases = findEitherOrder(inference, findCycleWith, budget);
   if (cases === undefined) return undefined;
   const names = cases.map(({ cycle }) => nameOf(cycle));
   const pattern = (names[0] === names[1] ? names[0]! : "G2-item") + SUFFIXES[form.time];
@@ -283,12 +291,12 @@ function shortenByTime(
   if (!cycle.some(isTimed)) return cycle;
   for (let skipped = cycle.length - 1; skipped > 1; skipped--) {
     for (const start of cycle.keys()) {
-      const turned = [...cycle.slice(start), ...cycle.slice(0, start)];
-      const [from, to] = [turned[0]!.from, turned[skipped]!.from];
+      const [from, to] = [cycle[start]!.from, cycle[(start + skipped) % cycle.length]!.from];
       const [before, after] = [transactions[from]!, transactions[to]!];
       if (before.type !== "ok" || before.completeEntry > after.invokeEntry) continue;
       const kind = before.process === after.process ? KIND.process : KIND.realTime;
       if (time === "sessions" && kind !== KIND.process) continue;
+      const turned = [...cycle.slice(start), ...cycle.slice(0, start)];
       return shortenByTime([{ from, to, kind }, ...turned.slice(skipped)], transactions, time);
     }
   }

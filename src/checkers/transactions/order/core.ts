@@ -21,27 +21,30 @@ export function findCore(
   const refute = (some: readonly number[]): readonly number[] | undefined => {
     let refuted: readonly number[] | undefined;
     for (let next = some; refuted === undefined || next.length < refuted.length;) {
+      if (budget.exceeded !== undefined) break;
       const aside = budget.aside(STEPS + 100 * next.length);
       const answer = findOrder(restrict(inference, next), form(next.length), aside);
-      if (!budget.spend(aside.steps) || typeof answer === "string") break;
+      budget.absorb(aside);
+      if (budget.exceeded !== undefined || typeof answer === "string") break;
       refuted = next;
       next = answer.map((one) => refuted![one]!);
     }
     return refuted;
   };
   const start = refute(evidence) ?? refute([...inference.transactions.keys()]);
-  return start === undefined ? inference : restrict(inference, shrink(start, refute));
+  return start === undefined ? inference : restrict(inference, shrink(start, refute, budget));
 }
 
-/** Leaves out as many at a time as went well before, then fewer, until each of the rest is needed. */
+/** Leaves out as many at a time as went well before, then fewer, until each of the rest is needed or the budget is spent. */
 function shrink(
   start: readonly number[],
   refute: (some: readonly number[]) => readonly number[] | undefined,
+  budget: Budget,
 ): readonly number[] {
   const needed: number[] = [];
   let open = start;
   let size = Math.ceil(open.length / 2);
-  while (open.length > 0) {
+  while (open.length > 0 && budget.exceeded === undefined) {
     const rest = open.slice(0, -size);
     const refuted = refute([...needed, ...rest].sort((a, b) => a - b));
     if (refuted !== undefined) {
@@ -53,5 +56,5 @@ function shrink(
       open = rest;
     } else size = Math.ceil(size / 2);
   }
-  return needed.sort((a, b) => a - b);
+  return [...needed, ...open].sort((a, b) => a - b);
 }

@@ -1,3 +1,4 @@
+import type { Budget } from "../../budget.ts";
 import type { Case, Reasoned } from "../explain.ts";
 import { KIND } from "../edge-list.ts";
 import type { Inference, Version } from "../inference.ts";
@@ -13,6 +14,7 @@ const MOST_TRANSACTIONS = 60;
 export function findEitherOrder(
   inference: Inference,
   findCycle: (assumed: Inference) => readonly Reasoned[] | undefined,
+  budget: Budget,
 ): readonly Case[] | undefined {
   if (inference.transactions.length > MOST_TRANSACTIONS) return undefined;
   const assume = (before: Version, after: Version, isFirst: boolean): Case | undefined => {
@@ -30,6 +32,7 @@ export function findEitherOrder(
   const versions = inference.writes.flat();
   for (const [place, one] of versions.entries()) {
     for (const other of versions.slice(place + 1)) {
+      if (budget.exceeded !== undefined) return undefined;
       if (other.key !== one.key) continue;
       const first = assume(one, other, true);
       const second = first === undefined ? undefined : assume(other, one, false);

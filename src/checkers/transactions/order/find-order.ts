@@ -23,8 +23,11 @@ export function findOrder(inference: Inference, form: OrderForm, budget: Budget)
   // There are far fewer orders that keep sessions, and most stores keep them, or nearly.
   const share = budget.aside(Math.floor((budget.maxSteps - budget.steps) / 2));
   const strong = decide(inference, { ...form, time: "sessions" }, share);
-  budget.spend(share.steps);
-  return strong.answer === "found" ? "found" : decide(inference, form, budget, strong.order).answer;
+  budget.absorb(share);
+  if (strong.answer === "found") return "found";
+  return budget.exceeded?.kind === "stopped"
+    ? "running"
+    : decide(inference, form, budget, strong.order).answer;
 }
 
 function decide(inference: Inference, form: OrderForm, budget: Budget, start?: Int32Array): Found {
