@@ -1,4 +1,4 @@
-import { existsSync, renameSync, rmSync } from "node:fs";
+import { existsSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { counted, err, ok, type InputError, type Result } from "../base/index.ts";
 import type { SweepRow } from "../experiments/index.ts";
 import type { KnownRows } from "./known-rows.ts";
@@ -71,9 +71,29 @@ export class Recording {
     await writeTable(this.#out, sweep, rows?.value);
   }
 
+  /**
+   * Writes the rows of an unfinished sweep as a table, and marks it with `NAME.incomplete`. An existing file is replaced only if it
+   * has that mark, because any other may be a complete result.
+   *
+   * @returns A message that says what the file holds.
+   */
+  async tabulatePartial(sweep: ReadySweep): Promise<string> {
+    const out = this.#out;
+    if (this.runs === 0) return `No run finished; ${out} was not written.`;
+    const marker = markerOf(out);
+    const isMarked = (): boolean => existsSync(marker) && readFileSync(marker, "utf8") === stampOf(out);
+    const existing = statSync(out, { throwIfNoEntry: false });
+    if (existing?.isFile() === true && existing.size > 0 && !isMarked())
+      return `${out} is unchanged: a partial result does not replace an earlier result.`;
+    await this.tabulate(sweep);
+    this.#try(() => writeFileSync(marker, stampOf(out)));
+    return `${out} has the rows of the ${counted(this.runs, "run")} that finished.`;
+  }
+
   /** Nothing of them is needed any more. */
   remove(): void {
     rmSync(fileOf(this.#out), { force: true });
+    rmSync(markerOf(this.#out), { force: true });
   }
 
   /** Says what there is to go on with after a sweep that ended early. */
@@ -109,6 +129,16 @@ export class Recording {
 
 function fileOf(out: string): string {
   return `${out}.resume`;
+}
+
+function markerOf(out: string): string {
+  return `${out}.incomplete`;
+}
+
+/** Identifies one version of a file, so that a marker does not apply to a file that replaced it. */
+function stampOf(file: string): string {
+  const { size, mtimeMs } = statSync(file);
+  return `${size} ${mtimeMs}\n`;
 }
 
 function unfinished(file: string): InputError {

@@ -110,7 +110,7 @@ async function carryOut(
   recording: Recording | undefined,
   means: Pick<Means, "executor" | "forMs">,
 ): Promise<ExitCode> {
-  const { json = false, rows, shard, vary, seeds, workers, out } = options;
+  const { json = false, rows, shard, vary, seeds, workers } = options;
   const { cells, columns, source } = prepared;
   const sink = rows === true ? new RowSink(columns, json) : undefined;
   const conducted = await conduct(shard === undefined ? cells : new ShardRuns(vary, seeds, shard), source, {
@@ -121,19 +121,16 @@ async function carryOut(
   });
   const { errors, ended } = conducted;
   if (errors !== undefined) {
-    if (recording !== undefined && recording.runs > 0 && shard === undefined) {
-      await recording.tabulate(prepared);
-      tell(`${out!} has the rows of ${counted(recording.runs, "run")} before it`, true);
-    }
+    if (recording !== undefined && recording.runs > 0 && shard === undefined)
+      tell(await recording.tabulatePartial(prepared), true);
     recording?.remove();
     const isTold = sink?.fail(errors) ?? false;
     return printInputErrors(errors, json && !isTold);
   }
   sink?.close();
   if (shard !== undefined) return endShard(options, conducted, recording!);
-  // What is known when the time of --time is up was asked for; a sweep that was interrupted has no table.
-  if (ended !== undefined && recording?.runs === 0) tell(`No run finished; ${out!} was not written.`, true);
-  else if (ended === undefined || ended === "time") await recording?.tabulate(prepared);
+  if (ended === undefined) await recording?.tabulate(prepared);
+  else if (recording !== undefined) tell(await recording.tabulatePartial(prepared), true);
   if (ended === undefined) recording?.remove();
   if (ended === "time") recording?.end();
   if (ended !== undefined && recording?.left !== undefined) tell(recording.left, true);

@@ -188,11 +188,42 @@ describe("lightcone sweep", () => {
     expect(files().filter((file) => file.startsWith("bug"))).toEqual([]);
   });
 
-  it("tells what is known when it is ended by a signal, and keeps its rows", async () => {
-    const sweep = start("sweep", "small.yaml", "--seeds", "100000", "--workers", "1", "--out", "ended.csv");
-    await vi.waitFor(() => expect(files()).toContain("ended.csv.resume"), 300_000);
-    sweep.kill("SIGTERM");
+  /** Starts or resumes a long sweep, and interrupts it once it has recorded more rows. */
+  async function interrupt(out: string): Promise<void> {
+    const recorded = (): number => (files().includes(`${out}.resume`) ? read(`${out}.resume`).length : 0);
+    const before = recorded();
+    const sweep = start(
+      "sweep",
+      "small.yaml",
+      "--seeds",
+      "100000",
+      "--workers",
+      "1",
+      "--out",
+      out,
+      "--resume",
+    );
+    await vi.waitFor(() => expect(recorded()).toBeGreaterThan(before + 2000), 300_000);
+    sweep.kill("SIGINT");
     expect(await once(sweep, "exit")).toEqual([2, null]);
-    expect(files().filter((file) => file.startsWith("ended"))).toEqual(["ended.csv.resume"]);
+  }
+
+  it("writes the finished runs after Ctrl+C, and extends that table when resumed", async () => {
+    write("small.yaml", small);
+    await interrupt("ended.csv");
+    const first = read("ended.csv");
+    expect(first.trimEnd().split("\n").length).toBeGreaterThan(1);
+    await interrupt("ended.csv");
+    expect(read("ended.csv").startsWith(first)).toBe(true);
+    expect(read("ended.csv").length).toBeGreaterThan(first.length);
+  });
+
+  it("never replaces a complete table with a partial one", async () => {
+    write("small.yaml", small);
+    await run("sweep", "small.yaml", "--seeds", "2", "--out", "whole.csv");
+    const complete = read("whole.csv");
+    await interrupt("whole.csv");
+    await interrupt("whole.csv");
+    expect(read("whole.csv")).toBe(complete);
   });
 });
