@@ -50,7 +50,7 @@ const MAX_NORMAL_IN_FLIGHT = 0.05;
 export function summarizeRun(facts: RunFacts): Summary {
   const checks = concludeChecks(facts.checks);
   const recovery = facts.recovery && concludeRecovery(facts.recovery);
-  const requests = concludeRequests(facts.requests);
+  const requests = concludeRequests(facts.requests, recovery?.status === "failed");
   const stopped: Conclusion | undefined =
     facts.stoppedEarly === undefined
       ? undefined
@@ -171,7 +171,10 @@ function concludeDiscards(counts: ReadonlyMap<string, number>): Conclusion | und
   return { status: "degraded", title: `${counted(total, "message")} discarded`, detail };
 }
 
-function concludeRequests({ started, succeeded, failed }: Outcomes): Conclusion | undefined {
+function concludeRequests(
+  { started, succeeded, failed }: Outcomes,
+  failedToRecover: boolean,
+): Conclusion | undefined {
   if (started === 0) return undefined;
   const inFlight = started - succeeded - failed;
   const detail = `${succeeded} succeeded, ${failed} failed or timed out${inFlight === 0 ? "" : `, ${inFlight} in flight`}`;
@@ -184,8 +187,9 @@ function concludeRequests({ started, succeeded, failed }: Outcomes): Conclusion 
   const hasBacklog = inFlight > MAX_NORMAL_IN_FLIGHT * started;
   const total = hasBacklog ? started : succeeded + failed;
   const fraction = succeeded / total;
-  const status =
-    fraction >= MIN_OK_AVAILABILITY ? "ok" : fraction >= MIN_DEGRADED_AVAILABILITY ? "degraded" : "failed";
+  // Without recovery, requests in flight may never complete, and blocked clients send no more that could fail.
+  const isOk = fraction >= MIN_OK_AVAILABILITY && !(failedToRecover && inFlight > 0);
+  const status = isOk ? "ok" : fraction >= MIN_DEGRADED_AVAILABILITY ? "degraded" : "failed";
   // Rounded down, so that 100% means every request.
   const percent = toPercent(succeeded / total, 1, Math.floor);
   const amount = total < 100 || percent === 0 ? `${succeeded} of ${total}` : `${percent}% of`;

@@ -82,6 +82,16 @@ run: { until: 10s }`;
     );
   });
 
+  it("does not mark requests as healthy when clients stay blocked after a fault", () => {
+    const crash = "faults: [{ at: 5s, crash: s, for: 1s }]";
+    const text = service("work: 1ms", "nodes: 10, think: 100ms, policy: {}", crash);
+    const { summary } = run(text.replace("until: 10s", "until: 60s"));
+    expect(summary.title).toMatch(/^No recovery/);
+    expect(summary.others).toMatchObject([
+      { status: "degraded", title: "100% of completed requests succeeded" },
+    ]);
+  });
+
   it("is unknown for a run that has not reached its end", () => {
     expect(run(service("work: 1ms", "rate: 50/s"), 500).summary).toMatchObject({
       status: "unknown",
