@@ -93,7 +93,7 @@ export const serviceMetrics: readonly Metric[] = [
     "oldest message",
     "age",
     "ms",
-    "The longest time for which the next message of a queue had waited.",
+    "The longest time that the next message to be delivered had waited in a queue. Unlike ApproximateAgeOfOldestMessage in SQS, it excludes messages that are delivered or prefetched but not acknowledged.",
   ),
   timeUntil("busy", "so many slots are in use"),
   timeUntil("waiting", "so many requests wait for a slot"),

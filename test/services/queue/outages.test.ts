@@ -155,3 +155,17 @@ run: { until: 12s }`,
     ).toEqual([1]);
   });
 });
+
+it("oldest message covers waiting messages and excludes prefetched ones", () => {
+  const oldestMs = (prefetch: number): number | null | undefined =>
+    metricsOf(
+      `services: { q: { program: queue, calls: w, prefetch: ${prefetch} }, w: { work: 1ms } }
+clients: { p: { calls: q, script: [{ at: 1s, client: p1, write: [x, 1] }, { at: 2s, client: p1, write: [y, 1] }] } }
+faults: [{ at: 500ms, pause: w, for: 4500ms }]
+run: { until: 10s }`,
+      ["oldest message"],
+    )[0];
+  // The second message waits from 2 s to 5 s, unless the consumer prefetches it.
+  expect(Math.round(oldestMs(1)! / 1000)).toBe(3);
+  expect(oldestMs(2)).toBe(0);
+});
