@@ -19,6 +19,11 @@ export function cooldownsOf({ layers, options: { policy } }: Caller, nowUs: numb
   return cooldowns;
 }
 
+/** Whether a caller's policy reacts to the outcomes of earlier calls. */
+export function isAdaptiveCaller({ options: { policy } }: Caller): boolean {
+  return (policy?.budget ?? policy?.breaker ?? policy?.throttle ?? policy?.limit) !== undefined;
+}
+
 /** Returns the start time of each call in flight, µs. */
 export function outstandingOf({ calls }: Caller): number[] {
   return Array.from(calls.values(), ({ sinceUs }) => sinceUs);

@@ -1,6 +1,13 @@
 export type { Call, EndedCall, Manner, Origin } from "./call.ts";
 export * from "./caller.ts";
-export { callerBurst, cooldownsOf, limitCooldowns, spentReserveOf, outstandingOf } from "./cooldowns.ts";
+export {
+  callerBurst,
+  cooldownsOf,
+  isAdaptiveCaller,
+  limitCooldowns,
+  spentReserveOf,
+  outstandingOf,
+} from "./cooldowns.ts";
 export {
   callFor,
   createDownstream,

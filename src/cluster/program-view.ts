@@ -19,6 +19,8 @@ export interface ProgramView<S = unknown, M extends Message = Message> {
    * Until the copies expire, they can hide a failure of that system.
    */
   storedData?(state: S): { readonly refreshedUs: number; readonly lifetimeUs: number } | undefined;
+  /** Whether the node can end a long overload by itself, for example with a circuit breaker, a retry budget or an ejection. */
+  isAdaptive?(state: S): boolean;
   /** Names a finite reserve that the node has partly spent, such as a retry budget. Until it runs out, it can hide a fault. */
   spentReserve?(state: S): string | undefined;
   /** The start times of the calls that hold some of the node's capacity while it waits for their responses, µs. */

@@ -13,6 +13,7 @@ import {
   onNamed,
   onResponse,
   RENEW_US,
+  isAdaptiveCaller,
   outstandingOf,
   spentReserveOf,
   subscribe,
@@ -130,6 +131,7 @@ export function createClient(
     describe,
     describeMessage: describeClient,
     cooldowns: cooldownsOf,
+    isAdaptive: isAdaptiveCaller,
     spentReserve: spentReserveOf,
     outstanding(state) {
       const { load, policy } = state.options;

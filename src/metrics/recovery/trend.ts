@@ -37,13 +37,13 @@ const SETTLED_VALUES = 10;
  * Returns the index at which a signal settles at or below `normal`, or `values.length` if it does not.
  *
  * An excursion is a value far above both `normal` and the last quarter of the signal. After a fault that is over, the signal has
- * settled at its first calm return to normal, because later peaks are the random ones of a busy queue. A lasting fault can take
+ * settled at its first calm return to normal, because later peaks are the random ones of a busy queue, unless they are twice as high as an excursion. A lasting fault can take
  * effect late, so there the signal settles after its last excursion.
  */
 export function settlingIndex(values: readonly number[], normal: number, isLasting: boolean): number {
   const excursion = 3 * Math.max(normal, maximum(values.slice(Math.floor(values.length * 0.75))));
   const isCalm = (from: number): boolean => maximum(values.slice(from, from + SETTLED_VALUES)) <= excursion;
-  let index = isLasting ? values.findLastIndex((value) => value > excursion) + 1 : 0;
+  let index = values.findLastIndex((value) => value > (isLasting ? 1 : 2) * excursion) + 1;
   while (index < values.length && (values[index]! > normal || !isCalm(index))) index++;
   return index;
 }

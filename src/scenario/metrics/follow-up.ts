@@ -51,13 +51,15 @@ function follow(run: RunView): FollowUp {
   const { untilUs } = run;
   const groupsAtEnd = clientGroups(run.cluster, Infinity);
   const growth = growingBacklog(run.cluster) ?? drainingBurst(run.cluster);
-  const backlogs = [...sampledSystems(run.cluster), ...inFlightOverTime(groupsAtEnd, untilUs)];
+  const systems = sampledSystems(run.cluster);
+  const bursts = systems.map(({ name, burst }) => ({ name, backlog: burst }));
+  const backlogs = [...systems, ...bursts, ...inFlightOverTime(groupsAtEnd, untilUs)];
   const isHanging = hangingCalls(run.cluster, 0, 0.9 * untilUs) !== undefined;
   const mayGrow = growth === undefined && (isHanging || backlogs.some(endsHigh));
   if (!mayGrow && !hasInFlight(groupsAtEnd, untilUs))
     return { view: run, groupsAtEnd, groups: groupsAtEnd, growth };
 
-  const cluster = copyOf(run);
+  const cluster = copyOf(run, MAX_DURATION * untilUs);
   const maxEvents = 4 * MAX_DURATION * cluster.events + 100_000;
   let groups = groupsAtEnd;
   for (const factor of mayGrow ? [MAX_DURATION] : STOPS) {
@@ -75,8 +77,9 @@ function follow(run: RunView): FollowUp {
   return { view, groupsAtEnd, groups, growth: findGrowth(cluster, groups) ?? leak };
 }
 
-function copyOf({ cluster, counted, untilUs }: RunView): Cluster {
-  const spec = { ...cluster.spec, untilUs: MAX_DURATION * untilUs };
+/** Returns a copy of a whole, finished run that can continue until `endUs`. */
+export function copyOf({ cluster, counted, untilUs }: RunView, endUs: number): Cluster {
+  const spec = { ...cluster.spec, untilUs: endUs };
   const recording = counted && { notes: new Set<string>(), observer: counted.forRequestsUntil(untilUs) };
   return Cluster.restore(spec, cluster.kernel.seed, cluster.checkpoint(), new Trace("off"), recording);
 }
@@ -85,6 +88,7 @@ function findGrowth(cluster: Cluster, groups: readonly ClientGroupEvidence[]): s
   const { untilUs } = cluster.spec;
   return (
     growingBacklog(cluster) ??
+    drainingBurst(cluster) ??
     findGrowingBacklog(inFlightOverTime(groups, untilUs), sampleTimesUs(untilUs), untilUs)
   );
 }

@@ -1,5 +1,7 @@
-import type { Cluster } from "../../cluster/index.ts";
-import { analyzeRecovery, type Recovery } from "../../metrics/index.ts";
+import { formatDuration } from "../../base/index.ts";
+import type { Node } from "../../cluster/index.ts";
+import { analyzeRecovery, formatRecovery, type Recovery } from "../../metrics/index.ts";
+import { copyOf } from "./follow-up.ts";
 import type { Metric, RunView } from "./metric.ts";
 import { recoveryEvidence } from "./recovery-evidence.ts";
 
@@ -44,15 +46,68 @@ const verdicts = new WeakMap<RunView, Map<string, Recovery | undefined>>();
 
 /** Returns the recovery verdict of a run or of a time span of it; undefined if it has no fault, no load, or no samples. */
 export function recoveryOfView(view: RunView): Recovery | undefined {
-  const { cluster, fromUs, untilUs, whole = view } = view;
+  const { fromUs, untilUs, whole = view } = view;
   const known = verdicts.get(whole) ?? new Map<string, Recovery | undefined>();
   verdicts.set(whole, known);
   const span = `${fromUs} ${untilUs}`;
-  if (!known.has(span)) known.set(span, analyze(cluster, fromUs, untilUs));
+  if (!known.has(span)) known.set(span, analyze(whole, fromUs, untilUs));
   return known.get(span);
 }
 
-function analyze(cluster: Cluster, fromUs: number, toUs: number): Recovery | undefined {
+function analyze(run: RunView, fromUs: number, toUs: number): Recovery | undefined {
+  const { cluster } = run;
   const evidence = cluster.samples.nextUs === Infinity ? undefined : recoveryEvidence(cluster, fromUs, toUs);
-  return evidence && analyzeRecovery(evidence);
+  if (evidence === undefined) return undefined;
+  const recovery = analyzeRecovery(evidence);
+  const mayChange =
+    recovery.kind === "recovered"
+      ? evidence.isLasting || evidence.pendingAction !== undefined
+      : recovery.kind === "not-recovered" &&
+        !evidence.systems.some(({ isDown }) => isDown) &&
+        cluster.nodes.some(isAdaptive);
+  return mayChange && toUs === cluster.spec.untilUs
+    ? lookAhead(run, fromUs, evidence.faults, recovery)
+    : recovery;
+}
+
+function isAdaptive({ program, state }: Node): boolean {
+  return state !== undefined && program.isAdaptive?.(state) === true;
+}
+
+/** Multiples of a run's duration at which a continuation is analyzed. */
+const LOOKAHEAD_FACTORS = [2, 4, 10];
+/** Bounds the cost of a continuation. A run with more events than this is not continued at all. */
+const MAX_LOOKAHEAD_EVENTS = 1_000_000;
+
+/**
+ * Checks a verdict against a continuation of the run. Slow processes, such as a leak, a pending wave of retries or a retry budget
+ * that is running out, can reverse it without a trace in the signals so far. The verdict becomes inconclusive if they do.
+ */
+function lookAhead(run: RunView, fromUs: number, faults: number, recovery: Recovery): Recovery {
+  const { events, spec } = run.cluster;
+  let [cluster, later] = [run.cluster, recovery];
+  for (const factor of LOOKAHEAD_FACTORS) {
+    if ((factor - 1) * events > MAX_LOOKAHEAD_EVENTS) break;
+    const untilUs = factor * spec.untilUs;
+    const copy = copyOf({ ...run, cluster }, untilUs);
+    if (!copy.run(untilUs, events + MAX_LOOKAHEAD_EVENTS)) break;
+    const evidence = recoveryEvidence(copy, fromUs, untilUs)!;
+    // A fault after the end of the run is a new incident.
+    if (evidence.faults !== faults) break;
+    [cluster, later] = [copy, analyzeRecovery(evidence)];
+    if (later.kind !== recovery.kind && later.kind !== "inconclusive") break;
+  }
+  if (later.kind === recovery.kind) return recovery;
+  const { title, reason } = formatRecovery(later);
+  const now = recovery.kind === "not-recovered" ? recovery.reason : "all signals are normal";
+  const continued = `${now}, but if the run continues to ${formatDuration(cluster.spec.untilUs)}`;
+  return {
+    kind: "inconclusive",
+    faultEndUs: recovery.faultEndUs,
+    reason:
+      later.kind === "inconclusive"
+        ? `${continued}, ${reason}`
+        : `${continued}, the verdict is "${title}". Increase run.until`,
+    needsLongerRun: true,
+  };
 }

@@ -60,7 +60,7 @@ export const serviceMetrics: readonly Metric[] = [
     },
   },
   {
-    ...sampled("utilization", "The mean share of slots that were in use."),
+    ...sampled("utilization", "The mean fraction of slots in use, while their replicas were up."),
     compute(view) {
       const inUse = growth(view, "time in slots");
       const there = growth(view, "time of slots");

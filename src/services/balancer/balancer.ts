@@ -68,6 +68,7 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
   moments: ["health"],
   owes: ({ pending }) => pending.flatMap((one) => one?.request ?? []),
   outstanding: ({ pending }) => pending.flatMap((one) => (one?.client === undefined ? [] : one.arrivedUs)),
+  isAdaptive: ({ options }) => (options.ejects ?? options.checks ?? options.limit) !== undefined,
   cooldowns: ({ limiter, options }, nowUs) => limitCooldowns(limiter.values(), options.limit, nowUs),
   measures: {
     arrived: total("requests that arrived"),

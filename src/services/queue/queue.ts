@@ -82,6 +82,7 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, WrittenQueu
   notes: ["consumer", "dead-letter"],
   moments: ["consumer", "dead-letter"],
   outstanding: ({ deliveries }) => deliveries.at.flatMap((delivery) => delivery?.sentUs ?? []),
+  isAdaptive: () => true,
   cooldowns: overdueCooldowns,
   measures: queueMeasures,
   measure: measureQueue,

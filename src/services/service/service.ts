@@ -1,6 +1,7 @@
 import {
   CALLER_TIMERS,
   cooldownsOf,
+  isAdaptiveCaller,
   outstandingOf,
   spentReserveOf,
   limitCooldowns,
@@ -93,6 +94,10 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
       ? [{ name: "warm-up", durationUs: options.warmUp.for }]
       : []),
   ],
+  // With shared cores, the number of requests can grow while the remaining work shrinks.
+  isAdaptive: ({ options, room, downstream }) =>
+    (room ?? options.limit ?? options.cores ?? options.contention) !== undefined ||
+    downstream.some(({ caller }) => isAdaptiveCaller(caller)),
   spentReserve: ({ downstream }) => downstream.map(({ caller }) => spentReserveOf(caller)).find(Boolean),
   outstanding: ({ downstream }) => downstream.flatMap(({ caller }) => outstandingOf(caller)),
   measures: serviceMeasures,

@@ -69,6 +69,7 @@ export const stream: Program<StreamState, ClientRequest | ClientReply, StreamOpt
   describe: describeStream,
   notes: ["rebalance"],
   moments: ["rebalance"],
+  isAdaptive: () => true,
   measures: streamMeasures,
   measure: measureStream,
   assumptions: [

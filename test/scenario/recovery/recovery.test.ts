@@ -643,3 +643,49 @@ describe("the baseline", () => {
     });
   });
 });
+
+describe.each(["full", "metrics"])("the lookahead, recording %s", (record) => {
+  it.each([
+    [
+      "a wave of retries",
+      "not-recovered",
+      "s: { work: 10ms }",
+      reads(
+        "rate: 60/s, policy: { timeout: 500ms, retry: { attempts: 3, wait: 15s, factor: 1, jitter: 100% } }",
+      ),
+      "{ at: 15s, crash: s, for: 8s }",
+    ],
+    [
+      "the lag of one partition",
+      "not-recovered",
+      "q: { program: stream, partitions: 20, groups: { g: { calls: s } } }, s: { replicas: 20, work: 500ms }",
+      "p: { calls: q, rate: 20/s, keys: 5000, mix: { write: 1 } }",
+      "{ at: 10s, slow-node: s1, factor: 4 }",
+    ],
+    [
+      "work that shares a core",
+      "recovered",
+      "s: { work: 50ms, slots: 1000, cores: 1 }",
+      reads("rate: 16/s, policy: {}"),
+      "{ at: 10s, pause: s, for: 10s }",
+    ],
+  ])("withholds a verdict that %s reverses", (_, kind, services, clients, fault) => {
+    const verdictAt = (until: string): Recovery =>
+      recoveryOf(services, clients, fault, `run: { until: ${until}, record: ${record} }`);
+    expect(verdictAt("30s")).toMatchObject({
+      kind: "inconclusive",
+      reason: expect.stringContaining("if the run continues") as string,
+    });
+    expect(verdictAt("300s").kind).toBe(kind);
+  });
+});
+
+it("does not overlook a wave of retries long after the fault", () => {
+  const clients = reads("rate: 60/s, timeout: 15s, deadline: 60s");
+  expect(
+    recoveryOf("s: { work: 10ms }", clients, "{ at: 10s, crash: s, for: 8s }", "run: { until: 100s }"),
+  ).toMatchObject({
+    kind: "inconclusive",
+    reason: expect.stringContaining("degraded again") as string,
+  });
+});
