@@ -151,7 +151,8 @@ function analyzeSignals(evidence: RecoveryEvidence): Recovery {
   const symptoms = Array.from(new Set([degraded[0]!.description!, degraded.at(-1)!.description!]));
   if (down === undefined && pendingAction !== undefined)
     return inconclusive(evidence, `${symptoms[0]!}, but ${pendingAction}`);
-  const cause = down === undefined ? [] : [`${down.name === "" ? "every node" : `"${down.name}"`} is down`];
+  const cause =
+    down === undefined ? [] : [`${down.name === "" ? "every node" : `"${down.name}"`} is down or paused`];
   return {
     kind: "not-recovered",
     faultEndUs,
@@ -163,9 +164,9 @@ function analyzeSignals(evidence: RecoveryEvidence): Recovery {
 /** All signals are normal at the end. They must have been so for long enough, and under load. */
 function confirmRecovery(findings: readonly Finding[], evidence: RecoveryEvidence): Recovery {
   const { faultEndUs, endUs, isLasting, faults, systems, sampleTimesUs } = evidence;
-  const normalFromUs = findings.reduce(
-    (latest, finding) => Math.max(latest, finding.normalFromUs ?? 0),
-    faultEndUs,
+  const normalFromUs = endOfSilence(
+    evidence,
+    findings.reduce((latest, finding) => Math.max(latest, finding.normalFromUs ?? 0), faultEndUs),
   );
   const recoveryTimeUs = normalFromUs - faultEndUs;
   if (endUs - normalFromUs < Math.max(MIN_STABLE_US, recoveryTimeUs / 4))
@@ -200,6 +201,19 @@ function confirmRecovery(findings: readonly Finding[], evidence: RecoveryEvidenc
       "Keep the clients sending after the fault",
     );
   return inconclusive(evidence, `only ${counted(successes, "request")} succeeded after the last fault`);
+}
+
+/** Without traffic, every signal looks normal. Returns the end of an unusually long time without requests that begins at `fromUs`. */
+function endOfSilence(evidence: RecoveryEvidence, fromUs: number): number {
+  const { groups, baselineStartUs, faultStartUs } = evidence;
+  const nextUs = groups
+    .flatMap(({ operations }) => Array.from(operations.values()))
+    .map(({ byStart: { timesUs } }) => timesUs[countLeading(timesUs.length, (row) => timesUs[row]! < fromUs)])
+    .reduce<number>((first, us = Infinity) => Math.min(first, us), Infinity);
+  const perUs =
+    countRequests(evidence, baselineStartUs, faultStartUs, "requests") / (faultStartUs - baselineStartUs);
+  const isUnusual = nextUs - fromUs > MIN_STABLE_US && (nextUs - fromUs) * perUs > MIN_LASTING_SUCCESSES;
+  return isUnusual && nextUs < Infinity ? nextUs : fromUs;
 }
 
 function countRequests(

@@ -191,7 +191,8 @@ function checkBacklog(label: string, level: Level, isDropping: boolean, evidence
     return { state: "normal", normalFromUs: timeOfIndex(settled, evidence) };
   const description = `${label} stays at about ${formatNumber(Math.round(mean(late)))}`;
   if (blocks.length === 0) return { state: "improving", description: `${label} is still ${after.at(-1)!}` };
-  if (driftScore(level) < -2 && blocks.at(-1)! < 0.95 * blocks[0]!) return draining(label, level, evidence);
+  if (driftScore(level) < (blocks.at(-1)! < 0.95 * blocks[0]! ? -2 : -5))
+    return draining(label, level, evidence);
   const canDrain = mayDrain(level, isDropping, evidence);
   const isFlowing = !isDropping && standardDeviation(differences(late)) > 0;
   if (isFlowing && !level.isBaselineSteady) {

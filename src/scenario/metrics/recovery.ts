@@ -1,6 +1,13 @@
 import { formatDuration } from "../../base/index.ts";
 import type { Node } from "../../cluster/index.ts";
-import { analyzeRecovery, formatRecovery, type Recovery } from "../../metrics/index.ts";
+import {
+  analyzeRecovery,
+  findGrowingBacklog,
+  formatRecovery,
+  sumBins,
+  type Recovery,
+  type RecoveryEvidence,
+} from "../../metrics/index.ts";
 import { copyOf } from "./follow-up.ts";
 import type { Metric, RunView } from "./metric.ts";
 import { recoveryEvidence } from "./recovery-evidence.ts";
@@ -59,19 +66,45 @@ function analyze(run: RunView, fromUs: number, toUs: number): Recovery | undefin
   const evidence = cluster.samples.nextUs === Infinity ? undefined : recoveryEvidence(cluster, fromUs, toUs);
   if (evidence === undefined) return undefined;
   const recovery = analyzeRecovery(evidence);
-  const mayChange =
-    recovery.kind === "recovered"
-      ? evidence.isLasting || evidence.pendingAction !== undefined
-      : recovery.kind === "not-recovered" &&
-        !evidence.systems.some(({ isDown }) => isDown) &&
-        cluster.nodes.some(isAdaptive);
-  return mayChange && toUs === cluster.spec.untilUs
+  return toUs === cluster.spec.untilUs && mayChange(recovery, evidence, cluster.nodes)
     ? lookAhead(run, fromUs, evidence.faults, recovery)
     : recovery;
 }
 
-function isAdaptive({ program, state }: Node): boolean {
-  return state !== undefined && program.isAdaptive?.(state) === true;
+/** A backlog of this length at the end of a run may be the start of a slow overload. */
+const SUSPICIOUS_BACKLOG = 20;
+
+/** Whether a longer run can plausibly reverse a verdict. It cannot if the system is idle, down, or in a storm with no defense. */
+function mayChange({ kind }: Recovery, evidence: RecoveryEvidence, nodes: readonly Node[]): boolean {
+  const { systems, isLasting, pendingAction } = evidence;
+  if (kind === "recovered")
+    return (
+      isLasting ||
+      pendingAction !== undefined ||
+      systems.some(({ backlog }) => backlog.at(-1)! >= SUSPICIOUS_BACKLOG)
+    );
+  if (kind === "inconclusive" || systems.some(({ isDown }) => isDown)) return false;
+  return (
+    !isCollapsing(evidence) ||
+    nodes.some(({ program, state }) => state !== undefined && program.isAdaptive?.(state) === true)
+  );
+}
+
+/** Whether most recent requests have failed while a backlog keeps growing. */
+function isCollapsing({
+  groups,
+  systems,
+  pendingEvents,
+  sampleTimesUs,
+  faultEndUs,
+  endUs,
+}: RecoveryEvidence): boolean {
+  const margin = groups
+    .flatMap(({ operations }) => Array.from(operations.values()))
+    .map(({ byEnd }) => sumBins(byEnd, (faultEndUs + endUs) / 2, endUs))
+    .reduce((sum, { failed, succeeded }) => sum + failed - succeeded, 0);
+  const backlogs = [...systems, { name: "", backlog: pendingEvents }];
+  return margin > 0 && findGrowingBacklog(backlogs, sampleTimesUs, endUs) !== undefined;
 }
 
 /** Multiples of a run's duration at which a continuation is analyzed. */

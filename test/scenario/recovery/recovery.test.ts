@@ -236,7 +236,7 @@ describe("not recovered", () => {
       "q: { program: queue, calls: s }, s: { work: 10ms }",
       writes("rate: 50/s"),
       "{ at: 5s, crash: s }",
-      /"s" is down; the backlog of "q" grows/,
+      /"s" is down or paused; the backlog of "q" grows/,
     ],
     [
       "a queue that drops what it cannot hold",
@@ -688,4 +688,31 @@ it("does not overlook a wave of retries long after the fault", () => {
     kind: "inconclusive",
     reason: expect.stringContaining("degraded again") as string,
   });
+});
+
+it("estimates the drain time of a backlog that is huge compared with its decline", () => {
+  // 1,500 requests drain at 5 per second, from 310 s on.
+  const clients = reads("rate: 5/s, arrivals: constant, policy: {}");
+  expect(
+    recoveryOf("s: { work: 100ms }", clients, "{ at: 10s, pause: s, for: 300s }", "run: { until: 320s }"),
+  ).toMatchObject({
+    kind: "inconclusive",
+    reason: expect.stringMatching(/drains at about (59|60|61)\d s/) as string,
+  });
+});
+
+it("never reports the ordinary backlog of a heavy-tailed service as a failure to recover", () => {
+  const text = scenarioOf(
+    's: { work: "lognormal(30ms, 1.5)" }',
+    reads("rate: 5/s, policy: {}"),
+    PAUSE,
+    "run: { until: 25s }",
+  );
+  const kinds = Array.from({ length: 100 }, (_, seed) => resultOf(open(text), String(seed)).recovery!.kind);
+  expect(kinds).not.toContain("not-recovered");
+});
+
+it("does not date a recovery inside a period in which all traffic is blocked", () => {
+  const faults = "{ at: 10s, crash: s, for: 5s }, { at: 12s, load: p, to: 0/s, for: 18s }";
+  expect(timeOf(recoveryOf("s: { work: 1ms }", reads("rate: 100/s"), faults))).toBeCloseTo(15, 0);
 });
