@@ -27,6 +27,7 @@ import { conduct } from "./conduct.ts";
 import { startUp } from "./ending.ts";
 import { EXIT, type ExitCode } from "./exit-code.ts";
 import { readPositive } from "./limits.ts";
+import { markPartial, refusePartial, unmarkPartial } from "./partial-result.ts";
 import {
   CONFIDENCE,
   confidenceOption,
@@ -105,7 +106,7 @@ async function boundary(name: string, options: BoundaryOptions): Promise<ExitCod
   const result = search.result();
   const command = boundaryCommand(name, options);
   if (out !== undefined && result.runs === 0) tell(`No run finished; ${out} was not written.`, true);
-  else if (out !== undefined) Target.save("--out", out, boundaryTable(options.vary, result));
+  else if (out !== undefined) saveTable(out, boundaryTable(options.vary, result), ended === undefined);
   const { scenario } = plan.value;
   if (json)
     printJson({
@@ -126,6 +127,15 @@ async function boundary(name: string, options: BoundaryOptions): Promise<ExitCod
   const isKnown =
     result.kind === "found" && result.isPrecise && result.safe !== undefined && ended === undefined;
   return isKnown ? EXIT.valid : EXIT.unknown;
+}
+
+function saveTable(out: string, table: string, isComplete: boolean): void {
+  const refusal = isComplete ? undefined : refusePartial(out);
+  if (refusal !== undefined) return tell(refusal, true);
+  Target.save("--out", out, table);
+  if (isComplete) return unmarkPartial(out);
+  markPartial(out);
+  tell(`${out} has only the runs that finished.`, true);
 }
 
 /** Reads the scenario at both ends of the range. A parameter that refuses a fraction takes whole numbers only. */

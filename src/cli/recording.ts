@@ -1,7 +1,8 @@
-import { existsSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, renameSync, rmSync } from "node:fs";
 import { counted, err, ok, type InputError, type Result } from "../base/index.ts";
 import type { SweepRow } from "../experiments/index.ts";
 import type { KnownRows } from "./known-rows.ts";
+import { markPartial, refusePartial, unmarkPartial } from "./partial-result.ts";
 import type { ReadySweep } from "./ready-sweep.ts";
 import { isCutInHeader, isWrittenToEnd, RowsReader, RowsWriter } from "./rows-file.ts";
 import { differencesOf, type RowsHead } from "./rows-head.ts";
@@ -80,20 +81,17 @@ export class Recording {
   async tabulatePartial(sweep: ReadySweep): Promise<string> {
     const out = this.#out;
     if (this.runs === 0) return `No run finished; ${out} was not written.`;
-    const marker = markerOf(out);
-    const isMarked = (): boolean => existsSync(marker) && readFileSync(marker, "utf8") === stampOf(out);
-    const existing = statSync(out, { throwIfNoEntry: false });
-    if (existing?.isFile() === true && existing.size > 0 && !isMarked())
-      return `${out} is unchanged: a partial result does not replace an earlier result.`;
+    const refusal = refusePartial(out);
+    if (refusal !== undefined) return refusal;
     await this.tabulate(sweep);
-    this.#try(() => writeFileSync(marker, stampOf(out)));
+    markPartial(out);
     return `${out} has the rows of the ${counted(this.runs, "run")} that finished.`;
   }
 
   /** Nothing of them is needed any more. */
   remove(): void {
     rmSync(fileOf(this.#out), { force: true });
-    rmSync(markerOf(this.#out), { force: true });
+    unmarkPartial(this.#out);
   }
 
   /** Says what there is to go on with after a sweep that ended early. */
@@ -129,16 +127,6 @@ export class Recording {
 
 function fileOf(out: string): string {
   return `${out}.resume`;
-}
-
-function markerOf(out: string): string {
-  return `${out}.incomplete`;
-}
-
-/** Identifies one version of a file, so that a marker does not apply to a file that replaced it. */
-function stampOf(file: string): string {
-  const { size, mtimeMs } = statSync(file);
-  return `${size} ${mtimeMs}\n`;
 }
 
 function unfinished(file: string): InputError {

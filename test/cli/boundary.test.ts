@@ -1,8 +1,10 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { workplace } from "./command.ts";
 import { small } from "./documents.ts";
 
-const { run, write, files } = workplace();
+const { run, write, files, path, interrupt } = workplace();
 const rate = "workload.rate=10/s..200/s";
 const condition = "metric(operations) < 200";
 
@@ -62,6 +64,28 @@ describe("lightcone boundary", () => {
     expect(out).toMatch(/Threshold: at workload.rate = \S+ it fails in 10 % of runs/);
     expect(out).toContain("That is wider than the ±0.01 % asked for");
     expect(out).toContain("--share 90%");
+  });
+
+  it("replaces only a partial table with a partial table", async () => {
+    const args = [
+      "boundary",
+      write("small.yaml", small),
+      "--vary",
+      rate,
+      "--workers",
+      "1",
+      "--out",
+      "kept.csv",
+    ];
+    const endless = [...args, "--until", condition, "--precision", "0.1%", "--runs", "100000"];
+    const table = (): string => readFileSync(join(path(), "kept.csv"), "utf8");
+    expect(interrupt(2_500, ...endless).err).toContain("kept.csv has only the runs that finished");
+    expect(files()).toContain("kept.csv.incomplete");
+    await run(...args, "--until", "metric(operations) < 9999");
+    expect(files()).not.toContain("kept.csv.incomplete");
+    const complete = table();
+    expect(interrupt(2_500, ...endless).err).toContain("kept.csv is unchanged");
+    expect(table()).toBe(complete);
   });
 
   it("says that a range has no boundary, and ends with 2", async () => {
