@@ -193,8 +193,12 @@ function concludeRequests(
   // Rounded down, so that 100% means every request.
   const percent = toPercent(succeeded / total, 1, Math.floor);
   const amount = total < 100 || percent === 0 ? `${succeeded} of ${total}` : `${percent}% of`;
-  const title = `${amount} ${!hasBacklog && inFlight > started / 100 ? "completed " : ""}${total === 1 ? "request" : "requests"} succeeded${hasBacklog && inFlight > failed ? `, ${inFlight} in flight` : ""}`;
-  return { status, title, detail };
+  const denominator = hasBacklog ? "started " : inFlight > started / 100 ? "completed " : "";
+  const title = `${amount} ${denominator}${total === 1 ? "request" : "requests"} succeeded${hasBacklog && inFlight > failed ? `, ${inFlight} in flight` : ""}`;
+  if (!hasBacklog || failed === 0) return { status, title, detail };
+  // The `answered` metric excludes requests in flight, so its value differs from the title's.
+  const ofCompleted = toPercent(succeeded / (succeeded + failed), 1, Math.floor);
+  return { status, title, detail: `${detail}; ${ofCompleted}% of completed requests succeeded` };
 }
 
 /** Claims that do not hold and expected violations that did not occur. Either one keeps the run's verdict from being valid. */

@@ -58,8 +58,15 @@ describe("the main result of a run", () => {
     const { invoke, ok } = operations;
     expect([summary.status, summary.title]).toEqual([
       "failed",
-      `${Math.floor((1000 * ok) / invoke) / 10}% of requests succeeded, ${invoke - ok} in flight`,
+      `${Math.floor((1000 * ok) / invoke) / 10}% of started requests succeeded, ${invoke - ok} in flight`,
     ]);
+  });
+
+  it("names both denominators when many requests are in flight", () => {
+    expect(summarize({ requests: { started: 1000, succeeded: 200, failed: 600 } })).toMatchObject({
+      title: "20% of started requests succeeded",
+      detail: "200 succeeded, 600 failed or timed out, 200 in flight; 25% of completed requests succeeded",
+    });
   });
 
   it("is a growing backlog when a queue accepts every request and its consumer cannot keep up", () => {
