@@ -75,7 +75,8 @@ export type Change =
   /** A parameter's name or a document path, and its new value as text. */
   | { readonly do: "set"; readonly path: string; readonly value: string }
   | { readonly do: "seed"; readonly seed: string }
-  | { readonly do: "text"; readonly text: string };
+  /** With `usesFileSeed`, the run takes the seed of the text if that seed changed or the text is a different scenario. */
+  | { readonly do: "text"; readonly text: string; readonly usesFileSeed?: boolean | undefined };
 
 /** One line of the tree: a scenario and a seed, and how they came from another branch's. */
 export interface BranchInfo {
@@ -160,6 +161,8 @@ export interface RunInfo {
   /** The fault plan: entries of the document in order, those of a nemesis behind. */
   readonly faults: readonly FaultInfo[];
   readonly params: readonly ParamInfo[];
+  /** True if edits removed the reference to the lesson that the run was opened with, or replaced the whole scenario. */
+  readonly isLessonDetached?: boolean;
   /** What the lesson says of runs with other settings, by parameter or path. */
   readonly claimsElsewhere: readonly {
     readonly say: string;

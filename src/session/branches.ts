@@ -79,13 +79,14 @@ export class Branches {
     { applyChange, changeText, compose, subjectOf }: Changing,
   ): Result<{ readonly branch: Branch; readonly keepFrom: number }, readonly InputError[]> {
     const from = this.shown;
-    const changed = applyChange(from, change);
-    if (!changed.ok) return changed;
     const subject = subjectOf(change, from.scenario);
     const isSameThing = subject !== undefined && from.subject === subject;
     const amends = isSameThing && from.parent !== undefined && !this.#hasChildren(from.id);
-    if (!amends && this.listed(this.shown).length >= MOST_BRANCHES) return err([tooMany]);
     const parent = amends ? this.get(from.parent)! : from;
+    // A text replaces the branch's earlier changes, so it applies to the parent, as it does when a saved run is restored.
+    const changed = applyChange(change.do === "text" ? parent : from, change);
+    if (!changed.ok) return changed;
+    if (!amends && this.listed(this.shown).length >= MOST_BRANCHES) return err([tooMany]);
     if (isSameRecipe(changed.value, from)) return ok({ branch: from, keepFrom: from.id });
     if (isSameRecipe(changed.value, parent)) {
       this.#takeBack(from, parent);

@@ -10,6 +10,7 @@ import {
   type Scenario,
 } from "../scenario/index.ts";
 import type { Change } from "./api.ts";
+import { isReplacement } from "./replaced-scenario.ts";
 import { seedError } from "./seed-error.ts";
 
 /** The recipe of a run: a scenario and a seed. */
@@ -32,7 +33,13 @@ export function applyChange(
   const text = changedText(scenario, change);
   if (!text.ok) return text;
   const parsed = parseScenario(text.value, file);
-  return parsed.ok ? ok({ scenario: parsed.value, seed }) : parsed;
+  if (!parsed.ok) return parsed;
+  const next = parsed.value;
+  const takesSeed =
+    change.do === "text" &&
+    change.usesFileSeed === true &&
+    (next.seed !== scenario.seed || isReplacement(scenario, next));
+  return ok({ scenario: next, seed: takesSeed ? next.seed : seed });
 }
 
 function seeded(scenario: Scenario, seed: string): Result<Recipe, readonly InputError[]> {

@@ -10,6 +10,7 @@ import {
 import type { BranchInfo, FaultInfo, NodeInfo, RunInfo, TagInfo } from "./api.ts";
 import type { Branch } from "./branch.ts";
 import { editedFileName } from "./run-name.ts";
+import { isLessonDetached } from "./replaced-scenario.ts";
 
 /** The session's facts of a run besides its branch and its cluster. */
 export interface RunFacts {
@@ -54,6 +55,7 @@ export function runInfo(branch: Branch, cluster: Cluster, facts: RunFacts): RunI
     isCounted: scenario.document.run.record === "metrics",
     params: scenario.params,
     claimsElsewhere: scenario.claimsElsewhere,
+    ...(isLessonDetached(main.scenario, scenario) ? { isLessonDetached: true } : {}),
     ...predictOf(scenario.document),
     ...(historyModel === undefined ? {} : { historyModel }),
     assumptions: assumptionsOf(cluster),

@@ -238,3 +238,27 @@ describe("a saved tree", () => {
     expect((await session.restore({ ...saved, seed: "a\nb" })).ok).toBe(false);
   });
 });
+
+describe("text from the editor", () => {
+  const typed = (text: string): Change => ({ do: "text", text, usesFileSeed: true });
+  const other = "lightcone: 1\ntitle: Other\ncluster: { nodes: 3, program: abd }\nrun: { until: 1s }\n";
+
+  it("keeps the chosen seed and the lesson through an ordinary edit", async () => {
+    const { session } = await openSmall();
+    const info = await edited(session, typed(smallText.replace("A small cluster", "Renamed")));
+    expect([info.seed, info.isLessonDetached]).toEqual(["7", undefined]);
+  });
+
+  it("uses a seed that the text changes", async () => {
+    const { session } = await openSmall();
+    expect((await edited(session, typed(`${smallText}seed: 9\n`))).seed).toBe("9");
+  });
+
+  it("uses the default seed of a different scenario and detaches the lesson, until undo", async () => {
+    const { session } = await openSmall();
+    const info = await edited(session, typed(other));
+    expect([info.seed, info.isLessonDetached]).toEqual(["1", true]);
+    const back = await session.undo();
+    expect([back.seed, back.isLessonDetached]).toEqual(["7", undefined]);
+  });
+});

@@ -20,7 +20,7 @@ const change = z.discriminatedUnion("do", [
   z.strictObject({ do: z.literal("fault-delete"), fault: count }),
   z.strictObject({ do: z.literal("set"), path: name, value: document }),
   z.strictObject({ do: z.literal("seed"), seed }),
-  z.strictObject({ do: z.literal("text"), text: document }),
+  z.strictObject({ do: z.literal("text"), text: document, usesFileSeed: z.boolean().optional() }),
 ]);
 
 const branch = z.strictObject({ name, parent: count, changes: z.array(change).max(10_000) });

@@ -134,7 +134,7 @@ async function apply(): Promise<void> {
     return;
   }
   sent = text;
-  const refused = await edit({ do: "text", text }, false);
+  const refused = await edit({ do: "text", text, usesFileSeed: true }, false);
   sent = undefined;
   if (text !== draftNow().text) return;
   useDraft.setState({ errors: refused, checked: text });

@@ -1,5 +1,5 @@
 import { useEffect, useState, type ReactNode } from "react";
-import { hasLesson, useLesson } from "../lesson/lesson-store.ts";
+import { hasLesson, startWriting, useLesson } from "../lesson/lesson-store.ts";
 import { useIsSealed } from "../mistakes/sealed.ts";
 import { DownloadButton } from "../parts/download-button.tsx";
 import { useRun } from "../state/run-store.ts";
@@ -110,7 +110,7 @@ function Conflict(): ReactNode {
 
 /** Opens an empty lesson beside a run that has none. */
 function writeLesson(): void {
-  useLesson.setState({ status: "ready", isWriting: true });
+  startWriting();
   setView({ isLessonOpen: true });
 }
 

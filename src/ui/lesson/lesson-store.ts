@@ -2,6 +2,7 @@ import { create } from "zustand";
 import { parseDuration } from "../../base/index.ts";
 import { readLesson, type GalleryHead, type Prediction } from "../gallery/scenarios.ts";
 import { setGate } from "../state/player.ts";
+import { runNow, useRun } from "../state/run-store.ts";
 
 interface LessonState {
   readonly status: "none" | "loading" | "ready";
@@ -16,6 +17,8 @@ interface LessonState {
   readonly isWriting: boolean;
   /** The reader wants the explanation before the run has shown the answer. */
   readonly isImpatient: boolean;
+  /** The scenario no longer refers to this lesson. The lesson and its question are hidden but kept, so undo restores them. */
+  readonly isDetached: boolean;
 }
 
 const none: LessonState = {
@@ -27,14 +30,30 @@ const none: LessonState = {
   opening: undefined,
   isWriting: false,
   isImpatient: false,
+  isDetached: false,
 };
 
 /** The lesson beside the run. A prediction is committed before its answer is shown. */
 export const useLesson = create<LessonState>(() => none);
 
+useRun.subscribe(({ info }, before) => {
+  if (info?.isLessonDetached !== before.info?.isLessonDetached) setDetached(info?.isLessonDetached === true);
+});
+
+function setDetached(isDetached: boolean): void {
+  useLesson.setState(isDetached ? { isDetached, opening: undefined } : { isDetached });
+  const lesson = useLesson.getState();
+  setGate(isWithheld(lesson) ? askedAtUs(lesson.predict!) : Infinity);
+}
+
+/** Opens the lesson editor. The text of a hidden lesson becomes editable again, without its question. */
+export function startWriting(): void {
+  useLesson.setState({ status: "ready", isWriting: true, isDetached: false, predict: undefined });
+}
+
 /** True while results would give the answer away. */
-export function isWithheld({ predict, answer }: LessonState): boolean {
-  return predict !== undefined && answer === undefined;
+export function isWithheld({ predict, answer, isDetached }: LessonState): boolean {
+  return !isDetached && predict !== undefined && answer === undefined;
 }
 
 /** The time at which the run stops to ask, µs; its start unless the question names one. */
@@ -43,14 +62,17 @@ export function askedAtUs({ at }: Prediction): number {
 }
 
 /** True once the answer may be explained: the reader has answered, and has seen it happen or asked for it before. */
-export function isExplained({ predict, answer, isImpatient }: LessonState, seenUs: number): boolean {
-  if (predict === undefined || answer === "skipped") return true;
+export function isExplained(
+  { predict, answer, isImpatient, isDetached }: LessonState,
+  seenUs: number,
+): boolean {
+  if (isDetached || predict === undefined || answer === "skipped") return true;
   return answer !== undefined && (isImpatient || seenUs >= (timeUsOf(predict.seen) ?? 0));
 }
 
 /** True when there is something to read or to answer. */
-export function hasLesson({ status, predict }: LessonState): boolean {
-  return status !== "none" || predict !== undefined;
+export function hasLesson({ status, predict, isDetached }: LessonState): boolean {
+  return !isDetached && (status !== "none" || predict !== undefined);
 }
 
 /** A run was opened: what it asks, and its gallery entry or the text of a lesson that came with a file. */
@@ -60,7 +82,8 @@ export function beginLesson(
   predict: Prediction | undefined,
 ): void {
   useLesson.setState({ ...none, predict });
-  setGate(predict === undefined ? Infinity : askedAtUs(predict));
+  // A text that came with the run was written for it, even if the scenario was replaced.
+  setDetached(text === undefined && runNow().info?.isLessonDetached === true);
   if (text !== undefined) useLesson.setState({ status: "ready", text });
   else if (entry !== undefined) void fetchLesson(entry);
 }

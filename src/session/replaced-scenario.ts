@@ -1,0 +1,16 @@
+import type { Scenario } from "../scenario/index.ts";
+
+/** Whether `after` is a different scenario rather than an edit of `before`: both its title and its systems differ. */
+export function isReplacement(before: Scenario, after: Scenario): boolean {
+  const systems = ({ document }: Scenario): string => JSON.stringify([document.cluster, document.services]);
+  return before.title !== after.title && !sharesLesson(before, after) && systems(before) !== systems(after);
+}
+
+/** Whether the lesson that was shown with `before` no longer applies to `after`. */
+export function isLessonDetached(before: Scenario, after: Scenario): boolean {
+  return before.document.lesson === undefined ? isReplacement(before, after) : !sharesLesson(before, after);
+}
+
+function sharesLesson({ document: { lesson } }: Scenario, after: Scenario): boolean {
+  return lesson !== undefined && lesson === after.document.lesson;
+}
