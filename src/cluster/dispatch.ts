@@ -9,6 +9,7 @@ import { recordFate } from "./message-fate.ts";
 import { DropReason } from "./network.ts";
 import type { Node } from "./node.ts";
 import type { Message, NodeId } from "./program.ts";
+import { holdRequest } from "./samples.ts";
 import { flushInterval } from "./syncs.ts";
 import { register, unregister } from "./timers.ts";
 import { markUsed } from "./unused-faults.ts";
@@ -145,6 +146,7 @@ function hasToWait(
   }
   if (node.status === "paused") {
     markUsed(cluster, node, "paused");
+    if (kind === EventKind.deliver) holdRequest(node, payload as Message, cluster.nowUs);
     node.backlog.push({
       kind: queued,
       node: node.id,

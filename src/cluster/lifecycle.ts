@@ -5,7 +5,7 @@ import { EventKind, kindOf } from "./event-kind.ts";
 import type { Operation } from "./fault.ts";
 import type { Node } from "./node.ts";
 import type { ClientRequest, Load, Message, NodeId } from "./program.ts";
-import { saveTotals } from "./samples.ts";
+import { releaseRequests, saveTotals } from "./samples.ts";
 import { flushInterval } from "./syncs.ts";
 import { disarm, register, updateWorkClock } from "./timers.ts";
 import { markUsed } from "./unused-faults.ts";
@@ -15,10 +15,11 @@ export function crash(cluster: Cluster, node: Node): void {
   if (node.status === "down") return;
   const backlog = node.backlog;
   saveTotals(node, cluster.nowUs);
-  node.accounting = node.program.saveAccounting?.(node.state);
+  node.accounting = node.program.saveAccounting?.(node.state, cluster.nowUs);
   node.status = "down";
   node.state = undefined;
   node.backlog = [];
+  node.held = undefined;
   node.deferred = [];
   node.outages = node.outages.filter((outage) => outage.kind !== "paused");
   node.busyUntilUs = 0;
@@ -62,6 +63,7 @@ export function resume(cluster: Cluster, node: Node): void {
   const { queue } = cluster.kernel;
   const backlog = node.backlog;
   node.backlog = [];
+  releaseRequests(node, queue.nowUs);
   for (const event of backlog) {
     const { kind, peer, tag, extra, cause, dueUs } = event;
     const payload =

@@ -16,6 +16,14 @@ interface WaitingEvent extends EventFields {
   readonly dueUs: number;
 }
 
+/** The requests among the events that wait for a paused node. */
+interface HeldRequests {
+  readonly count: number;
+  /** Their total wait until `sinceUs`, µs. */
+  readonly waitedUs: number;
+  readonly sinceUs: number;
+}
+
 /** One node of a cluster as the scenario asks for it. */
 export interface NodeSpec {
   readonly name: string;
@@ -55,9 +63,11 @@ export interface NodeState {
   unreadClockFaults: number[];
   /** Events that wait for a paused node, in order. */
   backlog: WaitingEvent[];
+  /** Undefined if `backlog` has no requests. */
+  held: HeldRequests | undefined;
   /** Commands that a paused node executes when it resumes, in order. */
   deferred: readonly Command[];
-  /** What its earlier processes had counted when they crashed, in the order of `Program.measures`; 0 for levels. */
+  /** What its earlier processes had counted when they crashed, plus the waits of past pauses, in the order of `Program.measures`; 0 for levels. */
   pastTotals: readonly number[] | undefined;
   /** The result of `Program.saveAccounting` at the last crash; immutable. */
   accounting: unknown;
@@ -93,6 +103,7 @@ export class Node implements NodeState {
   outages: Outage[] = [];
   unreadClockFaults: number[] = [];
   backlog: WaitingEvent[] = [];
+  held: HeldRequests | undefined;
   deferred: readonly Command[] = [];
   pastTotals: readonly number[] | undefined;
   accounting: unknown;
@@ -156,6 +167,7 @@ export function saveNode(node: Node): NodeState {
     outages: node.outages.slice(),
     unreadClockFaults: node.unreadClockFaults.slice(),
     backlog: node.backlog.map((event) => ({ ...event })),
+    held: node.held,
     deferred: node.deferred,
     pastTotals: node.pastTotals,
     accounting: node.accounting,
@@ -176,6 +188,7 @@ export function loadNode(node: Node, saved: NodeState): void {
   node.unreadClockFaults = saved.unreadClockFaults.slice();
   node.backlog = saved.backlog.map((event) => ({ ...event }));
   node.workClock = saved.workClock;
+  node.held = saved.held;
   node.deferred = saved.deferred;
   node.pastTotals = saved.pastTotals;
   node.accounting = saved.accounting;

@@ -50,6 +50,11 @@ export interface Measure {
    * - `dropped`: a total of work that was turned away or discarded.
    */
   readonly role?: "backlog" | "in-flight" | "warmth" | "burst" | "completed" | "dropped";
+  /**
+   * What `measureNode` adds for requests that wait for the paused node, which its program has not seen yet: their number, for a
+   * level, or the time that they have waited in µs, for a total.
+   */
+  readonly whilePaused?: "requests" | "time";
   /** False if it is always 0 with these options of the node, so that the recovery analysis need not sample it. */
   readonly canChange?: (options: unknown) => boolean;
 }

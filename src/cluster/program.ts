@@ -68,7 +68,7 @@ export interface Program<S = unknown, M extends Message = Message, O = unknown>
    * Returns plain data that the next process needs to keep its measures exact, such as which messages were already delivered.
    * A real process would have lost it, so it must not influence behavior.
    */
-  saveAccounting?(state: S): unknown;
+  saveAccounting?(state: S, nowUs: number): unknown;
   /** Executes an admin command (a fault plan's `ask`), one of `requests`. If it has no effect, returns the reason. */
   onAsk?(state: S, request: string, about: NodeId | undefined, ctx: Context): string | undefined;
   /** A fault plan has this client issue an operation; its workload knows such operations. */

@@ -1,6 +1,6 @@
 import { createAppendList, forkList, pushTo, type AppendList } from "../base/index.ts";
 import type { Node } from "./node.ts";
-import type { NodeId } from "./program.ts";
+import type { ClientRequest, Message, NodeId } from "./program.ts";
 
 /** The numbers of all nodes at one time. */
 export interface Sample {
@@ -107,10 +107,36 @@ export class Samples {
  * Returns a node's measures at `nowUs`, in the order of `Program.measures`. Totals cover all processes of the node, so they never
  * decrease. The levels of a node that is down are 0.
  */
-export function measureNode({ program, state, pastTotals }: Node, nowUs: number): readonly number[] {
+export function measureNode(node: Node, nowUs: number): readonly number[] {
+  const { program, state, pastTotals } = node;
   if (state === undefined) return pastTotals ?? Object.keys(program.measures ?? {}).map(() => 0);
-  const measured = program.measure?.(state, nowUs) ?? [];
-  return pastTotals === undefined ? measured : measured.map((value, index) => value + pastTotals[index]!);
+  const own = program.measure?.(state, nowUs) ?? [];
+  const measured = pastTotals === undefined ? own : own.map((value, index) => value + pastTotals[index]!);
+  if (node.held === undefined) return measured;
+  const added = { requests: node.held.count, time: heldTimeUs(node, nowUs), none: 0 };
+  return Object.values(program.measures ?? {}).map(
+    ({ whilePaused }, index) => measured[index]! + added[whilePaused ?? "none"],
+  );
+}
+
+/** Counts a message that starts to wait for a paused node, if it is a request. Heartbeats never queue, so they do not count. */
+export function holdRequest(node: Node, message: Message, nowUs: number): void {
+  if (message.kind !== "Request" || (message as ClientRequest).f === "heartbeat") return;
+  node.held = { count: (node.held?.count ?? 0) + 1, waitedUs: heldTimeUs(node, nowUs), sinceUs: nowUs };
+}
+
+/** Ends the wait of the held requests when a node resumes, and keeps their waiting time in its totals. */
+export function releaseRequests(node: Node, nowUs: number): void {
+  if (node.held === undefined) return;
+  const waitedUs = heldTimeUs(node, nowUs);
+  node.held = undefined;
+  node.pastTotals = Object.values(node.program.measures ?? {}).map(
+    ({ whilePaused }, index) => (node.pastTotals?.[index] ?? 0) + (whilePaused === "time" ? waitedUs : 0),
+  );
+}
+
+function heldTimeUs({ held }: Node, nowUs: number): number {
+  return held === undefined ? 0 : held.waitedUs + held.count * (nowUs - held.sinceUs);
 }
 
 /** Saves the totals of a node that is about to lose its state. */

@@ -70,7 +70,7 @@ export const serviceMetrics: readonly Metric[] = [
   {
     ...sampled(
       "inside mean",
-      "The mean number of requests inside services: in work, waiting, or waiting for a call.",
+      "The mean number of requests inside services: running, queued, waiting for a call, or waiting for a pause to end.",
     ),
     compute(view) {
       const inside = growth(view, "time inside");
@@ -87,7 +87,7 @@ export const serviceMetrics: readonly Metric[] = [
     "longest queue",
     "waiting",
     "",
-    "The greatest number of requests or messages that waited at one node.",
+    "The greatest number of requests or messages that waited at one node, including requests that waited for it to resume from a pause.",
   ),
   highest(
     "oldest message",

@@ -19,7 +19,7 @@ export const streamMetrics: readonly Metric[] = [
     "Messages that a stream dropped before a consumer group got them, or that were committed or acknowledged and then not processed.",
   ),
   count("rebalances", "rebalances", "Times that consumers came into a group or left it."),
-  highest("lag max", "lag", "", "The most messages that a group had not processed."),
+  highest("lag max", "lag", "", "The most retained messages that a group had not processed."),
   highest("message age max", "age", "ms", "The greatest age of a message that a group had not processed."),
   timeUntil("lag", "so many messages are not processed"),
 ];

@@ -76,7 +76,12 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
     retried: total("attempts at a second node, or the same again"),
     failed: total("requests that no node answered"),
     answered: total("requests that were answered"),
-    waiting: { kind: "level", says: "requests that wait for a connection to a node", role: "backlog" },
+    waiting: {
+      kind: "level",
+      says: "requests that wait for a connection to a node",
+      role: "backlog",
+      whilePaused: "requests",
+    },
     "in flight": { kind: "level", says: "requests under way at nodes" },
     alive: { kind: "level", says: "nodes that get requests" },
     "burst in use": {

@@ -36,10 +36,11 @@ export const queueMeasures = {
     role: "dropped",
   },
   deduplicated: total("messages that had come before", ({ counts }) => counts.deduplicated),
-  waiting: level("messages that wait", ({ waiting }) => waiting),
+  waiting: { ...level("messages that wait", ({ waiting }) => waiting), whilePaused: "requests" },
   due: {
     ...level("waiting messages whose delivery delay is over", ({ waiting, delayed }) => waiting - delayed),
     role: "backlog",
+    whilePaused: "requests",
   },
   room: level("messages that may wait, 0 where there is no bound", ({ options: { room } }) =>
     room === Infinity ? 0 : room,

@@ -42,6 +42,7 @@ export function store(
   const { perKey, delay, durable } = state.options;
   if (durable) ctx.disk.write(CELL + place, { ...message });
   state.waiting++;
+  scheduleExpiry(state, place, ctx);
   const behind = perKey ? state.behind.get(message.key) : undefined;
   if (behind !== undefined) {
     message.where = "behind";
@@ -50,6 +51,25 @@ export function store(
   }
   if (perKey) state.behind.set(message.key, createFifo());
   makeReady(state, place, storedUs + delay - ctx.monotonicTime(), ctx);
+}
+
+/** Sets the timer that drops a waiting message when its TTL has passed. */
+function scheduleExpiry({ messages, options: { ttl } }: QueueState, place: number, ctx: Context): void {
+  if (ttl === Infinity) return;
+  ctx.setTimer("ttl", Math.max(0, messages.at[place]!.storedUs + ttl + 1 - ctx.monotonicTime()), place);
+}
+
+function cancelExpiry({ options: { ttl } }: QueueState, place: number, ctx: Context): void {
+  if (ttl !== Infinity) ctx.cancelTimer("ttl", place);
+}
+
+export function onExpired(state: QueueState, place: number, ctx: Context): void {
+  state.counts.dropped++;
+  removeWaiting(state, place, ctx);
+  // Without consumers, nothing else removes expired messages from the heap.
+  const { ready, messages } = state;
+  while (ready.length > 0 && messages.at[ready[0]!]!.where === "done")
+    takeOut(messages, popFromHeap(ready, orderOf(state))!);
 }
 
 /** A message can be delivered after a wait. */
@@ -73,6 +93,7 @@ export function takeReady(state: QueueState, ctx: Context): number | undefined {
     const place = popFromHeap(ready, orderOf(state));
     if (place === undefined) return undefined;
     const message = messages.at[place]!;
+    cancelExpiry(state, place, ctx);
     if (message.where === "done") takeOut(messages, place);
     else if (nowUs - message.storedUs <= options.ttl) return place;
     else {
@@ -108,6 +129,7 @@ export function removeWaiting(state: QueueState, place: number, ctx: Context): v
   const { where, key } = message;
   state.waiting--;
   message.where = "done";
+  cancelExpiry(state, place, ctx);
   erase(state, place, ctx);
   if (where === "later") {
     if (message.deliveries === 0) state.delayed--;
@@ -146,6 +168,7 @@ function nextBehind({ messages }: QueueState, behind: Fifo<number>): number | un
 export function putBack(state: QueueState, place: number, to: BackTo, ctx: Context): void {
   const message = state.messages.at[place]!;
   state.waiting++;
+  scheduleExpiry(state, place, ctx);
   if (to === "front") message.position = --state.first;
   else if (to === "end") message.position = ++state.last;
   // Without a network that takes time, a message that is refused at once would come back for ever in one moment.

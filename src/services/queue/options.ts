@@ -63,7 +63,7 @@ export const queueOptions = z.strictObject({
   ttl: duration
     .refine((us) => us > 0, "a time to live must last")
     .optional()
-    .describe("messages that have waited for longer are dropped when it is their turn; never unless given"),
+    .describe("a waiting message is dropped as soon as it is older than this; never unless given"),
   room: wholeNumber(1).optional().describe("messages that may wait; without it there is no bound"),
   overflow: z
     .enum(["refuse", "drop-oldest", "drop-newest", "wait"])

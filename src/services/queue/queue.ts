@@ -15,7 +15,7 @@ import { check, checkAll, isAboutConsumer, onThere, probe, resume } from "./cons
 import { redrive, restoreDeadLetters } from "./dead-letters.ts";
 import { deliver, onAnswer, onLeaseOver, onLost, overdueCooldowns } from "./deliveries.ts";
 import { measureQueue, queueMeasures } from "./measures.ts";
-import { onDue, restore, undeliveredIds } from "./messages.ts";
+import { onDue, onExpired, restore, undeliveredIds } from "./messages.ts";
 import type { WrittenQueue } from "./options.ts";
 import { createQueueState, type QueueState } from "./state.ts";
 import { restoreWindow } from "./window.ts";
@@ -27,7 +27,7 @@ import { restoreWindow } from "./window.ts";
 export const queue: Program<QueueState, ClientRequest | ClientReply, WrittenQueue> = {
   name: "queue",
   messages: CLIENT_MESSAGES,
-  timers: ["lease", "due", "check", "flush", "backoff", "probe"],
+  timers: ["lease", "due", "check", "flush", "backoff", "probe", "ttl"],
   ignoresWallClock: true,
   init(options, ctx) {
     const state = createQueueState(options, ctx);
@@ -52,6 +52,7 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, WrittenQueu
   },
   onTimer(state, name, ctx, key) {
     if (name === "due") onDue(state, key, ctx);
+    else if (name === "ttl") onExpired(state, key, ctx);
     else if (name === "check") check(state, key, ctx);
     else if (name === "probe") probe(state, key, ctx);
     else if (name === "backoff") resume(state, key);

@@ -29,13 +29,18 @@ export const serviceMeasures = {
   },
   failed: total("requests that failed because a call did", ({ failed }) => failed),
   served: { ...total("requests completed without an error", ({ served }) => served), role: "completed" },
-  waiting: { ...level("requests that wait for a slot", ({ queue }) => queue.length), role: "backlog" },
+  waiting: {
+    ...level("requests that wait for a slot", ({ queue }) => queue.length),
+    role: "backlog",
+    whilePaused: "requests",
+  },
   "in flight": {
     ...level(
       "requests in the service: queued, running, or waiting for a call",
       ({ occupancy }) => occupancy.present,
     ),
     role: "in-flight",
+    whilePaused: "requests",
   },
   "waiting for cpu": {
     ...level("running requests beyond the number of cores", ({ progress, options }) =>
@@ -66,9 +71,12 @@ export const serviceMeasures = {
   busy: level("slots in use", ({ inUse }) => inUse.present),
   slots: level("slots", ({ capacity }) => capacity.present),
   room: level("requests that may be inside, 0 where there is no bound", (state) => roomOf(state) ?? 0),
-  "time inside": total("time that requests have spent inside, µs", ({ occupancy }, nowUs) =>
-    areaUntil(occupancy, nowUs),
-  ),
+  "time inside": {
+    ...total("time that requests have spent inside, µs", ({ occupancy }, nowUs) =>
+      areaUntil(occupancy, nowUs),
+    ),
+    whilePaused: "time",
+  },
   "time of slots": total("time that all slots together were there, µs", ({ capacity }, nowUs) =>
     areaUntil(capacity, nowUs),
   ),

@@ -66,6 +66,7 @@ export function onPoll(group: ConsumerGroup, place: number, ctx: Context): void 
 export function replay(state: StreamState, group: ConsumerGroup, ctx: Context): void {
   state.logs.forEach(({ first }, partition) => {
     withdraw(group, partition, false, ctx);
+    group.lost += Math.max(0, first - group.settled[partition]!);
     goTo(group, partition, first);
     group.uncommitted.delete(partition);
     commit(state, group, partition, first, ctx);

@@ -36,8 +36,6 @@ export interface ConsumerGroup {
   readonly uncommitted: Set<number>;
   /** The timer of the next commit runs. */
   isCommitDue: boolean;
-  /** Sum of `done`. */
-  doneSum: number;
   delivered: number;
   redelivered: number;
   processed: number;
@@ -96,7 +94,6 @@ export function createGroup(
       Array.from(done.keys()).filter((partition) => done[partition]! > committed[partition]!),
     ),
     isCommitDue: false,
-    doneSum: done.reduce((sum, offset) => sum + offset, 0),
     delivered: 0,
     redelivered: 0,
     processed: 0,
@@ -123,7 +120,6 @@ export function busyIn({ deliveries, members }: ConsumerGroup): number {
 }
 
 export function setDone(group: ConsumerGroup, partition: number, offset: number): void {
-  group.doneSum += offset - group.done[partition]!;
   group.done[partition] = offset;
   group.settled[partition] = Math.max(group.settled[partition]!, offset);
 }

@@ -1,16 +1,17 @@
 import type { NodeDescription, NodeNames } from "../../cluster/index.ts";
 import type { ConsumerGroup } from "./consumer-group.ts";
-import { lagOf, type StreamState } from "./state.ts";
+import { countFrom, countLost, type StreamState } from "./state.ts";
 
 const MOST_PARTITIONS = 16;
 
 export function describeStream(state: StreamState, names: NodeNames): NodeDescription {
   const { groups, logs, appended } = state;
+  const firsts = logs.map(({ first }) => first);
   return {
-    brief: groups.map((group) => `${group.name} ${lagOf(state, group)} behind`).join(", "),
+    brief: groups.map((group) => `${group.name} ${countFrom(state, group.done, firsts)} behind`).join(", "),
     rows: [
       ["messages", String(appended)],
-      ...groups.map((group): [string, string] => [group.name, progressOf(state, group)]),
+      ...groups.map((group): [string, string] => [group.name, progressOf(state, group, firsts)]),
       ...logs
         .slice(0, MOST_PARTITIONS)
         .map(({ messages }, partition): [string, string] => [
@@ -31,11 +32,12 @@ export function describeStream(state: StreamState, names: NodeNames): NodeDescri
   };
 }
 
-function progressOf(state: StreamState, group: ConsumerGroup): string {
-  const { members, redelivered, lost } = group;
+function progressOf(state: StreamState, group: ConsumerGroup, firsts: readonly number[]): string {
+  const { members, redelivered } = group;
+  const lost = countLost(group, firsts);
   const present = members.filter(({ isIn }) => isIn).length;
   return [
-    `${lagOf(state, group)} behind`,
+    `${countFrom(state, group.done, firsts)} behind`,
     `${present} of ${members.length} consumers`,
     ...(redelivered > 0 ? [`${redelivered} repeated`] : []),
     ...(lost > 0 ? [`${lost} lost`] : []),

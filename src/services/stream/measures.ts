@@ -1,15 +1,19 @@
 import { valueAt } from "../../base/index.ts";
 import type { Measure } from "../../cluster/index.ts";
 import { busyIn, type ConsumerGroup } from "./consumer-group.ts";
-import { lagOf, type StreamState } from "./state.ts";
+import { countFrom, countLost, retainedOffsets, type StreamState } from "./state.ts";
 
-type Measured = Measure & { of(state: StreamState, nowUs: number): number };
+/** `firsts` is the oldest retained offset of each partition. */
+type Measured = Measure & { of(state: StreamState, firsts: readonly number[], nowUs: number): number };
 
 const level = (says: string, of: Measured["of"]): Measured => ({ kind: "level", says, of });
-const ofGroups = (says: string, of: (group: ConsumerGroup) => number): Measured => ({
+const ofGroups = (
+  says: string,
+  of: (group: ConsumerGroup, firsts: readonly number[]) => number,
+): Measured => ({
   kind: "total",
   says,
-  of: ({ groups }) => groups.reduce((sum, group) => sum + of(group), 0),
+  of: ({ groups }, firsts) => groups.reduce((sum, group) => sum + of(group, firsts), 0),
 });
 
 /** The numbers of a stream over time, over all its groups. */
@@ -25,19 +29,24 @@ export const streamMeasures = {
     ...ofGroups("messages that a consumer has processed", ({ processed }) => processed),
     role: "completed",
   },
-  lost: { ...ofGroups("messages that a group has skipped", ({ lost }) => lost), role: "dropped" },
+  lost: {
+    ...ofGroups("messages that expired before a group received them, or that it skipped", countLost),
+    role: "dropped",
+  },
   rebalances: ofGroups("times that consumers came or went", ({ rebalances }) => rebalances),
-  lag: level("messages that a group has not processed, of the group that is furthest behind", (state) =>
-    Math.max(0, ...state.groups.map((group) => lagOf(state, group))),
+  lag: level(
+    "retained messages that a group has not processed, of the group that is furthest behind",
+    (state, firsts) => Math.max(0, ...state.groups.map((group) => countFrom(state, group.done, firsts))),
   ),
-  age: level("age of the oldest of these, µs", (state, nowUs) =>
-    Math.max(0, ...state.groups.map((group) => oldestUs(state, group, nowUs))),
+  age: level("age of the oldest of these, µs", (state, firsts, nowUs) =>
+    Math.max(0, ...state.groups.map((group) => oldestUs(state, group, firsts, nowUs))),
   ),
   waiting: {
-    ...level("messages that have yet to be sent to a consumer", ({ groups, appended }) =>
-      groups.reduce((sum, { next }) => sum + next.reduce((left, offset) => left - offset, appended), 0),
+    ...level("messages that have yet to be sent to a consumer", (state, firsts) =>
+      state.groups.reduce((sum, { next }) => sum + countFrom(state, next, firsts), 0),
     ),
     role: "backlog",
+    whilePaused: "requests",
   },
   busy: level("messages that consumers work on", ({ groups }) =>
     groups.reduce((sum, group) => sum + busyIn(group), 0),
@@ -50,14 +59,20 @@ export const streamMeasures = {
 const all: readonly Measured[] = Object.values(streamMeasures);
 
 export function measureStream(state: StreamState, nowUs: number): readonly number[] {
-  return all.map(({ of }) => of(state, nowUs));
+  const firsts = retainedOffsets(state, nowUs);
+  return all.map(({ of }) => of(state, firsts, nowUs));
 }
 
 /** The age of the oldest message that a group has not processed; 0 without one. */
-function oldestUs({ logs }: StreamState, { done }: ConsumerGroup, nowUs: number): number {
+function oldestUs(
+  { logs }: StreamState,
+  { done }: ConsumerGroup,
+  firsts: readonly number[],
+  nowUs: number,
+): number {
   let atUs = nowUs;
-  logs.forEach(({ messages, first }, partition) => {
-    const offset = Math.max(first, done[partition]!);
+  logs.forEach(({ messages }, partition) => {
+    const offset = Math.max(firsts[partition]!, done[partition]!);
     if (offset < messages.length) atUs = Math.min(atUs, valueAt(messages, offset)!.atUs);
   });
   return nowUs - atUs;

@@ -1,4 +1,11 @@
-import { createAppendList, foldList, pushTo, valueAt, type AppendList } from "../../base/index.ts";
+import {
+  countLeading,
+  createAppendList,
+  foldList,
+  pushTo,
+  valueAt,
+  type AppendList,
+} from "../../base/index.ts";
 import type { ClientRequest, Context } from "../../cluster/index.ts";
 import type { Retention } from "./options.ts";
 
@@ -44,6 +51,20 @@ export function dropOld(log: PartitionLog, partition: number, retention: Retenti
   if (log.first < (messages.fold?.count ?? 0) + FOLD_EVERY) return;
   foldList(messages, log.first, null);
   ctx.disk.fold(fileOf(partition), log.first, null);
+}
+
+/** Returns the offset of the oldest message within the retention at `nowUs`. `log.first` only advances when the partition is used. */
+export function firstRetained(
+  { messages, first }: PartitionLog,
+  retention: Retention | undefined,
+  nowUs: number,
+): number {
+  if (retention === undefined) return first;
+  const oldestUs = nowUs - retention.for;
+  return (
+    first +
+    countLeading(messages.length - first, (index) => valueAt(messages, first + index)!.atUs < oldestUs)
+  );
 }
 
 /** The file on disk. */

@@ -4,7 +4,7 @@ import type { ClientRequest, Context, Durable, NodeId, SyncedSteps } from "../..
 import { createGroup, type ConsumerGroup } from "./consumer-group.ts";
 import type { StreamOptions } from "./options.ts";
 import { keptOf } from "./kept.ts";
-import { fileOf, openLog, type PartitionLog, type StoredMessage } from "./partition-log.ts";
+import { fileOf, firstRetained, openLog, type PartitionLog, type StoredMessage } from "./partition-log.ts";
 
 /** A client whose message is to be acknowledged when it is on disk; undefined for what nobody waits for. */
 type Waiting = { readonly client: NodeId; readonly request: ClientRequest } | undefined;
@@ -26,12 +26,12 @@ export interface StreamState extends SyncedSteps<Waiting> {
 
 const NOTHING: Durable = { cells: {}, files: {} };
 
-/** With what a disk has of it: logs, and the offsets that were committed. `reached` is each group's field of that name at the crash. */
+/** With what a disk has of it: logs, and the offsets that were committed. `accounting` is from the last crash. */
 export function createStream(
   options: StreamOptions,
   ctx: Context,
   { cells, files } = NOTHING,
-  reached?: readonly Float64Array[],
+  accounting?: readonly GroupAccounting[],
 ): StreamState {
   const partitions = Array.from({ length: options.partitions }, (_, partition) => partition);
   const logs = partitions.map((partition) =>
@@ -54,7 +54,9 @@ export function createStream(
     groups: Object.entries(options.groups).map(([name, own], index) => {
       const group = createGroup(name, index, own, keptOf(name, partitions, cells), ctx);
       logs.forEach(({ messages }, partition) => {
-        group.reached[partition] = Math.min(messages.length, reached?.[index]![partition] ?? 0);
+        const { reached, settled } = accounting?.[index] ?? group;
+        group.reached[partition] = Math.min(messages.length, reached[partition]!);
+        group.settled[partition] = Math.min(messages.length, settled[partition]!);
       });
       return group;
     }),
@@ -64,9 +66,39 @@ export function createStream(
   };
 }
 
-/** Messages that a group has not processed. */
-export function lagOf({ appended }: StreamState, { doneSum }: ConsumerGroup): number {
-  return appended - doneSum;
+/** The offsets that keep a restarted stream from counting a first delivery or a loss twice. */
+export type GroupAccounting = Pick<ConsumerGroup, "reached" | "settled">;
+
+export function saveAccounting(state: StreamState, nowUs: number): readonly GroupAccounting[] {
+  const firsts = retainedOffsets(state, nowUs);
+  return state.groups.map(({ reached, settled, next }) => ({
+    reached,
+    settled: settled.map((offset, partition) =>
+      firsts[partition]! > next[partition]! ? Math.max(offset, firsts[partition]!) : offset,
+    ),
+  }));
+}
+
+/** Returns the oldest retained offset of each partition at `nowUs`. */
+export function retainedOffsets({ logs, options }: StreamState, nowUs: number): readonly number[] {
+  return logs.map((log) => firstRetained(log, options.retention, nowUs));
+}
+
+/** Counts the retained messages at or after `offsets`. Both `offsets` and `firsts`, the oldest retained offsets, are by partition. */
+export function countFrom(
+  { appended }: StreamState,
+  offsets: Float64Array,
+  firsts: readonly number[],
+): number {
+  return firsts.reduce((left, first, partition) => left - Math.max(first, offsets[partition]!), appended);
+}
+
+/** Counts the messages lost to a group, including expired ones that it has yet to skip. */
+export function countLost({ lost, settled, next }: ConsumerGroup, firsts: readonly number[]): number {
+  return firsts.reduce(
+    (sum, first, partition) => sum + Math.max(0, first - Math.max(settled[partition]!, next[partition]!)),
+    lost,
+  );
 }
 
 /** One sync is under way at a time, so all have one number. */

@@ -16,7 +16,7 @@ import type { StreamOptions } from "./options.ts";
 import { onRequest, onSynced } from "./produce.ts";
 import { valuesOf } from "../../base/index.ts";
 import { onRebalanced, sharePartitions } from "./rebalance.ts";
-import { createStream, type StreamState } from "./state.ts";
+import { createStream, saveAccounting, type GroupAccounting, type StreamState } from "./state.ts";
 
 /**
  * A log in partitions, from which groups of consumers read: each group gets every message, and each partition has one consumer in a
@@ -32,9 +32,9 @@ export const stream: Program<StreamState, ClientRequest | ClientReply, StreamOpt
   timers: ["heartbeat", "session", "poll", "retry", "rebalance", "commit"],
   ignoresWallClock: true,
   init: (options, ctx) => start(createStream(options, ctx), ctx),
-  onRestart: (durable, ctx, options, reached) =>
-    start(createStream(options, ctx, durable, reached as readonly Float64Array[] | undefined), ctx),
-  saveAccounting: ({ groups }) => groups.map(({ reached }) => reached),
+  onRestart: (durable, ctx, options, accounting) =>
+    start(createStream(options, ctx, durable, accounting as readonly GroupAccounting[] | undefined), ctx),
+  saveAccounting,
   onMessage(state, from, message, ctx) {
     if (message.kind === "Request") onRequest(state, from, message, ctx);
     else onReply(state, message, ctx);

@@ -471,7 +471,7 @@ it.each([
     "a failure rate just below the limit",
     "s: { work: 1ms, replicas: 25 }",
     reads("rate: 200/s, target: random, policy: { timeout: 50ms }"),
-    "{ at: 5s, pause: s1 }",
+    "{ at: 5s, crash: s1 }",
     /close to the limit of 5%/,
   ],
   [
@@ -486,6 +486,15 @@ it.each([
     kind: "inconclusive",
     needsLongerRun: false,
     reason: expect.stringMatching(reason),
+  });
+});
+
+it("reports the growing backlog of a replica that stays paused", () => {
+  // One of 25 replicas receives 8 of the 200 requests per second.
+  const clients = reads("rate: 200/s, target: random, policy: { timeout: 50ms }");
+  expect(recoveryOf("s: { work: 1ms, replicas: 25 }", clients, "{ at: 5s, pause: s1 }")).toMatchObject({
+    kind: "not-recovered",
+    reason: expect.stringMatching(/backlog of "s" grows by [78]/),
   });
 });
 
