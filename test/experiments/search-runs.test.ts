@@ -91,6 +91,21 @@ it("does not accept a size whose concurrency is leaking", () => {
   expect(evaluate("metric(answered) > 0.99", service, clients, more).held).toBe(false);
 });
 
+it.each(["metric(error-budget) < 0.000001", "metric(longest queue) < 5000", "metric(inside mean) < 5000"])(
+  "accepts %s only below the capacity",
+  (condition) => {
+    expect(["work: 5ms", "work: 20ms"].map((service) => evaluate(condition, service, STEADY).held)).toEqual([
+      true,
+      false,
+    ]);
+  },
+);
+
+it("counts requests that never complete against the error budget", () => {
+  const more = "faults: [{ at: 5s, crash: s }]\nrun: { until: 10s }";
+  expect(evaluate("metric(error-budget) < 0.001", "work: 1ms", STEADY, more).held).toBe(false);
+});
+
 it("is undecided for a run that stopped early", () => {
   const more = "run: { until: 10s, budget: { events: 500 } }";
   const { held, evidence } = evaluate("metric(latency p99) < 1s", "work: 1ms", STEADY, more);

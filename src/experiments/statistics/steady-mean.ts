@@ -29,7 +29,11 @@ export function steadyMean(
   const tooShort = (atLeast: number): SteadyMean => ({
     kind: "too-short",
     values: values.length,
-    atLeast: Math.max(MIN_VALUES, Math.ceil(atLeast / 1000) * 1000),
+    // The pilot can be shorter than the series, so what it needs may be less than the series already has.
+    atLeast: Math.max(
+      MIN_VALUES,
+      Math.ceil((atLeast > values.length ? atLeast : LENGTH_MARGIN * values.length) / 1000) * 1000,
+    ),
   });
   const warmUp = findWarmUp(pilot);
   const cut = warmUp.kind === "found" ? warmUp.cut : 0;

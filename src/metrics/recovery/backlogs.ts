@@ -71,9 +71,10 @@ export function checkSystem(
     isDropping,
     evidence,
   );
-  // The requests in flight include the backlog, so they add information only if the backlog is normal.
-  const inFlight =
-    backlog.state === "normal"
+  // The requests in flight at a service include the backlog, so they add information only if the backlog is normal.
+  const inFlight = system.isAsync
+    ? [checkUnacknowledged(name, system.inFlight, slack, evidence)]
+    : backlog.state === "normal"
       ? [checkInFlight(`the number of requests in ${name}`, system.inFlight, evidence)]
       : [];
   return [
@@ -144,6 +145,23 @@ function checkInFlight(label: string, values: readonly number[], evidence: Recov
   return mayDrain(level, false, evidence)
     ? { ...wandering(label, level), isHint: true }
     : { state: "normal" };
+}
+
+/** Delivered messages are not done until they are acknowledged. Like a latency, their number may triple. */
+function checkUnacknowledged(
+  name: string,
+  values: readonly number[],
+  slack: number,
+  evidence: RecoveryEvidence,
+): Finding {
+  const level = toLevel(values, slack, evidence);
+  const normal = Math.max(level.normal + level.baselineMean, level.baselineMax);
+  return checkBacklog(
+    `the number of unacknowledged messages of ${name}`,
+    { ...level, normal },
+    false,
+    evidence,
+  );
 }
 
 function isFarAboveBaseline({ blocks, after, baselineMax }: Level): boolean {

@@ -45,6 +45,11 @@ function ofClients<U extends Metric["unit"]>(name: string, unit: U) {
   return { name, unit, hasWindow: false, isSampled: true } as const;
 }
 
+/** Returns the fraction of a month's error budget that a run with this availability uses up. */
+export function errorBudgetAt(availability: number, view: RunView): number {
+  return ((1 - availability) * view.untilUs) / (MONTH_US * (1 - objectiveOf(view)));
+}
+
 /** Answers of all clients together, at the times of the samples. */
 function answersOf({ cluster }: RunView): Answers {
   const { columns, taken } = cluster.samples;

@@ -4,6 +4,7 @@ import { followUp } from "./follow-up.ts";
 import { discardedMessages } from "./recovery-evidence.ts";
 import type { MetricRequest } from "./metric-request.ts";
 import type { RunView } from "./metric.ts";
+import { errorBudgetAt } from "./objective-metrics.ts";
 import { findMetric } from "./registry.ts";
 import { STATISTICS } from "./summary-statistics.ts";
 
@@ -21,6 +22,15 @@ interface ObjectiveValue {
 
 /** The latencies of asynchronous work. A message that is discarded waits forever. */
 const BACKLOG_METRICS: ReadonlySet<string> = new Set(["oldest message", "message age max"]);
+const ERROR_BUDGET = "error-budget";
+/** The metrics other than latencies that have no limit while a backlog grows. */
+const UNBOUNDED_METRICS: ReadonlySet<string> = new Set([
+  ...BACKLOG_METRICS,
+  ERROR_BUDGET,
+  "longest queue",
+  "lag max",
+  "inside mean",
+]);
 
 /**
  * Returns the value of a metric in the condition of a search. A latency statistic or an availability normally leaves some requests
@@ -42,10 +52,19 @@ export function objectiveValue(
     const [discarding] = discardedMessages(run.cluster).keys();
     if (discarding !== undefined) return { value: Infinity, note: `"${discarding}" discards messages` };
   }
-  if (!isLatency && request.name !== AVAILABILITY) return { value: computeMetric(request, run) };
+  const isUnbounded = isLatency || UNBOUNDED_METRICS.has(request.name);
+  if (!isUnbounded && request.name !== AVAILABILITY) return { value: computeMetric(request, run) };
   const { view, growth } = followUp(run);
   if (growth !== undefined && (request.toUs ?? Infinity) >= run.untilUs)
-    return { value: isLatency ? Infinity : 0, note: growth };
+    return { value: isUnbounded ? Infinity : 0, note: growth };
+  if (request.name === ERROR_BUDGET) {
+    const availability = objectiveValue({ ...request, name: AVAILABILITY }, bounded, run);
+    return {
+      ...availability,
+      value: availability.value === null ? null : errorBudgetAt(availability.value, run),
+    };
+  }
+  if (isUnbounded && !isLatency) return { value: computeMetric(request, run) };
 
   // A history continues past the end of the run, whereas the tallies of a follow-up leave later requests out by themselves.
   const started = run.counted === undefined ? { toUs: run.untilUs + 1, ...request } : request;

@@ -48,9 +48,12 @@ export const streamMeasures = {
     role: "backlog",
     whilePaused: "requests",
   },
-  busy: level("messages that consumers work on", ({ groups }) =>
-    groups.reduce((sum, group) => sum + busyIn(group), 0),
-  ),
+  busy: {
+    ...level("messages that consumers work on", ({ groups }) =>
+      groups.reduce((sum, group) => sum + busyIn(group), 0),
+    ),
+    role: "in-flight",
+  },
   slots: level("messages that consumers may have at once", ({ groups, logs }) =>
     groups.reduce((sum, { options }) => sum + options.inFlight * logs.length, 0),
   ),

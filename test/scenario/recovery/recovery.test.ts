@@ -725,3 +725,13 @@ it("does not date a recovery inside a period in which all traffic is blocked", (
   const faults = "{ at: 10s, crash: s, for: 5s }, { at: 12s, load: p, to: 0/s, for: 18s }";
   expect(timeOf(recoveryOf("s: { work: 1ms }", reads("rate: 100/s"), faults))).toBeCloseTo(15, 0);
 });
+
+it("waits for the messages that a crash strands in their leases", () => {
+  const parts = [
+    "q: { program: queue, calls: s, prefetch: 100, lease: 30s }, s: { work: 10ms }",
+    writes("rate: 50/s"),
+    "{ at: 10s, crash: s, for: 1s }",
+  ] as const;
+  expect(recoveryOf(...parts, "run: { until: 30s }").kind).toBe("inconclusive");
+  expect(Math.abs(timeOf(recoveryOf(...parts, "run: { until: 100s }")) - 30)).toBeLessThan(2);
+});
