@@ -364,7 +364,12 @@ function nodeBuild(): UserConfig {
       copyPublicDir: false,
       rolldownOptions: {
         checks,
-        input: { cli: "src/cli/main.ts", lightcone: "src/index.ts", ...nodeWorkers() },
+        input: {
+          cli: "src/cli/main.ts",
+          check: "src/cli/check-thread.ts",
+          lightcone: "src/index.ts",
+          ...nodeWorkers(),
+        },
         output: { entryFileNames: "[name].js", chunkFileNames: "chunks/[name]-[hash].js" },
       },
     },

@@ -1,13 +1,15 @@
 import { counted, shorten, type InputError, type Result } from "../base/index.ts";
 import type { Command } from "commander";
+import { Tinypool } from "tinypool";
 import { levelsOf, modelNames, parseInitial } from "../checkers/index.ts";
-import { compareJudgements, findMistakes, judgeFile, type Judgement, type Question } from "../judge/index.ts";
+import { compareJudgements, findMistakes, type Judgement, type Question } from "../judge/index.ts";
 import { describeComparison } from "./describe-comparison.ts";
 import { readBound } from "./check-staleness.ts";
+import type { CheckJob, CheckResult } from "./check-thread.ts";
 import { describeCheck } from "./describe-check.ts";
-import { ENDED_TEXT, withEnding, type Ending } from "./ending.ts";
+import { ENDED_TEXT, withEnding } from "./ending.ts";
 import { EXIT, exitCodeOf, worse, type ExitCode } from "./exit-code.ts";
-import { readHistoryFiles } from "./history-files.ts";
+import { readStandardInput } from "./history-input.ts";
 import { readPositive } from "./limits.ts";
 import { writeReportFile } from "./check-report.ts";
 import { printInputErrors, printJson, tell, verdictMark } from "./print.ts";
@@ -28,6 +30,8 @@ interface CheckOptions {
 
 /** Operations in all drawings of a report. */
 const MOST_DRAWN = 20_000;
+
+const PROGRESS_MS = 250;
 
 const LEVELS_HELP = `names with commas between them, or all; for single operations ${namesOf("objects")}; for transactions ${namesOf("transactions")}`;
 
@@ -52,8 +56,44 @@ export function addCheck(program: Command, exit: (code: ExitCode) => void): void
     )
     .option("--json", "print one JSON object a file")
     .action(async (files: string[], options: CheckOptions) =>
-      exit(await withEnding((ending) => checkAll(files, options, ending))),
+      exit(await withChecker((check) => checkAll(files, options, check))),
     );
+}
+
+/** Checks one history. Resolves to undefined after a termination signal. */
+type Checker = (file: string, question: Question) => Promise<CheckResult | undefined>;
+
+/** Calls `work` with a checker that runs in a worker thread, which a termination signal stops at any point. */
+function withChecker(work: (check: Checker) => Promise<ExitCode>): Promise<ExitCode> {
+  return withEnding(async (ending) => {
+    const filename = new URL("./check.js", import.meta.url).href;
+    const pool = new Tinypool({ filename, minThreads: 1, maxThreads: 1 });
+    const check: Checker = async (file, question) => {
+      const stdin = file === "-" ? await ending.race(readStandardInput()) : undefined;
+      if (ending.why !== undefined) {
+        if (file === "-") process.stdin.destroy();
+        return undefined;
+      }
+      const progress = new Progress();
+      const timer = setInterval(
+        () => progress.wait(`checking ${shorten(file)}`, question.timeUs! / 1e6),
+        PROGRESS_MS,
+      );
+      try {
+        return await ending.race(
+          pool.run({ file, question, stdin } satisfies CheckJob) as Promise<CheckResult>,
+        );
+      } finally {
+        clearInterval(timer);
+        progress.end();
+      }
+    };
+    try {
+      return await work(check);
+    } finally {
+      await pool.destroy();
+    }
+  });
 }
 
 function namesOf(family: "objects" | "transactions"): string {
@@ -62,17 +102,17 @@ function namesOf(family: "objects" | "transactions"): string {
     .join(", ");
 }
 
-async function checkAll(files: readonly string[], options: CheckOptions, ending: Ending): Promise<ExitCode> {
+async function checkAll(files: readonly string[], options: CheckOptions, check: Checker): Promise<ExitCode> {
   const question = readQuestion(options);
   const json = options.json === true;
   if (!question.ok) return printInputErrors(question.error, json);
   let code: ExitCode = EXIT.valid;
   const judged: Judgement[] = [];
   const asked = options.report === undefined ? question.value : drawn(question.value, files.length);
-  if (options.compare === true) code = await compare(files, { level: "all", ...asked }, json, judged, ending);
+  if (options.compare === true) code = await compare(files, { level: "all", ...asked }, json, judged, check);
   else
     for (const [index, file] of files.entries()) {
-      const checked = await checkFile(file, asked, json, judged, ending);
+      const checked = await checkFile(file, asked, json, judged, check);
       code = worse(code, checked ?? EXIT.unknown);
       if (checked !== undefined) continue;
       reportSkipped(files.slice(index + 1), json);
@@ -126,9 +166,9 @@ async function checkFile(
   question: Question,
   json: boolean,
   all: Judgement[],
-  ending: Ending,
+  check: Checker,
 ): Promise<ExitCode | undefined> {
-  const judged = await judge(file, question, json, ending);
+  const judged = await judge(file, question, json, check);
   if (judged === undefined) return undefined;
   if (!judged.ok) return refuse(file, judged.error, json);
   all.push(judged.value);
@@ -142,18 +182,9 @@ async function judge(
   file: string,
   question: Question,
   json: boolean,
-  ending: Ending,
-): Promise<Result<Judgement, readonly InputError[]> | undefined> {
-  const files = await Promise.race([ending.reached, readHistoryFiles(file)]);
-  if (files === undefined && file === "-") process.stdin.destroy();
-  if (files?.ok === false) return files;
-  const progress = new Progress();
-  const clock = (): number => {
-    progress.wait(`checking ${shorten(file)}`, question.timeUs! / 1e6);
-    return performance.now();
-  };
-  const judged = files && (await ending.attempt(() => judgeFile(files.value, file, question, clock)));
-  progress.end();
+  check: Checker,
+): Promise<CheckResult | undefined> {
+  const judged = await check(file, question);
   if (judged !== undefined) return judged;
   const why = `stopped ${ENDED_TEXT.interrupted}`;
   if (json) printJson({ file, verdict: "unknown", why });
@@ -171,17 +202,17 @@ async function compare(
   question: Question,
   json: boolean,
   all: Judgement[],
-  ending: Ending,
+  check: Checker,
 ): Promise<ExitCode> {
   const [a, b, ...more] = files;
   if (a === undefined || b === undefined || more.length > 0) return printInputErrors([NOT_TWO], json);
-  const one = await judge(a, question, json, ending);
+  const one = await judge(a, question, json, check);
   if (one === undefined) {
     reportSkipped([b], json);
     return EXIT.unknown;
   }
   if (!one.ok) return refuse(a, one.error, json);
-  const other = await judge(b, question, json, ending);
+  const other = await judge(b, question, json, check);
   if (other === undefined) return EXIT.unknown;
   if (!other.ok) return refuse(b, other.error, json);
   all.push(one.value, other.value);

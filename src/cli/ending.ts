@@ -1,6 +1,6 @@
 import { constants } from "node:os";
 import { setImmediate } from "node:timers/promises";
-import { Script } from "node:vm";
+import { createContext, Script } from "node:vm";
 
 /** Why an experiment ended before its time. */
 export type Ended = "time" | "interrupted" | "disconnected";
@@ -22,13 +22,19 @@ export const GRACE_MS = 400;
 export class StoppedAtStartup extends Error {
   readonly ended: Ended;
 
-  constructor(ended: Ended) {
-    super(`Stopped during startup (${ENDED_TEXT[ended]}); nothing was run or written.`);
+  constructor(ended: Ended, reason = ENDED_TEXT[ended]) {
+    super(`Stopped during startup (${reason}); nothing was run or written.`);
     this.ended = ended;
   }
 }
 
 const CALL_WORK = new Script("work()");
+
+/** Lets Node deliver pending signals. Only the second turn of the event loop is sure to follow a poll. */
+export async function pollSignals(): Promise<void> {
+  await setImmediate();
+  await setImmediate();
+}
 
 /**
  * Tracks when a long computation has to stop: at a wall time limit, or at Ctrl+C or another termination signal.
@@ -69,6 +75,11 @@ export class Ending<Other extends string = never> {
     this.#reach();
   }
 
+  /** Waits for `work`. Resolves to undefined as soon as the command has to stop. */
+  race<T>(work: Promise<T>): Promise<T | undefined> {
+    return Promise.race([work, this.reached]);
+  }
+
   /**
    * Runs synchronous work that Ctrl+C can abort; Node calls signal listeners only between tasks. After an earlier signal, the
    * work gets what is left of the grace period.
@@ -76,13 +87,16 @@ export class Ending<Other extends string = never> {
    * Aborted work stops at an arbitrary statement and runs no `finally` block, so it must publish partial results by assigning
    * complete values. While it runs, SIGTERM and SIGHUP kill the process, unless an open `Target` defers them.
    *
+   * Node replaces its SIGINT handler on entry and on exit, and can mishandle a signal that arrives at that instant. Do not call
+   * this in a loop: use a worker thread, or short steps with `pollSignals` between them.
+   *
    * @param deadlineMs - Value of `performance.now()` at which the work is aborted for lack of time.
    * @returns The result of `work`, or undefined if it was aborted.
    */
   async attempt<T extends object>(work: () => T, deadlineMs = Infinity): Promise<T | undefined> {
-    // Node drops an undelivered signal when the script starts. Only the second turn is sure to follow a poll for signals.
-    await setImmediate();
-    await setImmediate();
+    // Node drops an undelivered signal when the script starts, so nothing slow may come between the poll and the script.
+    const context = createContext({ work });
+    await pollSignals();
     const leftMs = Math.max(1, Math.ceil(Math.min(this.#graceEndMs, deadlineMs) - performance.now()));
     const options = {
       breakOnSigint: true,
@@ -92,7 +106,7 @@ export class Ending<Other extends string = never> {
     const [, ...others] = SIGNALS;
     for (const signal of others) process.off(signal, this.#onSignal);
     try {
-      return CALL_WORK.runInNewContext({ work }, options) as T;
+      return CALL_WORK.runInContext(context, options) as T;
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException;
       if (code !== "ERR_SCRIPT_EXECUTION_INTERRUPTED" && code !== "ERR_SCRIPT_EXECUTION_TIMEOUT") throw error;
@@ -130,9 +144,9 @@ export class Ending<Other extends string = never> {
   };
 }
 
-/** Calls `work` with an `Ending` that listens for signals until the work is done. */
-export async function withEnding<T>(work: (ending: Ending) => Promise<T>): Promise<T> {
-  const ending = new Ending();
+/** Calls `work` with an `Ending` that listens for signals until the work is done. `afterMs` is its wall time limit. */
+export async function withEnding<T>(work: (ending: Ending) => Promise<T>, afterMs?: number): Promise<T> {
+  const ending = new Ending(afterMs);
   try {
     return await work(ending);
   } finally {

@@ -8,10 +8,10 @@ import { readHistoryInput } from "./history-input.ts";
 /** Files of a folder are looked for so many folders deep. */
 const DEPTH = 2;
 
-/** The file that a person named (`-` is standard input), or those of a folder that make one history. */
-export async function readHistoryFiles(
+/** The file that a person named, or those of a folder that make one history. */
+export function readHistoryFiles(
   path: string,
-): Promise<Result<Uint8Array | TextPieces | readonly HistoryFile[], readonly InputError[]>> {
+): Result<Uint8Array | TextPieces | readonly HistoryFile[], readonly InputError[]> {
   if (statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true) return readHistoryInput(path);
   const names = historyFilesOf(pathsIn(path, DEPTH).map((name) => name.replaceAll(sep, "/")));
   const [first, ...more] = names;

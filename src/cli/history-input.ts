@@ -14,11 +14,8 @@ const HEAD = 1024 * 1024;
 /** Parts of one line at most. */
 const MOST_PARTS = 64;
 
-/** A history that a person named, or why there is none; `-` stands for standard input. */
-export async function readHistoryInput(
-  file: string,
-): Promise<Result<Uint8Array | TextPieces, readonly InputError[]>> {
-  if (file === "-") return ok(await readStandardInput());
+/** A history that a person named, or why there is none. */
+export function readHistoryInput(file: string): Result<Uint8Array | TextPieces, readonly InputError[]> {
   try {
     const { size } = statSync(file);
     if (size <= SMALL_FILE || !isText(file)) return readInput(file);
@@ -29,7 +26,7 @@ export async function readHistoryInput(
 }
 
 /** All of it, unless it begins as no history can. */
-async function readStandardInput(): Promise<Uint8Array | TextPieces> {
+export async function readStandardInput(): Promise<Uint8Array[]> {
   const parts: Uint8Array[] = [];
   let length = 0;
   for await (const part of process.stdin) {
@@ -38,6 +35,12 @@ async function readStandardInput(): Promise<Uint8Array | TextPieces> {
     length += (part as Uint8Array).length;
     if (isHead && length >= HEAD && isNoHistory(Buffer.concat(parts))) break;
   }
+  return parts;
+}
+
+/** Converts the chunks of standard input to the source of a history. */
+export function joinChunks(parts: readonly Uint8Array[]): Uint8Array | TextPieces {
+  const length = parts.reduce((sum, part) => sum + part.length, 0);
   return length <= SMALL_FILE ? Buffer.concat(parts) : { length, pieces: () => decode(parts) };
 }
 

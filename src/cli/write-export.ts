@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { basename } from "node:path";
 import { ENGINE, type Advance, type Run } from "../scenario/index.ts";
 import type { ExportFacts } from "../session/index.ts";
-import type { Ending } from "./ending.ts";
+import { pollSignals, type Ending } from "./ending.ts";
 import { PREFIX_EVENTS, replayPrefix } from "./interrupted-run.ts";
 import { tell } from "./print.ts";
 import type { Target } from "./target.ts";
@@ -36,10 +36,13 @@ export async function writeExport(
     else if (!process.stdout.write(text)) await Promise.race([once(process.stdout, "drain"), ending.reached]);
   };
   const writeUntilSignal = async (parts: Generator<string>): Promise<boolean> => {
-    while (ending.why === undefined) {
-      const part = await ending.attempt(() => parts.next());
-      if (part?.done === true) return true;
-      if (part !== undefined) await write(part.value);
+    // The first part includes the format's setup, which can be slow. Later parts are short steps.
+    let part = ending.why === undefined ? await ending.attempt(() => parts.next()) : undefined;
+    while (part !== undefined) {
+      if (part.done === true) return true;
+      await write(part.value);
+      await pollSignals();
+      part = ending.why === undefined ? parts.next() : undefined;
     }
     return false;
   };

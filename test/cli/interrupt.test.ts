@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { beforeAll, expect, it } from "vitest";
 import { workplace } from "./command.ts";
 
-const { interrupt, run, runAlone, write, files, path } = workplace();
+const { interrupt, run, runAfter, runAlone, write, files, path } = workplace();
 
 /** None of these commands would end within the test's time limit without the signal. */
 beforeAll(() => {
@@ -138,4 +138,34 @@ it("check reports the files that it skipped", () => {
       .map((line): unknown => JSON.parse(line)),
   ]).toMatchObject([2, ...names.map((file) => ({ file, verdict: "unknown" }))]);
   expect(interrupt(20, "check", ...names).out).toContain("2 more files not checked");
+});
+
+it.each(["SIGINT", "SIGTERM", "SIGHUP"])("check accounts for every file after %s", (signal) => {
+  write(
+    "short.jsonl",
+    ["invoke", "ok"]
+      .map((type) => `${JSON.stringify({ type, process: 0, f: "write", value: 1 })}\n`)
+      .join(""),
+  );
+  // The checker reads the clock, so the signal arrives in the middle of a check that never finishes.
+  const script = `
+    const now = performance.now.bind(performance);
+    Error.stackTraceLimit = 100;
+    let checks = 0;
+    performance.now = () => {
+      if (!new Error().stack.includes("at limitOf") || ++checks < 2) return now();
+      process.kill(process.pid, "${signal}");
+      for (;;);
+    };`;
+  const { code, out } = runAfter(script, "check", "short.jsonl", "short.jsonl", "short.jsonl", "--json");
+  const results = out
+    .trim()
+    .split("\n")
+    .map((line): unknown => JSON.parse(line));
+  expect([code, ...results]).toMatchObject([
+    2,
+    { verdict: "valid" },
+    { verdict: "unknown" },
+    { verdict: "unknown" },
+  ]);
 });

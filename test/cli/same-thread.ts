@@ -2,6 +2,7 @@ import { basename } from "node:path";
 
 const workers: Readonly<Record<string, () => Promise<{ readonly default: (job: never) => unknown }>>> = {
   sweep: () => import("../../workers/sweep.node.ts"),
+  check: () => import("../../src/cli/check-thread.ts"),
   fuzz: () => import("../../workers/fuzz.node.ts"),
   rare: () => import("../../workers/rare.node.ts"),
 };

@@ -1,0 +1,19 @@
+import { ok, type InputError, type Result } from "../base/index.ts";
+import { judgeFile, type Judgement, type Question } from "../judge/index.ts";
+import { readHistoryFiles } from "./history-files.ts";
+import { joinChunks } from "./history-input.ts";
+
+export interface CheckJob {
+  readonly file: string;
+  readonly question: Question;
+  /** The contents of standard input, if that is the file. Only the main thread can read it. */
+  readonly stdin: readonly Uint8Array[] | undefined;
+}
+
+export type CheckResult = Result<Judgement, readonly InputError[]>;
+
+/** The worker thread of `lightcone check`: reads and checks one history, so that the main thread is free to handle signals. */
+export default function runCheck({ file, question, stdin }: CheckJob): CheckResult {
+  const source = stdin === undefined ? readHistoryFiles(file) : ok(joinChunks(stdin));
+  return source.ok ? judgeFile(source.value, file, question, () => performance.now()) : source;
+}
