@@ -3,7 +3,7 @@ import { counted, type InputError } from "../base/index.ts";
 import { ShardRuns } from "../experiments/index.ts";
 import type { SweepOptions } from "./check-sweep.ts";
 import { conduct, type Conducted, type Means } from "./conduct.ts";
-import { startUp } from "./ending.ts";
+import { startUp, withEnding } from "./ending.ts";
 import { EXIT, type ExitCode } from "./exit-code.ts";
 import { readLessonBeside } from "./files.ts";
 import { readPositive } from "./limits.ts";
@@ -96,11 +96,13 @@ async function sweep(name: string, flags: SweepFlags): Promise<ExitCode> {
   const recording =
     out === undefined ? undefined : Recording.open(out, headOf(source.value, options, shard), resume);
   if (recording?.ok === false) return printInputErrors(recording.error, json);
-  const executor = redis === undefined ? undefined : await connectPool(redis);
+  const leftMs = (): number | undefined => deadlineMs && Math.max(0, deadlineMs - performance.now());
+  const executor =
+    redis === undefined ? undefined : await withEnding((ending) => connectPool(redis, ending), leftMs());
   if (executor?.ok === false) return printInputErrors([executor.error], json);
   return carryOut(prepared.value, options, recording?.value, {
     executor: executor?.value,
-    forMs: deadlineMs && Math.max(0, deadlineMs - performance.now()),
+    forMs: leftMs(),
   });
 }
 

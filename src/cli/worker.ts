@@ -1,7 +1,7 @@
 import type { Command } from "commander";
 import { counted } from "../base/index.ts";
 import { ENGINE } from "../scenario/index.ts";
-import { Ending, GRACE_MS } from "./ending.ts";
+import { GRACE_MS, withEnding, type Ending } from "./ending.ts";
 import { EXIT, type ExitCode } from "./exit-code.ts";
 import { workersOption } from "./precision-options.ts";
 import { printInputErrors, tell } from "./print.ts";
@@ -27,11 +27,11 @@ export function addWorker(program: Command, exit: (code: ExitCode) => void): voi
     .description("compute for sweeps of other machines, which reach this one by a Redis")
     .addOption(redisOption("the Redis that `lightcone sweep --redis` is given, too").makeOptionMandatory())
     .addOption(workersOption())
-    .action(async (options: WorkerOptions) => exit(await serve(options)));
+    .action(async (options: WorkerOptions) => exit(await withEnding((ending) => serve(options, ending))));
 }
 
-async function serve({ redis: url, workers: count }: WorkerOptions): Promise<ExitCode> {
-  const redis = await connect(url, presenceName("worker", count));
+async function serve({ redis: url, workers: count }: WorkerOptions, ending: Ending): Promise<ExitCode> {
+  const redis = await connect(url, presenceName("worker", count), ending);
   if (!redis.ok) return printInputErrors([redis.error], false);
   const { Worker } = await import("bullmq");
   const workers = Array.from({ length: count }, () => {
@@ -50,7 +50,6 @@ async function serve({ redis: url, workers: count }: WorkerOptions): Promise<Exi
   const refusals = new Refusals(redis.value);
   const look = setInterval(() => void refusals.look(), LOOK_MS);
   tell(`${counted(count, "worker")} of ${ENGINE} at ${placeOf(url)}; Ctrl+C stops them`, true);
-  const ending = new Ending();
   await ending.reached;
   clearInterval(look);
   // A task that is still running by then is abandoned: its lock expires, and another worker takes it.

@@ -1,6 +1,8 @@
 import type { Redis, RedisOptions } from "ioredis";
 import { err, ok, type InputError, type Result } from "../../base/index.ts";
+import { ENDED_TEXT, StoppedAtStartup, type Ending } from "../ending.ts";
 import { tell } from "../print.ts";
+import { GONE_AFTER_MS, TOLD_AFTER_MS } from "./silence.ts";
 
 /** Between two attempts to reach a Redis that went away, ms. */
 const MOST_BETWEEN_ATTEMPTS_MS = 1_000;
@@ -20,8 +22,12 @@ export function placeOf(url: string): string {
   return `${protocol}//${host}`;
 }
 
-/** Connects to a Redis that has to be there now, and may go away later. `name`: for others who look who is there. */
-export async function connect(url: string, name: string): Promise<Result<Redis, InputError>> {
+/**
+ * Connects to a Redis that has to be there now, and may go away later. `name` identifies the connection to other clients.
+ *
+ * @throws StoppedAtStartup as `awaitStartup` does.
+ */
+export async function connect(url: string, name: string, ending: Ending): Promise<Result<Redis, InputError>> {
   const { Redis } = await import("ioredis");
   const redis = new Redis(url, {
     ...patient,
@@ -34,16 +40,50 @@ export async function connect(url: string, name: string): Promise<Result<Redis, 
     reason = error.code ?? error.message;
   });
   try {
-    await redis.connect();
-    await redis.ping();
+    await awaitStartup(
+      redis.connect().then(() => redis.ping()),
+      redis,
+      url,
+      ending,
+    );
     return ok(redis);
   } catch (error) {
+    if (error instanceof StoppedAtStartup) throw error;
     redis.disconnect();
     const found = reason === "" ? (error as Error).message : reason;
     const accepted = ["the address of a Redis that runs; `redis-server` starts one"];
     const problem = `no Redis answers at ${placeOf(url)}`;
     return err({ file: "--redis", line: 0, column: 0, problem, found, accepted });
   }
+}
+
+/**
+ * Waits for a request that a command needs before it can start. A frozen Redis accepts connections but never responds.
+ *
+ * @throws StoppedAtStartup, after disconnecting, if the command has to stop or Redis does not respond within a minute.
+ */
+export async function awaitStartup(
+  request: Promise<unknown>,
+  redis: Redis,
+  url: string,
+  ending: Ending,
+): Promise<void> {
+  const problem = `Redis at ${placeOf(url)} has not responded`;
+  const limit = `${GONE_AFTER_MS / 1_000} s`;
+  const warning = setTimeout(() => tell(`${problem}; waiting up to ${limit}.`, true), TOLD_AFTER_MS);
+  let timer: NodeJS.Timeout | undefined;
+  const timeout = new Promise<false>((resolve) => {
+    timer = setTimeout(() => resolve(false), GONE_AFTER_MS);
+  });
+  try {
+    if ((await ending.race(Promise.race([request.then(() => true), timeout]))) === true) return;
+  } finally {
+    clearTimeout(warning);
+    clearTimeout(timer);
+  }
+  redis.disconnect();
+  if (ending.why === undefined) throw new StoppedAtStartup("disconnected", `${problem} for ${limit}`);
+  throw new StoppedAtStartup(ending.why, `${ENDED_TEXT[ending.why]}; ${problem}`);
 }
 
 /** Says once that Redis has gone away, and once that it is back. */

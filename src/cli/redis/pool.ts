@@ -5,10 +5,10 @@ import type { Redis } from "ioredis";
 import { ok, type InputError, type Result } from "../../base/index.ts";
 import type { SweepJob, SweepTask } from "../../experiments/index.ts";
 import { ENGINE } from "../../scenario/index.ts";
-import { GRACE_MS } from "../ending.ts";
+import { GRACE_MS, type Ending } from "../ending.ts";
 import type { Answer, Executor } from "../executor.ts";
 import { OutsideError } from "../outside-error.ts";
-import { connect, placeOf } from "./connect.ts";
+import { awaitStartup, connect, placeOf } from "./connect.ts";
 import { FirstAnswers } from "./first-answers.ts";
 import { presenceName } from "./presence.ts";
 import { Silence } from "./silence.ts";
@@ -29,14 +29,14 @@ interface OpenTask {
 }
 
 /** The `lightcone worker` processes of all machines that a Redis joins. */
-export async function connectPool(url: string): Promise<Result<Executor, InputError>> {
-  const redis = await connect(url, presenceName("sweep"));
+export async function connectPool(url: string, ending: Ending): Promise<Result<Executor, InputError>> {
+  const redis = await connect(url, presenceName("sweep"), ending);
   if (!redis.ok) return redis;
   const { Queue } = await import("bullmq");
+  const staff = new Staff(redis.value, placeOf(url));
+  await awaitStartup(staff.look(), redis.value, url, ending);
   const queue = new Queue(ENGINE, { connection: redis.value, streams: { events: { maxLen: 100 } } });
   queue.on("error", () => undefined);
-  const staff = new Staff(redis.value, placeOf(url));
-  await staff.look();
   return ok(new Pool(redis.value, queue, staff, new Silence(placeOf(url))));
 }
 

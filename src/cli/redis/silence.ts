@@ -1,8 +1,8 @@
 import { tell } from "../print.ts";
 
 /** Silence of Redis after which people are told, and after which a sweep ends without it, ms. */
-const TOLD_AFTER_MS = 3_000;
-const GONE_AFTER_MS = 60_000;
+export const TOLD_AFTER_MS = 3_000;
+export const GONE_AFTER_MS = 60_000;
 const LOOK_MS = 500;
 
 /** Notices when Redis does not answer any more: its connection may be closed, or open and silent. */

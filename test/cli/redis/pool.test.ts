@@ -1,9 +1,11 @@
 import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
+import { createServer, type AddressInfo } from "node:net";
 import { join } from "node:path";
 import { Redis } from "ioredis";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
+import { withEnding } from "../../../src/cli/ending.ts";
 import { connectPool } from "../../../src/cli/redis/pool.ts";
 import { Refusals } from "../../../src/cli/redis/refusals.ts";
 import { planSweep, runJobs, type SweepTask } from "../../../src/experiments/index.ts";
@@ -24,6 +26,8 @@ function begin(...words: string[]): ChildProcess {
   return process;
 }
 
+const openPool = (): ReturnType<typeof connectPool> =>
+  withEnding((ending) => connectPool(server.url, ending));
 const list = (state: "active" | "wait"): string => `bull:${ENGINE}:${state}`;
 const tasks = (state: "active" | "wait"): Promise<number> => server.ask((redis) => redis.llen(list(state)));
 
@@ -88,7 +92,7 @@ describe("with a Redis server", needs(programs.redis, findRedis()), () => {
   });
 
   it("two sweeps at once get their own answers from the worker that is left", async () => {
-    const pools = await Promise.all([connectPool(server.url), connectPool(server.url)]);
+    const pools = await Promise.all([openPool(), openPool()]);
     const asked = pools.map(async (pool, index) => {
       if (!pool.ok) throw new Error(pool.error.problem);
       const source = { file: "small.yaml", text: small, set: [["loss", `0.${index}`]] } as const;
@@ -104,7 +108,7 @@ describe("with a Redis server", needs(programs.redis, findRedis()), () => {
   });
 
   it("a second answer that differs from the first ends the sweep, and names the runs", async () => {
-    const pool = await connectPool(server.url);
+    const pool = await openPool();
     if (!pool.ok) throw new Error(pool.error.problem);
     const source = { file: "small.yaml", text: small, set: [] };
     const task: SweepTask = { source, jobs: planSweep([["loss", ["0.1"]]], ["1"]) };
@@ -127,4 +131,35 @@ it("a Redis that is not there is told at once", async () => {
     expect(code).toBe(3);
     expect(err).toContain("no Redis answers at redis://127.0.0.1:1");
   }
+});
+
+describe("a Redis that accepts connections but never responds", () => {
+  const stops = {
+    time: () => vi.advanceTimersByTime(30_000),
+    interrupted: () => process.emit("SIGINT"),
+    disconnected: () => vi.advanceTimersByTime(60_000),
+  };
+
+  it.each([
+    ["sweep small.yaml --time 30s", "time", "--time"],
+    ["sweep small.yaml", "interrupted", "Ctrl+C"],
+    ["sweep small.yaml", "disconnected", "for 60 s"],
+    ["worker", "interrupted", "Ctrl+C"],
+    ["worker", "disconnected", "for 60 s"],
+  ] as const)("stops %s: %s", async (command, stop, reason) => {
+    write("small.yaml", small);
+    const frozen = createServer((socket) => socket.once("data", stops[stop]).on("error", () => undefined));
+    await once(frozen.listen(0, "127.0.0.1"), "listening");
+    const url = `redis://127.0.0.1:${(frozen.address() as AddressInfo).port}`;
+    vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+    try {
+      const { code, err } = await run(...command.split(" "), "--redis", url);
+      expect(code).toBe(2);
+      expect(err).toContain(`Redis at ${url} has not responded`);
+      expect(err.split("Stopped during startup")[1]).toContain(reason);
+    } finally {
+      vi.useRealTimers();
+      frozen.close();
+    }
+  });
 });
