@@ -28,23 +28,45 @@ const MOST_FAULTS = 200;
  * Without a clock steps are the limit instead of time. Several files are one history where each client has its own, see `historyFilesOf`.
  */
 export function judgeFile(
-  source: string | Uint8Array | TextPieces | readonly HistoryFile[],
+  source: OneFile | readonly HistoryFile[],
   file: string,
   question: Question,
   clock: Clock | undefined,
 ): Result<Judgement, InputError[]> {
   const mistakes = findMistakes(question);
   if (mistakes.length > 0) return err(mistakes);
-  const options = question.independent === undefined ? {} : { independent: question.independent };
-  const isOne = typeof source === "string" || source instanceof Uint8Array || "pieces" in source;
-  const read = isOne ? readRecording(source, file, options) : readRecordingOf(source, options);
+  const read = readSource(source, file, question);
   if (!read.ok) return read;
   const judged = judgeRecording(read.value, file, question, clock);
   if (!judged.ok || judged.value.verdict !== "invalid" || !UNDELIMITED_FORMATS.has(read.value.format))
     return judged;
-  if ((isOne ? [source] : source.map(({ bytes }) => bytes)).every(endsWithNewline)) return judged;
+  const ends = (isOneFile(source) ? [source] : source.map(({ bytes }) => bytes)).map(lastCharacter);
+  if (ends.every((end) => end === "\n")) return judged;
+  if (ends.some((end) => VALUE_CHARACTER.test(end))) {
+    const complete = isOneFile(source)
+      ? withoutCutLine(source)
+      : source.map(({ name, bytes }) => ({ name, bytes: bytesWithoutCutLine(bytes) }));
+    const reread = readSource(complete, file, question);
+    const again = reread.ok ? judgeRecording(reread.value, file, question, clock) : reread;
+    if (!again.ok || again.value.verdict !== "invalid") return ok(toUnknown(judged.value));
+  }
   const reading = judged.value.read;
   return ok({ ...judged.value, read: { ...reading, notes: [...reading.notes, MAY_BE_TRUNCATED] } });
+}
+
+type OneFile = string | Uint8Array | TextPieces;
+
+function isOneFile(source: OneFile | readonly HistoryFile[]): source is OneFile {
+  return typeof source === "string" || source instanceof Uint8Array || "pieces" in source;
+}
+
+function readSource(
+  source: OneFile | readonly HistoryFile[],
+  file: string,
+  { independent }: Question,
+): ReturnType<typeof readRecording> {
+  const options = independent === undefined ? {} : { independent };
+  return isOneFile(source) ? readRecording(source, file, options) : readRecordingOf(source, options);
 }
 
 /** Formats in which a truncated line can still be a valid entry, such as `read 12` for `read 1234`. */
@@ -58,12 +80,60 @@ const UNDELIMITED_FORMATS: ReadonlySet<Recording["format"]> = new Set([
 const MAY_BE_TRUNCATED =
   "The last line has no final newline, so the file may be truncated. If it is, a partial last entry may be the cause of this violation.";
 
-function endsWithNewline(source: string | Uint8Array | TextPieces): boolean {
-  if (typeof source === "string") return source.endsWith("\n");
-  if (source instanceof Uint8Array) return source.at(-1) === 0x0a;
+const DEPENDS_ON_CUT_LINE =
+  "The last line has no final newline, so its last value may be truncated, and no violation was found without that line. If the line is complete, end the file with a newline.";
+
+/** A file that ends in such a character, rather than in a delimiter, may be cut inside a value. */
+const VALUE_CHARACTER = /[^\s)\]}"]/;
+
+function lastCharacter(source: OneFile): string {
+  if (typeof source === "string") return source.slice(-1);
+  if (source instanceof Uint8Array) return String.fromCharCode(...source.subarray(-1));
   let last = "";
   for (const piece of source.pieces()) last = piece || last;
-  return endsWithNewline(last);
+  return last.slice(-1);
+}
+
+function bytesWithoutCutLine(bytes: Uint8Array): Uint8Array {
+  return VALUE_CHARACTER.test(lastCharacter(bytes)) ? bytes.subarray(0, bytes.lastIndexOf(0x0a) + 1) : bytes;
+}
+
+function withoutCutLine(source: OneFile): OneFile {
+  if (typeof source === "string") return source.slice(0, source.lastIndexOf("\n") + 1);
+  if (source instanceof Uint8Array) return bytesWithoutCutLine(source);
+  return {
+    length: source.length,
+    *pieces() {
+      let pending = "";
+      for (const piece of source.pieces()) {
+        const end = piece.lastIndexOf("\n") + 1;
+        if (end > 0) yield pending + piece.slice(0, end);
+        pending = (end > 0 ? "" : pending) + piece.slice(end);
+      }
+    },
+  };
+}
+
+/** Withdraws the violations of a judgement, and their evidence, because they depend on a line that may be truncated. */
+function toUnknown({ file, model, guess, family, levels, read, faults, operations }: Judgement): Judgement {
+  const unknown = { verdict: "unknown", why: DEPENDS_ON_CUT_LINE } as const;
+  const results = Object.entries(levels).map(
+    ([name, level]) => [name, level.verdict === "invalid" ? unknown : level] as const,
+  );
+  return {
+    file,
+    ...unknown,
+    model,
+    ...(guess === undefined ? {} : { guess }),
+    family,
+    verdicts: Object.fromEntries(results.map(([name, { verdict }]) => [name, verdict])),
+    levels: Object.fromEntries(results),
+    occurrences: [],
+    hints: [],
+    read,
+    faults,
+    ...(operations === undefined ? {} : { operations }),
+  };
 }
 
 function judgeRecording(

@@ -13,6 +13,12 @@ export { analyzeRecovery } from "./recovery/analyze.ts";
 export { findDrainingBurst, findFillingCache, findGrowingBacklog } from "./recovery/backlogs.ts";
 export type { ClientGroupEvidence, RecoveryEvidence, SystemEvidence } from "./recovery/evidence.ts";
 export { formatRecovery, type Recovery } from "./recovery/recovery.ts";
-export { REQUEST_BIN_US, sumBins, truncateSeries, type RequestLog } from "./request-log.ts";
+export {
+  REQUEST_BIN_US,
+  sumBins,
+  truncateSeries,
+  type RequestLog,
+  type RequestTotals,
+} from "./request-log.ts";
 export { isSuccess, RunMetrics, type Part, type Tally } from "./run-metrics.ts";
 export type { Bin, Series } from "./run-series.ts";

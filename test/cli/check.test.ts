@@ -35,17 +35,16 @@ describe("lightcone check", () => {
   });
 
   it.each([
-    ["12", 1, true],
-    ["12\n", 1, false],
-    ["1234", 0, false],
-  ])(
-    "notes possible truncation only for an invalid log without a final newline: %j",
-    async (end, code, isNoted) => {
-      write("cut.txt", `0 :invoke :write 1234\n0 :ok :write 1234\n1 :invoke :read nil\n1 :ok :read ${end}`);
-      const checked = await run("check", "cut.txt", "--model", "register");
-      expect([checked.code, checked.out.includes("may be truncated")]).toEqual([code, isNoted]);
-    },
-  );
+    ["12", 2, "end the file with a newline"],
+    ["12\n", 1, undefined],
+    ["1234", 0, undefined],
+    ["12\n1 :invoke :read nil\n1 :ok :read 12", 1, "may be truncated"],
+  ])("does not base a violation on a last line that may be truncated: %j", async (end, code, message) => {
+    write("cut.txt", `0 :invoke :write 1234\n0 :ok :write 1234\n1 :invoke :read nil\n1 :ok :read ${end}`);
+    const checked = await run("check", "cut.txt", "--model", "register");
+    expect([checked.code, checked.out.includes("newline")]).toEqual([code, message !== undefined]);
+    expect(checked.out).toContain(message ?? "cut.txt");
+  });
 
   it("reads Jepsen's EDN and text log too", async () => {
     write(

@@ -106,6 +106,23 @@ it("counts requests that never complete against the error budget", () => {
   expect(evaluate("metric(error-budget) < 0.001", "work: 1ms", STEADY, more).held).toBe(false);
 });
 
+describe("an overload", () => {
+  const service = "work: 5ms, queue: priority";
+  const clients = (priority: number): string =>
+    `rate: 20/s, priority: ${priority}, policy: {} }, batch: { calls: s, mix: { read: 1 }, rate: 300/s, policy: {}`;
+
+  it("fails only the objectives of the clients that it affects", () => {
+    const held = (priority: number) =>
+      evaluate("metric(latency p99 of users) < 10s", service, clients(priority)).held;
+    expect([held(0), held(5)]).toEqual([true, false]);
+  });
+
+  it("leaves the requests of an earlier time span their eventual outcome", () => {
+    // At twice the capacity, a request that starts at 8 s completes at 16 s.
+    expect(evaluate("metric(latency max from 0s to 8s) < 9s", "work: 20ms", STEADY).held).toBe(true);
+  });
+});
+
 it("is undecided for a run that stopped early", () => {
   const more = "run: { until: 10s, budget: { events: 500 } }";
   const { held, evidence } = evaluate("metric(latency p99) < 1s", "work: 1ms", STEADY, more);

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { judgeFile } from "../../src/judge/index.ts";
 
 it("looks for the expected values of a witness only until the time limit", () => {
-  const history = ["w 1 1", "r 1 1", "w 1 2", "r 1 2", "r 1 1"].join("\n-----\n");
+  const history = ["w 1 1", "r 1 1", "w 1 2", "r 1 2", "r 1 1"].join("\n-----\n") + "\n";
   const expectedValues = (msPerPoll: number): number => {
     let nowMs = 0;
     const judged = judgeFile(history, "stale.awdit", { timeUs: 1000 }, () => (nowMs += msPerPoll));

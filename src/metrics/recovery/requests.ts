@@ -276,9 +276,13 @@ function checkLatency({ label, bins, baseline }: Stream, evidence: RecoveryEvide
   if (decline(blocks, 2) > 0.05 * mean(blocks))
     return { state: "unclear", description: `${description}, but falling` };
   // A busy queue can exceed its baseline for a long time by chance, or because of a higher load.
+  const rateOf = (fromUs: number, toUs: number): number =>
+    sumBins(bins, fromUs, toUs).requests / (toUs - fromUs);
+  const isLoadHigher =
+    isLoadChanged && rateOf(bounds[0]!, endUs) > rateOf(evidence.baselineStartUs, evidence.faultStartUs);
   const isPersistent =
     blocks.length >= 3 &&
-    blocks.every((us) => us > (isLasting && !isLoadChanged ? 1 : MAX_LATENCY_FACTOR) * limitUs);
+    blocks.every((us) => us > (isLasting && !isLoadHigher ? 1 : MAX_LATENCY_FACTOR) * limitUs);
   return { state: isPersistent ? "degraded" : "unclear", description };
 }
 

@@ -8,8 +8,10 @@ import {
   RunMetrics,
   sumBins,
   type ClientGroupEvidence,
+  type RequestTotals,
   type SystemEvidence,
 } from "../../metrics/index.ts";
+import type { MetricRequest } from "./metric-request.ts";
 import type { RunView } from "./metric.ts";
 import {
   clientGroups,
@@ -38,26 +40,37 @@ const STOPS = [1 + 1 / 64, 1.25, 2, MAX_DURATION];
 /** Number of times at which the requests in flight are counted. */
 const SAMPLES = 64;
 
-const followUps = new WeakMap<RunView, FollowUp>();
+const followUps = new WeakMap<RunView, Map<string, FollowUp>>();
 
-/** Returns the follow-up of a whole, finished run. The load continues during it, and the run itself is not changed. */
-export function followUp(run: RunView): FollowUp {
-  const result = followUps.get(run) ?? follow(run);
-  followUps.set(run, result);
-  return result;
+/**
+ * Returns the follow-up of a whole, finished run for a metric. The load continues during it, and the run itself is not changed.
+ * Growth is reported only if it concerns the nodes and the time span of the metric.
+ */
+export function followUp(run: RunView, { of, toUs = Infinity }: MetricRequest): FollowUp {
+  const reachesEnd = toUs >= run.untilUs;
+  const known = followUps.get(run) ?? new Map<string, FollowUp>();
+  followUps.set(run, known);
+  const key = `${reachesEnd} ${of?.join()}`;
+  if (!known.has(key)) known.set(key, follow(run, reachesEnd, of));
+  return known.get(key)!;
 }
 
-function follow(run: RunView): FollowUp {
+function follow(run: RunView, reachesEnd: boolean, of: readonly string[] | undefined): FollowUp {
   const { untilUs } = run;
   const groupsAtEnd = clientGroups(run.cluster, Infinity);
-  const growth = growingBacklog(run.cluster) ?? drainingBurst(run.cluster);
+  const asIs = { view: run, groupsAtEnd, groups: groupsAtEnd };
+  const burst = drainingBurst(run.cluster);
+  const backlog = growingBacklog(run.cluster);
+  const evident = burst ?? (of === undefined ? backlog : undefined);
+  if (reachesEnd && evident !== undefined) return { ...asIs, growth: evident };
   const systems = sampledSystems(run.cluster);
-  const bursts = systems.map(({ name, burst }) => ({ name, backlog: burst }));
-  const backlogs = [...systems, ...bursts, ...inFlightOverTime(groupsAtEnd, untilUs)];
-  const isHanging = hangingCalls(run.cluster, 0, 0.9 * untilUs) !== undefined;
-  const mayGrow = growth === undefined && (isHanging || backlogs.some(endsHigh));
-  if (!mayGrow && !hasInFlight(groupsAtEnd, untilUs))
-    return { view: run, groupsAtEnd, groups: groupsAtEnd, growth };
+  const bursts = systems.map((system) => ({ name: system.name, backlog: system.burst }));
+  const mayGrow =
+    reachesEnd &&
+    (backlog !== undefined ||
+      hangingCalls(run.cluster, 0, 0.9 * untilUs) !== undefined ||
+      [...systems, ...bursts, ...inFlightOverTime(groupsAtEnd, untilUs)].some(endsHigh));
+  if (!mayGrow && !hasInFlight(groupsAtEnd, untilUs)) return { ...asIs, growth: undefined };
 
   const cluster = copyOf(run, MAX_DURATION * untilUs);
   const maxEvents = 4 * MAX_DURATION * cluster.events + 100_000;
@@ -65,16 +78,46 @@ function follow(run: RunView): FollowUp {
   for (const factor of mayGrow ? [MAX_DURATION] : STOPS) {
     cluster.run(Math.floor(factor * untilUs), maxEvents);
     groups = clientGroups(cluster, Infinity);
-    if (growth !== undefined || !hasInFlight(groups, untilUs)) break;
+    if (!hasInFlight(groups, untilUs)) break;
   }
   const view =
     cluster.observer instanceof RunMetrics
       ? { ...run, cluster, counted: cluster.observer }
       : { ...run, cluster, operations: toOperations(valuesOf(cluster.history)) };
-  if (!mayGrow) return { view, groupsAtEnd, groups, growth };
-  // If new calls keep hanging for longer than the whole run, the run has not reached their steady state.
-  const leak = hangingCalls(cluster, untilUs, cluster.nowUs - untilUs);
-  return { view, groupsAtEnd, groups, growth: findGrowth(cluster, groups) ?? leak };
+  if (!mayGrow) return { view, groupsAtEnd, groups, growth: undefined };
+  const later = findGrowth(cluster, groups);
+  const overload =
+    of === undefined || isAffected(of, cluster, groups, untilUs) ? (later ?? backlog) : undefined;
+  // If new calls keep hanging for longer than the whole run, the run has not reached their steady state. Under overload, they wait.
+  const leak = later === undefined ? hangingCalls(cluster, untilUs, cluster.nowUs - untilUs) : undefined;
+  return { view, groupsAtEnd, groups, growth: overload ?? drainingBurst(cluster) ?? leak };
+}
+
+/** Whether the backlog of the named servers grows, or the requests of the named clients fare worse after the run than during it. */
+function isAffected(
+  of: readonly string[],
+  cluster: Cluster,
+  groups: readonly ClientGroupEvidence[],
+  untilUs: number,
+): boolean {
+  const names = new Set(
+    cluster.nodes.filter(({ name }) => of.includes(name)).map(({ spec }) => spec.group ?? ""),
+  );
+  const fare = ({ requests, succeeded, latencyUs }: RequestTotals) => ({
+    unserved: (requests - succeeded) / Math.max(1, requests),
+    meanUs: latencyUs / Math.max(1, succeeded),
+  });
+  const series = groups
+    .filter(({ name }) => names.has(name))
+    .flatMap(({ operations }) => Array.from(operations.values()));
+  return (
+    growingBacklog(cluster, names) !== undefined ||
+    series.some(({ byStart }) => {
+      const during = fare(sumBins(byStart, 0, untilUs));
+      const after = fare(sumBins(byStart, 2 * untilUs, 3 * untilUs));
+      return after.unserved > 2 * during.unserved + 0.01 || after.meanUs > 2 * during.meanUs;
+    })
+  );
 }
 
 /** Returns a copy of a whole, finished run that can continue until `endUs`. */
@@ -88,7 +131,6 @@ function findGrowth(cluster: Cluster, groups: readonly ClientGroupEvidence[]): s
   const { untilUs } = cluster.spec;
   return (
     growingBacklog(cluster) ??
-    drainingBurst(cluster) ??
     findGrowingBacklog(inFlightOverTime(groups, untilUs), sampleTimesUs(untilUs), untilUs)
   );
 }

@@ -54,9 +54,8 @@ export function objectiveValue(
   }
   const isUnbounded = isLatency || UNBOUNDED_METRICS.has(request.name);
   if (!isUnbounded && request.name !== AVAILABILITY) return { value: computeMetric(request, run) };
-  const { view, growth } = followUp(run);
-  if (growth !== undefined && (request.toUs ?? Infinity) >= run.untilUs)
-    return { value: isUnbounded ? Infinity : 0, note: growth };
+  const { view, growth } = followUp(run, request);
+  if (growth !== undefined) return { value: isUnbounded ? Infinity : 0, note: growth };
   if (request.name === ERROR_BUDGET) {
     const availability = objectiveValue({ ...request, name: AVAILABILITY }, bounded, run);
     return {
@@ -110,13 +109,10 @@ function countDiscarded(
  * Estimates the requests that blocked closed-loop clients would have sent in the metric's time span (coordinated omission). A client is
  * blocked if its request never completes or, for a latency, if it has been waiting for more than half of the run at the end.
  */
-function countUnsent(
-  { of, fromUs = 0, toUs = Infinity }: MetricRequest,
-  isLatency: boolean,
-  run: RunView,
-): number {
+function countUnsent(request: MetricRequest, isLatency: boolean, run: RunView): number {
+  const { of, fromUs = 0, toUs = Infinity } = request;
   const { cluster, untilUs } = run;
-  const { groups, groupsAtEnd } = followUp(run);
+  const { groups, groupsAtEnd } = followUp(run, request);
   const inScope = new Set(
     cluster.nodes.filter(({ name }) => of?.includes(name) !== false).map(({ spec }) => spec.group ?? ""),
   );

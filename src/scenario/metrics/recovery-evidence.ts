@@ -230,9 +230,10 @@ function requestLog({ observer, history, spec }: Cluster): RequestLog {
   return metrics.log;
 }
 
-/** Describes a backlog that grows steadily in the second half of a finished run; undefined if there is none. */
-export function growingBacklog(cluster: Cluster): string | undefined {
-  return findGrowingBacklog(sampledSystems(cluster), sampleTimes(cluster), cluster.spec.untilUs);
+/** Describes a backlog that grows steadily in the second half of a finished run, in any system or in the named ones; undefined if there is none. */
+export function growingBacklog(cluster: Cluster, names?: ReadonlySet<string>): string | undefined {
+  const named = sampledSystems(cluster).filter(({ name }) => names?.has(name) !== false);
+  return findGrowingBacklog(named, sampleTimes(cluster), cluster.spec.untilUs);
 }
 
 /** Describes a rate limit that is using up its burst allowance in the second half of a finished run; undefined if there is none. */
@@ -391,7 +392,5 @@ function maskOf(cluster: Cluster, faultEndUs: number): string | undefined {
   const servers = nodes.filter(({ isReplica, program }) => isReplica && "Response" in program.messages);
   const running = new Set(servers.filter(({ status }) => status === "up").map((node) => node.spec.group));
   const down = servers.find((node) => !running.has(node.spec.group));
-  return (
-    down && `"${down.spec.group ?? down.name}" is still down, although its callers have not been affected yet`
-  );
+  return down && `"${down.spec.group ?? down.name}" is still down, and would fail any request that needs it`;
 }

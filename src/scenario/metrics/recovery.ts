@@ -73,6 +73,8 @@ function analyze(run: RunView, fromUs: number, toUs: number): Recovery | undefin
 
 /** A backlog of this length at the end of a run may be the start of a slow overload. */
 const SUSPICIOUS_BACKLOG = 20;
+/** A system that failed more than this fraction of its requests before the fault may do so again. */
+const MAX_HEALTHY_FAILURES = 0.02;
 
 /** Whether a longer run can plausibly reverse a verdict. It cannot if the system is idle, down, or in a storm with no defense. */
 function mayChange({ kind }: Recovery, evidence: RecoveryEvidence, nodes: readonly Node[]): boolean {
@@ -81,6 +83,7 @@ function mayChange({ kind }: Recovery, evidence: RecoveryEvidence, nodes: readon
     return (
       isLasting ||
       pendingAction !== undefined ||
+      failsMore(evidence, 0, evidence.faultStartUs, MAX_HEALTHY_FAILURES) ||
       systems.some(({ backlog }) => backlog.at(-1)! >= SUSPICIOUS_BACKLOG)
     );
   if (kind === "inconclusive" || systems.some(({ isDown }) => isDown)) return false;
@@ -91,20 +94,22 @@ function mayChange({ kind }: Recovery, evidence: RecoveryEvidence, nodes: readon
 }
 
 /** Whether most recent requests have failed while a backlog keeps growing. */
-function isCollapsing({
-  groups,
-  systems,
-  pendingEvents,
-  sampleTimesUs,
-  faultEndUs,
-  endUs,
-}: RecoveryEvidence): boolean {
-  const margin = groups
-    .flatMap(({ operations }) => Array.from(operations.values()))
-    .map(({ byEnd }) => sumBins(byEnd, (faultEndUs + endUs) / 2, endUs))
-    .reduce((sum, { failed, succeeded }) => sum + failed - succeeded, 0);
+function isCollapsing(evidence: RecoveryEvidence): boolean {
+  const { systems, pendingEvents, sampleTimesUs, faultEndUs, endUs } = evidence;
   const backlogs = [...systems, { name: "", backlog: pendingEvents }];
-  return margin > 0 && findGrowingBacklog(backlogs, sampleTimesUs, endUs) !== undefined;
+  return (
+    failsMore(evidence, (faultEndUs + endUs) / 2, endUs, 0.5) &&
+    findGrowingBacklog(backlogs, sampleTimesUs, endUs) !== undefined
+  );
+}
+
+/** Whether more than a fraction of the requests that completed in a time span have failed. */
+function failsMore({ groups }: RecoveryEvidence, fromUs: number, toUs: number, fraction: number): boolean {
+  const excess = groups
+    .flatMap(({ operations }) => Array.from(operations.values()))
+    .map(({ byEnd }) => sumBins(byEnd, fromUs, toUs))
+    .reduce((sum, { failed, requests }) => sum + failed - fraction * requests, 0);
+  return excess > 0;
 }
 
 /** Multiples of a run's duration at which a continuation is analyzed. */

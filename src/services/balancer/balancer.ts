@@ -67,7 +67,10 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
   notes: ["health"],
   moments: ["health"],
   owes: ({ pending }) => pending.flatMap((one) => one?.request ?? []),
-  outstanding: ({ pending }) => pending.flatMap((one) => (one?.client === undefined ? [] : one.arrivedUs)),
+  outstanding: ({ pending, options }) =>
+    options.connections === undefined
+      ? []
+      : pending.flatMap((one) => (one?.client === undefined ? [] : one.arrivedUs)),
   isAdaptive: ({ options }) => (options.ejects ?? options.checks ?? options.limit) !== undefined,
   cooldowns: ({ limiter, options }, nowUs) => limitCooldowns(limiter.values(), options.limit, nowUs),
   measures: {

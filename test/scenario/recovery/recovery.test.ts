@@ -735,3 +735,10 @@ it("waits for the messages that a crash strands in their leases", () => {
   expect(recoveryOf(...parts, "run: { until: 30s }").kind).toBe("inconclusive");
   expect(Math.abs(timeOf(recoveryOf(...parts, "run: { until: 100s }")) - 30)).toBeLessThan(2);
 });
+
+it("does not excuse a high latency with a load that was reduced", () => {
+  const faults = "{ at: 10s, change: s, to: { work: 100ms } }, { at: 11s, load: p, to: 20/s }";
+  expect(recoveryOf("s: { work: 20ms, slots: 100 }", reads("rate: 50/s, policy: {}"), faults).kind).toBe(
+    "not-recovered",
+  );
+});
