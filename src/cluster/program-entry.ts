@@ -24,6 +24,8 @@ export interface SystemCall {
   readonly system: string;
   /** The only kind of request that leads to this call. Default: all requests that the program accepts. */
   readonly only?: "reads" | "writes" | undefined;
+  /** The fraction of those requests that make the call. Default: 1. */
+  readonly share?: number | undefined;
   /** The position of the call's policy below the options, if it has one. */
   readonly policyAt?: readonly (string | number)[];
   /** The `CallPolicy` at that position, with its defaults. */

@@ -1,7 +1,7 @@
-import { formatDuration } from "../base/index.ts";
-import { describeFault, type Distribution, type PlannedFault } from "../cluster/index.ts";
+import { formatDuration, valuesOf } from "../base/index.ts";
+import { describeFault, measureNode, type Distribution, type PlannedFault } from "../cluster/index.ts";
 import { meanUs } from "../kernel/index.ts";
-import { clientGroupsOf, compile, systemsOf, type Scenario } from "../scenario/index.ts";
+import { clientGroupsOf, compile, programs, systemsOf, type Run, type Scenario } from "../scenario/index.ts";
 
 /** The workload options that tie load to a point in time. */
 interface LoadSchedule {
@@ -85,6 +85,94 @@ function findHeavyShape(value: unknown, maxShape: number): number | undefined {
     .filter(([key]) => key !== "every" && key !== "patience")
     .map(([key, part]) => findHeavyShape(part, key === "work" ? 3 : maxShape))
     .find((shape) => shape !== undefined);
+}
+
+/** Number of times that a random branch must be expected to occur for a run to represent it. */
+const MIN_OCCURRENCES = 30;
+
+interface Branch {
+  readonly description: string;
+  /** Expected number of occurrences in the run. */
+  readonly expected: number;
+}
+
+/**
+ * Describes the rarest declared random branch (a call's `share`, a component of `mix(...)`, an operation of a workload mix) if it is
+ * expected too few times in a run that recorded its history. Such a branch can dominate the mean without appearing in the sample.
+ */
+export function findRareBranch({ scenario, cluster }: Run): string | undefined {
+  const { network, disk, untilUs } = cluster.spec;
+  const invocations = valuesOf(cluster.history).filter(({ type }) => type === "invoke");
+  const total = invocations.length;
+  const reads = invocations.filter(({ f }) => f === "read").length;
+  const fractions = { all: 1, reads: reads / total, writes: 1 - reads / total };
+  const ofSystems = systemsOf(scenario.document).flatMap(({ name, program, settings, replicas }) => {
+    const owner = `"${name ?? "cluster"}"`;
+    const arrived = Object.keys(program.measures ?? {}).indexOf("arrived");
+    const requests =
+      arrived < 0
+        ? total
+        : replicas.reduce((sum, one) => sum + measureNode(cluster.nodeNamed(one)!, untilUs)[arrived]!, 0);
+    const calls = programs[settings.program]!.calls(settings.options).flatMap(
+      ({ system, share = 1, only }) => {
+        const expected = requests * fractions[only ?? "all"] * share;
+        return share < 1 ? [{ description: `the call from ${owner} to "${system}"`, expected }] : [];
+      },
+    );
+    const { pauses, ...options } = settings.options as Cycles;
+    const pauseCount = pauses === undefined ? 0 : (replicas.length * untilUs) / meanUs(pauses.every);
+    return [
+      ...calls,
+      ...mixBranches({ ...settings, options }, requests, owner),
+      ...mixBranches(pauses, pauseCount, `the pauses of ${owner}`),
+    ];
+  });
+  const ofClients = clientGroupsOf(scenario.document).flatMap(({ name, workload }) => {
+    const owner = `"${name ?? "workload"}"`;
+    const {
+      mix = {},
+      rate,
+      think,
+    } = workload as { mix?: Record<string, number>; rate?: unknown; think?: unknown };
+    if (rate === undefined && think === undefined) return [];
+    const requests = invocations.filter(({ node }) => cluster.spec.nodes[node]!.group === name).length;
+    const sum = Object.values(mix).reduce((all, weight) => all + weight, 0);
+    const operations = Object.entries(mix)
+      .filter(([, weight]) => weight < sum)
+      .map(([f, weight]) => ({
+        description: `the operation "${f}" of ${owner}`,
+        expected: (requests * weight) / sum,
+      }));
+    return [...operations, ...mixBranches(workload, requests, owner)];
+  });
+  // Every request sends at least two messages.
+  const [rarest] = [
+    ...ofSystems,
+    ...ofClients,
+    ...mixBranches(network, 2 * total, "the network"),
+    ...mixBranches(disk, total - reads, "the disk"),
+  ]
+    .filter(({ expected }) => expected > 0 && expected < MIN_OCCURRENCES)
+    .sort((a, b) => a.expected - b.expected);
+  if (rarest === undefined) return undefined;
+  const neededUs = Math.ceil((untilUs * MIN_OCCURRENCES) / rarest.expected / 1e6) * 1e6;
+  return `${rarest.description} is expected ${Number(rarest.expected.toPrecision(2))} times; ${MIN_OCCURRENCES} occurrences need a run of about ${formatDuration(neededUs)}`;
+}
+
+/** Returns the components of all `mix(...)` distributions within a value that is sampled `draws` times. */
+function mixBranches(value: unknown, draws: number, owner: string): Branch[] {
+  if (typeof value !== "object" || value === null) return [];
+  const distribution = value as Distribution;
+  if (distribution.kind !== "mix")
+    return Object.values(value).flatMap((part) => mixBranches(part, draws, owner));
+  const sum = distribution.parts.reduce((all, [weight]) => all + weight, 0);
+  return distribution.parts.flatMap(([weight, part]) => {
+    const expected = (draws * weight) / sum;
+    return [
+      { description: `a mix(...) component of ${owner}`, expected },
+      ...mixBranches(part, expected, owner),
+    ];
+  });
 }
 
 function isChange({ atUs, fault }: PlannedFault): boolean {

@@ -10,7 +10,13 @@ import {
   isDone,
   type Run,
 } from "../scenario/index.ts";
-import { findHeavyTail, findScheduledChange, findSlowCycle, findTemporaryLoad } from "./stationarity.ts";
+import {
+  findHeavyTail,
+  findRareBranch,
+  findScheduledChange,
+  findSlowCycle,
+  findTemporaryLoad,
+} from "./stationarity.ts";
 import { steadyMean, type SteadyMean } from "./statistics/steady-mean.ts";
 
 /** The steady-state mean latency of one client group in ms, or the reason why the run does not give one. */
@@ -99,7 +105,8 @@ function measureGroups(run: Run, groups: readonly string[]): readonly (Latencies
   return groups.map((group) => measure(requests.get(group)!, cluster.spec.untilUs));
 }
 
-function findProblem({ scenario, cluster }: Run, groups: number): string | undefined {
+function findProblem(run: Run, groups: number): string | undefined {
+  const { scenario, cluster } = run;
   if (!isDone(cluster)) return "the run stopped early";
   // A single group is measured only while it is active, but with several it changes the load that the others see.
   const change = findScheduledChange(scenario) ?? (groups > 1 ? findTemporaryLoad(scenario) : undefined);
@@ -113,7 +120,9 @@ function findProblem({ scenario, cluster }: Run, groups: number): string | undef
   const filling = fillingCache(cluster);
   if (filling !== undefined) return `the system is still warming up: ${filling}`;
   const tail = findHeavyTail(scenario);
-  return tail && `latency may have no finite mean or variance: ${tail}`;
+  if (tail !== undefined) return `latency may have no finite mean or variance: ${tail}`;
+  const rare = findRareBranch(run);
+  return rare && `the run is too short to sample a rare event: ${rare}`;
 }
 
 function measure(requests: readonly Request[], untilUs: number): Latencies | Inconclusive {

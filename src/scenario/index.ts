@@ -62,3 +62,4 @@ export { loadYamlParser } from "./yaml-parser.ts";
 export { decodeDocument } from "./yaml-text.ts";
 export { reportedChecks, summarizeRun, type Conclusion, type Summary } from "./summary.ts";
 export { isSelfCheck } from "./checks.ts";
+export { programs } from "./programs.ts";

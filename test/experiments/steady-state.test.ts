@@ -68,8 +68,24 @@ it.each<[string, Variation]>([
   ["Pareto distribution with shape 1.8", { work: "pareto(1ms, 1.8)" }],
   ["Pareto distribution with shape 2.5", { work: "mix(90% 1ms, 10% pareto(1ms, 2.5))" }],
   ["requests and needs about", { work: "pareto(1ms, 5)" }],
+  // About 1,500 requests: 50 per second for 30 s.
+  [
+    'the call from "s" to "t" is expected 0.03',
+    { service: "calls: { to: t, share: 0.002%, policy: {} }", services: "t: { work: 20s }" },
+  ],
+  ['a mix(...) component of "s" is expected 0.15 times', { work: "mix(99.99% 1ms, 0.01% 20s)" }],
+  [
+    'the operation "write" of "batch" is expected 0.0',
+    { clients: "batch: { calls: s, rate: 10/s, mix: { read: 9999, write: 1 } }" },
+  ],
   ["stopped early", { run: "until: 30s, budget: { events: 100 }" }],
 ])("is inconclusive with the reason: %s", async (reason, variation) => {
   const mean = await estimate(variation);
   expect(mean.kind === "inconclusive" && mean.reason).toContain(reason);
+});
+
+it("covers the mean when every branch is frequent", async () => {
+  const mean = await estimate({ work: "mix(90% 1ms, 10% 11ms)", service: "slots: 100", run: "until: 250s" });
+  // Without queueing, the mean is 0.9 × 1 ms + 0.1 × 11 ms.
+  expect(mean.kind === "found" && [mean.low < 2, mean.high > 2]).toEqual([true, true]);
 });

@@ -146,10 +146,11 @@ export const serviceOptions = z.strictObject({
 
 /** Calls to other systems, for the check of a document. */
 export function serviceCalls({ calls, policy: common }: ServiceOptions): readonly SystemCall[] {
-  return calls.flat().map(({ to, at, only, policy }) => ({
+  return calls.flat().map(({ share, to, at, only, policy }) => ({
     at: ["calls", ...at],
     system: to,
     only,
+    share,
     policy: policy ?? common,
     policyAt: policy === undefined ? ["policy"] : ["calls", ...at.slice(0, -1), "policy"],
   }));
