@@ -109,9 +109,7 @@ function startFault(cluster: Cluster, fault: Fault, id: number): Impact {
       return affectNodes(nodes, fault.nodes, (node) => change(node, fault.settings));
     }
     case "ask":
-      return onNodes(cluster, fault.nodes, (node) =>
-        ask(cluster, node, fault.request, resolveNodes(cluster, fault.about)[0]?.id),
-      );
+      return sendCommand(cluster, fault);
     case "operation":
       return onNodes(cluster, fault.nodes, (node) => invoke(cluster, node, fault));
     case "drop-message":
@@ -121,17 +119,35 @@ function startFault(cluster: Cluster, fault: Fault, id: number): Impact {
       if (kinds.length === 0) return { nodes, missed: "no such message is on its way" };
       return { nodes, words: kinds.join(" ") === fault.type ? undefined : kinds.join(" ") };
     }
-    case "deliver":
+    case "deliver": {
+      const nodes = idsOf(resolveNodes(cluster, [...fault.from, ...fault.to]));
+      return takeStep(cluster, fault) === undefined ? { nodes, missed: NOTHING_PENDING } : { nodes };
+    }
     case "fire":
     case "sync": {
-      const ends = fault.do === "deliver" ? [...fault.from, ...fault.to] : fault.nodes;
-      const nodes = idsOf(resolveNodes(cluster, ends));
-      const taken = takeStep(cluster, fault);
-      return taken === undefined ? { nodes, missed: "there is nothing that waits for it" } : { nodes };
+      const targets = resolveNodes(cluster, fault.nodes);
+      const taken = targets.filter(
+        ({ name }) => takeStep(cluster, { ...fault, nodes: [name] }) !== undefined,
+      );
+      return taken.length === 0
+        ? { nodes: idsOf(targets), missed: NOTHING_PENDING }
+        : { nodes: idsOf(taken) };
     }
     default:
       return layCondition(cluster, fault, id);
   }
+}
+
+const NOTHING_PENDING = "there is nothing that waits for it";
+
+/** Sends an admin command once for each node in `about`. It is without effect only if it has none for any of them. */
+function sendCommand(cluster: Cluster, { nodes, request, about }: Extract<Fault, { do: "ask" }>): Impact {
+  const targets = about.length === 0 ? [undefined] : idsOf(resolveNodes(cluster, about));
+  if (targets.length === 0) return { nodes: [], missed: whyNobody(cluster, about) };
+  return onNodes(cluster, nodes, (node) => {
+    const reasons = targets.map((target) => ask(cluster, node, request, target));
+    return reasons.includes(undefined) ? undefined : reasons[0];
+  });
 }
 
 type LinkFault = Extract<

@@ -6,6 +6,8 @@ export interface ProgramFacts<O = unknown> {
   readonly notes?: readonly string[];
   /** Every request that `onAsk` knows; none when left out. */
   readonly requests?: readonly string[];
+  /** How many nodes a command's `about` can name; none when left out. With `many`, `onAsk` is called once for each. */
+  readonly commandTargets?: "one" | "many";
   /** True when a part of the replicas can do what another cannot because it is a majority of them; never unless given. */
   needsMajority?(options: O): boolean;
   /** Operations of clients that it always answers with `unsupported`; none when left out. */

@@ -12,6 +12,7 @@ import { takesOperation, workloadOf } from "./workload-of.ts";
 export function checkAimed(fault: FaultEntry, nodes: Nodes, path: Path): Problem[] {
   if ("operation" in fault) return checkOperation(fault, nodes, path);
   if ("change" in fault) return checkChange(fault, nodes, path);
+  if ("ask" in fault) return checkCommandTargets(fault, nodes, path);
   if ("deliver" in fault) return checkType(fault.type, nodes, path);
   if ("fire" in fault) return checkTimer(fault, nodes, path);
   if (!("drop-message" in fault || "delay-message" in fault)) return [];
@@ -92,6 +93,27 @@ function checkChange(
         accepted: [...new Set(known)],
       }));
   });
+}
+
+/** Rejects an `about` that names more nodes than the command can use. */
+function checkCommandTargets(
+  { ask, to, about }: Extract<FaultEntry, { ask: readonly string[] }>,
+  nodes: Nodes,
+  path: Path,
+): Problem[] {
+  const program = ask
+    .flatMap((word) => systemsMeantBy(word, nodes))
+    .find((system) => system.program.requests?.includes(to) === true)?.program;
+  if (about === undefined || program === undefined || program.commandTargets === "many") return [];
+  const place = [...path, "about"];
+  if (program.commandTargets === undefined)
+    return [{ path: place, atKey: true, problem: `the command "${to}" takes no "about"` }];
+  const isGroup = (word: string): boolean =>
+    /^all$|(^|\.)followers$/.test(word) ||
+    nodes.systems.some(({ name, replicas }) => name === word && replicas.length > 1);
+  if (new Set(about).size === 1 && !isGroup(about[0]!)) return [];
+  const problem = `the command "${to}" takes one node, but "about" names several`;
+  return [{ path: place, problem, found: about.join(", "), accepted: ["one node", "follower", "random"] }];
 }
 
 function checkTimer(

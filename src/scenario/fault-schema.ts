@@ -196,7 +196,11 @@ const faultForms = (known: typeof workloads) => ({
     ...when,
     ask: selector.describe("the node that an operator asks"),
     to: z.string().min(1).describe("the request, a word of the program"),
-    about: selector.optional().describe("the node that it is about"),
+    about: selector
+      .optional()
+      .describe(
+        "the nodes that it applies to: any number for drain, ready and replay, one for transfer-leadership",
+      ),
   }),
   change: z.strictObject({
     ...when,
@@ -260,7 +264,7 @@ const faultForms = (known: typeof workloads) => ({
   }),
   fire: z.strictObject({
     ...when,
-    fire: selector.describe("the node of a timer that fires at once"),
+    fire: selector.describe("nodes whose timer fires at once"),
     timer: z.string().min(1).describe("the timer, by the program's name for it"),
     key: wholeNumber(0).default(0).describe("number of the timer, where a program runs several of one name"),
   }),

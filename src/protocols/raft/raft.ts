@@ -44,6 +44,7 @@ export const raft: Program<RaftState, AnyMessage, RaftOptions> = {
   onDisconnect,
   onAsk: (state, _request, about, ctx) => startTransfer(state, about, ctx),
   requests: [TRANSFER_LEADERSHIP],
+  commandTargets: "one",
   describe,
   describeMessage,
   describeCell,

@@ -51,6 +51,7 @@ export const stream: Program<StreamState, ClientRequest | ClientReply, StreamOpt
   },
   onDisk: onSynced,
   requests: ["replay"],
+  commandTargets: "many",
   onAsk(state, _request, about, ctx) {
     const groups = state.groups.filter(
       ({ members }) => about === undefined || members.some(({ node }) => node === about),

@@ -1,0 +1,50 @@
+import { expect, it } from "vitest";
+import { createRun, parseScenario, type RunResult } from "../../src/scenario/index.ts";
+
+const parse = (text: string): ReturnType<typeof parseScenario> =>
+  parseScenario(`lightcone: 1\ntitle: Test\n${text}`, "test.yaml");
+
+function run(text: string): RunResult {
+  const scenario = parse(text);
+  if (!scenario.ok) throw new Error(JSON.stringify(scenario.error));
+  const simulation = createRun(scenario.value);
+  simulation.advance();
+  return simulation.result();
+}
+
+it.each([
+  ["edge", [true, true, true]],
+  ["[edge1, edge3]", [true, false, true]],
+])("drains every backend in about: %s", (about, isIdle) => {
+  const { metrics } =
+    run(`services: { lb: { program: balancer, calls: edge }, edge: { replicas: 3, work: 1ms } }
+clients: { c: { calls: lb, rate: 50/s } }
+faults: [{ at: 1s, ask: lb, to: drain, about: ${about} }]
+run: { until: 3s }
+metrics: [requests of edge1 from 2s, requests of edge2 from 2s, requests of edge3 from 2s]`);
+  expect(Object.values(metrics).map((count) => count === 0)).toEqual(isIdle);
+});
+
+it.each([
+  ["raft", "transfer-leadership", "[db2, db3]", "takes one node"],
+  ["raft", "transfer-leadership", "db", "takes one node"],
+  ["raft", "transfer-leadership", "db.followers", "takes one node"],
+  ["primary-backup", "promote", "db2", 'takes no "about"'],
+])("rejects %s %s about %s", (program, command, about, problem) => {
+  const scenario = parse(`services: { db: { program: ${program}, nodes: 3 } }
+clients: { c: { calls: db, rate: 1/s } }
+faults: [{ at: 1s, ask: db1, to: ${command}, about: ${about} }]
+run: { until: 2s }`);
+  expect(!scenario.ok && scenario.error[0]!.problem).toContain(problem);
+});
+
+it("fires the timer of every named node", () => {
+  const scenario = parse(`cluster: { program: raft, nodes: 3 }
+faults: [{ at: 1ms, fire: [n1, n3], timer: election }]
+run: { until: 1001us }`);
+  if (!scenario.ok) throw new Error(JSON.stringify(scenario.error));
+  const simulation = createRun(scenario.value);
+  simulation.advance();
+  const roles = simulation.cluster.nodes.map(({ program, state }) => program.roleOf!(state).role);
+  expect(roles.map((role) => role === "follower")).toEqual([false, true, false]);
+});
