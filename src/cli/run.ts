@@ -245,7 +245,7 @@ function describeResult(
 ): string {
   const { invoke, ok, fail, info } = result.operations;
   const inFlight = invoke - ok - fail - info;
-  const checks = reportedChecks(result.checks);
+  const checks = [...reportedChecks(result.checks), ...(result.skippedChecks ?? [])];
   const marks = checks.map(checkMark);
   const width = marks.reduce((most, mark) => Math.max(most, mark.length), 0);
   return [

@@ -8,12 +8,14 @@ import { checksAskedFor } from "./claims/checks-asked-for.ts";
 import { judgeClaim } from "./claims/judge-claim.ts";
 import { computeCoverage, computeMetric } from "./metrics/compute-metric.ts";
 import { discarded } from "./metrics/discarded.ts";
+import { lostUpdates } from "./metrics/lost-updates.ts";
 import type { RunView } from "./metrics/metric.ts";
 import { recoveryOfView } from "./metrics/recovery.ts";
 import { outcomesOfRun } from "./metrics/operation-metrics.ts";
 import { discardedMessages, growingBacklog } from "./metrics/recovery-evidence.ts";
 import { runChecks } from "./run-check.ts";
 import { worstVerdict, type Scenario, type Verdict } from "./scenario.ts";
+import { findSkippedChecks, hasUnstoredWrites } from "./skipped-checks.ts";
 import { storesOf, withKeyNames, workloadKinds } from "./stores.ts";
 import { summarizeRun, type Summary } from "./summary.ts";
 
@@ -23,6 +25,8 @@ export interface Judgement {
   readonly done: boolean;
   readonly operations: Readonly<Record<EntryType, number>>;
   readonly checks: readonly CheckResult[];
+  /** Default checks that were not run, with the reason; given where there are some. They do not affect the verdict. */
+  readonly skippedChecks?: readonly CheckResult[];
   readonly claims: readonly ClaimResult[];
   /** In each metric's own unit; null where the run gives none. */
   readonly metrics: readonly (readonly [name: string, value: number | null])[];
@@ -89,9 +93,10 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
   );
   const verdicts = [...checks.map(outcomeOf), ...claims.map(({ verdict }) => verdict)];
   if (!done || (claims.length === 0 && foundNothingToJudge(checks))) verdicts.push("unknown");
+  const skippedChecks = findSkippedChecks(scenario);
   const isCounting = done && options.countsDiscarded === true && counted === undefined;
   const isAsked = scenario.metrics.some(({ text }) => text === discarded.name);
-  const lost = isCounting && !isAsked ? discarded.compute(view) : null;
+  const lost = isCounting ? discarded.compute(view) : null;
   const recovery = done ? recoveryOfView(view) : undefined;
   const coverage = scenario.metrics.flatMap((metric) => {
     const covered = computeCoverage(metric, view);
@@ -104,6 +109,11 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
     requests: outcomesOfRun(view),
     recovery,
     growingBacklog: done && recovery === undefined ? growingBacklog(cluster) : undefined,
+    lostUpdates:
+      isCounting && !hasUnstoredWrites(scenario)
+        ? (lost ?? lostUpdates.compute(view) ?? undefined)
+        : undefined,
+    skippedChecks,
     discardedMessages: discardedMessages(cluster),
     stoppedEarly: done
       ? undefined
@@ -117,10 +127,11 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
     ...(recovery === undefined ? {} : { recovery }),
     operations: counted === undefined ? countEntries(history) : countCounted(counted),
     checks,
+    ...(skippedChecks.length === 0 ? {} : { skippedChecks }),
     claims,
     metrics: scenario.metrics.map((metric) => [metric.text, computeMetric(metric, view)] as const),
     verdict: worstVerdict(verdicts),
-    ...(lost === null || lost === 0 ? {} : { discarded: lost }),
+    ...(isAsked || lost === null || lost === 0 ? {} : { discarded: lost }),
   };
 }
 

@@ -77,6 +77,8 @@ export interface RunResult {
   readonly recovery?: Recovery;
   /** Entries of `faults` that had no effect. */
   readonly missedFaults: readonly MissedFault[];
+  /** Default checks that were not run, with the reason; given where there are some. They do not affect the verdict. */
+  readonly skippedChecks?: readonly CheckResult[];
   /** Acknowledged updates that the store threw away, where there are some: see `JudgeOptions.countsDiscarded`. */
   readonly discarded?: number;
   /** The worst of checks and claims; `unknown` at best for a run over budget. */
@@ -192,6 +194,7 @@ class ScenarioRun implements Run {
       virtualTimeUs: isOver ? cluster.spec.untilUs : cluster.nowUs,
       operations: judgement.operations,
       checks: judgement.checks,
+      ...(judgement.skippedChecks === undefined ? {} : { skippedChecks: judgement.skippedChecks }),
       claims: judgement.claims,
       metrics: recordOf(judgement.metrics),
       coverage: judgement.coverage,

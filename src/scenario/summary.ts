@@ -31,6 +31,10 @@ interface RunFacts {
   readonly growingBacklog?: string | undefined;
   /** Messages dropped, dead-lettered or refused, by queue or stream. */
   readonly discardedMessages?: ReadonlyMap<string, number>;
+  /** Acknowledged updates that the store no longer has. Undefined if they were not counted. */
+  readonly lostUpdates?: number | undefined;
+  /** Consistency checks that were not run by default. */
+  readonly skippedChecks?: readonly CheckResult[];
   /** Why the run did not reach its end; undefined if it did. */
   readonly stoppedEarly: string | undefined;
   /** True if the scenario is about its checks, so that they lead when nothing is wrong. Otherwise recovery or availability leads. */
@@ -63,6 +67,7 @@ export function summarizeRun(facts: RunFacts): Summary {
   const ranked = [
     having("failed", checks),
     having("failed", recovery),
+    concludeLoss(facts.lostUpdates ?? 0),
     stopped,
     recovery?.status === "ok" ? undefined : having("failed", requests),
     facts.growingBacklog === undefined
@@ -73,6 +78,8 @@ export function summarizeRun(facts: RunFacts): Summary {
     recovery,
     requests,
     checks,
+    // Without a count of lost updates, nothing else shows that the data is unverified.
+    facts.lostUpdates === undefined ? concludeChecks(facts.skippedChecks ?? []) : undefined,
     ...concludeExpectations(facts),
   ].filter((one) => one !== undefined);
   const [main = COMPLETED, ...others] = new Set(ranked);
@@ -164,6 +171,12 @@ function concludeRecovery(recovery: Recovery): Conclusion {
   return { status, title, detail: reason };
 }
 
+function concludeLoss(count: number): Conclusion | undefined {
+  if (count === 0) return undefined;
+  const title = `${counted(count, "acknowledged update")} lost`;
+  return { status: "failed", title, detail: "reported to clients as successful, then discarded" };
+}
+
 function concludeDiscards(counts: ReadonlyMap<string, number>): Conclusion | undefined {
   const total = Array.from(counts.values()).reduce((sum, count) => sum + count, 0);
   if (total === 0) return undefined;
@@ -188,13 +201,20 @@ function concludeRequests(
   const total = hasBacklog ? started : succeeded + failed;
   const fraction = succeeded / total;
   // Without recovery, requests in flight may never complete, and blocked clients send no more that could fail.
-  const isOk = fraction >= MIN_OK_AVAILABILITY && !(failedToRecover && inFlight > 0);
+  const mayBeStuck = fraction >= MIN_OK_AVAILABILITY && failedToRecover && inFlight > 0;
+  const isOk = fraction >= MIN_OK_AVAILABILITY && !mayBeStuck;
   const status = isOk ? "ok" : fraction >= MIN_DEGRADED_AVAILABILITY ? "degraded" : "failed";
   // Rounded down, so that 100% means every request.
   const percent = toPercent(succeeded / total, 1, Math.floor);
   const amount = total < 100 || percent === 0 ? `${succeeded} of ${total}` : `${percent}% of`;
-  const denominator = hasBacklog ? "started " : inFlight > started / 100 ? "completed " : "";
+  const denominator = hasBacklog ? "started " : mayBeStuck || inFlight > started / 100 ? "completed " : "";
   const title = `${amount} ${denominator}${total === 1 ? "request" : "requests"} succeeded${hasBacklog && inFlight > failed ? `, ${inFlight} in flight` : ""}`;
+  if (mayBeStuck)
+    return {
+      status,
+      title: `${title}, but ${inFlight} did not complete`,
+      detail: `${detail} on a system that has not recovered`,
+    };
   if (!hasBacklog || failed === 0) return { status, title, detail };
   // The `answered` metric excludes requests in flight, so its value differs from the title's.
   const ofCompleted = toPercent(succeeded / (succeeded + failed), 1, Math.floor);

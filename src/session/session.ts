@@ -330,7 +330,7 @@ async function judgementOf(open: Open, branch: Branch): Promise<Judgement> {
   const judged = judge(branch.scenario, frontier, { countsDiscarded: true });
   const metrics = judged.metrics.map(([name, value]) => [name, value, unitOfMetric(name)] as const);
   const says = new Map(describeChecks());
-  const checks = reportedChecks(judged.checks).map((check) => ({
+  const checks = [...reportedChecks(judged.checks), ...(judged.skippedChecks ?? [])].map((check) => ({
     ...check,
     says: says.get(check.name) ?? "",
   }));

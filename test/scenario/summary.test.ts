@@ -95,7 +95,7 @@ run: { until: 10s }`;
     const { summary } = run(text.replace("until: 10s", "until: 60s"));
     expect(summary.title).toMatch(/^No recovery/);
     expect(summary.others).toMatchObject([
-      { status: "degraded", title: "100% of completed requests succeeded" },
+      { status: "degraded", title: "100% of completed requests succeeded, but 10 did not complete" },
     ]);
   });
 
@@ -193,5 +193,58 @@ describe("the wording of a check", () => {
 
   it("names a level that has no adjective", () => {
     expect(formatLevelVerdict("snapshot-isolation", "invalid")).toBe("Snapshot isolation violated");
+  });
+});
+
+it("says why requests count against a run that did not recover", () => {
+  const { others } = summarize({
+    requests: { started: 1002, succeeded: 1000, failed: 0 },
+    recovery: { kind: "not-recovered", faultEndUs: 0, withinUs: 1e6, reason: "" },
+  });
+  expect(others).toMatchObject([
+    { status: "degraded", title: "100% of completed requests succeeded, but 2 did not complete" },
+  ]);
+});
+
+describe("a store behind a service", () => {
+  const SPLIT = "faults: [{ at: 1s, partition: [[db1], [db2, db3]], for: 4s }]";
+  const judged = (calls: string, rest: string, record = "full"): RunResult => {
+    const text = `lightcone: 1
+title: Test
+services:
+  app: { slots: 50, work: 1ms, calls: ${calls} }
+  db: { program: primary-backup, nodes: 3, options: { mode: async, fencing: false, failoverTimeout: 1s } }
+clients: { c: { calls: app, rate: 30/s, keys: 20, mix: { read: 1, write: 1 } } }
+run: { until: 8s, record: ${record} }
+${rest}`;
+    const scenario = parseScenario(text, "test.yaml");
+    if (!scenario.ok) throw new Error(JSON.stringify(scenario.error));
+    const simulation = createRun(scenario.value);
+    simulation.advance();
+    return simulation.result({ countsDiscarded: true });
+  };
+
+  it("leads with the acknowledged updates that a split brain loses", () => {
+    const { summary, metrics } = judged("db", `${SPLIT}\nmetrics: [discarded, updates lost]`);
+    const title = `${metrics["updates lost"]} acknowledged updates lost`;
+    expect(summary).toMatchObject({ status: "failed", title });
+  });
+
+  it("lists the check that is not run, and runs it on request", () => {
+    const { skippedChecks, summary } = judged("db", "");
+    expect(summary.status).toBe("ok");
+    expect(skippedChecks?.map(({ why }) => why.includes("`checks: [linearizable]`"))).toEqual([true]);
+    const asked = judged("db", `${SPLIT}\nchecks: [linearizable]`);
+    expect([asked.verdict, asked.skippedChecks]).toEqual(["invalid", undefined]);
+  });
+
+  it("is marked as unchecked when lost updates cannot be counted", () => {
+    for (const { summary } of [judged("db", SPLIT, "metrics"), judged("{ to: db, share: 50% }", "")]) {
+      expect(summary.title).not.toContain("lost");
+      expect(summary.others.at(-1)).toMatchObject({
+        status: "unknown",
+        title: "Linearizability not checked",
+      });
+    }
   });
 });

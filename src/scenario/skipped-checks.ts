@@ -1,0 +1,49 @@
+import { judgementOf, type CheckResult } from "./checks.ts";
+import { programs } from "./programs.ts";
+import type { Scenario } from "./scenario.ts";
+import { callersOf, clientGroupsOf, systemsOf, type System } from "./systems.ts";
+
+/**
+ * Returns the default consistency checks that are not run because clients reach a store only indirectly. A service can apply a
+ * retried write twice, and a queue responds before the store has the write, so a violation need not be a defect of the store.
+ */
+export function findSkippedChecks({ document, checks }: Scenario): CheckResult[] {
+  if (document.checks !== undefined) return [];
+  const systems = systemsOf(document);
+  const groups = clientGroupsOf(document);
+  const skipped = new Map<string, CheckResult>();
+  for (const front of systems) {
+    const callers = callersOf(front, groups);
+    const [store] = callers.length === 0 ? [] : storesBehind(front, systems, "any");
+    if (store === undefined || store === front) continue;
+    for (const name of callers.flatMap(({ kind }) => judgementOf(kind).unlessNamed)) {
+      const why = `not run by default, because clients reach "${store.name}" through "${front.name}", which may repeat or delay writes; add \`checks: [${name}]\` to run it`;
+      if (!checks.includes(name)) skipped.set(name, { name, verdict: "inapplicable", why });
+    }
+  }
+  return Array.from(skipped.values());
+}
+
+/** Returns true if `share` or `only` keeps some writes from a store by design, so that a missing write is not a lost one. */
+export function hasUnstoredWrites({ document }: Scenario): boolean {
+  const systems = systemsOf(document);
+  const groups = clientGroupsOf(document);
+  return systems.some(
+    (front) =>
+      callersOf(front, groups).length > 0 &&
+      storesBehind(front, systems, "any").length > 0 &&
+      storesBehind(front, systems, "every-write").length === 0,
+  );
+}
+
+/** Returns the nearest systems that keep data, following all calls or only those that every write makes. */
+function storesBehind(front: System, systems: readonly System[], calls: "any" | "every-write"): System[] {
+  const reached = new Set([front]);
+  for (const { program, settings } of reached) {
+    if (program.contents !== undefined) continue;
+    for (const { system, only, share = 1 } of programs[settings.program]!.calls(settings.options))
+      if (calls === "any" || (only !== "reads" && share === 1))
+        reached.add(systems.find(({ name }) => name === system)!);
+  }
+  return Array.from(reached).filter(({ program }) => program.contents !== undefined);
+}
