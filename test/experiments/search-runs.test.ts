@@ -114,7 +114,13 @@ describe("an overload", () => {
   it("fails only the objectives of the clients that it affects", () => {
     const held = (priority: number) =>
       evaluate("metric(latency p99 of users) < 10s", service, clients(priority)).held;
-    expect([held(0), held(5)]).toEqual([true, false]);
+    expect([held(0), held(5)]).toEqual([undefined, false]);
+    expect(evaluate("metric(latency p99 of users to 9s) < 1s", service, clients(0)).held).toBe(true);
+  });
+
+  it("is not approved while a buffer hides it from the named clients", () => {
+    const queue = "program: queue, room: 5000, calls: w }, w: { work: 20ms";
+    expect(evaluate("metric(answered of users) > 0.99", queue, STEADY).held).toBeUndefined();
   });
 
   it("leaves the requests of an earlier time span their eventual outcome", () => {

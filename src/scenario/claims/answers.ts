@@ -41,10 +41,11 @@ export const answers: Readonly<Record<QuestionName, (call: Call, run: JudgedRun)
     if (view.counted !== undefined && requiresHistory(metric!)) return { unknown: NO_HISTORY };
     const unknown = whyUnknown(metric!, view);
     if (unknown !== undefined) return { unknown };
-    const { value, note = formatCoverage(computeCoverage(metric!, view)) } =
-      bounded === undefined
-        ? { value: computeMetric(metric!, view) }
-        : objectiveValue(metric!, bounded, view);
+    const objective = bounded && objectiveValue(metric!, bounded, view);
+    if (objective?.unknown !== undefined) return { unknown: objective.unknown };
+    const { value, note = formatCoverage(computeCoverage(metric!, view)) } = objective ?? {
+      value: computeMetric(metric!, view),
+    };
     return { value: inClaimUnits(metric!, value), ...(note === "" ? {} : { note }) };
   },
   leader({ times }, { view }) {

@@ -103,7 +103,7 @@ function describe(value: boolean | number | string | null, kind: Expression["kin
   if (value === null) return "none";
   if (typeof value !== "number") return String(value);
   if (value === Infinity && kind === "duration")
-    return "unbounded, because too many requests failed or never completed";
+    return "unbounded, because a backlog grows or too many requests failed or never completed";
   if (kind === "duration") return formatDuration(Math.round(value));
   return kind === "rate" ? `${round(value * 1e6)}/s` : String(round(value));
 }

@@ -29,6 +29,8 @@ export interface FollowUp {
   readonly groups: readonly ClientGroupEvidence[];
   /** Describes a backlog, a number of requests in flight, or the use of a burst allowance, that keeps growing. */
   readonly growth: string | undefined;
+  /** Describes a growing backlog that has not affected the metric's nodes yet. It may do so once a buffer or a pool is full. */
+  readonly otherGrowth?: string;
 }
 
 type Backlog = Pick<SystemEvidence, "name" | "backlog">;
@@ -44,7 +46,7 @@ const followUps = new WeakMap<RunView, Map<string, FollowUp>>();
 
 /**
  * Returns the follow-up of a whole, finished run for a metric. The load continues during it, and the run itself is not changed.
- * Growth is reported only if it concerns the nodes and the time span of the metric.
+ * Growth is reported only if the time span of the metric reaches the end of the run.
  */
 export function followUp(run: RunView, { of, toUs = Infinity }: MetricRequest): FollowUp {
   const reachesEnd = toUs >= run.untilUs;
@@ -86,8 +88,9 @@ function follow(run: RunView, reachesEnd: boolean, of: readonly string[] | undef
       : { ...run, cluster, operations: toOperations(valuesOf(cluster.history)) };
   if (!mayGrow) return { view, groupsAtEnd, groups, growth: undefined };
   const later = findGrowth(cluster, groups);
-  const overload =
-    of === undefined || isAffected(of, cluster, groups, untilUs) ? (later ?? backlog) : undefined;
+  const overload = later ?? backlog;
+  if (overload !== undefined && of !== undefined && !isAffected(of, cluster, groups, untilUs))
+    return { view, groupsAtEnd, groups, growth: drainingBurst(cluster), otherGrowth: overload };
   // If new calls keep hanging for longer than the whole run, the run has not reached their steady state. Under overload, they wait.
   const leak = later === undefined ? hangingCalls(cluster, untilUs, cluster.nowUs - untilUs) : undefined;
   return { view, groupsAtEnd, groups, growth: overload ?? drainingBurst(cluster) ?? leak };

@@ -18,6 +18,8 @@ interface ObjectiveValue {
   readonly value: number | null;
   /** Why the value is worse than the completed requests suggest. */
   readonly note?: string;
+  /** Why the run does not decide the value, which is then null. */
+  readonly unknown?: string;
 }
 
 /** The latencies of asynchronous work. A message that is discarded waits forever. */
@@ -54,8 +56,13 @@ export function objectiveValue(
   }
   const isUnbounded = isLatency || UNBOUNDED_METRICS.has(request.name);
   if (!isUnbounded && request.name !== AVAILABILITY) return { value: computeMetric(request, run) };
-  const { view, growth } = followUp(run, request);
+  const { view, growth, otherGrowth } = followUp(run, request);
   if (growth !== undefined) return { value: isUnbounded ? Infinity : 0, note: growth };
+  if (otherGrowth !== undefined)
+    return {
+      value: null,
+      unknown: `${otherGrowth}, which may affect this metric later. To ignore that, end its time span before the run ends`,
+    };
   if (request.name === ERROR_BUDGET) {
     const availability = objectiveValue({ ...request, name: AVAILABILITY }, bounded, run);
     return {

@@ -1,5 +1,5 @@
 /** Collects what the recovery analysis needs from a finished run: its faults, requests, backlogs and pending timers. */
-import { formatDuration, valuesOf } from "../../base/index.ts";
+import { countLeading, formatDuration, valuesOf } from "../../base/index.ts";
 import { CALLER_TIMERS } from "../../calls/index.ts";
 import {
   EventKind,
@@ -126,10 +126,18 @@ function latest(disturbances: readonly Disturbance[]): number {
 /** Returns the faults up to `toUs`. Those without an effect do not move the baseline or the observation of the others. */
 function faultsOf(cluster: Cluster, toUs: number, groups: readonly ClientGroupEvidence[]): Disturbance[] {
   const notes = valuesOf(cluster.notes);
-  const endsUs = new Map([
-    ...notes.filter(({ kind }) => kind === "fault-end").map(({ value, timeUs }) => [value, timeUs] as const),
-    ...scheduledFaults(cluster).map(({ id, timeUs }) => [id, timeUs] as const),
-  ]);
+  // A fault that is healed early ends twice, and the first end counts.
+  const endsUs = new Map(
+    [
+      ...notes
+        .filter(({ kind }) => kind === "fault-end")
+        .map(({ value, timeUs }) => [value, timeUs] as const),
+      ...scheduledFaults(cluster).map(({ id, timeUs }) => [id, timeUs] as const),
+    ].toReversed(),
+  );
+  const upTimesUs = cluster.nodes.map((): number[] => []);
+  for (const { kind, text, node, timeUs } of notes)
+    if (kind === "status" && text === "up") upTimesUs[node]!.push(timeUs);
   const active = new Set(
     [...cluster.network.conditions, ...cluster.nodes.flatMap(({ outages }) => outages)].map(({ id }) => id),
   );
@@ -139,8 +147,10 @@ function faultsOf(cluster: Cluster, toUs: number, groups: readonly ClientGroupEv
   );
   const effective = faults.filter((note) => hadEffect(note, cluster));
   return (effective.length > 0 ? effective : faults).map((note) => {
-    const { fault } = note.fault!;
-    const endUs = endsUs.get(note.value);
+    const { fault, nodes } = note.fault!;
+    const plannedUs = endsUs.get(note.value);
+    const isOutage = plannedUs !== undefined && (fault.do === "crash" || fault.do === "pause");
+    const endUs = isOutage ? Math.min(plannedUs, allUpUs(nodes, upTimesUs, note.timeUs)) : plannedUs;
     // A load ramp and a disk stall end without a note of their own.
     const lengthUs = fault.do === "load" ? fault.overUs : fault.do === "disk-stall" ? fault.forUs : 0;
     return {
@@ -153,6 +163,21 @@ function faultsOf(cluster: Cluster, toUs: number, groups: readonly ClientGroupEv
         (fault.do === "load" && (endUs === undefined || isReducing(note, cluster, groups))),
     };
   });
+}
+
+/** Returns the time by which all the nodes have come up after `fromUs`; Infinity if one has not. */
+function allUpUs(
+  nodes: readonly number[],
+  upTimesUs: readonly (readonly number[])[],
+  fromUs: number,
+): number {
+  return nodes.reduce((lastUs, node) => {
+    const timesUs = upTimesUs[node]!;
+    return Math.max(
+      lastUs,
+      timesUs[countLeading(timesUs.length, (index) => timesUs[index]! <= fromUs)] ?? Infinity,
+    );
+  }, fromUs);
 }
 
 /** Returns the client group of each node, as `RunMetrics` takes them. */
@@ -388,6 +413,9 @@ function maskOf(cluster: Cluster, faultEndUs: number): string | undefined {
     )
       return `${name} still serves data that it fetched earlier, for up to ${formatDuration(stored.lifetimeUs)}`;
   }
+  const stopped = nodes.find((node) => loadOf(node)?.isClosedLoop === false && node.status !== "up");
+  if (stopped !== undefined)
+    return `the client ${stopped.name} has stopped, so its requests are missing from the load`;
   // No caller has a fallback, so a system that is down only goes unnoticed while it is rarely needed.
   const servers = nodes.filter(({ isReplica, program }) => isReplica && "Response" in program.messages);
   const running = new Set(servers.filter(({ status }) => status === "up").map((node) => node.spec.group));

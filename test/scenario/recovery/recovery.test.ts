@@ -742,3 +742,17 @@ it("does not excuse a high latency with a load that was reduced", () => {
     "not-recovered",
   );
 });
+
+it.each([
+  ["pause: s", "resume: s"],
+  ["crash: s", "restart: s"],
+  ["cut: [p, s]", "heal: all"],
+])("counts from the early end of a fault: %s", (fault, repair) => {
+  const faults = `{ at: 10s, ${fault}, for: 20s }, { at: 13s, ${repair} }`;
+  expect(recoveryOf("s: { work: 10ms }", reads("rate: 50/s"), faults).faultEndUs).toBe(13e6);
+});
+
+it("does not call a system recovered because its clients have stopped", () => {
+  const clients = `${reads("rate: 5/s")}, b: { calls: s, rate: 50/s, mix: { read: 1 } }`;
+  expect(recoveryOf("s: { work: 1ms }", clients, "{ at: 10s, pause: b }").kind).toBe("inconclusive");
+});
