@@ -370,7 +370,8 @@ function nodeBuild(): UserConfig {
           lightcone: "src/index.ts",
           ...nodeWorkers(),
         },
-        output: { entryFileNames: "[name].js", chunkFileNames: "chunks/[name]-[hash].js" },
+        // Modules find workers and scenarios relative to themselves, so all files are in one folder.
+        output: { entryFileNames: "[name].js", chunkFileNames: "[name]-[hash].js" },
       },
     },
   };

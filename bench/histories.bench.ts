@@ -21,7 +21,7 @@ interface Taken {
 
 if (task === "judge") {
   const startMs = cpuMs();
-  const verdict = await judge(file);
+  const verdict = judge(file);
   if (verdict !== "valid") throw new Error(`${file}: ${verdict}`);
   process.send!({ seconds: (cpuMs() - startMs) / 1000, megabytes: process.resourceUsage().maxRSS / 1024 });
   process.disconnect();
@@ -30,8 +30,8 @@ if (task === "judge") {
   if (!isQuick) await reportLists(1_000_000);
 }
 
-async function judge(name: string): Promise<string> {
-  const source = await readHistoryInput(name);
+function judge(name: string): string {
+  const source = readHistoryInput(name);
   const read = source.ok ? readRecording(source.value, name) : source;
   if (!read.ok) throw new Error(read.error[0]!.problem);
   const operations = toOperations(read.value.entries);

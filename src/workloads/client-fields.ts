@@ -277,7 +277,7 @@ function toClientOptions(
 function loadShapeOf({
   rate: load,
   think,
-  from: fromUs = 0,
+  from: fromUs,
   until: untilUs,
 }: ClientFields): Pick<ClientOptions, "load"> {
   if (!Array.isArray(load)) {

@@ -9,10 +9,11 @@ const { run, runAlone, write } = workplace();
 const commands = [
   ["run", "small.yaml", "--seed", "3"],
   ["run", "small.yaml", "--sede", "3", "--json"],
+  ["list"],
   ["check", "bad.jsonl", "--model", "register"],
   ["--help"],
 ];
-it.each((isThorough ? commands : commands.slice(0, 2)).map((words) => [words]))(
+it.each((isThorough ? commands : commands.slice(0, 3)).map((words) => [words]))(
   "a process of its own prints and answers the same: %j",
   async (args) => {
     write("small.yaml", small);

@@ -125,8 +125,8 @@ export function findDrainingBurst(
   sampleTimesUs: readonly number[],
   endUs: number,
 ): string | undefined {
-  const draining = systems.find(({ burst }) => isGrowing(levelOfRun(burst, sampleTimesUs, endUs)));
-  return draining && `the rate limit of "${draining.name}" is using up its burst allowance`;
+  const limited = systems.find(({ burst }) => isGrowing(levelOfRun(burst, sampleTimesUs, endUs)));
+  return limited && `the rate limit of "${limited.name}" is using up its burst allowance`;
 }
 
 function levelOfRun(values: readonly number[], sampleTimesUs: readonly number[], endUs: number): Level {
