@@ -10,14 +10,14 @@ export interface RunSummary {
 }
 
 /** What both a run's result and a session's judgement have. */
-interface Judged extends Pick<RunResult, "checks" | "skippedChecks" | "claims"> {
+interface Judged extends Pick<RunResult, "checks" | "claims"> {
   readonly metrics: Iterable<readonly [name: string, value: number | null, unit?: string]>;
 }
 
 export function toSummary(fingerprint: string, events: number, judged: Judged): RunSummary {
-  const { metrics, checks, skippedChecks = [], claims } = judged;
+  const { metrics, checks, claims } = judged;
   const verdicts = [
-    ...[...checks, ...skippedChecks].map(({ name, verdict }) => [name, verdict] as const),
+    ...checks.map(({ name, verdict }) => [name, verdict] as const),
     ...claims.map(({ say, verdict }) => [say, verdict] as const),
   ];
   return {

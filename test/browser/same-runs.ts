@@ -101,9 +101,9 @@ function computeInNode({ file, text }: ScenarioSource): RunSummary {
   if (!scenario.ok) throw new Error(`${file}: ${scenario.error.map(({ problem }) => problem).join("; ")}`);
   const run = createRun(scenario.value);
   while (run.advance() === "running");
-  const { fingerprint, events, metrics, checks, claims } = run.result();
+  const { fingerprint, events, metrics, checks, skippedChecks = [], claims } = run.result();
   return toSummary(fingerprint, events, {
-    checks: reportedChecks(checks),
+    checks: [...reportedChecks(checks), ...skippedChecks],
     claims,
     metrics: Object.entries(metrics),
   });

@@ -44,7 +44,7 @@ it("export leaves a valid file and says which events it covers", () => {
 
 it("fuzz prints its summary although a file is open for --out", () => {
   const { code, out } = interrupt(
-    200,
+    1000,
     "fuzz",
     "consensus/first-election",
     "--time",
