@@ -9,7 +9,7 @@ import {
   type KeyTrace,
   type PolicyName,
 } from "../services/index.ts";
-import { ENDED_TEXT, withEnding } from "./ending.ts";
+import { ENDED_TEXT, startUp, withEnding } from "./ending.ts";
 import { EXIT, type ExitCode } from "./exit-code.ts";
 import { readInput } from "./files.ts";
 import { hitRatioChart } from "./hit-ratio-chart.ts";
@@ -74,8 +74,10 @@ export function addCache(program: Command, exit: (code: ExitCode) => void): void
 
 async function replay(file: string, options: CacheOptions): Promise<ExitCode> {
   const { column, svg, json = false } = options;
-  const bytes = readInput(file);
-  const trace = bytes.ok ? readTrace(bytes.value, file, column) : bytes;
+  const trace = await startUp(() => {
+    const bytes = readInput(file);
+    return bytes.ok ? readTrace(bytes.value, file, column) : bytes;
+  });
   if (!trace.ok) return printInputErrors(trace.error, json);
   const unwritable = svg === undefined ? undefined : Target.check("--svg", svg);
   if (unwritable !== undefined) return printInputErrors([unwritable], json);

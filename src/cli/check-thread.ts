@@ -6,14 +6,14 @@ import { joinChunks } from "./history-input.ts";
 export interface CheckJob {
   readonly file: string;
   readonly question: Question;
-  /** The contents of standard input, if that is the file. Only the main thread can read it. */
-  readonly stdin: readonly Uint8Array[] | undefined;
+  /** The contents of the file if it is standard input or a pipe, which the main thread reads. */
+  readonly chunks: readonly Uint8Array[] | undefined;
 }
 
 export type CheckResult = Result<Judgement, readonly InputError[]>;
 
 /** The worker thread of `lightcone check`: reads and checks one history, so that the main thread is free to handle signals. */
-export default function runCheck({ file, question, stdin }: CheckJob): CheckResult {
-  const source = stdin === undefined ? readHistoryFiles(file) : ok(joinChunks(stdin));
+export default function runCheck({ file, question, chunks }: CheckJob): CheckResult {
+  const source = chunks === undefined ? readHistoryFiles(file) : ok(joinChunks(chunks));
   return source.ok ? judgeFile(source.value, file, question, () => performance.now()) : source;
 }

@@ -9,9 +9,10 @@ import type { CheckJob, CheckResult } from "./check-thread.ts";
 import { describeCheck } from "./describe-check.ts";
 import { ENDED_TEXT, withEnding } from "./ending.ts";
 import { EXIT, exitCodeOf, worse, type ExitCode } from "./exit-code.ts";
-import { readStandardInput } from "./history-input.ts";
+import { readHistoryStream } from "./history-input.ts";
 import { readPositive } from "./limits.ts";
 import { writeReportFile } from "./check-report.ts";
+import { openPipe } from "./pipes.ts";
 import { printInputErrors, printJson, tell, verdictMark } from "./print.ts";
 import { Progress } from "./progress.ts";
 import { wrap } from "./wrap.ts";
@@ -69,9 +70,10 @@ function withChecker(work: (check: Checker) => Promise<ExitCode>): Promise<ExitC
     const filename = new URL("./check.js", import.meta.url).href;
     const pool = new Tinypool({ filename, minThreads: 1, maxThreads: 1 });
     const check: Checker = async (file, question) => {
-      const stdin = file === "-" ? await ending.race(readStandardInput()) : undefined;
+      const stream = file === "-" ? process.stdin : openPipe(file);
+      const chunks = stream && (await ending.race(readHistoryStream(stream)));
       if (ending.why !== undefined) {
-        if (file === "-") process.stdin.destroy();
+        stream?.destroy();
         return undefined;
       }
       const progress = new Progress();
@@ -81,7 +83,7 @@ function withChecker(work: (check: Checker) => Promise<ExitCode>): Promise<ExitC
       );
       try {
         return await ending.race(
-          pool.run({ file, question, stdin } satisfies CheckJob) as Promise<CheckResult>,
+          pool.run({ file, question, chunks } satisfies CheckJob) as Promise<CheckResult>,
         );
       } finally {
         clearInterval(timer);

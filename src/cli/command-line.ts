@@ -9,6 +9,7 @@ import { EXIT, type ExitCode } from "./exit-code.ts";
 import { addClaims } from "./claims.ts";
 import { addExplore } from "./explore.ts";
 import { addExport } from "./export.ts";
+import { preloadPipes } from "./files.ts";
 import { addFuzz } from "./fuzz.ts";
 import { addList } from "./list.ts";
 import { printJson, tell } from "./print.ts";
@@ -66,6 +67,10 @@ function createProgram(exit: (code: ExitCode) => void): Command {
   addExport(program, exit);
   addList(program);
   addValidate(program, exit);
+  // `check` reads its pipes one at a time, and `merge` accepts none.
+  program.hook("preAction", (_, command) =>
+    preloadPipes(["check", "merge"].includes(command.name()) ? [] : command.args),
+  );
   addWarnings(program);
   return program;
 }

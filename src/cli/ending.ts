@@ -1,6 +1,7 @@
 import { constants } from "node:os";
 import { setImmediate } from "node:timers/promises";
 import { createContext, Script } from "node:vm";
+import { armSignalRelay } from "./signal-relay.ts";
 
 /** Why an experiment ended before its time. */
 export type Ended = "time" | "interrupted" | "disconnected";
@@ -13,7 +14,7 @@ export const ENDED_TEXT: Readonly<Record<Ended, string>> = {
 };
 
 /** Signals that ask the process to stop. */
-export const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
+const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
 /** Time after a signal that a command may spend on its partial result, ms. It leaves time for a smaller fallback within the second. */
 export const GRACE_MS = 400;
@@ -38,16 +39,19 @@ export async function pollSignals(): Promise<void> {
 
 /**
  * Tracks when a long computation has to stop: at a wall time limit, or at Ctrl+C or another termination signal.
+ * A signal applies to all open instances, and to those created while one of them is still open. The CLI keeps one open for the
+ * life of the process, so no signal is lost between the phases of a command.
  * Another signal after the grace period exits immediately. `Other` lists additional reasons.
  */
 export class Ending<Other extends string = never> {
-  static #active = 0;
+  static readonly #open = new Set<Ending<string>>();
+  static #graceEndMs = Infinity;
+  static #isHandled = false;
   /** Resolves when the work has to stop. */
   readonly reached: Promise<undefined>;
   #reach: () => void = () => undefined;
   readonly #timer: NodeJS.Timeout | undefined;
   #why: "time" | "interrupted" | Other | undefined;
-  #graceEndMs = Infinity;
 
   /** @param afterMs - Wall time limit from now. Default: none. */
   constructor(afterMs?: number) {
@@ -56,12 +60,13 @@ export class Ending<Other extends string = never> {
     });
     this.#timer = afterMs === undefined ? undefined : setTimeout(() => this.end("time"), afterMs);
     for (const signal of SIGNALS) process.on(signal, this.#onSignal);
-    Ending.#active++;
+    Ending.#open.add(this);
+    if (Ending.#graceEndMs < Infinity) Ending.#interrupt();
   }
 
-  /** True while a command handles signals itself in order to keep its partial result. */
-  static get isActive(): boolean {
-    return Ending.#active > 0;
+  /** True if a signal has arrived, but only the outermost instance has been open since, so no work was cut short. */
+  static get isSignalLate(): boolean {
+    return Ending.#graceEndMs < Infinity && !Ending.#isHandled;
   }
 
   /** Undefined while nothing has ended it. */
@@ -81,11 +86,11 @@ export class Ending<Other extends string = never> {
   }
 
   /**
-   * Runs synchronous work that Ctrl+C can abort; Node calls signal listeners only between tasks. After an earlier signal, the
+   * Runs synchronous work that a signal can abort; Node calls signal listeners only between tasks. After an earlier signal, the
    * work gets what is left of the grace period.
    *
    * Aborted work stops at an arbitrary statement and runs no `finally` block, so it must publish partial results by assigning
-   * complete values. While it runs, SIGTERM and SIGHUP kill the process, unless an open `Target` defers them.
+   * complete values.
    *
    * Node replaces its SIGINT handler on entry and on exit, and can mishandle a signal that arrives at that instant. Do not call
    * this in a loop: use a worker thread, or short steps with `pollSignals` between them.
@@ -95,32 +100,40 @@ export class Ending<Other extends string = never> {
    */
   async attempt<T extends object>(work: () => T, deadlineMs = Infinity): Promise<T | undefined> {
     // Node drops an undelivered signal when the script starts, so nothing slow may come between the poll and the script.
-    const context = createContext({ work });
+    const context = createContext({
+      work: () => {
+        armSignalRelay(Ending.#graceEndMs === Infinity);
+        try {
+          return work();
+        } finally {
+          armSignalRelay(false);
+        }
+      },
+    });
     await pollSignals();
-    const leftMs = Math.max(1, Math.ceil(Math.min(this.#graceEndMs, deadlineMs) - performance.now()));
+    const leftMs = Math.max(1, Math.ceil(Math.min(Ending.#graceEndMs, deadlineMs) - performance.now()));
     const options = {
       breakOnSigint: true,
       displayErrors: false,
       ...(leftMs < Infinity ? { timeout: leftMs } : {}),
     };
-    const [, ...others] = SIGNALS;
-    for (const signal of others) process.off(signal, this.#onSignal);
     try {
       return CALL_WORK.runInContext(context, options) as T;
     } catch (error) {
+      armSignalRelay(false);
       const { code } = error as NodeJS.ErrnoException;
       if (code !== "ERR_SCRIPT_EXECUTION_INTERRUPTED" && code !== "ERR_SCRIPT_EXECUTION_TIMEOUT") throw error;
       if (code === "ERR_SCRIPT_EXECUTION_TIMEOUT") this.end("time");
-      else this.#interrupt();
+      else Ending.#interrupt();
+      // A relayed signal is still pending. Delivered after the grace period, it would count as a second one.
+      await pollSignals();
       return undefined;
-    } finally {
-      for (const signal of others) process.on(signal, this.#onSignal);
     }
   }
 
   /** Like `attempt`, for work that precedes any result. @throws StoppedAtStartup if the command has to stop. */
   async startUp<T extends object>(work: () => T, deadlineMs?: number): Promise<T> {
-    const result = await this.attempt(work, deadlineMs);
+    const result = this.#why === undefined ? await this.attempt(work, deadlineMs) : undefined;
     if (result !== undefined && this.#why === undefined) return result;
     throw new StoppedAtStartup(this.#why === "time" ? "time" : "interrupted");
   }
@@ -129,19 +142,29 @@ export class Ending<Other extends string = never> {
   forget(): void {
     clearTimeout(this.#timer);
     for (const signal of SIGNALS) process.off(signal, this.#onSignal);
-    Ending.#active--;
+    Ending.#open.delete(this);
+    if (Ending.#open.size > 0) return;
+    Ending.#graceEndMs = Infinity;
+    Ending.#isHandled = false;
   }
 
-  #interrupt(): void {
-    this.#graceEndMs = Math.min(this.#graceEndMs, performance.now() + GRACE_MS);
-    this.end("interrupted");
+  static #interrupt(): void {
+    Ending.#graceEndMs = Math.min(Ending.#graceEndMs, performance.now() + GRACE_MS);
+    Ending.#isHandled ||= Ending.#open.size > 1;
+    for (const ending of Ending.#open) ending.end("interrupted");
   }
 
   // npx forwards the terminal's signal, so one Ctrl+C can arrive twice.
   readonly #onSignal = (signal: NodeJS.Signals): void => {
-    if (performance.now() > this.#graceEndMs) process.exit(128 + constants.signals[signal]);
-    this.#interrupt();
+    if (performance.now() > Ending.#graceEndMs) exitIncomplete(128 + constants.signals[signal]);
+    Ending.#interrupt();
   };
+}
+
+/** Exits without waiting for pending output, and says so. */
+export function exitIncomplete(code: number): never {
+  process.stderr.write(`Stopped ${ENDED_TEXT.interrupted}: the output is incomplete.\n`);
+  process.exit(code);
 }
 
 /** Calls `work` with an `Ending` that listens for signals until the work is done. `afterMs` is its wall time limit. */
@@ -154,7 +177,7 @@ export async function withEnding<T>(work: (ending: Ending) => Promise<T>, afterM
   }
 }
 
-/** `Ending.startUp` for a command that does not listen for signals yet. */
+/** `Ending.startUp` for a command that has no `Ending` of its own yet. */
 export function startUp<T extends object>(work: () => T, deadlineMs?: number): Promise<T> {
   return withEnding((ending) => ending.startUp(work, deadlineMs));
 }

@@ -1,26 +1,45 @@
 import { existsSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { dirname, isAbsolute, relative, resolve, sep } from "node:path";
+import { buffer } from "node:stream/consumers";
 import { err, nearestName, ok, type InputError, type Result } from "../base/index.ts";
+import { StoppedAtStartup, withEnding } from "./ending.ts";
 import { listScenarios, scenarioFolder } from "./list.ts";
+import { openPipe } from "./pipes.ts";
 
 /** Larger files are refused before they are read, bytes. */
 const LARGEST_FILE = 256 * 1024 * 1024;
+
+/** A pipe can be read only once, but a command may open its input several times. */
+const piped = new Map<string, Uint8Array>();
+
+/** Reads those of `files` that are pipes, so that `readInput` does not block. @throws StoppedAtStartup after a signal. */
+export async function preloadPipes(files: readonly string[]): Promise<void> {
+  piped.clear();
+  for (const file of new Set(files)) {
+    const pipe = openPipe(file);
+    if (pipe === undefined) continue;
+    const bytes = await withEnding((ending) => ending.race(buffer(pipe)));
+    pipe.destroy();
+    if (bytes === undefined) throw new StoppedAtStartup("interrupted");
+    piped.set(file, bytes);
+  }
+}
 
 /** The bytes of a file that a person named, or why there are none. */
 export function readInput(file: string): Result<Uint8Array, readonly InputError[]> {
   const place = { file, line: 0, column: 0 };
   try {
-    const { size } = statSync(file);
+    const stats = statSync(file);
+    if (stats.isFIFO() && !piped.has(file))
+      return err([{ ...place, problem: "a pipe is read only if it is named on the command line" }]);
+    const { size } = stats;
     if (size > LARGEST_FILE)
       return err([{ ...place, problem: `the file has ${size} bytes; at most ${LARGEST_FILE} are read` }]);
-    return ok(readFileSync(file));
+    return ok(piped.get(file) ?? readFileSync(file));
   } catch (error) {
     return err([{ ...place, problem: fileProblem(error as NodeJS.ErrnoException) }]);
   }
 }
-
-/** A pipe can be read only once, but a command may open its scenario several times. */
-const piped = new Map<string, ReturnType<typeof readInput>>();
 
 /** As `readInput`; a name from `lightcone list` stands for that scenario's file. */
 export function readScenarioFile(
@@ -28,8 +47,7 @@ export function readScenarioFile(
 ): Result<{ file: string; bytes: Uint8Array }, readonly InputError[]> {
   const inGallery = `${scenarioFolder}/${name.replace(/\.yaml$/, "")}.yaml`;
   const file = !existsSync(name) && existsSync(inGallery) ? inGallery : name;
-  const bytes = piped.get(file) ?? readInput(file);
-  if (bytes.ok && !statSync(file).isFile()) piped.set(file, bytes);
+  const bytes = readInput(file);
   if (bytes.ok) return ok({ file, bytes: bytes.value });
   const names = listScenarios().map((scenario) => scenario.name);
   const nearest = names.find((known) => lastPart(known) === lastPart(name)) ?? nearestName(name, names);

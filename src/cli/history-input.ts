@@ -1,4 +1,5 @@
 import { closeSync, openSync, readSync, statSync } from "node:fs";
+import type { Readable } from "node:stream";
 import { err, ok, type InputError, type Result } from "../base/index.ts";
 import { isNoHistory, type TextPieces } from "../history/index.ts";
 import { fileProblem, readInput } from "./files.ts";
@@ -25,11 +26,11 @@ export function readHistoryInput(file: string): Result<Uint8Array | TextPieces, 
   }
 }
 
-/** All of it, unless it begins as no history can. */
-export async function readStandardInput(): Promise<Uint8Array[]> {
+/** Reads standard input or a pipe to its end, unless it begins as no history can. */
+export async function readHistoryStream(stream: Readable): Promise<Uint8Array[]> {
   const parts: Uint8Array[] = [];
   let length = 0;
-  for await (const part of process.stdin) {
+  for await (const part of stream) {
     const isHead = length < HEAD;
     parts.push(part as Uint8Array);
     length += (part as Uint8Array).length;
@@ -38,7 +39,7 @@ export async function readStandardInput(): Promise<Uint8Array[]> {
   return parts;
 }
 
-/** Converts the chunks of standard input to the source of a history. */
+/** Converts the chunks of a stream to the source of a history. */
 export function joinChunks(parts: readonly Uint8Array[]): Uint8Array | TextPieces {
   const length = parts.reduce((sum, part) => sum + part.length, 0);
   return length <= SMALL_FILE ? Buffer.concat(parts) : { length, pieces: () => decode(parts) };

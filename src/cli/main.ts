@@ -1,9 +1,13 @@
 #!/usr/bin/env node
-import { execute } from "./command-line.ts";
+import { Ending, exitIncomplete, GRACE_MS, pollSignals } from "./ending.ts";
 import { EXIT } from "./exit-code.ts";
 import { endWithError } from "./last-resort.ts";
 import { OutsideError } from "./outside-error.ts";
+import { startSignalRelay } from "./signal-relay.ts";
 import { unwritable } from "./target.ts";
+
+// Stays open until the process exits. The commands are loaded afterward, because that takes most of the startup time.
+const ending = new Ending();
 
 // A reader that has seen enough, such as `head`, is no error.
 process.stdout.on("error", (error: NodeJS.ErrnoException) => {
@@ -13,7 +17,15 @@ process.stdout.on("error", (error: NodeJS.ErrnoException) => {
 process.on("uncaughtException", endWithError);
 
 try {
+  const [{ execute }] = await Promise.all([import("./command-line.ts"), startSignalRelay()]);
   process.exitCode = await execute(process.argv.slice(2));
+  await pollSignals();
+  if (Ending.isSignalLate)
+    process.stderr.write("Ctrl+C came too late to stop the command: the output is complete.\n");
+  // Output that nobody reads would keep the process alive.
+  void ending.reached.then(() =>
+    setTimeout(() => process.stdout.writableLength > 0 && exitIncomplete(EXIT.unknown), GRACE_MS).unref(),
+  );
 } catch (error) {
   endWithError(error);
 }

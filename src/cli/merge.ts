@@ -1,12 +1,14 @@
 import { Option, type Command } from "commander";
+import type { SweepRow } from "../experiments/index.ts";
+import { ENDED_TEXT, pollSignals, withEnding, type Ending } from "./ending.ts";
 import { EXIT, exitCodeOf, worse, type ExitCode } from "./exit-code.ts";
 import { takeRows } from "./known-rows.ts";
 import { readySweep } from "./ready-sweep.ts";
-import { printInputErrors } from "./print.ts";
+import { printInputErrors, printJson, tell } from "./print.ts";
 import { reportSweep } from "./report-sweep.ts";
 import { RowSink } from "./row-sink.ts";
 import { ShardFiles } from "./shard-files.ts";
-import { checkTableName, writeTable } from "./write-table.ts";
+import { checkTableName, ROWS_AT_ONCE, writeTable } from "./write-table.ts";
 
 interface MergeOptions {
   readonly out?: string;
@@ -22,31 +24,47 @@ export function addMerge(program: Command, exit: (code: ExitCode) => void): void
     .option("--out <file>", "write one row a run to a .csv, .json or .parquet file")
     .addOption(new Option("--rows", "print one row a run, as CSV or with --json as JSON").conflicts("out"))
     .option("--json", "print one JSON object")
-    .action(async (files: string[], options: MergeOptions) => exit(await merge(files, options)));
+    .action(async (files: string[], options: MergeOptions) =>
+      exit(await withEnding((ending) => merge(files, options, ending))),
+    );
 }
 
 async function merge(
   files: readonly string[],
   { out, rows = false, json = false }: MergeOptions,
+  ending: Ending,
 ): Promise<ExitCode> {
   const misnamed = out === undefined ? undefined : checkTableName(out);
   if (misnamed !== undefined) return printInputErrors([misnamed], json);
-  const shards = ShardFiles.open(files);
+  const shards = await ending.startUp(() => ShardFiles.open(files));
   if (!shards.ok) return printInputErrors(shards.error, json);
   const { source, question } = shards.value.head;
-  const prepared = readySweep(source, question);
+  const prepared = await ending.startUp(() => readySweep(source, question));
   if (!prepared.ok) return printInputErrors(prepared.error, json);
   const { columns, cells } = prepared.value;
   const sink = rows ? new RowSink(columns, json) : undefined;
   const known = shards.value.rows();
+  const stop = (): ExitCode => {
+    sink?.close();
+    tell(`Stopped ${ENDED_TEXT.interrupted}: the merge is incomplete, and no file was changed.`, true);
+    if (json && !rows) printJson({ verdict: "unknown", ended: ending.why });
+    return EXIT.unknown;
+  };
   let code: ExitCode = EXIT.valid;
   for (let jobs = cells.next(); jobs.length > 0; jobs = cells.next()) {
-    const computed = takeRows(known, jobs.length);
-    sink?.write(computed);
+    const computed: SweepRow[] = [];
+    for (let left = jobs.length; left > 0; left -= ROWS_AT_ONCE) {
+      const batch = takeRows(known, Math.min(left, ROWS_AT_ONCE));
+      sink?.write(batch);
+      computed.push(...batch);
+      await pollSignals();
+      if (ending.why !== undefined) return stop();
+    }
     cells.take(computed);
     for (const { verdict } of computed) code = worse(code, exitCodeOf(verdict));
   }
   sink?.close();
-  if (out !== undefined) await writeTable(out, prepared.value, shards.value.rows());
+  if (out !== undefined && !(await writeTable(out, prepared.value, shards.value.rows(), ending)))
+    return stop();
   return reportSweep(prepared.value, question, { code }, { rows, json });
 }

@@ -49,6 +49,13 @@ export class RowsReader {
   static open(file: string): Result<RowsReader, InputError> {
     const place = { file, line: 0, column: 0 };
     try {
+      const stats = statSync(file);
+      if (stats.isFIFO() || stats.isCharacterDevice())
+        return err({
+          ...place,
+          problem: "a shard is read more than once, so it cannot be a pipe or device",
+          accepted: ["a regular file"],
+        });
       const lines = wholeLines(file);
       const first = lines.next().value;
       if (first?.text.startsWith(BEGINNING) === true) return ok(new RowsReader(file, first, lines));

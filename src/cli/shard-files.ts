@@ -2,6 +2,7 @@ import { assert, counted, err, ok, type InputError, type Result } from "../base/
 import { countCombinations, runsOfShard } from "../experiments/index.ts";
 import { ENGINE } from "../scenario/index.ts";
 import type { KnownRows } from "./known-rows.ts";
+import { thousands } from "./print.ts";
 import { RowsReader } from "./rows-file.ts";
 import { differencesOf, type RowsHead } from "./rows-head.ts";
 
@@ -89,7 +90,12 @@ function findWrongRow(readers: readonly RowsReader[]): InputError[] {
   return readers
     .filter(({ isComplete, rows }) => !isComplete || rows !== all)
     .map((reader) =>
-      problemOf(reader, `this part is not complete: it has ${reader.rows} of ${counted(all, "run")}`),
+      problemOf(
+        reader,
+        reader.rows === all
+          ? `this part is not complete: it has its ${counted(all, "run")}, but the closing line "]}" is missing`
+          : `this part is not complete: it has ${thousands(reader.rows)} of ${counted(all, "run")}`,
+      ),
     );
 }
 

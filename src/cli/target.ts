@@ -10,7 +10,6 @@ import {
   writeFileSync,
 } from "node:fs";
 import type { InputError, Result } from "../base/index.ts";
-import { Ending, SIGNALS } from "./ending.ts";
 import { fileProblem } from "./files.ts";
 import { OutsideError } from "./outside-error.ts";
 
@@ -29,8 +28,6 @@ export class Target {
   private constructor(flag: string, name: string) {
     this.#flag = flag;
     this.#name = name;
-    // From before the file exists until it has its name, no signal has its default effect.
-    for (const signal of SIGNALS) process.on(signal, this.#onSignal);
     process.on("exit", this.#remove);
   }
 
@@ -112,19 +109,12 @@ export class Target {
   }
 
   #forget(): void {
-    for (const signal of SIGNALS) process.off(signal, this.#onSignal);
     process.off("exit", this.#remove);
   }
 
   readonly #remove = (): void => {
     if (this.#partial !== undefined) rmSync(this.#partial, { force: true });
     this.#partial = undefined;
-  };
-
-  readonly #onSignal = (signal: NodeJS.Signals): void => {
-    if (Ending.isActive) return;
-    this.abandon();
-    process.kill(process.pid, signal);
   };
 }
 

@@ -71,8 +71,11 @@ export function workplace(): Workplace {
   };
 }
 
-/** A script that sends SIGINT from another thread, because the main thread may be busy. */
-function interrupter(afterMs: number): string {
+/**
+ * A script that sends a signal from another thread, because the main thread may be busy. The time counts from the second
+ * listener: the first is installed before the commands are loaded.
+ */
+export function interrupter(afterMs: number, signal = "SIGINT"): string {
   const watch = `
     const usedMs = () => process.cpuUsage().user / 1000;
     require("node:worker_threads").parentPort.once("message", () => {
@@ -80,7 +83,7 @@ function interrupter(afterMs: number): string {
       const timer = setInterval(() => {
         if (usedMs() < endMs) return;
         clearInterval(timer);
-        process.kill(process.pid, "SIGINT");
+        process.kill(process.pid, "${signal}");
       }, 10);
     });`;
   return `
@@ -88,7 +91,7 @@ function interrupter(afterMs: number): string {
     if (isMainThread) {
       const watcher = new Worker(${JSON.stringify(watch)}, { eval: true, execArgv: [] });
       watcher.unref();
-      process.on("newListener", (event) => event === "SIGINT" && watcher.postMessage(0));
+      process.on("newListener", (event) => event === "SIGINT" && process.listenerCount(event) > 0 && watcher.postMessage(0));
     }`;
 }
 

@@ -1,7 +1,10 @@
-import { readFileSync } from "node:fs";
+import { execFileSync } from "node:child_process";
+import { closeSync, openSync, readFileSync } from "node:fs";
+import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { beforeAll, expect, it } from "vitest";
-import { workplace } from "./command.ts";
+import { small } from "./documents.ts";
+import { interrupter, workplace } from "./command.ts";
 
 const { interrupt, run, runAfter, runAlone, write, files, path } = workplace();
 
@@ -27,8 +30,8 @@ it("run keeps its metrics", () => {
   expect(result.metrics["latency p99"]).toBeGreaterThan(1);
 });
 
-it("verify reports an unknown result", () => {
-  const { code, out } = interrupt(200, "verify", "endless.yaml", "--json");
+it.each(["SIGINT", "SIGTERM"])("verify reports an unknown result after %s", (signal) => {
+  const { code, out } = runAfter(interrupter(200, signal), "verify", "endless.yaml", "--json");
   expect([code, JSON.parse(out)]).toMatchObject([2, { same: null, budget: "interrupted" }]);
 });
 
@@ -59,10 +62,12 @@ it("fuzz prints its summary although a file is open for --out", () => {
   expect(files().filter((file) => file.startsWith("found"))).toEqual([]);
 });
 
-it("shrink writes the smallest failing scenario so far", async () => {
-  write(
-    "stale.yaml",
-    `lightcone: 1
+it.each(["SIGINT", "SIGTERM"])(
+  "shrink writes the smallest failing scenario so far after %s",
+  async (signal) => {
+    write(
+      "stale.yaml",
+      `lightcone: 1
 title: Stale reads
 cluster: { nodes: 9, program: quorum, options: { r: 1, w: 1 } }
 workload: { clients: 20, rate: 20/s }
@@ -70,12 +75,22 @@ network: { latency: exponential(20ms) }
 checks: [linearizable]
 run: { until: 20s }
 `,
-  );
-  const { code, out } = interrupt(1_500, "shrink", "stale.yaml", "--out", "small.yaml", "--json");
-  expect([code, JSON.parse(out)]).toMatchObject([2, { ended: "interrupted", isSmallest: false }]);
-  const replayed = await run("run", "small.yaml", "--json");
-  expect(JSON.parse(replayed.out)).toMatchObject({ checks: [{ name: "linearizable", verdict: "invalid" }] });
-});
+    );
+    const { code, out } = runAfter(
+      interrupter(1_500, signal),
+      "shrink",
+      "stale.yaml",
+      "--out",
+      "small.yaml",
+      "--json",
+    );
+    expect([code, JSON.parse(out)]).toMatchObject([2, { ended: "interrupted", isSmallest: false }]);
+    const replayed = await run("run", "small.yaml", "--json");
+    expect(JSON.parse(replayed.out)).toMatchObject({
+      checks: [{ name: "linearizable", verdict: "invalid" }],
+    });
+  },
+);
 
 const WIDE = ["--vary", "services.s.work=linear(1ms..10999us, 10000)", "--seeds", "1"];
 
@@ -168,4 +183,93 @@ it.each(["SIGINT", "SIGTERM", "SIGHUP"])("check accounts for every file after %s
     { verdict: "unknown" },
     { verdict: "unknown" },
   ]);
+});
+
+/** A script that sends `signal` right after the first call of `fs[call]` on a file whose name ends with `suffix`. */
+function signalAt(call: string, suffix: string, signal: string, then = ""): string {
+  return `
+    import fs from "node:fs";
+    import { syncBuiltinESMExports } from "node:module";
+    const original = fs.${call};
+    let isSent = false;
+    fs.${call} = (file, ...rest) => {
+      const result = original(file, ...rest);
+      if (isSent || !String(file).endsWith("${suffix}")) return result;
+      isSent = true;
+      process.kill(process.pid, "${signal}");
+      ${then}
+      return result;
+    };
+    syncBuiltinESMExports();`;
+}
+
+function makePipe(name: string): string {
+  const pipe = join(path(), name);
+  execFileSync("mkfifo", [pipe]);
+  return pipe;
+}
+
+it.each([
+  ["check", "SIGINT", "no"],
+  ["check", "SIGTERM", "a silent"],
+  ["validate", "SIGTERM", "no"],
+  ["cache", "SIGINT", "a silent"],
+])("%s stops at %s on a pipe with %s writer", (command, signal, writer) => {
+  const pipe = makePipe(`${command}-${signal}.pipe`);
+  const fd = writer === "no" ? undefined : openSync(pipe, "r+");
+  const { code, out, err } = runAfter(signalAt("openSync", ".pipe", signal), command, pipe);
+  if (fd !== undefined) closeSync(fd);
+  expect([code, out + err]).toEqual([2, expect.stringMatching(/^.*by Ctrl\+C.*\n$/)]);
+});
+
+it("waits for the writer of a pipe", async () => {
+  const pipe = makePipe("late.pipe");
+  const validated = run("validate", pipe);
+  await writeFile(pipe, small);
+  expect(await validated).toMatchObject({ code: 0 });
+});
+
+it("merge rejects a pipe", async () => {
+  const { code, err } = await run("merge", makePipe("shard.pipe"));
+  expect([code, err]).toEqual([3, expect.stringContaining("cannot be a pipe")]);
+});
+
+it("merge stops at SIGTERM and leaves no file", async () => {
+  await run("sweep", write("quick.yaml", small), "--seeds", "2", "--shard", "1/1", "--out", "shard.json");
+  const script = signalAt("openSync", "merged.csv.partial", "SIGTERM");
+  const { code, err } = runAfter(script, "merge", "shard.json", "--out", "merged.csv");
+  expect([code, err]).toEqual([2, expect.stringContaining("the merge is incomplete")]);
+  expect(files().filter((file) => file.startsWith("merged"))).toEqual([]);
+});
+
+it("validate keeps the results of earlier files after SIGTERM", () => {
+  const script = signalAt("readFileSync", "endless.yaml", "SIGTERM", "for (;;);");
+  const { code, out, err } = runAfter(script, "validate", write("quick.yaml", small), "endless.yaml");
+  expect([code, err]).toEqual([2, "Stopped by Ctrl+C: 1 file not validated.\n"]);
+  expect(out).toContain("✓ quick.yaml");
+});
+
+it("sweep completes its table if the signal follows the last run", async () => {
+  const args = ["sweep", write("quick.yaml", small), "--seeds", "2", "--workers", "1"];
+  const { code, err } = runAfter(
+    signalAt("statSync", "late.csv.resume", "SIGINT"),
+    ...args,
+    "--out",
+    "late.csv",
+  );
+  expect([code, err]).toEqual([0, expect.stringContaining("the output is complete")]);
+  expect(readFileSync(join(path(), "late.csv"), "utf8")).toBe((await run(...args, "--rows")).out);
+});
+
+it.each([
+  [
+    "while the commands load",
+    `process.on("newListener", (event) => event === "SIGHUP" && process.listenerCount(event) === 0 && process.kill(process.pid, "SIGINT"));`,
+  ],
+  ["between validation and search", signalAt("openSync", "early.yaml.partial", "SIGINT")],
+])("fuzz reports a signal that arrives %s", (_, script) => {
+  const flags = ["--time", "1h", "--workers", "1", "--out", "early.yaml", "--json"];
+  const { code, out } = runAfter(script, "fuzz", "consensus/first-election", ...flags);
+  expect([code, JSON.parse(out)]).toMatchObject([2, { ended: "interrupted" }]);
+  expect(files().filter((file) => file.startsWith("early"))).toEqual([]);
 });

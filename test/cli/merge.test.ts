@@ -58,6 +58,10 @@ describe("the parts of a sweep", () => {
     expect(await problem("part-1.json", "part-2.json", "cut.json")).toMatch(
       /cut\.json: this part is not complete: it has [1-6] of 7 runs/,
     );
+    write("open.json", read("part-3.json").slice(0, -"]}\n".length));
+    expect(await problem("part-1.json", "part-2.json", "open.json")).toContain(
+      'it has its 7 runs, but the closing line "]}" is missing',
+    );
     write("foreign.json", read("part-3.json").replace('["0","0.1","0.2"]', '["0","0.1"]'));
     expect(await problem("part-1.json", "part-2.json", "foreign.json")).toContain(
       "foreign.json: this is no part of the sweep of part-1.json: --vary loss=0,0.1 instead of loss=0,0.1,0.2",
