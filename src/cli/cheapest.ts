@@ -19,7 +19,7 @@ import {
   type TriedSetting,
   type Variations,
 } from "../experiments/index.ts";
-import { isYesOrNo } from "../scenario/index.ts";
+import { formatCoverage, isYesOrNo } from "../scenario/index.ts";
 import { conduct, type Conducted } from "./conduct.ts";
 import { startUp, ENDED_TEXT } from "./ending.ts";
 import { EXIT, type ExitCode } from "./exit-code.ts";
@@ -177,6 +177,8 @@ function toJson({ keep, cost, share }: CheapestOptions, { kind, best, tried, run
   const plain = ({ set, ...rest }: TriedSetting): object => ({
     parameters: Object.fromEntries(set),
     ...rest,
+    // JSON has no infinity, so the cost itself is null.
+    ...(rest.cost === Infinity ? { isCostUnbounded: true } : {}),
   });
   return {
     kind,
@@ -206,7 +208,7 @@ function describe(
     .map((one) => [
       one === best ? "▸" : "",
       settingText(one.set),
-      Number.isNaN(one.cost) ? "–" : String(Number(one.cost.toPrecision(6))),
+      formatCost(one),
       `${thousands(one.held)} of ${thousands(one.runs)}${one.undecided === 0 ? "" : `, ${thousands(one.undecided)} undecided`}`,
       one.evidence ?? "",
     ]);
@@ -221,6 +223,13 @@ function describe(
     ...(ended === undefined ? [] : [`  cut short  ${ENDED_TEXT[ended]}`]),
     ...(rows.length === 0 ? [] : ["", ...table([["", "setting", "cost", "held", "a typical run"], ...rows])]),
   ].join("\n");
+}
+
+function formatCost({ cost, coverage }: TriedSetting): string {
+  if (Number.isNaN(cost)) return "–";
+  const value = cost === Infinity ? "unbounded" : String(Number(cost.toPrecision(6)));
+  const covered = formatCoverage(coverage);
+  return covered === "" ? value : `${value} (${covered})`;
 }
 
 function settingText(set: SweepSet): string {

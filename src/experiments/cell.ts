@@ -103,7 +103,8 @@ export function observedValue(row: SweepRow, { kind, name }: SweepColumns["resul
   return verdict === "valid" ? 1 : verdict === "invalid" ? 0 : null;
 }
 
-function sumCoverage(a: Coverage, b: Coverage | undefined): Coverage {
+/** Adds the coverage of a run to that of earlier runs, if there are any. */
+export function sumCoverage(a: Coverage, b: Coverage | undefined): Coverage {
   return b === undefined
     ? a
     : {

@@ -1,6 +1,7 @@
 import { addValue, counted, createMoments, type Moments } from "../base/index.ts";
+import { formatCoverage, type Coverage } from "../scenario/index.ts";
 import { hasHeld, type Condition } from "./boundary/condition.ts";
-import { observedValue } from "./cell.ts";
+import { observedValue, sumCoverage } from "./cell.ts";
 import type { Experiment } from "./experiment.ts";
 import { shareInterval } from "./statistics/share.ts";
 import type { Estimate } from "./statistics/estimate.ts";
@@ -25,8 +26,10 @@ export interface CheapestPlan {
 /** A setting as far as it was tried. */
 export interface TriedSetting {
   readonly set: SweepSet;
-  /** NaN where it is measured and no run has told it. */
+  /** A measured cost is NaN if no run gave a value, and Infinity if a run overloaded or left too many requests unserved. */
   readonly cost: number;
+  /** If the cost is a latency: the requests that succeeded, summed over the runs. */
+  readonly coverage?: Coverage;
   readonly held: number;
   /** All runs, including the `undecided` ones, which could not tell whether the objective held. */
   readonly runs: number;
@@ -53,7 +56,10 @@ export interface CheapestResult {
 
 interface Candidate {
   readonly set: SweepSet;
+  /** The finite costs, and whether a run had an infinite one. */
   readonly cost: Moments;
+  isUnbounded: boolean;
+  coverage?: Coverage;
   held: number;
   /** Runs, and those of them that could tell. */
   runs: number;
@@ -88,6 +94,7 @@ export class CheapestSearch implements Experiment {
     this.#candidates = points.map((set) => ({
       set,
       cost: createMoments(cost.kind === "known" ? [cost.of(set)] : []),
+      isUnbounded: false,
       held: 0,
       runs: 0,
       decided: 0,
@@ -127,8 +134,7 @@ export class CheapestSearch implements Experiment {
       if (held !== undefined) one.decided++;
       if (held === true) one.held++;
       if (!one.evidence.has(held)) one.evidence.set(held, row.evidence);
-      const price = cost.kind === "metric" ? observedValue(row, { kind: "metric", name: cost.metric }) : null;
-      if (price !== null) addValue(one.cost, price);
+      if (cost.kind === "metric") addCost(one, row, cost.metric);
     }
     this.#runs += rows.length;
     this.#placed = [];
@@ -138,7 +144,7 @@ export class CheapestSearch implements Experiment {
     const tried = this.#inOrder().map((one) => this.#describe(one));
     const best = tried.find(({ verdict, held }) => verdict === "holds" || (verdict === "open" && held > 0));
     const isFound =
-      best?.verdict === "holds" && !Number.isNaN(best.cost) && mayBeCheaper(tried, best).length === 0;
+      best?.verdict === "holds" && Number.isFinite(best.cost) && mayBeCheaper(tried, best).length === 0;
     const kind = isFound
       ? "found"
       : tried.every(({ verdict }) => verdict === "fails")
@@ -176,13 +182,14 @@ export class CheapestSearch implements Experiment {
   }
 
   #describe(one: Candidate): TriedSetting {
-    const { set, held, runs, decided } = one;
+    const { set, held, runs, decided, coverage } = one;
     const [share, verdict] = [this.#shareOf(one), this.#verdictOf(one)];
     const outcomes = verdict === "fails" ? [false] : verdict === "holds" ? [true] : [undefined, false, true];
     const evidence = outcomes.map((outcome) => one.evidence.get(outcome)).find((text) => text !== undefined);
     return {
       set,
-      cost: one.cost.count === 0 ? Number.NaN : one.cost.mean,
+      cost: costOf(one),
+      ...(coverage === undefined ? {} : { coverage }),
       held,
       runs,
       undecided: runs - decided,
@@ -204,8 +211,12 @@ export function formatCheapest(
     return `Inconclusive: ${undecided?.evidence ?? "too few runs to name a combination"}.`;
   }
   const { set, cost, held, runs, verdict } = best;
+  const coverage = formatCoverage(best.coverage);
+  const note = coverage === "" ? "" : ` (${coverage})`;
   if (Number.isNaN(cost)) return "Inconclusive: the runs give no value for the cost.";
-  const found = `${formatSetting(set)}, at a cost of ${Number(cost.toPrecision(6))}`;
+  if (cost === Infinity)
+    return `Inconclusive: the cost of ${formatSetting(set)} is unbounded${note}, because a backlog grows or too many requests failed or never completed, and no combination with a finite cost meets the objective. Add capacity, or use a lower percentile as the cost.`;
+  const found = `${formatSetting(set)}, at a cost of ${Number(cost.toPrecision(6))}${note}`;
   if (kind === "found") return `The cheapest: ${found}.`;
   return verdict === "holds"
     ? `Inconclusive: ${found}, meets the objective, but the runs do not rule out ${counted(mayBeCheaper(tried, best).length, "cheaper combination")}.`
@@ -216,7 +227,21 @@ function mayBeCheaper(tried: readonly TriedSetting[], best: TriedSetting): reado
   return tried.filter(({ verdict, cost }) => verdict !== "fails" && (Number.isNaN(cost) || cost < best.cost));
 }
 
-/** A setting whose cost no run has told comes last. */
-function priceOf({ cost }: Candidate): number {
-  return cost.count === 0 ? Number.MAX_VALUE : cost.mean;
+function addCost(candidate: Candidate, row: SweepRow, metric: string): void {
+  const value = observedValue(row, { kind: "metric", name: metric });
+  if (value === null) return;
+  if (value === Infinity) candidate.isUnbounded = true;
+  else addValue(candidate.cost, value);
+  const coverage = row.coverage?.[metric];
+  if (coverage !== undefined) candidate.coverage = sumCoverage(coverage, candidate.coverage);
+}
+
+function costOf({ cost, isUnbounded }: Candidate): number {
+  return isUnbounded ? Infinity : cost.count === 0 ? Number.NaN : cost.mean;
+}
+
+/** An unknown cost sorts after all finite ones. */
+function priceOf(candidate: Candidate): number {
+  const cost = costOf(candidate);
+  return Number.isNaN(cost) ? Number.MAX_VALUE : cost;
 }

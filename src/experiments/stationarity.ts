@@ -23,13 +23,18 @@ const MIN_CYCLES = 10;
 /**
  * Returns why a scenario is not stationary (a fault or a load curve), or undefined if it schedules no change.
  * A permanent fault at time 0 is part of the configuration, not a change.
+ *
+ * @param groups - The client groups to consider; all by default.
  */
-export function findScheduledChange(scenario: Scenario): string | undefined {
+export function findScheduledChange(
+  scenario: Scenario,
+  groups = clientGroupsOf(scenario.document),
+): string | undefined {
   const { faults, drawnFaults = [] } = compile(scenario);
   const change = [...faults, ...drawnFaults].find(isChange);
   if (change !== undefined)
     return `the fault "${describeFault(change.fault)}" at ${formatDuration(change.atUs)} changes the system during the run`;
-  const curved = clientGroupsOf(scenario.document).find(({ workload }) => {
+  const curved = groups.find(({ workload }) => {
     const { rate } = workload as LoadSchedule;
     return typeof rate === "object" && rate.some(([, perUs]) => perUs !== rate[0]![1]);
   });
@@ -37,8 +42,11 @@ export function findScheduledChange(scenario: Scenario): string | undefined {
 }
 
 /** Returns a description of a client group that is active for only part of the run, if there is one. */
-export function findTemporaryLoad({ document, untilUs }: Scenario): string | undefined {
-  const temporary = clientGroupsOf(document).find(({ workload }) => {
+export function findTemporaryLoad(
+  { document, untilUs }: Scenario,
+  groups = clientGroupsOf(document),
+): string | undefined {
+  const temporary = groups.find(({ workload }) => {
     const { from = 0, until = Infinity, operations } = workload as LoadSchedule;
     return from > 0 || until < untilUs || operations !== undefined;
   });

@@ -27,6 +27,8 @@ export type SteadyLatency =
     })
   | Inconclusive;
 
+type ClientGroups = ReturnType<typeof clientGroupsOf>;
+
 interface Inconclusive {
   readonly kind: "inconclusive";
   readonly reason: string;
@@ -51,7 +53,7 @@ const MIN_SUCCESS_RATIO = 0.999;
 const MIN_VALUES_FOR_TREND = 500;
 
 /**
- * Estimates the steady-state mean latency of each client group from a finished run that recorded its history.
+ * Estimates the steady-state mean latency of each client group from a finished run that recorded its history. Idle groups are left out.
  *
  * @param execute - Advances the pilot run to its end. The pilot is the same scenario with another seed; see `steadyMean`.
  *   It is only created if the main run can give an estimate.
@@ -62,7 +64,7 @@ export async function steadyLatencies(
   execute: (pilot: Run) => unknown,
 ): Promise<Readonly<Record<string, SteadyLatency>>> {
   const { scenario, seed, cluster } = run;
-  const groups = clientGroupsOf(scenario.document).map(({ name }) => name ?? "clients");
+  const groups = activeGroups(run);
   const measured = measureGroups(run, groups);
   let pilots: readonly (Latencies | Inconclusive)[] = [];
   if (measured.some(({ kind }) => kind === "measured")) {
@@ -76,10 +78,18 @@ export async function steadyLatencies(
   }
   return Object.fromEntries(
     measured.map((main, index) => [
-      groups[index]!,
+      groups[index]!.name ?? "clients",
       main.kind === "measured" ? estimate(main, pilots[index]!, confidence) : main,
     ]),
   );
+}
+
+/** Returns the client groups that sent a request, or all of them if none did. */
+function activeGroups({ scenario, cluster }: Run): ClientGroups {
+  const senders = new Set(valuesOf(cluster.history).map(({ node }) => cluster.spec.nodes[node]!.group));
+  const groups = clientGroupsOf(scenario.document);
+  const active = groups.filter(({ name }) => senders.has(name));
+  return active.length === 0 ? groups : active;
 }
 
 function estimate(main: Latencies, pilot: Latencies | Inconclusive, confidence: number): SteadyLatency {
@@ -90,26 +100,28 @@ function estimate(main: Latencies, pilot: Latencies | Inconclusive, confidence: 
     : inconclusive(`the run is too short: it has ${mean.values} requests and needs about ${mean.atLeast}`);
 }
 
-function measureGroups(run: Run, groups: readonly string[]): readonly (Latencies | Inconclusive)[] {
+function measureGroups(run: Run, groups: ClientGroups): readonly (Latencies | Inconclusive)[] {
   const { cluster } = run;
-  const problem = findProblem(run, groups.length);
+  const problem = findProblem(run, groups);
   if (problem !== undefined) return groups.map(() => inconclusive(problem));
   const entries = valuesOf(cluster.history);
-  const requests = new Map(groups.map((group) => [group, [] as Request[]]));
+  const requests = new Map(groups.map(({ name = "clients" }) => [name, [] as Request[]]));
   for (const operation of toOperations(entries)) {
     const { invokeEntry, invokeUs = 0, completeUs } = operation;
     const latencyUs = completeUs !== undefined && isAnswer(operation) ? completeUs - invokeUs : undefined;
     const group = cluster.spec.nodes[entries[invokeEntry]!.node]!.group ?? "clients";
     requests.get(group)?.push({ invokeUs, latencyUs });
   }
-  return groups.map((group) => measure(requests.get(group)!, cluster.spec.untilUs));
+  return Array.from(requests.values(), (ofGroup) => measure(ofGroup, cluster.spec.untilUs));
 }
 
-function findProblem(run: Run, groups: number): string | undefined {
+function findProblem(run: Run, groups: ClientGroups): string | undefined {
   const { scenario, cluster } = run;
   if (!isDone(cluster)) return "the run stopped early";
   // A single group is measured only while it is active, but with several it changes the load that the others see.
-  const change = findScheduledChange(scenario) ?? (groups > 1 ? findTemporaryLoad(scenario) : undefined);
+  const change =
+    findScheduledChange(scenario, groups) ??
+    (groups.length > 1 ? findTemporaryLoad(scenario, groups) : undefined);
   if (change !== undefined) return `there is no steady state: ${change}`;
   const cycle = findSlowCycle(scenario, cluster.spec.untilUs);
   if (cycle !== undefined) return `the run is too short to average over a cycle: ${cycle}`;

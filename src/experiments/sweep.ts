@@ -46,7 +46,7 @@ export interface SweepJob {
   readonly seed: string;
   readonly set: SweepSet;
   /**
-   * Set by searches, whose scenario has the condition as its only claim or first metric. The claim is evaluated as an objective
+   * Set by searches, whose scenario has the condition as its only claim or first metric. Claim and metrics are evaluated as objectives
    * (`JudgeOptions.isObjective`), and a run whose recovery is still in progress is repeated with a later end.
    */
   readonly isSearch?: true;
@@ -214,8 +214,8 @@ export class JobRunner {
       seed: job.seed,
       trace: "off",
       record: "least",
-      // An objective depends on the backlogs.
-      analyzesRecovery: job.isSearch === true && scenario.claims.length > 0,
+      // An objective depends on the backlogs, and so does a cost, which is a further metric.
+      analyzesRecovery: job.isSearch === true && (scenario.claims.length > 0 || scenario.metrics.length > 1),
       ...(used === undefined ? {} : { used }),
     });
     this.#run = run;

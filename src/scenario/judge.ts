@@ -10,6 +10,7 @@ import { computeCoverage, computeMetric } from "./metrics/compute-metric.ts";
 import { discarded } from "./metrics/discarded.ts";
 import { lostUpdates } from "./metrics/lost-updates.ts";
 import type { RunView } from "./metrics/metric.ts";
+import { objectiveValue } from "./metrics/objective-value.ts";
 import { recoveryOfView } from "./metrics/recovery.ts";
 import { outcomesOfRun } from "./metrics/operation-metrics.ts";
 import { discardedMessages, growingBacklog } from "./metrics/recovery-evidence.ts";
@@ -41,7 +42,7 @@ export interface Judgement {
 }
 
 export interface JudgeOptions {
-  /** Evaluates claims as the condition of a search, which cannot be met by leaving requests unserved. See `objectiveValue`. */
+  /** Evaluates claims and metrics as the condition and the cost of a search, which cannot be improved by leaving requests unserved. See `objectiveValue`. */
   readonly isObjective?: boolean;
   /** Counts the acknowledged updates that the store threw away, unless the document does: all checks may hold without them. */
   readonly countsDiscarded?: boolean;
@@ -129,7 +130,15 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
     checks,
     ...(skippedChecks.length === 0 ? {} : { skippedChecks }),
     claims,
-    metrics: scenario.metrics.map((metric) => [metric.text, computeMetric(metric, view)] as const),
+    metrics: scenario.metrics.map(
+      (metric) =>
+        [
+          metric.text,
+          done && options.isObjective === true
+            ? objectiveValue(metric, [], view).value
+            : computeMetric(metric, view),
+        ] as const,
+    ),
     verdict: worstVerdict(verdicts),
     ...(isAsked || lost === null || lost === 0 ? {} : { discarded: lost }),
   };

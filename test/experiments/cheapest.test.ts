@@ -2,8 +2,11 @@ import { describe, expect, it } from "vitest";
 import {
   CheapestSearch,
   combinationsOf,
+  conditionSettings,
+  formatCheapest,
   readCondition,
   readCost,
+  runJobs,
   type CheapestPlan,
   type CheapestResult,
   type Cost,
@@ -107,4 +110,50 @@ it.each([
 ])("costs %s as %d", (value, expected) => {
   const known = cost("slots");
   expect(known.kind === "known" && known.of([["slots", value]])).toBe(expected);
+});
+
+describe("a latency as the cost", () => {
+  /** Unless a point changes it, the service rejects every second request and serves the others in 15 ms. */
+  function searchWith(metric: string, points: CheapestPlan["points"]): CheapestResult {
+    const text = `lightcone: 1
+title: A service
+services: { s: { work: 15ms, room: 1 } }
+clients: { users: { calls: s, mix: { read: 1 }, rate: 100/s, arrivals: constant, policy: {} } }
+network: { latency: 0 }
+run: { until: 2s }`;
+    const condition = readCondition("metric(answered) > 0.4");
+    const set = [...conditionSettings(condition), ["metrics", `[${metric}]`] as const];
+    const cheapest = new CheapestSearch({ ...plan, points, condition, cost: cost(metric), share: 0.5 });
+    for (let jobs = cheapest.next(); jobs.length > 0; jobs = cheapest.next()) {
+      const rows = runJobs({ file: "service.yaml", text, set }, jobs);
+      if (!rows.ok) throw new Error(rows.error[0]!.problem);
+      cheapest.take(rows.value);
+    }
+    return cheapest.result();
+  }
+  const rejecting = [["services.s.room", "1"]] as const;
+  const serving = [
+    ["services.s.room", "4"],
+    ["services.s.slots", "4"],
+    ["services.s.work", "20ms"],
+  ] as const;
+
+  it.each(["latency mean", "read latency p99", "latency max"])(
+    "cannot lower %s by rejecting requests",
+    (metric) => {
+      const result = searchWith(metric, [rejecting, serving]);
+      expect(result).toMatchObject({ kind: "found", best: { set: serving } });
+      expect(result.tried.map((one) => one.cost)).toEqual([expect.closeTo(20, 0), Infinity]);
+      const { covered, requests } = result.tried[1]!.coverage!;
+      expect(covered / requests).toBeCloseTo(0.5, 1);
+      expect(formatCheapest(result, String)).toMatch(/covers 9[89]/);
+    },
+  );
+
+  it("is inconclusive if every cost is unbounded", () => {
+    const result = searchWith("latency mean", [rejecting]);
+    expect(result.kind).toBe("inconclusive");
+    expect(formatCheapest(result, String)).toContain("is unbounded");
+    expect(searchWith("latency p25", [rejecting]).best!.cost).toBeCloseTo(15, 0);
+  });
 });

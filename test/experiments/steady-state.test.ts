@@ -14,6 +14,10 @@ interface Variation {
 }
 
 async function estimate(variation: Variation): Promise<SteadyLatency> {
+  return (await estimateAll(variation))["users"]!;
+}
+
+function estimateAll(variation: Variation): ReturnType<typeof steadyLatencies> {
   const {
     work = "exponential(10ms)",
     services = "",
@@ -36,7 +40,7 @@ run: { ${run} }
   if (!scenario.ok) throw new Error(scenario.error[0]!.problem);
   const main = createRun(scenario.value, { record: "full" });
   main.advance();
-  return (await steadyLatencies(main, 0.99, (pilot) => pilot.advance()))["users"]!;
+  return steadyLatencies(main, 0.99, (pilot) => pilot.advance());
 }
 
 it("covers the mean latency of M/M/1, 1 / (μ − λ)", async () => {
@@ -89,3 +93,18 @@ it("covers the mean when every branch is frequent", async () => {
   // Without queueing, the mean is 0.9 × 1 ms + 0.1 × 11 ms.
   expect(mean.kind === "found" && [mean.low < 2, mean.high > 2]).toEqual([true, true]);
 });
+
+it.each(["rate: 0/s", "rate: 5/s, from: 1h", "rate: [[0s, 0/s], [1h, 0/s], [2h, 5/s]]"])(
+  "ignores an idle client group with %s",
+  async (load) => {
+    const means = await estimateAll({
+      service: "slots: 100",
+      client: "rate: 500/s, policy: {}",
+      clients: `idle: { calls: s, ${load} }`,
+    });
+    expect(Object.keys(means)).toEqual(["users"]);
+    const mean = means["users"]!;
+    // Without queueing, the mean latency is the mean work.
+    expect(mean.kind === "found" && [mean.low < 10, mean.high > 10]).toEqual([true, true]);
+  },
+);

@@ -10,7 +10,7 @@
 import { counted, countLeading } from "../../base/index.ts";
 import { stepAt } from "../../cluster/index.ts";
 import { REQUEST_BIN_US, sumBins, truncateSeries } from "../request-log.ts";
-import { checkDraining, checkSystem, LATER_FAULT } from "./backlogs.ts";
+import { checkDraining, checkSystem, LATER_FAULT, RUN_LONGER } from "./backlogs.ts";
 import type { Finding, RecoveryEvidence } from "./evidence.ts";
 import { formatTime, type Recovery } from "./recovery.ts";
 import { checkClientGroup } from "./requests.ts";
@@ -27,8 +27,6 @@ const MIN_LASTING_SUCCESSES = 20;
 const MIN_HEALTHY_US = 4_000_000;
 /** Samples of the backlogs after the fault that are needed to see a trend in their second half. */
 const MIN_SAMPLES = 2 * BLOCKS;
-
-const RUN_LONGER = "Increase run.until";
 
 /** Returns the recovery verdict for a finished run. The cost is linear in the number of time bins and samples. */
 export function analyzeRecovery(evidence: RecoveryEvidence): Recovery {
@@ -140,13 +138,17 @@ function analyzeSignals(evidence: RecoveryEvidence): Recovery {
       : inState("draining", "improving", "wandering");
   const [symptom] = [...degraded, ...abnormal];
   if (hopeful !== undefined && symptom!.advice === undefined && (down === undefined || degraded.length === 0))
-    return inconclusive(
+    return undecided(
       evidence,
+      hopeful,
       hopeful.isHint === true
         ? `${symptom!.description!}, but ${hopeful.description!}`
         : hopeful.description!,
     );
-  if (degraded.length === 0) return inconclusive(evidence, symptom!.description!, symptom!.advice);
+  if (degraded.length === 0)
+    return symptom!.advice === undefined
+      ? undecided(evidence, symptom!, symptom!.description!)
+      : inconclusive(evidence, symptom!.description!, symptom!.advice);
   if (observedUs < MIN_OBSERVATION_US) return inconclusive(evidence, tooShort);
   const symptoms = Array.from(new Set([degraded[0]!.description!, degraded.at(-1)!.description!]));
   if (down === undefined && pendingAction !== undefined)
@@ -226,7 +228,17 @@ function countRequests(
   return series.reduce((sum, { byStart }) => sum + sumBins(byStart, fromUs, toUs)[column], 0);
 }
 
-function inconclusive({ faultEndUs }: RecoveryEvidence, reason: string, advice = RUN_LONGER): Recovery {
+/** Asks for a longer run because of a finding, and marks a plateau if the finding has no trend. */
+function undecided(evidence: RecoveryEvidence, { state }: Finding, reason: string): Recovery {
+  const isPlateau = (state === "wandering" || state === "unclear") && evidence.pendingAction === undefined;
+  return { ...inconclusive(evidence, reason), ...(isPlateau ? { plateau: reason } : {}) };
+}
+
+function inconclusive(
+  { faultEndUs }: RecoveryEvidence,
+  reason: string,
+  advice = RUN_LONGER,
+): Extract<Recovery, { kind: "inconclusive" }> {
   return {
     kind: "inconclusive",
     faultEndUs,

@@ -3,7 +3,15 @@ import { countLeading, mean, standardDeviation } from "../../base/index.ts";
 import { stepAt } from "../../cluster/index.ts";
 import type { Finding, RecoveryEvidence, SystemEvidence } from "./evidence.ts";
 import { formatNumber, formatTime } from "./recovery.ts";
-import { BLOCKS, decline, differences, maximum, settlingIndex, standardError } from "./trend.ts";
+import {
+  BLOCKS,
+  decline,
+  differences,
+  maximum,
+  settlingIndex,
+  standardError,
+  sustainedStep,
+} from "./trend.ts";
 
 /** A backlog is normal if it is at its baseline level in at least this fraction of the recent samples. An overloaded queue never is. */
 const MIN_NORMAL_FRACTION = 0.1;
@@ -26,7 +34,10 @@ const MAX_BASELINE_LOSS = 0.1;
 /** A baseline with fewer samples does not show what is normal. */
 const MIN_BASELINE_SAMPLES = 10;
 
+export const RUN_LONGER = "Increase run.until";
 export const LATER_FAULT = "Start the first fault later";
+const LOWER_LOAD =
+  "Keep the load below the capacity before the fault; a later fault helps only if that growth was a warm-up";
 
 type Timing = Pick<
   RecoveryEvidence,
@@ -46,8 +57,8 @@ interface Level {
   readonly normal: number;
   readonly baselineMax: number;
   readonly baselineMean: number;
-  /** Whether the baseline is long enough and the level had stopped rising. */
-  readonly isBaselineSteady: boolean;
+  /** Only a steady baseline shows what is normal. */
+  readonly baselineState: "short" | "rising" | "steady";
 }
 
 /**
@@ -178,7 +189,11 @@ function checkResumed(name: string, completed: readonly number[], evidence: Reco
 /** A rate limit that is using up its burst allowance will start to reject requests. */
 function checkBurst(name: string, values: readonly number[], evidence: RecoveryEvidence): Finding {
   if (!isGrowing(toLevel(values, 0, evidence))) return { state: "normal" };
-  return { state: "unclear", description: `the rate limit of ${name} is using up its burst allowance` };
+  return {
+    state: "unclear",
+    description: `the rate limit of ${name} is using up its burst allowance`,
+    advice: RUN_LONGER,
+  };
 }
 
 /** A cache that is still filling takes more and more load off the system behind it. */
@@ -213,9 +228,16 @@ function checkBacklog(label: string, level: Level, isDropping: boolean, evidence
     return draining(label, level, evidence);
   const canDrain = mayDrain(level, isDropping, evidence);
   const isFlowing = !isDropping && standardDeviation(differences(late)) > 0;
-  if (isFlowing && !level.isBaselineSteady) {
-    const unsettled = `${description}, and it had not settled before the fault`;
-    return { state: canDrain ? "wandering" : "unclear", description: unsettled, advice: LATER_FAULT };
+  if (isFlowing && level.baselineState !== "steady") {
+    const [before, advice] =
+      level.baselineState === "rising"
+        ? ["was already growing", LOWER_LOAD]
+        : ["had not settled", LATER_FAULT];
+    return {
+      state: canDrain ? "wandering" : "unclear",
+      description: `${description}, and it ${before} before the fault`,
+      advice,
+    };
   }
   if (canDrain) return wandering(label, level);
   const isStuck = (isDropping || isMeanReverting(level)) && blocks.every((value) => value > normal);
@@ -283,7 +305,7 @@ function isGrowing(level: Level): boolean {
 
 function growing(label: string, level: Level): Finding {
   const steps = differences(level.blocks);
-  const perSecond = (mean(steps) * 1e6) / level.blockUs;
+  const perSecond = (sustainedStep(steps) * 1e6) / level.blockUs;
   const description = `${label} grows by ${formatNumber(perSecond)} per second, to ${level.after.at(-1)!}`;
   // Growth that slows down can turn around, for example while a cache fills.
   const drawdown = maximum(level.late) - level.late.at(-1)!;
@@ -334,7 +356,7 @@ function toLevel(values: readonly number[], slack: number, evidence: Timing): Le
     normal: 2 * mean(baseline) + 1 + slack,
     baselineMax: maximum(baseline),
     baselineMean: mean(baseline),
-    isBaselineSteady: recent.length >= MIN_BASELINE_SAMPLES && !isRising,
+    baselineState: recent.length < MIN_BASELINE_SAMPLES ? "short" : isRising ? "rising" : "steady",
   };
 }
 

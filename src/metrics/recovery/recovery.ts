@@ -27,6 +27,8 @@ export type Recovery =
       readonly reason: string;
       /** Whether a longer run of the same scenario can decide the question. */
       readonly needsLongerRun: boolean;
+      /** The symptom, if it has no trend and no reaction is pending, so that a longer run may look the same. */
+      readonly plateau?: string;
     };
 
 /** Formats a recovery as a short title, such as "No recovery within 20 s", and a reason, which is empty if the system recovered from its only fault. */

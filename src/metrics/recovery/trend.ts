@@ -17,6 +17,20 @@ export function maximum(values: readonly number[]): number {
   return values.reduce((largest, value) => Math.max(largest, value), 0);
 }
 
+/** A step this many median absolute deviations above the median is a jump, not noise. */
+const JUMP_DEVIATIONS = 5;
+
+/** Returns the mean of a non-empty list of steps without one-time upward jumps, such as that of a pause. */
+export function sustainedStep(steps: readonly number[]): number {
+  const typical = median(steps);
+  const deviation = median(steps.map((step) => Math.abs(step - typical)));
+  return mean(steps.filter((step) => step <= typical + JUMP_DEVIATIONS * deviation));
+}
+
+function median(values: readonly number[]): number {
+  return values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)]!;
+}
+
 export function differences(values: readonly number[]): number[] {
   return values.slice(1).map((value, index) => value - values[index]!);
 }

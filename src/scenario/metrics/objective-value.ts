@@ -35,7 +35,7 @@ const UNBOUNDED_METRICS: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Returns the value of a metric in the condition of a search. A latency statistic or an availability normally leaves some requests
+ * Returns the value of a metric in the condition or cost of a search. A latency statistic or an availability normally leaves some requests
  * out, so a configuration could improve it by serving fewer. Here, the requests in flight at the end count with their eventual outcome
  * (see `followUp`). Those that fail or never complete are infinitely slow, as in a latency SLO. A backlog that keeps growing gives
  * an infinite latency and an availability of 0, which are the limits for any deadline.

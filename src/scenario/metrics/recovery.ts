@@ -66,7 +66,12 @@ function analyze(run: RunView, fromUs: number, toUs: number): Recovery | undefin
   const evidence = cluster.samples.nextUs === Infinity ? undefined : recoveryEvidence(cluster, fromUs, toUs);
   if (evidence === undefined) return undefined;
   const recovery = analyzeRecovery(evidence);
-  return toUs === cluster.spec.untilUs && mayChange(recovery, evidence, cluster.nodes)
+  // For a plateau, the lookahead only improves the advice. That is not worth its cost in the many runs of an experiment.
+  const isPlateau =
+    recovery.kind === "inconclusive" &&
+    recovery.plateau !== undefined &&
+    cluster.spec.sampling !== "recovery";
+  return toUs === cluster.spec.untilUs && (isPlateau || mayChange(recovery, evidence, cluster.nodes))
     ? lookAhead(run, fromUs, evidence.faults, recovery)
     : recovery;
 }
@@ -120,6 +125,7 @@ const MAX_LOOKAHEAD_EVENTS = 1_000_000;
 /**
  * Checks a verdict against a continuation of the run. Slow processes, such as a leak, a pending wave of retries or a retry budget
  * that is running out, can reverse it without a trace in the signals so far. The verdict becomes inconclusive if they do.
+ * An inconclusive verdict stays so, and says whether a longer run helps.
  */
 function lookAhead(run: RunView, fromUs: number, faults: number, recovery: Recovery): Recovery {
   const { events, spec } = run.cluster;
@@ -135,17 +141,28 @@ function lookAhead(run: RunView, fromUs: number, faults: number, recovery: Recov
     [cluster, later] = [copy, analyzeRecovery(evidence)];
     if (later.kind !== recovery.kind && later.kind !== "inconclusive") break;
   }
-  if (later.kind === recovery.kind) return recovery;
+  if (later === recovery || (later.kind === recovery.kind && later.kind !== "inconclusive")) return recovery;
   const { title, reason } = formatRecovery(later);
-  const now = recovery.kind === "not-recovered" ? recovery.reason : "all signals are normal";
-  const continued = `${now}, but if the run continues to ${formatDuration(cluster.spec.untilUs)}`;
-  return {
+  const now =
+    recovery.kind === "inconclusive"
+      ? recovery.plateau!
+      : recovery.kind === "not-recovered"
+        ? recovery.reason
+        : "all signals are normal";
+  const horizon = formatDuration(cluster.spec.untilUs);
+  const continued = `${now}, but if the run continues to ${horizon}`;
+  const inconclusive = {
     kind: "inconclusive",
     faultEndUs: recovery.faultEndUs,
-    reason:
-      later.kind === "inconclusive"
-        ? `${continued}, ${reason}`
-        : `${continued}, the verdict is "${title}". Increase run.until`,
     needsLongerRun: true,
+  } as const;
+  if (later.kind !== "inconclusive")
+    return { ...inconclusive, reason: `${continued}, the verdict is "${title}". Increase run.until` };
+  if (later.plateau === undefined) return { ...inconclusive, reason: `${continued}, ${reason}` };
+  return {
+    ...inconclusive,
+    reason: `${now}; if the run continues to ${horizon}, ${later.plateau}. A run of that length does not decide it either. State the acceptable latency and availability in a claim instead`,
+    // A lookahead that was cut short leaves longer runs untried.
+    needsLongerRun: cluster.spec.untilUs < LOOKAHEAD_FACTORS.at(-1)! * spec.untilUs,
   };
 }

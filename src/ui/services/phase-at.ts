@@ -3,7 +3,7 @@ import type { NodePhase } from "../run/node-history.ts";
 import type { RunData } from "../run/run-data.ts";
 
 /** A node's phase at a time, whatever happened at it included; undefined before the first. */
-function phaseAt({ nodes }: RunData, node: number, timeUs: number): NodePhase | undefined {
+export function phaseAt({ nodes }: RunData, node: number, timeUs: number): NodePhase | undefined {
   return nodes.phases(node).findLast((phase) => phase.timeUs <= timeUs);
 }
 

@@ -7,6 +7,7 @@ import { Alerts } from "./alerts.ts";
 import { callGraphOf, type CallGroup } from "./call-graph.ts";
 import { GroupSeries } from "./group-series.ts";
 import { Latencies } from "./latencies.ts";
+import { phaseAt } from "./phase-at.ts";
 
 /** Rates are means over the samples of so much time, µs. */
 export const MEAN_US = 3_000_000;
@@ -35,7 +36,7 @@ export interface ServiceLoad {
   readonly inside: number;
   /** Time that a request spends inside, the mean of the last seconds, µs; undefined while more come than go, or go than come. */
   readonly staysUs: number | undefined;
-  /** Requests per second that its slots can complete at the current speed; undefined if too few have completed to tell. */
+  /** Requests per second that its running replicas can complete at the current speed; undefined if none runs or too few requests have completed to tell. */
   readonly capacity: number | undefined;
 }
 
@@ -160,7 +161,7 @@ export class RunLoad {
       inside,
       // Little's law: it holds for whatever is inside.
       staysUs: isSteady ? (inside / left) * 1e6 : undefined,
-      capacity: this.#capacity(group, row, meanUs, slots),
+      capacity: this.#capacity(group, row, meanUs),
     };
   }
 
@@ -211,18 +212,29 @@ export class RunLoad {
   /**
    * Estimates capacity from completions per unit of slot time. Requests in progress at the edges of the window distort that ratio,
    * so the window doubles until they are negligible. The estimate is discarded if the last `meanUs` contradict it.
+   * Paused replicas are left out.
    */
-  #capacity(group: string, row: number, meanUs: number, slots: number): number | undefined {
+  #capacity(group: string, row: number, meanUs: number): number | undefined {
     const series = this.#series.get(group);
     if (series === undefined) return undefined;
-    const busyAtEnd = series.at("busy", row) ?? 0;
+    const { nodes } = this.groups.find(({ name }) => name === group)!;
+    const paused = nodes.filter((node) => phaseAt(this.#data, node, this.timeAt(row))?.status === "paused");
+    if (paused.length === nodes.length) return undefined;
+    const at = (measure: string, atRow: number): number =>
+      (paused.length === 0 ? [] : this.levels(measure, paused, atRow)).reduce(
+        (rest, value) => rest - value,
+        series.at(measure, atRow) ?? 0,
+      );
+    const [slots, busyAtEnd] = [at("slots", row), at("busy", row)];
+    if (slots === 0) return undefined;
     const windowOf = (spanUs: number): { from: number; done: number; busy: number; slotSeconds: number } => {
       const from = this.rowAt(this.timeAt(row) - spanUs);
+      const growth = (measure: string): number => at(measure, row) - at(measure, from);
       return {
         from,
-        done: series.between("served", from, row) + series.between("failed", from, row),
-        busy: series.at("busy", from) ?? 0,
-        slotSeconds: series.between("time in slots", from, row) / 1e6,
+        done: growth("served") + growth("failed"),
+        busy: at("busy", from),
+        slotSeconds: growth("time in slots") / 1e6,
       };
     };
     const recent = windowOf(meanUs);

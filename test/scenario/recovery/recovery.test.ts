@@ -756,3 +756,42 @@ it("does not call a system recovered because its clients have stopped", () => {
   const clients = `${reads("rate: 5/s")}, b: { calls: s, rate: 50/s, mix: { read: 1 } }`;
   expect(recoveryOf("s: { work: 1ms }", clients, "{ at: 10s, pause: b }").kind).toBe("inconclusive");
 });
+
+it("reports the growth rate of a backlog without a one-time jump", () => {
+  // 150 requests per second arrive and 100 are served. The pause at 30 s adds 300 once.
+  const recovery = recoveryOf(
+    "s: { work: 10ms, pauses: { every: 30s, for: 3s } }",
+    reads("rate: 50/s, arrivals: constant, policy: {}"),
+    "{ at: 5s, load: p, to: 150/s }",
+  );
+  expect(recovery).toHaveProperty("reason", expect.stringMatching(/grows by (49|50|51)\b/));
+});
+
+describe("the advice of an inconclusive verdict", () => {
+  it.each(["40s", "100s"])("does not ask for a longer run of a plateau after %s", (until) => {
+    const parts = [
+      "s: { work: exponential(10ms), room: 50 }",
+      reads("rate: 50/s, policy: {}"),
+      "{ at: 5s, load: p, to: 100/s }",
+    ] as const;
+    const recovery = recoveryOf(...parts, `run: { until: ${until} }`);
+    expect(recovery).toMatchObject({
+      kind: "inconclusive",
+      reason: expect.stringContaining("does not decide it either") as string,
+    });
+    expect(recovery).toHaveProperty("reason", expect.not.stringContaining("Increase run.until"));
+  });
+
+  it("asks for less load if the system was overloaded before the fault", () => {
+    const recovery = recoveryOf(
+      "s: { work: 10ms }",
+      reads("rate: 120/s, policy: {}"),
+      "{ at: 10s, load: p, to: 100/s }",
+    );
+    expect(recovery).toMatchObject({
+      kind: "inconclusive",
+      needsLongerRun: false,
+      reason: expect.stringMatching(/already growing before the fault. Keep the load below/) as string,
+    });
+  });
+});

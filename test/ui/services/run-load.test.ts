@@ -119,3 +119,33 @@ test("capacity from before a slowdown is not shown after it", () => {
   expect(found[660]).toBeUndefined();
   expect(found[1_199]).toBeCloseTo(2);
 });
+
+test("paused replicas have no capacity", () => {
+  const data = new RunData(info);
+  // The first replica is paused at 4 s and the second at 6 s. Their slots stay busy, but they complete nothing.
+  const lastRows = [39, 59];
+  data.samples!.append(
+    samplesOf(info, 80, (node, name, row) =>
+      value(node, name, name === "served" ? Math.min(row, lastRows[node]!) : row),
+    ),
+  );
+  for (const [node, row] of lastRows.entries())
+    data.nodes.add({
+      kind: "status",
+      text: "paused",
+      node,
+      event: node,
+      timeUs: (row + 1) * 100_000,
+      value: 0,
+    });
+  const load = new RunLoad(info, data);
+  load.extend();
+  // Each replica has 10 slots, and a request takes 100 ms.
+  expect([38, 40, 58, 60, 79].map((row) => load.service("shop", row).capacity?.toFixed(3))).toEqual([
+    "200.000",
+    "100.000",
+    "100.000",
+    undefined,
+    undefined,
+  ]);
+});

@@ -1,6 +1,7 @@
 import type { ReactNode } from "react";
 import { shellWord } from "../../../base/index.ts";
 import { formatCheapest, type TriedSetting, type Variations } from "../../../experiments/index.ts";
+import { formatCoverage } from "../../../metrics/index.ts";
 import { countText } from "../../format/time.ts";
 import { CopyButton } from "../../parts/copy-button.tsx";
 import { VerdictMark } from "../../parts/verdict-mark.tsx";
@@ -68,6 +69,7 @@ export function CheapestView({ document, address, vary, onChange }: Props): Reac
 
 function costText(cost: number): string {
   if (Number.isNaN(cost)) return "–";
+  if (cost === Infinity) return "unbounded";
   return Math.abs(cost) >= 1_000 ? countText(cost) : String(Number(cost.toPrecision(4)));
 }
 
@@ -105,7 +107,14 @@ function Tried({ document, found }: Pick<Props, "document"> & { readonly found: 
           {tried.slice(from, from + MOST_ROWS).map((one) => (
             <tr key={setText(one.set)} className={one.set === result?.best?.set ? "best" : ""}>
               <th scope="row">{setText(one.set)}</th>
-              <td className="number">{costText(one.cost)}</td>
+              <td className="number">
+                {costText(one.cost)}
+                {one.coverage !== undefined && (
+                  <div>
+                    <small>{formatCoverage(one.coverage)}</small>
+                  </div>
+                )}
+              </td>
               <td>
                 <VerdictMark verdict={VERDICTS[one.verdict]} word={WORDS[one.verdict]} />
               </td>
