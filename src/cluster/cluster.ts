@@ -27,7 +27,7 @@ import type { NodeContext } from "./node-context.ts";
 import type { Message, NodeId } from "./program.ts";
 import { Recorder, type Note, type Recorded, type RecordedEntry } from "./recorder.ts";
 import type { Observer, Recording } from "./recording.ts";
-import { Samples, type Sampling, type SavedSamples } from "./samples.ts";
+import { countOffered, Samples, type Sampling, type SavedSamples } from "./samples.ts";
 import { Standstill, type SavedStandstill } from "./standstill.ts";
 import { TagTable } from "./tag-table.ts";
 import { registerAll } from "./timers.ts";
@@ -315,6 +315,7 @@ export class Cluster {
     const { kind } = message;
     const tag = this.tags.ofMessage(kind);
     if (tag === 0 || this.nodes[to] === undefined) throw this.#badSend(from, to, message);
+    countOffered(this.nodes[to], message);
     const { program } = this.nodes[from]!;
     const sizeBytes = program.sizeBytes === undefined ? 100 : program.sizeBytes(message);
     if (this.connections !== undefined && this.#sendConnected(from, to, tag, sizeBytes, message)) return;

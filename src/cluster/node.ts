@@ -65,6 +65,10 @@ export interface NodeState {
   backlog: WaitingEvent[];
   /** Undefined if `backlog` has no requests. */
   held: HeldRequests | undefined;
+  /** Requests sent to the node so far, whether or not they reached it. */
+  offered: number;
+  /** The retries among `offered`. */
+  offeredRetries: number;
   /** Commands that a paused node executes when it resumes, in order. */
   deferred: readonly Command[];
   /** What its earlier processes had counted when they crashed, plus the waits of past pauses, in the order of `Program.measures`; 0 for levels. */
@@ -104,6 +108,8 @@ export class Node implements NodeState {
   unreadClockFaults: number[] = [];
   backlog: WaitingEvent[] = [];
   held: HeldRequests | undefined;
+  offered = 0;
+  offeredRetries = 0;
   deferred: readonly Command[] = [];
   pastTotals: readonly number[] | undefined;
   accounting: unknown;
@@ -168,6 +174,8 @@ export function saveNode(node: Node): NodeState {
     unreadClockFaults: node.unreadClockFaults.slice(),
     backlog: node.backlog.map((event) => ({ ...event })),
     held: node.held,
+    offered: node.offered,
+    offeredRetries: node.offeredRetries,
     deferred: node.deferred,
     pastTotals: node.pastTotals,
     accounting: node.accounting,
@@ -189,6 +197,8 @@ export function loadNode(node: Node, saved: NodeState): void {
   node.backlog = saved.backlog.map((event) => ({ ...event }));
   node.workClock = saved.workClock;
   node.held = saved.held;
+  node.offered = saved.offered;
+  node.offeredRetries = saved.offeredRetries;
   node.deferred = saved.deferred;
   node.pastTotals = saved.pastTotals;
   node.accounting = saved.accounting;

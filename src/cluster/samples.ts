@@ -20,7 +20,7 @@ export type Sampling = "all" | "recovery";
 /** A number of one node over time. */
 export interface SampleColumn {
   readonly node: NodeId;
-  /** The measure's name. */
+  /** The name of one of the program's measures, or "offered" or "offered retries", which the cluster counts for a replica. */
   readonly name: string;
 }
 
@@ -28,7 +28,7 @@ export interface SampleColumn {
  * The measures of a run's programs at regular times: what charts and the metrics of services are made from. A sample at a time
  * tells what all events up to then have led to, that time included.
  *
- * Nothing is counted for it as the run goes; programs are asked when a sample is due. Samples are ten a second in the first ten minutes, and ten
+ * Programs are asked when a sample is due. Samples are ten a second in the first ten minutes, and ten
  * times rarer with each further power of ten, whatever the length of the run: a branch can share them.
  */
 export class Samples {
@@ -38,6 +38,8 @@ export class Samples {
   #taken: AppendList<Sample> = createAppendList();
   /** For each node, the indexes of its sampled measures. */
   readonly #sampled: readonly (readonly number[])[];
+  /** The nodes whose offered load is sampled, in the last columns. */
+  readonly #offered: readonly NodeId[];
   /** The memory of the newest samples, and how many of them are in it. */
   #page = NO_PAGE;
   #rows = ROWS_A_PAGE;
@@ -55,6 +57,13 @@ export class Samples {
       });
       return indexes;
     });
+    this.#offered = nodes
+      .filter(
+        ({ isReplica, program }) => isMeasured && isReplica && program.measures?.["arrived"] !== undefined,
+      )
+      .map(({ id }) => id);
+    for (const node of this.#offered)
+      columns.push({ node, name: "offered" }, { node, name: "offered retries" });
     this.columns = columns;
     this.nextUs = isMeasured || nodes.some(({ isReplica }) => !isReplica) ? FIRST_STEP_US : Infinity;
   }
@@ -73,6 +82,10 @@ export class Samples {
       if (indexes.length === 0) continue;
       const measured = measureNode(nodes[id]!, this.nextUs);
       for (let index = 0; index < indexes.length; index++) values[at++] = measured[indexes[index]!]!;
+    }
+    for (const id of this.#offered) {
+      values[at++] = nodes[id]!.offered;
+      values[at++] = nodes[id]!.offeredRetries;
     }
     pushTo(this.#taken, { timeUs: this.nextUs, values, pendingEvents });
     this.nextUs += stepAt(this.nextUs);
@@ -119,9 +132,21 @@ export function measureNode(node: Node, nowUs: number): readonly number[] {
   );
 }
 
-/** Counts a message that starts to wait for a paused node, if it is a request. Heartbeats never queue, so they do not count. */
+/** Heartbeats never queue, so they are not load. */
+function isLoad(message: Message): message is ClientRequest {
+  return message.kind === "Request" && (message as ClientRequest).f !== "heartbeat";
+}
+
+/** Counts a request when it is sent, so that the offered load includes what a paused, crashed or unreachable node does not see. */
+export function countOffered(receiver: Node, message: Message): void {
+  if (!isLoad(message)) return;
+  receiver.offered++;
+  if ((message.attempt ?? 1) > 1) receiver.offeredRetries++;
+}
+
+/** Counts a message that starts to wait for a paused node, if it is a request. */
 export function holdRequest(node: Node, message: Message, nowUs: number): void {
-  if (message.kind !== "Request" || (message as ClientRequest).f === "heartbeat") return;
+  if (!isLoad(message)) return;
   node.held = { count: (node.held?.count ?? 0) + 1, waitedUs: heldTimeUs(node, nowUs), sinceUs: nowUs };
 }
 

@@ -53,7 +53,7 @@ export { standaloneText } from "./standalone-text.ts";
 export { findSettingConflicts, withoutOverridden, type LaterSettings } from "./setting-conflicts.ts";
 export { parseQuantity, settingQuantities, type SettingQuantity } from "./setting-unit.ts";
 export { settablePaths, type SettingText } from "./settings.ts";
-export { clientsOfStores, keyNames } from "./stores.ts";
+export { calledReplicas, clientsOfStores, keyNames } from "./stores.ts";
 export { callsBetween, clientGroupsOf, systemsOf } from "./systems.ts";
 export { storeFacts } from "./store-facts.ts";
 export { verify, type Verification } from "./verify.ts";

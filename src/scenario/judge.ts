@@ -114,6 +114,7 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
       isCounting && !hasUnstoredWrites(scenario)
         ? (lost ?? lostUpdates.compute(view) ?? undefined)
         : undefined,
+    countsDiscarded: typeof lost === "number",
     skippedChecks,
     discardedMessages: discardedMessages(cluster),
     stoppedEarly: done

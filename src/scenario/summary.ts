@@ -33,6 +33,8 @@ interface RunFacts {
   readonly discardedMessages?: ReadonlyMap<string, number>;
   /** Acknowledged updates that the store no longer has. Undefined if they were not counted. */
   readonly lostUpdates?: number | undefined;
+  /** Whether `lostUpdates` is the metric `discarded`, which includes overwritten updates, instead of `lost-updates`. */
+  readonly countsDiscarded?: boolean;
   /** Consistency checks that were not run by default. */
   readonly skippedChecks?: readonly CheckResult[];
   /** Why the run did not reach its end; undefined if it did. */
@@ -67,7 +69,7 @@ export function summarizeRun(facts: RunFacts): Summary {
   const ranked = [
     having("failed", checks),
     having("failed", recovery),
-    concludeLoss(facts.lostUpdates ?? 0),
+    concludeLoss(facts),
     stopped,
     recovery?.status === "ok" ? undefined : having("failed", requests),
     facts.growingBacklog === undefined
@@ -171,10 +173,13 @@ function concludeRecovery(recovery: Recovery): Conclusion {
   return { status, title, detail: reason };
 }
 
-function concludeLoss(count: number): Conclusion | undefined {
+function concludeLoss({ lostUpdates: count = 0, countsDiscarded = false }: RunFacts): Conclusion | undefined {
   if (count === 0) return undefined;
-  const title = `${counted(count, "acknowledged update")} lost`;
-  return { status: "failed", title, detail: "reported to clients as successful, then discarded" };
+  const title = `${counted(count, "acknowledged update")} ${countsDiscarded ? "discarded" : "lost"}`;
+  const fate = countsDiscarded
+    ? "dropped by the store, whether or not later writes replaced them"
+    : "missing from the final state";
+  return { status: "failed", title, detail: `reported to clients as successful, but ${fate}` };
 }
 
 function concludeDiscards(counts: ReadonlyMap<string, number>): Conclusion | undefined {

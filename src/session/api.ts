@@ -178,7 +178,7 @@ export interface RunInfo {
     readonly seen?: string;
     readonly why?: string;
   };
-  /** The checkers' model that the clients' history is held against; absent without clients. */
+  /** The checkers' model that the clients' history is held against; absent unless they call one system that stores data. */
   readonly historyModel?: string;
   readonly assumptions: readonly string[];
   /** Kinds of notes that are moments, besides those that every program may make. */

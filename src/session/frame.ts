@@ -1,5 +1,14 @@
 import { take } from "../base/index.ts";
-import { eachLink, EventKind, kindOf, willBeDropped, type Cluster } from "../cluster/index.ts";
+import {
+  eachLink,
+  EventKind,
+  kindOf,
+  willBeDropped,
+  type Cluster,
+  measureNode,
+  type Node,
+  type NodeDescription,
+} from "../cluster/index.ts";
 import { NO_CAUSE, type Trace } from "../kernel/index.ts";
 import type { Frame, InFlight, LinkFrame, NodeFrame } from "./api.ts";
 import { cellText, messageText } from "./words.ts";
@@ -28,7 +37,9 @@ function nodeFrame(cluster: Cluster, id: number, timers: NodeFrame["timers"]): N
   const node = cluster.nodes[id]!;
   const names = (other: number): string => cluster.nameOf(other);
   const isDescribed = node.status !== "down" && node.state !== undefined;
-  const description = isDescribed ? node.program.describe(node.state, names) : { rows: [] };
+  const description = isDescribed
+    ? withHeldRequests(node.program.describe(node.state, names), node, cluster.nowUs)
+    : { rows: [] };
   const { disk } = node;
   return {
     status: node.status,
@@ -43,6 +54,21 @@ function nodeFrame(cluster: Cluster, id: number, timers: NodeFrame["timers"]): N
       lying: disk.lying,
     },
     timers,
+  };
+}
+
+/** Adds the requests that wait for a paused node, which its program has not seen yet. */
+function withHeldRequests(description: NodeDescription, node: Node, nowUs: number): NodeDescription {
+  const index = Object.keys(node.program.measures ?? {}).indexOf("waiting");
+  if (node.held === undefined || index < 0) return description;
+  const waiting = measureNode(node, nowUs)[index]!;
+  return {
+    ...description,
+    brief: `${waiting} wait`,
+    rows: [
+      ["waiting", `${waiting}, ${node.held.count} of them since the pause`],
+      ...description.rows.filter(([label]) => label !== "waiting"),
+    ],
   };
 }
 

@@ -1,6 +1,7 @@
 import { shellWord } from "../base/index.ts";
 import { connectionAssumptions, hasServices, type Cluster, type Program } from "../cluster/index.ts";
 import {
+  calledReplicas,
   callsBetween,
   clientGroupsOf,
   historyModelOf,
@@ -33,7 +34,9 @@ export function runInfo(branch: Branch, cluster: Cluster, facts: RunFacts): RunI
   const [clients, ...others] = groups;
   // A history of several systems is no single object's.
   const isOneSystem = others.every(({ calls }) => calls === clients?.calls);
-  const historyModel = clients !== undefined && isOneSystem ? historyModelOf(clients.workload) : undefined;
+  const storesData = calledReplicas(cluster).some(({ program }) => program.contents !== undefined);
+  const historyModel =
+    clients !== undefined && isOneSystem && storesData ? historyModelOf(clients.workload) : undefined;
   return {
     ...rest,
     branch: branch.id,
@@ -47,7 +50,7 @@ export function runInfo(branch: Branch, cluster: Cluster, facts: RunFacts): RunI
     measures: (hasServices(cluster.nodes) ? cluster.samples.columns : []).map(({ node, name }) => ({
       node,
       name,
-      kind: cluster.nodes[node]!.program.measures![name]!.kind,
+      kind: cluster.nodes[node]!.program.measures![name]?.kind ?? "total",
     })),
     positions: scenario.document.view?.positions ?? {},
     tags: tagsOf(cluster),

@@ -142,7 +142,7 @@ run: { until: 10s }`;
       "failed",
       {
         checks: linearizable,
-        recovery: { kind: "not-recovered", faultEndUs: 0, withinUs: 22e6, reason: "" },
+        recovery: { kind: "not-recovered", faultEndUs: 0, withinUs: 22e6, faults: 1, reason: "" },
       },
     ],
     [
@@ -199,7 +199,7 @@ describe("the wording of a check", () => {
 it("says why requests count against a run that did not recover", () => {
   const { others } = summarize({
     requests: { started: 1002, succeeded: 1000, failed: 0 },
-    recovery: { kind: "not-recovered", faultEndUs: 0, withinUs: 1e6, reason: "" },
+    recovery: { kind: "not-recovered", faultEndUs: 0, withinUs: 1e6, faults: 1, reason: "" },
   });
   expect(others).toMatchObject([
     { status: "degraded", title: "100% of completed requests succeeded, but 2 did not complete" },
@@ -226,7 +226,7 @@ ${rest}`;
 
   it("leads with the acknowledged updates that a split brain loses", () => {
     const { summary, metrics } = judged("db", `${SPLIT}\nmetrics: [discarded, updates lost]`);
-    const title = `${metrics["updates lost"]} acknowledged updates lost`;
+    const title = `${metrics["discarded"]} acknowledged updates discarded`;
     expect(summary).toMatchObject({ status: "failed", title });
   });
 

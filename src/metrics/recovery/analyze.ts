@@ -159,6 +159,7 @@ function analyzeSignals(evidence: RecoveryEvidence): Recovery {
     kind: "not-recovered",
     faultEndUs,
     withinUs: observedUs,
+    faults: evidence.faults,
     reason: [...cause, ...symptoms].join("; "),
   };
 }

@@ -17,6 +17,8 @@ export type Recovery =
       readonly faultEndUs: number;
       /** Time from `faultEndUs` to the end of the run, µs. */
       readonly withinUs: number;
+      /** The number of faults in the run, including load changes and reconfigurations. */
+      readonly faults: number;
       /** The symptoms, as a clause without a final period. */
       readonly reason: string;
     }
@@ -34,11 +36,17 @@ export type Recovery =
 /** Formats a recovery as a short title, such as "No recovery within 20 s", and a reason, which is empty if the system recovered from its only fault. */
 export function formatRecovery(recovery: Recovery): { readonly title: string; readonly reason: string } {
   if (recovery.kind === "inconclusive") return { title: "Recovery inconclusive", reason: recovery.reason };
+  const { faultEndUs, faults } = recovery;
+  const origin =
+    faults > 1 ? [`counted from ${formatTime(faultEndUs)} in a run with ${faults} faults or changes`] : [];
   if (recovery.kind === "not-recovered")
-    return { title: `No recovery within ${formatTime(recovery.withinUs)}`, reason: recovery.reason };
-  const { recoveryTimeUs, faultEndUs, faults, resolutionUs } = recovery;
+    return {
+      title: `No recovery within ${formatTime(recovery.withinUs)}`,
+      reason: [recovery.reason, ...origin].join("; "),
+    };
+  const { recoveryTimeUs, resolutionUs } = recovery;
   const notes = [
-    ...(faults > 1 ? [`counted from ${formatTime(faultEndUs)} in a run with ${faults} faults`] : []),
+    ...origin,
     ...(resolutionUs === undefined ? [] : [`backlogs are sampled every ${formatTime(resolutionUs)}`]),
   ];
   const time = `${resolutionUs === undefined ? "after" : "within"} ${formatTime(recoveryTimeUs)}`;

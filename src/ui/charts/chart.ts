@@ -53,6 +53,12 @@ function latency(bins: RunBins): Chart {
           { label: "p50", color: "--ink-2", values: at(0.5) },
           { label: "p99", color: "--ink", dash: [5, 3], values: at(0.99) },
         ],
+    note: (bin) => {
+      const count = Object.values(bins.completed).reduce((sum, { counts }) => sum + counts[bin]!, 0);
+      return count === 0
+        ? ""
+        : `100% of ${countText(count)} completed, ${countText(bins.completed.ok.counts[bin]!)} ok`;
+    },
     text: (us) => (us === 0 ? "0" : durationText(us)),
     goTo: (bin) => goToOperation(bins.slowestOperation(bin)),
   };

@@ -115,7 +115,7 @@ function Progress({ levels }: { readonly levels: RunLevels | undefined }): React
   if (!hasClients)
     return (
       <p className="map-progress">
-        These models speak of registers and of transactions. This run has neither: only its end can be judged.
+        Not applicable: these models describe stored registers and transactions, and this run has neither.
       </p>
     );
   if (levels === undefined) return <p className="map-progress">Waiting for the first operations…</p>;

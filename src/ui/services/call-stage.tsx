@@ -71,8 +71,8 @@ function summaryOf(load: RunLoad, row: number): string {
       const own = systemWords(load, group, row);
       if (own !== undefined) return `${name}: ${spoken(own)}`;
       if (kind !== "service") return [];
-      const { arrived, repeated, refused, served } = load.service(name, row);
-      const [all, again] = [countText(arrived), countText(repeated)];
+      const { offered, repeated, refused, served } = load.service(name, row);
+      const [all, again] = [countText(offered), countText(repeated)];
       return `${name}: ${all} requests a second, ${again} of them repeated, ${countText(refused)} refused, ${countText(served)} served`;
     })
     .join(". ");

@@ -28,7 +28,7 @@ export function exchangeOf(load: RunLoad, clients: CallGroup, row: number): Exch
   const known = { first: own.begun, inTime: own.ok, errors: own.failed };
   if (load.groups.find(({ name }) => name === target)?.kind !== "service")
     return { ...known, again: own.repeated, refused: 0, late: 0 };
-  const { arrived, repeated, refused, served } = load.service(target, row);
+  const { offered, repeated, refused, served } = load.service(target, row);
   const callers = load.groups.filter(({ kind, calls }) => kind === "clients" && calls[0] === target);
   const all = callers.map(({ name }) => load.clients(name, row));
   const begun = all.reduce((sum, one) => sum + one.begun, 0);
@@ -37,7 +37,7 @@ export function exchangeOf(load: RunLoad, clients: CallGroup, row: number): Exch
   return {
     ...known,
     // Clients with a policy know how often they ask again.
-    again: Math.max(own.repeated, Math.min(repeated, arrived) * share),
+    again: Math.max(own.repeated, Math.min(repeated, offered) * share),
     refused: refused * share,
     late: served - ok > UNDER_WAY * served ? (served - ok) * share : 0,
   };

@@ -34,7 +34,7 @@ function balancerFacts(load: RunLoad, name: string, row: number): readonly Fact[
   const growth = (measure: string): string => rate(load.rate(name, measure, row) ?? 0);
   const level = (measure: string): string => countText(load.series(name).at(measure, row) ?? 0);
   return [
-    { label: "arrive", value: growth("arrived") },
+    { label: "offered", value: growth("offered") },
     { label: "answered", value: growth("answered") },
     { label: "no answer", value: growth("failed") },
     { label: "retried", value: growth("retried") },
@@ -44,7 +44,7 @@ function balancerFacts(load: RunLoad, name: string, row: number): readonly Fact[
 }
 
 function serviceFacts(load: RunLoad, name: string, row: number): readonly Fact[] {
-  const { arrived, repeated, refused, inside, staysUs, busy, slots, waiting, room, capacity } = load.service(
+  const { offered, repeated, refused, inside, staysUs, busy, slots, waiting, room, capacity } = load.service(
     name,
     row,
   );
@@ -54,7 +54,7 @@ function serviceFacts(load: RunLoad, name: string, row: number): readonly Fact[]
     { label: "busy now", value: `${countText(busy)} of ${counted(slots, "slot")}`, isLong: true },
     { label: "waiting now", value: `${countText(waiting)}${most}`, isLong: true },
     { label: `inside, ${MEAN_US / 1e6} s mean`, value: `${countText(inside)}${law}`, isLong: true },
-    { label: "arrive", value: rate(arrived) },
+    { label: "offered", value: rate(offered) },
     { label: "can do", value: capacity === undefined ? "–" : rate(capacity) },
     { label: "repeated", value: rate(repeated) },
     { label: "refused", value: rate(refused) },

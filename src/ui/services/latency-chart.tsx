@@ -5,7 +5,7 @@ import { runNow, useRun } from "../state/run-store.ts";
 import { select } from "../state/selection-store.ts";
 import { BinSlider, useKnownBins } from "./bin-slider.tsx";
 import type { CallGroup } from "./call-graph.ts";
-import { BIN_US } from "./latencies.ts";
+import { BIN_US, formatCovered } from "./latencies.ts";
 import { LatencyGrid, rowAt, rowOf } from "./latency-grid.ts";
 import { LatencyPlot } from "./latency-plot.tsx";
 import { loadBins } from "./load-bins.ts";
@@ -28,15 +28,19 @@ export function LatencyChart({ load, group: { name: service } }: Props): ReactNo
   const known = useKnownBins(load, bins, untilUs);
   grid.extend(known.computedUs);
   const shown = Math.min(known.seen, grid.answers.length);
-  const took = (bin: number): readonly [string, string] => {
+  const took = (bin: number): readonly string[] => {
     const [from, to] = [bin, bin + 1].map((edge) => Math.round((edge * bins.widthUs) / BIN_US));
     const all = clients.flatMap(({ name }) => load.latencies(name).between(from!, to!)).sort((a, b) => a - b);
-    if (all.length === 0) return ["no answers", ""];
+    if (all.length === 0) return ["no answers"];
     const share = (part: number): string => durationText(all[Math.floor(part * (all.length - 1))]!);
-    return [`p50 ${share(0.5)}`, `p99 ${share(0.99)}`];
+    return [
+      `p50 ${share(0.5)}`,
+      `p99 ${share(0.99)}`,
+      formatCovered(all.length / (all.length + (grid.failed[bin] ?? 0))),
+    ];
   };
   const words = (bin: number): string =>
-    `${took(bin).filter(Boolean).join(", ")}, ${grid.failed[bin] ?? 0} without an answer`;
+    `${took(bin).join(", ")}, ${grid.failed[bin] ?? 0} without an answer`;
   const ids = clients.flatMap(({ nodes }) => nodes);
   return (
     <BinSlider
@@ -54,7 +58,7 @@ export function LatencyChart({ load, group: { name: service } }: Props): ReactNo
         });
       }}
     >
-      {(bin, room) => <LatencyPlot {...{ grid, shown, says: shown === 0 ? ["", ""] : took(bin), ...room }} />}
+      {(bin, room) => <LatencyPlot {...{ grid, shown, says: shown === 0 ? [] : took(bin), ...room }} />}
     </BinSlider>
   );
 }

@@ -8,7 +8,7 @@ interface Props extends PlotRoom {
   /** Bins that were played. */
   readonly shown: number;
   /** Times of the moment that is read, in words. */
-  readonly says: readonly [string, string];
+  readonly says: readonly string[];
 }
 
 /** From so many answers in a cell on it has the next colour. */
@@ -24,7 +24,7 @@ export function LatencyPlot({ grid, shown, says, ...room }: Props): ReactNode {
   const decades = Array.from({ length: 8 }, (_, power) => 5 * power).filter(
     (row) => row >= low && row <= high + 1,
   );
-  const key = Math.min(size * 1.4, (room.bottom - top) / (STEPS.length + 5));
+  const key = Math.min(size * 1.4, (room.bottom - top) / (STEPS.length + 6));
   return (
     <g style={{ fontSize: size }}>
       <Cells {...{ grid, shown, x, top, height, yOf }} />
@@ -56,10 +56,10 @@ export function LatencyPlot({ grid, shown, says, ...room }: Props): ReactNode {
       ))}
       {says.map((words, index) => (
         <text
-          key={index === 0 ? "p50" : "p99"}
+          key={words}
           x={right + 10}
-          y={room.bottom - size * (1.4 - index * 1.3)}
-          className="tb"
+          y={room.bottom - size * (0.1 + (says.length - 1 - index) * 1.3)}
+          className={index < 2 ? "tb" : "t2"}
         >
           {words}
         </text>

@@ -30,9 +30,9 @@ function estimates(load: RunLoad, system: string, service: string): readonly num
   const found: number[] = [];
   for (let timeUs = EACH_US; timeUs <= load.sampledUs; timeUs += EACH_US) {
     const row = load.rowAt(timeUs);
-    const { capacity, arrived } = load.service(service, row);
-    const asked = service === system ? arrived : load.service(system, row).arrived;
-    if (capacity !== undefined && arrived > 0 && asked > 0) found.push((capacity * asked) / arrived);
+    const { capacity, offered } = load.service(service, row);
+    const asked = service === system ? offered : load.service(system, row).offered;
+    if (capacity !== undefined && offered > 0 && asked > 0) found.push((capacity * asked) / offered);
   }
   return found.sort((a, b) => a - b);
 }

@@ -58,7 +58,7 @@ export function LoadPlot({
               {strong}
             </text>
             <text x={right + 10} y={middle + textSize * 0.6} className="t2">
-              {isPhone ? row.title : more}
+              {isPhone && (row.isQualified !== true || more === "") ? row.title : more}
             </text>
           </g>
         );

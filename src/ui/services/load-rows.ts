@@ -1,4 +1,5 @@
 import { countText, durationText } from "../format/time.ts";
+import { formatCovered } from "./latencies.ts";
 import type { ServicePoint } from "./service-point.ts";
 
 type Values = readonly (number | undefined)[];
@@ -21,6 +22,8 @@ export interface LoadRow {
   readonly shapes: readonly Shape[];
   /** Where the scale ends; with the largest value unless given. */
   readonly top?: number;
+  /** Whether the value misleads without the words after it, so that a narrow screen shows them instead of the title. */
+  readonly isQualified?: boolean;
   /** Its value at a bin in words: the strong ones, and more. */
   readonly says: (bin: number) => readonly [strong: string, more: string];
 }
@@ -41,7 +44,7 @@ export function loadRowsOf(
     of("waiting"),
   ];
   const [capacity, p50, p99, stays] = [of("capacity"), of("p50"), of("p99"), of("stays")];
-  const [attempts, burn] = [of("attempts"), of("burn")];
+  const [attempts, burn, coverage] = [of("attempts"), of("burn"), of("coverage")];
   const first = asked.map((all, bin) => all - again[bin]!);
   const rate = (values: Values, bin: number): string => countText(values[bin] ?? 0);
   const time = (us: number | undefined): string => (us === undefined ? "–" : durationText(us));
@@ -93,6 +96,7 @@ export function loadRowsOf(
           id: "latency",
           title: "time to answer",
           detail: "p50, p99",
+          isQualified: true,
           shapes: [
             { look: "line", values: p50 },
             { look: "dashed", values: p99 },
@@ -100,7 +104,10 @@ export function loadRowsOf(
           ],
           says: (bin) =>
             stays[bin] === undefined
-              ? [time(p50[bin]), time(p99[bin])]
+              ? [
+                  `${time(p50[bin])}, ${time(p99[bin])}`,
+                  coverage[bin] === undefined ? "" : formatCovered(coverage[bin]),
+                ]
               : [time(stays[bin]), inTime[bin]! > 0 ? "in the service" : "for nobody"],
         },
     {
@@ -108,7 +115,11 @@ export function loadRowsOf(
       title: "attempts",
       detail: "per request",
       shapes: [{ look: "line", values: attempts }],
-      says: (bin) => [attempts[bin]?.toFixed(1) ?? "–", ""],
+      // Completed requests lag behind a stall; the ratio of all attempts to first attempts does not.
+      says: (bin) => [
+        attempts[bin] === undefined ? "none completed" : `${attempts[bin].toFixed(1)} if completed`,
+        first[bin]! > 0 ? `${(asked[bin]! / first[bin]!).toFixed(1)} sent per new` : "",
+      ],
     },
     {
       id: "budget",

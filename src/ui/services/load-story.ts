@@ -104,7 +104,7 @@ function loadTurns(load: RunLoad, service: string, from: number, to: number): re
       },
     ),
     ...turn(
-      since((at) => growth("repeated", at) > REPEATED * growth("arrived", at)),
+      since((at) => growth("offered retries", at) > REPEATED * growth("offered", at)),
       () => "callers ask again",
     ),
     ...turn(

@@ -26,7 +26,7 @@ export function Outcome(): ReactNode {
       </b>
       <span>
         {recovery.kind === "recovered"
-          ? `Counted from the last fault at ${secondsText(recovery.faultEndUs, 1)} s. Goodput, latency and backlogs are back to normal.`
+          ? `Counted from ${secondsText(recovery.faultEndUs, 1)} s. Goodput, latency and backlogs are back to normal.`
           : `${reason.charAt(0).toUpperCase()}${reason.slice(1)}.`}
       </span>
       <BreakingPointButton />

@@ -34,7 +34,7 @@ export function queueLoad(
   const rate = (measure: string): number => load.rate(name, measure, row, meanUs) ?? 0;
   const level = (measure: string, at = row): number => load.series(name).at(measure, at) ?? 0;
   return {
-    arrived: rate("arrived"),
+    arrived: rate("offered"),
     acknowledged: rate("acknowledged"),
     redelivered: rate("redelivered"),
     refused: rate("refused"),

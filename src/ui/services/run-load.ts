@@ -20,7 +20,9 @@ const MIN_COMPLETIONS_PER_SLOT = 10;
 
 /** What a service did at a moment: a second, as the mean of the last seconds, and how full it was. */
 export interface ServiceLoad {
-  readonly arrived: number;
+  /** Requests sent to it, also while it is paused, down or unreachable. */
+  readonly offered: number;
+  /** The retries among `offered`. */
   readonly repeated: number;
   /** For want of room, over a limit, or so that others wait less. */
   readonly refused: number;
@@ -66,7 +68,7 @@ export class RunLoad {
   readonly #latencies = new Map<string, Latencies>();
   /** By service, queue or stream and row, the most that waited up to then. */
   readonly #longest = new Map<string, number[]>();
-  /** The most requests a second that arrived at one system or came from one group of clients, as far as the run is computed. */
+  /** The most requests a second that were sent to one system or came from one group of clients, as far as the run is computed. */
   peak = 0;
   readonly #mostLoad = new Map<string, number>();
   #rows = 0;
@@ -148,8 +150,8 @@ export class RunLoad {
     const left = done + expired;
     const isSteady = left > 0.5 && Math.abs(arrived - refused - left) < UNSTEADY * left;
     return {
-      arrived,
-      repeated: rate("repeated"),
+      offered: rate("offered"),
+      repeated: rate("offered retries"),
       refused,
       expired,
       failed,
@@ -258,7 +260,7 @@ export class RunLoad {
       this.peak = Math.max(this.peak, begun + Math.max(0, repeated));
     }
     for (const [name, longest] of this.#longest) {
-      this.peak = Math.max(this.peak, this.rate(name, "arrived", row) ?? 0);
+      this.peak = Math.max(this.peak, this.rate(name, "offered", row) ?? 0);
       longest.push(Math.max(longest[row - 1] ?? 0, this.#series.get(name)!.at("waiting", row) ?? 0));
     }
   }

@@ -14,6 +14,8 @@ export interface ServicePoint {
   readonly waiting: number;
   readonly p50: number | undefined;
   readonly p99: number | undefined;
+  /** The fraction of the completed requests that the percentiles cover: the successful ones. */
+  readonly coverage: number | undefined;
   /** Time in the service, where no client got an answer. */
   readonly stays: number | undefined;
   /** Mean attempts of the requests that completed, so it never exceeds the policy's limit. */
@@ -45,7 +47,7 @@ export function servicePoint(load: RunLoad, service: string, row: number, meanUs
   };
   const p50 = took(0.5);
   return {
-    asked: now.arrived,
+    asked: now.offered,
     again: now.repeated,
     capacity,
     done: now.served,
@@ -53,6 +55,7 @@ export function servicePoint(load: RunLoad, service: string, row: number, meanUs
     waiting: now.waiting,
     p50,
     p99: took(0.99),
+    coverage: ok + failed > 0 ? ok / (ok + failed) : undefined,
     stays: p50 === undefined ? staysUs : undefined,
     attempts: ok + failed > 0 ? sumOf("completedAttempts") / (ok + failed) : undefined,
     burn: ok + failed > 0 ? failed / (ok + failed) / (1 - load.objectiveOf(groups)) : undefined,

@@ -28,7 +28,7 @@ export function streamLoad(
   const rate = (measure: string): number => load.rate(name, measure, row, meanUs) ?? 0;
   const so = (measure: string): number => load.series(name).at(measure, row) ?? 0;
   return {
-    arrived: rate("arrived"),
+    arrived: rate("offered"),
     processed: rate("processed"),
     redelivered: rate("redelivered"),
     lost: so("lost"),

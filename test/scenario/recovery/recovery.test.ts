@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { formatRecovery } from "../../../src/metrics/index.ts";
 import { createRun, type Recovery, type RunResult } from "../../../src/scenario/index.ts";
 import { open, resultOf } from "../open.ts";
 
@@ -495,6 +496,15 @@ it("reports the growing backlog of a replica that stays paused", () => {
   expect(recoveryOf("s: { work: 1ms, replicas: 25 }", clients, "{ at: 5s, pause: s1 }")).toMatchObject({
     kind: "not-recovered",
     reason: expect.stringMatching(/backlog of "s" grows by [78]/),
+  });
+});
+
+it("states the origin if a load change follows the fault", () => {
+  const clients = reads(`rate: 20/s, ${RETRIES}`);
+  const faults = "{ at: 5s, crash: s }, { at: 10s, load: p, to: 0/s, for: 5s }";
+  expect(formatRecovery(recoveryOf("s: { work: 1ms }", clients, faults))).toEqual({
+    title: "No recovery within 25 s",
+    reason: expect.stringMatching(/; counted from 15 s in a run with 2 faults or changes$/),
   });
 });
 

@@ -26,7 +26,7 @@ function value(node: number, name: string, row: number): number {
   const seconds = (row + 1) / 10;
   if (name === "slots") return 10;
   if (name === "time in slots") return timeInSlots(node, seconds);
-  return name === "arrived" || name === "served" ? ASKED[node]! * seconds : 0;
+  return name === "offered" || name === "served" ? ASKED[node]! * seconds : 0;
 }
 
 test("the limit is that of the service on the way that is full first, whatever a fault made of it", () => {

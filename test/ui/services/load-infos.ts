@@ -7,7 +7,8 @@ import { infoOf } from "../run/infos.ts";
 
 const MEASURES: readonly Pick<MeasureInfo, "name" | "kind">[] = [
   { name: "arrived", kind: "total" },
-  { name: "repeated", kind: "total" },
+  { name: "offered", kind: "total" },
+  { name: "offered retries", kind: "total" },
   { name: "served", kind: "total" },
   { name: "waiting", kind: "level" },
   { name: "busy", kind: "level" },
@@ -66,8 +67,8 @@ const OWN_MEASURES: Readonly<
   Record<string, Readonly<Record<string, { readonly kind: MeasureInfo["kind"] }>>>
 > = {
   cache: cacheMeasures,
-  queue: queueMeasures,
-  stream: streamMeasures,
+  queue: { ...queueMeasures, offered: { kind: "total" } },
+  stream: { ...streamMeasures, offered: { kind: "total" } },
 };
 
 /** Samples ten times a second: `valueOf` tells a measure of a node at a row. */

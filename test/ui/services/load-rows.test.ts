@@ -13,7 +13,7 @@ const info = loadInfo([
 function value(_: number, name: string, row: number): number {
   const seconds = (row + 1) / 10;
   if (name === "time inside") return 5e6 * seconds;
-  return name === "arrived" || name === "served" ? 100 * seconds : 0;
+  return ["offered", "arrived", "served"].includes(name) ? 100 * seconds : 0;
 }
 
 function chartFrom(valueOf: typeof value, isCounted: boolean): ReturnType<typeof chartOf> {
@@ -43,12 +43,12 @@ test("without single answers the row of their times is the mean, and says so", (
 
 test("the values at the playhead are means over 3 s, and attempts are those of completed requests", () => {
   // 100 requests per second, each completing after 3 attempts, and a burst of 60 arrivals in the last sample.
-  const perSample: Record<string, number> = { arrived: 30, begun: 10, unknown: 10, "completed attempts": 30 };
+  const perSample: Record<string, number> = { offered: 30, begun: 10, unknown: 10, "completed attempts": 30 };
   const chart = chartFrom(
-    (_, name, row) => (perSample[name] ?? 0) * (row + 1) + (name === "arrived" && row === 99 ? 60 : 0),
+    (_, name, row) => (perSample[name] ?? 0) * (row + 1) + (name === "offered" && row === 99 ? 60 : 0),
     false,
   );
   expect(chart.rows()[0]!.says(99)[0]).toBe("900");
   expect(chart.valuesAt(99).get("asked")![0]).toBe("320");
-  expect(chart.valuesAt(99).get("attempts")![0]).toBe("3.0");
+  expect(chart.valuesAt(99).get("attempts")![0]).toBe("3.0 if completed");
 });

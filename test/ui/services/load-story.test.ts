@@ -13,8 +13,8 @@ const info = loadInfo([
 function value(_: number, name: string, row: number): number {
   if (name === "busy") return row === 9 || row >= 19 ? 4 : 1;
   if (name === "slots") return 4;
-  if (name === "arrived") return row * 10;
-  return name === "repeated" ? Math.max(0, row - 29) * 5 : 0;
+  if (name === "offered") return row * 10;
+  return name === "offered retries" ? Math.max(0, row - 29) * 5 : 0;
 }
 
 test("a story tells what lasts after the last fault, in order of time", () => {

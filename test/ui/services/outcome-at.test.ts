@@ -14,7 +14,13 @@ test("shows a recovery from the time at which it happens", () => {
 });
 
 test("shows a missing recovery five seconds after the fault", () => {
-  const recovery: Recovery = { kind: "not-recovered", faultEndUs: 20e6, withinUs: 20e6, reason: "" };
+  const recovery: Recovery = {
+    kind: "not-recovered",
+    faultEndUs: 20e6,
+    withinUs: 20e6,
+    faults: 1,
+    reason: "",
+  };
   expect(at(recovery, 40e6)).toEqual([undefined, undefined, "invalid"]);
 });
 

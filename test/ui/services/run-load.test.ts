@@ -14,7 +14,8 @@ function value(_node: number, name: string, row: number): number {
   const seconds = (row + 1) / 10;
   const values: Readonly<Record<string, number>> = {
     arrived: 100 * seconds,
-    repeated: 20 * seconds,
+    offered: 100 * seconds,
+    "offered retries": 20 * seconds,
     served: 50 * seconds,
     waiting: row,
     busy: 5,
@@ -40,8 +41,8 @@ function loadWith(rows: number): { readonly load: RunLoad; readonly data: RunDat
 test("rates are the growth of all nodes", () => {
   const { load } = loadWith(80);
   for (const row of [40, 60, 79]) {
-    const { arrived, repeated, served, capacity } = load.service("shop", row);
-    expect(arrived).toBeCloseTo(200);
+    const { offered, repeated, served, capacity } = load.service("shop", row);
+    expect(offered).toBeCloseTo(200);
     expect(repeated).toBeCloseTo(40);
     expect(served).toBeCloseTo(100);
     // 20 slots, each busy for a tenth of a second with a request.

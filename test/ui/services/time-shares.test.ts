@@ -14,6 +14,7 @@ test("the time inside a service has parts that add up: 100 leave a second, 30 wa
   const data = new RunData(info);
   const totals: Readonly<Record<string, number>> = {
     arrived: 100,
+    offered: 100,
     served: 100,
     "time in slots": 5e6,
     "time inside": 35e6,
