@@ -72,7 +72,7 @@ test("shows no spike when a node resumes, and the requests that wait for it", as
 test("shows the fraction of completed requests that the percentiles cover", async () => {
   const outage = await run("{ at: 1s, crash: s1, for: 4s }");
   // Requests that start from 1 s to 3 s fail from 4 s to 6 s. Those from 3 s to 7 s succeed from 5 s to 7 s.
-  expect(valuesAt(outage, 7e6).get("latency")![1]).toMatch(/^6[67]% of completed$/);
+  expect(valuesAt(outage, 7e6).get("latency")![1]).toMatch(/^6[67]% of ended$/);
 });
 
 test("applies consistency models only to a system that stores data", async () => {
