@@ -215,7 +215,7 @@ export function formatCheapest(
   const note = coverage === "" ? "" : ` (${coverage})`;
   if (Number.isNaN(cost)) return "Inconclusive: the runs give no value for the cost.";
   if (cost === Infinity)
-    return `Inconclusive: the cost of ${formatSetting(set)} is unbounded${note}, because a backlog grows or too many requests failed or never completed, and no combination with a finite cost meets the objective. Add capacity, or use a lower percentile as the cost.`;
+    return `Inconclusive: the cost of ${formatSetting(set)} is unbounded${note}, because a backlog grows or too many requests failed, were discarded or never completed, and no combination with a finite cost meets the objective. Add capacity, or use a lower percentile as the cost.`;
   const found = `${formatSetting(set)}, at a cost of ${Number(cost.toPrecision(6))}${note}`;
   if (kind === "found") return `The cheapest: ${found}.`;
   return verdict === "holds"

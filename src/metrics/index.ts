@@ -10,7 +10,12 @@ export { formatCoverage, type Coverage } from "./coverage.ts";
 export { createCounts, sumCounts, type CountsByKind, type OperationCounts } from "./operation-counts.ts";
 export { flowOf, nodeCountsOf, type Flow, type NodeCounts } from "./read-series.ts";
 export { analyzeRecovery } from "./recovery/analyze.ts";
-export { findDrainingBurst, findFillingCache, findGrowingBacklog } from "./recovery/backlogs.ts";
+export {
+  findDrainingBurst,
+  findFillingCache,
+  findGrowingBacklog,
+  findStandingBacklog,
+} from "./recovery/backlogs.ts";
 export type { ClientGroupEvidence, RecoveryEvidence, SystemEvidence } from "./recovery/evidence.ts";
 export { formatRecovery, type Recovery } from "./recovery/recovery.ts";
 export {

@@ -211,3 +211,15 @@ it.each([
   ])
     expect(evaluate(condition, services, STEADY).held, condition).toBe(held);
 });
+
+it("counts discarded messages as misses of a maximum, unless the condition allows them", () => {
+  // The consumer takes 50 of the 100 messages per second, and the 10 that fit in the queue wait for about 200 ms.
+  const services = "program: queue, calls: w, room: 10, overflow: drop-newest }, w: { work: 20ms";
+  const withAge = (rest: string) => evaluate(`metric(oldest message) < 1s${rest}`, services, STEADY);
+  const { evidence } = withAge("");
+  expect(evidence).not.toContain("unbounded");
+  expect(Math.abs(Number(/"s" discarded (\d+) messages/.exec(evidence!)![1]) - 490)).toBeLessThan(15);
+  expect(withAge(" and metric(answered) > 0.4").held).toBe(true);
+  expect(withAge(" and metric(answered) > 0.6").held).toBe(false);
+  expect(withAge(" and metric(answered of users) > 0.4").held).toBe(false);
+});

@@ -27,6 +27,9 @@ const SMALL_BOUND = 100;
 /** Without a baseline, a shorter backlog is not reported: a busy queue reaches this length by chance. */
 const MIN_REPORTED_BACKLOG = 50;
 
+/** A single server with Poisson arrivals has requests waiting for this fraction of the time at a utilization of about 90%. */
+const MAX_WAITING_FRACTION = 0.75;
+
 /** Under a lasting fault, a backlog may settle this much higher than before, in µs of client traffic. */
 const LASTING_SLACK_US = 100_000;
 /** A system that dropped messages at more than this fraction of the request rate before the fault has no healthy baseline. */
@@ -118,6 +121,19 @@ export function findGrowingBacklog(
       return growing(`the backlog of ${name === "" ? "the service" : `"${name}"`}`, level).description;
   }
   return undefined;
+}
+
+/** Describes a backlog that is rarely empty in the second half of the observation, and well above its baseline; undefined if there is none. */
+export function findStandingBacklog(evidence: RecoveryEvidence): string | undefined {
+  const standing = evidence.systems.find(({ backlog }) => {
+    const { late, baselineMean } = toLevel(backlog, 0, evidence);
+    const waiting = late.filter((length) => length > 0).length;
+    return waiting > MAX_WAITING_FRACTION * late.length && mean(late) > 2 * baselineMean;
+  });
+  return (
+    standing &&
+    `the backlog of ${standing.name === "" ? "the service" : `"${standing.name}"`} is rarely empty`
+  );
 }
 
 /** Describes a cache that is still filling in the second half of a run without faults; undefined if there is none. */

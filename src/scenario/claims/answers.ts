@@ -21,7 +21,12 @@ export interface JudgedRun {
 
 /** The answer to a question: `null` is none. A verdict that is itself unknown makes the claim unknown. */
 export type Answer =
-  | { readonly value: boolean | number | string | null; readonly note?: string }
+  | {
+      readonly value: boolean | number | string | null;
+      readonly note?: string;
+      /** Replaces the value in the evidence. */
+      readonly text?: string;
+    }
   | { readonly unknown: string };
 
 /** The answer to each question; apart from the questions, because a document is read without it. */
@@ -43,6 +48,7 @@ export const answers: Readonly<Record<QuestionName, (call: Call, run: JudgedRun)
     if (unknown !== undefined) return { unknown };
     const objective = bounded && objectiveValue(metric!, bounded, view);
     if (objective?.unknown !== undefined) return { unknown: objective.unknown };
+    if (objective?.text !== undefined) return { value: objective.value, text: objective.text };
     const { value, note = formatCoverage(computeCoverage(metric!, view)) } = objective ?? {
       value: computeMetric(metric!, view),
     };

@@ -25,7 +25,7 @@ function evaluate(expression: Expression, run: JudgedRun, found: string[]): Valu
       const answer = answers[call.name as QuestionName](call, run);
       const note = "note" in answer ? ` (${answer.note})` : "";
       found.push(
-        `${call.text} is ${"unknown" in answer ? `unknown: ${answer.unknown}` : describe(answer.value, kind)}${note}`,
+        `${call.text} is ${"unknown" in answer ? `unknown: ${answer.unknown}` : (answer.text ?? describe(answer.value, kind))}${note}`,
       );
       return "unknown" in answer ? undefined : answer.value;
     }
@@ -103,7 +103,7 @@ function describe(value: boolean | number | string | null, kind: Expression["kin
   if (value === null) return "none";
   if (typeof value !== "number") return String(value);
   if (value === Infinity && kind === "duration")
-    return "unbounded, because a backlog grows or too many requests failed or never completed";
+    return "unbounded, because a backlog grows or too many requests failed, were discarded or never completed";
   if (kind === "duration") return formatDuration(Math.round(value));
   return kind === "rate" ? `${round(value * 1e6)}/s` : String(round(value));
 }

@@ -1,3 +1,4 @@
+import { counted } from "../../base/index.ts";
 import { REQUEST_BIN_US, sumBins, type ClientGroupEvidence } from "../../metrics/index.ts";
 import { computeCoverage, computeMetric, computeQuantile } from "./compute-metric.ts";
 import { followUp } from "./follow-up.ts";
@@ -18,11 +19,13 @@ interface ObjectiveValue {
   readonly value: number | null;
   /** Why the value is worse than the completed requests suggest. */
   readonly note?: string;
+  /** Replaces the value in a message, if the value only stands for a missed objective. */
+  readonly text?: string;
   /** Why the run does not decide the value, which is then null. */
   readonly unknown?: string;
 }
 
-/** The latencies of asynchronous work. A message that is discarded waits forever. */
+/** The latencies of asynchronous work. They are maxima, so one discarded message misses any limit. */
 const BACKLOG_METRICS: ReadonlySet<string> = new Set(["oldest message", "message age max"]);
 const ERROR_BUDGET = "error-budget";
 /** The metrics other than latencies that have no limit while a backlog grows. */
@@ -41,7 +44,8 @@ const UNBOUNDED_METRICS: ReadonlySet<string> = new Set([
  * an infinite latency and an availability of 0, which are the limits for any deadline.
  *
  * @param bounded - Metrics with a lower bound that must hold together with this part of the condition. If the availability of the same
- *   requests is among them, it states how many may fail, and failed requests are left out of the latency.
+ *   requests is among them, it states how many may fail, and failed requests are left out of the latency. The availability
+ *   of all clients does the same for discarded messages and the age of messages.
  */
 export function objectiveValue(
   request: MetricRequest,
@@ -50,10 +54,8 @@ export function objectiveValue(
 ): ObjectiveValue {
   const [, family = "latency", statistic] = LATENCY.exec(request.name) ?? [];
   const isLatency = statistic !== undefined;
-  if (BACKLOG_METRICS.has(request.name)) {
-    const [discarding] = discardedMessages(run.cluster).keys();
-    if (discarding !== undefined) return { value: Infinity, note: `"${discarding}" discards messages` };
-  }
+  const missed = BACKLOG_METRICS.has(request.name) ? describeDiscards(request, bounded, run) : undefined;
+  if (missed !== undefined) return { value: Infinity, text: missed };
   const isUnbounded = isLatency || UNBOUNDED_METRICS.has(request.name);
   if (!isUnbounded && request.name !== AVAILABILITY) return { value: computeMetric(request, run) };
   const { view, growth, otherGrowth } = followUp(run, request);
@@ -100,6 +102,26 @@ export function objectiveValue(
   // The margin absorbs rounding when exactly the allowed fraction is unserved.
   const rank = fraction * (covered + unserved) - 1e-9;
   return rank > covered ? unbounded : { value: computeQuantile(tail, Math.max(0, rank / covered), view) };
+}
+
+/** Explains why discarded messages miss a limit on the age of messages; undefined if there are none or the condition allows some. */
+function describeDiscards(
+  request: MetricRequest,
+  bounded: readonly MetricRequest[],
+  { cluster }: RunView,
+): string | undefined {
+  // Only the availability of all clients counts discarded messages.
+  const allowsDiscards = bounded.some(
+    ({ name, of, fromUs, toUs }) =>
+      name === AVAILABILITY && of === undefined && fromUs === request.fromUs && toUs === request.toUs,
+  );
+  const counts = Array.from(
+    discardedMessages(cluster),
+    ([name, count]) => `"${name}" discarded ${counted(count, "message")}`,
+  );
+  if (allowsDiscards || counts.length === 0) return undefined;
+  const span = request.fromUs === undefined && request.toUs === undefined ? "" : " with the same time span";
+  return `counted as over any limit: ${counts.join(" and ")}, and each one is a miss for a maximum. To allow some, add "and metric(answered) > 0.99"${span}`;
 }
 
 /** Estimates the messages that queues and streams discarded in the metric's time span. They are not attributed to client groups. */

@@ -1,8 +1,9 @@
 import { formatDuration } from "../../base/index.ts";
-import type { Node } from "../../cluster/index.ts";
+import type { Cluster } from "../../cluster/index.ts";
 import {
   analyzeRecovery,
   findGrowingBacklog,
+  findStandingBacklog,
   formatRecovery,
   sumBins,
   type Recovery,
@@ -10,7 +11,7 @@ import {
 } from "../../metrics/index.ts";
 import { copyOf } from "./follow-up.ts";
 import type { Metric, RunView } from "./metric.ts";
-import { recoveryEvidence } from "./recovery-evidence.ts";
+import { hangingCalls, recoveryEvidence } from "./recovery-evidence.ts";
 
 const CRITERIA =
   "A system has recovered when, for every client group and operation, goodput is at least 95% of the rate of new requests and mean " +
@@ -71,8 +72,8 @@ function analyze(run: RunView, fromUs: number, toUs: number): Recovery | undefin
     recovery.kind === "inconclusive" &&
     recovery.plateau !== undefined &&
     cluster.spec.sampling !== "recovery";
-  return toUs === cluster.spec.untilUs && (isPlateau || mayChange(recovery, evidence, cluster.nodes))
-    ? lookAhead(run, fromUs, evidence.faults, recovery)
+  return toUs === cluster.spec.untilUs && (isPlateau || mayChange(recovery, evidence, cluster))
+    ? lookAhead(run, fromUs, evidence, recovery)
     : recovery;
 }
 
@@ -82,20 +83,26 @@ const SUSPICIOUS_BACKLOG = 20;
 const MAX_HEALTHY_FAILURES = 0.02;
 
 /** Whether a longer run can plausibly reverse a verdict. It cannot if the system is idle, down, or in a storm with no defense. */
-function mayChange({ kind }: Recovery, evidence: RecoveryEvidence, nodes: readonly Node[]): boolean {
+function mayChange({ kind }: Recovery, evidence: RecoveryEvidence, cluster: Cluster): boolean {
   const { systems, isLasting, pendingAction } = evidence;
   if (kind === "recovered")
     return (
       isLasting ||
       pendingAction !== undefined ||
+      stuckCalls(cluster, evidence) !== undefined ||
       failsMore(evidence, 0, evidence.faultStartUs, MAX_HEALTHY_FAILURES) ||
       systems.some(({ backlog }) => backlog.at(-1)! >= SUSPICIOUS_BACKLOG)
     );
   if (kind === "inconclusive" || systems.some(({ isDown }) => isDown)) return false;
   return (
     !isCollapsing(evidence) ||
-    nodes.some(({ program, state }) => state !== undefined && program.isAdaptive?.(state) === true)
+    cluster.nodes.some(({ program, state }) => state !== undefined && program.isAdaptive?.(state) === true)
   );
+}
+
+/** Describes calls that have held capacity for the whole second half of the observation, such as those that a crash lost. */
+function stuckCalls(cluster: Cluster, { faultEndUs, endUs }: RecoveryEvidence): string | undefined {
+  return hangingCalls(cluster, -Infinity, (faultEndUs + endUs) / 2);
 }
 
 /** Whether most recent requests have failed while a backlog keeps growing. */
@@ -127,9 +134,9 @@ const MAX_LOOKAHEAD_EVENTS = 1_000_000;
  * that is running out, can reverse it without a trace in the signals so far. The verdict becomes inconclusive if they do.
  * An inconclusive verdict stays so, and says whether a longer run helps.
  */
-function lookAhead(run: RunView, fromUs: number, faults: number, recovery: Recovery): Recovery {
+function lookAhead(run: RunView, fromUs: number, initial: RecoveryEvidence, recovery: Recovery): Recovery {
   const { events, spec } = run.cluster;
-  let [cluster, later] = [run.cluster, recovery];
+  let [cluster, latest, later] = [run.cluster, initial, recovery];
   for (const factor of LOOKAHEAD_FACTORS) {
     if ((factor - 1) * events > MAX_LOOKAHEAD_EVENTS) break;
     const untilUs = factor * spec.untilUs;
@@ -137,9 +144,23 @@ function lookAhead(run: RunView, fromUs: number, faults: number, recovery: Recov
     if (!copy.run(untilUs, events + MAX_LOOKAHEAD_EVENTS)) break;
     const evidence = recoveryEvidence(copy, fromUs, untilUs)!;
     // A fault after the end of the run is a new incident.
-    if (evidence.faults !== faults) break;
-    [cluster, later] = [copy, analyzeRecovery(evidence)];
+    if (evidence.faults !== initial.faults) break;
+    [cluster, latest, later] = [copy, evidence, analyzeRecovery(evidence)];
     if (later.kind !== recovery.kind && later.kind !== "inconclusive") break;
+  }
+  // A lookahead that was cut short leaves longer runs untried.
+  const isCutShort = cluster.spec.untilUs < LOOKAHEAD_FACTORS.at(-1)! * spec.untilUs;
+  if (recovery.kind === "recovered" && later.kind === "recovered") {
+    // An overload of a few percent can outlast any lookahead, so the capacity that is left must have room to spare.
+    const stuck = stuckCalls(cluster, latest);
+    const standing = stuck && findStandingBacklog(latest);
+    if (standing !== undefined)
+      return {
+        kind: "inconclusive",
+        faultEndUs: recovery.faultEndUs,
+        reason: `${stuck!}, and the rest may not cover the load: ${standing}. Give these calls a timeout${isCutShort ? ", or increase run.until" : ""}`,
+        needsLongerRun: isCutShort,
+      };
   }
   if (later === recovery || (later.kind === recovery.kind && later.kind !== "inconclusive")) return recovery;
   const { title, reason } = formatRecovery(later);
@@ -162,7 +183,6 @@ function lookAhead(run: RunView, fromUs: number, faults: number, recovery: Recov
   return {
     ...inconclusive,
     reason: `${now}; if the run continues to ${horizon}, ${later.plateau}. A run of that length does not decide it either. State the acceptable latency and availability in a claim instead`,
-    // A lookahead that was cut short leaves longer runs untried.
-    needsLongerRun: cluster.spec.untilUs < LOOKAHEAD_FACTORS.at(-1)! * spec.untilUs,
+    needsLongerRun: isCutShort,
   };
 }

@@ -805,3 +805,25 @@ describe("the advice of an inconclusive verdict", () => {
     });
   });
 });
+
+// One of the 5 slots serves 4.7 or 5.2 of the 5 requests per second, and three serve at least 14.
+it.each(["210ms", "190ms"])(
+  "requires spare capacity besides the slots of lost calls that take %s",
+  (work) => {
+    const text = scenarioOf(
+      `s: { slots: 5, work: 1ms, calls: b, policy: {} }, b: { slots: 10, work: ${work} }`,
+      reads("rate: 5/s, policy: {}"),
+      "{ at: 10s, crash: b, for: 600ms }",
+      'run: { until: 20s }\nmetrics: ["latency max from 0s to 11s"]',
+    );
+    const outcomes = Array.from({ length: 30 }, (_, seed) => {
+      const { coverage, recovery } = resultOf(open(text), String(seed));
+      return { stuck: Object.values(coverage)[0]!.inFlight, kind: recovery!.kind };
+    });
+    const kinds = (from: number, to: number): string[] =>
+      outcomes.filter(({ stuck }) => stuck >= from && stuck <= to).map(({ kind }) => kind);
+    expect(kinds(4, 4).length).toBeGreaterThan(3);
+    expect(kinds(4, 5)).not.toContain("recovered");
+    expect(new Set(kinds(1, 2))).toEqual(new Set(["recovered"]));
+  },
+);
