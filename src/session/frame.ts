@@ -59,15 +59,23 @@ function nodeFrame(cluster: Cluster, id: number, timers: NodeFrame["timers"]): N
 
 /** Adds the requests that wait for a paused node, which its program has not seen yet. */
 function withHeldRequests(description: NodeDescription, node: Node, nowUs: number): NodeDescription {
-  const index = Object.keys(node.program.measures ?? {}).indexOf("waiting");
-  if (node.held === undefined || index < 0) return description;
-  const waiting = measureNode(node, nowUs)[index]!;
+  const names = Object.keys(node.program.measures ?? {});
+  if (node.held === undefined || !names.includes("waiting")) return description;
+  const measured = measureNode(node, nowUs);
+  const waiting = measured[names.indexOf("waiting")]!;
+  const held = `${node.held.count} of them since the pause`;
   return {
     ...description,
     brief: `${waiting} wait`,
     rows: [
-      ["waiting", `${waiting}, ${node.held.count} of them since the pause`],
-      ...description.rows.filter(([label]) => label !== "waiting"),
+      ["waiting", `${waiting}, ${held}`],
+      ...description.rows
+        .filter(([label]) => label !== "waiting")
+        .map((row) =>
+          row[0] === "inside" && names.includes("in flight")
+            ? (["inside", `${measured[names.indexOf("in flight")]!}, ${held}`] as const)
+            : row,
+        ),
     ],
   };
 }

@@ -48,15 +48,36 @@ export function checkClientGroup(group: ClientGroupEvidence, evidence: RecoveryE
   const streams = Array.from(group.operations, ([operation, series]) =>
     toStream(`${group.operations.size > 1 ? `${operation} ` : ""}requests${owner}`, series, evidence),
   );
+  const checkAll = (check: (stream: Stream) => Finding): Finding[] =>
+    describeTogether(streams.map(check), streams, `requests${owner}`);
+  const goodput = checkAll((stream) => checkGoodput(stream, evidence));
+  const latency = checkAll((stream) => checkLatency(stream, evidence));
   return [
-    ...streams.flatMap((stream) => [checkGoodput(stream, evidence), checkLatency(stream, evidence)]),
+    ...goodput.flatMap((finding, index) => [finding, latency[index]!]),
     checkBlockedClients(group, streams, evidence),
     checkBaseline(group, owner, evidence),
-    ...(evidence.hasLastingFault ? streams.map((stream) => checkHanging(stream, group, evidence)) : []),
+    ...(evidence.hasLastingFault ? checkAll((stream) => checkHanging(stream, group, evidence)) : []),
     ...(group.closedLoopClients > 0 && evidence.hasLastingFault
       ? [checkClosedLoopRate(group, owner, evidence)]
       : []),
   ];
+}
+
+/**
+ * Gives the abnormal findings of one check, one per stream, a common description, because a verdict quotes only one of them. It
+ * names no operation if all have the same symptom, and otherwise every affected one.
+ */
+function describeTogether(findings: Finding[], streams: readonly Stream[], groupLabel: string): Finding[] {
+  const abnormal = findings.filter(({ state }) => state !== "normal");
+  if (abnormal.length < 2) return findings;
+  const [first, ...others] = findings.map(({ description }, index) =>
+    description?.replace(streams[index]!.label, () => groupLabel),
+  );
+  const description =
+    first !== undefined && others.every((other) => other === first)
+      ? first
+      : abnormal.map((finding) => finding.description!).join(", and ");
+  return findings.map((finding) => (finding.state === "normal" ? finding : { ...finding, description }));
 }
 
 /** A lasting fault may have slowed down the requests of a group that started after it, and nothing shows by how much. */

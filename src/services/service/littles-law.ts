@@ -12,12 +12,15 @@ export const littlesLaw: Invariant<ServiceState> = {
   source: "Little 1961, A proof for the queuing formula L = λW",
   isSelfCheck: true,
   ghost: () => null,
-  check(_ghost, { occupancy, sojourn, arrived, arrivalsInsideUs }) {
+  check(_ghost, { occupancy, sojourn, pausedUs, arrived, arrivalsInsideUs }) {
     const { areaUs, present, sinceUs } = occupancy;
     // The sum of the arrival times is kept modulo 2^32, so the two sides are compared in 32-bit arithmetic.
-    const errorUs = (((sojourn.sum - areaUs) | 0) + Math.imul(present, sinceUs) - arrivalsInsideUs) | 0;
+    const errorUs =
+      (((sojourn.sum - pausedUs - areaUs) | 0) + Math.imul(present, sinceUs) - arrivalsInsideUs) | 0;
     // Beyond 2^53 µs, each addition to the area and to the sum of the times is rounded.
-    const roundingUs = Number.isSafeInteger(areaUs) ? 0 : 2 * arrived * areaUs * Number.EPSILON;
+    const roundingUs = Number.isSafeInteger(areaUs + pausedUs)
+      ? 0
+      : 2 * arrived * (areaUs + pausedUs) * Number.EPSILON;
     if (Math.abs(errorUs) <= roundingUs && present >= 0) return undefined;
     return `requests spent ${(areaUs + errorUs) / 1e6} s inside, but the number inside adds up to ${areaUs / 1e6} s`;
   },

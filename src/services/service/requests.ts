@@ -295,7 +295,9 @@ function isTooLate({ request: { deadlineUs }, arrivedUs }: Job, nowUs: number): 
 
 function depart(state: ServiceState, { arrivedUs, request }: Job, nowUs: number): void {
   if (state.options.cancels) state.places.delete(attemptNumber(request));
-  recordValue(state.sojourn, nowUs - arrivedUs);
+  const pausedUs = request.pausedUs ?? 0;
+  recordValue(state.sojourn, nowUs - arrivedUs + pausedUs);
+  state.pausedUs += pausedUs;
   changeOccupancy(state.occupancy, -1, nowUs);
   state.arrivalsInsideUs = (state.arrivalsInsideUs - arrivedUs) | 0;
   if (state.options.start !== undefined && state.occupancy.present === 0) state.isOff = true;

@@ -57,6 +57,8 @@ export interface ServiceState {
   /** Durations, µs: from arrival to departure, and to the begin of work. */
   readonly sojourn: Histogram;
   readonly wait: Histogram;
+  /** The part of the sum of `sojourn` that requests waited for a pause to end, µs. `occupancy` does not include it. */
+  pausedUs: number;
   readonly occupancy: Occupancy;
   /** Sum of the arrival times of all who are inside, µs, modulo 2^32: the full sum can exceed 2^53. */
   arrivalsInsideUs: number;
@@ -97,6 +99,7 @@ export function createService(options: ServiceOptions, ctx: Context): ServiceSta
     sojourn: createHistogram(),
     wait: createHistogram(),
     occupancy: createOccupancy(ctx.monotonicTime()),
+    pausedUs: 0,
     arrivalsInsideUs: 0,
   };
 }

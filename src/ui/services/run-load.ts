@@ -175,7 +175,8 @@ export class RunLoad {
       failed: rate("failed") + rate("unknown"),
       repeated: rate("attempts") - rate("begun"),
       completedAttempts: rate("completed attempts"),
-      load: this.#series.get(group)?.at("load", row) ?? 0,
+      // The load is set before the first sample is taken.
+      load: this.#series.get(group)?.at("load", Math.max(0, row)) ?? 0,
     };
   }
 
@@ -214,7 +215,7 @@ export class RunLoad {
   /**
    * Estimates capacity from completions per unit of slot time. Requests in progress at the edges of the window distort that ratio,
    * so the window doubles until they are negligible. The estimate is discarded if the last `meanUs` contradict it.
-   * Paused replicas are left out.
+   * Replicas that are paused now are left out, and so is the time that the others spent paused.
    */
   #capacity(group: string, row: number, meanUs: number): number | undefined {
     const series = this.#series.get(group);
@@ -222,6 +223,7 @@ export class RunLoad {
     const { nodes } = this.groups.find(({ name }) => name === group)!;
     const paused = nodes.filter((node) => phaseAt(this.#data, node, this.timeAt(row))?.status === "paused");
     if (paused.length === nodes.length) return undefined;
+    const running = nodes.filter((node) => !paused.includes(node));
     const at = (measure: string, atRow: number): number =>
       (paused.length === 0 ? [] : this.levels(measure, paused, atRow)).reduce(
         (rest, value) => rest - value,
@@ -236,7 +238,7 @@ export class RunLoad {
         from,
         done: growth("served") + growth("failed"),
         busy: at("busy", from),
-        slotSeconds: growth("time in slots") / 1e6,
+        slotSeconds: (growth("time in slots") - this.#pausedSlotUs(running, from, row)) / 1e6,
       };
     };
     const recent = windowOf(meanUs);
@@ -251,6 +253,27 @@ export class RunLoad {
       }
       if (from < 0) return undefined;
     }
+  }
+
+  /**
+   * Returns the time between two rows for which requests held slots of paused nodes, µs. For a pause that contains no sample, the
+   * number of busy slots comes from the sample before it.
+   */
+  #pausedSlotUs(nodes: readonly number[], from: number, to: number): number {
+    const [fromUs, toUs] = [this.timeAt(from), this.timeAt(to)];
+    let sumUs = 0;
+    for (const node of nodes) {
+      const phases = this.#data.nodes.phases(node);
+      const first = countLeading(phases.length, (index) => phases[index]!.timeUs <= fromUs) - 1;
+      for (let index = Math.max(0, first); (phases[index]?.timeUs ?? toUs) < toUs; index++) {
+        const { status, timeUs } = phases[index]!;
+        if (status !== "paused") continue;
+        const endUs = Math.min(toUs, phases[index + 1]?.timeUs ?? toUs);
+        const last = phases[index + 1]?.timeUs === endUs ? this.rowAt(endUs - 1) : to;
+        sumUs += (this.levels("busy", [node], last)[0] ?? 0) * (endUs - Math.max(fromUs, timeUs));
+      }
+    }
+    return sumUs;
   }
 
   #addRow(row: number): void {

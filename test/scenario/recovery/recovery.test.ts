@@ -827,3 +827,13 @@ it.each(["210ms", "190ms"])(
     expect(new Set(kinds(1, 2))).toEqual(new Set(["recovered"]));
   },
 );
+
+it("names no operation when a retry storm fails all of them", () => {
+  const recovery = recoveryOf(
+    "s: { slots: 4, work: 20ms }",
+    `p: { calls: s, rate: 150/s, mix: { read: 1, write: 1 }, ${RETRIES} }`,
+    PAUSE,
+  );
+  expect(formatRecovery(recovery).reason).toContain('100% of the recent requests of "p" failed');
+  expect(formatRecovery(recovery).reason).not.toMatch(/read|write/);
+});

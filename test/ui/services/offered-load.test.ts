@@ -80,3 +80,30 @@ test("applies consistency models only to a system that stores data", async () =>
   const stored = await run("", "s: { work: 1ms, calls: db }, db: { program: single-node, nodes: 1 }");
   expect(stored.info.historyModel).toBeDefined();
 });
+
+test("shows the configured load before the first sample", async () => {
+  const { load } = await run("");
+  expect(load.clients("p", load.rowAt(0)).load).toBe(100);
+});
+
+const CONSTANT_WORK = "s: { slots: 4, work: 25ms }";
+
+test.each(["pause", "crash"])("estimates capacity from running time only after a %s", async (fault) => {
+  const { load } = await run(`{ at: 4050ms, ${fault}: s1, for: 2s }`, CONSTANT_WORK);
+  // 4 slots / 25 ms = 160 per second. Requests in progress at the edges of the window shift the estimate by up to a tenth.
+  for (let timeUs = 6.2e6; timeUs < 10e6; timeUs += 100_000)
+    expect(Math.abs(load.service("s", load.rowAt(timeUs)).capacity! / 160 - 1)).toBeLessThan(0.1);
+});
+
+test("counts held requests as inside, and their wait as time inside", async () => {
+  const { data, session } = await run(PAUSE, "s: { slots: 4, work: 1ms }");
+  const valueAt = async (timeUs: number, name: string): Promise<number> => {
+    const { nodes } = await session.frame({ event: data.columns.lastAt(timeUs) });
+    return Number.parseFloat(nodes[0]!.rows.find(([label]) => label === name)![1]);
+  };
+  expect(await valueAt(7.002e6, "inside")).toBe(
+    (await valueAt(7.002e6, "waiting")) + (await valueAt(7.002e6, "slots in use")),
+  );
+  // Of about 1,700 requests, the slowest 17 arrived in the first 170 ms of the 4 s pause. Histogram buckets add an error.
+  expect(Math.abs((await valueAt(9.9e6, "p99 time inside")) - 3_830)).toBeLessThan(100);
+});
