@@ -27,3 +27,4 @@ export {
 } from "./request-log.ts";
 export { isSuccess, RunMetrics, type Part, type Tally } from "./run-metrics.ts";
 export type { Bin, Series } from "./run-series.ts";
+export { hasHangingRequest } from "./recovery/requests.ts";

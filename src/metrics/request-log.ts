@@ -20,12 +20,23 @@ export interface RequestBins {
   readonly lastEndUs: number[];
 }
 
+/** Completed requests of a similar duration per bin of completion time, as parallel columns. Plain data. */
+export interface DurationBins {
+  /** The time at which the first request of each bin completed, µs, in ascending order. */
+  readonly timesUs: number[];
+  readonly requests: number[];
+  /** Sum of the durations, µs. */
+  readonly totalUs: number[];
+}
+
 /** The requests of one client group and one operation. */
 export interface RequestSeries {
   /** Binned by start time. `requests - succeeded - failed` are still in flight. */
   readonly byStart: RequestBins;
   /** Binned by completion time. */
   readonly byEnd: RequestBins;
+  /** Keyed by the number of binary digits of the duration in µs, which is negated for failed requests. */
+  readonly byDuration: Map<number, DurationBins>;
 }
 
 /** Request series by client group, then by operation. Plain data. */
@@ -37,7 +48,10 @@ export function seriesOf(log: RequestLog, group: string, operation: string): Req
   if (operations === undefined) log.set(group, (operations = new Map()));
   let series = operations.get(operation);
   if (series === undefined)
-    operations.set(operation, (series = { byStart: createBins(), byEnd: createBins() }));
+    operations.set(
+      operation,
+      (series = { byStart: createBins(), byEnd: createBins(), byDuration: new Map() }),
+    );
   return series;
 }
 
@@ -53,6 +67,19 @@ export function recordEnd(series: RequestSeries, startUs: number, endUs: number,
   const row = timesUs[last]! <= startUs ? last : countLeading(last, (at) => timesUs[at]! <= startUs) - 1;
   addOutcome(series.byStart, row, startUs, endUs, isSuccess);
   addOutcome(series.byEnd, appendRequest(series.byEnd, endUs), startUs, endUs, isSuccess);
+  const digits = 32 - Math.clz32(Math.min(endUs - startUs, 0xffff_ffff) | 1);
+  const key = isSuccess ? digits : -digits;
+  let bins = series.byDuration.get(key);
+  if (bins === undefined) series.byDuration.set(key, (bins = { timesUs: [], requests: [], totalUs: [] }));
+  const latest = bins.timesUs.length - 1;
+  if (latest >= 0 && endUs < bins.timesUs[latest]! + REQUEST_BIN_US) {
+    bins.requests[latest]!++;
+    bins.totalUs[latest]! += endUs - startUs;
+  } else {
+    bins.timesUs.push(endUs);
+    bins.requests.push(1);
+    bins.totalUs.push(endUs - startUs);
+  }
 }
 
 /** The sums of the columns of `RequestBins` over a time span. */
@@ -72,8 +99,8 @@ export function sumBins(bins: RequestBins, fromUs: number, toUs: number): Reques
   return totals;
 }
 
-/** Returns a copy of the series without the bins from `toUs` on. */
-export function truncateSeries({ byStart, byEnd }: RequestSeries, toUs: number): RequestSeries {
+/** Returns a copy of the series without the bins from `toUs` on. `byDuration` is shared, because later requests reach back in time. */
+export function truncateSeries({ byStart, byEnd, byDuration }: RequestSeries, toUs: number): RequestSeries {
   const truncate = (bins: RequestBins): RequestBins => {
     const rows = countLeading(bins.timesUs.length, (row) => bins.timesUs[row]! < toUs);
     const copy = createBins();
@@ -81,7 +108,7 @@ export function truncateSeries({ byStart, byEnd }: RequestSeries, toUs: number):
       pushAll(copy[column], bins[column].slice(0, rows));
     return copy;
   };
-  return { byStart: truncate(byStart), byEnd: truncate(byEnd) };
+  return { byStart: truncate(byStart), byEnd: truncate(byEnd), byDuration };
 }
 
 function createBins(): RequestBins {

@@ -13,7 +13,7 @@ import { REQUEST_BIN_US, sumBins, truncateSeries } from "../request-log.ts";
 import { checkDraining, checkSystem, LATER_FAULT, RUN_LONGER } from "./backlogs.ts";
 import type { Finding, RecoveryEvidence } from "./evidence.ts";
 import { formatTime, type Recovery } from "./recovery.ts";
-import { checkClientGroup } from "./requests.ts";
+import { checkClientBacklog, checkClientGroup, isLeaking } from "./requests.ts";
 import { BLOCKS } from "./trend.ts";
 
 /** The time for which a system must be observed before it is called down, or healthy under a lasting fault, µs. */
@@ -49,7 +49,7 @@ export function analyzeRecovery(evidence: RecoveryEvidence): Recovery {
  */
 function analyzeAfterFault(evidence: RecoveryEvidence): Recovery {
   const recovery = analyzeSignals(evidence);
-  if (recovery.kind === "inconclusive") return recovery;
+  if (recovery.kind === "inconclusive" || isLeaking(evidence)) return recovery;
   const { faultEndUs, endUs } = evidence;
   const lastUs = recovery.kind === "recovered" ? faultEndUs + recovery.recoveryTimeUs : endUs;
   const firstUs = firstRecoveryTime(evidence, lastUs);
@@ -124,7 +124,10 @@ function analyzeSignals(evidence: RecoveryEvidence): Recovery {
     ...groups.flatMap((group) => checkClientGroup(group, evidence)),
     ...systems.flatMap((system) => checkSystem(system, requestsPerUs, evidence)),
   ];
-  const abnormal = findings.filter(({ state, isHint }) => state !== "normal" && isHint !== true);
+  // The backlog at the clients includes the others, so it adds information only if nothing else is wrong.
+  if (!findings.some(isAbnormal))
+    findings.push(...groups.flatMap((group) => checkClientBacklog(group, evidence)));
+  const abnormal = findings.filter(isAbnormal);
   if (abnormal.length === 0) return confirmRecovery(findings, evidence);
 
   const pendingEvents = checkDraining("the number of pending events", evidence.pendingEvents, evidence);
@@ -162,6 +165,10 @@ function analyzeSignals(evidence: RecoveryEvidence): Recovery {
     faults: evidence.faults,
     reason: [...cause, ...symptoms].join("; "),
   };
+}
+
+function isAbnormal({ state, isHint }: Finding): boolean {
+  return state !== "normal" && isHint !== true;
 }
 
 /** All signals are normal at the end. They must have been so for long enough, and under load. */

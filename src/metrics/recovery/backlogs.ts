@@ -109,6 +109,12 @@ export function checkDraining(label: string, values: readonly number[], evidence
     : { state: "normal" };
 }
 
+/** Checks a level that may stay above its baseline without harm, and that matters only while it grows. */
+export function checkGrowth(label: string, values: readonly number[], evidence: RecoveryEvidence): Finding {
+  const level = toLevel(values, 0, evidence);
+  return isGrowing(level) ? growing(label, level) : { state: "normal" };
+}
+
 /** Describes a backlog that grows steadily in the second half of a run without faults; undefined if there is none. */
 export function findGrowingBacklog(
   systems: readonly Pick<SystemEvidence, "name" | "backlog">[],

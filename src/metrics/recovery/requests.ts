@@ -7,6 +7,7 @@ import {
   type RequestSeries,
   type RequestTotals,
 } from "../request-log.ts";
+import { checkGrowth } from "./backlogs.ts";
 import type { ClientGroupEvidence, Finding, RecoveryEvidence } from "./evidence.ts";
 import { formatNumber, formatTime } from "./recovery.ts";
 import { blockBounds, BLOCKS, decline, maximum, settlingIndex, standardError } from "./trend.ts";
@@ -23,6 +24,10 @@ const MAX_LATENCY_FACTOR = 3;
 const MIN_REQUESTS = 10;
 /** A request in flight is never considered overdue before this age, µs. */
 const MIN_OVERDUE_US = 500_000;
+/** Fewer hanging requests than this do not show a leak. */
+const MIN_HANGING = 3;
+/** A baseline without failures is a coincidence, with a probability of 5% or more, if fewer than this many are expected in it. */
+const MIN_EXPECTED_FAILURES = 3;
 /** Failures that amount to less than this much traffic are noise, unless they directly follow the fault, µs. */
 const MIN_OUTAGE_US = 500_000;
 /** An outage needs this many failures above the tolerated rate, which is a likelihood ratio of about 1000 to 1. */
@@ -37,6 +42,9 @@ interface Stream {
   /** For messages, such as `read requests of "users"`. */
   readonly label: string;
   readonly bins: RequestBins;
+  /** The same requests by completion time. */
+  readonly completed: RequestBins;
+  readonly byDuration: RequestSeries["byDuration"];
   readonly baseline: RequestTotals;
   /** Requests that started before this time and are still in flight count as failed. Later ones are censored. */
   readonly overdueBeforeUs: number;
@@ -51,15 +59,20 @@ export function checkClientGroup(group: ClientGroupEvidence, evidence: RecoveryE
   const checkAll = (check: (stream: Stream) => Finding): Finding[] =>
     describeTogether(streams.map(check), streams, `requests${owner}`);
   const goodput = checkAll((stream) => checkGoodput(stream, evidence));
+  const isOutageOver = goodput.every(
+    ({ normalFromUs = Infinity }) => normalFromUs <= (evidence.faultEndUs + evidence.endUs) / 2,
+  );
   const latency = checkAll((stream) => checkLatency(stream, evidence));
   return [
     ...goodput.flatMap((finding, index) => [finding, latency[index]!]),
     checkBlockedClients(group, streams, evidence),
     checkBaseline(group, owner, evidence),
-    ...(evidence.hasLastingFault ? checkAll((stream) => checkHanging(stream, group, evidence)) : []),
+    ...checkAll((stream) => checkHanging(stream, group, evidence)),
+    ...(group.closedLoopClients > 0 ? [checkClientTime(group, owner, streams, evidence)] : []),
     ...(group.closedLoopClients > 0 && evidence.hasLastingFault
       ? [checkClosedLoopRate(group, owner, evidence)]
       : []),
+    ...(isOutageOver ? checkAll((stream) => checkResidualFailures(stream, evidence)) : []),
   ];
 }
 
@@ -97,7 +110,11 @@ function checkBaseline(
   };
 }
 
-function toStream(label: string, { byStart, byEnd }: RequestSeries, evidence: RecoveryEvidence): Stream {
+function toStream(
+  label: string,
+  { byStart, byEnd, byDuration }: RequestSeries,
+  evidence: RecoveryEvidence,
+): Stream {
   // The baseline is binned by completion time, so the fault cannot affect it. Its first half may be a cold start.
   const endUs = evidence.faultStartUs - REQUEST_BIN_US + 1;
   const lastPart = (fraction: number): RequestTotals =>
@@ -116,7 +133,14 @@ function toStream(label: string, { byStart, byEnd }: RequestSeries, evidence: Re
     (one) => MAX_LATENCY_FACTOR * meanLatency(one) + 4 * latencyDeviation(one),
   );
   const overdueUs = Math.max(MIN_OVERDUE_US, ...limitsUs);
-  return { label, bins: byStart, baseline, overdueBeforeUs: evidence.endUs - overdueUs - REQUEST_BIN_US };
+  return {
+    label,
+    bins: byStart,
+    completed: byEnd,
+    byDuration,
+    baseline,
+    overdueBeforeUs: evidence.endUs - overdueUs - REQUEST_BIN_US,
+  };
 }
 
 function checkGoodput(stream: Stream, evidence: RecoveryEvidence): Finding {
@@ -342,21 +366,161 @@ function latencyBatches(bins: RequestBins, fromUs: number): { fromUs: number; me
   return batches;
 }
 
-/** Requests that hang accumulate under a lasting fault, however small their fraction. In a closed loop, each takes a client with it. */
+/** Requests that hang accumulate, however small their fraction. In a closed loop, each takes a client with it. */
 function checkHanging(
   { label, bins, overdueBeforeUs }: Stream,
   group: ClientGroupEvidence,
-  { faultEndUs, endUs }: RecoveryEvidence,
+  { faultStartUs, faultEndUs, endUs, hasLastingFault }: RecoveryEvidence,
 ): Finding {
   const marginUs = (endUs - faultEndUs) / 8;
-  const { requests, succeeded, failed } = sumBins(
-    bins,
-    faultEndUs + marginUs,
-    Math.min(overdueBeforeUs, endUs - 2 * marginUs),
+  const fromUs = faultEndUs + marginUs;
+  const spanUs = Math.min(overdueBeforeUs, endUs - 2 * marginUs) - fromUs;
+  const inPart = (from: number, to: number): number =>
+    spanUs <= 0 ? 0 : countInFlight(bins, fromUs + from * spanUs, fromUs + to * spanUs);
+  const hanging = inPart(0, 1);
+  // The end of an outage leaves only old requests in flight, and a long tail of the latency only young ones.
+  const isLeak = hasLastingFault
+    ? hanging >= (group.closedLoopClients > 0 ? 1 : MIN_HANGING)
+    : hanging >= MIN_HANGING && inPart(0, 1 / 2) > 0 && inPart(1 / 2, 1) > 0;
+  if (!isLeak) return { state: "normal" };
+  const description = `${label} keep hanging without a response (${hanging} so far)`;
+  const isSteady = hanging >= MIN_REQUESTS && Math.min(inPart(0, 1 / 3), inPart(2 / 3, 1)) >= hanging / 6;
+  if (!isSteady) return { state: "unclear", description };
+  // The fault itself can catch the requests that started just before it.
+  return countInFlight(bins, 0, faultStartUs / 2) === 0
+    ? { state: "degraded", description }
+    : {
+        state: "unclear",
+        description: `${description}, as they did before the fault`,
+        advice: "Give these requests a timeout",
+      };
+}
+
+/** Whether requests hang at a steady rate. A part of the run can be too short to show this. */
+export function isLeaking(evidence: RecoveryEvidence): boolean {
+  return evidence.groups.some((group) =>
+    Array.from(group.operations.values()).some(
+      (series) => checkHanging(toStream("", series, evidence), group, evidence).state === "degraded",
+    ),
   );
-  const hanging = requests - succeeded - failed;
-  if (hanging < (group.closedLoopClients > 0 ? 1 : 3)) return { state: "normal" };
-  return { state: "unclear", description: `${label} keep hanging without a response (${hanging} so far)` };
+}
+
+/** Failures that began with a fault and go on after its end are damage, such as a few dead keys, even below the tolerated rate. */
+function checkResidualFailures({ label, bins, completed }: Stream, evidence: RecoveryEvidence): Finding {
+  const { faultStartUs, faultEndUs, endUs, isLasting } = evidence;
+  const bounds = blockBounds((faultEndUs + endUs) / 2, endUs);
+  const failingBlocks = bounds
+    .slice(1)
+    .filter((toUs, index) => sumBins(bins, bounds[index]!, toUs).failed > 0);
+  const { failed, requests } = sumBins(bins, bounds[0]!, endUs);
+  if (isLasting || failed < MIN_REQUESTS || failingBlocks.length < 0.75 * BLOCKS) return { state: "normal" };
+  const before = sumBins(completed, 0, faultStartUs - REQUEST_BIN_US + 1);
+  if (before.failed > 0 || (before.requests * failed) / requests < MIN_EXPECTED_FAILURES)
+    return { state: "normal" };
+  return {
+    state: "unclear",
+    description: `${formatPercent(failed / requests)} of the ${label} keep failing, and none failed before the fault`,
+    advice: "Compare with a run without the fault to see whether the fault is the cause",
+  };
+}
+
+/** Returns the number of requests that started in a time span and have not completed. */
+function countInFlight(byStart: RequestBins, fromUs: number, toUs: number): number {
+  const { requests, succeeded, failed } = sumBins(byStart, fromUs, toUs);
+  return requests - succeeded - failed;
+}
+
+/** Whether a request that started before the second half of the observation has not completed. */
+export function hasHangingRequest({ groups, faultEndUs, endUs }: RecoveryEvidence): boolean {
+  return groups.some(({ operations }) =>
+    Array.from(operations.values()).some(
+      ({ byStart }) => countInFlight(byStart, 0, (faultEndUs + endUs) / 2) > 0,
+    ),
+  );
+}
+
+/** The requests in flight at the clients are a backlog that includes every queue on their way, whether or not it is measured. */
+export function checkClientBacklog(
+  { name, operations }: ClientGroupEvidence,
+  evidence: RecoveryEvidence,
+): Finding[] {
+  return Array.from(operations, ([operation, { byStart, byEnd }]) => {
+    let count = 0;
+    const counts = evidence.sampleTimesUs.map((toUs, index, timesUs) => {
+      const fromUs = timesUs[index - 1] ?? 0;
+      return (count += sumBins(byStart, fromUs, toUs).requests - sumBins(byEnd, fromUs, toUs).requests);
+    });
+    return checkGrowth(
+      `the number of ${operation} requests${name === "" ? "" : ` of "${name}"`} in flight`,
+      counts,
+      evidence,
+    );
+  });
+}
+
+/**
+ * A closed-loop client whose requests time out or are slow sends few of them, so it barely moves a rate or a mean over requests.
+ * This check weighs each request by the client time that it takes.
+ */
+function checkClientTime(
+  { closedLoopClients }: ClientGroupEvidence,
+  owner: string,
+  streams: readonly Stream[],
+  evidence: RecoveryEvidence,
+): Finding {
+  const { baselineStartUs, faultStartUs, faultEndUs, endUs, hasLastingFault, isLoadChanged } = evidence;
+  const lostFraction = (fromUs: number, toUs: number, completedByUs = Infinity): number =>
+    streams.reduce((sum, stream) => {
+      const { baseline } = stream;
+      const slowUs =
+        baseline.succeeded < MIN_REQUESTS || (isLoadChanged && !hasLastingFault)
+          ? Infinity
+          : MAX_LATENCY_FACTOR * (meanLatency(baseline) + 2 * latencyDeviation(baseline));
+      return sum + lostTimeUs(stream, slowUs, fromUs, toUs, completedByUs);
+    }, 0) /
+    (closedLoopClients * Math.max(1, toUs - fromUs));
+  const before = lostFraction((baselineStartUs + faultStartUs) / 2, faultStartUs, faultStartUs);
+  const tolerated = 1 - MIN_GOODPUT + 2 * before;
+  // The outcomes of the youngest requests are not known yet.
+  const knownUs = Math.min(...streams.map(({ overdueBeforeUs }) => overdueBeforeUs));
+  const bounds = blockBounds((faultEndUs + endUs) / 2, Math.max(knownUs, endUs - (endUs - faultEndUs) / 8));
+  const fractions = bounds.slice(1).map((toUs, index) => lostFraction(bounds[index]!, toUs));
+  const [lost, error] = [mean(fractions), standardError(fractions)];
+  // After a fault that is over, a single slow period is more likely a disturbance of the system's own.
+  if (mean(fractions.slice(BLOCKS / 2)) <= tolerated || lost - (hasLastingFault ? 0 : 2 * error) <= tolerated)
+    return { state: "normal" };
+  const description = `the clients${owner} spend ${formatPercent(lost)} of their time on requests that fail, hang or are slow`;
+  const isPersistent = lost - 3 * error > tolerated && decline(fractions, 2) <= lost / 10;
+  return { state: isPersistent ? "degraded" : "unclear", description };
+}
+
+/** Returns the time within a span that clients spent on requests that failed, took more than `slowUs` or are overdue, µs. */
+function lostTimeUs(
+  { bins, byDuration, overdueBeforeUs }: Stream,
+  slowUs: number,
+  fromUs: number,
+  toUs: number,
+  completedByUs: number,
+): number {
+  const overlapUs = (startUs: number, endUs: number): number =>
+    Math.max(0, Math.min(toUs, endUs) - Math.max(fromUs, startUs));
+  let sumUs = 0;
+  for (const [key, { timesUs, requests, totalUs }] of byDuration) {
+    const first = countLeading(timesUs.length, (row) => timesUs[row]! < fromUs);
+    for (let row = first; timesUs[row]! < completedByUs; row++) {
+      const durationUs = totalUs[row]! / requests[row]!;
+      // The durations under one key differ by less than a factor of 2, so no later request reaches into the span.
+      if (timesUs[row]! - 2 * durationUs > toUs) break;
+      if (key < 0 || durationUs > slowUs)
+        sumUs += requests[row]! * overlapUs(timesUs[row]! - durationUs, timesUs[row]!);
+    }
+  }
+  if (completedByUs < Infinity) return sumUs;
+  for (let row = 0; bins.timesUs[row]! < Math.min(toUs, overdueBeforeUs); row++)
+    sumUs +=
+      (bins.requests[row]! - bins.succeeded[row]! - bins.failed[row]!) *
+      overlapUs(bins.timesUs[row]!, Infinity);
+  return sumUs;
 }
 
 /** Closed-loop clients slow down with the system, so their goodput is compared with its baseline. */
@@ -393,10 +557,10 @@ function checkBlockedClients(
   { faultEndUs, endUs }: RecoveryEvidence,
 ): Finding {
   const blockedSince = (timeUs: number): number =>
-    streams.reduce((sum, { bins, overdueBeforeUs }) => {
-      const { requests, succeeded, failed } = sumBins(bins, 0, Math.min(timeUs, overdueBeforeUs));
-      return sum + requests - succeeded - failed;
-    }, 0);
+    streams.reduce(
+      (sum, { bins, overdueBeforeUs }) => sum + countInFlight(bins, 0, Math.min(timeUs, overdueBeforeUs)),
+      0,
+    );
   const tolerated = (1 - MIN_GOODPUT) * closedLoopClients;
   const blocked = blockedSince(endUs - (endUs - faultEndUs) / 8);
   if (closedLoopClients === 0) return { state: "normal" };

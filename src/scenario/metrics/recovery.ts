@@ -5,6 +5,7 @@ import {
   findGrowingBacklog,
   findStandingBacklog,
   formatRecovery,
+  hasHangingRequest,
   sumBins,
   type Recovery,
   type RecoveryEvidence,
@@ -90,6 +91,7 @@ function mayChange({ kind }: Recovery, evidence: RecoveryEvidence, cluster: Clus
       isLasting ||
       pendingAction !== undefined ||
       stuckCalls(cluster, evidence) !== undefined ||
+      hasHangingRequest(evidence) ||
       failsMore(evidence, 0, evidence.faultStartUs, MAX_HEALTHY_FAILURES) ||
       systems.some(({ backlog }) => backlog.at(-1)! >= SUSPICIOUS_BACKLOG)
     );
