@@ -1,4 +1,4 @@
-import { valuesOf } from "../base/index.ts";
+import { formatDuration, toPercent, valuesOf } from "../base/index.ts";
 import { isAnswer, toOperations } from "../history/index.ts";
 import {
   clientGroupsOf,
@@ -8,6 +8,8 @@ import {
   spentReserve,
   growingBacklog,
   isDone,
+  laterRequests,
+  pendingReaction,
   type Run,
 } from "../scenario/index.ts";
 import {
@@ -49,6 +51,10 @@ interface Request {
 
 /** Requests without a latency are usually the slowest ones, so more than a few would bias the mean. */
 const MIN_SUCCESS_RATIO = 0.999;
+/** Confidence level of the interval with which the continuation of a run is compared. */
+const LOOKAHEAD_CONFIDENCE = 0.99;
+/** A smaller relative change of the mean latency after the run is ignored. */
+const MIN_SHIFT = 0.01;
 /** Number of latencies below which a rising series can be one ordinary busy period. */
 const MIN_VALUES_FOR_TREND = 500;
 
@@ -76,12 +82,45 @@ export async function steadyLatencies(
     await execute(pilot);
     pilots = measureGroups(pilot, groups);
   }
+  let later: ReturnType<typeof laterRequests> | undefined;
   return Object.fromEntries(
-    measured.map((main, index) => [
-      groups[index]!.name ?? "clients",
-      main.kind === "measured" ? estimate(main, pilots[index]!, confidence) : main,
-    ]),
+    groups.map(({ name }, index) => {
+      const [main, pilot] = [measured[index]!, pilots[index]!];
+      const at = (level: number): SteadyLatency =>
+        main.kind === "measured" ? estimate(main, pilot, level) : main;
+      const wide = at(LOOKAHEAD_CONFIDENCE);
+      const change =
+        wide.kind === "found"
+          ? findLaterChange(wide, name ?? "", (later ??= laterRequests(cluster)))
+          : undefined;
+      return [
+        name ?? "clients",
+        change === undefined ? at(confidence) : inconclusive(`the current state will not last: ${change}`),
+      ];
+    }),
   );
+}
+
+/** Describes how the requests of a group fare differently after the end of the run, whatever the cause; undefined if they do not. */
+function findLaterChange(
+  { low, high, values }: Extract<SteadyMean, { kind: "found" }>,
+  group: string,
+  { endUs, groups }: ReturnType<typeof laterRequests>,
+): string | undefined {
+  const sum = (column: "requests" | "succeeded" | "latencyUs"): number =>
+    (groups.get(group) ?? []).reduce((all, totals) => all + totals[column], 0);
+  const [requests, succeeded] = [sum("requests"), sum("succeeded")];
+  const continued = `if the run continues to ${formatDuration(Math.floor(endUs / 1e6) * 1e6)}`;
+  const tolerated = (1 - MIN_SUCCESS_RATIO) * requests;
+  if (requests - succeeded > tolerated + 3 * Math.sqrt(tolerated))
+    return `${continued}, ${toPercent(1 - succeeded / requests, 1)}% of the later requests fail or never complete`;
+  if (succeeded === 0) return undefined;
+  const [now, then] = [(low + high) / 2, sum("latencyUs") / succeeded / 1000];
+  // Both means have an error, and the width is twice the margin of error.
+  const margin = Math.max((high - low) * Math.sqrt(1 + values / succeeded), MIN_SHIFT * now);
+  return Math.abs(then - now) > margin
+    ? `${continued}, the mean latency changes from ${Number(now.toPrecision(3))} ms to ${Number(then.toPrecision(3))} ms`
+    : undefined;
 }
 
 /** Returns the client groups that sent a request, or all of them if none did. */
@@ -121,7 +160,7 @@ function findProblem(run: Run, groups: ClientGroups): string | undefined {
   // A single group is measured only while it is active, but with several it changes the load that the others see.
   const change =
     findScheduledChange(scenario, groups) ??
-    (groups.length > 1 ? findTemporaryLoad(scenario, groups) : undefined);
+    (groups.length > 1 ? findTemporaryLoad({ ...scenario, untilUs: Infinity }, groups) : undefined);
   if (change !== undefined) return `there is no steady state: ${change}`;
   const cycle = findSlowCycle(scenario, cluster.spec.untilUs);
   if (cycle !== undefined) return `the run is too short to average over a cycle: ${cycle}`;
@@ -131,6 +170,8 @@ function findProblem(run: Run, groups: ClientGroups): string | undefined {
   if (reserve !== undefined) return `the current state will not last: ${reserve}`;
   const filling = fillingCache(cluster);
   if (filling !== undefined) return `the system is still warming up: ${filling}`;
+  const pending = pendingReaction(cluster, 0);
+  if (pending !== undefined) return `the system has not settled: ${pending}`;
   const tail = findHeavyTail(scenario);
   if (tail !== undefined) return `latency may have no finite mean or variance: ${tail}`;
   const rare = findRareBranch(run);

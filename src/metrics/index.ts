@@ -9,7 +9,7 @@ export {
 export { formatCoverage, type Coverage } from "./coverage.ts";
 export { createCounts, sumCounts, type CountsByKind, type OperationCounts } from "./operation-counts.ts";
 export { flowOf, nodeCountsOf, type Flow, type NodeCounts } from "./read-series.ts";
-export { analyzeRecovery } from "./recovery/analyze.ts";
+export { analyzeRecovery, wasHealthyAfterFault } from "./recovery/analyze.ts";
 export {
   findDrainingBurst,
   findFillingCache,

@@ -29,7 +29,14 @@ export { isYesOrNo, unitOfMetric } from "./metrics/metric-request.ts";
 export { policyPresets } from "../calls/index.ts";
 export { RandomStreams, type RandomStream } from "../kernel/index.ts";
 export { loadRest } from "./load-rest.ts";
-export { drainingBurst, fillingCache, growingBacklog, spentReserve } from "./metrics/recovery-evidence.ts";
+export { laterRequests } from "./metrics/follow-up.ts";
+export {
+  drainingBurst,
+  fillingCache,
+  growingBacklog,
+  pendingReaction,
+  spentReserve,
+} from "./metrics/recovery-evidence.ts";
 export { findMetric, metrics } from "./metrics/registry.ts";
 export { missedFaults, type MissedFault } from "./missed-faults.ts";
 export { parseScenario, type ParseOptions } from "./parse-scenario.ts";

@@ -69,6 +69,24 @@ it.each<[string, Variation]>([
     },
   ],
   ["using up its burst allowance", { service: "limit: { rate: 1/s, burst: 100000 }" }],
+  // Samples are ten times rarer after 600 s. The bucket is empty at 1200 s, and the quota at 2500 s.
+  ...["rate: 1/s, burst: 1200", "rate: 5000/h, by: window"].map((limit): [string, Variation] => [
+    "using up its burst allowance",
+    { service: `limit: { ${limit} }`, client: "rate: 2/s, policy: {}", run: "until: 1000s" },
+  ]),
+  ['"batch" sends requests during only part', { clients: "batch: { calls: s, rate: 5/s, until: 40s }" }],
+  ["has not settled", { service: "limit: { rate: 1/s, burst: 1, block: 1h }" }],
+  ...[
+    ["mean latency changes", "slots: 10"],
+    ["later requests fail", "slots: 100, limit: { rate: 800/s, burst: 200 }"],
+  ].map(([reason, service]): [string, Variation] => [
+    reason!,
+    {
+      service: service!,
+      client: "rate: 500/s, policy: {}",
+      clients: "batch: { calls: s, rate: 450/s, mix: { read: 1 }, policy: {}, from: 31s }",
+    },
+  ]),
   ["Pareto distribution with shape 1.8", { work: "pareto(1ms, 1.8)" }],
   ["Pareto distribution with shape 2.5", { work: "mix(90% 1ms, 10% pareto(1ms, 2.5))" }],
   ["requests and needs about", { work: "pareto(1ms, 5)" }],

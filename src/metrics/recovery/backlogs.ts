@@ -1,9 +1,11 @@
 /** Checks the signals that clients may not see: the backlogs of services, queues and streams, and the messages that they discard. */
 import { countLeading, mean, standardDeviation } from "../../base/index.ts";
 import { stepAt } from "../../cluster/index.ts";
+import { REQUEST_BIN_US } from "../request-log.ts";
 import type { Finding, RecoveryEvidence, SystemEvidence } from "./evidence.ts";
 import { formatNumber, formatTime } from "./recovery.ts";
 import {
+  blockBounds,
   BLOCKS,
   decline,
   differences,
@@ -76,7 +78,11 @@ export function checkSystem(
 ): Finding[] {
   const name = system.name === "" ? "the service" : `"${system.name}"`;
   const slack = evidence.isLasting ? requestsPerUs * LASTING_SLACK_US : 0;
-  const drops = differences([0, ...system.dropped]).map((count) => Math.max(0, count));
+  // Drops per 100 ms, whatever the sampling interval.
+  const stepsUs = differences([0, ...evidence.sampleTimesUs]);
+  const drops = differences([0, ...system.dropped]).map(
+    (count, row) => Math.max(0, count) * (REQUEST_BIN_US / stepsUs[row]!),
+  );
   const dropped = toLevel(drops, 0, evidence);
   const isDropping = [dropped.blocks.slice(0, 3), dropped.blocks.slice(-3)].every((rates) => mean(rates) > 0);
   const backlog = checkBacklog(
@@ -251,8 +257,9 @@ function checkBacklog(label: string, level: Level, isDropping: boolean, evidence
   const canDrain = mayDrain(level, isDropping, evidence);
   const isFlowing = !isDropping && standardDeviation(differences(late)) > 0;
   if (isFlowing && level.baselineState !== "steady") {
+    // An overloaded queue does not empty. One that is flushed periodically does, and rises in between.
     const [before, advice] =
-      level.baselineState === "rising"
+      level.baselineState === "rising" && late.every((value) => value > normal)
         ? ["was already growing", LOWER_LOAD]
         : ["had not settled", LATER_FAULT];
     return {
@@ -305,7 +312,7 @@ function checkLoss(
   evidence: RecoveryEvidence,
 ): Finding {
   const tolerated = 2 * baselineMean;
-  const wasLosing = baselineMean > MAX_BASELINE_LOSS * requestsPerUs * stepAt(evidence.faultStartUs);
+  const wasLosing = baselineMean > MAX_BASELINE_LOSS * requestsPerUs * REQUEST_BIN_US;
   if (wasLosing && mean(blocks) > baselineMean / 2 && mean(blocks) <= tolerated)
     return {
       state: "unclear",
@@ -373,13 +380,23 @@ function toLevel(values: readonly number[], slack: number, evidence: Timing): Le
   return {
     after: values.slice(indexAt(faultEndUs, evidence)),
     late,
-    blocks: late.length < BLOCKS ? [] : splitIntoBlocks(late).map(mean),
+    blocks: late.length < BLOCKS ? [] : blockMeans(values, late, evidence),
     blockUs: (endUs - faultEndUs) / 2 / BLOCKS,
     normal: 2 * mean(baseline) + 1 + slack,
     baselineMax: maximum(baseline),
     baselineMean: mean(baseline),
     baselineState: recent.length < MIN_BASELINE_SAMPLES ? "short" : isRising ? "rising" : "steady",
   };
+}
+
+/** Returns the means of `late` in blocks of equal duration. Where the sampling interval changes, their numbers of samples differ. */
+function blockMeans(values: readonly number[], late: readonly number[], evidence: Timing): number[] {
+  const { faultEndUs, endUs } = evidence;
+  const fromUs = (faultEndUs + endUs) / 2;
+  const rows = blockBounds(fromUs, endUs).map((us) => indexAt(us, evidence));
+  const byTime = rows.slice(1).map((row, block) => values.slice(rows[block], row));
+  const isUneven = stepAt(fromUs) !== stepAt(endUs - 1) && byTime.every(({ length }) => length > 0);
+  return (isUneven ? byTime : splitIntoBlocks(late)).map(mean);
 }
 
 function splitIntoBlocks(values: readonly number[]): number[][] {

@@ -42,6 +42,9 @@ const STOPS = [1 + 1 / 64, 1.25, 2, MAX_DURATION];
 /** Number of times at which the requests in flight are counted. */
 const SAMPLES = 64;
 
+/** Bounds the cost of a lookahead or a control run. */
+export const MAX_LOOKAHEAD_EVENTS = 1_000_000;
+
 const followUps = new WeakMap<RunView, Map<string, FollowUp>>();
 
 /**
@@ -123,8 +126,29 @@ function isAffected(
   );
 }
 
+/**
+ * Continues a copy of a finished run that recorded its history, up to `MAX_DURATION` times as long and for at most
+ * `MAX_LOOKAHEAD_EVENTS`. Returns the time reached, µs, and by client group the requests that started after the end of the run.
+ */
+export function laterRequests(run: Cluster): { endUs: number; groups: Map<string, RequestTotals[]> } {
+  const { untilUs } = run.spec;
+  const cluster = copyOf({ cluster: run, untilUs }, MAX_DURATION * untilUs);
+  const isComplete = cluster.run(Infinity, run.events + MAX_LOOKAHEAD_EVENTS);
+  const endUs = isComplete ? cluster.spec.untilUs : cluster.nowUs;
+  // The last requests have had no time to complete.
+  const toUs = endUs - (endUs - untilUs) / 10;
+  const groups = clientGroups(cluster, Infinity).map(
+    ({ name, operations }) =>
+      [name, Array.from(operations.values(), ({ byStart }) => sumBins(byStart, untilUs, toUs))] as const,
+  );
+  return { endUs, groups: new Map(groups) };
+}
+
 /** Returns a copy of a whole, finished run that can continue until `endUs`. */
-export function copyOf({ cluster, counted, untilUs }: RunView, endUs: number): Cluster {
+export function copyOf(
+  { cluster, counted, untilUs }: Pick<RunView, "cluster" | "counted" | "untilUs">,
+  endUs: number,
+): Cluster {
   const spec = { ...cluster.spec, untilUs: endUs };
   const recording = counted && { notes: new Set<string>(), observer: counted.forRequestsUntil(untilUs) };
   return Cluster.restore(spec, cluster.kernel.seed, cluster.checkpoint(), new Trace("off"), recording);

@@ -11,6 +11,7 @@ import {
   type FaultPayload,
   type Node,
   type Note,
+  type PlannedFault,
 } from "../../cluster/index.ts";
 import {
   findDrainingBurst,
@@ -98,10 +99,22 @@ export function recoveryEvidence(
     pendingEvents: samples.map(({ pendingEvents }) => pendingEvents),
     pendingAction:
       next === undefined
-        ? pendingAction(cluster, faultEndUs)
+        ? (pendingReaction(cluster, faultEndUs) ?? endingLoad(cluster))
         : `"${next.text}" is scheduled for ${formatDuration(next.timeUs)}`,
     mask: hasLastingFault ? maskOf(cluster, faultEndUs) : undefined,
   };
+}
+
+/** Returns the spec of a run without its faults from `fromUs` on; undefined if a load curve would still disturb it. */
+export function withoutFaults({ spec, nodes }: Cluster, fromUs: number): Cluster["spec"] | undefined {
+  const hasCurve = nodes.some((node) => {
+    const change = loadOf(node)?.change;
+    return change !== undefined && change.toUs >= fromUs && change.fromUs < spec.untilUs;
+  });
+  const isKept = ({ atUs, fault }: PlannedFault): boolean => atUs < fromUs || HARMLESS.has(fault.do);
+  return hasCurve
+    ? undefined
+    : { ...spec, faults: spec.faults.filter(isKept), drawnFaults: spec.drawnFaults?.filter(isKept) ?? [] };
 }
 
 /** A fault, a reconfiguration or a change of the load. */
@@ -343,7 +356,7 @@ function systems(
  * Describes a reaction that the system began long ago and has not completed: an election timeout, an ejection, a lease, a cold
  * start, an open circuit breaker. Until it completes, the run cannot show that the system stays down.
  */
-function pendingAction(
+export function pendingReaction(
   { kernel: { queue }, nodes, tagNames, spec }: Cluster,
   faultEndUs: number,
 ): string | undefined {
@@ -369,8 +382,6 @@ function pendingAction(
   );
   if (message !== undefined)
     return `a message to ${nodes[queue.node[message]!]!.name} does not arrive until ${formatDuration(Math.ceil(queue.time[message]! / 1e6) * 1e6)}`;
-  const finite = nodes.find((node) => isLoadEnding(node, spec.untilUs));
-  if (finite !== undefined) return `the load of ${finite.name} ends after the run`;
   for (const { name, program, state, workClock } of nodes) {
     const workUs = readWorkClock(workClock, spec.untilUs);
     const cooldowns = state === undefined ? [] : (program.cooldowns?.(state, spec.untilUs, workUs) ?? []);
@@ -378,6 +389,11 @@ function pendingAction(
     if (long !== undefined) return `the ${long.name} of ${name} lasts ${formatDuration(long.durationUs)}`;
   }
   return undefined;
+}
+
+function endingLoad({ nodes, spec }: Cluster): string | undefined {
+  const finite = nodes.find((node) => isLoadEnding(node, spec.untilUs));
+  return finite && `the load of ${finite.name} ends after the run`;
 }
 
 /** Describes a finite reserve that a node is using up, as observed from `fromUs` to the end of a finished run. */

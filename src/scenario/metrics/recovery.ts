@@ -10,7 +10,8 @@ import {
   type Recovery,
   type RecoveryEvidence,
 } from "../../metrics/index.ts";
-import { copyOf } from "./follow-up.ts";
+import { happensWithoutFaults } from "./control-run.ts";
+import { copyOf, MAX_LOOKAHEAD_EVENTS } from "./follow-up.ts";
 import type { Metric, RunView } from "./metric.ts";
 import { hangingCalls, recoveryEvidence } from "./recovery-evidence.ts";
 
@@ -68,6 +69,8 @@ function analyze(run: RunView, fromUs: number, toUs: number): Recovery | undefin
   const evidence = cluster.samples.nextUs === Infinity ? undefined : recoveryEvidence(cluster, fromUs, toUs);
   if (evidence === undefined) return undefined;
   const recovery = analyzeRecovery(evidence);
+  if (recovery.kind === "not-recovered" && happensWithoutFaults(cluster, evidence))
+    return notCausedByFault(recovery, recovery.reason);
   // For a plateau, the lookahead only improves the advice. That is not worth its cost in the many runs of an experiment.
   const isPlateau =
     recovery.kind === "inconclusive" &&
@@ -76,6 +79,11 @@ function analyze(run: RunView, fromUs: number, toUs: number): Recovery | undefin
   return toUs === cluster.spec.untilUs && (isPlateau || mayChange(recovery, evidence, cluster))
     ? lookAhead(run, fromUs, evidence, recovery)
     : recovery;
+}
+
+function notCausedByFault({ faultEndUs }: Recovery, symptom: string): Recovery {
+  const reason = `${symptom}, but the same happens without the fault. Remove that cause to get a healthy baseline`;
+  return { kind: "inconclusive", faultEndUs, reason, needsLongerRun: false };
 }
 
 /** A backlog of this length at the end of a run may be the start of a slow overload. */
@@ -128,8 +136,6 @@ function failsMore({ groups }: RecoveryEvidence, fromUs: number, toUs: number, f
 
 /** Multiples of a run's duration at which a continuation is analyzed. */
 const LOOKAHEAD_FACTORS = [2, 4, 10];
-/** Bounds the cost of a continuation. A run with more events than this is not continued at all. */
-const MAX_LOOKAHEAD_EVENTS = 1_000_000;
 
 /**
  * Checks a verdict against a continuation of the run. Slow processes, such as a leak, a pending wave of retries or a retry budget
@@ -173,6 +179,8 @@ function lookAhead(run: RunView, fromUs: number, initial: RecoveryEvidence, reco
         ? recovery.reason
         : "all signals are normal";
   const horizon = formatDuration(cluster.spec.untilUs);
+  if (later.kind === "not-recovered" && happensWithoutFaults(cluster, latest))
+    return notCausedByFault(recovery, `if the run continues to ${horizon}, ${later.reason}`);
   const continued = `${now}, but if the run continues to ${horizon}`;
   const inconclusive = {
     kind: "inconclusive",

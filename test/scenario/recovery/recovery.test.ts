@@ -837,3 +837,45 @@ it("names no operation when a retry storm fails all of them", () => {
   expect(formatRecovery(recovery).reason).toContain('100% of the recent requests of "p" failed');
   expect(formatRecovery(recovery).reason).not.toMatch(/read|write/);
 });
+
+describe("a system with a cycle of its own", () => {
+  const PAUSING = "s: { work: 10ms, pauses: { every: 60s, for: 8s } }";
+  const LONG = "run: { until: 800s }";
+
+  it("does not blame a harmless fault for its pauses", () => {
+    const clients = reads("rate: 20/s, policy: { timeout: 1s }");
+    expect(recoveryOf(PAUSING, clients, "{ at: 10s, pause: s1, for: 100ms }", LONG)).toMatchObject({
+      kind: "inconclusive",
+      needsLongerRun: false,
+      reason: expect.stringContaining("the same happens without the fault") as string,
+    });
+  });
+
+  it("does not announce that a longer run will blame a harmless change", () => {
+    const clients = reads("rate: 20/s, policy: { timeout: 1s }");
+    const recovery = recoveryOf(
+      PAUSING,
+      clients,
+      "{ at: 10s, change: s, to: { work: 11ms } }",
+      "run: { until: 600s }",
+    );
+    expect(formatRecovery(recovery).reason).toContain("the same happens without the fault");
+  });
+
+  it("still blames a fault that makes it worse", () => {
+    const clients = reads("rate: 20/s, policy: { timeout: 1s }");
+    expect(recoveryOf(PAUSING, clients, "{ at: 10s, load: p, to: 110/s }", "run: { until: 300s }").kind).toBe(
+      "not-recovered",
+    );
+  });
+
+  it("does not mistake a flush interval for an overload", () => {
+    const recovery = recoveryOf(
+      "q: { program: cache, calls: d, writes: behind, delay: 30s }, d: { program: single-node, nodes: 1 }",
+      "p: { calls: q, rate: 20/s, keys: 5000, mix: { write: 1 } }",
+      "{ at: 10s, pause: q1, for: 1s }",
+      "run: { until: 250s }",
+    );
+    expect(formatRecovery(recovery).reason).toContain("Start the first fault later");
+  });
+});

@@ -1,0 +1,73 @@
+/** Compares a run that did not recover with a control run: the same scenario and seed without the faults. */
+import { mean, valuesOf } from "../../base/index.ts";
+import { Cluster } from "../../cluster/index.ts";
+import {
+  analyzeRecovery,
+  findGrowingBacklog,
+  RunMetrics,
+  sumBins,
+  wasHealthyAfterFault,
+  type RecoveryEvidence,
+} from "../../metrics/index.ts";
+import { MAX_LOOKAHEAD_EVENTS } from "./follow-up.ts";
+import { clientGroups, groupNames, sampledSystems, withoutFaults } from "./recovery-evidence.ts";
+
+/** A symptom up to this multiple of that in the control run is not attributed to the faults. */
+const MAX_FACTOR = 1.5;
+/** Differences in the fraction of failed requests up to this one are noise. */
+const FAILURE_NOISE = 0.01;
+
+/**
+ * Whether the system is as degraded without its faults, for example by pauses that the baseline was too short to contain.
+ * A system that is down, or that has been overloaded ever since the fault, needs no control run.
+ */
+export function happensWithoutFaults(cluster: Cluster, evidence: RecoveryEvidence): boolean {
+  const { systems, sampleTimesUs, faultStartUs, endUs } = evidence;
+  const spec = withoutFaults(cluster, faultStartUs);
+  if (spec === undefined || cluster.events > MAX_LOOKAHEAD_EVENTS || systems.some(({ isDown }) => isDown))
+    return false;
+  const backlogs = [...systems, { name: "", backlog: evidence.pendingEvents }];
+  if (findGrowingBacklog(backlogs, sampleTimesUs, endUs) !== undefined && !wasHealthyAfterFault(evidence))
+    return false;
+  const recording = { notes: new Set<string>(), observer: new RunMetrics(0, [], groupNames(spec.nodes)) };
+  const run = Cluster.create(spec, cluster.kernel.seed, "off", { recording });
+  if (!run.run(endUs, MAX_LOOKAHEAD_EVENTS)) return false;
+  const control: RecoveryEvidence = {
+    ...evidence,
+    groups: clientGroups(run, endUs),
+    systems: sampledSystems(run),
+    pendingEvents: valuesOf(run.samples.taken).map(({ pendingEvents }) => pendingEvents),
+    beforeFollowUp: undefined,
+    mask: undefined,
+  };
+  if (analyzeRecovery(control).kind === "recovered") return false;
+  const without = symptomsOf(control);
+  return Array.from(symptomsOf(evidence)).every(
+    ([name, { value, noise }]) => value <= MAX_FACTOR * (without.get(name)?.value ?? 0) + noise,
+  );
+}
+
+/** Returns the signals in the second half of the observation by name. A higher value is worse. */
+function symptomsOf(evidence: RecoveryEvidence): Map<string, { value: number; noise: number }> {
+  const { groups, systems, sampleTimesUs, faultEndUs, endUs } = evidence;
+  const fromUs = (faultEndUs + endUs) / 2;
+  const symptoms = new Map<string, { value: number; noise: number }>();
+  for (const { name, operations, closedLoopClients } of groups)
+    for (const [operation, { byStart }] of operations) {
+      const add = (signal: string, value: number, noise = 0): unknown =>
+        symptoms.set(`${signal} ${name} ${operation}`, { value, noise });
+      const { requests, succeeded, latencyUs } = sumBins(byStart, fromUs, Infinity);
+      add("failures", (requests - succeeded) / Math.max(1, requests), FAILURE_NOISE);
+      add("time per success", (endUs - fromUs) / (succeeded + 1));
+      add("latency", latencyUs / Math.max(1, succeeded));
+      const early = sumBins(byStart, 0, fromUs);
+      if (closedLoopClients > 0) add("blocked", early.requests - early.succeeded - early.failed);
+    }
+  const row = sampleTimesUs.findIndex((us) => us >= fromUs);
+  for (const { name, backlog, inFlight, dropped } of systems) {
+    symptoms.set(`backlog ${name}`, { value: mean(backlog.slice(row)), noise: 1 });
+    symptoms.set(`in flight ${name}`, { value: mean(inFlight.slice(row)), noise: 1 });
+    symptoms.set(`dropped ${name}`, { value: dropped.at(-1)! - dropped.at(row)!, noise: 1 });
+  }
+  return symptoms;
+}
