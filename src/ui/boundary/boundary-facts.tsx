@@ -41,7 +41,7 @@ export function BoundaryFacts({ boundary }: { readonly boundary: Boundary }): Re
       <h3>Repeated</h3>
       <Facts
         facts={[
-          ["runs", countText(soFar?.runs.length ?? 0)],
+          ["runs with faults", countText(soFar?.runs.length ?? 0)],
           ["took", `${countText(tookMs / 1000)} s on ${workers} ${workers === 1 ? "core" : "cores"}`],
         ]}
       />
@@ -88,7 +88,7 @@ function jsonOf({ from, question, soFar }: Boundary): string {
   const { title, engine, vary } = question!;
   const [parameter, range] = vary;
   const { file, text, set } = from!.source;
-  const { result, runs, tooMuch } = soFar!;
+  const { result, runs, capacity } = soFar!;
   const told = { title, engine, file, set, parameter, range, condition: COMES_BACK.text, ...result };
-  return `${JSON.stringify({ ...told, ...(tooMuch === Infinity ? {} : { tooMuch }), each: runs, text }, undefined, 1)}\n`;
+  return `${JSON.stringify({ ...told, capacity, each: runs, text }, undefined, 1)}\n`;
 }

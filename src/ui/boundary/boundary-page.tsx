@@ -5,7 +5,7 @@ import { PageHead } from "../laboratory/page-head.tsx";
 import { goTo } from "../route/address.ts";
 import { boundaryHash, readBoundaryAddress, type BoundaryAddress } from "./boundary-address.ts";
 import { BoundaryFacts } from "./boundary-facts.tsx";
-import { answerOf } from "./boundary-words.ts";
+import { answerOf, formatCapacity } from "./boundary-words.ts";
 import { RemedyList } from "./remedies.tsx";
 import { RunList } from "./run-list.tsx";
 import { RunsPicture } from "./runs-picture.tsx";
@@ -84,6 +84,7 @@ function Found({ address, boundary }: FoundProps): ReactNode {
       <p className="boundary-answer">{says}</p>
       <p className="boundary-more">
         {more}
+        {soFar.capacity !== undefined && ` ${formatCapacity(soFar.capacity)}`}
         {next !== undefined && boundary.phase === "done" && (
           <>
             {" "}

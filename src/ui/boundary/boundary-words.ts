@@ -2,6 +2,7 @@ import { counted, formatDuration, formatPercent } from "../../base/index.ts";
 import type { BoundaryResult, LoadQuestion, Trials } from "../../experiments/index.ts";
 import { countText, durationText } from "../format/time.ts";
 import type { BoundaryAddress } from "./boundary-address.ts";
+import type { Capacity } from "./capacity.ts";
 
 /** The answer as a sentence, what makes it exact, and a better question where there is one. */
 export interface Answer {
@@ -44,6 +45,14 @@ export function answerOf(
       : `${counted(undecided, "run")} counted as neither recovered nor failed: ${undecidedReason}.`,
   ];
   return { ...threshold, says: (safe ?? threshold).says, more: more.filter(Boolean).join(" ") };
+}
+
+/** Describes the bounds of the capacity in a sentence. */
+export function formatCapacity({ low, high }: Capacity): string {
+  if (low === 0 && high === Infinity) return "The capacity without faults is unknown.";
+  const bounds =
+    high === Infinity ? `at least ${rateText(low)}` : `between ${rateText(low)} and ${rateText(high)}`;
+  return `The capacity without faults is ${bounds} requests per second. Longer runs measure it more precisely.`;
 }
 
 function safeAnswer(

@@ -2,6 +2,7 @@ import type { ReactNode } from "react";
 import type { LoadQuestion } from "../../experiments/index.ts";
 import { countText } from "../format/time.ts";
 import { rateText } from "./boundary-words.ts";
+import { UNKNOWN_CAPACITY, type Capacity } from "./capacity.ts";
 import { loadZones } from "./load-zones.ts";
 import type { BoundarySoFar } from "./search-boundary.ts";
 
@@ -18,6 +19,7 @@ const ZONES = {
   back: ["comes back by itself", "comes back"],
   risky: ["may not recover", "at risk"],
   fragile: ["works until something happens, then stays down", "stays down after a fault", "stays down"],
+  nearCapacity: ["stays down, may be over capacity", "may be over capacity"],
   tooMuch: ["too much at any time", "too much"],
 } as const satisfies Record<string, readonly string[]>;
 
@@ -29,14 +31,17 @@ interface Props {
 }
 
 /** The highest load of the band. */
-export function topOfBand({ vary: [, range], load }: LoadQuestion, { tooMuch = 0 }: BoundarySoFar): number {
-  const most = Math.max(range.high, load * 1.1, tooMuch === Infinity ? 0 : tooMuch * 1.3);
+export function topOfBand(
+  { vary: [, range], load }: LoadQuestion,
+  { capacity: { high } = UNKNOWN_CAPACITY }: BoundarySoFar,
+): number {
+  const most = Math.max(range.high, load * 1.1, high === Infinity ? 0 : high * 1.3);
   return Number(most.toPrecision(2));
 }
 
 /** All loads from nothing on: where it comes back, where it works until something happens, and where it never works. */
 export function LoadBand({ question, soFar, scale, top }: Props): ReactNode {
-  const { result, tooMuch = Infinity } = soFar;
+  const { result, capacity = UNKNOWN_CAPACITY } = soFar;
   return (
     <g className="load-band">
       {loadZones(question, soFar, top).map(({ id, from, to }) => {
@@ -53,20 +58,21 @@ export function LoadBand({ question, soFar, scale, top }: Props): ReactNode {
           </g>
         );
       })}
-      <Marks {...{ question, scale, top, tooMuch }} point={result?.point} />
+      <Marks {...{ question, scale, top, capacity }} point={result?.point} />
     </g>
   );
 }
 
 interface MarksProps extends Pick<Props, "question" | "scale" | "top"> {
   readonly point: number | undefined;
-  readonly tooMuch: number;
+  readonly capacity: Capacity;
 }
 
 /** Numbers nearer to each other than this would touch; one of them has words beside it. */
 const NUMBER_WIDTH = 64;
 
-function Marks({ question: { load }, point, scale, top, tooMuch }: MarksProps): ReactNode {
+function Marks({ question: { load }, point, scale, top, capacity }: MarksProps): ReactNode {
+  const middle = (capacity.low + capacity.high) / 2;
   const here = scale(load);
   const isNear = (other: number | undefined): boolean =>
     other !== undefined && Math.abs(scale(other) - here) < NUMBER_WIDTH;
@@ -93,9 +99,9 @@ function Marks({ question: { load }, point, scale, top, tooMuch }: MarksProps): 
           0
         </text>
       )}
-      {tooMuch < top && isFree(tooMuch) && scale(top) - scale(tooMuch) > 2 * NUMBER_WIDTH && (
-        <text className="quiet" x={scale(tooMuch)} y="64" textAnchor="middle">
-          {countText(tooMuch)}
+      {capacity.high < top && isFree(middle) && scale(top) - scale(middle) > 2 * NUMBER_WIDTH && (
+        <text className="quiet" x={scale(middle)} y="64" textAnchor="middle">
+          {rateText(capacity.low)}–{rateText(capacity.high)}
         </text>
       )}
       {isFree(top) && (
@@ -112,7 +118,7 @@ function Marks({ question: { load }, point, scale, top, tooMuch }: MarksProps): 
 export function BandLegend({ load }: Pick<LoadQuestion, "load">): ReactNode {
   return (
     <ul className="band-legend">
-      {(["back", "risky", "fragile", "tooMuch"] as const).map((id) => (
+      {(["back", "risky", "fragile", "nearCapacity", "tooMuch"] as const).map((id) => (
         <li key={id}>
           <svg width="28" height="8" aria-hidden="true">
             <path className={`zone ${id}`} d="M0 4H28" />

@@ -1,4 +1,5 @@
 import { useRef, type ReactNode } from "react";
+import { counted } from "../../base/index.ts";
 import type { LoadQuestion } from "../../experiments/index.ts";
 import { linearScale } from "../parts/linear-scale.ts";
 import { useSize } from "../parts/use-size.ts";
@@ -38,10 +39,12 @@ export function RunsPicture({ question, soFar, onOpen }: Props): ReactNode {
   const rows = Math.max(LEAST_ACROSS, Math.ceil(longest / across));
   const columnWidth = width / Math.max(1, columns.length);
   const floor = TOP + rows * CELL;
+  const drawn = columns.reduce((sum, { runs }) => sum + runs.length, 0);
+  const hasInconclusive = columns.some(({ runs, decided }) => decided < runs.length);
   return (
     <div ref={frame} className="runs-picture">
       {width > 0 && (
-        <svg width={width} height={floor + 40} aria-hidden="true">
+        <svg width={width} height={floor + (hasInconclusive ? 57 : 40)} aria-hidden="true">
           <LoadBand {...{ question, soFar, scale, top }} />
           {soFar.result?.kind === "found" && columns.length > 1 && (
             <path
@@ -66,6 +69,15 @@ export function RunsPicture({ question, soFar, onOpen }: Props): ReactNode {
         </svg>
       )}
       <BandLegend load={question.load} />
+      {drawn > 0 && (
+        <p className="boundary-more">
+          {drawn < soFar.runs.length
+            ? `Showing ${drawn} of ${counted(soFar.runs.length, "run")}; the rest, at other loads, are in the list below.`
+            : `Showing ${counted(drawn, "run")}.`}{" "}
+          Under each load: how many of its runs recovered (■).
+          {hasInconclusive && " The others stayed down (×) or were inconclusive (○)."}
+        </p>
+      )}
     </div>
   );
 }
@@ -103,8 +115,13 @@ function Column({
         {triedText(at)}
       </text>
       <text className="quiet" x={middle} y={floor + 33} textAnchor="middle">
-        {decided === 0 ? "–" : `${held} of ${decided}`}
+        {held} of {runs.length}
       </text>
+      {decided < runs.length && (
+        <text className="quiet" x={middle} y={floor + 50} textAnchor="middle">
+          {runs.length - decided} ○
+        </text>
+      )}
     </g>
   );
 }

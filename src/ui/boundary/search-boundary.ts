@@ -3,8 +3,6 @@ import {
   COMES_BACK,
   conditionSettings,
   hasHeld,
-  rangeValue,
-  readCondition,
   USUAL_SHARE,
   type BoundaryResult,
   type LoadQuestion,
@@ -13,6 +11,7 @@ import {
   type SweepSource,
 } from "../../experiments/index.ts";
 import type { Crew } from "../laboratory/crew.ts";
+import { findCapacity, type Capacity } from "./capacity.ts";
 
 /** One run of the search. */
 export interface TriedRun {
@@ -32,8 +31,8 @@ export interface BoundarySoFar {
   readonly result?: BoundaryResult;
   /** There are no more runs to come for it. */
   readonly isSettled: boolean;
-  /** The least load that is too much without any fault; Infinity where none was found. Known at the very end. */
-  readonly tooMuch?: number;
+  /** Measured last, and only if the system does not recover at high loads. */
+  readonly capacity?: Capacity;
 }
 
 /** The rows of runs that were computed before, by `keyOf`. */
@@ -75,7 +74,12 @@ export async function searchBoundary(
   tell({ isSettled: true });
   const { kind, holds, point = 0 } = search.result();
   const isDownAbove = (kind === "found" && holds === "up-to") || kind === "nowhere";
-  if (isDownAbove) tell({ tooMuch: await leastTooMuch(crew, source, question, known, point) });
+  if (!isDownAbove) return;
+  tell({
+    capacity: await findCapacity(source, question, point, (faultFree, jobs) =>
+      runAll(crew, faultFree, jobs, known),
+    ),
+  });
 }
 
 function toTried(row: SweepRow): TriedRun {
@@ -104,41 +108,4 @@ function runAll(
     },
     onRow,
   );
-}
-
-/** Loads that are tried at once, and how near the answer is, relative to it. */
-const AT_ONCE = 4;
-const NEAR = 0.05;
-
-/**
- * The least load that is not served when nothing goes wrong at all, from `low` up to twice the range; one run a value, for far from
- * the capacity all runs agree. Infinity where there is none.
- */
-async function leastTooMuch(
-  crew: Crew,
-  source: SweepSource,
-  { vary: [parameter, range], unharmed, untilUs }: LoadQuestion,
-  known: KnownRows,
-  low: number,
-): Promise<number> {
-  if (unharmed === undefined) return Infinity;
-  const condition = readCondition(`comes-back from ${untilUs / 2e6}s`);
-  const calm = { ...source, set: [...source.set, ...unharmed, ...conditionSettings(condition)] };
-  let [served, refused] = [low, Infinity];
-  let top = 2 * range.high;
-  while (refused - served > NEAR * refused || refused === Infinity) {
-    const step = (top - served) / AT_ONCE;
-    const values = Array.from({ length: AT_ONCE }, (_, index) => served + (index + 1) * step);
-    const jobs = values.map((value, index): SweepJob => ({
-      index,
-      seed: "1",
-      set: [[parameter, rangeValue(range, Math.round(value))]],
-    }));
-    const rows = await runAll(crew, calm, jobs, known);
-    const first = rows.findIndex((row) => hasHeld(condition, row) === false);
-    if (first < 0) return Infinity;
-    served = values[first - 1] ?? served;
-    top = refused = values[first]!;
-  }
-  return refused;
 }

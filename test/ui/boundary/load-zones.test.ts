@@ -6,10 +6,10 @@ const question = { vary: ["load", { low: 50, high: 200, unit: "/s" }] } as const
 
 const safeAt = (value: number) => ({ value, probability: 0.95, held: 80, runs: 80 });
 
-function zones(result: Partial<BoundaryResult> | undefined, tooMuch?: number): string {
+function zones(result: Partial<BoundaryResult> | undefined, high?: number, low = high): string {
   const known = {
     ...(result === undefined ? {} : { result: result as BoundaryResult }),
-    ...(tooMuch === undefined ? {} : { tooMuch }),
+    ...(high === undefined ? {} : { capacity: { low: low!, high } }),
   };
   return loadZones(question, known, 300)
     .map(({ id, from, to }) => `${id} ${from}-${to}`)
@@ -18,7 +18,10 @@ function zones(result: Partial<BoundaryResult> | undefined, tooMuch?: number): s
 
 test("below the breaking point it comes back, above it it works until something happens, or never", () => {
   const found = { kind: "found", holds: "up-to", point: 120, safe: safeAt(100) } as const;
-  expect(zones(found)).toBe("back 0-100, risky 100-120, fragile 120-300");
+  expect(zones(found)).toBe("back 0-100, risky 100-120, nearCapacity 120-300");
+  expect(zones(found, 210, 190)).toBe(
+    "back 0-100, risky 100-120, fragile 120-190, nearCapacity 190-210, tooMuch 210-300",
+  );
   expect(zones(found, 260)).toBe("back 0-100, risky 100-120, fragile 120-260, tooMuch 260-300");
   expect(zones(found, Infinity)).toBe("back 0-100, risky 100-120, fragile 120-300");
   expect(zones({ ...found, holds: "from", safe: safeAt(140) })).toBe(
