@@ -6,10 +6,15 @@ import { armSignalRelay } from "./signal-relay.ts";
 /** Why an experiment ended before its time. */
 export type Ended = "time" | "interrupted" | "disconnected";
 
+/** The signal that stops the command, as its user knows it. */
+let signalName = "Ctrl+C";
+
 /** Why, for people. */
 export const ENDED_TEXT: Readonly<Record<Ended, string>> = {
   time: "the time of --time is up",
-  interrupted: "by Ctrl+C",
+  get interrupted() {
+    return `by ${signalName}`;
+  },
   disconnected: "Redis did not come back",
 };
 
@@ -146,6 +151,7 @@ export class Ending<Other extends string = never> {
     if (Ending.#open.size > 0) return;
     Ending.#graceEndMs = Infinity;
     Ending.#isHandled = false;
+    signalName = "Ctrl+C";
   }
 
   static #interrupt(): void {
@@ -156,6 +162,8 @@ export class Ending<Other extends string = never> {
 
   // npx forwards the terminal's signal, so one Ctrl+C can arrive twice.
   readonly #onSignal = (signal: NodeJS.Signals): void => {
+    // The relay follows the other signals with a SIGINT of its own.
+    if (signal !== "SIGINT") signalName = signal;
     if (performance.now() > Ending.#graceEndMs) exitIncomplete(128 + constants.signals[signal]);
     Ending.#interrupt();
   };

@@ -58,6 +58,11 @@ export class Target {
     target.value.finish();
   }
 
+  /** The name as it was given, until the file is finished; undefined for a device or a pipe. */
+  get regularFile(): string | undefined {
+    return this.#partial === undefined ? undefined : this.#name;
+  }
+
   write(content: string | Uint8Array): void {
     this.#try(() => writeFileSync(this.#out, content));
   }

@@ -4,6 +4,7 @@ import { ENGINE, type Advance, type Run } from "../scenario/index.ts";
 import type { ExportFacts } from "../session/index.ts";
 import { pollSignals, type Ending } from "./ending.ts";
 import { PREFIX_EVENTS, replayPrefix } from "./interrupted-run.ts";
+import { markPartial, refusePartial, unmarkPartial } from "./partial-result.ts";
 import { tell } from "./print.ts";
 import type { Target } from "./target.ts";
 
@@ -22,6 +23,7 @@ export function factsOf({ cluster, scenario: opened, seed }: Run, outcome: Advan
 /**
  * Writes the parts of a file to the target, or to stdout at the pace of its reader. After a signal, a large run is replaced by its
  * first events, so that the file is still valid. Output that cannot be taken back ends after the current part.
+ * The file of an unfinished run is marked as partial, and does not replace a complete one.
  */
 export async function writeExport(
   target: Target | undefined,
@@ -29,6 +31,16 @@ export async function writeExport(
   { run, outcome }: { readonly run: Run; readonly outcome: Advance },
   ending: Ending,
 ): Promise<void> {
+  const file = target?.regularFile;
+  const keepsEarlierFile = (): boolean => {
+    const refusal = file === undefined ? undefined : refusePartial(file);
+    if (refusal === undefined) return false;
+    target!.abandon();
+    tell(refusal, true);
+    return true;
+  };
+  let isPartial = outcome !== "done";
+  if (isPartial && keepsEarlierFile()) return;
   let hasStarted = false;
   const write = async (text: string): Promise<void> => {
     hasStarted = true;
@@ -49,9 +61,12 @@ export async function writeExport(
   const parts = partsOf(factsOf(run, outcome));
   if (run.cluster.events <= PREFIX_EVENTS) for (const part of parts) await write(part);
   else if (!(await writeUntilSignal(parts))) {
+    if (keepsEarlierFile()) return;
+    isPartial = true;
     if (!hasStarted || target?.rewind() === true)
       for (const part of partsOf(factsOf(replayPrefix(run, "The file"), "running"))) await write(part);
     else tell("The output was cut off while it was being written, so it may not be a valid file.", true);
   }
   target?.finish();
+  if (file !== undefined) (isPartial ? markPartial : unmarkPartial)(file);
 }

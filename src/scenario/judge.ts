@@ -1,4 +1,4 @@
-import { formatDuration, recordOf, valuesOf } from "../base/index.ts";
+import { recordOf, valuesOf } from "../base/index.ts";
 import type { Cluster } from "../cluster/index.ts";
 import { toOperations, type EntryType } from "../history/index.ts";
 import { RunMetrics, sumCounts, type Coverage, type Recovery } from "../metrics/index.ts";
@@ -117,9 +117,7 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
     countsDiscarded: typeof lost === "number",
     skippedChecks,
     discardedMessages: discardedMessages(cluster),
-    stoppedEarly: done
-      ? undefined
-      : `at ${formatDuration(untilUs)} of ${formatDuration(cluster.spec.untilUs)}`,
+    stoppedEarly: done ? undefined : `at ${untilUs / 1e6} s of ${cluster.spec.untilUs / 1e6} s`,
     isAboutChecks: document.services === undefined || document.checks !== undefined,
   });
   return {

@@ -41,8 +41,18 @@ it("export leaves a valid file and says which events it covers", () => {
   expect(err).toMatch(
     /after [\d,]+ events\. The file covers only the first 5,000 events; --until \S+ reproduces all/,
   );
-  expect(files().filter((file) => file.startsWith("spans"))).toEqual(["spans.json"]);
+  expect(files().filter((file) => file.startsWith("spans"))).toEqual(["spans.json", "spans.json.incomplete"]);
   expect(JSON.parse(readFileSync(join(path(), "spans.json"), "utf8"))).toHaveProperty("resourceSpans");
+});
+
+it("an interrupted export keeps a complete earlier file", () => {
+  const args = ["export", "endless.yaml", "--to", "otlp", "--out", "kept.json"];
+  expect(runAfter("", ...args, "--until", "100ms").code).toBe(0);
+  const before = readFileSync(join(path(), "kept.json"), "utf8");
+  const { code, err } = interrupt(400, ...args);
+  expect([code, err]).toEqual([2, expect.stringContaining("kept.json is unchanged")]);
+  expect(readFileSync(join(path(), "kept.json"), "utf8")).toBe(before);
+  expect(files().filter((file) => file.startsWith("kept"))).toEqual(["kept.json"]);
 });
 
 it("fuzz prints its summary although a file is open for --out", () => {
@@ -245,7 +255,7 @@ it("merge stops at SIGTERM and leaves no file", async () => {
 it("validate keeps the results of earlier files after SIGTERM", () => {
   const script = signalAt("readFileSync", "endless.yaml", "SIGTERM", "for (;;);");
   const { code, out, err } = runAfter(script, "validate", write("quick.yaml", small), "endless.yaml");
-  expect([code, err]).toEqual([2, "Stopped by Ctrl+C: 1 file not validated.\n"]);
+  expect([code, err]).toEqual([2, "Stopped by SIGTERM: 1 file not validated.\n"]);
   expect(out).toContain("✓ quick.yaml");
 });
 

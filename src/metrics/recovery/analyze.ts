@@ -13,7 +13,7 @@ import { REQUEST_BIN_US, sumBins, truncateSeries } from "../request-log.ts";
 import { checkDraining, checkSystem, LATER_FAULT, RUN_LONGER } from "./backlogs.ts";
 import type { Finding, RecoveryEvidence } from "./evidence.ts";
 import { formatTime, type Recovery } from "./recovery.ts";
-import { checkClientBacklog, checkClientGroup, isLeaking } from "./requests.ts";
+import { checkClientBacklog, checkClientGroup, isBetweenFailures, isLeaking } from "./requests.ts";
 import { BLOCKS } from "./trend.ts";
 
 /** The time for which a system must be observed before it is called down, or healthy under a lasting fault, µs. */
@@ -31,6 +31,12 @@ const MIN_SAMPLES = 2 * BLOCKS;
 /** Returns the recovery verdict for a finished run. The cost is linear in the number of time bins and samples. */
 export function analyzeRecovery(evidence: RecoveryEvidence): Recovery {
   const recovery = analyzeAfterFault(evidence);
+  if (recovery.kind === "not-recovered" && evidence.isWithoutEffect)
+    return inconclusive(
+      evidence,
+      `${recovery.reason}, but no fault had an effect`,
+      "Remove the cause of this degradation to get a healthy baseline",
+    );
   const before = evidence.beforeFollowUp;
   if (recovery.kind !== "recovered" || before === undefined) return recovery;
   const earlier = analyzeAfterFault(before);
@@ -76,7 +82,11 @@ function firstRecoveryTime(evidence: RecoveryEvidence, toUs: number): number | u
   const { faultEndUs } = evidence;
   for (let spanUs = MIN_OBSERVATION_US; faultEndUs + spanUs < toUs; spanUs *= 1.5) {
     const early = analyzeSignals(truncate(evidence, faultEndUs + spanUs));
-    if (early.kind === "recovered" && spanUs - early.recoveryTimeUs >= Math.max(MIN_HEALTHY_US, spanUs / 2))
+    if (
+      early.kind === "recovered" &&
+      spanUs - early.recoveryTimeUs >= Math.max(MIN_HEALTHY_US, spanUs / 2) &&
+      !isBetweenFailures(evidence, faultEndUs + early.recoveryTimeUs, faultEndUs + spanUs)
+    )
       return early.recoveryTimeUs;
   }
   return undefined;
@@ -87,7 +97,11 @@ function isIntermittent(evidence: RecoveryEvidence): boolean {
   const stepUs = (evidence.endUs - evidence.faultEndUs) / 64;
   return Array.from({ length: 16 }, (_, index) => evidence.endUs - index * stepUs).some((toUs) => {
     const window = analyzeSignals({ ...truncate(evidence, toUs), faultEndUs: toUs - MIN_OBSERVATION_US });
-    return window.kind === "recovered" && window.recoveryTimeUs === 0;
+    return (
+      window.kind === "recovered" &&
+      window.recoveryTimeUs === 0 &&
+      !isBetweenFailures(evidence, toUs - MIN_OBSERVATION_US, toUs)
+    );
   });
 }
 

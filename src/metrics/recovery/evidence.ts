@@ -15,6 +15,12 @@ export interface RecoveryEvidence {
   readonly beforeFollowUp: RecoveryEvidence | undefined;
   /** The number of faults, reconfigurations and load changes. */
   readonly faults: number;
+  /** When the last of them began. */
+  readonly lastStartUs: number;
+  /** Whether none of them has had an effect. Otherwise, those without an effect are left out. */
+  readonly isWithoutEffect: boolean;
+  /** Whether a fault that has had no effect so far is still in force at the end. */
+  readonly hasUnusedFault: boolean;
   readonly endUs: number;
   /** Whether a fault, a reconfiguration or a changed load is still in effect at the end. */
   readonly isLasting: boolean;

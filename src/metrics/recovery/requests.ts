@@ -167,7 +167,7 @@ function checkGoodput(stream: Stream, evidence: RecoveryEvidence): Finding {
       !exceeds(since, background, 3)
     )
       return { state: "normal", normalFromUs };
-    const description = `${formatPercent(since.failed / since.known)} of the ${label} still fail, which is close to the limit of ${formatPercent(tolerated)}`;
+    const description = `${formatPercent(since.failed / since.known)} of the recent ${label} still fail, which is close to the limit of ${formatPercent(tolerated)}`;
     return { state: "unclear", description, advice: OWN_OBJECTIVE };
   }
   if (late.known === 0) {
@@ -383,7 +383,7 @@ function checkHanging(
     ? hanging >= (group.closedLoopClients > 0 ? 1 : MIN_HANGING)
     : hanging >= MIN_HANGING && inPart(0, 1 / 2) > 0 && inPart(1 / 2, 1) > 0;
   if (!isLeak) return { state: "normal" };
-  const description = `${label} keep hanging without a response (${hanging} so far)`;
+  const description = `${label} keep hanging without a response (${countInFlight(bins, 0, Infinity)} in flight)`;
   const isSteady = hanging >= MIN_REQUESTS && Math.min(inPart(0, 1 / 3), inPart(2 / 3, 1)) >= hanging / 6;
   if (!isSteady) return { state: "unclear", description };
   // The fault itself can catch the requests that started just before it.
@@ -419,7 +419,7 @@ function checkResidualFailures({ label, bins, completed }: Stream, evidence: Rec
     return { state: "normal" };
   return {
     state: "unclear",
-    description: `${formatPercent(failed / requests)} of the ${label} keep failing, and none failed before the fault`,
+    description: `${formatPercent(failed / requests)} of the recent ${label} keep failing, and none failed before the fault`,
     advice: "Compare with a run without the fault to see whether the fault is the cause",
   };
 }
@@ -436,6 +436,27 @@ export function hasHangingRequest({ groups, faultEndUs, endUs }: RecoveryEvidenc
     Array.from(operations.values()).some(
       ({ byStart }) => countInFlight(byStart, 0, (faultEndUs + endUs) / 2) > 0,
     ),
+  );
+}
+
+/** Whether a span is only a gap between the failures of a rare operation: it has no success in it, and its next request fails. */
+export function isBetweenFailures(
+  { groups, faultEndUs }: RecoveryEvidence,
+  fromUs: number,
+  toUs: number,
+): boolean {
+  return groups.some(({ operations }) =>
+    Array.from(operations.values()).some(({ byStart }) => {
+      const { timesUs, succeeded } = byStart;
+      // If no request follows, the last one counts.
+      const row = Math.min(
+        timesUs.length - 1,
+        countLeading(timesUs.length, (at) => timesUs[at]! < fromUs),
+      );
+      return (
+        timesUs[row]! >= faultEndUs && succeeded[row] === 0 && sumBins(byStart, fromUs, toUs).succeeded === 0
+      );
+    }),
   );
 }
 
@@ -576,7 +597,7 @@ function checkBlockedClients(
     const overdueUs = endUs - Math.min(...streams.map(({ overdueBeforeUs }) => overdueBeforeUs));
     return { state: "normal", normalFromUs: unblockedUs > faultEndUs + overdueUs ? unblockedUs : faultEndUs };
   }
-  const description = `${blocked} of ${closedLoopClients} clients${name === "" ? "" : ` of "${name}"`} are blocked waiting for a response`;
+  const description = `${blockedSince(endUs)} of ${closedLoopClients} clients${name === "" ? "" : ` of "${name}"`} are blocked waiting for a response`;
   return { state: blockedSince((faultEndUs + endUs) / 2) > tolerated ? "degraded" : "unclear", description };
 }
 

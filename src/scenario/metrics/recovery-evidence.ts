@@ -47,10 +47,13 @@ export function recoveryEvidence(
   const changes = loads.flatMap(({ change }) =>
     change !== undefined && change.fromUs < toUs ? [change] : [],
   );
-  const all = [
+  const noted = [
     ...faultsOf(cluster, toUs, groups),
-    ...changes.map((change) => ({ ...change, kind: "load" as const, isFollowUp: false })),
+    ...changes.map((change) => ({ ...change, kind: "load" as const, isFollowUp: false, hadEffect: true })),
   ];
+  // Faults without an effect do not move the baseline or the observation of the others.
+  const effective = noted.filter((one) => one.hadEffect);
+  const all = effective.length > 0 ? effective : noted;
   // A load that settles well before the first fault is a warm-up, and the baseline follows it.
   const firstUs = earliest(all.filter(({ kind, isLasting }) => kind !== "load" || !isLasting));
   // A reconfiguration can be the response to a surge, so only a load that changes from the start is a warm-up for it.
@@ -85,6 +88,9 @@ export function recoveryEvidence(
     beforeFollowUp:
       fromUs === 0 && followUpUs < Infinity ? recoveryEvidence(cluster, 0, followUpUs - 1) : undefined,
     faults: disturbances.length,
+    lastStartUs: disturbances.reduce((us, one) => Math.max(us, one.fromUs), 0),
+    isWithoutEffect: noted.length > 0 && effective.length === 0,
+    hasUnusedFault: noted.some((one) => !one.hadEffect && (one.isLasting || one.toUs > toUs)),
     endUs: toUs,
     isLasting: lasting.length > 0,
     hasLastingFault,
@@ -126,6 +132,7 @@ interface Disturbance {
   readonly isLasting: boolean;
   /** Whether it can be a response to an earlier fault: a reconfiguration, or a load change that is not a burst. */
   readonly isFollowUp: boolean;
+  readonly hadEffect: boolean;
 }
 
 function earliest(disturbances: readonly Disturbance[]): number {
@@ -136,7 +143,7 @@ function latest(disturbances: readonly Disturbance[]): number {
   return disturbances.reduce((us, { toUs }) => Math.max(us, toUs), 0);
 }
 
-/** Returns the faults up to `toUs`. Those without an effect do not move the baseline or the observation of the others. */
+/** Returns the faults up to `toUs`. */
 function faultsOf(cluster: Cluster, toUs: number, groups: readonly ClientGroupEvidence[]): Disturbance[] {
   const notes = valuesOf(cluster.notes);
   // A fault that is healed early ends twice, and the first end counts.
@@ -158,8 +165,7 @@ function faultsOf(cluster: Cluster, toUs: number, groups: readonly ClientGroupEv
     ({ timeUs, fault }) =>
       timeUs <= toUs && fault !== undefined && fault.missed === undefined && !HARMLESS.has(fault.fault.do),
   );
-  const effective = faults.filter((note) => hadEffect(note, cluster));
-  return (effective.length > 0 ? effective : faults).map((note) => {
+  return faults.map((note) => {
     const { fault, nodes } = note.fault!;
     const plannedUs = endsUs.get(note.value);
     const isOutage = plannedUs !== undefined && (fault.do === "crash" || fault.do === "pause");
@@ -168,6 +174,7 @@ function faultsOf(cluster: Cluster, toUs: number, groups: readonly ClientGroupEv
     const lengthUs = fault.do === "load" ? fault.overUs : fault.do === "disk-stall" ? fault.forUs : 0;
     return {
       kind: fault.do,
+      hadEffect: hadEffect(note, cluster),
       fromUs: note.timeUs,
       toUs: endUs ?? note.timeUs + lengthUs,
       isLasting: endUs === undefined && (fault.do === "change" || active.has(note.value)),
@@ -207,6 +214,28 @@ function hadEffect(note: Note, cluster: Cluster): boolean {
   const isClockFault = fault.do === "clock-step" || fault.do === "clock-drift";
   if (isClockFault && nodes.every((id) => cluster.nodes[id]!.program.ignoresWallClock === true)) return false;
   return whyMissed(cluster, note) === undefined;
+}
+
+/** Describes requests that succeeded before the first fault and not since the last one, although their clients have not finished. */
+export function unconfirmedRequests(
+  { nodes }: Cluster,
+  { groups, faultStartUs, faultEndUs, endUs }: RecoveryEvidence,
+): string | undefined {
+  const sending = new Set(nodes.filter((node) => isSending(node, endUs)).map(({ spec }) => spec.group ?? ""));
+  for (const { name, operations } of groups.filter((group) => sending.has(group.name)))
+    for (const [operation, { byStart }] of operations)
+      if (
+        sumBins(byStart, 0, faultStartUs).succeeded > 0 &&
+        sumBins(byStart, faultEndUs, Infinity).succeeded === 0
+      )
+        return `no ${operation} request${name === "" ? "" : ` of "${name}"`} has succeeded since the last fault`;
+  return undefined;
+}
+
+function isSending(node: Node, endUs: number): boolean {
+  const load = loadOf(node);
+  if (load === undefined || (load.untilUs ?? Infinity) <= endUs) return false;
+  return (node.state as ClientState | undefined)?.drawn !== (node.spec.options as ClientOptions).limit;
 }
 
 function isLoadEnding(node: Node, endUs: number): boolean {
@@ -253,10 +282,12 @@ export function clientGroups(cluster: Cluster, toUs: number): ClientGroupEvidenc
     if (loadOf(node)?.isClosedLoop === true)
       closedLoopClients.set(group, (closedLoopClients.get(group) ?? 0) + 1);
   }
+  // A run includes the events at its last instant.
+  const beforeUs = toUs === cluster.spec.untilUs ? toUs + 1 : toUs;
   return Array.from(requestLog(cluster), ([name, operations]) => ({
     name,
     closedLoopClients: closedLoopClients.get(name) ?? 0,
-    operations: new Map(Array.from(operations, ([f, series]) => [f, truncateSeries(series, toUs)])),
+    operations: new Map(Array.from(operations, ([f, series]) => [f, truncateSeries(series, beforeUs)])),
   }));
 }
 

@@ -13,7 +13,7 @@ import {
 import { happensWithoutFaults } from "./control-run.ts";
 import { copyOf, MAX_LOOKAHEAD_EVENTS } from "./follow-up.ts";
 import type { Metric, RunView } from "./metric.ts";
-import { hangingCalls, recoveryEvidence } from "./recovery-evidence.ts";
+import { hangingCalls, recoveryEvidence, unconfirmedRequests } from "./recovery-evidence.ts";
 
 const CRITERIA =
   "A system has recovered when, for every client group and operation, goodput is at least 95% of the rate of new requests and mean " +
@@ -97,6 +97,8 @@ function mayChange({ kind }: Recovery, evidence: RecoveryEvidence, cluster: Clus
   if (kind === "recovered")
     return (
       isLasting ||
+      evidence.hasUnusedFault ||
+      unconfirmedRequests(cluster, evidence) !== undefined ||
       pendingAction !== undefined ||
       stuckCalls(cluster, evidence) !== undefined ||
       hasHangingRequest(evidence) ||
@@ -152,13 +154,22 @@ function lookAhead(run: RunView, fromUs: number, initial: RecoveryEvidence, reco
     if (!copy.run(untilUs, events + MAX_LOOKAHEAD_EVENTS)) break;
     const evidence = recoveryEvidence(copy, fromUs, untilUs)!;
     // A fault after the end of the run is a new incident.
-    if (evidence.faults !== initial.faults) break;
+    if (evidence.lastStartUs > initial.endUs) break;
     [cluster, latest, later] = [copy, evidence, analyzeRecovery(evidence)];
     if (later.kind !== recovery.kind && later.kind !== "inconclusive") break;
   }
   // A lookahead that was cut short leaves longer runs untried.
   const isCutShort = cluster.spec.untilUs < LOOKAHEAD_FACTORS.at(-1)! * spec.untilUs;
   if (recovery.kind === "recovered" && later.kind === "recovered") {
+    // Silence is no evidence of health, unless a load change explains it.
+    const unconfirmed = latest.isLoadChanged ? undefined : unconfirmedRequests(cluster, latest);
+    if (unconfirmed !== undefined && (isCutShort || latest.hasUnusedFault || latest.hasLastingFault))
+      return {
+        kind: "inconclusive",
+        faultEndUs: recovery.faultEndUs,
+        reason: `${unconfirmed}. Increase run.until`,
+        needsLongerRun: true,
+      };
     // An overload of a few percent can outlast any lookahead, so the capacity that is left must have room to spare.
     const stuck = stuckCalls(cluster, latest);
     const standing = stuck && findStandingBacklog(latest);
