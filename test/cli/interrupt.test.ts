@@ -229,7 +229,10 @@ it.each([
   const fd = writer === "no" ? undefined : openSync(pipe, "r+");
   const { code, out, err } = runAfter(signalAt("openSync", ".pipe", signal), command, pipe);
   if (fd !== undefined) closeSync(fd);
-  expect([code, out + err]).toEqual([2, expect.stringMatching(/^.*by Ctrl\+C.*\n$/)]);
+  expect([code, out + err]).toEqual([
+    2,
+    expect.stringMatching(`^.*by ${signal === "SIGINT" ? "Ctrl\\+C" : signal}.*\n$`),
+  ]);
 });
 
 it("waits for the writer of a pipe", async () => {
