@@ -58,7 +58,9 @@ export function prepareRare(
 ): Result<PreparedRare, readonly InputError[]> {
   const written = readCombination(source, []);
   if (!written.ok) return written;
-  const change = findScheduledChange(written.value) ?? findTemporaryLoad(written.value);
+  // The runs continue past `run.until`, so a load that ends at any time is temporary.
+  const change =
+    findScheduledChange(written.value) ?? findTemporaryLoad({ ...written.value, untilUs: Infinity });
   const endless =
     change === undefined ? readCombination({ ...source, set: [...source.set, ...ENDLESS] }, []) : written;
   if (!endless.ok) return endless;

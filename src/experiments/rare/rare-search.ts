@@ -166,8 +166,10 @@ export class RareSearch {
   #fromSplitting(): Omit<RareResult, "estimates"> | undefined {
     if (this.#estimates.length < MIN_RARE_ESTIMATES) return undefined;
     const { confidence, precision } = this.#limits;
+    // The search tends to stop while the rare large estimates are missing and the variance looks small. On an M/M/1 queue, a plain
+    // 95% interval then covers the true value in only 92% of searches. Halving the error rate makes up for that.
     const meanOf = (valueOf: (one: RareEstimate) => number): Estimate | undefined =>
-      positiveMean(this.#estimates.map(valueOf), confidence);
+      positiveMean(this.#estimates.map(valueOf), (1 + confidence) / 2);
     const probability = meanOf((one) => one.probability);
     const rate = meanOf((one) => one.probability * one.excursions);
     const path = this.#estimates.find((one) => one.path !== undefined)?.path;

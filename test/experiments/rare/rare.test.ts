@@ -63,6 +63,7 @@ describe("when the assumptions of splitting fail", () => {
     ['"s" pauses about every', lightQueue("pauses: { every: 24h, for: 1s }"), 0],
     ['the fault "pause s1 for 1s" at 50s', lightQueue("", "faults: [{ at: 50s, pause: s1, for: 1s }]"), 1],
     ['the request rate of "users" changes', lightQueue("", "", "[[0s, 1/s], [59s, 1/s], [59s, 1000/s]]"), 1],
+    ["only part of the run", lightQueue("", "", "30/s, until: 90s"), 0],
     ["overloaded", lightQueue("", "", "200/s"), 1],
     ["never rises above 0", lightQueue("", "faults: [{ at: 0s, crash: s }]"), 0],
   ])("gives no estimate: %s", (reason, scenario, hits) => {
