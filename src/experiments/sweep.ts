@@ -260,7 +260,9 @@ function evidenceOf({ budget, claims: [claim], metrics, recovery }: RunResult): 
   if (claim !== undefined) return claim.found;
   if (recovery !== undefined && recovery.kind !== "recovered") return recovery.reason;
   const [name, value] = Object.entries(metrics)[0] ?? ["the condition", null];
-  return value === null ? `${name} has no value in this scenario` : `${name} is ${value}`;
+  return value === null
+    ? `${name} has no value in this scenario`
+    : `${name} is ${value === Infinity ? "unbounded" : value}`;
 }
 
 function isSameSource(a: SweepSource, b: SweepSource): boolean {

@@ -223,3 +223,26 @@ it("counts discarded messages as misses of a maximum, unless the condition allow
   expect(withAge(" and metric(answered) > 0.6").held).toBe(false);
   expect(withAge(" and metric(answered of users) > 0.4").held).toBe(false);
 });
+
+describe.each(["full", "metrics"])("a run with few requests, recording %s", (record) => {
+  // The capacity is slots / work, and with constant arrivals nothing waits up to that rate.
+  it.each([
+    ["work: 1s, slots: 1", "2/s", "15s", false],
+    ["work: 1s, slots: 2", "2/s", "15s", true],
+    ["work: 1s, slots: 1", "1.5/s", "30s", false],
+    ["work: 1s, slots: 1", "1.05/s", "30s", false],
+    ["work: 1s, slots: 1", "0.95/s", "30s", true],
+    ["work: 100ms, slots: 1", "11.5/s", "10s", false],
+    ["work: exponential(1s), slots: 1", "0.7/s", "30s", true],
+  ])("meets an objective only within the capacity: %s at %s", (service, rate, until, held) => {
+    const clients = `rate: ${rate}, arrivals: constant, policy: {}`;
+    const run = `run: { until: ${until}, record: ${record} }`;
+    for (const condition of ["metric(latency p90) < 20s", "metric(latency p90 of users) < 20s"])
+      expect(evaluate(condition, service, clients, run).held, condition).toBe(held);
+  });
+});
+
+it("calls a queue that keeps growing unbounded", () => {
+  const { evidence } = evaluate("metric(longest queue) < 5", "work: 20ms", STEADY);
+  expect(evidence).toContain("metric(longest queue) is unbounded");
+});

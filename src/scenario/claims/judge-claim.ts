@@ -104,6 +104,7 @@ function describe(value: boolean | number | string | null, kind: Expression["kin
   if (typeof value !== "number") return String(value);
   if (value === Infinity && kind === "duration")
     return "unbounded, because a backlog grows or too many requests failed, were discarded or never completed";
+  if (Math.abs(value) === Infinity) return value > 0 ? "unbounded" : "unbounded below";
   if (kind === "duration") return formatDuration(Math.round(value));
   return kind === "rate" ? `${round(value * 1e6)}/s` : String(round(value));
 }

@@ -1,5 +1,5 @@
 /** Continues a copy of a finished run past its end, to learn what becomes of the requests in flight and of the backlogs. */
-import { valuesOf } from "../../base/index.ts";
+import { mean, valuesOf } from "../../base/index.ts";
 import { Cluster } from "../../cluster/index.ts";
 import { toOperations } from "../../history/index.ts";
 import { Trace } from "../../kernel/index.ts";
@@ -35,12 +35,16 @@ export interface FollowUp {
 
 type Backlog = Pick<SystemEvidence, "name" | "backlog">;
 
-/** A follow-up ends at this multiple of the run's duration at the latest. */
+/** Requests are followed up to this multiple of the run's duration. */
 const MAX_DURATION = 4;
 /** Multiples of the run's duration at which a follow-up ends if all requests have completed. */
 const STOPS = [1 + 1 / 64, 1.25, 2, MAX_DURATION];
 /** Number of times at which the requests in flight are counted. */
 const SAMPLES = 64;
+/** A backlog of this fraction of all requests may be due to overload, however short it is. */
+const NOTABLE_BACKLOG = 0.01;
+/** After this many requests, a notable backlog is long enough for its growth to be detected. */
+const MAX_EXTENDED_REQUESTS = 10_000;
 
 /** Bounds the cost of a lookahead or a control run. */
 export const MAX_LOOKAHEAD_EVENTS = 1_000_000;
@@ -70,9 +74,11 @@ function follow(run: RunView, reachesEnd: boolean, of: readonly string[] | undef
   if (reachesEnd && evident !== undefined) return { ...asIs, growth: evident };
   const systems = sampledSystems(run.cluster);
   const bursts = systems.map((system) => ({ name: system.name, backlog: system.burst }));
+  const requests = countRequests(groupsAtEnd);
   const mayGrow =
     reachesEnd &&
     (backlog !== undefined ||
+      isNotable(systems, requests) ||
       hangingCalls(run.cluster, 0, 0.9 * untilUs) !== undefined ||
       [...systems, ...bursts, ...inFlightOverTime(groupsAtEnd, untilUs)].some(endsHigh));
   if (!mayGrow && !hasInFlight(groupsAtEnd, untilUs)) return { ...asIs, growth: undefined };
@@ -90,9 +96,30 @@ function follow(run: RunView, reachesEnd: boolean, of: readonly string[] | undef
       ? { ...run, cluster, counted: cluster.observer }
       : { ...run, cluster, operations: toOperations(valuesOf(cluster.history)) };
   if (!mayGrow) return { view, groupsAtEnd, groups, growth: undefined };
-  const later = findGrowth(cluster, groups);
+  let later = findGrowth(cluster, groups);
+  // With few requests, an overload takes longer to build a backlog that stands out from ordinary queueing.
+  let last: RunView = { ...view, untilUs: cluster.spec.untilUs };
+  for (
+    let expected = MAX_DURATION * requests;
+    later === undefined &&
+    expected < MAX_EXTENDED_REQUESTS &&
+    isNotable(sampledSystems(last.cluster), expected);
+    expected *= MAX_DURATION
+  ) {
+    const endUs = MAX_DURATION * last.untilUs;
+    const longer = copyOf(last, endUs);
+    if (!longer.run(Infinity, cluster.events + MAX_LOOKAHEAD_EVENTS)) break;
+    later = growingBacklog(longer);
+    const { observer } = longer;
+    last = {
+      ...run,
+      cluster: longer,
+      untilUs: endUs,
+      ...(observer instanceof RunMetrics && { counted: observer }),
+    };
+  }
   const overload = later ?? backlog;
-  if (overload !== undefined && of !== undefined && !isAffected(of, cluster, groups, untilUs))
+  if (overload !== undefined && of !== undefined && !isAffected(of, last.cluster, groups, untilUs))
     return { view, groupsAtEnd, groups, growth: drainingBurst(cluster), otherGrowth: overload };
   // If new calls keep hanging for longer than the whole run, the run has not reached their steady state. Under overload, they wait.
   const leak = later === undefined ? hangingCalls(cluster, untilUs, cluster.nowUs - untilUs) : undefined;
@@ -164,8 +191,24 @@ function findGrowth(cluster: Cluster, groups: readonly ClientGroupEvidence[]): s
 
 /** Whether a level ends above the usual fluctuation around its mean, so that it may be growing too slowly for the run to show it. */
 function endsHigh({ backlog }: Backlog): boolean {
-  const mean = backlog.reduce((sum, value) => sum + value, 0) / backlog.length;
-  return (backlog.at(-1) ?? 0) > mean + 2 * Math.sqrt(mean) + 2;
+  const usual = mean(backlog);
+  return (backlog.at(-1) ?? 0) > usual + 2 * Math.sqrt(usual) + 2;
+}
+
+/** Whether a backlog in the last tenth of a run is a notable fraction of the run's requests. */
+function isNotable(systems: readonly Backlog[], requests: number): boolean {
+  return (
+    requests > 0 &&
+    systems.some(
+      ({ backlog }) => mean(backlog.slice(Math.floor(0.9 * backlog.length))) >= NOTABLE_BACKLOG * requests,
+    )
+  );
+}
+
+function countRequests(groups: readonly ClientGroupEvidence[]): number {
+  return groups
+    .flatMap(({ operations }) => Array.from(operations.values()))
+    .reduce((sum, { byStart }) => sum + sumBins(byStart, 0, Infinity).requests, 0);
 }
 
 function hasInFlight(groups: readonly ClientGroupEvidence[], startedByUs: number): boolean {
