@@ -1,6 +1,6 @@
 import { expect } from "vitest";
 import { axeFindings, browserTest } from "./browser.ts";
-import { opened, openShare, predict, until } from "./lab-steps.ts";
+import { computed, opened, openShare, predict, scrubTo, until } from "./lab-steps.ts";
 
 const QUESTION = "#/run/consistency/lww-clock-skew?class=7b&hide=changes+details";
 
@@ -147,3 +147,26 @@ browserTest(
     expect([...problems, ...student.problems]).toEqual([]);
   },
 );
+
+const OVERLOAD = "#/run/overload/a-store-loses-its-leader";
+
+browserTest("a class link without verdicts has no recovery verdict on the stage", async ({ visit }) => {
+  const { page } = await visit(`${OVERLOAD}?hide=details`);
+  await predict(page);
+  await computed(page);
+  await scrubTo(page, 0.95);
+  expect(await page.locator(".outcome").textContent()).toBe("");
+  await page.getByRole("button", { name: "Show all" }).click();
+  await page.locator(".outcome b").waitFor();
+  // Its linearizability check is not run by default, so no model is reported next to it.
+  await page.locator(".strongest", { hasText: "does not count toward this verdict" }).waitFor();
+});
+
+browserTest("a read-only class link disables the load slider and the parameters", async ({ visit }) => {
+  const { page } = await visit(`${OVERLOAD}?hide=changes`);
+  await page.locator(".load-dial input:disabled").waitFor();
+  await page.locator(".parameter input").first().waitFor();
+  expect(await page.locator(".parameter :is(input, select):enabled").count()).toBe(0);
+  await page.getByRole("button", { name: "Show all" }).click();
+  await page.locator(".load-dial input:enabled").waitFor();
+});

@@ -58,6 +58,8 @@ interface Level {
   readonly blocks: readonly number[];
   /** Length of one block, µs. */
   readonly blockUs: number;
+  /** Time of the last sample, µs. */
+  readonly lastSampleUs: number;
   /** Values up to this one are normal. */
   readonly normal: number;
   readonly baselineMax: number;
@@ -251,7 +253,11 @@ function checkBacklog(label: string, level: Level, isDropping: boolean, evidence
   if (settled < after.length && (isMostlyNormal || isRecurrent))
     return { state: "normal", normalFromUs: timeOfIndex(settled, evidence) };
   const description = `${label} stays at about ${formatNumber(Math.round(mean(late)))}`;
-  if (blocks.length === 0) return { state: "improving", description: `${label} is still ${after.at(-1)!}` };
+  if (blocks.length === 0)
+    return {
+      state: "improving",
+      description: `${label} is still ${after.at(-1)!} at ${formatTime(level.lastSampleUs)}`,
+    };
   if (driftScore(level) < (blocks.at(-1)! < 0.95 * blocks[0]! ? -2 : -5))
     return draining(label, level, evidence);
   const canDrain = mayDrain(level, isDropping, evidence);
@@ -300,8 +306,11 @@ function isMeanReverting({ blocks, late }: Level): boolean {
   return standardDeviation(differences(blocks)) <= 0.35 * ofRandomWalk;
 }
 
-function wandering(label: string, { after }: Level): Finding {
-  return { state: "wandering", description: `${label} is ${after.at(-1)!}, with no clear trend` };
+function wandering(label: string, { after, lastSampleUs }: Level): Finding {
+  return {
+    state: "wandering",
+    description: `${label} is ${after.at(-1)!} at ${formatTime(lastSampleUs)}, with no clear trend`,
+  };
 }
 
 /** A queue that discards messages keeps its backlog short and its clients content, but it has not recovered. */
@@ -335,7 +344,7 @@ function isGrowing(level: Level): boolean {
 function growing(label: string, level: Level): Finding {
   const steps = differences(level.blocks);
   const perSecond = (sustainedStep(steps) * 1e6) / level.blockUs;
-  const description = `${label} grows by ${formatNumber(perSecond)} per second, to ${level.after.at(-1)!}`;
+  const description = `${label} grows by ${formatNumber(perSecond)} per second, to ${level.after.at(-1)!} at ${formatTime(level.lastSampleUs)}`;
   // Growth that slows down can turn around, for example while a cache fills.
   const drawdown = maximum(level.late) - level.late.at(-1)!;
   const noise = Math.max(standardDeviation(differences(level.late)), standardDeviation(steps.slice(0, -1)));
@@ -349,7 +358,7 @@ function growing(label: string, level: Level): Finding {
 function draining(label: string, level: Level, { endUs }: RecoveryEvidence): Finding {
   const length = level.after.at(-1)!;
   const emptyUs = endUs + (length * level.blockUs) / -mean(differences(level.blocks));
-  const description = `recovery is slow: ${label} is still ${length}, and at this rate it drains at about ${formatTime(emptyUs)}`;
+  const description = `recovery is slow: ${label} is still ${length} at ${formatTime(level.lastSampleUs)}, and at this rate it drains at about ${formatTime(emptyUs)}`;
   return { state: "draining", description };
 }
 
@@ -382,6 +391,7 @@ function toLevel(values: readonly number[], slack: number, evidence: Timing): Le
     late,
     blocks: late.length < BLOCKS ? [] : blockMeans(values, late, evidence),
     blockUs: (endUs - faultEndUs) / 2 / BLOCKS,
+    lastSampleUs: evidence.sampleTimesUs.at(-1) ?? endUs,
     normal: 2 * mean(baseline) + 1 + slack,
     baselineMax: maximum(baseline),
     baselineMean: mean(baseline),

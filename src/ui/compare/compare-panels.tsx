@@ -10,8 +10,8 @@ import "./compare.css";
 
 /** Differences of a node's state between the two runs, at the playhead. */
 export function NodeDifference({ node }: { readonly node: number }): ReactNode {
-  const a = useRun((state) => state.frame?.nodes[node]);
-  const b = useCompared((state) => state.frame?.nodes[node]);
+  const a = useRun((state) => (state.isFrameStale ? undefined : state.frame?.nodes[node]));
+  const b = useCompared((state) => (state.isFrameStale ? undefined : state.frame?.nodes[node]));
   if (a === undefined || b === undefined) return null;
   const { rows, same } = differingRows(a, b);
   if (rows.length === 0) return <p className="quiet compare-same">The same in A and B.</p>;

@@ -1,11 +1,13 @@
 import { Popover } from "radix-ui";
 import { useState, type ReactNode, type SyntheticEvent } from "react";
+import { useIsHidden } from "../state/view-store.ts";
 import { anotherSeed, runWithSeed } from "./run-with-seed.ts";
 
 /** The seed, and a small form to try another, open at first: the same scenario with other luck. */
 export function SeedField({ seed }: { readonly seed: string }): ReactNode {
   const [isOpen, setOpen] = useState(true);
   const [refused, setRefused] = useState("");
+  const isReadOnly = useIsHidden("changes");
   const run = async (next: string): Promise<void> => setRefused(await runWithSeed(next, seed));
   const onSubmit = (event: SyntheticEvent<HTMLFormElement>): void => {
     event.preventDefault();
@@ -14,7 +16,7 @@ export function SeedField({ seed }: { readonly seed: string }): ReactNode {
   };
   return (
     <Popover.Root open={isOpen} onOpenChange={setOpen}>
-      <Popover.Trigger className="seed-open" aria-label={`Seed ${seed}: change`}>
+      <Popover.Trigger className="seed-open" disabled={isReadOnly} aria-label={`Seed ${seed}: change`}>
         <b>{seed}</b>
       </Popover.Trigger>
       <Popover.Portal>

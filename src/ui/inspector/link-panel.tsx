@@ -8,6 +8,7 @@ import { goToEvent } from "../state/go-to.ts";
 import { usePlayhead } from "../state/playhead-store.ts";
 import { useRun } from "../state/run-store.ts";
 import { select } from "../state/selection-store.ts";
+import { StaleNote } from "../parts/stale-frame.tsx";
 import { Facts, type Fact } from "./facts.tsx";
 import { MessageList } from "./message-list.tsx";
 
@@ -76,6 +77,7 @@ function Direction({ from, to }: Ends): ReactNode {
   );
   return (
     <section>
+      <StaleNote />
       <h3 className="direction">
         <span>
           {names?.[from]?.name} to {names?.[to]?.name}

@@ -5,6 +5,7 @@ import { usePlayhead } from "../state/playhead-store.ts";
 import { useRun } from "../state/run-store.ts";
 import { select } from "../state/selection-store.ts";
 import { useSide } from "../state/sides.ts";
+import { StaleNote } from "../parts/stale-frame.tsx";
 import { RowFacts } from "./facts.tsx";
 import { MessageList } from "./message-list.tsx";
 import { NodeClock } from "./node-clock.tsx";
@@ -41,6 +42,7 @@ export function NodePanel({ node }: { readonly node: number }): ReactNode {
   return (
     <>
       {head}
+      <StaleNote />
       {frame.rows.length > 0 && <RowFacts rows={frame.rows} />}
       {frame.log !== undefined && frame.log.length > 0 && <NodeLog node={node} log={frame.log} />}
       <NodeDisk disk={frame.disk} />

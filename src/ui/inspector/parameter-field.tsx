@@ -4,6 +4,7 @@ import { isEmbedded } from "../embed/is-embedded.ts";
 import { edit } from "../engine/run-controller.ts";
 import { openSweep } from "../laboratory/open-experiment.ts";
 import { announce } from "../parts/announcer.tsx";
+import { useIsHidden } from "../state/view-store.ts";
 import { sliderOf, type ParameterSlider } from "./parameter-scale.ts";
 
 /** One adjustable value: a parameter of the scenario, or a setting of its document. */
@@ -27,13 +28,14 @@ export function ParameterField({ setting }: { readonly setting: Setting }): Reac
   const { label, path, value, opened } = setting;
   const [errors, setErrors] = useState<readonly InputError[]>([]);
   const id = useId();
+  const isReadOnly = useIsHidden("changes");
   const commit = async (next: string): Promise<void> => {
     if (next === value) return setErrors([]);
     const refused = await edit({ do: "set", path, value: next }, false);
     setErrors(refused);
     if (refused.length === 0) announce(`${label} is ${next}, it was ${value}: another run, at the same time`);
   };
-  const props = { id, setting, commit: (next: string) => void commit(next) };
+  const props = { id, setting, disabled: isReadOnly, commit: (next: string) => void commit(next) };
   return (
     <div className="parameter">
       <Control {...props} />
@@ -52,7 +54,7 @@ export function ParameterField({ setting }: { readonly setting: Setting }): Reac
       {opened !== value && (
         <p className="parameter-change">
           was <b>{opened === "" ? "not set" : opened}</b>
-          {opened !== "" && (
+          {opened !== "" && !isReadOnly && (
             <button
               type="button"
               className="textual"
@@ -71,6 +73,7 @@ export function ParameterField({ setting }: { readonly setting: Setting }): Reac
 interface ControlProps {
   readonly id: string;
   readonly setting: Setting;
+  readonly disabled: boolean;
   readonly commit: (next: string) => void;
 }
 
@@ -78,17 +81,23 @@ interface ControlProps {
 const MOST_RADIOS = 3;
 const MOST_LETTERS = 12;
 
-function Control({ id, setting, commit }: ControlProps): ReactNode {
+function Control(props: ControlProps): ReactNode {
+  const { id, setting, disabled, commit } = props;
   const { choices, label, says } = setting;
-  if (choices === undefined) return <QuantityControl id={id} setting={setting} commit={commit} />;
+  if (choices === undefined) return <QuantityControl {...props} />;
   const isShort = choices.length <= MOST_RADIOS && choices.join("").length <= MOST_LETTERS;
-  if (isShort) return <Radios id={id} setting={setting} commit={commit} />;
+  if (isShort) return <Radios {...props} />;
   return (
     <>
       <label htmlFor={id} title={says}>
         {label}
       </label>
-      <select id={id} value={setting.value} onChange={(event) => commit(event.currentTarget.value)}>
+      <select
+        disabled={disabled}
+        id={id}
+        value={setting.value}
+        onChange={(event) => commit(event.currentTarget.value)}
+      >
         {(choices.includes(setting.value) ? choices : [setting.value, ...choices]).map((choice) => (
           <option key={choice}>{choice}</option>
         ))}
@@ -97,9 +106,9 @@ function Control({ id, setting, commit }: ControlProps): ReactNode {
   );
 }
 
-function Radios({ id, setting: { label, says, value, choices }, commit }: ControlProps): ReactNode {
+function Radios({ id, setting: { label, says, value, choices }, disabled, commit }: ControlProps): ReactNode {
   return (
-    <fieldset className="parameter-radios">
+    <fieldset className="parameter-radios" disabled={disabled}>
       <legend title={says}>{label}</legend>
       <div>
         {choices?.map((choice) => (
@@ -113,7 +122,7 @@ function Radios({ id, setting: { label, says, value, choices }, commit }: Contro
   );
 }
 
-function QuantityControl({ id, setting, commit }: ControlProps): ReactNode {
+function QuantityControl({ id, setting, disabled, commit }: ControlProps): ReactNode {
   const { label, value, says, example } = setting;
   const [text, setText] = useTextOf(value);
   const slider = sliderOf(setting);
@@ -123,11 +132,19 @@ function QuantityControl({ id, setting, commit }: ControlProps): ReactNode {
         {label}
       </label>
       {slider !== undefined && (
-        <Slider label={label} slider={slider} text={text} onTurn={setText} onLetGo={() => commit(text)} />
+        <Slider
+          disabled={disabled}
+          label={label}
+          slider={slider}
+          text={text}
+          onTurn={setText}
+          onLetGo={() => commit(text)}
+        />
       )}
       <input
         id={id}
         type="text"
+        disabled={disabled}
         className={slider === undefined ? "wide" : ""}
         autoComplete="off"
         spellCheck={false}
@@ -156,14 +173,16 @@ interface SliderProps {
   readonly label: string;
   readonly slider: ParameterSlider;
   readonly text: string;
+  readonly disabled: boolean;
   readonly onTurn: (text: string) => void;
   readonly onLetGo: () => void;
 }
 
-function Slider({ label, slider, text, onTurn, onLetGo }: SliderProps): ReactNode {
+function Slider({ label, slider, text, disabled, onTurn, onLetGo }: SliderProps): ReactNode {
   return (
     <input
       type="range"
+      disabled={disabled}
       aria-label={`${label}: slide`}
       aria-valuetext={text}
       min={0}

@@ -1,8 +1,10 @@
 import type { ReactNode } from "react";
 import { edit } from "../engine/run-controller.ts";
+import { useIsHidden } from "../state/view-store.ts";
 
 /** In place of the views of single events, where a run keeps none. */
 export function CountedView(): ReactNode {
+  const isReadOnly = useIsHidden("changes");
   return (
     <div className="table-empty">
       <p className="quiet">
@@ -13,6 +15,7 @@ export function CountedView(): ReactNode {
         <button
           type="button"
           className="outline"
+          disabled={isReadOnly}
           onClick={() => void edit({ do: "set", path: "run.record", value: "full" })}
         >
           Keep every event

@@ -20,6 +20,7 @@ export function StrongestLine(): ReactNode {
   const isOver = useRun((state) => state.done || state.budget !== undefined);
   const hasClients = useRun((state) => state.info?.historyModel !== undefined);
   const isSeveral = useRun(({ info }) => callsSeveral(info?.nodes ?? []));
+  const checks = useRun((state) => state.judgement?.checks);
   useEffect(() => {
     if (!isOver || data === undefined || data.history.length > MOST_ENTRIES) return;
     const timer = setTimeout(() => void judgeRun(ASIDE_BUDGET_MS), AT_REST_MS);
@@ -32,11 +33,17 @@ export function StrongestLine(): ReactNode {
       </p>
     );
   if (!hasClients) return null;
+  // A model whose check does not apply must not be reported as having held right below that check.
+  const isUnchecked =
+    levels !== undefined &&
+    checks?.some(({ name, verdict }) => verdict === "inapplicable" && name in levels.results) === true;
   return (
     <p className="strongest">
       {levels === undefined || levels.phase === "judging"
         ? "Which consistency models held: "
-        : strongest(levels)}
+        : isUnchecked
+          ? "The map checks the clients’ history separately, and does not count toward this verdict: "
+          : strongest(levels)}
       <button type="button" className="textual" onClick={() => openMap()}>
         see the map
       </button>

@@ -13,6 +13,9 @@ interface Props {
   readonly children: ReactNode;
 }
 
+const SAMPLE_NOTE =
+  "The queue length is sampled every 100 ms (less often after 10 minutes), so it can differ from the exact value in the node inspector.";
+
 /** A group on the stage: the first click selects it, a click on what is selected opens the faults of a system. */
 export function GroupButton({ group, says, box, children }: Props): ReactNode {
   const { name, kind } = group;
@@ -43,6 +46,7 @@ export function GroupButton({ group, says, box, children }: Props): ReactNode {
           open(event);
         }}
       >
+        {kind !== "clients" && kind !== "balancer" && kind !== "store" && <title>{SAMPLE_NOTE}</title>}
         <rect
           className="call-hit"
           x={box.x0}

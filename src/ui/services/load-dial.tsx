@@ -6,6 +6,7 @@ import { announce } from "../parts/announcer.tsx";
 import { playheadNow } from "../state/playhead-store.ts";
 import { runNow, useRun } from "../state/run-store.ts";
 import { useSide } from "../state/sides.ts";
+import { useIsHidden } from "../state/view-store.ts";
 import { BreakingPointButton } from "./breaking-point-button.tsx";
 import type { CallGroup } from "./call-graph.ts";
 import { limitOf } from "./limit-of.ts";
@@ -29,6 +30,7 @@ const QUIET_MS = 600;
 /** The load of clients at the playhead, to be turned while the run plays: each turn is a fault `load` there, and a branch. */
 export function LoadDial({ load, clients, row }: Props): ReactNode {
   const { isPage } = useSide();
+  const isReadOnly = useIsHidden("changes");
   const now = justTurned(clients.name, load.timeAt(row)) ?? load.clients(clients.name, row).load;
   const [turned, setTurned] = useState<number>();
   const quiet = useRef(0);
@@ -54,11 +56,12 @@ export function LoadDial({ load, clients, row }: Props): ReactNode {
     <div className="load-dial">
       <h3>
         <span>Load of {clients.name}</span>
-        <span>a change makes a branch</span>
+        <span>{isReadOnly ? "read-only in this class link" : "a change makes a branch"}</span>
       </h3>
       <b>{countText(shown)} requests a second</b>
       <input
         type="range"
+        disabled={isReadOnly}
         aria-label={`Load of ${clients.name}`}
         aria-valuetext={`${countText(shown)} requests a second`}
         min={0}

@@ -5,6 +5,7 @@ import { isWithheld, useLesson } from "../lesson/lesson-store.ts";
 import { VerdictShape } from "../parts/verdict-mark.tsx";
 import { usePlayhead } from "../state/playhead-store.ts";
 import { useRun } from "../state/run-store.ts";
+import { useIsHidden } from "../state/view-store.ts";
 import { BreakingPointButton } from "./breaking-point-button.tsx";
 import { outcomeAt } from "./outcome-at.ts";
 
@@ -13,8 +14,9 @@ export function Outcome(): ReactNode {
   const recovery = useRun((state) => state.judgement?.recovery);
   const untilUs = useRun((state) => state.info?.untilUs ?? 0);
   const isAsked = useLesson(isWithheld);
+  const isHidden = useIsHidden("details");
   const outcome = usePlayhead((state) =>
-    recovery === undefined || isAsked ? undefined : outcomeAt(recovery, state.timeUs, untilUs),
+    recovery === undefined || isAsked || isHidden ? undefined : outcomeAt(recovery, state.timeUs, untilUs),
   );
   if (outcome === undefined || recovery === undefined) return <div className="outcome" />;
   const { title, reason } = formatRecovery(recovery);

@@ -1,13 +1,14 @@
 import type { ReactNode } from "react";
 import { countText } from "../format/time.ts";
 import { useRun } from "../state/run-store.ts";
+import { StaleNote } from "../parts/stale-frame.tsx";
 import type { CallGroup } from "./call-graph.ts";
 
 /** A stream's partitions by group of consumers: the offset from which each would go on, the end, and who reads it. */
 export function Partitions({ group: { nodes } }: { readonly group: CallGroup }): ReactNode {
   const partitions = useRun((state) => state.frame?.nodes[nodes[0]!]?.partitions) ?? [];
   const readers = partitions[0]?.readers ?? [];
-  return readers.map(({ name }, place) => (
+  const tables = readers.map(({ name }, place) => (
     <table key={name} className="replicas" aria-label={`Partitions, as ${name} reads them`}>
       <thead>
         <tr>
@@ -36,6 +37,12 @@ export function Partitions({ group: { nodes } }: { readonly group: CallGroup }):
       </tbody>
     </table>
   ));
+  return (
+    <>
+      <StaleNote />
+      {tables}
+    </>
+  );
 }
 
 /** More are too many to tell apart. */

@@ -27,7 +27,8 @@ export function SystemDrawing({ load, group, row, box }: Props): ReactNode {
 
 /** A lane for each partition: what the group of consumers that is furthest behind has still to do there. */
 function Lanes({ load, group: { name, nodes }, row, box }: Props): ReactNode {
-  const partitions = useRun((state) => state.frame?.nodes[nodes[0]!]?.partitions) ?? NONE;
+  const partitions =
+    useRun((state) => (state.isFrameStale ? undefined : state.frame?.nodes[nodes[0]!]?.partitions)) ?? NONE;
   const lanes = merged(
     partitions.map(({ end, readers }) => end - Math.min(...readers.map(({ done }) => done))),
   );

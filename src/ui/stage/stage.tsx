@@ -21,6 +21,7 @@ import { useRun } from "../state/run-store.ts";
 import { select, selectionNow, useSelection } from "../state/selection-store.ts";
 import { useSide } from "../state/sides.ts";
 import { useTheme } from "../theme/theme-store.ts";
+import { useStaleNote } from "../parts/stale-frame.tsx";
 import { Clients } from "./clients.tsx";
 import { Links, MOST_REPLICAS } from "./links.tsx";
 import { Messages } from "./messages.tsx";
@@ -115,6 +116,7 @@ export function ClusterDrawing({
       messages: isCrowd ? frame?.messages : undefined,
     })),
   );
+  const staleNote = useStaleNote("Node details and links");
   const differing = useDifference((state) => state.nodes);
   const selection = useSelection((state) => state.selection);
   const selectedNode = selection.kind === "node" ? selection.node : -1;
@@ -187,6 +189,11 @@ export function ClusterDrawing({
             onOpen={isPage ? openLink : selectLink}
           />
         ),
+      )}
+      {staleNote !== undefined && (
+        <text className="tb" x={8} y={height - 8} style={{ fontSize: textSize }}>
+          {staleNote}
+        </text>
       )}
       <Walls
         layout={layout}

@@ -29,6 +29,8 @@ export interface RunState {
   readonly judgement: Judgement | undefined;
   /** The newest exact state that the engine answered with. */
   readonly frame: Frame | undefined;
+  /** True while `frame` belongs to another time than the playhead and its replacement is late. Views hide or mark its values. */
+  readonly isFrameStale: boolean;
   readonly errors: readonly InputError[];
   /** The document that could not be opened because of `errors`: the editor shows it until another one opens. */
   readonly refused: ScenarioSource | undefined;
@@ -48,6 +50,7 @@ export const emptyRun: RunState = {
   fingerprint: undefined,
   judgement: undefined,
   frame: undefined,
+  isFrameStale: false,
   errors: [],
   refused: undefined,
   bug: undefined,

@@ -58,5 +58,14 @@ export type HiddenPart = "changes" | "details" | "views" | "lesson";
 
 /** Whether a teacher has hidden a part of the page from this class. */
 export function isHidden(part: HiddenPart): boolean {
-  return useView.getState().hide?.split(" ").includes(part) === true;
+  return hides(useView.getState(), part);
+}
+
+/** Like `isHidden`, for a component. */
+export function useIsHidden(part: HiddenPart): boolean {
+  return useView((state) => hides(state, part));
+}
+
+function hides({ hide }: ViewState, part: HiddenPart): boolean {
+  return hide?.split(" ").includes(part) === true;
 }

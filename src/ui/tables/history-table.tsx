@@ -11,6 +11,7 @@ import { useShownWitness, witnessIn } from "../state/witness-store.ts";
 import { useRun } from "../state/run-store.ts";
 import { useSelection } from "../state/selection-store.ts";
 import { useSeenEvent } from "../state/use-seen-event.ts";
+import { useIsHidden } from "../state/view-store.ts";
 import { operationFilter } from "./operation-filter.ts";
 import { useMatches, type Found } from "./use-matches.ts";
 import { revealRow, useVirtualRows } from "./use-virtual-rows.ts";
@@ -71,7 +72,8 @@ const NONE: readonly Operation[] = [];
 /** The verdicts alone: why is a paragraph, and stands in the inspector. */
 function Summary(): ReactNode {
   const judgement = useRun((state) => state.judgement);
-  const withheld = useLesson(isWithheld);
+  const isHidden = useIsHidden("details");
+  const withheld = useLesson(isWithheld) || isHidden;
   const ofHistory = judgement?.checks.filter((check) => !check.name.includes("/")) ?? [];
   if (withheld) return null;
   return ofHistory.map((check) => (
@@ -196,7 +198,8 @@ const SIGNS: Readonly<Record<Outcome, ReactNode>> = {
 function useWitness(): ReadonlySet<number> {
   const judgement = useRun((state) => state.judgement);
   const data = useRun((state) => state.data);
-  const withheld = useLesson(isWithheld);
+  const isHidden = useIsHidden("details");
+  const withheld = useLesson(isWithheld) || isHidden;
   const fromMap = useShownWitness((state) => witnessIn(state, data));
   return useMemo(() => {
     const entries = withheld ? [] : (judgement?.checks.flatMap((check) => check.witness ?? []) ?? []);

@@ -146,7 +146,7 @@ describe("not recovered", () => {
       "s: { work: 10ms }",
       reads("rate: 50/s, policy: {}"),
       "{ at: 5s, load: p, to: 200/s }",
-      /the backlog of "s" grows by (9\d|10\d)\b/,
+      /the backlog of "s" grows by (9\d|10\d)\b.* per second, to \d+ at [\d.]+ s/,
     ],
     [
       "overload of shared cores",
