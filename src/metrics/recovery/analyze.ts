@@ -37,16 +37,30 @@ export function analyzeRecovery(evidence: RecoveryEvidence): Recovery {
       `${recovery.reason}, but no fault had an effect`,
       "Remove the cause of this degradation to get a healthy baseline",
     );
-  const before = evidence.beforeFollowUp;
-  if (recovery.kind !== "recovered" || before === undefined) return recovery;
-  const earlier = analyzeAfterFault(before);
-  // After a recovery, a follow-up is either harmless or a new incident.
-  if (earlier.kind === "recovered")
-    return recovery.recoveryTimeUs === 0 ? { ...earlier, faults: evidence.faults } : recovery;
-  // The time after a mitigation decides the verdict, but the recovery time includes the outage before it.
-  const whole = analyzeAfterFault({ ...evidence, faultEndUs: before.faultEndUs });
-  const recoveryTimeUs = evidence.faultEndUs - before.faultEndUs + recovery.recoveryTimeUs;
-  return whole.kind === "recovered" ? whole : { ...recovery, faultEndUs: before.faultEndUs, recoveryTimeUs };
+  if (recovery.kind !== "recovered") return recovery;
+  // The time after the last follow-up decides the verdict. The recovery time is that of the last incident, with its mitigations.
+  let incident: { faultEndUs: number; recoveryTimeUs: number } | undefined;
+  let degradedFromUs: number | undefined;
+  for (const stage of [...evidence.beforeFollowUps, evidence]) {
+    const normalUs = stage === evidence ? stage.faultEndUs + recovery.recoveryTimeUs : normalSince(stage);
+    const faultEndUs = degradedFromUs ?? stage.faultEndUs;
+    degradedFromUs = normalUs === undefined ? faultEndUs : undefined;
+    if (normalUs !== undefined && (incident === undefined || normalUs > faultEndUs))
+      incident = { faultEndUs, recoveryTimeUs: normalUs - faultEndUs };
+  }
+  return { ...recovery, ...incident };
+}
+
+/**
+ * Returns the time since which all signals are normal, given the evidence up to a later fault, µs; undefined if the system is
+ * degraded at that fault, or if the fault follows too closely to tell.
+ */
+export function normalSince(before: RecoveryEvidence): number | undefined {
+  // The later fault can catch the requests that started just before it.
+  const evidence = truncate(before, before.endUs - 2 * REQUEST_BIN_US);
+  if (evidence.endUs - evidence.faultEndUs < BLOCKS * REQUEST_BIN_US) return undefined;
+  const findings = checkSignals(evidence);
+  return findings.some(isAbnormal) ? undefined : lastNormalFrom(findings, evidence);
 }
 
 /**
@@ -131,21 +145,14 @@ function truncate(evidence: RecoveryEvidence, endUs: number): RecoveryEvidence {
 }
 
 function analyzeSignals(evidence: RecoveryEvidence): Recovery {
-  const { faultEndUs, endUs, groups, systems, isLasting, pendingAction } = evidence;
+  const { faultEndUs, endUs, systems, isLasting, pendingAction } = evidence;
   const observedUs = endUs - faultEndUs;
   if (observedUs <= 0)
     return inconclusive(evidence, `the last fault is not over until ${formatTime(faultEndUs)}`);
   const tooShort = `the run ends ${formatTime(observedUs)} after the last fault`;
   if (observedUs < (isLasting ? MIN_OBSERVATION_US : MIN_STABLE_US)) return inconclusive(evidence, tooShort);
 
-  const requestsPerUs = countRequests(evidence, faultEndUs, Infinity, "requests") / observedUs;
-  const findings = [
-    ...groups.flatMap((group) => checkClientGroup(group, evidence)),
-    ...systems.flatMap((system) => checkSystem(system, requestsPerUs, evidence)),
-  ];
-  // The backlog at the clients includes the others, so it adds information only if nothing else is wrong.
-  if (!findings.some(isAbnormal))
-    findings.push(...groups.flatMap((group) => checkClientBacklog(group, evidence)));
+  const findings = checkSignals(evidence);
   const abnormal = findings.filter(isAbnormal);
   if (abnormal.length === 0) return confirmRecovery(findings, evidence);
 
@@ -186,6 +193,26 @@ function analyzeSignals(evidence: RecoveryEvidence): Recovery {
   };
 }
 
+function checkSignals(evidence: RecoveryEvidence): Finding[] {
+  const { faultEndUs, endUs, groups, systems } = evidence;
+  const requestsPerUs = countRequests(evidence, faultEndUs, Infinity, "requests") / (endUs - faultEndUs);
+  const findings = [
+    ...groups.flatMap((group) => checkClientGroup(group, evidence)),
+    ...systems.flatMap((system) => checkSystem(system, requestsPerUs, evidence)),
+  ];
+  // The backlog at the clients includes the others, so it adds information only if nothing else is wrong.
+  if (!findings.some(isAbnormal))
+    findings.push(...groups.flatMap((group) => checkClientBacklog(group, evidence)));
+  return findings;
+}
+
+function lastNormalFrom(findings: readonly Finding[], evidence: RecoveryEvidence): number {
+  return endOfSilence(
+    evidence,
+    findings.reduce((latest, finding) => Math.max(latest, finding.normalFromUs ?? 0), evidence.faultEndUs),
+  );
+}
+
 function isAbnormal({ state, isHint }: Finding): boolean {
   return state !== "normal" && isHint !== true;
 }
@@ -193,10 +220,7 @@ function isAbnormal({ state, isHint }: Finding): boolean {
 /** All signals are normal at the end. They must have been so for long enough, and under load. */
 function confirmRecovery(findings: readonly Finding[], evidence: RecoveryEvidence): Recovery {
   const { faultEndUs, endUs, isLasting, faults, systems, sampleTimesUs } = evidence;
-  const normalFromUs = endOfSilence(
-    evidence,
-    findings.reduce((latest, finding) => Math.max(latest, finding.normalFromUs ?? 0), faultEndUs),
-  );
+  const normalFromUs = lastNormalFrom(findings, evidence);
   const recoveryTimeUs = normalFromUs - faultEndUs;
   if (endUs - normalFromUs < Math.max(MIN_STABLE_US, recoveryTimeUs / 4))
     return inconclusive(

@@ -4,15 +4,15 @@ import type { RequestSeries } from "../request-log.ts";
 export interface RecoveryEvidence {
   /** The baseline is the time from here, the end of any warm-up of the load, to `faultStartUs`. */
   readonly baselineStartUs: number;
-  /** Start of the first fault. */
+  /** Start of the first fault after the baseline. */
   readonly faultStartUs: number;
   /** End of the last fault, or its start if it never ends. */
   readonly faultEndUs: number;
   /**
-   * Given if the last faults are reconfigurations or load changes that follow another fault, as a mitigation does: the evidence
-   * up to the first of them.
+   * If the last faults are reconfigurations or load changes that follow another fault, as a mitigation does: the evidence up to
+   * each of them, in time order.
    */
-  readonly beforeFollowUp: RecoveryEvidence | undefined;
+  readonly beforeFollowUps: readonly RecoveryEvidence[];
   /** The number of faults, reconfigurations and load changes. */
   readonly faults: number;
   /** When the last of them began. */

@@ -7,7 +7,7 @@ import {
   type RequestSeries,
   type RequestTotals,
 } from "../request-log.ts";
-import { checkGrowth } from "./backlogs.ts";
+import { checkGrowth, LATER_FAULT } from "./backlogs.ts";
 import type { ClientGroupEvidence, Finding, RecoveryEvidence } from "./evidence.ts";
 import { formatNumber, formatTime } from "./recovery.ts";
 import { blockBounds, BLOCKS, decline, maximum, settlingIndex, standardError } from "./trend.ts";
@@ -66,7 +66,7 @@ export function checkClientGroup(group: ClientGroupEvidence, evidence: RecoveryE
   return [
     ...goodput.flatMap((finding, index) => [finding, latency[index]!]),
     checkBlockedClients(group, streams, evidence),
-    checkBaseline(group, owner, evidence),
+    ...checkAll((stream) => checkBaseline(stream, evidence)),
     ...checkAll((stream) => checkHanging(stream, group, evidence)),
     ...(group.closedLoopClients > 0 ? [checkClientTime(group, owner, streams, evidence)] : []),
     ...(group.closedLoopClients > 0 && evidence.hasLastingFault
@@ -93,20 +93,14 @@ function describeTogether(findings: Finding[], streams: readonly Stream[], group
   return findings.map((finding) => (finding.state === "normal" ? finding : { ...finding, description }));
 }
 
-/** A lasting fault may have slowed down the requests of a group that started after it, and nothing shows by how much. */
-function checkBaseline(
-  { operations }: ClientGroupEvidence,
-  owner: string,
-  evidence: RecoveryEvidence,
-): Finding {
-  const hasStarted = Array.from(operations.values()).some(
-    ({ byStart }) => byStart.timesUs[0]! < evidence.faultStartUs,
-  );
-  if (hasStarted || operations.size === 0 || !evidence.hasLastingFault) return { state: "normal" };
+/** A lasting fault may have slowed down requests that have no baseline, and nothing shows by how much. */
+function checkBaseline({ label, bins, baseline }: Stream, evidence: RecoveryEvidence): Finding {
+  const isUsed = sumBins(bins, evidence.faultEndUs, Infinity).succeeded > 0;
+  if (baseline.succeeded > 0 || !isUsed || !evidence.hasLastingFault) return { state: "normal" };
   return {
     state: "unclear",
-    description: `the requests${owner} have no baseline`,
-    advice: "Start these clients before the first fault",
+    description: `the ${label} have no baseline`,
+    advice: "Start these clients earlier or the first fault later, so that some succeed before it",
   };
 }
 
@@ -425,7 +419,7 @@ function checkResidualFailures({ label, bins, completed }: Stream, evidence: Rec
 }
 
 /** Returns the number of requests that started in a time span and have not completed. */
-function countInFlight(byStart: RequestBins, fromUs: number, toUs: number): number {
+export function countInFlight(byStart: RequestBins, fromUs: number, toUs: number): number {
   const { requests, succeeded, failed } = sumBins(byStart, fromUs, toUs);
   return requests - succeeded - failed;
 }
@@ -566,8 +560,13 @@ function checkClosedLoopRate(
   const isLow =
     rates.every((rate) => rate > 0) &&
     mean(rates) + 3 * standardError(rates) < MIN_CLOSED_LOOP_GOODPUT * before;
-  if (count < 5 * MIN_REQUESTS || !isLow) return { state: "normal" };
+  // The count of a short baseline is uncertain by two standard deviations of a Poisson count.
+  const isShort = count < 5 * MIN_REQUESTS;
+  if (!isLow || (isShort && mean(rates) >= MIN_CLOSED_LOOP_GOODPUT * before * (1 - 2 / Math.sqrt(count))))
+    return { state: "normal" };
   const description = `the goodput${owner} is ${formatNumber(mean(rates))} per second, down from ${formatNumber(before)}`;
+  if (isShort)
+    return { state: "unclear", description: `${description} in a short baseline`, advice: LATER_FAULT };
   return { state: rates.at(-1)! < MIN_CLOSED_LOOP_GOODPUT * before ? "degraded" : "unclear", description };
 }
 

@@ -37,7 +37,7 @@ export function happensWithoutFaults(cluster: Cluster, evidence: RecoveryEvidenc
     groups: clientGroups(run, endUs),
     systems: sampledSystems(run),
     pendingEvents: valuesOf(run.samples.taken).map(({ pendingEvents }) => pendingEvents),
-    beforeFollowUp: undefined,
+    beforeFollowUps: [],
     mask: undefined,
   };
   if (analyzeRecovery(control).kind === "recovered") return false;

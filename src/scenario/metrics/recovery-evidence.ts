@@ -14,9 +14,11 @@ import {
   type PlannedFault,
 } from "../../cluster/index.ts";
 import {
+  countInFlight,
   findDrainingBurst,
   findFillingCache,
   findGrowingBacklog,
+  normalSince,
   RunMetrics,
   sumBins,
   truncateSeries,
@@ -31,6 +33,8 @@ import type { ClientOptions, ClientState } from "../../workloads/index.ts";
 const HARMLESS: ReadonlySet<Fault["do"]> = new Set(["reseed", "operation", "deliver", "fire", "sync"]);
 /** The time that must lie between a change of the load and the first fault for the two to be separate, µs. */
 const MIN_BASELINE_US = 2_000_000;
+/** The number of follow-ups that are examined one by one. Those before them are taken together. */
+const MAX_FOLLOW_UPS = 16;
 
 /**
  * Returns the evidence for the time span from `fromUs` to `toUs`, or undefined if the run has no fault or no client with a rate or a
@@ -41,6 +45,59 @@ export function recoveryEvidence(
   fromUs: number,
   toUs: number,
 ): RecoveryEvidence | undefined {
+  const collected = collectEvidence(cluster, fromUs, toUs);
+  if (collected === undefined) return undefined;
+  const { evidence, disturbances } = collected;
+  const baseline = laterBaseline(cluster, evidence, disturbances);
+  // Reconfigurations and load changes after the last other fault follow up on it. So do those after the first one, if there is no other.
+  const triggerUs = disturbances.reduce(
+    (us, one) => (one.isFollowUp ? us : Math.max(us, one.fromUs)),
+    baseline?.faultStartUs ?? earliest(disturbances),
+  );
+  const followUpsUs = Array.from(new Set(disturbances.map((one) => one.fromUs)))
+    .filter((us) => fromUs === 0 && us > triggerUs)
+    .sort((a, b) => a - b)
+    .filter((_, index, { length }) => index === 0 || index >= length - MAX_FOLLOW_UPS);
+  const beforeFollowUps = followUpsUs
+    .flatMap((us) => collectEvidence(cluster, 0, us - 1)?.evidence ?? [])
+    .map((one) => ({ ...one, ...baseline }));
+  return { ...evidence, ...baseline, beforeFollowUps };
+}
+
+/** Returns the longest time between two disturbances as the baseline, if it is healthy and longer than the time before the first. */
+function laterBaseline(
+  cluster: Cluster,
+  { baselineStartUs, faultStartUs, faultEndUs }: RecoveryEvidence,
+  disturbances: readonly Disturbance[],
+): Pick<RecoveryEvidence, "baselineStartUs" | "faultStartUs"> | undefined {
+  const minUs = Math.max(MIN_BASELINE_US, faultStartUs - baselineStartUs);
+  let [longestUs, endUs, quietUs] = [minUs, 0, faultStartUs];
+  for (const { fromUs, toUs, isLasting } of disturbances.toSorted((a, b) => a.fromUs - b.fromUs)) {
+    if (fromUs <= faultEndUs && fromUs - quietUs > longestUs) [longestUs, endUs] = [fromUs - quietUs, fromUs];
+    // The time under a lasting fault is no baseline: several small steps could add up unnoticed.
+    if (isLasting) break;
+    quietUs = Math.max(quietUs, toUs);
+  }
+  const before = endUs === 0 ? undefined : collectEvidence(cluster, 0, endUs - 1)?.evidence;
+  const normalUs = before && normalSince(before);
+  if (normalUs === undefined || endUs - normalUs <= minUs) return undefined;
+  return { baselineStartUs: Math.max(normalUs, settledLoadUs(cluster, endUs)), faultStartUs: endUs };
+}
+
+/** Returns when the last client group started or stopped well before a fault, which changes the load, too. */
+function settledLoadUs({ nodes }: Cluster, faultStartUs: number): number {
+  return nodes
+    .flatMap((node) => loadOf(node) ?? [])
+    .flatMap((load) => [load.fromUs, load.untilUs ?? 0])
+    .reduce((last, us) => (us + MIN_BASELINE_US <= faultStartUs ? Math.max(last, us) : last), 0);
+}
+
+/** Returns the evidence with the time before the first fault as the baseline, and the disturbances that it covers. */
+function collectEvidence(
+  cluster: Cluster,
+  fromUs: number,
+  toUs: number,
+): { evidence: RecoveryEvidence; disturbances: Disturbance[] } | undefined {
   const loads = cluster.nodes.flatMap((node) => loadOf(node) ?? []);
   if (loads.length === 0) return undefined;
   const groups = clientGroups(cluster, toUs);
@@ -65,28 +122,16 @@ export function recoveryEvidence(
   const disturbances = all.filter((one) => !isWarmUp(one));
   if (disturbances.length === 0 && fromUs === 0) return undefined;
   const faultEndUs = fromUs > 0 ? fromUs : latest(disturbances);
-  // Reconfigurations and load changes after the last other fault follow up on it. So do those after the first one, if there is no other.
-  const triggers = disturbances.filter(({ isFollowUp }) => !isFollowUp);
-  const triggerUs =
-    triggers.length === 0
-      ? earliest(disturbances)
-      : triggers.reduce((us, one) => Math.max(us, one.fromUs), 0);
-  const followUpUs = earliest(disturbances.filter((one) => one.fromUs > triggerUs));
   const lasting = disturbances.filter(({ isLasting }) => isLasting);
   const hasLastingFault = lasting.some(({ kind }) => kind !== "load");
   const samples = valuesOf(cluster.samples.taken).filter(({ timeUs }) => timeUs <= toUs);
   const [next] = toUs === cluster.spec.untilUs ? scheduledFaults(cluster) : [];
   const faultStartUs = Math.min(earliest(disturbances), faultEndUs);
-  // A client group that starts or stops changes the load, too.
-  const settledUs = loads
-    .flatMap((load) => [load.fromUs, load.untilUs ?? 0])
-    .reduce((last, us) => (us + MIN_BASELINE_US <= faultStartUs ? Math.max(last, us) : last), 0);
-  return {
-    baselineStartUs: Math.max(settledUs, latest(all.filter(isWarmUp))),
+  const evidence: RecoveryEvidence = {
+    baselineStartUs: Math.max(settledLoadUs(cluster, faultStartUs), latest(all.filter(isWarmUp))),
     faultStartUs,
     faultEndUs,
-    beforeFollowUp:
-      fromUs === 0 && followUpUs < Infinity ? recoveryEvidence(cluster, 0, followUpUs - 1) : undefined,
+    beforeFollowUps: [],
     faults: disturbances.length,
     lastStartUs: disturbances.reduce((us, one) => Math.max(us, one.fromUs), 0),
     isWithoutEffect: noted.length > 0 && effective.length === 0,
@@ -105,10 +150,11 @@ export function recoveryEvidence(
     pendingEvents: samples.map(({ pendingEvents }) => pendingEvents),
     pendingAction:
       next === undefined
-        ? (pendingReaction(cluster, faultEndUs) ?? endingLoad(cluster))
+        ? (pendingReaction(cluster, faultEndUs) ?? endingLoad(cluster, groups, faultEndUs))
         : `"${next.text}" is scheduled for ${formatDuration(next.timeUs)}`,
     mask: hasLastingFault ? maskOf(cluster, faultEndUs) : undefined,
   };
+  return { evidence, disturbances };
 }
 
 /** Returns the spec of a run without its faults from `fromUs` on; undefined if a load curve would still disturb it. */
@@ -422,8 +468,26 @@ export function pendingReaction(
   return undefined;
 }
 
-function endingLoad({ nodes, spec }: Cluster): string | undefined {
-  const finite = nodes.find((node) => isLoadEnding(node, spec.untilUs));
+/** Describes a load that ends after the run. Closed-loop clients that are blocked never get to the end of theirs. */
+function endingLoad(
+  { nodes, spec }: Cluster,
+  groups: readonly ClientGroupEvidence[],
+  faultEndUs: number,
+): string | undefined {
+  const ending = nodes.filter((node) => isLoadEnding(node, spec.untilUs));
+  // A group has a client that can finish if more of its clients have load left than are blocked.
+  const unblocked = new Map<string, number>();
+  for (const { name, operations, closedLoopClients } of groups) {
+    const blocked = Array.from(operations.values()).reduce(
+      (sum, { byStart }) => sum + countInFlight(byStart, 0, (faultEndUs + spec.untilUs) / 2),
+      0,
+    );
+    if (closedLoopClients > 0) unblocked.set(name, -blocked);
+  }
+  const finite = ending.find(({ spec: { group = "" } }) => {
+    unblocked.set(group, (unblocked.get(group) ?? 0) + 1);
+    return unblocked.get(group)! > 0;
+  });
   return finite && `the load of ${finite.name} ends after the run`;
 }
 

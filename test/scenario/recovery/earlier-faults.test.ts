@@ -1,0 +1,90 @@
+import { expect, it } from "vitest";
+import { createRun, type Recovery } from "../../../src/scenario/index.ts";
+import { tries } from "../../thorough.ts";
+import { open } from "../open.ts";
+import { generateGraph } from "./graphs.ts";
+
+const RESOLUTION_US = 100_000;
+const USERS = { calls: "s", rate: "50/s", policy: { timeout: "1s" } };
+const BLIP = { at: "1ms", pause: "s1", for: "10ms" };
+const SLOW = { at: "20s", "slow-node": "s1", factor: 20 };
+
+function simulate(scenario: object): Recovery {
+  const run = createRun(open(JSON.stringify(scenario)), { record: "least", analyzesRecovery: true });
+  run.advance();
+  return run.result().recovery!;
+}
+
+function recoveryOf(faults: readonly object[], clients: object = { p: USERS }): Recovery {
+  const services = { s: { work: "10ms", slots: 50 } };
+  return simulate({ lightcone: 1, title: "t", services, clients, faults, run: { until: "80s" } });
+}
+
+const change = (at: string, to: object): object => ({ at, change: "s", to });
+
+it.each([SLOW, change("20s", { work: "200ms" })])(
+  "takes the baseline after an early fault for %j",
+  (fault) => {
+    expect(recoveryOf([BLIP, fault])).toMatchObject({
+      kind: "not-recovered",
+      reason: expect.stringContaining("up from 12 ms") as string,
+    });
+  },
+);
+
+it("is inconclusive if an early change leaves no baseline", () => {
+  expect(recoveryOf([change("1ms", { slots: 60 }), SLOW])).toMatchObject({
+    kind: "inconclusive",
+    reason: expect.stringContaining("no baseline") as string,
+  });
+});
+
+it.each(["200ms", "2s"])(
+  "counts from a release with %s of work, whatever harmless fault precedes it",
+  (work) => {
+    const release = [change("30s", { work }), change("40s", { work: "10ms" })];
+    const alone = recoveryOf(release);
+    if (alone.kind !== "recovered") throw new Error(alone.reason);
+    expect(alone.faultEndUs).toBe(30e6);
+    expect(alone.recoveryTimeUs).toBeGreaterThanOrEqual(10e6);
+    for (const earlier of [BLIP, change("5s", { room: 9000 }), change("28s", { room: 9000 })])
+      expect(recoveryOf([earlier, ...release])).toEqual({ ...alone, faults: 3 });
+  },
+);
+
+it("does not wait for the remaining operations of blocked clients", () => {
+  const p = { calls: "s", nodes: 5, think: "50ms", operations: 100, policy: {} };
+  const faults = [
+    { at: "3s", pause: "s1", for: "500ms" },
+    { at: "3400ms", crash: "s1", for: "1s" },
+  ];
+  expect(recoveryOf(faults, { p })).toMatchObject({
+    kind: "not-recovered",
+    reason: expect.stringContaining("5 of 5 clients") as string,
+  });
+});
+
+it("never improves a verdict because of a harmless earlier fault", { timeout: 600_000 }, () => {
+  const improved = Array.from({ length: tries(100) }, (_, index) => generateGraph(`graph-${index}`)).flatMap(
+    (graph) => {
+      const { services, faults, title } = graph as {
+        services: { a: { slots: number } };
+        faults: object[];
+        title: string;
+      };
+      const alone = simulate(graph);
+      if (alone.kind === "inconclusive") return [];
+      return [
+        { at: "1us", pause: "a1", for: "1us" },
+        { at: "3s", change: "a", to: { slots: services.a.slots } },
+      ].flatMap((earlier) => {
+        const both = simulate({ ...graph, faults: [earlier, ...faults] });
+        const isImproved =
+          both.kind === "recovered" &&
+          (alone.kind !== "recovered" || both.recoveryTimeUs < alone.recoveryTimeUs - RESOLUTION_US);
+        return isImproved ? [JSON.stringify({ title, faults: [earlier, ...faults], alone, both })] : [];
+      });
+    },
+  );
+  expect(improved).toEqual([]);
+});
