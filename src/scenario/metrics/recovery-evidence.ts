@@ -52,7 +52,7 @@ export function recoveryEvidence(
   // Reconfigurations and load changes after the last other fault follow up on it. So do those after the first one, if there is no other.
   const triggerUs = disturbances.reduce(
     (us, one) => (one.isFollowUp ? us : Math.max(us, one.fromUs)),
-    baseline?.faultStartUs ?? earliest(disturbances),
+    earliest(disturbances),
   );
   const followUpsUs = Array.from(new Set(disturbances.map((one) => one.fromUs)))
     .filter((us) => fromUs === 0 && us > triggerUs)
@@ -60,7 +60,9 @@ export function recoveryEvidence(
     .filter((_, index, { length }) => index === 0 || index >= length - MAX_FOLLOW_UPS);
   const beforeFollowUps = followUpsUs
     .flatMap((us) => collectEvidence(cluster, 0, us - 1)?.evidence ?? [])
-    .map((one) => ({ ...one, ...baseline }));
+    .map((one) =>
+      baseline !== undefined && one.endUs >= baseline.faultStartUs ? { ...one, ...baseline } : one,
+    );
   return { ...evidence, ...baseline, beforeFollowUps };
 }
 
