@@ -1,7 +1,6 @@
 import { constants } from "node:os";
 import { setImmediate } from "node:timers/promises";
 import { createContext, Script } from "node:vm";
-import { armSignalRelay } from "./signal-relay.ts";
 
 /** Why an experiment ended before its time. */
 export type Ended = "time" | "interrupted" | "disconnected";
@@ -18,8 +17,10 @@ export const ENDED_TEXT: Readonly<Record<Ended, string>> = {
   disconnected: "Redis did not come back",
 };
 
+/** Termination signals that, unlike SIGINT, cannot abort synchronous work in Node. */
+const ASYNC_SIGNALS = ["SIGTERM", "SIGHUP"] as const;
 /** Signals that ask the process to stop. */
-const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
+const SIGNALS = ["SIGINT", ...ASYNC_SIGNALS] as const;
 
 /** Time after a signal that a command may spend on its partial result, ms. It leaves time for a smaller fallback within the second. */
 export const GRACE_MS = 400;
@@ -91,8 +92,9 @@ export class Ending<Other extends string = never> {
   }
 
   /**
-   * Runs synchronous work that a signal can abort; Node calls signal listeners only between tasks. After an earlier signal, the
-   * work gets what is left of the grace period.
+   * Runs synchronous work that SIGINT can abort; Node calls signal listeners only between tasks. SIGTERM and SIGHUP take their
+   * default action meanwhile and terminate the process, so the work must not write to a file except through a `Target`.
+   * After an earlier signal, the work gets what is left of the grace period, and the listeners stay in place.
    *
    * Aborted work stops at an arbitrary statement and runs no `finally` block, so it must publish partial results by assigning
    * complete values.
@@ -105,16 +107,7 @@ export class Ending<Other extends string = never> {
    */
   async attempt<T extends object>(work: () => T, deadlineMs = Infinity): Promise<T | undefined> {
     // Node drops an undelivered signal when the script starts, so nothing slow may come between the poll and the script.
-    const context = createContext({
-      work: () => {
-        armSignalRelay(Ending.#graceEndMs === Infinity);
-        try {
-          return work();
-        } finally {
-          armSignalRelay(false);
-        }
-      },
-    });
+    const context = createContext({ work });
     await pollSignals();
     const leftMs = Math.max(1, Math.ceil(Math.min(Ending.#graceEndMs, deadlineMs) - performance.now()));
     const options = {
@@ -122,17 +115,19 @@ export class Ending<Other extends string = never> {
       displayErrors: false,
       ...(leftMs < Infinity ? { timeout: leftMs } : {}),
     };
+    const suspended = Ending.#graceEndMs === Infinity ? [...Ending.#open] : [];
+    for (const ending of suspended) for (const signal of ASYNC_SIGNALS) process.off(signal, ending.#onSignal);
     try {
       return CALL_WORK.runInContext(context, options) as T;
     } catch (error) {
-      armSignalRelay(false);
       const { code } = error as NodeJS.ErrnoException;
       if (code !== "ERR_SCRIPT_EXECUTION_INTERRUPTED" && code !== "ERR_SCRIPT_EXECUTION_TIMEOUT") throw error;
       if (code === "ERR_SCRIPT_EXECUTION_TIMEOUT") this.end("time");
       else Ending.#interrupt();
-      // A relayed signal is still pending. Delivered after the grace period, it would count as a second one.
-      await pollSignals();
       return undefined;
+    } finally {
+      for (const ending of suspended)
+        for (const signal of ASYNC_SIGNALS) process.on(signal, ending.#onSignal);
     }
   }
 
@@ -162,7 +157,6 @@ export class Ending<Other extends string = never> {
 
   // npx forwards the terminal's signal, so one Ctrl+C can arrive twice.
   readonly #onSignal = (signal: NodeJS.Signals): void => {
-    // The relay follows the other signals with a SIGINT of its own.
     if (signal !== "SIGINT") signalName = signal;
     if (performance.now() > Ending.#graceEndMs) exitIncomplete(128 + constants.signals[signal]);
     Ending.#interrupt();

@@ -3,7 +3,6 @@ import { Ending, exitIncomplete, GRACE_MS, pollSignals } from "./ending.ts";
 import { EXIT } from "./exit-code.ts";
 import { endWithError } from "./last-resort.ts";
 import { OutsideError } from "./outside-error.ts";
-import { startSignalRelay } from "./signal-relay.ts";
 import { unwritable } from "./target.ts";
 
 // Stays open until the process exits. The commands are loaded afterward, because that takes most of the startup time.
@@ -17,7 +16,7 @@ process.stdout.on("error", (error: NodeJS.ErrnoException) => {
 process.on("uncaughtException", endWithError);
 
 try {
-  const [{ execute }] = await Promise.all([import("./command-line.ts"), startSignalRelay()]);
+  const { execute } = await import("./command-line.ts");
   process.exitCode = await execute(process.argv.slice(2));
   await pollSignals();
   if (Ending.isSignalLate)

@@ -7,6 +7,8 @@ import { execute } from "../../src/cli/command-line.ts";
 
 export interface Answer {
   readonly code: number | null;
+  /** The signal that terminated the process, if any. */
+  readonly signal?: NodeJS.Signals;
   readonly out: string;
   readonly err: string;
 }
@@ -43,8 +45,8 @@ export function workplace(): Workplace {
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
   const start = (words: readonly string[], input = ""): Answer => {
     const options = { cwd: folder, encoding: "utf8", timeout: 500_000, input } as const;
-    const { status, stdout, stderr } = spawnSync(process.execPath, words, options);
-    return { code: status, out: stdout, err: stderr };
+    const { status, signal, stdout, stderr } = spawnSync(process.execPath, words, options);
+    return { code: status, out: stdout, err: stderr, ...(signal !== null && { signal }) };
   };
   return {
     run: (...args) => runHere(folder, args),

@@ -22,16 +22,16 @@ metrics: [latency p99]
   );
 });
 
-it("run keeps its metrics", () => {
-  const { code, out } = interrupt(300, "run", "endless.yaml", "--json");
+it.each(["SIGINT", "SIGTERM", "SIGHUP"])("run keeps its metrics after %s", (signal) => {
+  const { code, out } = runAfter(interrupter(500, signal), "run", "endless.yaml", "--json");
   expect(code).toBe(2);
   const result = JSON.parse(out) as { metrics: Record<string, number> };
   expect(result).toMatchObject({ verdict: "unknown", budget: "interrupted" });
   expect(result.metrics["latency p99"]).toBeGreaterThan(1);
 });
 
-it.each(["SIGINT", "SIGTERM"])("verify reports an unknown result after %s", (signal) => {
-  const { code, out } = runAfter(interrupter(200, signal), "verify", "endless.yaml", "--json");
+it("verify reports an unknown result", () => {
+  const { code, out } = interrupt(200, "verify", "endless.yaml", "--json");
   expect([code, JSON.parse(out)]).toMatchObject([2, { same: null, budget: "interrupted" }]);
 });
 
@@ -55,6 +55,37 @@ it("an interrupted export keeps a complete earlier file", () => {
   expect(files().filter((file) => file.startsWith("kept"))).toEqual(["kept.json"]);
 });
 
+it("an interrupted run keeps a complete earlier trace", () => {
+  const args = ["run", "endless.yaml", "--trace", "whole.ndjson"];
+  expect(runAlone(...args, "--until", "100ms").code).toBe(0);
+  const before = readFileSync(join(path(), "whole.ndjson"), "utf8");
+  const { code, err } = interrupt(500, ...args);
+  expect([code, err]).toEqual([2, expect.stringContaining("whole.ndjson is unchanged")]);
+  expect(readFileSync(join(path(), "whole.ndjson"), "utf8")).toBe(before);
+  expect(files().filter((file) => file.startsWith("whole"))).toEqual(["whole.ndjson"]);
+});
+
+it.each(["SIGTERM", "SIGHUP"])(
+  "%s terminates synchronous work and leaves the output file unchanged",
+  (signal) => {
+    const file = write(`${signal}.ndjson`, "earlier trace");
+    // The signal arrives in `Ending.attempt`, while the temporary file is open, and the work never finishes.
+    const script = `
+    import { existsSync } from "node:fs";
+    const stringify = JSON.stringify;
+    JSON.stringify = (...args) => {
+      if (!existsSync("${file}.partial")) return stringify(...args);
+      process.kill(process.pid, "${signal}");
+      for (;;);
+    };`;
+    const args = ["run", "endless.yaml", "--until", "5s", "--trace", file];
+    expect(runAfter(script, ...args)).toMatchObject({ code: null, signal });
+    expect(readFileSync(join(path(), file), "utf8")).toBe("earlier trace");
+    expect(runAlone(...args).code).toBe(0);
+    expect(files().filter((name) => name.startsWith(signal))).toEqual([file]);
+  },
+);
+
 it("fuzz prints its summary although a file is open for --out", () => {
   const { code, out } = interrupt(
     1000,
@@ -72,12 +103,10 @@ it("fuzz prints its summary although a file is open for --out", () => {
   expect(files().filter((file) => file.startsWith("found"))).toEqual([]);
 });
 
-it.each(["SIGINT", "SIGTERM"])(
-  "shrink writes the smallest failing scenario so far after %s",
-  async (signal) => {
-    write(
-      "stale.yaml",
-      `lightcone: 1
+it("shrink writes the smallest failing scenario so far", async () => {
+  write(
+    "stale.yaml",
+    `lightcone: 1
 title: Stale reads
 cluster: { nodes: 9, program: quorum, options: { r: 1, w: 1 } }
 workload: { clients: 20, rate: 20/s }
@@ -85,22 +114,14 @@ network: { latency: exponential(20ms) }
 checks: [linearizable]
 run: { until: 20s }
 `,
-    );
-    const { code, out } = runAfter(
-      interrupter(1_500, signal),
-      "shrink",
-      "stale.yaml",
-      "--out",
-      "small.yaml",
-      "--json",
-    );
-    expect([code, JSON.parse(out)]).toMatchObject([2, { ended: "interrupted", isSmallest: false }]);
-    const replayed = await run("run", "small.yaml", "--json");
-    expect(JSON.parse(replayed.out)).toMatchObject({
-      checks: [{ name: "linearizable", verdict: "invalid" }],
-    });
-  },
-);
+  );
+  const { code, out } = interrupt(1_500, "shrink", "stale.yaml", "--out", "small.yaml", "--json");
+  expect([code, JSON.parse(out)]).toMatchObject([2, { ended: "interrupted", isSmallest: false }]);
+  const replayed = await run("run", "small.yaml", "--json");
+  expect(JSON.parse(replayed.out)).toMatchObject({
+    checks: [{ name: "linearizable", verdict: "invalid" }],
+  });
+});
 
 const WIDE = ["--vary", "services.s.work=linear(1ms..10999us, 10000)", "--seeds", "1"];
 
@@ -255,10 +276,10 @@ it("merge stops at SIGTERM and leaves no file", async () => {
   expect(files().filter((file) => file.startsWith("merged"))).toEqual([]);
 });
 
-it("validate keeps the results of earlier files after SIGTERM", () => {
-  const script = signalAt("readFileSync", "endless.yaml", "SIGTERM", "for (;;);");
+it("validate keeps the results of earlier files", () => {
+  const script = signalAt("readFileSync", "endless.yaml", "SIGINT", "for (;;);");
   const { code, out, err } = runAfter(script, "validate", write("quick.yaml", small), "endless.yaml");
-  expect([code, err]).toEqual([2, "Stopped by SIGTERM: 1 file not validated.\n"]);
+  expect([code, err]).toEqual([2, "Stopped by Ctrl+C: 1 file not validated.\n"]);
   expect(out).toContain("✓ quick.yaml");
 });
 
