@@ -15,7 +15,7 @@ export function abridge<T>(
 ): string[] {
   const byReason = new Map<string, T[]>();
   for (const item of items) {
-    const reason = reasonOf(item).replaceAll(/\d[\w.]*/g, "");
+    const reason = withoutNumbers(reasonOf(item));
     if (!byReason.has(reason)) byReason.set(reason, []);
     byReason.get(reason)!.push(item);
   }
@@ -27,6 +27,11 @@ export function abridge<T>(
   });
   const omitted = groups.slice(MAX_GROUPS).flat().length;
   return omitted === 0 ? lines : [...lines, `… and ${thousands(omitted)} more for other reasons`];
+}
+
+/** Removes numbers and their units from a diagnostic. Digits in names, such as `s1` or `shard-2`, are kept. */
+export function withoutNumbers(text: string): string {
+  return text.replaceAll(/(?<![\w-])\d[\w.]*/g, "");
 }
 
 /** Formats static warnings, abridged. */

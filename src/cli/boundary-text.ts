@@ -101,7 +101,7 @@ function findings(
         ...(isPrecise
           ? []
           : [
-              `That is wider than the ±${formatPercent(precision)} asked for: ${undecided === 0 ? "more runs would narrow it" : "it allows for either outcome of the undecided runs"}.`,
+              `That is wider than the ±${formatPercent(precision)} asked for: ${undecided === 0 ? "more runs would narrow it" : "the undecided runs widen it, because each could be a success or a failure"}.`,
             ]),
       ];
     }

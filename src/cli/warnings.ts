@@ -1,7 +1,13 @@
 import type { Command } from "commander";
-import { factorValue, readFactor, readValues } from "../experiments/index.ts";
+import {
+  combinationAt,
+  countCombinations,
+  factorValue,
+  readFactor,
+  readValues,
+} from "../experiments/index.ts";
 import { parseScenario, warningsOf } from "../scenario/index.ts";
-import { formatWarnings } from "./abridge.ts";
+import { formatWarnings, withoutNumbers } from "./abridge.ts";
 import { startUp } from "./ending.ts";
 import { readScenarioText } from "./open-scenario.ts";
 import { tell } from "./print.ts";
@@ -53,18 +59,13 @@ function variantsOf(varied: readonly string[]): Settings[] {
       factor.ok && factor.value.kind === "range"
         ? [0, 1].map((end) => factorValue(factor.value, end))
         : undefined;
-    return { path, values: ends ?? (list.ok ? list.value : [text]) };
+    return [path, ends ?? (list.ok ? list.value : [text])] as const;
   });
-  const total = choices.reduce((product, { values }) => product * values.length, 1);
+  const total = countCombinations(choices);
   const count = Math.min(total, MAX_VARIANTS);
-  return Array.from({ length: count }, (_, index) => {
-    let rest = count === 1 ? 0 : Math.round((index * (total - 1)) / (count - 1));
-    return choices.map(({ path, values }) => {
-      const value = values[rest % values.length]!;
-      rest = Math.floor(rest / values.length);
-      return [path, value] as const;
-    });
-  });
+  return Array.from({ length: count }, (_, index) =>
+    combinationAt(choices, count === 1 ? 0 : Math.round((index * (total - 1)) / (count - 1))),
+  );
 }
 
 /** Invalid variants are skipped: the command reports them. */
@@ -76,13 +77,9 @@ function commonWarnings(name: string, variants: readonly Settings[], addsFaults:
     const scenario = parseScenario(source.value.text, source.value.file, { set });
     if (!scenario.ok) continue;
     const own = warningsOf(scenario.value, { addsFaults });
-    const shapes = new Set(own.map(withoutQuantities));
-    common = common?.filter((warning) => shapes.has(withoutQuantities(warning))) ?? own;
+    const shapes = new Set(own.map(withoutNumbers));
+    common = common?.filter((warning) => shapes.has(withoutNumbers(warning))) ?? own;
     if (common.length === 0) break;
   }
   return common ?? [];
-}
-
-function withoutQuantities(warning: string): string {
-  return warning.replaceAll(/(?<= )\(?\d[\w.]*/g, "");
 }

@@ -20,7 +20,7 @@ export interface Cell {
   stoppedEarly: number;
   /** By metric: the values of the runs that reached their end. */
   readonly metrics: ReadonlyMap<string, Tally>;
-  /** By metric that has one: summed over the runs that reached their end. */
+  /** Request coverage by metric, summed over completed runs. Metrics that do not report coverage have no entry. */
   readonly coverage: Map<string, Coverage>;
   /** By check and by claim. */
   readonly checks: ReadonlyMap<string, Held>;

@@ -123,7 +123,7 @@ describe("an overload", () => {
     expect(evaluate("metric(answered of users) > 0.99", queue, STEADY).held).toBeUndefined();
   });
 
-  it("leaves the requests of an earlier time span their eventual outcome", () => {
+  it("uses the actual latency of requests in a time span that ends before the overloaded run does", () => {
     // At twice the capacity, a request that starts at 8 s completes at 16 s.
     expect(evaluate("metric(latency max from 0s to 8s) < 9s", "work: 20ms", STEADY).held).toBe(true);
   });

@@ -55,7 +55,7 @@ const NARROW_RUNS = 16;
 const MORE_RUNS = 0.1;
 /** How far from the boundary these are at least where the response is a logistic curve, in widths of it: its slope shows there. */
 const AWAY = 0.5;
-/** Runs that are set aside for the safe value: enough for about three candidates, in failures allowed at the safe probability. */
+/** Runs reserved for verifying a safe value, in units of 1 / (1 - safe probability). Enough for about three candidates. */
 const SAFE_RESERVE = 15;
 /** Runs at a value that should be safer than the safe one, but at which a run failed. */
 const RECHECK_RUNS = 32;

@@ -138,7 +138,7 @@ export class RareSearch {
       const seen = poissonRate(count, durationUs, CHECK_CONFIDENCE);
       if (seen.low <= predicted.high && predicted.low <= seen.high) continue;
       const expected = Number(((predicted.value * durationUs) / 1e6).toPrecision(2));
-      return `it predicts ${expected} excursions to level ${level} in ${formatDuration(durationUs)}, but a direct run has ${count}: the system has slow state that the level does not show`;
+      return `it predicts ${expected} excursions to level ${level} in ${formatDuration(durationUs)}, but a direct run has ${count}: the system probably depends on slowly changing state that the level does not measure`;
     }
     return undefined;
   }

@@ -1,5 +1,5 @@
 /** Checks the signals that clients see: the success rate and the latency of each client group and operation. */
-import { countLeading, mean, toPercent } from "../../base/index.ts";
+import { countLeading, formatPercent, mean } from "../../base/index.ts";
 import {
   REQUEST_BIN_US,
   sumBins,
@@ -161,7 +161,7 @@ function checkGoodput(stream: Stream, evidence: RecoveryEvidence): Finding {
       !exceeds(since, background, 3)
     )
       return { state: "normal", normalFromUs };
-    const description = `${formatPercent(since.failed / since.known)} of the recent ${label} still fail, which is close to the limit of ${formatPercent(tolerated)}`;
+    const description = `${formatPercent(since.failed / since.known, 1)} of the recent ${label} still fail, which is close to the limit of ${formatPercent(tolerated, 1)}`;
     return { state: "unclear", description, advice: OWN_OBJECTIVE };
   }
   if (late.known === 0) {
@@ -177,7 +177,7 @@ function checkGoodput(stream: Stream, evidence: RecoveryEvidence): Finding {
   }
   const rate = late.failed / late.known;
   const isWaiting = sumBins(stream.bins, (faultEndUs + endUs) / 2, Infinity).failed < late.failed / 2;
-  const description = `${formatPercent(rate)} of the recent ${label} ${isWaiting ? "are overdue" : "failed"}`;
+  const description = `${formatPercent(rate, 1)} of the recent ${label} ${isWaiting ? "are overdue" : "failed"}`;
   const advice = "Remove the cause of these failures to get a healthy baseline";
   if (baseline.failed > 0 && sumBins(stream.bins, 0, Infinity).succeeded === 0)
     return { state: "unclear", description: `the ${label} never succeeded, even before the fault`, advice };
@@ -188,7 +188,7 @@ function checkGoodput(stream: Stream, evidence: RecoveryEvidence): Finding {
   ) {
     return {
       state: "unclear",
-      description: `${description}, and ${formatPercent(before)} failed before the fault too`,
+      description: `${description}, and ${formatPercent(before, 1)} failed before the fault too`,
       advice,
     };
   }
@@ -413,7 +413,7 @@ function checkResidualFailures({ label, bins, completed }: Stream, evidence: Rec
     return { state: "normal" };
   return {
     state: "unclear",
-    description: `${formatPercent(failed / requests)} of the recent ${label} keep failing, and none failed before the fault`,
+    description: `${formatPercent(failed / requests, 1)} of the recent ${label} keep failing, and none failed before the fault`,
     advice: "Compare with a run without the fault to see whether the fault is the cause",
   };
 }
@@ -504,7 +504,7 @@ function checkClientTime(
   // After a fault that is over, a single slow period is more likely a disturbance of the system's own.
   if (mean(fractions.slice(BLOCKS / 2)) <= tolerated || lost - (hasLastingFault ? 0 : 2 * error) <= tolerated)
     return { state: "normal" };
-  const description = `the clients${owner} spend ${formatPercent(lost)} of their time on requests that fail, hang or are slow`;
+  const description = `the clients${owner} spend ${formatPercent(lost, 1)} of their time on requests that fail, hang or are slow`;
   const isPersistent = lost - 3 * error > tolerated && decline(fractions, 2) <= lost / 10;
   return { state: isPersistent ? "degraded" : "unclear", description };
 }
@@ -626,8 +626,4 @@ function meanLatency({ succeeded, latencyUs }: RequestTotals): number {
 function latencyDeviation(totals: RequestTotals): number {
   const meanUs = meanLatency(totals);
   return Math.sqrt(Math.max(0, totals.latencySquares / Math.max(1, totals.succeeded) - meanUs * meanUs));
-}
-
-function formatPercent(fraction: number): string {
-  return `${toPercent(fraction, 1)}%`;
 }

@@ -1,4 +1,4 @@
-import { mean, standardDeviation } from "../../base/index.ts";
+import { mean, percentile, standardDeviation } from "../../base/index.ts";
 
 /** The second half of the observation is divided into this many blocks, whose means are treated as batch means. */
 export const BLOCKS = 8;
@@ -22,13 +22,13 @@ const JUMP_DEVIATIONS = 5;
 
 /** Returns the mean of a non-empty list of steps without one-time upward jumps, such as that of a pause. */
 export function sustainedStep(steps: readonly number[]): number {
-  const typical = median(steps);
-  const deviation = median(steps.map((step) => Math.abs(step - typical)));
+  const typical = percentile(
+    steps.toSorted((a, b) => a - b),
+    0.5,
+  );
+  const deviations = steps.map((step) => Math.abs(step - typical)).sort((a, b) => a - b);
+  const deviation = percentile(deviations, 0.5);
   return mean(steps.filter((step) => step <= typical + JUMP_DEVIATIONS * deviation));
-}
-
-function median(values: readonly number[]): number {
-  return values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)]!;
 }
 
 export function differences(values: readonly number[]): number[] {

@@ -121,7 +121,8 @@ function follow(run: RunView, reachesEnd: boolean, of: readonly string[] | undef
   const overload = later ?? backlog;
   if (overload !== undefined && of !== undefined && !isAffected(of, last.cluster, groups, untilUs))
     return { view, groupsAtEnd, groups, growth: drainingBurst(cluster), otherGrowth: overload };
-  // If new calls keep hanging for longer than the whole run, the run has not reached their steady state. Under overload, they wait.
+  // Calls that stay in flight for longer than the run's duration indicate a leak, so the run has not reached a steady state.
+  // Skip this check if the follow-up found an overload, because queueing then explains the long waits.
   const leak = later === undefined ? hangingCalls(cluster, untilUs, cluster.nowUs - untilUs) : undefined;
   return { view, groupsAtEnd, groups, growth: overload ?? drainingBurst(cluster) ?? leak };
 }

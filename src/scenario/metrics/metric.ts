@@ -28,7 +28,7 @@ export interface Metric {
    * level of recording: it looks at notes and counters only.
    */
   fromCounts?(tally: Tally, spanUs: number): number | null;
-  /** Given for a metric that leaves some requests out. A run that keeps no history has `tally`. */
+  /** Counts the requests that the metric covers. Defined only if it can exclude some. `tally` is passed for runs without a history. */
   coverage?(view: RunView, tally?: Tally): Coverage;
   /** Given for a latency: any quantile of the same requests, in ms. At least one of them must have succeeded. */
   quantile?(fraction: number, view: RunView, tally?: Tally): number;

@@ -19,7 +19,7 @@ interface ObjectiveValue {
   readonly value: number | null;
   /** Why the value is worse than the completed requests suggest. */
   readonly note?: string;
-  /** Replaces the value in a message, if the value only stands for a missed objective. */
+  /** Text to show instead of `value` when that is a placeholder for a missed objective, not a measurement. */
   readonly text?: string;
   /** Why the run does not decide the value, which is then null. */
   readonly unknown?: string;

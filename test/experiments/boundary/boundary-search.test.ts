@@ -79,7 +79,7 @@ describe("over responses of many shapes", () => {
     results = searches();
   }, 600_000);
 
-  it("95% of the intervals cover the boundary, and no shape falls far short", () => {
+  it("covers the boundary in at least 95% of all searches and 80% for each response curve", () => {
     const missed = results.filter(({ isCovered }) => !isCovered);
     expect(missed.length / results.length).toBeLessThanOrEqual(0.05);
     for (const [name] of RESPONSES)

@@ -22,7 +22,7 @@ it.each([
   expect(confirmStuck(trial({ program, options }), new TrialRunner())).toBeUndefined();
 });
 
-it("reports a system that never recovers, after 14 times twice its longest timeout", () => {
+it("reports a system as stuck if it makes no progress for 28 times its longest timeout", () => {
   const cluster = { program: "raft", nodes: 2, options: { electionTimeout: "30s..60s", heartbeat: "5s" } };
   const stuck = confirmStuck(trial(cluster, {}), new TrialRunner())!;
   expect(stuck["run"]).toEqual({ until: `${2 + 14 * 120}s` });

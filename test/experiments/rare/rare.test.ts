@@ -82,7 +82,7 @@ describe("when the assumptions of splitting fail", () => {
       { ...lightQueue(""), set: [work] },
       { ...question, reach: 40, effort: 10 },
     );
-    expect(inapplicable).toContain("slow state");
+    expect(inapplicable).toContain("slowly changing state");
     expect(everyS).toBeUndefined();
   });
 });
