@@ -1,5 +1,5 @@
 import { Option, type Command } from "commander";
-import { counted, formatDuration, formatPercent, type InputError } from "../base/index.ts";
+import { counted, formatDuration, formatPercent, type InputError, seedProblem } from "../base/index.ts";
 import {
   MIN_RARE_ESTIMATES,
   prepareRare,
@@ -53,6 +53,7 @@ export function addRare(program: Command, exit: (code: ExitCode) => void): void 
         .default(0),
     )
     .addOption(settingsOption())
+    .option("--seed <seed>", "seed from which all others are derived; default: the scenario's")
     .option("--effort <n>", "branches tried from each level on", wholeNumber(1_000_000), 200)
     .addOption(
       new Option("--precision <percent>", "half of the interval's width, relative to the result")
@@ -80,10 +81,14 @@ async function rare(name: string, options: RareOptions): Promise<ExitCode> {
     confidence = CONFIDENCE,
     workers,
     out,
+    seed,
   } = options;
-  const source = await startUp(() => readSource(name, options.set, { reserved: RESERVED_BY_RARE }));
+  const wrongSeed = seed === undefined ? undefined : seedProblem(seed);
+  if (wrongSeed !== undefined) return printInputErrors([flagError("--seed", wrongSeed)], json);
+  const reserved = { ...RESERVED_BY_RARE, seed: "use --seed" };
+  const source = await startUp(() => readSource(name, options.set, { reserved }));
   if (!source.ok) return printInputErrors(source.error, json);
-  const question = { watch, calm, reach, effort };
+  const question = { watch, calm, reach, effort, ...(seed === undefined ? {} : { seed }) };
   const prepared = await startUp(() => prepareRare(source.value, question));
   if (!prepared.ok) return printInputErrors(prepared.error, json);
   if (reach <= calm)
@@ -101,7 +106,16 @@ async function rare(name: string, options: RareOptions): Promise<ExitCode> {
   const { path } = result;
   if (out !== undefined && path !== undefined) Target.save("--out", out, rareDocument(source.value, path));
   const { title } = prepared.value.scenario;
-  if (json) printJson({ title, ...provenanceOf(source.value), ...question, ...result, ended, wallMs });
+  if (json)
+    printJson({
+      title,
+      ...provenanceOf(source.value),
+      ...question,
+      seed: prepared.value.seed,
+      ...result,
+      ended,
+      wallMs,
+    });
   else tell(describe(title, options, result, { ended, wallMs }), false);
   return result.isPrecise ? EXIT.valid : EXIT.unknown;
 }
@@ -182,7 +196,9 @@ function describe(
   ].join("\n");
 }
 
-function whyInconclusive({ inapplicable, estimates }: RareResult): string {
+function whyInconclusive({ inapplicable, estimates, isUnconfirmed }: RareResult): string {
+  if (isUnconfirmed === true)
+    return "too few estimates to confirm that splitting applies; allow more time or more --runs";
   if (inapplicable !== undefined) return "splitting does not apply, and the direct run gives no rate";
   return estimates < MIN_RARE_ESTIMATES
     ? `an interval needs ${MIN_RARE_ESTIMATES} estimates; allow more time, more --runs or a smaller --effort`

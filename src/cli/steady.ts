@@ -10,10 +10,13 @@ export function describeSteady(
 ): readonly string[] {
   const rows = Object.entries(latencies).map(([group, latency]) => [group, formatLatency(latency)]);
   const lines = rows.length === 0 ? ["inconclusive: the scenario has no clients"] : table(rows);
+  const caveats = new Set(
+    Object.values(latencies).flatMap((one) => (one.kind === "found" ? (one.caveat ?? []) : [])),
+  );
   return [
     "",
     `Steady-state mean latency, ${formatPercent(confidence)} confidence interval`,
-    ...lines.map((line) => `  ${line}`),
+    ...[...lines, ...caveats].map((line) => `  ${line}`),
   ];
 }
 

@@ -33,6 +33,7 @@ export function describeSweep(
     "",
     `  runs       ${thousands(runs)}, ${countsText(all)}${timeText}`,
     ...(stoppedEarly === 0 ? [] : [`  incomplete ${stoppedEarlyText(stoppedEarly, runs)}`]),
+    ...describeCensoring(cells),
     ...(cells.length === all.length
       ? []
       : [`  not run    ${counted(all.length - cells.length, "combination")} of ${thousands(all.length)}`]),
@@ -62,6 +63,19 @@ export function describeSweep(
       ),
     ),
   ].join("\n");
+}
+
+/** Warns about each metric that leaves out many requests because they were still in flight. */
+function describeCensoring(cells: readonly CellResult[]): string[] {
+  return Object.keys(cells[0]!.metrics).flatMap((name) => {
+    const censored = cells.map(({ metrics }) => metrics[name]!).filter(({ isCensored }) => isCensored);
+    if (censored.length === 0) return [];
+    const fraction = censored.reduce(
+      (max, { coverage }) => Math.max(max, coverage!.inFlight / coverage!.requests),
+      0,
+    );
+    return `  censored   "${name}" may be far off in ${counted(censored.length, "combination")}: it leaves out up to ${formatPercent(fraction)} of the requests, which were still in flight at the end. Use a client timeout that is much shorter than the run.`;
+  });
 }
 
 /** The value that a metric has in every run of all combinations. */
@@ -105,7 +119,12 @@ function cellText(name: string, { metrics, runs, difference }: CellResult): read
 }
 
 /** `+15.9 ms, +10.1 to +21.7`; one whose interval has both signs is not clear. */
-function differenceText(name: string, { value, low, high, pairs }: MeanDifference, runs: number): string {
+function differenceText(
+  name: string,
+  { value, low, high, pairs, isCensored }: MeanDifference,
+  runs: number,
+): string {
+  if (isCensored === true) return "difference inconclusive: too many requests are censored";
   if (value === undefined || pairs < 2) return `too few to compare: ${pairs} seeds gave a number in both`;
   if (low === undefined || high === undefined) {
     const size = `${value > 0 ? "+" : ""}${digits(value, 0)} ${unitOfMetric(name)}`.trimEnd();

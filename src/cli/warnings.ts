@@ -1,12 +1,6 @@
 import type { Command } from "commander";
-import {
-  combinationAt,
-  countCombinations,
-  factorValue,
-  readFactor,
-  readValues,
-} from "../experiments/index.ts";
-import { parseScenario, warningsOf } from "../scenario/index.ts";
+import { combinationAt, countCombinations, factorValue, readFactor, readValues } from "../experiments/index.ts";
+import { parseScenario, warningsOf, type WarningOptions } from "../scenario/index.ts";
 import { formatWarnings, withoutNumbers } from "./abridge.ts";
 import { startUp } from "./ending.ts";
 import { readScenarioText } from "./open-scenario.ts";
@@ -44,7 +38,10 @@ export function addWarnings(program: Command): void {
       if (command.name() === "run" && repeat === undefined) return;
       const warnings = await startUp(() => {
         const variants = variantsOf(varied).map((variant) => [...set, ...variant]);
-        return commonWarnings(file, variants, FAULT_SEARCHES.includes(command.name()));
+        return commonWarnings(file, variants, {
+          addsFaults: FAULT_SEARCHES.includes(command.name()),
+          isEndless: command.name() === "rare",
+        });
       });
       for (const line of formatWarnings(warnings)) tell(line, true);
     });
@@ -69,14 +66,18 @@ function variantsOf(varied: readonly string[]): Settings[] {
 }
 
 /** Invalid variants are skipped: the command reports them. */
-function commonWarnings(name: string, variants: readonly Settings[], addsFaults: boolean): readonly string[] {
+function commonWarnings(
+  name: string,
+  variants: readonly Settings[],
+  options: WarningOptions,
+): readonly string[] {
   const source = readScenarioText(name);
   if (!source.ok) return [];
   let common: readonly string[] | undefined;
   for (const set of variants) {
     const scenario = parseScenario(source.value.text, source.value.file, { set });
     if (!scenario.ok) continue;
-    const own = warningsOf(scenario.value, { addsFaults });
+    const own = warningsOf(scenario.value, options);
     const shapes = new Set(own.map(withoutNumbers));
     common = common?.filter((warning) => shapes.has(withoutNumbers(warning))) ?? own;
     if (common.length === 0) break;

@@ -101,7 +101,11 @@ export class CellSweep implements Experiment {
       const told = Object.keys(result.metrics).filter((name) =>
         [result, results[other]!].every(({ metrics }) => metrics[name]!.tooFew === undefined),
       );
-      return { ...result, difference: differencesBySeed(base, one, told, result.confidence) };
+      const difference = differencesBySeed(base, one, told, result.confidence);
+      for (const name of told)
+        if ([result, results[other]!].some(({ metrics }) => metrics[name]!.isCensored))
+          difference[name] = { pairs: difference[name]!.pairs, isCensored: true };
+      return { ...result, difference };
     });
   }
 

@@ -1,4 +1,4 @@
-import { isYesOrNo, type Coverage } from "../scenario/index.ts";
+import { isCensored, isYesOrNo, type Coverage } from "../scenario/index.ts";
 import { tooFewFor, type TooFew } from "./quantile-sample.ts";
 import type { SweepColumns } from "./sweep-columns.ts";
 import type { SweepRow } from "./sweep.ts";
@@ -41,6 +41,8 @@ export interface MeanOfRuns extends Partial<SampleMean> {
   readonly missing: number;
   /** For a latency or an availability: its requests, summed over the runs that reached their end. */
   readonly coverage?: Coverage;
+  /** True if many of those requests were still in flight at the end, so that the mean may be far off. */
+  readonly isCensored?: true;
   /** Why a quantile has neither value nor interval. */
   readonly tooFew?: TooFew;
 }
@@ -156,7 +158,12 @@ function meanOfRuns(cell: Cell, metric: string, confidence: number): MeanOfRuns 
   const tally = cell.metrics.get(metric)!;
   const coverage = cell.coverage.get(metric);
   const missing = cell.runs - cell.stoppedEarly - tally.count;
-  const counts = { runs: tally.count, missing, ...(coverage && { coverage }) };
+  const counts = {
+    runs: tally.count,
+    missing,
+    ...(coverage && { coverage }),
+    ...(isCensored(coverage) && { isCensored: true as const }),
+  };
   const tooFew = tooFewIn(cell, metric, confidence);
   if (tooFew !== undefined) return { ...counts, tooFew };
   return {

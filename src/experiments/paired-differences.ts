@@ -10,6 +10,8 @@ export type ValuesBySeed = Map<string, Map<string, number>>;
 export interface MeanDifference extends Partial<SampleMean> {
   /** Seeds with which both runs reached their end and gave a value. */
   readonly pairs: number;
+  /** True if either variant left too many requests in flight to be compared. There is no value then. */
+  readonly isCensored?: true;
 }
 
 export function recordBySeed(values: ValuesBySeed, { metrics, seed, budget }: SweepRow): void {

@@ -1,7 +1,15 @@
 import { formatDuration, valuesOf } from "../base/index.ts";
 import { describeFault, measureNode, type Distribution, type PlannedFault } from "../cluster/index.ts";
 import { meanUs } from "../kernel/index.ts";
-import { clientGroupsOf, compile, programs, systemsOf, type Run, type Scenario } from "../scenario/index.ts";
+import {
+  clientGroupsOf,
+  compile,
+  programs,
+  systemsOf,
+  type CycleOptions,
+  type Run,
+  type Scenario,
+} from "../scenario/index.ts";
 
 /** The workload options that tie load to a point in time. */
 interface LoadSchedule {
@@ -10,15 +18,6 @@ interface LoadSchedule {
   readonly until?: number;
   readonly operations?: number;
 }
-
-/** The component options that describe a cycle with its own period. */
-interface Cycles {
-  readonly pauses?: { readonly every: Distribution };
-  readonly ttl?: number;
-}
-
-/** Number of periods of a cycle that an observation must span to average over it. */
-const MIN_CYCLES = 10;
 
 /**
  * Returns why a scenario is not stationary (a fault or a load curve), or undefined if it schedules no change.
@@ -51,18 +50,6 @@ export function findTemporaryLoad(
     return from > 0 || until < untilUs || operations !== undefined;
   });
   return temporary && `"${temporary.name ?? "workload"}" sends requests during only part of the run`;
-}
-
-/** Returns a description of a periodic behavior that is too slow to average out within `windowUs`, if there is one. */
-export function findSlowCycle({ document }: Scenario, windowUs: number): string | undefined {
-  for (const { name = "cluster", settings } of systemsOf(document)) {
-    const { pauses, ttl = 0 } = settings.options as Cycles;
-    const pauseIntervalUs = pauses === undefined ? 0 : Math.round(meanUs(pauses.every));
-    if (pauseIntervalUs * MIN_CYCLES > windowUs)
-      return `"${name}" pauses about every ${formatDuration(pauseIntervalUs)}`;
-    if (ttl * MIN_CYCLES > windowUs) return `entries of "${name}" expire after ${formatDuration(ttl)}`;
-  }
-  return undefined;
 }
 
 /**
@@ -127,7 +114,7 @@ export function findRareBranch({ scenario, cluster }: Run): string | undefined {
         return share < 1 ? [{ description: `the call from ${owner} to "${system}"`, expected }] : [];
       },
     );
-    const { pauses, ...options } = settings.options as Cycles;
+    const { pauses, ...options } = settings.options as CycleOptions;
     const pauseCount = pauses === undefined ? 0 : (replicas.length * untilUs) / meanUs(pauses.every);
     return [
       ...calls,

@@ -3,7 +3,9 @@ import { isAnswer, toOperations } from "../history/index.ts";
 import {
   clientGroupsOf,
   createRun,
+  describeShortRun,
   drainingBurst,
+  findFeedback,
   fillingCache,
   spentReserve,
   growingBacklog,
@@ -12,13 +14,7 @@ import {
   pendingReaction,
   type Run,
 } from "../scenario/index.ts";
-import {
-  findHeavyTail,
-  findRareBranch,
-  findScheduledChange,
-  findSlowCycle,
-  findTemporaryLoad,
-} from "./stationarity.ts";
+import { findHeavyTail, findRareBranch, findScheduledChange, findTemporaryLoad } from "./stationarity.ts";
 import { steadyMean, type SteadyMean } from "./statistics/steady-mean.ts";
 
 /** The steady-state mean latency of one client group in ms, or the reason why the run does not give one. */
@@ -26,6 +22,8 @@ export type SteadyLatency =
   | (Extract<SteadyMean, { kind: "found" }> & {
       /** Fraction of the group's requests that succeeded. The mean covers only those. */
       readonly successRatio: number;
+      /** Present if the scenario has a feedback that can make it collapse after the run, so that the interval may not last. */
+      readonly caveat?: string;
     })
   | Inconclusive;
 
@@ -57,6 +55,7 @@ const LOOKAHEAD_CONFIDENCE = 0.99;
 const MIN_SHIFT = 0.01;
 /** Number of latencies below which a rising series can be one ordinary busy period. */
 const MIN_VALUES_FOR_TREND = 500;
+const MAX_LISTED_FEEDBACK = 3;
 
 /**
  * Estimates the steady-state mean latency of each client group from a finished run that recorded its history. Idle groups are left out.
@@ -82,12 +81,13 @@ export async function steadyLatencies(
     await execute(pilot);
     pilots = measureGroups(pilot, groups);
   }
+  const caveat = describeMetastability(run);
   let later: ReturnType<typeof laterRequests> | undefined;
   return Object.fromEntries(
     groups.map(({ name }, index) => {
       const [main, pilot] = [measured[index]!, pilots[index]!];
       const at = (level: number): SteadyLatency =>
-        main.kind === "measured" ? estimate(main, pilot, level) : main;
+        main.kind === "measured" ? estimate(main, pilot, level, caveat) : main;
       const wide = at(LOOKAHEAD_CONFIDENCE);
       const change =
         wide.kind === "found"
@@ -99,6 +99,15 @@ export async function steadyLatencies(
       ];
     }),
   );
+}
+
+function describeMetastability({ scenario, cluster }: Run): string | undefined {
+  const feedback = findFeedback(scenario);
+  if (feedback.length === 0) return undefined;
+  const others = feedback.length - MAX_LISTED_FEEDBACK;
+  const listed =
+    feedback.slice(0, MAX_LISTED_FEEDBACK).join(", ") + (others > 0 ? ` and ${others} more` : "");
+  return `The interval describes only the regime observed during the first ${formatDuration(cluster.spec.untilUs)}. A burst of load can sustain itself through ${listed}, so the system may collapse later; \`lightcone rare\` estimates how soon.`;
 }
 
 /** Describes how the requests of a group fare differently after the end of the run, whatever the cause; undefined if they do not. */
@@ -131,11 +140,16 @@ function activeGroups({ scenario, cluster }: Run): ClientGroups {
   return active.length === 0 ? groups : active;
 }
 
-function estimate(main: Latencies, pilot: Latencies | Inconclusive, confidence: number): SteadyLatency {
+function estimate(
+  main: Latencies,
+  pilot: Latencies | Inconclusive,
+  confidence: number,
+  caveat: string | undefined,
+): SteadyLatency {
   if (pilot.kind === "inconclusive") return inconclusive(`in a pilot run with another seed, ${pilot.reason}`);
   const mean = steadyMean(main.values, pilot.values, confidence);
   return mean.kind === "found"
-    ? { ...mean, successRatio: main.successRatio }
+    ? { ...mean, successRatio: main.successRatio, ...(caveat === undefined ? {} : { caveat }) }
     : inconclusive(`the run is too short: it has ${mean.values} requests and needs about ${mean.atLeast}`);
 }
 
@@ -162,8 +176,8 @@ function findProblem(run: Run, groups: ClientGroups): string | undefined {
     findScheduledChange(scenario, groups) ??
     (groups.length > 1 ? findTemporaryLoad({ ...scenario, untilUs: Infinity }, groups) : undefined);
   if (change !== undefined) return `there is no steady state: ${change}`;
-  const cycle = findSlowCycle(scenario, cluster.spec.untilUs);
-  if (cycle !== undefined) return `the run is too short to average over a cycle: ${cycle}`;
+  const cycle = describeShortRun(scenario, cluster.spec.untilUs);
+  if (cycle !== undefined) return cycle;
   const growth = growingBacklog(cluster);
   if (growth !== undefined) return `the system is overloaded: ${growth}`;
   const reserve = drainingBurst(cluster) ?? spentReserve(cluster);

@@ -18,3 +18,11 @@ export function formatCoverage(coverage: Coverage | undefined): string {
   const percent = toPercent(covered / requests, 1, Math.floor);
   return `covers ${percent}% of ${requests} ${requests === 1 ? "request" : "requests"}${inFlight === 0 ? "" : `; ${inFlight} in flight`}`;
 }
+
+/** A healthy run also ends with a few requests in flight, so a smaller fraction is not reported. */
+const MAX_CENSORED_FRACTION = 0.05;
+
+/** Returns true if so many requests were still in flight that a value computed from the others may be far off. */
+export function isCensored(coverage: Coverage | undefined): boolean {
+  return coverage !== undefined && coverage.inFlight > MAX_CENSORED_FRACTION * coverage.requests;
+}

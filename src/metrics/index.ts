@@ -6,7 +6,7 @@ export {
   type Answers,
   type Firing,
 } from "./burn-rate.ts";
-export { formatCoverage, type Coverage } from "./coverage.ts";
+export { formatCoverage, isCensored, type Coverage } from "./coverage.ts";
 export { createCounts, sumCounts, type CountsByKind, type OperationCounts } from "./operation-counts.ts";
 export { flowOf, nodeCountsOf, type Flow, type NodeCounts } from "./read-series.ts";
 export { analyzeRecovery, normalSince, wasHealthyAfterFault } from "./recovery/analyze.ts";

@@ -51,7 +51,7 @@ export {
   type RunOptions,
   type RunResult,
 } from "./run.ts";
-export { formatCoverage, type Coverage, type Recovery } from "../metrics/index.ts";
+export { formatCoverage, isCensored, type Coverage, type Recovery } from "../metrics/index.ts";
 export { successesOverTime, type SuccessesOverTime } from "./metrics/requests.ts";
 export { replayCommand, RunBug } from "./run-bug.ts";
 export { worstVerdict, type Param, type Scenario, type Verdict } from "./scenario.ts";
@@ -64,6 +64,8 @@ export { calledReplicas, clientsOfStores, keyNames } from "./stores.ts";
 export { callsBetween, clientGroupsOf, systemsOf } from "./systems.ts";
 export { storeFacts } from "./store-facts.ts";
 export { verify, type Verification } from "./verify.ts";
+export { describeShortRun, findSlowCycle, type CycleOptions } from "./cycles.ts";
+export { findFeedback } from "./feedback.ts";
 export { warningsOf, type WarningOptions } from "./warnings/warnings.ts";
 export { loadYamlParser } from "./yaml-parser.ts";
 export { decodeDocument } from "./yaml-text.ts";

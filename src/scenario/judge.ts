@@ -6,6 +6,7 @@ import { isSelfCheck, NO_HISTORY, outcomeOf, type CheckResult } from "./checks.t
 import type { Claim, ClaimResult } from "./claims/claim.ts";
 import { checksAskedFor } from "./claims/checks-asked-for.ts";
 import { judgeClaim } from "./claims/judge-claim.ts";
+import { describeShortRun } from "./cycles.ts";
 import { computeCoverage, computeMetric } from "./metrics/compute-metric.ts";
 import { discarded } from "./metrics/discarded.ts";
 import { lostUpdates } from "./metrics/lost-updates.ts";
@@ -88,7 +89,9 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
       ? judgeClaim(claim, {
           view,
           checks: judged,
-          ...(options.isObjective === true ? { bounded: [] } : {}),
+          ...(options.isObjective === true
+            ? { bounded: [], shortRun: describeShortRun(scenario, view.untilUs) }
+            : {}),
         })
       : notYet(claim),
   );

@@ -47,6 +47,17 @@ it("covers the mean latency of M/M/1, 1 / (μ − λ)", async () => {
   const mean = await estimate({ run: "until: 250s" });
   expect(mean).toMatchObject({ kind: "found", successRatio: 1 });
   expect(mean.kind === "found" && [mean.low < 20, mean.high > 20]).toEqual([true, true]);
+  expect(mean).not.toHaveProperty("caveat");
+});
+
+it("limits the interval to the observed time if contention can make the system collapse", async () => {
+  const mean = await estimate({
+    service: "slots: 1000, contention: { at: 10, power: 2 }",
+    run: "until: 250s",
+  });
+  expect(mean.kind === "found" && mean.caveat).toMatch(
+    /first 250s.*contention in "s".*collapse.*lightcone rare/,
+  );
 });
 
 it.each<[string, Variation]>([

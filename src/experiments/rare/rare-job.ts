@@ -13,6 +13,8 @@ export interface RareQuestion {
   readonly calm: number;
   readonly reach: number;
   readonly effort: number;
+  /** The seed from which all others are derived. Default: the scenario's. */
+  readonly seed?: string;
 }
 
 /** One unit of work for a `RareRunner`, on any thread. */
@@ -44,6 +46,7 @@ export const RESERVED_BY_RARE = Object.fromEntries(
 export interface PreparedRare {
   readonly source: SweepSource;
   readonly question: RareQuestion;
+  readonly seed: string;
   /** Extended indefinitely if it is stationary; otherwise as written. */
   readonly scenario: Scenario;
   readonly spec: ClusterSpec;
@@ -72,6 +75,7 @@ export function prepareRare(
   return ok({
     source,
     question,
+    seed: question.seed ?? scenario.seed,
     scenario,
     spec,
     change,

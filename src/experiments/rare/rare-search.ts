@@ -1,5 +1,5 @@
 import { createMoments, exp, formatDuration } from "../../base/index.ts";
-import { findSlowCycle } from "../stationarity.ts";
+import { findSlowCycle } from "../../scenario/index.ts";
 import { halfWidth, type Estimate } from "../statistics/estimate.ts";
 import { meanInterval } from "../statistics/mean.ts";
 import { shareInterval } from "../statistics/share.ts";
@@ -12,6 +12,8 @@ export interface RareResult {
   readonly method?: "direct" | "splitting";
   /** Why splitting does not apply to this scenario, if it does not. */
   readonly inapplicable?: string;
+  /** True if splitting has an estimate that is withheld, because its assumptions are not confirmed yet. */
+  readonly isUnconfirmed?: true;
   /** What the direct run showed. Absent if it did not finish. */
   readonly observed?: {
     readonly durationUs: number;
@@ -44,7 +46,7 @@ const CHECK_CONFIDENCE = 0.999;
 
 /**
  * Estimates how often a level is reached. A direct run comes first, and is the answer if it sees the level often enough. Otherwise
- * independent splitting estimates follow, with the seeds 1, 2, 3, …, until their mean is precise enough; which of them count does not
+ * independent splitting estimates follow, with the seeds S.1, S.2, … for the seed S, until their mean is precise enough; which of them count does not
  * depend on the order in which they arrive.
  *
  * Splitting assumes a stationary system that forgets its past whenever it is calm. It is not used if the scenario rules that out,
@@ -56,7 +58,7 @@ export class RareSearch {
   #direct: DirectRun | undefined;
   readonly #estimates: RareEstimate[] = [];
   /** Those that came before earlier ones, by seed. */
-  readonly #early = new Map<number, RareEstimate>();
+  readonly #early = new Map<string, RareEstimate>();
   #begun = 0;
   #isOver = false;
 
@@ -67,14 +69,14 @@ export class RareSearch {
 
   /** Returns undefined when the search is over, and while it waits for the direct run. */
   next(): RareJob | undefined {
-    const { source, question, scenario } = this.#prepared;
+    const { source, question, seed } = this.#prepared;
     if (this.#begun === 0) {
       this.#begun++;
-      return { source, question, seed: scenario.seed };
+      return { source, question, seed };
     }
     if (this.#direct === undefined || this.#isOver || this.#begun > this.#limits.most) return undefined;
     const probes = this.#direct.peaks.map(({ level }) => level);
-    return { source, question, seed: String(this.#begun++), probes };
+    return { source, question, seed: this.#seedOf(this.#begun++), probes };
   }
 
   take(answer: RareAnswer): void {
@@ -83,11 +85,14 @@ export class RareSearch {
       this.#isOver = this.#isDecided();
       return;
     }
-    this.#early.set(Number(answer.seed), answer.estimate);
-    for (let next = this.#early.get(this.#estimates.length + 1); next !== undefined && !this.#isOver;) {
+    this.#early.set(answer.seed, answer.estimate);
+    for (
+      let next = this.#early.get(this.#seedOf(this.#estimates.length + 1));
+      next !== undefined && !this.#isOver;
+    ) {
       this.#estimates.push(next);
       this.#isOver = this.#estimates.length === this.#limits.most || this.#isDecided();
-      next = this.#early.get(this.#estimates.length + 1);
+      next = this.#early.get(this.#seedOf(this.#estimates.length + 1));
     }
   }
 
@@ -110,8 +115,37 @@ export class RareSearch {
     const split = inapplicable === undefined ? this.#fromSplitting() : undefined;
     const counted = this.#fromDirectRun(direct);
     // A direct count needs no assumptions, so it is preferred whenever it is precise enough.
-    const best = counted.isPrecise ? counted : (split ?? counted);
+    const best =
+      counted.isPrecise || split === undefined
+        ? counted
+        : this.#isConfirmed(split, direct)
+          ? split
+          : { ...counted, isUnconfirmed: true as const };
     return { ...best, ...(inapplicable === undefined ? {} : { inapplicable }), observed, estimates };
+  }
+
+  #seedOf(estimate: number): string {
+    return `${this.#prepared.seed}.${estimate}`;
+  }
+
+  /**
+   * A few noisy estimates pass the comparison with the direct run whether or not splitting applies. An imprecise result therefore
+   * counts only if all requested estimates are done, and their means would pass the comparison even if they were exact.
+   */
+  #isConfirmed({ isPrecise }: Pick<RareResult, "isPrecise">, { durationUs, peaks }: DirectRun): boolean {
+    if (isPrecise) return true;
+    if (this.#estimates.length < this.#limits.most) return false;
+    return peaks.every(({ count }, index) => {
+      const { value } = this.#predictedRate(index);
+      const { low, high } = poissonRate(count, durationUs, CHECK_CONFIDENCE);
+      return low <= value && value <= high;
+    });
+  }
+
+  /** Returns the excursions per second that splitting predicts for a probe level. */
+  #predictedRate(probe: number): Estimate {
+    const rates = this.#estimates.map(({ probes, excursions }) => probes[probe]! * excursions);
+    return positiveMean(rates, CHECK_CONFIDENCE)!;
   }
 
   #isDecided(): boolean {
@@ -128,13 +162,12 @@ export class RareSearch {
         : `the level seldom returns to ${plan.calm}: the system is overloaded, or --calm is below its usual level`;
     // Each estimate starts its branches from the first `effort` excursions of a run.
     const cycle = findSlowCycle(scenario, (durationUs * plan.effort) / excursions);
-    if (cycle !== undefined) return `${cycle}, so the risk depends on the time`;
+    if (cycle !== undefined) return `${cycle.description}, so the risk depends on the time`;
     if (this.#estimates.some(({ isStuck }) => isStuck))
       return `some branches neither reach the level nor return to ${plan.calm}`;
     if (this.#estimates.length < MIN_RARE_ESTIMATES) return undefined;
     for (const [index, { level, count }] of peaks.entries()) {
-      const rates = this.#estimates.map(({ probes, excursions: perS }) => probes[index]! * perS);
-      const predicted = positiveMean(rates, CHECK_CONFIDENCE)!;
+      const predicted = this.#predictedRate(index);
       const seen = poissonRate(count, durationUs, CHECK_CONFIDENCE);
       if (seen.low <= predicted.high && predicted.low <= seen.high) continue;
       const expected = Number(((predicted.value * durationUs) / 1e6).toPrecision(2));

@@ -15,6 +15,8 @@ import type { QuestionName } from "./questions.ts";
 export interface JudgedRun {
   /** Given if the claim is the condition of a search: the metrics that an enclosing `and` bounds from below. See `objectiveValue`. */
   readonly bounded?: readonly MetricRequest[];
+  /** In a search: why the run is too short for a metric that extends to its end. */
+  readonly shortRun?: string | undefined;
   readonly view: RunView;
   readonly checks: readonly CheckResult[];
 }
@@ -42,11 +44,19 @@ export const answers: Readonly<Record<QuestionName, (call: Call, run: JudgedRun)
     if (check.verdict === "inapplicable") return { unknown: `it does not apply: ${check.why}` };
     return { value: check.verdict === "invalid" };
   },
-  metric({ metric }, { view, bounded }) {
+  metric({ metric }, { view, bounded, shortRun }) {
     if (view.counted !== undefined && requiresHistory(metric!)) return { unknown: NO_HISTORY };
     const unknown = whyUnknown(metric!, view);
     if (unknown !== undefined) return { unknown };
     const objective = bounded && objectiveValue(metric!, bounded, view);
+    // An unbounded value stays so in a longer run, and an explicit end asks about that time span only.
+    if (
+      shortRun !== undefined &&
+      metric!.toUs === undefined &&
+      objective?.value !== Infinity &&
+      metric!.name !== "comes-back"
+    )
+      return { unknown: shortRun };
     if (objective?.unknown !== undefined) return { unknown: objective.unknown };
     if (objective?.text !== undefined) return { value: objective.value, text: objective.text };
     const { value, note = formatCoverage(computeCoverage(metric!, view)) } = objective ?? {

@@ -1,4 +1,6 @@
 import { counted, formatDuration } from "../../base/index.ts";
+import { cyclesOf } from "../cycles.ts";
+import { formatPath } from "../place-of-path.ts";
 import { programs } from "../programs.ts";
 import type { Scenario } from "../scenario.ts";
 import type { ClientGroup, System } from "../systems.ts";
@@ -13,6 +15,8 @@ type MinLatency = ReturnType<typeof minLatencies>;
 export interface WarningOptions {
   /** The caller injects further faults, as fuzzing does, so settings that need a fault are not reported. Default: false. */
   readonly addsFaults?: boolean;
+  /** The caller continues past `run.until`, so settings that need a longer run are not reported. Default: false. */
+  readonly isEndless?: boolean;
 }
 
 /**
@@ -21,7 +25,7 @@ export interface WarningOptions {
  */
 export function warningsOf(
   scenario: Scenario,
-  { addsFaults = false }: WarningOptions = {},
+  { addsFaults = false, isEndless = false }: WarningOptions = {},
 ): readonly string[] {
   const topology = new Topology(scenario);
   const minLatency = minLatencies(topology);
@@ -38,8 +42,19 @@ export function warningsOf(
     ]),
     ...ineffectiveSettings(topology, addsFaults),
     ...ineffectiveFaults(topology),
+    ...(isEndless ? [] : missedCycles(scenario)),
   ];
   return Array.from(new Set(warnings));
+}
+
+/** Warns about periodic settings whose first period ends after the run. */
+function missedCycles(scenario: Scenario): string[] {
+  return cyclesOf(scenario)
+    .filter(({ periodUs }) => periodUs >= scenario.untilUs)
+    .map(
+      ({ path, description, mayActEarly }) =>
+        `\`${formatPath(path)}\` ${mayActEarly ? "may have" : "has"} no effect within the run: ${description}, and the run ends at ${formatDuration(scenario.untilUs)}.`,
+    );
 }
 
 /** Remarks of a program on the systems that it calls. */

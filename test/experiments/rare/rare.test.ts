@@ -93,6 +93,28 @@ describe("rare events", () => {
     expect([estimates, everyS, probability]).toEqual([4, undefined, undefined]);
   });
 
+  it("gives no interval while the comparison with the direct run is unfinished", () => {
+    const prepared = prepareRare(source, { ...question, effort: 10 });
+    if (!prepared.ok) throw new Error(prepared.error[0]!.problem);
+    const rare = new RareSearch(prepared.value, { confidence: 0.95, precision: 0.01, most: 1_000 });
+    const runner = new RareRunner();
+    for (let job = 0; job <= 20; job++) rare.take(runner.run(rare.next()!));
+    const { estimates, isUnconfirmed, method } = rare.result();
+    expect([estimates, isUnconfirmed, method === "splitting"]).toEqual([20, true, false]);
+  });
+
+  it.each([
+    [{}, ["3", "3.1"]],
+    [{ seed: "x" }, ["x", "x.1"]],
+  ])("derives its seeds from the scenario's or the given one: %o", (given, seeds) => {
+    const prepared = prepareRare(lightQueue("", "seed: 3"), { ...question, effort: 2, ...given });
+    if (!prepared.ok) throw new Error(prepared.error[0]!.problem);
+    const rare = new RareSearch(prepared.value, { confidence: 0.95, precision: 0.1, most: 10 });
+    const direct = rare.next()!;
+    rare.take(new RareRunner().run(direct));
+    expect([direct.seed, rare.next()!.seed]).toEqual(seeds);
+  });
+
   it("watches a service that starts after another system", () => {
     const { text } = lightQueue("");
     const behind = text

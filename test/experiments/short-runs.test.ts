@@ -1,0 +1,79 @@
+import { expect, it } from "vitest";
+import {
+  CellSweep,
+  conditionSettings,
+  readCondition,
+  runJobs,
+  type SweepRow,
+} from "../../src/experiments/index.ts";
+import { findFeedback, parseScenario, warningsOf, type Scenario } from "../../src/scenario/index.ts";
+
+const PAUSES = "pauses: { every: 30s, for: 5s }";
+
+function document(service: string, until: string, policy = "timeout: 1h", more = ""): string {
+  return `lightcone: 1
+title: A service
+services: { s: { work: 10ms, ${service} } }
+clients: { p: { calls: s, rate: 10/s, policy: { ${policy} } } }
+run: { until: ${until} }
+${more}`;
+}
+
+function parse(text: string): Scenario {
+  const parsed = parseScenario(text, "s.yaml");
+  if (!parsed.ok) throw new Error(parsed.error[0]!.problem);
+  return parsed.value;
+}
+
+function rowsOf(...args: Parameters<typeof runJobs>): SweepRow[] {
+  const rows = runJobs(...args);
+  if (!rows.ok) throw new Error(rows.error[0]!.problem);
+  return rows.value;
+}
+
+it.each([
+  ["5s", "", "unknown", "run.until must be at least 300s"],
+  ["5s", ", to=4s", "valid", "latency mean"],
+  // One request in six waits 2.5 s on average, so the mean exceeds 400 ms.
+  ["310s", "", "invalid", "latency mean"],
+])("a search with pauses every 30 s and a run of %s%s is %s", (until, span, verdict, evidence) => {
+  const set = conditionSettings(readCondition(`metric(latency mean${span}) < 100ms`));
+  const source = { file: "s.yaml", text: document(PAUSES, until), set };
+  const [row] = rowsOf(source, [{ index: 0, seed: "1", set: [], isSearch: true }]);
+  expect(Object.values(row!.claims)).toEqual([verdict]);
+  expect(row!.evidence).toContain(evidence);
+});
+
+it("warns about pauses only if the first one is after the run", () => {
+  expect(warningsOf(parse(document(PAUSES, "5s")))).toEqual([
+    '`services.s.pauses` has no effect within the run: "s" pauses about every 30s, and the run ends at 5s.',
+  ]);
+  expect(warningsOf(parse(document(PAUSES, "40s")))).toEqual([]);
+});
+
+it("finds feedback in retries, but not in a timeout alone", () => {
+  expect(findFeedback(parse(document("", "5s", "timeout: 1s")))).toEqual([]);
+  expect(findFeedback(parse(document("", "5s", "timeout: 1s, retry: { attempts: 3 }")))).toEqual([
+    'retries by "p"',
+  ]);
+});
+
+it.each([
+  ["timeout: 1h", true],
+  ["timeout: 50ms", undefined],
+])("compares permanent outages only if requests end: %s", (policy, isCensored) => {
+  const text = document("", "6s", policy, "faults: [{ at: 3s, crash: s }]\nmetrics: [answered]");
+  const sweep = new CellSweep([{ kind: "metric", name: "answered" }], {
+    points: [[["faults[0].at", "1s"]], [["faults[0].at", "5s"]]],
+    replication: { confidence: 0.95, mostRuns: 10 },
+    against: ["faults[0].at", "1s"],
+  });
+  sweep.take(rowsOf({ file: "s.yaml", text, set: [] }, sweep.next()));
+  const { metrics, difference } = sweep.result()[1]!;
+  expect([metrics["answered"]!.isCensored, difference!["answered"]!.isCensored]).toEqual([
+    isCensored,
+    isCensored,
+  ]);
+  // The service is up for 5 of 6 seconds instead of 1.
+  expect(difference!["answered"]!.value).toEqual(isCensored ? undefined : expect.closeTo(4 / 6, 0.7));
+});
