@@ -1,5 +1,11 @@
 import type { Command } from "commander";
-import { combinationAt, countCombinations, factorValue, readFactor, readValues } from "../experiments/index.ts";
+import {
+  combinationAt,
+  countCombinations,
+  factorValue,
+  readFactor,
+  readValues,
+} from "../experiments/index.ts";
 import { parseScenario, warningsOf, type WarningOptions } from "../scenario/index.ts";
 import { formatWarnings, withoutNumbers } from "./abridge.ts";
 import { startUp } from "./ending.ts";

@@ -76,14 +76,14 @@ describe("when the assumptions of splitting fail", () => {
     expect([everyS, isPrecise, observed!.hits]).toEqual([undefined, false, hits]);
   });
 
-  it("notices from the direct run a rare slow request that splitting never samples", () => {
+  it.each([
+    ["1", { isUnconfirmed: true }],
+    ["3", { inapplicable: expect.stringContaining("slowly changing state") as string }],
+  ])("gives no estimate if only the direct run samples a rare slow request: seed %s", (seed, reason) => {
     const work = ["services.s.work", "mix(99.98% exponential(10ms), 0.02% 600ms)"] as const;
-    const { everyS, inapplicable } = search(
-      { ...lightQueue(""), set: [work] },
-      { ...question, reach: 40, effort: 10 },
-    );
-    expect(inapplicable).toContain("slowly changing state");
-    expect(everyS).toBeUndefined();
+    const result = search({ ...lightQueue(""), set: [work] }, { ...question, reach: 40, effort: 10, seed });
+    expect(result).toMatchObject(reason);
+    expect(result.everyS).toBeUndefined();
   });
 });
 
