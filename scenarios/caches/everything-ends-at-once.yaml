@@ -17,7 +17,7 @@ metrics: [latency p99 of checkout from 10s to 20s, latency p99 of checkout from 
 claims:
   - { say: "Usually a checkout takes less than 30 ms.", expect: "metric(latency p99 of checkout, from=10s, to=20s) < 30ms" }
   - { say: "When the entries end, one in a hundred takes more than 200 ms.", expect: "metric(latency p99 of checkout, from=20s, to=25s) > 200ms" }
-  - { say: "The next wave is lower, and still there.", expect: "metric(latency p99 of checkout, from=40s, to=45s) > 60ms" }
+  - { say: "In the next wave, one in a hundred still takes more than 60 ms.", expect: "metric(latency p99 of checkout, from=40s, to=45s) > 60ms" }
   - { say: "With jitter there is no wave.", with: { jitter: 50% }, expect: "metric(latency p99 of checkout, from=20s, to=25s) < 40ms" }
 lesson: ./everything-ends-at-once.md
 next: caches/a-purge-storm

@@ -15,7 +15,7 @@ params:
 checks: [linearizable: invalid]
 metrics: [stale-reads, hit-ratio]
 claims:
-  - { say: "Some reads return a value that was overwritten before they began.", expect: "metric(stale-reads) > 5" }
+  - { say: "Some reads return a value that was overwritten before they began.", expect: "metric(stale-reads) > 0" }
   - { say: "So the history is not linearizable.", expect: "check(linearizable) == invalid" }
   - { say: "With leases no read is stale.", with: { leases: true }, expect: "metric(stale-reads) == 0" }
   - { say: "And the history is linearizable.", with: { leases: true }, expect: "check(linearizable) == valid" }

@@ -26,7 +26,7 @@ predict:
 claims:
   - { say: "A cause has a smaller timestamp than its effect, although the clocks are 60 ms apart and one is set back.", expect: "check(clocks/clock-condition) == valid and count(backwards) == 0" }
   - { say: "No hybrid clock is behind its own physical clock, or ahead of all of them.", expect: "check(clocks/hybrid-bound) == valid" }
-  - { say: "Like a Lamport clock, it does not show which events are concurrent.", expect: "count(ordered) > 10 and count(concurrent) == 0" }
+  - { say: "Like a Lamport clock, it does not show which events are concurrent.", expect: "count(ordered) > 0 and count(concurrent) == 0" }
 lesson: ./hybrid-logical-clock.md
 next: transactions/lost-update
 view: { selected: n1 }

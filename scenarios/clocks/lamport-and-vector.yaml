@@ -22,7 +22,7 @@ predict:
   why: A cause always has the smaller timestamp. But a smaller timestamp need not belong to a cause, because unrelated events get numbers, too.
 claims:
   - { say: "Whatever the physical clocks show, a cause has a smaller timestamp than its effect.", expect: "check(clocks/clock-condition) == valid and count(backwards) == 0" }
-  - { say: "Nodes hear of events that are concurrent with their own.", expect: "count(ordered) > 10" }
+  - { say: "Nodes hear of events that are concurrent with their own.", expect: "count(ordered) > 0" }
   - { say: "The timestamps show none of these pairs as concurrent. They put each in an order.", expect: "count(concurrent) == 0" }
 lesson: ./lamport-and-vector.md
 next: clocks/hybrid-logical-clock

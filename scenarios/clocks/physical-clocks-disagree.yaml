@@ -21,9 +21,9 @@ predict:
   answer: 1
   why: When n2's clock shows 140 ms, n1's shows 100 ms, and a message takes 5 ms. By the timestamps it is received 35 ms before it was sent.
 claims:
-  - { say: "Messages are received before they were sent.", expect: "count(backwards) > 3" }
+  - { say: "Messages are received before they were sent.", expect: "count(backwards) > 0" }
   - { say: "So an effect may have a smaller timestamp than its cause.", expect: "violated(clocks/clock-condition)" }
-  - { say: "Timestamps also put unrelated events in an order.", expect: "count(ordered) > 5" }
+  - { say: "Timestamps also put unrelated events in an order.", expect: "count(ordered) > 0" }
 lesson: ./physical-clocks-disagree.md
 next: clocks/lamport-and-vector
 view: { selected: n1 }

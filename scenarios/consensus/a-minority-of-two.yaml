@@ -32,6 +32,6 @@ claims:
   - { say: "No read is stale.", expect: "metric(stale-reads) == 0" }
   - { say: "Every answer is linearizable.", expect: "check(linearizable) == valid" }
   - { say: "Some operations got no answer. This is the price.", expect: "metric(operations info) + metric(operations fail) > 0" }
-  - { say: "The majority's side goes on answering.", expect: "metric(operations ok, from=3s, to=6s) > 30" }
+  - { say: "The majority's side goes on answering: more than 30 operations succeed in three seconds.", expect: "metric(operations ok, from=3s, to=6s) > 30" }
 lesson: ./a-minority-of-two.md
 next: consensus/flapping-link

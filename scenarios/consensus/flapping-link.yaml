@@ -19,8 +19,8 @@ params:
 checks: [linearizable, raft/*]
 metrics: [elections, max-term, leaders, leaderless, latency p99, operations info]
 claims:
-  - { say: "n5's elections force the term up, more than once a second.", expect: "metric(max-term) > 7" }
-  - { say: "Healthy leaders are deposed.", expect: "metric(elections) >= 5" }
+  - { say: "n5's elections force the term above 7.", expect: "metric(max-term) > 7" }
+  - { say: "Healthy leaders are deposed: there are at least five elections.", expect: "metric(elections) >= 5" }
   - { say: "Safety does not suffer.", expect: "check(linearizable) == valid" }
 lesson: ./flapping-link.md
 next: consensus/flapping-link-with-prevote

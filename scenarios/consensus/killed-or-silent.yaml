@@ -35,7 +35,7 @@ predict:
 claims:
   - { say: "The killed leader is replaced within 0.2 s.", expect: "count(elected, from=2s, to=2.2s) == 1" }
   - { say: "The stopped leader is not missed for 1.5 s.", expect: "count(elected, from=6s, to=7.5s) == 0" }
-  - { say: "Then its followers' election timeouts pass.", expect: "count(elected, from=7.5s, to=9.2s) == 1" }
+  - { say: "Then its followers' election timeouts pass, and one is elected between 7.5 s and 9.2 s.", expect: "count(elected, from=7.5s, to=9.2s) == 1" }
   - { say: "No acknowledged write is lost.", expect: "check(linearizable) == valid" }
 lesson: ./killed-or-silent.md
 next: consensus/lease-read

@@ -21,7 +21,7 @@ predict:
   answer: 2
   why: When the first request arrives, each node has already voted for itself. A node votes once in a term.
 claims:
-  - { say: "The first three terms elect nobody.", expect: "count(elected, to=450ms) == 0 and term(n1, at=480ms) >= 3" }
+  - { say: "Nobody is elected in the first 450 ms, and n1 has reached term 3 by 480 ms.", expect: "count(elected, to=450ms) == 0 and term(n1, at=480ms) >= 3" }
   - { say: "No term ever has two leaders.", expect: "check(raft/election-safety) == valid" }
 lesson: ./split-vote.md
 next: consensus/unsynced-entries

@@ -35,7 +35,7 @@ predict:
   seen: 915ms
   why: n3 answers from its own state. The 2 is committed on n1 and n2, and still on its way to n3.
 claims:
-  - { say: "ann's write of 2 is acknowledged before bob reads.", expect: "outcome(ann, 2) == ok and metric(write latency max) < 60ms" }
+  - { say: "ann's write of 2 is acknowledged within 60 ms, before bob reads.", expect: "outcome(ann, 2) == ok and metric(write latency max) < 60ms" }
   - { say: "bob still reads 1.", expect: "answer(bob, 2) == 1" }
   - { say: "Later he reads 2.", expect: "answer(bob, 3) == 2" }
   - { say: "The history is not linearizable, but it is sequentially consistent.", expect: "check(linearizable) == invalid and check(sequential) == valid" }

@@ -43,6 +43,6 @@ claims:
   - { say: "When it reads again from the same replica, the bread is missing.", expect: 'answer(c2, 3) == "milk"' }
   - { say: "It reads a value that it had itself replaced, so causal consistency is violated.", expect: "violated(causal)" }
   - { say: "In the end the tea is missing, too, although no later write replaced it.", expect: "metric(lost-updates) == 1" }
-  - { say: "All replicas agree, so nothing looks wrong.", expect: 'check(convergence) == valid and answer(c3, 1) == "milk, eggs"' }
+  - { say: "All replicas agree on milk and eggs, so nothing looks wrong.", expect: 'check(convergence) == valid and answer(c3, 1) == "milk, eggs"' }
 lesson: ./lww-clock-skew.md
 next: consistency/or-set-keeps-both

@@ -39,7 +39,7 @@ predict:
 claims:
   - { say: "The write is acknowledged.", expect: "outcome(c1, 1) == ok" }
   - { say: "Its author sees it.", expect: 'answer(c1, 2) == "beach"' }
-  - { say: "n2 let the read wait for the write.", expect: "count(session-waits) == 1 and metric(read latency mean, from=290ms, to=320ms) > 150ms" }
+  - { say: "n2 let the read wait for the write, for more than 150 ms.", expect: "count(session-waits) == 1 and metric(read latency mean, from=290ms, to=320ms) > 150ms" }
   - { say: "A session that has seen nothing does not wait.", expect: "metric(read latency mean, from=340ms) < 15ms" }
   - { say: "Read your writes holds, and so does causal consistency.", expect: "check(read-your-writes) == valid and check(causal) == valid" }
 lesson: ./your-own-photo-with-a-token.md

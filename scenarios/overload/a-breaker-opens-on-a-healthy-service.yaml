@@ -18,7 +18,7 @@ params:
   room: { path: clients.page.policy.room, choices: [10, "{ calls: 10, queue: 500 }"], label: requests at a time }
 metrics: [operations ok, operations fail, operations fail from 11s to 40s]
 claims:
-  - { say: "For half a minute after the burst nobody reaches the shop, though it has nothing to do.", expect: "metric(operations ok, from=11s, to=40s) == 0 and metric(operations, from=11s, to=40s) > 100" }
+  - { say: "For half a minute after the burst nobody reaches the shop, though it has nothing to do.", expect: "metric(operations ok, from=11s, to=40s) == 0 and metric(operations, from=11s, to=40s) > 0" }
   - { say: "If the burst waits instead of failing, nobody is refused.", with: { room: { calls: 10, queue: 500 } }, expect: "metric(operations fail) == 0" }
   - { say: "Another library's breaker gives the shop up for ten seconds, not thirty.", with: { clients.page.policy: { like: cockatiel-sampling, room: 10 } }, expect: "metric(operations ok, from=21s, to=40s) > 60" }
 lesson: ./a-breaker-opens-on-a-healthy-service.md

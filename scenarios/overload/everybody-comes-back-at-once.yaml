@@ -19,7 +19,7 @@ params:
   factor: { path: clients.fans.policy.retry.factor, choices: [1, 2], label: each wait is longer by }
 metrics: [operations ok, latency p50, latency max, requests refused]
 claims:
-  - { say: "The last fan has a ticket after more than ten seconds, though the service needs two for all of them.", expect: "metric(operations fail) == 0 and metric(latency max) > 10s" }
+  - { say: "No request fails, but the last fan has a ticket after more than ten seconds, though the service needs two for all of them.", expect: "metric(operations fail) == 0 and metric(latency max) > 10s" }
   - { say: "With waits between nothing and two seconds the last one has it after some two.", with: { jitter: 0%..200% }, expect: "metric(operations fail) == 0 and metric(latency max) < 2500ms" }
   - { say: "Doubling the waits alone makes it worse: they still come together, only later.", with: { factor: 2 }, expect: "metric(operations ok, from=0s, to=3s) > 100 and metric(latency max) > 15s" }
 lesson: ./everybody-comes-back-at-once.md

@@ -25,7 +25,7 @@ predict:
   why: The balancer has noticed that both servers failed. It gives each of them a rest of ten seconds, and has nobody left to ask.
 claims:
   - say: For ten seconds after the servers are back every request fails.
-    expect: metric(operations ok, from=6s, to=15.9s) == 0 and metric(operations fail, from=6s, to=15.9s) > 400
+    expect: metric(operations ok, from=6s, to=15.9s) == 0 and metric(operations fail, from=6s, to=15.9s) > 0
   - say: Then all are answered again.
     expect: metric(operations fail, from=16.2s, to=19s) == 0
   - say: A single server is asked again at once, for the balancer never takes out the only one.

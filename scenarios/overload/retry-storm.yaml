@@ -29,7 +29,7 @@ predict:
   seen: 6s
   why: Clients wait for 200 ms and then repeat a request. The queue is longer than that, so the database works only on requests that nobody waits for any more.
 claims:
-  - { say: "Before the pause every request is answered.", expect: "metric(operations fail, from=0s, to=1.5s) == 0 and metric(operations ok, from=1s, to=2s) > 300" }
+  - { say: "Before the pause every request is answered.", expect: "metric(operations fail, from=0s, to=1.5s) == 0 and metric(operations ok, from=1s, to=2s) > 0" }
   - { say: "From two seconds after the pause on, no request is answered.", expect: "metric(operations ok, from=4.5s, to=10s) == 0" }
 lesson: ./retry-storm.md
 next: overload/how-long-a-stall

@@ -31,8 +31,8 @@ predict:
   answer: 2
   why: "5 ms to the head, then four disks and three links: 2 + 5 + 2 + 5 + 2 + 5 + 2, and 5 ms from the tail to the client. Nobody waits for the acknowledgements between servers."
 claims:
-  - { say: "A read is one round trip to one server.", expect: "metric(read latency p50) == 10ms" }
-  - { say: "A write has to pass every link and every disk of the chain.", expect: "metric(write latency min) == 33ms" }
+  - { say: "A read takes 10 ms: one round trip to one server.", expect: "metric(read latency p50) == 10ms" }
+  - { say: "The fastest write takes 33 ms: it has to pass every link and every disk of the chain.", expect: "metric(write latency min) == 33ms" }
   - { say: "So most writes take more than three times as long as most reads.", expect: "metric(write latency p50) > 3 * metric(read latency p50)" }
   - { say: "The server that answers always has the latest value.", expect: "metric(stale-reads) == 0 and check(linearizable) == valid" }
   - { say: "A server never has an update that one before it lacks.", expect: "check(chain/update-propagation) == valid" }

@@ -38,8 +38,8 @@ predict:
   seen: 1.32s
   why: n3 remembers which updates it sent and n4 did not acknowledge. As the new tail it answers them.
 claims:
-  - { say: "The master removes n4, and n3 is the tail.", expect: "role(n3, at=1.5s) == tail and count(failover, from=1s, to=1.5s) == 1" }
-  - { say: "c1's write is answered, but late.", expect: "outcome(c1, 2) == ok and metric(write latency max) > 250ms" }
+  - { say: "By 1.5 s the master has removed n4, and n3 is the tail.", expect: "role(n3, at=1.5s) == tail and count(failover, from=1s, to=1.5s) == 1" }
+  - { say: "c1's write is answered, but after more than 250 ms.", expect: "outcome(c1, 2) == ok and metric(write latency max) > 250ms" }
   - { say: "A read from the new tail finds this write.", expect: "answer(c2, 2) == 2" }
   - { say: "n4 returns as the tail, with all updates that it had missed.", expect: "role(n4, at=3s) == tail and role(n3, at=3s) == middle and answer(c2, 3) == 3" }
   - { say: "At no time did a server have an update that one before it lacked.", expect: "check(chain/update-propagation) == valid and check(linearizable) == valid" }

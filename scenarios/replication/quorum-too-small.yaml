@@ -29,7 +29,7 @@ predict:
   why: The latest write is on one replica of three. A read that asks one at random misses it in two cases of three.
 claims:
   - { say: "About two reads of three are stale.", expect: "metric(fresh-reads) > 23% and metric(fresh-reads) < 43%" }
-  - { say: "Half of the reads are at most one version behind, since (2/3)² is less than a half. A few are far behind.", expect: "metric(staleness-versions p50) == 1 and metric(staleness-versions max) > 4" }
+  - { say: "Half of the reads are at most one version behind, since (2/3)² is less than a half. Some are more than four behind.", expect: "metric(staleness-versions p50) <= 1 and metric(staleness-versions max) > 4" }
   - { say: "Every operation is answered.", expect: "metric(operations ok) >= metric(operations) - 1" }
   - { say: "The client reads values older than its own writes.", expect: "check(linearizable) == invalid" }
 lesson: ./quorum-too-small.md

@@ -28,11 +28,11 @@ predict:
   seen: 19.5s
   why: Nobody tells it at once. The Sentinels ask each node for its role every ten seconds, and wait for eight before they correct it.
 claims:
-  - { say: "A replica leads within 2.5 s.", expect: "metric(time-to-leader) > 1.3s and metric(time-to-leader) < 2.5s" }
-  - { say: "The Sentinels name it about a second later.", expect: "metric(time-to-leader-heard) > 2s and metric(time-to-leader-heard) < 3.5s" }
+  - { say: "A replica leads after 1.3 to 2.5 s.", expect: "metric(time-to-leader) > 1.3s and metric(time-to-leader) < 2.5s" }
+  - { say: "The Sentinels name it after 2 to 3.5 s.", expect: "metric(time-to-leader-heard) > 2s and metric(time-to-leader-heard) < 3.5s" }
   - { say: "The old primary takes writes for ten seconds more.", expect: "metric(split-brain) > 9.5s and metric(split-brain) < 10.5s" }
   - { say: "Two nodes lead at 12 s, one at 21 s.", expect: "leaders(at=12s) == 2 and leaders(at=21s) == 1" }
-  - { say: "The job loses 250 acknowledged writes.", expect: "metric(discarded of job) > 200 and metric(discarded of job) < 300" }
+  - { say: "The job loses between 200 and 300 acknowledged writes.", expect: "metric(discarded of job) > 200 and metric(discarded of job) < 300" }
   - { say: "The shop, which listens to the Sentinels, loses none.", expect: "metric(discarded of shop) == 0" }
 lesson: ./the-manager-beside-the-store.md
 next: replication/two-primaries

@@ -43,7 +43,7 @@ claims:
   - { say: "Two nodes lead while the link is broken.", expect: "leaders(at=1.5s) == 2 and leaders(at=2.9s) == 2" }
   - { say: "Both acknowledge a write.", expect: "outcome(c2, 1) == ok and outcome(c1, 2) == ok" }
   - { say: "Each client reads its own value.", expect: "answer(c2, 2) == 2 and answer(c1, 3) == 3" }
-  - { say: "n3 cuts its log back again and again, for one primary and then for the other.", expect: "count(truncate, from=1.3s, to=3s) > 10" }
+  - { say: "n3 cuts its log back more than ten times, for one primary and then for the other.", expect: "count(truncate, from=1.3s, to=3s) > 10" }
   - { say: "After the heal n1 gives way.", expect: "leaders(at=4s) == 1 and leader(at=4s) == n2 and role(n1, at=4s) == backup" }
   - { say: "The 3 is lost, although it was acknowledged.", expect: "answer(c2, 3) == 2" }
   - { say: "The history is not linearizable.", expect: "check(linearizable) == invalid" }

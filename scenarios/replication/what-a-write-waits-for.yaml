@@ -37,9 +37,9 @@ predict:
   why: One acknowledgement is enough, from either backup. n3's takes 40 ms each way and a sync.
 claims:
   - { say: "A write takes 22 ms: to n1, to the near backup and its disk, and back.", expect: "metric(write latency min) == 22ms" }
-  - { say: "While the far backup is silent, writes are as fast as before.", expect: "metric(write latency max, from=2s, to=3s) < 30ms" }
-  - { say: "While the near one is silent, every write waits for the far one.", expect: "metric(write latency p50, from=3.6s, to=4.4s) > 80ms" }
-  - { say: "No write is blocked, and no acknowledged write is lost.", expect: "metric(write latency max) < 200ms and check(primary-backup/acknowledged-survives) == valid" }
+  - { say: "While the far backup is silent, writes still take less than 30 ms.", expect: "metric(write latency max, from=2s, to=3s) < 30ms" }
+  - { say: "While the near one is silent, writes wait for the far one: the median is above 80 ms.", expect: "metric(write latency p50, from=3.6s, to=4.4s) > 80ms" }
+  - { say: "No write takes 200 ms or more, and no acknowledged write is lost.", expect: "metric(write latency max) < 200ms and check(primary-backup/acknowledged-survives) == valid" }
 lesson: ./what-a-write-waits-for.md
 next: replication/async-failover
 view: { selected: n1 }

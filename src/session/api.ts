@@ -460,6 +460,8 @@ export interface Judgement {
     readonly expect: string;
     readonly verdict: Verdict;
     readonly found: string;
+    /** Why a false claim is false: the failed comparisons and their values. */
+    readonly failed?: string;
   }[];
   /** `unit` is empty where things are counted. */
   readonly metrics: readonly (readonly [name: string, value: number | null, unit: "ms" | "per s" | ""])[];

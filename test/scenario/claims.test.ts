@@ -80,6 +80,20 @@ describe("claims over a run", () => {
     expect(judge(expression)).toBe("invalid");
   });
 
+  it.each([
+    [
+      "1 == 1 and metric(operations ok) > 300",
+      "metric(operations ok) > 300, because metric(operations ok) is 2",
+    ],
+    ["(1 == 2 or 2 == 2) and (1 + 2) * 2 < 5 and 3 == 4", "(1 + 2) * 2 < 5; 3 == 4"],
+    ["not 1 == 2 and 5 < 4", "5 < 4"],
+    ["not metric(operations ok) == 2", "not metric(operations ok) == 2, because metric(operations ok) is 2"],
+    ["1 == 2 or 2 == 2", undefined],
+  ])("names the failed comparisons of %s", (expression, failed) => {
+    const claim = parseClaim("", expression, known);
+    expect(claim.ok && judgeClaim(claim.value, judged).failed).toBe(failed);
+  });
+
   it("says what was found", () => {
     const claim = parseClaim("", "metric(operations ok) == 3 and leader(at=501ms) == n1", known);
     expect(claim.ok && judgeClaim(claim.value, judged).found).toBe(

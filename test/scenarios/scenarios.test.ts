@@ -56,6 +56,15 @@ it("there are scenarios", () => {
   expect(files.length).toBeGreaterThan(10);
 });
 
+it.each([
+  ["overload/retry-storm.yaml", "rate", "100/s", "Before the pause every request is answered."],
+  ["overload/retry-storm.yaml", "rate", "200/s", "Before the pause every request is answered."],
+] as const)("%s with %s=%s keeps the claim: %s", (file, name, value, say) => {
+  const run = createRun(open(file, [[name, value]]));
+  run.advance();
+  expect(run.result().claims.find((claim) => claim.say === say)?.verdict).toBe("valid");
+});
+
 describe.each(files)("%s", (file) => {
   const scenario = scenarios.get(file)!;
 

@@ -25,6 +25,8 @@ export interface ClaimResult {
   readonly verdict: Verdict;
   /** The run's answer to each question in the expression. */
   readonly found: string;
+  /** For a false claim: the comparisons that make it false, or else the whole expression, with the values found. */
+  readonly failed?: string;
 }
 
 export function parseClaim(say: string, expect: string, known: KnownNames): Result<Claim, TextProblem> {

@@ -2,7 +2,16 @@ import type { MetricRequest } from "../metrics/metric-request.ts";
 
 /** The kind of an expression's value; only equal kinds are compared. `word` is a literal that fits several. */
 export type Kind =
-  "boolean" | "verdict" | "number" | "duration" | "rate" | "node" | "role" | "outcome" | "value" | "word";
+  | "boolean"
+  | "verdict"
+  | "number"
+  | "duration"
+  | "rate"
+  | "node"
+  | "role"
+  | "outcome"
+  | "value"
+  | "word";
 
 export type Operator = "or" | "and" | "==" | "!=" | "<" | "<=" | ">" | ">=" | "+" | "-" | "*" | "/";
 
@@ -17,6 +26,8 @@ export type Expression =
       readonly operator: Operator;
       readonly left: Expression;
       readonly right: Expression;
+      /** The source text, for comparisons only. */
+      readonly text?: string;
     };
 
 /** A question to the run's result. */

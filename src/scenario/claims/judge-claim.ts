@@ -8,15 +8,27 @@ import type { QuestionName } from "./questions.ts";
 /** Executes a claim over a run that is over. `unknown` when an answer it depends on is. */
 export function judgeClaim({ say, expect, expression }: Claim, run: JudgedRun): ClaimResult {
   const found: string[] = [];
-  const value = evaluate(expression, run, found);
+  const failed: string[] = [];
+  const value = evaluate(expression, run, found, failed);
   const verdict = value === undefined ? "unknown" : value === true ? "valid" : "invalid";
-  return { say, expect, verdict, found: Array.from(new Set(found)).join(", ") };
+  const result = { say, expect, verdict, found: joinDistinct(found) } as const;
+  if (verdict !== "invalid") return result;
+  return { ...result, failed: failed.length > 0 ? failed.join("; ") : formatFailure(expect, found) };
+}
+
+function joinDistinct(found: readonly string[]): string {
+  return Array.from(new Set(found)).join(", ");
+}
+
+function formatFailure(text: string, found: readonly string[]): string {
+  return found.length === 0 ? text : `${text}, because ${joinDistinct(found)}`;
 }
 
 /** `null` is none; undefined is unknown. */
 type Value = boolean | number | string | null | undefined;
 
-function evaluate(expression: Expression, run: JudgedRun, found: string[]): Value {
+/** Appends every answer to `found`, and the comparisons that make the expression false to `failed`. */
+function evaluate(expression: Expression, run: JudgedRun, found: string[], failed: string[] = []): Value {
   switch (expression.is) {
     case "literal":
       return expression.value;
@@ -38,12 +50,21 @@ function evaluate(expression: Expression, run: JudgedRun, found: string[]): Valu
       return typeof value === "number" ? -value : value;
     }
     case "binary": {
-      const { operator, left, right } = expression;
+      const { operator, left, right, text } = expression;
       const inner =
         operator === "and" && run.bounded !== undefined
           ? { ...run, bounded: [...run.bounded, ...boundedBelow(expression)] }
           : run;
-      return binary(operator, evaluate(left, inner, found), evaluate(right, inner, found));
+      const firstFound = found.length;
+      const causes: string[] = [];
+      const value = binary(
+        operator,
+        evaluate(left, inner, found, causes),
+        evaluate(right, inner, found, causes),
+      );
+      if (value === false)
+        failed.push(...(text === undefined ? causes : [formatFailure(text, found.slice(firstFound))]));
+      return value;
     }
   }
 }

@@ -26,7 +26,7 @@ export function parseExpression(source: string, known: KnownNames): Result<Expre
   const tokens = tokenize(source);
   if (!tokens.ok) return tokens;
   try {
-    const parser = new Parser(tokens.value, known);
+    const parser = new Parser(source, tokens.value, known);
     return ok(parser.parse());
   } catch (error) {
     if (error instanceof Refused) return err(error.details);
@@ -51,12 +51,14 @@ const WORDS_OF: Readonly<Partial<Record<Kind, readonly string[]>>> = {
 };
 
 class Parser {
+  readonly #source: string;
   readonly #tokens: readonly Token[];
   readonly #known: KnownNames;
   #at = 0;
   #depth = 0;
 
-  constructor(tokens: readonly Token[], known: KnownNames) {
+  constructor(source: string, tokens: readonly Token[], known: KnownNames) {
+    this.#source = source;
     this.#tokens = tokens;
     this.#known = known;
   }
@@ -120,7 +122,8 @@ class Parser {
     const rightStart = this.#peek();
     const right = this.#sum();
     const sides = this.#matchKinds(left, right, start, rightStart, operator);
-    return { is: "binary", kind: "boolean", operator: operator.text as Operator, ...sides };
+    const text = this.#source.slice(start.offset, this.#peek().offset).trim();
+    return { is: "binary", kind: "boolean", operator: operator.text as Operator, ...sides, text };
   }
 
   #sum(): Expression {
