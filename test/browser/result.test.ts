@@ -1,6 +1,7 @@
 import { expect } from "vitest";
 import { axeFindings, browserTest, screenshot } from "./browser.ts";
-import { computed, opened, pageTool, predict } from "./lab-steps.ts";
+import { documentAddress } from "./document-address.ts";
+import { computed, inspector, opened, pageTool, predict, scrubTo } from "./lab-steps.ts";
 
 const LEASE_READ = "#/run/consensus/lease-read";
 const RESULT = "Result: Not linearizable (expected)";
@@ -43,5 +44,64 @@ browserTest("a handout states the result only with its answers", async ({ visit 
   expect(await page.locator(".sheet-result").textContent()).toBe(RESULT);
   await answers.uncheck();
   await page.locator(".sheet-result").waitFor({ state: "detached" });
+  expect(problems).toEqual([]);
+});
+
+const PAUSED_STORE = `lightcone: 1
+title: A short pause
+cluster: { nodes: 1, program: single-node, cpu: 2ms }
+workload: { clients: 20, rate: 100/s, mix: { read: 100 }, timeout: 200ms, retry: false }
+faults: [{ at: 2s, pause: n1, for: 500ms }]
+run: { until: 10s }
+checks: [linearizable]
+claims: [{ say: "Two are three.", expect: "1 == 1 and 2 == 3" }]
+`;
+
+browserTest("recovery stays visible beside a passed check, and a false claim says why", async ({ visit }) => {
+  const { page, problems } = await visit(await documentAddress("pause.yaml", PAUSED_STORE));
+  await opened(page);
+  await computed(page);
+  await page.locator(".head .run-result").getByText("Linearizable").waitFor();
+  await page
+    .locator(".head .run-result")
+    .getByText(/^Recovered/)
+    .waitFor();
+  await page
+    .locator(".run-summary")
+    .getByText(/^Recovered/)
+    .waitFor();
+  await page.locator(".claims").getByText("Failed: 2 == 3.").waitFor();
+  await screenshot(page, "result-recovery");
+  expect(problems).toEqual([]);
+});
+
+const DRAIN = `lightcone: 1
+title: A backlog drains
+network: { latency: 1ms }
+services: { db: { slots: 4, work: 20ms } }
+clients: { students: { calls: db, rate: 100/s, policy: { timeout: 60s } } }
+faults: [{ at: 10s, pause: db, for: 5s }]
+run: { until: 40s }
+`;
+
+browserTest("seeking leaves no stale timers, and the stage states its sample's time", async ({ visit }) => {
+  const { page, problems } = await visit(await documentAddress("drain.yaml", DRAIN));
+  await opened(page);
+  await computed(page);
+  await page.locator(".call-drawing").getByRole("button", { name: "db, " }).click();
+  await inspector(page).getByRole("button", { name: /^db1/ }).first().click();
+  const timers = inspector(page).locator("h3:has-text('Timers and clock') + ul > li");
+  for (const share of [0.411, 0.4375, 0.424]) {
+    await scrubTo(page, share);
+    // One timer for each busy slot.
+    await expect.poll(() => timers.count()).toBe(4);
+  }
+  await page
+    .locator(".call-drawing")
+    .getByText(/counts: sampled at 1[67]\.\d00 s/)
+    .waitFor();
+  await screenshot(page, "sample-time");
+  await scrubTo(page, 0.8825);
+  await expect.poll(() => timers.filter({ hasText: /at 1\d\./ }).count()).toBe(0);
   expect(problems).toEqual([]);
 });

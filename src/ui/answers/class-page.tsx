@@ -6,6 +6,7 @@ import { forgetClass, takeIn, useClass, type Taken } from "./class-store.ts";
 import { ExportButtons } from "./export-buttons.tsx";
 import { inWords } from "./question-of.ts";
 import { tallies, type Tally } from "./tally.ts";
+import { createUniqueKeys } from "../parts/unique-keys.ts";
 import "./answers.css";
 
 /** A teacher's page: what students hand in is counted here, without a server. `added` came with the address. */
@@ -87,6 +88,7 @@ function Paste({ onTaken }: { readonly onTaken: (taken: Taken) => void }): React
 }
 
 function TakenWords({ taken: { students, refused } }: { readonly taken: Taken }): ReactNode {
+  const uniqueKey = createUniqueKeys();
   return (
     <>
       <p>
@@ -95,7 +97,7 @@ function TakenWords({ taken: { students, refused } }: { readonly taken: Taken })
           : `The answers of ${counted(students, "student")} were taken in.`}
       </p>
       {refused.map((problem) => (
-        <p key={problem} className="answers-refused">
+        <p key={uniqueKey(problem)} className="answers-refused">
           {problem} Ask for it again.
         </p>
       ))}
@@ -107,6 +109,7 @@ function Question({ tally: { lesson, counts, reasons } }: { readonly tally: Tall
   const { title, hash, question } = inWords({ lesson, choice: 1, reason: "" });
   const total = counts.reduce((sum, count) => sum + count, 0);
   const choices = question?.choices ?? counts.map((_, index) => `answer ${index + 1}`);
+  const uniqueKey = createUniqueKeys();
   return (
     <section className="tally" aria-label={title}>
       <h3>
@@ -120,7 +123,7 @@ function Question({ tally: { lesson, counts, reasons } }: { readonly tally: Tall
         {choices.map((choice, index) => {
           const count = counts[index] ?? 0;
           return (
-            <li key={choice}>
+            <li key={uniqueKey(choice)}>
               <span className="tally-bar" style={{ inlineSize: `${(100 * count) / total}%` }} />
               <span>{count}</span>
               <span>
@@ -129,7 +132,7 @@ function Question({ tally: { lesson, counts, reasons } }: { readonly tally: Tall
                 {[
                   ...new Set(reasons.filter((one) => one.choice === index + 1).map(({ reason }) => reason)),
                 ].map((reason) => (
-                  <q key={reason} className="quiet">
+                  <q key={uniqueKey(reason)} className="quiet">
                     {reason}
                   </q>
                 ))}

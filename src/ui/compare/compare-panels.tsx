@@ -6,6 +6,7 @@ import { commitPrediction, isWithheld, useLesson } from "../lesson/lesson-store.
 import { CheckMark } from "../parts/check-mark.tsx";
 import { useCompared, useRun } from "../state/run-store.ts";
 import { differingRows } from "./differing-nodes.ts";
+import { createUniqueKeys } from "../parts/unique-keys.ts";
 import "./compare.css";
 
 /** Differences of a node's state between the two runs, at the playhead. */
@@ -15,12 +16,13 @@ export function NodeDifference({ node }: { readonly node: number }): ReactNode {
   if (a === undefined || b === undefined) return null;
   const { rows, same } = differingRows(a, b);
   if (rows.length === 0) return <p className="quiet compare-same">The same in A and B.</p>;
+  const uniqueKey = createUniqueKeys();
   return (
     <table className="compare-table">
       <Heads what="differs" />
       <tbody>
         {rows.map((row) => (
-          <tr key={row.label}>
+          <tr key={uniqueKey(row.label)}>
             <th scope="row">{row.label}</th>
             <td>{row.a ?? "–"}</td>
             <td>{row.b ?? "–"}</td>

@@ -3,15 +3,17 @@ import type { ReactNode } from "react";
 import type { InputError } from "../../base/index.ts";
 import { useDraft } from "./draft.ts";
 import { rangeOf, toDiagnostics } from "./problems.ts";
+import { createUniqueKeys } from "../parts/unique-keys.ts";
 
 /** Every problem as a line: a button that goes there, what is accepted, and the nearest name to take instead. */
 export function ProblemList({ frame }: { readonly frame: HTMLElement | null }): ReactNode {
   const errors = useDraft((state) => state.errors);
   if (errors.length === 0) return null;
+  const uniqueKey = createUniqueKeys();
   return (
     <ol className="editor-problems" aria-label="Problems">
       {errors.map((error) => (
-        <li key={`${error.line}:${error.column} ${error.problem}`}>
+        <li key={uniqueKey(`${error.line}:${error.column} ${error.problem}`)}>
           <Problem frame={frame} error={error} />
         </li>
       ))}

@@ -12,6 +12,7 @@ import { isFile } from "../route/is-file.ts";
 import { runHash } from "../route/route.ts";
 import { absolute } from "../share/use-shared.ts";
 import { TermPanel } from "../terms/term-word.tsx";
+import { createUniqueKeys } from "../parts/unique-keys.ts";
 import "../lesson/lesson.css";
 import "./handout.css";
 
@@ -29,6 +30,7 @@ export function HandoutPage({ of }: Props): ReactNode {
   const wanted = sheets.filter(({ entry }) => entry !== undefined).length;
   const summaries = useSummaries(sheets, hasAnswers);
   const isComputing = hasAnswers && summaries === undefined;
+  const uniqueKey = createUniqueKeys();
   return (
     <>
       <PageHead title="Hand-out" />
@@ -54,10 +56,10 @@ export function HandoutPage({ of }: Props): ReactNode {
         </p>
         {sheets.map(({ name, entry }, index) =>
           entry === undefined ? (
-            <p key={name}>There is no lesson “{name}” here.</p>
+            <p key={uniqueKey(name)}>There is no lesson “{name}” here.</p>
           ) : (
             <Sheet
-              key={name}
+              key={uniqueKey(name)}
               entry={entry}
               hasAnswers={hasAnswers}
               summary={summaries?.[index]}
@@ -112,6 +114,7 @@ interface SheetProps {
 function Sheet({ entry, hasAnswers, summary, onMade }: SheetProps): ReactNode {
   const { predict } = entry;
   const text = useText(entry.name);
+  const uniqueKey = createUniqueKeys();
   return (
     <article className="sheet">
       <h1>{entry.title}</h1>
@@ -122,7 +125,10 @@ function Sheet({ entry, hasAnswers, summary, onMade }: SheetProps): ReactNode {
           <p className="read">{predict.ask}</p>
           <ol className="sheet-choices">
             {predict.choices.map((choice, index) => (
-              <li key={choice} className={hasAnswers && predict.answer === index + 1 ? "right" : ""}>
+              <li
+                key={uniqueKey(choice)}
+                className={hasAnswers && predict.answer === index + 1 ? "right" : ""}
+              >
                 {choice}
               </li>
             ))}

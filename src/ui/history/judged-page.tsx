@@ -10,6 +10,7 @@ import { historyHash, type LinkedHistory } from "./history-link.ts";
 import { JudgingStatus } from "./judging-status.tsx";
 import { QuestionForm } from "./question-form.tsx";
 import { useJudgement } from "./use-judgement.ts";
+import { createUniqueKeys } from "../parts/unique-keys.ts";
 
 /** One history: the question, and the answer under it. */
 export function JudgedPage({ opened }: { readonly opened: LinkedHistory }): ReactNode {
@@ -88,12 +89,13 @@ async function saveReport(judgement: Judgement): Promise<void> {
 }
 
 function Mistakes({ errors }: Pick<ReturnType<typeof useJudgement>, "errors">): ReactNode {
+  const uniqueKey = createUniqueKeys();
   return (
     <section className="history-mistakes" role="alert">
       <h2>{errors.length === 1 ? "One thing is" : `${errors.length} things are`} wrong with this history</h2>
       <ol>
         {errors.slice(0, 20).map((error) => (
-          <ErrorLine key={`${error.line}:${error.column} ${error.problem}`} error={error} />
+          <ErrorLine key={uniqueKey(`${error.line}:${error.column} ${error.problem}`)} error={error} />
         ))}
       </ol>
       <a className="button outline" href="#/history">

@@ -7,6 +7,7 @@ import { usePlayhead } from "../state/playhead-store.ts";
 import { useRun } from "../state/run-store.ts";
 import { Tries } from "./tries.tsx";
 import { useChanged } from "./use-changed.ts";
+import { createUniqueKeys } from "../parts/unique-keys.ts";
 
 /** The lesson's sentences, held against the run as it is now. One that a reader's change undid was never wrong. */
 export function Claims({ claims }: Pick<Judgement, "claims">): ReactNode {
@@ -16,26 +17,29 @@ export function Claims({ claims }: Pick<Judgement, "claims">): ReactNode {
   // They answer the lesson's question, which the run may not have shown yet.
   const isTold = useLesson((state) => isExplained(state, seenUs));
   if (!isTold || (claims.length === 0 && !hasTries)) return null;
+  const uniqueKey = createUniqueKeys();
   return (
     <>
       <h3>
         <span>The lesson says</span>
       </h3>
       <ul className="verdicts claims">
-        {claims.map(({ say, verdict, found, expect }) =>
+        {claims.map(({ say, verdict, found, expect, failed }) =>
           verdict === "invalid" && changed.length > 0 ? (
-            <li key={say}>
+            <li key={uniqueKey(say)}>
               <span className="verdict second">changed</span>
               <span>
                 {say} <span className="quiet">No longer so, since you changed {listed(changed)}.</span>
+                <Failed failed={failed} />
               </span>
             </li>
           ) : (
-            <li key={say}>
+            <li key={uniqueKey(say)}>
               <VerdictMark verdict={verdict} word={TRUTH[verdict]} />
               <span>
                 {say}
-                {verdict !== "valid" && (
+                <Failed failed={failed} />
+                {verdict === "unknown" && (
                   <span className="quiet">
                     {" "}
                     expected {expect}; {found}
@@ -49,6 +53,10 @@ export function Claims({ claims }: Pick<Judgement, "claims">): ReactNode {
       </ul>
     </>
   );
+}
+
+function Failed({ failed }: { readonly failed: string | undefined }): ReactNode {
+  return failed === undefined ? null : <span className="quiet"> Failed: {failed}.</span>;
 }
 
 /** A claim is a sentence: "valid: it is not linearizable" could be read either way. */

@@ -17,6 +17,7 @@ import { EntryTrailNote } from "./entry-trail-note.tsx";
 import { EventChange } from "./event-change.tsx";
 import { FlightPanel } from "./flight-panel.tsx";
 import { NodeSteps } from "./node-steps.tsx";
+import { createUniqueKeys } from "../parts/unique-keys.ts";
 
 const ViolationStory = onDemand(async () => (await import("./violation-story.tsx")).ViolationStory);
 
@@ -35,6 +36,7 @@ export function EventPanel({ event }: { readonly event: number }): ReactNode {
 function Happened({ event }: { readonly event: number }): ReactNode {
   const detail = useEventDetail(event);
   if (detail === undefined) return <p className="quiet">Looking…</p>;
+  const uniqueKey = createUniqueKeys();
   return (
     <>
       <h2>
@@ -42,7 +44,7 @@ function Happened({ event }: { readonly event: number }): ReactNode {
       </h2>
       <p className="event-text">{detail.text}</p>
       {detail.notes.map((note) => (
-        <p key={note} className="second">
+        <p key={uniqueKey(note)} className="second">
           {note}
         </p>
       ))}

@@ -1,4 +1,5 @@
 import type { ReactNode } from "react";
+import { createUniqueKeys } from "../parts/unique-keys.ts";
 
 export interface Fact {
   readonly label: string;
@@ -9,10 +10,11 @@ export interface Fact {
 
 /** Short values share a line in two columns, long ones have one of their own. */
 export function Facts({ facts }: { readonly facts: readonly Fact[] }): ReactNode {
+  const uniqueKey = createUniqueKeys();
   return (
     <dl className="facts">
       {facts.map(({ label, value, isLong }) => (
-        <div key={label} className={(isLong ?? isTooLong(label, value)) ? "long" : ""}>
+        <div key={uniqueKey(label)} className={(isLong ?? isTooLong(label, value)) ? "long" : ""}>
           <dt>{label}</dt>
           <dd>{value}</dd>
         </div>

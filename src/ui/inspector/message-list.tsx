@@ -5,6 +5,7 @@ import { recordOfFlight } from "../run/find-record.ts";
 import { playheadNow, usePlayhead } from "../state/playhead-store.ts";
 import { runNow, useRun } from "../state/run-store.ts";
 import { select } from "../state/selection-store.ts";
+import { createUniqueKeys } from "../parts/unique-keys.ts";
 
 const MOST_SHOWN = 8;
 
@@ -19,6 +20,7 @@ interface Props {
 export function MessageList({ title, messages, names }: Props): ReactNode {
   if (messages.length === 0) return null;
   const soonest = messages.toSorted((a, b) => a.arrivesUs - b.arrivesUs);
+  const uniqueKey = createUniqueKeys();
   return (
     <>
       <h3>
@@ -27,7 +29,11 @@ export function MessageList({ title, messages, names }: Props): ReactNode {
       </h3>
       <ul className="lines">
         {soonest.slice(0, MOST_SHOWN).map((message) => (
-          <li key={`${message.cause} ${message.from} ${message.to} ${message.tag} ${message.arrivesUs}`}>
+          <li
+            key={uniqueKey(
+              `${message.cause} ${message.from} ${message.to} ${message.tag} ${message.arrivesUs}`,
+            )}
+          >
             <Line message={message} names={names} />
           </li>
         ))}

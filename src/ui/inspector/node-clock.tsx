@@ -7,6 +7,7 @@ import { goToEvent } from "../state/go-to.ts";
 import { usePlayhead } from "../state/playhead-store.ts";
 import { pause, seek } from "../state/player.ts";
 import { runNow, useRun } from "../state/run-store.ts";
+import { createUniqueKeys } from "../parts/unique-keys.ts";
 
 const MOST_TIMERS = 8;
 
@@ -14,6 +15,7 @@ const MOST_TIMERS = 8;
 export function NodeClock({ node, frame }: { readonly node: number; readonly frame: NodeFrame }): ReactNode {
   const { driftPpm } = frame.clock;
   const timers = frame.timers.toSorted((a, b) => a.dueUs - b.dueUs);
+  const uniqueKey = createUniqueKeys();
   return (
     <>
       <h3>
@@ -26,7 +28,7 @@ export function NodeClock({ node, frame }: { readonly node: number; readonly fra
       </h3>
       <ul className="lines">
         {timers.slice(0, MOST_TIMERS).map(({ name, dueUs }) => (
-          <li key={`${name} ${dueUs}`}>
+          <li key={uniqueKey(`${name} ${dueUs}`)}>
             <Timer node={node} name={name} dueUs={dueUs} />
           </li>
         ))}

@@ -1,6 +1,7 @@
 import { counted } from "../../base/index.ts";
 import type { ReactNode } from "react";
 import type { NodeFrame } from "../../session/index.ts";
+import { createUniqueKeys } from "../parts/unique-keys.ts";
 
 /** The durable state that a restart would find, and writes that it might lose. */
 export function NodeDisk({ disk }: { readonly disk: NodeFrame["disk"] }): ReactNode {
@@ -9,6 +10,7 @@ export function NodeDisk({ disk }: { readonly disk: NodeFrame["disk"] }): ReactN
     ...disk.files.map(([file, length]) => [file, counted(length, "entry", "entries")] as const),
   ];
   if (rows.length === 0 && disk.pendingWrites === 0 && disk.pendingSyncs === 0) return null;
+  const uniqueKey = createUniqueKeys();
   return (
     <>
       <h3>
@@ -19,7 +21,7 @@ export function NodeDisk({ disk }: { readonly disk: NodeFrame["disk"] }): ReactN
       </h3>
       <ul className="lines">
         {rows.map(([label, value]) => (
-          <li key={label} className="line">
+          <li key={uniqueKey(label)} className="line">
             <span>{label}</span>
             <span>{value}</span>
           </li>

@@ -5,13 +5,15 @@ import { edit, showBranch } from "../engine/run-controller.ts";
 import { listed } from "../format/listed.ts";
 import { useRun } from "../state/run-store.ts";
 import { useIsHidden } from "../state/view-store.ts";
+import { createUniqueKeys } from "../parts/unique-keys.ts";
 
 /** Items of a list: what the lesson says of runs with other settings, each with a button that makes such a run. */
 export function Tries(): ReactNode {
   const elsewhere = useRun((state) => state.info?.claimsElsewhere) ?? [];
   const isReadOnly = useIsHidden("changes");
+  const uniqueKey = createUniqueKeys();
   return elsewhere.map(({ say, set }) => (
-    <li key={say}>
+    <li key={uniqueKey(say)}>
       <button type="button" className="outline" disabled={isReadOnly} onClick={() => void tryWith(set)}>
         Try
       </button>

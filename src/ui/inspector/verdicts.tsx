@@ -1,6 +1,6 @@
 import { Suspense, type ReactNode } from "react";
 import { formatCoverage } from "../../metrics/index.ts";
-import type { CheckView, Judgement } from "../../session/index.ts";
+import type { CheckView, Conclusion, Judgement } from "../../session/index.ts";
 import { isEmbedded } from "../embed/is-embedded.ts";
 import { listed } from "../format/listed.ts";
 import { metricText } from "../format/metric.ts";
@@ -11,10 +11,12 @@ import { onDemand } from "../parts/on-demand.tsx";
 import { CheckMark } from "../parts/check-mark.tsx";
 import { ResultMark } from "../parts/result-mark.tsx";
 import { operationText, type Operation } from "../run/operations.ts";
+import { secondaryRecovery } from "../run/secondary-recovery.ts";
 import { goToEvent } from "../state/go-to.ts";
 import { useRun } from "../state/run-store.ts";
 import { setView, useView } from "../state/view-store.ts";
 import { useChanged } from "./use-changed.ts";
+import { createUniqueKeys } from "../parts/unique-keys.ts";
 
 const ViolationStory = onDemand(async () => (await import("./violation-story.tsx")).ViolationStory);
 const Claims = onDemand(async () => (await import("./claims.tsx")).Claims);
@@ -64,15 +66,23 @@ function Operations({ operations }: { readonly operations: Judgement["operations
   );
 }
 
+function Finding({ conclusion }: { readonly conclusion: Conclusion }): ReactNode {
+  return (
+    <p className="run-summary">
+      <ResultMark conclusion={conclusion} />
+      {conclusion.detail !== "" && <span className="quiet">{conclusion.detail}</span>}
+    </p>
+  );
+}
+
 function Judged({ judgement }: { readonly judgement: Judgement }): ReactNode {
   const first = useRun((state) => state.data?.violations[0]);
   const { summary } = judgement;
+  const recovery = secondaryRecovery(judgement);
   return (
     <>
-      <p className="run-summary">
-        <ResultMark conclusion={summary} />
-        {summary.detail !== "" && <span className="quiet">{summary.detail}</span>}
-      </p>
+      <Finding conclusion={summary} />
+      {recovery !== undefined && <Finding conclusion={recovery} />}
       {first !== undefined && (
         <p className="first-violation">
           <button type="button" className="outline" onClick={() => goToEvent(first.event)}>
@@ -203,6 +213,7 @@ function showOperation({ index, invokeEvent, completeEvent }: Operation): void {
 }
 
 function Metrics({ metrics, coverage }: Judgement): ReactNode {
+  const uniqueKey = createUniqueKeys();
   return (
     <>
       <h3>
@@ -210,7 +221,7 @@ function Metrics({ metrics, coverage }: Judgement): ReactNode {
       </h3>
       <dl className="facts">
         {metrics.map(([name, value, unit]) => (
-          <div key={name} className="long">
+          <div key={uniqueKey(name)} className="long">
             <dt>{name}</dt>
             <dd>
               {metricText(value, unit)}

@@ -3,15 +3,17 @@ import type { CheckView, StoryLine } from "../../session/index.ts";
 import { storyOf } from "../engine/run-controller.ts";
 import { secondsText } from "../format/time.ts";
 import { goToEvent } from "../state/go-to.ts";
+import { createUniqueKeys } from "../parts/unique-keys.ts";
 
 /** The causes of a violation in order of time: calls, faults, leaders, and what the replicas held. */
 export function ViolationStory({ check }: { readonly check: CheckView }): ReactNode {
   const lines = useStory(check);
   if (lines === undefined || lines.length === 0) return null;
+  const uniqueKey = createUniqueKeys();
   return (
     <ol className="why story" aria-label={`Why ${check.name} is violated`}>
       {lines.map(({ kind, event, timeUs, text }, index) => (
-        <li key={`${event} ${text}`} className={kind}>
+        <li key={uniqueKey(`${event} ${text}`)} className={kind}>
           <button type="button" aria-current={event === check.event} onClick={() => goToEvent(event)}>
             <span>{timeUs === lines[index - 1]?.timeUs ? "" : secondsText(timeUs)}</span>
             <span>{text}</span>

@@ -2,6 +2,7 @@ import type { ReactNode } from "react";
 import { BAR_HEIGHT, WORDS_GAP } from "../map/witness-arrow.ts";
 import type { ChartArrow } from "./chart-arrows.ts";
 import type { ChartBar, ChartLayout } from "./chart-layout.ts";
+import { createUniqueKeys } from "../parts/unique-keys.ts";
 
 interface Props {
   readonly layout: ChartLayout;
@@ -27,8 +28,9 @@ export function Ticks({
 }
 
 export function Faults({ layout: { faults, height }, textSize }: Part<"faults" | "height">): ReactNode {
+  const uniqueKey = createUniqueKeys();
   return faults.map(({ fault, x, width, words }) => (
-    <g key={`${fault.fromLine} ${fault.name}`}>
+    <g key={uniqueKey(`${fault.fromLine} ${fault.name}`)}>
       <title>{fault.text === undefined ? fault.name : `${fault.name}: ${fault.text}`}</title>
       <rect className="chart-fault" x={x} y={textSize * 1.6} width={width} height={height} />
       <rect x={x} y={textSize * 1.6} width={width} height={4} fill="url(#hatch)" />

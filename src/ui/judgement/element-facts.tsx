@@ -3,6 +3,7 @@ import { counted } from "../../base/index.ts";
 import type { ConvergenceReport, JudgedElement, JudgedElements, JudgedOperation } from "../../judge/index.ts";
 import { countText } from "../format/time.ts";
 import { linesText } from "./operation-words.ts";
+import { createUniqueKeys } from "../parts/unique-keys.ts";
 
 /** Told one by one at most. */
 const MOST_TOLD = 12;
@@ -21,6 +22,7 @@ export function Elements({ elements: report }: { readonly elements: JudgedElemen
   const told = counts.filter(([count]) => count > 0).map(([count, what]) => `${countText(count)} ${what}`);
   const wrong = report.elements.slice(0, MOST_TOLD);
   const hidden = report.elements.length - wrong.length;
+  const uniqueKey = createUniqueKeys();
   return (
     <section>
       <h3>Elements</h3>
@@ -29,7 +31,7 @@ export function Elements({ elements: report }: { readonly elements: JudgedElemen
       </p>
       <ul>
         {wrong.map((element) => (
-          <li key={`${element.key} ${element.text}`}>
+          <li key={uniqueKey(`${element.key} ${element.text}`)}>
             <strong>{element.key === undefined ? element.text : `${element.key}: ${element.text}`}</strong>{" "}
             {whatBecame(element)} <span className="quiet">{placesOf(element)}</span>
           </li>

@@ -10,6 +10,7 @@ import { ChartTools } from "./chart-tools.tsx";
 import { drawnOperations, NO_WITNESS } from "./drawn-operations.ts";
 import { HISTORY_BAR, layoutHistory, leftOf, operationAt, placeLanes } from "./history-layout.ts";
 import { useShown } from "./use-shown.ts";
+import { createUniqueKeys } from "../parts/unique-keys.ts";
 
 interface Props {
   readonly operations: readonly JudgedOperation[];
@@ -37,6 +38,7 @@ export function HistoryChart({ operations, faults, startUs, selected, onSelect }
     const { x, y } = currentTarget.getBoundingClientRect();
     select(operationAt(layout, lanes, { x: clientX - x, y: clientY - y })?.index);
   };
+  const uniqueKey = createUniqueKeys();
   return (
     <figure className="witness-figure">
       <ChartTools
@@ -72,7 +74,7 @@ export function HistoryChart({ operations, faults, startUs, selected, onSelect }
                   <path key={type} className={`history-bars ${type}`} d={path} />
                 ))}
                 {words.map(({ x, text }) => (
-                  <text key={x} x={x} y={y + textSize / 3}>
+                  <text key={uniqueKey(x)} x={x} y={y + textSize / 3}>
                     {text}
                   </text>
                 ))}

@@ -5,18 +5,20 @@ import { FORMAT_TITLES } from "../../history/index.ts";
 import { Convergence, Elements } from "./element-facts.tsx";
 import { linesText } from "./operation-words.ts";
 import { countText, durationText, momentText } from "../format/time.ts";
+import { createUniqueKeys } from "../parts/unique-keys.ts";
 
 /** What the verdict rests on: how the file was read, the faults while it was recorded, the age of its reads. */
 export function HistoryFacts({ judgement }: { readonly judgement: Judgement }): ReactNode {
   const { read, guess, hints, staleness, elements, convergence, faults, model } = judgement;
   const notes = [...(guess === undefined ? [] : [guess]), ...read.notes];
+  const uniqueKey = createUniqueKeys();
   return (
     <div className="history-facts">
       {hints.length > 0 && (
         <section>
           <h3>What the verdict hangs on</h3>
           {hints.map((hint) => (
-            <p key={hint}>{hint}</p>
+            <p key={uniqueKey(hint)}>{hint}</p>
           ))}
         </section>
       )}
@@ -28,7 +30,7 @@ export function HistoryFacts({ judgement }: { readonly judgement: Judgement }): 
           {countText(read.ok)} ok, {countText(read.fail)} failed, {countText(read.unknown)} unknown.
         </p>
         {notes.map((note) => (
-          <p key={note}>{note}</p>
+          <p key={uniqueKey(note)}>{note}</p>
         ))}
       </section>
       <Occurrences judgement={judgement} />
@@ -97,12 +99,13 @@ function Faults({
   readonly faults: Judgement["faults"];
   readonly startUs: number | undefined;
 }): ReactNode {
+  const uniqueKey = createUniqueKeys();
   return (
     <section>
       <h3>Faults while it was recorded</h3>
       <ul>
         {faults.slice(0, MOST_FAULTS).map(({ name, text, fromLine, fromUs, toUs }) => (
-          <li key={`${fromLine} ${name}`}>
+          <li key={uniqueKey(`${fromLine} ${name}`)}>
             <strong>{name}</strong> {text}{" "}
             <span className="quiet">
               line {fromLine}

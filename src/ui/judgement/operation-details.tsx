@@ -10,6 +10,7 @@ import { relationWords } from "../map/relation-words.ts";
 import { CopyButton } from "../parts/copy-button.tsx";
 import { nameIn, NO_WITNESS } from "./drawn-operations.ts";
 import { fullValues, isWitnessOperation, isWrongRead, linesText, timesText } from "./operation-words.ts";
+import { createUniqueKeys } from "../parts/unique-keys.ts";
 
 interface Props {
   readonly operation: JudgedOperation | WitnessOperation;
@@ -28,6 +29,7 @@ export function OperationDetails({ operation, witness, read, onSelect }: Props):
   const place = witness.operations.findIndex(({ index }) => index === operation.index);
   const before = witness.relations.filter(({ to }) => to === place);
   const after = witness.relations.filter(({ from }) => from === place);
+  const uniqueKey = createUniqueKeys();
   return (
     <section className="operation-details" aria-label="The selected operation" aria-live="polite">
       <h3>{text}</h3>
@@ -60,7 +62,7 @@ export function OperationDetails({ operation, witness, read, onSelect }: Props):
         )}
         {before.map(({ from, kind }) => (
           <Neighbour
-            key={`${from} ${kind}`}
+            key={uniqueKey(`${from} ${kind}`)}
             title="After"
             kind={kind}
             one={witness.operations[from]!}
@@ -70,7 +72,7 @@ export function OperationDetails({ operation, witness, read, onSelect }: Props):
         ))}
         {after.map(({ to, kind }) => (
           <Neighbour
-            key={`${to} ${kind}`}
+            key={uniqueKey(`${to} ${kind}`)}
             title="Before"
             kind={kind}
             one={witness.operations[to]!}

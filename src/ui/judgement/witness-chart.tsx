@@ -10,6 +10,7 @@ import { chartMoves } from "./chart-moves.ts";
 import { ChartTools } from "./chart-tools.tsx";
 import { drawnOperations } from "./drawn-operations.ts";
 import { useShown } from "./use-shown.ts";
+import { createUniqueKeys } from "../parts/unique-keys.ts";
 import "../map/witness.css";
 
 interface Props {
@@ -44,6 +45,7 @@ export function WitnessChart({ witness, around, faults, startUs, selected, onSel
     const mark = target instanceof Element ? target.closest("[data-operation]") : null;
     if (mark !== null) select(Number(mark.getAttribute("data-operation")));
   };
+  const uniqueKey = createUniqueKeys();
   return (
     <figure className="witness-figure">
       <ChartTools
@@ -89,7 +91,7 @@ export function WitnessChart({ witness, around, faults, startUs, selected, onSel
             <Lanes layout={layout} width={width} textSize={textSize} />
             {arrows.map((one) => (
               <ArrowLine
-                key={`${one.relation.from} ${one.relation.to} ${one.relation.kind}`}
+                key={uniqueKey(`${one.relation.from} ${one.relation.to} ${one.relation.kind}`)}
                 arrow={one}
                 marker={arrow}
               />
@@ -102,7 +104,10 @@ export function WitnessChart({ witness, around, faults, startUs, selected, onSel
               />
             ))}
             {arrows.map((one) => (
-              <ArrowWords key={`${one.relation.from} ${one.relation.to} ${one.relation.kind}`} arrow={one} />
+              <ArrowWords
+                key={uniqueKey(`${one.relation.from} ${one.relation.to} ${one.relation.kind}`)}
+                arrow={one}
+              />
             ))}
           </svg>
         )}

@@ -3,6 +3,7 @@ import { Dialog } from "../parts/dialog.tsx";
 import { useRun } from "../state/run-store.ts";
 import { setView, useView } from "../state/view-store.ts";
 import { KEY_LINES } from "../transport/key-lines.ts";
+import { createUniqueKeys } from "../parts/unique-keys.ts";
 import "./help.css";
 
 /** Keys, and the assumptions of the run. */
@@ -52,13 +53,16 @@ function Keys(): ReactNode {
 function Assumptions(): ReactNode {
   const assumptions = useRun((state) => state.info?.assumptions ?? []);
   if (assumptions.length === 0) return null;
+  const uniqueKey = createUniqueKeys();
   return (
     <section>
       <h3>Not simulated</h3>
       <ul>
         {assumptions.map((text) => (
           <li key={text}>
-            {text.split("`").map((part, index) => (index % 2 === 0 ? part : <code key={part}>{part}</code>))}
+            {text
+              .split("`")
+              .map((part, index) => (index % 2 === 0 ? part : <code key={uniqueKey(part)}>{part}</code>))}
           </li>
         ))}
       </ul>

@@ -5,6 +5,7 @@ import { CloseIcon } from "../parts/icons.tsx";
 import { useRun } from "../state/run-store.ts";
 import { setView } from "../state/view-store.ts";
 import { ErrorLine } from "./error-line.tsx";
+import { createUniqueKeys } from "../parts/unique-keys.ts";
 import "./trouble.css";
 
 /** The errors of an invalid document: position, text found, text accepted; and its text, to be corrected. The previous run stays open. */
@@ -13,6 +14,7 @@ export function InputErrors(): ReactNode {
   const hasRun = useRun((state) => state.info !== undefined);
   const refused = useRun((state) => state.refused);
   if (errors.length === 0) return null;
+  const uniqueKey = createUniqueKeys();
   return (
     <>
       <section
@@ -38,7 +40,7 @@ export function InputErrors(): ReactNode {
         </header>
         <ol>
           {errors.slice(0, 20).map((error) => (
-            <ErrorLine key={`${error.line}:${error.column} ${error.problem}`} error={error} />
+            <ErrorLine key={uniqueKey(`${error.line}:${error.column} ${error.problem}`)} error={error} />
           ))}
         </ol>
       </section>

@@ -1,6 +1,7 @@
 import type { ReactNode } from "react";
 import { isWithheld, useLesson } from "../lesson/lesson-store.ts";
 import { ResultMark } from "../parts/result-mark.tsx";
+import { secondaryRecovery } from "../run/secondary-recovery.ts";
 import { useRun } from "../state/run-store.ts";
 import { setView } from "../state/view-store.ts";
 import "./run-result.css";
@@ -14,15 +15,27 @@ interface Props {
 
 /** The main result of the run in words. It is hidden until the lesson's question has been answered. */
 export function RunResult({ side, isLink = false }: Props): ReactNode {
-  const summary = useRun((state) => state.judgement?.summary);
+  const judgement = useRun((state) => state.judgement);
   const isHidden = useLesson(isWithheld);
-  if (isHidden || summary === undefined) return null;
-  const tooltip = summary.detail === "" ? summary.title : `${summary.title}: ${summary.detail}`;
+  if (isHidden || judgement === undefined) return null;
+  const { summary, checks } = judgement;
+  const recovery = checks.some(({ verdict }) => verdict === "invalid")
+    ? undefined
+    : secondaryRecovery(judgement);
+  const tooltip = [summary, ...(recovery === undefined ? [] : [recovery])]
+    .map(({ title, detail }) => (detail === "" ? title : `${title}: ${detail}`))
+    .join("\n");
   const content = (
     <>
       <span className="visually-hidden">Result: </span>
       {side !== undefined && <b>{side} </b>}
       <ResultMark conclusion={summary} />
+      {recovery !== undefined && (
+        <>
+          <span className="visually-hidden">; </span>
+          <ResultMark conclusion={recovery} />
+        </>
+      )}
     </>
   );
   return isLink ? (

@@ -5,6 +5,7 @@ import { prefersReducedMotion } from "../theme/theme-store.ts";
 import { endOpening } from "./begin-run.ts";
 import { useLesson } from "./lesson-store.ts";
 import { loadLesson } from "./on-demand.tsx";
+import { createUniqueKeys } from "../parts/unique-keys.ts";
 import "./opening.css";
 
 /** Over the stage, while it is shown alone: first a line that says what this is, then the question. */
@@ -14,6 +15,7 @@ export function Opening(): ReactNode {
   const isAsked = usePlayhead(({ timeUs, gateUs, event }) => timeUs === gateUs && event >= 0);
   useEffect(loadLesson, []);
   if (line === undefined || predict === undefined) return null;
+  const uniqueKey = createUniqueKeys();
   return (
     <section className="opening" aria-label="What this is" tabIndex={-1}>
       {/* Without motion the run begins at its question. */}
@@ -23,7 +25,7 @@ export function Opening(): ReactNode {
         <p className="opening-choices">
           {predict.choices.map((text, index) => (
             <button
-              key={text}
+              key={uniqueKey(text)}
               type="button"
               className="outline"
               onClick={() => endOpening(index, usualSelection())}

@@ -8,6 +8,7 @@ import { WAITS } from "../transport/play-or-ask.ts";
 import { keepAnswer } from "./keep-answer.ts";
 import { askedAtUs, commitPrediction, isExplained, useLesson } from "./lesson-store.ts";
 import { SoFar } from "./so-far.tsx";
+import { createUniqueKeys } from "../parts/unique-keys.ts";
 
 /** Predict, see, explain: the question comes at its moment, the explanation once the run has shown the answer. */
 export function PredictionForm(): ReactNode {
@@ -44,13 +45,14 @@ function Question({ predict }: { readonly predict: Prediction }): ReactNode {
     void keepAnswer(choice, reason);
     play();
   };
+  const uniqueKey = createUniqueKeys();
   return (
     <form className="predict" onSubmit={onSubmit} tabIndex={-1}>
       <p className="predict-waits">{WAITS}.</p>
       <fieldset>
         <legend>{predict.ask}</legend>
         {predict.choices.map((text, index) => (
-          <label key={text} className="choice">
+          <label key={uniqueKey(text)} className="choice">
             <input
               type="radio"
               name="prediction"
@@ -99,12 +101,13 @@ function Answer({ predict, answer }: AnswerProps): ReactNode {
   const seenUs = usePlayhead((state) => state.seenUs);
   const isRevealed = useLesson((state) => isExplained(state, seenUs));
   const right = isRevealed ? predict.answer - 1 : -1;
+  const uniqueKey = createUniqueKeys();
   return (
     <section className="predict" aria-label="Your prediction">
       <h2>{predict.ask}</h2>
       <ul>
         {predict.choices.map((text, index) => (
-          <li key={text} className={index === answer ? "chosen" : ""}>
+          <li key={uniqueKey(text)} className={index === answer ? "chosen" : ""}>
             <span className="choice-mark">
               {index === right ? <DoneIcon /> : isRevealed && index === answer && <CloseIcon />}
             </span>

@@ -4,6 +4,7 @@ import { newest, storyKinds } from "../run/story-so-far.ts";
 import { goToEvent } from "../state/go-to.ts";
 import { playheadNow, usePlayhead } from "../state/playhead-store.ts";
 import { useRun } from "../state/run-store.ts";
+import { createUniqueKeys } from "../parts/unique-keys.ts";
 
 /** The run's story up to the playhead, to read while a question is still to come: the newest lines. */
 export function SoFar(): ReactNode {
@@ -12,10 +13,11 @@ export function SoFar(): ReactNode {
   const kinds = data === undefined ? [] : storyKinds(data.moments);
   usePlayhead((state) => data?.moments.countUntil(state.event, kinds));
   const lines = data === undefined ? [] : newest(data.moments, playheadNow().event, kinds);
+  const uniqueKey = createUniqueKeys();
   return (
     <ol className="so-far" aria-label="So far">
       {lines.map(({ event, timeUs, text }) => (
-        <li key={`${event} ${text}`}>
+        <li key={uniqueKey(`${event} ${text}`)}>
           <button type="button" onClick={() => goToEvent(event)}>
             <span>{secondsText(timeUs)}</span>
             <span>{text}</span>

@@ -8,6 +8,7 @@ import { exerciseAfter, findExercise, type Exercise } from "./exercise.ts";
 import { Explanation } from "./explanation.tsx";
 import { exerciseHash, keptName } from "./sealed.ts";
 import { useWayBack } from "./use-way-back.ts";
+import { createUniqueKeys } from "../parts/unique-keys.ts";
 import "./mistakes.css";
 
 /** Beside the run of a mistake that is to be found: the task, the question once a check is violated, the explanation. */
@@ -75,12 +76,13 @@ function Question({ exercise: { question }, onAnswer }: QuestionProps): ReactNod
     event.preventDefault();
     if (choice !== undefined) onAnswer(choice);
   };
+  const uniqueKey = createUniqueKeys();
   return (
     <form className="predict" onSubmit={onSubmit}>
       <fieldset>
         <legend>{question.ask}</legend>
         {question.choices.map((text, index) => (
-          <label key={text} className="choice">
+          <label key={uniqueKey(text)} className="choice">
             <input type="radio" name="mistake" checked={choice === index} onChange={() => setChoice(index)} />
             <span>{text}</span>
           </label>

@@ -3,6 +3,7 @@ import type { ReactNode } from "react";
 import { CloseIcon, DoneIcon } from "../parts/icons.tsx";
 import { runHash } from "../route/route.ts";
 import type { Exercise } from "./exercise.ts";
+import { createUniqueKeys } from "../parts/unique-keys.ts";
 
 interface Props {
   readonly exercise: Exercise;
@@ -52,10 +53,11 @@ export function Explanation({ exercise: { question, mistake }, chosen }: Props):
 /** Pseudo-code; the lines that the other version lacks stand out. */
 function Rule({ text, other }: { readonly text: string; readonly other: string }): ReactNode {
   const others = other.split("\n");
+  const uniqueKey = createUniqueKeys();
   return (
     <pre>
       {text.split("\n").map((line) => (
-        <span key={line} className={others.includes(line) ? "" : "differs"}>
+        <span key={uniqueKey(line)} className={others.includes(line) ? "" : "differs"}>
           {line}
         </span>
       ))}

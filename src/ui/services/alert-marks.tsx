@@ -7,6 +7,7 @@ import { useTheme } from "../theme/theme-store.ts";
 import { placeLabels, textWidth, type TimelineRows, type TimeScale } from "../transport/timeline-scale.ts";
 import { alertText } from "./alerts.ts";
 import { loadOf } from "./run-load.ts";
+import { createUniqueKeys } from "../parts/unique-keys.ts";
 
 interface Props {
   readonly x: TimeScale;
@@ -34,9 +35,10 @@ export function AlertMarks({ x, rows, isPhone, taken, onPress }: Props): ReactNo
     (firing) => textWidth(alertText(firing), size),
     taken,
   );
+  const uniqueKey = createUniqueKeys();
   return labels.map(({ item, x: at, isShown }) => (
     <g
-      key={`${item.alert.name} ${item.fromUs}`}
+      key={uniqueKey(`${item.alert.name} ${item.fromUs}`)}
       className="moment-mark"
       onPointerDown={() =>
         onPress(() => {

@@ -3,6 +3,7 @@ import type { CallLine, CardPlaces } from "./card-places.ts";
 import { GroupCard } from "./group-card.tsx";
 import { queueLoad } from "./queue-load.ts";
 import type { RunLoad } from "./run-load.ts";
+import { createUniqueKeys } from "../parts/unique-keys.ts";
 
 interface Props {
   readonly load: RunLoad;
@@ -12,11 +13,16 @@ interface Props {
 
 /** A graph of several services: a card for each group, and a line for each call. */
 export function CallCards({ load, row, places: { cards, lines, textSize } }: Props): ReactNode {
+  const uniqueKey = createUniqueKeys();
   return (
     <>
       <g aria-hidden="true">
         {lines.map((line) => (
-          <Line key={`${line.from} ${line.to}`} line={line} isStuck={getsNothing(load, line.from, row)} />
+          <Line
+            key={uniqueKey(`${line.from} ${line.to}`)}
+            line={line}
+            isStuck={getsNothing(load, line.from, row)}
+          />
         ))}
       </g>
       {cards.map((card) => (

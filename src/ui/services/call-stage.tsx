@@ -2,6 +2,7 @@ import { useMemo, useRef, type ReactNode } from "react";
 import { countText, secondsText } from "../format/time.ts";
 import { useSize } from "../parts/use-size.ts";
 import { useIsPhone } from "../parts/use-media.ts";
+import { usePlayhead } from "../state/playhead-store.ts";
 import { useTheme } from "../theme/theme-store.ts";
 import { CallCards } from "./call-cards.tsx";
 import { CallLoop } from "./call-loop.tsx";
@@ -53,15 +54,24 @@ function CallDrawing({ load, row }: LoadNow): ReactNode {
               <CallCards {...{ load, row }} places={cards} />
             </g>
           )}
-          {!isPhone && (
-            <text x={24} y={textSize} className="t3" style={{ fontSize: textSize }}>
-              rates: mean of the last {secondsText(MEAN_US, 0)} s
-            </text>
-          )}
+          <text x={isPhone ? 12 : 24} y={textSize} className="t3" style={{ fontSize: textSize }}>
+            {!isPhone && `rates: mean of the last ${secondsText(MEAN_US, 0)} s`}
+            <SampleTime sampleUs={load.timeAt(row)} dx={isPhone ? 0 : textSize} />
+          </text>
         </>
       )}
     </svg>
   );
+}
+
+/** Labels the counts with their sample's time when playback is stopped elsewhere: the inspector's counts are exact. */
+function SampleTime({ sampleUs, dx }: { readonly sampleUs: number; readonly dx: number }): ReactNode {
+  const differs = usePlayhead(({ isPlaying, timeUs }) => !isPlaying && Math.round(timeUs) !== sampleUs);
+  return differs ? (
+    <tspan className="t2" dx={dx}>
+      counts: sampled at {secondsText(sampleUs)} s
+    </tspan>
+  ) : null;
 }
 
 function summaryOf(load: RunLoad, row: number): string {

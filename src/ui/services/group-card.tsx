@@ -15,6 +15,7 @@ import type { RunLoad } from "./run-load.ts";
 import { ServiceRows } from "./service-rows.tsx";
 import { SystemDrawing } from "./system-drawing.tsx";
 import { systemWords } from "./system-words.ts";
+import { createUniqueKeys } from "../parts/unique-keys.ts";
 
 interface Props {
   readonly card: Card;
@@ -31,6 +32,7 @@ export function GroupCard({ card, load, row, textSize: size }: Props): ReactNode
   const hasNodes = group.kind !== "clients" && group.kind !== "balancer";
   const hasOpen = hasNodes && letters >= Math.min(group.name.length, 7) + OPEN;
   const style = { fontSize: size };
+  const uniqueKey = createUniqueKeys();
   return (
     <>
       <GroupButton
@@ -43,7 +45,12 @@ export function GroupCard({ card, load, row, textSize: size }: Props): ReactNode
           {shortName(group.name, letters - (hasOpen ? OPEN : 0))}
         </text>
         {packedWords(words, letters, lines).map((line, index) => (
-          <text key={line[0]} x={box.x0} y={bar.y1 + size * (1.15 + index * LINE)} style={style}>
+          <text
+            key={uniqueKey(line[0] ?? "")}
+            x={box.x0}
+            y={bar.y1 + size * (1.15 + index * LINE)}
+            style={style}
+          >
             {line.join("\u{2002}")}
           </text>
         ))}

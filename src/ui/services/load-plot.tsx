@@ -4,6 +4,7 @@ import type { TimeBins } from "../charts/time-bins.ts";
 import type { RowValues } from "./chart-of.ts";
 import { topOf, type LoadRow, type Shape } from "./load-rows.ts";
 import type { PlotRoom, Scale } from "./plot-frame.tsx";
+import { createUniqueKeys } from "../parts/unique-keys.ts";
 
 interface Props extends PlotRoom {
   readonly rows: readonly LoadRow[];
@@ -106,6 +107,7 @@ const Curves = memo(
 function Labels({ row, bins, shown, x, base, height }: CurvesProps): ReactNode {
   const y = scaleLinear([0, topOf(row, shown)], [base, base - height]);
   const [from = 0] = x.range();
+  const uniqueKey = createUniqueKeys();
   return row.shapes.map(({ label, values }) => {
     const first = values.slice(0, shown).findIndex((value) => value !== undefined);
     if (label === undefined || first < 0) return null;
@@ -114,7 +116,7 @@ function Labels({ row, bins, shown, x, base, height }: CurvesProps): ReactNode {
     const level = y(values[first]!);
     return (
       <text
-        key={label}
+        key={uniqueKey(label)}
         className={isBefore ? "t2 end" : "t2 halo"}
         x={isBefore ? at - 6 : from + 2}
         y={isBefore ? level + 4 : level - 4}

@@ -7,6 +7,7 @@ import { useRun } from "../state/run-store.ts";
 import { answerTimes, loadStory } from "./load-story.ts";
 import { outcomeAt } from "./outcome-at.ts";
 import type { RunLoad } from "./run-load.ts";
+import { createUniqueKeys } from "../parts/unique-keys.ts";
 
 interface Props {
   readonly load: RunLoad;
@@ -34,6 +35,7 @@ export function LoadStory({ load, service, row }: Props): ReactNode {
       : outcome === "valid"
         ? "How it came back"
         : "What happened";
+  const uniqueKey = createUniqueKeys();
   return (
     <>
       <h3>
@@ -55,7 +57,7 @@ export function LoadStory({ load, service, row }: Props): ReactNode {
       )}
       <ol className="why story" aria-label={title}>
         {turns.toReversed().map(({ kind, timeUs, text }) => (
-          <li key={`${timeUs} ${text}`} className={kind}>
+          <li key={uniqueKey(`${timeUs} ${text}`)} className={kind}>
             <button
               type="button"
               onClick={() => {

@@ -3,6 +3,7 @@ import type { LinkFrame } from "../../session/index.ts";
 import { crossPath } from "../parts/glyphs.ts";
 import { between } from "./on-the-way.ts";
 import type { Point } from "./stage-layout.ts";
+import { createUniqueKeys } from "../parts/unique-keys.ts";
 
 interface Props {
   readonly replicas: readonly number[];
@@ -83,13 +84,14 @@ interface FaultsProps {
 }
 
 function LinkFaults({ faults, points, radius }: FaultsProps): ReactNode {
+  const uniqueKey = createUniqueKeys();
   return faults.map(({ from, to, kind }) => {
     const a = points[from];
     const b = points[to];
     if (a === undefined || b === undefined) return null;
     return (
       <LinkFault
-        key={`${from}-${to}-${kind}`}
+        key={uniqueKey(`${from}-${to}-${kind}`)}
         kind={kind}
         from={between(a, b, 0, radius, radius)}
         to={between(a, b, 1, radius, radius)}

@@ -1,6 +1,7 @@
 import type { ReactNode } from "react";
 import { linesOf, type SideWords } from "./side-words.ts";
 import { FOOT_LINE, type StageLayout } from "./stage-layout.ts";
+import { createUniqueKeys } from "../parts/unique-keys.ts";
 
 interface Props {
   readonly layout: StageLayout;
@@ -19,6 +20,7 @@ export function Walls({ layout, words, width, height, textSize }: Props): ReactN
   const { walls, columns, footLines } = layout;
   if (walls.length === 0) return null;
   const top = 2;
+  const uniqueKey = createUniqueKeys();
   return (
     <g className="walls">
       {walls.map(({ x, halfWidth, y1 }) => (
@@ -40,7 +42,7 @@ export function Walls({ layout, words, width, height, textSize }: Props): ReactN
         const lines = linesOf(side, footLines, right - left - 2 * CLEARANCE, textSize);
         return lines.map((line, at) => (
           <text
-            key={`${columns[index]!.x0} ${line}`}
+            key={uniqueKey(`${columns[index]!.x0} ${line}`)}
             className="mid t2 halo"
             x={(left + right) / 2}
             y={height - 6 - (lines.length - 1 - at) * textSize * FOOT_LINE}

@@ -6,6 +6,7 @@ import { tellCell, type Measure } from "./measure.ts";
 import { measureTitle, shortPaths, shortValue } from "./measure-words.ts";
 import { cellAt, placesOf } from "./places.ts";
 import type { SweepRuns } from "./sweep-runs.ts";
+import { createUniqueKeys } from "../parts/unique-keys.ts";
 
 interface Props {
   readonly vary: Variations;
@@ -51,6 +52,7 @@ export function HeatMap(props: Props): ReactNode {
     },
     [vary, onSelect],
   );
+  const uniqueKey = createUniqueKeys();
   return (
     <table
       ref={table}
@@ -69,7 +71,7 @@ export function HeatMap(props: Props): ReactNode {
         </tr>
         <tr>
           {columns.map((value, place) => (
-            <th key={value} scope="col" className={isHere && place === x ? "here" : ""}>
+            <th key={uniqueKey(value)} scope="col" className={isHere && place === x ? "here" : ""}>
               {shortValue(value)}
             </th>
           ))}
@@ -78,7 +80,7 @@ export function HeatMap(props: Props): ReactNode {
       <tbody>
         {rows
           .map((value, place) => (
-            <tr key={value}>
+            <tr key={uniqueKey(value)}>
               <th scope="row" className={isHere && place === y ? "here" : ""}>
                 {shortValue(value)}
               </th>
@@ -88,7 +90,7 @@ export function HeatMap(props: Props): ReactNode {
                 const told = tellCell(summary, measure);
                 const isSelected = cell === selected;
                 return (
-                  <td key={other}>
+                  <td key={uniqueKey(other)}>
                     <HeatCell
                       {...{ cell, told, isSelected, measure, units, onSelect }}
                       set={runs.points[cell]!}

@@ -5,6 +5,7 @@ import { HeatMap } from "./heat-map.tsx";
 import { isPartial, tellCell } from "./measure.ts";
 import { figureText, isShare, measureTitle, setText } from "./measure-words.ts";
 import { placesOf } from "./places.ts";
+import { createUniqueKeys } from "../parts/unique-keys.ts";
 
 type MapProps = Parameters<typeof HeatMap>[0];
 
@@ -43,6 +44,7 @@ function HeatKey({ scale, measure, units }: Pick<MapProps, "scale" | "measure" |
   if (!scale.bounds.every(Number.isFinite)) return null;
   const isFlat = scale.bounds[0] === scale.bounds.at(-1);
   if (isFlat) return null;
+  const uniqueKey = createUniqueKeys();
   return (
     <div className="heat-key" aria-hidden="true">
       {Array.from({ length: HEAT_STEPS }, (_, step) => (
@@ -51,7 +53,7 @@ function HeatKey({ scale, measure, units }: Pick<MapProps, "scale" | "measure" |
       {scale.bounds
         .filter((_, index) => index % 2 === 0)
         .map((bound, index, shown) => (
-          <span key={bound} style={{ left: `${(100 * index) / (shown.length - 1)}%` }}>
+          <span key={uniqueKey(bound)} style={{ left: `${(100 * index) / (shown.length - 1)}%` }}>
             {figureText(bound, measure, units)}
           </span>
         ))}

@@ -10,6 +10,7 @@ import {
 import type { Measure } from "../measure.ts";
 import { measureTitle, valueText } from "../measure-words.ts";
 import type { Matter } from "./find-matter.ts";
+import { createUniqueKeys } from "../../parts/unique-keys.ts";
 
 interface Props {
   readonly factors: readonly Factor[];
@@ -28,6 +29,7 @@ export function Effects({ factors, result, metric, units }: Props): ReactNode {
   const pairs = detectedPairs(factors, result, metric).map(
     ({ name, share }) => `${name}: ${shareText(share)}`,
   );
+  const uniqueKey = createUniqueKeys();
   return (
     <div className="sweep-runs-frame">
       <table className="effects" aria-label={`What changes ${metric}`}>
@@ -85,7 +87,7 @@ export function Effects({ factors, result, metric, units }: Props): ReactNode {
         </p>
       )}
       {sensitivityNotes(factors, result, metric, format).map((note) => (
-        <p key={note} className="sweep-told">
+        <p key={uniqueKey(note)} className="sweep-told">
           {note}
         </p>
       ))}

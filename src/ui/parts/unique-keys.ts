@@ -1,0 +1,12 @@
+/**
+ * Returns a function that makes React keys unique by numbering their occurrences. Create one per render. Use it for items
+ * that can be equal, such as timers with one due time: React leaves stale rows behind when siblings share a key.
+ */
+export function createUniqueKeys(): (key: string | number) => string {
+  const counts = new Map<string, number>();
+  return (key) => {
+    const count = counts.get(String(key)) ?? 0;
+    counts.set(String(key), count + 1);
+    return `${count}:${key}`;
+  };
+}
