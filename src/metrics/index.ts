@@ -9,7 +9,7 @@ export {
 export { formatCoverage, isCensored, type Coverage } from "./coverage.ts";
 export { createCounts, sumCounts, type CountsByKind, type OperationCounts } from "./operation-counts.ts";
 export { flowOf, nodeCountsOf, type Flow, type NodeCounts } from "./read-series.ts";
-export { analyzeRecovery, normalSince, wasHealthyAfterFault } from "./recovery/analyze.ts";
+export { analyzeRecovery, normalSince } from "./recovery/analyze.ts";
 export {
   findDrainingBurst,
   findFillingCache,
@@ -27,4 +27,4 @@ export {
 } from "./request-log.ts";
 export { isSuccess, RunMetrics, type Part, type Tally } from "./run-metrics.ts";
 export type { Bin, Series } from "./run-series.ts";
-export { countInFlight, hasHangingRequest } from "./recovery/requests.ts";
+export { countInFlight, findHarm, hasHangingRequest } from "./recovery/requests.ts";

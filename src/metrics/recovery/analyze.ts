@@ -86,11 +86,6 @@ function analyzeAfterFault(evidence: RecoveryEvidence): Recovery {
   );
 }
 
-/** Whether the system was healthy for a while after the last fault, whatever happened later. */
-export function wasHealthyAfterFault(evidence: RecoveryEvidence): boolean {
-  return firstRecoveryTime(evidence, evidence.endUs) !== undefined;
-}
-
 /** Returns the recovery time according to the shortest part of the run before `toUs` that ends in a healthy period, if any. */
 function firstRecoveryTime(evidence: RecoveryEvidence, toUs: number): number | undefined {
   const { faultEndUs } = evidence;

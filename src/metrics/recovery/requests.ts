@@ -22,6 +22,8 @@ const MIN_CLOSED_LOOP_GOODPUT = 2 / 3;
 const MAX_LATENCY_FACTOR = 3;
 /** Fewer requests than this give no usable mean. */
 const MIN_REQUESTS = 10;
+/** Fewer slow requests than this can be a coincidence, whatever their latency. */
+const MIN_SLOW_REQUESTS = 3;
 /** A request in flight is never considered overdue before this age, µs. */
 const MIN_OVERDUE_US = 500_000;
 /** Fewer hanging requests than this do not show a leak. */
@@ -570,6 +572,36 @@ function checkClosedLoopRate(
   return { state: rates.at(-1)! < MIN_CLOSED_LOOP_GOODPUT * before ? "degraded" : "unclear", description };
 }
 
+/**
+ * Describes a mean latency, or a goodput of closed-loop clients, that is beyond its tolerance in the second half of the observation
+ * when compared with the same clients in a run without the faults; undefined if there is none.
+ */
+export function findHarm(
+  { groups, faultEndUs, endUs }: RecoveryEvidence,
+  control: readonly ClientGroupEvidence[],
+): string | undefined {
+  const fromUs = (faultEndUs + endUs) / 2;
+  for (const { name, operations, closedLoopClients } of groups)
+    for (const [operation, { byStart }] of operations) {
+      const other = control.find((group) => group.name === name)?.operations.get(operation);
+      if (other === undefined) continue;
+      const [found, normal] = [sumBins(byStart, fromUs, endUs), sumBins(other.byStart, fromUs, endUs)];
+      const label = `${operation} requests${name === "" ? "" : ` of "${name}"`}`;
+      if (
+        normal.succeeded > 0 &&
+        meanLatency(found) > MAX_LATENCY_FACTOR * (meanLatency(normal) + 2 * latencyError(normal)) &&
+        found.succeeded >= MIN_SLOW_REQUESTS
+      )
+        return `the mean latency of ${label} is ${formatTime(meanLatency(found))}, against ${formatTime(meanLatency(normal))} without the faults`;
+      if (
+        closedLoopClients > 0 &&
+        found.succeeded + 2 * Math.sqrt(normal.succeeded) < MIN_CLOSED_LOOP_GOODPUT * normal.succeeded
+      )
+        return `${found.succeeded} of the recent ${label} succeed, against ${normal.succeeded} without the faults`;
+    }
+  return undefined;
+}
+
 /** A closed-loop client that waits for a response sends nothing, so its missing goodput does not show as failures. */
 function checkBlockedClients(
   { name, closedLoopClients }: ClientGroupEvidence,
@@ -626,4 +658,9 @@ function meanLatency({ succeeded, latencyUs }: RequestTotals): number {
 function latencyDeviation(totals: RequestTotals): number {
   const meanUs = meanLatency(totals);
   return Math.sqrt(Math.max(0, totals.latencySquares / Math.max(1, totals.succeeded) - meanUs * meanUs));
+}
+
+/** Returns the standard error of the mean latency. */
+function latencyError(totals: RequestTotals): number {
+  return latencyDeviation(totals) / Math.sqrt(totals.succeeded);
 }

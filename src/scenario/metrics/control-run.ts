@@ -1,16 +1,21 @@
-/** Compares a run that did not recover with a control run: the same scenario and seed without the faults. */
+/** Compares a run with a control run: the same scenario and seed without the faults. */
 import { mean, valuesOf } from "../../base/index.ts";
 import { Cluster } from "../../cluster/index.ts";
 import {
   analyzeRecovery,
-  findGrowingBacklog,
+  findHarm,
   RunMetrics,
   sumBins,
-  wasHealthyAfterFault,
   type RecoveryEvidence,
 } from "../../metrics/index.ts";
 import { MAX_LOOKAHEAD_EVENTS } from "./follow-up.ts";
-import { clientGroups, groupNames, sampledSystems, withoutFaults } from "./recovery-evidence.ts";
+import {
+  clientGroups,
+  groupNames,
+  sampledSystems,
+  withOnlyLoadChanges,
+  withoutFaults,
+} from "./recovery-evidence.ts";
 
 /** A symptom up to this multiple of that in the control run is not attributed to the faults. */
 const MAX_FACTOR = 1.5;
@@ -19,19 +24,15 @@ const FAILURE_NOISE = 0.01;
 
 /**
  * Whether the system is as degraded without its faults, for example by pauses that the baseline was too short to contain.
- * A system that is down, or that has been overloaded ever since the fault, needs no control run.
+ * A system that is down needs no control run.
  */
 export function happensWithoutFaults(cluster: Cluster, evidence: RecoveryEvidence): boolean {
-  const { systems, sampleTimesUs, faultStartUs, endUs } = evidence;
+  const { systems, faultStartUs, endUs } = evidence;
   const spec = withoutFaults(cluster, faultStartUs);
   if (spec === undefined || cluster.events > MAX_LOOKAHEAD_EVENTS || systems.some(({ isDown }) => isDown))
     return false;
-  const backlogs = [...systems, { name: "", backlog: evidence.pendingEvents }];
-  if (findGrowingBacklog(backlogs, sampleTimesUs, endUs) !== undefined && !wasHealthyAfterFault(evidence))
-    return false;
-  const recording = { notes: new Set<string>(), observer: new RunMetrics(0, [], groupNames(spec.nodes)) };
-  const run = Cluster.create(spec, cluster.kernel.seed, "off", { recording });
-  if (!run.run(endUs, MAX_LOOKAHEAD_EVENTS)) return false;
+  const run = runControl(spec, cluster, endUs);
+  if (run === undefined) return false;
   const control: RecoveryEvidence = {
     ...evidence,
     groups: clientGroups(run, endUs),
@@ -45,6 +46,22 @@ export function happensWithoutFaults(cluster: Cluster, evidence: RecoveryEvidenc
   return Array.from(symptomsOf(evidence)).every(
     ([name, { value, noise }]) => value <= MAX_FACTOR * (without.get(name)?.value ?? 0) + noise,
   );
+}
+
+/**
+ * Describes how the clients fare worse than in a control run under the same load; undefined if they do not. A baseline can hide
+ * this if it has few requests, or if a cold start or a pause has inflated it.
+ */
+export function harmComparedWithControl(cluster: Cluster, evidence: RecoveryEvidence): string | undefined {
+  const run = runControl(withOnlyLoadChanges(cluster), cluster, evidence.endUs);
+  return run && findHarm(evidence, clientGroups(run, evidence.endUs));
+}
+
+/** Runs a spec with the seed of another run; undefined if that takes too many events. */
+function runControl(spec: Cluster["spec"], { kernel }: Cluster, endUs: number): Cluster | undefined {
+  const recording = { notes: new Set<string>(), observer: new RunMetrics(0, [], groupNames(spec.nodes)) };
+  const run = Cluster.create(spec, kernel.seed, "off", { recording });
+  return run.run(endUs, MAX_LOOKAHEAD_EVENTS) ? run : undefined;
 }
 
 /** Returns the signals in the second half of the observation by name. A higher value is worse. */

@@ -165,10 +165,17 @@ export function withoutFaults({ spec, nodes }: Cluster, fromUs: number): Cluster
     const change = loadOf(node)?.change;
     return change !== undefined && change.toUs >= fromUs && change.fromUs < spec.untilUs;
   });
-  const isKept = ({ atUs, fault }: PlannedFault): boolean => atUs < fromUs || HARMLESS.has(fault.do);
-  return hasCurve
-    ? undefined
-    : { ...spec, faults: spec.faults.filter(isKept), drawnFaults: spec.drawnFaults?.filter(isKept) ?? [] };
+  return hasCurve ? undefined : keepingFaults(spec, ({ atUs }) => atUs < fromUs);
+}
+
+/** Returns the spec of a run with its load changes, but without its other faults. */
+export function withOnlyLoadChanges({ spec }: Cluster): Cluster["spec"] {
+  return keepingFaults(spec, ({ fault }) => fault.do === "load");
+}
+
+function keepingFaults(spec: Cluster["spec"], isWanted: (one: PlannedFault) => boolean): Cluster["spec"] {
+  const isKept = (one: PlannedFault): boolean => isWanted(one) || HARMLESS.has(one.fault.do);
+  return { ...spec, faults: spec.faults.filter(isKept), drawnFaults: spec.drawnFaults?.filter(isKept) ?? [] };
 }
 
 /** A fault, a reconfiguration or a change of the load. */

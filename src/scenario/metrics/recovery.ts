@@ -10,7 +10,7 @@ import {
   type Recovery,
   type RecoveryEvidence,
 } from "../../metrics/index.ts";
-import { happensWithoutFaults } from "./control-run.ts";
+import { happensWithoutFaults, harmComparedWithControl } from "./control-run.ts";
 import { copyOf, MAX_LOOKAHEAD_EVENTS } from "./follow-up.ts";
 import type { Metric, RunView } from "./metric.ts";
 import { hangingCalls, recoveryEvidence, unconfirmedRequests } from "./recovery-evidence.ts";
@@ -179,6 +179,15 @@ function lookAhead(run: RunView, fromUs: number, initial: RecoveryEvidence, reco
         faultEndUs: recovery.faultEndUs,
         reason: `${stuck!}, and the rest may not cover the load: ${standing}. Give these calls a timeout${isCutShort ? ", or increase run.until" : ""}`,
         needsLongerRun: isCutShort,
+      };
+    const isDamaged = latest.hasLastingFault || latest.hasUnusedFault || stuck !== undefined;
+    const harm = isDamaged ? harmComparedWithControl(cluster, latest) : undefined;
+    if (harm !== undefined)
+      return {
+        kind: "inconclusive",
+        faultEndUs: recovery.faultEndUs,
+        reason: `all signals are near their baseline, but in a run of ${formatDuration(latest.endUs)}, ${harm}. Start the first fault later to get a better baseline`,
+        needsLongerRun: false,
       };
   }
   if (later === recovery || (later.kind === recovery.kind && later.kind !== "inconclusive")) return recovery;

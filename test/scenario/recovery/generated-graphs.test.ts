@@ -1,19 +1,14 @@
 import { expect, it } from "vitest";
-import { createRun, type RunResult } from "../../../src/scenario/index.ts";
+import type { RunResult } from "../../../src/scenario/index.ts";
 import { tries } from "../../thorough.ts";
-import { open } from "../open.ts";
-import { generateGraph, RUN_SECONDS } from "./graphs.ts";
+import { generateAdversarialGraph, generateGraph, RUN_SECONDS } from "./graphs.ts";
+import { findContradiction, runOf } from "./oracle.ts";
 
 const GRAPHS = tries(500);
 const LONG_SECONDS = 10 * RUN_SECONDS;
 
 function simulate(graph: object, seconds: number, metrics: readonly string[] = []): RunResult {
-  const text = JSON.stringify({
-    ...graph,
-    run: { until: `${seconds}s`, budget: { events: 1e9, memory: "8GB" } },
-    metrics,
-  });
-  const run = createRun(open(text), { record: "least", analyzesRecovery: true });
+  const run = runOf(graph, seconds, metrics);
   run.advance();
   return run.result();
 }
@@ -53,6 +48,16 @@ it(
     expect(fraction("not-recovered")).toBeGreaterThan(0.1);
   },
 );
+
+it("agrees with the histories of longer runs with and without the faults", { timeout: 3_600_000 }, () => {
+  const verdicts = Array.from({ length: tries(300) }, (_, index) => {
+    const generated = generateAdversarialGraph(`adversarial-${index}`);
+    const { recovery } = simulate(generated.graph, generated.seconds);
+    return { index, kind: recovery?.kind, contradiction: recovery && findContradiction(generated, recovery) };
+  });
+  expect(verdicts.filter((verdict) => verdict.contradiction !== undefined)).toEqual([]);
+  expect(verdicts.map(({ kind }) => kind)).toEqual(expect.arrayContaining(["recovered", "not-recovered"]));
+});
 
 it("finds that a lightly loaded system without retries recovers from a short pause", () => {
   const kinds = Array.from(

@@ -39,6 +39,47 @@ export function generateGraph(seed: string, isHealthy = false): Settings {
   const dice = new Dice(seed);
   const utilization = isHealthy ? dice.logBetween(0.01, 0.5) : dice.between(0.05, 0.9);
   const rate = isHealthy ? utilization * dice.logBetween(40, 300) : dice.logBetween(3, 100);
+  const { services, tiers, entry, latencyMs, isAsync } = generateServices(dice, {
+    rate,
+    utilization,
+    maxWorkMs: 400,
+    isHealthy,
+  });
+  const isClosedLoop = dice.between(0, 1) < 0.2;
+  const clients = {
+    calls: entry,
+    ...(isClosedLoop
+      ? { nodes: 10, think: `exponential(${Math.round(10_000 / rate)}ms)` }
+      : { rate: perSecond(rate) }),
+    keys: dice.pick(50, 2000),
+    mix: isAsync ? { write: 1 } : dice.pick<Settings>({ read: 1 }, { read: 9, write: 1 }),
+    policy: policy(dice, latencyMs, isHealthy),
+  };
+  const target = dice.pick(...tiers);
+  const pause = { pause: target, for: `${Math.round(dice.between(50, 1000))}ms` };
+  const trigger = isHealthy ? pause : fault(dice, target, isClosedLoop ? undefined : rate);
+  return {
+    lightcone: 1,
+    title: seed,
+    seed,
+    services,
+    clients: { users: clients },
+    faults: [{ at: `${dice.pick(5, 8, 10)}s`, ...trigger }],
+    run: { until: `${RUN_SECONDS}s` },
+    checks: [],
+  };
+}
+
+/** Generates up to three tiers of services whose bottleneck has about the given utilization at `rate` requests per second. */
+function generateServices(
+  dice: Dice,
+  {
+    rate,
+    utilization,
+    maxWorkMs,
+    isHealthy,
+  }: { rate: number; utilization: number; maxWorkMs: number; isHealthy: boolean },
+) {
   const tiers = ["a", "b", "c"].slice(0, dice.pick(1, 2, 2, 3));
   const bottleneck = dice.pick(...tiers);
   const services: Record<string, Settings> = {};
@@ -55,7 +96,7 @@ export function generateGraph(seed: string, isHealthy = false): Settings {
   for (const name of tiers.toReversed()) {
     const [replicas, slots] = [dice.pick(1, 1, 2, 3), dice.pick(1, 1, 2, 4, 16)];
     const load = name === bottleneck ? utilization : utilization * dice.between(0.1, 0.8);
-    const workMs = Math.min(400, (1000 * load * replicas * slots) / rate);
+    const workMs = Math.min(maxWorkMs, (1000 * load * replicas * slots) / rate);
     // A blocking service holds its slot during the call, so it needs more slots for the same utilization.
     const holds = dice.pick(true, false);
     const blocked =
@@ -101,29 +142,7 @@ export function generateGraph(seed: string, isHealthy = false): Settings {
     if (front !== undefined) services[next] = front;
   }
   const isAsync = Object.values(services).some(({ program }) => program === "queue" || program === "stream");
-  const isClosedLoop = dice.between(0, 1) < 0.2;
-  const clients = {
-    calls: next,
-    ...(isClosedLoop
-      ? { nodes: 10, think: `exponential(${Math.round(10_000 / rate)}ms)` }
-      : { rate: perSecond(rate) }),
-    keys: dice.pick(50, 2000),
-    mix: isAsync ? { write: 1 } : dice.pick<Settings>({ read: 1 }, { read: 9, write: 1 }),
-    policy: policy(dice, latencyMs, isHealthy),
-  };
-  const target = dice.pick(...tiers);
-  const pause = { pause: target, for: `${Math.round(dice.between(50, 1000))}ms` };
-  const trigger = isHealthy ? pause : fault(dice, target, isClosedLoop ? undefined : rate);
-  return {
-    lightcone: 1,
-    title: seed,
-    seed,
-    services,
-    clients: { users: clients },
-    faults: [{ at: `${dice.pick(5, 8, 10)}s`, ...trigger }],
-    run: { until: `${RUN_SECONDS}s` },
-    checks: [],
-  };
+  return { services, tiers, entry: next!, latencyMs, isAsync };
 }
 
 function serviceTime(dice: Dice, meanMs: number): string {
@@ -166,4 +185,134 @@ function fault(dice: Dice, target: string, rate: number | undefined): Settings {
 
 function perSecond(rate: number): string {
   return `${rate.toPrecision(3)}/s`;
+}
+
+/** A generated scenario, with what an oracle needs to know about it. */
+export interface AdversarialGraph {
+  readonly graph: Settings;
+  readonly seconds: number;
+  readonly closedLoopGroups: readonly string[];
+  /** Whether a queue or stream hides a part of the system from the clients. */
+  readonly isAsync: boolean;
+  /** Whether a fault or a change never ends, and whether a load step does not. */
+  readonly hasLastingFault: boolean;
+  readonly hasLastingLoad: boolean;
+}
+
+/** The main client group sends at most about this many requests in an adversarial run. */
+const MAX_REQUESTS = 800;
+
+/** Gives a generated graph up to three unlike client groups, periodic pauses, up to three faults of any kind, and any length. */
+export function generateAdversarialGraph(seed: string): AdversarialGraph {
+  const dice = new Dice(`${seed} adversarial`);
+  const seconds = Math.round(dice.logBetween(10, dice.pick(40, 120)));
+  const rate = dice.logBetween(0.5, MAX_REQUESTS / seconds);
+  const { services, tiers, entry, latencyMs, isAsync } = generateServices(dice, {
+    rate,
+    utilization: dice.pick(dice.logBetween(0.005, 0.3), dice.between(0.1, 0.9)),
+    maxWorkMs: dice.pick(20, 400, 2000),
+    isHealthy: false,
+  });
+  const time = (from: number, to: number): string =>
+    `${Math.ceil(1000 * seconds * dice.between(from, to))}ms`;
+  const pauses = { every: time(0.1, 1.5), for: time(0.002, 0.06) };
+  Object.assign(services[dice.pick(...tiers)]!, dice.maybe(0.12, { pauses }));
+  for (const service of Object.values(services))
+    if (service["program"] === "cache") service["singleFlight"] = dice.pick(true, false);
+
+  const groups = ["p", "q", "r"].slice(0, dice.pick(1, 2, 2, 3, 3)).map((name, index) => ({
+    name,
+    rate: index === 0 ? rate : dice.logBetween(0.05, rate * dice.pick(0.3, 0.3, 2)),
+    nodes: dice.pick(1, 1, 3, 10),
+    isClosedLoop: dice.between(0, 1) < 0.3,
+    calls: index === 0 ? entry : dice.pick(entry, entry, ...tiers),
+  }));
+  const clients = groups.map(({ name, nodes, calls, ...group }, index): [string, Settings] => [
+    name,
+    {
+      calls,
+      nodes,
+      ...(group.isClosedLoop
+        ? { think: serviceTime(dice, (1000 * nodes) / group.rate) }
+        : { rate: perSecond(group.rate), ...dice.maybe(0.3, { arrivals: "constant" }) }),
+      ...dice.maybe(
+        index === 0 ? 0.08 : 0.35,
+        dice.pick<Settings>({ from: time(0, 0.9) }, { until: time(0.1, 1) }),
+      ),
+      keys: dice.pick(5, 50, 2000),
+      mix: isAsync
+        ? { write: 1 }
+        : dice.pick<Settings>({ read: 1 }, { read: 9, write: 1 }, { read: 99, write: 1 }),
+      policy: {
+        ...policy(dice, latencyMs, false),
+        ...dice.maybe(
+          0.1,
+          dice.pick<Settings>(
+            { retry: { attempts: 3 }, budget: { tokens: 100 } },
+            { hedge: { after: `${Math.ceil(3 * latencyMs)}ms` } },
+          ),
+        ),
+        ...dice.maybe(0.12, { room: dice.pick(3, 10, 50) }),
+      },
+    },
+  ]);
+
+  const kinds = { hasLastingFault: false, hasLastingLoad: false };
+  const faults = Array.from({ length: dice.pick(1, 1, 2, 3) }, (): Settings[] => {
+    const start = dice.pick(0, 0.1, 0.1, 0.2, 0.2, 0.3, 0.5, 0.75);
+    const [at, isLasting] = [time(start, start + 0.1), dice.between(0, 1) < 0.5];
+    const span = isLasting ? { at } : { at, for: time(0.002, dice.pick(0.03, 0.2)) };
+    const [target, system, group] = [
+      dice.pick(...tiers),
+      dice.pick(...Object.keys(services)),
+      dice.pick(...groups),
+    ];
+    const callee = services[system]!["calls"] as string | undefined;
+    const link = dice.pick(
+      [`${group.name}1`, `${group.calls}1`],
+      callee === undefined ? [group.name, group.calls] : [`${system}1`, `${callee}1`],
+    );
+    const change = dice.pick<Settings>(
+      { work: serviceTime(dice, dice.logBetween(1, 2000)) },
+      { slots: dice.pick(1, 64) },
+    );
+    const { work, slots } = services[target]!;
+    const revert = { at: time(start + 0.1, start + 0.25), change: target, to: { work, slots } };
+    const load = { load: group.name, to: perSecond(group.rate * dice.logBetween(0.3, 5)) };
+    const chosen = dice.pick<Settings[]>(
+      [{ ...span, pause: dice.pick(system, `${system}1`) }],
+      [{ ...span, crash: dice.pick(system, `${system}1`) }],
+      [{ ...span, "slow-node": dice.pick(target, `${target}1`), factor: dice.pick(2, 5, 10, 100) }],
+      [{ ...span, cut: link }],
+      [{ ...span, lossy: link, probability: dice.pick("1%", "10%", "50%") }],
+      [{ ...span, slow: link, add: `${Math.ceil(dice.logBetween(1, 3000))}ms` }],
+      [{ at, change: target, to: change }, ...(isLasting ? [] : [revert])],
+      [{ ...span, ...(group.isClosedLoop ? { pause: `${group.name}1` } : load) }],
+      [
+        isLasting && !group.isClosedLoop
+          ? { at, ...load, over: time(0.1, 0.5) }
+          : { ...span, isolate: `${system}1` },
+      ],
+      [{ at, change: group.name, to: { policy: policy(dice, latencyMs / dice.pick(1, 10), false) } }],
+      [dice.pick<Settings>({ at, "clock-step": system, by: "-1h" }, { ...span, pause: `${group.name}1` })],
+    );
+    kinds["load" in chosen[0]! ? "hasLastingLoad" : "hasLastingFault"] ||=
+      chosen.length === 1 && !("for" in chosen[0]!);
+    return chosen;
+  }).flat();
+  return {
+    graph: {
+      lightcone: 1,
+      title: seed,
+      seed,
+      services,
+      clients: Object.fromEntries(clients),
+      faults,
+      checks: [],
+    },
+    seconds,
+    closedLoopGroups: groups.filter(({ isClosedLoop }) => isClosedLoop).map(({ name }) => name),
+    isAsync,
+    ...kinds,
+  };
 }

@@ -1,15 +1,5 @@
 import { expect, it } from "vitest";
-import { formatRecovery } from "../../../src/metrics/index.ts";
-import { createRun } from "../../../src/scenario/index.ts";
-import { open } from "../open.ts";
-
-function verdictOf(services: string, clients: string, faults: string, seconds: number): string {
-  const text = `lightcone: 1\ntitle: T\nservices: { ${services} }\nclients: { ${clients} }\nfaults: [${faults}]\nchecks: []\nrun: { until: ${seconds}s }`;
-  const run = createRun(open(text), { record: "least", analyzesRecovery: true });
-  run.advance();
-  const { title, reason } = formatRecovery(run.result().recovery!);
-  return `${title}: ${reason}`;
-}
+import { verdictOf } from "./verdict.ts";
 
 const SERVICE = "s: { work: 10ms }";
 const steady = (rate: number): string => `calls: s, rate: ${rate}/s, arrivals: constant, mix: { read: 1 }`;

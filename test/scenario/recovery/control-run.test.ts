@@ -1,0 +1,34 @@
+import { expect, it } from "vitest";
+import { verdictOf } from "./verdict.ts";
+
+const steady = (rate: number): string => `calls: s, rate: ${rate}/s, arrivals: constant, mix: { read: 1 }`;
+
+it("does not blame an overload on a fault that has nothing to do with it", () => {
+  const services = "s: { work: 10ms, slots: 1 }, t: { work: 10ms }";
+  const clients = `p: { ${steady(20)} }, q: { ${steady(150)}, from: 6s }, z: { calls: t, rate: 5/s }`;
+  expect(verdictOf(services, clients, "{ at: 5s, pause: t1, for: 1s }", 20)).toMatch(
+    /^Recovery inconclusive.*the same happens without the fault/,
+  );
+});
+
+it("finds a lasting slowdown that a baseline of few requests hides", () => {
+  const verdict = (work: string): string =>
+    verdictOf(
+      "s: { work: 100ms, slots: 4 }",
+      `p: { ${steady(1)}, policy: {} }`,
+      `{ at: 3500ms, change: s, to: { work: ${work} } }`,
+      40,
+    );
+  expect(verdict("600ms")).toMatch(
+    /^Recovery inconclusive.* is 6\d\d ms, against 1\d\d ms without the faults/,
+  );
+  expect(verdict("200ms")).toMatch(/^Recovered/);
+});
+
+it("finds closed-loop clients that are slower than without the fault", () => {
+  // A request and its think time take 1 s before the change, and 2.5 s after it.
+  const clients = "p: { calls: s, nodes: 1, think: 100ms, mix: { read: 1 }, policy: {} }";
+  expect(
+    verdictOf("s: { work: 900ms }", clients, "{ at: 3500ms, change: s, to: { work: 2400ms } }", 70),
+  ).toMatch(/^Recovery inconclusive.*succeed, against \d+ without the faults/);
+});
