@@ -75,7 +75,7 @@ for (const { what, service, clients, inside } of known) {
   shares.push(`${what}: ${percent(ownCovered, ownFound)} of ${ownFound}, ${all - ownFound} too short`);
 }
 reportFigure({
-  what: "95 % intervals of single runs that cover the truth, ten queues",
+  what: "95% intervals of single runs that cover the truth, ten queues",
   value: (100 * covered) / found,
   unit: "%",
   atLeast: 93,
@@ -112,5 +112,5 @@ checks: []
 }
 
 function percent(part: number, of: number): string {
-  return of === 0 ? "none" : `${((100 * part) / of).toFixed(1)} %`;
+  return of === 0 ? "none" : `${((100 * part) / of).toFixed(1)}%`;
 }

@@ -17,7 +17,7 @@ params:
   singleFlight: { path: services.cache.singleFlight, choices: [false, true], label: single flight }
 metrics: [hit-ratio from 20s to 25s, throughput from 20s to 25s, hit-ratio from 50s, throughput from 50s, latency p99 from 50s, comes-back]
 claims:
-  - { say: "The cache answers 95 % of all requests.", expect: "metric(hit-ratio, from=20s, to=25s) > 0.95" }
+  - { say: "The cache answers 95% of all requests.", expect: "metric(hit-ratio, from=20s, to=25s) > 0.95" }
   - { say: "Half a minute after the purge, most requests still fail.", expect: "metric(throughput, from=50s) < 400/s" }
   - { say: "The site does not come back.", expect: "metric(comes-back) == 0" }
   - { say: "With single flight it does.", with: { singleFlight: true }, expect: "metric(comes-back) == 1" }

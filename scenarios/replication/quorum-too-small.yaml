@@ -24,7 +24,7 @@ checks: [linearizable: invalid, quorum/*]
 metrics: [fresh-reads, staleness-versions p50, staleness-versions p99, staleness p50, stale-reads, read latency mean]
 predict:
   ask: A write waits for one of three replicas, a read for one of three, and copies travel slowly. What share of the reads is stale?
-  choices: [About 11 %, About 33 %, About 67 %, All but the first]
+  choices: [About 11%, About 33%, About 67%, All but the first]
   answer: 3
   why: The latest write is on one replica of three. A read that asks one at random misses it in two cases of three.
 claims:

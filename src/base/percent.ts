@@ -7,7 +7,7 @@ export function toPercent(fraction: number, decimals: Decimals = 2, round = Math
   return round(Number((fraction * 100 * scale).toPrecision(15))) / scale;
 }
 
-/** Formats a fraction as a percentage, such as "99.5 %". The parameters are those of `toPercent`. */
+/** Formats a fraction as a percentage, such as "99.5%". The parameters are those of `toPercent`. */
 export function formatPercent(fraction: number, decimals: Decimals = 2, round = Math.round): string {
-  return `${toPercent(fraction, decimals, round)} %`;
+  return `${toPercent(fraction, decimals, round)}%`;
 }

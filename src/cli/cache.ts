@@ -154,7 +154,7 @@ function report(
   rows: readonly Row[],
 ): string {
   const cell = (hits: number): string => {
-    const ratio = `${((100 * hits) / keys.length).toFixed(2)} %`;
+    const ratio = `${((100 * hits) / keys.length).toFixed(2)}%`;
     return entries.length > SIZES_WITH_HITS ? ratio : `${ratio} (${thousands(hits)})`;
   };
   return [

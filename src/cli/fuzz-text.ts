@@ -54,6 +54,6 @@ function describeTried({ tried, meetings, states }: FuzzResult): string[] {
     `  operations   ${thousands(invoke)}, of which ${thousands(ok)} succeeded`,
     ...(leaders === 0 ? [] : [`  leaders      ${thousands(leaders)}`]),
     `  meetings     ${counted(meetings.length, "pair")} of a kind of fault and a kind of message`,
-    `  states       ${thousands(states.count)}, ${late} % of them first seen in the last quarter of the runs`,
+    `  states       ${thousands(states.count)}, ${late}% of them first seen in the last quarter of the runs`,
   ];
 }

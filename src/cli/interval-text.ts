@@ -10,7 +10,7 @@ export function digits(value: number, half: number): string {
   return half > 0 ? rounded : String(Number(rounded));
 }
 
-/** Returns the table cells for a mean over `all` runs: `234.1 ms  229.6 to 238.5  ±1.9 %`, and a note on what it leaves out. */
+/** Returns the table cells for a mean over `all` runs: `234.1 ms  229.6 to 238.5  ±1.9%`, and a note on what it leaves out. */
 function meanText(mean: MeanOfRuns, unit: string, all: number): readonly string[] {
   const { value, low, high, runs, tooFew, maxDifferingFraction } = mean;
   if (tooFew !== undefined) {
@@ -73,13 +73,13 @@ export function unattainableText({ unattainable = [], metrics }: ReplicationResu
   });
 }
 
-/** `98.5 %  94.2 to 99.8 %  197 of 200`: the share of runs in which a check or claim held. */
+/** `98.5%  94.2 to 99.8%  197 of 200`: the share of runs in which a check or claim held. */
 export function shareText({ value, low, high, held, runs }: ShareOfRuns, all: number): readonly string[] {
   if (value === undefined) return ["–", "", "no run could decide it"];
   const points = (share: number): string => String(Math.round(share * 1000) / 10);
   return [
-    `${points(value)} %`,
-    `${points(Math.min(low!, 0.999))} to ${points(Math.max(high!, 0.001))} %`,
+    `${points(value)}%`,
+    `${points(Math.min(low!, 0.999))} to ${points(Math.max(high!, 0.001))}%`,
     `${thousands(held)} of ${thousands(runs)} runs${runs < all ? `; ${thousands(all - runs)} more could not decide it` : ""}`,
   ];
 }

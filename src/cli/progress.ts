@@ -17,7 +17,7 @@ export class Progress {
     if (!this.#isDue(nowMs)) return;
     const percent = all > 0 ? Math.min(100, Math.floor((100 * done) / all)) : 0;
     const leftS = done > 0 ? Math.ceil(((nowMs - this.#startMs) * (all / done - 1)) / 1_000) : 0;
-    this.#show(`${String(percent).padStart(3)} %  ${thousands(count)} ${what}  about ${leftS} s left`);
+    this.#show(`${String(percent).padStart(3)}%  ${thousands(count)} ${what}  about ${leftS} s left`);
   }
 
   /** Work whose end nobody knows: what it is, and the longest time that it may take, s. */

@@ -142,7 +142,7 @@ function describeAction(fault: Fault): string {
     case "lossy":
     case "duplicate":
     case "reorder":
-      return `${fault.do} ${words(fault.from)} to ${words(fault.to)} ${Math.round(fault.probability * 1000) / 10} %`;
+      return `${fault.do} ${words(fault.from)} to ${words(fault.to)} ${Math.round(fault.probability * 1000) / 10}%`;
     case "clock-step":
       return `clock-step ${words(fault.nodes)} ${fault.byUs < 0 ? "" : "+"}${formatDuration(fault.byUs)}`;
     case "clock-drift":
@@ -200,10 +200,10 @@ function messageWords({ from, to, sentUs, type, nth }: MessageFault): string {
   return `${kind}${words(from)} to ${words(to)} sent at ${formatDuration(sentUs)}${place}`;
 }
 
-/** `10 % fast`, `200 ppm slow`: a clock, against true time. */
+/** `10% fast`, `200 ppm slow`: a clock, against true time. */
 function driftWords(ppm: number): string {
   const much = Math.abs(ppm);
-  const amount = much < 1_000 ? `${much} ppm` : `${much / 10_000} %`;
+  const amount = much < 1_000 ? `${much} ppm` : `${much / 10_000}%`;
   return ppm === 0 ? "none" : `${amount} ${ppm < 0 ? "slow" : "fast"}`;
 }
 

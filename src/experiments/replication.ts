@@ -35,7 +35,7 @@ export interface ReplicationResult extends CellSummary {
 
 /** Before the first look: a small sample whose values are equal by chance would end it at once. */
 const FIRST_LOOK = 30;
-/** Runs after which a metric that is still 0 or without values no longer prolongs the experiment: the event is rarer than about 1 %. */
+/** Runs after which a metric that is still 0 or without values no longer prolongs the experiment: the event is rarer than about 1%. */
 const MAX_RUNS_WITHOUT_EVIDENCE = 300;
 /** Runs from one look to the next, at least, as a share of those that are done. */
 const BETWEEN_LOOKS = 0.1;

@@ -97,7 +97,7 @@ export function sensitivityNotes(
   const others = variance?.total[examined.length];
   if (others !== undefined) {
     const names = factors.filter((_, index) => !examined.includes(index)).map(({ path }) => path);
-    const percent = `${Math.floor(100 * others.low)} to ${Math.ceil(100 * others.high)} %`;
+    const percent = `${Math.floor(100 * others.low)} to ${Math.ceil(100 * others.high)}%`;
     notes.push(
       `Screened out and varied as one group: ${names.join(", ")}. Together they explain ${percent}.`,
     );

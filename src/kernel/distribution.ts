@@ -289,7 +289,7 @@ function parseMix(args: readonly string[], depth: number): Parsed {
   }
   const total = parts.reduce((sum, [weight]) => sum + weight, 0);
   if (!(Math.abs(total - 1) <= 1e-6))
-    return refuse(`the weights add up to ${formatPercent(total)}, not 100 %`);
+    return refuse(`the weights add up to ${formatPercent(total)}, not 100%`);
   return ok({ kind: "mix", parts });
 }
 

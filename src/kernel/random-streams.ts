@@ -30,8 +30,8 @@ const MOST_KEPT = 128;
  * scenario share their luck. Alea (J. Baagøe): one multiplication a draw.
  *
  * Alea is seeded with a hash of the text. Its own seeding hardly tells texts apart that differ in their last character:
- * for one seed in 200 the first draws of `timer:n1` to `timer:n4` were within 0.001 of each other, and 0.5 % of
- * elections split their votes where theory has 0.06 %.
+ * for one seed in 200 the first draws of `timer:n1` to `timer:n4` were within 0.001 of each other, and 0.5% of
+ * elections split their votes where theory has 0.06%.
  *
  * A stream's state lives with the others' in one typed array. Four boxed numbers a stream cost a cache miss each
  * where a thousand nodes draw in turn, and a checkpoint copies the array as it is.

@@ -41,7 +41,7 @@ export interface Firing {
   readonly toUs: number;
 }
 
-/** The alerts of an objective, 0.999 for 99.9 %, in order of time. */
+/** The alerts of an objective, 0.999 for 99.9%, in order of time. */
 export function firingsOf(answers: Answers, objective: number): readonly Firing[] {
   const watch = new BurnWatch(answers, objective);
   watch.extend();

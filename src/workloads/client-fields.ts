@@ -82,7 +82,7 @@ export const clientFields = {
     .optional()
     .describe("where a service takes urgent requests first: 0 before 9; 5 unless given"),
   objective: probability
-    .refine((share) => share < 1, "an objective of 100 % leaves no error budget")
+    .refine((share) => share < 1, "an objective of 100% leaves no error budget")
     .optional()
     .describe(
       "share of its operations that must be answered, for error budgets and alerts; 99.9% unless given",

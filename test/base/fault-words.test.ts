@@ -3,7 +3,7 @@ import { faultWords } from "../../src/base/index.ts";
 
 test.each([
   ["clock-step n2 +1s", "clock of n2 steps +1 s"],
-  ["clock-drift n1 n2 90 % slow for 3s", "clock of n1 n2 runs 90 % slow for 3 s"],
+  ["clock-drift n1 n2 90% slow for 3s", "clock of n1 n2 runs 90% slow for 3 s"],
   ["slow-node n2 +20ms for 2s", "slow processor n2 +20 ms for 2 s"],
   ["slow-node n2 ×3 +1.5ms", "slow processor n2 ×3 +1.5 ms"],
   ["disk-stall leader for 35us [n1]", "disk of leader stalls for 35 us [n1]"],

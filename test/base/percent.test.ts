@@ -7,7 +7,7 @@ it("rounds to the given number of decimal places", () => {
     formatPercent(2 / 3, 1),
     formatPercent(2 / 3, 0),
     formatPercent(0.5),
-  ]).toEqual(["66.67 %", "66.7 %", "67 %", "50 %"]);
+  ]).toEqual(["66.67%", "66.7%", "67%", "50%"]);
 });
 
 it("rounds down without floating-point error", () => {

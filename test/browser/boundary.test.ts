@@ -27,7 +27,7 @@ browserTest(
     await page.locator(".outcome").getByRole("button", { name: "Breaking point" }).click();
     await page.getByText(/^Safe load: up to [345]\d requests per second\.$/).waitFor();
     await page.getByRole("progressbar").waitFor({ state: "detached" });
-    expect(await page.getByText(/^The point lies|with 95 % confidence/).count()).toBe(1);
+    expect(await page.getByText(/^The point lies|with 95% confidence/).count()).toBe(1);
     expect(await page.getByText("too much at any time").count()).toBeGreaterThan(0);
     await page.getByRole("heading", { name: "A remedy at 80 requests a second" }).waitFor();
     await page.getByText(/^back after \d/).waitFor();

@@ -61,8 +61,8 @@ describe("lightcone boundary", () => {
     const { code, out } = await run("boundary", "small.yaml", ...args);
     expect(code).toBe(2);
     expect(out).toContain("No safe value yet");
-    expect(out).toMatch(/Threshold: at workload.rate = \S+ it fails in 10 % of runs/);
-    expect(out).toContain("That is wider than the ±0.01 % asked for");
+    expect(out).toMatch(/Threshold: at workload.rate = \S+ it fails in 10% of runs/);
+    expect(out).toContain("That is wider than the ±0.01% asked for");
     expect(out).toContain("--share 90%");
   });
 

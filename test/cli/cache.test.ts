@@ -26,7 +26,7 @@ describe("lightcone cache", () => {
         { policy: "fifo", hits: [0, 1] },
       ],
     });
-    expect((await run("cache", "trace.txt", "--entries", "2")).out).toMatch(/^sieve +\d+\.\d\d % \(\d\)/m);
+    expect((await run("cache", "trace.txt", "--entries", "2")).out).toMatch(/^sieve +\d+\.\d\d% \(\d\)/m);
   });
 
   it("takes sizes up to the number of keys unless some are given, and draws them", async () => {

@@ -45,7 +45,7 @@ describe("lightcone run --repeat", () => {
   it("ends with 2 when a budget ends it before, and says which", async () => {
     const byRuns = await run("run", "small.yaml", "--repeat", "0.1%", "--runs", "40");
     expect(byRuns.code).toBe(2);
-    expect(byRuns.out).toContain("±0.1 % not reached, all runs of --runs are used up");
+    expect(byRuns.out).toContain("±0.1% not reached, all runs of --runs are used up");
     const byTime = await run(
       "run",
       "small.yaml",

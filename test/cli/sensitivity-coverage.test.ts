@@ -80,7 +80,7 @@ it(
     }
     expect(covered).toBeGreaterThanOrEqual(0.9 * models.length);
     expect(falseEffects).toBeLessThanOrEqual(0.1 * models.length);
-    // Intervals from 0 to 100 % would cover trivially.
+    // Intervals from 0 to 100% would cover trivially.
     expect(resolved).toBeGreaterThanOrEqual(0.9 * models.length);
   },
 );

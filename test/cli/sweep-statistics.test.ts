@@ -41,7 +41,7 @@ describe("runs that stopped early", () => {
     expect((await run("merge", "1.json", "2.json")).out).toContain("2 of 4 runs stopped early");
     const repeated = await lightcone("run", "--set", "clients.p.rate=400/s", "--repeat", "5%");
     expect(repeated.out).toContain("30 of 30 runs stopped early");
-    expect(repeated.out).toContain("±5 % not reached: latency mean has no value");
+    expect(repeated.out).toContain("±5% not reached: latency mean has no value");
     const screened = await lightcone("sensitivity", ...rates, "--walks", "5");
     expect([screened.code, screened.out]).toEqual([
       2,
@@ -52,7 +52,7 @@ describe("runs that stopped early", () => {
 
 it("counts runs without a value", async () => {
   const { out } = await lightcone("sweep", "--vary", "work=10ms,1h", "--seeds", "3");
-  expect(out).toMatch(/work=10ms +12 ms +covers .*; the same in 3 runs; up to 70.76 % of runs may differ/);
+  expect(out).toMatch(/work=10ms +12 ms +covers .*; the same in 3 runs; up to 70.76% of runs may differ/);
   expect(out).toMatch(
     /work=1h +– +covers 0% of (\d+) requests; \1 in flight; no run gave a number: 3 of 3 runs gave no value/,
   );

@@ -37,9 +37,9 @@ describe("means of a sweep", () => {
     const { code, out } = await run(...args, "--metric", "latency p50");
     expect(code).toBe(0);
     expect(out).toContain(
-      "latency p50: mean over the runs, 95 % interval; difference from network.latency=1ms",
+      "latency p50: mean over the runs, 95% interval; difference from network.latency=1ms",
     );
-    expect(out).toMatch(/network\.latency=20ms +[\d.]+ ms +[\d.]+ to [\d.]+ +±[\d.]+ % +\+[\d.]+ ms, \+/);
+    expect(out).toMatch(/network\.latency=20ms +[\d.]+ ms +[\d.]+ to [\d.]+ +±[\d.]+% +\+[\d.]+ ms, \+/);
     expect(out).toContain("too few operations for it");
     const { cells } = JSON.parse((await run(...args, "--metric", "latency p50", "--json")).out) as Swept;
     expect(cells.map(({ parameters }) => parameters)).toEqual([
@@ -55,7 +55,7 @@ describe("means of a sweep", () => {
     write("small.yaml", small);
     const args = ["--vary", "loss=0,0.01", "--seeds", "2", "--set", "faults=[]", "--metric", "elections"];
     expect((await run("sweep", "small.yaml", ...args)).out).toContain(
-      "\nelections: 1 in every run; up to 84.19 % of a combination's runs may differ\n",
+      "\nelections: 1 in every run; up to 84.19% of a combination's runs may differ\n",
     );
   });
 
@@ -70,7 +70,7 @@ describe("means of a sweep", () => {
     expect(cells[0]!.runs).not.toBe(cells[1]!.runs);
     const cut = await run(...args.slice(0, -1), "--precision", "0.1%", "--runs", "40");
     expect(cut.code).toBe(2);
-    expect(cut.out).toContain("±0.1 % not reached by loss=0 (time-to-leader), loss=0.2 (time-to-leader)");
+    expect(cut.out).toContain("±0.1% not reached by loss=0 (time-to-leader), loss=0.2 (time-to-leader)");
   });
 });
 

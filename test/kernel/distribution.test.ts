@@ -133,10 +133,10 @@ describe("distributions", () => {
     ["uniform(5ms, 1ms)", "runs backwards"],
     ["exponential(-1ms)", "negative"],
     ["percentiles(p50=1ms)", "from p0 to p100"],
-    ["mix(50% 1ms)", "add up to 50 %"],
+    ["mix(50% 1ms)", "add up to 50%"],
     ["constructor(1ms)", "unknown distribution"],
     ["((((((((((1ms", "is not a duration"],
-    ["mix(1.2.3% 1ms, 99% 1ms)", "not 100 %"],
+    ["mix(1.2.3% 1ms, 99% 1ms)", "not 100%"],
   ])("refuses %s", (text, problem) => {
     const result = parseDistribution(text);
     expect(result.ok ? "accepted" : result.error.problem).toContain(problem);

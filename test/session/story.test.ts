@@ -23,7 +23,7 @@ test("a stale read's story has the fault, both leaders, and where the missed wri
     "0 n1 leads",
     "0.5 c2 asks: write x 1",
     "0.512 n1 answers c2: done",
-    "0.99 clock of n1 runs 90 % slow",
+    "0.99 clock of n1 runs 90% slow",
     "1 partition n1 c1 | n2 n3 n4 n5 c2",
     "1.165752 n3 leads, too",
     "1.48 c2 asks: write x 2",

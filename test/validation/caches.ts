@@ -55,7 +55,7 @@ export const caches: readonly CacheRows[] = [
     rows: [
       ...ratios(1_930, 0.5, { redis: 75.6 }, 2_000),
       ...ratios(1_930, 0.5, { redis: 72.5, random: 71.6 }, 24_000),
-      // Its counters take long to tell keys apart: 77.7 % after 100,000 requests, 79.6 % after a million.
+      // Its counters take long to tell keys apart: 77.7% after 100,000 requests, 79.6% after a million.
       ...ratios(1_890, 0.5, { "redis-lfu": 79.2 }, 23_000),
     ],
   },

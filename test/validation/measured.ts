@@ -10,7 +10,7 @@ export const measured: readonly Published[] = [
     expected: 9_900,
     low: 0.9 * 9_900,
     high: 1.1 * 9_900,
-    tolerance: "± 10 %",
+    tolerance: "± 10%",
   }),
   // Measured until it served again. What follows the election is not simulated, so this is a lower bound.
   zookeeperFailover("crash", "killed", 25, {
@@ -56,7 +56,7 @@ function zookeeperFailover(
 }
 
 /**
- * The distance of the two distributions stays below that which samples of one distribution exceed in 5 % of cases:
+ * The distance of the two distributions stays below that which samples of one distribution exceed in 5% of cases:
  * 1.36 / √n, with so many more simulated failovers than measured ones that these do not count.
  */
 function etcdFailover(preVote: boolean, timesMs: readonly number[], secondTerms: number): Published {
@@ -67,7 +67,7 @@ function etcdFailover(preVote: boolean, timesMs: readonly number[], secondTerms:
     return {
       name: `p${100 * fraction}`,
       unit: "ms",
-      ...within(expected, (expected * percent) / 100, `${percent} %`),
+      ...within(expected, (expected * percent) / 100, `${percent}%`),
       measure: (rows) => quantile(simulated(rows), fraction),
     };
   };
@@ -103,7 +103,7 @@ function etcdFailover(preVote: boolean, timesMs: readonly number[], secondTerms:
   };
 }
 
-/** Medians in ms, within 10 %: a replica leads, it is named, and for so long the old primary took writes beside it. */
+/** Medians in ms, within 10%: a replica leads, it is named, and for so long the old primary took writes beside it. */
 function sentinelFailover(
   fault: string,
   what: string,
@@ -121,7 +121,7 @@ function sentinelFailover(
     figures: Object.entries(medians).map(([name, expected]) => ({
       name,
       unit: "ms",
-      ...within(expected, expected / 10, "10 %"),
+      ...within(expected, expected / 10, "10%"),
       measure: (rows) => quantile(metric(rows, name), 0.5),
     })),
   };

@@ -34,7 +34,7 @@ const rows: readonly Row[] = [
     clients: people("1000/s", "policy: { throttle: { factor: 2, of: 10s } }"),
     runs: 4,
     until: "60s",
-    figures: [{ metric: "requests from 20s to 60s", expected: 200, within: "5 %", scale: 1 / 40 }],
+    figures: [{ metric: "requests from 20s to 60s", expected: 200, within: "5%", scale: 1 / 40 }],
   },
   {
     what: "burn-rate alerts, everything fails from 50 s on",
@@ -47,9 +47,9 @@ const rows: readonly Row[] = [
     until: "330s",
     // Each client knows of a failure after 50 ms, and alerts are looked at ten times a second.
     figures: [
-      { metric: "time-to-detect 1h", expected: 51.84, within: "1 %", scale: 1 / 1000 },
-      { metric: "time-to-detect 6h", expected: 129.6, within: "1 %", scale: 1 / 1000 },
-      { metric: "time-to-detect 3d", expected: 259.2, within: "1 %", scale: 1 / 1000 },
+      { metric: "time-to-detect 1h", expected: 51.84, within: "1%", scale: 1 / 1000 },
+      { metric: "time-to-detect 6h", expected: 129.6, within: "1%", scale: 1 / 1000 },
+      { metric: "time-to-detect 3d", expected: 259.2, within: "1%", scale: 1 / 1000 },
     ],
   },
   ...[
@@ -88,7 +88,7 @@ function madeAnew(what: string, setting: string, perSecond: number): Row {
     clients: people("100/s", "keys: 1, policy: {}"),
     runs: 16,
     until: "1100s",
-    figures: [{ metric: "cache fetches from 100s", expected: perSecond, within: "2 %", scale: 1 / 1000 }],
+    figures: [{ metric: "cache fetches from 100s", expected: perSecond, within: "2%", scale: 1 / 1000 }],
   };
 }
 

@@ -25,7 +25,7 @@ export interface Figure {
   /** The tolerance in words. */
   readonly tolerance: string;
   measure(rows: readonly SweepRow[]): number;
-  /** Half the width of the measured value's 95 % interval, as a share of the tolerance: more than 1 says too little. */
+  /** Half the width of the measured value's 95% interval, as a share of the tolerance: more than 1 says too little. */
   precision?(rows: readonly SweepRow[]): number;
 }
 
@@ -89,7 +89,7 @@ function availSim(down: number, numbers: { mean: number; median: number; p99: nu
   const figure = (name: string, expected: number, percent: number, measure: Figure["measure"]): Figure => ({
     name,
     unit: "ms",
-    ...within(expected, (expected * percent) / 100, `${percent} %`),
+    ...within(expected, (expected * percent) / 100, `${percent}%`),
     measure,
   });
   return {
@@ -136,7 +136,7 @@ function figure16(
       return {
         name,
         unit: "ms",
-        ...within(expected[name], (expected[name] * percent) / 100, `${percent} %`),
+        ...within(expected[name], (expected[name] * percent) / 100, `${percent}%`),
         measure: (rows) => quantile(metric(rows, "time-to-leader-heard"), Number(name.slice(1)) / 100),
       };
     }),
@@ -163,7 +163,7 @@ function nobodyElected(): Published {
         expected: 100,
         low: 95,
         high: 100,
-        tolerance: "≥ 95 %",
+        tolerance: "≥ 95%",
         measure: (rows) =>
           100 * mean(rows.map(({ metrics }) => ((metrics["time-to-leader"] ?? Infinity) > 5000 ? 1 : 0))),
       },
@@ -209,7 +209,7 @@ function commitLatency(): Published {
       {
         name: "mean",
         unit: "s",
-        ...within(1 / 4 + 1 / 3, 0.02 * (1 / 4 + 1 / 3), "2 %"),
+        ...within(1 / 4 + 1 / 3, 0.02 * (1 / 4 + 1 / 3), "2%"),
         measure: (rows) => mean(metric(rows, "write latency mean")) / 1000,
       },
     ],

@@ -7,7 +7,7 @@ import { mean } from "./statistics.ts";
  * Queues whose numbers are known exactly, by the components that users have. Arrivals are Poisson and service is
  * exponential with mean 1 unless said otherwise; the unit is a second.
  *
- * A figure is met when its 95 % interval over the runs is no wider than the tolerance, and the expected value no further from
+ * A figure is met when its 95% interval over the runs is no wider than the tolerance, and the expected value no further from
  * the mean than that.
  */
 export interface Row {
@@ -28,7 +28,7 @@ export interface Exact {
   readonly metric: string;
   readonly expected: number;
   /** In per cent of the value, or in units of it. */
-  readonly within: `${number} %` | `${number}`;
+  readonly within: `${number}%` | `${number}`;
   /** Of a latency in ms. */
   readonly scale?: number;
   /** A share of this other metric. */
@@ -45,7 +45,7 @@ const END = "19800s";
 export const inside = (expected: number, percent: number, of = ""): Exact => ({
   metric: `latency mean${of} from 1000s to ${END}`,
   expected,
-  within: `${percent} %`,
+  within: `${percent}%`,
   scale: 1 / 1000,
 });
 
@@ -53,7 +53,7 @@ export const inside = (expected: number, percent: number, of = ""): Exact => ({
 const wait = (expected: number, percent: number, of = ""): Exact => ({
   metric: `latency queue${of} from 1000s to ${END}`,
   expected,
-  within: `${percent} %`,
+  within: `${percent}%`,
   scale: 1 / 1000,
 });
 
@@ -82,7 +82,7 @@ const rows: readonly Row[] = [
     runs: 60,
     figures: [
       inside(5, 2),
-      { metric: `latency sd from 1000s to ${END}`, expected: 5, within: "4 %", scale: 1 / 1000 },
+      { metric: `latency sd from 1000s to ${END}`, expected: 5, within: "4%", scale: 1 / 1000 },
     ],
   },
   {
@@ -92,9 +92,9 @@ const rows: readonly Row[] = [
     clients: people("0.5/s"),
     runs: 60,
     figures: [
-      { metric: `latency p50 from 1000s to ${END}`, expected: 1.3863, within: "2 %", scale: 1 / 1000 },
-      { metric: `latency p90 from 1000s to ${END}`, expected: 4.6052, within: "2 %", scale: 1 / 1000 },
-      { metric: `latency p99 from 1000s to ${END}`, expected: 9.2103, within: "2 %", scale: 1 / 1000 },
+      { metric: `latency p50 from 1000s to ${END}`, expected: 1.3863, within: "2%", scale: 1 / 1000 },
+      { metric: `latency p90 from 1000s to ${END}`, expected: 4.6052, within: "2%", scale: 1 / 1000 },
+      { metric: `latency p99 from 1000s to ${END}`, expected: 9.2103, within: "2%", scale: 1 / 1000 },
     ],
   },
   {
@@ -158,7 +158,7 @@ const rows: readonly Row[] = [
       {
         metric: `latency sd from 1000s to ${END}`,
         expected: Math.sqrt(200 - 16 + 1),
-        within: "4 %",
+        within: "4%",
         scale: 1 / 1000,
       },
     ],
@@ -226,7 +226,7 @@ const rows: readonly Row[] = [
     clients: people(`${500 * load}/s`).replace("calls: s", "calls: b"),
     runs: 8,
     until: "300s",
-    figures: [{ metric: "latency mean from 60s", expected, within: "3 %", scale: 1 / 1000 }],
+    figures: [{ metric: "latency mean from 60s", expected, within: "3%", scale: 1 / 1000 }],
   })),
   {
     what: "two copies at once, the other cancelled",
@@ -248,13 +248,13 @@ const rows: readonly Row[] = [
       {
         metric: "latency mean from 50s to 380s",
         expected: 1 / (2 * (1 - 2 * load)),
-        within: "2 %",
+        within: "2%",
         scale: 1 / 1000,
       },
     ],
   })),
   {
-    what: "four attempts, of which 51 % fail",
+    what: "four attempts, of which 51% fail",
     source: "(1−f⁴)/(1−f)",
     services: "s: { slots: 100000, work: 0 }",
     clients: people("50/s", "policy: { timeout: 100ms, retry: { attempts: 4, wait: 1ms } }"),
@@ -283,7 +283,7 @@ const rows: readonly Row[] = [
     clients: people("20/s"),
     runs: 24,
     until: "200s",
-    figures: [{ metric: "latency mean", expected: 95.618, within: "3 %" }],
+    figures: [{ metric: "latency mean", expected: 95.618, within: "3%" }],
   },
   {
     what: "off when idle, start takes 10",
@@ -300,7 +300,7 @@ const rows: readonly Row[] = [
     clients: people("60/s"),
     runs: 64,
     until: "1000s",
-    figures: [{ metric: "latency mean from 10s", expected: 70.4, within: "3 %" }],
+    figures: [{ metric: "latency mean from 10s", expected: 70.4, within: "3%" }],
   },
   {
     what: "a slot held during a call",
@@ -319,9 +319,9 @@ const rows: readonly Row[] = [
     runs: 16,
     until: "600s",
     figures: [
-      { metric: "latency mean from 10s", expected: 150, within: "2 %" },
-      { metric: "latency p50 from 10s", expected: 133.7, within: "2 %" },
-      { metric: "latency p99 from 10s", expected: 420.3, within: "4 %" },
+      { metric: "latency mean from 10s", expected: 150, within: "2%" },
+      { metric: "latency p50 from 10s", expected: 133.7, within: "2%" },
+      { metric: "latency p99 from 10s", expected: 420.3, within: "4%" },
     ],
   },
   {
@@ -332,7 +332,7 @@ const rows: readonly Row[] = [
     runs: 8,
     figures: [
       inside(10.04, 2),
-      { metric: `throughput from 1000s to ${END}`, expected: 0.9981, within: "2 %" },
+      { metric: `throughput from 1000s to ${END}`, expected: 0.9981, within: "2%" },
     ],
   },
   {
@@ -343,7 +343,7 @@ const rows: readonly Row[] = [
     runs: 8,
     until: "2000s",
     figures: [
-      { metric: "latency p99.9 from 10s", expected: 4952, within: "2 %" },
+      { metric: "latency p99.9 from 10s", expected: 4952, within: "2%" },
       { metric: "attempts", of: "operations", expected: 105, within: "0.2", scale: 100 },
     ],
   },

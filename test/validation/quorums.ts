@@ -39,7 +39,7 @@ function boundedStaleness(law: "ssd" | "disk", r: number, w: number, [read, writ
   const latency = (f: "read" | "write", expected: number): Figure => ({
     name: `${f} p99.9`,
     unit: "ms",
-    ...within(expected, 0.04 * expected, "4 %"),
+    ...within(expected, 0.04 * expected, "4%"),
     measure: (rows) => mean(metric(rows, `${f} latency p99.9`)),
   });
   const figures = [latency("read", read), latency("write", write)];

@@ -21,7 +21,7 @@ const rows: readonly Row[] = [
       {
         metric: "requests repeated from 1000s to 20000s",
         expected: 6.4,
-        within: "3 %",
+        within: "3%",
         scale: 1 / 19000,
       },
     ],
@@ -34,11 +34,11 @@ const rows: readonly Row[] = [
     runs: 4,
     until: "60s",
     // The last layer is busy with the first request for good.
-    figures: [{ metric: "requests of e", of: "operations", expected: 243, within: "2 %" }],
+    figures: [{ metric: "requests of e", of: "operations", expected: 243, within: "2%" }],
   },
   {
     // Of r retries as many succeed as of first attempts, and ten successes pay for one: r = 0.1 · 0.49 · (1 + r).
-    what: "retries for a tenth of all successes, 51 % fail",
+    what: "retries for a tenth of all successes, 51% fail",
     source: "token bucket",
     services: "s: { slots: 1000, work: 0 }",
     clients: people(
@@ -54,7 +54,7 @@ const rows: readonly Row[] = [
 
 export const retries: readonly Published[] = [
   ...rows.map(toPublished),
-  afterOutage("100/s", { name: "recovery-time", unit: "ms", ...within(20_000, 2_000, "10 %") }),
+  afterOutage("100/s", { name: "recovery-time", unit: "ms", ...within(20_000, 2_000, "10%") }),
   afterOutage("155/s", { name: "comes-back", unit: "", ...within(0, 0, "none") }),
   backoff("full jitter", "wait: 10ms, jitter: 0%..100%", [796, 4955]),
   backoff("no jitter", "wait: 10ms, jitter: 100%", [1857, 63_616]),
@@ -96,7 +96,7 @@ function backoff(
   const figure = (name: string, unit: string, expected: number, percent: number): Figure => ({
     name,
     unit,
-    ...within(expected, (expected * percent) / 100, `${percent} %`),
+    ...within(expected, (expected * percent) / 100, `${percent}%`),
     measure: (runs) => mean(metric(runs, name)),
   });
   return {

@@ -22,12 +22,12 @@ export const transients: readonly Published[] = [
   hittingTime("full to 5", "time until busy <= 5", 3405, { untilS: 3_000, begunWith: 40 }),
 ];
 
-/** The time inside of one customer, from the mean wait, s. The tolerance is 3 % of the wait. */
+/** The time inside of one customer, from the mean wait, s. The tolerance is 3% of the wait. */
 function customer(number: number, wait: number): Exact {
   return {
     metric: `latency mean number ${number}`,
     expected: wait + 1,
-    within: "2.6 %",
+    within: "2.6%",
     scale: 1 / 1000,
   };
 }
@@ -37,7 +37,7 @@ function customer(number: number, wait: number): Exact {
  * one to the other follows from its birth–death chain, s.
  *
  * Runs end before all have got there. From its first minute on the chain leaves at a constant rate, so the mean is the time that all runs took
- * together over the number of those that got there: within 0.5 % for these lengths, by the same chain.
+ * together over the number of those that got there: within 0.5% for these lengths, by the same chain.
  */
 function hittingTime(
   way: string,
@@ -68,7 +68,7 @@ function hittingTime(
       {
         name: "mean",
         unit: "s",
-        ...within(expected, 0.08 * expected, "8 %"),
+        ...within(expected, 0.08 * expected, "8%"),
         measure(runs) {
           const times = metric(runs, name).map((ms) => ms / 1000);
           const total = times.reduce((sum, time) => sum + time, (runs.length - times.length) * untilS);

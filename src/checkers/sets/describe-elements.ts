@@ -46,7 +46,7 @@ export interface ElementsReport {
   readonly unexpected: number;
   readonly returned: number;
   readonly duplicated: number;
-  /** Least, median, 95 %, 99 % and greatest latency of elements that are stable, and of those that were lost. */
+  /** Least, median, 95%, 99% and greatest latency of elements that are stable, and of those that were lost. */
   readonly stableLatenciesUs?: readonly number[];
   readonly lostLatenciesUs?: readonly number[];
   /** In order of keys and adds. */

@@ -5,7 +5,7 @@ import { clientGroups } from "./recovery-evidence.ts";
 
 const MONTH_US = 30 * 86_400e6;
 
-const SAYS = "The objective is that of the clients, 99.9 % unless they name another";
+const SAYS = "The objective is that of the clients, 99.9% unless they name another";
 
 export const objectiveMetrics: readonly Metric[] = [
   {

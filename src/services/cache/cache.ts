@@ -110,7 +110,7 @@ function onEnded(state: CacheState, answered: Answered | undefined, ctx: Context
 function describe(state: CacheState): NodeDescription {
   const { entries, options, hits, misses, stale, joined, evicted, fetched, unwritten, voided } = state;
   const reads = hits + misses + stale;
-  const ratio = reads === 0 ? "no reads yet" : `${((100 * (hits + stale)) / reads).toFixed(1)} % hits`;
+  const ratio = reads === 0 ? "no reads yet" : `${((100 * (hits + stale)) / reads).toFixed(1)}% hits`;
   const more = (
     [
       ["answered though too old", stale],

@@ -32,7 +32,7 @@ function RunCharts({ children }: { readonly children?: ReactNode }): ReactNode {
   const [isTable, setTable] = useState(false);
   if (counted === undefined) return <p className="table-empty">Counting…</p>;
   const { bins, shown, progress } = counted;
-  if (progress < 1) return <p className="table-empty">Counting the run: {Math.floor(progress * 100)} %</p>;
+  if (progress < 1) return <p className="table-empty">Counting the run: {Math.floor(progress * 100)}%</p>;
   if (charts.length === 0) return <p className="table-empty">No messages and no operations yet.</p>;
   return (
     <div className="charts">

@@ -65,7 +65,7 @@ function Row({ name, latency }: { readonly name: string; readonly latency: Laten
   );
 }
 
-/** `While the network was partitioned, 61 % of 84 operations were answered.` */
+/** `While the network was partitioned, 61% of 84 operations were answered.` */
 function answeredText(when: string, { share, operations }: Answered, noun: string): string {
   const percent = formatPercent(share === 1 ? 1 : Math.min(0.999, share), 1);
   return `${when}${percent} of ${counted(operations, noun)} ${operations === 1 ? "was" : "were"} answered.`;

@@ -42,12 +42,12 @@ export function hitRatio(now: CacheLoad): number | undefined {
   return reads > 0 ? (now.hits + now.stale) / reads : undefined;
 }
 
-/** 100 % and 0 % are said of all and none alone. */
+/** 100% and 0% are said of all and none alone. */
 export function percentText(share: number | undefined): string {
   if (share === undefined) return "–";
   const rounded = toPercent(share, 0);
-  if (rounded === 100 && share < 1) return "> 99 %";
-  return rounded === 0 && share > 0 ? "< 1 %" : `${rounded} %`;
+  if (rounded === 100 && share < 1) return "> 99%";
+  return rounded === 0 && share > 0 ? "< 1%" : `${rounded}%`;
 }
 
 export function cacheWords(now: CacheLoad): readonly Wordings[] {

@@ -37,7 +37,7 @@ const BETWEEN = 12;
 /** More values leave no room for a word at each. */
 const MOST_WORDS = 8;
 
-/** A measure over the values of one parameter, with the band that covers its mean with 95 % confidence. */
+/** A measure over the values of one parameter, with the band that covers its mean with 95% confidence. */
 export function Curve(props: Props): ReactNode {
   const { vary, axis, runs, measure, units, selected, onSelect, height } = props;
   const frame = useRef<HTMLDivElement>(null);

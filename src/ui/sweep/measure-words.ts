@@ -28,7 +28,7 @@ export function figureText(value: number, measure: Measure, units: Units): strin
 
 export function valueText(value: number, measure: Measure, units: Units): string {
   if (value < 0) return `−${valueText(-value, measure, units)}`;
-  if (isShare(measure, units)) return `${figureText(value, measure, units)} %`;
+  if (isShare(measure, units)) return `${figureText(value, measure, units)}%`;
   const unit = units[measure.name] ?? "";
   if (unit === "ms" && value !== 0) return durationText(value * 1_000);
   return `${figureText(value, measure, units)} ${unit}`.trim();
@@ -49,7 +49,7 @@ export function toldText(told: Told, measure: Measure, units: Units, all: number
   const constant =
     told.maxDifferingFraction === undefined
       ? ""
-      : ` in ${countText(runs)} runs; up to ${Math.ceil(100 * told.maxDifferingFraction)} % of runs may differ`;
+      : ` in ${countText(runs)} runs; up to ${Math.ceil(100 * told.maxDifferingFraction)}% of runs may differ`;
   return `${intervalText({ value, low, high }, measure, units)}${constant}${coverage === "" ? "" : `; ${coverage}`}${few}${stopped}`;
 }
 

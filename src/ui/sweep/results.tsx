@@ -68,7 +68,7 @@ export function Results({ document, vary, runs, prepared, isStill, address, onLo
             <figcaption>
               <b>{vary.length === 1 ? measureTitle(measure, units) : curveTitle(vary, runs, selected)}</b>
               <span>
-                {`${hasNumbers(vary[0]![1]) ? "Band" : "Line"}: 95 % confidence.`}
+                {`${hasNumbers(vary[0]![1]) ? "Band" : "Line"}: 95% confidence.`}
                 {measure.kind === "metric" && runs.seeds >= 10 && " Dashed: one run in ten is worse."}
                 {summaries.some((one) => isPartial(one, measure)) && " Hollow: not every run has a number."}
               </span>

@@ -144,7 +144,7 @@ function Count(): ReactNode {
     <span data-testid="count">
       {info.isCounted ? "moment" : "event"} {countText(event + 1)} of {countText(computed)}{" "}
       {budget === undefined ? "computed" : `and no more: budget of ${budget}`}
-      {budget === undefined && percent < 100 && `, ${percent} %`}
+      {budget === undefined && percent < 100 && `, ${percent}%`}
     </span>
   );
 }

@@ -54,11 +54,11 @@ const RESPONSES: readonly Response[] = [
   ["near the upper end", 0.5, 850, logistic(850, 25)],
   ["not symmetrical", 0.5, 447, (at) => exp(-Math.LN2 * exp((at - 447) / 25))],
   ["with a jump", 0.5, 447, (at) => (at < 447 ? 0.62 : 0.1)],
-  ["90 % on a curve", 0.9, 414.04, logistic(447, 15)],
-  ["20 % on a curve", 0.2, 467.79, logistic(447, 15)],
-  ["95 % of a step", 0.95, 447, (at) => (at < 447 ? 1 : 0)],
-  ["95 % of a response that rises", 0.95, 491.17, (at) => 1 - logistic(447, 15)(at)!],
-  ["80 % of a response with a jump there", 0.8, 447, (at) => (at < 447 ? 0.95 : 0.5)],
+  ["90% on a curve", 0.9, 414.04, logistic(447, 15)],
+  ["20% on a curve", 0.2, 467.79, logistic(447, 15)],
+  ["95% of a step", 0.95, 447, (at) => (at < 447 ? 1 : 0)],
+  ["95% of a response that rises", 0.95, 491.17, (at) => 1 - logistic(447, 15)(at)!],
+  ["80% of a response with a jump there", 0.8, 447, (at) => (at < 447 ? 0.95 : 0.5)],
 ];
 
 describe("over responses of many shapes", () => {
@@ -127,14 +127,14 @@ describe("the safe value", () => {
 });
 
 describe("the boundary of an unknown falling response", () => {
-  it("is found to ± 2 % with few runs where it is sharp", () => {
+  it("is found to ± 2% with few runs where it is sharp", () => {
     const { kind, holds, point, low, high, runs, safe } = search((at) => (at < 447 ? 1 : 0));
     expect([kind, holds]).toEqual(["found", "up-to"]);
     expect((high! - low!) / 2 / point!).toBeLessThanOrEqual(0.021);
     expect(runs - safe!.runs).toBeLessThan(80);
   });
 
-  it("is found to ± 2 % also where it is so flat that runs are at dozens of values", () => {
+  it("is found to ± 2% also where it is so flat that runs are at dozens of values", () => {
     const range = { low: 50, high: 220, unit: "/s" };
     const found = ["1", "2"].map((seed) => search(logistic(125, 27), seed, { range, mostRuns: 3800 }));
     expect(found.every(({ isPrecise, assumes }) => isPrecise && assumes === "logistic")).toBe(true);

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { createMoments } from "../../../src/base/index.ts";
 import { differenceInterval, meanInterval } from "../../../src/experiments/index.ts";
 
-it("gives Law's textbook case: 1.343 ± 0.237 at 90 % (Simulation Modeling and Analysis, example 4.27)", () => {
+it("gives Law's textbook case: 1.343 ± 0.237 at 90% (Simulation Modeling and Analysis, example 4.27)", () => {
   const values = [1.2, 1.5, 1.68, 1.89, 0.95, 1.49, 1.58, 1.55, 0.5, 1.09];
   const { value, low, high } = meanInterval(createMoments(values), 0.9)!;
   expect(value.toFixed(3)).toBe("1.343");

@@ -2,13 +2,13 @@ import { describe, expect, it } from "vitest";
 import { leastValuesFor, quantileInterval, rankInterval } from "../../../src/experiments/index.ts";
 
 describe("intervals of quantiles by order statistics", () => {
-  it("enclose p99 of 1,000 values between the 984th and the 997th, which covers 96.4 %", () => {
+  it("enclose p99 of 1,000 values between the 984th and the 997th, which covers 96.4%", () => {
     const { low, high, coverage } = rankInterval(0.99, 1000, 0.95)!;
     expect([low, high]).toEqual([984, 997]);
     expect(coverage.toFixed(3)).toBe("0.964");
   });
 
-  it("need 299 values for an upper bound of p99 at 95 %", () => {
+  it("need 299 values for an upper bound of p99 at 95%", () => {
     expect(leastValuesFor(0.99, 0.95)).toBe(299);
     expect(rankInterval(0.99, 298, 0.95)).toBeUndefined();
     expect(rankInterval(0.99, 299, 0.95)!.high).toBe(299);

@@ -7,7 +7,7 @@ it.each([
   [10, 10, 0.6915, 1],
   [3, 10, 0.0667, 0.6525],
   [81, 263, 0.2527, 0.3676],
-])("%i of %i runs: from %f to %f at 95 %%", (held, runs, low, high) => {
+])("%i of %i runs: from %f to %f at 95%%", (held, runs, low, high) => {
   const interval = shareInterval(held, runs, 0.95)!;
   expect(interval.low).toBeCloseTo(low, 4);
   expect(interval.high).toBeCloseTo(high, 4);

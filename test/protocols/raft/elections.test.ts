@@ -21,7 +21,7 @@ describe("elections", () => {
   it.runIf(isThorough)(
     "split as often as the thesis computes for a fixed latency (§9.2, small count)",
     () => {
-      // 5 nodes, 1 down; latency 0.2 of the range: 18.08 %, and with 2 down 48.8 %.
+      // 5 nodes, 1 down; latency 0.2 of the range: 18.08%, and with 2 down 48.8%.
       const split = (faults: NonNullable<Setup["faults"]>): number => {
         const setup = {
           options: { electionTimeout: "1s..2s" },

@@ -216,14 +216,14 @@ describe("not recovered", () => {
       "s: { work: 10ms }",
       reads(`rate: 60/s, ${RETRIES}`),
       PAUSE,
-      /100 % of the recent requests of "p" failed/,
+      /100% of the recent requests of "p" failed/,
     ],
     [
       "a bad release",
       "s: { work: 10ms, room: 50 }",
       reads("rate: 20/s, policy: { timeout: 1s }"),
       "{ at: 5s, change: s, to: { work: 2s } }",
-      /100 % .* failed/,
+      /100% .* failed/,
     ],
     [
       "a release that only raises latency",
@@ -473,7 +473,7 @@ it.each([
     "s: { work: 1ms, replicas: 25 }",
     reads("rate: 200/s, target: random, policy: { timeout: 50ms }"),
     "{ at: 5s, crash: s1 }",
-    /close to the limit of 5 %/,
+    /close to the limit of 5%/,
   ],
   [
     "a fault from the start",
@@ -834,7 +834,7 @@ it("names no operation when a retry storm fails all of them", () => {
     `p: { calls: s, rate: 150/s, mix: { read: 1, write: 1 }, ${RETRIES} }`,
     PAUSE,
   );
-  expect(formatRecovery(recovery).reason).toContain('100 % of the recent requests of "p" failed');
+  expect(formatRecovery(recovery).reason).toContain('100% of the recent requests of "p" failed');
   expect(formatRecovery(recovery).reason).not.toMatch(/read|write/);
 });
 

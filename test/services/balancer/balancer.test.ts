@@ -21,13 +21,13 @@ function sharesOf(run: ReturnType<typeof runOf>): number[] {
 }
 
 describe("the node that gets a request", () => {
-  // HAProxy 2.6.12 with the same clients and servers sent 5.4 % to the slow one by least connections, a third in turn.
+  // HAProxy 2.6.12 with the same clients and servers sent 5.4% to the slow one by least connections, a third in turn.
   it("has the fewest connections: one that is ten times slower gets a twentieth", () => {
     expect(shares(", rule: least-connections")[2]).toBeCloseTo(4.8, 0);
     expect(shares(", rule: round-robin")).toEqual([33.3, 33.3, 33.3]);
   });
 
-  it("is the less busy of two drawn ones, which may be the same for HAProxy: there it sent 13 % to the slow one", () => {
+  it("is the less busy of two drawn ones, which may be the same for HAProxy: there it sent 13% to the slow one", () => {
     const [one, , slow] = shares(", rule: two-choices");
     expect(slow).toBeCloseTo(5, 0);
     expect(one).toBeGreaterThan(40);

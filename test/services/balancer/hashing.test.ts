@@ -53,7 +53,7 @@ describe("a ring of nodes with 160 points each", () => {
 });
 
 describe("shuffle sharding", () => {
-  it("gives two tenants both of two nodes among eight in 3.57 % of cases, and none in 53.57 %", () => {
+  it("gives two tenants both of two nodes among eight in 3.57% of cases, and none in 53.57%", () => {
     const shards = Array.from(
       { length: 1_000 },
       (_, tenant) => shardOf(new Map(), `tenant ${tenant}`, 2, 8).places,

@@ -72,7 +72,7 @@ describe("haproxy", () => {
     }
   });
 
-  it("gives a server that comes back 2.4 % in the 1st second, 16 % in the 5th, and a third after ten", () => {
+  it("gives a server that comes back 2.4% in the 1st second, 16% in the 5th, and a third after ten", () => {
     const run = runOf(
       "front: { program: balancer, calls: s, like: haproxy, checks: {}, slowStart: 10s }\ns: { replicas: 3, slots: 100, work: 0 }",
       "people: { calls: front, nodes: 10, rate: 400/s, retry: false }",

@@ -33,18 +33,18 @@ const wordsOf = (load: RunLoad): string => spoken(systemWords(load, load.groups[
 
 test("a cache tells the share of reads from memory, stale ones included", () => {
   const load = loadWith("cache", { hits: 80, stale: 10, misses: 10 }, { entries: 5, room: 10 });
-  expect(wordsOf(load)).toBe("90 % from memory, 10 missed a second, 10 stale");
+  expect(wordsOf(load)).toBe("90% from memory, 10 missed a second, 10 stale");
   const [ratio] = chartOf(load, load.groups[0]!, 10_000_000, false).rows();
   expect(ratio!.says(0)[0]).toBe("–");
 });
 
-test("only all of them are 100 %, and only none of them 0 %", () => {
+test("only all of them are 100%, and only none of them 0%", () => {
   expect([1, 0.999, 0.5, 0.001, 0, undefined].map(percentText)).toEqual([
-    "100 %",
-    "> 99 %",
-    "50 %",
-    "< 1 %",
-    "0 %",
+    "100%",
+    "> 99%",
+    "50%",
+    "< 1%",
+    "0%",
     "–",
   ]);
 });

@@ -35,7 +35,7 @@ export function CheapestView({ document, address, vary, onChange }: Props): Reac
     <>
       <aside aria-label="What was run">
         <h2>{document.title}</h2>
-        <h3>To be kept in 95 % of the runs</h3>
+        <h3>To be kept in 95% of the runs</h3>
         <p>{keep}</p>
         <h3>At the lowest</h3>
         <p>{cost}</p>

@@ -92,7 +92,7 @@ export function Effects({ factors, result, metric, units }: Props): ReactNode {
         </p>
       ))}
       <p className="quiet">
-        Method: Morris screening{hasShares && " and Sobol indices"}, with 95 % intervals that include the
+        Method: Morris screening{hasShares && " and Sobol indices"}, with 95% intervals that include the
         variation between seeds.
       </p>
     </div>
@@ -100,5 +100,5 @@ export function Effects({ factors, result, metric, units }: Props): ReactNode {
 }
 
 function shareText(share: Estimate | undefined): string {
-  return share === undefined ? "–" : `${Math.floor(100 * share.low)} to ${Math.ceil(100 * share.high)} %`;
+  return share === undefined ? "–" : `${Math.floor(100 * share.low)} to ${Math.ceil(100 * share.high)}%`;
 }
