@@ -100,7 +100,7 @@ function Words({ place: { box }, target, flows, paths, textSize: size }: WordsPr
         )}
         {errors >= 0.5 && (
           <tspan dx={inTime >= 0.5 ? size : 0}>
-            {countText(errors)} {isWide ? "get an error" : "errors"}
+            {countText(errors)} {isWide ? "unsuccessful" : "errors"}
           </tspan>
         )}
       </text>

@@ -125,7 +125,7 @@ function clientWords({ first, again, inTime, errors }: ReturnType<typeof exchang
     [`${new_} new a second`, `${new_} new`],
     [`${ok} answered in time`, `${ok} answered`, `${ok} ok`],
     again < 0.5 ? [] : [`${repeated} ask again`, `${repeated} again`],
-    errors < 0.5 ? [] : [`${failed} get an error`, `${failed} errors`],
+    errors < 0.5 ? [] : [`${failed} unsuccessful`, `${failed} errors`],
   ];
 }
 
@@ -141,6 +141,6 @@ function serviceWords({
     waiting < 0.5 ? [] : [`${countText(waiting)} wait`],
     [`${full} busy`, full, `${countText(busy)} busy`],
     refused < 0.5 ? [] : [`${countText(refused)} refused`],
-    capacity === undefined ? [] : [`can do ${countText(capacity)}`],
+    capacity === undefined ? [] : [`capacity ≈ ${countText(capacity)}/s`, `≈ ${countText(capacity)}/s`],
   ];
 }

@@ -55,7 +55,7 @@ function serviceFacts(load: RunLoad, name: string, row: number): readonly Fact[]
     { label: "waiting now", value: `${countText(waiting)}${most}`, isLong: true },
     { label: `inside, ${MEAN_US / 1e6} s mean`, value: `${countText(inside)}${law}`, isLong: true },
     { label: "offered", value: rate(offered) },
-    { label: "can do", value: capacity === undefined ? "–" : rate(capacity) },
+    { label: "estimated capacity", value: capacity === undefined ? "–" : rate(capacity) },
     { label: "repeated", value: rate(repeated) },
     { label: "refused", value: rate(refused) },
   ];

@@ -58,7 +58,7 @@ export function loadRowsOf(
       shapes: [
         { look: "flow", values: first },
         { look: "again", values: asked, from: first },
-        { look: "limit", values: capacity, label: "can do" },
+        { look: "limit", values: capacity, label: "capacity" },
       ],
       says: (bin) => [rate(asked, bin), `${rate(first, bin)} of them new`],
     },

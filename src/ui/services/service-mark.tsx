@@ -26,7 +26,7 @@ export function ServiceMark({ group, load, row, box, scale, textSize: size }: Pr
   const waits = `${countText(waiting)} wait`;
   const full = `${countText(busy)} of ${counted(slots, "slot")} busy`;
   const letters = (box.x1 - box.x0) / (size * LETTER);
-  const can = capacity === undefined ? "" : `can do ${countText(capacity)}${letters > 28 ? " a second" : ""}`;
+  const can = capacity === undefined ? "" : `capacity ≈ ${countText(capacity)}/s`;
   const isShort = letters < 26;
   const slotsX = box.x0 + 8 + (box.x1 - box.x0 - 8) * QUEUE + 8;
   return (
@@ -41,7 +41,7 @@ export function ServiceMark({ group, load, row, box, scale, textSize: size }: Pr
         <g style={{ fontSize: size }} className="flow-words">
           <text x={box.x0 + 8} y={box.y0 - size * 1.95} className="halo">
             <tspan className="tb group-name">{shortName(group.name, isShort ? letters * 0.5 : 16)}</tspan>
-            {letters > 20 && <tspan dx={size * 0.5}>{can}</tspan>}
+            {letters > 22 && <tspan dx={size * 0.5}>{can}</tspan>}
           </text>
           <text x={box.x0 + 8} y={box.y0 - size * 0.65} className="halo">
             {waiting > 0 || !isShort ? waits : ""}
