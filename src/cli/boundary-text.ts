@@ -38,7 +38,7 @@ export function describeBoundary(
     ...(extended === 0
       ? []
       : [
-          `  extended   ${thousands(extended)} runs were repeated with a later end, because recovery was still in progress`,
+          `  extended   ${thousands(extended)} runs were repeated with a later end, because recovery was still in progress or the run ended in a transient`,
         ]),
     ...(ended === undefined ? [] : [`  cut short  ${ENDED_TEXT[ended]}; this is what is known so far`]),
     "",

@@ -1,6 +1,6 @@
 import { formatPercent } from "../base/index.ts";
 import type { MeanOfRuns, ReplicationResult, ShareOfRuns } from "../experiments/index.ts";
-import { formatCoverage, isYesOrNo, unitOfMetric } from "../scenario/index.ts";
+import { formatCensoring, formatCoverage, isYesOrNo, unitOfMetric } from "../scenario/index.ts";
 import { thousands } from "./print.ts";
 
 /** A number with as many digits as its interval gives a meaning to: two of the half-width. */
@@ -29,7 +29,12 @@ function meanText(mean: MeanOfRuns, unit: string, all: number): readonly string[
       : [
           `the same in ${thousands(runs)} runs; up to ${formatPercent(maxDifferingFraction)} of runs may differ`,
         ];
-  const few = [formatCoverage(mean.coverage), ...constant, ...excludedText(mean, all)]
+  const few = [
+    formatCoverage(mean.coverage),
+    ...constant,
+    ...excludedText(mean, all),
+    formatCensoring(mean.coverage),
+  ]
     .filter((note) => note !== "")
     .join("; ");
   if (value === undefined) return ["–", "", "", few];

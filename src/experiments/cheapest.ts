@@ -26,7 +26,7 @@ export interface CheapestPlan {
 /** A setting as far as it was tried. */
 export interface TriedSetting {
   readonly set: SweepSet;
-  /** A measured cost is NaN if no run gave a value, and Infinity if a run overloaded or left too many requests unserved. */
+  /** A measured cost is NaN if every run gave no value or ended in a transient, and Infinity if a run overloaded or left too many requests unserved. */
   readonly cost: number;
   /** If the cost is a latency: the requests that succeeded, summed over the runs. */
   readonly coverage?: Coverage;
@@ -213,7 +213,8 @@ export function formatCheapest(
   const { set, cost, held, runs, verdict } = best;
   const coverage = formatCoverage(best.coverage);
   const note = coverage === "" ? "" : ` (${coverage})`;
-  if (Number.isNaN(cost)) return "Inconclusive: the runs give no value for the cost.";
+  if (Number.isNaN(cost))
+    return "Inconclusive: the runs give no value for the cost, or they end in a transient that can still change it (a growing backlog, a draining reserve or a filling cache). Use a longer run.until, or limit the time span of the cost.";
   if (cost === Infinity)
     return `Inconclusive: the cost of ${formatSetting(set)} is unbounded${note}, because a backlog grows or too many requests failed, were discarded or never completed, and no combination with a finite cost meets the objective. Add capacity, or use a lower percentile as the cost.`;
   const found = `${formatSetting(set)}, at a cost of ${Number(cost.toPrecision(6))}${note}`;

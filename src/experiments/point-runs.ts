@@ -1,3 +1,4 @@
+import { isCensored } from "../scenario/index.ts";
 import { observedValue } from "./cell.ts";
 import type { SweepJob, SweepRow, SweepSet } from "./sweep.ts";
 
@@ -59,20 +60,20 @@ export class PointRuns {
     for (const row of rows) {
       const point = Math.floor(this.#done++ / this.#design.seeds);
       for (const [name, { sums, counts }] of this.#metrics) {
-        const value = observedValue(row, { kind: "metric", name });
+        const value = isCensored(row.coverage?.[name]) ? null : observedValue(row, { kind: "metric", name });
         sums[point] = (sums[point] ?? 0) + (value ?? 0);
         counts[point] = (counts[point] ?? 0) + (value === null ? 0 : 1);
       }
     }
   }
 
-  /** Returns the mean by completed block, then by point and replicate; NaN where every run stopped early or gave no value. */
+  /** Returns the mean by completed block, then by point and replicate; NaN where every run stopped early, was censored or gave no value. */
   meansOf(metric: string): number[][] {
     const { sums, counts } = this.#metrics.get(metric)!;
     return this.#byBlock((point) => sums[point]! / counts[point]!);
   }
 
-  /** Returns the number of runs that stopped early or gave no value, by completed block, then by point and replicate. */
+  /** Returns the number of runs that stopped early, were censored or gave no value, by completed block, then by point and replicate. */
   excludedOf(metric: string): number[][] {
     const { counts } = this.#metrics.get(metric)!;
     return this.#byBlock((point) => this.#design.seeds - counts[point]!);

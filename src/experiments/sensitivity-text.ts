@@ -57,7 +57,7 @@ function findingOf({ kind }: Factor, effect: Effect, format: (value: number) => 
   const runs = levels.reduce((sum, level) => sum + level.runs - level.excluded, 0);
   if (verdict === "inconclusive")
     return levels.some(({ excluded }) => excluded > 0)
-      ? "inconclusive: too many of its runs gave no value or stopped early"
+      ? "inconclusive: too many of its runs gave no value, were censored or stopped early"
       : `inconclusive: ${runs} runs are too few`;
   return `not detected in ${runs} runs${size!.high > 0 ? `; on average at most ${format(size!.high)}` : ""}`;
 }
@@ -77,11 +77,15 @@ export function sensitivityNotes(
   metric: string,
   format: (value: number) => string,
 ): string[] {
-  const { effects, variance, inconclusive, missing, tooFew, coverage } = metrics[metric]!;
+  const { effects, variance, inconclusive, missing, censored, tooFew, coverage } = metrics[metric]!;
   const notes: string[] = [];
   if (stoppedEarly > 0)
     notes.push(`${stoppedEarly} of ${runs} runs stopped early and are left out. Raise run.budget.`);
   if (missing > 0) notes.push(`${missing} of ${runs} runs gave no value and are left out.`);
+  if (censored !== undefined)
+    notes.push(
+      `${censored} of ${runs} runs are censored and left out: too many of their requests were still in flight at the end. Use a client timeout that is much shorter than the run.`,
+    );
   for (const [index, { decidesExclusion, levels }] of effects.entries()) {
     if (!decidesExclusion) continue;
     const counts = levels.map((level) => `${level.excluded} of ${level.runs} at ${level.value}`);

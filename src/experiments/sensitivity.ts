@@ -1,4 +1,5 @@
-import { addRow, createCell, summarizeCell, type Cell, type MeanOfRuns } from "./cell.ts";
+import { isCensored } from "../scenario/index.ts";
+import { addRow, observedValue, createCell, summarizeCell, type Cell, type MeanOfRuns } from "./cell.ts";
 import { pointSettings, type Factor } from "./design/factor.ts";
 import { latinHypercube } from "./design/sample.ts";
 import { mainEffect, meanSpread, MIN_WALKS, screeningLevels } from "./design/screening.ts";
@@ -39,7 +40,7 @@ export interface Effect {
     readonly lowestAt: string;
     readonly highestAt: string;
   };
-  /** Screening runs by level, and how many of them stopped early or gave no value. */
+  /** Screening runs by level, and how many of them stopped early, were censored or gave no value. */
   readonly levels: readonly { readonly value: string; readonly runs: number; readonly excluded: number }[];
   /** True if the factor significantly changes how many runs are excluded. */
   readonly decidesExclusion: boolean;
@@ -47,6 +48,8 @@ export interface Effect {
 
 /** What the factors do to one metric. */
 export interface MetricSensitivity extends Pick<MeanOfRuns, "missing" | "tooFew" | "coverage"> {
+  /** Runs that are excluded because too many of their requests were in flight at the end; absent if there are none. */
+  readonly censored?: number;
   /** By factor. */
   readonly effects: readonly Effect[];
   /** Indexed like `SensitivityResult.examined`, followed by one entry for all screened-out factors together, if there are any. */
@@ -82,6 +85,8 @@ export class Sensitivity implements Experiment {
   readonly #levels: readonly { readonly values: readonly string[]; readonly offset: number }[];
   readonly #screening: PointRuns;
   readonly #all: Cell;
+  /** The number of censored runs by metric. */
+  readonly #censored = new Map<string, number>();
   /** Undefined until screening is complete. */
   #examined: readonly number[] | undefined;
   #variance: PointRuns | undefined;
@@ -123,7 +128,13 @@ export class Sensitivity implements Experiment {
   }
 
   take(rows: readonly SweepRow[]): void {
-    for (const row of rows) addRow(this.#all, row);
+    for (const row of rows) {
+      addRow(this.#all, row);
+      for (const name of this.#plan.metrics) {
+        if (isCensored(row.coverage?.[name]) && observedValue(row, { kind: "metric", name }) !== null)
+          this.#censored.set(name, (this.#censored.get(name) ?? 0) + 1);
+      }
+    }
     (this.#variance ?? this.#screening).take(rows);
   }
 
@@ -138,9 +149,17 @@ export class Sensitivity implements Experiment {
           const total = shares.variance?.total[examined.indexOf(factor)];
           return total !== undefined && total.low > 0 ? { ...effect, verdict: "detected" } : effect;
         });
+        const censored = this.#censored.get(metric);
         return [
           metric,
-          { missing, ...(tooFew && { tooFew }), ...(coverage && { coverage }), effects, ...shares },
+          {
+            missing,
+            ...(censored !== undefined && { censored }),
+            ...(tooFew && { tooFew }),
+            ...(coverage && { coverage }),
+            effects,
+            ...shares,
+          },
         ];
       },
     );

@@ -3,6 +3,7 @@ import { err, formatDuration, ok, recordOf } from "../base/index.ts";
 import {
   columnsOf,
   createRun,
+  delayClaim,
   findSettingConflicts,
   parseScenario,
   withoutOverridden,
@@ -47,7 +48,7 @@ export interface SweepJob {
   readonly set: SweepSet;
   /**
    * Set by searches, whose scenario has the condition as its only claim or first metric. Claim and metrics are evaluated as objectives
-   * (`JudgeOptions.isObjective`), and a run whose recovery is still in progress is repeated with a later end.
+   * (`JudgeOptions.isObjective`), and a run that ends during a recovery or another transient is repeated with a later end.
    */
   readonly isSearch?: true;
 }
@@ -82,7 +83,7 @@ export interface SweepRow {
   readonly extendedTo?: string;
 }
 
-/** Multiples of a scenario's duration with which a search repeats a run whose recovery is still in progress. */
+/** Multiples of a scenario's duration with which a search repeats a run that ends during a recovery or another transient. */
 const EXTENSIONS = [2, 8];
 
 /** Finds varied settings that overlap or name the seed. They may replace `source.set`, which in the web app holds the sliders' values. */
@@ -195,7 +196,13 @@ export class JobRunner {
   #runSearchJob(source: SweepSource, scenario: Scenario, job: SweepJob): SweepRow {
     let result = this.#execute(scenario, job);
     let extended = {};
-    for (const factor of job.set.some(([path]) => path === "run.until") ? [] : EXTENSIONS) {
+    const factors = job.set.some(([path]) => path === "run.until") ? [] : EXTENSIONS;
+    const isRecovering = result.recovery?.kind === "inconclusive" && result.recovery.needsLongerRun;
+    if (result.claims[0]?.isUnconfirmed === true && !isRecovering) {
+      const row = { ...this.#toRow(job, result), evidence: evidenceOf(result) };
+      return this.#confirm(source, scenario, job, row, factors);
+    }
+    for (const factor of factors) {
       const { recovery, claims } = result;
       const isUndecided = claims.every(({ verdict }) => verdict === "unknown");
       if (!isUndecided || recovery?.kind !== "inconclusive" || !recovery.needsLongerRun) break;
@@ -206,6 +213,40 @@ export class JobRunner {
       extended = { extendedTo };
     }
     return { ...this.#toRow(job, result), evidence: evidenceOf(result), ...extended };
+  }
+
+  /**
+   * Decides a condition that held in a run that ended in a transient. A longer run is judged as a whole, and over a last time span as
+   * long as the original run. Both must agree: the whole run dilutes averages and inflates counts, and the last span misses earlier events.
+   */
+  #confirm(
+    source: SweepSource,
+    { untilUs }: Scenario,
+    job: SweepJob,
+    row: SweepRow,
+    factors: readonly number[],
+  ): SweepRow {
+    let { evidence } = row;
+    for (const factor of factors) {
+      const extendedTo = formatDuration(factor * untilUs);
+      const longer = readCombination(source, [...job.set, ["run.until", extendedTo]]);
+      if (!longer.ok) break;
+      const claim = longer.value.claims[0]!;
+      const claims = [claim, delayClaim(claim, (factor - 1) * untilUs)];
+      const result = this.#execute({ ...longer.value, claims }, job);
+      if (result.budget !== undefined) break;
+      const [whole, last] = [result.claims[0]!, result.claims[1]!];
+      if (whole.verdict === "unknown" || last.verdict === "unknown") continue;
+      const found = `in a run of ${extendedTo}, ${whole.found}; in its last ${formatDuration(untilUs)}, ${last.found}`;
+      if (whole.verdict === last.verdict) {
+        // A cost that is a count is only comparable at the original duration.
+        const { metrics, coverage } = row;
+        const decided = this.#toRow(job, { ...result, claims: [whole], metrics, coverage: coverage ?? {} });
+        return { ...decided, evidence: found, extendedTo };
+      }
+      evidence = `the result depends on the length of the run: ${found}. Give the metric a time span with from= and to=`;
+    }
+    return { ...row, ...(evidence === undefined ? {} : { evidence }) };
   }
 
   #execute(scenario: Scenario, job: SweepJob): RunResult {

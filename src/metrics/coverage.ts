@@ -26,3 +26,10 @@ const MAX_CENSORED_FRACTION = 0.05;
 export function isCensored(coverage: Coverage | undefined): boolean {
   return coverage !== undefined && coverage.inFlight > MAX_CENSORED_FRACTION * coverage.requests;
 }
+
+/** Returns the warning for a value whose coverage is censored (see `isCensored`); empty for any other. */
+export function formatCensoring(coverage: Coverage | undefined): string {
+  return isCensored(coverage)
+    ? "censored: the value may be far off, because it leaves out the requests in flight. Use a client timeout that is much shorter than the run"
+    : "";
+}

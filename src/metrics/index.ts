@@ -6,7 +6,7 @@ export {
   type Answers,
   type Firing,
 } from "./burn-rate.ts";
-export { formatCoverage, isCensored, type Coverage } from "./coverage.ts";
+export { formatCensoring, formatCoverage, isCensored, type Coverage } from "./coverage.ts";
 export { createCounts, sumCounts, type CountsByKind, type OperationCounts } from "./operation-counts.ts";
 export { flowOf, nodeCountsOf, type Flow, type NodeCounts } from "./read-series.ts";
 export { analyzeRecovery, normalSince } from "./recovery/analyze.ts";

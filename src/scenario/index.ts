@@ -51,7 +51,14 @@ export {
   type RunOptions,
   type RunResult,
 } from "./run.ts";
-export { formatCoverage, isCensored, type Coverage, type Recovery } from "../metrics/index.ts";
+export { delayClaim } from "./claims/delay-claim.ts";
+export {
+  formatCensoring,
+  formatCoverage,
+  isCensored,
+  type Coverage,
+  type Recovery,
+} from "../metrics/index.ts";
 export { successesOverTime, type SuccessesOverTime } from "./metrics/requests.ts";
 export { replayCommand, RunBug } from "./run-bug.ts";
 export { worstVerdict, type Param, type Scenario, type Verdict } from "./scenario.ts";

@@ -11,7 +11,7 @@ import { computeCoverage, computeMetric } from "./metrics/compute-metric.ts";
 import { discarded } from "./metrics/discarded.ts";
 import { lostUpdates } from "./metrics/lost-updates.ts";
 import type { RunView } from "./metrics/metric.ts";
-import { objectiveValue } from "./metrics/objective-value.ts";
+import { costValue } from "./metrics/objective-value.ts";
 import { recoveryOfView } from "./metrics/recovery.ts";
 import { outcomesOfRun } from "./metrics/operation-metrics.ts";
 import { discardedMessages, growingBacklog } from "./metrics/recovery-evidence.ts";
@@ -136,9 +136,7 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
       (metric) =>
         [
           metric.text,
-          done && options.isObjective === true
-            ? objectiveValue(metric, [], view).value
-            : computeMetric(metric, view),
+          done && options.isObjective === true ? costValue(metric, view) : computeMetric(metric, view),
         ] as const,
     ),
     verdict: worstVerdict(verdicts),

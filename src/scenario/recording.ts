@@ -28,8 +28,9 @@ export function countingOnly(
 ): Recording {
   const calls = callsOf(scenario);
   const parts = metricsAskedFor(scenario)
-    // The sampled parts of latency need the counts too, for `objectiveValue`.
-    .filter(({ name }) => findMetric(name)!.fromCounts !== undefined || name.startsWith("latency "))
+    .filter(
+      ({ name }) => findMetric(name)!.fromCounts !== undefined || findMetric(name)!.coverage !== undefined,
+    )
     .map((request) => partOfRequest(request, nodes));
   const counted = calls.flatMap(({ name, args }) => (name === "count" ? [args[0]!] : []));
   const moments = nodes.flatMap(({ program }) => program.moments ?? []);

@@ -187,7 +187,9 @@ describe.each(["full", "metrics"])("requests in flight at the end, recording %s"
     expect(held("metric(latency p99) < 200ms and metric(answered) > 0.1")).toBe(false);
     expect(held("metric(latency p99) < 200ms", "pause: s, for: 16s")).toBe(false);
     // The service is up for a quarter of the run.
-    expect(held("metric(answered) > 0.24 and metric(answered) < 0.26")).toBe(true);
+    expect(held("metric(answered, to=20s) > 0.24 and metric(answered, to=20s) < 0.26")).toBe(true);
+    // Without an end, the availability keeps falling.
+    expect(held("metric(answered) > 0.24")).toBe(false);
   });
 });
 
@@ -245,4 +247,46 @@ describe.each(["full", "metrics"])("a run with few requests, recording %s", (rec
 it("calls a queue that keeps growing unbounded", () => {
   const { evidence } = evaluate("metric(longest queue) < 5", "work: 20ms", STEADY);
   expect(evidence).toContain("metric(longest queue) is unbounded");
+});
+
+describe.each(["full", "metrics"])("a run that ends in a transient, recording %s", (record) => {
+  const run = `run: { until: 4s, record: ${record} }`;
+  const at = (rate: number) => `rate: ${rate}/s, arrivals: constant, policy: {}`;
+  // The capacity is 25/s, so the queue is full after 200 / (rate - 25) seconds.
+  const bounded = "slots: 1, work: 40ms, room: 200";
+  // At 50/s, the allowance lasts for 300 / 45 = 6.7 s. Then the throughput is 5/s.
+  const limited = "slots: 8, work: 1ms, limit: { rate: 5/s, burst: 300 }";
+
+  it.each([
+    ["metric(operations fail) == 0", bounded, 24, true],
+    ["metric(operations fail) == 0", bounded, 28, undefined],
+    ["metric(operations fail) == 0", bounded, 50, false],
+    ["not (metric(requests refused) > 0)", bounded, 72, false],
+    ["metric(operations fail, to=4s) == 0", bounded, 50, true],
+    ["metric(operations fail) == 0 or metric(operations ok, to=4s) > 90", bounded, 50, true],
+    ["metric(throughput) > 20/s", bounded, 50, true],
+    ["metric(throughput) > 45/s", limited, 50, false],
+    ["metric(throughput) > 10/s", limited, 50, undefined],
+    ["metric(throughput) > 4/s", limited, 50, true],
+  ])("confirms %s for { %s } at %d/s", (condition, service, rate, held) => {
+    const row = evaluate(condition, service, at(rate), run);
+    expect(row.held, row.evidence).toBe(held);
+  });
+
+  it("says why the condition is undecided", () => {
+    const { evidence } = evaluate("metric(operations fail) == 0", bounded, at(28), run);
+    expect(evidence).toContain('the run ends in a transient: the backlog of "s"');
+  });
+
+  it("gives no value for a metric that the transient can still change", () => {
+    const value = (rate: number) => evaluate("requests refused", bounded, at(rate), run).metrics;
+    expect([value(24), value(50)]).toEqual([{ "requests refused": 0 }, { "requests refused": null }]);
+  });
+
+  it("reports the coverage of a part of the latency", () => {
+    // 200 requests start in 4 s, and the service completes 100 of them.
+    const { covered, inFlight } = evaluate("latency queue", bounded, at(50), run).coverage!["latency queue"]!;
+    expect(Math.abs(covered - 100)).toBeLessThanOrEqual(1);
+    expect(Math.abs(inFlight - 100)).toBeLessThanOrEqual(1);
+  });
 });

@@ -18,6 +18,7 @@ function analyze(
   ranges: readonly string[],
   measure: (x: readonly number[], seed: string) => number | null | "stopped",
   changes: Partial<SensitivityPlan> = {},
+  inFlight = 0,
 ) {
   const factors = ranges.map((text, index): Factor => {
     const read = readFactor(`x${index}`, text);
@@ -34,7 +35,8 @@ function analyze(
           seed,
         );
         const outcome = y === "stopped" ? { metrics: { y: -1000 }, budget: "9 events" } : { metrics: { y } };
-        return { ...outcome, verdicts: {}, claims: {} } as unknown as SweepRow;
+        const coverage = inFlight === 0 ? {} : { y: { requests: 100, covered: 100 - inFlight, inFlight } };
+        return { ...outcome, coverage, verdicts: {}, claims: {} } as unknown as SweepRow;
       }),
     );
   const result = search.result();
@@ -178,4 +180,13 @@ it("covers the shares of generated nonlinear, noisy formulas, and rarely detects
   expect(fraction("covers")).toBeGreaterThanOrEqual(0.9);
   expect(fraction("isFalse")).toBeLessThanOrEqual(0.1);
   expect(fraction("isResolved")).toBeGreaterThanOrEqual(0.7);
+});
+
+it("is inconclusive if more than 5% of the requests are in flight at the end", () => {
+  const withInFlight = (percent: number) => analyze(unit(2), ([x]) => x!, { points: 32 }, percent);
+  expect(withInFlight(5).effects.map(({ verdict }) => verdict)).toEqual(["detected", "not-detected"]);
+  const { effects, inconclusive, censored, runs, notes } = withInFlight(6);
+  expect(effects.map(({ verdict }) => verdict)).toEqual(["inconclusive", "inconclusive"]);
+  expect([inconclusive, censored]).toEqual(["excluded-runs", runs]);
+  expect(notes[0]).toContain("censored");
 });

@@ -38,7 +38,7 @@ export interface BoundaryResult {
   readonly undecided: number;
   /** Why the last of those could not tell. */
   readonly undecidedReason?: string;
-  /** Runs that were repeated with a later end because recovery was still in progress. */
+  /** Runs that were repeated with a later end because recovery was still in progress or the run ended in a transient. */
   readonly extended: number;
 }
 

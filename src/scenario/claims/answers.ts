@@ -5,7 +5,7 @@ import { formatCoverage } from "../../metrics/index.ts";
 import { computeCoverage, computeMetric, whyUnknown } from "../metrics/compute-metric.ts";
 import { partOf, type RunView } from "../metrics/metric.ts";
 import { requiresHistory, type MetricRequest } from "../metrics/metric-request.ts";
-import { objectiveValue } from "../metrics/objective-value.ts";
+import { findTransient, objectiveValue } from "../metrics/objective-value.ts";
 import { knownMetric } from "../metrics/metric-names.ts";
 import { leaderAt, rolesAt } from "../metrics/role-history.ts";
 import type { Call } from "./expression.ts";
@@ -17,6 +17,8 @@ export interface JudgedRun {
   readonly bounded?: readonly MetricRequest[];
   /** In a search: why the run is too short for a metric that extends to its end. */
   readonly shortRun?: string | undefined;
+  /** In a search: makes a metric unknown if a transient at the end of the run can still change it. */
+  readonly rejectsTransients?: true;
   readonly view: RunView;
   readonly checks: readonly CheckResult[];
 }
@@ -44,7 +46,7 @@ export const answers: Readonly<Record<QuestionName, (call: Call, run: JudgedRun)
     if (check.verdict === "inapplicable") return { unknown: `it does not apply: ${check.why}` };
     return { value: check.verdict === "invalid" };
   },
-  metric({ metric }, { view, bounded, shortRun }) {
+  metric({ metric }, { view, bounded, shortRun, rejectsTransients }) {
     if (view.counted !== undefined && requiresHistory(metric!)) return { unknown: NO_HISTORY };
     const unknown = whyUnknown(metric!, view);
     if (unknown !== undefined) return { unknown };
@@ -58,6 +60,11 @@ export const answers: Readonly<Record<QuestionName, (call: Call, run: JudgedRun)
     )
       return { unknown: shortRun };
     if (objective?.unknown !== undefined) return { unknown: objective.unknown };
+    const transient = rejectsTransients && objective && findTransient(metric!, objective, view);
+    if (transient !== undefined)
+      return {
+        unknown: `the run ends in a transient: ${transient}. Use a longer run.until, or limit the metric's time span with to=`,
+      };
     if (objective?.text !== undefined) return { value: objective.value, text: objective.text };
     const { value, note = formatCoverage(computeCoverage(metric!, view)) } = objective ?? {
       value: computeMetric(metric!, view),

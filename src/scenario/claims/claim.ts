@@ -27,6 +27,8 @@ export interface ClaimResult {
   readonly found: string;
   /** For a false claim: the comparisons that make it false, or else the whole expression, with the values found. */
   readonly failed?: string;
+  /** In a search: the condition holds so far, but its verdict is unknown because the run ends in a transient. */
+  readonly isUnconfirmed?: true;
 }
 
 export function parseClaim(say: string, expect: string, known: KnownNames): Result<Claim, TextProblem> {

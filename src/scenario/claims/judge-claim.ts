@@ -12,6 +12,11 @@ export function judgeClaim({ say, expect, expression }: Claim, run: JudgedRun): 
   const value = evaluate(expression, run, found, failed);
   const verdict = value === undefined ? "unknown" : value === true ? "valid" : "invalid";
   const result = { say, expect, verdict, found: joinDistinct(found) } as const;
+  if (verdict === "valid" && run.bounded !== undefined) {
+    const reasons: string[] = [];
+    if (evaluate(expression, { ...run, rejectsTransients: true }, reasons) !== true)
+      return { ...result, verdict: "unknown", found: joinDistinct(reasons), isUnconfirmed: true };
+  }
   if (verdict !== "invalid") return result;
   return { ...result, failed: failed.length > 0 ? failed.join("; ") : formatFailure(expect, found) };
 }

@@ -8,7 +8,7 @@ import { findMetric } from "./registry.ts";
 /** The number that a request asks for, in its metric's unit; null where the run gives none. */
 export function computeMetric(request: MetricRequest, run: RunView): number | null {
   const metric = findMetric(request.name)!;
-  const tally = tallyOf(request, run);
+  const tally = metric.fromCounts && tallyOf(request, run);
   if (tally === undefined) return metric.compute(viewOf(request, run));
   const spanUs = Math.min(run.untilUs, tally.part.toUs) - Math.max(run.fromUs, tally.part.fromUs);
   return metric.fromCounts!(tally, spanUs);
@@ -31,7 +31,7 @@ export function whyUnknown(request: MetricRequest, run: RunView): string | undef
 
 /** Returns the counts that answer a request in a run that keeps no history. */
 function tallyOf(request: MetricRequest, { counted, cluster }: RunView): Tally | undefined {
-  if (counted === undefined || findMetric(request.name)!.fromCounts === undefined) return undefined;
+  if (counted === undefined) return undefined;
   const tally = counted.tallyOf(partOfRequest(request, cluster.nodes));
   assert(tally !== undefined, "the run was not asked beforehand for a part that a metric needs");
   return tally;

@@ -1,5 +1,6 @@
 import type { TIME_PART } from "../../calls/index.ts";
 import type { Metric } from "./metric.ts";
+import { latencyCoverage } from "./operation-metrics.ts";
 import { growth } from "./service-metrics.ts";
 
 const SAYS: Readonly<Record<keyof typeof TIME_PART, string>> = {
@@ -22,6 +23,7 @@ export const latencyParts: readonly Metric[] = Object.entries(SAYS).map(([part, 
   hasWindow: true,
   scope: "clients",
   isSampled: true,
+  coverage: latencyCoverage,
   compute(view) {
     const us = growth(view, `latency ${part}`, view.clients);
     const answered = growth(view, "ok", view.clients);

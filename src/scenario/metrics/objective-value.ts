@@ -2,7 +2,7 @@ import { counted } from "../../base/index.ts";
 import { REQUEST_BIN_US, sumBins, type ClientGroupEvidence } from "../../metrics/index.ts";
 import { computeCoverage, computeMetric, computeQuantile } from "./compute-metric.ts";
 import { followUp } from "./follow-up.ts";
-import { discardedMessages } from "./recovery-evidence.ts";
+import { discardedMessages, fillingCache, spentReserve } from "./recovery-evidence.ts";
 import type { MetricRequest } from "./metric-request.ts";
 import type { RunView } from "./metric.ts";
 import { errorBudgetAt } from "./objective-metrics.ts";
@@ -23,6 +23,8 @@ interface ObjectiveValue {
   readonly text?: string;
   /** Why the run does not decide the value, which is then null. */
   readonly unknown?: string;
+  /** True if the value is the limit that a transient leads to. */
+  readonly isLimit?: true;
 }
 
 /** The latencies of asynchronous work. They are maxima, so one discarded message misses any limit. */
@@ -59,7 +61,7 @@ export function objectiveValue(
   const isUnbounded = isLatency || UNBOUNDED_METRICS.has(request.name);
   if (!isUnbounded && request.name !== AVAILABILITY) return { value: computeMetric(request, run) };
   const { view, growth, otherGrowth } = followUp(run, request);
-  if (growth !== undefined) return { value: isUnbounded ? Infinity : 0, note: growth };
+  if (growth !== undefined) return { value: isUnbounded ? Infinity : 0, note: growth, isLimit: true };
   if (otherGrowth !== undefined)
     return {
       value: null,
@@ -102,6 +104,27 @@ export function objectiveValue(
   // The margin absorbs rounding when exactly the allowed fraction is unserved.
   const rank = fraction * (covered + unserved) - 1e-9;
   return rank > covered ? unbounded : { value: computeQuantile(tail, Math.max(0, rank / covered), view) };
+}
+
+/**
+ * Describes a transient at the end of a run that can still change a metric's objective value: a growing backlog, a draining reserve
+ * or a filling cache. Undefined if there is none, or if the metric has an explicit end, is a recovery metric or is already at its limit.
+ */
+export function findTransient(
+  request: MetricRequest,
+  { value, isLimit }: ObjectiveValue,
+  run: RunView,
+): string | undefined {
+  if (request.toUs !== undefined || findMetric(request.name)!.readsRecovery === true) return undefined;
+  if (value === Infinity || isLimit === true) return undefined;
+  const { growth, otherGrowth } = followUp(run, request);
+  return growth ?? otherGrowth ?? spentReserve(run.cluster) ?? fillingCache(run.cluster);
+}
+
+/** Returns the objective value of a metric that is the cost of a search; null if a transient can still change it. */
+export function costValue(request: MetricRequest, run: RunView): number | null {
+  const objective = objectiveValue(request, [], run);
+  return findTransient(request, objective, run) === undefined ? objective.value : null;
 }
 
 /** Explains why discarded messages miss a limit on the age of messages; undefined if there are none or the condition allows some. */

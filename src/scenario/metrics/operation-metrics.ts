@@ -1,6 +1,6 @@
 import type { Histogram } from "../../base/index.ts";
 import { isAnswer, type Operation } from "../../history/index.ts";
-import { sumCounts, type OperationCounts, type Tally } from "../../metrics/index.ts";
+import { sumCounts, type Coverage, type OperationCounts, type Tally } from "../../metrics/index.ts";
 import type { Metric, RunView } from "./metric.ts";
 import { requestsOf } from "./requests.ts";
 import { quantile, STATISTICS, summarize, summarizeHistogram } from "./summary-statistics.ts";
@@ -148,17 +148,20 @@ function latency(f: string | undefined, statistic: string): Metric {
       const us = summarizeHistogram(histogramOf(tally), statistic);
       return us === null ? null : us / 1000;
     },
-    coverage(view, tally) {
-      const { started, succeeded, failed } =
-        tally === undefined ? outcomesOf(view, f) : outcomesOfTally(tally, f);
-      return { requests: started, covered: succeeded, inFlight: started - succeeded - failed };
-    },
+    coverage: (view, tally) => latencyCoverage(view, tally, f),
     quantile: (fraction, view, tally) =>
       tally === undefined
         ? quantile(fraction).of(latenciesMs(view, f).sort((a, b) => a - b))
         : quantile(fraction).ofHistogram(histogramOf(tally)) / 1000,
     isEstimated: STATISTICS[statistic]!.isExact !== true,
   };
+}
+
+/** Returns the coverage of a latency of all requests, or with `f` of the operations of that name. */
+export function latencyCoverage(view: RunView, tally?: Tally, f?: string): Coverage {
+  const { started, succeeded, failed } =
+    tally === undefined ? outcomesOf(view, f) : outcomesOfTally(tally, f);
+  return { requests: started, covered: succeeded, inFlight: started - succeeded - failed };
 }
 
 function latenciesMs(view: RunView, f: string | undefined): number[] {

@@ -60,7 +60,10 @@ export const serviceMetrics: readonly Metric[] = [
     },
   },
   {
-    ...sampled("utilization", "The mean fraction of slots in use, while their replicas were up."),
+    ...sampled(
+      "utilization",
+      "The mean fraction of slots in use, while their replicas were up. It is weighted by slot time, so a service with many slots can hide a saturated one with few.",
+    ),
     compute(view) {
       const inUse = growth(view, "time in slots");
       const there = growth(view, "time of slots");

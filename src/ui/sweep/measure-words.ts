@@ -1,5 +1,5 @@
 import type { PreparedSweep } from "../../experiments/index.ts";
-import { formatCoverage } from "../../metrics/index.ts";
+import { formatCensoring, formatCoverage } from "../../metrics/index.ts";
 import { countText, durationText } from "../format/time.ts";
 import type { Measure, Told } from "./measure.ts";
 
@@ -46,11 +46,12 @@ export function toldText(told: Told, measure: Measure, units: Units, all: number
   if (value === undefined) return `none of ${countText(all)} runs ${gave}${stopped}`;
   const few = runs < all ? `; only ${countText(runs)} of ${countText(all)} runs ${gave}` : "";
   const coverage = formatCoverage(told.coverage);
+  const censoring = formatCensoring(told.coverage);
   const constant =
     told.maxDifferingFraction === undefined
       ? ""
       : ` in ${countText(runs)} runs; up to ${Math.ceil(100 * told.maxDifferingFraction)}% of runs may differ`;
-  return `${intervalText({ value, low, high }, measure, units)}${constant}${coverage === "" ? "" : `; ${coverage}`}${few}${stopped}`;
+  return `${intervalText({ value, low, high }, measure, units)}${constant}${coverage === "" ? "" : `; ${coverage}`}${few}${stopped}${censoring === "" ? "" : `; ${censoring}`}`;
 }
 
 function intervalText(
