@@ -15,7 +15,7 @@ export interface RecoveryEvidence {
   readonly beforeFollowUps: readonly RecoveryEvidence[];
   /** The number of faults, reconfigurations and load changes. */
   readonly faults: number;
-  /** When the last of them began. */
+  /** When the last of them began, not counting the `rate` curves of clients. */
   readonly lastStartUs: number;
   /** Whether none of them has had an effect. Otherwise, those without an effect are left out. */
   readonly isWithoutEffect: boolean;
@@ -27,6 +27,8 @@ export interface RecoveryEvidence {
   /** Whether a fault or a reconfiguration is among these, and whether a changed load is. */
   readonly hasLastingFault: boolean;
   readonly isLoadChanged: boolean;
+  /** When the first lasting fault or reconfiguration began; Infinity if there is none. */
+  readonly lastingFromUs: number;
   readonly groups: readonly ClientGroupEvidence[];
   readonly sampleTimesUs: readonly number[];
   readonly systems: readonly SystemEvidence[];
@@ -42,6 +44,8 @@ export interface ClientGroupEvidence {
   readonly name: string;
   /** The number of clients if each waits for its response before it sends the next request; otherwise 0. */
   readonly closedLoopClients: number;
+  /** Whether a client has load left at the end. */
+  readonly isSending: boolean;
   readonly operations: ReadonlyMap<string, RequestSeries>;
 }
 

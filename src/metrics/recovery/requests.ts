@@ -60,7 +60,7 @@ export function checkClientGroup(group: ClientGroupEvidence, evidence: RecoveryE
   );
   const checkAll = (check: (stream: Stream) => Finding): Finding[] =>
     describeTogether(streams.map(check), streams, `requests${owner}`);
-  const goodput = checkAll((stream) => checkGoodput(stream, evidence));
+  const goodput = checkAll((stream) => checkGoodput(stream, group, evidence));
   const isOutageOver = goodput.every(
     ({ normalFromUs = Infinity }) => normalFromUs <= (evidence.faultEndUs + evidence.endUs) / 2,
   );
@@ -139,7 +139,7 @@ function toStream(
   };
 }
 
-function checkGoodput(stream: Stream, evidence: RecoveryEvidence): Finding {
+function checkGoodput(stream: Stream, group: ClientGroupEvidence, evidence: RecoveryEvidence): Finding {
   const { faultEndUs, endUs } = evidence;
   const { label, baseline } = stream;
   const before = baseline.requests < MIN_REQUESTS ? 0 : baseline.failed / baseline.requests;
@@ -153,6 +153,17 @@ function checkGoodput(stream: Stream, evidence: RecoveryEvidence): Finding {
   const isProven = before <= MAX_BASELINE_FAILURES || (last?.toUs ?? 0) <= (faultEndUs + endUs) / 2;
   const isOver =
     last === undefined ? !exceeds(late, tolerated, 2) : hasEnded(stream, outages, tolerated, evidence);
+  const stopped = {
+    state: "unclear",
+    description: `the last ${label} failed, and none followed`,
+    advice: "Keep the clients sending after the fault, or raise their rate",
+  } as const;
+  const isIdle = sumBins(stream.bins, (faultEndUs + endUs) / 2, Infinity).requests === 0;
+  if (isIdle && endsFailingUnderLastingFault(stream, tolerated, background, evidence))
+    // A longer run brings more requests, unless the clients have finished or are blocked.
+    return group.isSending && countInFlight(stream.bins, 0, Infinity) === 0
+      ? { state: "unclear", description: stopped.description }
+      : stopped;
   if (isOver && isProven) {
     const normalFromUs = last?.toUs ?? faultEndUs;
     const since = outcomesIn(stream, normalFromUs, Infinity);
@@ -163,22 +174,14 @@ function checkGoodput(stream: Stream, evidence: RecoveryEvidence): Finding {
       !exceeds(since, background, 3)
     )
       return { state: "normal", normalFromUs };
-    const description = `${formatPercent(since.failed / since.known, 1)} of the recent ${label} still fail, which is close to the limit of ${formatPercent(tolerated, 1)}`;
+    const description = `${formatPercent(since.failed / since.known, 1)} of the recent ${label} ${areMostlyOverdue(stream, normalFromUs) ? "are overdue" : "still fail"}, which is close to the limit of ${formatPercent(tolerated, 1)}`;
     return { state: "unclear", description, advice: OWN_OBJECTIVE };
   }
-  if (late.known === 0) {
-    // Clients that have finished leave the verdict to those that are still sending.
-    const isIdle = sumBins(stream.bins, (faultEndUs + endUs) / 2, Infinity).requests === 0;
-    if (isIdle && isAnyClientSending(evidence)) return { state: "normal", normalFromUs: last!.toUs };
-    const description = `the last ${label} failed, and none followed`;
-    return {
-      state: "unclear",
-      description,
-      advice: "Keep the clients sending after the fault, or raise their rate",
-    };
-  }
+  // Otherwise, clients that have finished leave the verdict to those that are still sending.
+  if (late.known === 0)
+    return isIdle && isAnyClientSending(evidence) ? { state: "normal", normalFromUs: last!.toUs } : stopped;
   const rate = late.failed / late.known;
-  const isWaiting = sumBins(stream.bins, (faultEndUs + endUs) / 2, Infinity).failed < late.failed / 2;
+  const isWaiting = areMostlyOverdue(stream, (faultEndUs + endUs) / 2);
   const description = `${formatPercent(rate, 1)} of the recent ${label} ${isWaiting ? "are overdue" : "failed"}`;
   const advice = "Remove the cause of these failures to get a healthy baseline";
   if (baseline.failed > 0 && sumBins(stream.bins, 0, Infinity).succeeded === 0)
@@ -211,6 +214,27 @@ function checkGoodput(stream: Stream, evidence: RecoveryEvidence): Finding {
     return { state: "improving", description: `${description}, but the latest ones succeeded` };
   const isRecent = last.toUs >= Math.min(bounds.at(-3)!, stream.overdueBeforeUs);
   return { state: (isTotal || isPersistent) && isRecent ? "degraded" : "unclear", description };
+}
+
+/** Whether most of the requests from `fromUs` on that count as failed are still in flight. */
+function areMostlyOverdue(stream: Stream, fromUs: number): boolean {
+  return sumBins(stream.bins, fromUs, Infinity).failed < outcomesIn(stream, fromUs, Infinity).failed / 2;
+}
+
+/** Whether the last requests failed under a fault that is still in force, even if they did so before a later fault. */
+function endsFailingUnderLastingFault(
+  stream: Stream,
+  tolerated: number,
+  background: number,
+  evidence: RecoveryEvidence,
+): boolean {
+  const lastUs = stream.bins.timesUs.at(-1) ?? -Infinity;
+  if (lastUs < evidence.lastingFromUs) return false;
+  const { known, failed } = outcomesIn(stream, lastUs, Infinity);
+  if (background === 0 && known > 0 && failed === known) return true;
+  const underFault = { ...evidence, faultEndUs: evidence.lastingFromUs };
+  const outages = findOutages(stream, tolerated, background, underFault);
+  return outages.length > 0 && !hasEnded(stream, outages, tolerated, underFault);
 }
 
 function isAnyClientSending({ groups, faultEndUs, endUs }: RecoveryEvidence): boolean {

@@ -106,8 +106,9 @@ function collectEvidence(
   const changes = loads.flatMap(({ change }) =>
     change !== undefined && change.fromUs < toUs ? [change] : [],
   );
+  const faults = faultsOf(cluster, toUs, groups);
   const noted = [
-    ...faultsOf(cluster, toUs, groups),
+    ...faults,
     ...changes.map((change) => ({ ...change, kind: "load" as const, isFollowUp: false, hadEffect: true })),
   ];
   // Faults without an effect do not move the baseline or the observation of the others.
@@ -125,7 +126,9 @@ function collectEvidence(
   if (disturbances.length === 0 && fromUs === 0) return undefined;
   const faultEndUs = fromUs > 0 ? fromUs : latest(disturbances);
   const lasting = disturbances.filter(({ isLasting }) => isLasting);
-  const hasLastingFault = lasting.some(({ kind }) => kind !== "load");
+  const lastingFromUs = earliest(lasting.filter(({ kind }) => kind !== "load"));
+  const hasLastingFault = lastingFromUs < Infinity;
+  const counted = new Set(disturbances);
   const samples = valuesOf(cluster.samples.taken).filter(({ timeUs }) => timeUs <= toUs);
   const [next] = toUs === cluster.spec.untilUs ? scheduledFaults(cluster) : [];
   const faultStartUs = Math.min(earliest(disturbances), faultEndUs);
@@ -135,12 +138,13 @@ function collectEvidence(
     faultEndUs,
     beforeFollowUps: [],
     faults: disturbances.length,
-    lastStartUs: disturbances.reduce((us, one) => Math.max(us, one.fromUs), 0),
+    lastStartUs: faults.reduce((us, one) => (counted.has(one) ? Math.max(us, one.fromUs) : us), 0),
     isWithoutEffect: noted.length > 0 && effective.length === 0,
     hasUnusedFault: noted.some((one) => !one.hadEffect && (one.isLasting || one.toUs > toUs)),
     endUs: toUs,
     isLasting: lasting.length > 0,
     hasLastingFault,
+    lastingFromUs,
     isLoadChanged: lasting.some(({ kind }) => kind === "load"),
     groups,
     sampleTimesUs: samples.map(({ timeUs }) => timeUs),
@@ -272,12 +276,12 @@ function hadEffect(note: Note, cluster: Cluster): boolean {
 }
 
 /** Describes requests that succeeded before the first fault and not since the last one, although their clients have not finished. */
-export function unconfirmedRequests(
-  { nodes }: Cluster,
-  { groups, faultStartUs, faultEndUs, endUs }: RecoveryEvidence,
-): string | undefined {
-  const sending = new Set(nodes.filter((node) => isSending(node, endUs)).map(({ spec }) => spec.group ?? ""));
-  for (const { name, operations } of groups.filter((group) => sending.has(group.name)))
+export function unconfirmedRequests({
+  groups,
+  faultStartUs,
+  faultEndUs,
+}: RecoveryEvidence): string | undefined {
+  for (const { name, operations } of groups.filter((group) => group.isSending))
     for (const [operation, { byStart }] of operations)
       if (
         sumBins(byStart, 0, faultStartUs).succeeded > 0 &&
@@ -337,11 +341,15 @@ export function clientGroups(cluster: Cluster, toUs: number): ClientGroupEvidenc
     if (loadOf(node)?.isClosedLoop === true)
       closedLoopClients.set(group, (closedLoopClients.get(group) ?? 0) + 1);
   }
+  const sending = new Set(
+    cluster.nodes.filter((node) => isSending(node, toUs)).map(({ spec }) => spec.group ?? ""),
+  );
   // A run includes the events at its last instant.
   const beforeUs = toUs === cluster.spec.untilUs ? toUs + 1 : toUs;
   return Array.from(requestLog(cluster), ([name, operations]) => ({
     name,
     closedLoopClients: closedLoopClients.get(name) ?? 0,
+    isSending: sending.has(name),
     operations: new Map(Array.from(operations, ([f, series]) => [f, truncateSeries(series, beforeUs)])),
   }));
 }
@@ -498,6 +506,16 @@ function endingLoad(
     return unblocked.get(group)! > 0;
   });
   return finite && `the load of ${finite.name} ends after the run`;
+}
+
+/** Describes a `rate` curve that starts to change only after the end of a finished run. */
+export function laterRateChange({ nodes, spec }: Cluster): string | undefined {
+  for (const node of nodes) {
+    const { change, untilUs = Infinity } = loadOf(node) ?? {};
+    if (change !== undefined && change.fromUs >= spec.untilUs && change.fromUs < untilUs)
+      return `the rate of ${node.name} changes from ${formatDuration(change.fromUs)} on`;
+  }
+  return undefined;
 }
 
 /** Describes a finite reserve that a node is using up, as observed from `fromUs` to the end of a finished run. */

@@ -13,7 +13,7 @@ import {
 import { happensWithoutFaults, harmComparedWithControl } from "./control-run.ts";
 import { copyOf, MAX_LOOKAHEAD_EVENTS } from "./follow-up.ts";
 import type { Metric, RunView } from "./metric.ts";
-import { hangingCalls, recoveryEvidence, unconfirmedRequests } from "./recovery-evidence.ts";
+import { hangingCalls, laterRateChange, recoveryEvidence, unconfirmedRequests } from "./recovery-evidence.ts";
 
 const CRITERIA =
   "A system has recovered when, for every client group and operation, goodput is at least 95% of the rate of new requests and mean " +
@@ -98,8 +98,9 @@ function mayChange({ kind }: Recovery, evidence: RecoveryEvidence, cluster: Clus
     return (
       isLasting ||
       evidence.hasUnusedFault ||
-      unconfirmedRequests(cluster, evidence) !== undefined ||
+      unconfirmedRequests(evidence) !== undefined ||
       pendingAction !== undefined ||
+      laterRateChange(cluster) !== undefined ||
       stuckCalls(cluster, evidence) !== undefined ||
       hasHangingRequest(evidence) ||
       failsMore(evidence, 0, evidence.faultStartUs, MAX_HEALTHY_FAILURES) ||
@@ -108,6 +109,7 @@ function mayChange({ kind }: Recovery, evidence: RecoveryEvidence, cluster: Clus
   if (kind === "inconclusive" || systems.some(({ isDown }) => isDown)) return false;
   return (
     !isCollapsing(evidence) ||
+    laterRateChange(cluster) !== undefined ||
     cluster.nodes.some(({ program, state }) => state !== undefined && program.isAdaptive?.(state) === true)
   );
 }
@@ -162,7 +164,7 @@ function lookAhead(run: RunView, fromUs: number, initial: RecoveryEvidence, reco
   const isCutShort = cluster.spec.untilUs < LOOKAHEAD_FACTORS.at(-1)! * spec.untilUs;
   if (recovery.kind === "recovered" && later.kind === "recovered") {
     // Silence is no evidence of health, unless a load change explains it.
-    const unconfirmed = latest.isLoadChanged ? undefined : unconfirmedRequests(cluster, latest);
+    const unconfirmed = latest.isLoadChanged ? undefined : unconfirmedRequests(latest);
     if (unconfirmed !== undefined && (isCutShort || latest.hasUnusedFault || latest.hasLastingFault))
       return {
         kind: "inconclusive",
@@ -190,6 +192,14 @@ function lookAhead(run: RunView, fromUs: number, initial: RecoveryEvidence, reco
         needsLongerRun: false,
       };
   }
+  const unreached = laterRateChange(cluster);
+  if (recovery.kind === "not-recovered" && later.kind === "not-recovered" && unreached !== undefined)
+    return {
+      kind: "inconclusive",
+      faultEndUs: recovery.faultEndUs,
+      reason: `${recovery.reason}, but ${unreached}. Increase run.until`,
+      needsLongerRun: true,
+    };
   if (later === recovery || (later.kind === recovery.kind && later.kind !== "inconclusive")) return recovery;
   const { title, reason } = formatRecovery(later);
   const now =
@@ -201,7 +211,8 @@ function lookAhead(run: RunView, fromUs: number, initial: RecoveryEvidence, reco
   const horizon = formatDuration(cluster.spec.untilUs);
   if (later.kind === "not-recovered" && happensWithoutFaults(cluster, latest))
     return notCausedByFault(recovery, `if the run continues to ${horizon}, ${later.reason}`);
-  const continued = `${now}, but if the run continues to ${horizon}`;
+  const isReversal = recovery.kind !== "inconclusive" || later.kind === "recovered";
+  const continued = `${now}${isReversal ? ", but" : ";"} if the run continues to ${horizon}`;
   const inconclusive = {
     kind: "inconclusive",
     faultEndUs: recovery.faultEndUs,

@@ -1,0 +1,86 @@
+import { describe, expect, it } from "vitest";
+import { formatRecovery } from "../../../src/metrics/index.ts";
+import { createRun } from "../../../src/scenario/index.ts";
+import { open } from "../open.ts";
+import { verdictOf } from "./verdict.ts";
+
+describe("a client group that stops beside a healthy one", () => {
+  const verdict = (group: string, faults: string): string =>
+    verdictOf(
+      "s: { work: 10ms, slots: 4 }",
+      `p: { calls: s, rate: 10/s, ${group} }, b: { calls: s, rate: 10/s }`,
+      faults,
+      40,
+    );
+  const cut = "{ at: 10s, cut: [p1, s1] }";
+
+  it.each([
+    ["soon after a lasting cut", "until: 12s", cut],
+    ["long after it", "until: 20s", cut],
+    ["with one of two clients cut off", "until: 20s, nodes: 2", cut],
+    ["before a later fault", "until: 15s", `${cut}, { at: 20s, pause: s1, for: 1s }`],
+  ])("is inconclusive if it stops %s", (_, group, faults) => {
+    expect(verdict(group, faults)).toMatch(
+      /^Recovery inconclusive: the last .*"p" failed, and none followed/,
+    );
+  });
+
+  it.each([
+    ["before the cut", "until: 5s", cut],
+    ["during a cut that heals", "until: 12s", "{ at: 10s, cut: [p1, s1], for: 5s }"],
+    ["under a harmless change", "until: 20s", "{ at: 10s, change: s, to: { work: 11ms } }"],
+  ])("recovers if it stops %s", (_, group, faults) => {
+    expect(verdict(group, faults)).toMatch(/^Recovered/);
+  });
+});
+
+describe("a rate curve that changes after the run", () => {
+  // The change leaves a capacity of 40 requests per second.
+  const direct = (finalRate: number): string =>
+    verdictOf(
+      "s: { work: 10ms }",
+      `p: { calls: s, rate: [[0s, 5/s], [30s, 5/s], [40s, ${finalRate}/s]], policy: {} }`,
+      "{ at: 10s, change: s, to: { work: 25ms } }",
+      25,
+    );
+  // The change leaves a capacity of 6.7 messages per second.
+  const queued = (points: string): string =>
+    verdictOf(
+      "q: { program: queue, calls: w }, w: { work: 10ms }",
+      `p: { calls: q, rate: [[0s, 10/s], ${points}], mix: { write: 100 }, keys: 200 }`,
+      "{ at: 10s, change: w, to: { work: 150ms } }",
+      25,
+    );
+
+  it("makes a recovery inconclusive only if it overloads the system", () => {
+    expect(direct(50)).toMatch(/^Recovery inconclusive: all signals are normal, but .*"No recovery/);
+    expect(direct(6)).toMatch(/^Recovered/);
+  });
+
+  it("makes an overload inconclusive only if it may end it", () => {
+    expect(queued("[30s, 10/s], [100s, 1/s]")).toMatch(/^Recovery inconclusive: .*, but .*"Recovered/);
+    expect(queued("[900s, 10/s], [910s, 1/s]")).toMatch(/^Recovery inconclusive: .*rate of p1 changes/);
+    expect(queued("[30s, 10/s], [40s, 12/s]")).toMatch(/^No recovery/);
+  });
+});
+
+describe("the reason of an inconclusive verdict", () => {
+  it("does not contrast failures with a continuation that confirms them", () => {
+    const run = createRun(
+      open(
+        "lightcone: 1\ntitle: T\nservices: { s: { work: 10ms } }\nclients: { p: { calls: s, rate: 2/min } }\nfaults: [{ at: 100s, crash: s }]\nrun: { until: 200s }",
+      ),
+    );
+    run.advance();
+    expect(formatRecovery(run.result().recovery!).reason).toMatch(
+      /failed; if the run continues to 400s, the verdict is "No recovery/,
+    );
+  });
+
+  it("calls requests without a timeout overdue", () => {
+    const services = "l: { program: balancer, calls: s }, s: { replicas: 30, work: 10ms }";
+    expect(
+      verdictOf(services, "p: { calls: l, rate: 20/s, policy: {} }", "{ at: 10s, crash: s1 }", 30),
+    ).toMatch(/are overdue, which is close to the limit/);
+  });
+});
