@@ -17,7 +17,7 @@ describe.each(["full", "least"] as const)("with record: %s", (record) => {
     const recovery = recoveryOf("s: { work: 1ms }", closedLoop(10), `cut: [[${names}], s1]`, 20);
     expect(recovery.kind).toBe("not-recovered");
     // Each of them waits for 1 s out of every 1.05 s.
-    const percent = /spend ([\d.]+) % of their time/.exec(JSON.stringify(recovery))![1];
+    const percent = /spend ([\d.]+)% of their time/.exec(JSON.stringify(recovery))![1];
     expect(Math.abs(Number(percent) - (10 * count) / 1.05)).toBeLessThan(1);
   });
 
