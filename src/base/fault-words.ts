@@ -22,7 +22,7 @@ const PLAIN: Readonly<Record<string, (told: Told) => string>> = {
 /** Where, of each kind, what is said of the nodes begins. */
 const REST: Readonly<Record<string, RegExp>> = {
   "clock-step": / [+-]\S+$/,
-  "clock-drift": / (none|[\d.]+ (%|ppm) \w+)$/,
+  "clock-drift": / (none|[\d.]+(%| ppm) \w+)$/,
   "slow-node": / [×+].*$/,
   "disk-slow": / [×+].*$/,
   "delay-message": / by \S+$/,

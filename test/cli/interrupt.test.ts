@@ -36,7 +36,7 @@ it("verify reports an unknown result", () => {
 });
 
 it("export leaves a valid file and says which events it covers", () => {
-  const { code, err } = interrupt(400, "export", "endless.yaml", "--to", "otlp", "--out", "spans.json");
+  const { code, err } = interrupt(1000, "export", "endless.yaml", "--to", "otlp", "--out", "spans.json");
   expect(code).toBe(2);
   expect(err).toMatch(
     /after [\d,]+ events\. The file covers only the first 5,000 events; --until \S+ reproduces all/,

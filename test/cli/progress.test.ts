@@ -26,7 +26,7 @@ it("a run whose virtual time stands still is measured by its budget of events", 
   at(10_000, 50, 100);
   at(20_000, 50, 400);
   at(40_000, 50, 800);
-  expect(said.map((line) => /(\d+) %.*about (\d+) s/.exec(line)?.slice(1))).toEqual([
+  expect(said.map((line) => /(\d+)%.*about (\d+) s/.exec(line)?.slice(1))).toEqual([
     ["50", "10"],
     ["40", "30"],
     ["80", "10"],

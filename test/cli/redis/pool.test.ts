@@ -136,7 +136,7 @@ it("a Redis that is not there is told at once", async () => {
 describe("a Redis that accepts connections but never responds", () => {
   const stops = {
     time: () => vi.advanceTimersByTime(30_000),
-    interrupted: () => process.emit("SIGINT"),
+    interrupted: () => process.emit("SIGINT", "SIGINT"),
     disconnected: () => vi.advanceTimersByTime(60_000),
   };
 
