@@ -62,10 +62,7 @@ browserTest("recovery stays visible beside a passed check, and a false claim say
   await opened(page);
   await computed(page);
   await page.locator(".head .run-result").getByText("Linearizable").waitFor();
-  await page
-    .locator(".head .run-result")
-    .getByText(/^Recovered/)
-    .waitFor();
+  expect(await page.locator(".head .run-result").getAttribute("title")).toMatch(/\nRecovered/);
   await page
     .locator(".run-summary")
     .getByText(/^Recovered/)

@@ -30,12 +30,6 @@ export function RunResult({ side, isLink = false }: Props): ReactNode {
       <span className="visually-hidden">Result: </span>
       {side !== undefined && <b>{side} </b>}
       <ResultMark conclusion={summary} />
-      {recovery !== undefined && (
-        <>
-          <span className="visually-hidden">; </span>
-          <ResultMark conclusion={recovery} />
-        </>
-      )}
     </>
   );
   return isLink ? (
