@@ -366,7 +366,7 @@ function nodeBuild(): UserConfig {
         checks,
         input: {
           cli: "src/cli/main.ts",
-          check: "src/cli/check-thread.ts",
+          tasks: "src/cli/tasks/entry.ts",
           lightcone: "src/index.ts",
           ...nodeWorkers(),
         },

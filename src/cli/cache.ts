@@ -1,15 +1,7 @@
 import { InvalidArgumentError, Option, type Command } from "commander";
 import { counted, nearestName, parseRate, seedProblem } from "../base/index.ts";
-import { RandomStreams } from "../kernel/index.ts";
-import {
-  countHits,
-  createReplacement,
-  POLICY_NAMES,
-  readTrace,
-  type KeyTrace,
-  type PolicyName,
-} from "../services/index.ts";
-import { ENDED_TEXT, startUp, withEnding } from "./ending.ts";
+import { POLICY_NAMES, readTrace, type KeyTrace, type PolicyName } from "../services/index.ts";
+import { ENDED_TEXT, startUp } from "./ending.ts";
 import { EXIT, type ExitCode } from "./exit-code.ts";
 import { readInput } from "./files.ts";
 import { hitRatioChart } from "./hit-ratio-chart.ts";
@@ -18,6 +10,7 @@ import { wholeNumber } from "./precision-options.ts";
 import { printInputErrors, printJson, tell, thousands } from "./print.ts";
 import { Progress } from "./progress.ts";
 import { Target } from "./target.ts";
+import { withTaskThread } from "./tasks/thread.ts";
 
 interface CacheOptions {
   readonly entries?: readonly number[];
@@ -115,25 +108,19 @@ function sizesUpTo(distinct: number): readonly number[] {
 
 /** After Ctrl+C, a row has the hits of only the first sizes, or none. */
 async function replayAll(
-  { keys, distinct }: KeyTrace,
+  trace: KeyTrace,
   entries: readonly number[],
   { policy: policies, rate, seed }: CacheOptions,
 ): Promise<readonly Row[]> {
   const progress = new Progress();
-  let done = 0;
-  const hitsOf = (policy: PolicyName, size: number): number => {
-    // More entries than keys make no difference, and would only take memory.
-    const cache = createReplacement<number>(policy, Math.min(size, distinct));
-    const hits = countHits(cache, keys, { rate, random: new RandomStreams(seed).get("cache") });
-    progress.update(++done, policies.length * entries.length, "replays", done);
-    return hits;
-  };
   const rows = policies.map((policy) => ({ policy, hits: [] as number[] }));
-  const fillRows = (): readonly Row[] => {
-    for (const { policy, hits } of rows) for (const size of entries) hits.push(hitsOf(policy, size));
-    return rows;
-  };
-  await withEnding((ending) => ending.attempt(fillRows));
+  let done = 0;
+  await withTaskThread((runTask) =>
+    runTask("cache", { trace, policies, entries, rate, seed }, (hits) => {
+      rows[Math.floor(done / entries.length)]!.hits.push(hits);
+      progress.update(++done, policies.length * entries.length, "replays", done);
+    }),
+  );
   progress.end();
   return rows;
 }

@@ -1,13 +1,11 @@
 import { counted, shorten, type InputError, type Result } from "../base/index.ts";
 import type { Command } from "commander";
-import { Tinypool } from "tinypool";
 import { levelsOf, modelNames, parseInitial } from "../checkers/index.ts";
 import { compareJudgements, findMistakes, type Judgement, type Question } from "../judge/index.ts";
 import { describeComparison } from "./describe-comparison.ts";
 import { readBound } from "./check-staleness.ts";
-import type { CheckJob, CheckResult } from "./check-thread.ts";
 import { describeCheck } from "./describe-check.ts";
-import { ENDED_TEXT, withEnding } from "./ending.ts";
+import { ENDED_TEXT } from "./ending.ts";
 import { EXIT, exitCodeOf, worse, type ExitCode } from "./exit-code.ts";
 import { readHistoryStream } from "./history-input.ts";
 import { readPositive } from "./limits.ts";
@@ -15,6 +13,8 @@ import { writeReportFile } from "./check-report.ts";
 import { openPipe } from "./pipes.ts";
 import { printInputErrors, printJson, tell, verdictMark } from "./print.ts";
 import { Progress } from "./progress.ts";
+import type { CheckResult } from "./tasks/check.ts";
+import { withTaskThread } from "./tasks/thread.ts";
 import { wrap } from "./wrap.ts";
 
 interface CheckOptions {
@@ -66,10 +66,8 @@ type Checker = (file: string, question: Question) => Promise<CheckResult | undef
 
 /** Calls `work` with a checker that runs in a worker thread, which a termination signal stops at any point. */
 function withChecker(work: (check: Checker) => Promise<ExitCode>): Promise<ExitCode> {
-  return withEnding(async (ending) => {
-    const filename = new URL("./check.js", import.meta.url).href;
-    const pool = new Tinypool({ filename, minThreads: 1, maxThreads: 1 });
-    const check: Checker = async (file, question) => {
+  return withTaskThread((runTask, ending) =>
+    work(async (file, question) => {
       const stream = file === "-" ? process.stdin : openPipe(file);
       const chunks = stream && (await ending.race(readHistoryStream(stream)));
       if (ending.why !== undefined) {
@@ -82,20 +80,13 @@ function withChecker(work: (check: Checker) => Promise<ExitCode>): Promise<ExitC
         PROGRESS_MS,
       );
       try {
-        return await ending.race(
-          pool.run({ file, question, chunks } satisfies CheckJob) as Promise<CheckResult>,
-        );
+        return await runTask("check", { file, question, chunks });
       } finally {
         clearInterval(timer);
         progress.end();
       }
-    };
-    try {
-      return await work(check);
-    } finally {
-      await pool.destroy();
-    }
-  });
+    }),
+  );
 }
 
 function namesOf(family: "objects" | "transactions"): string {

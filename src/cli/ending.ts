@@ -75,6 +75,13 @@ export class Ending<Other extends string = never> {
     return Ending.#graceEndMs < Infinity && !Ending.#isHandled;
   }
 
+  /** Returns true if the grace period after a signal is over. The caller must then drop its work and say so. */
+  static abandonIfOverdue(): boolean {
+    const isOverdue = performance.now() > Ending.#graceEndMs;
+    Ending.#isHandled ||= isOverdue;
+    return isOverdue;
+  }
+
   /** Undefined while nothing has ended it. */
   get why(): "time" | "interrupted" | Other | undefined {
     return this.#why;
@@ -100,7 +107,7 @@ export class Ending<Other extends string = never> {
    * complete values.
    *
    * Node replaces its SIGINT handler on entry and on exit, and can mishandle a signal that arrives at that instant. Do not call
-   * this in a loop: use a worker thread, or short steps with `pollSignals` between them.
+   * this in a loop: use `withTaskThread`, or short steps with `pollSignals` between them.
    *
    * @param deadlineMs - Value of `performance.now()` at which the work is aborted for lack of time.
    * @returns The result of `work`, or undefined if it was aborted.

@@ -10,7 +10,7 @@ import { openPipe } from "./pipes.ts";
 const LARGEST_FILE = 256 * 1024 * 1024;
 
 /** A pipe can be read only once, but a command may open its input several times. */
-const piped = new Map<string, Uint8Array>();
+export const piped = new Map<string, Uint8Array>();
 
 /** Reads those of `files` that are pipes, so that `readInput` does not block. @throws StoppedAtStartup after a signal. */
 export async function preloadPipes(files: readonly string[]): Promise<void> {

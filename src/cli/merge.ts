@@ -1,5 +1,5 @@
 import { Option, type Command } from "commander";
-import type { SweepRow } from "../experiments/index.ts";
+import { ROWS_PER_BATCH, type SweepRow } from "../experiments/index.ts";
 import { ENDED_TEXT, pollSignals, withEnding, type Ending } from "./ending.ts";
 import { EXIT, exitCodeOf, worse, type ExitCode } from "./exit-code.ts";
 import { takeRows } from "./known-rows.ts";
@@ -8,7 +8,7 @@ import { printInputErrors, printJson, tell } from "./print.ts";
 import { reportSweep } from "./report-sweep.ts";
 import { RowSink } from "./row-sink.ts";
 import { ShardFiles } from "./shard-files.ts";
-import { checkTableName, ROWS_AT_ONCE, writeTable } from "./write-table.ts";
+import { checkTableName, writeTable } from "./write-table.ts";
 
 interface MergeOptions {
   readonly out?: string;
@@ -53,8 +53,8 @@ async function merge(
   let code: ExitCode = EXIT.valid;
   for (let jobs = cells.next(); jobs.length > 0; jobs = cells.next()) {
     const computed: SweepRow[] = [];
-    for (let left = jobs.length; left > 0; left -= ROWS_AT_ONCE) {
-      const batch = takeRows(known, Math.min(left, ROWS_AT_ONCE));
+    for (let left = jobs.length; left > 0; left -= ROWS_PER_BATCH) {
+      const batch = takeRows(known, Math.min(left, ROWS_PER_BATCH));
       sink?.write(batch);
       computed.push(...batch);
       await pollSignals();
@@ -64,7 +64,10 @@ async function merge(
     for (const { verdict } of computed) code = worse(code, exitCodeOf(verdict));
   }
   sink?.close();
-  if (out !== undefined && !(await writeTable(out, prepared.value, shards.value.rows(), ending)))
+  if (
+    out !== undefined &&
+    !(await writeTable(out, prepared.value, shards.value.rows(), () => ending.why !== undefined))
+  )
     return stop();
   return reportSweep(prepared.value, question, { code }, { rows, json });
 }

@@ -1,5 +1,3 @@
-import type { Cluster } from "../cluster/index.ts";
-import type { Scenario } from "../scenario/index.ts";
 import { thousands } from "./print.ts";
 
 /** Time between two updates, ms. */
@@ -49,6 +47,13 @@ export class Progress {
   }
 }
 
+/** The fields of a `Cluster` that say how far its run is. */
+export interface RunPosition {
+  readonly nowUs: number;
+  readonly events: number;
+  readonly spec: { readonly untilUs: number };
+}
+
 /**
  * The progress of one run, by virtual time. While virtual time stands still, by the budget of events: an estimate by virtual
  * time would then grow for ever.
@@ -58,11 +63,11 @@ export class RunProgress {
   readonly #mostEvents: number;
   #lastUs = -1;
 
-  constructor({ budget }: Scenario) {
-    this.#mostEvents = budget.events;
+  constructor(maxEvents: number) {
+    this.#mostEvents = maxEvents;
   }
 
-  update({ nowUs, events, spec }: Cluster): void {
+  update({ nowUs, events, spec }: RunPosition): void {
     const standsStill = nowUs === this.#lastUs;
     this.#lastUs = nowUs;
     if (standsStill) this.#progress.update(events, this.#mostEvents, "events", events);

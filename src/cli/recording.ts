@@ -1,6 +1,7 @@
 import { existsSync, renameSync, rmSync } from "node:fs";
 import { counted, err, ok, type InputError, type Result } from "../base/index.ts";
-import type { SweepRow } from "../experiments/index.ts";
+import { ROWS_PER_BATCH, type SweepRow } from "../experiments/index.ts";
+import { ENDED_TEXT, Ending } from "./ending.ts";
 import type { KnownRows } from "./known-rows.ts";
 import { markPartial, refusePartial, unmarkPartial } from "./partial-result.ts";
 import type { ReadySweep } from "./ready-sweep.ts";
@@ -64,12 +65,19 @@ export class Recording {
     if (this.runs > 0) this.#try(() => this.#open().close(true));
   }
 
-  /** All rows that are there are written as a table. */
-  async tabulate(sweep: ReadySweep): Promise<void> {
+  /**
+   * Writes all recorded rows as a table. After a signal, a table of more than one batch gets only the grace period.
+   *
+   * @returns A message if the table was abandoned; undefined if it was written.
+   */
+  async tabulate(sweep: ReadySweep): Promise<string | undefined> {
     const file = fileOf(this.#out);
     const rows = this.runs === 0 ? undefined : RowsReader.open(file);
     if (rows?.ok === false) throw new OutsideError(rows.error);
-    await writeTable(this.#out, sweep, rows?.value);
+    const shouldStop = (batchSize: number): boolean =>
+      batchSize === ROWS_PER_BATCH && Ending.abandonIfOverdue();
+    if (await writeTable(this.#out, sweep, rows?.value, shouldStop)) return undefined;
+    return `Stopped ${ENDED_TEXT.interrupted}: ${this.#out} was not written, because the table is too large to finish in time.`;
   }
 
   /**
@@ -81,9 +89,8 @@ export class Recording {
   async tabulatePartial(sweep: ReadySweep): Promise<string> {
     const out = this.#out;
     if (this.runs === 0) return `No run finished; ${out} was not written.`;
-    const refusal = refusePartial(out);
+    const refusal = refusePartial(out) ?? (await this.tabulate(sweep));
     if (refusal !== undefined) return refusal;
-    await this.tabulate(sweep);
     markPartial(out);
     return `${out} has the rows of the ${counted(this.runs, "run")} that finished.`;
   }

@@ -207,7 +207,7 @@ export async function complete(
   shouldStop: () => boolean,
   ending: Ending,
 ): Promise<{ readonly wallMs: number; readonly outcome: Advance }> {
-  const progress = new RunProgress(simulation.scenario);
+  const progress = new RunProgress(simulation.scenario.budget.events);
   const startMs = performance.now();
   let outcome: Advance = "running";
   for (let maxEvents = SLICE; outcome === "running" && ending.why === undefined; maxEvents += SLICE) {

@@ -1,14 +1,14 @@
 import type { Command } from "commander";
-import { formatDuration } from "../base/index.ts";
-import { documentText, knownFailure, reduce, TrialRunner, type Find } from "../experiments/index.ts";
-import { ENDED_TEXT, withEnding, type Ending } from "./ending.ts";
+import { documentText } from "../experiments/index.ts";
+import { ENDED_TEXT } from "./ending.ts";
 import { EXIT, type ExitCode } from "./exit-code.ts";
 import { describeFailure } from "./fuzz-text.ts";
-import { openScenario } from "./open-scenario.ts";
 import { MOST_RUNS, wholeNumber } from "./precision-options.ts";
 import { printInputErrors, printJson, tell } from "./print.ts";
 import { settingsOption, type Settings } from "./settings.ts";
 import { Target } from "./target.ts";
+import type { Shrunk } from "./tasks/shrink.ts";
+import { withTaskThread } from "./tasks/thread.ts";
 
 interface ShrinkOptions {
   readonly runs: number;
@@ -26,47 +26,29 @@ export function addShrink(program: Command, exit: (code: ExitCode) => void): voi
     .option("--runs <n>", "runs at most", wholeNumber(MOST_RUNS), 20_000)
     .option("--out <file>", "write the small scenario to a .yaml file; it is a regression test")
     .option("--json", "print one JSON object")
-    .action(async (file: string, options: ShrinkOptions) =>
-      exit(await withEnding((ending) => shrinkFile(file, options, ending))),
-    );
+    .action(async (file: string, options: ShrinkOptions) => exit(await shrinkFile(file, options)));
 }
 
-async function shrinkFile(
-  name: string,
-  { set, runs, out, json = false }: ShrinkOptions,
-  ending: Ending,
-): Promise<ExitCode> {
-  const opened = await ending.startUp(() => openScenario(name, set));
-  if (!opened.ok) return printInputErrors(opened.error, json);
+async function shrinkFile(file: string, { set, runs, out, json = false }: ShrinkOptions): Promise<ExitCode> {
   const unwritable = out === undefined ? undefined : Target.check("--out", out);
   if (unwritable !== undefined) return printInputErrors([unwritable], json);
-  const { scenario } = opened.value;
-  const runner = new TrialRunner();
-  let reproduced: Find | undefined;
-  const first = await ending.attempt(() => ({
-    find: knownFailure(scenario, runner, (found) => (reproduced = found)),
-  }));
-  const find = first?.find ?? reproduced;
-  if (first === undefined && find === undefined) {
-    if (json) printJson({ ended: ending.why });
+  let smallest: Shrunk | undefined;
+  const finished = await withTaskThread((runTask) =>
+    runTask("shrink", { file, set, runs }, (smaller) => (smallest = smaller)),
+  );
+  if (finished?.ok === false) return printInputErrors(finished.error, json);
+  const ended = finished === undefined ? "interrupted" : undefined;
+  const shrunk = finished?.value ?? smallest;
+  if (shrunk === undefined) {
+    if (json) printJson({ verdict: "unknown", ended });
     tell(`Stopped ${ENDED_TEXT.interrupted} before the violation was reproduced; nothing was written.`, json);
     return EXIT.unknown;
   }
-  if (find === undefined) {
-    const problem = `its run violates no check up to ${formatDuration(scenario.untilUs)}, so there is nothing to make small`;
-    return printInputErrors([{ file: scenario.file, line: 0, column: 0, problem }], json);
-  }
-  let smallest = find;
-  const reduced =
-    first &&
-    (await ending.attempt(() =>
-      reduce({ find, demanded: scenario.checks, tries: runs }, runner, (smaller) => (smallest = smaller)),
-    ));
-  const failure = reduced ?? { ...smallest, properties: [smallest.property], isSmallest: false };
+  const { title, failure } = shrunk;
   if (out !== undefined) Target.save("--out", out, documentText(failure.data));
-  if (json) printJson({ ...failure, ended: ending.why });
-  else tell([scenario.title, ...describeFailure(failure)].join("\n"), false);
-  if (reduced === undefined)
+  if (json) printJson({ ...failure, ended });
+  else tell([title, ...describeFailure(failure)].join("\n"), false);
+  if (ended !== undefined)
     tell(`Stopped ${ENDED_TEXT.interrupted}: this is the smallest failing scenario so far.`, true);
   return failure.isSmallest ? EXIT.valid : EXIT.unknown;
 }

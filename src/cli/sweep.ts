@@ -121,7 +121,7 @@ async function carryOut(
     known: recording?.known,
     onRows: (more) => (recording ?? sink)?.write(more),
   });
-  const { errors, ended } = conducted;
+  const { errors } = conducted;
   if (errors !== undefined) {
     if (recording !== undefined && recording.runs > 0 && shard === undefined)
       tell(await recording.tabulatePartial(prepared), true);
@@ -131,12 +131,15 @@ async function carryOut(
   }
   sink?.close();
   if (shard !== undefined) return endShard(options, conducted, recording!);
-  if (ended === undefined) await recording?.tabulate(prepared);
-  else if (recording !== undefined) tell(await recording.tabulatePartial(prepared), true);
+  const notice = await (conducted.ended === undefined
+    ? recording?.tabulate(prepared)
+    : recording?.tabulatePartial(prepared));
+  if (notice !== undefined) tell(notice, true);
+  const ended = conducted.ended ?? (notice === undefined ? undefined : "interrupted");
   if (ended === undefined) recording?.remove();
   if (ended === "time") recording?.end();
   if (ended !== undefined && recording?.left !== undefined) tell(recording.left, true);
-  return reportSweep(prepared, options, conducted, options);
+  return reportSweep(prepared, options, ended === undefined ? conducted : { ...conducted, ended }, options);
 }
 
 /** The exit code of a shard says whether it is complete; `merge` gives that of the runs. */

@@ -1,12 +1,13 @@
 import type { Command } from "commander";
-import type { Cluster } from "../cluster/index.ts";
-import { verify, type Verification } from "../scenario/index.ts";
-import { startUp, ENDED_TEXT, withEnding } from "./ending.ts";
+import type { Verification } from "../scenario/index.ts";
+import { ENDED_TEXT, StoppedAtStartup } from "./ending.ts";
 import { EXIT, exitCodeOf, type ExitCode } from "./exit-code.ts";
 import { RunProgress } from "./progress.ts";
 import { printInputErrors, printJson, tell, thousands, verdictMark } from "./print.ts";
-import { addRunFlags, openRun, type RunFlags } from "./open-run.ts";
-import { compareWithSaved, type Comparison } from "./saved-fingerprint.ts";
+import { addRunFlags, type RunFlags } from "./open-run.ts";
+import type { Comparison } from "./saved-fingerprint.ts";
+import { withTaskThread } from "./tasks/thread.ts";
+import type { Verified } from "./tasks/verify.ts";
 
 interface VerifyOptions extends RunFlags {
   readonly json?: boolean;
@@ -21,24 +22,22 @@ export function addVerify(program: Command, exit: (code: ExitCode) => void): voi
     .action(async (file: string, options: VerifyOptions) => exit(await verifyFile(file, options)));
 }
 
-async function verifyFile(name: string, options: VerifyOptions): Promise<ExitCode> {
+async function verifyFile(file: string, options: VerifyOptions): Promise<ExitCode> {
   const json = options.json === true;
-  const opened = await startUp(() => openRun(name, options));
-  if (!opened.ok) return printInputErrors(opened.error, json);
-  const { scenario, limits, saved } = opened.value;
-  const progress = new RunProgress(scenario);
-  const seed = limits.seed ?? scenario.seed;
-  let partial: Verification = { same: null, seed, events: 0, fingerprint: "", budget: "interrupted" };
-  const onProgress = (cluster: Cluster): void => {
-    partial = { ...partial, events: cluster.events, fingerprint: cluster.fingerprint() };
-    progress.update(cluster);
-  };
-  const result =
-    (await withEnding((ending) => ending.attempt(() => verify(scenario, { ...limits, onProgress })))) ??
-    partial;
-  progress.end();
-  const comparison =
-    saved === undefined || result.same !== true ? undefined : compareWithSaved(saved, result.fingerprint);
+  let progress: RunProgress | undefined;
+  let partial: Verified | undefined;
+  const finished = await withTaskThread((runTask) =>
+    runTask("verify", { file, flags: options }, ({ result, maxEvents, position }) => {
+      partial = { result };
+      progress ??= new RunProgress(maxEvents);
+      if (position !== undefined) progress.update(position);
+    }),
+  );
+  progress?.end();
+  if (finished?.ok === false) return printInputErrors(finished.error, json);
+  const verified = finished?.value ?? partial;
+  if (verified === undefined) throw new StoppedAtStartup("interrupted");
+  const { result, comparison } = verified;
   if (json) printJson({ ...result, ...toldOf(comparison) });
   else tell([describeVerification(result), ...describeComparison(comparison)].join("\n"), false);
   if (result.same === null) return EXIT.unknown;

@@ -1,6 +1,6 @@
 import type { InputError } from "../base/index.ts";
-import { parquetTable, provenanceOf } from "../experiments/index.ts";
-import { pollSignals, type Ending } from "./ending.ts";
+import { parquetTable, provenanceOf, ROWS_PER_BATCH, type SweepRow } from "../experiments/index.ts";
+import { pollSignals } from "./ending.ts";
 import { takeRows, type KnownRows } from "./known-rows.ts";
 import type { ReadySweep } from "./ready-sweep.ts";
 import { RowSink } from "./row-sink.ts";
@@ -8,7 +8,6 @@ import { OutsideError } from "./outside-error.ts";
 import { Target } from "./target.ts";
 
 const ENDINGS = [".csv", ".json", ".parquet"];
-export const ROWS_AT_ONCE = 5_000;
 
 /** What is wrong with the name of a table's file: its ending says how it is written. */
 export function checkTableName(out: string): InputError | undefined {
@@ -18,30 +17,37 @@ export function checkTableName(out: string): InputError | undefined {
   return { file: "--out", line: 0, column: 0, problem, found: out, accepted };
 }
 
-/** Writes the rows of a sweep to a file, which appears only when it is complete. Returns false if `ending` stopped it. */
+/**
+ * Writes the rows of a sweep to a file, which appears only when it is complete.
+ *
+ * @param shouldStop - Called after each batch with its number of rows.
+ * @returns False if `shouldStop` ended the work, which leaves the file unchanged.
+ */
 export async function writeTable(
   out: string,
   { columns, source }: ReadySweep,
   rows: KnownRows | undefined,
-  ending?: Ending,
+  shouldStop: (batchSize: number) => boolean,
 ): Promise<boolean> {
   const target = Target.open("--out", out);
   if (!target.ok) throw new OutsideError(target.error);
-  if (out.endsWith(".parquet")) {
-    target.value.write(
-      await parquetTable(columns, takeRows(rows, Infinity), provenanceOf(source), source.text),
-    );
-    target.value.finish();
-    return true;
+  let isStopped = false;
+  async function* batches(): AsyncGenerator<readonly SweepRow[]> {
+    for (let next = takeRows(rows, ROWS_PER_BATCH); next.length > 0; next = takeRows(rows, ROWS_PER_BATCH)) {
+      yield next;
+      await pollSignals();
+      isStopped = shouldStop(next.length);
+      if (isStopped) return;
+    }
   }
-  const sink = new RowSink(columns, out.endsWith(".json"), target.value);
-  for (let next = takeRows(rows, ROWS_AT_ONCE); next.length > 0; next = takeRows(rows, ROWS_AT_ONCE)) {
-    sink.write(next);
-    await pollSignals();
-    if (ending?.why === undefined) continue;
-    target.value.abandon();
-    return false;
-  }
-  sink.close();
-  return true;
+  const sink = out.endsWith(".parquet")
+    ? undefined
+    : new RowSink(columns, out.endsWith(".json"), target.value);
+  if (sink === undefined)
+    target.value.write(await parquetTable(columns, batches(), provenanceOf(source), source.text));
+  else for await (const batch of batches()) sink.write(batch);
+  if (isStopped) target.value.abandon();
+  else if (sink === undefined) target.value.finish();
+  else sink.close();
+  return !isStopped;
 }

@@ -74,10 +74,10 @@ export function workplace(): Workplace {
 }
 
 /**
- * A script that sends a signal from another thread, because the main thread may be busy. The time counts from the second
+ * A script that sends SIGINT from another thread, because the main thread may be busy. The time counts from the second
  * listener: the first is installed before the commands are loaded.
  */
-export function interrupter(afterMs: number, signal = "SIGINT"): string {
+function interrupter(afterMs: number): string {
   const watch = `
     const usedMs = () => process.cpuUsage().user / 1000;
     require("node:worker_threads").parentPort.once("message", () => {
@@ -85,7 +85,7 @@ export function interrupter(afterMs: number, signal = "SIGINT"): string {
       const timer = setInterval(() => {
         if (usedMs() < endMs) return;
         clearInterval(timer);
-        process.kill(process.pid, "${signal}");
+        process.kill(process.pid, "SIGINT");
       }, 10);
     });`;
   return `

@@ -2,9 +2,12 @@ import { execFileSync } from "node:child_process";
 import { closeSync, openSync, readFileSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { parquetReadObjects } from "hyparquet";
 import { beforeAll, expect, it } from "vitest";
+import { GRACE_MS } from "../../src/cli/ending.ts";
+import { ROWS_PER_BATCH } from "../../src/experiments/index.ts";
 import { small } from "./documents.ts";
-import { interrupter, workplace } from "./command.ts";
+import { workplace } from "./command.ts";
 
 const { interrupt, run, runAfter, runAlone, write, files, path } = workplace();
 
@@ -22,21 +25,65 @@ metrics: [latency p99]
   );
 });
 
+/** A script that sends `signal` between two slices of a run, once the run is longer than the prefix that an export falls back to. */
+function signalDuringRun(signal = "SIGINT"): string {
+  return `
+    import timers from "node:timers/promises";
+    import { syncBuiltinESMExports } from "node:module";
+    const original = timers.setImmediate;
+    let slices = 0;
+    timers.setImmediate = () => {
+      if (new Error().stack.includes("at complete") && ++slices === 2) process.kill(process.pid, "${signal}");
+      return original();
+    };
+    syncBuiltinESMExports();`;
+}
+
+/** A script that sends `signal` when a task has published `count` partial results. The task then never finishes. */
+function signalAfterUpdates(count: number, signal: string): string {
+  return `
+    import { isMainThread, MessagePort } from "node:worker_threads";
+    const original = MessagePort.prototype.postMessage;
+    let updates = 0;
+    if (!isMainThread) MessagePort.prototype.postMessage = function (...args) {
+      original.apply(this, args);
+      if (!new Error().stack.split("\\n")[2].includes("/tasks.js") || ++updates < ${count}) return;
+      process.kill(process.pid, "${signal}");
+      for (;;);
+    };`;
+}
+
 it.each(["SIGINT", "SIGTERM", "SIGHUP"])("run keeps its metrics after %s", (signal) => {
-  const { code, out } = runAfter(interrupter(500, signal), "run", "endless.yaml", "--json");
+  const { code, out } = runAfter(signalDuringRun(signal), "run", "endless.yaml", "--json");
   expect(code).toBe(2);
   const result = JSON.parse(out) as { metrics: Record<string, number> };
   expect(result).toMatchObject({ verdict: "unknown", budget: "interrupted" });
   expect(result.metrics["latency p99"]).toBeGreaterThan(1);
 });
 
-it("verify reports an unknown result", () => {
-  const { code, out } = interrupt(200, "verify", "endless.yaml", "--json");
+it.each(["SIGINT", "SIGTERM"])("verify reports the events that it has compared at %s", (signal) => {
+  const { code, out } = runAfter(signalAfterUpdates(2, signal), "verify", "endless.yaml", "--json");
   expect([code, JSON.parse(out)]).toMatchObject([2, { same: null, budget: "interrupted" }]);
+  expect((JSON.parse(out) as { events: number }).events).toBeGreaterThan(0);
+});
+
+it("cache keeps the finished replays at SIGTERM", () => {
+  const args = ["cache", write("keys.txt", "a\nb\n".repeat(5)), "--policy", "lru,fifo", "--entries", "1,2"];
+  const { code, out } = runAfter(signalAfterUpdates(3, "SIGTERM"), ...args, "--json");
+  // Two alternating keys never hit in one entry, and miss only once each in two.
+  expect([code, JSON.parse(out)]).toMatchObject([2, { policies: [{ hits: [0, 8] }, { hits: [0] }] }]);
 });
 
 it("export leaves a valid file and says which events it covers", () => {
-  const { code, err } = interrupt(1000, "export", "endless.yaml", "--to", "otlp", "--out", "spans.json");
+  const { code, err } = runAfter(
+    signalDuringRun(),
+    "export",
+    "endless.yaml",
+    "--to",
+    "otlp",
+    "--out",
+    "spans.json",
+  );
   expect(code).toBe(2);
   expect(err).toMatch(
     /after [\d,]+ events\. The file covers only the first 5,000 events; --until \S+ reproduces all/,
@@ -49,7 +96,7 @@ it("an interrupted export keeps a complete earlier file", () => {
   const args = ["export", "endless.yaml", "--to", "otlp", "--out", "kept.json"];
   expect(runAfter("", ...args, "--until", "100ms").code).toBe(0);
   const before = readFileSync(join(path(), "kept.json"), "utf8");
-  const { code, err } = interrupt(400, ...args);
+  const { code, err } = runAfter(signalDuringRun(), ...args);
   expect([code, err]).toEqual([2, expect.stringContaining("kept.json is unchanged")]);
   expect(readFileSync(join(path(), "kept.json"), "utf8")).toBe(before);
   expect(files().filter((file) => file.startsWith("kept"))).toEqual(["kept.json"]);
@@ -59,7 +106,7 @@ it("an interrupted run keeps a complete earlier trace", () => {
   const args = ["run", "endless.yaml", "--trace", "whole.ndjson"];
   expect(runAlone(...args, "--until", "100ms").code).toBe(0);
   const before = readFileSync(join(path(), "whole.ndjson"), "utf8");
-  const { code, err } = interrupt(500, ...args);
+  const { code, err } = runAfter(signalDuringRun(), ...args);
   expect([code, err]).toEqual([2, expect.stringContaining("whole.ndjson is unchanged")]);
   expect(readFileSync(join(path(), "whole.ndjson"), "utf8")).toBe(before);
   expect(files().filter((file) => file.startsWith("whole"))).toEqual(["whole.ndjson"]);
@@ -103,7 +150,7 @@ it("fuzz prints its summary although a file is open for --out", () => {
   expect(files().filter((file) => file.startsWith("found"))).toEqual([]);
 });
 
-it("shrink writes the smallest failing scenario so far", async () => {
+it("shrink writes the smallest failing scenario so far at SIGTERM", async () => {
   write(
     "stale.yaml",
     `lightcone: 1
@@ -115,7 +162,8 @@ checks: [linearizable]
 run: { until: 20s }
 `,
   );
-  const { code, out } = interrupt(1_500, "shrink", "stale.yaml", "--out", "small.yaml", "--json");
+  const args = ["shrink", "stale.yaml", "--out", "small.yaml", "--json"];
+  const { code, out } = runAfter(signalAfterUpdates(3, "SIGTERM"), ...args);
   expect([code, JSON.parse(out)]).toMatchObject([2, { ended: "interrupted", isSmallest: false }]);
   const replayed = await run("run", "small.yaml", "--json");
   expect(JSON.parse(replayed.out)).toMatchObject({
@@ -152,7 +200,12 @@ it("shrink stops while it parses a large scenario", () => {
     (_, index) => `  - { at: ${index + 1}s, pause: s1, for: 2ms }`,
   );
   write("large.yaml", `${readFileSync(join(path(), "endless.yaml"), "utf8")}faults:\n${faults.join("\n")}`);
-  const { code, out } = interrupt(50, "shrink", "large.yaml", "--json");
+  const { code, out } = runAfter(
+    signalAt("readFileSync", "large.yaml", "SIGINT"),
+    "shrink",
+    "large.yaml",
+    "--json",
+  );
   expect([code, JSON.parse(out)]).toMatchObject([2, { ended: "interrupted" }]);
 });
 
@@ -276,10 +329,13 @@ it("merge stops at SIGTERM and leaves no file", async () => {
   expect(files().filter((file) => file.startsWith("merged"))).toEqual([]);
 });
 
-it("validate keeps the results of earlier files", () => {
-  const script = signalAt("readFileSync", "endless.yaml", "SIGINT", "for (;;);");
+it.each([
+  ["SIGINT", "Ctrl+C"],
+  ["SIGTERM", "SIGTERM"],
+])("validate keeps the results of earlier files at %s", (signal, name) => {
+  const script = signalAt("readFileSync", "endless.yaml", signal, "for (;;);");
   const { code, out, err } = runAfter(script, "validate", write("quick.yaml", small), "endless.yaml");
-  expect([code, err]).toEqual([2, "Stopped by Ctrl+C: 1 file not validated.\n"]);
+  expect([code, err]).toEqual([2, `Stopped by ${name}: 1 file not validated.\n`]);
   expect(out).toContain("✓ quick.yaml");
 });
 
@@ -293,6 +349,28 @@ it("sweep completes its table if the signal follows the last run", async () => {
   );
   expect([code, err]).toEqual([0, expect.stringContaining("the output is complete")]);
   expect(readFileSync(join(path(), "late.csv"), "utf8")).toBe((await run(...args, "--rows")).out);
+});
+
+it("sweep abandons a large table after the grace period, and --resume writes it", async () => {
+  const seeds = String(ROWS_PER_BATCH + 1);
+  const tiny = ["--set", "run.until=1ms", "--seeds", seeds, "--workers", "1"];
+  const args = ["sweep", "endless.yaml", ...tiny, "--out", "large.parquet"];
+  // The signal arrives when the table's rows are opened. Once it has been handled, the clock skips the grace period.
+  const slowClock = `
+    const now = performance.now.bind(performance);
+    process.once("SIGINT", () => (performance.now = () => now() + ${GRACE_MS + 1}));`;
+  const { code, err } = runAfter(signalAt("statSync", "large.parquet.resume", "SIGINT", slowClock), ...args);
+  expect([code, err]).toEqual([
+    2,
+    expect.stringMatching(/large.parquet was not written.*\n.*keeps 5,?001 runs[^\n]*\n$/),
+  ]);
+  expect(files().filter((file) => file.startsWith("large.parquet"))).toEqual(["large.parquet.resume"]);
+  expect((await run(...args, "--resume")).code).toBe(0);
+  const file = new Uint8Array(readFileSync(join(path(), "large.parquet"))).buffer;
+  const rows = await parquetReadObjects({ file });
+  expect(rows.map((row) => Number(row["seed"]))).toEqual(
+    Array.from({ length: Number(seeds) }, (_, index) => index + 1),
+  );
 });
 
 it.each([

@@ -1,7 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { Progress, RunProgress } from "../../src/cli/progress.ts";
 import type { Cluster } from "../../src/cluster/index.ts";
-import type { Scenario } from "../../src/scenario/index.ts";
 
 const { isTTY } = process.stderr;
 
@@ -18,7 +17,7 @@ it("a run whose virtual time stands still is measured by its budget of events", 
   const said: string[] = [];
   const clock = vi.spyOn(performance, "now").mockReturnValue(0);
   vi.spyOn(process.stderr, "write").mockImplementation((text) => said.push(String(text)) > 0);
-  const progress = new RunProgress({ budget: { events: 1_000, memoryBytes: 0 } } as Scenario);
+  const progress = new RunProgress(1_000);
   const at = (ms: number, nowUs: number, events: number): void => {
     clock.mockReturnValue(ms);
     progress.update({ nowUs, events, spec: { untilUs: 100 } } as unknown as Cluster);

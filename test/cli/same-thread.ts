@@ -1,8 +1,9 @@
 import { basename } from "node:path";
+import type { Transferable } from "node:worker_threads";
 
 const workers: Readonly<Record<string, () => Promise<{ readonly default: (job: never) => unknown }>>> = {
   sweep: () => import("../../workers/sweep.node.ts"),
-  check: () => import("../../src/cli/check-thread.ts"),
+  tasks: () => import("../../src/cli/tasks/entry.ts"),
   fuzz: () => import("../../workers/fuzz.node.ts"),
   rare: () => import("../../workers/rare.node.ts"),
 };
@@ -20,12 +21,13 @@ export class Tinypool {
     this.#name = basename(filename, ".js");
   }
 
-  async run(job: unknown): Promise<unknown> {
+  async run(job: unknown, { transferList = [] }: { transferList?: Transferable[] } = {}): Promise<unknown> {
     const { default: work } = await workers[this.#name]!();
     // Answers come in another order than their jobs, as from threads, and the time of `--time` may be up between two.
     for (let turns = this.#jobs++ % 3; turns >= 0; turns--) await new Promise(setImmediate);
     // What a thread is sent, and what it answers, is copied: a function would be refused.
-    return this.#isOver ? new Promise(() => undefined) : structuredClone(work(structuredClone(job as never)));
+    if (this.#isOver) return new Promise(() => undefined);
+    return structuredClone(await work(structuredClone(job as never, { transfer: transferList })));
   }
 
   destroy(): Promise<void> {

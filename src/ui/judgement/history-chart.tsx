@@ -61,7 +61,6 @@ export function HistoryChart({ operations, faults, startUs, selected, onSelect }
         {...handlers}
       >
         {width > 0 && (
-          // oxlint-disable-next-line jsx-a11y/click-events-have-key-events
           <svg width={width} height={layout.height} aria-hidden="true" onClick={onClick}>
             <Ticks layout={layout} textSize={textSize} />
             <Faults layout={layout} textSize={textSize} />

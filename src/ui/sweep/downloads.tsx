@@ -43,7 +43,7 @@ export function Downloads({ document, sweep, command }: Props): ReactNode {
     );
   };
   const parquet = async (): Promise<void> =>
-    save("parquet", await parquetTable(columns, runs.rows, provenanceOf(source), source.text));
+    save("parquet", await parquetTable(columns, [runs.rows], provenanceOf(source), source.text));
   const forms = [
     ["CSV", csv],
     ["Parquet", () => void parquet()],

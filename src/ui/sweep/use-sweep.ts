@@ -50,7 +50,7 @@ export function useSweep(
     stop.current = work.stop;
     return () => work.stop("paused");
     // Another round goes on with the same, and news of its results begin none.
-    // oxlint-disable-next-line react/exhaustive-deps, react/exhaustive-effect-dependencies
+    // oxlint-disable-next-line react/exhaustive-deps
   }, [document, plan, round]);
   if (plan === undefined) return undefined;
   return {

@@ -47,7 +47,13 @@ describe("with a Redis server", needs(programs.redis, findRedis()), () => {
       (role) => new Redis(server.url, { connectionName: `lightcone/0.1.0:${role}` }),
     );
     await Promise.all(old.map((redis) => redis.ping()));
-    const { code, err } = await run("sweep", "small.yaml", "--redis", server.url, "--time", "2s");
+    const sweep = run("sweep", "small.yaml", "--redis", server.url);
+    await vi.waitFor(async () => {
+      expect(vi.mocked(process.stderr).write.mock.calls.join("")).toContain("is there yet");
+      expect(await tasks("wait")).toBeGreaterThan(0);
+    }, 300_000);
+    process.emit("SIGINT", "SIGINT");
+    const { code, err } = await sweep;
     expect(code).toBe(2);
     expect(err).toContain(`4 workers of lightcone/0.1.0 cannot take part: this sweep is of ${ENGINE}`);
     expect(err).toContain(`no worker of ${ENGINE} is there yet`);

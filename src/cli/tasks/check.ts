@@ -1,9 +1,9 @@
-import { ok, type InputError, type Result } from "../base/index.ts";
-import { judgeFile, type Judgement, type Question } from "../judge/index.ts";
-import { readHistoryFiles } from "./history-files.ts";
-import { joinChunks } from "./history-input.ts";
+import { ok, type InputError, type Result } from "../../base/index.ts";
+import { judgeFile, type Judgement, type Question } from "../../judge/index.ts";
+import { readHistoryFiles } from "../history-files.ts";
+import { joinChunks } from "../history-input.ts";
 
-export interface CheckJob {
+interface CheckJob {
   readonly file: string;
   readonly question: Question;
   /** The contents of the file if it is standard input or a pipe, which the main thread reads. */
@@ -12,7 +12,7 @@ export interface CheckJob {
 
 export type CheckResult = Result<Judgement, readonly InputError[]>;
 
-/** The worker thread of `lightcone check`: reads and checks one history, so that the main thread is free to handle signals. */
+/** Reads and checks one history. */
 export default function runCheck({ file, question, chunks }: CheckJob): CheckResult {
   const source = chunks === undefined ? readHistoryFiles(file) : ok(joinChunks(chunks));
   return source.ok ? judgeFile(source.value, file, question, () => performance.now()) : source;

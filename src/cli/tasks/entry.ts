@@ -1,0 +1,32 @@
+/** Entry point of the worker thread that `withTaskThread` starts. */
+import { isMainThread, type MessagePort } from "node:worker_threads";
+import { piped } from "../files.ts";
+
+/** A task takes its input and a function that publishes partial results. All values must be cloneable. */
+const TASKS = {
+  cache: () => import("./cache.ts"),
+  check: () => import("./check.ts"),
+  shrink: () => import("./shrink.ts"),
+  validate: () => import("./validate.ts"),
+  verify: () => import("./verify.ts"),
+};
+
+export type Tasks = { [Name in keyof typeof TASKS]: Awaited<ReturnType<(typeof TASKS)[Name]>>["default"] };
+
+export interface TaskJob {
+  readonly name: keyof Tasks;
+  readonly input: unknown;
+  /** The contents of the pipes that the main thread has read. */
+  readonly pipes: typeof piped;
+  /** Receives the partial results. */
+  readonly port: MessagePort;
+}
+
+export default async function runTask({ name, input, pipes, port }: TaskJob): Promise<unknown> {
+  for (const [file, bytes] of pipes) piped.set(file, bytes);
+  const { default: task } = await TASKS[name]();
+  const result = task(input as never, (update: unknown) => port.postMessage(update, []));
+  // A thread's stderr is asynchronous, and the thread may be terminated as soon as it returns.
+  if (!isMainThread) await new Promise((resolve) => process.stderr.write("", resolve));
+  return result;
+}

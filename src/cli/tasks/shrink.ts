@@ -1,0 +1,30 @@
+import { err, formatDuration, ok, type InputError, type Result } from "../../base/index.ts";
+import { knownFailure, reduce, TrialRunner, type Failure, type Find } from "../../experiments/index.ts";
+import { openScenario } from "../open-scenario.ts";
+import type { Settings } from "../settings.ts";
+
+export interface Shrunk {
+  readonly title: string;
+  readonly failure: Failure;
+}
+
+/** Opens a scenario, reproduces its violation and shrinks it. Publishes each smaller failing scenario. */
+export default function shrinkFile(
+  { file, set, runs }: { readonly file: string; readonly set: Settings; readonly runs: number },
+  publish: (smallest: Shrunk) => void,
+): Result<Shrunk, readonly InputError[]> {
+  const opened = openScenario(file, set);
+  if (!opened.ok) return opened;
+  const { scenario } = opened.value;
+  const { title } = scenario;
+  const onFind = (find: Find): void =>
+    publish({ title, failure: { ...find, properties: [find.property], isSmallest: false } });
+  const runner = new TrialRunner();
+  const find = knownFailure(scenario, runner, onFind);
+  if (find === undefined) {
+    const problem = `its run violates no check up to ${formatDuration(scenario.untilUs)}, so there is nothing to make small`;
+    return err([{ file: scenario.file, line: 0, column: 0, problem }]);
+  }
+  onFind(find);
+  return ok({ title, failure: reduce({ find, demanded: scenario.checks, tries: runs }, runner, onFind) });
+}

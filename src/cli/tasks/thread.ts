@@ -1,0 +1,44 @@
+import { MessageChannel, receiveMessageOnPort } from "node:worker_threads";
+import { Tinypool } from "tinypool";
+import { withEnding, type Ending } from "../ending.ts";
+import { piped } from "../files.ts";
+import type { TaskJob, Tasks } from "./entry.ts";
+
+/**
+ * Runs a task in the worker thread. `onUpdate` receives every partial result that the task has published.
+ * Resolves to undefined after a termination signal.
+ */
+export type RunTask = <Name extends keyof Tasks>(
+  name: Name,
+  input: Parameters<Tasks[Name]>[0],
+  onUpdate?: Parameters<Tasks[Name]>[1],
+) => Promise<ReturnType<Tasks[Name]> | undefined>;
+
+/**
+ * Calls `work` with a worker thread for synchronous tasks. The main thread stays free, so every termination signal stops a task at
+ * any point. Work on objects that cannot be cloned, such as a run, uses `Ending.attempt` instead.
+ */
+export function withTaskThread<T>(work: (runTask: RunTask, ending: Ending) => Promise<T>): Promise<T> {
+  return withEnding(async (ending) => {
+    const filename = new URL("./tasks.js", import.meta.url).href;
+    const pool = new Tinypool({ filename, minThreads: 1, maxThreads: 1 });
+    const runTask: RunTask = async (name, input, onUpdate) => {
+      if (ending.why !== undefined) return undefined;
+      const { port1: updates, port2: port } = new MessageChannel();
+      const deliver = (update: unknown): void => onUpdate?.(update as never);
+      updates.on("message", deliver);
+      try {
+        const job: TaskJob = { name, input, pipes: piped, port };
+        return await ending.race(pool.run(job, { transferList: [port] }) as Promise<never>);
+      } finally {
+        for (let next; (next = receiveMessageOnPort(updates));) deliver(next.message);
+        updates.close();
+      }
+    };
+    try {
+      return await work(runTask, ending);
+    } finally {
+      await pool.destroy();
+    }
+  });
+}

@@ -1,0 +1,42 @@
+import { ok, type InputError, type Result } from "../../base/index.ts";
+import { verify, type Verification } from "../../scenario/index.ts";
+import { openRun, type RunFlags } from "../open-run.ts";
+import type { RunPosition } from "../progress.ts";
+import { compareWithSaved, type Comparison } from "../saved-fingerprint.ts";
+
+export interface Verified {
+  readonly result: Verification;
+  /** Present for a saved run whose two executions agree. */
+  readonly comparison?: Comparison;
+}
+
+interface VerifyUpdate {
+  /** The result if the command is interrupted now. */
+  readonly result: Verification;
+  readonly maxEvents: number;
+  readonly position?: RunPosition;
+}
+
+/** Opens a scenario and runs it twice. */
+export default function verifyFile(
+  { file, flags }: { readonly file: string; readonly flags: RunFlags },
+  publish: (update: VerifyUpdate) => void,
+): Result<Verified, readonly InputError[]> {
+  const opened = openRun(file, flags);
+  if (!opened.ok) return opened;
+  const { scenario, limits, saved } = opened.value;
+  const seed = limits.seed ?? scenario.seed;
+  const maxEvents = scenario.budget.events;
+  const start: Verification = { same: null, seed, events: 0, fingerprint: "", budget: "interrupted" };
+  publish({ result: start, maxEvents });
+  const result = verify(scenario, {
+    ...limits,
+    onProgress(cluster) {
+      const { nowUs, events, spec } = cluster;
+      const position = { nowUs, events, spec: { untilUs: spec.untilUs } };
+      publish({ result: { ...start, events, fingerprint: cluster.fingerprint() }, maxEvents, position });
+    },
+  });
+  if (saved === undefined || result.same !== true) return ok({ result });
+  return ok({ result, comparison: compareWithSaved(saved, result.fingerprint) });
+}
