@@ -1,6 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { Progress, RunProgress } from "../../src/cli/progress.ts";
-import type { Cluster } from "../../src/cluster/index.ts";
 
 const { isTTY } = process.stderr;
 
@@ -20,7 +19,7 @@ it("a run whose virtual time stands still is measured by its budget of events", 
   const progress = new RunProgress(1_000);
   const at = (ms: number, nowUs: number, events: number): void => {
     clock.mockReturnValue(ms);
-    progress.update({ nowUs, events, spec: { untilUs: 100 } } as unknown as Cluster);
+    progress.update({ nowUs, events, spec: { untilUs: 100 } });
   };
   at(10_000, 50, 100);
   at(20_000, 50, 400);

@@ -7,12 +7,12 @@
  * effect of a metastable failure (Bronson et al., HotOS 2021), or a fault that the system does not tolerate. Everything else is
  * inconclusive.
  */
-import { counted, countLeading } from "../../base/index.ts";
+import { counted, countLeading, formatTime } from "../../base/index.ts";
 import { stepAt } from "../../cluster/index.ts";
 import { REQUEST_BIN_US, sumBins, truncateSeries } from "../request-log.ts";
 import { checkDraining, checkSystem, LATER_FAULT, RUN_LONGER } from "./backlogs.ts";
 import type { Finding, RecoveryEvidence } from "./evidence.ts";
-import { formatTime, type Recovery } from "./recovery.ts";
+import { type Recovery } from "./recovery.ts";
 import { checkClientBacklog, checkClientGroup, isBetweenFailures, isLeaking } from "./requests.ts";
 import { BLOCKS } from "./trend.ts";
 

@@ -1,9 +1,8 @@
 /** Checks the signals that clients may not see: the backlogs of services, queues and streams, and the messages that they discard. */
-import { countLeading, mean, standardDeviation } from "../../base/index.ts";
+import { countLeading, formatNumber, formatTime, mean, standardDeviation } from "../../base/index.ts";
 import { stepAt } from "../../cluster/index.ts";
 import { REQUEST_BIN_US } from "../request-log.ts";
 import type { Finding, RecoveryEvidence, SystemEvidence } from "./evidence.ts";
-import { formatNumber, formatTime } from "./recovery.ts";
 import {
   blockBounds,
   BLOCKS,

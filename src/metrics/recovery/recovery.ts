@@ -1,3 +1,5 @@
+import { formatTime } from "../../base/index.ts";
+
 /**
  * Whether a system returns to normal after the last fault, reconfiguration or load change. Plain data.
  * `faultEndUs` is the virtual time at which the last one ended, or began if it never ends, µs.
@@ -51,14 +53,4 @@ export function formatRecovery(recovery: Recovery): { readonly title: string; re
   ];
   const time = `${resolutionUs === undefined ? "after" : "within"} ${formatTime(recoveryTimeUs)}`;
   return { title: `Recovered ${recoveryTimeUs === 0 ? "immediately" : time}`, reason: notes.join("; ") };
-}
-
-/** Formats µs in ms or s with at most three significant digits. */
-export function formatTime(us: number): string {
-  return us < 999_500 ? `${formatNumber(us / 1e3)} ms` : `${formatNumber(us / 1e6)} s`;
-}
-
-/** Formats a number with three significant digits, or as an integer from 100 on. */
-export function formatNumber(value: number): string {
-  return String(value >= 100 ? Math.round(value) : Number(value.toPrecision(3)));
 }

@@ -1,5 +1,5 @@
 /** Checks the signals that clients see: the success rate and the latency of each client group and operation. */
-import { countLeading, formatPercent, mean } from "../../base/index.ts";
+import { countLeading, formatNumber, formatPercent, formatTime, mean } from "../../base/index.ts";
 import {
   REQUEST_BIN_US,
   sumBins,
@@ -9,7 +9,6 @@ import {
 } from "../request-log.ts";
 import { checkGrowth, LATER_FAULT } from "./backlogs.ts";
 import type { ClientGroupEvidence, Finding, RecoveryEvidence } from "./evidence.ts";
-import { formatNumber, formatTime } from "./recovery.ts";
 import { blockBounds, BLOCKS, decline, maximum, settlingIndex, standardError } from "./trend.ts";
 
 /** Goodput must reach this fraction of the rate of new requests. */

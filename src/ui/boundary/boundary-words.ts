@@ -1,6 +1,6 @@
-import { counted, formatDuration, formatPercent } from "../../base/index.ts";
+import { counted, formatDuration, formatPercent, formatTime } from "../../base/index.ts";
 import type { BoundaryResult, LoadQuestion, Trials } from "../../experiments/index.ts";
-import { countText, durationText } from "../format/time.ts";
+import { countText } from "../format/time.ts";
 import type { BoundaryAddress } from "./boundary-address.ts";
 import type { Capacity } from "./capacity.ts";
 
@@ -115,7 +115,7 @@ function thresholdAnswer(
         says: "The recovery threshold is inconclusive.",
         more: "",
         next: {
-          words: `Let it run for ${durationText(2 * untilUs)}`,
+          words: `Let it run for ${formatTime(2 * untilUs)}`,
           change: { set: [["run.until", until]] },
         },
       };

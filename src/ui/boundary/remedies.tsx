@@ -1,6 +1,7 @@
 import type { ReactNode } from "react";
+import { formatTime } from "../../base/index.ts";
 import type { Remedy, RemedyRun } from "../../experiments/index.ts";
-import { countText, durationText, momentText } from "../format/time.ts";
+import { countText, momentText } from "../format/time.ts";
 import { VerdictShape } from "../parts/verdict-mark.tsx";
 import { goTo } from "../route/address.ts";
 import { rateText } from "./boundary-words.ts";
@@ -59,7 +60,7 @@ function Outcome({ tried: { from, remedies, seed }, remedy, run }: OutcomeProps)
             back{" "}
             {backUs! > remedy.atUs ? (
               <>
-                after <b>{durationText(backUs! - remedy.atUs)}</b>
+                after <b>{formatTime(backUs! - remedy.atUs)}</b>
               </>
             ) : (
               <b>at once</b>

@@ -1,6 +1,6 @@
 import { useRef, type ReactNode } from "react";
+import { formatTime } from "../../base/index.ts";
 import type { Remedy, RemedyRun } from "../../experiments/index.ts";
-import { durationText } from "../format/time.ts";
 import { linearScale } from "../parts/linear-scale.ts";
 import { useSize } from "../parts/use-size.ts";
 import { rateText } from "./boundary-words.ts";
@@ -56,14 +56,14 @@ function Curve({ run, remedy: { atUs }, load, width }: Props & { readonly width:
       <path className="cut" d={`M${strike} 0V${HEIGHT}`} />
       {backUs === Infinity && (
         <text className="quiet" x={strike + 4} y={HEIGHT + 16}>
-          not within {durationText(untilUs - atUs)}
+          not within {formatTime(untilUs - atUs)}
         </text>
       )}
       {backUs > atUs && backUs < Infinity && (
         <>
           <path className="cut" d={`M${strike} ${HEIGHT + 4}v4H${x(backUs)}v-4`} />
           <text className="strong" x={x(backUs) + 6} y={HEIGHT + 16}>
-            {durationText(backUs - atUs)}
+            {formatTime(backUs - atUs)}
           </text>
         </>
       )}

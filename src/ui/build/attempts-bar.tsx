@@ -1,5 +1,5 @@
 import type { ReactNode } from "react";
-import { durationText } from "../format/time.ts";
+import { formatTime } from "../../base/index.ts";
 import { attemptsOf } from "./policy.ts";
 import type { Data } from "./systems.ts";
 
@@ -32,7 +32,7 @@ export function AttemptsBar({ policy }: { readonly policy: Data }): ReactNode {
       </svg>
       <figcaption className="xs second">
         {isWhole
-          ? `No answer: an error within ${durationText(endUs)}`
+          ? `No answer: an error within ${formatTime(endUs)}`
           : tries === Infinity
             ? "No answer: it asks again and again"
             : `No answer: an error after ${tries} tries`}

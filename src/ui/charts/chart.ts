@@ -1,4 +1,5 @@
-import { countText, durationText } from "../format/time.ts";
+import { formatTime } from "../../base/index.ts";
+import { countText } from "../format/time.ts";
 import { goToEvent } from "../state/go-to.ts";
 import { runNow } from "../state/run-store.ts";
 import { MESSAGE_FAMILIES, type Completion, type MessageFamily, type RunBins } from "./run-bins.ts";
@@ -59,7 +60,7 @@ function latency(bins: RunBins): Chart {
         ? ""
         : `100% of ${countText(count)} completed, ${countText(bins.completed.ok.counts[bin]!)} ok`;
     },
-    text: (us) => (us === 0 ? "0" : durationText(us)),
+    text: (us) => (us === 0 ? "0" : formatTime(us)),
     goTo: (bin) => goToOperation(bins.slowestOperation(bin)),
   };
 }

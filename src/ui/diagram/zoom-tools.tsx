@@ -1,5 +1,5 @@
 import type { ReactNode } from "react";
-import { durationText } from "../format/time.ts";
+import { formatTime } from "../../base/index.ts";
 import { toggleFilterBar, useFilter, useFilterBar } from "../state/filter-store.ts";
 import { useRun } from "../state/run-store.ts";
 import { useView } from "../state/view-store.ts";
@@ -14,7 +14,7 @@ export function ZoomTools({ isPhone = false }: { readonly isPhone?: boolean }): 
   return (
     <div className="view-tools">
       <span>
-        {durationText(toUs - fromUs)} <span className="shown">shown</span>
+        {formatTime(toUs - fromUs)} <span className="shown">shown</span>
       </span>
       <button type="button" className="small" aria-label="Zoom out" onClick={() => zoomBy(1 / 1.6, isPhone)}>
         −

@@ -1,5 +1,5 @@
+import { formatTime } from "../../base/index.ts";
 import type { Change } from "../../session/index.ts";
-import { durationText } from "../format/time.ts";
 import { notify } from "../notice/notice-store.ts";
 
 type Edit = (change: Change) => Promise<readonly unknown[]>;
@@ -9,9 +9,9 @@ export function offerMoreTime(untilUs: number, fault: Change, edit: Edit): void 
   const longerUs = 2 * untilUs;
   notify({
     subject: "end",
-    text: `The run ends here, at ${durationText(untilUs)}. Go back to inject a fault, or`,
+    text: `The run ends here, at ${formatTime(untilUs)}. Go back to inject a fault, or`,
     action: {
-      word: `let it run to ${durationText(longerUs)}`,
+      word: `let it run to ${formatTime(longerUs)}`,
       run: () => {
         const longer: Change = { do: "set", path: "run.until", value: `${longerUs / 1e6}s` };
         void edit(longer).then((errors) => (errors.length === 0 ? edit(fault) : undefined));

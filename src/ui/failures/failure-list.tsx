@@ -1,6 +1,6 @@
 import type { ReactNode } from "react";
+import { formatTime } from "../../base/index.ts";
 import { documentText, type Failure } from "../../experiments/index.ts";
-import { durationText } from "../format/time.ts";
 import { usualView } from "../link/link-state.ts";
 import { linkHash } from "../link/write-link.ts";
 import { DownloadButton } from "../parts/download-button.tsx";
@@ -29,7 +29,7 @@ export function FailureList({ failures, engine }: Props): ReactNode {
               className="outline"
               onClick={() => void failureHash(failure, engine).then(goTo)}
             >
-              Open at {durationText(failure.atUs)}
+              Open at {formatTime(failure.atUs)}
             </button>
             <DownloadButton text={documentText(failure.data)} fileName="failure.yaml">
               Download the scenario

@@ -1,4 +1,4 @@
-/** Texts for quantities. Virtual time is in µs everywhere; only these functions make seconds of it. */
+/** Texts for quantities. Virtual time is in µs everywhere. */
 
 /** `12431` → `12,431`. */
 export function countText(count: number): string {
@@ -23,20 +23,8 @@ export function momentText(us: number): string {
   return `${Number(secondsText(us, 6))} s`;
 }
 
-/** A length of time in the largest unit that leaves a figure before the point: `133 ms`, `1.25 s`, `40 µs`. */
-export function durationText(us: number): string {
-  if (us >= 60_000_000) return `${trim(us / 60_000_000)} min`;
-  if (us >= 1_000_000) return `${trim(us / 1_000_000)} s`;
-  if (us >= 1_000) return `${trim(us / 1_000)} ms`;
-  return `${Math.round(us)} µs`;
-}
-
 /** Decimals that an axis needs so that neighbouring ticks `stepUs` apart differ. */
 export function axisDigits(stepUs: number): number {
   for (let digits = 0; digits < 6; digits++) if (stepUs >= 10 ** (6 - digits)) return digits;
   return 6;
-}
-
-function trim(value: number): string {
-  return String(Number(value >= 100 ? value.toFixed(0) : value.toPrecision(3)));
 }

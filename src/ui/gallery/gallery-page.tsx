@@ -1,6 +1,5 @@
 import { Suspense, useEffect, useLayoutEffect, useState, type ReactNode } from "react";
-import { counted, parseDuration } from "../../base/index.ts";
-import { durationText } from "../format/time.ts";
+import { counted, formatTime, parseDuration } from "../../base/index.ts";
 import { ThemeToggles } from "../lab/lab-header.tsx";
 import { DropFile } from "../lab/drop-file.tsx";
 import { OpenFile } from "../lab/open-file.tsx";
@@ -254,7 +253,7 @@ function ReadMark(): ReactNode {
 /** `1500ms` → `1.5 s` */
 function lengthText(until: string): string {
   const us = parseDuration(until);
-  return us.ok ? durationText(us.value) : until;
+  return us.ok ? formatTime(us.value) : until;
 }
 
 /** `5 nodes, 10 s, raft` */

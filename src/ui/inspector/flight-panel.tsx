@@ -1,5 +1,6 @@
 import type { ReactNode } from "react";
-import { durationText, secondsText } from "../format/time.ts";
+import { formatTime } from "../../base/index.ts";
+import { secondsText } from "../format/time.ts";
 import { openFaultMenu } from "../inject/fault-menu-store.ts";
 import { dropText, isDrop, NO_CAUSE } from "../run/kinds.ts";
 import { flightOf } from "../run/in-flight.ts";
@@ -35,7 +36,7 @@ export function FlightPanel({ record }: { readonly record: number }): ReactNode 
             value: `${secondsText(endUs, 6)} s${isLost ? `: ${dropText(endKind)}` : ""}`,
             isLong: true,
           },
-          { label: "takes", value: durationText(endUs - sentUs), isLong: true },
+          { label: "takes", value: formatTime(endUs - sentUs), isLong: true },
         ]}
       />
       <p className="panel-actions">

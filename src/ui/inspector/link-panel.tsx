@@ -1,7 +1,8 @@
 import { useMemo, type ReactNode } from "react";
 import { useShallow } from "zustand/react/shallow";
+import { formatTime } from "../../base/index.ts";
 import type { LinkFrame } from "../../session/index.ts";
-import { countText, durationText, secondsText } from "../format/time.ts";
+import { countText, secondsText } from "../format/time.ts";
 import { eventWords } from "../run/event-words.ts";
 import { LinkRecords, quantile } from "../run/link-records.ts";
 import { goToEvent } from "../state/go-to.ts";
@@ -130,5 +131,5 @@ function Traffic({ from, to, onWay }: Ends & { readonly onWay: number }): ReactN
 
 function delayText(delays: readonly number[]): string {
   const [median, high] = [quantile(delays, 0.5), quantile(delays, 0.99)];
-  return `p50 ${durationText(median ?? 0)}, p99 ${durationText(high ?? 0)}`;
+  return `p50 ${formatTime(median ?? 0)}, p99 ${formatTime(high ?? 0)}`;
 }

@@ -1,6 +1,6 @@
 import type { ReactNode } from "react";
+import { formatTime } from "../../base/index.ts";
 import type { InFlight } from "../../session/index.ts";
-import { durationText } from "../format/time.ts";
 import { recordOfFlight } from "../run/find-record.ts";
 import { playheadNow, usePlayhead } from "../state/playhead-store.ts";
 import { runNow, useRun } from "../state/run-store.ts";
@@ -57,7 +57,7 @@ function Line({ message, names }: { readonly message: InFlight; readonly names: 
       <span className={message.willDrop || message.blocked ? "look-fault" : "quiet"}>
         {message.willDrop
           ? "will be dropped"
-          : `${leftUs > 0 ? `${durationText(leftUs)} to go` : "arrived"}${message.blocked ? ", link cut" : ""}`}
+          : `${leftUs > 0 ? `${formatTime(leftUs)} to go` : "arrived"}${message.blocked ? ", link cut" : ""}`}
       </span>
     </button>
   );

@@ -1,6 +1,7 @@
 import type { ReactNode } from "react";
+import { formatTime } from "../../base/index.ts";
 import type { NodeFrame } from "../../session/index.ts";
-import { clockText, countText, durationText, secondsText } from "../format/time.ts";
+import { clockText, countText, secondsText } from "../format/time.ts";
 import { announce } from "../parts/announcer.tsx";
 import { recordOfTimer } from "../run/find-record.ts";
 import { goToEvent } from "../state/go-to.ts";
@@ -53,7 +54,7 @@ function Timer({ node, name, dueUs }: TimerProps): ReactNode {
       <span>{name}</span>
       <span>
         {leftUs < 0 ? "was due" : "fires"} at {secondsText(dueUs)}
-        {leftUs > 0 && `, in ${durationText(leftUs)}`}
+        {leftUs > 0 && `, in ${formatTime(leftUs)}`}
       </span>
     </button>
   );
@@ -86,7 +87,7 @@ function LocalTime({ clock }: { readonly clock: NodeFrame["clock"] }): ReactNode
         <dt>its clock</dt>
         <dd>
           {clockText(localUs)} s
-          {Math.abs(offUs) < 1 ? "" : `, ${durationText(Math.abs(offUs))} ${offUs > 0 ? "ahead" : "behind"}`}
+          {Math.abs(offUs) < 1 ? "" : `, ${formatTime(Math.abs(offUs))} ${offUs > 0 ? "ahead" : "behind"}`}
         </dd>
       </div>
     </dl>

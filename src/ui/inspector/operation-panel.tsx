@@ -1,5 +1,6 @@
 import type { ReactNode } from "react";
-import { durationText, secondsText } from "../format/time.ts";
+import { formatTime } from "../../base/index.ts";
+import { secondsText } from "../format/time.ts";
 import { soonOnDemand } from "../parts/on-demand.tsx";
 import { operationText, outcomeAt } from "../run/operations.ts";
 import { goToEvent } from "../state/go-to.ts";
@@ -41,7 +42,7 @@ export function OperationPanel({ index }: { readonly index: number }): ReactNode
             <dt>{outcome}</dt>
             <dd>
               {secondsText(operation.completeUs, 6)} s, after{" "}
-              {durationText(operation.completeUs - operation.invokeUs)}
+              {formatTime(operation.completeUs - operation.invokeUs)}
             </dd>
           </div>
         )}

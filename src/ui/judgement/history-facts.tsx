@@ -1,10 +1,10 @@
 import type { ReactNode } from "react";
-import { counted } from "../../base/index.ts";
+import { counted, formatTime } from "../../base/index.ts";
 import type { Judgement } from "../../judge/index.ts";
 import { FORMAT_TITLES } from "../../history/index.ts";
 import { Convergence, Elements } from "./element-facts.tsx";
 import { linesText } from "./operation-words.ts";
-import { countText, durationText, momentText } from "../format/time.ts";
+import { countText, momentText } from "../format/time.ts";
 import { createUniqueKeys } from "../parts/unique-keys.ts";
 
 /** What the verdict rests on: how the file was read, the faults while it was recorded, the age of its reads. */
@@ -82,7 +82,7 @@ function Staleness({ staleness }: { readonly staleness: NonNullable<Judgement["s
         {stale === 0 ? "None" : countText(stale)} of {countText(reads)} reads{" "}
         {stale === 0 ? "was certainly stale." : "returned a value that had certainly been replaced."}
         {stale > 0 && ` The oldest was ${counted(versions.max, "version")} old`}
-        {stale > 0 && us !== undefined && `, replaced ${durationText(us.max)} before`}
+        {stale > 0 && us !== undefined && `, replaced ${formatTime(us.max)} before`}
         {stale > 0 && "."}
       </p>
     </section>
@@ -110,7 +110,7 @@ function Faults({
             <span className="quiet">
               line {fromLine}
               {fromUs !== undefined && `, at ${momentText(fromUs - startUs)}`}
-              {fromUs !== undefined && toUs !== undefined && ` for ${durationText(toUs - fromUs)}`}
+              {fromUs !== undefined && toUs !== undefined && ` for ${formatTime(toUs - fromUs)}`}
             </span>
           </li>
         ))}

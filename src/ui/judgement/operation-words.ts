@@ -1,5 +1,6 @@
+import { formatTime } from "../../base/index.ts";
 import type { JudgedOperation, WitnessOperation } from "../../judge/index.ts";
-import { durationText, momentText } from "../format/time.ts";
+import { momentText } from "../format/time.ts";
 
 export function isWitnessOperation(
   operation: JudgedOperation | WitnessOperation,
@@ -23,7 +24,7 @@ export function timesText({ invokeUs, completeUs, type }: JudgedOperation, start
   const from = momentText(invokeUs - startUs);
   return completeUs === undefined || type === "info"
     ? `from ${from}`
-    : `${from}, for ${durationText(completeUs - invokeUs)}`;
+    : `${from}, for ${formatTime(completeUs - invokeUs)}`;
 }
 
 /** What was asked and answered, whole; once where both are the same. */

@@ -1,6 +1,5 @@
-import { counted, formatPercent } from "../../base/index.ts";
+import { counted, formatPercent, formatTime } from "../../base/index.ts";
 import { useMemo, type ReactNode } from "react";
-import { durationText } from "../format/time.ts";
 import { useRun } from "../state/run-store.ts";
 import { useKnownLevels } from "./use-levels.ts";
 import { measureCost, type Answered, type Latency } from "./cost.ts";
@@ -59,8 +58,8 @@ function Row({ name, latency }: { readonly name: string; readonly latency: Laten
   return (
     <tr>
       <th scope="row">{latency === undefined ? `${name}s` : counted(latency.count, name)}</th>
-      <td className="number">{latency === undefined ? "none" : durationText(latency.p50Us)}</td>
-      <td className="number">{latency === undefined ? "none" : durationText(latency.p99Us)}</td>
+      <td className="number">{latency === undefined ? "none" : formatTime(latency.p50Us)}</td>
+      <td className="number">{latency === undefined ? "none" : formatTime(latency.p99Us)}</td>
     </tr>
   );
 }

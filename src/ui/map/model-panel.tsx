@@ -1,5 +1,6 @@
 import { useMemo, type ReactNode } from "react";
-import { countText, durationText } from "../format/time.ts";
+import { formatTime } from "../../base/index.ts";
+import { countText } from "../format/time.ts";
 import { useRun } from "../state/run-store.ts";
 import { CostFacts } from "./cost-facts.tsx";
 import { findMapModel, weakerOf, type MapModel } from "./hierarchy.ts";
@@ -123,7 +124,7 @@ function Judged(): ReactNode {
             {family === "transactions" ? "transactions" : "operations"}
           </span>
           <span className="second">
-            in {durationText(tookMs * 1_000)} of a {budgetMs / 1_000} s budget
+            in {formatTime(tookMs * 1_000)} of a {budgetMs / 1_000} s budget
             {phase === "stopped" && ", cancelled"}
           </span>
         </li>

@@ -1,6 +1,6 @@
+import { formatTime } from "../../base/index.ts";
 import type { LevelWitness } from "../../checkers/index.ts";
 import { writeJsonLines } from "../../history/index.ts";
-import { durationText } from "../format/time.ts";
 import type { Operation } from "../run/operations.ts";
 import { operationText } from "../run/operations.ts";
 import type { RunData } from "../run/run-data.ts";
@@ -80,7 +80,7 @@ export function drawnPart({ operations, relations }: PageWitness): {
   const joins = mostTelling(joined, shown).map(({ from, to, kind }): WitnessJoin => {
     const isBracket = kind === "real time";
     const words = isBracket
-      ? `ended ${durationText(shown[to]!.invokeUs - shown[from]!.completeUs)} before`
+      ? `ended ${formatTime(shown[to]!.invokeUs - shown[from]!.completeUs)} before`
       : relationWords(kind);
     return { from, to, words, isBracket };
   });

@@ -1,6 +1,5 @@
-import { faultWords, isLeadingRole } from "../../base/index.ts";
+import { faultWords, formatTime, isLeadingRole } from "../../base/index.ts";
 import type { ViolationInfo } from "../../session/index.ts";
-import { durationText } from "../format/time.ts";
 import { MomentLane } from "./moment-lane.ts";
 import { operationText, type Operation } from "./operations.ts";
 import type { Note } from "./progress.ts";
@@ -195,5 +194,5 @@ function completionText(client: string, operation: Operation | undefined): strin
   if (operation === undefined) return client;
   const { outcome, completeUs, invokeUs } = operation;
   const tookUs = completeUs - invokeUs;
-  return `${client}: ${operationText(operation, outcome)}, ${outcome} after ${durationText(tookUs)}`;
+  return `${client}: ${operationText(operation, outcome)}, ${outcome} after ${formatTime(tookUs)}`;
 }

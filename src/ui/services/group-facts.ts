@@ -1,5 +1,5 @@
-import { counted } from "../../base/index.ts";
-import { countText, durationText } from "../format/time.ts";
+import { counted, formatTime } from "../../base/index.ts";
+import { countText } from "../format/time.ts";
 import type { Fact } from "../inspector/facts.tsx";
 import { cacheFacts, cacheLoad } from "./cache-load.ts";
 import type { CallGroup } from "./call-graph.ts";
@@ -48,7 +48,7 @@ function serviceFacts(load: RunLoad, name: string, row: number): readonly Fact[]
     name,
     row,
   );
-  const law = staysUs === undefined ? "" : ` = ${rate((inside / staysUs) * 1e6)} × ${durationText(staysUs)}`;
+  const law = staysUs === undefined ? "" : ` = ${rate((inside / staysUs) * 1e6)} × ${formatTime(staysUs)}`;
   const most = room > 0 ? ` of ${countText(room - slots)}` : "";
   return [
     { label: "busy now", value: `${countText(busy)} of ${counted(slots, "slot")}`, isLong: true },

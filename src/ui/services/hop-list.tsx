@@ -1,6 +1,7 @@
 import type { ReactNode } from "react";
+import { formatTime } from "../../base/index.ts";
 import type { HopInfo } from "../../session/index.ts";
-import { durationText, secondsText } from "../format/time.ts";
+import { secondsText } from "../format/time.ts";
 import { goToEvent } from "../state/go-to.ts";
 import { usePlayhead } from "../state/playhead-store.ts";
 import { useRun } from "../state/run-store.ts";
@@ -50,5 +51,5 @@ function endOf(
 ): string {
   if (isLost) return "is lost";
   if (answeredUs > seenUs) return isShort ? "no answer yet" : "no answer";
-  return isShort ? answer : `${answer}, ${durationText(answeredUs - sentUs)}`;
+  return isShort ? answer : `${answer}, ${formatTime(answeredUs - sentUs)}`;
 }

@@ -1,5 +1,5 @@
 import { memo, type ReactNode } from "react";
-import { durationText } from "../format/time.ts";
+import { formatTime } from "../../base/index.ts";
 import { heightInRows, leastOf, type LatencyGrid } from "./latency-grid.ts";
 import type { PlotRoom, Scale } from "./plot-frame.tsx";
 
@@ -39,7 +39,7 @@ export function LatencyPlot({ grid, shown, says, ...room }: Props): ReactNode {
             y={yOf(row) + height + (isPhone ? -3 : size * 0.35)}
             className={isPhone ? "t2 halo" : "t2 end"}
           >
-            {durationText(leastOf(row))}
+            {formatTime(leastOf(row))}
           </text>
         </g>
       ))}

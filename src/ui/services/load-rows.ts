@@ -1,4 +1,5 @@
-import { countText, durationText } from "../format/time.ts";
+import { formatTime } from "../../base/index.ts";
+import { countText } from "../format/time.ts";
 import { formatCovered } from "./latencies.ts";
 import type { ServicePoint } from "./service-point.ts";
 
@@ -47,7 +48,7 @@ export function loadRowsOf(
   const [attempts, burn, coverage] = [of("attempts"), of("burn"), of("coverage")];
   const first = asked.map((all, bin) => all - again[bin]!);
   const rate = (values: Values, bin: number): string => countText(values[bin] ?? 0);
-  const time = (us: number | undefined): string => (us === undefined ? "–" : durationText(us));
+  const time = (us: number | undefined): string => (us === undefined ? "–" : formatTime(us));
   const decades = burn.map(decadesOf);
   const allowed = burn.map(() => ALLOWED);
   const rows: LoadRow[] = [

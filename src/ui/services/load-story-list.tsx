@@ -1,5 +1,6 @@
 import type { ReactNode } from "react";
-import { durationText, secondsText } from "../format/time.ts";
+import { formatTime } from "../../base/index.ts";
+import { secondsText } from "../format/time.ts";
 import { isWithheld, useLesson } from "../lesson/lesson-store.ts";
 import { pause, seek } from "../state/player.ts";
 import { usePlayhead } from "../state/playhead-store.ts";
@@ -51,7 +52,7 @@ export function LoadStory({ load, service, row }: Props): ReactNode {
       )}
       {times === undefined && staysUs !== undefined && (
         <p>
-          answers take {durationText(staysUs)}
+          answers take {formatTime(staysUs)}
           {isForNobody && ": nobody waits so long"}
         </p>
       )}

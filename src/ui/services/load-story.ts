@@ -1,5 +1,5 @@
-import { faultWords } from "../../base/index.ts";
-import { countText, durationText } from "../format/time.ts";
+import { faultWords, formatTime } from "../../base/index.ts";
+import { countText } from "../format/time.ts";
 import { isInstant, type FaultSpan } from "../run/fault-spans.ts";
 import type { RunData } from "../run/run-data.ts";
 import { alertText } from "./alerts.ts";
@@ -125,7 +125,7 @@ export function answerTimes(
   const took = (untilUs: number): string | undefined => {
     const bin = Math.floor(untilUs / BIN_US);
     const us = load.latencies(clients).took(0.5, bin - 30, bin);
-    return us === undefined ? undefined : durationText(us);
+    return us === undefined ? undefined : formatTime(us);
   };
   const now = took(load.timeAt(row));
   return now === undefined ? undefined : { now, before: first && took(first.startUs) };

@@ -1,4 +1,5 @@
-import { countText, durationText } from "../format/time.ts";
+import { formatTime } from "../../base/index.ts";
+import { countText } from "../format/time.ts";
 import type { Fact } from "../inspector/facts.tsx";
 import type { Wordings } from "./packed-words.ts";
 import type { CallGroup } from "./call-graph.ts";
@@ -64,7 +65,7 @@ export function queueWords(now: QueueLoad): readonly Wordings[] {
   const { waiting, out, blocked, dead, redelivered, ageUs } = now;
   const [wait, hands, letters, again] = [waiting, out, dead, redelivered].map(countText);
   const lost = now.refused + now.dropped;
-  const age = durationText(ageUs);
+  const age = formatTime(ageUs);
   return [
     waiting < 0.5 ? ["nothing waits"] : [`${wait} wait`],
     ageUs <= 0 || waiting < 0.5 ? [] : [`the next for ${age}`, `for ${age}`],
@@ -81,7 +82,7 @@ export function queueFacts(now: QueueLoad): readonly Fact[] {
   const most = now.room > 0 ? ` of ${countText(now.room)}` : "";
   return [
     { label: "waiting", value: `${countText(now.waiting)}${most}`, isLong: true },
-    { label: "the next has waited", value: durationText(now.ageUs), isLong: true },
+    { label: "the next has waited", value: formatTime(now.ageUs), isLong: true },
     { label: "with consumers", value: countText(now.out), isLong: true },
     { label: "arrive", value: rate(now.arrived) },
     { label: "done", value: rate(now.acknowledged) },

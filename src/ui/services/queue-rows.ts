@@ -1,4 +1,5 @@
-import { countText, durationText } from "../format/time.ts";
+import { formatTime } from "../../base/index.ts";
+import { countText } from "../format/time.ts";
 import type { LoadRow } from "./load-rows.ts";
 import { fullAt, type QueueLoad } from "./queue-load.ts";
 
@@ -40,7 +41,7 @@ export function queueRowsOf(all: readonly QueueLoad[]): readonly LoadRow[] {
       title: "age",
       detail: "of the next",
       shapes: [{ look: "line", values: ages }],
-      says: (bin) => [ages[bin] ? durationText(ages[bin]) : "–", ""],
+      says: (bin) => [ages[bin] ? formatTime(ages[bin]) : "–", ""],
     },
     {
       id: "again",

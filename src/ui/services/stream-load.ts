@@ -1,4 +1,5 @@
-import { countText, durationText } from "../format/time.ts";
+import { formatTime } from "../../base/index.ts";
+import { countText } from "../format/time.ts";
 import type { Fact } from "../inspector/facts.tsx";
 import type { CallGroup } from "./call-graph.ts";
 import type { Wordings } from "./packed-words.ts";
@@ -40,7 +41,7 @@ export function streamLoad(
 
 export function streamWords({ lag, ageUs, redelivered, lost }: StreamLoad): readonly Wordings[] {
   const [behind, again, gone] = [lag, redelivered, lost].map(countText);
-  const age = durationText(ageUs);
+  const age = formatTime(ageUs);
   return [
     lag < 0.5 ? ["nothing waits"] : [`${behind} behind`],
     lag < 0.5 ? [] : [`the oldest for ${age}`, `for ${age}`],
@@ -53,7 +54,7 @@ export function streamFacts(now: StreamLoad): readonly Fact[] {
   const rate = (value: number): string => `${countText(value)}/s`;
   return [
     { label: "behind", value: countText(now.lag), isLong: true },
-    { label: "the oldest has waited", value: durationText(now.ageUs), isLong: true },
+    { label: "the oldest has waited", value: formatTime(now.ageUs), isLong: true },
     { label: "arrive", value: rate(now.arrived) },
     { label: "processed", value: rate(now.processed) },
     { label: "again", value: rate(now.redelivered) },

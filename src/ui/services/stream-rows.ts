@@ -1,4 +1,5 @@
-import { countText, durationText } from "../format/time.ts";
+import { formatTime } from "../../base/index.ts";
+import { countText } from "../format/time.ts";
 import type { LoadRow } from "./load-rows.ts";
 import type { StreamLoad } from "./stream-load.ts";
 
@@ -29,7 +30,7 @@ export function streamRowsOf(all: readonly StreamLoad[]): readonly LoadRow[] {
       title: "age",
       detail: "of the oldest",
       shapes: [{ look: "line", values: valuesOf("ageUs") }],
-      says: (bin) => [all[bin]?.ageUs ? durationText(all[bin].ageUs) : "–", ""],
+      says: (bin) => [all[bin]?.ageUs ? formatTime(all[bin].ageUs) : "–", ""],
     },
     {
       id: "again",

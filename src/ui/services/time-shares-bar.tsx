@@ -1,5 +1,5 @@
 import type { ReactNode } from "react";
-import { durationText } from "../format/time.ts";
+import { formatTime } from "../../base/index.ts";
 import type { CallGroup } from "./call-graph.ts";
 import { PartsBar } from "./parts-bar.tsx";
 import type { RunLoad } from "./run-load.ts";
@@ -21,9 +21,9 @@ export function TimeSharesBar({ load, group, row }: Props): ReactNode {
     <>
       <h3>
         <span>{shares === answer ? "Where the time to an answer goes" : "Where the time inside goes"}</span>
-        <span>{durationText(whole)}</span>
+        <span>{formatTime(whole)}</span>
       </h3>
-      <PartsBar parts={shares.map(({ name, us }) => ({ name, size: us, text: durationText(us) }))} />
+      <PartsBar parts={shares.map(({ name, us }) => ({ name, size: us, text: formatTime(us) }))} />
     </>
   );
 }

@@ -1,7 +1,7 @@
 import { useEffect, useState, type ReactNode } from "react";
+import { formatTime } from "../../base/index.ts";
 import type { AttemptInfo } from "../../session/index.ts";
 import { attemptsOf } from "../engine/run-controller.ts";
-import { durationText } from "../format/time.ts";
 import { outcomeAt, type Operation } from "../run/operations.ts";
 import { goToEvent } from "../state/go-to.ts";
 import { usePlayhead } from "../state/playhead-store.ts";
@@ -22,7 +22,7 @@ export function Waterfall({ operation }: { readonly operation: Operation }): Rea
     <>
       <h3>
         <span>{attempts.length === 1 ? "One attempt" : `${attempts.length} attempts`}</span>
-        <span>{durationText(endUs - invokeUs)}</span>
+        <span>{formatTime(endUs - invokeUs)}</span>
       </h3>
       <ol className="waterfall" aria-label="Attempts">
         {attempts.map((attempt, index) => {
@@ -68,8 +68,8 @@ function endOf(
   if (isLost) return "is lost";
   if (answeredUs === undefined) return isOver ? "never answers" : "works on it, or has it in its queue";
   const words = answer === "ok" ? "answers" : answer === "fail" || answer === "info" ? "fails" : answer;
-  const late = answeredUs > givenUpUs ? `, ${durationText(answeredUs - givenUpUs)} too late` : "";
-  return `${words} after ${durationText(answeredUs - sentUs)}${late}`;
+  const late = answeredUs > givenUpUs ? `, ${formatTime(answeredUs - givenUpUs)} too late` : "";
+  return `${words} after ${formatTime(answeredUs - sentUs)}${late}`;
 }
 
 function useAttempts(operation: Operation): readonly AttemptInfo[] {

@@ -1,6 +1,6 @@
 import type { KeyboardEvent, ReactNode } from "react";
+import { formatTime } from "../../base/index.ts";
 import { TRANSACTION } from "../../history/index.ts";
-import { durationText } from "../format/time.ts";
 import { wrapWords } from "../parts/fit-words.ts";
 import { shortName } from "../parts/short-name.ts";
 import { spokenName } from "../run/groups.ts";
@@ -252,7 +252,7 @@ function askedText(operation: Operation, outcome: Outcome): string {
 }
 
 /** A figure and its unit stay together. */
-const amountText = (us: number): string => durationText(us).replaceAll(" ", "\u00A0");
+const amountText = (us: number): string => formatTime(us).replaceAll(" ", "\u00A0");
 
 function answerText(operation: Operation, event: number, timeMs: number, isShort: boolean): string {
   const outcome = outcomeAt(operation, event);

@@ -1,6 +1,7 @@
+import { formatTime } from "../../base/index.ts";
 import type { PreparedSweep } from "../../experiments/index.ts";
 import { formatCensoring, formatCoverage } from "../../metrics/index.ts";
-import { countText, durationText } from "../format/time.ts";
+import { countText } from "../format/time.ts";
 import type { Measure, Told } from "./measure.ts";
 
 type Units = PreparedSweep["units"];
@@ -30,7 +31,7 @@ export function valueText(value: number, measure: Measure, units: Units): string
   if (value < 0) return `−${valueText(-value, measure, units)}`;
   if (isShare(measure, units)) return `${figureText(value, measure, units)}%`;
   const unit = units[measure.name] ?? "";
-  if (unit === "ms" && value !== 0) return durationText(value * 1_000);
+  if (unit === "ms" && value !== 0) return formatTime(value * 1_000);
   return `${figureText(value, measure, units)} ${unit}`.trim();
 }
 

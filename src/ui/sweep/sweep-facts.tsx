@@ -1,5 +1,6 @@
 import type { ReactNode } from "react";
-import { countText, durationText } from "../format/time.ts";
+import { formatTime } from "../../base/index.ts";
+import { countText } from "../format/time.ts";
 import { CopyButton } from "../parts/copy-button.tsx";
 import type { Settings } from "../route/route.ts";
 import { Downloads } from "./downloads.tsx";
@@ -53,7 +54,7 @@ export function SweepFacts({ document, address, sweep, onChange }: Props): React
       <Facts
         facts={[
           ["seeds", seeds === 1 ? "1" : `1 to ${countText(seeds)}`],
-          ["each until", durationText(untilUs)],
+          ["each until", formatTime(untilUs)],
         ]}
       />
       <Progress sweep={sweep} />
@@ -124,7 +125,7 @@ function Progress({ sweep }: Pick<Props, "sweep">): ReactNode {
 /** Of a sweep that was computed in one go. */
 function tookWords({ runs, since, workers }: Sweep): string {
   if (since.runs < (runs?.total ?? Infinity)) return "";
-  return ` in ${durationText(since.ms * 1_000)} on ${workers} ${workers === 1 ? "core" : "cores"}`;
+  return ` in ${formatTime(since.ms * 1_000)} on ${workers} ${workers === 1 ? "core" : "cores"}`;
 }
 
 /** Estimated from what was computed since it went on last. */

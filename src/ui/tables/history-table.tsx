@@ -1,6 +1,6 @@
 import { useEffect, useMemo, useRef, useState, type MouseEvent, type ReactNode } from "react";
-import { counted } from "../../base/index.ts";
-import { durationText, secondsText } from "../format/time.ts";
+import { counted, formatTime } from "../../base/index.ts";
+import { secondsText } from "../format/time.ts";
 import { isWithheld, useLesson } from "../lesson/lesson-store.ts";
 import { CloseIcon, DoneIcon } from "../parts/icons.tsx";
 import { CheckMark } from "../parts/check-mark.tsx";
@@ -180,7 +180,7 @@ function HistoryRow({ operation, row, event, isSelected, isWitness }: RowProps):
         )}
       </td>
       <td className="number wide">
-        {outcome === "open" ? "" : durationText(operation.completeUs - operation.invokeUs)}
+        {outcome === "open" ? "" : formatTime(operation.completeUs - operation.invokeUs)}
       </td>
     </tr>
   );

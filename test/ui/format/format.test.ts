@@ -1,14 +1,8 @@
 import { expect, test } from "vitest";
+import { formatTime } from "../../../src/base/index.ts";
 import { FASTEST, SLOWEST, sliderToSpeed, speedText, speedToSlider } from "../../../src/ui/format/speed.ts";
 import { metricText } from "../../../src/ui/format/metric.ts";
-import {
-  axisDigits,
-  clockText,
-  countText,
-  durationText,
-  momentText,
-  secondsText,
-} from "../../../src/ui/format/time.ts";
+import { axisDigits, clockText, countText, momentText, secondsText } from "../../../src/ui/format/time.ts";
 
 test("counts and clocks are grouped", () => {
   expect([0, 999, 1_000, 12_431, 1_234_567].map(countText)).toEqual([
@@ -27,12 +21,13 @@ test("a moment is cut, never rounded up", () => {
 });
 
 test("durations have their unit", () => {
-  expect([40, 1_500, 133_000, 1_250_000, 90_000_000].map(durationText)).toEqual([
+  expect([40, 1_500, 133_000, 1_250_000, 90_000_000, 1_230_000_000].map(formatTime)).toEqual([
     "40 µs",
     "1.5 ms",
     "133 ms",
     "1.25 s",
-    "1.5 min",
+    "90 s",
+    "20.5 min",
   ]);
 });
 
