@@ -1,11 +1,11 @@
 /**
- * Formats a duration for display, rounded to three significant digits: `40 µs`, `133 ms`, `1.25 s`, `20 min`.
+ * Formats a duration for display, rounded as by `formatNumber`: `40 µs`, `133 ms`, `1.25 s`, `6101 s`, `200 min`.
  * `formatDuration` gives the exact form that scenarios and flags accept.
  */
 export function formatTime(us: number): string {
   if (us > 0 && us < 999.5) return `${Math.round(us)} µs`;
   if (us < 999_500) return `${formatNumber(us / 1e3)} ms`;
-  return us < 999_500_000 ? `${formatNumber(us / 1e6)} s` : `${formatNumber(us / 60e6)} min`;
+  return us < 1e10 ? `${formatNumber(us / 1e6)} s` : `${formatNumber(us / 60e6)} min`;
 }
 
 /** Formats a number with three significant digits, or as an integer from 100 on. */

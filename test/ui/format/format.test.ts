@@ -21,13 +21,13 @@ test("a moment is cut, never rounded up", () => {
 });
 
 test("durations have their unit", () => {
-  expect([40, 1_500, 133_000, 1_250_000, 90_000_000, 1_230_000_000].map(formatTime)).toEqual([
+  expect([40, 1_500, 133_000, 1_250_000, 90_000_000, 12_000_000_000].map(formatTime)).toEqual([
     "40 µs",
     "1.5 ms",
     "133 ms",
     "1.25 s",
     "90 s",
-    "20.5 min",
+    "200 min",
   ]);
 });
 
