@@ -9,7 +9,10 @@ export function attempt(caller: Caller, place: number, call: Call, route: Route,
   const { timeoutUs, deadlineUs, hasToken } = caller.options;
   const { tenant, priority } = call.origin ?? caller.options;
   const leftUs = call.sinceUs + deadlineUs - nowUs;
-  if (call.attempts > 0) (call.earlier ??= []).push({ sentUs: call.sentUs, pausedUs: call.pausedUs });
+  if (call.attempts > 0) {
+    (call.earlier ??= []).push({ sentUs: call.sentUs, pausedUs: call.pausedUs });
+    caller.resent++;
+  }
   call.sentUs = nowUs;
   call.attempts++;
   const session = sessionOf(caller, place, route);

@@ -46,6 +46,8 @@ export interface Caller {
   options: CallerOptions;
   /** Calls begun so far; also the id of the last one, so that ids rise in every session. */
   begun: number;
+  /** Attempts after the first of each call, including those that follow a redirect. A policy counts its own. */
+  resent: number;
   /** Sessions used so far, each a process in a history; the k-th has number index + k · callers. */
   processes: number;
   /** Places of sessions that may be used again, last one first. */
@@ -83,6 +85,7 @@ export function createCaller(options: CallerOptions, replicas: Route["replicas"]
   const caller: Caller = {
     options,
     begun: 0,
+    resent: 0,
     processes: 0,
     idle: [],
     calls: new DenseMap(),

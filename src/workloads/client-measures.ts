@@ -3,7 +3,7 @@ import type { Measure } from "../cluster/index.ts";
 import type { ClientOptions } from "./workload.ts";
 import type { ClientState } from "./client.ts";
 
-/** The numbers of a client over time. Attempts and what comes of them are counted where it has a policy. */
+/** The numbers of a client over time. Hedges, timeouts and late responses are counted only if it has a policy. */
 export const clientMeasures: Readonly<Record<string, Measure>> = {
   begun: { says: "operations begun", kind: "total" },
   ok: { says: "operations that were answered", kind: "total" },
@@ -38,7 +38,7 @@ export const clientMeasures: Readonly<Record<string, Measure>> = {
 };
 
 export function measureClient(state: ClientState, load: number, nowUs: number): readonly number[] {
-  const { begun, requests, time, layers } = state;
+  const { begun, resent, requests, time, layers } = state;
   const counts = layers?.counts;
   // Every client is asked ten times a second: written out, for the spread of `time` took most of it.
   return [
@@ -46,9 +46,9 @@ export function measureClient(state: ClientState, load: number, nowUs: number): 
     requests.succeeded,
     requests.failed,
     requests.unknown,
-    counts?.attempts ?? begun,
+    counts?.attempts ?? begun + resent,
     requests.attempts,
-    counts?.retries ?? 0,
+    counts?.retries ?? resent,
     counts?.hedges ?? 0,
     counts?.timeouts ?? 0,
     counts?.late ?? 0,

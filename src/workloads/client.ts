@@ -160,7 +160,7 @@ class Client {
 
   init(options: ClientOptions, ctx: Context): ClientState {
     const startUs = ctx.monotonicTime();
-    const { begun, processes, idle, calls, hint, home, tokens, layers } = createCaller(
+    const { begun, resent, processes, idle, calls, hint, home, tokens, layers } = createCaller(
       options,
       ctx.replicas,
       startUs,
@@ -170,6 +170,7 @@ class Client {
       options,
       startUs,
       begun,
+      resent,
       drawn: 0,
       written: 0,
       processes,

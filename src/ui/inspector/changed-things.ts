@@ -23,3 +23,12 @@ export function changedThings(
   const isOtherSeed = ownSeed === undefined ? seed !== branches[0]?.seed : seed !== ownSeed;
   return Array.from(new Set([...values, ...(isOtherSeed ? ["the seed"] : []), ...edits]));
 }
+
+/** Returns whether a run has a seed other than `ownSeed`, or a setting that `wanted` does not overwrite. */
+export function hasOtherChanges(
+  { set, seed }: Pick<RunInfo, "set" | "seed">,
+  ownSeed: string,
+  wanted: RunInfo["set"],
+): boolean {
+  return seed !== ownSeed || set.some(([path]) => !wanted.some(([other]) => other === path));
+}

@@ -3,9 +3,13 @@ import { settingWords } from "../../base/index.ts";
 import type { RunInfo } from "../../session/index.ts";
 import { edit, showBranch } from "../engine/run-controller.ts";
 import { listed } from "../format/listed.ts";
-import { useRun } from "../state/run-store.ts";
+import { goTo } from "../route/address.ts";
+import { openingNow } from "../route/opened.ts";
+import { runAddress, runHash } from "../route/route.ts";
+import { runNow, useRun } from "../state/run-store.ts";
 import { useIsHidden } from "../state/view-store.ts";
 import { createUniqueKeys } from "../parts/unique-keys.ts";
+import { hasOtherChanges } from "./changed-things.ts";
 
 /** Items of a list: what the lesson says of runs with other settings, each with a button that makes such a run. */
 export function Tries(): ReactNode {
@@ -29,9 +33,28 @@ export function Tries(): ReactNode {
 
 type Settings = RunInfo["claimsElsewhere"][number]["set"];
 
-/** A branch of the run as it was opened, so that each differs from it in these settings alone. */
+/**
+ * Shows the scenario with these settings and no others. Normally that is a branch of the main run. If a link gave the main run
+ * other settings or another seed, a branch would inherit them, so the scenario is reopened instead.
+ */
 export async function tryWith(set: Settings): Promise<void> {
   await showBranch(0);
+  const { entry } = openingNow();
+  const { info } = runNow();
+  if (
+    entry !== undefined &&
+    info?.isEdited === false &&
+    hasOtherChanges(info, entry.seed ?? info.seed, set)
+  ) {
+    const {
+      seed: _seed,
+      event: _event,
+      select: _select,
+      ...view
+    } = runAddress(entry.name, location.hash.split("?")[1] ?? "");
+    goTo(runHash({ ...view, set }));
+    return;
+  }
   for (const [path, value] of set) await edit({ do: "set", path, value });
 }
 

@@ -51,11 +51,17 @@ export function LabPage({ route, visit }: Props): ReactNode {
   const isDiagramOpen = useIsDiagramOpen();
   const isLesson = useLesson(hasLesson);
   const isAsked = useQuestion();
+  // A projector has no button that opens the lesson, so an unanswered question stays visible after its time.
+  const isOverdue = usePlayhead((state) => state.timeUs > state.gateUs) && isProjector;
   const isAlone = useLesson((state) => state.opening !== undefined) && !hasNothing;
   const hasRoom = hasRun && !isNarrow && !isProjector && !isAsked;
   const isBuilding = useView((state) => state.isBuilding === true) && hasRoom;
   const showsLesson =
-    !isAlone && isLesson && !isNarrow && !isBuilding && (isAsked || (isLessonOpen && !isProjector));
+    !isAlone &&
+    isLesson &&
+    !isNarrow &&
+    !isBuilding &&
+    (isAsked || isOverdue || (isLessonOpen && !isProjector));
   useMapHistory();
   const isMap = useView((state) => state.models !== undefined) && phase === "ready" && !hasNothing;
   if (isMap)

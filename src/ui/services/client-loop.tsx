@@ -3,7 +3,7 @@ import { countText } from "../format/time.ts";
 import { LETTER, shortName } from "../parts/short-name.ts";
 import { GroupButton } from "./group-button.tsx";
 import { loopPaths, type Flow, type LoopPaths, type LoopWidths } from "./loop-paths.ts";
-import type { Exchange } from "./exchange.ts";
+import { rejectionCause, type Exchange } from "./exchange.ts";
 import type { Box, LoopPlace } from "./stage-places.ts";
 
 interface Props {
@@ -76,7 +76,7 @@ interface WordsProps extends Omit<Props, "scale"> {
 }
 
 function Words({ place: { box }, target, flows, paths, textSize: size }: WordsProps): ReactNode {
-  const { first, again, refused, late, inTime, errors } = flows;
+  const { first, again, sent, refused, late, inTime, errors } = flows;
   const isWide = box.x1 - box.x0 > size * LETTER * 44;
   const line = size * 1.25;
   const over = box.y0 - size * 0.6;
@@ -89,7 +89,7 @@ function Words({ place: { box }, target, flows, paths, textSize: size }: WordsPr
       </text>
       {again >= 0.5 && (
         <text x={box.x1 - 10} y={over} className="tb end">
-          {countText(first + again)} sent
+          {countText(sent)} sent
         </text>
       )}
       <text x={box.x0} y={under}>
@@ -109,7 +109,7 @@ function Words({ place: { box }, target, flows, paths, textSize: size }: WordsPr
           {countText(refused)} refused
           {isWide && (
             <tspan className="t2" x={paths.turnsAt.x + 12} dy={line}>
-              no room left
+              {rejectionCause(flows)}
             </tspan>
           )}
         </text>
@@ -171,11 +171,6 @@ function Clients({ place, flows, paths, textSize: size }: Omit<WordsProps, "targ
       {hasWords && (
         <text className="halo" x={left + side + size} y={top + side / 2} style={{ fontSize: size }}>
           <tspan className="tb">{countText(flows.again)} ask again</tspan>
-          {isRoomy && room > size * LETTER * 22 && (
-            <tspan className="t2" x={left + side + size} dy={size * 1.25}>
-              They had no answer in time.
-            </tspan>
-          )}
         </text>
       )}
     </GroupButton>

@@ -7,12 +7,22 @@ export interface Exchange {
   readonly first: number;
   /** Requests that were sent before. */
   readonly again: number;
+  /** Attempts that are sent to the system. */
+  readonly sent: number;
   readonly refused: number;
+  /** The part of `refused` that found the queue full. */
+  readonly overflowed: number;
   /** Answers that nobody waits for any more. */
   readonly late: number;
   readonly inTime: number;
   /** Operations that end without an answer. */
   readonly errors: number;
+}
+
+/** Says why a service rejects requests. A cause that accounts for less than half a request per second is left out. */
+export function rejectionCause({ refused, overflowed }: Exchange): string {
+  if (refused - overflowed < 0.5) return "no room left";
+  return overflowed < 0.5 ? "throttled or shed" : "full, throttled or shed";
 }
 
 /** Answers that are on their way make so much of a difference, as a share. */
@@ -27,18 +37,21 @@ export function exchangeOf(load: RunLoad, clients: CallGroup, row: number): Exch
   const own = load.clients(clients.name, row);
   const known = { first: own.begun, inTime: own.ok, errors: own.failed };
   if (load.groups.find(({ name }) => name === target)?.kind !== "service")
-    return { ...known, again: own.repeated, refused: 0, late: 0 };
-  const { offered, repeated, refused, served } = load.service(target, row);
+    return { ...known, again: own.repeated, sent: own.sent, refused: 0, overflowed: 0, late: 0 };
+  const { offered, repeated, refused, overflowed, served } = load.service(target, row);
   const callers = load.groups.filter(({ kind, calls }) => kind === "clients" && calls[0] === target);
   const all = callers.map(({ name }) => load.clients(name, row));
   const begun = all.reduce((sum, one) => sum + one.begun, 0);
   const ok = all.reduce((sum, one) => sum + one.ok, 0);
   const share = begun === 0 ? 0 : own.begun / begun;
+  // A load balancer may add retries of its own.
+  const again = Math.max(own.repeated, Math.min(repeated, offered) * share);
   return {
     ...known,
-    // Clients with a policy know how often they ask again.
-    again: Math.max(own.repeated, Math.min(repeated, offered) * share),
+    again,
+    sent: own.sent + again - own.repeated,
     refused: refused * share,
+    overflowed: overflowed * share,
     late: served - ok > UNDER_WAY * served ? (served - ok) * share : 0,
   };
 }

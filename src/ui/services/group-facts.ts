@@ -49,11 +49,12 @@ function serviceFacts(load: RunLoad, name: string, row: number): readonly Fact[]
     row,
   );
   const law = staysUs === undefined ? "" : ` = ${rate((inside / staysUs) * 1e6)} × ${formatTime(staysUs)}`;
+  const mean = inside < 10 ? Number(inside.toPrecision(2)) : countText(inside);
   const most = room > 0 ? ` of ${countText(room - slots)}` : "";
   return [
     { label: "busy now", value: `${countText(busy)} of ${counted(slots, "slot")}`, isLong: true },
     { label: "waiting now", value: `${countText(waiting)}${most}`, isLong: true },
-    { label: `inside, ${MEAN_US / 1e6} s mean`, value: `${countText(inside)}${law}`, isLong: true },
+    { label: `inside, ${MEAN_US / 1e6} s mean`, value: `${mean}${law}`, isLong: true },
     { label: "offered", value: rate(offered) },
     { label: "estimated capacity", value: capacity === undefined ? "–" : rate(capacity) },
     { label: "repeated", value: rate(repeated) },

@@ -1,5 +1,4 @@
 import { toPercent } from "../../base/index.ts";
-import { quantile } from "../run/link-records.ts";
 import type { RunData } from "../run/run-data.ts";
 
 /** Width of a bin, µs: that of the engine's samples. */
@@ -33,13 +32,5 @@ export class Latencies {
   /** Those that arrived in the bins `from ≤ bin < to`, µs, unsorted. */
   between(from: number, to: number): readonly number[] {
     return this.#tookUs.slice(Math.max(0, from), to).flatMap((list) => list ?? []);
-  }
-
-  /** The time within which a share of the answers came that arrived in some bins, µs. */
-  took(share: number, from: number, to: number): number | undefined {
-    return quantile(
-      Array.from(this.between(from, to)).sort((a, b) => a - b),
-      share,
-    );
   }
 }

@@ -25,16 +25,25 @@ export function limitOf(load: RunLoad, system: string): Limit | undefined {
   return limits.toSorted((a, b) => a.perSecond - b.perSecond)[0];
 }
 
-/** Ascending. */
+/**
+ * Returns the estimates in ascending order. Retries and redeliveries inflate the number of calls per request, so samples with them
+ * are used only if there are no others.
+ */
 function estimates(load: RunLoad, system: string, service: string): readonly number[] {
-  const found: number[] = [];
+  const [calm, all]: [number[], number[]] = [[], []];
   for (let timeUs = EACH_US; timeUs <= load.sampledUs; timeUs += EACH_US) {
     const row = load.rowAt(timeUs);
     const { capacity, offered } = load.service(service, row);
     const asked = service === system ? offered : load.service(system, row).offered;
-    if (capacity !== undefined && offered > 0 && asked > 0) found.push((capacity * asked) / offered);
+    if (capacity === undefined || offered === 0 || asked === 0) continue;
+    const estimate = (capacity * asked) / offered;
+    all.push(estimate);
+    const isAmplified = load.groups.some(({ name }) =>
+      ["offered retries", "redelivered"].some((measure) => (load.rate(name, measure, row) ?? 0) > 0),
+    );
+    if (!isAmplified) calm.push(estimate);
   }
-  return found.sort((a, b) => a - b);
+  return (calm.length > 0 ? calm : all).sort((a, b) => a - b);
 }
 
 /** The services among a system and those that it calls, directly or through others. */

@@ -15,6 +15,10 @@ interface Props extends PlotRoom {
   readonly values: RowValues;
 }
 
+/** Height of two lines of labels plus the gap to the next row. Large text shrinks to fit it. */
+const ROW_HEIGHT_EM = 2.8;
+const MIN_TEXT_SIZE = 12;
+
 /** Rows of charts under each other, with the values of one moment at their end. */
 export function LoadPlot({
   rows,
@@ -25,10 +29,11 @@ export function LoadPlot({
   top,
   bottom,
   right,
-  textSize,
+  textSize: maxTextSize,
   isPhone,
 }: Props): ReactNode {
   const each = (bottom - top) / rows.length;
+  const textSize = Math.min(maxTextSize, Math.max(MIN_TEXT_SIZE, Math.floor(each / ROW_HEIGHT_EM)));
   return (
     <>
       <defs>

@@ -8,6 +8,7 @@ import { useRun } from "../state/run-store.ts";
 import { answerTimes, loadStory } from "./load-story.ts";
 import { outcomeAt } from "./outcome-at.ts";
 import type { RunLoad } from "./run-load.ts";
+import { clientsOf } from "./service-point.ts";
 import { createUniqueKeys } from "../parts/unique-keys.ts";
 
 interface Props {
@@ -26,10 +27,10 @@ export function LoadStory({ load, service, row }: Props): ReactNode {
   if (data === undefined) return null;
   const turns = loadStory(load, data, service, row);
   if (turns.length === 0) return null;
-  const clients = load.groups.find(({ kind, calls }) => kind === "clients" && calls.includes(service));
-  const times = clients && answerTimes(load, data, { clients: clients.name, service }, row);
+  const clients = clientsOf(load, service);
+  const times = answerTimes(load, data, service, row);
   const { staysUs } = load.service(service, row);
-  const isForNobody = clients !== undefined && load.clients(clients.name, row).ok < 0.5;
+  const isForNobody = clients.length > 0 && clients.every(({ name }) => load.clients(name, row).ok === 0);
   const title =
     outcome === "invalid"
       ? "Why does it not come back?"
@@ -44,7 +45,7 @@ export function LoadStory({ load, service, row }: Props): ReactNode {
       </h3>
       {times !== undefined && (
         <p>
-          answers take {times.now}
+          median latency {times.now}
           {times.before !== undefined && times.before !== times.now && (
             <span className="second">, {times.before} before</span>
           )}
@@ -52,8 +53,8 @@ export function LoadStory({ load, service, row }: Props): ReactNode {
       )}
       {times === undefined && staysUs !== undefined && (
         <p>
-          answers take {formatTime(staysUs)}
-          {isForNobody && ": nobody waits so long"}
+          mean time inside {formatTime(staysUs)}
+          {isForNobody && "; no request succeeds"}
         </p>
       )}
       <ol className="why story" aria-label={title}>

@@ -4,7 +4,8 @@ import { isInstant, type FaultSpan } from "../run/fault-spans.ts";
 import type { RunData } from "../run/run-data.ts";
 import { alertText } from "./alerts.ts";
 import { BIN_US } from "./latencies.ts";
-import type { RunLoad } from "./run-load.ts";
+import { MEAN_US, type RunLoad } from "./run-load.ts";
+import { clientsOf } from "./service-point.ts";
 
 /** One turn for the worse or the better in the life of a service. */
 export interface Turn {
@@ -114,17 +115,17 @@ function loadTurns(load: RunLoad, service: string, from: number, to: number): re
   ];
 }
 
-/** How long answers take at a row, and how long they took before the last faults; undefined where none came. */
+/** Returns the median latency of all clients of a service at a row and before the last faults; undefined if no request succeeded. */
 export function answerTimes(
   load: RunLoad,
   data: RunData,
-  { clients, service }: { readonly clients: string; readonly service: string },
+  service: string,
   row: number,
 ): { readonly now: string; readonly before: string | undefined } | undefined {
   const [first] = lastFaults(load, data, service, load.timeAt(row));
   const took = (untilUs: number): string | undefined => {
     const bin = Math.floor(untilUs / BIN_US);
-    const us = load.latencies(clients).took(0.5, bin - 30, bin);
+    const us = load.latencyQuantile(clientsOf(load, service), 0.5, bin - MEAN_US / BIN_US, bin);
     return us === undefined ? undefined : formatTime(us);
   };
   const now = took(load.timeAt(row));

@@ -82,7 +82,7 @@ export function queueFacts(now: QueueLoad): readonly Fact[] {
   const most = now.room > 0 ? ` of ${countText(now.room)}` : "";
   return [
     { label: "waiting", value: `${countText(now.waiting)}${most}`, isLong: true },
-    { label: "the next has waited", value: formatTime(now.ageUs), isLong: true },
+    { label: "the next has waited", value: now.waiting > 0 ? formatTime(now.ageUs) : "–", isLong: true },
     { label: "with consumers", value: countText(now.out), isLong: true },
     { label: "arrive", value: rate(now.arrived) },
     { label: "done", value: rate(now.acknowledged) },

@@ -1,6 +1,7 @@
 import { countLeading } from "../../base/index.ts";
 import { strictestObjective } from "../../metrics/index.ts";
 import type { RunInfo } from "../../session/index.ts";
+import { quantile } from "../run/link-records.ts";
 import type { RunData } from "../run/run-data.ts";
 import { Samples } from "../run/samples.ts";
 import { Alerts } from "./alerts.ts";
@@ -26,6 +27,8 @@ export interface ServiceLoad {
   readonly repeated: number;
   /** For want of room, over a limit, or so that others wait less. */
   readonly refused: number;
+  /** The part of `refused` that found the queue full. */
+  readonly overflowed: number;
   readonly expired: number;
   readonly failed: number;
   readonly served: number;
@@ -47,8 +50,10 @@ export interface ClientLoad {
   readonly begun: number;
   readonly ok: number;
   readonly failed: number;
-  /** Requests besides the first of each operation, of clients with a policy. */
+  /** Retries and hedged requests. */
   readonly repeated: number;
+  /** Attempts that left the clients. Those that a circuit breaker or a limit rejected are not included. */
+  readonly sent: number;
   /** Attempts of the requests that completed. */
   readonly completedAttempts: number;
   /** Operations that they are to begin in a second; 0 for those that wait for their answers first. */
@@ -122,6 +127,20 @@ export class RunLoad {
     return this.#latencies.get(group)!;
   }
 
+  /** Returns a latency quantile over the successful requests of all `clients` that completed in the bins `from ≤ bin < to`, µs. */
+  latencyQuantile(
+    clients: readonly CallGroup[],
+    fraction: number,
+    from: number,
+    to: number,
+  ): number | undefined {
+    const all = clients.flatMap(({ name }) => this.latencies(name).between(from, to));
+    return quantile(
+      all.sort((a, b) => a - b),
+      fraction,
+    );
+  }
+
   /** The strictest objective of some clients. */
   objectiveOf(clients: readonly CallGroup[]): number {
     const nodes = clients.flatMap((group) => group.nodes);
@@ -148,11 +167,14 @@ export class RunLoad {
     const arrived = rate("arrived");
     const refused = rate("refused") + rate("throttled") + rate("shed");
     const left = done + expired;
-    const isSteady = left > 0.5 && Math.abs(arrived - refused - left) < UNSTEADY * left;
+    // Requests for a paused node count as arrived only when it resumes, so the growth of the queue is tested as well.
+    const imbalance = Math.max(Math.abs(arrived - refused - left), Math.abs(rate("waiting")));
+    const isSteady = left > 0.5 && imbalance < UNSTEADY * left;
     return {
       offered: rate("offered"),
       repeated: rate("offered retries"),
       refused,
+      overflowed: rate("refused"),
       expired,
       failed,
       served,
@@ -173,7 +195,8 @@ export class RunLoad {
       begun: rate("begun"),
       ok: rate("ok"),
       failed: rate("failed") + rate("unknown"),
-      repeated: rate("attempts") - rate("begun"),
+      repeated: rate("retries") + rate("hedges"),
+      sent: rate("attempts"),
       completedAttempts: rate("completed attempts"),
       // The load is set before the first sample is taken.
       load: this.#series.get(group)?.at("load", Math.max(0, row)) ?? 0,
@@ -280,7 +303,7 @@ export class RunLoad {
     for (const name of this.#latencies.keys()) {
       this.#mostLoad.set(name, Math.max(this.mostLoad(name), this.#series.get(name)!.at("load", row) ?? 0));
       const { begun, repeated } = this.clients(name, row);
-      this.peak = Math.max(this.peak, begun + Math.max(0, repeated));
+      this.peak = Math.max(this.peak, begun + repeated);
     }
     for (const [name, longest] of this.#longest) {
       this.peak = Math.max(this.peak, this.rate(name, "offered", row) ?? 0);

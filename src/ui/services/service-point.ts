@@ -40,11 +40,7 @@ export function servicePoint(load: RunLoad, service: string, row: number, meanUs
   const { capacity, staysUs } = load.service(service, row);
   const endUs = load.timeAt(row);
   const [from, to] = [Math.max(0, Math.round((endUs - meanUs) / BIN_US)), Math.round(endUs / BIN_US)];
-  // Several groups of clients are told apart by their own latencies; here the slowest count.
-  const took = (share: number): number | undefined => {
-    const all = groups.flatMap(({ name }) => load.latencies(name).took(share, from, to) ?? []);
-    return all.length === 0 ? undefined : Math.max(...all);
-  };
+  const took = (fraction: number): number | undefined => load.latencyQuantile(groups, fraction, from, to);
   const p50 = took(0.5);
   return {
     asked: now.offered,

@@ -54,7 +54,7 @@ export function streamFacts(now: StreamLoad): readonly Fact[] {
   const rate = (value: number): string => `${countText(value)}/s`;
   return [
     { label: "behind", value: countText(now.lag), isLong: true },
-    { label: "the oldest has waited", value: formatTime(now.ageUs), isLong: true },
+    { label: "the oldest has waited", value: now.lag > 0 ? formatTime(now.ageUs) : "–", isLong: true },
     { label: "arrive", value: rate(now.arrived) },
     { label: "processed", value: rate(now.processed) },
     { label: "again", value: rate(now.redelivered) },

@@ -78,3 +78,33 @@ export function placeClients(
   }
   return points;
 }
+
+const MAX_LABEL_LINES = 4;
+
+/** Sizes in px. */
+interface LabelSpace {
+  readonly side: number;
+  /** Height of the stage. */
+  readonly height: number;
+  readonly line: number;
+  /** Height of a name above each square; 0 if names are inside the squares. */
+  readonly above: number;
+}
+
+/** Returns the number of label lines that fit below each client. If one client has space for none, no client gets a label. */
+export function countLabelLines(
+  points: readonly (Point | undefined)[],
+  { side, height, line, above }: LabelSpace,
+): readonly number[] {
+  const counts = points.map((point) => {
+    if (point === undefined) return MAX_LABEL_LINES;
+    const linesUntil = (y: number): number => Math.floor((y - point.y - side / 2) / line);
+    const below = points.flatMap((other) =>
+      other !== undefined && other.y > point.y && Math.abs(other.x - point.x) < (side + 2 * above) * 2
+        ? [linesUntil(other.y - side / 2 - above)]
+        : [],
+    );
+    return Math.min(MAX_LABEL_LINES, Math.max(2, linesUntil(height)), ...below);
+  });
+  return counts.some((count) => count < 1) ? counts.map(() => 0) : counts;
+}

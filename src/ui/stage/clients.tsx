@@ -8,6 +8,7 @@ import { operationText, Operations, outcomeAt, type Operation, type Outcome } fr
 import { usePlayhead } from "../state/playhead-store.ts";
 import { useRun } from "../state/run-store.ts";
 import { useSide } from "../state/sides.ts";
+import { countLabelLines } from "./client-strip.ts";
 import { nameSizeIn } from "./name-size.ts";
 import type { Point } from "./stage-layout.ts";
 
@@ -38,7 +39,6 @@ const MOST_ON_PHONE = 4;
 /** Letters that fit between the stage's edge and the nodes. */
 const LETTERS = 15;
 const LETTERS_ON_PHONE = 10;
-const MOST_LINES = 4;
 /** Height of a line, in sizes of its text. */
 const LINE = 1.2;
 
@@ -51,7 +51,14 @@ export function Clients(props: Props): ReactNode {
   // Small squares stand close together: their names and words are in the inspector.
   const isCrowd = side < textSize * 1.5;
   const letters = isPhone ? LETTERS_ON_PHONE : LETTERS;
-  return clients.map((client) => {
+  const line = textSize * LINE;
+  const lines = isGrouped
+    ? clients.map(() => 2)
+    : countLabelLines(
+        clients.map((client) => points[client]),
+        { side, height, line, above: common === undefined ? line : 0 },
+      );
+  return clients.map((client, index) => {
     const point = points[client];
     if (point === undefined) return null;
     // Beside the name of its group a number is enough, whatever others are called.
@@ -77,7 +84,7 @@ export function Clients(props: Props): ReactNode {
             classOf={() => "tb"}
           />
         )}
-        {!isCrowd && (!isPhone || clients.length <= MOST_ON_PHONE) && (
+        {!isCrowd && lines[index]! > 0 && (!isPhone || clients.length <= MOST_ON_PHONE) && (
           <ClientWords
             client={client}
             y={side / 2 + textSize * LINE}
@@ -85,15 +92,7 @@ export function Clients(props: Props): ReactNode {
             edge={edge}
             isPhone={isPhone}
             letters={letters}
-            most={
-              isGrouped
-                ? 2
-                : linesUnder(point, clients, points, {
-                    side: nameSize === undefined ? side + 2 * textSize * LINE : side,
-                    height,
-                    line: textSize * LINE,
-                  })
-            }
+            most={lines[index]!}
           />
         )}
       </g>
@@ -169,20 +168,6 @@ function Square({ name, mark, side, nameSize, isSelected, onOpen }: SquareProps)
   );
 }
 
-/** Number of free lines between a client and the next below it. */
-function linesUnder(
-  { x, y }: Point,
-  clients: readonly number[],
-  points: readonly Point[],
-  { side, height, line }: { readonly side: number; readonly height: number; readonly line: number },
-): number {
-  const below = clients
-    .map((client) => points[client])
-    .filter((other) => other !== undefined && other.y > y && Math.abs(other.x - x) < side * 2);
-  const end = Math.min(height, ...below.map((other) => other!.y - side / 2));
-  return Math.max(2, Math.min(MOST_LINES, Math.floor((end - y - side / 2) / line)));
-}
-
 interface WordsProps {
   readonly client: number;
   readonly y: number;
@@ -206,11 +191,10 @@ function ClientWords({ client, y, textSize, edge, isPhone, letters, most }: Word
   const operation = list[Operations.countUntil(list, event) - 1];
   if (operation === undefined) return null;
   const outcome = outcomeAt(operation, event);
-  const answer = wrapWords(
-    answerText(operation, event, timeMs, isPhone || most === 2),
-    letters,
-    most > 2 ? 2 : 1,
-  );
+  const answer =
+    most === 1
+      ? []
+      : wrapWords(answerText(operation, event, timeMs, isPhone || most === 2), letters, most > 2 ? 2 : 1);
   // Text that does not fit is complete in the inspector and in the history.
   const asked = wrapWords(askedText(operation, outcome), letters, most - answer.length);
   const classOf = (line: number): string => (line < asked.length ? "t2" : "t3");

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { BranchInfo } from "../../../src/session/index.ts";
-import { changedThings } from "../../../src/ui/inspector/changed-things.ts";
+import { changedThings, hasOtherChanges } from "../../../src/ui/inspector/changed-things.ts";
 import { infoOf } from "../run/infos.ts";
 
 const branch = (id: number, what: string, parent?: number, seed = "1"): BranchInfo => ({
@@ -41,4 +41,12 @@ test("faults, text and seed are told once each, over all branches that led here"
     branch: 4,
   });
   expect(changedThings(info)).toEqual(["the seed", "the scenario's text", "the faults"]);
+});
+
+test("detects settings and seeds from a link that a lesson's suggestion would inherit", () => {
+  const set = [["stall", "4s"]] as const;
+  expect(hasOtherChanges({ set, seed: "1" }, "1", [])).toBe(true);
+  expect(hasOtherChanges({ set, seed: "1" }, "1", [["load", "60/s"]])).toBe(true);
+  expect(hasOtherChanges({ set: [], seed: "2" }, "1", [])).toBe(true);
+  expect(hasOtherChanges({ set, seed: "1" }, "1", [["stall", "1s"]])).toBe(false);
 });

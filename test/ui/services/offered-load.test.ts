@@ -2,7 +2,10 @@ import { expect, test } from "vitest";
 import { createSession, type RunInfo, type SessionApi } from "../../../src/session/index.ts";
 import { RunData } from "../../../src/ui/run/run-data.ts";
 import { chartOf } from "../../../src/ui/services/chart-of.ts";
-import { loadStory } from "../../../src/ui/services/load-story.ts";
+import { exchangeOf, rejectionCause, type Exchange } from "../../../src/ui/services/exchange.ts";
+import { groupFacts } from "../../../src/ui/services/group-facts.ts";
+import { limitOf } from "../../../src/ui/services/limit-of.ts";
+import { answerTimes, loadStory } from "../../../src/ui/services/load-story.ts";
 import { loadOf, type RunLoad } from "../../../src/ui/services/run-load.ts";
 
 interface Run {
@@ -13,12 +16,14 @@ interface Run {
 }
 
 /** Clients start 100 requests per second, and make up to 3 attempts that time out after 1 s each. */
-async function run(fault: string, services = "s: { slots: 4, work: 1ms }"): Promise<Run> {
+const RETRYING =
+  "p: { calls: s, nodes: 1, rate: 100/s, arrivals: constant, policy: { timeout: 1s, retry: { attempts: 3, wait: 0s } } }";
+
+async function run(fault: string, services = "s: { slots: 4, work: 1ms }", clients = RETRYING): Promise<Run> {
   const text = `lightcone: 1
 title: Outage
 services: { ${services} }
-clients:
-  p: { calls: s, nodes: 1, rate: 100/s, arrivals: constant, policy: { timeout: 1s, retry: { attempts: 3, wait: 0s } } }
+clients: { ${clients} }
 network: { latency: 1ms }
 faults: [${fault}]
 run: { until: 10s }`;
@@ -106,4 +111,77 @@ test("counts held requests as inside, and their wait as time inside", async () =
   );
   // Of about 1,700 requests, the slowest 17 arrived in the first 170 ms of the 4 s pause. Histogram buckets add an error.
   expect(Math.abs((await valueAt(9.9e6, "p99 time inside")) - 3_830)).toBeLessThan(100);
+});
+
+const steady = (name: string, fields: string): string =>
+  `${name}: { calls: s, nodes: 1, arrivals: constant, ${fields} }`;
+
+function exchangeAt({ load }: Run, timeUs: number): Exchange {
+  return exchangeOf(
+    load,
+    load.groups.find(({ name }) => name === "p")!,
+    load.rowAt(timeUs),
+  );
+}
+
+test("does not apply Little's law while requests pile up at a paused node", async () => {
+  const { load } = await run(PAUSE);
+  expect(load.service("s", load.rowAt(4e6)).staysUs).toBeCloseTo(1_000, -1);
+  for (const timeUs of [5e6, 5.5e6, 6e6])
+    expect(load.service("s", load.rowAt(timeUs)).staysUs).toBeUndefined();
+});
+
+test("shows a mean occupancy below one request", async () => {
+  const { load } = await run("");
+  const facts = groupFacts(
+    load,
+    load.groups.find(({ name }) => name === "s")!,
+    load.rowAt(9e6),
+  );
+  expect(facts.map(({ value }) => value)).toContain("0.1 = 100/s × 1 ms");
+});
+
+test("counts the retries of clients without a policy", async () => {
+  const { load } = await run(PAUSE, undefined, steady("p", "rate: 100/s, timeout: 1s, deadline: 10s"));
+  // From 4 s to 7 s: 300 first attempts, 200 second ones and 100 third ones.
+  const { repeated, sent } = load.clients("p", load.rowAt(7e6));
+  expect(repeated).toBeCloseTo(100, -1);
+  expect(sent - repeated).toBeCloseTo(100);
+});
+
+test("counts neither sent requests nor retries while a circuit breaker is open", async () => {
+  const policy = "policy: { timeout: 100ms, breaker: { opens: 50%, of: 1s, openFor: 1min } }";
+  const { load } = await run(PAUSE, undefined, steady("p", `rate: 100/s, ${policy}`));
+  expect(load.clients("p", load.rowAt(9e6))).toMatchObject({ begun: 100, repeated: 0, sent: 0 });
+});
+
+test.each([
+  ["slots: 100, work: constant(1ms), limit: 50/s", "throttled or shed"],
+  ["slots: 1, work: constant(20ms), room: 2", "no room left"],
+])("names the cause of rejections with %s", async (settings, cause) => {
+  const limited = await run("", `s: { ${settings} }`, steady("p", "rate: 100/s, policy: { timeout: 1s }"));
+  const exchange = exchangeAt(limited, 9e6);
+  expect(exchange.refused).toBeCloseTo(50, -1);
+  expect(rejectionCause(exchange)).toBe(cause);
+});
+
+test("computes percentiles over the requests of all client groups", async () => {
+  const clients = [steady("p", "rate: 10/s"), steady("q", "rate: 90/s")].join(", ");
+  const slow = await run(
+    "{ at: 1s, slow: [p1, s1], add: 100ms, for: 9s }",
+    "s: { slots: 100, work: constant(1ms) }",
+    clients,
+  );
+  // Nine of ten requests take 3 ms. The others are slow.
+  expect(valuesAt(slow, 9e6).get("latency")![0]).toMatch(/^3 ms, [12]03 ms$/);
+  expect(answerTimes(slow.load, slow.data, "s", slow.load.rowAt(9e6))?.now).toBe("3 ms");
+});
+
+test("leaves redeliveries out of the load limit", async () => {
+  const services = `s: { program: queue, calls: w, back: front }, w: { work: 5ms, calls: db },
+    db: { program: single-node, nodes: 1 }`;
+  const poison = "script: [{ at: 3s, client: p1, cas: [k1, 999, 1] }]";
+  const { load } = await run("", services, steady("p", `rate: 20/s, mix: { write: 100 }, ${poison}`));
+  // One slot is held for 5 ms of work and a 2 ms round trip.
+  expect(limitOf(load, "s")!.perSecond).toBeCloseTo(1_000 / 7, -1);
 });

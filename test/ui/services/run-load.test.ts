@@ -87,7 +87,7 @@ test("times to an answer are those of the answers that arrive in a span", () => 
   }).flat();
   data.append({ columns: data.columns.slice(0, 0), notes: [], history: entries, violations: [] });
   load.extend();
-  expect(load.latencies("people").took(0.5, 0, 40)).toBe(50_000);
+  expect(load.latencyQuantile([load.groups[1]!], 0.5, 0, 40)).toBe(50_000);
   expect(load.latencies("people").between(0, 21)).toHaveLength(3);
 });
 
