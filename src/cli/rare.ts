@@ -1,7 +1,6 @@
 import { Option, type Command } from "commander";
 import { counted, formatDuration, formatPercent, type InputError, seedProblem } from "../base/index.ts";
 import {
-  MIN_RARE_ESTIMATES,
   prepareRare,
   provenanceOf,
   RareSearch,
@@ -9,9 +8,8 @@ import {
   type RarePath,
   type RareQuestion,
   type RareResult,
-  type SweepSource,
 } from "../experiments/index.ts";
-import { appendFault, editData } from "../scenario/index.ts";
+import { appendFault, editData, type Scenario } from "../scenario/index.ts";
 import { startUp, ENDED_TEXT, Ending, type Ended } from "./ending.ts";
 import { EXIT, type ExitCode } from "./exit-code.ts";
 import { readWallTime } from "./experiment-parts.ts";
@@ -104,7 +102,8 @@ async function rare(name: string, options: RareOptions): Promise<ExitCode> {
   const wallMs = Math.round(performance.now() - startMs);
   const result = search.result();
   const { path } = result;
-  if (out !== undefined && path !== undefined) Target.save("--out", out, rareDocument(source.value, path));
+  if (out !== undefined && path !== undefined)
+    Target.save("--out", out, rareDocument(prepared.value.written, path));
   const { title } = prepared.value.scenario;
   if (json)
     printJson({
@@ -147,7 +146,7 @@ async function carryOut(
 }
 
 /** The scenario of a run that gets there: the same document, with the seeds that decide from some times on. */
-function rareDocument({ text, file, set }: SweepSource, { seed, reseeds, reachedUs }: RarePath): string {
+function rareDocument({ text, file }: Scenario, { seed, reseeds, reachedUs }: RarePath): string {
   const until = formatDuration(Math.ceil(reachedUs / 1e6 + 1) * 1e6);
   let document = editData(text, file, (data) => ({
     ...data,
@@ -156,8 +155,7 @@ function rareDocument({ text, file, set }: SweepSource, { seed, reseeds, reached
   }));
   for (const { atUs, seed: luck } of reseeds)
     if (document.ok) document = appendFault(document.value, file, atUs, `reseed: "${luck}"`);
-  const settings = set.map(([path, value]) => `# --set ${path}=${value}\n`).join("");
-  return document.ok ? settings + document.value : text;
+  return document.ok ? document.value : text;
 }
 
 function describe(
@@ -167,9 +165,10 @@ function describe(
   { ended, wallMs }: { readonly ended: Ended | undefined; readonly wallMs: number },
 ): string {
   const { method, inapplicable, observed, estimates, probability, everyS, isPrecise, path } = result;
-  const high = everyS?.high === undefined ? "no upper limit yet" : spanText(everyS.high);
   const details = {
-    between: everyS && `${spanText(everyS.low)} and ${high}, with ${formatPercent(confidence)} confidence`,
+    between:
+      everyS &&
+      `${spanText(everyS.low)} and ${spanText(everyS.high)}, with ${formatPercent(confidence)} confidence`,
     precision: everyS === undefined || isPrecise ? undefined : `worse than ±${formatPercent(precision)}`,
     probability: probability && `${probability.value.toPrecision(3)} each time that it rises above ${calm}`,
     "direct run": observed && formatObserved(observed),
@@ -187,22 +186,13 @@ function describe(
     title,
     "",
     everyS === undefined
-      ? `  Inconclusive: ${whyInconclusive(result)}.`
-      : `  ${watch} reaches ${reach} about once in ${spanText(everyS.value)}${method === "direct" ? ", as observed in a direct run" : ""}.`,
+      ? `  Inconclusive: ${result.inconclusive!}.`
+      : `  ${watch} first reaches ${reach} after about ${spanText(everyS.value)} on average${method === "direct" ? ", as observed in direct runs" : ""}.`,
     "",
     ...Object.entries(details).flatMap(([name, text]) =>
       text === undefined ? [] : `  ${name.padEnd(13)}${text}`,
     ),
   ].join("\n");
-}
-
-function whyInconclusive({ inapplicable, estimates, isUnconfirmed }: RareResult): string {
-  if (isUnconfirmed === true)
-    return "too few estimates to confirm that splitting applies; allow more time or more --runs";
-  if (inapplicable !== undefined) return "splitting does not apply, and the direct run gives no rate";
-  return estimates < MIN_RARE_ESTIMATES
-    ? `an interval needs ${MIN_RARE_ESTIMATES} estimates; allow more time, more --runs or a smaller --effort`
-    : "no branch reached the level; try a larger --effort";
 }
 
 function formatObserved({

@@ -94,8 +94,13 @@ interface Branch {
 /**
  * Describes the rarest declared random branch (a call's `share`, a component of `mix(...)`, an operation of a workload mix) if it is
  * expected too few times in a run that recorded its history. Such a branch can dominate the mean without appearing in the sample.
+ *
+ * @param spanUs - The length of run to extrapolate to; by default the run's own.
  */
-export function findRareBranch({ scenario, cluster }: Run): string | undefined {
+export function findRareBranch(
+  { scenario, cluster }: Run,
+  spanUs = cluster.spec.untilUs,
+): string | undefined {
   const { network, disk, untilUs } = cluster.spec;
   const invocations = valuesOf(cluster.history).filter(({ type }) => type === "invoke");
   const total = invocations.length;
@@ -147,10 +152,11 @@ export function findRareBranch({ scenario, cluster }: Run): string | undefined {
     ...mixBranches(network, 2 * total, "the network"),
     ...mixBranches(disk, total - reads, "the disk"),
   ]
+    .map((branch) => ({ ...branch, expected: branch.expected * (spanUs / untilUs) }))
     .filter(({ expected }) => expected > 0 && expected < MIN_OCCURRENCES)
     .sort((a, b) => a.expected - b.expected);
   if (rarest === undefined) return undefined;
-  const neededUs = Math.ceil((untilUs * MIN_OCCURRENCES) / rarest.expected / 1e6) * 1e6;
+  const neededUs = Math.ceil((spanUs * MIN_OCCURRENCES) / rarest.expected / 1e6) * 1e6;
   return `${rarest.description} is expected ${Number(rarest.expected.toPrecision(2))} times; ${MIN_OCCURRENCES} occurrences need a run of about ${formatDuration(neededUs)}`;
 }
 

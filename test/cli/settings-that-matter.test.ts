@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { workplace } from "./command.ts";
 import { small } from "./documents.ts";
 
-const { run, write } = workplace();
+const { run, read, write } = workplace();
 
 it("tells which settings matter, and which do nothing", async () => {
   write("small.yaml", small);
@@ -76,15 +76,24 @@ it("estimates how long it takes until a queue is as long as it hardly ever is", 
   const queue = `lightcone: 1
 title: A queue
 services: { s: { work: exponential(1s) } }
-clients: { people: { calls: s, rate: 0.5/s, policy: {} } }
+clients: { people: { calls: s, rate: 0.001/s, policy: {} } }
 run: { until: 100s }
 `;
   write("queue.yaml", queue);
   const level = ["--watch", "waiting + busy", "--reach", "6", "--effort", "30", "--precision", "50%"];
-  const { code, out, err } = await run("rare", "queue.yaml", ...level, "--out", "rare.yaml");
+  const { code, out, err } = await run(
+    "rare",
+    "queue.yaml",
+    ...level,
+    "--set",
+    "clients.people.rate=0.5/s",
+    "--out",
+    "rare.yaml",
+  );
   expect([code, err]).toEqual([0, ""]);
   // 63 busy periods, of which one begins every four seconds.
-  expect(out).toMatch(/reaches 6 about once in [\d.]+ minutes/);
+  expect(out).toMatch(/first reaches 6 after about [\d.]+ minutes/);
   const again = await run("run", "rare.yaml", "--json");
   expect(again.code).toBe(0);
+  expect(read("rare.yaml")).toContain("rate: 0.5/s");
 });

@@ -1,45 +1,81 @@
-import { Cluster, type ClusterSpec } from "../../cluster/index.ts";
-import { NO_RECORDING, type RarePlan } from "./flux.ts";
-import { levelReader } from "./watched-level.ts";
+import { createRun } from "../../scenario/index.ts";
+import { findRareBranch } from "../stationarity.ts";
+import { startRun, type RarePath } from "./flux.ts";
+import type { PreparedRare } from "./rare-job.ts";
 
-/** What a plain run without splitting shows. An excursion lasts from leaving the calm level until returning to it. */
+/** What plain runs without splitting show. An excursion lasts from leaving the calm level until returning to it. */
 export interface DirectRun {
-  readonly seed: string;
+  /** Total over all runs. */
   readonly durationUs: number;
+  /** The part of `durationUs` at or below the calm level. */
+  readonly calmUs: number;
   readonly excursions: number;
-  /** For each excursion that reached the target level, the time when it first did. */
+  /** For each run that reached the target level, the time when it did. */
   readonly hitsUs: readonly number[];
-  /** Some high levels in descending order, starting with the maximum, and how many excursions reached each. */
+  readonly maxLevel: number;
+  /** Some high levels, and how many excursions reached each. */
   readonly peaks: readonly { readonly level: number; readonly count: number }[];
+  /** Describes a declared random branch that is too rare for runs of this length, if there is one. */
+  readonly rareBranch: string | undefined;
+  /** The first run, if it reached the target level. */
+  readonly path: RarePath | undefined;
 }
 
 const EVENTS_PER_EFFORT = 10_000;
-/** The run ends at this many hits, which give the mean time between them to about ±6%. */
+/** This many hits give the mean time to about ±6%. */
 const MAX_HITS = 1_000;
 /** Ranks of the excursions, by height, whose levels are reported. */
 const PEAK_RANKS = [1, 5, 20, 100];
+/** Length of the run that measures how often each random branch is offered. */
+const BRANCH_SAMPLE_EVENTS = 10_000;
 
-/** Simulates the scenario directly, up to its end or for 10,000 events per unit of `effort`. */
-export function observeDirectly(
-  spec: ClusterSpec,
-  { watched, calm, reach, effort }: RarePlan,
-  seed: string,
-): DirectRun {
-  const cluster = Cluster.create(spec, seed, "off", { recording: NO_RECORDING });
-  cluster.samples.stop();
-  const levelOf = levelReader(cluster, watched);
+/**
+ * Simulates the scenario directly for 10,000 events per unit of `effort`. A system may never recover from the target level, so each
+ * hit starts a new run with another seed. A scenario that is not stationary is run only once.
+ */
+export function observeDirectly({ scenario, spec, plan, change }: PreparedRare, seed: string): DirectRun {
+  const { calm, reach, effort } = plan;
+  const maxEvents = effort * EVENTS_PER_EFFORT;
   const heights: number[] = [];
   const hitsUs: number[] = [];
-  let height = calm;
-  while (cluster.events < effort * EVENTS_PER_EFFORT && hitsUs.length < MAX_HITS && cluster.step()) {
-    const level = Math.min(levelOf(), reach);
-    if (level === reach && height < reach) hitsUs.push(cluster.nowUs);
-    if (level <= calm && height > calm) heights.push(height);
-    height = level <= calm ? calm : Math.max(height, level);
+  let [events, durationUs, calmUs, maxLevel] = [0, 0, 0, 0];
+  for (let isRunning = true; isRunning;) {
+    const runSeed = hitsUs.length === 0 ? seed : `${seed}.0.${hitsUs.length}`;
+    const { cluster, levelOf } = startRun(spec, plan, runSeed);
+    let height = calm;
+    for (let beforeUs = 0; height < reach && events < maxEvents && cluster.step(); events++) {
+      const level = Math.min(levelOf(), reach);
+      if (height === calm) calmUs += cluster.nowUs - beforeUs;
+      else if (level <= calm) heights.push(height);
+      height = level <= calm ? calm : Math.max(height, level);
+      maxLevel = Math.max(maxLevel, level);
+      beforeUs = cluster.nowUs;
+    }
+    durationUs += cluster.nowUs;
+    if (height > calm) heights.push(height);
+    if (height === reach) hitsUs.push(cluster.nowUs);
+    isRunning = height === reach && change === undefined && hitsUs.length < MAX_HITS;
   }
-  if (height > calm) heights.push(height);
+
   heights.sort((one, other) => other - one);
-  const levels = new Set(PEAK_RANKS.flatMap((rank) => heights[rank - 1] ?? []));
+  // That the next level was never reached is evidence too.
+  const levels = new Set([
+    Math.min(reach, maxLevel + 1),
+    ...PEAK_RANKS.flatMap((rank) => heights[rank - 1] ?? []),
+  ]);
   const peaks = Array.from(levels, (level) => ({ level, count: heights.lastIndexOf(level) + 1 }));
-  return { seed, durationUs: cluster.nowUs, excursions: heights.length, hitsUs, peaks };
+  const untilUs = Math.ceil(durationUs * Math.min(1, BRANCH_SAMPLE_EVENTS / Math.max(1, events)));
+  const sample = createRun(scenario, { seed, record: "full", untilUs });
+  sample.advance({ maxEvents: 10 * BRANCH_SAMPLE_EVENTS });
+  const [reachedUs] = hitsUs;
+  return {
+    durationUs,
+    calmUs,
+    excursions: heights.length,
+    hitsUs,
+    maxLevel,
+    peaks,
+    rareBranch: findRareBranch(sample, durationUs),
+    path: reachedUs === undefined ? undefined : { seed, reseeds: [], reachedUs },
+  };
 }

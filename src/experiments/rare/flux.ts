@@ -23,10 +23,12 @@ export interface RarePlan {
 export interface RareEstimate {
   /** The probability that the level is reached once the system has left the calm, before it is calm again. */
   readonly probability: number;
-  /** How often the system leaves the calm, times a second. */
-  readonly excursions: number;
-  /** The same probability for each of the requested probe levels. */
+  /** Mean time from becoming calm until the next excursion ends, at the calm level or at the target. */
+  readonly cycleUs: number;
+  /** The probability for each of the requested probe levels. */
   readonly probes: readonly number[];
+  /** The highest level that a branch reached. */
+  readonly maxLevel: number;
   /** True if the estimate was abandoned because the level stopped returning to the calm. */
   readonly isStuck: boolean;
   /** A run that reaches it: its seed, and from when on which other seed decides. None where no branch got there. */
@@ -40,7 +42,7 @@ export interface RarePath {
 }
 
 /** Nobody asks for anything but the level. */
-export const NO_RECORDING: Recording = {
+const NO_RECORDING: Recording = {
   notes: new Set(),
   observer: {
     onSend: () => undefined,
@@ -53,6 +55,7 @@ export const NO_RECORDING: Recording = {
 
 /** A run that has just come to a level. */
 interface Arrival {
+  readonly seed: string;
   readonly checkpoint: Checkpoint;
   readonly reseeds: RarePath["reseeds"];
 }
@@ -64,10 +67,24 @@ const SCOUTS = 0.2;
 /** Events within which an excursion has to begin or end. */
 const MAX_EXCURSION_EVENTS = 2_000_000;
 
+/** Returns a cluster at time 0 that records nothing, and a reader for its watched level. */
+export function startRun(
+  spec: ClusterSpec,
+  { watched }: RarePlan,
+  seed: string,
+): { readonly cluster: Cluster; readonly levelOf: () => number } {
+  const cluster = Cluster.create(spec, seed, "off", { recording: NO_RECORDING });
+  cluster.samples.stop();
+  return { cluster, levelOf: levelReader(cluster, watched) };
+}
+
 /**
- * Forward flux sampling (Allen, Frenkel & ten Wolde, J. Chem. Phys. 124, 024102, 2006): how often the system leaves the calm, times
- * the probabilities with which it gets from each level to the next before it is calm again. A branch goes on from a run that has come to a
- * level, with other luck. The next level is chosen by branches of their own, so that the choice does not bend the estimate.
+ * Forward flux sampling (Allen, Frenkel & ten Wolde, J. Chem. Phys. 124, 024102, 2006). The probability that an excursion reaches the
+ * target is the product of the probabilities of getting from each level to the next. A branch continues a run that has reached a level,
+ * with another seed. Separate branches choose the next level, so the choice does not bias the estimate.
+ *
+ * `probability` and `cycleUs` are both unbiased, and the mean time to the target is E[cycleUs] / E[probability]. The mean of the
+ * quotients would be biased.
  */
 export function estimateRareEvent(
   spec: ClusterSpec,
@@ -85,6 +102,7 @@ class Sampler {
   readonly #random: RandomStream;
   #branches = 0;
   #isStuck = false;
+  #maxLevel = 0;
 
   constructor(spec: ClusterSpec, plan: RarePlan, seed: string) {
     this.#spec = spec;
@@ -95,15 +113,15 @@ class Sampler {
 
   estimate(probeLevels: readonly number[]): RareEstimate {
     const { reach, effort, calm } = this.#plan;
-    const { arrivals: first, excursions } = this.#leaveCalm();
-    let arrivals: readonly Arrival[] = first;
+    let { arrivals, calmUs: cycleUs } = this.#leaveCalm();
     let probability = 1;
     const probes = probeLevels.map((probe): number => (probe <= calm + 1 ? 1 : 0));
     for (let level = calm + 1; level < reach && arrivals.length > 0;) {
       const next = this.#nextLevel(arrivals, level);
       const passed: Arrival[] = [];
       for (let branch = 0; branch < effort; branch++) {
-        const { arrival, highest } = this.#branch(this.#draw(arrivals), next);
+        const { arrival, highest, durationUs } = this.#branch(this.#draw(arrivals), next);
+        cycleUs += (probability * durationUs) / effort;
         for (const [index, probe] of probeLevels.entries())
           if (level < probe && probe <= Math.min(next, highest)) probes[index]! += probability / effort;
         if (arrival !== undefined) passed.push(arrival);
@@ -113,26 +131,33 @@ class Sampler {
       level = next;
     }
     const [one] = arrivals;
-    const common = { excursions, probes, isStuck: this.#isStuck };
+    const common = { cycleUs, probes, maxLevel: this.#maxLevel, isStuck: this.#isStuck };
     if (one === undefined) return { ...common, probability: 0 };
-    const { reseeds, checkpoint } = one;
-    return { ...common, probability, path: { seed: this.#seed, reseeds, reachedUs: checkpoint.timeUs } };
+    const { seed, reseeds, checkpoint } = one;
+    return { ...common, probability, path: { seed, reseeds, reachedUs: checkpoint.timeUs } };
   }
 
-  /** The runs that have just left the calm, and how often that happens. */
-  #leaveCalm(): { readonly arrivals: readonly Arrival[]; readonly excursions: number } {
-    const { calm, effort, watched } = this.#plan;
-    const cluster = Cluster.create(this.#spec, this.#seed, "off", { recording: NO_RECORDING });
-    cluster.samples.stop();
-    const levelOf = levelReader(cluster, watched);
+  /** Returns runs that have just left the calm level, and the mean time that they had spent there. */
+  #leaveCalm(): { readonly arrivals: readonly Arrival[]; readonly calmUs: number } {
+    const { calm, reach, effort } = this.#plan;
     const arrivals: Arrival[] = [];
-    let isCalm = true;
-    while (arrivals.length < effort && this.#step(cluster, arrivals.at(-1)?.checkpoint.events ?? 0)) {
-      const level = levelOf();
-      if (isCalm && level > calm) arrivals.push({ checkpoint: cluster.checkpoint(), reseeds: [] });
-      isCalm = level <= calm;
+    let calmUs = 0;
+    // A system may never recover from the target level, so a new run starts there.
+    for (let run = 0; arrivals.length < effort && !this.#isStuck; run++) {
+      const seed = `${this.#seed}.0.${run}`;
+      const { cluster, levelOf } = startRun(this.#spec, this.#plan, seed);
+      let [level, beforeUs, leftAt] = [0, 0, 0];
+      while (arrivals.length < effort && level < reach && this.#step(cluster, leftAt)) {
+        const wasCalm = level <= calm;
+        level = levelOf();
+        if (wasCalm) calmUs += cluster.nowUs - beforeUs;
+        beforeUs = cluster.nowUs;
+        if (!wasCalm || level <= calm) continue;
+        arrivals.push({ seed, checkpoint: cluster.checkpoint(), reseeds: [] });
+        leftAt = cluster.events;
+      }
     }
-    return { arrivals, excursions: (arrivals.length * 1e6) / Math.max(1, cluster.nowUs) };
+    return { arrivals, calmUs: calmUs / effort };
   }
 
   /** The level that about one of seven branches reach. */
@@ -151,28 +176,33 @@ class Sampler {
 
   /** Goes on from an arrival with other luck, until a level is reached or the system is calm. */
   #branch(
-    { checkpoint, reseeds: before }: Arrival,
+    from: Arrival,
     until: number,
-  ): { readonly highest: number; readonly arrival?: Arrival } {
+  ): { readonly highest: number; readonly durationUs: number; readonly arrival?: Arrival } {
+    const { seed, checkpoint, reseeds: before } = from;
     const reseeds = [...before, { atUs: checkpoint.timeUs + 1, seed: `${this.#seed}.${++this.#branches}` }];
     const faults = [...this.#spec.faults, ...reseeds.map(asFault)];
     const spec = { ...this.#spec, faults };
-    const cluster = Cluster.restore(spec, this.#seed, checkpoint, new Trace("off"), NO_RECORDING);
+    const cluster = Cluster.restore(spec, seed, checkpoint, new Trace("off"), NO_RECORDING);
     const levelOf = levelReader(cluster, this.#plan.watched);
-    let highest = levelOf();
-    while (this.#step(cluster, checkpoint.events)) {
-      const level = levelOf();
-      if (level > highest) highest = level;
-      if (level >= until) return { highest, arrival: { checkpoint: cluster.checkpoint(), reseeds } };
-      if (level <= this.#plan.calm) break;
+    let level = levelOf();
+    // One event can raise the level by more than one.
+    if (level >= until) return { highest: level, durationUs: 0, arrival: from };
+    let highest = level;
+    while (this.#plan.calm < level && level < until && this.#step(cluster, checkpoint.events)) {
+      level = levelOf();
+      highest = Math.max(highest, level);
     }
-    return { highest };
+    this.#maxLevel = Math.max(this.#maxLevel, highest);
+    const durationUs = cluster.nowUs - checkpoint.timeUs;
+    if (level < until) return { highest, durationUs };
+    return { highest, durationUs, arrival: { seed, checkpoint: cluster.checkpoint(), reseeds } };
   }
 
-  /** Executes one event, unless too many have passed since the event numbered `since`. */
+  /** Executes one event. Abandons the estimate if there is none, or if too many have passed since the event numbered `since`. */
   #step(cluster: Cluster, since: number): boolean {
-    this.#isStuck ||= cluster.events - since > MAX_EXCURSION_EVENTS;
-    return !this.#isStuck && cluster.step();
+    this.#isStuck ||= cluster.events - since > MAX_EXCURSION_EVENTS || !cluster.step();
+    return !this.#isStuck;
   }
 }
 

@@ -47,6 +47,8 @@ export interface PreparedRare {
   readonly source: SweepSource;
   readonly question: RareQuestion;
   readonly seed: string;
+  /** The scenario as written, with the settings applied. */
+  readonly written: Scenario;
   /** Extended indefinitely if it is stationary; otherwise as written. */
   readonly scenario: Scenario;
   readonly spec: ClusterSpec;
@@ -63,7 +65,9 @@ export function prepareRare(
   if (!written.ok) return written;
   // The runs continue past `run.until`, so a load that ends at any time is temporary.
   const change =
-    findScheduledChange(written.value) ?? findTemporaryLoad({ ...written.value, untilUs: Infinity });
+    findScheduledChange(written.value) ??
+    findTemporaryLoad({ ...written.value, untilUs: Infinity }) ??
+    findReseed(written.value);
   const endless =
     change === undefined ? readCombination({ ...source, set: [...source.set, ...ENDLESS] }, []) : written;
   if (!endless.ok) return endless;
@@ -76,11 +80,18 @@ export function prepareRare(
     source,
     question,
     seed: question.seed ?? scenario.seed,
+    written: written.value,
     scenario,
     spec,
     change,
     plan: { watched: watched.value, calm, reach, effort },
   });
+}
+
+function findReseed(scenario: Scenario): string | undefined {
+  return compile(scenario).faults.some(({ fault }) => fault.do === "reseed")
+    ? 'a "reseed" fault gives all runs the same random numbers'
+    : undefined;
 }
 
 /** Runs one job after another. The scenario is parsed again only when the question changes. */
@@ -97,7 +108,7 @@ export class RareRunner {
     }
     const { spec, plan } = this.#prepared;
     return probes === undefined
-      ? { kind: "direct", run: observeDirectly(spec, plan, seed) }
+      ? { kind: "direct", run: observeDirectly(this.#prepared, seed) }
       : { kind: "splitting", seed, estimate: estimateRareEvent(spec, plan, seed, probes) };
   }
 }

@@ -1,7 +1,7 @@
-import { createMoments, exp, formatDuration } from "../../base/index.ts";
 import { findSlowCycle } from "../../scenario/index.ts";
+import { findHeavyTail } from "../stationarity.ts";
 import { halfWidth, type Estimate } from "../statistics/estimate.ts";
-import { meanInterval } from "../statistics/mean.ts";
+import { MIN_EFFECTIVE_SAMPLES, ratioInterval, type RatioSample } from "../statistics/ratio.ts";
 import { shareInterval } from "../statistics/share.ts";
 import type { DirectRun } from "./direct-run.ts";
 import type { RareEstimate, RarePath } from "./flux.ts";
@@ -12,8 +12,8 @@ export interface RareResult {
   readonly method?: "direct" | "splitting";
   /** Why splitting does not apply to this scenario, if it does not. */
   readonly inapplicable?: string;
-  /** True if splitting has an estimate that is withheld, because its assumptions are not confirmed yet. */
-  readonly isUnconfirmed?: true;
+  /** Without an estimate: why there is none, and what would decide it. */
+  readonly inconclusive?: string;
   /** What the direct run showed. Absent if it did not finish. */
   readonly observed?: {
     readonly durationUs: number;
@@ -25,8 +25,8 @@ export interface RareResult {
   readonly estimates: number;
   /** The probability that the level is reached before the system is calm again, once it has left the calm. */
   readonly probability?: Estimate;
-  /** Mean time between two excursions that reach the level, s; without `high` if the interval has no upper limit. */
-  readonly everyS?: { readonly value: number; readonly low: number; readonly high?: number };
+  /** Mean time from the start of a run until it first reaches the level, s. */
+  readonly everyS?: Estimate;
   readonly isPrecise: boolean;
   readonly path?: RarePath;
 }
@@ -37,15 +37,15 @@ interface Limits {
   readonly most: number;
 }
 
-/** Splitting estimates are so skewed that fewer than this give no valid interval, and therefore no result. */
-export const MIN_RARE_ESTIMATES = 8;
-/** With fewer hits, the gaps between them say too little about their variance, and the hits are taken to be a Poisson process. */
-const MIN_HITS_FOR_GAPS = 30;
+type Finding = Pick<RareResult, "method" | "probability" | "everyS" | "isPrecise">;
+
+/** The search gives up if none of this many estimates reaches the level. */
+const MAX_EMPTY_ESTIMATES = 50;
 /** Confidence of both intervals in the comparison of splitting with the direct run. It keeps false alarms rare. */
 const CHECK_CONFIDENCE = 0.999;
 
 /**
- * Estimates how often a level is reached. A direct run comes first, and is the answer if it sees the level often enough. Otherwise
+ * Estimates the mean time until a level is first reached. A direct run comes first, and is the answer if it sees the level often enough. Otherwise
  * independent splitting estimates follow, with the seeds S.1, S.2, … for the seed S, until their mean is precise enough; which of them count does not
  * depend on the order in which they arrive.
  *
@@ -103,147 +103,113 @@ export class RareSearch {
   result(): RareResult {
     const direct = this.#direct;
     const estimates = this.#estimates.length;
-    if (direct === undefined) return { estimates, isPrecise: false };
-    const { durationUs, hitsUs, peaks } = direct;
+    if (direct === undefined)
+      return { estimates, isPrecise: false, inconclusive: "the direct run did not finish; allow more time" };
+    const { durationUs, hitsUs, maxLevel } = direct;
     const observed = {
       durationUs,
       hits: hitsUs.length,
       ...(hitsUs.length === 0 ? {} : { firstHitUs: hitsUs[0]! }),
-      maxLevel: peaks[0]?.level ?? this.#prepared.plan.calm,
+      maxLevel,
     };
-    const inapplicable = this.#findViolatedAssumption(direct);
-    const split = inapplicable === undefined ? this.#fromSplitting() : undefined;
     const counted = this.#fromDirectRun(direct);
+    const split = this.#fromSplitting();
     // A direct count needs no assumptions, so it is preferred whenever it is precise enough.
-    const best =
-      counted.isPrecise || split === undefined
-        ? counted
-        : this.#isConfirmed(split, direct)
-          ? split
-          : { ...counted, isUnconfirmed: true as const };
-    return { ...best, ...(inapplicable === undefined ? {} : { inapplicable }), observed, estimates };
+    const isCounted = counted?.isPrecise === true;
+    const inapplicable = isCounted
+      ? undefined
+      : (this.#findViolatedAssumption(direct) ?? (split && this.#findDisagreement(direct)));
+    const best = isCounted || inapplicable !== undefined ? counted : (split ?? counted);
+    const path = direct.path ?? this.#estimates.find((one) => one.path !== undefined)?.path;
+    return {
+      ...(best ?? { isPrecise: false, inconclusive: this.#whyInconclusive(direct, inapplicable) }),
+      ...(inapplicable === undefined ? {} : { inapplicable }),
+      ...(path === undefined ? {} : { path }),
+      observed,
+      estimates,
+    };
   }
 
   #seedOf(estimate: number): string {
     return `${this.#prepared.seed}.${estimate}`;
   }
 
-  /**
-   * A few noisy estimates pass the comparison with the direct run whether or not splitting applies. An imprecise result therefore
-   * counts only if all requested estimates are done, and their means would pass the comparison even if they were exact.
-   */
-  #isConfirmed({ isPrecise }: Pick<RareResult, "isPrecise">, { durationUs, peaks }: DirectRun): boolean {
-    if (isPrecise) return true;
-    if (this.#estimates.length < this.#limits.most) return false;
-    return peaks.every(({ count }, index) => {
-      const { value } = this.#predictedRate(index);
-      const { low, high } = poissonRate(count, durationUs, CHECK_CONFIDENCE);
-      return low <= value && value <= high;
-    });
-  }
-
-  /** Returns the excursions per second that splitting predicts for a probe level. */
-  #predictedRate(probe: number): Estimate {
-    const rates = this.#estimates.map(({ probes, excursions }) => probes[probe]! * excursions);
-    return positiveMean(rates, CHECK_CONFIDENCE)!;
-  }
-
   #isDecided(): boolean {
-    const { isPrecise, inapplicable } = this.result();
-    return isPrecise || inapplicable !== undefined;
+    const { isPrecise, inapplicable, path } = this.result();
+    const isHopeless = path === undefined && this.#estimates.length >= MAX_EMPTY_ESTIMATES;
+    return isPrecise || inapplicable !== undefined || isHopeless;
   }
 
-  #findViolatedAssumption({ durationUs, excursions, peaks }: DirectRun): string | undefined {
+  #whyInconclusive({ hitsUs, maxLevel }: DirectRun, inapplicable: string | undefined): string {
+    const estimates = this.#estimates;
+    if (this.#prepared.change !== undefined)
+      return "the scenario is not stationary; measure `time until` with `lightcone repeat` instead";
+    if (hitsUs[0] === 0) return "the level is reached at the start; try a higher --reach";
+    if (inapplicable !== undefined)
+      return `splitting does not apply, and the direct run has too few hits; ${hitsUs.length === 0 ? "try a lower --reach or" : "try"} a larger --effort`;
+    if (estimates.length < MIN_EFFECTIVE_SAMPLES)
+      return `an interval needs at least ${MIN_EFFECTIVE_SAMPLES} estimates; allow more time or more --runs`;
+    const highest = estimates.reduce((max, one) => Math.max(max, one.maxLevel), maxLevel);
+    return highest < this.#prepared.plan.reach
+      ? `no branch exceeded ${highest}; unless the scenario limits the level, try a larger --effort`
+      : "a few estimates dominate the mean; try a larger --effort, or allow more time or more --runs";
+  }
+
+  #findViolatedAssumption({ durationUs, calmUs, excursions, rareBranch }: DirectRun): string | undefined {
     const { change, scenario, plan } = this.#prepared;
+    const { calm, effort } = plan;
     if (change !== undefined) return change;
-    if (excursions < plan.effort)
-      return excursions === 0
-        ? `the level never rises above ${plan.calm}`
-        : `the level seldom returns to ${plan.calm}: the system is overloaded, or --calm is below its usual level`;
+    if (durationUs === 0 && excursions > 0) return `the level is above ${calm} from the start`;
+    if (excursions === 0) return `the level never rises above ${calm} in the direct run`;
+    if (excursions < effort)
+      return 2 * calmUs > durationUs
+        ? `the level seldom rises above ${calm}: --calm is above its usual level, or the load is very low`
+        : `the level seldom returns to ${calm}: the system is overloaded, or --calm is below its usual level`;
     // Each estimate starts its branches from the first `effort` excursions of a run.
-    const cycle = findSlowCycle(scenario, (durationUs * plan.effort) / excursions);
+    const cycle = findSlowCycle(scenario, (durationUs * effort) / excursions);
     if (cycle !== undefined) return `${cycle.description}, so the risk depends on the time`;
-    if (this.#estimates.some(({ isStuck }) => isStuck))
-      return `some branches neither reach the level nor return to ${plan.calm}`;
-    if (this.#estimates.length < MIN_RARE_ESTIMATES) return undefined;
+    // Splitting follows a gradual rise, and misses a level that results from one extreme draw.
+    const jump = findHeavyTail(scenario) ?? rareBranch;
+    if (jump !== undefined) return `a single rare draw may cause the level: ${jump}`;
+    return this.#estimates.some(({ isStuck }) => isStuck)
+      ? `some runs neither reach the level nor return to ${calm}: the system can stay in between, so try a lower --reach`
+      : undefined;
+  }
+
+  /** Compares splitting with the direct run on the fraction of excursions that reach each of its peaks. */
+  #findDisagreement({ excursions, peaks }: DirectRun): string | undefined {
     for (const [index, { level, count }] of peaks.entries()) {
-      const predicted = this.#predictedRate(index);
-      const seen = poissonRate(count, durationUs, CHECK_CONFIDENCE);
-      if (seen.low <= predicted.high && predicted.low <= seen.high) continue;
-      const expected = Number(((predicted.value * durationUs) / 1e6).toPrecision(2));
-      return `it predicts ${expected} excursions to level ${level} in ${formatDuration(durationUs)}, but a direct run has ${count}: the system probably depends on slowly changing state that the level does not measure`;
+      const samples = this.#estimates.map(({ probes }): RatioSample => [probes[index]!, 1]);
+      const predicted = ratioInterval(samples, CHECK_CONFIDENCE);
+      const seen = shareInterval(count, excursions, CHECK_CONFIDENCE)!;
+      if (predicted === undefined || (seen.low <= predicted.high && predicted.low <= seen.high)) continue;
+      const expected = Number((predicted.value * excursions).toPrecision(2));
+      return `it predicts that ${expected} of ${excursions} excursions reach ${level}, but ${count} do in the direct run: the system probably depends on slowly changing state that the level does not measure`;
     }
     return undefined;
   }
 
-  #fromDirectRun({ seed, hitsUs, durationUs, excursions }: DirectRun): Omit<RareResult, "estimates"> {
-    const [reachedUs] = hitsUs;
-    if (reachedUs === undefined) return { isPrecise: false };
-    const { confidence, precision } = this.#limits;
-    const path = { seed, reseeds: [], reachedUs };
-    // A single hit may be a permanent collapse, and a scheduled change does not recur. Neither has a rate.
-    if (hitsUs.length === 1 || this.#prepared.change !== undefined) return { isPrecise: false, path };
-    const rate =
-      hitsUs.length < MIN_HITS_FOR_GAPS
-        ? poissonRate(hitsUs.length, durationUs, confidence)
-        : rateFromGaps(hitsUs, durationUs, confidence);
-    return {
-      method: "direct",
-      probability: shareInterval(hitsUs.length, excursions, confidence)!,
-      everyS: meanTime(rate),
-      isPrecise: halfWidth(rate) <= precision * rate.value,
-      path,
-    };
+  #fromDirectRun({ hitsUs, durationUs, excursions }: DirectRun): Finding | undefined {
+    const samples = hitsUs.map((atUs): RatioSample => [atUs / 1e6, 1]);
+    // The last run contributes its time without a hit. If it dominates, the hits say nothing about the mean.
+    const censoredUs = hitsUs.reduce((leftUs, atUs) => leftUs - atUs, durationUs);
+    if (censoredUs > 0) samples.push([censoredUs / 1e6, 0]);
+    const { confidence } = this.#limits;
+    const everyS = ratioInterval(samples, confidence);
+    return everyS && this.#finding("direct", everyS, shareInterval(hitsUs.length, excursions, confidence)!);
   }
 
-  #fromSplitting(): Omit<RareResult, "estimates"> | undefined {
-    if (this.#estimates.length < MIN_RARE_ESTIMATES) return undefined;
-    const { confidence, precision } = this.#limits;
-    // The search tends to stop while the rare large estimates are missing and the variance looks small. On an M/M/1 queue, a plain
-    // 95% interval then covers the true value in only 92% of searches. Halving the error rate makes up for that.
-    const meanOf = (valueOf: (one: RareEstimate) => number): Estimate | undefined =>
-      positiveMean(this.#estimates.map(valueOf), (1 + confidence) / 2);
-    const probability = meanOf((one) => one.probability);
-    const rate = meanOf((one) => one.probability * one.excursions);
-    const path = this.#estimates.find((one) => one.path !== undefined)?.path;
-    if (probability === undefined || rate === undefined || path === undefined) return undefined;
-    return {
-      method: "splitting",
-      probability: { ...probability, high: Math.min(1, probability.high) },
-      everyS: meanTime(rate),
-      isPrecise: halfWidth(rate) <= precision * rate.value,
-      path,
-    };
+  #fromSplitting(): Finding | undefined {
+    const intervalOf = (sampleOf: (one: RareEstimate) => RatioSample): Estimate | undefined =>
+      ratioInterval(this.#estimates.map(sampleOf), this.#limits.confidence);
+    const probability = intervalOf((one) => [one.probability, 1]);
+    const everyS = intervalOf((one) => [one.cycleUs / 1e6, one.probability]);
+    if (probability === undefined || everyS === undefined) return undefined;
+    return this.#finding("splitting", everyS, { ...probability, high: Math.min(1, probability.high) });
   }
-}
 
-/** Returns the mean of non-negative values with a t interval on the logarithmic scale, since splitting estimates are skewed to the right. */
-function positiveMean(values: readonly number[], confidence: number): Estimate | undefined {
-  const mean = meanInterval(createMoments(values), confidence);
-  if (mean === undefined || mean.value === 0) return mean;
-  const factor = exp(halfWidth(mean) / mean.value);
-  return { value: mean.value, low: mean.value / factor, high: mean.value * factor };
-}
-
-/** Returns the rate per second of a Poisson process with its exact interval, as the limit of the binomial one. */
-function poissonRate(count: number, durationUs: number, confidence: number): Estimate {
-  const slots = 1_000 * count;
-  const { value, low, high } = shareInterval(count, slots, confidence)!;
-  const slotsPerS = (slots * 1e6) / durationUs;
-  return { value: value * slotsPerS, low: low * slotsPerS, high: high * slotsPerS };
-}
-
-/** Returns the rate per second of a renewal process. The interval is narrow for periodic hits and wide for clustered ones. */
-function rateFromGaps(hitsUs: readonly number[], durationUs: number, confidence: number): Estimate {
-  // The time before the first hit and after the last one form one gap, so that hits confined to the start count as clustered.
-  const gapsS = hitsUs.map(
-    (atUs, index) => (atUs - (hitsUs[index - 1] ?? hitsUs.at(-1)! - durationUs)) / 1e6,
-  );
-  const gap = meanInterval(createMoments(gapsS), confidence)!;
-  const error = halfWidth(gap) / gap.value;
-  return { value: 1 / gap.value, low: (1 - error) / gap.value, high: (1 + error) / gap.value };
-}
-
-function meanTime({ value, low, high }: Estimate): NonNullable<RareResult["everyS"]> {
-  return { value: 1 / value, low: 1 / high, ...(low > 0 ? { high: 1 / low } : {}) };
+  #finding(method: "direct" | "splitting", everyS: Estimate, probability: Estimate): Finding {
+    const isPrecise = halfWidth(everyS) <= this.#limits.precision * everyS.value;
+    return { method, probability, everyS, isPrecise };
+  }
 }

@@ -25,7 +25,7 @@ import { takeDone } from "./progress.ts";
 import { onServiceChange, SERVICE_CHANGES } from "./change.ts";
 import { onCallEnded, onCancel, onPatience, onRequest, onWorkDone } from "./requests.ts";
 import { createService, type ServiceState } from "./state.ts";
-import { beginWork, onPause } from "./work.ts";
+import { onPause, redrawWork } from "./work.ts";
 
 /**
  * A service: requests take a slot or wait for one, are worked on, and may need calls to other systems before they are answered. It
@@ -81,11 +81,7 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
   cancels: true,
   changes: SERVICE_CHANGES,
   onChange: onServiceChange,
-  onReseed(state, ctx) {
-    if (state.options.work.kind !== "exponential") return;
-    for (const place of state.jobs.at.keys())
-      if (ctx.cancelTimer("work", place)) beginWork(state, place, state.jobs.at[place]!, ctx);
-  },
+  onReseed: redrawWork,
   describe: describeService,
   cooldowns: ({ downstream, limiter, options, startedUs }, nowUs) => [
     ...downstream.flatMap(({ caller }) => cooldownsOf(caller, nowUs)),

@@ -28,6 +28,17 @@ export function stopWork({ progress, options }: ServiceState, place: number, ctx
   else cancelWork(progress, options, place, ctx);
 }
 
+/** Draws the remaining service times again if they are memoryless, so that runs with different seeds diverge at once. */
+export function redrawWork(state: ServiceState, ctx: Context): void {
+  const { options, progress, jobs } = state;
+  if (options.work.kind !== "exponential") return;
+  for (const [place, job] of jobs.at.entries()) {
+    if (progress?.active[place] !== undefined) cancelWork(progress, options, place, ctx);
+    else if (!ctx.cancelTimer("work", place)) continue;
+    beginWork(state, place, job!, ctx);
+  }
+}
+
 /** Another of the service's `pauses` begins; one that is in progress becomes longer. */
 export function onPause(state: ServiceState, ctx: Context): void {
   const { every, for: length } = state.options.pauses!;

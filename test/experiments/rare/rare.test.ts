@@ -2,14 +2,17 @@ import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import {
   prepareRare,
+  type PreparedRare,
+  type RareEstimate,
   RareRunner,
   RareSearch,
   type RareQuestion,
   type RareResult,
   type SweepSource,
 } from "../../../src/experiments/index.ts";
+import { RandomStreams } from "../../../src/kernel/index.ts";
 import { appendFault, createRun, parseScenario } from "../../../src/scenario/index.ts";
-import { isThorough } from "../../thorough.ts";
+import { isThorough, tries } from "../../thorough.ts";
 
 const file = "scenarios/validation/service.yaml";
 const source: SweepSource = {
@@ -19,26 +22,45 @@ const source: SweepSource = {
 };
 const effort = isThorough ? 100 : 25;
 const question: RareQuestion = { watch: "waiting + busy of s", calm: 0, reach: 12, effort };
-const reaches = [
-  { reach: 4, method: "direct", factor: 1.2 },
-  { reach: 12, effort: 60, method: "splitting", factor: 1.6 },
-  // One in a million.
-  ...(isThorough ? [{ reach: 20, effort: 200, method: "splitting", factor: 1.3 }] : []),
-];
 
-function search(from: SweepSource, asked: RareQuestion, most = 12): RareResult {
+const NO_HITS = {
+  durationUs: 4e10,
+  calmUs: 2e10,
+  excursions: 10_000,
+  hitsUs: [],
+  maxLevel: 9,
+  peaks: [],
+  rareBranch: undefined,
+  path: undefined,
+};
+
+function prepare(from: SweepSource, asked: RareQuestion): PreparedRare {
   const prepared = prepareRare(from, asked);
   if (!prepared.ok) throw new Error(prepared.error[0]!.problem);
-  const rare = new RareSearch(prepared.value, { confidence: 0.99, precision: 0.15, most });
+  return prepared.value;
+}
+
+function search(from: SweepSource, asked: RareQuestion, most = 200, precision = 0.9): RareResult {
+  const rare = new RareSearch(prepare(from, asked), { confidence: 0.99, precision, most });
   const runner = new RareRunner();
-  rare.take(runner.run(rare.next()!));
   // Results come in any order.
-  for (const job of Array.from({ length: 12 }, () => rare.next() ?? [])
-    .flat()
-    .reverse())
-    rare.take(runner.run(job));
-  expect(rare.isOver).toBe(true);
+  while (!rare.isOver)
+    for (const job of [rare.next(), rare.next()].reverse()) if (job) rare.take(runner.run(job));
   return rare.result();
+}
+
+/** The mean time for a birth-death chain to get from 0 to `reach`, s. */
+function passageTimeS(birthRate: number, deathRate: (level: number) => number, reach: number): number {
+  let [stepS, totalS] = [0, 0];
+  for (let level = 0; level < reach; level++) {
+    stepS = (1 + deathRate(level) * stepS) / birthRate;
+    totalS += stepS;
+  }
+  return totalS;
+}
+
+function covers({ everyS }: RareResult, exactS: number): boolean {
+  return everyS!.low <= exactS && exactS <= everyS!.high;
 }
 
 /** A queue at 30% load, with more options for its service, more sections, and another rate. */
@@ -50,6 +72,10 @@ clients: { users: { calls: s, rate: ${rate}, mix: { read: 1 }, policy: {} } }
 run: { until: 60s }
 ${more}`;
   return { file, text, set: [] };
+}
+
+function withWork(work: string): SweepSource {
+  return { ...lightQueue(""), set: [["services.s.work", work]] };
 }
 
 describe("when the assumptions of splitting fail", () => {
@@ -64,7 +90,9 @@ describe("when the assumptions of splitting fail", () => {
     ['the fault "pause s1 for 1s" at 50s', lightQueue("", "faults: [{ at: 50s, pause: s1, for: 1s }]"), 1],
     ['the request rate of "users" changes', lightQueue("", "", "[[0s, 1/s], [59s, 1/s], [59s, 1000/s]]"), 1],
     ["only part of the run", lightQueue("", "", "30/s, until: 90s"), 0],
-    ["overloaded", lightQueue("", "", "200/s"), 1],
+    ['a "reseed" fault', lightQueue("", "faults: [{ at: 1s, reseed: x }]"), 0],
+    ["Pareto", withWork("mix(99% exponential(10ms), 1% pareto(1us, 1.5))"), 0],
+    ["a mix(...) component", withWork("mix(99.9999% exponential(10ms), 0.0001% 10s)"), 0],
     ["never rises above 0", lightQueue("", "faults: [{ at: 0s, crash: s }]"), 0],
   ])("gives no estimate: %s", (reason, scenario, hits) => {
     const { everyS, inapplicable, observed, isPrecise } = search(scenario, {
@@ -76,40 +104,86 @@ describe("when the assumptions of splitting fail", () => {
     expect([everyS, isPrecise, observed!.hits]).toEqual([undefined, false, hits]);
   });
 
+  it("gives no estimate if splitting disagrees with the direct run", () => {
+    const rare = new RareSearch(prepare(source, question), { confidence: 0.95, precision: 0.5, most: 100 });
+    rare.next();
+    rare.take({ kind: "direct", run: { ...NO_HITS, peaks: [{ level: 9, count: 50 }] } });
+    const estimate = { probability: 1e-6, cycleUs: 4e6, probes: [1e-4], maxLevel: 12, isStuck: false };
+    while (!rare.isOver) rare.take({ kind: "splitting", seed: rare.next()!.seed, estimate });
+    expect(rare.result().inapplicable).toContain("1 of 10000 excursions reach 9, but 50 do");
+    expect(rare.result().everyS).toBeUndefined();
+  });
+
+  it("gives no estimate if the hits are confined to the start of some runs", () => {
+    const rare = new RareSearch(prepare(source, question), { confidence: 0.95, precision: 0.5, most: 100 });
+    rare.take({ kind: "direct", run: { ...NO_HITS, hitsUs: Array.from({ length: 100 }, () => 1e6) } });
+    expect(rare.result().everyS).toBeUndefined();
+  });
+
+  it("gives up on a level beyond the queue's limit", () => {
+    const result = search(lightQueue("room: 3"), { ...question, effort: 5 });
+    expect([result.everyS, result.estimates]).toEqual([undefined, 50]);
+    expect(result.inconclusive).toContain("no branch exceeded 3");
+  });
+});
+
+describe("the mean time to a level", () => {
+  const contention = "slots: 1000, contention: { at: 6, power: 2 }";
+  const contended = (level: number): number => (100 * level) / (1 + (level / 6) ** 2);
   it.each([
-    ["1", { isUnconfirmed: true }],
-    ["3", { inapplicable: expect.stringContaining("slowly changing state") as string }],
-  ])("gives no estimate if only the direct run samples a rare slow request: seed %s", (seed, reason) => {
-    const work = ["services.s.work", "mix(99.98% exponential(10ms), 0.02% 600ms)"] as const;
-    const result = search({ ...lightQueue(""), set: [work] }, { ...question, reach: 40, effort: 10, seed });
-    expect(result).toMatchObject(reason);
-    expect(result.everyS).toBeUndefined();
+    ["a common level", "direct", "", 50, () => 100, 4],
+    ["an overloaded queue", "direct", "", 200, () => 100, 20],
+    ["a collapse that is permanent", "direct", contention, 220, contended, 40],
+    ["a rare collapse", "splitting", contention, 165, contended, 25],
+  ])("agrees with the birth-death chain for %s", (_, method, service, rate, deathRate, reach) => {
+    const result = search(lightQueue(service, "", `${rate}/s`), { ...question, reach });
+    expect([result.method, covers(result, passageTimeS(rate, deathRate, reach))]).toEqual([method, true]);
+  });
+
+  // A naive splitting estimator for an M/M/1 queue at half load stands in for the simulator, which is too slow for so many searches.
+  it.each([25, 200])("covers the exact value as often as stated at an effort of %i", (branches) => {
+    const random = new RandomStreams("coverage").get("chain");
+    const climbs = (from: number, to: number): boolean => {
+      let level = from;
+      while (level > 0 && level < to) level += random() < 1 / 3 ? 1 : -1;
+      return level === to;
+    };
+    const estimate = (): RareEstimate => {
+      let probability = 1;
+      for (let level = 1; level < 13; level += 3)
+        probability *=
+          Array.from({ length: branches }).filter(() => climbs(level, level + 3)).length / branches;
+      const path = { seed: "", reseeds: [], reachedUs: 0 };
+      return { probability, cycleUs: 4e6, probes: [], maxLevel: 13, isStuck: false, path };
+    };
+    const prepared = prepare(source, { ...question, reach: 13 });
+    const searches = tries(2_000);
+    const covered = Array.from({ length: searches }).filter(() => {
+      const rare = new RareSearch(prepared, { confidence: 0.95, precision: 0.9, most: 1_000 });
+      rare.next();
+      rare.take({ kind: "direct", run: NO_HITS });
+      while (!rare.isOver) rare.take({ kind: "splitting", seed: rare.next()!.seed, estimate: estimate() });
+      // An excursion begins every 4 s, and one in 2¹³ − 1 reaches the level (gambler's ruin).
+      return covers(rare.result(), 4 * (2 ** 13 - 1));
+    }).length;
+    const standardError = Math.sqrt((0.95 * 0.05) / searches);
+    expect(covered / searches).toBeGreaterThan(0.95 - 2.5 * standardError);
   });
 });
 
 describe("rare events", () => {
   it("gives no interval from a few splitting estimates", () => {
-    const { estimates, everyS, probability } = search(source, { ...question, reach: 20, effort: 10 }, 4);
-    expect([estimates, everyS, probability]).toEqual([4, undefined, undefined]);
-  });
-
-  it("gives no interval while the comparison with the direct run is unfinished", () => {
-    const prepared = prepareRare(source, { ...question, effort: 10 });
-    if (!prepared.ok) throw new Error(prepared.error[0]!.problem);
-    const rare = new RareSearch(prepared.value, { confidence: 0.95, precision: 0.01, most: 1_000 });
-    const runner = new RareRunner();
-    for (let job = 0; job <= 20; job++) rare.take(runner.run(rare.next()!));
-    const { estimates, isUnconfirmed, method } = rare.result();
-    expect([estimates, isUnconfirmed, method === "splitting"]).toEqual([20, true, false]);
+    const { estimates, everyS, inconclusive } = search(source, { ...question, reach: 20, effort: 10 }, 4);
+    expect([estimates, everyS]).toEqual([4, undefined]);
+    expect(inconclusive).toContain("at least 20 estimates");
   });
 
   it.each([
     [{}, ["3", "3.1"]],
     [{ seed: "x" }, ["x", "x.1"]],
   ])("derives its seeds from the scenario's or the given one: %o", (given, seeds) => {
-    const prepared = prepareRare(lightQueue("", "seed: 3"), { ...question, effort: 2, ...given });
-    if (!prepared.ok) throw new Error(prepared.error[0]!.problem);
-    const rare = new RareSearch(prepared.value, { confidence: 0.95, precision: 0.1, most: 10 });
+    const prepared = prepare(lightQueue("", "seed: 3"), { ...question, effort: 2, ...given });
+    const rare = new RareSearch(prepared, { confidence: 0.95, precision: 0.1, most: 10 });
     const direct = rare.next()!;
     rare.take(new RareRunner().run(direct));
     expect([direct.seed, rare.next()!.seed]).toEqual(seeds);
@@ -125,23 +199,21 @@ describe("rare events", () => {
     expect(probability!.value).toBeCloseTo((1 / 0.3 - 1) / (1 / 0.3 ** 3 - 1), 1);
   });
 
-  it.each(reaches)(
-    "agrees with the gambler's ruin: a queue comes to $reach before it is empty again",
-    ({ factor, method, ...some }) => {
-      const asked = { ...question, ...some };
-      const result = search(source, asked);
-      const { probability, everyS, path } = result;
-      expect(result.method).toBe(method);
-      // From 1, with a load of one half: 1 / (2ⁿ − 1). A busy period begins 0.25 times a second.
-      const expected = 1 / (2 ** asked.reach - 1);
-      expect(probability!.low).toBeLessThan(expected);
-      expect(probability!.high).toBeGreaterThan(expected);
-      expect(probability!.value / expected).toBeGreaterThan(1 / factor);
-      expect(probability!.value / expected).toBeLessThan(factor);
-      expect(everyS!.value * probability!.value).toBeCloseTo(4, 0);
-      expect(reachedIn(path!)).toBe(asked.reach);
-    },
-  );
+  it.each([
+    { reach: 4, method: "direct" },
+    { reach: 12, method: "splitting" },
+    // One in a million.
+    ...(isThorough ? [{ reach: 20, method: "splitting" }] : []),
+  ])("agrees with the gambler's ruin, and finds a run that reaches $reach", ({ reach, method }) => {
+    const result = search(source, { ...question, reach });
+    const { probability, path } = result;
+    const exactS = passageTimeS(0.5, () => 1, reach);
+    expect([result.method, covers(result, exactS)]).toEqual([method, true]);
+    // From 1, with a load of one half: 1 / (2ⁿ − 1).
+    expect(probability!.low).toBeLessThan(1 / (2 ** reach - 1));
+    expect(probability!.high).toBeGreaterThan(1 / (2 ** reach - 1));
+    expect(reachedIn(path!)).toBe(reach);
+  });
 
   it.each([
     ["waitin of s", 'no level "waitin"; did you mean waiting?'],
