@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { workplace } from "./command.ts";
 import { small } from "./documents.ts";
 
-const { run, read, write } = workplace();
+const { run, write } = workplace();
 
 it("tells which settings matter, and which do nothing", async () => {
   write("small.yaml", small);
@@ -78,6 +78,7 @@ title: A queue
 services: { s: { work: exponential(1s) } }
 clients: { people: { calls: s, rate: 0.001/s, policy: {} } }
 run: { until: 100s }
+claims: [{ say: The written scenario keeps the rate of --set., expect: metric(operations) >= 6 }]
 `;
   write("queue.yaml", queue);
   const level = ["--watch", "waiting + busy", "--reach", "6", "--effort", "30", "--precision", "50%"];
@@ -95,5 +96,4 @@ run: { until: 100s }
   expect(out).toMatch(/first reaches 6 after about [\d.]+ minutes/);
   const again = await run("run", "rare.yaml", "--json");
   expect(again.code).toBe(0);
-  expect(read("rare.yaml")).toContain("rate: 0.5/s");
 });
