@@ -1,5 +1,8 @@
 import { formatPercent } from "../base/index.ts";
 import {
+  formatConfirmation,
+  formatContradiction,
+  formatScope,
   rangeValue,
   safeProbability,
   USUAL_SHARE,
@@ -14,6 +17,8 @@ import { thousands } from "./print.ts";
 
 interface Circumstances {
   readonly scenario: Pick<Scenario, "title">;
+  /** True if the parameter takes whole numbers only. */
+  readonly isWhole: boolean;
   readonly ended: Ended | undefined;
   readonly wallMs: number;
   readonly command: string;
@@ -22,13 +27,17 @@ interface Circumstances {
 export function describeBoundary(
   options: BoundaryOptions,
   result: BoundaryResult,
-  { scenario, ended, wallMs, command }: Circumstances,
+  { scenario, isWhole, ended, wallMs, command }: Circumstances,
 ): string {
   const { trials, runs, undecided, undecidedReason, extended } = result;
   return [
     scenario.title,
     "",
-    ...[...safeFinding(options, result), ...findings(options, result)].map((line) => `  ${line}`),
+    ...[
+      ...safeFinding(options, result),
+      ...findings(options, result, isWhole),
+      ...contradictions(options, result),
+    ].map((line) => `  ${line}`),
     "",
     `  condition  ${options.until}`,
     `  runs       ${thousands(runs)}, each with a seed of its own, in ${Math.round(wallMs / 100) / 10} s`,
@@ -51,7 +60,7 @@ export function describeBoundary(
 
 function safeFinding(
   { vary: [parameter, range], share = USUAL_SHARE }: BoundaryOptions,
-  { safe, noSafeValue, holds, confidence }: BoundaryResult,
+  { safe, noSafeValue, holds, confidence, untilUs }: BoundaryResult,
 ): string[] {
   const often = `at least ${formatPercent(safeProbability(share))} of runs`;
   if (noSafeValue === "unreliable")
@@ -59,24 +68,37 @@ function safeFinding(
   if (noSafeValue === "too-few-runs") return ["No safe value yet: confirming one needs more runs."];
   if (safe === undefined) return [];
   return [
-    `Safe ${holds === "up-to" ? "up to" : "from"} ${parameter} = ${rangeValue(range, safe.value)}: there it holds in ${often}, with ${formatPercent(confidence)} confidence (${safe.held} of ${safe.runs}).`,
+    `Safe ${holds === "up-to" ? "up to" : "from"} ${parameter} = ${rangeValue(range, safe.value)}${formatScope(untilUs)}: there it holds in ${often}, with ${formatPercent(confidence)} confidence (${safe.held} of ${safe.runs}).`,
+    ...(untilUs === undefined ? [] : [formatConfirmation(safe.longRuns)]),
   ];
+}
+
+function contradictions({ vary: [parameter, range] }: BoundaryOptions, result: BoundaryResult): string[] {
+  // Of several rejected safe values, the one nearest to the safe side says the most.
+  const fromSafeSide = result.holds === "up-to" ? result.contradictions : result.contradictions.toReversed();
+  const shown = ["fails-later", "fails-early"].flatMap(
+    (kind) => fromSafeSide.find(({ contradiction }) => contradiction === kind) ?? [],
+  );
+  return shown.map((one) => formatContradiction(`${parameter} = ${rangeValue(range, one.at)}`, one));
 }
 
 /** The answer, in a sentence or two. */
 function findings(
   { vary, share = USUAL_SHARE, precision }: BoundaryOptions,
   result: BoundaryResult,
+  isWhole: boolean,
 ): string[] {
   const [parameter, range] = vary;
   const { kind, low, high, point, confidence, isPrecise, undecided, reversal } = result;
   const show = (value: number): string => rangeValue(range, round(value, range.high - range.low));
+  const isTemporary = result.contradictions.some(({ contradiction }) => contradiction === "fails-later");
+  const scope = `${formatScope(result.untilUs)}${isTemporary ? " only" : ""}`;
   const whole = `from ${show(range.low)} to ${show(range.high)}`;
   switch (kind) {
     case "everywhere":
     case "nowhere":
       return [
-        `There is no boundary ${whole}: it holds in ${kind === "everywhere" ? "at least" : "less than"} ${formatPercent(share)} of runs throughout (${countOf(result.trials)}).`,
+        `There is no boundary ${whole}${scope}: it holds in ${kind === "everywhere" ? "at least" : "less than"} ${formatPercent(share)} of runs throughout (${countOf(result.trials)}).`,
         "Look in another range, or ask for another condition.",
       ];
     case "undecided":
@@ -93,8 +115,14 @@ function findings(
     case "found": {
       const from = low === undefined ? `below ${show(range.low)}` : show(low);
       const to = high === undefined ? `beyond ${show(range.high)}` : show(high);
+      const fraction = `${formatPercent(1 - share)} of runs`;
+      const interval = `between ${from} and ${to} with ${formatPercent(confidence)} confidence`;
+      // No run has a value between two whole numbers.
+      const threshold = isWhole
+        ? `as ${parameter} ${result.holds === "up-to" ? "rises" : "falls"}, it starts to fail in more than ${fraction} ${interval}`
+        : `at ${parameter} = ${show(point!)} it fails in ${fraction} (${interval})`;
       return [
-        `${share === USUAL_SHARE ? "Median threshold" : "Threshold"}: at ${parameter} = ${show(point!)} it fails in ${formatPercent(1 - share)} of runs (between ${from} and ${to} with ${formatPercent(confidence)} confidence).`,
+        `${share === USUAL_SHARE ? "Median threshold" : "Threshold"}${scope}: ${threshold}.`,
         ...(result.assumes === "logistic"
           ? ["The interval assumes a logistic response near it, which the runs do not contradict."]
           : []),

@@ -123,7 +123,17 @@ async function boundary(name: string, options: BoundaryOptions): Promise<ExitCod
       workers,
       command,
     });
-  else tell(describeBoundary(options, result, { scenario, ended, wallMs, command }), false);
+  else
+    tell(
+      describeBoundary(options, result, {
+        scenario,
+        isWhole: plan.value.plan.isWhole,
+        ended,
+        wallMs,
+        command,
+      }),
+      false,
+    );
   const isKnown =
     result.kind === "found" && result.isPrecise && result.safe !== undefined && ended === undefined;
   return isKnown ? EXIT.valid : EXIT.unknown;

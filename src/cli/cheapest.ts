@@ -6,6 +6,7 @@ import {
   conditionSettings,
   countCombinations,
   formatCheapest,
+  formatHeld,
   metricsSetting,
   provenanceOf,
   readCombination,
@@ -173,7 +174,10 @@ function problemOf(file: string, problem: string): InputError {
   return { file, line: 0, column: 0, problem };
 }
 
-function toJson({ keep, cost, share }: CheapestOptions, { kind, best, tried, runs }: CheapestResult): object {
+function toJson(
+  { keep, cost, share }: CheapestOptions,
+  { kind, best, tried, runs, untilUs }: CheapestResult,
+): object {
   const plain = ({ set, ...rest }: TriedSetting): object => ({
     parameters: Object.fromEntries(set),
     ...rest,
@@ -186,6 +190,7 @@ function toJson({ keep, cost, share }: CheapestOptions, { kind, best, tried, run
     cost,
     share,
     runs,
+    ...(untilUs === undefined ? {} : { untilUs }),
     ...(best === undefined ? {} : { best: plain(best) }),
     tried: tried.filter((one) => one.runs > 0).map(plain),
   };
@@ -209,7 +214,7 @@ function describe(
       one === best ? "▸" : "",
       settingText(one.set),
       formatCost(one),
-      `${thousands(one.held)} of ${thousands(one.runs)}${one.undecided === 0 ? "" : `, ${thousands(one.undecided)} undecided`}`,
+      formatHeld(one),
       one.evidence ?? "",
     ]);
   return [

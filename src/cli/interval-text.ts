@@ -1,4 +1,4 @@
-import { formatPercent } from "../base/index.ts";
+import { formatDuration, formatPercent } from "../base/index.ts";
 import type { MeanOfRuns, ReplicationResult, ShareOfRuns } from "../experiments/index.ts";
 import { formatCensoring, formatCoverage, isYesOrNo, unitOfMetric } from "../scenario/index.ts";
 import { thousands } from "./print.ts";
@@ -100,4 +100,11 @@ export function table(rows: readonly (readonly string[])[]): string[] {
       .join("  ")
       .trimEnd(),
   );
+}
+
+/** Returns the line that says which time span the results of an experiment cover; none if the duration is varied. */
+export function durationLines(untilUs: number | undefined): string[] {
+  return untilUs === undefined
+    ? []
+    : [`  covers     runs of ${formatDuration(untilUs)}, including any warm-up; longer runs can differ`];
 }

@@ -3,6 +3,7 @@ import {
   CellSweep,
   combinationAt,
   combinationsOf,
+  fixedDurationUs,
   prepareSweep,
   readCombination,
   type CellSweepPlan,
@@ -23,6 +24,8 @@ const MOST_CHECKED = 500;
 /** A sweep that was checked and can begin. */
 export interface ReadySweep {
   readonly title: string;
+  /** The duration of the runs; undefined if it is varied. */
+  readonly untilUs: number | undefined;
   /** The checks that the scenario expects to be violated. */
   readonly violations: readonly string[];
   readonly columns: SweepColumns;
@@ -52,7 +55,12 @@ export function readySweep(
   if (!first.ok) return first;
   const { columns } = prepared.value;
   const cells = new CellSweep(columns.results, planOf(question));
-  return ok({ title: first.value.title, violations: first.value.violations, columns, source: asked, cells });
+  const { title, violations } = first.value;
+  const untilUs = fixedDurationUs(
+    first.value,
+    vary.map(([path]) => path),
+  );
+  return ok({ title, untilUs, violations, columns, source: asked, cells });
 }
 
 /** The errors of the first combination that cannot be run, and how many there are. */

@@ -13,7 +13,7 @@ import { describeMissingViolations, describeSweep, type SweepCourse } from "./sw
 
 /** Tells what a sweep found: for people, as JSON, or not at all where its rows were printed; and gives its exit code. */
 export function reportSweep(
-  { title, violations, source, cells, columns }: ReadySweep,
+  { title, untilUs, violations, source, cells, columns }: ReadySweep,
   question: SweepQuestion,
   course: SweepCourse,
   as: { readonly json?: boolean; readonly rows?: boolean },
@@ -25,7 +25,7 @@ export function reportSweep(
       ...provenanceOf(source, question.set),
       ...toJson(question, columns, results, course),
     });
-  else if (as.rows !== true) tell(describeSweep(title, question, results, course), false);
+  else if (as.rows !== true) tell(describeSweep({ title, untilUs }, question, results, course), false);
   for (const line of describeMissingViolations(violations, results))
     tell(line, as.rows === true || as.json === true);
   const isComplete = course.ended === undefined && results.every(({ isPrecise }) => isPrecise !== false);

@@ -2,28 +2,35 @@ import { formatPercent } from "../base/index.ts";
 import {
   detectedPairs,
   halfWidth,
+  fixedDurationUs,
   rankFactors,
   sensitivityNotes,
   type Estimate,
   type SensitivityPlan,
   type SensitivityResult,
 } from "../experiments/index.ts";
-import { unitOfMetric } from "../scenario/index.ts";
+import { unitOfMetric, type Scenario } from "../scenario/index.ts";
 import type { Conducted } from "./conduct.ts";
 import { ENDED_TEXT } from "./ending.ts";
-import { digits, table } from "./interval-text.ts";
+import { digits, durationLines, table } from "./interval-text.ts";
 import { thousands } from "./print.ts";
 
 export function describeSensitivity(
-  title: string,
+  scenario: Scenario,
   plan: SensitivityPlan,
   result: SensitivityResult,
   { ended, wallMs }: Conducted,
 ): string {
   return [
-    title,
+    scenario.title,
     "",
     `  runs       ${thousands(result.runs)} in ${Math.round(wallMs / 100) / 10} s; each walk and base point has its own seeds`,
+    ...durationLines(
+      fixedDurationUs(
+        scenario,
+        plan.factors.map(({ path }) => path),
+      ),
+    ),
     ...(ended === undefined ? [] : [`  cut short  ${ENDED_TEXT[ended]}; this is what is known so far`]),
     ...Object.keys(result.metrics).flatMap((metric) => describeMetric(metric, plan, result)),
   ].join("\n");

@@ -100,7 +100,7 @@ async function sensitivity(name: string, options: SensitivityOptions): Promise<E
       ...(ended === undefined ? {} : { ended }),
       wallMs,
     });
-  else tell(describeSensitivity(title, plan, result, conducted), false);
+  else tell(describeSensitivity(scenario.value, plan, result, conducted), false);
   return ended === undefined && isConclusive(result) ? EXIT.valid : EXIT.unknown;
 }
 

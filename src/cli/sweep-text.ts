@@ -4,16 +4,25 @@ import { isSelfCheck, isYesOrNo, unitOfMetric } from "../scenario/index.ts";
 import type { SweepQuestion } from "./check-sweep.ts";
 import type { Conducted } from "./conduct.ts";
 import { ENDED_TEXT } from "./ending.ts";
-import { digits, metricText, shareText, stoppedEarlyText, table, unattainableText } from "./interval-text.ts";
+import {
+  digits,
+  durationLines,
+  metricText,
+  shareText,
+  stoppedEarlyText,
+  table,
+  unattainableText,
+} from "./interval-text.ts";
 import { CONFIDENCE } from "./precision-options.ts";
 import { thousands } from "./print.ts";
+import type { ReadySweep } from "./ready-sweep.ts";
 
 /** How a sweep went; without `wallMs` where others computed it. */
 export type SweepCourse = Pick<Conducted, "code" | "ended"> & Partial<Pick<Conducted, "wallMs">>;
 
 /** Every combination of values with its means: one table a metric, in which the combinations stand below each other. */
 export function describeSweep(
-  title: string,
+  { title, untilUs }: Pick<ReadySweep, "title" | "untilUs">,
   options: SweepQuestion,
   all: readonly CellResult[],
   { ended, wallMs }: SweepCourse,
@@ -32,6 +41,7 @@ export function describeSweep(
     title,
     "",
     `  runs       ${thousands(runs)}, ${countsText(all)}${timeText}`,
+    ...durationLines(untilUs),
     ...(stoppedEarly === 0 ? [] : [`  incomplete ${stoppedEarlyText(stoppedEarly, runs)}`]),
     ...describeCensoring(cells),
     ...(cells.length === all.length

@@ -3,6 +3,13 @@ import { formatCoverage, type Coverage } from "../scenario/index.ts";
 import { hasHeld, type Condition } from "./boundary/condition.ts";
 import { observedValue, sumCoverage } from "./cell.ts";
 import type { Experiment } from "./experiment.ts";
+import {
+  formatConfirmation,
+  formatContradiction,
+  formatScope,
+  LongRunCheck,
+  type LongRunResult,
+} from "./long-runs.ts";
 import { shareInterval } from "./statistics/share.ts";
 import type { Estimate } from "./statistics/estimate.ts";
 import type { SweepJob, SweepRow, SweepSet } from "./sweep.ts";
@@ -40,6 +47,8 @@ export interface TriedSetting {
   readonly verdict: "holds" | "fails" | "undecided" | "open";
   /** What a typical run showed: an undecided one if there is any, otherwise the first that agrees with the verdict. */
   readonly evidence?: string;
+  /** Long runs check the answer and the settings just below it. They do not count in `runs`, and can only turn `holds` into another verdict. */
+  readonly longRuns?: LongRunResult;
 }
 
 export interface CheapestResult {
@@ -52,6 +61,8 @@ export interface CheapestResult {
   /** All, the cheapest first. */
   readonly tried: readonly TriedSetting[];
   readonly runs: number;
+  /** The duration of the runs that the result covers; absent if it is varied. */
+  readonly untilUs?: number;
 }
 
 interface Candidate {
@@ -66,12 +77,17 @@ interface Candidate {
   decided: number;
   /** The evidence of the first run with each outcome. */
   readonly evidence: Map<boolean | undefined, string | undefined>;
+  longRuns?: LongRunCheck;
+  /** The number of long runs so far. */
+  longSeeds: number;
 }
 
 /** Runs of each setting in the first round. */
 const FIRST_RUNS = 4;
 /** Runs of a setting before it is given up as undecided. */
 const MIN_RUNS_UNDECIDED = 16;
+/** The number of failing settings, just below the answer in cost, that long runs check for a failure that is only temporary. */
+const MAX_PROBES = 4;
 
 /**
  * The cheapest setting that keeps an objective, by halving: all are tried with a few seeds; those that surely fail drop out; the
@@ -86,7 +102,9 @@ export class CheapestSearch implements Experiment {
   #width: number;
   /** The setting of each run that was given out last. */
   #placed: readonly Candidate[] = [];
+  #isLong = false;
   #runs = 0;
+  #untilUs: number | undefined;
 
   constructor(plan: CheapestPlan) {
     this.#plan = plan;
@@ -99,6 +117,7 @@ export class CheapestSearch implements Experiment {
       runs: 0,
       decided: 0,
       evidence: new Map(),
+      longSeeds: 0,
     }));
     this.#width = points.length;
   }
@@ -111,7 +130,9 @@ export class CheapestSearch implements Experiment {
   next(): SweepJob[] {
     const open = this.#inOrder().filter((one) => ["open", "holds"].includes(this.#verdictOf(one)));
     const isFound = open.length === 0 || this.#isOver(open[0]!);
-    const group = isFound ? [] : open.slice(0, this.#width).filter((one) => !this.#isOver(one));
+    this.#isLong = isFound;
+    if (isFound) return this.#nextLongRuns(open[0]);
+    const group = open.slice(0, this.#width).filter((one) => !this.#isOver(one));
     this.#width = Math.max(2, Math.ceil(Math.min(this.#width, open.length) / 2));
     this.#placed = group.flatMap((one) => {
       const more = Math.min(Math.max(FIRST_RUNS, one.runs), this.#plan.mostRuns - one.runs);
@@ -129,6 +150,11 @@ export class CheapestSearch implements Experiment {
     const { condition, cost } = this.#plan;
     for (const [index, row] of rows.entries()) {
       const one = this.#placed[index]!;
+      if (this.#isLong) {
+        one.longRuns!.take(row);
+        continue;
+      }
+      this.#untilUs = row.untilUs;
       one.runs++;
       const held = hasHeld(condition, row);
       if (held !== undefined) one.decided++;
@@ -150,7 +176,32 @@ export class CheapestSearch implements Experiment {
       : tried.every(({ verdict }) => verdict === "fails")
         ? "none"
         : "inconclusive";
-    return { kind, ...(best === undefined ? {} : { best }), tried, runs: this.#runs };
+    const scope = this.#untilUs === undefined ? {} : { untilUs: this.#untilUs };
+    return { kind, ...(best === undefined ? {} : { best }), tried, runs: this.#runs, ...scope };
+  }
+
+  /** Returns long runs of the answer, if there is one, and after those, of the settings that mostly fail just below it. */
+  #nextLongRuns(best: Candidate | undefined): SweepJob[] {
+    const { condition, share, confidence } = this.#plan;
+    // A metric that is 1 or 0 has no time span to move.
+    if (condition.kind === "metric") return [];
+    if (best !== undefined && this.#verdictOf(best) === "holds")
+      best.longRuns ??= new LongRunCheck({ kind: "reliable", probability: share, confidence });
+    const isCheckingBest = (best?.longRuns?.wantedRuns ?? 0) > 0;
+    const failing = this.#inOrder().filter(
+      (one) =>
+        this.#verdictOf(one) === "fails" &&
+        one.held <= one.runs / 2 &&
+        (best === undefined || priceOf(one) < priceOf(best)),
+    );
+    this.#placed = (isCheckingBest ? [best!] : failing.slice(-MAX_PROBES)).flatMap((one) => {
+      one.longRuns ??= new LongRunCheck({ kind: "fails" });
+      return new Array<Candidate>(one.longRuns.wantedRuns).fill(one);
+    });
+    return this.#placed.map((one, index) => {
+      const seed = String(++one.longSeeds);
+      return { index: this.#runs + index, seed, set: one.set, isSearch: true, isLong: true };
+    });
   }
 
   /** The cheapest first; of equally dear ones, those that hold more often. */
@@ -169,7 +220,10 @@ export class CheapestSearch implements Experiment {
     const { share, confidence, mostRuns } = this.#plan;
     const interval = this.#shareOf(one);
     if (interval === undefined) return "open";
-    if (interval.low >= share) return "holds";
+    if (interval.low >= share) {
+      const long = one.longRuns?.result;
+      return long?.contradiction === undefined ? "holds" : long.undecided > 0 ? "undecided" : "fails";
+    }
     if (interval.high < share) return "fails";
     const cannotHold = shareInterval(one.held, one.runs, confidence)!.high < share;
     return cannotHold && one.runs >= Math.min(mostRuns, MIN_RUNS_UNDECIDED) ? "undecided" : "open";
@@ -185,7 +239,11 @@ export class CheapestSearch implements Experiment {
     const { set, held, runs, decided, coverage } = one;
     const [share, verdict] = [this.#shareOf(one), this.#verdictOf(one)];
     const outcomes = verdict === "fails" ? [false] : verdict === "holds" ? [true] : [undefined, false, true];
-    const evidence = outcomes.map((outcome) => one.evidence.get(outcome)).find((text) => text !== undefined);
+    const longRuns = one.longRuns?.result;
+    const evidence =
+      longRuns?.contradiction === "fails-later"
+        ? longRuns.evidence
+        : outcomes.map((outcome) => one.evidence.get(outcome)).find((text) => text !== undefined);
     return {
       set,
       cost: costOf(one),
@@ -196,18 +254,31 @@ export class CheapestSearch implements Experiment {
       ...(share === undefined ? {} : { share }),
       verdict,
       ...(evidence === undefined ? {} : { evidence }),
+      ...(longRuns === undefined ? {} : { longRuns }),
     };
   }
 }
 
 /** Formats the conclusion of a search, for the CLI and the web app. */
-export function formatCheapest(
-  { kind, best, tried }: CheapestResult,
+export function formatCheapest(result: CheapestResult, formatSetting: (set: SweepSet) => string): string {
+  const contradicted = result.tried.find(({ longRuns }) => longRuns?.contradiction !== undefined);
+  const note = contradicted && formatContradiction(formatSetting(contradicted.set), contradicted.longRuns!);
+  return `${formatAnswer(result, formatSetting)}${note === undefined ? "" : ` ${note}`}`;
+}
+
+function formatAnswer(
+  { kind, best, tried, untilUs }: CheapestResult,
   formatSetting: (set: SweepSet) => string,
 ): string {
-  if (kind === "none") return "No combination meets the objective.";
+  const scope = formatScope(untilUs);
+  if (kind === "none")
+    return tried.some(({ longRuns }) => longRuns?.contradiction === "fails-later")
+      ? "No combination keeps meeting the objective."
+      : `No combination meets the objective${scope}.`;
   if (best === undefined) {
-    const undecided = tried.find((one) => one.verdict !== "fails" && one.undecided > 0);
+    const undecided = tried.find(
+      (one) => one.verdict === "undecided" || (one.verdict !== "fails" && one.undecided > 0),
+    );
     return `Inconclusive: ${undecided?.evidence ?? "too few runs to name a combination"}.`;
   }
   const { set, cost, held, runs, verdict } = best;
@@ -218,10 +289,17 @@ export function formatCheapest(
   if (cost === Infinity)
     return `Inconclusive: the cost of ${formatSetting(set)} is unbounded${note}, because a backlog grows or too many requests failed, were discarded or never completed, and no combination with a finite cost meets the objective. Add capacity, or use a lower percentile as the cost.`;
   const found = `${formatSetting(set)}, at a cost of ${Number(cost.toPrecision(6))}${note}`;
-  if (kind === "found") return `The cheapest: ${found}.`;
+  if (kind === "found")
+    return `The cheapest${scope}: ${found}.${scope === "" ? "" : ` ${formatConfirmation(best.longRuns)}`}`;
   return verdict === "holds"
-    ? `Inconclusive: ${found}, meets the objective, but the runs do not rule out ${counted(mayBeCheaper(tried, best).length, "cheaper combination")}.`
+    ? `Inconclusive: ${found}, meets the objective${scope}, but the runs do not rule out ${counted(mayBeCheaper(tried, best).length, "cheaper combination")}.`
     : `Perhaps ${found}: it held in ${held} of ${runs} runs, too few to be sure.`;
+}
+
+/** Formats the number of runs in which a setting met the objective, for the CLI and the web app. */
+export function formatHeld({ held, runs, undecided, longRuns }: TriedSetting): string {
+  const long = longRuns && `; ${longRuns.held} of ${counted(longRuns.runs, "long run")}`;
+  return `${held} of ${runs}${undecided === 0 ? "" : `, ${undecided} undecided`}${long ?? ""}`;
 }
 
 function mayBeCheaper(tried: readonly TriedSetting[], best: TriedSetting): readonly TriedSetting[] {

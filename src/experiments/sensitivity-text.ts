@@ -51,7 +51,12 @@ function findingOf({ kind }: Factor, effect: Effect, format: (value: number) => 
   const { verdict, size, trend, levels } = effect;
   if (trend !== undefined) {
     const extremes = `lowest at ${trend.lowestAt}, highest at ${trend.highestAt}`;
-    return kind === "list" ? extremes : `${DIRECTIONS[trend.direction]}: ${extremes}`;
+    const finding = kind === "list" ? extremes : `${DIRECTIONS[trend.direction]}: ${extremes}`;
+    // The runs that are left out are often the extreme ones.
+    const partial = levels.filter(({ excluded }) => excluded > 0).map(({ value }) => value);
+    return partial.length === 0
+      ? finding
+      : `${finding}, among the runs that gave a value; runs left out at ${partial.join(", ")} can change the size and the direction`;
   }
   if (verdict === "detected") return "detected by its Sobol index only; it may act through other settings";
   const runs = levels.reduce((sum, level) => sum + level.runs - level.excluded, 0);

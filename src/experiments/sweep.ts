@@ -5,6 +5,7 @@ import {
   createRun,
   delayClaim,
   findSettingConflicts,
+  isOpenEnded,
   parseScenario,
   withoutOverridden,
   type Param,
@@ -51,6 +52,8 @@ export interface SweepJob {
    * (`JudgeOptions.isObjective`), and a run that ends during a recovery or another transient is repeated with a later end.
    */
   readonly isSearch?: true;
+  /** In a search: the run is `LONG_RUN` times as long, and the row has `longRun` if the condition can be evaluated in such a run. */
+  readonly isLong?: true;
 }
 
 /** Jobs of one scenario, as they travel to whoever runs them. */
@@ -81,7 +84,22 @@ export interface SweepRow {
   readonly evidence?: string;
   /** In a search: the end of a run that had to be extended, as a value of `run.until`. */
   readonly extendedTo?: string;
+  /** In a search that does not vary it: the duration of the scenario. */
+  readonly untilUs?: number;
+  readonly longRun?: LongRun;
 }
+
+/** The verdicts on a search's condition in a long run: over all of it, and over a last time span as long as the scenario's duration. */
+export interface LongRun {
+  readonly untilUs: number;
+  readonly whole: ClaimVerdict;
+  readonly last: ClaimVerdict;
+}
+
+type ClaimVerdict = RunResult["claims"][number]["verdict"];
+
+/** The multiple of a scenario's duration with which a search checks its conclusion. */
+const LONG_RUN = 10;
 
 /** Multiples of a scenario's duration with which a search repeats a run that ends during a recovery or another transient. */
 const EXTENSIONS = [2, 8];
@@ -94,6 +112,15 @@ export function findVariedConflicts(source: SweepSource, varied: readonly string
 /** Returns the settings of `set` that reach the runs of an experiment that varies `varied`. */
 export function heldSettings(set: SweepSet, params: readonly Param[], varied: readonly string[]): SweepSet {
   return withoutOverridden(set, params, [...varied, "seed"]);
+}
+
+/** Returns the duration of the runs of an experiment, µs; undefined if it is among the `varied` parameters and paths. */
+export function fixedDurationUs(
+  { params, untilUs }: Scenario,
+  varied: readonly string[],
+): number | undefined {
+  const paths = varied.map((key) => params.find(({ name }) => name === key)?.path ?? key);
+  return paths.includes("run.until") ? undefined : untilUs;
 }
 
 /** The number of combinations of values. */
@@ -194,9 +221,24 @@ export class JobRunner {
   }
 
   #runSearchJob(source: SweepSource, scenario: Scenario, job: SweepJob): SweepRow {
+    const untilUs = fixedDurationUs(
+      scenario,
+      job.set.map(([path]) => path),
+    );
+    if (untilUs === undefined) return this.#decide(source, scenario, job, []);
+    const { claims } = scenario;
+    const isLong = job.isLong === true && claims.length > 0 && isOpenEnded(claims[0]!);
+    const long = isLong ? this.#runLonger(source, scenario, job, LONG_RUN) : undefined;
+    if (long === undefined) return { ...this.#decide(source, scenario, job, EXTENSIONS), untilUs };
+    const { result, whole, last, evidence, extendedTo } = long;
+    const longRun = { untilUs: LONG_RUN * untilUs, whole: whole.verdict, last: last.verdict };
+    return { ...this.#toRow(job, { ...result, claims: [whole] }), evidence, extendedTo, untilUs, longRun };
+  }
+
+  /** Evaluates the condition, and repeats the run with the given multiples of its duration while it ends in a transient. */
+  #decide(source: SweepSource, scenario: Scenario, job: SweepJob, factors: readonly number[]): SweepRow {
     let result = this.#execute(scenario, job);
     let extended = {};
-    const factors = job.set.some(([path]) => path === "run.until") ? [] : EXTENSIONS;
     const isRecovering = result.recovery?.kind === "inconclusive" && result.recovery.needsLongerRun;
     if (result.claims[0]?.isUnconfirmed === true && !isRecovering) {
       const row = { ...this.#toRow(job, result), evidence: evidenceOf(result) };
@@ -221,23 +263,17 @@ export class JobRunner {
    */
   #confirm(
     source: SweepSource,
-    { untilUs }: Scenario,
+    scenario: Scenario,
     job: SweepJob,
     row: SweepRow,
     factors: readonly number[],
   ): SweepRow {
     let { evidence } = row;
     for (const factor of factors) {
-      const extendedTo = formatDuration(factor * untilUs);
-      const longer = readCombination(source, [...job.set, ["run.until", extendedTo]]);
-      if (!longer.ok) break;
-      const claim = longer.value.claims[0]!;
-      const claims = [claim, delayClaim(claim, (factor - 1) * untilUs)];
-      const result = this.#execute({ ...longer.value, claims }, job);
-      if (result.budget !== undefined) break;
-      const [whole, last] = [result.claims[0]!, result.claims[1]!];
+      const longer = this.#runLonger(source, scenario, job, factor);
+      if (longer === undefined) break;
+      const { result, whole, last, extendedTo, evidence: found } = longer;
       if (whole.verdict === "unknown" || last.verdict === "unknown") continue;
-      const found = `in a run of ${extendedTo}, ${whole.found}; in its last ${formatDuration(untilUs)}, ${last.found}`;
       if (whole.verdict === last.verdict) {
         // A cost that is a count is only comparable at the original duration.
         const { metrics, coverage } = row;
@@ -247,6 +283,27 @@ export class JobRunner {
       evidence = `the result depends on the length of the run: ${found}. Give the metric a time span with from= and to=`;
     }
     return { ...row, ...(evidence === undefined ? {} : { evidence }) };
+  }
+
+  /** Evaluates the condition over a longer run and over its last span; undefined if that run is invalid or stops early. */
+  #runLonger(source: SweepSource, { untilUs }: Scenario, job: SweepJob, factor: number) {
+    const extendedTo = formatDuration(factor * untilUs);
+    const longer = readCombination(source, [...job.set, ["run.until", extendedTo]]);
+    if (!longer.ok) return undefined;
+    const claim = longer.value.claims[0]!;
+    const claims = [claim, delayClaim(claim, (factor - 1) * untilUs)];
+    const result = this.#execute({ ...longer.value, claims }, job);
+    if (result.budget !== undefined) return undefined;
+    const [whole, last] = [result.claims[0]!, result.claims[1]!];
+    const inLast =
+      last.found === whole.found ? "" : `; in its last ${formatDuration(untilUs)}, ${last.found}`;
+    return {
+      result,
+      whole,
+      last,
+      extendedTo,
+      evidence: `in a run of ${extendedTo}, ${whole.found}${inLast}`,
+    };
   }
 
   #execute(scenario: Scenario, job: SweepJob): RunResult {

@@ -51,7 +51,7 @@ export {
   type RunOptions,
   type RunResult,
 } from "./run.ts";
-export { delayClaim } from "./claims/delay-claim.ts";
+export { delayClaim, isOpenEnded } from "./claims/delay-claim.ts";
 export {
   formatCensoring,
   formatCoverage,

@@ -25,7 +25,7 @@ browserTest(
     const { page, problems } = await visit(await documentAddress("small-shop.yaml", text, 13_000_000));
     await opened(page);
     await page.locator(".outcome").getByRole("button", { name: "Breaking point" }).click();
-    await page.getByText(/^Safe load: up to [345]\d requests per second\.$/).waitFor();
+    await page.getByText(/^Safe load: up to [345]\d requests per second, for runs of /).waitFor();
     await page.getByRole("progressbar").waitFor({ state: "detached" });
     expect(await page.getByText(/^The point lies|with 95% confidence/).count()).toBe(1);
     expect(await page.getByText("too much at any time").count()).toBeGreaterThan(0);

@@ -61,7 +61,7 @@ describe("lightcone boundary", () => {
     const { code, out } = await run("boundary", "small.yaml", ...args);
     expect(code).toBe(2);
     expect(out).toContain("No safe value yet");
-    expect(out).toMatch(/Threshold: at workload.rate = \S+ it fails in 10% of runs/);
+    expect(out).toMatch(/Threshold for runs of 2s: at workload.rate = \S+ it fails in 10% of runs/);
     expect(out).toContain("That is wider than the ±0.01% asked for");
     expect(out).toContain("--share 90%");
   });
@@ -98,7 +98,9 @@ describe("lightcone boundary", () => {
       "metric(operations) < 9999",
     );
     expect(code).toBe(2);
-    expect(out).toMatch(/Safe up to workload.rate = 200\/s.*\n  There is no boundary from 10\/s to 200\/s/);
+    expect(out).toMatch(
+      /Safe up to workload.rate = 200\/s for runs of .*\n.*\n  There is no boundary from 10\/s to 200\/s/,
+    );
   });
 
   it.each([

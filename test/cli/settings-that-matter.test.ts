@@ -37,7 +37,7 @@ it("finds the cheapest setting that keeps an objective", async () => {
   const keep = ["--keep", "metric(operations) > 100", "--share", "80%"];
   const { code, out } = await run("cheapest", "small.yaml", ...vary, ...keep);
   expect(code).toBe(0);
-  expect(out).toMatch(/The cheapest: workload\.rate=[67]0\/s/);
+  expect(out).toMatch(/The cheapest for runs of \w+: workload\.rate=[67]0\/s/);
 });
 
 it("tells whether no setting keeps an objective, or whether there was no time to know", async () => {

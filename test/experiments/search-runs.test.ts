@@ -129,6 +129,14 @@ describe("an overload", () => {
   });
 });
 
+it.each(["metric(latency max) < 1s", "metric(answered) > 0.99"])(
+  "leaves %s undecided without load",
+  (condition) => {
+    const { held, evidence } = evaluate(condition, "work: 1ms", "rate: 0/s, policy: {}");
+    expect([held, evidence]).toEqual([undefined, expect.stringContaining("no request started")]);
+  },
+);
+
 it("is undecided for a run that stopped early", () => {
   const more = "run: { until: 10s, budget: { events: 500 } }";
   const { held, evidence } = evaluate("metric(latency p99) < 1s", "work: 1ms", STEADY, more);

@@ -1,4 +1,5 @@
 import type { Experiment } from "../experiment.ts";
+import { LongRunCheck, type LongRunResult } from "../long-runs.ts";
 import type { SweepJob, SweepRow } from "../sweep.ts";
 import type { BoundaryPlan } from "./boundary-plan.ts";
 import { hasHeld } from "./condition.ts";
@@ -40,6 +41,15 @@ export interface BoundaryResult {
   readonly undecidedReason?: string;
   /** Runs that were repeated with a later end because recovery was still in progress or the run ended in a transient. */
   readonly extended: number;
+  /** The duration of the runs that the result covers; absent if it is the varied parameter. */
+  readonly untilUs?: number;
+  /** Values at which long runs contradict those of that duration. They are not part of `trials`. */
+  readonly contradictions: readonly (LongRunResult & { readonly at: number })[];
+}
+
+interface Probe {
+  readonly at: number;
+  readonly check: LongRunCheck;
 }
 
 /** Values of the first look over the whole range, and runs at each. */
@@ -59,6 +69,8 @@ const AWAY = 0.5;
 const SAFE_RESERVE = 15;
 /** Runs at a value that should be safer than the safe one, but at which a run failed. */
 const RECHECK_RUNS = 32;
+/** Long runs probe only values at which this fraction of the runs has the same outcome, so that chance rarely contradicts them. */
+const CLEAR_MAJORITY = 0.75;
 
 /**
  * Searches for the value of a parameter up to which (or from which) a condition holds in at least a share of the runs.
@@ -69,6 +81,7 @@ const RECHECK_RUNS = 32;
  * make the interval cover too seldom.
  *
  * Then it looks for a safe value (`SafeValueSearch`), and repeats any failure beyond it to see whether the response is monotonic.
+ * Long runs check the safe value and both sides of the threshold.
  */
 export class BoundarySearch implements Experiment {
   readonly #plan: BoundaryPlan;
@@ -87,6 +100,12 @@ export class BoundarySearch implements Experiment {
   #safe: SafeValueSearch | undefined;
   #undecidedReason: string | undefined;
   #extended = 0;
+  #untilUs: number | undefined;
+  /** The check that the last runs belong to, if they were long ones. */
+  #probe: Probe | undefined;
+  /** The checks beside the threshold; defined once all other runs are done. */
+  #probes: readonly Probe[] | undefined;
+  readonly #contradictions: BoundaryResult["contradictions"][number][] = [];
 
   constructor(plan: BoundaryPlan) {
     this.#plan = plan;
@@ -98,19 +117,28 @@ export class BoundarySearch implements Experiment {
 
   next(): SweepJob[] {
     const { parameter, range, mostRuns } = this.#plan;
-    this.#placed = this.#place().slice(0, mostRuns - this.#runs);
+    const values = this.#probes === undefined ? this.#place() : [];
+    const probe = values.length === 0 ? this.#nextProbe() : undefined;
+    this.#probe = probe;
+    this.#placed = (probe ? repeated(probe.at, probe.check.wantedRuns) : values).slice(
+      0,
+      mostRuns - this.#runs,
+    );
     return this.#placed.map((value, index) => ({
       index,
       seed: String(this.#runs + index + 1),
       set: [[parameter, rangeValue(range, value)]],
       isSearch: true,
+      ...(probe && { isLong: true }),
     }));
   }
 
   take(rows: readonly SweepRow[]): void {
     this.#runs += rows.length;
+    if (this.#probe !== undefined) return this.#takeLongRuns(this.#probe, rows);
     const undecidedBefore = this.#undecided;
     for (const [index, row] of rows.entries()) {
+      this.#untilUs = row.untilUs;
       const at = this.#placed[index]!;
       const before = this.#trials.get(at) ?? { at, held: 0, runs: 0, undecided: 0 };
       const didHold = hasHeld(this.#plan.condition, row);
@@ -141,6 +169,8 @@ export class BoundarySearch implements Experiment {
       undecided: this.#undecided,
       ...(this.#undecidedReason === undefined ? {} : { undecidedReason: this.#undecidedReason }),
       extended: this.#extended,
+      ...(this.#untilUs === undefined ? {} : { untilUs: this.#untilUs }),
+      contradictions: this.#contradictions.toSorted((one, other) => one.at - other.at),
       trials,
     } as const;
     if (known === undefined) return { kind: "undecided", ...common, isPrecise: false };
@@ -153,6 +183,46 @@ export class BoundarySearch implements Experiment {
     const { low, high, point, assumes, isPrecise } = known;
     const ends = { ...(low === undefined ? {} : { low }), ...(high === undefined ? {} : { high }) };
     return { kind, ...common, ...safe, point, ...ends, assumes, isPrecise };
+  }
+
+  #takeLongRuns({ at, check }: Probe, rows: readonly SweepRow[]): void {
+    for (const row of rows) check.take(row);
+    const { result } = check;
+    if (result?.contradiction === undefined) return;
+    this.#contradictions.push({ at, ...result });
+    if (check === this.#safe?.longRuns) this.#safe.reject();
+  }
+
+  /** Returns the check that needs runs next: that of the safe value, then those beside the threshold. */
+  #nextProbe(): Probe | undefined {
+    const known = this.#known;
+    // A metric that is 1 or 0 has no time span to move.
+    if (this.#plan.condition.kind === "metric" || known === undefined) return undefined;
+    if (this.#reversal(known) !== undefined) return undefined;
+    const check = this.#safe?.longRuns;
+    if (check !== undefined && check.wantedRuns > 0) return { at: this.#safe!.result!.value, check };
+    this.#probes ??= this.#thresholdProbes(known);
+    return this.#probes.find((probe) => probe.check.wantedRuns > 0);
+  }
+
+  /** Returns checks of the nearest values with a clear outcome on each side of the threshold, or of both ends if nothing holds. */
+  #thresholdProbes(known: Known): readonly Probe[] {
+    const { trials, isFalling, low = -Infinity, high = Infinity } = known;
+    const probe = (side: readonly Trials[], kind: "holds" | "fails"): Probe[] => {
+      const clear = side.find(
+        ({ held, runs, undecided }) =>
+          (kind === "holds" ? held : runs - held) >= CLEAR_MAJORITY * (runs + undecided),
+      );
+      return clear === undefined ? [] : [{ at: clear.at, check: new LongRunCheck({ kind }) }];
+    };
+    const kind = this.#kindOf(known);
+    if (kind === "nowhere") return [...probe(trials, "fails"), ...probe(trials.toReversed(), "fails")];
+    if (kind !== "found") return [];
+    const below = trials.filter(({ at }) => at <= low).toReversed();
+    const above = trials.filter(({ at }) => at >= high);
+    // A rejected safe value has already shown that the threshold does not last.
+    const holding = this.#contradictions.length > 0 ? [] : isFalling ? below : above;
+    return [...probe(holding, "holds"), ...probe(isFalling ? above : below, "fails")];
   }
 
   #kindOf({ trials, isFalling, low, high }: Known): Exclude<BoundaryResult["kind"], "not-monotone"> {

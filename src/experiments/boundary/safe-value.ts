@@ -1,4 +1,5 @@
 import { ln } from "../../base/index.ts";
+import { LongRunCheck, type LongRunResult } from "../long-runs.ts";
 import type { BoundaryPlan } from "./boundary-plan.ts";
 import { toleranceAt, type Known } from "./locate-boundary.ts";
 import { roundStep } from "./range.ts";
@@ -11,6 +12,8 @@ export interface SafeValue {
   /** The runs that confirmed it. A run that could not tell counts as not held. */
   readonly held: number;
   readonly runs: number;
+  /** Absent if the condition cannot be evaluated in long runs, or the search ended before them. */
+  readonly longRuns?: LongRunResult;
 }
 
 const MIN_PROBABILITY = 0.95;
@@ -28,6 +31,7 @@ export function safeProbability(share: number): number {
  * Searches for a safe value, starting near the boundary and backing off exponentially. The fitted curve only proposes candidates.
  * Each is confirmed with fresh runs by Wald's sequential probability ratio test of the required probability against one with a tenth
  * of the failures, which assumes nothing about the response. The k-th candidate may use 2⁻ᵏ of the allowed error.
+ * A candidate that passes is still rejected if long runs contradict it.
  */
 export class SafeValueSearch {
   readonly #plan: BoundaryPlan;
@@ -39,6 +43,7 @@ export class SafeValueSearch {
   #candidate: number | undefined;
   #held = 0;
   #runs = 0;
+  #longRuns: LongRunCheck | undefined;
 
   constructor(plan: BoundaryPlan, { isFalling, point, width, low, high }: Known) {
     const { range, share, confidence } = plan;
@@ -60,7 +65,14 @@ export class SafeValueSearch {
   /** Defined once a candidate is confirmed. */
   get result(): SafeValue | undefined {
     if (this.#candidate === undefined || this.#missingEvidence() > 0) return undefined;
-    return { value: this.#candidate, probability: this.#probability, held: this.#held, runs: this.#runs };
+    const longRuns = this.#longRuns?.result;
+    const counts = { held: this.#held, runs: this.#runs, ...(longRuns && { longRuns }) };
+    return { value: this.#candidate, probability: this.#probability, ...counts };
+  }
+
+  /** The check of the confirmed candidate; undefined while there is none. Call `reject` if it contradicts. */
+  get longRuns(): LongRunCheck | undefined {
+    return this.#longRuns;
   }
 
   /** True if even the safest end of the range was rejected. */
@@ -81,7 +93,15 @@ export class SafeValueSearch {
   take(held: number, runs: number): void {
     this.#held += held;
     this.#runs += runs;
-    if (this.#evidence(this.#held, this.#runs - this.#held) > REJECT_BELOW) return;
+    const { confidence } = this.#plan;
+    if (this.#evidence(this.#held, this.#runs - this.#held) <= REJECT_BELOW) this.reject();
+    else if (this.#missingEvidence() <= 0)
+      this.#longRuns = new LongRunCheck({ kind: "reliable", probability: this.#probability, confidence });
+  }
+
+  /** Moves on to a safer candidate. */
+  reject(): void {
+    this.#longRuns = undefined;
     const next = this.#rounded(this.#candidate! + this.#direction * this.#stride);
     this.#candidate = next === this.#candidate ? undefined : next;
     this.#stride *= 2;

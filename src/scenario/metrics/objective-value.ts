@@ -82,6 +82,7 @@ export function objectiveValue(
   const { requests, covered, inFlight } = computeCoverage(tail, view)!;
   const failed = requests - covered - inFlight;
   const unsent = countUnsent(request, isLatency, run);
+  if (requests + unsent === 0) return { value: null, unknown: "no request started in its time span" };
   // Refused messages are among the failed requests. The others were acknowledged, and never served.
   const discarded = Math.min(covered, Math.max(0, countDiscarded(request, run) - failed));
   const notes = [
@@ -89,8 +90,7 @@ export function objectiveValue(
     ...(discarded === 0 ? [] : [`about ${discarded} acknowledged messages were discarded`]),
   ];
   const note = notes.length === 0 ? {} : { note: notes.join("; ") };
-  if (!isLatency)
-    return { value: requests + unsent === 0 ? null : (covered - discarded) / (requests + unsent), ...note };
+  if (!isLatency) return { value: (covered - discarded) / (requests + unsent), ...note };
 
   const value =
     findMetric(request.name)!.isSampled === true ? computeMetric(request, run) : computeMetric(started, view);

@@ -34,7 +34,7 @@ export function answerOf(
       more: `The first runs are spread from ${rateText(low)} to ${rateText(high)} requests a second.`,
     };
   const threshold = thresholdAnswer(question, result);
-  const safe = safeAnswer(result, isSettled);
+  const safe = safeAnswer(result, question.untilUs, isSettled);
   const { undecided, undecidedReason = "recovery is unknown" } = result;
   const more = [
     safe?.more,
@@ -57,11 +57,12 @@ export function formatCapacity({ low, high }: Capacity): string {
 
 function safeAnswer(
   { safe, noSafeValue, holds, confidence }: BoundaryResult,
+  untilUs: number,
   isSettled: boolean,
 ): Answer | undefined {
   if (safe !== undefined)
     return {
-      says: `Safe load: ${holds === "up-to" ? "up to" : "at least"} ${safe.value} requests per second.`,
+      says: `Safe load: ${holds === "up-to" ? "up to" : "at least"} ${safe.value} requests per second, for runs of ${durationText(untilUs)}.`,
       more: `At that load it recovers in at least ${formatPercent(safe.probability)} of runs, with ${formatPercent(confidence)} confidence.`,
     };
   if (noSafeValue === "unreliable")

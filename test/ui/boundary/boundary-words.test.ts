@@ -30,7 +30,7 @@ function answerFor(comesBack: (load: number) => boolean | null): Answer {
 
 test("leads with the safe load, then gives the median", () => {
   const { says, more } = answerFor((load) => load < 120);
-  expect(says).toMatch(/^Safe load: up to 1[01]\d requests per second\.$/);
+  expect(says).toMatch(/^Safe load: up to 1[01]\d requests per second, for runs of \d+\ss\.$/);
   expect(more).toMatch(
     /Half of the runs do not recover at 1[12]\d .* lies between 1[01]\d and 12\d with 95% confidence\.$/,
   );
@@ -39,7 +39,7 @@ test("leads with the safe load, then gives the median", () => {
 
 test("a system without a breaking point in the range, and where to look next", () => {
   expect(answerFor(() => true)).toMatchObject({
-    says: "Safe load: up to 250 requests per second.",
+    says: expect.stringContaining("Safe load: up to 250 requests per second"),
     next: { change: { range: "250/s..750/s" } },
   });
   expect(answerFor(() => false)).toMatchObject({

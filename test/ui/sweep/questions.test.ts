@@ -27,10 +27,14 @@ describe("the cheapest combination", () => {
 
   it("is the first that keeps the objective; none may do", async () => {
     const kept = (await ask("metric(messages) > 0", "2*cluster.nodes")) as Cheapest;
-    expect(formatCheapest(kept.result!, setText)).toBe("The cheapest: nodes 3, at a cost of 6.");
+    expect(formatCheapest(kept.result!, setText)).toMatch(
+      /^The cheapest for runs of \w+: nodes 3, at a cost of 6\./,
+    );
     expect(kept.failed.size).toBe(0);
     const none = (await ask("metric(messages) > 1000000", "2*cluster.nodes")) as Cheapest;
-    expect(formatCheapest(none.result!, setText)).toBe("No combination meets the objective.");
+    expect(formatCheapest(none.result!, setText)).toMatch(
+      /^No combination meets the objective for runs of \w+\.$/,
+    );
     expect(none.failed.size).toBe(3);
   });
 

@@ -1,6 +1,11 @@
 import type { ReactNode } from "react";
 import { shellWord } from "../../../base/index.ts";
-import { formatCheapest, type TriedSetting, type Variations } from "../../../experiments/index.ts";
+import {
+  formatCheapest,
+  formatHeld,
+  type TriedSetting,
+  type Variations,
+} from "../../../experiments/index.ts";
 import { formatCoverage } from "../../../metrics/index.ts";
 import { countText } from "../../format/time.ts";
 import { CopyButton } from "../../parts/copy-button.tsx";
@@ -118,10 +123,7 @@ function Tried({ document, found }: Pick<Props, "document"> & { readonly found: 
               <td>
                 <VerdictMark verdict={VERDICTS[one.verdict]} word={WORDS[one.verdict]} />
               </td>
-              <td className="number wide-only">
-                {countText(one.held)} of {countText(one.runs)}
-                {one.undecided > 0 && `, ${countText(one.undecided)} undecided`}
-              </td>
+              <td className="number wide-only">{formatHeld(one)}</td>
               <td>
                 <button type="button" className="textual" onClick={() => open(one)}>
                   {failed.has(JSON.stringify(one.set)) ? "Open one that failed" : "Open one"}

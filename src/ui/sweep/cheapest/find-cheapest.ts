@@ -70,7 +70,8 @@ export async function findCheapest(
     const rows = await runAll(crew, source, jobs, (done) => tell({ runs: runs + done }));
     search.take(rows);
     for (const row of rows)
-      if (hasHeld(condition, row) === false) failed.set(JSON.stringify(row.set), row.seed);
+      if (row.longRun === undefined && hasHeld(condition, row) === false)
+        failed.set(JSON.stringify(row.set), row.seed);
     tell({ result: search.result(), expected: search.progress.expected, failed: new Map(failed) });
   }
   return undefined;

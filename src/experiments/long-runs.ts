@@ -1,0 +1,135 @@
+/**
+ * The conclusion of a search covers runs of the scenario's duration. These checks repeat the settings that it rests on with much longer
+ * runs. They need no detector for a particular cause, so they also find a slight overload, a slowly draining reserve or a warm-up.
+ */
+import { formatDuration } from "../base/index.ts";
+import { shareInterval } from "./statistics/share.ts";
+import type { LongRun, SweepRow } from "./sweep.ts";
+
+/** What the long runs at one setting showed. */
+export interface LongRunResult {
+  readonly untilUs: number;
+  readonly held: number;
+  /** All runs, including the `undecided` ones. */
+  readonly runs: number;
+  readonly undecided: number;
+  /** How they disagree with the runs of the scenario's duration: a success does not last, or a failure does not. */
+  readonly contradiction?: "fails-later" | "fails-early";
+  /** What the first run that disagreed showed. */
+  readonly evidence?: string;
+}
+
+/**
+ * `reliable`: the condition holds in at least `probability` of the runs; contradicted if the confidence interval of the long runs is below it.
+ * `holds`, `fails`: that is the outcome of most runs; contradicted only if no long run has it.
+ */
+export type Expectation =
+  | { readonly kind: "reliable"; readonly probability: number; readonly confidence: number }
+  | { readonly kind: "holds" | "fails" };
+
+/** The number of runs that ends a check if they all have the same outcome. */
+const MIN_RUNS = 8;
+const MAX_RUNS = 32;
+/** Long runs are expensive, and a few of them often decide a check. */
+const BATCH = 4;
+
+/** Checks sequentially whether long runs at one setting meet an expectation. */
+export class LongRunCheck {
+  readonly #expectation: Expectation;
+  readonly #runs: { readonly held: boolean | undefined; readonly evidence: string | undefined }[] = [];
+  #untilUs = 0;
+  #isApplicable = true;
+
+  constructor(expectation: Expectation) {
+    this.#expectation = expectation;
+  }
+
+  /** The number of runs to take next; 0 when the check is over. */
+  get wantedRuns(): number {
+    const { length } = this.#runs;
+    if (!this.#isApplicable || this.#contradicts()) return 0;
+    // The first run shows whether the condition can be checked at all.
+    if (length === 0) return 1;
+    const contrary = this.#contrary().length;
+    const isReliable = this.#expectation.kind === "reliable";
+    if (!isReliable && contrary < length) return 0;
+    const maxRuns = isReliable && contrary > 0 ? MAX_RUNS : MIN_RUNS;
+    return Math.min(BATCH - (length % BATCH), maxRuns - length);
+  }
+
+  /** Undefined until the check is over, and if the condition cannot be evaluated in a long run. */
+  get result(): LongRunResult | undefined {
+    if (!this.#isApplicable || this.wantedRuns > 0) return undefined;
+    const evidence = this.#contrary()[0]?.evidence;
+    return {
+      untilUs: this.#untilUs,
+      held: this.#count(true),
+      runs: this.#runs.length,
+      undecided: this.#count(undefined),
+      ...(this.#contradicts() && {
+        contradiction: this.#expectation.kind === "fails" ? "fails-early" : "fails-later",
+      }),
+      ...(evidence === undefined ? {} : { evidence }),
+    };
+  }
+
+  /** Takes the row of a job with `isLong`. */
+  take({ longRun, evidence }: SweepRow): void {
+    if (longRun === undefined) {
+      this.#isApplicable = false;
+      return;
+    }
+    this.#untilUs = longRun.untilUs;
+    this.#runs.push({ held: this.#outcomeOf(longRun), evidence });
+  }
+
+  /**
+   * A whole long run inflates counts, and its last span misses early events, so neither can fail a condition alone. Nor can the whole
+   * run show that a failure was temporary.
+   */
+  #outcomeOf({ whole, last }: LongRun): boolean | undefined {
+    if (this.#expectation.kind === "fails") return last === "unknown" ? undefined : last === "valid";
+    if (whole === "valid" || last === "valid") return true;
+    return whole === "invalid" && last === "invalid" ? false : undefined;
+  }
+
+  #contrary(): readonly { readonly evidence: string | undefined }[] {
+    return this.#runs.filter(({ held }) => held !== (this.#expectation.kind !== "fails"));
+  }
+
+  #contradicts(): boolean {
+    const expectation = this.#expectation;
+    const { length } = this.#runs;
+    if (expectation.kind !== "reliable") return length >= MIN_RUNS && this.#contrary().length === length;
+    const interval = shareInterval(this.#count(true), length, expectation.confidence);
+    return interval !== undefined && interval.high < expectation.probability;
+  }
+
+  #count(outcome: boolean | undefined): number {
+    return this.#runs.filter(({ held }) => held === outcome).length;
+  }
+}
+
+/** Returns the scope of a conclusion, such as " for runs of 30s"; empty if the duration is unknown or varies. */
+export function formatScope(untilUs: number | undefined): string {
+  return untilUs === undefined ? "" : ` for runs of ${formatDuration(untilUs)}`;
+}
+
+/** Returns a sentence on the long runs that checked a recommended setting. */
+export function formatConfirmation(longRuns: LongRunResult | undefined): string {
+  return longRuns === undefined
+    ? "Longer runs were not checked."
+    : `It also held in ${longRuns.held} of ${longRuns.runs} runs of ${formatDuration(longRuns.untilUs)}.`;
+}
+
+/** Explains long runs that contradict the runs of the scenario's duration at a setting. */
+export function formatContradiction(
+  setting: string,
+  { untilUs, held, runs, undecided, contradiction, evidence }: LongRunResult,
+): string {
+  const counts = `${held} of ${runs} runs of ${formatDuration(untilUs)}`;
+  const open = undecided === 0 ? "" : `, with ${undecided} undecided`;
+  return contradiction === "fails-early"
+    ? `With ${setting}, the condition ${undecided === 0 ? "fails" : "may fail"} only early in the run: it held at the end of ${counts}${open} (${evidence}). That is expected after a fault; if the cause is a warm-up, leave it out with from=.`
+    : `With ${setting}, the condition ${undecided === 0 ? "does" : "may"} not last: it held in ${counts}${open} (${evidence}). To ask only about the start, give the metric an end with to=.`;
+}

@@ -1,0 +1,128 @@
+import { describe, expect, it } from "vitest";
+import {
+  BoundarySearch,
+  CheapestSearch,
+  combinationsOf,
+  conditionSettings,
+  formatCheapest,
+  readCondition,
+  runJobs,
+  type BoundaryResult,
+  type CheapestResult,
+  type Experiment,
+} from "../../src/experiments/index.ts";
+
+function conduct(search: Experiment, text: string, condition: string): void {
+  const source = { file: "s.yaml", text, set: conditionSettings(readCondition(condition)) };
+  for (let jobs = search.next(); jobs.length > 0; jobs = search.next()) {
+    const rows = runJobs(source, jobs);
+    if (!rows.ok) throw new Error(rows.error[0]!.problem);
+    search.take(rows.value);
+  }
+}
+
+function scenario(services: string, more = "run: { until: 2s }"): string {
+  return `lightcone: 1
+title: A service
+services: { ${services} }
+clients: { users: { calls: s, rate: 50/s, arrivals: constant, keys: 20, mix: { read: 1 }, policy: {} } }
+network: { latency: 0 }
+${more}`;
+}
+
+function boundary(text: string, condition: string): BoundaryResult {
+  const search = new BoundarySearch({
+    parameter: "clients.users.rate",
+    range: { low: 30, high: 70, unit: "/s" },
+    isWhole: false,
+    condition: readCondition(condition),
+    share: 0.5,
+    confidence: 0.95,
+    precision: 0.005,
+    mostRuns: 2_000,
+  });
+  conduct(search, text, condition);
+  return search.result();
+}
+
+/** The values are in order of cost. */
+function cheapest(text: string, condition: string, path: string, values: string[]): CheapestResult {
+  const search = new CheapestSearch({
+    points: combinationsOf([[path, values]]),
+    cost: { kind: "known", of: (set) => values.indexOf(set[0]![1]) },
+    condition: readCondition(condition),
+    share: 0.7,
+    confidence: 0.95,
+    mostRuns: 100,
+  });
+  conduct(search, text, condition);
+  return search.result();
+}
+
+describe("boundary", () => {
+  it("does not call a slight overload safe", () => {
+    // At 51/s, a server with a capacity of 50/s is 40 ms behind after 2 s, and 400 ms after 20 s.
+    const { safe, contradictions, untilUs } = boundary(
+      scenario("s: { work: 20ms }"),
+      "metric(latency max) < 100ms",
+    );
+    expect(safe!.value).toBeLessThanOrEqual(50.2);
+    expect(safe!.value).toBeGreaterThan(45);
+    expect(safe!.longRuns).toMatchObject({ held: 8, runs: 8, untilUs: 20e6 });
+    expect([untilUs, contradictions[0]!.contradiction]).toEqual([2e6, "fails-later"]);
+  });
+
+  it("reports that a burst allowance raises the threshold of a short run", () => {
+    // The bucket admits 50/s + 8 / 2 s = 54/s in the run, and 50.4/s in a long one.
+    const limited = scenario("s: { work: 1ms, limit: { rate: 50/s, burst: 8 } }");
+    const { safe, point, contradictions } = boundary(limited, "metric(operations fail) == 0");
+    expect(point).toBeGreaterThan(51);
+    expect(safe!.value).toBeLessThanOrEqual(50.4);
+    expect(contradictions[0]!.contradiction).toBe("fails-later");
+  });
+});
+
+describe("cheapest", () => {
+  const sizes = (condition: string, more?: string): CheapestResult =>
+    cheapest(scenario("s: { work: 20ms }", more), condition, "services.s.work", ["20.2ms", "19ms"]);
+
+  it("passes over a size that is overloaded by 1%", () => {
+    const result = sizes("metric(latency max) < 100ms");
+    expect(result.tried.map(({ verdict }) => verdict)).toEqual(["fails", "holds"]);
+    expect(formatCheapest(result, (set) => set[0]![1])).toMatch(
+      /^The cheapest for runs of 2s: 19ms.* 8 of 8 runs of 20s\. With 20\.2ms, the condition does not last/,
+    );
+  });
+
+  it.each([
+    ["an explicit end", "metric(latency max, to=2s) < 100ms", undefined],
+    ["a total over the run", "metric(latency max) < 100ms and metric(messages) < 500", undefined],
+    ["a small budget", "metric(latency max) < 100ms", "run: { until: 2s, budget: { events: 2500 } }"],
+  ])("says that longer runs were not checked with %s", (_, condition, more) => {
+    expect(formatCheapest(sizes(condition, more), (set) => set[0]![1])).toMatch(
+      /^The cheapest for runs of 2s: 20\.2ms.* Longer runs were not checked\.$/,
+    );
+  });
+
+  it("does not reject a count only because a long run has more", () => {
+    expect(sizes("metric(operations ok) < 110").tried[0]).toMatchObject({
+      verdict: "holds",
+      longRuns: { held: 8 },
+    });
+  });
+
+  it("reports a failure that only a cold start causes", () => {
+    // At least 19 of the first 100 requests miss the cache in a typical run, and none of the later ones.
+    const cached = scenario("s: { program: cache, calls: d }, d: { slots: 50, work: 50ms }");
+    const result = cheapest(cached, "metric(latency p90) < 20ms", "services.d.work", ["50ms", "10ms"]);
+    expect(result.tried[0]).toMatchObject({ verdict: "fails", longRuns: { contradiction: "fails-early" } });
+    expect(formatCheapest(result, (set) => set[0]![1])).toContain(
+      "With 50ms, the condition fails only early",
+    );
+  });
+
+  it("spends one long run on a failure that lasts", () => {
+    const { longRuns } = sizes("metric(latency min) < 20ms").tried[0]!;
+    expect([longRuns!.runs, longRuns!.contradiction]).toEqual([1, undefined]);
+  });
+});
