@@ -88,7 +88,10 @@ export class LongRunCheck {
    * run show that a failure was temporary.
    */
   #outcomeOf({ whole, last }: LongRun): boolean | undefined {
-    if (this.#expectation.kind === "fails") return last === "unknown" ? undefined : last === "valid";
+    if (this.#expectation.kind === "fails") {
+      if (last !== "unknown") return last === "valid";
+      return whole === "invalid" ? false : undefined;
+    }
     if (whole === "valid" || last === "valid") return true;
     return whole === "invalid" && last === "invalid" ? false : undefined;
   }

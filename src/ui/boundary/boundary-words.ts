@@ -62,7 +62,7 @@ function safeAnswer(
 ): Answer | undefined {
   if (safe !== undefined)
     return {
-      says: `Safe load: ${holds === "up-to" ? "up to" : "at least"} ${safe.value} requests per second, for runs of ${durationText(untilUs)}.`,
+      says: `Safe load: ${holds === "up-to" ? "up to" : "at least"} ${safe.value} requests per second, for runs of ${formatTime(untilUs)}.`,
       more: `At that load it recovers in at least ${formatPercent(safe.probability)} of runs, with ${formatPercent(confidence)} confidence.`,
     };
   if (noSafeValue === "unreliable")
