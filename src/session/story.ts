@@ -105,13 +105,14 @@ function leadersAt(cluster: Cluster, event: number): StoryLine[] {
     if (!leads) leading.delete(note.node);
     else if (!leading.has(note.node)) leading.set(note.node, note);
   }
+  const groupOf = (node: number): string | undefined => cluster.nodes[node]!.spec.group;
   return Array.from(leading.values())
     .slice(-MOST_LEADERS)
-    .map(({ timeUs, event: at, node }, index) => ({
+    .map(({ timeUs, event: at, node }, index, all) => ({
       kind: "leader",
       timeUs,
       event: at,
-      text: `${cluster.nameOf(node)} leads${index > 0 ? ", too" : ""}`,
+      text: `${cluster.nameOf(node)} leads${all.slice(0, index).some((other) => groupOf(other.node) === groupOf(node)) ? ", too" : ""}`,
     }));
 }
 

@@ -4,10 +4,10 @@ import { createSession, type StoryLine } from "../../src/session/index.ts";
 import { finish } from "./small-run.ts";
 
 /** The story of a check that a scenario's run violates: its lines as a person reads them. */
-async function storyOf(scenario: string, name: string): Promise<string[]> {
+async function storyOf(scenario: string, name: string, set: [string, string][] = []): Promise<string[]> {
   const file = `scenarios/${scenario}.yaml`;
   const session = createSession(() => performance.now());
-  const opened = await session.open({ file, text: readFileSync(file, "utf8") });
+  const opened = await session.open({ file, text: readFileSync(file, "utf8"), set });
   expect(opened.ok).toBe(true);
   await finish(session);
   const { checks } = await session.judge();
@@ -32,6 +32,11 @@ test("a stale read's story has the fault, both leaders, and where the missed wri
     "1.552 x = 1 at n1; x = 2 at n2 n3 n4 n5",
     "1.554 n1 answers c1: 1",
   ]);
+});
+
+test("does not present the leaders of different systems as rivals", async () => {
+  const story = await storyOf("messages/outbox", "delivered-once", [["remembers", "1ms"]]);
+  expect(story.filter((line) => line.includes("leads"))).toEqual(["0 warehouse1 leads", "6 database1 leads"]);
 });
 
 test("an invariant's story has the faults before it, also those that are over", async () => {

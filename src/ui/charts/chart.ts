@@ -76,7 +76,7 @@ function completions(bins: RunBins): Chart {
   return {
     id: "completions",
     title: "Operations completed per second",
-    series: kinds.map((kind) => ({ ...COMPLETIONS[kind], values: perSecond(bins, bins.completed[kind]) })),
+    series: kinds.map((kind) => ({ ...COMPLETIONS[kind], values: bins.perSecond(bins.completed[kind]) })),
     text: rateText,
     // Failures in a bin explain more than successes.
     goTo: (bin) => goToFirst(bin, bins.completed.fail, bins.completed.info, bins.completed.ok),
@@ -96,7 +96,7 @@ function messages(bins: RunBins): Chart {
   return {
     id: "messages",
     title: "Messages sent per second",
-    series: families.map((family) => ({ ...FAMILIES[family], values: perSecond(bins, bins.sent[family]) })),
+    series: families.map((family) => ({ ...FAMILIES[family], values: bins.perSecond(bins.sent[family]) })),
     text: rateText,
     goTo: (bin) => goToFirst(bin, ...counters),
   };
@@ -118,7 +118,7 @@ function losses(bins: RunBins): Chart {
   return {
     id: "losses",
     title: "Messages dropped per second",
-    series: lost.total === 0 ? [] : [{ label: "dropped", color: "--fault", values: perSecond(bins, lost) }],
+    series: lost.total === 0 ? [] : [{ label: "dropped", color: "--fault", values: bins.perSecond(lost) }],
     text: rateText,
     goTo: (bin) => goToFirst(bin, lost),
   };
@@ -135,10 +135,6 @@ function terms(bins: RunBins): Chart {
     text: countText,
     goTo: (bin) => goToEventOf(bins.roleEvent(bin)) || goToTime((bin + 1) * bins.bins.widthUs),
   };
-}
-
-function perSecond({ bins }: RunBins, { counts }: BinCounter): Float64Array {
-  return counts.map((count) => (count * 1e6) / bins.widthUs);
 }
 
 function rateText(value: number): string {

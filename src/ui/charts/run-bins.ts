@@ -18,6 +18,7 @@ const SLICE = 8_192;
  */
 export class RunBins {
   readonly bins: TimeBins;
+  readonly #untilUs: number;
   /** Messages by when they were sent. One that is on its way at the run's end is not known to have been. */
   readonly sent: Readonly<Record<MessageFamily, BinCounter>>;
   readonly lost: BinCounter;
@@ -39,6 +40,7 @@ export class RunBins {
 
   constructor(info: RunInfo, data: RunData) {
     this.bins = timeBins(info.untilUs);
+    this.#untilUs = info.untilUs;
     const { count } = this.bins;
     const counter = (): BinCounter => new BinCounter(count);
     this.sent = { append: counter(), vote: counter(), client: counter(), other: counter() };
@@ -86,6 +88,14 @@ export class RunBins {
     if (!this.#isSorted) for (const list of this.#latencies) list.sort((a, b) => a - b);
     this.#isSorted = true;
     return quantile(this.#latencies[bin]!, share) ?? null;
+  }
+
+  /** Converts counts to rates per second. The last bin is shorter if the run ends inside it. */
+  perSecond({ counts }: BinCounter): Float64Array {
+    const { widthUs } = this.bins;
+    return counts.map(
+      (count, bin) => (count * 1e6) / Math.max(1, Math.min(widthUs, this.#untilUs - bin * widthUs)),
+    );
   }
 
   slowestOperation(bin: number): number {

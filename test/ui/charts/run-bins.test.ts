@@ -122,3 +122,11 @@ test("counting stops when it is late, and goes on from there", () => {
   expect(bins.extend(() => false)).toBe(true);
   expect(bins.sent.append.total).toBe(20_000);
 });
+
+test("divides the last bin's count by the time that the run spent in it", () => {
+  // 301 s in bins of 5 s, with one message dropped per second.
+  const long = { ...info, untilUs: 301e6 };
+  const bins = new RunBins(long, new RunData(long));
+  for (let second = 0; second < 301; second++) bins.lost.add(binOf(bins.bins, second * 1e6), second);
+  expect(Array.from(bins.perSecond(bins.lost))).toEqual(new Array(61).fill(1));
+});
