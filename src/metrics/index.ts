@@ -9,7 +9,7 @@ export {
 export { formatCensoring, formatCoverage, isCensored, type Coverage } from "./coverage.ts";
 export { createCounts, sumCounts, type CountsByKind, type OperationCounts } from "./operation-counts.ts";
 export { flowOf, nodeCountsOf, type Flow, type NodeCounts } from "./read-series.ts";
-export { analyzeRecovery, normalSince } from "./recovery/analyze.ts";
+export { analyzeRecovery, inconclusive, normalSince } from "./recovery/analyze.ts";
 export {
   findDrainingBurst,
   findFillingCache,
@@ -23,6 +23,7 @@ export {
   sumBins,
   truncateSeries,
   type RequestLog,
+  type RequestSeries,
   type RequestTotals,
 } from "./request-log.ts";
 export { isSuccess, RunMetrics, type Part, type Tally } from "./run-metrics.ts";

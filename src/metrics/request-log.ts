@@ -99,6 +99,33 @@ export function sumBins(bins: RequestBins, fromUs: number, toUs: number): Reques
   return totals;
 }
 
+/** Successful requests of a similar duration that completed at about the same time. */
+export interface LatencySample {
+  readonly endUs: number;
+  /** Their mean latency, µs. The latencies differ by less than a factor of 2. */
+  readonly latencyUs: number;
+  readonly requests: number;
+}
+
+/** Returns the latencies of the successful requests that completed in `fromUs` ≤ t < `toUs`, in no particular order. */
+export function latencySamples(
+  { byDuration }: Pick<RequestSeries, "byDuration">,
+  fromUs: number,
+  toUs: number,
+): LatencySample[] {
+  const samples: LatencySample[] = [];
+  for (const [key, { timesUs, requests, totalUs }] of byDuration) {
+    if (key < 0) continue;
+    for (let row = countLeading(timesUs.length, (at) => timesUs[at]! < fromUs); timesUs[row]! < toUs; row++)
+      samples.push({
+        endUs: timesUs[row]!,
+        latencyUs: totalUs[row]! / requests[row]!,
+        requests: requests[row]!,
+      });
+  }
+  return samples;
+}
+
 /** Returns a copy of the series without the bins from `toUs` on. `byDuration` is shared, because later requests reach back in time. */
 export function truncateSeries({ byStart, byEnd, byDuration }: RequestSeries, toUs: number): RequestSeries {
   const truncate = (bins: RequestBins): RequestBins => {

@@ -93,7 +93,7 @@ export interface Run {
   readonly seed: string;
   readonly cluster: Cluster;
   advance(limits?: AdvanceLimits): Advance;
-  /** Over what was computed so far. */
+  /** Over what was computed so far. `countsDiscarded` is true by default, except with `record: "least"`. */
   result(options?: JudgeOptions): RunResult;
 }
 
@@ -121,7 +121,7 @@ export function createRun(scenario: Scenario, options: RunOptions = {}): Run {
         })
       : Cluster.restore(spec, seed, options.from, new Trace(level), recording);
   if (isLeast && options.analyzesRecovery !== true && !asksForRecovery(scenario)) cluster.samples.stop();
-  return new ScenarioRun(scenario, seed, cluster);
+  return new ScenarioRun(scenario, seed, cluster, options.record !== "least");
 }
 
 function keepsHistory(scenario: Scenario, record: RunOptions["record"]): boolean {
@@ -158,9 +158,11 @@ class ScenarioRun implements Run {
   readonly scenario: Scenario;
   readonly seed: string;
   readonly cluster: Cluster;
+  readonly #countsDiscarded: boolean;
   #budget: string | undefined;
 
-  constructor(scenario: Scenario, seed: string, cluster: Cluster) {
+  constructor(scenario: Scenario, seed: string, cluster: Cluster, countsDiscarded: boolean) {
+    this.#countsDiscarded = countsDiscarded;
     this.scenario = scenario;
     this.seed = seed;
     this.cluster = cluster;
@@ -183,7 +185,7 @@ class ScenarioRun implements Run {
 
   result(options: JudgeOptions = {}): RunResult {
     const { cluster, seed } = this;
-    const judgement = judge(this.scenario, cluster, options);
+    const judgement = judge(this.scenario, cluster, { countsDiscarded: this.#countsDiscarded, ...options });
     const isOver = judgement.done && this.#budget === undefined;
     return {
       summary: judgement.summary,

@@ -50,7 +50,7 @@ const MIN_DEGRADED_AVAILABILITY = 0.5;
 const MAX_NORMAL_IN_FLIGHT = 0.05;
 
 /**
- * Returns the main result of a run. Bad news comes first: a violated check, no recovery, an outage, an unfinished run. Claims
+ * Returns the main result of a run. Bad news comes first: a violated check, lost data, no recovery, an outage, an unfinished run. Claims
  * and expectations describe the scenario rather than the simulated system, so they follow the findings about the system.
  */
 export function summarizeRun(facts: RunFacts): Summary {
@@ -68,8 +68,8 @@ export function summarizeRun(facts: RunFacts): Summary {
   const checksLead = verdicts.has("unknown") || (facts.isAboutChecks && verdicts.has("valid"));
   const ranked = [
     having("failed", checks),
-    having("failed", recovery),
     concludeLoss(facts),
+    having("failed", recovery),
     stopped,
     recovery?.status === "ok" ? undefined : having("failed", requests),
     facts.growingBacklog === undefined

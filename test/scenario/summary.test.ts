@@ -208,26 +208,33 @@ it("says why requests count against a run that did not recover", () => {
 
 describe("a store behind a service", () => {
   const SPLIT = "faults: [{ at: 1s, partition: [[db1], [db2, db3]], for: 4s }]";
-  const judged = (calls: string, rest: string, record = "full"): RunResult => {
+  const judged = (calls: string, rest: string, record = "full", seconds = 8): RunResult => {
     const text = `lightcone: 1
 title: Test
 services:
   app: { slots: 50, work: 1ms, calls: ${calls} }
   db: { program: primary-backup, nodes: 3, options: { mode: async, fencing: false, failoverTimeout: 1s } }
 clients: { c: { calls: app, rate: 30/s, keys: 20, mix: { read: 1, write: 1 } } }
-run: { until: 8s, record: ${record} }
+run: { until: ${seconds}s, record: ${record} }
 ${rest}`;
     const scenario = parseScenario(text, "test.yaml");
     if (!scenario.ok) throw new Error(JSON.stringify(scenario.error));
     const simulation = createRun(scenario.value);
     simulation.advance();
-    return simulation.result({ countsDiscarded: true });
+    return simulation.result();
   };
 
   it("leads with the acknowledged updates that a split brain loses", () => {
     const { summary, metrics } = judged("db", `${SPLIT}\nmetrics: [discarded, updates lost]`);
     const title = `${metrics["discarded"]} acknowledged updates discarded`;
     expect(summary).toMatchObject({ status: "failed", title });
+  });
+
+  it("leads with lost data even if the system does not recover", () => {
+    const faults = SPLIT.replace(/]\s*$/, ", { at: 2s, change: app, to: { work: 100ms } }]");
+    const { summary } = judged("db", faults, "full", 20);
+    expect(summary.title).toMatch(/^\d+ acknowledged updates discarded$/);
+    expect(summary.others[0]!.title).toMatch(/^No recovery/);
   });
 
   it("lists the check that is not run, and runs it on request", () => {

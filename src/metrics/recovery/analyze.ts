@@ -10,10 +10,11 @@
 import { counted, countLeading, formatTime } from "../../base/index.ts";
 import { stepAt } from "../../cluster/index.ts";
 import { REQUEST_BIN_US, sumBins, truncateSeries } from "../request-log.ts";
-import { checkDraining, checkSystem, LATER_FAULT, RUN_LONGER } from "./backlogs.ts";
+import { changeScenario, LATER_FAULT, RUN_LONGER, RUN_WITHOUT_FAULT, type Advice } from "./advice.ts";
+import { checkDraining, checkSystem } from "./backlogs.ts";
 import type { Finding, RecoveryEvidence } from "./evidence.ts";
-import { type Recovery } from "./recovery.ts";
-import { checkClientBacklog, checkClientGroup, isBetweenFailures, isLeaking } from "./requests.ts";
+import type { Recovery } from "./recovery.ts";
+import { checkClientBacklog, checkClientGroup, hasSteadyHarm, isBetweenFailures } from "./requests.ts";
 import { BLOCKS } from "./trend.ts";
 
 /** The time for which a system must be observed before it is called down, or healthy under a lasting fault, µs. */
@@ -35,7 +36,7 @@ export function analyzeRecovery(evidence: RecoveryEvidence): Recovery {
     return inconclusive(
       evidence,
       `${recovery.reason}, but no fault had an effect`,
-      "Remove the cause of this degradation to get a healthy baseline",
+      changeScenario("Remove the cause of this degradation to get a healthy baseline"),
     );
   if (recovery.kind !== "recovered") return recovery;
   // The time after the last follow-up decides the verdict. The recovery time is that of the last incident, with its mitigations.
@@ -69,7 +70,7 @@ export function normalSince(before: RecoveryEvidence): number | undefined {
  */
 function analyzeAfterFault(evidence: RecoveryEvidence): Recovery {
   const recovery = analyzeSignals(evidence);
-  if (recovery.kind === "inconclusive" || isLeaking(evidence)) return recovery;
+  if (recovery.kind === "inconclusive" || hasSteadyHarm(evidence)) return recovery;
   const { faultEndUs, endUs } = evidence;
   const lastUs = recovery.kind === "recovered" ? faultEndUs + recovery.recoveryTimeUs : endUs;
   const firstUs = firstRecoveryTime(evidence, lastUs);
@@ -82,7 +83,7 @@ function analyzeAfterFault(evidence: RecoveryEvidence): Recovery {
   return inconclusive(
     evidence,
     `the system was back to normal after ${formatTime(firstUs)}, but later degraded again ${relapse} without a new fault`,
-    "Compare with a run without the fault to see whether the fault is the cause",
+    RUN_WITHOUT_FAULT,
   );
 }
 
@@ -246,7 +247,7 @@ function confirmRecovery(findings: readonly Finding[], evidence: RecoveryEvidenc
     return inconclusive(
       evidence,
       "no request started after the last fault",
-      "Keep the clients sending after the fault",
+      changeScenario("Keep the clients sending after the fault"),
     );
   return inconclusive(evidence, `only ${counted(successes, "request")} succeeded after the last fault`);
 }
@@ -280,15 +281,11 @@ function undecided(evidence: RecoveryEvidence, { state }: Finding, reason: strin
   return { ...inconclusive(evidence, reason), ...(isPlateau ? { plateau: reason } : {}) };
 }
 
-function inconclusive(
-  { faultEndUs }: RecoveryEvidence,
+/** Returns an inconclusive verdict. `reason` is a clause without a final period. */
+export function inconclusive(
+  { faultEndUs }: Pick<Recovery, "faultEndUs">,
   reason: string,
-  advice = RUN_LONGER,
+  { text, needsLongerRun }: Advice = RUN_LONGER,
 ): Extract<Recovery, { kind: "inconclusive" }> {
-  return {
-    kind: "inconclusive",
-    faultEndUs,
-    reason: `${reason}. ${advice}`,
-    needsLongerRun: advice === RUN_LONGER,
-  };
+  return { kind: "inconclusive", faultEndUs, reason: `${reason}. ${text}`, needsLongerRun };
 }

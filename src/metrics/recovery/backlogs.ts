@@ -2,6 +2,7 @@
 import { countLeading, formatNumber, formatTime, mean, standardDeviation } from "../../base/index.ts";
 import { stepAt } from "../../cluster/index.ts";
 import { REQUEST_BIN_US } from "../request-log.ts";
+import { changeScenario, LATER_FAULT, RUN_LONGER } from "./advice.ts";
 import type { Finding, RecoveryEvidence, SystemEvidence } from "./evidence.ts";
 import {
   blockBounds,
@@ -38,10 +39,9 @@ const MAX_BASELINE_LOSS = 0.1;
 /** A baseline with fewer samples does not show what is normal. */
 const MIN_BASELINE_SAMPLES = 10;
 
-export const RUN_LONGER = "Increase run.until";
-export const LATER_FAULT = "Start the first fault later";
-const LOWER_LOAD =
-  "Keep the load below the capacity before the fault; a later fault helps only if that growth was a warm-up";
+const LOWER_LOAD = changeScenario(
+  "Keep the load below the capacity before the fault; a later fault helps only if that growth was a warm-up",
+);
 
 type Timing = Pick<
   RecoveryEvidence,
@@ -325,7 +325,7 @@ function checkLoss(
     return {
       state: "unclear",
       description: `${name} discards messages, as it did before the fault`,
-      advice: "Remove the cause of this loss to get a healthy baseline",
+      advice: changeScenario("Remove the cause of this loss to get a healthy baseline"),
     };
   if (mean(blocks.slice(-BLOCKS / 2)) <= tolerated) {
     const last = tolerated === 0 ? after.findLastIndex((count) => count > 0) + 1 : 0;

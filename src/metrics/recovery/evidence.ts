@@ -1,4 +1,5 @@
 import type { RequestSeries } from "../request-log.ts";
+import type { Advice } from "./advice.ts";
 
 /** What the recovery analysis knows about a finished run. Plain data; times are virtual, in µs. */
 export interface RecoveryEvidence {
@@ -82,6 +83,6 @@ export interface Finding {
   readonly isHint?: true;
   /** A clause that describes the signal; required unless the state is `normal`. */
   readonly description?: string;
-  /** What would decide an unclear signal, if a longer run does not. */
-  readonly advice?: string;
+  /** What would decide an unclear signal, if that is known. */
+  readonly advice?: Advice;
 }

@@ -1,14 +1,17 @@
 /** Checks the signals that clients see: the success rate and the latency of each client group and operation. */
 import { countLeading, formatNumber, formatPercent, formatTime, mean } from "../../base/index.ts";
 import {
+  latencySamples,
   REQUEST_BIN_US,
   sumBins,
   type RequestBins,
   type RequestSeries,
   type RequestTotals,
 } from "../request-log.ts";
-import { checkGrowth, LATER_FAULT } from "./backlogs.ts";
+import { changeScenario, LATER_FAULT, RUN_WITHOUT_FAULT } from "./advice.ts";
+import { checkGrowth } from "./backlogs.ts";
 import type { ClientGroupEvidence, Finding, RecoveryEvidence } from "./evidence.ts";
+import { checkTail } from "./tail-latency.ts";
 import { blockBounds, BLOCKS, decline, maximum, settlingIndex, standardError } from "./trend.ts";
 
 /** Goodput must reach this fraction of the rate of new requests. */
@@ -19,6 +22,8 @@ const MAX_BASELINE_FAILURES = 0.1;
 const MIN_CLOSED_LOOP_GOODPUT = 2 / 3;
 /** Mean latency must return to within this multiple of the baseline. */
 const MAX_LATENCY_FACTOR = 3;
+/** Under a lasting fault, new and steady failures up to this rate are normal. Above it, they reach the p99 latency. */
+const MAX_LASTING_FAILURES = 0.01;
 /** Fewer requests than this give no usable mean. */
 const MIN_REQUESTS = 10;
 /** Fewer slow requests than this can be a coincidence, whatever their latency. */
@@ -36,7 +41,8 @@ const MIN_EXCESS_FAILURES = 4;
 /** Background failures at rate b add random excursions to the sum. The same odds need 7b / (2 × 0.05) more failures. */
 const NOISE_PER_BACKGROUND = 70;
 
-const OWN_OBJECTIVE = "Compare the metric `answered` with your own objective";
+const KEEP_SENDING = changeScenario("Keep the clients sending after the fault, or raise their rate");
+const OWN_OBJECTIVE = changeScenario("Compare the metric `answered` with your own objective");
 
 /** The requests of one client group and operation, with what was normal for them before the fault. */
 interface Stream {
@@ -47,6 +53,7 @@ interface Stream {
   readonly completed: RequestBins;
   readonly byDuration: RequestSeries["byDuration"];
   readonly baseline: RequestTotals;
+  readonly baselineFromUs: number;
   /** Requests that started before this time and are still in flight count as failed. Later ones are censored. */
   readonly overdueBeforeUs: number;
 }
@@ -64,7 +71,7 @@ export function checkClientGroup(group: ClientGroupEvidence, evidence: RecoveryE
     ({ normalFromUs = Infinity }) => normalFromUs <= (evidence.faultEndUs + evidence.endUs) / 2,
   );
   const latency = checkAll((stream) => checkLatency(stream, evidence));
-  return [
+  const findings = [
     ...goodput.flatMap((finding, index) => [finding, latency[index]!]),
     checkBlockedClients(group, streams, evidence),
     ...checkAll((stream) => checkBaseline(stream, evidence)),
@@ -75,6 +82,10 @@ export function checkClientGroup(group: ClientGroupEvidence, evidence: RecoveryE
       : []),
     ...(isOutageOver ? checkAll((stream) => checkResidualFailures(stream, evidence)) : []),
   ];
+  // The tail adds information only if nothing else is wrong.
+  return findings.some(({ state }) => state !== "normal")
+    ? findings
+    : [...findings, ...checkAll((stream) => checkTailLatency(stream, evidence))];
 }
 
 /**
@@ -101,7 +112,9 @@ function checkBaseline({ label, bins, baseline }: Stream, evidence: RecoveryEvid
   return {
     state: "unclear",
     description: `the ${label} have no baseline`,
-    advice: "Start these clients earlier or the first fault later, so that some succeed before it",
+    advice: changeScenario(
+      "Start these clients earlier or the first fault later, so that some succeed before it",
+    ),
   };
 }
 
@@ -112,15 +125,16 @@ function toStream(
 ): Stream {
   // The baseline is binned by completion time, so the fault cannot affect it. Its first half may be a cold start.
   const endUs = evidence.faultStartUs - REQUEST_BIN_US + 1;
-  const lastPart = (fraction: number): RequestTotals =>
-    sumBins(byEnd, endUs - fraction * (endUs - evidence.baselineStartUs), endUs);
+  const startOf = (fraction: number): number => endUs - fraction * (endUs - evidence.baselineStartUs);
+  const lastPart = (fraction: number): RequestTotals => sumBins(byEnd, startOf(fraction), endUs);
   // An earlier backlog may still have been draining.
   const [half, tail] = [lastPart(1 / 2), lastPart(1 / 8)];
   const isSettling =
     tail.succeeded >= 2 * MIN_REQUESTS && meanLatency(half) > MAX_LATENCY_FACTOR * meanLatency(tail);
   const recent = isSettling ? tail : half;
-  const baseline =
-    recent.requests >= 2 * MIN_REQUESTS ? recent : sumBins(byEnd, evidence.baselineStartUs, endUs);
+  const baselineFromUs =
+    recent.requests >= 2 * MIN_REQUESTS ? startOf(isSettling ? 1 / 8 : 1 / 2) : evidence.baselineStartUs;
+  const baseline = sumBins(byEnd, baselineFromUs, endUs);
   const typical = baseline.succeeded >= MIN_REQUESTS ? baseline : sumBins(byEnd, 0, Infinity);
   // Under a different load, a higher latency can be normal. The backlogs show whether it is stable.
   const current = evidence.isLoadChanged ? sumBins(byEnd, evidence.faultEndUs, Infinity) : typical;
@@ -134,6 +148,7 @@ function toStream(
     completed: byEnd,
     byDuration,
     baseline,
+    baselineFromUs,
     overdueBeforeUs: evidence.endUs - overdueUs - REQUEST_BIN_US,
   };
 }
@@ -155,7 +170,7 @@ function checkGoodput(stream: Stream, group: ClientGroupEvidence, evidence: Reco
   const stopped = {
     state: "unclear",
     description: `the last ${label} failed, and none followed`,
-    advice: "Keep the clients sending after the fault, or raise their rate",
+    advice: KEEP_SENDING,
   } as const;
   const isIdle = sumBins(stream.bins, (faultEndUs + endUs) / 2, Infinity).requests === 0;
   if (isIdle && endsFailingUnderLastingFault(stream, tolerated, background, evidence))
@@ -182,7 +197,7 @@ function checkGoodput(stream: Stream, group: ClientGroupEvidence, evidence: Reco
   const rate = late.failed / late.known;
   const isWaiting = areMostlyOverdue(stream, (faultEndUs + endUs) / 2);
   const description = `${formatPercent(rate, 1)} of the recent ${label} ${isWaiting ? "are overdue" : "failed"}`;
-  const advice = "Remove the cause of these failures to get a healthy baseline";
+  const advice = changeScenario("Remove the cause of these failures to get a healthy baseline");
   if (baseline.failed > 0 && sumBins(stream.bins, 0, Infinity).succeeded === 0)
     return { state: "unclear", description: `the ${label} never succeeded, even before the fault`, advice };
   if (
@@ -315,6 +330,12 @@ function checkLatency({ label, bins, baseline }: Stream, evidence: RecoveryEvide
   // A few requests give no estimate of the deviation, so it is taken to be twice that of an exponential distribution.
   const deviationUs = baseline.succeeded < MIN_REQUESTS ? 2 * before : latencyDeviation(baseline);
   const limitUs = MAX_LATENCY_FACTOR * (before + (2 * deviationUs) / Math.sqrt(baseline.succeeded));
+  if (hasLastingFault && endsSlow(bins, limitUs, evidence))
+    return {
+      state: "unclear",
+      description: `the last ${label} were slow, and none followed`,
+      advice: KEEP_SENDING,
+    };
   const batches = latencyBatches(bins, faultEndUs);
   const latencies = batches.map(({ meanUs }) => meanUs);
   const settled = settlingIndex(latencies, limitUs, isLasting);
@@ -348,6 +369,43 @@ function checkLatency({ label, bins, baseline }: Stream, evidence: RecoveryEvide
     blocks.length >= 3 &&
     blocks.every((us) => us > (isLasting && !isLoadHigher ? 1 : MAX_LATENCY_FACTOR) * limitUs);
   return { state: isPersistent ? "degraded" : "unclear", description };
+}
+
+/** Whether the requests stopped while a fault that is still in force was slowing them down. */
+function endsSlow(
+  bins: RequestBins,
+  limitUs: number,
+  { faultEndUs, endUs, lastingFromUs }: RecoveryEvidence,
+): boolean {
+  if (sumBins(bins, (faultEndUs + endUs) / 2, Infinity).requests > 0) return false;
+  // The last batch can be a single request.
+  const last = latencyBatches(bins, lastingFromUs).slice(-2);
+  return (
+    sumBins(bins, lastingFromUs, Infinity).succeeded >= MIN_SLOW_REQUESTS &&
+    last.every(({ meanUs }) => meanUs > limitUs)
+  );
+}
+
+function checkTailLatency(stream: Stream, evidence: RecoveryEvidence): Finding {
+  const { faultStartUs, faultEndUs, endUs, isLoadChanged, lastingFromUs } = evidence;
+  // A different load has a different normal tail. Under a lasting fault, the control run provides it.
+  if (isLoadChanged) return { state: "normal" };
+  const baseline = latencySamples(stream, stream.baselineFromUs, faultStartUs - REQUEST_BIN_US);
+  const check = (fromUs: number, toUs: number): Finding =>
+    checkTail(
+      stream.label,
+      { samples: latencySamples(stream, fromUs, toUs), fromUs, toUs },
+      baseline,
+      (normal) => `up from ${normal}`,
+    );
+  const lastUs = stream.bins.timesUs.at(-1) ?? 0;
+  if (lastUs >= (faultEndUs + endUs) / 2 || lastUs <= lastingFromUs)
+    return check((faultEndUs + endUs) / 2, endUs);
+  // The requests stopped under a fault that is still in force.
+  const { state, description } = check((lastingFromUs + lastUs) / 2, lastUs);
+  return state === "normal"
+    ? { state }
+    : { state: "unclear", description: `${description!}, and none followed`, advice: KEEP_SENDING };
 }
 
 /**
@@ -411,35 +469,44 @@ function checkHanging(
     : {
         state: "unclear",
         description: `${description}, as they did before the fault`,
-        advice: "Give these requests a timeout",
+        advice: changeScenario("Give these requests a timeout"),
       };
 }
 
-/** Whether requests hang at a steady rate. A part of the run can be too short to show this. */
-export function isLeaking(evidence: RecoveryEvidence): boolean {
+/** Whether a minority of the requests steadily hangs or is slow. A part of the run can be too short to show this. */
+export function hasSteadyHarm(evidence: RecoveryEvidence): boolean {
   return evidence.groups.some((group) =>
-    Array.from(group.operations.values()).some(
-      (series) => checkHanging(toStream("", series, evidence), group, evidence).state === "degraded",
-    ),
+    Array.from(group.operations.values()).some((series) => {
+      const stream = toStream("", series, evidence);
+      return (
+        checkHanging(stream, group, evidence).state === "degraded" ||
+        (checkLatency(stream, evidence).state === "normal" &&
+          checkTailLatency(stream, evidence).state === "degraded")
+      );
+    }),
   );
 }
 
-/** Failures that began with a fault and go on after its end are damage, such as a few dead keys, even below the tolerated rate. */
+/** Steady failures that began with a fault are damage, such as a few dead keys or clients, even below the tolerated rate. */
 function checkResidualFailures({ label, bins, completed }: Stream, evidence: RecoveryEvidence): Finding {
-  const { faultStartUs, faultEndUs, endUs, isLasting } = evidence;
+  const { faultStartUs, faultEndUs, endUs, isLasting, isLoadChanged } = evidence;
   const bounds = blockBounds((faultEndUs + endUs) / 2, endUs);
   const failingBlocks = bounds
     .slice(1)
     .filter((toUs, index) => sumBins(bins, bounds[index]!, toUs).failed > 0);
   const { failed, requests } = sumBins(bins, bounds[0]!, endUs);
-  if (isLasting || failed < MIN_REQUESTS || failingBlocks.length < 0.75 * BLOCKS) return { state: "normal" };
+  // A lasting fault may fail as many requests as it may slow down.
+  const isTolerated =
+    isLasting && (isLoadChanged || !exceeds({ failed, known: requests }, MAX_LASTING_FAILURES, 2));
+  if (isTolerated || failed < MIN_REQUESTS || failingBlocks.length < 0.75 * BLOCKS)
+    return { state: "normal" };
   const before = sumBins(completed, 0, faultStartUs - REQUEST_BIN_US + 1);
   if (before.failed > 0 || (before.requests * failed) / requests < MIN_EXPECTED_FAILURES)
     return { state: "normal" };
   return {
     state: "unclear",
     description: `${formatPercent(failed / requests, 1)} of the recent ${label} keep failing, and none failed before the fault`,
-    advice: "Compare with a run without the fault to see whether the fault is the cause",
+    advice: isLasting ? OWN_OBJECTIVE : RUN_WITHOUT_FAULT,
   };
 }
 
@@ -596,7 +663,7 @@ function checkClosedLoopRate(
 }
 
 /**
- * Describes a mean latency, or a goodput of closed-loop clients, that is beyond its tolerance in the second half of the observation
+ * Describes a mean or tail latency, or a goodput of closed-loop clients, that is beyond its tolerance in the second half of the observation
  * when compared with the same clients in a run without the faults; undefined if there is none.
  */
 export function findHarm(
@@ -605,10 +672,10 @@ export function findHarm(
 ): string | undefined {
   const fromUs = (faultEndUs + endUs) / 2;
   for (const { name, operations, closedLoopClients } of groups)
-    for (const [operation, { byStart }] of operations) {
+    for (const [operation, series] of operations) {
       const other = control.find((group) => group.name === name)?.operations.get(operation);
       if (other === undefined) continue;
-      const [found, normal] = [sumBins(byStart, fromUs, endUs), sumBins(other.byStart, fromUs, endUs)];
+      const [found, normal] = [sumBins(series.byStart, fromUs, endUs), sumBins(other.byStart, fromUs, endUs)];
       const label = `${operation} requests${name === "" ? "" : ` of "${name}"`}`;
       if (
         normal.succeeded > 0 &&
@@ -621,6 +688,14 @@ export function findHarm(
         found.succeeded + 2 * Math.sqrt(normal.succeeded) < MIN_CLOSED_LOOP_GOODPUT * normal.succeeded
       )
         return `${found.succeeded} of the recent ${label} succeed, against ${normal.succeeded} without the faults`;
+      const observed = { samples: latencySamples(series, fromUs, endUs), fromUs, toUs: endUs };
+      const { description } = checkTail(
+        label,
+        observed,
+        latencySamples(other, fromUs, endUs),
+        (usual) => `against ${usual} without the faults`,
+      );
+      if (description !== undefined) return description;
     }
   return undefined;
 }

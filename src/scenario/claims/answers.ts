@@ -48,9 +48,11 @@ export const answers: Readonly<Record<QuestionName, (call: Call, run: JudgedRun)
   },
   metric({ metric }, { view, bounded, shortRun, rejectsTransients }) {
     if (view.counted !== undefined && requiresHistory(metric!)) return { unknown: NO_HISTORY };
-    const unknown = whyUnknown(metric!, view);
-    if (unknown !== undefined) return { unknown };
     const objective = bounded && objectiveValue(metric!, bounded, view);
+    // An objective value includes the eventual outcomes of the requests in flight.
+    const isOpen = (objective?.value ?? null) === null && objective?.unknown === undefined;
+    const unknown = isOpen ? whyUnknown(metric!, view) : undefined;
+    if (unknown !== undefined) return { unknown };
     // An unbounded value stays so in a longer run, and an explicit end asks about that time span only.
     if (
       shortRun !== undefined &&

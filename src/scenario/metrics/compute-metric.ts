@@ -24,9 +24,9 @@ export function computeQuantile(request: MetricRequest, fraction: number, run: R
   return findMetric(request.name)!.quantile!(fraction, viewOf(request, run), tallyOf(request, run));
 }
 
-/** Returns why the run does not decide a metric, if that is the reason why it has no value. */
+/** Returns why the run does not decide a metric; undefined if it does. */
 export function whyUnknown(request: MetricRequest, run: RunView): string | undefined {
-  return findMetric(request.name)!.whyUnknown?.(viewOf(request, run));
+  return findMetric(request.name)!.whyUnknown?.(viewOf(request, run), tallyOf(request, run));
 }
 
 /** Returns the counts that answer a request in a run that keeps no history. */

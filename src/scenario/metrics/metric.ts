@@ -32,8 +32,8 @@ export interface Metric {
   coverage?(view: RunView, tally?: Tally): Coverage;
   /** Given for a latency: any quantile of the same requests, in ms. At least one of them must have succeeded. */
   quantile?(fraction: number, view: RunView, tally?: Tally): number;
-  /** Why the run does not decide a metric that has no value. A claim about the metric is then unknown instead of false. */
-  whyUnknown?(view: RunView): string | undefined;
+  /** Why the run does not decide a metric, if it does not. A claim about the metric is then unknown. */
+  whyUnknown?(view: RunView, tally?: Tally): string | undefined;
   /** True for a metric of the recovery verdict, which needs samples of the backlogs. */
   readonly readsRecovery?: true;
   /** True when `fromCounts` may differ: from `compute` by 1/128 at most. */

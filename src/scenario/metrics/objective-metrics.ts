@@ -1,6 +1,15 @@
 import { valuesOf } from "../../base/index.ts";
-import { BURN_ALERTS, firingsOf, strictestObjective, sumBins, type Answers } from "../../metrics/index.ts";
+import {
+  BURN_ALERTS,
+  firingsOf,
+  isCensored,
+  strictestObjective,
+  sumBins,
+  type Answers,
+  type Coverage,
+} from "../../metrics/index.ts";
 import type { Metric, RunView } from "./metric.ts";
+import { countOverdue, describeUndecided } from "./overdue.ts";
 import { clientGroups } from "./recovery-evidence.ts";
 
 const MONTH_US = 30 * 86_400e6;
@@ -10,19 +19,16 @@ const SAYS = "The objective is that of the clients, 99.9% unless they name anoth
 export const objectiveMetrics: readonly Metric[] = [
   {
     ...ofClients("error-budget", ""),
-    says: `The share of a month's error budget that the run has used up, at its mean rate of requests. ${SAYS}.`,
-    coverage({ cluster }) {
-      const totals = clientGroups(cluster, Infinity).flatMap(({ operations }) =>
-        Array.from(operations.values(), ({ byStart }) => sumBins(byStart, 0, Infinity)),
-      );
-      const requests = totals.reduce((sum, one) => sum + one.requests, 0);
-      const covered = totals.reduce((sum, one) => sum + one.succeeded + one.failed, 0);
-      return { requests, covered, inFlight: requests - covered };
+    says: `The share of a month's error budget that the run has used up, at its mean rate of requests. ${SAYS}. None if requests that are overdue or piling up at the end could more than double it.`,
+    coverage(view) {
+      const { requests, covered, inFlight } = countRequests(view);
+      return { requests, covered, inFlight };
     },
+    whyUnknown: whyBudgetIsUnknown,
     compute(view) {
       const answers = answersOf(view);
       const last = answers.timesUs.length - 1;
-      if (last < 0) return null;
+      if (last < 0 || whyBudgetIsUnknown(view) !== undefined) return null;
       const [good, bad] = [answers.good[last]!, answers.bad[last]!];
       const allowed = ((good + bad) / answers.timesUs[last]!) * MONTH_US * (1 - objectiveOf(view));
       return good + bad === 0 ? null : bad / allowed;
@@ -40,6 +46,22 @@ export const objectiveMetrics: readonly Metric[] = [
     },
   })),
 ];
+
+function countRequests({ cluster }: RunView): Coverage & { failed: number } {
+  const totals = clientGroups(cluster, Infinity).flatMap(({ operations }) =>
+    Array.from(operations.values(), ({ byStart }) => sumBins(byStart, 0, Infinity)),
+  );
+  const requests = totals.reduce((sum, one) => sum + one.requests, 0);
+  const failed = totals.reduce((sum, one) => sum + one.failed, 0);
+  const covered = totals.reduce((sum, one) => sum + one.succeeded, failed);
+  return { requests, covered, inFlight: requests - covered, failed };
+}
+
+/** The objective has no latency, so only a timeout turns a request without a response into a failure. */
+function whyBudgetIsUnknown(view: RunView): string | undefined {
+  const counts = countRequests(view);
+  return describeUndecided(isCensored(counts) ? counts.inFlight : countOverdue(view), counts.failed);
+}
 
 function ofClients<U extends Metric["unit"]>(name: string, unit: U) {
   return { name, unit, hasWindow: false, isSampled: true } as const;

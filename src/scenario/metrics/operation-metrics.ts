@@ -2,6 +2,7 @@ import type { Histogram } from "../../base/index.ts";
 import { isAnswer, type Operation } from "../../history/index.ts";
 import { sumCounts, type Coverage, type OperationCounts, type Tally } from "../../metrics/index.ts";
 import type { Metric, RunView } from "./metric.ts";
+import { countOverdue, describeUndecided } from "./overdue.ts";
 import { requestsOf } from "./requests.ts";
 import { quantile, STATISTICS, summarize, summarizeHistogram } from "./summary-statistics.ts";
 
@@ -37,7 +38,7 @@ export const operationMetrics: readonly Metric[] = [
     unit: "",
     says:
       "Availability: the fraction of requests that succeeded. A cas that found another value is a success, and an `update` is one " +
-      "request. Requests in flight at the end of the run are left out, and their number is reported. None if no request completed.",
+      "request. Requests in flight at the end of the run are left out, and their number is reported. A claim about it is unknown if more requests are overdue than have failed. None if no request completed.",
     hasWindow: true,
     scope: "clients",
     compute: (view) => availability(outcomesOf(view)),
@@ -45,6 +46,13 @@ export const operationMetrics: readonly Metric[] = [
     coverage(view, tally) {
       const { started, succeeded, failed } = tally === undefined ? outcomesOf(view) : outcomesOfTally(tally);
       return { requests: started, covered: succeeded + failed, inFlight: started - succeeded - failed };
+    },
+    whyUnknown(view, tally) {
+      const { started, succeeded, failed } = tally === undefined ? outcomesOf(view) : outcomesOfTally(tally);
+      const inFlight = started - succeeded - failed;
+      return inFlight <= failed
+        ? undefined
+        : describeUndecided(Math.min(inFlight, countOverdue(view)), failed);
     },
   },
   {

@@ -152,6 +152,7 @@ function collectEvidence(
       cluster,
       samples.map(({ values }) => values),
       next === undefined,
+      next === undefined ? abandonedReplicas(cluster) : undefined,
     ),
     pendingEvents: samples.map(({ pendingEvents }) => pendingEvents),
     pendingAction:
@@ -404,10 +405,34 @@ export function discardedMessages({ nodes, nowUs }: Cluster): Map<string, number
   return counts;
 }
 
+/**
+ * Returns, for each replica that ends the run paused while others of its system are up, the first sample of that pause. Like those
+ * of a crashed replica, its requests matter only to their callers. The messages in a queue or stream have no caller that waits.
+ */
+function abandonedReplicas(cluster: Cluster): Map<number, number> {
+  const { nodes, notes } = cluster;
+  const running = new Set(
+    nodes.filter((node) => node.isReplica && node.status === "up").map(({ spec }) => spec.group),
+  );
+  const timesUs = sampleTimes(cluster);
+  const rows = new Map<number, number>();
+  for (const { kind, node, timeUs } of valuesOf(notes)) {
+    if (kind !== "status") continue;
+    const { status, program, spec } = nodes[node]!;
+    if (status === "paused" && program.answersFirst !== true && running.has(spec.group))
+      rows.set(
+        node,
+        countLeading(timesUs.length, (row) => timesUs[row]! < timeUs),
+      );
+  }
+  return rows;
+}
+
 function systems(
   { nodes, samples }: Cluster,
   rows: readonly Float64Array[],
   isFinal: boolean,
+  abandoned?: ReadonlyMap<number, number>,
 ): SystemEvidence[] {
   const nameOf = ({ isReplica, spec }: Pick<Node, "isReplica" | "spec">): string =>
     spec.group ?? (isReplica ? "" : "workload");
@@ -441,7 +466,13 @@ function systems(
     const role = program.measures![name]?.role;
     if (role === undefined) return;
     const sums = byName.get(nameOf({ isReplica, spec }))![role === "in-flight" ? "inFlight" : role];
-    rows.forEach((values, row) => (sums[row]! += values[column]!));
+    const pausedRow =
+      (role === "backlog" || role === "in-flight" ? abandoned?.get(node) : undefined) ?? rows.length;
+    // A paused replica that still receives requests has not been abandoned by its callers.
+    const isFrozen = rows[Math.floor((pausedRow + 3 * rows.length) / 4)]?.[column] === rows.at(-1)?.[column];
+    rows
+      .slice(0, isFrozen ? pausedRow : rows.length)
+      .forEach((values, row) => (sums[row]! += values[column]!));
   });
   return Array.from(byName.values());
 }

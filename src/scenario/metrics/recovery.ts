@@ -6,6 +6,7 @@ import {
   findStandingBacklog,
   formatRecovery,
   hasHangingRequest,
+  inconclusive,
   sumBins,
   type Recovery,
   type RecoveryEvidence,
@@ -17,7 +18,7 @@ import { hangingCalls, laterRateChange, recoveryEvidence, unconfirmedRequests } 
 
 const CRITERIA =
   "A system has recovered when, for every client group and operation, goodput is at least 95% of the rate of new requests and mean " +
-  "latency is within 3 times its baseline, and every backlog is back near its baseline (see recovery.md). `from` replaces the end of the last fault";
+  "and tail latency are within 3 times their baselines, and every backlog is back near its baseline (see recovery.md). `from` replaces the end of the last fault";
 
 const common = {
   hasWindow: true,
@@ -81,9 +82,11 @@ function analyze(run: RunView, fromUs: number, toUs: number): Recovery | undefin
     : recovery;
 }
 
-function notCausedByFault({ faultEndUs }: Recovery, symptom: string): Recovery {
-  const reason = `${symptom}, but the same happens without the fault. Remove that cause to get a healthy baseline`;
-  return { kind: "inconclusive", faultEndUs, reason, needsLongerRun: false };
+function notCausedByFault(recovery: Recovery, symptom: string): Recovery {
+  return inconclusive(recovery, `${symptom}, but the same happens without the fault`, {
+    text: "Remove that cause to get a healthy baseline",
+    needsLongerRun: false,
+  });
 }
 
 /** A backlog of this length at the end of a run may be the start of a slow overload. */
@@ -166,40 +169,30 @@ function lookAhead(run: RunView, fromUs: number, initial: RecoveryEvidence, reco
     // Silence is no evidence of health, unless a load change explains it.
     const unconfirmed = latest.isLoadChanged ? undefined : unconfirmedRequests(latest);
     if (unconfirmed !== undefined && (isCutShort || latest.hasUnusedFault || latest.hasLastingFault))
-      return {
-        kind: "inconclusive",
-        faultEndUs: recovery.faultEndUs,
-        reason: `${unconfirmed}. Increase run.until`,
-        needsLongerRun: true,
-      };
+      return inconclusive(recovery, unconfirmed);
     // An overload of a few percent can outlast any lookahead, so the capacity that is left must have room to spare.
     const stuck = stuckCalls(cluster, latest);
     const standing = stuck && findStandingBacklog(latest);
     if (standing !== undefined)
-      return {
-        kind: "inconclusive",
-        faultEndUs: recovery.faultEndUs,
-        reason: `${stuck!}, and the rest may not cover the load: ${standing}. Give these calls a timeout${isCutShort ? ", or increase run.until" : ""}`,
+      return inconclusive(recovery, `${stuck!}, and the rest may not cover the load: ${standing}`, {
+        text: `Give these calls a timeout${isCutShort ? ", or increase run.until" : ""}`,
         needsLongerRun: isCutShort,
-      };
+      });
     const isDamaged = latest.hasLastingFault || latest.hasUnusedFault || stuck !== undefined;
     const harm = isDamaged ? harmComparedWithControl(cluster, latest) : undefined;
     if (harm !== undefined)
-      return {
-        kind: "inconclusive",
-        faultEndUs: recovery.faultEndUs,
-        reason: `all signals are near their baseline, but in a run of ${formatDuration(latest.endUs)}, ${harm}. Start the first fault later to get a better baseline`,
-        needsLongerRun: false,
-      };
+      return inconclusive(
+        recovery,
+        `all signals are near their baseline, but in a run of ${formatDuration(latest.endUs)}, ${harm}`,
+        {
+          text: "Start the first fault later to get a better baseline",
+          needsLongerRun: false,
+        },
+      );
   }
   const unreached = laterRateChange(cluster);
   if (recovery.kind === "not-recovered" && later.kind === "not-recovered" && unreached !== undefined)
-    return {
-      kind: "inconclusive",
-      faultEndUs: recovery.faultEndUs,
-      reason: `${recovery.reason}, but ${unreached}. Increase run.until`,
-      needsLongerRun: true,
-    };
+    return inconclusive(recovery, `${recovery.reason}, but ${unreached}`);
   if (later === recovery || (later.kind === recovery.kind && later.kind !== "inconclusive")) return recovery;
   const { title, reason } = formatRecovery(later);
   const now =
@@ -213,17 +206,17 @@ function lookAhead(run: RunView, fromUs: number, initial: RecoveryEvidence, reco
     return notCausedByFault(recovery, `if the run continues to ${horizon}, ${later.reason}`);
   const isReversal = recovery.kind !== "inconclusive" || later.kind === "recovered";
   const continued = `${now}${isReversal ? ", but" : ";"} if the run continues to ${horizon}`;
-  const inconclusive = {
-    kind: "inconclusive",
-    faultEndUs: recovery.faultEndUs,
-    needsLongerRun: true,
-  } as const;
-  if (later.kind !== "inconclusive")
-    return { ...inconclusive, reason: `${continued}, the verdict is "${title}". Increase run.until` };
-  if (later.plateau === undefined) return { ...inconclusive, reason: `${continued}, ${reason}` };
-  return {
-    ...inconclusive,
-    reason: `${now}; if the run continues to ${horizon}, ${later.plateau}. A run of that length does not decide it either. State the acceptable latency and availability in a claim instead`,
+  if (later.kind !== "inconclusive") return inconclusive(recovery, `${continued}, the verdict is "${title}"`);
+  // The reason of the continuation ends in its own advice.
+  if (later.plateau === undefined)
+    return {
+      kind: "inconclusive",
+      faultEndUs: recovery.faultEndUs,
+      reason: `${continued}, ${reason}`,
+      needsLongerRun: later.needsLongerRun || isCutShort,
+    };
+  return inconclusive(recovery, `${now}; if the run continues to ${horizon}, ${later.plateau}`, {
+    text: "A run of that length does not decide it either. State the acceptable latency and availability in a claim instead",
     needsLongerRun: isCutShort,
-  };
+  });
 }

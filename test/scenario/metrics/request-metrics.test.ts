@@ -24,6 +24,32 @@ describe.each(["full", "metrics"])("with record: %s", (record) => {
     expect(Object.values(metrics)).toEqual([0, 59]);
   });
 
+  it.each([
+    [STEADY, "5050ms"],
+    [STEADY, "19050ms"],
+    ["nodes: 2, think: 10ms", "5050ms"],
+  ])("leaves an outage without timeouts undecided: %s, from %s", (load, at) => {
+    const claims = [
+      "metric(error-budget) < 0.000001",
+      "metric(answered) > 0.99",
+      "metric(answered, to=4s) > 0.99",
+    ];
+    const rest = `faults: [{ at: ${at}, pause: s }]\nclaims: ${JSON.stringify(claims.map((claim) => ({ say: "S", expect: claim })))}`;
+    const result = run("work: 5ms", `${load}, policy: {}`, "error-budget", rest);
+    expect(result.metrics["error-budget"]).toBeNull();
+    expect(result.claims.map(({ verdict }) => verdict)).toEqual(["unknown", "unknown", "valid"]);
+  });
+
+  it("gives the error budget if the requests in flight are ordinary ones", () => {
+    const budget = (faults: string): number | null | undefined =>
+      run("slots: 100, work: 700ms", `${STEADY}, policy: { timeout: 1s }`, "error-budget", faults).metrics[
+        "error-budget"
+      ];
+    expect(budget("")).toBe(0);
+    // About 147 of 190 completed requests fail in 20 s, and the budget is 0.1% of 30 days.
+    expect(budget("faults: [{ at: 5050ms, pause: s }]")! / (((147 / 190) * 20) / 2592)).toBeCloseTo(1, 1);
+  });
+
   it("censors requests in flight at the end", () => {
     const names = "answered, operations info, operations in-flight, latency p99";
     const { metrics, coverage } = run("slots: 100, work: 3s", `${STEADY}, policy: { timeout: 10s }`, names);

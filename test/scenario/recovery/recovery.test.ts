@@ -403,9 +403,10 @@ it.each([
     "a retry budget",
     "s: { work: 12ms, slots: 10 }",
     reads(
-      "nodes: 1, rate: 50/s, policy: { timeout: 20ms, retry: { attempts: 9, wait: 1ms }, budget: { tokens: 3000, retry: 3 } }",
+      "nodes: 1, rate: 50/s, policy: { timeout: 20ms, retry: { attempts: 9, wait: 1ms }, budget: { tokens: 30000, retry: 100 } }",
     ),
-    "{ at: 5s, lossy: [p, s], probability: 40% }",
+    // One retry hides most losses, and it does not triple the latency.
+    "{ at: 5s, lossy: [p, s], probability: 4% }",
     /using up its retry budget/,
   ],
   [

@@ -1,0 +1,18 @@
+/** What an inconclusive verdict asks the user to change. */
+export interface Advice {
+  /** An imperative sentence without a final period. */
+  readonly text: string;
+  /** Whether a longer run of the same scenario can decide the question. Sweeps extend such runs. */
+  readonly needsLongerRun: boolean;
+}
+
+export const RUN_LONGER: Advice = { text: "Increase run.until", needsLongerRun: true };
+export const LATER_FAULT = changeScenario("Start the first fault later");
+export const RUN_WITHOUT_FAULT = changeScenario(
+  "Compare with a run without the fault to see whether the fault is the cause",
+);
+
+/** Returns advice for a question that a longer run does not decide. */
+export function changeScenario(text: string): Advice {
+  return { text, needsLongerRun: false };
+}

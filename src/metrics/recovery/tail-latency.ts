@@ -1,0 +1,85 @@
+/** Compares the tail of the latency with a reference. A minority of slow clients or replicas barely moves the mean. */
+import { formatPercent, mean } from "../../base/index.ts";
+import type { LatencySample } from "../request-log.ts";
+import type { Finding } from "./evidence.ts";
+import { formatTime } from "./recovery.ts";
+import { BLOCKS, decline, maximum, standardError } from "./trend.ts";
+
+/** The percentiles that are compared. The lower one detects a smaller slowdown of more requests. */
+const PERCENTILES = [99, 95];
+/** A percentile may reach this multiple of the reference. */
+const MAX_TAIL_FACTOR = 3;
+/** A smaller reference has no tail. */
+const MIN_REFERENCE_REQUESTS = 20;
+/** Slow requests have ended if this many more were expected since the last one, which are odds of about 1000 to 1. */
+const MIN_MISSING_SLOW = 7;
+/** Fewer slow requests than this can be a coincidence. */
+const MIN_SLOW_REQUESTS = 10;
+/** A reference without slow requests is a coincidence, with a probability of 5% or more, if fewer than this many are expected in it. */
+const MIN_EXPECTED_SLOW = 3;
+
+/** Latencies by completion time, and the time span in which they completed. */
+interface Observation {
+  readonly samples: readonly LatencySample[];
+  readonly fromUs: number;
+  readonly toUs: number;
+}
+
+/**
+ * Checks that the high percentiles of the latency are within 3 times those of a reference. An excess counts only if it is steady,
+ * because the slow requests of one busy period are not independent.
+ *
+ * @param compare - Returns the end of the description, given the reference's percentile as text.
+ */
+export function checkTail(
+  label: string,
+  observed: Observation,
+  reference: readonly LatencySample[],
+  compare: (normal: string) => string,
+): Finding {
+  if (countOf(reference) < MIN_REFERENCE_REQUESTS) return { state: "normal" };
+  const findings = PERCENTILES.map((percent) =>
+    checkPercentile(percent, label, observed, reference, compare),
+  );
+  return findings.find(({ state }) => state !== "normal") ?? findings[0]!;
+}
+
+function checkPercentile(
+  percent: number,
+  label: string,
+  { samples, fromUs, toUs }: Observation,
+  reference: readonly LatencySample[],
+  compare: (normal: string) => string,
+): Finding {
+  const tail = (100 - percent) / 100;
+  const normalUs = tailLatencyUs(reference, tail);
+  const slow = samples.filter(({ latencyUs }) => latencyUs > MAX_TAIL_FACTOR * normalUs);
+  const fraction = countOf(slow) / countOf(samples);
+  if (countOf(slow) < MIN_SLOW_REQUESTS || fraction * countOf(reference) < MIN_EXPECTED_SLOW)
+    return { state: "normal" };
+  const inBlock = (some: readonly LatencySample[], block: number): number =>
+    countOf(some.filter(({ endUs }) => Math.floor((BLOCKS * (endUs - fromUs)) / (toUs - fromUs)) === block));
+  const fractions = Array.from(
+    { length: BLOCKS },
+    (_, block) => inBlock(slow, block) / Math.max(1, inBlock(samples, block)),
+  );
+  if (mean(fractions) - 3 * standardError(fractions) <= tail) return { state: "normal" };
+  const lastUs = maximum(slow.map(({ endUs }) => endUs));
+  if (fraction * countOf(samples.filter(({ endUs }) => endUs > lastUs)) >= MIN_MISSING_SLOW)
+    return { state: "normal", normalFromUs: lastUs };
+  const description = `${formatPercent(fraction, 1)} of the recent ${label} are slow: the p${percent} latency is ${formatTime(tailLatencyUs(samples, tail))}, ${compare(formatTime(normalUs))}`;
+  return decline(fractions, 2) > fraction / 10
+    ? { state: "unclear", description: `${description}, but their fraction is falling` }
+    : { state: "degraded", description };
+}
+
+/** Returns the latency that a fraction of the requests exceeds, µs; 0 without samples. */
+function tailLatencyUs(samples: readonly LatencySample[], tail: number): number {
+  let above = tail * countOf(samples);
+  const descending = samples.toSorted((a, b) => b.latencyUs - a.latencyUs);
+  return descending.find(({ requests }) => (above -= requests) < 0)?.latencyUs ?? 0;
+}
+
+function countOf(samples: readonly LatencySample[]): number {
+  return samples.reduce((sum, { requests }) => sum + requests, 0);
+}

@@ -1,0 +1,62 @@
+import { describe, expect, it } from "vitest";
+import { verdictOf } from "./verdict.ts";
+
+const SERVICE = "s: { slots: 20, work: 10ms }";
+const clients = (settings: string): string => `p: { calls: s, mix: { read: 1 }, ${settings} }`;
+const TEN = clients("nodes: 10, rate: 50/s");
+const SLOW_LINK = "at: 10s, slow: [p1, s1], add: 50ms";
+
+describe("a slow minority", () => {
+  // A request takes 10 ms of work and 1 ms each way. One in ten takes 50 ms longer, so the mean rises only from 12 ms to 17 ms.
+  it.each([
+    ["client", SERVICE, SLOW_LINK],
+    ["replica", "s: { replicas: 10, slots: 20, work: 10ms }", "at: 10s, slow-node: s1, factor: 6"],
+  ])("is no recovery if one %s of ten stays slow", (_, services, fault) => {
+    expect(verdictOf(services, TEN, `{ ${fault} }`, 30)).toMatch(
+      /^No recovery within 20 s: .* p99 latency is 62 ms, up from 12 ms$/,
+    );
+  });
+
+  it.each([`${SLOW_LINK}, for: 5s`, "at: 10s, slow: [p1, s1], add: 20ms"])("recovers from %s", (fault) => {
+    expect(verdictOf(SERVICE, TEN, `{ ${fault} }`, 30)).toMatch(/^Recovered/);
+  });
+
+  it("shows in the p95 if the p99 was long already", () => {
+    // Before, the p95 is 2 + 10 ln 20 = 32 ms and the p99 48 ms. After, they are 112 + 10 ln 2 = 119 ms and 135 ms.
+    const fault = "{ at: 200s, slow: [p1, s1], add: 110ms }";
+    expect(verdictOf("s: { slots: 20, work: exponential(10ms) }", TEN, fault, 220)).toMatch(
+      /^No recovery.* p95 latency is 1[12]\d ms, up from 3\d/,
+    );
+  });
+
+  it("is compared with a control run if the load has changed too", () => {
+    expect(verdictOf(SERVICE, TEN, `{ ${SLOW_LINK} }, { at: 12s, load: p, to: 60/s }`, 20)).toMatch(
+      /^Recovery inconclusive.* p99 latency is 62 ms, against 12 ms without the faults/,
+    );
+  });
+});
+
+it.each(["slow: [p, s1], add: 200ms", "slow: [[p1, p2], s1], add: 50ms"])(
+  "does not count it as recovery that clients stop during %s",
+  (fault) => {
+    const both = `${clients("nodes: 10, rate: 100/s, until: 18s")}, z: { calls: t, rate: 10/s }`;
+    expect(verdictOf(`${SERVICE}, t: { work: 1ms }`, both, `{ at: 10s, ${fault} }`, 40)).toMatch(
+      /^Recovery inconclusive.*slow.*none followed/,
+    );
+  },
+);
+
+it("does not count it as recovery that one client of 50 stays cut off", () => {
+  const fifty = clients("nodes: 50, rate: 50/s, policy: { timeout: 1s }");
+  expect(verdictOf(SERVICE, fifty, "{ at: 10s, cut: [p1, s1] }", 200)).toMatch(
+    /^Recovery inconclusive: [12][.\d]*% of the recent requests of "p" keep failing/,
+  );
+});
+
+it("ignores the requests at a paused consumer whose partitions have moved", () => {
+  const services =
+    "q: { program: stream, partitions: 10, groups: { g: { calls: w } } }, w: { replicas: 10, work: 5ms }";
+  const writers = "p: { calls: q, rate: 20/s, mix: { write: 1 }, keys: 200 }";
+  // The session times out after 45 s.
+  expect(verdictOf(services, writers, "{ at: 10s, pause: w1 }", 100)).toMatch(/^Recovered after 4[4-9]/);
+});
