@@ -1,8 +1,7 @@
 /** Compares the tail of the latency with a reference. A minority of slow clients or replicas barely moves the mean. */
-import { formatPercent, mean } from "../../base/index.ts";
+import { formatPercent, formatTime, mean } from "../../base/index.ts";
 import type { LatencySample } from "../request-log.ts";
 import type { Finding } from "./evidence.ts";
-import { formatTime } from "./recovery.ts";
 import { BLOCKS, decline, maximum, standardError } from "./trend.ts";
 
 /** The percentiles that are compared. The lower one detects a smaller slowdown of more requests. */
@@ -67,7 +66,7 @@ function checkPercentile(
   const lastUs = maximum(slow.map(({ endUs }) => endUs));
   if (fraction * countOf(samples.filter(({ endUs }) => endUs > lastUs)) >= MIN_MISSING_SLOW)
     return { state: "normal", normalFromUs: lastUs };
-  const description = `${formatPercent(fraction, 1)} of the recent ${label} are slow: the p${percent} latency is ${formatTime(tailLatencyUs(samples, tail))}, ${compare(formatTime(normalUs))}`;
+  const description = `${formatPercent(fraction, 1)} of the recent ${label} are slow: the p${percent} latency is about ${formatTime(tailLatencyUs(samples, tail))}, ${compare(formatTime(normalUs))}`;
   return decline(fractions, 2) > fraction / 10
     ? { state: "unclear", description: `${description}, but their fraction is falling` }
     : { state: "degraded", description };

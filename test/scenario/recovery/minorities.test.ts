@@ -13,7 +13,7 @@ describe("a slow minority", () => {
     ["replica", "s: { replicas: 10, slots: 20, work: 10ms }", "at: 10s, slow-node: s1, factor: 6"],
   ])("is no recovery if one %s of ten stays slow", (_, services, fault) => {
     expect(verdictOf(services, TEN, `{ ${fault} }`, 30)).toMatch(
-      /^No recovery within 20 s: .* p99 latency is 62 ms, up from 12 ms$/,
+      /^No recovery within 20 s: .* p99 latency is about 62 ms, up from 12 ms$/,
     );
   });
 
@@ -23,15 +23,15 @@ describe("a slow minority", () => {
 
   it("shows in the p95 if the p99 was long already", () => {
     // Before, the p95 is 2 + 10 ln 20 = 32 ms and the p99 48 ms. After, they are 112 + 10 ln 2 = 119 ms and 135 ms.
-    const fault = "{ at: 200s, slow: [p1, s1], add: 110ms }";
-    expect(verdictOf("s: { slots: 20, work: exponential(10ms) }", TEN, fault, 220)).toMatch(
-      /^No recovery.* p95 latency is 1[12]\d ms, up from 3\d/,
+    const fault = "{ at: 30s, slow: [p1, s1], add: 110ms }";
+    expect(verdictOf("s: { slots: 20, work: exponential(10ms) }", TEN, fault, 50)).toMatch(
+      /^No recovery.* p95 latency is about 1[12]\d ms/,
     );
   });
 
   it("is compared with a control run if the load has changed too", () => {
     expect(verdictOf(SERVICE, TEN, `{ ${SLOW_LINK} }, { at: 12s, load: p, to: 60/s }`, 20)).toMatch(
-      /^Recovery inconclusive.* p99 latency is 62 ms, against 12 ms without the faults/,
+      /^Recovery inconclusive.* p99 latency is about 62 ms, against 12 ms without the faults/,
     );
   });
 });

@@ -403,10 +403,10 @@ it.each([
     "a retry budget",
     "s: { work: 12ms, slots: 10 }",
     reads(
-      "nodes: 1, rate: 50/s, policy: { timeout: 20ms, retry: { attempts: 9, wait: 1ms }, budget: { tokens: 30000, retry: 100 } }",
+      "nodes: 1, rate: 50/s, policy: { timeout: 20ms, retry: { attempts: 9, wait: 1ms }, budget: { tokens: 300000, retry: 1000 } }",
     ),
-    // One retry hides most losses, and it does not triple the latency.
-    "{ at: 5s, lossy: [p, s], probability: 4% }",
+    // Retries hide the losses, and few requests need so many that their latency triples.
+    "{ at: 5s, lossy: [p, s], probability: 12% }",
     /using up its retry budget/,
   ],
   [
