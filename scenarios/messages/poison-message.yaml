@@ -4,7 +4,7 @@ concept: messages
 summary: One order can never be carried out. It fails, goes back to the front, and fails again, and a hundred others wait behind it.
 also: [poison message, poison pill, dead letter queue, dlq, delivery limit, head-of-line blocking]
 services:
-  orders: { program: queue, calls: worker, back: front }
+  orders: { program: queue, calls: worker, back: front, deliveries: 1000000 }
   worker: { work: 5ms, calls: store }
   store: { program: single-node, nodes: 1 }
 clients:

@@ -116,7 +116,7 @@ export function heldSettings(set: SweepSet, params: readonly Param[], varied: re
 
 /** Returns the duration of the runs of an experiment, µs; undefined if it is among the `varied` parameters and paths. */
 export function fixedDurationUs(
-  { params, untilUs }: Scenario,
+  { params, untilUs }: Pick<Scenario, "params" | "untilUs">,
   varied: readonly string[],
 ): number | undefined {
   const paths = varied.map((key) => params.find(({ name }) => name === key)?.path ?? key);

@@ -76,6 +76,24 @@ export function deliveriesOf(
   });
 }
 
+/** Returns the replicas of all stores with a log that the clients' updates can reach. */
+export function loggingReplicas(cluster: Cluster): Node[] {
+  const fronts = new Set(cluster.nodes.flatMap(({ isReplica, spec }) => (isReplica ? [] : [spec.calls])));
+  return Array.from(fronts)
+    .flatMap((front) => allDataBehind(front, cluster).flat())
+    .filter(({ program }) => program.commands !== undefined);
+}
+
+/** An update that is younger than this at the end of a run is in transit, not stuck, µs. */
+const MAX_TRANSIT_US = 1_000_000;
+
+/** Returns the most updates that one store has yet to apply at `endUs`; 0 if all the acknowledged ones among them are recent. */
+export function countUndelivered(deliveries: readonly Delivery[], endUs: number): number {
+  const isStuck = ({ type, completeUs }: Operation): boolean =>
+    type === "ok" && endUs - completeUs! > MAX_TRANSIT_US;
+  return Math.max(0, ...deliveries.map(({ open }) => (open.some(isStuck) ? open.length : 0)));
+}
+
 export function isUpdate({ f, key }: Operation): boolean {
   return f !== "read" && key !== undefined;
 }
@@ -247,18 +265,20 @@ export const DELIVERY_CHECKS: Readonly<
 
 function waitingWords(deliveries: readonly Delivery[]): string {
   const open = Math.max(...deliveries.map((delivery) => delivery.open.length));
-  return open === 0 ? "" : `; ${counted(open, "update")} still to be handed on, or given up`;
+  return open === 0 ? "" : `; ${counted(open, "update")} not delivered yet`;
 }
 
-/** The verdict of one of these checks, with the first update that breaks it. */
+/** The verdict of one of these checks, with the first update that breaks it. `down` describes a store that cannot be inspected. */
 export function judgeDelivery(
   name: string,
   deliveries: readonly Delivery[],
+  down?: string,
 ): { readonly verdict: Verdict; readonly why: string; readonly witness?: readonly number[] } {
   const { breaks, words } = DELIVERY_CHECKS[name]!;
   if (deliveries.length === 0)
     return { verdict: "unknown", why: "no system that is up has a log of what took effect" };
   const broken = deliveries.find((delivery) => delivery[breaks].length > 0);
+  if (broken === undefined && down !== undefined) return { verdict: "unknown", why: down };
   const [ambiguous] = breaks === "lost" ? [] : deliveries.flatMap((delivery) => delivery.ambiguous);
   if (broken === undefined && ambiguous !== undefined)
     return {

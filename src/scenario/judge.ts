@@ -8,6 +8,7 @@ import { checksAskedFor } from "./claims/checks-asked-for.ts";
 import { judgeClaim } from "./claims/judge-claim.ts";
 import { describeShortRun } from "./cycles.ts";
 import { computeCoverage, computeMetric } from "./metrics/compute-metric.ts";
+import { countUndelivered, deliveriesOf, DELIVERY_CHECKS, isUpdate } from "./delivery.ts";
 import { discarded } from "./metrics/discarded.ts";
 import { lostUpdates } from "./metrics/lost-updates.ts";
 import type { RunView } from "./metrics/metric.ts";
@@ -107,6 +108,14 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
     return covered === undefined ? [] : [[metric.text, covered] as const];
   });
   const { document } = scenario;
+  // Where there is a recovery verdict, it reports backlogs, unless a delivery check would lead the summary.
+  const mayHideUndelivered =
+    done &&
+    counted === undefined &&
+    cluster.nodes.some(({ program }) => program.owes !== undefined) &&
+    ((isCounting && recovery === undefined) ||
+      checks.some(({ name }) => Object.hasOwn(DELIVERY_CHECKS, name)));
+  const hasAcknowledged = isCounting && view.operations.some((one) => isUpdate(one) && one.type === "ok");
   const summary = summarizeRun({
     checks,
     claims,
@@ -118,6 +127,10 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
         ? (lost ?? lostUpdates.compute(view) ?? undefined)
         : undefined,
     countsDiscarded: typeof lost === "number",
+    whyLossIsUnknown: hasAcknowledged && lost === null ? discarded.whyUnknown!(view) : undefined,
+    undelivered: mayHideUndelivered
+      ? countUndelivered(deliveriesOf(cluster, view.notes, view.operations), view.untilUs)
+      : 0,
     skippedChecks,
     discardedMessages: discardedMessages(cluster),
     stoppedEarly: done ? undefined : `at ${untilUs / 1e6} s of ${cluster.spec.untilUs / 1e6} s`,

@@ -5,7 +5,8 @@ import type { Operation } from "../history/index.ts";
 import type { RunMetrics } from "../metrics/index.ts";
 import { CONVERGENCE, judgementOf, levelNamesOf, NO_HISTORY, type CheckResult } from "./checks.ts";
 import { judgeConvergence } from "./convergence.ts";
-import { deliveriesOf, DELIVERY_CHECKS, judgeDelivery, type Delivery } from "./delivery.ts";
+import { deliveriesOf, DELIVERY_CHECKS, judgeDelivery, type Delivery, loggingReplicas } from "./delivery.ts";
+import { describeDownStore } from "./metrics/down-stores.ts";
 import type { Store } from "./stores.ts";
 
 /** The input of checks. */
@@ -41,7 +42,7 @@ export function runChecks(names: readonly string[], run: CheckedRun): CheckResul
   return names.map((name) => {
     if (name.includes("/")) return { name, ...findViolation(name, run.cluster) };
     if (!isCounted && Object.hasOwn(DELIVERY_CHECKS, name))
-      return { name, ...judgeDelivery(name, deliveries()) };
+      return { name, ...judgeDelivery(name, deliveries(), describeDownStore(loggingReplicas(run.cluster))) };
     if (isCounted && name !== CONVERGENCE) return { name, verdict: "inapplicable", why: NO_HISTORY };
     const found = run.stores.flatMap((store, index): (readonly [Store, Found])[] => {
       const one = name === CONVERGENCE ? judgeCopies(store, run) : levels[index]![name];

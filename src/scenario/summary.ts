@@ -1,5 +1,5 @@
 /** States the result of a run in words. The command line, the web app and the library all show these sentences. */
-import { counted, toPercent } from "../base/index.ts";
+import { counted, formatTime, toPercent } from "../base/index.ts";
 import { formatLevelVerdict } from "../checkers/index.ts";
 import { formatRecovery, type Recovery } from "../metrics/index.ts";
 import type { CheckResult } from "./checks.ts";
@@ -35,6 +35,10 @@ interface RunFacts {
   readonly lostUpdates?: number | undefined;
   /** Whether `lostUpdates` is the metric `discarded`, which includes overwritten updates, instead of `lost-updates`. */
   readonly countsDiscarded?: boolean;
+  /** Why lost updates cannot be counted, although some updates were acknowledged. */
+  readonly whyLossIsUnknown?: string | undefined;
+  /** Updates that a queue, a stream or a cache has yet to deliver, if some have waited for long. */
+  readonly undelivered?: number;
   /** Consistency checks that were not run by default. */
   readonly skippedChecks?: readonly CheckResult[];
   /** Why the run did not reach its end; undefined if it did. */
@@ -76,10 +80,18 @@ export function summarizeRun(facts: RunFacts): Summary {
       ? undefined
       : { status: "degraded" as const, title: "Backlog keeps growing", detail: facts.growingBacklog },
     concludeDiscards(facts.discardedMessages ?? new Map()),
+    concludeUndelivered(facts),
     checksLead ? checks : undefined,
     recovery,
     requests,
     checks,
+    facts.whyLossIsUnknown === undefined
+      ? undefined
+      : {
+          status: "unknown" as const,
+          title: "Number of lost updates unknown",
+          detail: facts.whyLossIsUnknown,
+        },
     // Without a count of lost updates, nothing else shows that the data is unverified.
     facts.lostUpdates === undefined ? concludeChecks(facts.skippedChecks ?? []) : undefined,
     ...concludeExpectations(facts),
@@ -93,6 +105,12 @@ export function summarizeRun(facts: RunFacts): Summary {
       detail: requests.detail,
       others: others.filter((one) => one !== requests),
     };
+  // "Immediately" is about the time after the fault, and must not suggest that the fault was harmless.
+  const isImmediate = facts.recovery?.kind === "recovered" && facts.recovery.recoveryTimeUs === 0;
+  if (main === recovery && isImmediate && requests !== undefined && requests.status !== "ok") {
+    const scope = `this covers only the time from ${formatTime(facts.recovery.faultEndUs)} on; in the whole run, ${requests.title}`;
+    return { ...main, detail: main.detail === "" ? scope : `${main.detail}; ${scope}`, others };
+  }
   return { ...main, others };
 }
 
@@ -180,6 +198,13 @@ function concludeLoss({ lostUpdates: count = 0, countsDiscarded = false }: RunFa
     ? "dropped by the store, whether or not later writes replaced them"
     : "missing from the final state";
   return { status: "failed", title, detail: `reported to clients as successful, but ${fate}` };
+}
+
+function concludeUndelivered({ undelivered = 0 }: RunFacts): Conclusion | undefined {
+  if (undelivered === 0) return undefined;
+  const detail =
+    "still queued, in flight, dead-lettered or on the disk of a crashed node at the end of the run";
+  return { status: "degraded", title: `${counted(undelivered, "update")} undelivered`, detail };
 }
 
 function concludeDiscards(counts: ReadonlyMap<string, number>): Conclusion | undefined {

@@ -236,7 +236,16 @@ function confirmRecovery(findings: readonly Finding[], evidence: RecoveryEvidenc
     );
   const successes = countRequests(evidence, faultEndUs, Infinity, "succeeded");
   if (successes >= (isLasting ? MIN_LASTING_SUCCESSES : 1)) {
-    const recovered = { kind: "recovered", faultEndUs, recoveryTimeUs, faults } as const;
+    const asyncSystems = systems
+      .filter(({ isAsync }) => evidence.hasLastingFault && isAsync)
+      .map(({ name }) => name);
+    const recovered = {
+      kind: "recovered",
+      faultEndUs,
+      recoveryTimeUs,
+      faults,
+      ...(asyncSystems.length > 0 && { asyncSystems }),
+    } as const;
     const mayHideBacklog = systems.some(({ isAsync, backlog }) => isAsync || backlog[first - 1]! > 0);
     if (stepUs === REQUEST_BIN_US || !mayHideBacklog) return recovered;
     // A backlog that clients do not see may have drained at any time before the next sample.

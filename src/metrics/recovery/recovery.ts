@@ -13,6 +13,8 @@ export type Recovery =
       readonly faults: number;
       /** Given if backlogs are sampled less often than every 100 ms: their interval, µs. `recoveryTimeUs` is then an upper bound. */
       readonly resolutionUs?: number;
+      /** Given under a lasting fault or reconfiguration: the asynchronous systems. They keep up, but may deliver more slowly than before. */
+      readonly asyncSystems?: readonly string[];
     }
   | {
       readonly kind: "not-recovered";
@@ -46,11 +48,18 @@ export function formatRecovery(recovery: Recovery): { readonly title: string; re
       title: `No recovery within ${formatTime(recovery.withinUs)}`,
       reason: [recovery.reason, ...origin].join("; "),
     };
-  const { recoveryTimeUs, resolutionUs } = recovery;
+  const { recoveryTimeUs, resolutionUs, asyncSystems } = recovery;
   const notes = [
+    ...(asyncSystems === undefined
+      ? []
+      : [
+          `the fault or change persists, and delivery by ${asyncSystems.map((name) => `"${name}"`).join(", ")} may be slower than before`,
+        ]),
     ...origin,
     ...(resolutionUs === undefined ? [] : [`backlogs are sampled every ${formatTime(resolutionUs)}`]),
   ];
   const time = `${resolutionUs === undefined ? "after" : "within"} ${formatTime(recoveryTimeUs)}`;
+  if (asyncSystems !== undefined)
+    return { title: recoveryTimeUs === 0 ? "Keeping up" : `Caught up ${time}`, reason: notes.join("; ") };
   return { title: `Recovered ${recoveryTimeUs === 0 ? "immediately" : time}`, reason: notes.join("; ") };
 }

@@ -2,7 +2,12 @@ import { isLeadingRole, valuesOf } from "../../base/index.ts";
 import { valueText, type Operation } from "../../history/index.ts";
 import { NO_HISTORY, type CheckResult } from "../checks.ts";
 import { formatCoverage } from "../../metrics/index.ts";
-import { computeCoverage, computeMetric, whyUnknown } from "../metrics/compute-metric.ts";
+import {
+  computeCoverage,
+  computeMetric,
+  computeWithInFlight,
+  whyUnknown,
+} from "../metrics/compute-metric.ts";
 import { partOf, type RunView } from "../metrics/metric.ts";
 import { requiresHistory, type MetricRequest } from "../metrics/metric-request.ts";
 import { findTransient, objectiveValue } from "../metrics/objective-value.ts";
@@ -19,6 +24,8 @@ export interface JudgedRun {
   readonly shortRun?: string | undefined;
   /** In a search: makes a metric unknown if a transient at the end of the run can still change it. */
   readonly rejectsTransients?: true;
+  /** Outside a search: makes a latency include the requests in flight, where that raises it. See `Metric.withInFlight`. */
+  readonly countsInFlight?: true;
   readonly view: RunView;
   readonly checks: readonly CheckResult[];
 }
@@ -46,7 +53,7 @@ export const answers: Readonly<Record<QuestionName, (call: Call, run: JudgedRun)
     if (check.verdict === "inapplicable") return { unknown: `it does not apply: ${check.why}` };
     return { value: check.verdict === "invalid" };
   },
-  metric({ metric }, { view, bounded, shortRun, rejectsTransients }) {
+  metric({ metric }, { view, bounded, shortRun, rejectsTransients, countsInFlight }) {
     if (view.counted !== undefined && requiresHistory(metric!)) return { unknown: NO_HISTORY };
     const objective = bounded && objectiveValue(metric!, bounded, view);
     // An objective value includes the eventual outcomes of the requests in flight.
@@ -71,6 +78,12 @@ export const answers: Readonly<Record<QuestionName, (call: Call, run: JudgedRun)
     const { value, note = formatCoverage(computeCoverage(metric!, view)) } = objective ?? {
       value: computeMetric(metric!, view),
     };
+    const raised = countsInFlight && computeWithInFlight(metric!, view);
+    if (raised !== undefined && raised > (value ?? -1))
+      return {
+        value: inClaimUnits(metric!, raised),
+        ...(raised === Infinity && { text: "possibly unbounded" }),
+      };
     return { value: inClaimUnits(metric!, value), ...(note === "" ? {} : { note }) };
   },
   leader({ times }, { view }) {

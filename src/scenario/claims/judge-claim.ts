@@ -1,5 +1,6 @@
 import { formatDuration } from "../../base/index.ts";
 import type { MetricRequest } from "../metrics/metric-request.ts";
+import { findMetric } from "../metrics/registry.ts";
 import { answers, type JudgedRun } from "./answers.ts";
 import type { Claim, ClaimResult } from "./claim.ts";
 import type { Expression, Operator } from "./expression.ts";
@@ -17,8 +18,26 @@ export function judgeClaim({ say, expect, expression }: Claim, run: JudgedRun): 
     if (evaluate(expression, { ...run, rejectsTransients: true }, reasons) !== true)
       return { ...result, verdict: "unknown", found: joinDistinct(reasons), isUnconfirmed: true };
   }
+  if (value !== undefined && run.bounded === undefined && dependsOnInFlight(expression)) {
+    const raised: string[] = [];
+    if (evaluate(expression, { ...run, countsInFlight: true }, raised) !== value)
+      return {
+        ...result,
+        verdict: "unknown",
+        found: `${result.found}, but with the requests in flight at the end, ${joinDistinct(raised)}. Use a client timeout that is much shorter than the run`,
+      };
+  }
   if (verdict !== "invalid") return result;
   return { ...result, failed: failed.length > 0 ? failed.join("; ") : formatFailure(expect, found) };
+}
+
+function dependsOnInFlight(expression: Expression): boolean {
+  if (expression.is === "literal") return false;
+  if (expression.is === "binary")
+    return dependsOnInFlight(expression.left) || dependsOnInFlight(expression.right);
+  if (expression.is !== "call") return dependsOnInFlight(expression.of);
+  const { metric } = expression.call;
+  return metric !== undefined && findMetric(metric.name)!.withInFlight !== undefined;
 }
 
 function joinDistinct(found: readonly string[]): string {

@@ -29,6 +29,11 @@ export function whyUnknown(request: MetricRequest, run: RunView): string | undef
   return findMetric(request.name)!.whyUnknown?.(viewOf(request, run), tallyOf(request, run));
 }
 
+/** Returns a metric's value with the requests in flight (see `Metric.withInFlight`); undefined if there is no such value. */
+export function computeWithInFlight(request: MetricRequest, run: RunView): number | undefined {
+  return findMetric(request.name)!.withInFlight?.(viewOf(request, run), tallyOf(request, run));
+}
+
 /** Returns the counts that answer a request in a run that keeps no history. */
 function tallyOf(request: MetricRequest, { counted, cluster }: RunView): Tally | undefined {
   if (counted === undefined) return undefined;

@@ -1,5 +1,7 @@
-import { deliveriesOf, type Delivery } from "../delivery.ts";
-import type { Metric } from "./metric.ts";
+import type { Node } from "../../cluster/index.ts";
+import { deliveriesOf, loggingReplicas, type Delivery } from "../delivery.ts";
+import { unknownIfDown } from "./down-stores.ts";
+import type { Metric, RunView } from "./metric.ts";
 
 /** The fate of messages and other updates behind caches, queues and services. */
 export const deliveryMetrics: readonly Metric[] = [
@@ -21,7 +23,7 @@ function count(
   what: keyof Pick<Delivery, "lost" | "doubled" | "reordered">,
   says: string,
 ): Metric {
-  return {
+  return unknownIfDown(replicasInScope, {
     name,
     unit: "",
     says: `${says} In each system with a log that clients' updates reach, or in one: \`${name} of bank\`.`,
@@ -38,5 +40,10 @@ function count(
       );
       return found.length === 0 ? null : found.reduce((sum, delivery) => sum + delivery[what].length, 0);
     },
-  };
+  });
+}
+
+function replicasInScope({ cluster, replicas }: RunView): Node[] {
+  const stores = replicas && new Set(Array.from(replicas, (id) => cluster.nodes[id]!.spec.group));
+  return loggingReplicas(cluster).filter(({ spec }) => stores?.has(spec.group) !== false);
 }

@@ -3,10 +3,11 @@ import type { Operation } from "../../history/index.ts";
 import { acknowledgedAt, appliedUpdates, groupByName, isUpdate, type AppliedUpdates } from "../delivery.ts";
 import { coalescedUpdates, operationNames, pendingUpdates, updateName } from "../pending-updates.ts";
 import { calledReplicas, dataOf, frontsOf, keyNames } from "../stores.ts";
-import type { Metric, RunView } from "./metric.ts";
+import { unknownIfDown } from "./down-stores.ts";
+import type { RunView } from "./metric.ts";
 
 /** Updates that write the same value to the same key are matched by count. */
-export const discarded: Metric = {
+export const discarded = unknownIfDown(storesOfClients, {
   name: "discarded",
   unit: "",
   says:
@@ -25,7 +26,7 @@ export const discarded: Metric = {
     const found = new Set([...(unlogged ?? []), ...(isStamped ? findLosers(whole) : [])]);
     return view.operations.filter((operation) => found.has(operation)).length;
   },
-};
+});
 
 /** Returns the replicas that store the data of the view's clients. */
 function storesOfClients({ cluster, clients }: RunView): Node[] {

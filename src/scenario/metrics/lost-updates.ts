@@ -3,14 +3,15 @@ import { valueText, type Operation, type Value } from "../../history/index.ts";
 import { copiesOf, copiesWith, type Copy } from "../copies.ts";
 import { groupByName, isUpdate } from "../delivery.ts";
 import { operationNames, pendingUpdates } from "../pending-updates.ts";
+import { calledReplicas } from "../stores.ts";
+import { unknownIfDown } from "./down-stores.ts";
 import { groupByKey } from "./group-by-key.ts";
-import type { Metric } from "./metric.ts";
 
 /**
  * Acknowledged updates that are certainly gone. Every rule counts from below: what may have been overwritten, removed or
  * taken away by somebody's right is not lost.
  */
-export const lostUpdates: Metric = {
+export const lostUpdates = unknownIfDown(({ cluster }) => calledReplicas(cluster), {
   name: "lost-updates",
   unit: "",
   says:
@@ -37,7 +38,7 @@ export const lostUpdates: Metric = {
       return held.length === 0 ? sum : sum + (rule?.(group, held) ?? 0);
     }, 0);
   },
-};
+});
 
 /** Finds the acknowledged updates that a component in front of the replicas may still hold. */
 function findPending(

@@ -34,6 +34,11 @@ export interface Metric {
   quantile?(fraction: number, view: RunView, tally?: Tally): number;
   /** Why the run does not decide a metric, if it does not. A claim about the metric is then unknown. */
   whyUnknown?(view: RunView, tally?: Tally): string | undefined;
+  /**
+   * Given for a latency: its value if the requests in flight at the end count with their age; Infinity if too many are overdue.
+   * Undefined if none is in flight. A claim is unknown if this value changes its verdict.
+   */
+  withInFlight?(view: RunView, tally?: Tally): number | undefined;
   /** True for a metric of the recovery verdict, which needs samples of the backlogs. */
   readonly readsRecovery?: true;
   /** True when `fromCounts` may differ: from `compute` by 1/128 at most. */

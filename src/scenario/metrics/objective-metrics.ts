@@ -37,15 +37,19 @@ export const objectiveMetrics: readonly Metric[] = [
   ...BURN_ALERTS.map(({ name, burnRate }): Metric => ({
     ...ofClients(`time-to-detect ${name}`, "ms"),
     says: `Time from the first fault until the alert on a burn rate of ${burnRate} over ${name} fires. ${SAYS}. Before the run there were as many requests a second, all answered. None when it does not fire.`,
-    compute(view) {
-      const faultUs = view.notes.find(({ kind }) => kind === "fault")?.timeUs;
-      if (faultUs === undefined) return null;
-      const firings = firingsOf(answersOf(view), objectiveOf(view));
-      const fired = firings.find(({ alert, fromUs }) => alert.name === name && fromUs >= faultUs);
-      return fired === undefined ? null : (fired.fromUs - faultUs) / 1000;
-    },
+    compute: (view) => timeToDetectMs(name, view),
+    // Requests that fail later cannot make an alert fire earlier, but they can make one fire.
+    whyUnknown: (view) => (timeToDetectMs(name, view) === null ? whyBudgetIsUnknown(view) : undefined),
   })),
 ];
+
+function timeToDetectMs(alertName: string, view: RunView): number | null {
+  const faultUs = view.notes.find(({ kind }) => kind === "fault")?.timeUs;
+  if (faultUs === undefined) return null;
+  const firings = firingsOf(answersOf(view), objectiveOf(view));
+  const fired = firings.find(({ alert, fromUs }) => alert.name === alertName && fromUs >= faultUs);
+  return fired === undefined ? null : (fired.fromUs - faultUs) / 1000;
+}
 
 function countRequests({ cluster }: RunView): Coverage & { failed: number } {
   const totals = clientGroups(cluster, Infinity).flatMap(({ operations }) =>

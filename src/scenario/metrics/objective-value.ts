@@ -6,13 +6,12 @@ import { discardedMessages, fillingCache, spentReserve } from "./recovery-eviden
 import type { MetricRequest } from "./metric-request.ts";
 import type { RunView } from "./metric.ts";
 import { errorBudgetAt } from "./objective-metrics.ts";
+import { exceedsUnserved, inFlightStarts } from "./overdue.ts";
 import { findMetric } from "./registry.ts";
 import { STATISTICS } from "./summary-statistics.ts";
 
 const LATENCY = /^((?:\w+ )?latency) (.+)$/;
 const AVAILABILITY = "answered";
-/** Fraction of requests that a mean or another statistic that is not a percentile may leave out. */
-const MAX_UNSERVED = 0.01;
 
 interface ObjectiveValue {
   /** In the metric's unit. */
@@ -97,13 +96,11 @@ export function objectiveValue(
   const allowsFailures = bounded.some((other) => other.name === AVAILABILITY && hasSameScope(other, request));
   const unserved = inFlight + unsent + (allowsFailures ? 0 : failed + discarded);
   if (unserved === 0) return { value };
-  const unbounded = { value: Infinity, ...note };
-  if (covered === 0) return unbounded;
+  if (exceedsUnserved(statistic, covered, unserved)) return { value: Infinity, ...note };
   const fraction = STATISTICS[statistic]?.fraction;
-  if (fraction === undefined) return unserved > MAX_UNSERVED * (covered + unserved) ? unbounded : { value };
-  // The margin absorbs rounding when exactly the allowed fraction is unserved.
+  if (fraction === undefined) return { value };
   const rank = fraction * (covered + unserved) - 1e-9;
-  return rank > covered ? unbounded : { value: computeQuantile(tail, Math.max(0, rank / covered), view) };
+  return { value: computeQuantile(tail, Math.max(0, rank / covered), view) };
 }
 
 /**
@@ -173,8 +170,8 @@ function countUnsent(request: MetricRequest, isLatency: boolean, run: RunView): 
     if (group.closedLoopClients === 0 || !inScope.has(group.name)) continue;
     const splitUs = isLatency ? untilUs / 2 : 0;
     const blockedSinceUs = [
-      ...inFlightStarts(group, 0, splitUs),
-      ...inFlightStarts(
+      ...inFlightStartsOf(group, 0, splitUs),
+      ...inFlightStartsOf(
         groups.find(({ name }) => name === group.name)!,
         splitUs,
         untilUs,
@@ -190,15 +187,8 @@ function countUnsent(request: MetricRequest, isLatency: boolean, run: RunView): 
   return Math.round(unsent);
 }
 
-/** Returns the start time, to the width of a bin, of each request in flight that started in a time span. */
-function inFlightStarts({ operations }: ClientGroupEvidence, fromUs: number, toUs: number): number[] {
-  return Array.from(operations.values()).flatMap(({ byStart: { timesUs, requests, succeeded, failed } }) =>
-    timesUs.flatMap((timeUs, row) =>
-      timeUs < fromUs || timeUs >= toUs
-        ? []
-        : new Array<number>(requests[row]! - succeeded[row]! - failed[row]!).fill(timeUs),
-    ),
-  );
+function inFlightStartsOf({ operations }: ClientGroupEvidence, fromUs: number, toUs: number): number[] {
+  return Array.from(operations.values()).flatMap(({ byStart }) => inFlightStarts(byStart, fromUs, toUs));
 }
 
 function hasSameScope(one: MetricRequest, other: MetricRequest): boolean {

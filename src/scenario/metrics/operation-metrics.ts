@@ -1,8 +1,8 @@
-import type { Histogram } from "../../base/index.ts";
+import { addHistogram, createHistogram, recordValue, type Histogram } from "../../base/index.ts";
 import { isAnswer, type Operation } from "../../history/index.ts";
 import { sumCounts, type Coverage, type OperationCounts, type Tally } from "../../metrics/index.ts";
 import type { Metric, RunView } from "./metric.ts";
-import { countOverdue, describeUndecided } from "./overdue.ts";
+import { countOverdue, describeUndecided, exceedsUnserved, minInFlightAgesUs } from "./overdue.ts";
 import { requestsOf } from "./requests.ts";
 import { quantile, STATISTICS, summarize, summarizeHistogram } from "./summary-statistics.ts";
 
@@ -157,6 +157,19 @@ function latency(f: string | undefined, statistic: string): Metric {
       return us === null ? null : us / 1000;
     },
     coverage: (view, tally) => latencyCoverage(view, tally, f),
+    withInFlight(view, tally) {
+      const { covered, inFlight } = latencyCoverage(view, tally, f);
+      if (inFlight === 0) return undefined;
+      const overdue = Math.min(inFlight, countOverdue(view, f));
+      if (overdue > 0 && exceedsUnserved(statistic, covered + inFlight - overdue, overdue)) return Infinity;
+      if (tally === undefined)
+        return summarize([...latenciesMs(view, f), ...inFlightAgesMs(view, f)], statistic)!;
+      const histogram = createHistogram();
+      addHistogram(histogram, histogramOf(tally));
+      const agesUs = minInFlightAgesUs(view, f);
+      for (let index = 0; index < inFlight; index++) recordValue(histogram, agesUs[index] ?? 0);
+      return summarizeHistogram(histogram, statistic)! / 1000;
+    },
     quantile: (fraction, view, tally) =>
       tally === undefined
         ? quantile(fraction).of(latenciesMs(view, f).sort((a, b) => a - b))
@@ -177,6 +190,14 @@ function latenciesMs(view: RunView, f: string | undefined): number[] {
   return requestsOf(view)
     .filter(({ isSuccess }) => isSuccess)
     .map(({ startUs, endUs }) => (endUs! - startUs) / 1000);
+}
+
+function inFlightAgesMs(view: RunView, f: string | undefined): number[] {
+  const startsUs =
+    f === undefined
+      ? requestsOf(view).flatMap(({ startUs, endUs }) => (endUs === undefined ? [startUs] : []))
+      : view.operations.flatMap((one) => (one.f === f && one.completeEntry < 0 ? [one.invokeUs!] : []));
+  return startsUs.map((startUs) => ((view.whole ?? view).untilUs - startUs) / 1000);
 }
 
 function begunOf({ begun }: OperationCounts): number {

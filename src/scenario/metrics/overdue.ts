@@ -3,21 +3,58 @@ import { counted } from "../../base/index.ts";
 import { countInFlight, REQUEST_BIN_US, type RequestSeries } from "../../metrics/index.ts";
 import type { RunView } from "./metric.ts";
 import { clientGroups } from "./recovery-evidence.ts";
+import { STATISTICS } from "./summary-statistics.ts";
 
 /** A younger request is never overdue, µs. */
 const MIN_OVERDUE_US = 500_000;
+/** Fraction of requests that a mean or another statistic that is not a percentile may leave out. */
+const MAX_UNSERVED = 0.01;
 
-/** Counts the requests of the view that have been in flight for longer than any request of their kind took to succeed or to fail. */
-export function countOverdue(view: RunView): number {
-  const { cluster, clients, fromUs, untilUs, whole = view } = view;
+/**
+ * Counts the requests of the view that have been in flight for longer than any request of their kind took to succeed or to fail.
+ * With `f`, only the requests of that operation count.
+ */
+export function countOverdue(view: RunView, f?: string): number {
+  const { fromUs, untilUs, whole = view } = view;
+  return seriesOf(view, f).reduce((sum, series) => {
+    const ageUs = Math.max(MIN_OVERDUE_US, 1.5 * longestDurationUs(series)) + REQUEST_BIN_US;
+    return sum + countInFlight(series.byStart, fromUs, Math.min(untilUs, whole.untilUs - ageUs));
+  }, 0);
+}
+
+/** Returns the ages of the requests in flight at the view's client groups, oldest first, µs. Each is up to one bin too low. */
+export function minInFlightAgesUs(view: RunView, f?: string): number[] {
+  const { fromUs, untilUs, whole = view } = view;
+  return seriesOf(view, f)
+    .flatMap(({ byStart }) => inFlightStarts(byStart, fromUs - (fromUs % REQUEST_BIN_US), untilUs))
+    .map((startUs) => Math.max(0, whole.untilUs - startUs - REQUEST_BIN_US))
+    .sort((a, b) => b - a);
+}
+
+/** Returns the start time, to the width of a bin, of each request in flight that started in a time span. */
+export function inFlightStarts(byStart: RequestSeries["byStart"], fromUs: number, toUs: number): number[] {
+  const { timesUs, requests, succeeded, failed } = byStart;
+  return timesUs.flatMap((timeUs, row) =>
+    timeUs < fromUs || timeUs >= toUs
+      ? []
+      : new Array<number>(requests[row]! - succeeded[row]! - failed[row]!).fill(timeUs),
+  );
+}
+
+/** Whether a latency statistic has no bound if `unserved` requests are infinitely slow and `served` ones are not. */
+export function exceedsUnserved(statistic: string, served: number, unserved: number): boolean {
+  const fraction = STATISTICS[statistic]?.fraction ?? 1 - MAX_UNSERVED;
+  // The margin absorbs rounding when exactly the allowed fraction is unserved.
+  return served === 0 || fraction * (served + unserved) - 1e-9 > served;
+}
+
+function seriesOf({ cluster, clients }: RunView, f: string | undefined): RequestSeries[] {
   const names = clients && new Set(Array.from(clients, (id) => cluster.nodes[id]!.spec.group ?? ""));
   return clientGroups(cluster, Infinity)
     .filter(({ name }) => names?.has(name) !== false)
-    .flatMap(({ operations }) => Array.from(operations.values()))
-    .reduce((sum, series) => {
-      const ageUs = Math.max(MIN_OVERDUE_US, 1.5 * longestDurationUs(series)) + REQUEST_BIN_US;
-      return sum + countInFlight(series.byStart, fromUs, Math.min(untilUs, whole.untilUs - ageUs));
-    }, 0);
+    .flatMap(({ operations }) =>
+      f === undefined ? Array.from(operations.values()) : (operations.get(f) ?? []),
+    );
 }
 
 /** Explains that requests in flight leave a metric open; undefined unless they could more than double the failures. */

@@ -5,6 +5,7 @@ import { edit } from "../engine/run-controller.ts";
 import { openSweep } from "../laboratory/open-experiment.ts";
 import { announce } from "../parts/announcer.tsx";
 import { useIsHidden } from "../state/view-store.ts";
+import { listChoices } from "./parameter-choices.ts";
 import { sliderOf, type ParameterSlider } from "./parameter-scale.ts";
 
 /** One adjustable value: a parameter of the scenario, or a setting of its document. */
@@ -98,8 +99,10 @@ function Control(props: ControlProps): ReactNode {
         value={setting.value}
         onChange={(event) => commit(event.currentTarget.value)}
       >
-        {(choices.includes(setting.value) ? choices : [setting.value, ...choices]).map((choice) => (
-          <option key={choice}>{choice}</option>
+        {listChoices(choices, setting.value).map(({ value, text }) => (
+          <option key={value} value={value}>
+            {text}
+          </option>
         ))}
       </select>
     </>
@@ -111,10 +114,10 @@ function Radios({ id, setting: { label, says, value, choices }, disabled, commit
     <fieldset className="parameter-radios" disabled={disabled}>
       <legend title={says}>{label}</legend>
       <div>
-        {choices?.map((choice) => (
+        {listChoices(choices ?? [], value).map(({ value: choice, text }) => (
           <label key={choice}>
             <input type="radio" name={id} checked={choice === value} onChange={() => commit(choice)} />
-            {choice}
+            {text}
           </label>
         ))}
       </div>

@@ -75,6 +75,11 @@ export function RunTable(props: Props): ReactNode {
               <th scope="col" className={isOfAll ? "" : "number"}>
                 {measure.kind === "claim" ? "claim" : measure.name}
               </th>
+              {!isOfAll && (
+                <th scope="col">
+                  <span className="visually-hidden">relative size and coverage</span>
+                </th>
+              )}
               {checks.map(({ name }) => (
                 <th key={name} scope="col" className="wide-only">
                   {name.slice(name.indexOf("/") + 1)}
@@ -94,7 +99,9 @@ export function RunTable(props: Props): ReactNode {
                 <td className="wide-only mono">{row.fingerprint}</td>
                 <td className={isOfAll ? "" : "number"}>
                   <RunValue {...{ row, measure, units }} />
-                  {!isOfAll && (
+                </td>
+                {!isOfAll && (
+                  <td>
                     <span className="wide-only bar">
                       <i
                         style={{
@@ -102,8 +109,9 @@ export function RunTable(props: Props): ReactNode {
                         }}
                       />
                     </span>
-                  )}
-                </td>
+                    <span className="quiet">{formatCoverage(row.coverage?.[measure.name])}</span>
+                  </td>
+                )}
                 {checks.map(({ name }) => (
                   <td key={name} className="wide-only">
                     {row.verdicts[name] !== undefined && (
@@ -145,11 +153,5 @@ function RunValue({
   }
   if (value === null) return "no value";
   if (isShare(measure, units)) return value === 1 ? "yes" : "no";
-  const coverage = formatCoverage(row.coverage?.[measure.name]);
-  return (
-    <>
-      {valueText(value, measure, units)}
-      {coverage !== "" && <span className="quiet"> ({coverage})</span>}
-    </>
-  );
+  return valueText(value, measure, units);
 }

@@ -5,6 +5,7 @@ import { CopyButton } from "../parts/copy-button.tsx";
 import type { Settings } from "../route/route.ts";
 import { Downloads } from "./downloads.tsx";
 import { toFactorTexts } from "./matter/factor-text.ts";
+import { RunLength } from "./run-length.tsx";
 import { METHOD_WORDS } from "./sample/choose-sample.tsx";
 import { readSample } from "./sample/read-sample.ts";
 import { forecastText } from "./time-left.ts";
@@ -24,7 +25,7 @@ interface Props {
 export function SweepFacts({ document, address, sweep, onChange }: Props): ReactNode {
   const { vary, sample, seeds = 1 } = address;
   const plan = readSample(sample ?? "");
-  const { params, faults, untilUs, from } = document;
+  const { params, faults, from } = document;
   const pathOf = (name: string): string => params.find((one) => one.name === name)?.path ?? name;
   const isVaried = (name: string): boolean => vary.some(([other]) => other === name);
   const held = params
@@ -51,12 +52,8 @@ export function SweepFacts({ document, address, sweep, onChange }: Props): React
       {allHeld.length > 0 && <h3>Held</h3>}
       <Facts facts={allHeld} />
       <h3>Repeated</h3>
-      <Facts
-        facts={[
-          ["seeds", seeds === 1 ? "1" : `1 to ${countText(seeds)}`],
-          ["each until", formatTime(untilUs)],
-        ]}
-      />
+      <Facts facts={[["seeds", seeds === 1 ? "1" : `1 to ${countText(seeds)}`]]} />
+      <RunLength {...{ document, vary }} />
       <Progress sweep={sweep} />
       <p className="sweep-actions">
         <button type="button" className="outline" onClick={onChange}>

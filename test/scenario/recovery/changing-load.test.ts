@@ -58,7 +58,7 @@ describe("a rate curve that changes after the run", () => {
   });
 
   it("makes an overload inconclusive only if it may end it", () => {
-    expect(queued("[30s, 10/s], [100s, 1/s]")).toMatch(/^Recovery inconclusive: .*, but .*"Recovered/);
+    expect(queued("[30s, 10/s], [100s, 1/s]")).toMatch(/^Recovery inconclusive: .*, but .*"Caught up/);
     expect(queued("[900s, 10/s], [910s, 1/s]")).toMatch(/^Recovery inconclusive: .*rate of p1 changes/);
     expect(queued("[30s, 10/s], [40s, 12/s]")).toMatch(/^No recovery/);
   });

@@ -58,5 +58,5 @@ it("ignores the requests at a paused consumer whose partitions have moved", () =
     "q: { program: stream, partitions: 10, groups: { g: { calls: w } } }, w: { replicas: 10, work: 5ms }";
   const writers = "p: { calls: q, rate: 20/s, mix: { write: 1 }, keys: 200 }";
   // The session times out after 45 s.
-  expect(verdictOf(services, writers, "{ at: 10s, pause: w1 }", 100)).toMatch(/^Recovered after 4[4-9]/);
+  expect(verdictOf(services, writers, "{ at: 10s, pause: w1 }", 100)).toMatch(/^Caught up after 4[4-9]/);
 });

@@ -3,6 +3,7 @@ import { shellWord } from "../../../base/index.ts";
 import { heldSettings, rankFactors } from "../../../experiments/index.ts";
 import { CopyButton } from "../../parts/copy-button.tsx";
 import type { Settings } from "../../route/route.ts";
+import { RunLength } from "../run-length.tsx";
 import type { SweepAddress } from "../sweep-address.ts";
 import type { SweptDocument } from "../use-document.ts";
 import { useWork } from "../use-work.ts";
@@ -71,6 +72,7 @@ function Analysis({ document, address, onVary, effort, shown, onShow, onMore }: 
             </div>
           ))}
         </dl>
+        <RunLength {...{ document, vary }} />
         <WorkProgress work={work} />
         <p className="sweep-actions">
           <button type="button" className="outline" onClick={() => onVary(vary)}>

@@ -1,0 +1,27 @@
+import type { Node } from "../../cluster/index.ts";
+import type { Metric, RunView } from "./metric.ts";
+
+/** Explains that a store has no running node at the end of the run; undefined if every store among `replicas` has one. */
+export function describeDownStore(replicas: readonly Node[]): string | undefined {
+  const running = new Set(replicas.filter(({ status }) => status === "up").map(({ spec }) => spec.group));
+  const down = replicas.find(({ spec }) => !running.has(spec.group));
+  if (down === undefined) return undefined;
+  const store = down.spec.group === undefined ? "every node" : `"${down.spec.group}"`;
+  return `${store} is down or paused at the end, so its data cannot be inspected. End the fault before the run ends`;
+}
+
+/** Wraps a count that inspects running stores, so that it is unknown instead of 0 if one of the stores is down. */
+export function unknownIfDown(replicasOf: (view: RunView) => readonly Node[], metric: Metric): Metric {
+  return {
+    ...metric,
+    says: `${metric.says} Unknown instead of 0 if a store has no running node at the end.`,
+    compute(view) {
+      const count = metric.compute(view);
+      return count === 0 && describeDownStore(replicasOf(view)) !== undefined ? null : count;
+    },
+    whyUnknown(view) {
+      const reason = describeDownStore(replicasOf(view));
+      return reason !== undefined && (metric.compute(view) ?? 0) === 0 ? reason : undefined;
+    },
+  };
+}

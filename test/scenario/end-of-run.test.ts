@@ -1,0 +1,129 @@
+import { describe, expect, it } from "vitest";
+import { createRun, type RunResult } from "../../src/scenario/index.ts";
+import { open } from "./open.ts";
+
+function run(text: string, claims: readonly string[] = [], record?: "least"): RunResult {
+  const listed = JSON.stringify(claims.map((claim) => ({ say: claim, expect: claim })));
+  const simulation = createRun(
+    open(`lightcone: 1\ntitle: Test\n${text}\nclaims: ${listed}`),
+    record && { record },
+  );
+  simulation.advance();
+  return simulation.result();
+}
+
+const verdicts = ({ claims }: RunResult): string[] => claims.map(({ verdict }) => verdict);
+
+describe.each([undefined, "least"] as const)("claims with requests in flight, record: %s", (record) => {
+  const paused = (at: string): string => `
+services: { api: { slots: 100, work: 1ms } }
+clients: { users: { calls: api, rate: 100/s, mix: { read: 100 }, policy: {} } }
+network: { latency: 1ms }
+faults: [{ at: ${at}, pause: api }]
+checks: []
+run: { until: 10s }`;
+
+  it("leaves a latency open if requests in flight are older than its bound", () => {
+    // About 4% of the requests are in flight, for up to 400 ms. None is overdue.
+    const bounds = [
+      "p99) < 100ms",
+      "p99) > 100ms",
+      "max) < 100ms",
+      "p50) < 100ms",
+      "p99) < 1s",
+      "p99) < 1us",
+    ];
+    const claims = [
+      ...bounds.map((bound) => `metric(latency ${bound}`),
+      "metric(read latency p99) < 100ms",
+      "metric(latency p99, to=9s) < 100ms",
+    ];
+    expect(verdicts(run(paused("9600ms"), claims, record)).join(" ")).toBe(
+      "unknown unknown unknown valid valid invalid unknown valid",
+    );
+  });
+
+  it("gives no upper bound for a statistic that overdue requests decide", () => {
+    const claims = ["p99) < 1min", "mean) < 1min", "p50) < 100ms", "p99) > 1us"].map(
+      (bound) => `metric(latency ${bound}`,
+    );
+    expect(verdicts(run(paused("8s"), claims, record))).toEqual(["unknown", "unknown", "valid", "valid"]);
+  });
+
+  it("leaves the time to detect open while requests hang", () => {
+    const claims = ["metric(time-to-detect 3d) < 1s", "not (metric(time-to-detect 3d) < 1s)"];
+    expect(verdicts(run(paused("5s"), claims, record))).toEqual(["unknown", "unknown"]);
+  });
+});
+
+describe("a store that is down at the end", () => {
+  const stores = (faults: string): string => `
+services: { a: { program: single-node, nodes: 1 }, b: { program: single-node, nodes: 1 } }
+clients:
+  first: { calls: a, rate: 10/s, until: 1s, mix: { write: 100 } }
+  second: { calls: b, rate: 10/s, until: 1s, mix: { write: 100 } }
+faults: [${faults}]
+checks: [delivered]
+run: { until: 4s }`;
+  const claims = ["discarded", "lost-updates", "updates lost"].map((name) => `metric(${name}) == 0`);
+
+  it.each(["{ at: 2s, crash: a }", "{ at: 2s, crash: a }, { at: 2s, crash: b }"])(
+    "makes counts of lost updates unknown: %s",
+    (faults) => {
+      const result = run(stores(faults), claims);
+      expect(verdicts(result)).toEqual(["unknown", "unknown", "unknown"]);
+      expect(result.checks.find(({ name }) => name === "delivered")!.verdict).toBe("unknown");
+      expect([result.summary, ...result.summary.others].map(({ title }) => title)).toContain(
+        "Number of lost updates unknown",
+      );
+    },
+  );
+
+  it("does not affect the count of another store", () => {
+    expect(verdicts(run(stores("{ at: 2s, crash: a }"), ["metric(updates lost of b) == 0"]))).toEqual([
+      "valid",
+    ]);
+    expect(verdicts(run(stores(""), claims))).toEqual(["valid", "valid", "valid"]);
+  });
+});
+
+describe("the summary of a run with a queue", () => {
+  const services = `
+services:
+  orders: { program: queue, calls: worker, back: front }
+  worker: { work: 1ms, calls: store }
+  store: { program: single-node, nodes: 1 }
+network: { latency: 1ms }`;
+
+  it.each(["[delivered]", "[delivered-in-order]", "[]"])(
+    "counts the updates behind a poison message, with checks %s",
+    (checks) => {
+      const writes = [1, 2, 3].map((value) => `{ at: ${value + 1}00ms, client: c, write: [k2, ${value}] }`);
+      const { summary } = run(`${services}
+clients: { users: { calls: orders, nodes: [c], script: [{ at: 100ms, client: c, cas: [k1, 999, 1] }, ${writes.join(", ")}] } }
+checks: ${checks}
+run: { until: 3s }`);
+      expect(summary).toMatchObject({ status: "degraded", title: "3 updates undelivered" });
+    },
+  );
+
+  it("does not say that a permanently slower consumer has recovered", () => {
+    const { summary } = run(`${services}
+clients: { users: { calls: orders, rate: 3/s, mix: { write: 100 } } }
+faults: [{ at: 10s, change: worker, to: { work: 40ms } }]
+run: { until: 40s }`);
+    expect(summary.title).toBe("Keeping up");
+    expect(summary.detail).toContain('delivery by "orders" may be slower than before');
+  });
+});
+
+it("says that an immediate recovery does not cover the failures during a burst", () => {
+  const { summary } = run(`
+services: { api: { slots: 100, work: 1ms, limit: { rate: 100/s, by: bucket } } }
+clients: { robot: { calls: api, rate: [[0s, 5/s], [2s, 5/s], [2s, 1000/s], [3s, 1000/s], [3s, 5/s]], mix: { read: 100 }, policy: {} } }
+run: { until: 8s }`);
+  expect(summary.title).toBe("Recovered immediately");
+  expect(summary.detail).toMatch(
+    /^this covers only the time from 3 s on; in the whole run, 2\d(\.\d)?% of requests succeeded$/,
+  );
+});
