@@ -1,6 +1,6 @@
 import { counted } from "../base/index.ts";
 import type { Cluster, Node, Note } from "../cluster/index.ts";
-import { valueText, type Operation } from "../history/index.ts";
+import { valueText, type Operation, type Value } from "../history/index.ts";
 import { leaderAt } from "./metrics/role-history.ts";
 import {
   coalescedUpdates,
@@ -30,8 +30,14 @@ export interface Delivery {
   readonly ambiguous: readonly Operation[];
 }
 
-/** The positions in a store's log at which each update was applied, by `updateName`, in ascending order. */
-export type AppliedUpdates = ReadonlyMap<string, readonly number[]>;
+/** The entries of a store's log, by `updateName`, in log order. */
+export type AppliedUpdates = ReadonlyMap<string, readonly LogEntry[]>;
+
+interface LogEntry {
+  readonly position: number;
+  /** False for a read, and for a compare-and-set that found another value: it reached the store, but changed nothing. */
+  readonly hasEffect: boolean;
+}
 
 /**
  * Returns one result for each store with a log that the clients' updates can reach. Stores without a running node are left out.
@@ -133,14 +139,20 @@ export function appliedUpdates(
     .filter((commands) => commands !== undefined)
     .sort((one, other) => other.length - one.length);
   if (log === undefined) return undefined;
-  const applied = new Map<string, number[]>();
+  const applied = new Map<string, LogEntry[]>();
+  const values = new Map<string, Value>();
   const seen = new Set<string>();
   log.forEach((command, position) => {
     if (command === null || seen.has(`${command.session} ${command.id}`)) return;
     seen.add(`${command.session} ${command.id}`);
     const name = updateName(command);
-    if (applied.has(name)) applied.get(name)!.push(position);
-    else applied.set(name, [position]);
+    const { f, key, value } = command;
+    const current = values.get(key) ?? null;
+    const [expected, next] = f === "cas" ? (value as readonly [Value, Value]) : [current, value];
+    const entry = { position, hasEffect: f !== "read" && valueText(current) === valueText(expected) };
+    if (entry.hasEffect) values.set(key, next);
+    if (applied.has(name)) applied.get(name)!.push(entry);
+    else applied.set(name, [entry]);
   });
   return applied;
 }
@@ -171,20 +183,23 @@ function classify(
     // A rejected update cannot account for a log entry, unless nothing else can.
     const accepted = all.filter(({ type, error }) => type !== "fail" || error === undefined);
     const updates = accepted.length > 0 ? accepted : all;
-    const positions = applied.get(name) ?? [];
+    const entries = applied.get(name) ?? [];
+    const positions = entries.filter(({ hasEffect }) => hasEffect).map(({ position }) => position);
     const pendingCount = pending.get(name) ?? 0;
     const acknowledged = updates.filter(({ type }) => type === "ok").length;
     const appliedAnywhere = Math.max(...related.map((log) => log.get(name)?.length ?? 0));
     const due = Math.max(acknowledged, Math.min(updates.length, appliedAnywhere));
     // The number of these updates that must be in the log by now.
     const settled = Math.max(0, due - pendingCount - (coalesced.get(name) ?? 0));
-    const isAmbiguous = positions.length > Math.max(1, settled) && positions.length <= updates.length;
+    // The number of entries with an effect that must come from different updates.
+    const distinct = Math.max(1, settled - (entries.length - positions.length));
+    const isAmbiguous = positions.length > distinct && positions.length <= updates.length;
     return {
-      lost: updates.slice(positions.length, settled),
-      open: updates.slice(positions.length, positions.length + pendingCount),
+      lost: updates.slice(entries.length, settled),
+      open: updates.slice(entries.length, entries.length + pendingCount),
       doubled: updates.slice(0, Math.max(0, positions.length - updates.length)),
       ambiguous: isAmbiguous ? updates : [],
-      applications: boundApplications(updates, positions, Math.max(1, settled)),
+      applications: boundApplications(updates, positions, distinct),
     };
   });
   return {

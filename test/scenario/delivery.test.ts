@@ -46,6 +46,22 @@ describe("the fate of updates behind a queue", () => {
     expect(found[2]).toEqual(["invalid", "k = 1 took effect after a later one in bank"]);
   });
 
+  it("does not count a compare-and-set that found another value as an effect", () => {
+    const cas = (atMs: number, from: number, to: number): string =>
+      `{ at: ${atMs}ms, client: c, cas: [k, ${from}, ${to}] }`;
+    const verdicts = (queue: string, work: string, ...steps: string[]): string[] =>
+      judged(
+        `s: { program: queue, calls: w, ${queue} }, w: { replicas: 2, work: ${work}, calls: bank }, ${BANK}`,
+        people(...steps),
+      ).map(([verdict]) => verdict);
+    // The comparison fails in all five deliveries, some of which come after the later write.
+    expect(verdicts("deliveries: 5", "100ms", cas(1000, 9, 1), step(1150, 2))).toEqual([
+      "valid",
+      "valid",
+      "valid",
+    ]);
+  });
+
   it("is open while a message waits somewhere", () => {
     const dead = `s: { program: queue, calls: w }, w: { work: 100ms, calls: bank }, ${BANK}`;
     expect(judged(dead, people(step(1000, 1)), "{ at: 500ms, crash: w }")[0]![0]).toBe("valid");
