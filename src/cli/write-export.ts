@@ -1,5 +1,6 @@
 import { once } from "node:events";
 import { basename } from "node:path";
+import { pendingMessages } from "../cluster/index.ts";
 import { ENGINE, type Advance, type Run } from "../scenario/index.ts";
 import type { ExportFacts } from "../session/index.ts";
 import { pollSignals, type Ending } from "./ending.ts";
@@ -17,7 +18,15 @@ export function factsOf({ cluster, scenario: opened, seed }: Run, outcome: Advan
   const scenario = { ...opened, file: basename(opened.file) };
   const isWhole = outcome === "done" && cluster.spec.untilUs === scenario.untilUs;
   const fingerprint = isWhole ? { fingerprint: cluster.fingerprint() } : {};
-  return { cluster, trace: cluster.kernel.trace, scenario, seed, engine: ENGINE, ...fingerprint };
+  return {
+    cluster,
+    trace: cluster.kernel.trace,
+    pending: pendingMessages(cluster),
+    scenario,
+    seed,
+    engine: ENGINE,
+    ...fingerprint,
+  };
 }
 
 /**

@@ -17,6 +17,7 @@ export { connectionAssumptions, hasConnections, loadConnections } from "./connec
 export * from "./disk.ts";
 export { failureOutcome } from "./duplicates.ts";
 export * from "./event-kind.ts";
+export { pendingMessages, type PendingMessage } from "./message-fate.ts";
 export * from "./fault.ts";
 export * from "./fields.ts";
 export type { FaultPayload } from "./fault-schedule.ts";

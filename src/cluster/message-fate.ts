@@ -1,5 +1,5 @@
 import type { Cluster } from "./cluster.ts";
-import type { EventKind } from "./event-kind.ts";
+import { ARRIVED, EventKind, kindOf } from "./event-kind.ts";
 import type { NodeId } from "./program.ts";
 
 /** Records the end of a message's way: it arrived, or was dropped and why. */
@@ -15,4 +15,41 @@ export function recordFate(
   cluster.kernel.record(fate, to, from, tag, cause, payload);
   cluster.arrivals[fate]!++;
   cluster.observer?.onArrival(cluster.kernel.nowUs, from, to, fate);
+}
+
+/** A message that has been sent but not yet handled or dropped. The trace has no record of it. */
+export interface PendingMessage {
+  readonly from: NodeId;
+  readonly to: NodeId;
+  readonly tag: number;
+  /** The event that sent it. */
+  readonly cause: number;
+  /** The earliest time at which it can be handled or dropped. */
+  readonly dueUs: number;
+  /** True if it has reached its node, which is busy or paused. */
+  readonly isQueued: boolean;
+  readonly payload: unknown;
+}
+
+/** Returns the messages in the network and those queued at a node, in no particular order. */
+export function pendingMessages({ kernel: { queue }, nodes }: Cluster): PendingMessage[] {
+  const pending: PendingMessage[] = [];
+  queue.forEachWaiting((slot) => {
+    const kind = queue.kind[slot]!;
+    if (kindOf(kind) !== EventKind.deliver) return;
+    pending.push({
+      from: queue.peer[slot]!,
+      to: queue.node[slot]!,
+      tag: queue.tag[slot]!,
+      cause: queue.cause[slot]!,
+      dueUs: queue.time[slot]!,
+      isQueued: (kind & ARRIVED) !== 0,
+      payload: queue.payload[slot],
+    });
+  });
+  for (const { id, backlog } of nodes)
+    for (const { kind, peer, tag, cause, payload } of backlog)
+      if (kindOf(kind) === EventKind.deliver)
+        pending.push({ from: peer, to: id, tag, cause, dueUs: queue.nowUs, isQueued: true, payload });
+  return pending;
 }

@@ -1,6 +1,6 @@
 import type { Coverage, Recovery, Summary } from "../scenario/index.ts";
 import type { InputError, Result } from "../base/index.ts";
-import type { Note, PartitionView, RecordedEntry } from "../cluster/index.ts";
+import type { PendingMessage, Note, PartitionView, RecordedEntry } from "../cluster/index.ts";
 import type { Value } from "../history/index.ts";
 import type { TraceColumns } from "../kernel/index.ts";
 import type { ExportedFile, ExportFormat } from "./exports/format.ts";
@@ -273,6 +273,8 @@ export interface Progress {
   readonly notes: readonly Note[];
   readonly history: readonly RecordedEntry[];
   readonly violations: readonly ViolationInfo[];
+  /** Once a traced run has stopped: the messages that have no record because they were neither handled nor dropped. */
+  readonly pending?: readonly Pick<PendingMessage, "from" | "to" | "tag" | "cause" | "dueUs">[];
   readonly computedUs: number;
   readonly events: number;
   readonly done: boolean;
@@ -300,7 +302,7 @@ export interface AttemptsOf {
 export interface AttemptInfo {
   /** From 1. */
   readonly number: number;
-  /** Its arrival, or its loss. */
+  /** Its arrival or loss; the event that sent it if it is still pending. */
   readonly event: number;
   readonly sentUs: number;
   /** The node that it was for: of several behind a balancer, the chosen one. */
@@ -377,6 +379,8 @@ export interface NodeFrame {
   readonly rows: readonly (readonly [label: string, value: string])[];
   /** Two or three words that stand beside a node without a role. */
   readonly brief?: string;
+  /** Messages that have arrived and wait because the node is busy or paused, by sender. Absent if there are none. */
+  readonly queuedFrom?: Readonly<Record<number, number>>;
   /** Of a stream. */
   readonly partitions?: readonly PartitionView[];
   /** The newest entries of its log. */

@@ -1,6 +1,7 @@
 import {
   EventKind,
   isDrop,
+  pendingMessages,
   type ClientRequest,
   type ClientResponse,
   type Cluster,
@@ -52,6 +53,15 @@ export function attemptsOf(
       attempt.answeredUs = trace.timeUs(at);
       attempt.answer = message.error ?? message.outcome;
     }
+  }
+  for (const { from, to, cause, payload } of pendingMessages(cluster).sort((a, b) => a.cause - b.cause)) {
+    const message = payload as Partial<ClientRequest> | undefined;
+    if (from !== node || cause < event || message?.session !== process || message.f === undefined) continue;
+    const sentUs = trace.timeUs(cause);
+    id ??= message.id;
+    const number = message.attempt ?? 1;
+    if (message.id !== id || sentUs > untilUs || attempts.some((known) => known.number === number)) continue;
+    attempts.push({ number, event: cause, sentUs, to: cluster.nameOf(to), isLost: false });
   }
   return attempts;
 }

@@ -6,6 +6,7 @@ import {
   willBeDropped,
   type Cluster,
   measureNode,
+  pendingMessages,
   type Node,
   type NodeDescription,
 } from "../cluster/index.ts";
@@ -20,10 +21,11 @@ import { cellText, messageText } from "./words.ts";
 export function frameOf(cluster: Cluster, trace: Trace | undefined, hash: boolean): Frame {
   const event = cluster.events - 1;
   const timers = armedTimers(cluster);
+  const queued = queuedMessages(cluster);
   return {
     event,
     timeUs: event < 0 ? 0 : cluster.nowUs,
-    nodes: cluster.nodes.map((_, id) => nodeFrame(cluster, id, timers.get(id) ?? [])),
+    nodes: cluster.nodes.map((_, id) => nodeFrame(cluster, id, timers.get(id) ?? [], queued.get(id))),
     messages: trace === undefined ? [] : messagesInFlight(cluster, trace),
     partitions: cluster.network.conditions.flatMap((condition) =>
       condition.groups === undefined ? [] : [condition.groups],
@@ -33,7 +35,12 @@ export function frameOf(cluster: Cluster, trace: Trace | undefined, hash: boolea
   };
 }
 
-function nodeFrame(cluster: Cluster, id: number, timers: NodeFrame["timers"]): NodeFrame {
+function nodeFrame(
+  cluster: Cluster,
+  id: number,
+  timers: NodeFrame["timers"],
+  queuedFrom: NodeFrame["queuedFrom"],
+): NodeFrame {
   const node = cluster.nodes[id]!;
   const names = (other: number): string => cluster.nameOf(other);
   const isDescribed = node.status !== "down" && node.state !== undefined;
@@ -45,6 +52,7 @@ function nodeFrame(cluster: Cluster, id: number, timers: NodeFrame["timers"]): N
     status: node.status,
     ...(isDescribed ? node.program.roleOf?.(node.state) : {}),
     ...description,
+    ...(queuedFrom === undefined ? {} : { queuedFrom }),
     clock: { localUs: cluster.localTime(id), driftPpm: node.clock.driftPpm },
     disk: {
       cells: diskCells(cluster, id),
@@ -100,6 +108,18 @@ function armedTimers(cluster: Cluster): ReadonlyMap<number, NodeFrame["timers"]>
     else ofNode.push(timer);
   }
   return timers;
+}
+
+/** Counts the messages that wait at a busy or paused node, by node and sender. */
+function queuedMessages(cluster: Cluster): ReadonlyMap<number, NodeFrame["queuedFrom"]> {
+  const queued = new Map<number, Record<number, number>>();
+  for (const { from, to, isQueued } of pendingMessages(cluster)) {
+    if (!isQueued) continue;
+    const counts = queued.get(to) ?? {};
+    counts[from] = (counts[from] ?? 0) + 1;
+    queued.set(to, counts);
+  }
+  return queued;
 }
 
 function messagesInFlight(cluster: Cluster, trace: Trace): InFlight[] {

@@ -7,6 +7,7 @@ import {
   valueAt,
   valuesOf,
 } from "../base/index.ts";
+import { pendingMessages } from "../cluster/index.ts";
 import { NO_NODE } from "../kernel/index.ts";
 import {
   ENGINE,
@@ -175,6 +176,11 @@ function progress(branch: Branch, done: boolean, budget: string | undefined): Pr
   sent.history += history.length;
   sent.violations += violations.length;
   const isOver = done && sent.records === trace.length;
+  const hasStopped = (done || budget !== undefined) && sent.records === trace.length;
+  const pending =
+    hasStopped && !timeline.isCounted
+      ? pendingMessages(frontier).map(({ from, to, tag, cause, dueUs }) => ({ from, to, tag, cause, dueUs }))
+      : undefined;
   branch.done = isOver;
   // A long log takes half a second to hash: once a branch.
   branch.fingerprint = isOver ? (branch.fingerprint ?? frontier.fingerprint()) : undefined;
@@ -183,6 +189,7 @@ function progress(branch: Branch, done: boolean, budget: string | undefined): Pr
     notes,
     history,
     violations,
+    ...(pending === undefined ? {} : { pending }),
     computedUs: isOver ? frontier.spec.untilUs : frontier.nowUs,
     events: frontier.events,
     done: isOver,
@@ -355,6 +362,7 @@ async function exported(open: Open, branch: Branch, format: ExportFormat): Promi
   const facts = snapshotOf({
     cluster: frontier,
     trace,
+    pending: pendingMessages(frontier),
     scenario,
     fileName: fileNameOf(branch, open.source.file, open.branches.infos()),
     seed,

@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import type { Browser, Page } from "playwright-core";
 import { expect } from "vitest";
+import { pendingMessages } from "../../src/cluster/index.ts";
 import { createRun, ENGINE, parseScenario } from "../../src/scenario/index.ts";
 import { readTraceFile } from "../../src/session/exports/index.ts";
 import { exportParts } from "../../src/session/index.ts";
@@ -36,7 +37,14 @@ browserTest("what the page exports is what Node exports of the same run", async 
   const run = createRun(parsed.value, { seed: "7", trace: "full" });
   run.advance();
   const { cluster, scenario, seed } = run;
-  const facts = { cluster, trace: cluster.kernel.trace, scenario, seed, engine: ENGINE };
+  const facts = {
+    cluster,
+    trace: cluster.kernel.trace,
+    pending: pendingMessages(cluster),
+    scenario,
+    seed,
+    engine: ENGINE,
+  };
   const csv = await save(page, "CSV");
   expect(csv.name).toBe("first-election.seed-7.events.csv");
   expect(csv.bytes.toString()).toBe([...exportParts("csv", facts)].join(""));

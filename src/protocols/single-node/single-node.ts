@@ -212,6 +212,11 @@ function describe(state: SingleNodeState): NodeDescription {
   const { log, applied, machine, publisher } = state;
   const told =
     publisher === undefined ? [] : [["published", `${publisher.published} of ${applied}`] as const];
-  const rows = [logRow(log), ["carried out", String(applied)] as const, ...told, ...keyRows(machine.store)];
+  const rows = [
+    logRow(log),
+    ["writes applied", String(applied)] as const,
+    ...told,
+    ...keyRows(machine.store),
+  ];
   return { role: roleOf(state), term: 0, rows, log: logCells(log, applied) };
 }

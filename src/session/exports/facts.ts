@@ -1,5 +1,5 @@
 import { forkList } from "../../base/index.ts";
-import type { Cluster } from "../../cluster/index.ts";
+import type { Cluster, PendingMessage } from "../../cluster/index.ts";
 import { NO_NODE, type Trace } from "../../kernel/index.ts";
 import type { Scenario } from "../../scenario/index.ts";
 import type { SavedRun } from "../api.ts";
@@ -16,6 +16,8 @@ export interface ExportFacts {
   readonly cluster: ExportedCluster;
   /** Level `full`. */
   readonly trace: Trace;
+  /** Messages that were sent but have no record in `trace` yet. */
+  readonly pending: readonly PendingMessage[];
   readonly scenario: Scenario;
   /** The name of the run's files, before the seed: for an edited run it has the branch. The scenario's when left out. */
   readonly fileName?: string;

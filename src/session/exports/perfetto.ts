@@ -27,9 +27,11 @@ export function* perfettoLines(facts: ExportFacts): Generator<string> {
     lookAhead,
   );
   const counter = new FlightCounter();
+  const pending = new Map<number, number>();
+  for (const { cause } of facts.pending) pending.set(cause, (pending.get(cause) ?? 0) + 1);
   for (let index = 0; index < facts.trace.length; index++) {
     yield counter.before(facts.trace.timeUs(index)) + recordLines(facts, sent, index);
-    counter.add(sent.count(index) - (endsFlight(facts, index) ? 1 : 0));
+    counter.add(sent.count(index) + (pending.get(index) ?? 0) - (endsFlight(facts, index) ? 1 : 0));
     for (const lines of aside) yield* lines(index);
   }
   for (const lines of aside) yield* lines(Infinity);

@@ -19,7 +19,7 @@ const SLICE = 8_192;
 export class RunBins {
   readonly bins: TimeBins;
   readonly #untilUs: number;
-  /** Messages by when they were sent. One that is on its way at the run's end is not known to have been. */
+  /** Messages by when they were sent, including those still pending at the end of the run. */
   readonly sent: Readonly<Record<MessageFamily, BinCounter>>;
   readonly lost: BinCounter;
   readonly completed: Readonly<Record<Completion, BinCounter>>;
@@ -36,6 +36,7 @@ export class RunBins {
   readonly #phasesRead: number[];
   #records = 0;
   #completions = 0;
+  #pending = 0;
   #isSorted = true;
 
   constructor(info: RunInfo, data: RunData) {
@@ -60,12 +61,16 @@ export class RunBins {
 
   /** Takes in what the run has more; stops early when `isLate` says so. True once all is counted. */
   extend(isLate: () => boolean): boolean {
-    const { columns, moments } = this.#data;
+    const { columns, moments, pending } = this.#data;
     const completions = moments.count("operation");
     while (this.#records < columns.length) {
       if (isLate()) return false;
       const end = Math.min(columns.length, this.#records + SLICE);
       while (this.#records < end) this.#addRecord(this.#records++);
+    }
+    while (this.#pending < pending.length) {
+      const { tag, cause } = pending[this.#pending++]!;
+      this.#addSend(tag, cause, 0);
     }
     while (this.#completions < completions) {
       if (isLate()) return false;
@@ -144,14 +149,18 @@ export class RunBins {
     const { columns } = this.#data;
     const kind = columns.kind[record]!;
     if (!isMessage(kind)) return;
-    const cause = columns.cause[record]!;
-    const family = this.#families[columns.tag[record]!] ?? "other";
-    const sentUs = cause === NO_CAUSE ? 0 : columns.timeUs[cause]!;
+    this.#addSend(columns.tag[record]!, columns.cause[record]!, record);
     const ends = binOf(this.bins, columns.timeUs[record]!);
-    const counter = family === "timer" ? this.sent.other : this.sent[family];
-    counter.add(binOf(this.bins, sentUs), cause === NO_CAUSE ? record : cause);
     this.#ended.add(ends, record);
     if (isDrop(kind)) this.lost.add(ends, record);
+  }
+
+  /** `record` is the event that the chart links to if the message has no cause. */
+  #addSend(tag: number, cause: number, record: number): void {
+    const family = this.#families[tag] ?? "other";
+    const sentUs = cause === NO_CAUSE ? 0 : this.#data.columns.timeUs[cause]!;
+    const counter = family === "timer" ? this.sent.other : this.sent[family];
+    counter.add(binOf(this.bins, sentUs), cause === NO_CAUSE ? record : cause);
   }
 
   #addCompletion(index: number): void {

@@ -31,7 +31,7 @@ export function useRunBins(): CountedRun | undefined {
       const isDone = bins.extend(() => performance.now() > endMs);
       const { progress } = bins;
       const shown = shownBins(bins);
-      const state = `${shown} ${data.columns.length} ${progress}`;
+      const state = `${shown} ${data.columns.length} ${data.pending.length} ${progress}`;
       if (state !== told) setCounted({ bins, shown, progress });
       told = state;
       timer = window.setTimeout(count, isDone ? EVERY_MS : 0);

@@ -53,7 +53,8 @@ function addFlight(scene: Scene, batches: Map<string, Batch>, flight: Flight, dr
   if (from === undefined || to === undefined || tag === undefined || from === to) return;
   if (scene.isHidden?.[flight.tag] === true) return;
   const { cone, data } = scene;
-  const isFaded = cone !== undefined && !isFlightInCone(cone, data.columns, flight.record);
+  const isFaded =
+    cone !== undefined && (flight.record < 0 || !isFlightInCone(cone, data.columns, flight.record));
   const look = `${tag.family} ${isFaded ? "faded" : ""}`;
   const x0 = scene.x(flight.sentUs);
   const x1 = scene.x(flight.endUs);
@@ -64,7 +65,8 @@ function addFlight(scene: Scene, batches: Map<string, Batch>, flight: Flight, dr
     isDrop(flight.endKind) && (head === undefined || (head.y - end.y) * Math.sign(to.y - from.y) >= 0);
   const stop = isDead ? end : (head ?? { x: x1, y: to.y });
   const start = startInSight(scene.plot.left, { x: x0, y: from.y }, stop);
-  if (head === undefined) scene.hits.push({ x: stop.x, y: stop.y, event: flight.record });
+  if (head === undefined && flight.record >= 0)
+    scene.hits.push({ x: stop.x, y: stop.y, event: flight.record });
   const pixels = [start.x, start.y, stop.x, stop.y].map(Math.round).join();
   const place = `${look} ${tag.reply} ${isDead} ${pixels}`;
   if (drawn.has(place)) return;

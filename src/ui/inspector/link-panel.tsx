@@ -99,17 +99,19 @@ function Traffic({ from, to, onWay }: Ends & { readonly onWay: number }): ReactN
   const data = useRun((state) => state.data);
   useRun((state) => state.version);
   const event = usePlayhead((state) => state.event);
+  const queued = useRun((state) => state.frame?.nodes[to]?.queuedFrom?.[from] ?? 0);
   const records = useMemo(() => ({ of: data, link: new LinkRecords(from, to) }), [data, from, to]);
   if (info === undefined || data === undefined) return null;
   records.link.extend(data.columns);
   const { arrived, dropped, last } = records.link.countsUntil(event);
   const delays = records.link.delaysUntil(event, data.columns);
   const facts: Fact[] = [
-    { label: "sent", value: countText(arrived + dropped + onWay) },
+    { label: "sent", value: countText(arrived + dropped + onWay + queued) },
     { label: "arrived", value: countText(arrived) },
     { label: "dropped", value: countText(dropped) },
     { label: "on their way", value: countText(onWay) },
   ];
+  if (queued > 0) facts.push({ label: "queued at the receiver", value: countText(queued) });
   if (delays.length > 0)
     facts.push({
       label: `delay of the last ${countText(delays.length)}`,

@@ -1,10 +1,12 @@
 import type { Columns } from "./columns.ts";
-import { NO_CAUSE } from "./kinds.ts";
+import { EventKind, NO_CAUSE } from "./kinds.ts";
 import type { RunData } from "./run-data.ts";
 
-/** A message on its way at some moment. `record` is where its flight ends. */
+/** A message on its way at some moment. `record` is where its flight ends; negative if the run stops before that. */
 export interface Flight {
   readonly record: number;
+  /** The record that sent it. */
+  readonly cause: number;
   readonly from: number;
   readonly to: number;
   readonly tag: number;
@@ -21,19 +23,25 @@ export interface Flights {
 }
 
 /**
- * The messages in flight right after record `event`, from the trace alone: exact at every instant between two events,
+ * The messages in flight right after record `event`, from the trace and the messages pending at its end: exact at every instant between two events,
  * without asking the engine. At most `most` are returned; of some only, where `isWanted` says which.
  */
 export function flightsAt(
-  { columns, flights }: RunData,
+  { columns, flights, pending }: RunData,
   event: number,
   most: number,
-  isWanted: (record: number) => boolean = () => true,
+  isWanted: (flight: Flight) => boolean = () => true,
 ): Flights {
-  const open = flights.at(columns, event).filter(isWanted);
-  const sentAt = (record: number): number => columns.cause[record]!;
-  open.sort((a, b) => sentAt(a) - sentAt(b) || a - b);
-  return { all: open.length, newest: open.slice(-most).map((record) => flightOf(columns, record)) };
+  const open = flights.at(columns, event).map((record) => flightOf(columns, record));
+  const lastUs = columns.timeUs[columns.length - 1] ?? 0;
+  pending.forEach(({ from, to, tag, cause, dueUs }, index) => {
+    if (cause === NO_CAUSE || cause > event) return;
+    const sentUs = columns.timeUs[cause]!;
+    const endUs = Math.max(dueUs, lastUs + 1);
+    open.push({ record: -1 - index, cause, from, to, tag, sentUs, endUs, endKind: EventKind.deliver });
+  });
+  const wanted = open.filter(isWanted).sort((a, b) => a.cause - b.cause || a.record - b.record);
+  return { all: wanted.length, newest: wanted.slice(-most) };
 }
 
 /** Share of its way that a message has gone: 0 … 1. */
@@ -46,6 +54,7 @@ export function flightOf(columns: Columns, record: number): Flight {
   const cause = columns.cause[record]!;
   return {
     record,
+    cause,
     from: columns.peer[record]!,
     to: columns.node[record]!,
     tag: columns.tag[record]!,

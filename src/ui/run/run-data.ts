@@ -14,7 +14,7 @@ import { Samples } from "./samples.ts";
 import { TakenOut } from "./taken-out.ts";
 
 /** Content of one answer of the engine. */
-export type Known = Pick<Progress, "columns" | "notes" | "history" | "violations">;
+export type Known = Pick<Progress, "columns" | "notes" | "history" | "violations" | "pending">;
 
 /** Records that are taken over at once: a few milliseconds of work. */
 const PORTION = 20_000;
@@ -45,6 +45,8 @@ export class RunData {
   /** As they came: what a branch that begins like this run takes over. */
   readonly #notes: Note[] = [];
   readonly #history: RecordedEntry[] = [];
+  /** Messages that were neither handled nor dropped when the run stopped; empty until then. */
+  pending: NonNullable<Known["pending"]> = [];
   /** The longest time a message was under way. */
   longestFlightUs = 0;
   /** Median flight time of messages: the scale of everything that is drawn over time. */
@@ -81,6 +83,7 @@ export class RunData {
     this.classes.extend(this.columns);
     this.flights.extend(this.columns);
     this.#measureFlights();
+    this.pending = progress.pending ?? this.pending;
     for (const note of progress.notes) {
       this.#notes.push(note);
       this.nodes.add(note);

@@ -7,7 +7,6 @@ import { isSystem } from "../run/groups.ts";
 import type { NodePhase } from "../run/node-history.ts";
 import type { GroupLayout } from "./group-layout.ts";
 import type { GroupPart } from "./group-zones.ts";
-import { HeldMessages } from "./held-messages.tsx";
 import { NO_MAJORITY, sideWords } from "./side-words.ts";
 import type { Point } from "./stage-layout.ts";
 
@@ -108,12 +107,7 @@ export function GroupTitles(props: Props): ReactNode {
       </g>
     );
   });
-  return (
-    <>
-      <HeldMessages layout={layout} points={points} textSize={textSize} />
-      {titles}
-    </>
-  );
+  return titles;
 }
 
 /** The words of a system's nodes where they have no room of their own: each once. */

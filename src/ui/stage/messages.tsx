@@ -39,7 +39,9 @@ export function Messages(props: Props): ReactNode {
   const { isPage } = useSide();
   const data = useRun((state) => state.data);
   const tags = useRun((state) => state.info?.tags);
-  const selected = useSelection(({ selection }) => (selection.kind === "event" ? selection.event : -1));
+  const selected = useSelection(({ selection }) =>
+    selection.kind === "event" ? selection.event : undefined,
+  );
   if (data === undefined || tags === undefined) return null;
   const { all, newest: flights } = flightsOf(data, event, MOST_MESSAGES);
   const radiusOf = (node: number): number => (isClient(node) ? layout.clientSide / 2 + 2 : layout.radius + 3);
@@ -65,7 +67,8 @@ export function Messages(props: Props): ReactNode {
             key={flight.record}
             className={`message ${tag.family} ${place.isDead ? "dead" : ""}`}
             onClick={({ currentTarget }) => {
-              if (flight.record !== selected) select({ kind: "event", event: flight.record });
+              if (flight.record < 0) select({ kind: "event", event: flight.cause });
+              else if (flight.record !== selected) select({ kind: "event", event: flight.record });
               else if (isPage && !place.isDead) openFaultMenu({ kind: "message", ...flight }, currentTarget);
             }}
           >

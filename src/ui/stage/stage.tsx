@@ -35,6 +35,7 @@ import { sideWords } from "./side-words.ts";
 import { FOOT_LINE, layoutStage } from "./stage-layout.ts";
 import { StageWords } from "./stage-words.tsx";
 import { useAnimatedPoints } from "./use-animated-points.ts";
+import { QueuedMessages } from "./queued-messages.tsx";
 import { useGroupStage } from "./use-group-stage.ts";
 import { Walls } from "./walls.tsx";
 import "./stage.css";
@@ -285,6 +286,7 @@ export function ClusterDrawing({
           sideOf={sideOf}
         />
       )}
+      <QueuedMessages frames={frames} layout={layout} points={points} textSize={textSize} />
       {groupStage !== undefined && (
         <groupStage.GroupTitles
           layout={layout}

@@ -1,3 +1,4 @@
+import { pendingMessages } from "../../../src/cluster/index.ts";
 import { createRun, ENGINE, parseScenario } from "../../../src/scenario/index.ts";
 import { exportParts, type ExportFacts, type ExportFormat } from "../../../src/session/exports/index.ts";
 
@@ -23,7 +24,15 @@ export function factsOf(seed = "7", document = smallScenario): ExportFacts {
   run.advance();
   const { cluster } = run;
   const fingerprint = cluster.fingerprint();
-  return { cluster, trace: cluster.kernel.trace, scenario: parsed.value, seed, engine: ENGINE, fingerprint };
+  return {
+    cluster,
+    trace: cluster.kernel.trace,
+    pending: pendingMessages(cluster),
+    scenario: parsed.value,
+    seed,
+    engine: ENGINE,
+    fingerprint,
+  };
 }
 
 /** The whole file. */

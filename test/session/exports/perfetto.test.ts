@@ -166,7 +166,7 @@ describe("a trace for Perfetto", () => {
       args!["messages"] === undefined ? [] : [args!["messages"]],
     );
     expect(counts.every((count) => (count as number) >= 0)).toBe(true);
-    expect(counts.at(-1)).toBe(0);
+    expect(counts.at(-1)).toBe(facts.pending.length);
   });
 
   it("is in the order of time", () => {

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { EventKind } from "../../../src/ui/run/kinds.ts";
 import { RunData } from "../../../src/ui/run/run-data.ts";
-import { flightsBesideHeld } from "../../../src/ui/stage/held-messages.tsx";
+import { flightsBesideHeld } from "../../../src/ui/stage/held-messages.ts";
 import { infoOf } from "../run/infos.ts";
 import { chunkOf } from "../run/records.ts";
 
