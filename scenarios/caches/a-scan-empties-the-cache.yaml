@@ -17,8 +17,8 @@ metrics: [latency mean of people from 5s to 10s, latency mean of people from 11s
 claims:
   - { say: "The report raises the mean latency above 12 ms.", expect: "metric(latency mean of people, from=11s, to=20s) > 12ms" }
   - { say: "Before it, a request took less than 9 ms on average.", expect: "metric(latency mean of people, from=5s, to=10s) < 9ms" }
-  - { say: "With SIEVE nobody notices the report.", with: { evicts: sieve }, expect: "metric(latency mean of people, from=11s, to=20s) < 7.5ms" }
-  - { say: "With S3-FIFO neither.", with: { evicts: s3-fifo }, expect: "metric(latency mean of people, from=11s, to=20s) < 7.5ms" }
+  - { say: "With SIEVE, the mean latency stays below 7.5 ms during the report.", with: { evicts: sieve }, expect: "metric(latency mean of people, from=11s, to=20s) < 7.5ms" }
+  - { say: "With S3-FIFO, it also stays below 7.5 ms.", with: { evicts: s3-fifo }, expect: "metric(latency mean of people, from=11s, to=20s) < 7.5ms" }
   - { say: "FIFO is worse than LRU.", with: { evicts: fifo }, expect: "metric(latency mean of people, from=11s, to=20s) > 14ms" }
 lesson: ./a-scan-empties-the-cache.md
 next: caches/the-hot-key

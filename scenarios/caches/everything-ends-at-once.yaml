@@ -1,7 +1,7 @@
 lightcone: 1
 title: Everything ends at once
 concept: caches
-summary: All entries were made in the same second, so all of them end in the same second.
+summary: The cache was filled within a few seconds, so all of its entries expire within a few seconds.
 also: [cache avalanche, ttl jitter, expiry, thundering herd]
 services:
   cache: { program: cache, calls: database, ttl: 20s, singleFlight: true }

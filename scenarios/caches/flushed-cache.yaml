@@ -1,7 +1,7 @@
 lightcone: 1
 title: A flushed cache, and a dead database
 concept: caches
-summary: The cache is emptied for a moment. The database gets twenty times its usual load, and neither of them comes back.
+summary: The cache is flushed once. The database gets more than twenty times its usual load, and neither of them recovers.
 also: [cold cache, cache avalanche, thundering herd, metastable failure, cache restart]
 services:
   cache: { program: cache, calls: database }

@@ -18,6 +18,6 @@ claims:
   - { say: "In a minute the page is made more than 250 times.", expect: "metric(cache fetches) > 250" }
   - { say: "With single flight it is made six times.", with: { singleFlight: true }, expect: "metric(cache fetches) == 6" }
   - { say: "Some people still wait for half a second.", with: { singleFlight: true }, expect: "metric(latency max, from=5s) > 500ms" }
-  - { say: "With an old page in the meantime nobody waits.", with: { stale: 5s }, expect: "metric(latency max, from=5s) < 5ms" }
+  - { say: "With stale-while-revalidate, no request waits once the cache is filled.", with: { stale: 5s }, expect: "metric(latency max, from=5s) < 5ms" }
 lesson: ./stampede.md
 next: caches/flushed-cache

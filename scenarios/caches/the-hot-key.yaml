@@ -19,6 +19,6 @@ claims:
   - { say: "One request in a hundred takes longer than 0.3 s.", expect: "metric(latency p99, from=5s) > 300ms" }
   - { say: "Spread at random, all are quick.", with: { rule: random }, expect: "metric(latency p99, from=5s) < 20ms" }
   - { say: "The price: the database is asked twice as often.", with: { rule: random }, expect: "metric(cache fetches) > 1200" }
-  - { say: "Before, it is asked for each key once.", expect: "metric(cache fetches) < 700" }
+  - { say: "With consistent hashing, the database gets fewer than 700 requests.", expect: "metric(cache fetches) < 700" }
 lesson: ./the-hot-key.md
 next: caches/the-stale-set-race

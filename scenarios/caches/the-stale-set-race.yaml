@@ -1,7 +1,7 @@
 lightcone: 1
 title: An old value comes back into the cache
 concept: caches
-summary: A read that was under way during a write puts the old value back, and nobody deletes it again.
+summary: A read that overlaps a write puts the old value back into the cache, where it stays until the next write.
 also: [stale set, cache invalidation, memcache lease, cache aside, race condition]
 services:
   cache: { program: cache, calls: database, writes: delete }

@@ -1,7 +1,7 @@
 lightcone: 1
 title: I have just written that
 concept: messages
-summary: Writes go to a log, reads to a view that follows it. Who writes and looks at once does not find what they wrote.
+summary: Writes go to a log, and reads go to a view that follows it. A client that reads right after its write often gets the old value.
 also: [cqrs, event sourcing, projection, read model, read your writes, materialized view]
 services:
   shop: { replicas: 2, slots: 20, work: 1ms, calls: [{ to: orders, only: writes }, { to: view, only: reads }] }

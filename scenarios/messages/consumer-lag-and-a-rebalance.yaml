@@ -33,7 +33,7 @@ claims:
     expect: metric(lag max, from=118s, to=120s) > 5500 and metric(lag max, from=118s, to=120s) < 6500
   - say: In the last minute the workers process more than 6,000 orders, and only about 3,000 of them count.
     expect: metric(requests served of workers, from=60s) > 6000 and metric(messages processed, from=60s) > 2700 and metric(messages processed, from=60s) < 3300
-  - say: More than two thousand are billed twice.
+  - say: Orders are billed again more than 2,000 times.
     expect: metric(updates doubled) > 2000
   - say: With thirty seconds in place of two no worker leaves. They do some 135 orders a second, and are done within half a minute.
     with: { maxPoll: 30s }

@@ -21,7 +21,7 @@ params:
 checks: [delivered, delivered-once, delivered-in-order]
 metrics: [updates lost, updates doubled of warehouse, updates reordered]
 claims:
-  - { say: "No order is lost, whoever dies.", expect: "metric(updates lost) == 0" }
+  - { say: "Despite three crashes, no stored order is lost.", expect: "metric(updates lost) == 0" }
   - { say: "Each is carried out once.", expect: "metric(updates doubled) == 0" }
   - { say: "They come in the order in which they were written.", expect: "metric(updates reordered) == 0" }
   - { say: "A warehouse that does not remember carries some out twice.", with: { remembers: 1ms }, expect: "metric(updates doubled of warehouse) > 0" }

@@ -1,7 +1,7 @@
 lightcone: 1
 title: Paid twice
 concept: messages
-summary: A worker stands still with payments in its hands. The queue does what it promises, and customers pay twice.
+summary: A worker pauses while it holds a payment. The queue redelivers it, as promised, and a customer pays twice.
 also: [idempotency key, at least once, exactly once, duplicate message, visibility timeout]
 services:
   payments: { program: queue, calls: workers, lease: 2s }

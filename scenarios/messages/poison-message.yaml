@@ -1,7 +1,7 @@
 lightcone: 1
 title: One message that nobody can digest
 concept: messages
-summary: One order can never be carried out. It fails, goes back to the front, and fails again, and a hundred others wait behind it.
+summary: One order can never be processed. It fails, returns to the front of the queue, and fails again, while 150 others pile up behind it.
 also: [poison message, poison pill, dead letter queue, dlq, delivery limit, head-of-line blocking]
 services:
   orders: { program: queue, calls: worker, back: front, deliveries: 1000000 }

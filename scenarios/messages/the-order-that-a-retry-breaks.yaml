@@ -22,6 +22,6 @@ claims:
   - { say: "Four payments are booked after later ones of the same account.", expect: "metric(updates reordered) == 4" }
   - { say: "None is lost.", expect: "metric(updates lost) == 0" }
   - { say: "At its old place, a message is not overtaken.", with: { back: place }, expect: "metric(updates reordered) == 0" }
-  - { say: "One by one for each account, neither.", with: { perKey: true }, expect: "metric(updates reordered) == 0" }
+  - { say: "With one message at a time per account, no payment is reordered.", with: { perKey: true }, expect: "metric(updates reordered) == 0" }
 lesson: ./the-order-that-a-retry-breaks.md
 next: messages/paid-twice

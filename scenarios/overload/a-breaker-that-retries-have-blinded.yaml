@@ -1,7 +1,7 @@
 lightcone: 1
 title: A breaker that retries have blinded
 concept: overload
-summary: After a first outage the breaker is full of refused retries. In the second one it lets 700 requests through and does not open.
+summary: After a first outage, the breaker's window is full of rejected retries. In the second outage, it lets 700 requests through before it opens.
 also: [circuit breaker, retries, opossum, sliding window]
 services:
   shop: { slots: 50, work: 20ms }
@@ -24,6 +24,6 @@ metrics: [attempts from 10s to 16s, attempts from 44s to 54s]
 claims:
   - { say: "In the second outage some 700 requests are sent to a shop that does not answer.", expect: "metric(attempts, from=44s, to=54s) > 600" }
   - { say: "A breaker that counts only what it let through lets fewer than 50 out.", with: { counts: false }, expect: "metric(attempts, from=44s, to=54s) < 50" }
-  - { say: "It is enough not to ask again while the breaker is open.", with: { on: [timeout, error] }, expect: "metric(attempts, from=44s, to=54s) < 300" }
+  - { say: "If the page does not retry calls that the breaker rejected, fewer than 300 are sent.", with: { on: [timeout, error] }, expect: "metric(attempts, from=44s, to=54s) < 300" }
 lesson: ./a-breaker-that-retries-have-blinded.md
 next: overload/the-newest-first

@@ -1,7 +1,7 @@
 lightcone: 1
 title: Half as much again
 concept: overload
-summary: A service gets half as many requests again as it can serve. Its queue decides whether everybody is served late or two of three in time.
+summary: A service gets 50% more requests than it can serve. Its queue decides whether nearly all of them time out or two in three succeed.
 also: [load shedding, CoDel, adaptive LIFO, controlled delay, rate limit, adaptive concurrency, goodput]
 services:
   shop: { slots: 4, work: exponential(10ms) }
@@ -15,14 +15,14 @@ params:
   limit: { path: services.shop.limit, choices: [300/s, 400/s], label: rate limit }
 metrics: [throughput from 5s, latency p99 from 5s, utilization]
 claims:
-  - say: With a queue without end nobody is served in time.
-    expect: metric(throughput, from=5s, to=19s) < 1/s
+  - say: With an unbounded queue, no request is served in time after the first half second.
+    expect: metric(operations ok, from=500ms, to=19s) == 0
   - { say: "1. A time-out in the queue, shorter while the queue is never empty: two of three are served.", with: { shed: timeout }, expect: "metric(throughput, from=5s, to=19s) > 380/s" }
   - { say: "2. CoDel with its usual interval refuses too few for a long time.", with: { shed: codel }, expect: "metric(throughput, from=5s, to=19s) < 300/s" }
   - { say: "3. CoDel with a shorter interval does as well as the time-out.", with: { shed: { by: codel, interval: 20ms } }, expect: "metric(throughput, from=5s, to=19s) > 380/s" }
   - { say: "4. Room for 20 requests: the same.", with: { room: 20 }, expect: "metric(throughput, from=5s, to=19s) > 380/s" }
   - { say: "5. A room that adapts finds nearly as much by itself.", with: { room: { by: gradient, start: 10, least: 4 } }, expect: "metric(throughput, from=5s, to=19s) > 380/s" }
   - { say: "6. A rate limit below what the service can do wastes the rest.", with: { limit: 300/s }, expect: "metric(throughput, from=5s, to=19s) < 305/s" }
-  - { say: "7. One at exactly what it can do helps nobody: the first burst fills the queue, which then never gets shorter.", with: { limit: 400/s }, expect: "metric(throughput, from=5s, to=19s) < 1/s" }
+  - { say: "7. A rate limit equal to the capacity does not help: the first burst fills the queue, which does not drain.", with: { limit: 400/s }, expect: "metric(throughput, from=5s, to=19s) < 1/s" }
 lesson: ./a-queue-that-sheds.md
 next: caches/stampede

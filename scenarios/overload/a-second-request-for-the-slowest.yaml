@@ -14,9 +14,9 @@ params:
   load: { path: clients.people.rate, choices: [300/s, 2000/s], label: lookups }
 metrics: [latency p50, latency p99, attempts, operations, utilization]
 claims:
-  - { say: "One of a hundred waits for half a second.", expect: "metric(latency p99) > 490ms" }
-  - { say: "With a second request after 50 ms it waits for less than 80 ms, for less than five per cent more requests.", with: { hedge: { after: 50ms } }, expect: "metric(latency p99) < 80ms and metric(attempts) < metric(operations) * 1.05" }
-  - { say: "In the busy hour everybody is served well without it.", with: { load: 2000/s }, expect: "metric(latency p50) < 30ms" }
+  - { say: "The p99 latency is half a second.", expect: "metric(latency p99) > 490ms" }
+  - { say: "With a hedge after 50 ms, the p99 latency is below 80 ms, for less than five per cent more requests.", with: { hedge: { after: 50ms } }, expect: "metric(latency p99) < 80ms and metric(attempts) < metric(operations) * 1.05" }
+  - { say: "In the busy hour, the median latency without hedging is below 30 ms.", with: { load: 2000/s }, expect: "metric(latency p50) < 30ms" }
   - { say: "With a second request after 5 ms the busy hour is an outage.", with: { load: 2000/s, hedge: { after: 5ms } }, expect: "metric(latency p50) > 1s" }
 lesson: ./a-second-request-for-the-slowest.md
 next: overload/two-choices

@@ -19,6 +19,6 @@ metrics: [comes-back, recovery-time, operations ok from 25s to 44s, operations f
 claims:
   - { say: "Nobody asks twice, and yet the shop does not come back.", expect: "metric(comes-back) == 0" }
   - { say: "A balancer that waits three seconds for an answer leaves the healthy alone.", with: { patience: 3s }, expect: "metric(comes-back) == 1" }
-  - { say: "With a server more than needed nothing happens.", with: { load: 280/s }, expect: "metric(comes-back) == 1" }
+  - { say: "At 280 requests a second, three servers are enough, and the shop recovers.", with: { load: 280/s }, expect: "metric(comes-back) == 1" }
 lesson: ./checks-that-eject-the-healthy.md
 next: overload/healthy-and-unasked

@@ -1,7 +1,7 @@
 lightcone: 1
 title: How long a stall, at how much load?
 concept: overload
-summary: Below a third of its capacity a database survives any stall. Above, it survives only those shorter than its clients' patience.
+summary: Below a third of its capacity, a database recovers from any stall. Above that, the higher the load, the shorter the stall that starts a retry storm.
 also: [metastable failure, phase diagram, vulnerable state, breaking point, retry storm]
 services:
   db: { work: 5ms }
@@ -17,7 +17,7 @@ params:
 metrics: [comes-back, recovery-time]
 claims:
   - { say: "At 120 requests a second, two seconds are too long.", expect: "metric(comes-back) == 0" }
-  - { say: "Four tenths of a second are survived, also near full load.", with: { stall: 400ms, load: 180/s }, expect: "metric(comes-back) == 1" }
+  - { say: "At 180 requests a second, the database recovers from a 400 ms stall.", with: { stall: 400ms, load: 180/s }, expect: "metric(comes-back) == 1" }
   - { say: "Four seconds are survived at 60 requests a second, after a while.", with: { stall: 4s, load: 60/s }, expect: "metric(comes-back) == 1 and metric(recovery-time) > 10s" }
   - { say: "At 80 requests a second, a single second is too long.", with: { stall: 1s, load: 80/s }, expect: "metric(comes-back) == 0" }
 lesson: ./how-long-a-stall.md

@@ -1,7 +1,7 @@
 lightcone: 1
 title: A retry storm outlives its cause
 concept: overload
-summary: A database stands still for half a second. Its clients repeat their requests, and from then on no request is answered.
+summary: A database pauses for half a second. Its clients retry, and less than two seconds later no request succeeds any more.
 also: [retry storm, metastable failure, outage, overload, retries without backoff]
 cluster: { nodes: 1, program: single-node, cpu: 2ms }
 network: { latency: 1ms }
@@ -22,15 +22,15 @@ params:
 checks: [linearizable]
 metrics: [operations ok, operations fail, latency p50]
 predict:
-  ask: "The database can answer 500 requests a second, and its clients send 350. It has stood still for half a second. When does it answer them again?"
+  ask: "The database can answer 500 requests a second, and its clients send 350. It resumes now, after a pause of half a second. When does the system recover for good?"
   at: 2.5s
-  choices: [Within a second, "After a few seconds, when the queue is empty", "Never, while the clients go on like this"]
+  choices: [Within a second, "After a few seconds, when the queue is empty", "Not while the load and the retries continue"]
   answer: 3
   seen: 6s
-  why: Clients wait for 200 ms and then repeat a request. The queue is longer than that, so the database works only on requests that nobody waits for any more.
+  why: Responses resume at once, but clients retry after 200 ms, so the queue keeps growing. From about 3.9 s on, every response arrives after its client has given up.
 claims:
   - { say: "Before the pause every request is answered.", expect: "metric(operations fail, from=0s, to=1.5s) == 0 and metric(operations ok, from=1s, to=2s) > 0" }
-  - { say: "From two seconds after the pause on, no request is answered.", expect: "metric(operations ok, from=4.5s, to=10s) == 0" }
+  - { say: "From two seconds after the pause on, no request succeeds.", expect: "metric(operations ok, from=4.5s, to=10s) == 0" }
 lesson: ./retry-storm.md
 next: overload/how-long-a-stall
 view: { selected: n1 }

@@ -1,7 +1,7 @@
 lightcone: 1
 title: The newest first
 concept: overload
-summary: A service gets a third more requests than it can serve. In order of arrival it serves nobody in time; the newest first, it serves three of four.
+summary: A service gets 30% more requests than it can serve. In arrival order, all of them time out after a few seconds. If it serves the newest first, three in four succeed.
 also: [LIFO, adaptive LIFO, load shedding, CoDel, queue discipline]
 services:
   support: { slots: 5, work: exponential(50ms) }
@@ -14,8 +14,8 @@ params:
   shed: { path: services.support.shed, choices: [codel, timeout], label: requests are turned away by }
 metrics: [operations ok from 20s to 39s, operations from 20s to 39s, latency p50 from 20s to 39s]
 claims:
-  - { say: "In order of arrival nobody is served in time.", expect: "metric(operations ok, from=20s, to=39s) == 0" }
-  - { say: "The newest first, three of four are.", with: { queue: lifo }, expect: "metric(operations ok, from=20s, to=39s) > metric(operations, from=20s, to=39s) * 0.7" }
-  - { say: "Nearly as many if the service turns away who would wait too long.", with: { shed: codel }, expect: "metric(operations ok, from=20s, to=39s) > metric(operations, from=20s, to=39s) * 0.65" }
+  - { say: "In arrival order, no request is served in time after the first few seconds.", expect: "metric(operations ok, from=6s, to=39s) == 0" }
+  - { say: "If the newest request is served first, about three in four are served in time.", with: { queue: lifo }, expect: "metric(operations ok, from=20s, to=39s) > metric(operations, from=20s, to=39s) * 0.7" }
+  - { say: "With CoDel load shedding, about three in four are also served in time.", with: { shed: codel }, expect: "metric(operations ok, from=20s, to=39s) > metric(operations, from=20s, to=39s) * 0.65" }
 lesson: ./the-newest-first.md
 next: overload/deadlines-handed-on

@@ -17,8 +17,8 @@ params:
   limit: { path: services.api.limit, choices: ["{ rate: 120/s, per: tenant }"], label: limit }
 metrics: [operations ok of small from 12s to 20s, operations ok of big from 12s to 20s, latency p99 of small from 12s to 20s]
 claims:
-  - { say: "While the big one is loud, the small one gets nothing. Neither does the big one.", expect: "metric(operations ok of small, from=12s, to=20s) == 0 and metric(operations ok of big, from=12s, to=20s) == 0" }
-  - { say: "If the service takes turns, the small one notices nothing.", with: { queue: fair }, expect: "metric(operations fail of small) == 0" }
+  - { say: "From two seconds into the batch job, no request of either customer succeeds.", expect: "metric(operations ok of small, from=12s, to=20s) == 0 and metric(operations ok of big, from=12s, to=20s) == 0" }
+  - { say: "With fair queueing, no request of the small customer fails.", with: { queue: fair }, expect: "metric(operations fail of small) == 0" }
   - { say: "A limit for each customer protects both.", with: { limit: { rate: 120/s, per: tenant } }, expect: "metric(operations fail of small) == 0 and metric(operations ok of big, from=12s, to=20s) > 900" }
 lesson: ./the-noisy-neighbour.md
 next: overload/twice-the-limit
