@@ -16,7 +16,7 @@ const MIN_BUSY_QUEUE = 10;
 /** Shows how many messages wait at each paused or overloaded node, on the side without its label. */
 export function QueuedMessages({ frames, layout, points, textSize }: Props): ReactNode {
   const { radius, labelSides } = layout;
-  return frames?.map(({ status, queuedFrom = {} }, node) => {
+  return Array.from(frames?.entries() ?? [], ([node, { status, queuedFrom = {} }]) => {
     const count = Object.values(queuedFrom).reduce((sum, one) => sum + one, 0);
     const point = points[node];
     if (point === undefined || status === "down" || count < (status === "paused" ? 1 : MIN_BUSY_QUEUE))
