@@ -37,6 +37,9 @@ export function describeBoundary(
       ...safeFinding(options, result),
       ...findings(options, result, isWhole),
       ...contradictions(options, result),
+      ...(result.longRunsSkipped === undefined
+        ? []
+        : [`Some long runs were skipped: ${result.longRunsSkipped}.`]),
     ].map((line) => `  ${line}`),
     "",
     `  condition  ${options.until}`,

@@ -36,7 +36,7 @@ import {
   verdictMark,
 } from "./print.ts";
 import { addRunFlags, openRun, type RunFlags } from "./open-run.ts";
-import { RunProgress } from "./progress.ts";
+import { Progress, RunProgress } from "./progress.ts";
 import { describeSteady } from "./steady.ts";
 import {
   CONFIDENCE,
@@ -225,7 +225,16 @@ export async function evaluate(
   options: JudgeOptions,
   ending: Ending,
 ): Promise<RunResult | undefined> {
-  const full = ending.why === undefined ? await ending.attempt(() => simulation.result(options)) : undefined;
+  const progress = new Progress();
+  const onProgress: JudgeOptions["onProgress"] = (name, { nowUs, events }, untilUs) =>
+    progress.say(
+      `${name}  ${Math.floor(nowUs / 1e6)} s of ${Math.ceil(untilUs / 1e6)} s  ${thousands(events)} events`,
+    );
+  const full =
+    ending.why === undefined
+      ? await ending.attempt(() => simulation.result({ ...options, onProgress }))
+      : undefined;
+  progress.end();
   if (full !== undefined) return full;
   const partial = await ending.attempt(() => simulation.result({ shouldStop: () => true }));
   return partial && { ...partial, budget: INTERRUPTED };

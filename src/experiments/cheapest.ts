@@ -49,6 +49,8 @@ export interface TriedSetting {
   readonly evidence?: string;
   /** Long runs check the answer and the settings just below it. They do not count in `runs`, and can only turn `holds` into another verdict. */
   readonly longRuns?: LongRunResult;
+  /** Why `longRuns` is absent, if a long run exceeded the budget. */
+  readonly longRunsSkipped?: string;
 }
 
 export interface CheapestResult {
@@ -255,6 +257,7 @@ export class CheapestSearch implements Experiment {
       verdict,
       ...(evidence === undefined ? {} : { evidence }),
       ...(longRuns === undefined ? {} : { longRuns }),
+      ...(one.longRuns?.skipped === undefined ? {} : { longRunsSkipped: one.longRuns.skipped }),
     };
   }
 }
@@ -290,7 +293,7 @@ function formatAnswer(
     return `Inconclusive: the cost of ${formatSetting(set)} is unbounded${note}, because a backlog grows or too many requests failed, were discarded or never completed, and no combination with a finite cost meets the objective. Add capacity, or use a lower percentile as the cost.`;
   const found = `${formatSetting(set)}, at a cost of ${Number(cost.toPrecision(6))}${note}`;
   if (kind === "found")
-    return `The cheapest${scope}: ${found}.${scope === "" ? "" : ` ${formatConfirmation(best.longRuns)}`}`;
+    return `The cheapest${scope}: ${found}.${scope === "" ? "" : ` ${formatConfirmation(best.longRuns, best.longRunsSkipped)}`}`;
   return verdict === "holds"
     ? `Inconclusive: ${found}, meets the objective${scope}, but the runs do not rule out ${counted(mayBeCheaper(tried, best).length, "cheaper combination")}.`
     : `Perhaps ${found}: it held in ${held} of ${runs} runs, too few to be sure.`;

@@ -39,6 +39,7 @@ export class LongRunCheck {
   readonly #runs: { readonly held: boolean | undefined; readonly evidence: string | undefined }[] = [];
   #untilUs = 0;
   #isApplicable = true;
+  #skipped: string | undefined;
 
   constructor(expectation: Expectation) {
     this.#expectation = expectation;
@@ -73,10 +74,21 @@ export class LongRunCheck {
     };
   }
 
+  /** Why the check could not run, if its first run exceeded the budget. */
+  get skipped(): string | undefined {
+    return this.#skipped;
+  }
+
   /** Takes the row of a job with `isLong`. */
-  take({ longRun, evidence }: SweepRow): void {
+  take({ longRun, longRunSkipped, evidence }: SweepRow): void {
+    // If other long runs fit the budget, this one may have collapsed.
+    if (longRunSkipped !== undefined && this.#runs.length > 0) {
+      this.#runs.push({ held: undefined, evidence: longRunSkipped });
+      return;
+    }
     if (longRun === undefined) {
       this.#isApplicable = false;
+      this.#skipped = longRunSkipped;
       return;
     }
     this.#untilUs = longRun.untilUs;
@@ -119,9 +131,9 @@ export function formatScope(untilUs: number | undefined): string {
 }
 
 /** Returns a sentence on the long runs that checked a recommended setting. */
-export function formatConfirmation(longRuns: LongRunResult | undefined): string {
+export function formatConfirmation(longRuns: LongRunResult | undefined, skipped?: string): string {
   return longRuns === undefined
-    ? "Longer runs were not checked."
+    ? `Longer runs were not checked${skipped === undefined ? "" : `: ${skipped}`}.`
     : `It also held in ${longRuns.held} of ${longRuns.runs} runs of ${formatDuration(longRuns.untilUs)}.`;
 }
 

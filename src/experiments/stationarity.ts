@@ -10,6 +10,7 @@ import {
   type Run,
   type Scenario,
 } from "../scenario/index.ts";
+import { drawsNeeded, MIN_OCCURRENCES, type Estimand } from "./unsampled-tail.ts";
 
 /** The workload options that tie load to a point in time. */
 interface LoadSchedule {
@@ -82,9 +83,6 @@ function findHeavyShape(value: unknown, maxShape: number): number | undefined {
     .find((shape) => shape !== undefined);
 }
 
-/** Number of times that a random branch must be expected to occur for a run to represent it. */
-const MIN_OCCURRENCES = 30;
-
 interface Branch {
   readonly description: string;
   /** Expected number of occurrences in the run. */
@@ -92,16 +90,29 @@ interface Branch {
 }
 
 /**
- * Describes the rarest declared random branch (a call's `share`, a component of `mix(...)`, an operation of a workload mix) if it is
+ * Describes the rarest declared random branch (a call's `share`, an operation of a workload mix, the tail of a distribution) if it is
  * expected too few times in a run that recorded its history. Such a branch can dominate the mean without appearing in the sample.
  *
  * @param spanUs - The length of run to extrapolate to; by default the run's own.
  */
 export function findRareBranch(
   { scenario, cluster }: Run,
+  estimand: Estimand,
   spanUs = cluster.spec.untilUs,
 ): string | undefined {
   const { network, disk, untilUs } = cluster.spec;
+  const tailBranches = (value: unknown, draws: number, owner: string): Branch[] =>
+    distributionsIn(value).flatMap((distribution) => {
+      const needed = draws > 0 ? drawsNeeded(distribution, (draws * spanUs) / untilUs, estimand) : undefined;
+      return needed === undefined
+        ? []
+        : [
+            {
+              description: `the tail of a distribution of ${owner}`,
+              expected: (MIN_OCCURRENCES * draws) / needed,
+            },
+          ];
+    });
   const invocations = valuesOf(cluster.history).filter(({ type }) => type === "invoke");
   const total = invocations.length;
   const reads = invocations.filter(({ f }) => f === "read").length;
@@ -123,8 +134,8 @@ export function findRareBranch(
     const pauseCount = pauses === undefined ? 0 : (replicas.length * untilUs) / meanUs(pauses.every);
     return [
       ...calls,
-      ...mixBranches({ ...settings, options }, requests, owner),
-      ...mixBranches(pauses, pauseCount, `the pauses of ${owner}`),
+      ...tailBranches({ ...settings, options }, requests, owner),
+      ...tailBranches(pauses, pauseCount, `the pauses of ${owner}`),
     ];
   });
   const ofClients = clientGroupsOf(scenario.document).flatMap(({ name, workload }) => {
@@ -143,14 +154,14 @@ export function findRareBranch(
         description: `the operation "${f}" of ${owner}`,
         expected: (requests * weight) / sum,
       }));
-    return [...operations, ...mixBranches(workload, requests, owner)];
+    return [...operations, ...tailBranches(workload, requests, owner)];
   });
   // Every request sends at least two messages.
   const [rarest] = [
     ...ofSystems,
     ...ofClients,
-    ...mixBranches(network, 2 * total, "the network"),
-    ...mixBranches(disk, total - reads, "the disk"),
+    ...tailBranches(network, 2 * total, "the network"),
+    ...tailBranches(disk, total - reads, "the disk"),
   ]
     .map((branch) => ({ ...branch, expected: branch.expected * (spanUs / untilUs) }))
     .filter(({ expected }) => expected > 0 && expected < MIN_OCCURRENCES)
@@ -160,20 +171,24 @@ export function findRareBranch(
   return `${rarest.description} is expected ${Number(rarest.expected.toPrecision(2))} times; ${MIN_OCCURRENCES} occurrences need a run of about ${formatDuration(neededUs)}`;
 }
 
-/** Returns the components of all `mix(...)` distributions within a value that is sampled `draws` times. */
-function mixBranches(value: unknown, draws: number, owner: string): Branch[] {
+const DISTRIBUTION_KINDS: Readonly<Record<Distribution["kind"], true>> = {
+  constant: true,
+  uniform: true,
+  exponential: true,
+  normal: true,
+  lognormal: true,
+  pareto: true,
+  percentiles: true,
+  mix: true,
+  sum: true,
+};
+
+/** Returns the distributions within a value. A long patience delays no request. */
+function distributionsIn(value: unknown): Distribution[] {
   if (typeof value !== "object" || value === null) return [];
   const distribution = value as Distribution;
-  if (distribution.kind !== "mix")
-    return Object.values(value).flatMap((part) => mixBranches(part, draws, owner));
-  const sum = distribution.parts.reduce((all, [weight]) => all + weight, 0);
-  return distribution.parts.flatMap(([weight, part]) => {
-    const expected = (draws * weight) / sum;
-    return [
-      { description: `a mix(...) component of ${owner}`, expected },
-      ...mixBranches(part, expected, owner),
-    ];
-  });
+  if (Object.hasOwn(DISTRIBUTION_KINDS, distribution.kind)) return [distribution];
+  return Object.entries(value).flatMap(([key, part]) => (key === "patience" ? [] : distributionsIn(part)));
 }
 
 function isChange({ atUs, fault }: PlannedFault): boolean {

@@ -3,6 +3,8 @@ import { isAnswer, toOperations } from "../history/index.ts";
 import {
   clientGroupsOf,
   createRun,
+  extendRun,
+  RAISE_BUDGET,
   describeShortRun,
   drainingBurst,
   findFeedback,
@@ -49,6 +51,8 @@ interface Request {
 
 /** Requests without a latency are usually the slowest ones, so more than a few would bias the mean. */
 const MIN_SUCCESS_RATIO = 0.999;
+/** The multiple of its duration to which a run is continued. */
+const LOOKAHEAD_FACTOR = 4;
 /** Confidence level of the interval with which the continuation of a run is compared. */
 const LOOKAHEAD_CONFIDENCE = 0.99;
 /** A smaller relative change of the mean latency after the run is ignored. */
@@ -60,7 +64,7 @@ const MAX_LISTED_FEEDBACK = 3;
 /**
  * Estimates the steady-state mean latency of each client group from a finished run that recorded its history. Idle groups are left out.
  *
- * @param execute - Advances the pilot run to its end. The pilot is the same scenario with another seed; see `steadyMean`.
+ * @param execute - Advances the pilot run, and then a continuation of the run, to its end. The pilot is the same scenario with another seed; see `steadyMean`.
  *   It is only created if the main run can give an estimate.
  */
 export async function steadyLatencies(
@@ -82,23 +86,29 @@ export async function steadyLatencies(
     pilots = measureGroups(pilot, groups);
   }
   const caveat = describeMetastability(run);
-  let later: ReturnType<typeof laterRequests> | undefined;
-  return Object.fromEntries(
-    groups.map(({ name }, index) => {
-      const [main, pilot] = [measured[index]!, pilots[index]!];
-      const at = (level: number): SteadyLatency =>
-        main.kind === "measured" ? estimate(main, pilot, level, caveat) : main;
-      const wide = at(LOOKAHEAD_CONFIDENCE);
-      const change =
-        wide.kind === "found"
-          ? findLaterChange(wide, name ?? "", (later ??= laterRequests(cluster)))
-          : undefined;
-      return [
-        name ?? "clients",
-        change === undefined ? at(confidence) : inconclusive(`the current state will not last: ${change}`),
-      ];
-    }),
-  );
+  const at = (index: number, level: number): SteadyLatency => {
+    const main = measured[index]!;
+    return main.kind === "measured" ? estimate(main, pilots[index]!, level, caveat) : main;
+  };
+  const wide = groups.map((_, index) => at(index, LOOKAHEAD_CONFIDENCE));
+  const { untilUs } = cluster.spec;
+  const longer = wide.some(({ kind }) => kind === "found")
+    ? extendRun(run, LOOKAHEAD_FACTOR * untilUs)
+    : undefined;
+  if (longer !== undefined) await execute(longer);
+  const later = longer && laterRequests(longer.cluster, untilUs);
+  const confirm = (index: number, name = ""): SteadyLatency => {
+    const mean = wide[index]!;
+    if (mean.kind !== "found") return at(index, confidence);
+    const change = findLaterChange(mean, name, later!);
+    if (change !== undefined) return inconclusive(`the current state will not last: ${change}`);
+    return isDone(longer!.cluster)
+      ? at(index, confidence)
+      : inconclusive(
+          `the estimate is unconfirmed because a run ${LOOKAHEAD_FACTOR} times as long stopped early. ${RAISE_BUDGET}, or allow more time`,
+        );
+  };
+  return Object.fromEntries(groups.map(({ name }, index) => [name ?? "clients", confirm(index, name)]));
 }
 
 function describeMetastability({ scenario, cluster }: Run): string | undefined {
@@ -188,7 +198,7 @@ function findProblem(run: Run, groups: ClientGroups): string | undefined {
   if (pending !== undefined) return `the system has not settled: ${pending}`;
   const tail = findHeavyTail(scenario);
   if (tail !== undefined) return `latency may have no finite mean or variance: ${tail}`;
-  const rare = findRareBranch(run);
+  const rare = findRareBranch(run, "mean");
   return rare && `the run is too short to sample a rare event: ${rare}`;
 }
 

@@ -87,6 +87,8 @@ export interface SweepRow {
   /** In a search that does not vary it: the duration of the scenario. */
   readonly untilUs?: number;
   readonly longRun?: LongRun;
+  /** Why a job with `isLong` has no `longRun`, if its long run exceeded the budget. */
+  readonly longRunSkipped?: string;
 }
 
 /** The verdicts on a search's condition in a long run: over all of it, and over a last time span as long as the scenario's duration. */
@@ -230,6 +232,8 @@ export class JobRunner {
     const isLong = job.isLong === true && claims.length > 0 && isOpenEnded(claims[0]!);
     const long = isLong ? this.#runLonger(source, scenario, job, LONG_RUN) : undefined;
     if (long === undefined) return { ...this.#decide(source, scenario, job, EXTENSIONS), untilUs };
+    if (typeof long === "string")
+      return { ...this.#decide(source, scenario, job, []), untilUs, longRunSkipped: long };
     const { result, whole, last, evidence, extendedTo } = long;
     const longRun = { untilUs: LONG_RUN * untilUs, whole: whole.verdict, last: last.verdict };
     return { ...this.#toRow(job, { ...result, claims: [whole] }), evidence, extendedTo, untilUs, longRun };
@@ -272,6 +276,8 @@ export class JobRunner {
     for (const factor of factors) {
       const longer = this.#runLonger(source, scenario, job, factor);
       if (longer === undefined) break;
+      if (typeof longer === "string")
+        return { ...row, evidence: evidence === undefined ? longer : `${evidence}; ${longer}` };
       const { result, whole, last, extendedTo, evidence: found } = longer;
       if (whole.verdict === "unknown" || last.verdict === "unknown") continue;
       if (whole.verdict === last.verdict) {
@@ -285,7 +291,7 @@ export class JobRunner {
     return { ...row, ...(evidence === undefined ? {} : { evidence }) };
   }
 
-  /** Evaluates the condition over a longer run and over its last span; undefined if that run is invalid or stops early. */
+  /** Evaluates the condition over a longer run and over its last span; undefined if that run is invalid, and the reason if it stops early. */
   #runLonger(source: SweepSource, { untilUs }: Scenario, job: SweepJob, factor: number) {
     const extendedTo = formatDuration(factor * untilUs);
     const longer = readCombination(source, [...job.set, ["run.until", extendedTo]]);
@@ -293,7 +299,8 @@ export class JobRunner {
     const claim = longer.value.claims[0]!;
     const claims = [claim, delayClaim(claim, (factor - 1) * untilUs)];
     const result = this.#execute({ ...longer.value, claims }, job);
-    if (result.budget !== undefined) return undefined;
+    if (result.budget !== undefined)
+      return `a run of ${extendedTo} exceeds the budget of ${result.budget} (see run.budget)`;
     const [whole, last] = [result.claims[0]!, result.claims[1]!];
     const inLast =
       last.found === whole.found ? "" : `; in its last ${formatDuration(untilUs)}, ${last.found}`;

@@ -1,6 +1,8 @@
 import { stateBytes, type Cluster } from "../cluster/index.ts";
 import type { Scenario } from "./scenario.ts";
 
+export type Budget = Scenario["budget"];
+
 /** Events between two looks at a run's budgets, besides that of events. */
 const LOOK_EVERY = 2_000;
 
@@ -25,7 +27,7 @@ export function nextLook(events: number): number {
  * budget of events would take minutes. So what is under way is held against the operations that were begun. A long queue passes,
  * because each who waits in it was an operation.
  */
-export function findExceeded({ budget }: Scenario, cluster: Cluster): string | undefined {
+export function findExceeded({ budget }: { readonly budget: Budget }, cluster: Cluster): string | undefined {
   const { events } = cluster;
   if (events >= budget.events) return `${budget.events} events`;
   if (cluster.eventsAtOnce >= MOST_AT_ONCE) return STANDSTILL;

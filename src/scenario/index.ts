@@ -29,6 +29,7 @@ export { isYesOrNo, unitOfMetric } from "./metrics/metric-request.ts";
 export { policyPresets } from "../calls/index.ts";
 export { RandomStreams, type RandomStream } from "../kernel/index.ts";
 export { loadRest } from "./load-rest.ts";
+export { RAISE_BUDGET } from "./metrics/extra-run.ts";
 export { laterRequests } from "./metrics/follow-up.ts";
 export {
   drainingBurst,
@@ -44,6 +45,7 @@ export { parsePath, valueAtPath, withValueAt } from "./place-of-path.ts";
 export { plannedFaults, type MarkedFault } from "./planned-faults.ts";
 export {
   createRun,
+  extendRun,
   WALL_TIME,
   type Advance,
   type AdvanceLimits,

@@ -10,6 +10,7 @@ import { describeShortRun } from "./cycles.ts";
 import { computeCoverage, computeMetric } from "./metrics/compute-metric.ts";
 import { countUndelivered, deliveriesOf, DELIVERY_CHECKS, isUpdate } from "./delivery.ts";
 import { discarded } from "./metrics/discarded.ts";
+import type { ExtraRunOptions } from "./metrics/extra-run.ts";
 import { lostUpdates } from "./metrics/lost-updates.ts";
 import type { RunView } from "./metrics/metric.ts";
 import { costValue } from "./metrics/objective-value.ts";
@@ -52,6 +53,8 @@ export interface JudgeOptions {
   readonly isVariant?: boolean;
   /** Asked now and then by costly checks; true ends them with `unknown`. Wall time comes in here. */
   readonly shouldStop?: () => boolean;
+  /** Reports the progress of the additional runs that check a recovery verdict. */
+  readonly onProgress?: ExtraRunOptions["onProgress"];
 }
 
 export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOptions = {}): Judgement {
@@ -80,6 +83,7 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
     cluster,
     fromUs: 0,
     untilUs,
+    extraRuns: { budget: scenario.budget, shouldStop: options.shouldStop, onProgress: options.onProgress },
     notes,
     operations: named,
     kindOf: workloadKinds(scenario, cluster),

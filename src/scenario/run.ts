@@ -12,6 +12,7 @@ import { ENGINE } from "./engine.ts";
 import { judge, type JudgeOptions } from "./judge.ts";
 import { missedFaults, type MissedFault } from "./missed-faults.ts";
 import { asksForRecovery, asksForSamples, samplingOf } from "./metrics-asked-for.ts";
+import { copyOf } from "./metrics/follow-up.ts";
 import { isPlanEmpty } from "./plan.ts";
 import { countingOnly, needsHistory } from "./recording.ts";
 import { toRunBug } from "./run-bug.ts";
@@ -122,6 +123,11 @@ export function createRun(scenario: Scenario, options: RunOptions = {}): Run {
       : Cluster.restore(spec, seed, options.from, new Trace(level), recording);
   if (isLeast && options.analyzesRecovery !== true && !asksForRecovery(scenario)) cluster.samples.stop();
   return new ScenarioRun(scenario, seed, cluster, options.record !== "least");
+}
+
+/** Returns a copy of a finished run that recorded its history, which can advance until `untilUs` within the scenario's budget. */
+export function extendRun({ scenario, seed, cluster }: Run, untilUs: number): Run {
+  return new ScenarioRun(scenario, seed, copyOf({ cluster, untilUs: cluster.spec.untilUs }, untilUs), false);
 }
 
 function keepsHistory(scenario: Scenario, record: RunOptions["record"]): boolean {

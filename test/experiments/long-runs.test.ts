@@ -95,13 +95,19 @@ describe("cheapest", () => {
   });
 
   it.each([
-    ["an explicit end", "metric(latency max, to=2s) < 100ms", undefined],
-    ["a total over the run", "metric(latency max) < 100ms and metric(messages) < 500", undefined],
-    ["a small budget", "metric(latency max) < 100ms", "run: { until: 2s, budget: { events: 2500 } }"],
-  ])("says that longer runs were not checked with %s", (_, condition, more) => {
-    expect(formatCheapest(sizes(condition, more), (set) => set[0]![1])).toMatch(
+    ["an explicit end", "metric(latency max, to=2s) < 100ms"],
+    ["a total over the run", "metric(latency max) < 100ms and metric(messages) < 500"],
+  ])("says that longer runs were not checked with %s", (_, condition) => {
+    expect(formatCheapest(sizes(condition), (set) => set[0]![1])).toMatch(
       /^The cheapest for runs of 2s: 20\.2ms.* Longer runs were not checked\.$/,
     );
+  });
+
+  it("says why longer runs were skipped with a small budget", () => {
+    const result = sizes("metric(latency max) < 100ms", "run: { until: 2s, budget: { events: 2500 } }");
+    const reason = "a run of 20s exceeds the budget of 2500 events (see run.budget)";
+    expect(result.tried[0]!.longRunsSkipped).toBe(reason);
+    expect(formatCheapest(result, (set) => set[0]![1])).toContain(`Longer runs were not checked: ${reason}.`);
   });
 
   it("does not reject a count only because a long run has more", () => {

@@ -106,7 +106,12 @@ it.each<[string, Variation]>([
     'the call from "s" to "t" is expected 0.03',
     { service: "calls: { to: t, share: 0.002%, policy: {} }", services: "t: { work: 20s }" },
   ],
-  ['a mix(...) component of "s" is expected 0.15 times', { work: "mix(99.99% 1ms, 0.01% 20s)" }],
+  ...[
+    "mix(99.99% 1ms, 0.01% 20s)",
+    "percentiles(p0=1ms, p99.999=2ms, p100=1000s)",
+    "lognormal(10us, 3)",
+    "1ms + mix(50% 1ms, 50% 1ms + percentiles(p0=0ms, p99.999=1ms, p100=100s))",
+  ].map((work): [string, { work: string }] => ['the tail of a distribution of "s" is expected', { work }]),
   [
     'the operation "write" of "batch" is expected 0.0',
     { clients: "batch: { calls: s, rate: 10/s, mix: { read: 9999, write: 1 } }" },

@@ -45,6 +45,8 @@ export interface BoundaryResult {
   readonly untilUs?: number;
   /** Values at which long runs contradict those of that duration. They are not part of `trials`. */
   readonly contradictions: readonly (LongRunResult & { readonly at: number })[];
+  /** Why the long runs at some value were skipped, if they exceeded the budget. */
+  readonly longRunsSkipped?: string;
 }
 
 interface Probe {
@@ -99,6 +101,7 @@ export class BoundarySearch implements Experiment {
   /** Defined once the boundary is located; `#known` no longer changes then. */
   #safe: SafeValueSearch | undefined;
   #undecidedReason: string | undefined;
+  #longRunsSkipped: string | undefined;
   #extended = 0;
   #untilUs: number | undefined;
   /** The check that the last runs belong to, if they were long ones. */
@@ -169,6 +172,7 @@ export class BoundarySearch implements Experiment {
       undecided: this.#undecided,
       ...(this.#undecidedReason === undefined ? {} : { undecidedReason: this.#undecidedReason }),
       extended: this.#extended,
+      ...(this.#longRunsSkipped === undefined ? {} : { longRunsSkipped: this.#longRunsSkipped }),
       ...(this.#untilUs === undefined ? {} : { untilUs: this.#untilUs }),
       contradictions: this.#contradictions.toSorted((one, other) => one.at - other.at),
       trials,
@@ -187,6 +191,7 @@ export class BoundarySearch implements Experiment {
 
   #takeLongRuns({ at, check }: Probe, rows: readonly SweepRow[]): void {
     for (const row of rows) check.take(row);
+    this.#longRunsSkipped ??= check.skipped;
     const { result } = check;
     if (result?.contradiction === undefined) return;
     this.#contradictions.push({ at, ...result });

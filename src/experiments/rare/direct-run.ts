@@ -75,7 +75,7 @@ export function observeDirectly({ scenario, spec, plan, change }: PreparedRare, 
     hitsUs,
     maxLevel,
     peaks,
-    rareBranch: findRareBranch(sample, durationUs),
+    rareBranch: findRareBranch(sample, "extreme", durationUs),
     path: reachedUs === undefined ? undefined : { seed, reseeds: [], reachedUs },
   };
 }

@@ -361,10 +361,14 @@ function checkLatency({ label, bins, baseline }: Stream, evidence: RecoveryEvide
   if (decline(blocks, 2) > 0.05 * mean(blocks))
     return { state: "unclear", description: `${description}, but falling` };
   // A busy queue can exceed its baseline for a long time by chance, or because of a higher load.
-  const rateOf = (fromUs: number, toUs: number): number =>
-    sumBins(bins, fromUs, toUs).requests / (toUs - fromUs);
+  const rateOf = (fromUs: number, toUs: number): { rate: number; variance: number } => {
+    const rate = sumBins(bins, fromUs, toUs).requests / (toUs - fromUs);
+    return { rate, variance: rate / (toUs - fromUs) };
+  };
+  const [early, late] = [rateOf(evidence.baselineStartUs, evidence.faultStartUs), rateOf(bounds[0]!, endUs)];
+  // The load change may concern other clients, so the increase must exceed two standard errors of Poisson arrivals.
   const isLoadHigher =
-    isLoadChanged && rateOf(bounds[0]!, endUs) > rateOf(evidence.baselineStartUs, evidence.faultStartUs);
+    isLoadChanged && late.rate - early.rate > 2 * Math.sqrt(early.variance + late.variance);
   const isPersistent =
     blocks.length >= 3 &&
     blocks.every((us) => us > (isLasting && !isLoadHigher ? 1 : MAX_LATENCY_FACTOR) * limitUs);

@@ -8,7 +8,7 @@ import {
   sumBins,
   type RecoveryEvidence,
 } from "../../metrics/index.ts";
-import { MAX_LOOKAHEAD_EVENTS } from "./follow-up.ts";
+import { runExtra, type ExtraRunOptions, type Stop } from "./extra-run.ts";
 import {
   clientGroups,
   groupNames,
@@ -24,15 +24,19 @@ const FAILURE_NOISE = 0.01;
 
 /**
  * Whether the system is as degraded without its faults, for example by pauses that the baseline was too short to contain.
- * A system that is down needs no control run.
+ * A system that is down needs no control run. Returns a `Stop` if the control run does not finish.
  */
-export function happensWithoutFaults(cluster: Cluster, evidence: RecoveryEvidence): boolean {
+export function happensWithoutFaults(
+  cluster: Cluster,
+  evidence: RecoveryEvidence,
+  options?: ExtraRunOptions,
+): boolean | Stop {
   const { systems, faultStartUs, endUs } = evidence;
   const spec = withoutFaults(cluster, faultStartUs);
-  if (spec === undefined || cluster.events > MAX_LOOKAHEAD_EVENTS || systems.some(({ isDown }) => isDown))
-    return false;
-  const run = runControl(spec, cluster, endUs);
-  if (run === undefined) return false;
+  if (spec === undefined || systems.some(({ isDown }) => isDown)) return false;
+  const run = createControl(spec, cluster);
+  const stop = runExtra("control run", run, options, endUs);
+  if (stop !== undefined) return stop;
   const control: RecoveryEvidence = {
     ...evidence,
     groups: clientGroups(run, endUs),
@@ -50,18 +54,24 @@ export function happensWithoutFaults(cluster: Cluster, evidence: RecoveryEvidenc
 
 /**
  * Describes how the clients fare worse than in a control run under the same load; undefined if they do not. A baseline can hide
- * this if it has few requests, or if a cold start or a pause has inflated it.
+ * this if it has few requests, or if a cold start or a pause has inflated it. Returns a `Stop` if the control run does not finish.
  */
-export function harmComparedWithControl(cluster: Cluster, evidence: RecoveryEvidence): string | undefined {
-  const run = runControl(withOnlyLoadChanges(cluster), cluster, evidence.endUs);
-  return run && findHarm(evidence, clientGroups(run, evidence.endUs));
+export function harmComparedWithControl(
+  cluster: Cluster,
+  evidence: RecoveryEvidence,
+  options?: ExtraRunOptions,
+): string | Stop | undefined {
+  const run = createControl(withOnlyLoadChanges(cluster), cluster);
+  return (
+    runExtra("control run", run, options, evidence.endUs) ??
+    findHarm(evidence, clientGroups(run, evidence.endUs))
+  );
 }
 
-/** Runs a spec with the seed of another run; undefined if that takes too many events. */
-function runControl(spec: Cluster["spec"], { kernel }: Cluster, endUs: number): Cluster | undefined {
+/** Creates a run of a spec with the seed of another run. */
+function createControl(spec: Cluster["spec"], { kernel }: Cluster): Cluster {
   const recording = { notes: new Set<string>(), observer: new RunMetrics(0, [], groupNames(spec.nodes)) };
-  const run = Cluster.create(spec, kernel.seed, "off", { recording });
-  return run.run(endUs, MAX_LOOKAHEAD_EVENTS) ? run : undefined;
+  return Cluster.create(spec, kernel.seed, "off", { recording });
 }
 
 /** Returns the signals in the second half of the observation by name. A higher value is worse. */

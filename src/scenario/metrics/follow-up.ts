@@ -11,6 +11,7 @@ import {
   type RequestTotals,
   type SystemEvidence,
 } from "../../metrics/index.ts";
+import { runExtra, type Stop } from "./extra-run.ts";
 import type { MetricRequest } from "./metric-request.ts";
 import type { RunView } from "./metric.ts";
 import {
@@ -29,7 +30,10 @@ export interface FollowUp {
   readonly groups: readonly ClientGroupEvidence[];
   /** Describes a backlog, a number of requests in flight, or the use of a burst allowance, that keeps growing. */
   readonly growth: string | undefined;
-  /** Describes a growing backlog that has not affected the metric's nodes yet. It may do so once a buffer or a pool is full. */
+  /**
+   * Describes a growing backlog that has not affected the metric's nodes yet, but may once a buffer or a pool is full; or one that
+   * cannot be ruled out because the follow-up did not finish.
+   */
   readonly otherGrowth?: string;
 }
 
@@ -45,9 +49,6 @@ const SAMPLES = 64;
 const NOTABLE_BACKLOG = 0.01;
 /** After this many requests, a notable backlog is long enough for its growth to be detected. */
 const MAX_EXTENDED_REQUESTS = 10_000;
-
-/** Bounds the cost of a lookahead or a control run. */
-export const MAX_LOOKAHEAD_EVENTS = 1_000_000;
 
 const followUps = new WeakMap<RunView, Map<string, FollowUp>>();
 
@@ -84,12 +85,13 @@ function follow(run: RunView, reachesEnd: boolean, of: readonly string[] | undef
   if (!mayGrow && !hasInFlight(groupsAtEnd, untilUs)) return { ...asIs, growth: undefined };
 
   const cluster = copyOf(run, MAX_DURATION * untilUs);
-  const maxEvents = 4 * MAX_DURATION * cluster.events + 100_000;
+  const maxEvents = maxEventsAfter(cluster);
+  let stop: Stop | undefined;
   let groups = groupsAtEnd;
   for (const factor of mayGrow ? [MAX_DURATION] : STOPS) {
-    cluster.run(Math.floor(factor * untilUs), maxEvents);
+    stop = runExtra("follow-up", cluster, run.extraRuns, Math.floor(factor * untilUs), maxEvents);
     groups = clientGroups(cluster, Infinity);
-    if (!hasInFlight(groups, untilUs)) break;
+    if (stop !== undefined || !hasInFlight(groups, untilUs)) break;
   }
   const view =
     cluster.observer instanceof RunMetrics
@@ -102,13 +104,15 @@ function follow(run: RunView, reachesEnd: boolean, of: readonly string[] | undef
   for (
     let expected = MAX_DURATION * requests;
     later === undefined &&
+    stop === undefined &&
     expected < MAX_EXTENDED_REQUESTS &&
     isNotable(sampledSystems(last.cluster), expected);
     expected *= MAX_DURATION
   ) {
     const endUs = MAX_DURATION * last.untilUs;
     const longer = copyOf(last, endUs);
-    if (!longer.run(Infinity, cluster.events + MAX_LOOKAHEAD_EVENTS)) break;
+    stop = runExtra("follow-up", longer, run.extraRuns, endUs, maxEventsAfter(longer));
+    if (stop !== undefined) break;
     later = growingBacklog(longer);
     const { observer } = longer;
     last = {
@@ -124,7 +128,21 @@ function follow(run: RunView, reachesEnd: boolean, of: readonly string[] | undef
   // Calls that stay in flight for longer than the run's duration indicate a leak, so the run has not reached a steady state.
   // Skip this check if the follow-up found an overload, because queueing then explains the long waits.
   const leak = later === undefined ? hangingCalls(cluster, untilUs, cluster.nowUs - untilUs) : undefined;
-  return { view, groupsAtEnd, groups, growth: overload ?? drainingBurst(cluster) ?? leak };
+  const growth = overload ?? drainingBurst(cluster) ?? leak;
+  return growth === undefined && stop !== undefined
+    ? {
+        view,
+        groupsAtEnd,
+        groups,
+        growth,
+        otherGrowth: `${stop.reason} and cannot rule out a growing backlog`,
+      }
+    : { view, groupsAtEnd, groups, growth };
+}
+
+/** Returns the total number of events at which a continuation by `MAX_DURATION` has run away. */
+function maxEventsAfter({ events }: Cluster): number {
+  return 4 * MAX_DURATION * events + 100_000;
 }
 
 /** Whether the backlog of the named servers grows, or the requests of the named clients fare worse after the run than during it. */
@@ -154,15 +172,12 @@ function isAffected(
   );
 }
 
-/**
- * Continues a copy of a finished run that recorded its history, up to `MAX_DURATION` times as long and for at most
- * `MAX_LOOKAHEAD_EVENTS`. Returns the time reached, µs, and by client group the requests that started after the end of the run.
- */
-export function laterRequests(run: Cluster): { endUs: number; groups: Map<string, RequestTotals[]> } {
-  const { untilUs } = run.spec;
-  const cluster = copyOf({ cluster: run, untilUs }, MAX_DURATION * untilUs);
-  const isComplete = cluster.run(Infinity, run.events + MAX_LOOKAHEAD_EVENTS);
-  const endUs = isComplete ? cluster.spec.untilUs : cluster.nowUs;
+/** Returns the time that the continuation of a run has reached, µs, and by client group the requests that started after `untilUs`. */
+export function laterRequests(
+  cluster: Cluster,
+  untilUs: number,
+): { endUs: number; groups: Map<string, RequestTotals[]> } {
+  const endUs = Math.max(untilUs, cluster.nowUs);
   // The last requests have had no time to complete.
   const toUs = endUs - (endUs - untilUs) / 10;
   const groups = clientGroups(cluster, Infinity).map(

@@ -2,6 +2,7 @@ import { valueAt } from "../../base/index.ts";
 import type { Cluster, NodeId, Note } from "../../cluster/index.ts";
 import type { Operation } from "../../history/index.ts";
 import type { Coverage, RunMetrics, Tally } from "../../metrics/index.ts";
+import type { ExtraRunOptions } from "./extra-run.ts";
 
 /**
  * The unit of a metric's number: milliseconds, operations (or whatever is named) per second, a plain count or share, or 1 for yes
@@ -56,6 +57,8 @@ export interface RunView {
   readonly cluster: Cluster;
   readonly fromUs: number;
   readonly untilUs: number;
+  /** The limits of the additional runs that check a verdict; none by default. */
+  readonly extraRuns?: ExtraRunOptions;
   /** The counted operations of a run that keeps no history; `operations` is empty then. */
   readonly counted?: RunMetrics;
   /** Notes of that time, in order. */

@@ -540,10 +540,10 @@ function endingLoad(
 }
 
 /** Describes a `rate` curve that starts to change only after the end of a finished run. */
-export function laterRateChange({ nodes, spec }: Cluster): string | undefined {
+export function laterRateChange({ nodes, spec }: Cluster, endUs = spec.untilUs): string | undefined {
   for (const node of nodes) {
     const { change, untilUs = Infinity } = loadOf(node) ?? {};
-    if (change !== undefined && change.fromUs >= spec.untilUs && change.fromUs < untilUs)
+    if (change !== undefined && change.fromUs >= endUs && change.fromUs < untilUs)
       return `the rate of ${node.name} changes from ${formatDuration(change.fromUs)} on`;
   }
   return undefined;

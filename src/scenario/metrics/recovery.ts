@@ -12,7 +12,8 @@ import {
   type RecoveryEvidence,
 } from "../../metrics/index.ts";
 import { happensWithoutFaults, harmComparedWithControl } from "./control-run.ts";
-import { copyOf, MAX_LOOKAHEAD_EVENTS } from "./follow-up.ts";
+import { runExtra, type Stop } from "./extra-run.ts";
+import { copyOf } from "./follow-up.ts";
 import type { Metric, RunView } from "./metric.ts";
 import { hangingCalls, laterRateChange, recoveryEvidence, unconfirmedRequests } from "./recovery-evidence.ts";
 
@@ -70,8 +71,11 @@ function analyze(run: RunView, fromUs: number, toUs: number): Recovery | undefin
   const evidence = cluster.samples.nextUs === Infinity ? undefined : recoveryEvidence(cluster, fromUs, toUs);
   if (evidence === undefined) return undefined;
   const recovery = analyzeRecovery(evidence);
-  if (recovery.kind === "not-recovered" && happensWithoutFaults(cluster, evidence))
-    return notCausedByFault(recovery, recovery.reason);
+  if (recovery.kind === "not-recovered") {
+    const control = happensWithoutFaults(cluster, evidence, run.extraRuns);
+    if (control === true) return notCausedByFault(recovery, recovery.reason);
+    if (control !== false) return unchecked(recovery, control);
+  }
   // For a plateau, the lookahead only improves the advice. That is not worth its cost in the many runs of an experiment.
   const isPlateau =
     recovery.kind === "inconclusive" &&
@@ -80,6 +84,15 @@ function analyze(run: RunView, fromUs: number, toUs: number): Recovery | undefin
   return toUs === cluster.spec.untilUs && (isPlateau || mayChange(recovery, evidence, cluster))
     ? lookAhead(run, fromUs, evidence, recovery)
     : recovery;
+}
+
+/** Withdraws a verdict because a check that it requires did not finish. */
+function unchecked(recovery: Recovery, { reason, advice }: Stop): Recovery {
+  const now = recovery.kind === "not-recovered" ? recovery.reason : "all signals are normal";
+  return inconclusive(recovery, `${now}, but this is unconfirmed because ${reason}`, {
+    text: advice,
+    needsLongerRun: false,
+  });
 }
 
 function notCausedByFault(recovery: Recovery, symptom: string): Recovery {
@@ -143,6 +156,62 @@ function failsMore({ groups }: RecoveryEvidence, fromUs: number, toUs: number, f
 
 /** Multiples of a run's duration at which a continuation is analyzed. */
 const LOOKAHEAD_FACTORS = [2, 4, 10];
+/** A continuation with this multiple of the run's events, and at least `CHEAP_EVENTS` more, has a runaway rate of events. */
+const RUNAWAY_FACTOR = 20;
+/** The events that a continuation may always take, even if it only improves the advice of an inconclusive verdict. */
+const CHEAP_EVENTS = 1_000_000;
+
+interface Continuation {
+  readonly cluster: Cluster;
+  readonly latest: RecoveryEvidence;
+  readonly later: Recovery;
+  /** Given if it ended before it could confirm or reverse the verdict. */
+  readonly stop?: Stop;
+}
+
+/** Continues a copy of a run until its verdict is reversed, it runs away in a collapse, or it has the last of `LOOKAHEAD_FACTORS`. */
+function continueRun(
+  run: RunView,
+  fromUs: number,
+  initial: RecoveryEvidence,
+  recovery: Recovery,
+): Continuation {
+  const { events, spec } = run.cluster;
+  const isRequired = recovery.kind !== "inconclusive";
+  let maxEvents = Math.max(events + CHEAP_EVENTS, isRequired ? RUNAWAY_FACTOR * events : 0);
+  let reached: Continuation = { cluster: run.cluster, latest: initial, later: recovery };
+  for (const factor of LOOKAHEAD_FACTORS) {
+    if (factor * events > maxEvents) break;
+    const untilUs = factor * spec.untilUs;
+    const cluster = copyOf({ ...run, cluster: reached.cluster }, untilUs);
+    let stop = runExtra("lookahead", cluster, run.extraRuns, untilUs, maxEvents);
+    if (stop !== undefined && !isRequired) break;
+    for (;;) {
+      // An interruption before the first event leaves nothing new to analyze.
+      if (stop !== undefined && cluster.nowUs <= reached.latest.endUs && !stop.isAtMaxEvents)
+        return { ...reached, stop };
+      const latest = recoveryEvidence(
+        cluster,
+        fromUs,
+        stop === undefined ? untilUs : Math.max(cluster.nowUs, reached.latest.endUs),
+      )!;
+      // A fault after the end of the run is a new incident.
+      if (latest.lastStartUs > initial.endUs) return reached;
+      const later = analyzeRecovery(latest);
+      const isReversed = later.kind !== recovery.kind && later.kind !== "inconclusive";
+      if (isReversed || (stop?.isAtMaxEvents === true && later.kind === "not-recovered"))
+        return { cluster, latest, later };
+      if (stop === undefined) {
+        reached = { cluster, latest, later };
+        break;
+      }
+      if (!stop.isAtMaxEvents) return { ...reached, stop };
+      maxEvents *= 2;
+      stop = runExtra("lookahead", cluster, run.extraRuns, untilUs, maxEvents);
+    }
+  }
+  return reached;
+}
 
 /**
  * Checks a verdict against a continuation of the run. Slow processes, such as a leak, a pending wave of retries or a retry budget
@@ -150,21 +219,10 @@ const LOOKAHEAD_FACTORS = [2, 4, 10];
  * An inconclusive verdict stays so, and says whether a longer run helps.
  */
 function lookAhead(run: RunView, fromUs: number, initial: RecoveryEvidence, recovery: Recovery): Recovery {
-  const { events, spec } = run.cluster;
-  let [cluster, latest, later] = [run.cluster, initial, recovery];
-  for (const factor of LOOKAHEAD_FACTORS) {
-    if ((factor - 1) * events > MAX_LOOKAHEAD_EVENTS) break;
-    const untilUs = factor * spec.untilUs;
-    const copy = copyOf({ ...run, cluster }, untilUs);
-    if (!copy.run(untilUs, events + MAX_LOOKAHEAD_EVENTS)) break;
-    const evidence = recoveryEvidence(copy, fromUs, untilUs)!;
-    // A fault after the end of the run is a new incident.
-    if (evidence.lastStartUs > initial.endUs) break;
-    [cluster, latest, later] = [copy, evidence, analyzeRecovery(evidence)];
-    if (later.kind !== recovery.kind && later.kind !== "inconclusive") break;
-  }
+  const { cluster, latest, later, stop } = continueRun(run, fromUs, initial, recovery);
+  if (stop !== undefined && later.kind === recovery.kind) return unchecked(recovery, stop);
   // A lookahead that was cut short leaves longer runs untried.
-  const isCutShort = cluster.spec.untilUs < LOOKAHEAD_FACTORS.at(-1)! * spec.untilUs;
+  const isCutShort = latest.endUs < LOOKAHEAD_FACTORS.at(-1)! * initial.endUs;
   if (recovery.kind === "recovered" && later.kind === "recovered") {
     // Silence is no evidence of health, unless a load change explains it.
     const unconfirmed = latest.isLoadChanged ? undefined : unconfirmedRequests(latest);
@@ -179,7 +237,8 @@ function lookAhead(run: RunView, fromUs: number, initial: RecoveryEvidence, reco
         needsLongerRun: isCutShort,
       });
     const isDamaged = latest.hasLastingFault || latest.hasUnusedFault || stuck !== undefined;
-    const harm = isDamaged ? harmComparedWithControl(cluster, latest) : undefined;
+    const harm = isDamaged ? harmComparedWithControl(cluster, latest, run.extraRuns) : undefined;
+    if (typeof harm === "object") return unchecked(recovery, harm);
     if (harm !== undefined)
       return inconclusive(
         recovery,
@@ -190,7 +249,8 @@ function lookAhead(run: RunView, fromUs: number, initial: RecoveryEvidence, reco
         },
       );
   }
-  const unreached = laterRateChange(cluster);
+  // A continuation that ran away did not reach the end of its spec.
+  const unreached = laterRateChange(cluster, latest.endUs);
   if (recovery.kind === "not-recovered" && later.kind === "not-recovered" && unreached !== undefined)
     return inconclusive(recovery, `${recovery.reason}, but ${unreached}`);
   if (later === recovery || (later.kind === recovery.kind && later.kind !== "inconclusive")) return recovery;
@@ -201,8 +261,8 @@ function lookAhead(run: RunView, fromUs: number, initial: RecoveryEvidence, reco
       : recovery.kind === "not-recovered"
         ? recovery.reason
         : "all signals are normal";
-  const horizon = formatDuration(cluster.spec.untilUs);
-  if (later.kind === "not-recovered" && happensWithoutFaults(cluster, latest))
+  const horizon = formatDuration(latest.endUs);
+  if (later.kind === "not-recovered" && happensWithoutFaults(cluster, latest, run.extraRuns) === true)
     return notCausedByFault(recovery, `if the run continues to ${horizon}, ${later.reason}`);
   const isReversal = recovery.kind !== "inconclusive" || later.kind === "recovered";
   const continued = `${now}${isReversal ? ", but" : ";"} if the run continues to ${horizon}`;

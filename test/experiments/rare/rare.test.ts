@@ -92,7 +92,8 @@ describe("when the assumptions of splitting fail", () => {
     ["only part of the run", lightQueue("", "", "30/s, until: 90s"), 0],
     ['a "reseed" fault', lightQueue("", "faults: [{ at: 1s, reseed: x }]"), 0],
     ["Pareto", withWork("mix(99% exponential(10ms), 1% pareto(1us, 1.5))"), 0],
-    ["a mix(...) component", withWork("mix(99.9999% exponential(10ms), 0.0001% 10s)"), 0],
+    ["the tail of a distribution", withWork("percentiles(p0=1ms, p99.9999=20ms, p100=10s)"), 0],
+    ["the tail of a distribution", withWork("mix(99.9999% exponential(10ms), 0.0001% 10s)"), 0],
     ["never rises above 0", lightQueue("", "faults: [{ at: 0s, crash: s }]"), 0],
   ])("gives no estimate: %s", (reason, scenario, hits) => {
     const { everyS, inapplicable, observed, isPrecise } = search(scenario, {
