@@ -104,10 +104,11 @@ describe("cheapest", () => {
   });
 
   it("says why longer runs were skipped with a small budget", () => {
-    const result = sizes("metric(latency max) < 100ms", "run: { until: 2s, budget: { events: 2500 } }");
+    const text = scenario("s: { slots: 1, work: 5ms }", "run: { until: 2s, budget: { events: 2500 } }");
+    const result = cheapest(text, "metric(latency max) < 100ms", "services.s.work", ["10ms", "5ms"]);
     const reason = "a run of 20s exceeds the budget of 2500 events (see run.budget)";
-    expect(result.tried[0]!.longRunsSkipped).toBe(reason);
     expect(formatCheapest(result, (set) => set[0]![1])).toContain(`Longer runs were not checked: ${reason}.`);
+    expect(result.tried.map(({ longRunsSkipped }) => longRunsSkipped)).toContain(reason);
   });
 
   it("does not reject a count only because a long run has more", () => {
