@@ -3,6 +3,7 @@
  * weighted points, so the result does not depend on how it is written.
  */
 import normalQuantile from "@stdlib/stats-base-dists-normal-quantile";
+import { exp, ln } from "../base/index.ts";
 import type { Distribution } from "../cluster/index.ts";
 
 /** Number of times that an outcome must be expected to occur for a run to represent it. */
@@ -87,17 +88,17 @@ function toPoints(distribution: Distribution): Point[] {
     case "uniform":
       return uniformPoints(1, distribution.lowUs, distribution.highUs);
     case "exponential":
-      return quantilePoints((tail) => -distribution.meanUs * Math.log(tail));
+      return quantilePoints((tail) => -distribution.meanUs * ln(tail));
     case "normal":
       return quantilePoints(
         (tail) => distribution.meanUs - distribution.deviationUs * normalQuantile(tail, 0, 1),
       );
     case "lognormal":
       return quantilePoints(
-        (tail) => distribution.medianUs * Math.exp(-distribution.sigma * normalQuantile(tail, 0, 1)),
+        (tail) => distribution.medianUs * exp(-distribution.sigma * normalQuantile(tail, 0, 1)),
       );
     case "pareto":
-      return quantilePoints((tail) => distribution.scaleUs * Math.exp(-Math.log(tail) / distribution.shape));
+      return quantilePoints((tail) => distribution.scaleUs * exp(-ln(tail) / distribution.shape));
     case "percentiles":
       return distribution.points.slice(1).flatMap(([percent, us], index) => {
         const [fromPercent, fromUs] = distribution.points[index]!;
@@ -141,7 +142,7 @@ function merge(points: readonly Point[]): Point[] {
   const bins = new Map<number, Point>();
   for (const [probability, us] of points) {
     if (probability === 0) continue;
-    const key = Math.round(50 * Math.log(1 + us));
+    const key = Math.round(50 * ln(1 + us));
     const [total, weighted] = bins.get(key) ?? [0, 0];
     bins.set(key, [total + probability, weighted + probability * us]);
   }
