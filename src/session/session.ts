@@ -53,10 +53,12 @@ interface Open extends Opened {
 const MOST_RECORDS = 40_000;
 /** Events between two looks at the clock. */
 const SLICE = 1_000;
+/** Wall-clock limit of history checks and of the additional runs behind a recovery verdict, during which the session handles no other call. */
+const MAX_CHECK_MS = 10_000;
 
 /**
- * The controller behind the page. `nowMs` is the wall clock, for `advance` alone: nothing that is computed depends on
- * it, nor on `keeping`.
+ * Creates the controller behind the web app. `nowMs` is the wall clock. It paces `advance` and limits the checks behind a
+ * verdict, which is inconclusive if they time out. The run itself depends neither on it nor on `keeping`.
  */
 export function createSession(nowMs: () => number, keeping: Keeping = {}): SessionApi {
   let open: Open | undefined;
@@ -105,7 +107,7 @@ export function createSession(nowMs: () => number, keeping: Keeping = {}): Sessi
     rename: (branch, name) => answer(() => rename(current(), shownBranch(branch), name)),
     remove: (branch) => answer(() => remove(current(), shownBranch(branch))),
     samples: (from, branch) => answer(() => samplesFrom(current(), shownBranch(branch), from)),
-    judge: (branch) => answer(() => judgementOf(current(), shownBranch(branch))),
+    judge: (branch) => answer(() => judgementOf(current(), shownBranch(branch), nowMs)),
     story: (of, branch) => answer(() => story(current(), shownBranch(branch), of)),
     attempts: (of, branch) => answer(() => attempts(current(), shownBranch(branch), of)),
     follow: (of, branch) => answer(() => followed(current(), shownBranch(branch), of)),
@@ -329,12 +331,16 @@ function infoOf(open: Open, branch: Branch, keepFrom = branch.id): RunInfo {
 }
 
 /** The checkers are loaded when the first run is over: they are not needed before. */
-async function judgementOf(open: Open, branch: Branch): Promise<Judgement> {
+async function judgementOf(open: Open, branch: Branch, nowMs: () => number): Promise<Judgement> {
   const { describeChecks, judge, missedFaults, reportedChecks, warningsOf } = await withParser(
     import("./judge.ts"),
   );
   const { frontier } = open.branches.timelineOf(branch);
-  const judged = judge(branch.scenario, frontier, { countsDiscarded: true });
+  const deadlineMs = nowMs() + MAX_CHECK_MS;
+  const judged = judge(branch.scenario, frontier, {
+    countsDiscarded: true,
+    shouldStop: () => nowMs() > deadlineMs,
+  });
   const metrics = judged.metrics.map(([name, value]) => [name, value, unitOfMetric(name)] as const);
   const says = new Map(describeChecks());
   const checks = [...reportedChecks(judged.checks), ...(judged.skippedChecks ?? [])].map((check) => ({

@@ -43,7 +43,7 @@ export function runExtra(
     if (cluster.events >= maxEvents) return stop(`exceeded ${maxEvents} events`, "Increase run.until", true);
     onProgress?.(name, cluster, untilUs);
   }
-  return stop("was interrupted", "Allow more time");
+  return stop("was interrupted", "Use `lightcone run` without a time limit");
 }
 
 /** The advice for an additional run that exceeds the scenario's budget. */
