@@ -20,9 +20,9 @@ checks: [clocks/*]
 predict:
   ask: "At 1.5 s somebody sets n1's physical clock back by 300 ms. What does its hybrid clock show after that?"
   at: 1500ms
-  choices: [300 ms less, "The same time as before, and a counter that rises", No useful time]
+  choices: [300 ms less, "No earlier time than before, and a counter that rises", No useful time]
   answer: 2
-  why: The greatest time that it has heard of stays. The counter distinguishes events until a physical clock has caught up.
+  why: The greatest time that it has heard of stays. The counter distinguishes events until a message brings a later time or its own clock catches up.
 claims:
   - { say: "A cause has a smaller timestamp than its effect, although the clocks are 60 ms apart and one is set back.", expect: "check(clocks/clock-condition) == valid and count(backwards) == 0" }
   - { say: "No hybrid clock is behind its own physical clock, or ahead of all of them.", expect: "check(clocks/hybrid-bound) == valid" }

@@ -29,7 +29,7 @@ params:
 checks: [linearizable, raft/*]
 metrics: [elections, leaderless, operations ok, operations info]
 predict:
-  ask: "c1's write of 2 reached n1 10 ms before it crashed; a sync takes 20 ms. What does c2 read at 3 s?"
+  ask: "c1's write of 2 reached n1 7 ms before it crashed; a sync takes 20 ms. What does c2 read at 3 s?"
   choices: ["1", "2", "Either, by chance", Nothing]
   answer: 1
   seen: 3020ms

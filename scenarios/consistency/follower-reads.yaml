@@ -28,7 +28,7 @@ params:
 checks: [linearizable: invalid, sequential, raft/*]
 metrics: [stale-reads, read latency mean, operations ok]
 predict:
-  ask: "ann's write of 2 was acknowledged at 822 ms. bob reads from n3 at 900 ms. What does he get?"
+  ask: "ann's write of 2 was acknowledged at 821 ms. bob reads from n3 at 900 ms. What does he get?"
   at: 890ms
   choices: ["1", "2", Nothing until n3 has the 2]
   answer: 1

@@ -33,5 +33,5 @@ params:
 checks: [raft/election-safety]
 metrics: [time-to-leader-heard, time-to-leader, elections, split-votes]
 claims:
-  - say: Only the two with the longest logs can win, and one of them leads in the end.
+  - say: Only the two with the longest logs can be elected first, and with this seed one of them leads in the end.
     expect: leader() == n2 or leader() == n3
