@@ -13,9 +13,8 @@ import { markUsed } from "./unused-faults.ts";
 /** Volatile state and unsynced writes are lost, timers are disarmed, connections closed, whatever waited for the node is gone. */
 export function crash(cluster: Cluster, node: Node): void {
   if (node.status === "down") return;
-  const backlog = node.backlog;
+  const { backlog, state } = node;
   saveTotals(node, cluster.nowUs);
-  node.accounting = node.program.saveAccounting?.(node.state, cluster.nowUs);
   node.status = "down";
   node.state = undefined;
   node.backlog = [];
@@ -27,6 +26,8 @@ export function crash(cluster: Cluster, node: Node): void {
   updateWorkClock(cluster, node);
   if (node.disk.lied.length > 0) markUsed(cluster, node, "lie");
   loseUnsynced(node.disk, flushInterval(cluster, node));
+  if (state !== undefined)
+    node.accounting = node.program.saveAccounting?.(state, readDurable(node.disk), node.context);
   const { queue } = cluster.kernel;
   for (const { kind, peer, tag, extra, cause, payload } of backlog) {
     if (kindOf(kind) !== EventKind.deliver) continue;

@@ -10,8 +10,14 @@ export interface ProgramView<S = unknown, M extends Message = Message> {
   describeCell?(cell: string, value: unknown, names: NodeNames): string;
   /** Its numbers over time, by name, for charts and metrics; none when left out. */
   readonly measures?: Readonly<Record<string, Measure>>;
-  /** What they are now, in the same order. `nowUs` is `Context.monotonicTime`. */
-  measure?(state: S, nowUs: number): readonly number[];
+  /** What they are now, in the same order. `nowUs` is `Context.monotonicTime`. The timers of a paused node may be overdue. */
+  measure?(state: S, nowUs: number, isPaused: boolean): readonly number[];
+  /**
+   * The measures while the node is down, given the result of `Program.saveAccounting`. Levels describe the work on its disk, and
+   * totals what was lost in the crash or has expired since, which the next process must count too. Required with
+   * `saveAccounting`; without it, all are 0.
+   */
+  measureDown?(accounting: unknown, nowUs: number): readonly number[];
   /** The cooldowns in effect at `nowUs`, which is `workUs` on the work clock. A run that is short compared with one of them cannot show that a system stays down. */
   cooldowns?(state: S, nowUs: number, workUs: number): readonly Cooldown[];
   /**

@@ -65,10 +65,11 @@ export interface Program<S = unknown, M extends Message = Message, O = unknown>
    */
   onRestart(durable: Durable, ctx: Context, options: O, accounting?: unknown): S;
   /**
-   * Returns plain data that the next process needs to keep its measures exact, such as which messages were already delivered.
+   * Returns plain data that keeps the measures exact after a crash, such as which messages were already delivered. `measureDown`
+   * and the next process receive it. `durable` is what the crash left on disk; `ctx` is for reading only.
    * A real process would have lost it, so it must not influence behavior.
    */
-  saveAccounting?(state: S, nowUs: number): unknown;
+  saveAccounting?(state: S, durable: Durable, ctx: Context): unknown;
   /** Executes an admin command (a fault plan's `ask`), one of `requests`. If it has no effect, returns the reason. */
   onAsk?(state: S, request: string, about: NodeId | undefined, ctx: Context): string | undefined;
   /** A fault plan has this client issue an operation; its workload knows such operations. */

@@ -118,12 +118,16 @@ export class Samples {
 
 /**
  * Returns a node's measures at `nowUs`, in the order of `Program.measures`. Totals cover all processes of the node, so they never
- * decrease. The levels of a node that is down are 0.
+ * decrease. The levels of a node that is down count only what is on its disk.
  */
 export function measureNode(node: Node, nowUs: number): readonly number[] {
-  const { program, state, pastTotals } = node;
-  if (state === undefined) return pastTotals ?? Object.keys(program.measures ?? {}).map(() => 0);
-  const own = program.measure?.(state, nowUs) ?? [];
+  const { program, state, status, pastTotals, accounting } = node;
+  if (state === undefined && accounting === undefined)
+    return pastTotals ?? Object.keys(program.measures ?? {}).map(() => 0);
+  const own =
+    state === undefined
+      ? program.measureDown!(accounting, nowUs)
+      : (program.measure?.(state, nowUs, status === "paused") ?? []);
   const measured = pastTotals === undefined ? own : own.map((value, index) => value + pastTotals[index]!);
   if (node.held === undefined) return measured;
   const added = { requests: node.held.count, time: heldTimeUs(node, nowUs), none: 0 };

@@ -11,6 +11,8 @@ import {
 import type { Cost } from "./cheapest.ts";
 
 const TERM = /^(?:(\d+(?:\.\d+)?)\s*\*\s*)?(.+)$/;
+/** Hyphens inside a word belong to the names of metrics. */
+const UNSUPPORTED_OPERATOR = /[*/]|(?:^|\s)-/;
 
 /** Parsers of quantities, with the factor from the engine's unit to that of a cost. */
 const UNITS = [
@@ -35,6 +37,14 @@ export function readCost(text: string, varied: readonly string[]): Result<Cost, 
       kind: "known",
       of: (set) => terms.reduce((sum, { weight, name }) => sum + weight * numberOf(set, name), 0),
     });
+  if (
+    UNSUPPORTED_OPERATOR.test(unknown.name) ||
+    unknown.name.split("-").every((name) => varied.includes(name))
+  )
+    return err(
+      `cannot read "${text.trim()}". A cost is one metric, or a sum of parameters that vary, each with an optional ` +
+        `nonnegative weight in front, such as "3*${varied[0] ?? "replicas"}"; subtraction and division are not supported`,
+    );
   if (terms.length === 1 && unknown.weight === 1) return ok({ kind: "metric", metric: text.trim() });
   const near = nearestName(unknown.name, varied);
   const hint = near === undefined ? `; these vary: ${varied.join(", ")}` : `; did you mean ${near}?`;

@@ -16,6 +16,7 @@ import type { RunView } from "./metrics/metric.ts";
 import { costValue } from "./metrics/objective-value.ts";
 import { recoveryOfView } from "./metrics/recovery.ts";
 import { outcomesOfRun } from "./metrics/operation-metrics.ts";
+import { countOverdue } from "./metrics/overdue.ts";
 import { discardedMessages, growingBacklog } from "./metrics/recovery-evidence.ts";
 import { runChecks } from "./run-check.ts";
 import { worstVerdict, type Scenario, type Verdict } from "./scenario.ts";
@@ -125,6 +126,7 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
     claims,
     requests: outcomesOfRun(view),
     recovery,
+    overdue: recovery?.kind === "not-recovered" ? countOverdue(view) : 0,
     growingBacklog: done && recovery === undefined ? growingBacklog(cluster) : undefined,
     lostUpdates:
       isCounting && !hasUnstoredWrites(scenario)

@@ -27,6 +27,8 @@ interface RunFacts {
   readonly claims: readonly ClaimResult[];
   readonly requests: Outcomes;
   readonly recovery?: Recovery | undefined;
+  /** In a run without recovery: the requests in flight at the end that are older than any completed one. */
+  readonly overdue?: number;
   /** Describes a backlog that is still growing at the end of a run that has no recovery verdict. */
   readonly growingBacklog?: string | undefined;
   /** Messages dropped, dead-lettered or refused, by queue or stream. */
@@ -60,7 +62,7 @@ const MAX_NORMAL_IN_FLIGHT = 0.05;
 export function summarizeRun(facts: RunFacts): Summary {
   const checks = concludeChecks(facts.checks);
   const recovery = facts.recovery && concludeRecovery(facts.recovery);
-  const requests = concludeRequests(facts.requests, recovery?.status === "failed");
+  const requests = concludeRequests(facts.requests, facts.overdue ?? 0);
   const stopped: Conclusion | undefined =
     facts.stoppedEarly === undefined
       ? undefined
@@ -195,7 +197,7 @@ function concludeLoss({ lostUpdates: count = 0, countsDiscarded = false }: RunFa
   if (count === 0) return undefined;
   const title = `${counted(count, "acknowledged update")} ${countsDiscarded ? "discarded" : "lost"}`;
   const fate = countsDiscarded
-    ? "dropped by the store, whether or not later writes replaced them"
+    ? "lost before they reached the store or dropped by it, whether or not later writes replaced them"
     : "missing from the final state";
   return { status: "failed", title, detail: `reported to clients as successful, but ${fate}` };
 }
@@ -214,10 +216,7 @@ function concludeDiscards(counts: ReadonlyMap<string, number>): Conclusion | und
   return { status: "degraded", title: `${counted(total, "message")} discarded`, detail };
 }
 
-function concludeRequests(
-  { started, succeeded, failed }: Outcomes,
-  failedToRecover: boolean,
-): Conclusion | undefined {
+function concludeRequests({ started, succeeded, failed }: Outcomes, overdue: number): Conclusion | undefined {
   if (started === 0) return undefined;
   const inFlight = started - succeeded - failed;
   const detail = `${succeeded} succeeded, ${failed} failed or timed out${inFlight === 0 ? "" : `, ${inFlight} in flight`}`;
@@ -230,8 +229,8 @@ function concludeRequests(
   const hasBacklog = inFlight > MAX_NORMAL_IN_FLIGHT * started;
   const total = hasBacklog ? started : succeeded + failed;
   const fraction = succeeded / total;
-  // Without recovery, requests in flight may never complete, and blocked clients send no more that could fail.
-  const mayBeStuck = fraction >= MIN_OK_AVAILABILITY && failedToRecover && inFlight > 0;
+  // Overdue requests may never complete, and blocked clients send no more that could fail.
+  const mayBeStuck = fraction >= MIN_OK_AVAILABILITY && overdue > 0;
   const isOk = fraction >= MIN_OK_AVAILABILITY && !mayBeStuck;
   const status = isOk ? "ok" : fraction >= MIN_DEGRADED_AVAILABILITY ? "degraded" : "failed";
   // Rounded down, so that 100% means every request.
@@ -242,7 +241,7 @@ function concludeRequests(
   if (mayBeStuck)
     return {
       status,
-      title: `${title}, but ${inFlight} did not complete`,
+      title: `${title}, but ${overdue} did not complete`,
       detail: `${detail} on a system that has not recovered`,
     };
   if (!hasBacklog || failed === 0) return { status, title, detail };

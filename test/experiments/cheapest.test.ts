@@ -87,6 +87,14 @@ describe("the search for the cheapest setting", () => {
   });
 });
 
+it.each(["-1*work", "-work", "work*2", "1/work", "slots - work", "slots-work"])(
+  "explains the syntax of a cost for %s",
+  (text) => {
+    const read = readCost(text, ["work", "slots"]);
+    expect(!read.ok && read.error).toContain('nonnegative weight in front, such as "3*work"');
+  },
+);
+
 it("reads costs", () => {
   expect(readCost("2*replica", ["replicas"])).toEqual({
     ok: false,

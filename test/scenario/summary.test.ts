@@ -199,6 +199,7 @@ describe("the wording of a check", () => {
 it("says why requests count against a run that did not recover", () => {
   const { others } = summarize({
     requests: { started: 1002, succeeded: 1000, failed: 0 },
+    overdue: 2,
     recovery: { kind: "not-recovered", faultEndUs: 0, withinUs: 1e6, faults: 1, reason: "" },
   });
   expect(others).toMatchObject([

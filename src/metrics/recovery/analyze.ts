@@ -10,7 +10,14 @@
 import { counted, countLeading, formatTime } from "../../base/index.ts";
 import { stepAt } from "../../cluster/index.ts";
 import { REQUEST_BIN_US, sumBins, truncateSeries } from "../request-log.ts";
-import { changeScenario, LATER_FAULT, RUN_LONGER, RUN_WITHOUT_FAULT, type Advice } from "./advice.ts";
+import {
+  changeScenario,
+  KEEP_SENDING,
+  LATER_FAULT,
+  RUN_LONGER,
+  RUN_WITHOUT_FAULT,
+  type Advice,
+} from "./advice.ts";
 import { checkDraining, checkSystem } from "./backlogs.ts";
 import type { Finding, RecoveryEvidence } from "./evidence.ts";
 import type { Recovery } from "./recovery.ts";
@@ -227,7 +234,10 @@ function confirmRecovery(findings: readonly Finding[], evidence: RecoveryEvidenc
   const first = countLeading(sampleTimesUs.length, (row) => sampleTimesUs[row]! <= faultEndUs);
   if (stepUs > REQUEST_BIN_US && sampleTimesUs.length - first < MIN_SAMPLES)
     return inconclusive(evidence, `backlogs are sampled only every ${formatTime(stepUs)} this late in a run`);
-  if (evidence.mask !== undefined) return inconclusive(evidence, evidence.mask);
+  if (evidence.mask !== undefined)
+    return haveClientsStopped(evidence)
+      ? inconclusive(evidence, `${evidence.mask}, but the clients have stopped`, KEEP_SENDING)
+      : inconclusive(evidence, evidence.mask);
   if (evidence.hasLastingFault && countRequests(evidence, 0, evidence.faultStartUs, "succeeded") === 0)
     return inconclusive(
       evidence,
@@ -253,23 +263,34 @@ function confirmRecovery(findings: readonly Finding[], evidence: RecoveryEvidenc
     return { ...recovered, recoveryTimeUs: boundUs, resolutionUs: stepUs };
   }
   if (countRequests(evidence, faultEndUs, Infinity, "requests") === 0)
-    return inconclusive(
-      evidence,
-      "no request started after the last fault",
-      changeScenario("Keep the clients sending after the fault"),
-    );
+    return inconclusive(evidence, "no request started after the last fault", KEEP_SENDING);
   return inconclusive(evidence, `only ${counted(successes, "request")} succeeded after the last fault`);
+}
+
+/** Whether no request started in the second half of the observation, although many would have at the baseline rate. */
+function haveClientsStopped(evidence: RecoveryEvidence): boolean {
+  const { faultEndUs, endUs } = evidence;
+  const halfUs = (endUs - faultEndUs) / 2;
+  return (
+    countRequests(evidence, endUs - halfUs, Infinity, "requests") === 0 &&
+    halfUs * baselineRequestsPerUs(evidence) > MIN_LASTING_SUCCESSES
+  );
+}
+
+function baselineRequestsPerUs(evidence: RecoveryEvidence): number {
+  const { baselineStartUs, faultStartUs } = evidence;
+  return (
+    countRequests(evidence, baselineStartUs, faultStartUs, "requests") / (faultStartUs - baselineStartUs)
+  );
 }
 
 /** Without traffic, every signal looks normal. Returns the end of an unusually long time without requests that begins at `fromUs`. */
 function endOfSilence(evidence: RecoveryEvidence, fromUs: number): number {
-  const { groups, baselineStartUs, faultStartUs } = evidence;
-  const nextUs = groups
+  const nextUs = evidence.groups
     .flatMap(({ operations }) => Array.from(operations.values()))
     .map(({ byStart: { timesUs } }) => timesUs[countLeading(timesUs.length, (row) => timesUs[row]! < fromUs)])
     .reduce<number>((first, us = Infinity) => Math.min(first, us), Infinity);
-  const perUs =
-    countRequests(evidence, baselineStartUs, faultStartUs, "requests") / (faultStartUs - baselineStartUs);
+  const perUs = baselineRequestsPerUs(evidence);
   const isUnusual = nextUs - fromUs > MIN_STABLE_US && (nextUs - fromUs) * perUs > MIN_LASTING_SUCCESSES;
   return isUnusual && nextUs < Infinity ? nextUs : fromUs;
 }

@@ -24,9 +24,14 @@ export function createPublisher(
   return {
     downstream: [createDownstream({ to, index: 0 }, undefined, ctx)],
     everyUs: every,
-    published: (durable?.cells[CELL] as number | undefined) ?? 0,
+    published: publishedOnDisk(durable),
     isCalling: false,
   };
+}
+
+/** Returns the number of changes that the disk records as published. */
+export function publishedOnDisk(durable: Durable | undefined): number {
+  return (durable?.cells[CELL] as number | undefined) ?? 0;
 }
 
 /** The next change goes out, if there is one; `applied` of the log are carried out. */

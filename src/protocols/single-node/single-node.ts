@@ -33,7 +33,14 @@ import {
 import { readKey, refusalOf } from "../state-machines/key-value.ts";
 import { executeOnce, toResponse, type SessionStore } from "../state-machines/sessions.ts";
 import type { SingleNodeOptions } from "./options.ts";
-import { createPublisher, onPublished, publishNext, unpublished, type Publisher } from "./publisher.ts";
+import {
+  createPublisher,
+  onPublished,
+  publishedOnDisk,
+  publishNext,
+  unpublished,
+  type Publisher,
+} from "./publisher.ts";
 import { isRepeated, type Repeats } from "./repeats.ts";
 
 /** Commands carried out between two folds of the log, where nobody can ask for them again. */
@@ -99,6 +106,9 @@ export const singleNode: Program<SingleNodeState, ClientRequest | ClientReply, S
   measure: ({ publisher, log }) => [
     publisher === undefined ? 0 : Math.max(0, log.durable - publisher.published),
   ],
+  saveAccounting: ({ publisher }, durable) =>
+    publisher === undefined ? 0 : Math.max(0, createLog(durable).durable - publishedOnDisk(durable)),
+  measureDown: (unpublishedCount) => [unpublishedCount as number],
   cooldowns: ({ replaying }, _, workUs) =>
     replaying !== undefined && workUs < replaying.untilUs + replaying.durationUs
       ? [{ name: "log replay", durationUs: replaying.durationUs }]

@@ -1,4 +1,4 @@
-import { countLeading, valueAt } from "../../base/index.ts";
+import { countLeading, valueAt, valuesOf } from "../../base/index.ts";
 import { measureNode, type Node, type NodeId } from "../../cluster/index.ts";
 import type { Metric, RunView } from "./metric.ts";
 
@@ -112,7 +112,7 @@ export function highest(name: string, measure: string, unit: "" | "ms", says: st
   return {
     ...sampled(name, ""),
     unit,
-    says: `${says} Ten times a second this is looked at, after ten minutes once a second.`,
+    says: `${says} What is on the disk of a crashed node still counts. Ten times a second this is looked at, after ten minutes once a second.`,
     compute({ cluster: { samples }, fromUs, untilUs, replicas }) {
       const wanted = samples.columns.flatMap((column, index) =>
         column.name === measure && replicas?.has(column.node) !== false ? [index] : [],
@@ -141,7 +141,7 @@ export function timeUntil(measure: string, says: string): Metric {
     unit: "ms",
     says:
       `Time from the start, or from the beginning of the span, until ${says} at some node: \`time until ${measure} >= 40\`, or \`<= 5\`; ` +
-      "1 or more unless given. Ten times a second this is looked at, after ten minutes once a second. None when it never is so.",
+      "1 or more unless given. A node that is down never meets an upper limit. Ten times a second this is looked at, after ten minutes once a second. None when it never is so.",
     hasLevel: true,
     compute: (view) => firstTimeAt(view, measure),
   };
@@ -154,12 +154,23 @@ function firstTimeAt(view: RunView, measure: string): number | null {
   const wanted = columns.flatMap(({ node, name }, column) =>
     name === measure && replicas?.has(node) !== false ? [column] : [],
   );
+  // A crash empties a node without finishing its work.
+  const changes =
+    level.atMost === Infinity ? [] : valuesOf(cluster.notes).filter(({ kind }) => kind === "status");
+  const down = new Set<NodeId>();
+  let seen = 0;
   for (let at = countLeading(taken.length, (index) => valueAt(taken, index)!.timeUs < fromUs); ; at++) {
     const sample = valueAt(taken, at);
     if (sample === undefined || sample.timeUs > untilUs) return null;
     const { timeUs, values } = sample;
-    if (wanted.some((column) => values[column]! >= level.atLeast && values[column]! <= level.atMost))
-      return (timeUs - fromUs) / 1000;
+    for (; seen < changes.length && changes[seen]!.timeUs <= timeUs; seen++) {
+      const { node, text } = changes[seen]!;
+      if (text === "down") down.add(node);
+      else down.delete(node);
+    }
+    const isMet = (column: number): boolean =>
+      values[column]! >= level.atLeast && values[column]! <= level.atMost && !down.has(columns[column]!.node);
+    if (wanted.some(isMet)) return (timeUs - fromUs) / 1000;
   }
 }
 

@@ -16,7 +16,7 @@ export const streamMetrics: readonly Metric[] = [
   count(
     "messages lost",
     "lost",
-    "Messages that a stream dropped before a consumer group got them, or that were committed or acknowledged and then not processed.",
+    "Messages that a stream dropped before a consumer group got them, that waited only in the memory of a queue or stream when it crashed, or that were committed or acknowledged and then not processed.",
   ),
   count("rebalances", "rebalances", "Times that consumers came into a group or left it."),
   highest("lag max", "lag", "", "The most retained messages that a group had not processed."),

@@ -23,10 +23,11 @@ export function redrive(state: QueueState, ctx: Context): void {
   for (const letter of state.dead.splice(0)) store(state, letter, ctx);
 }
 
-export function restoreDeadLetters(state: QueueState, { cells }: Durable): void {
-  for (let index = 0; ; index++) {
-    const letter = cells[CELL + index] as Stored | null | undefined;
-    if (letter === undefined || letter === null) return;
-    state.dead.push(letter);
+export function deadLettersOnDisk({ cells }: Durable): Stored[] {
+  const letters: Stored[] = [];
+  for (;;) {
+    const letter = cells[CELL + letters.length] as Stored | null | undefined;
+    if (letter === undefined || letter === null) return letters;
+    letters.push(letter);
   }
 }

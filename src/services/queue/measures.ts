@@ -1,7 +1,7 @@
 import type { Measure } from "../../cluster/index.ts";
 import type { QueueState } from "./state.ts";
 
-type Measured = Measure & { of(state: QueueState, nowUs: number): number };
+type Measured = Measure & { of(state: QueueState, nowUs: number, isPaused: boolean): number };
 
 const total = (says: string, of: Measured["of"]): Measured => ({ kind: "total", says, of });
 const level = (says: string, of: Measured["of"]): Measured => ({ kind: "level", says, of });
@@ -30,7 +30,7 @@ export const queueMeasures = {
   },
   lost: {
     ...total(
-      "messages acknowledged before delivery whose consumer failed or restarted",
+      "messages acknowledged before delivery whose consumer failed or restarted, and waiting messages lost in a crash",
       ({ counts }) => counts.lost,
     ),
     role: "dropped",
@@ -60,16 +60,28 @@ export const queueMeasures = {
     ...level("messages that were dead-lettered", ({ dead }) => dead.length),
     role: "dropped",
   },
-  age: level("time that the next message has waited, µs", (state, nowUs) => ageOfNext(state, nowUs)),
+  age: level("time that the next message has waited, µs", ageOfNext),
 } satisfies Readonly<Record<string, Measured>>;
 
 const all: readonly Measured[] = Object.values(queueMeasures);
 
-export function measureQueue(state: QueueState, nowUs: number): readonly number[] {
-  return all.map(({ of }) => of(state, nowUs));
+export function measureQueue(state: QueueState, nowUs: number, isPaused: boolean): readonly number[] {
+  return all.map(({ of }) => of(state, nowUs, isPaused));
 }
 
-function ageOfNext({ ready, messages }: QueueState, nowUs: number): number {
+function ageOfNext(
+  { ready, messages, waiting, options }: QueueState,
+  nowUs: number,
+  isPaused: boolean,
+): number {
+  if (isPaused && ready.length === 0 && waiting > 0) {
+    // The timers that would make delayed messages ready do not fire during a pause.
+    const ageUs = messages.at.reduce(
+      (oldest, message) => (message?.where === "later" ? Math.max(oldest, nowUs - message.storedUs) : oldest),
+      0,
+    );
+    return ageUs >= options.delay ? ageUs : 0;
+  }
   const next = ready.length === 0 ? undefined : messages.at[ready[0]!];
   return next === undefined || next.where === "done" ? 0 : nowUs - next.storedUs;
 }

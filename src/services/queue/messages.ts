@@ -176,22 +176,21 @@ export function putBack(state: QueueState, place: number, to: BackTo, ctx: Conte
   makeReady(state, place, Math.max(state.options.pause, least), ctx);
 }
 
-/** Returns the ids of the messages that have never been delivered. */
-export function undeliveredIds({ messages }: QueueState): readonly number[] {
-  return messages.at.flatMap((message) => (message?.deliveries === 0 ? [message.id] : []));
+/** Returns the messages on disk in their order. */
+export function messagesOnDisk({ cells }: Durable): Message[] {
+  return Object.keys(cells)
+    .flatMap((cell) => (cell.startsWith(CELL) ? ((cells[cell] as Message | null) ?? []) : []))
+    .sort((one, other) => one.position - other.position);
 }
 
 /** Restores the messages on disk in their order. Those that are not in `undelivered` were delivered before the crash. */
 export function restore(
   state: QueueState,
-  { cells }: Durable,
+  durable: Durable,
   undelivered: ReadonlySet<number>,
   ctx: Context,
 ): void {
-  const names = Object.keys(cells).filter((cell) => cell.startsWith(CELL));
-  const found = names.flatMap((cell) => (cells[cell] as Message | null) ?? []);
-  for (const cell of names) ctx.disk.write(cell, null);
-  found.sort((one, other) => one.position - other.position);
-  for (const message of found)
+  for (const cell of Object.keys(durable.cells)) if (cell.startsWith(CELL)) ctx.disk.write(cell, null);
+  for (const message of messagesOnDisk(durable))
     store(state, message, ctx, { ...message, deliveries: undelivered.has(message.id) ? 0 : 1 });
 }

@@ -10,12 +10,13 @@ import {
   type Operation,
   type Program,
 } from "../../cluster/index.ts";
+import { measureDownQueue, saveAccounting, type QueueAccounting } from "./accounting.ts";
 import { admit, onSend, tell } from "./arrivals.ts";
 import { check, checkAll, isAboutConsumer, onThere, probe, resume } from "./consumers.ts";
-import { redrive, restoreDeadLetters } from "./dead-letters.ts";
+import { deadLettersOnDisk, redrive } from "./dead-letters.ts";
 import { deliver, onAnswer, onLeaseOver, onLost, overdueCooldowns } from "./deliveries.ts";
 import { measureQueue, queueMeasures } from "./measures.ts";
-import { onDue, onExpired, restore, undeliveredIds } from "./messages.ts";
+import { onDue, onExpired, restore } from "./messages.ts";
 import type { WrittenQueue } from "./options.ts";
 import { createQueueState, type QueueState } from "./state.ts";
 import { restoreWindow } from "./window.ts";
@@ -34,16 +35,18 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, WrittenQueu
     if (!ctx.hasRoles(state.options.calls)) checkAll(state, ctx);
     return state;
   },
-  onRestart(durable, ctx, options, undelivered) {
+  onRestart(durable, ctx, options, saved) {
+    const accounting = saved as QueueAccounting | undefined;
     const state = createQueueState(options, ctx);
     if (!ctx.hasRoles(state.options.calls)) checkAll(state, ctx);
-    restoreDeadLetters(state, durable);
+    state.counts.lost = accounting?.lost ?? 0;
+    for (const letter of deadLettersOnDisk(durable)) state.dead.push(letter);
     restoreWindow(state, durable, ctx);
-    restore(state, durable, new Set(undelivered as readonly number[] | undefined), ctx);
+    restore(state, durable, new Set(accounting?.undelivered), ctx);
     deliver(state, ctx);
     return state;
   },
-  saveAccounting: undeliveredIds,
+  saveAccounting,
   onMessage(state, from, message, ctx) {
     if (message.kind === "Request") onSend(state, { client: from, request: message }, ctx);
     else if (isAboutConsumer(message)) onThere(state, message, ctx);
@@ -87,6 +90,7 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, WrittenQueu
   cooldowns: overdueCooldowns,
   measures: queueMeasures,
   measure: measureQueue,
+  measureDown: measureDownQueue,
   assumptions: [
     "A queue hands its messages out by itself: consumers do not ask for them.",
     "A consumer that has died is noticed when a lease is over, or at once where the network has connections.",

@@ -30,7 +30,10 @@ export const streamMeasures = {
     role: "completed",
   },
   lost: {
-    ...ofGroups("messages that expired before a group received them, or that it skipped", countLost),
+    ...ofGroups(
+      "messages that expired or were lost in a crash before a group received them, or that it skipped",
+      countLost,
+    ),
     role: "dropped",
   },
   rebalances: ofGroups("times that consumers came or went", ({ rebalances }) => rebalances),

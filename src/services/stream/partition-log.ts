@@ -61,10 +61,11 @@ export function firstRetained(
 ): number {
   if (retention === undefined) return first;
   const oldestUs = nowUs - retention.for;
-  return (
-    first +
-    countLeading(messages.length - first, (index) => valueAt(messages, first + index)!.atUs < oldestUs)
+  const expired = countLeading(
+    messages.length - first,
+    (index) => valueAt(messages, first + index)!.atUs < oldestUs,
   );
+  return Math.max(first + expired, messages.length - retention.messages);
 }
 
 /** The file on disk. */

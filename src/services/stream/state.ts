@@ -1,4 +1,4 @@
-import { PersistentMap, valueAt, type AppendList } from "../../base/index.ts";
+import { PersistentMap, valueAt, valuesOf, type AppendList } from "../../base/index.ts";
 import { callsBefore } from "../../calls/index.ts";
 import type { ClientRequest, Context, Durable, NodeId, SyncedSteps } from "../../cluster/index.ts";
 import { createGroup, type ConsumerGroup } from "./consumer-group.ts";
@@ -53,6 +53,7 @@ export function createStream(
     syncing: [],
     groups: Object.entries(options.groups).map(([name, own], index) => {
       const group = createGroup(name, index, own, keptOf(name, partitions, cells), ctx);
+      group.lost = accounting?.[index]!.lost ?? 0;
       logs.forEach(({ messages }, partition) => {
         const { reached, settled } = accounting?.[index] ?? group;
         group.reached[partition] = Math.min(messages.length, reached[partition]!);
@@ -66,17 +67,42 @@ export function createStream(
   };
 }
 
-/** The offsets that keep a restarted stream from counting a first delivery or a loss twice. */
-export type GroupAccounting = Pick<ConsumerGroup, "reached" | "settled">;
+/** The offsets that keep a restarted stream from counting a first delivery or a loss twice, and the messages lost in the crash. */
+type GroupAccounting = Pick<ConsumerGroup, "reached" | "settled" | "lost">;
 
-export function saveAccounting(state: StreamState, nowUs: number): readonly GroupAccounting[] {
-  const firsts = retainedOffsets(state, nowUs);
-  return state.groups.map(({ reached, settled, next }) => ({
+export interface StreamAccounting {
+  readonly groups: readonly GroupAccounting[];
+  /** The state that a restart would begin with. */
+  readonly onDisk: StreamState;
+}
+
+export function saveAccounting(state: StreamState, durable: Durable, ctx: Context): StreamAccounting {
+  const firsts = retainedOffsets(state, ctx.monotonicTime());
+  const groups = state.groups.map(({ reached, settled, next }) => ({
     reached,
     settled: settled.map((offset, partition) =>
       firsts[partition]! > next[partition]! ? Math.max(offset, firsts[partition]!) : offset,
     ),
+    lost: countUnsynced(state, durable, (partition) => Math.max(firsts[partition]!, reached[partition]!)),
   }));
+  return { groups, onDisk: createStream(state.options, ctx, durable, groups) };
+}
+
+/** Counts the messages from an offset of each partition on that were acknowledged to their producer, but are not on disk. */
+function countUnsynced(
+  { logs, unsynced, syncing }: StreamState,
+  { files }: Durable,
+  fromOffset: (partition: number) => number,
+): number {
+  const nameOf = ({ session, id }: Pick<ClientRequest, "session" | "id">): string => `${session} ${id}`;
+  const unacknowledged = new Set(
+    [...unsynced, ...syncing].map((waiting) => waiting && nameOf(waiting.request)),
+  );
+  return logs
+    .flatMap(({ messages }, partition) =>
+      valuesOf(messages, Math.max(fromOffset(partition), files[fileOf(partition)]?.length ?? 0)),
+    )
+    .filter((message) => !unacknowledged.has(nameOf(message))).length;
 }
 
 /** Returns the oldest retained offset of each partition at `nowUs`. */

@@ -16,7 +16,7 @@ import type { StreamOptions } from "./options.ts";
 import { onRequest, onSynced } from "./produce.ts";
 import { valuesOf } from "../../base/index.ts";
 import { onRebalanced, sharePartitions } from "./rebalance.ts";
-import { createStream, saveAccounting, type GroupAccounting, type StreamState } from "./state.ts";
+import { createStream, saveAccounting, type StreamAccounting, type StreamState } from "./state.ts";
 
 /**
  * A log in partitions, from which groups of consumers read: each group gets every message, and each partition has one consumer in a
@@ -33,7 +33,7 @@ export const stream: Program<StreamState, ClientRequest | ClientReply, StreamOpt
   ignoresWallClock: true,
   init: (options, ctx) => start(createStream(options, ctx), ctx),
   onRestart: (durable, ctx, options, accounting) =>
-    start(createStream(options, ctx, durable, accounting as readonly GroupAccounting[] | undefined), ctx),
+    start(createStream(options, ctx, durable, (accounting as StreamAccounting | undefined)?.groups), ctx),
   saveAccounting,
   onMessage(state, from, message, ctx) {
     if (message.kind === "Request") onRequest(state, from, message, ctx);
@@ -73,6 +73,7 @@ export const stream: Program<StreamState, ClientRequest | ClientReply, StreamOpt
   isAdaptive: () => true,
   measures: streamMeasures,
   measure: measureStream,
+  measureDown: (accounting, nowUs) => measureStream((accounting as StreamAccounting).onDisk, nowUs),
   assumptions: [
     "A stream is one node: Kafka's copies of partitions on other nodes are left out.",
     "A consumer's heartbeats are answered however busy it is.",

@@ -1,0 +1,58 @@
+/** What a crash leaves of a queue, for its measures. */
+import { countLeading } from "../../base/index.ts";
+import { valueText, type Durable, type Operation } from "../../cluster/index.ts";
+import { deadLettersOnDisk } from "./dead-letters.ts";
+import { queueMeasures } from "./measures.ts";
+import { messagesOnDisk } from "./messages.ts";
+import type { QueueOptions } from "./options.ts";
+import type { QueueState } from "./state.ts";
+
+export interface QueueAccounting {
+  readonly options: QueueOptions;
+  /** The ids of the messages that have never been delivered. */
+  readonly undelivered: readonly number[];
+  /** When each message on disk was stored, in ascending order, µs. */
+  readonly storedUs: readonly number[];
+  readonly deadLetters: number;
+  /** Waiting messages and dead letters that were acknowledged to their senders, but were not on disk. */
+  readonly lost: number;
+}
+
+export function saveAccounting(state: QueueState, durable: Durable): QueueAccounting {
+  const { options, messages, dead, unsynced, syncing } = state;
+  const onDisk = messagesOnDisk(durable);
+  const ids = new Set(onDisk.map(({ id }) => id));
+  const nameOf = ({ f, key, value }: Operation): string => `${f} ${key} ${valueText(value)}`;
+  const unacknowledged = new Set([...unsynced, ...syncing].map(({ request }) => nameOf(request)));
+  const held = messages.at.filter((message) => message !== undefined);
+  // A consumer can still process a message that is out.
+  const lost = held.filter(
+    (one) =>
+      one.where !== "out" && one.where !== "done" && !ids.has(one.id) && !unacknowledged.has(nameOf(one)),
+  );
+  return {
+    options,
+    undelivered: held.filter(({ deliveries }) => deliveries === 0).map(({ id }) => id),
+    storedUs: onDisk.map(({ storedUs }) => storedUs).sort((one, other) => one - other),
+    deadLetters: deadLettersOnDisk(durable).length,
+    lost: lost.length + (options.durable ? 0 : dead.length),
+  };
+}
+
+/** Every message on disk waits until the restart, unless its TTL passes first. The oldest one counts as the next. */
+export function measureDownQueue(accounting: QueueAccounting, nowUs: number): readonly number[] {
+  const { options, storedUs, deadLetters, lost } = accounting;
+  const dropped = countLeading(storedUs.length, (index) => nowUs - storedUs[index]! > options.ttl);
+  const pastDelay = countLeading(storedUs.length, (index) => nowUs - storedUs[index]! >= options.delay);
+  const due = Math.max(0, pastDelay - dropped);
+  const values: Partial<Record<string, number>> = {
+    dropped,
+    lost,
+    waiting: storedUs.length - dropped,
+    due,
+    room: options.room === Infinity ? 0 : options.room,
+    "dead letters": deadLetters,
+    age: due === 0 ? 0 : nowUs - storedUs[dropped]!,
+  } satisfies Partial<Record<keyof typeof queueMeasures, number>>;
+  return Object.keys(queueMeasures).map((name) => values[name] ?? 0);
+}

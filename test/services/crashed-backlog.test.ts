@@ -1,0 +1,146 @@
+import fc from "fast-check";
+import { describe, expect, it } from "vitest";
+import { measureNode } from "../../src/cluster/index.ts";
+import { runOf } from "./answers-of.ts";
+
+const QUEUE = "program: queue, calls: w";
+const STREAM = "program: stream, durable: true, groups: { g: { calls: w } }";
+/** Ten messages, one every 100 ms from 1 s on. */
+const TEN = `p: { calls: b, nodes: [c], script: [${Array.from({ length: 10 }, (_, index) => `{ at: ${1000 + 100 * index}ms, client: c, write: [k${index}, 1] }`).join(", ")}] }`;
+
+/** Runs a broker `b` for 10 s. Its consumer takes a minute for a message, so it finishes none. */
+function metricsOf(broker: string, fault: string, names: readonly string[], clients = TEN, work = "60s") {
+  const more = `faults: [{ ${fault} }]\nmetrics: [${names.map((name) => `"${name}"`).join(", ")}]`;
+  const { metrics } = runOf(
+    `b: { ${broker} }\nw: { slots: 1, work: ${work} }`,
+    clients,
+    more,
+    "10s",
+  ).result();
+  return names.map((name) => metrics[name]);
+}
+
+describe("a crashed broker", () => {
+  const CRASH = "at: 3s, crash: b1";
+
+  it.each([
+    [QUEUE, "longest queue of b1", "oldest message", "time until waiting <= 5 of b1"],
+    [STREAM, "lag max", "message age max", "time until lag <= 5"],
+  ])("keeps counting and aging the messages on its disk: %s", (broker, ...names) => {
+    const [count, ageMs, drainedMs, lost] = metricsOf(broker, CRASH, [
+      ...names.map((name) => `${name} from 4s`),
+      "messages lost",
+    ]);
+    expect([count, drainedMs, lost]).toEqual([10, null, 0]);
+    expect(ageMs! / 1000).toBeCloseTo(9, 1);
+  });
+
+  it.each([CRASH, `${CRASH}, for: 2s`])(
+    "counts waiting messages in its memory as lost, once: %s",
+    (fault) => {
+      const names = ["messages lost", "longest queue of b1 from 4s"];
+      // The first message is with the consumer.
+      expect(metricsOf(`${QUEUE}, durable: false, prefetch: 1`, fault, names)).toEqual([9, 0]);
+    },
+  );
+
+  it.each([CRASH, `${CRASH}, for: 5s`])("counts messages that expire on its disk, once: %s", (fault) => {
+    const queue = metricsOf(`${QUEUE}, ttl: 4s`, fault, ["messages dropped", "longest queue of b1 from 7s"]);
+    expect(queue).toEqual([10, 0]);
+    const stream = metricsOf(`${STREAM}, retention: { for: 4s }`, fault, [
+      "messages lost",
+      "lag max from 7s",
+    ]);
+    expect(stream).toEqual([10, 0]);
+  });
+
+  it.each([CRASH, `${CRASH}, for: 2s`])(
+    "counts unsynced messages as lost only if they were acknowledged: %s",
+    (fault) => {
+      const lostOf = (broker: string) =>
+        metricsOf(`${broker}, disk: { sync: 60s }`, fault, ["messages lost"])[0];
+      const stream = "program: stream, partitions: 1, groups: { g: { calls: w } }";
+      expect(lostOf(`${stream}, durable: false`)).toBe(9);
+      expect(lostOf(`${stream}, durable: true`)).toBe(0);
+      expect(lostOf(`${QUEUE}, prefetch: 1`)).toBe(0);
+    },
+  );
+
+  it("applies a retention by count to its disk", () => {
+    expect(metricsOf(`${STREAM}, retention: { messages: 4 }`, CRASH, ["lag max from 4s"])).toEqual([4]);
+  });
+
+  it("scores no better than one that restarts just before the end", () => {
+    const brokers = fc.constantFrom(
+      [QUEUE, "longest queue of b1", "oldest message"],
+      [`${QUEUE}, delay: 2s`, "longest queue of b1", "oldest message"],
+      [`${QUEUE}, ttl: 5s`, "messages dropped", "oldest message"],
+      [`${QUEUE}, durable: false`, "longest queue of b1", "messages lost"],
+      [`${STREAM}, partitions: 3`, "lag max", "message age max"],
+      [`${STREAM}, retention: { for: 5s }`, "lag max", "messages lost"],
+    );
+    const times = [fc.integer({ min: 1000, max: 8000 }), fc.integer({ min: 10, max: 400 })] as const;
+    fc.assert(
+      fc.property(brokers, ...times, ([broker, ...names], atMs, workMs) => {
+        const clients = `p: { calls: b, rate: 20/s, keys: 50, mix: { write: 1 }, until: ${atMs}ms }`;
+        const [permanent, temporary] = ["", `, for: ${9999 - atMs}ms`].map((end) =>
+          metricsOf(broker, `at: ${atMs}ms, crash: b1${end}`, names, clients, `${workMs}ms`),
+        );
+        names.forEach((_, index) => expect(permanent![index]).toBeGreaterThanOrEqual(temporary![index]!));
+      }),
+      { numRuns: 30, seed: 1 },
+    );
+  });
+});
+
+it("ages the delayed messages of a paused queue", () => {
+  const names = ["oldest message to 5s", "oldest message"];
+  const [early, late] = metricsOf(`${QUEUE}, delay: 5s`, "at: 3s, pause: b1", names);
+  expect(early).toBe(0);
+  expect(late! / 1000).toBeCloseTo(9, 1);
+});
+
+it("does not take the crash of a service for the end of its backlog", () => {
+  const names = ["time until waiting <= 0 of w1 from 2500ms"];
+  const broker = `${QUEUE}, durable: false, prefetch: 10`;
+  expect(metricsOf(broker, "at: 3s, crash: w1", names)).toEqual([null]);
+  expect(metricsOf(broker, "at: 3s, crash: w1, for: 2s", names)).toEqual([2500]);
+});
+
+it("keeps counting the outbox of a crashed store", () => {
+  const services =
+    "b: { program: single-node, nodes: 1, options: { publishes: { to: w } } }\nw: { work: 60s }";
+  const { cluster } = runOf(services, TEN, "faults: [{ at: 3s, crash: b1 }]", "10s");
+  expect(measureNode(cluster.nodeNamed("b1")!, cluster.nowUs)).toEqual([10]);
+});
+
+describe("the summary", () => {
+  const resultOf = (services: string, load: string, fault: string) =>
+    runOf(services, `p: { calls: b, rate: 50/s, ${load} }`, `faults: [{ ${fault} }]`, "30s").result();
+  const writes = "mix: { write: 1 }, arrivals: constant, until: 4s";
+
+  it("reports no recovery while messages are stuck on the disk of a crashed stream", () => {
+    const { recovery } = resultOf(
+      `b: { ${STREAM} }\nw: { slots: 1, work: 30ms }`,
+      writes,
+      "at: 5s, crash: b1",
+    );
+    expect(recovery?.kind).toBe("not-recovered");
+  });
+
+  it("does not advise a longer run after the clients have stopped", () => {
+    const { recovery } = resultOf(`b: { ${STREAM} }\nw: { work: 1ms }`, writes, "at: 5s, crash: b1");
+    expect(recovery).toMatchObject({ kind: "inconclusive", needsLongerRun: false });
+  });
+
+  it("does not report ordinary requests in flight as incomplete", () => {
+    const fault = "at: 10s, slow: [p1, b1], add: 200ms";
+    const { recovery, summary } = resultOf(
+      "b: { slots: 100, work: 10ms }",
+      "mix: { read: 1 }, policy: {}",
+      fault,
+    );
+    expect(recovery?.kind).toBe("not-recovered");
+    expect(summary.others).toMatchObject([{ status: "ok", title: "100% of requests succeeded" }]);
+  });
+});
