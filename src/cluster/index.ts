@@ -33,7 +33,15 @@ export type * from "./program-facts.ts";
 export type * from "./program-view.ts";
 export type { ClientEntry, FaultNote, Note, RecordedEntry, UpdateStep } from "./recorder.ts";
 export type { Observer, Recording } from "./recording.ts";
-export { hasServices, measureNode, stepAt, type Sample, type SampleColumn, type Samples } from "./samples.ts";
+export {
+  hasServices,
+  isLoad,
+  measureNode,
+  stepAt,
+  type Sample,
+  type SampleColumn,
+  type Samples,
+} from "./samples.ts";
 export { resolveNodes } from "./select-nodes.ts";
 export { stateBytes } from "./state-size.ts";
 export * from "./sync-queue.ts";

@@ -4,6 +4,7 @@ import {
   plannedFaults,
   successesOverTime,
   type MarkedFault,
+  type RunResult,
   type Scenario,
   type SuccessesOverTime,
 } from "../scenario/index.ts";
@@ -31,8 +32,8 @@ export interface Remedies {
 
 /** One run with a remedy, or without. */
 export interface RemedyRun {
-  /** From then on it serves its clients for good; Infinity when it does not, undefined where the run is inconclusive. */
-  readonly backUs?: number;
+  /** The same verdict as in a single run with these settings. */
+  readonly recovery: RunResult["recovery"];
   readonly untilUs: number;
   readonly answered: SuccessesOverTime;
   /** Since the remedy: operations, those that were not answered, and attempts after the first. */
@@ -90,8 +91,7 @@ export function runRemedy(source: SweepSource, { set, atUs }: Remedy, seed: stri
   const answered = successesOverTime(run.cluster);
   assert(answered !== undefined, "a run that only counts has its operations in bins");
   return {
-    ...(recovery?.kind === "recovered" ? { backUs: recovery.faultEndUs + recovery.recoveryTimeUs } : {}),
-    ...(recovery?.kind === "not-recovered" ? { backUs: Infinity } : {}),
+    recovery,
     untilUs: run.cluster.spec.untilUs,
     answered,
     asked,

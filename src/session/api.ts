@@ -163,6 +163,8 @@ export interface RunInfo {
   readonly params: readonly ParamInfo[];
   /** True if edits removed the reference to the lesson that the run was opened with, or replaced the whole scenario. */
   readonly isLessonDetached?: boolean;
+  /** `predict` was written for this branch rather than inherited from the scenario that was opened. */
+  readonly hasOwnQuestion?: boolean;
   /** What the lesson says of runs with other settings, by parameter or path. */
   readonly claimsElsewhere: readonly {
     readonly say: string;

@@ -11,6 +11,8 @@ export interface Branch extends Recipe {
   readonly parent: number | undefined;
   /** From the parent's recipe to this one. */
   readonly changes: readonly Change[];
+  /** The recipe as it was opened or last typed in the editor, without later changes. */
+  readonly written: Recipe;
   readonly what: string;
   readonly subject: string | undefined;
   readonly divergeUs: number;

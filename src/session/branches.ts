@@ -52,6 +52,7 @@ export class Branches {
       name: "main",
       parent: undefined,
       changes: [],
+      written: recipe,
       what: "",
       subject: undefined,
       divergeUs: 0,
@@ -249,10 +250,12 @@ export class Branches {
     },
   ): Branch {
     const { parent, ...rest } = facts;
+    const isTyped = facts.changes.some((change) => change.do === "text" && change.usesFileSeed === true);
     const branch: Branch = {
       ...newBranch(recipe),
       ...rest,
       id: this.#next++,
+      written: isTyped ? recipe : parent.written,
       parent: parent.id,
       name: this.#freeName(facts.what),
       divergeUs: divergeUs(parent, recipe),

@@ -2,11 +2,13 @@ import { take } from "../base/index.ts";
 import {
   eachLink,
   EventKind,
+  isLoad,
   kindOf,
   willBeDropped,
   type Cluster,
   measureNode,
   pendingMessages,
+  type Message,
   type Node,
   type NodeDescription,
 } from "../cluster/index.ts";
@@ -22,10 +24,13 @@ export function frameOf(cluster: Cluster, trace: Trace | undefined, hash: boolea
   const event = cluster.events - 1;
   const timers = armedTimers(cluster);
   const queued = queuedMessages(cluster);
+  const released = releasedRequests(cluster);
   return {
     event,
     timeUs: event < 0 ? 0 : cluster.nowUs,
-    nodes: cluster.nodes.map((_, id) => nodeFrame(cluster, id, timers.get(id) ?? [], queued.get(id))),
+    nodes: cluster.nodes.map((_, id) =>
+      nodeFrame(cluster, id, timers.get(id) ?? [], queued.get(id), released.get(id) ?? 0),
+    ),
     messages: trace === undefined ? [] : messagesInFlight(cluster, trace),
     partitions: cluster.network.conditions.flatMap((condition) =>
       condition.groups === undefined ? [] : [condition.groups],
@@ -40,12 +45,13 @@ function nodeFrame(
   id: number,
   timers: NodeFrame["timers"],
   queuedFrom: NodeFrame["queuedFrom"],
+  released: number,
 ): NodeFrame {
   const node = cluster.nodes[id]!;
   const names = (other: number): string => cluster.nameOf(other);
   const isDescribed = node.status !== "down" && node.state !== undefined;
   const description = isDescribed
-    ? withHeldRequests(node.program.describe(node.state, names), node, cluster.nowUs)
+    ? withHeldRequests(node.program.describe(node.state, names), node, cluster.nowUs, released)
     : { rows: [] };
   const { disk } = node;
   return {
@@ -65,13 +71,19 @@ function nodeFrame(
   };
 }
 
-/** Adds the requests that wait for a paused node, which its program has not seen yet. */
-function withHeldRequests(description: NodeDescription, node: Node, nowUs: number): NodeDescription {
+/** Adds the requests that wait for a paused node, or that it is about to receive after a pause. Its program has not seen them yet. */
+function withHeldRequests(
+  description: NodeDescription,
+  node: Node,
+  nowUs: number,
+  released: number,
+): NodeDescription {
   const names = Object.keys(node.program.measures ?? {});
-  if (node.held === undefined || !names.includes("waiting")) return description;
+  const count = (node.held?.count ?? 0) + released;
+  if (count === 0 || !names.includes("waiting")) return description;
   const measured = measureNode(node, nowUs);
-  const waiting = measured[names.indexOf("waiting")]!;
-  const held = `${node.held.count} of them since the pause`;
+  const waiting = measured[names.indexOf("waiting")]! + released;
+  const held = `${count} of them since the pause`;
   return {
     ...description,
     brief: `${waiting} wait`,
@@ -81,11 +93,24 @@ function withHeldRequests(description: NodeDescription, node: Node, nowUs: numbe
         .filter(([label]) => label !== "waiting")
         .map((row) =>
           row[0] === "inside" && names.includes("in flight")
-            ? (["inside", `${measured[names.indexOf("in flight")]!}, ${held}`] as const)
+            ? (["inside", `${measured[names.indexOf("in flight")]! + released}, ${held}`] as const)
             : row,
         ),
     ],
   };
+}
+
+/** Counts, by node, the requests that the end of a pause has released at this instant and that are not yet delivered. */
+function releasedRequests({ kernel: { queue }, nowUs }: Cluster): ReadonlyMap<number, number> {
+  const counts = new Map<number, number>();
+  for (const slot of queue.waiting(
+    (one) => kindOf(queue.kind[one]!) === EventKind.deliver && queue.time[one] === nowUs,
+  )) {
+    const message = queue.payload[slot] as Message;
+    const node = queue.node[slot]!;
+    if (isLoad(message) && message.pausedUs !== undefined) counts.set(node, (counts.get(node) ?? 0) + 1);
+  }
+  return counts;
 }
 
 /** Cells of a disk in one frame: a store of many keys has a cell for each. */

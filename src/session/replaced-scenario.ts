@@ -11,6 +11,15 @@ export function isLessonDetached(before: Scenario, after: Scenario): boolean {
   return before.document.lesson === undefined ? isReplacement(before, after) : !sharesLesson(before, after);
 }
 
+/** Whether `after` asks a question that it did not inherit from `before`. */
+export function hasOwnQuestion(before: Scenario, after: Scenario): boolean {
+  const { predict } = after.document;
+  if (predict === undefined) return false;
+  return (
+    isLessonDetached(before, after) || JSON.stringify(predict) !== JSON.stringify(before.document.predict)
+  );
+}
+
 function sharesLesson({ document: { lesson } }: Scenario, after: Scenario): boolean {
   return lesson !== undefined && lesson === after.document.lesson;
 }

@@ -11,7 +11,7 @@ import {
 import type { BranchInfo, FaultInfo, NodeInfo, RunInfo, TagInfo } from "./api.ts";
 import type { Branch } from "./branch.ts";
 import { editedFileName } from "./run-name.ts";
-import { isLessonDetached } from "./replaced-scenario.ts";
+import { hasOwnQuestion, isLessonDetached } from "./replaced-scenario.ts";
 
 /** The session's facts of a run besides its branch and its cluster. */
 export interface RunFacts {
@@ -54,11 +54,12 @@ export function runInfo(branch: Branch, cluster: Cluster, facts: RunFacts): RunI
     })),
     positions: scenario.document.view?.positions ?? {},
     tags: tagsOf(cluster),
-    faults: faultsOf(branch, main),
+    faults: faultsOf(branch),
     isCounted: scenario.document.run.record === "metrics",
     params: scenario.params,
     claimsElsewhere: scenario.claimsElsewhere,
     ...(isLessonDetached(main.scenario, scenario) ? { isLessonDetached: true } : {}),
+    ...(hasOwnQuestion(main.scenario, scenario) ? { hasOwnQuestion: true } : {}),
     ...predictOf(scenario.document),
     ...(historyModel === undefined ? {} : { historyModel }),
     assumptions: assumptionsOf(cluster),
@@ -123,9 +124,9 @@ function lookOf(program: Program, name: string): TagInfo | undefined {
   return look === undefined ? undefined : { name, family: look.family, reply: look.reply === true };
 }
 
-/** The plan with its marks. What main's document does not have, at the same time, came by hand. */
-function faultsOf({ scenario, seed }: Branch, main: Branch): FaultInfo[] {
-  const known = new Set(plannedFaults(main.scenario, main.seed).map(signOf));
+/** The plan with its marks. A fault that the scenario as written does not have at that time was added by hand. */
+function faultsOf({ scenario, seed, written }: Branch): FaultInfo[] {
+  const known = new Set(plannedFaults(written.scenario, written.seed).map(signOf));
   return plannedFaults(scenario, seed).map((fault) => ({
     ...fault,
     byHand: fault.entry !== undefined && !known.has(signOf(fault)),

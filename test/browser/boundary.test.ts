@@ -30,7 +30,8 @@ browserTest(
     expect(await page.getByText(/^The point lies|with 95% confidence/).count()).toBe(1);
     expect(await page.getByText("too much at any time").count()).toBeGreaterThan(0);
     await page.getByRole("heading", { name: "A remedy at 80 requests a second" }).waitFor();
-    await page.getByText(/^back after \d/).waitFor();
+    // The crash empties the queue, so without retries nothing is left to recover from when it ends.
+    await page.getByText("Recovered immediately").waitFor();
     expect(await axeFindings(page)).toEqual([]);
     await screenshot(page, "boundary");
     await page.getByText("All runs as a list").click();

@@ -170,3 +170,56 @@ browserTest("a read-only class link disables the load slider and the parameters"
   await page.getByRole("button", { name: "Show all" }).click();
   await page.locator(".load-dial input:enabled").waitFor();
 });
+
+const PASTED = `lightcone: 1
+title: Exam registration
+services: { portal: { slots: 1, work: 10ms } }
+clients: { students: { calls: portal, rate: 20/s } }
+faults: [{ at: 1s, pause: portal, for: 1s }]
+run: { until: 5s }
+predict: { ask: Does the portal recover?, choices: [At once, Slowly, Never], answer: 2 }
+`;
+
+browserTest(
+  "a class link asks the question of a pasted scenario, without editing leftovers",
+  async ({ openPage, visit }) => {
+    const { page, problems } = await visit("#/run/consensus/first-election");
+    await opened(page);
+    await predict(page);
+    await page.getByRole("tab", { name: "Scenario" }).click();
+    await page.locator(".cm-content").click();
+    await page.keyboard.press("ControlOrMeta+a");
+    await page.keyboard.insertText(PASTED);
+    await page.getByRole("heading", { level: 1, name: "Exam registration" }).waitFor();
+    const dialog = await openShare(page);
+    const copy = dialog.getByRole("button", { name: "Copy link for a class" });
+    await until("there is a link", async () => (await copy.getAttribute("title"))?.includes("#/x/") === true);
+    const forClass = (await copy.getAttribute("title"))!;
+    const withBranches = await dialog.getByRole("textbox", { name: "Link to this run" }).inputValue();
+    for (const link of [forClass, withBranches]) {
+      const student = await openPage(new URL(link).hash, { reducedMotion: "reduce" });
+      await student.page.getByRole("radio", { name: "Slowly" }).waitFor();
+      const text = await student.page.locator("body").innerText();
+      expect(text).not.toMatch(/by hand|Recovered/);
+      expect(text.includes("edited scenario")).toBe(link === withBranches);
+      expect([...problems, ...student.problems]).toEqual([]);
+    }
+  },
+);
+
+browserTest("the title and the whole question fit a projector of 1280 × 720", async ({ visit }) => {
+  const { page } = await visit("#/run/overload/retry-storm");
+  await page.setViewportSize({ width: 1280, height: 720 });
+  await opened(page);
+  await page.evaluate(() => (document.documentElement.dataset["mode"] = "projector"));
+  await scrubTo(page, 0.95);
+  await page.getByRole("textbox", { name: "Because" }).waitFor();
+  const overflow = (selector: string): Promise<number[]> =>
+    page
+      .locator(selector)
+      .evaluate((one) => [one.scrollWidth - one.clientWidth, one.scrollHeight - one.clientHeight]);
+  expect(await overflow(".lesson-text")).toEqual([0, 0]);
+  await page.evaluate(() => (location.hash = "#/run/overload/how-long-a-stall"));
+  await page.getByRole("heading", { level: 1, name: "How long a stall" }).waitFor();
+  expect((await overflow(".head h1"))[0]).toBe(0);
+});

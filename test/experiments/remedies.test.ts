@@ -37,10 +37,14 @@ claims:
   const [remedy] = found.list;
   const helped = runRemedy(found.source, remedy!, "1");
   const alone = runRemedy(found.source, { ...remedy!, set: [] }, "1");
-  expect(alone.backUs).toBe(Infinity);
+  expect(alone.recovery?.kind).toBe("not-recovered");
   expect(alone.retries).toBeGreaterThan(alone.asked);
-  expect(helped.backUs).toBeGreaterThanOrEqual(4_000_000);
-  expect(helped.backUs).toBeLessThan(6_000_000);
+  // The fault starts at 3 s and ends at 4 s.
+  expect(helped.recovery).toMatchObject({ kind: "recovered", faultEndUs: 4_000_000 });
+  expect(helped.recovery).toHaveProperty(
+    "recoveryTimeUs",
+    expect.toSatisfy((us: number) => us < 2_000_000),
+  );
   expect(helped.retries).toBe(0);
   expect(helped.errors).toBeLessThan(alone.errors / 2);
   const { ok, binUs } = helped.answered;

@@ -9,6 +9,9 @@ import { findReversal, type Reversal } from "./reversal.ts";
 import { safeProbability, SafeValueSearch, type SafeValue } from "./safe-value.ts";
 import { addTrial, pool, type Trials } from "./trials.ts";
 
+/** The last sentence of a recovery verdict about a system that is unhealthy without the fault. */
+const BASELINE_ADVICE = /\. Remove [^.]* to get a healthy baseline/;
+
 export interface BoundaryResult {
   /**
    * `found`: the condition holds on one side of `point`. `everywhere`, `nowhere`: in at least the share, or less than it, of the
@@ -147,7 +150,8 @@ export class BoundarySearch implements Experiment {
       const didHold = hasHeld(this.#plan.condition, row);
       if (didHold === undefined) {
         this.#undecided++;
-        this.#undecidedReason = row.evidence;
+        this.#undecidedReason =
+          row.evidence && `at ${this.#plan.parameter} = ${rangeValue(this.#plan.range, at)}, ${row.evidence}`;
       }
       if (row.extendedTo !== undefined) this.#extended++;
       this.#trials.set(at, addTrial(before, didHold));
@@ -164,13 +168,17 @@ export class BoundarySearch implements Experiment {
     const { confidence, precision } = this.#plan;
     const known = this.#known;
     const trials = this.#sorted();
+    // If other values pass, the varied parameter is what makes the baseline unhealthy, and the scenario needs no repair.
+    const undecidedReason = trials.some(({ held }) => held > 0)
+      ? this.#undecidedReason?.replace(BASELINE_ADVICE, "")
+      : this.#undecidedReason;
     const common = {
       holds: known?.isFalling === false ? "from" : "up-to",
       confidence,
       precision,
       runs: this.#runs,
       undecided: this.#undecided,
-      ...(this.#undecidedReason === undefined ? {} : { undecidedReason: this.#undecidedReason }),
+      ...(undecidedReason === undefined ? {} : { undecidedReason }),
       extended: this.#extended,
       ...(this.#longRunsSkipped === undefined ? {} : { longRunsSkipped: this.#longRunsSkipped }),
       ...(this.#untilUs === undefined ? {} : { untilUs: this.#untilUs }),

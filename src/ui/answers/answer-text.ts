@@ -7,10 +7,21 @@ import type { Answers } from "./answers-store.ts";
 const MARK = "LCA1-";
 
 const word = z.string().max(1_000);
-const shape = z.tuple([word, word, word, z.array(z.tuple([word, z.int().positive(), word])).max(1_000)]);
+const ownQuestion = z.object({
+  ask: z.string(),
+  choices: z.array(z.string()).max(1_000),
+  answer: z.int().positive(),
+});
+const answer = z.tuple([word, z.int().positive(), word, ownQuestion.optional()]);
+const shape = z.tuple([word, word, word, z.array(answer).max(1_000)]);
 
 export async function toText({ id, student, group, given }: Answers): Promise<string> {
-  const answers = given.map(({ lesson, choice, reason }) => [lesson, choice, reason]);
+  const answers = given.map(({ lesson, choice, reason, question }) => [
+    lesson,
+    choice,
+    reason,
+    ...(question ? [question] : []),
+  ]);
   return MARK + (await pack(JSON.stringify([id, student, group, answers])));
 }
 
@@ -26,7 +37,12 @@ async function fromText(text: string): Promise<Result<Answers, string>> {
     id,
     student,
     group,
-    given: answers.map(([lesson, choice, reason]) => ({ lesson, choice, reason })),
+    given: answers.map(([lesson, choice, reason, question]) => ({
+      lesson,
+      choice,
+      reason,
+      ...(question && { question }),
+    })),
   });
 }
 

@@ -5,7 +5,7 @@ import { CopyButton } from "../parts/copy-button.tsx";
 import { CloseIcon, DoneIcon } from "../parts/icons.tsx";
 import { isFile } from "../route/is-file.ts";
 import { toText } from "./answer-text.ts";
-import { setAnswers, useAnswers, type Answers, type GivenAnswer } from "./answers-store.ts";
+import { questionKey, setAnswers, useAnswers, type Answers, type GivenAnswer } from "./answers-store.ts";
 import { ExportButtons } from "./export-buttons.tsx";
 import { QrCode } from "./qr-code.tsx";
 import { inWords } from "./question-of.ts";
@@ -28,7 +28,7 @@ export function AnswersPage(): ReactNode {
           <>
             <ol className="answers">
               {given.map((answer) => (
-                <li key={answer.lesson}>
+                <li key={questionKey(answer)}>
                   <Given answer={answer} />
                 </li>
               ))}

@@ -1,8 +1,15 @@
+import type { Prediction } from "../gallery/scenarios.ts";
 import { createKept } from "../parts/create-kept.ts";
+
+/** The part of a question that is needed to count its answers. */
+export type Question = Pick<Prediction, "ask" | "choices" | "answer">;
 
 /** A prediction that was committed in a lesson. */
 export interface GivenAnswer {
+  /** The name of a gallery lesson, or the title of the scenario if `question` is present. */
   readonly lesson: string;
+  /** A question from outside the gallery, which the page that counts the answers cannot look up. */
+  readonly question?: Question;
   /** Counted from 1. */
   readonly choice: number;
   readonly reason: string;
@@ -30,5 +37,11 @@ export const setAnswers = (change: Partial<Answers>): void => useAnswers.setStat
 /** The first answer to a question counts: later ones know the explanation. */
 export function keepAnswer(answer: GivenAnswer): void {
   const { given } = useAnswers.getState();
-  if (given.every(({ lesson }) => lesson !== answer.lesson)) setAnswers({ given: [...given, answer] });
+  if (given.every((other) => questionKey(other) !== questionKey(answer)))
+    setAnswers({ given: [...given, answer] });
+}
+
+/** Returns a key that is equal for answers to the same question. */
+export function questionKey({ lesson, question }: Pick<GivenAnswer, "lesson" | "question">): string {
+  return JSON.stringify([lesson, question?.ask, question?.choices, question?.answer]);
 }

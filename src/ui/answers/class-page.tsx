@@ -2,6 +2,7 @@ import { useEffect, useState, type FormEvent, type ReactNode } from "react";
 import { counted } from "../../base/index.ts";
 import { PageHead } from "../laboratory/page-head.tsx";
 import { DoneIcon } from "../parts/icons.tsx";
+import { questionKey } from "./answers-store.ts";
 import { forgetClass, takeIn, useClass, type Taken } from "./class-store.ts";
 import { ExportButtons } from "./export-buttons.tsx";
 import { inWords } from "./question-of.ts";
@@ -48,7 +49,7 @@ export function ClassPage({ added = "" }: { readonly added?: string }): ReactNod
           <>
             <h2>{counted(shown.length, "student")}</h2>
             {tallies(shown).map((tally) => (
-              <Question key={tally.lesson} tally={tally} />
+              <Question key={questionKey(tally)} tally={tally} />
             ))}
             <p className="answers-ends">
               <ExportButtons all={shown} />
@@ -105,8 +106,9 @@ function TakenWords({ taken: { students, refused } }: { readonly taken: Taken })
   );
 }
 
-function Question({ tally: { lesson, counts, reasons } }: { readonly tally: Tally }): ReactNode {
-  const { title, hash, question } = inWords({ lesson, choice: 1, reason: "" });
+function Question({ tally }: { readonly tally: Tally }): ReactNode {
+  const { counts, reasons } = tally;
+  const { title, hash, question } = inWords({ ...tally, choice: 1, reason: "" });
   const total = counts.reduce((sum, count) => sum + count, 0);
   const choices = question?.choices ?? counts.map((_, index) => `answer ${index + 1}`);
   const uniqueKey = createUniqueKeys();

@@ -1,23 +1,23 @@
-import { details, type Prediction } from "virtual:gallery-details";
+import { details } from "virtual:gallery-details";
 import { findScenario } from "../gallery/scenarios.ts";
 import { findExercise } from "../mistakes/exercise.ts";
 import { exerciseHash } from "../mistakes/sealed.ts";
 import { runHash } from "../route/route.ts";
-import type { GivenAnswer } from "./answers-store.ts";
+import type { GivenAnswer, Question } from "./answers-store.ts";
 
 /** An answer in words. The question is undefined where this page has no such lesson. */
 export interface AnswerInWords {
   readonly title: string;
   /** The way to the question. */
   readonly hash: string;
-  readonly question: Prediction | undefined;
+  readonly question: Question | undefined;
   readonly choice: string;
   readonly isRight: boolean;
 }
 
-export function inWords({ lesson, choice }: GivenAnswer): AnswerInWords {
+export function inWords({ lesson, choice, question: own }: GivenAnswer): AnswerInWords {
   const exercise = findExercise(lesson.replace(/^mistake\//, ""));
-  const question = exercise?.question ?? details[lesson]?.predict;
+  const question = own ?? exercise?.question ?? details[lesson]?.predict;
   return {
     title: exercise?.title ?? findScenario(lesson)?.title ?? lesson,
     hash:

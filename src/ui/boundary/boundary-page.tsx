@@ -67,7 +67,7 @@ function Found({ address, boundary }: FoundProps): ReactNode {
   const { from, question, soFar } = boundary;
   if (from === undefined || question === undefined || soFar === undefined)
     return <p className="boundary-answer">Up to which load?</p>;
-  const { says, more, next } = answerOf(question, soFar.result, soFar.isSettled);
+  const { says, more, caveat, next } = answerOf(question, soFar.result, soFar.isSettled);
   const [parameter, range] = question.vary;
   const open = ({ at, seed, extendedTo }: TriedRun): void =>
     void from
@@ -84,7 +84,6 @@ function Found({ address, boundary }: FoundProps): ReactNode {
       <p className="boundary-answer">{says}</p>
       <p className="boundary-more">
         {more}
-        {soFar.capacity !== undefined && ` ${formatCapacity(soFar.capacity)}`}
         {next !== undefined && boundary.phase === "done" && (
           <>
             {" "}
@@ -99,6 +98,9 @@ function Found({ address, boundary }: FoundProps): ReactNode {
             </a>
           </>
         )}
+      </p>
+      <p className="boundary-caveats second">
+        {caveat} {soFar.capacity !== undefined && formatCapacity(soFar.capacity)}
       </p>
       <Progress boundary={boundary} />
       <RunsPicture {...{ question, soFar }} onOpen={open} />

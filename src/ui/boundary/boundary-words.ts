@@ -8,6 +8,8 @@ import type { Capacity } from "./capacity.ts";
 export interface Answer {
   readonly says: string;
   readonly more: string;
+  /** What the answer leaves out. */
+  readonly caveat?: string;
   readonly next?: { readonly words: string; readonly change: Pick<BoundaryAddress, "set" | "range"> };
 }
 
@@ -35,16 +37,15 @@ export function answerOf(
     };
   const threshold = thresholdAnswer(question, result);
   const safe = safeAnswer(result, question.untilUs, isSettled);
-  const { undecided, undecidedReason = "recovery is unknown" } = result;
-  const more = [
-    safe?.more,
-    safe && threshold.says,
-    threshold.more,
-    undecided === 0
-      ? ""
-      : `${counted(undecided, "run")} counted as neither recovered nor failed: ${undecidedReason}.`,
-  ];
-  return { ...threshold, says: (safe ?? threshold).says, more: more.filter(Boolean).join(" ") };
+  const more = [safe?.more, safe && threshold.says, threshold.more].filter(Boolean).join(" ");
+  const answer = { ...threshold, says: (safe ?? threshold).says, more };
+  return result.undecided === 0 ? answer : { ...answer, caveat: formatUndecided(result) };
+}
+
+function formatUndecided({ undecided, undecidedReason, trials }: BoundaryResult): string {
+  const place = placeOf(trials.filter((one) => one.undecided > 0));
+  const example = undecidedReason === undefined ? "" : ` For example, ${undecidedReason}.`;
+  return `${place} requests per second, ${counted(undecided, "run")} counted as neither recovered nor failed.${example}`;
 }
 
 /** Describes the bounds of the capacity in a sentence. */

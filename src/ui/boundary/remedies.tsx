@@ -1,6 +1,6 @@
 import type { ReactNode } from "react";
-import { formatTime } from "../../base/index.ts";
 import type { Remedy, RemedyRun } from "../../experiments/index.ts";
+import { formatRecovery } from "../../metrics/index.ts";
 import { countText, momentText } from "../format/time.ts";
 import { VerdictShape } from "../parts/verdict-mark.tsx";
 import { goTo } from "../route/address.ts";
@@ -22,7 +22,8 @@ export function RemedyList({ tried }: { readonly tried: Tried }): ReactNode {
       </h2>
       <p className="second">
         {times.size === 1 && `Each starts at ${momentText(list[0]!.atUs)} of the same run. `}
-        Green are the requests of each moment that are answered in time; the dotted line is what is asked.
+        Recovery time counts from the end of the last fault or change. Green are the requests of each moment
+        that are answered in time; the dotted line is what is asked.
         {alone !== undefined &&
           ` Left alone, ${countText(alone.errors)} of ${countText(alone.asked)} requests end in an error, after ${countText(alone.retries)} retries.`}
       </p>
@@ -44,29 +45,18 @@ interface OutcomeProps {
   readonly run: RemedyRun | undefined;
 }
 
+const VERDICTS = { recovered: "valid", "not-recovered": "invalid", inconclusive: "unknown" } as const;
+
 function Outcome({ tried: { from, remedies, seed }, remedy, run }: OutcomeProps): ReactNode {
   if (run === undefined) return <p className="remedy-waiting">…</p>;
-  const { backUs, errors, retries } = run;
-  const verdict = backUs === undefined ? "unknown" : backUs === Infinity ? "invalid" : "valid";
+  const { recovery, errors, retries } = run;
+  const verdict = VERDICTS[recovery?.kind ?? "inconclusive"];
   const open = (): void => void from.hashOf(remedy.set, seed).then(goTo);
   return (
     <>
       <p className={`remedy-verdict ${verdict}`}>
         <VerdictShape verdict={verdict} />
-        {verdict === "unknown" && "too short to tell"}
-        {verdict === "invalid" && <b>stays down</b>}
-        {verdict === "valid" && (
-          <span>
-            back{" "}
-            {backUs! > remedy.atUs ? (
-              <>
-                after <b>{formatTime(backUs! - remedy.atUs)}</b>
-              </>
-            ) : (
-              <b>at once</b>
-            )}
-          </span>
-        )}
+        <b>{recovery === undefined ? "No fault to recover from" : formatRecovery(recovery).title}</b>
       </p>
       <RemedyChart {...{ run, remedy }} load={remedies.load} />
       <p className="remedy-costs">

@@ -33,7 +33,7 @@ export function RemedyChart(props: Props): ReactNode {
 }
 
 function Curve({ run, remedy: { atUs }, load, width }: Props & { readonly width: number }): ReactNode {
-  const { answered, untilUs, backUs = Infinity } = run;
+  const { answered, untilUs, recovery } = run;
   const fromUs = Math.max(0, atUs - BEFORE_US);
   const x = linearScale([fromUs, untilUs], [0, width]);
   const y = linearScale([0, OVER * load], [HEIGHT, 0]);
@@ -54,19 +54,32 @@ function Curve({ run, remedy: { atUs }, load, width }: Props & { readonly width:
         {rateText(load)}
       </text>
       <path className="cut" d={`M${strike} 0V${HEIGHT}`} />
-      {backUs === Infinity && (
-        <text className="quiet" x={strike + 4} y={HEIGHT + 16}>
-          not within {formatTime(untilUs - atUs)}
-        </text>
+      {recovery?.kind === "recovered" && recovery.recoveryTimeUs > 0 && (
+        <Bracket
+          from={x(recovery.faultEndUs)}
+          to={x(recovery.faultEndUs + recovery.recoveryTimeUs)}
+          label={formatTime(recovery.recoveryTimeUs)}
+        />
       )}
-      {backUs > atUs && backUs < Infinity && (
-        <>
-          <path className="cut" d={`M${strike} ${HEIGHT + 4}v4H${x(backUs)}v-4`} />
-          <text className="strong" x={x(backUs) + 6} y={HEIGHT + 16}>
-            {formatTime(backUs - atUs)}
-          </text>
-        </>
-      )}
+    </>
+  );
+}
+
+function Bracket({
+  from,
+  to,
+  label,
+}: {
+  readonly from: number;
+  readonly to: number;
+  readonly label: string;
+}): ReactNode {
+  return (
+    <>
+      <path className="cut" d={`M${from} ${HEIGHT + 4}v4H${to}v-4`} />
+      <text className="strong" x={to + 6} y={HEIGHT + 16}>
+        {label}
+      </text>
     </>
   );
 }

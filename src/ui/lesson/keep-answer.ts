@@ -1,22 +1,26 @@
+import type { GivenAnswer } from "../answers/answers-store.ts";
+import { runNow } from "../state/run-store.ts";
 import { openingNow } from "../route/opened.ts";
 import { useLesson } from "./lesson-store.ts";
 import { useView } from "../state/view-store.ts";
 
 /** Keeps a committed answer for the page of answers, to the open lesson's question unless another one is named. `choice` counts from 0. */
-export async function keepAnswer(
-  choice: number | "skipped",
-  reason: string,
-  lesson = openingNow().entry?.name ?? ownQuestion(),
-): Promise<void> {
-  if (lesson === undefined || choice === "skipped") return;
+export async function keepAnswer(choice: number | "skipped", reason: string, lesson?: string): Promise<void> {
+  const asked = lesson === undefined ? openQuestion() : { lesson };
+  if (asked === undefined || choice === "skipped") return;
   const store = await import("../answers/answers-store.ts").catch(() => undefined);
   const { group } = useView.getState();
   if (group !== undefined) store?.setAnswers({ group });
-  store?.keepAnswer({ lesson, choice: choice + 1, reason });
+  store?.keepAnswer({ ...asked, choice: choice + 1, reason });
 }
 
-/** A question from elsewhere is known by its words alone. */
-function ownQuestion(): string | undefined {
-  const ask = useLesson.getState().predict?.ask;
-  return ask === undefined ? undefined : `“${ask}”`;
+/** Identifies a gallery question by its lesson. Any other question is stored with the answer. */
+function openQuestion(): Pick<GivenAnswer, "lesson" | "question"> | undefined {
+  const { entry } = openingNow();
+  const { info } = runNow();
+  if (entry !== undefined && info?.hasOwnQuestion !== true) return { lesson: entry.name };
+  const { predict } = useLesson.getState();
+  if (predict === undefined || info === undefined) return undefined;
+  const { ask, choices, answer } = predict;
+  return { lesson: info.title, question: { ask, choices, answer } };
 }

@@ -82,8 +82,9 @@ export function beginLesson(
   predict: Prediction | undefined,
 ): void {
   useLesson.setState({ ...none, predict });
-  // A text that came with the run was written for it, even if the scenario was replaced.
-  setDetached(text === undefined && runNow().info?.isLessonDetached === true);
+  wanted = "";
+  // A text or a question that came with the run was written for it, even if the scenario was replaced.
+  setDetached(text === undefined && predict === undefined && runNow().info?.isLessonDetached === true);
   if (text !== undefined) useLesson.setState({ status: "ready", text });
   else if (entry !== undefined) void fetchLesson(entry);
 }

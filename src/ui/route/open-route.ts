@@ -52,9 +52,12 @@ export async function openRoute(route: LabRoute, isLeft: () => boolean): Promise
     "saved" in run ? await openSaved(run.saved, opening.place?.timeUs) : await openRun(run.source);
   if (!isOpen || isLeft()) return false;
   setOpening(opening);
+  const { info } = runNow();
   // A frame has no room for a lesson, and a question nobody sees must not stop the run.
   if (isEmbedded) beginLesson(undefined, undefined, undefined);
-  else if (!isEarly) openLesson(opening, entry === undefined ? runNow().info?.predict : predict);
+  else if (info?.hasOwnQuestion === true)
+    openLesson(info.isLessonDetached === true ? { ...opening, entry: undefined } : opening, info.predict);
+  else if (!isEarly) openLesson(opening, entry === undefined ? info?.predict : predict);
   const { atUs } = entryNote();
   const view = { ...usualView, isBuilding: route.page === "build", ...prepared(opening.address ?? {}) };
   setView(view);

@@ -3,7 +3,7 @@ import { countText } from "../format/time.ts";
 import { LETTER, shortName } from "../parts/short-name.ts";
 import { GroupButton } from "./group-button.tsx";
 import { loopPaths, type Flow, type LoopPaths, type LoopWidths } from "./loop-paths.ts";
-import { rejectionCause, type Exchange } from "./exchange.ts";
+import { formatSent, rejectionCause, type Exchange } from "./exchange.ts";
 import type { Box, LoopPlace } from "./stage-places.ts";
 
 interface Props {
@@ -76,8 +76,9 @@ interface WordsProps extends Omit<Props, "scale"> {
 }
 
 function Words({ place: { box }, target, flows, paths, textSize: size }: WordsProps): ReactNode {
-  const { first, again, sent, refused, late, inTime, errors } = flows;
+  const { first, refused, late, inTime, errors } = flows;
   const isWide = box.x1 - box.x0 > size * LETTER * 44;
+  const sent = formatSent(flows, isWide);
   const line = size * 1.25;
   const over = box.y0 - size * 0.6;
   const under = box.y1 + size * 1.15;
@@ -87,9 +88,9 @@ function Words({ place: { box }, target, flows, paths, textSize: size }: WordsPr
       <text x={box.x0} y={over} className="tb">
         {countText(first)} {isWide ? "new a second" : "new"}
       </text>
-      {again >= 0.5 && (
+      {sent !== undefined && (
         <text x={box.x1 - 10} y={over} className="tb end">
-          {countText(sent)} sent
+          {sent}
         </text>
       )}
       <text x={box.x0} y={under}>

@@ -1,3 +1,4 @@
+import { countText } from "../format/time.ts";
 import type { CallGroup } from "./call-graph.ts";
 import type { RunLoad } from "./run-load.ts";
 
@@ -23,6 +24,21 @@ export interface Exchange {
 export function rejectionCause({ refused, overflowed }: Exchange): string {
   if (refused - overflowed < 0.5) return "no room left";
   return overflowed < 0.5 ? "throttled or shed" : "full, throttled or shed";
+}
+
+/**
+ * Formats the rate of sent attempts so that it adds up with the rounded rates of new requests and retries. Attempts are held back
+ * while a retry waits for its backoff, or when the client's policy queues or rejects them. Other attempts were held back earlier,
+ * or are further requests of one operation. Returns undefined if only new requests are sent.
+ */
+export function formatSent({ first, again, sent }: Exchange, isWide: boolean): string | undefined {
+  const heldBack = Math.round(first + again - sent);
+  if (again < 0.5 && heldBack <= 0) return undefined;
+  const wanted = Math.round(first) + Math.round(again);
+  const shown = countText(Math.max(0, wanted - heldBack));
+  if (heldBack === 0) return `${shown} sent`;
+  if (heldBack < 0) return `${shown} sent (${countText(-heldBack)} ${isWide ? "other attempts" : "other"})`;
+  return isWide ? `${shown} sent, ${countText(heldBack)} held back` : `${shown} of ${countText(wanted)} sent`;
 }
 
 /** Answers that are on their way make so much of a difference, as a share. */

@@ -6,8 +6,11 @@ import { addressOf } from "../link/state-now.ts";
 import { LONGEST_LINK } from "../link/write-link.ts";
 import { CopyButton } from "../parts/copy-button.tsx";
 import { isFile } from "../route/is-file.ts";
+import { openingNow } from "../route/opened.ts";
+import { runNow } from "../state/run-store.ts";
 import { useView } from "../state/view-store.ts";
 import { DownloadRun } from "./download-run.tsx";
+import { onlyShownBranch } from "./shown-branch.ts";
 import { absolute } from "./use-shared.ts";
 
 /** What a class may see and do, each with the word for it in a link. */
@@ -23,10 +26,11 @@ export function ClassSection({ state }: { readonly state: LinkState }): ReactNod
   const [hidden, setHidden] = useState<readonly string[]>(["changes"]);
   const [group, setGroup] = useState("");
   const [isHere, setHere] = useState(false);
-  const prepared = useMemo(
-    () => prepare(isHere ? state : linkWithoutPlace(state), hidden.join(" "), group.trim()),
-    [state, isHere, hidden, group],
-  );
+  const [hasBranches, setHasBranches] = useState(state.place.compared !== undefined);
+  const prepared = useMemo(() => {
+    const shared = hasBranches ? state : withoutOtherBranches(state);
+    return prepare(isHere ? shared : linkWithoutPlace(shared), hidden.join(" "), group.trim());
+  }, [state, isHere, hasBranches, hidden, group]);
   return (
     <section>
       <h3>For a class</h3>
@@ -53,6 +57,12 @@ export function ClassSection({ state }: { readonly state: LinkState }): ReactNod
         <input type="checkbox" checked={isHere} onChange={() => setHere(!isHere)} />
         Begin at this moment, {secondsText(state.place.timeUs)} s
       </label>
+      {state.run.branches.length > 0 && (
+        <label>
+          <input type="checkbox" checked={hasBranches} onChange={() => setHasBranches(!hasBranches)} />
+          Include the other branches
+        </label>
+      )}
       <label className="class-code">
         Class code{" "}
         <input
@@ -71,6 +81,15 @@ export function ClassSection({ state }: { readonly state: LinkState }): ReactNod
       </p>
     </section>
   );
+}
+
+function withoutOtherBranches(state: LinkState): LinkState {
+  const { compared: _, ...place } = state.place;
+  return {
+    ...state,
+    place,
+    run: onlyShownBranch(state.run, runNow().info!, openingNow().entry !== undefined),
+  };
 }
 
 function prepare(start: LinkState, hide: string, group: string): LinkState {

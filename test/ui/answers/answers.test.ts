@@ -82,3 +82,15 @@ test("a table has a row for each answer, in words", () => {
   const unknown = toCsv([{ ...answersOf("a", 2), given: [{ lesson: "no/such", choice: 2, reason: "" }] }]);
   expect(unknown.split("\r\n")[1]).toBe("7b,Student a,no/such,,answer 2,,");
 });
+
+test("answers to a teacher's own question carry its choices, including one that nobody picked", async () => {
+  const question = { ask: "Does it recover?", choices: ["At once", "Slowly", "Never"], answer: 3 };
+  const revised = { ...question, choices: ["Yes", "No"], answer: 1 };
+  const given = [question, revised].map((one) => ({ lesson: "Exam", question: one, choice: 1, reason: "" }));
+  await takeIn(await toText({ ...answersOf("a", 1), given }));
+  const { all } = useClass.getState();
+  expect(tallies(all).map((tally) => tally.question)).toEqual([question, revised]);
+  expect(toCsv(all)).toContain(
+    "Exam,Does it recover?,At once,no,\r\n7b,Student a,Exam,Does it recover?,Yes,yes,",
+  );
+});

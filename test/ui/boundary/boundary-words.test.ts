@@ -21,6 +21,7 @@ function answerFor(comesBack: (load: number) => boolean | null): Answer {
         const held = comesBack(Number.parseFloat(job.set[0]![1]));
         return {
           ...job,
+          evidence: "the same happens without the fault. Remove that cause to get a healthy baseline",
           metrics: { "comes-back": held === null ? null : Number(held) },
         } as unknown as SweepRow;
       }),
@@ -55,4 +56,13 @@ test("runs that are too short are let run twice as long", () => {
     next: { words: "Let it run for 40 s", change: { set: [["run.until", "40s"]] } },
   });
   expect(conditionSettings(condition)).toContainEqual(["metrics", '["comes-back"]']);
+});
+
+test("names the loads of inconclusive runs in a caveat, and asks for a healthy baseline only if no load has one", () => {
+  const { more, caveat } = answerFor((load) => (load > 240 ? null : load < 120));
+  expect(more).not.toContain("neither");
+  expect(caveat).toMatch(
+    /^At 250 requests per second, .* at load = 250\/s, the same happens without the fault\.$/,
+  );
+  expect(answerFor(() => null).caveat).toContain("healthy baseline");
 });

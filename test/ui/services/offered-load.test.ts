@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { createSession, type RunInfo, type SessionApi } from "../../../src/session/index.ts";
 import { RunData } from "../../../src/ui/run/run-data.ts";
 import { chartOf } from "../../../src/ui/services/chart-of.ts";
-import { exchangeOf, rejectionCause, type Exchange } from "../../../src/ui/services/exchange.ts";
+import { exchangeOf, formatSent, rejectionCause, type Exchange } from "../../../src/ui/services/exchange.ts";
 import { groupFacts } from "../../../src/ui/services/group-facts.ts";
 import { limitOf } from "../../../src/ui/services/limit-of.ts";
 import { answerTimes, loadStory } from "../../../src/ui/services/load-story.ts";
@@ -184,4 +184,23 @@ test("leaves redeliveries out of the load limit", async () => {
   const { load } = await run("", services, steady("p", `rate: 20/s, mix: { write: 100 }, ${poison}`));
   // One slot is held for 5 ms of work and a 2 ms round trip.
   expect(limitOf(load, "s")!.perSecond).toBeCloseTo(1_000 / 7, -1);
+});
+
+test("keeps released requests in the queue at the event that ends a pause", async () => {
+  const { data, session } = await run(PAUSE);
+  // From 4 s to 8 s: 400 first attempts, 300 second ones and 200 third ones.
+  const first = data.columns.lastAt(8e6 - 1) + 1;
+  for (const event of [first, first + 5, first + 400]) {
+    const { nodes } = await session.frame({ event });
+    expect(Number.parseFloat(nodes[0]!.rows.find(([label]) => label === "inside")![1])).toBeCloseTo(900, -1);
+  }
+});
+
+test.each([
+  ["retry: { attempts: 3, wait: 0s }", "200 sent"],
+  // Requests time out from 5 s on, and their retries are not due before 15 s.
+  ["retry: { attempts: 3, wait: 10s, jitter: 100%..100% }", "100 sent, 67 held back"],
+])("accounts for every new request and retry with %s", async (retry, expected) => {
+  const outage = await run(PAUSE, undefined, steady("p", `rate: 100/s, policy: { timeout: 1s, ${retry} }`));
+  expect(formatSent(exchangeAt(outage, 7e6), true)).toBe(expected);
 });
