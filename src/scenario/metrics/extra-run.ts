@@ -35,7 +35,8 @@ export function runExtra(
     advice,
     isAtMaxEvents,
   });
-  while (shouldStop?.() !== true) {
+  for (;;) {
+    if (shouldStop?.() === true) return stop("was interrupted", "Use `lightcone run` without a time limit");
     if (cluster.run(untilUs, Math.min(maxEvents, budget?.events ?? Infinity, nextLook(cluster.events))))
       return undefined;
     const exceeded = budget && findExceeded({ budget }, cluster);
@@ -43,7 +44,6 @@ export function runExtra(
     if (cluster.events >= maxEvents) return stop(`exceeded ${maxEvents} events`, "Increase run.until", true);
     onProgress?.(name, cluster, untilUs);
   }
-  return stop("was interrupted", "Use `lightcone run` without a time limit");
 }
 
 /** The advice for an additional run that exceeds the scenario's budget. */
