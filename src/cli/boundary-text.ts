@@ -1,5 +1,6 @@
 import { formatPercent } from "../base/index.ts";
 import {
+  formatBacklogWarning,
   formatConfirmation,
   formatContradiction,
   formatScope,
@@ -37,6 +38,7 @@ export function describeBoundary(
       ...safeFinding(options, result),
       ...findings(options, result, isWhole),
       ...contradictions(options, result),
+      ...backlogWarning(options, result),
       ...(result.longRunsSkipped === undefined
         ? []
         : [`Some long runs were skipped: ${result.longRunsSkipped}.`]),
@@ -74,6 +76,15 @@ function safeFinding(
     `Safe ${holds === "up-to" ? "up to" : "from"} ${parameter} = ${rangeValue(range, safe.value)}${formatScope(untilUs)}: there it holds in ${often}, with ${formatPercent(confidence)} confidence (${safe.held} of ${safe.runs}).`,
     ...(untilUs === undefined ? [] : [formatConfirmation(safe.longRuns)]),
   ];
+}
+
+function backlogWarning(
+  { vary: [parameter, range] }: BoundaryOptions,
+  { growingBacklog }: BoundaryResult,
+): string[] {
+  if (growingBacklog === undefined) return [];
+  const { at, description } = growingBacklog;
+  return [formatBacklogWarning(`${parameter} = ${rangeValue(range, at)}`, description)];
 }
 
 function contradictions({ vary: [parameter, range] }: BoundaryOptions, result: BoundaryResult): string[] {

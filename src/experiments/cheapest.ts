@@ -4,6 +4,7 @@ import { hasHeld, type Condition } from "./boundary/condition.ts";
 import { observedValue, sumCoverage } from "./cell.ts";
 import type { Experiment } from "./experiment.ts";
 import {
+  formatBacklogWarning,
   formatConfirmation,
   formatContradiction,
   formatScope,
@@ -35,6 +36,8 @@ export interface TriedSetting {
   readonly set: SweepSet;
   /** A measured cost is NaN if every run gave no value or ended in a transient, and Infinity if a run overloaded or left too many requests unserved. */
   readonly cost: number;
+  /** Why the cost is infinite, in the first run in which it was. */
+  readonly whyUnbounded?: string;
   /** If the cost is a latency: the requests that succeeded, summed over the runs. */
   readonly coverage?: Coverage;
   readonly held: number;
@@ -51,6 +54,8 @@ export interface TriedSetting {
   readonly longRuns?: LongRunResult;
   /** Why `longRuns` is absent, if a long run exceeded the budget. */
   readonly longRunsSkipped?: string;
+  /** Describes a backlog that the objective does not measure, and that kept growing in the longest runs that met it. */
+  readonly growingBacklog?: string;
 }
 
 export interface CheapestResult {
@@ -72,6 +77,7 @@ interface Candidate {
   /** The finite costs, and whether a run had an infinite one. */
   readonly cost: Moments;
   isUnbounded: boolean;
+  whyUnbounded?: string | undefined;
   coverage?: Coverage;
   held: number;
   /** Runs, and those of them that could tell. */
@@ -79,6 +85,7 @@ interface Candidate {
   decided: number;
   /** The evidence of the first run with each outcome. */
   readonly evidence: Map<boolean | undefined, string | undefined>;
+  growingBacklog?: string | undefined;
   longRuns?: LongRunCheck;
   /** The number of long runs so far. */
   longSeeds: number;
@@ -153,6 +160,8 @@ export class CheapestSearch implements Experiment {
     for (const [index, row] of rows.entries()) {
       const one = this.#placed[index]!;
       if (this.#isLong) {
+        // Long runs show whether a backlog levels off.
+        if (row.longRun?.whole === "valid") one.growingBacklog = row.growingBacklog;
         one.longRuns!.take(row);
         continue;
       }
@@ -161,6 +170,7 @@ export class CheapestSearch implements Experiment {
       const held = hasHeld(condition, row);
       if (held !== undefined) one.decided++;
       if (held === true) one.held++;
+      one.growingBacklog ??= row.growingBacklog;
       if (!one.evidence.has(held)) one.evidence.set(held, row.evidence);
       if (cost.kind === "metric") addCost(one, row, cost.metric);
     }
@@ -249,6 +259,7 @@ export class CheapestSearch implements Experiment {
     return {
       set,
       cost: costOf(one),
+      ...(one.whyUnbounded === undefined ? {} : { whyUnbounded: one.whyUnbounded }),
       ...(coverage === undefined ? {} : { coverage }),
       held,
       runs,
@@ -257,6 +268,7 @@ export class CheapestSearch implements Experiment {
       verdict,
       ...(evidence === undefined ? {} : { evidence }),
       ...(longRuns === undefined ? {} : { longRuns }),
+      ...(one.growingBacklog === undefined ? {} : { growingBacklog: one.growingBacklog }),
       ...(one.longRuns?.skipped === undefined ? {} : { longRunsSkipped: one.longRuns.skipped }),
     };
   }
@@ -266,7 +278,9 @@ export class CheapestSearch implements Experiment {
 export function formatCheapest(result: CheapestResult, formatSetting: (set: SweepSet) => string): string {
   const contradicted = result.tried.find(({ longRuns }) => longRuns?.contradiction !== undefined);
   const note = contradicted && formatContradiction(formatSetting(contradicted.set), contradicted.longRuns!);
-  return `${formatAnswer(result, formatSetting)}${note === undefined ? "" : ` ${note}`}`;
+  const { best } = result;
+  const warning = best?.growingBacklog && formatBacklogWarning(formatSetting(best.set), best.growingBacklog);
+  return [formatAnswer(result, formatSetting), warning, note].filter((text) => text !== undefined).join(" ");
 }
 
 function formatAnswer(
@@ -290,7 +304,7 @@ function formatAnswer(
   if (Number.isNaN(cost))
     return "Inconclusive: the runs give no value for the cost, or they end in a transient that can still change it (a growing backlog, a draining reserve or a filling cache). Use a longer run.until, or limit the time span of the cost.";
   if (cost === Infinity)
-    return `Inconclusive: the cost of ${formatSetting(set)} is unbounded${note}, because a backlog grows or too many requests failed, were discarded or never completed, and no combination with a finite cost meets the objective. Add capacity, or use a lower percentile as the cost.`;
+    return `Inconclusive: the cost of ${formatSetting(set)} is unbounded${best.whyUnbounded === undefined ? note : ` (${best.whyUnbounded})`}, and no combination with a finite cost meets the objective. Add capacity, or use a lower percentile as the cost.`;
   const found = `${formatSetting(set)}, at a cost of ${Number(cost.toPrecision(6))}${note}`;
   if (kind === "found")
     return `The cheapest${scope}: ${found}.${scope === "" ? "" : ` ${formatConfirmation(best.longRuns, best.longRunsSkipped)}`}`;
@@ -314,6 +328,7 @@ function addCost(candidate: Candidate, row: SweepRow, metric: string): void {
   if (value === null) return;
   if (value === Infinity) candidate.isUnbounded = true;
   else addValue(candidate.cost, value);
+  candidate.whyUnbounded ??= row.whyUnbounded?.[metric];
   const coverage = row.coverage?.[metric];
   if (coverage !== undefined) candidate.coverage = sumCoverage(coverage, candidate.coverage);
 }

@@ -31,7 +31,7 @@ export { TrialRunner } from "./fuzz/run-trial.ts";
 export { subjectOf, type DocumentData, type Subject } from "./fuzz/subject.ts";
 export * from "./laboratory.ts";
 export { COMES_BACK, readLoadQuestion, type LoadQuestion } from "./load-question.ts";
-export { formatConfirmation, formatContradiction, formatScope } from "./long-runs.ts";
+export { formatBacklogWarning, formatConfirmation, formatContradiction, formatScope } from "./long-runs.ts";
 export * from "./matrix-plan.ts";
 export * from "./matrix.ts";
 export * from "./paired-differences.ts";

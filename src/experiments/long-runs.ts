@@ -137,6 +137,11 @@ export function formatConfirmation(longRuns: LongRunResult | undefined, skipped?
     : `It also held in ${longRuns.held} of ${longRuns.runs} runs of ${formatDuration(longRuns.untilUs)}.`;
 }
 
+/** Returns a warning about a growing backlog at a setting that meets the condition. */
+export function formatBacklogWarning(setting: string, growingBacklog: string): string {
+  return `Warning: with ${setting}, ${growingBacklog}. The condition does not measure this backlog.`;
+}
+
 /** Explains long runs that contradict the runs of the scenario's duration at a setting. */
 export function formatContradiction(
   setting: string,

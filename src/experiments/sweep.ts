@@ -72,6 +72,8 @@ export interface SweepRow {
   readonly metrics: RunResult["metrics"];
   /** By metric, for latencies and availabilities: the requests that the value is computed from. Absent if there is no such metric. */
   readonly coverage?: RunResult["coverage"];
+  /** In a search: by metric, why its value is infinite. */
+  readonly whyUnbounded?: RunResult["whyUnbounded"];
   /** Of each check. */
   readonly verdicts: Readonly<Record<string, string>>;
   /** Of each claim, by the name of its column: its text, numbered where another has the same. */
@@ -82,6 +84,8 @@ export interface SweepRow {
   readonly budget?: string;
   /** In a search: what the condition was evaluated on, or why the run does not decide it. */
   readonly evidence?: string;
+  /** In a search, if the condition holds: describes a backlog that keeps growing and that the condition does not measure. */
+  readonly growingBacklog?: string;
   /** In a search: the end of a run that had to be extended, as a value of `run.until`. */
   readonly extendedTo?: string;
   /** In a search that does not vary it: the duration of the scenario. */
@@ -262,7 +266,7 @@ export class JobRunner {
   }
 
   /**
-   * Decides a condition that held in a run that ended in a transient. A longer run is judged as a whole, and over a last time span as
+   * Decides a condition that a transient or unfinished requests left open. A longer run is judged as a whole, and over a last time span as
    * long as the original run. Both must agree: the whole run dilutes averages and inflates counts, and the last span misses earlier events.
    */
   #confirm(
@@ -282,8 +286,14 @@ export class JobRunner {
       if (whole.verdict === "unknown" || last.verdict === "unknown") continue;
       if (whole.verdict === last.verdict) {
         // A cost that is a count is only comparable at the original duration.
-        const { metrics, coverage } = row;
-        const decided = this.#toRow(job, { ...result, claims: [whole], metrics, coverage: coverage ?? {} });
+        const { metrics, coverage, whyUnbounded = {} } = row;
+        const decided = this.#toRow(job, {
+          ...result,
+          claims: [whole],
+          metrics,
+          coverage: coverage ?? {},
+          whyUnbounded,
+        });
         return { ...decided, evidence: found, extendedTo };
       }
       evidence = `the result depends on the length of the run: ${found}. Give the metric a time span with from= and to=`;
@@ -329,7 +339,8 @@ export class JobRunner {
   }
 
   #toRow({ index, set, seed }: SweepJob, result: RunResult): SweepRow {
-    const { fingerprint, events, metrics, coverage, checks, claims, verdict, budget } = result;
+    const { fingerprint, events, metrics, coverage, checks, claims, verdict, budget, whyUnbounded } = result;
+    const growingBacklog = claims[0]?.growingBacklog;
     const row = {
       index,
       set,
@@ -338,9 +349,11 @@ export class JobRunner {
       events,
       metrics,
       ...(Object.keys(coverage).length === 0 ? {} : { coverage }),
+      ...(whyUnbounded === undefined ? {} : { whyUnbounded }),
       verdicts: recordOf(checks.map((check) => [check.name, check.verdict])),
       claims: Object.fromEntries(claims.map((claim, at) => [this.#claimNames[at]!, claim.verdict])),
       verdict,
+      ...(growingBacklog === undefined ? {} : { growingBacklog }),
     };
     return budget === undefined ? row : { ...row, budget };
   }

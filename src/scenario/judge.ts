@@ -41,6 +41,8 @@ export interface Judgement {
   readonly recovery?: Recovery;
   /** The worst of checks and claims; at best unknown for a run that is not done, or to which none of its checks applies. */
   readonly verdict: Verdict;
+  /** With `JudgeOptions.isObjective`: by metric, why its value is infinite. */
+  readonly whyUnbounded?: Readonly<Record<string, string>>;
   /** See `JudgeOptions.countsDiscarded`; given where there are some. */
   readonly discarded?: number;
 }
@@ -108,8 +110,17 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
   const isAsked = scenario.metrics.some(({ text }) => text === discarded.name);
   const lost = isCounting ? discarded.compute(view) : null;
   const recovery = done ? recoveryOfView(view) : undefined;
-  const coverage = scenario.metrics.flatMap((metric) => {
-    const covered = computeCoverage(metric, view);
+  const costs =
+    done && options.isObjective === true
+      ? scenario.metrics.map((metric) => costValue(metric, view))
+      : undefined;
+  const unbounded = scenario.metrics.flatMap(({ text }, index) => {
+    const cost = costs?.[index];
+    return cost?.value === Infinity ? [[text, cost.note ?? cost.text ?? ""] as const] : [];
+  });
+  const coverage = scenario.metrics.flatMap((metric, index) => {
+    const inRun = computeCoverage(metric, view);
+    const covered = inRun && (costs?.[index]!.coverage ?? inRun);
     return covered === undefined ? [] : [[metric.text, covered] as const];
   });
   const { document } = scenario;
@@ -152,12 +163,9 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
     ...(skippedChecks.length === 0 ? {} : { skippedChecks }),
     claims,
     metrics: scenario.metrics.map(
-      (metric) =>
-        [
-          metric.text,
-          done && options.isObjective === true ? costValue(metric, view) : computeMetric(metric, view),
-        ] as const,
+      (metric, index) => [metric.text, costs ? costs[index]!.value : computeMetric(metric, view)] as const,
     ),
+    ...(unbounded.length === 0 ? {} : { whyUnbounded: recordOf(unbounded) }),
     verdict: worstVerdict(verdicts),
     ...(isAsked || lost === null || lost === 0 ? {} : { discarded: lost }),
   };

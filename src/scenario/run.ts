@@ -80,6 +80,8 @@ export interface RunResult {
   readonly missedFaults: readonly MissedFault[];
   /** Default checks that were not run, with the reason; given where there are some. They do not affect the verdict. */
   readonly skippedChecks?: readonly CheckResult[];
+  /** In a search: by metric, why its value is infinite. */
+  readonly whyUnbounded?: Readonly<Record<string, string>>;
   /** Acknowledged updates that the store threw away, where there are some: see `JudgeOptions.countsDiscarded`. */
   readonly discarded?: number;
   /** The worst of checks and claims; `unknown` at best for a run over budget. */
@@ -202,6 +204,7 @@ class ScenarioRun implements Run {
       virtualTimeUs: isOver ? cluster.spec.untilUs : cluster.nowUs,
       operations: judgement.operations,
       checks: judgement.checks,
+      ...(judgement.whyUnbounded === undefined ? {} : { whyUnbounded: judgement.whyUnbounded }),
       ...(judgement.skippedChecks === undefined ? {} : { skippedChecks: judgement.skippedChecks }),
       claims: judgement.claims,
       metrics: recordOf(judgement.metrics),

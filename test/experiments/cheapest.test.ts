@@ -154,14 +154,14 @@ run: { until: 2s }`;
       expect(result.tried.map((one) => one.cost)).toEqual([expect.closeTo(20, 0), Infinity]);
       const { covered, requests } = result.tried[1]!.coverage!;
       expect(covered / requests).toBeCloseTo(0.5, 1);
-      expect(formatCheapest(result, String)).toMatch(/covers 9[89]/);
+      expect(formatCheapest(result, String)).toMatch(/covers 100%/);
     },
   );
 
   it("is inconclusive if every cost is unbounded", () => {
     const result = searchWith("latency mean", [rejecting]);
     expect(result.kind).toBe("inconclusive");
-    expect(formatCheapest(result, String)).toContain("is unbounded");
+    expect(formatCheapest(result, String)).toMatch(/is unbounded \(\d+ of \d+ requests failed\)/);
     expect(searchWith("latency p25", [rejecting]).best!.cost).toBeCloseTo(15, 0);
   });
 });

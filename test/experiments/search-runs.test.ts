@@ -13,16 +13,17 @@ function evaluate(
   service: string,
   clients: string,
   more = "run: { until: 10s }",
+  seed = "1",
 ): SweepRow & { held: boolean | undefined } {
   const condition = readCondition(text);
   const scenario = `lightcone: 1
 title: A service
 services: { s: { ${service} } }
-clients: { users: { calls: s, mix: { ${service.includes("queue,") ? "write" : "read"}: 1 }, ${clients} } }
+clients: { users: { calls: s, mix: { ${/queue,|behind/.test(service) ? "write" : "read"}: 1 }, ${clients} } }
 network: { latency: 0 }
 ${more}`;
   const source = { file: "service.yaml", text: scenario, set: conditionSettings(condition) };
-  const rows = runJobs(source, [{ index: 0, seed: "1", set: [], isSearch: true }]);
+  const rows = runJobs(source, [{ index: 0, seed, set: [], isSearch: true }]);
   if (!rows.ok) throw new Error(rows.error[0]!.problem);
   return { ...rows.value[0]!, held: hasHeld(condition, rows.value[0]!) };
 }
@@ -80,8 +81,9 @@ it.each([
   ["server", "work: 1ms, limit: { rate: 3000/min }", STEADY],
   ["client", "work: 1ms", "rate: 100/s, policy: { limit: { rate: 3000/min } }"],
 ])("does not accept a load that is using up the burst allowance of the %s", (_, service, clients) => {
+  // The allowance of 3,000 requests lasts for 60 s.
   const { held, evidence } = evaluate("metric(answered) > 0.99", service, clients);
-  expect([held, evidence]).toEqual([false, expect.stringContaining("burst allowance")]);
+  expect([held, evidence]).toEqual([false, expect.stringContaining("in a run of 80s")]);
 });
 
 it("does not accept a size whose concurrency is leaking", () => {
@@ -94,10 +96,8 @@ it("does not accept a size whose concurrency is leaking", () => {
 it.each(["metric(error-budget) < 0.000001", "metric(longest queue) < 5000", "metric(inside mean) < 5000"])(
   "accepts %s only below the capacity",
   (condition) => {
-    expect(["work: 5ms", "work: 20ms"].map((service) => evaluate(condition, service, STEADY).held)).toEqual([
-      true,
-      false,
-    ]);
+    expect(evaluate(condition, "work: 5ms", STEADY).held).toBe(true);
+    expect(evaluate(condition, "work: 20ms", STEADY).held).not.toBe(true);
   },
 );
 
@@ -114,13 +114,16 @@ describe("an overload", () => {
   it("fails only the objectives of the clients that it affects", () => {
     const held = (priority: number) =>
       evaluate("metric(latency p99 of users) < 10s", service, clients(priority)).held;
-    expect([held(0), held(5)]).toEqual([undefined, false]);
+    expect([held(0), held(5)]).toEqual([true, false]);
     expect(evaluate("metric(latency p99 of users to 9s) < 1s", service, clients(0)).held).toBe(true);
   });
 
-  it("is not approved while a buffer hides it from the named clients", () => {
+  it("is reported as a warning while a buffer hides it from the named clients", () => {
     const queue = "program: queue, room: 5000, calls: w }, w: { work: 20ms";
-    expect(evaluate("metric(answered of users) > 0.99", queue, STEADY).held).toBeUndefined();
+    expect(evaluate("metric(answered of users) > 0.99", queue, STEADY)).toMatchObject({
+      held: true,
+      growingBacklog: expect.stringContaining('"s" grows by'),
+    });
   });
 
   it("uses the actual latency of requests in a time span that ends before the overloaded run does", () => {
@@ -159,8 +162,12 @@ describe.each(["full", "metrics"])("requests in flight at the end, recording %s"
   ])("meet no objective under overload: %s", (_, service, until) => {
     for (const condition of ["metric(answered) > 0.99", "metric(latency p99) < 30s"]) {
       const { held, evidence } = evaluate(condition, service, "rate: 100/s, policy: {}", run(until));
-      expect([held, evidence]).toEqual([false, expect.stringContaining("grows by")]);
+      expect(held, evidence).not.toBe(true);
+      if (held === undefined) expect(evidence).toContain("grows by");
     }
+    expect(evaluate("metric(latency p99) < 200ms", service, "rate: 100/s, policy: {}", run(until)).held).toBe(
+      false,
+    );
   });
 
   it("count with their eventual outcome", () => {
@@ -240,9 +247,10 @@ describe.each(["full", "metrics"])("a run with few requests, recording %s", (rec
     ["work: 1s, slots: 1", "2/s", "15s", false],
     ["work: 1s, slots: 2", "2/s", "15s", true],
     ["work: 1s, slots: 1", "1.5/s", "30s", false],
-    ["work: 1s, slots: 1", "1.05/s", "30s", false],
+    // The latency reaches only 12 s in the longest run, of 240 s.
+    ["work: 1s, slots: 1", "1.05/s", "30s", undefined],
     ["work: 1s, slots: 1", "0.95/s", "30s", true],
-    ["work: 100ms, slots: 1", "11.5/s", "10s", false],
+    ["work: 100ms, slots: 1", "11.5/s", "10s", undefined],
     ["work: exponential(1s), slots: 1", "0.7/s", "30s", true],
   ])("meets an objective only within the capacity: %s at %s", (service, rate, until, held) => {
     const clients = `rate: ${rate}, arrivals: constant, policy: {}`;
@@ -252,9 +260,69 @@ describe.each(["full", "metrics"])("a run with few requests, recording %s", (rec
   });
 });
 
-it("calls a queue that keeps growing unbounded", () => {
-  const { evidence } = evaluate("metric(longest queue) < 5", "work: 20ms", STEADY);
-  expect(evidence).toContain("metric(longest queue) is unbounded");
+it("fails a limit on a growing queue with the length that it reached", () => {
+  // 50 requests per second accumulate for 10 s.
+  const { held, evidence } = evaluate("metric(longest queue) < 5", "work: 20ms", STEADY);
+  expect([held, evidence]).toEqual([false, "metric(longest queue) is 500"]);
+});
+
+describe.each(["full", "metrics"])("a service that is slower than the run, recording %s", (record) => {
+  const run = `run: { until: 5s, record: ${record} }`;
+  const open = "rate: 10/s, policy: {}";
+
+  it.each([8, 15, 19])("is judged by its service time of %d s, since nothing waits", (seconds) => {
+    const held = (condition: string) => evaluate(condition, `work: ${seconds}s, slots: 1000`, open, run).held;
+    expect(held(`metric(latency p99) < ${seconds + 1}s`)).toBe(true);
+    expect(held(`metric(latency mean) < ${seconds + 1}s`)).toBe(true);
+    expect(held(`metric(latency p99) < ${seconds - 1}s`)).toBe(false);
+    expect(held("metric(answered) > 0.99")).toBe(true);
+  });
+
+  it("does not fail an objective because closed-loop clients wait for it", () => {
+    const clients = "nodes: 4, think: 10ms, policy: {}";
+    expect(evaluate("metric(latency p99) < 9s", "work: 8s, slots: 1000", clients, run).held).not.toBe(false);
+  });
+
+  it("meets its objective however the number of requests in flight varies", () => {
+    for (let seed = 1; seed <= 100; seed++) {
+      const row = evaluate("metric(latency p99) < 10s", "work: 8s, slots: 1000", open, run, String(seed));
+      expect([row.held, row.growingBacklog], row.evidence).toEqual([true, undefined]);
+    }
+  });
+
+  it("reports the coverage of the requests that the value is computed from", () => {
+    const { evidence } = evaluate("metric(latency p99) < 1s", "work: 8s, slots: 1000", open, run);
+    expect(evidence).toMatch(/^metric\(latency p99\) is 8s( \(covers 100%.*)?$/);
+  });
+});
+
+it.each([
+  ["write-behind cache", "program: cache, calls: w, writes: behind"],
+  ["queue", "program: queue, calls: w"],
+])("warns of the backlog of a %s, which clients do not wait for", (_, front) => {
+  const services = `${front} }, w: { work: 50ms, slots: 1`;
+  const clients = "rate: 50/s, keys: 100000, arrivals: constant, policy: {}";
+  expect(evaluate("metric(latency p99) < 200ms", services, clients, "run: { until: 3s }")).toMatchObject({
+    held: true,
+    growingBacklog: expect.stringContaining("grows by"),
+  });
+});
+
+it.each([
+  ["work: 15ms, room: 1", "", /is unbounded \(500 of 1,000 requests failed\)/],
+  [
+    "work: 1ms",
+    "faults: [{ at: 9s, pause: s, for: 1h }]",
+    /\(10[01] of 1,000 requests had not completed at 40s\)/,
+  ],
+])("names the cause of an unbounded latency: %s", (service, faults, cause) => {
+  const { evidence } = evaluate(
+    "metric(latency p99) < 1s",
+    service,
+    STEADY,
+    `${faults}\nrun: { until: 10s }`,
+  );
+  expect(evidence).toMatch(cause);
 });
 
 describe.each(["full", "metrics"])("a run that ends in a transient, recording %s", (record) => {

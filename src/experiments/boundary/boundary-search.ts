@@ -50,6 +50,8 @@ export interface BoundaryResult {
   readonly contradictions: readonly (LongRunResult & { readonly at: number })[];
   /** Why the long runs at some value were skipped, if they exceeded the budget. */
   readonly longRunsSkipped?: string;
+  /** A backlog that the condition does not measure, and that kept growing in the last run in which one did although the condition held. */
+  readonly growingBacklog?: { readonly at: number; readonly description: string };
 }
 
 interface Probe {
@@ -105,6 +107,7 @@ export class BoundarySearch implements Experiment {
   #safe: SafeValueSearch | undefined;
   #undecidedReason: string | undefined;
   #longRunsSkipped: string | undefined;
+  #growingBacklog: BoundaryResult["growingBacklog"];
   #extended = 0;
   #untilUs: number | undefined;
   /** The check that the last runs belong to, if they were long ones. */
@@ -153,6 +156,7 @@ export class BoundarySearch implements Experiment {
         this.#undecidedReason =
           row.evidence && `at ${this.#plan.parameter} = ${rangeValue(this.#plan.range, at)}, ${row.evidence}`;
       }
+      if (row.growingBacklog !== undefined) this.#growingBacklog = { at, description: row.growingBacklog };
       if (row.extendedTo !== undefined) this.#extended++;
       this.#trials.set(at, addTrial(before, didHold));
     }
@@ -180,6 +184,7 @@ export class BoundarySearch implements Experiment {
       undecided: this.#undecided,
       ...(undecidedReason === undefined ? {} : { undecidedReason }),
       extended: this.#extended,
+      ...(this.#growingBacklog === undefined ? {} : { growingBacklog: this.#growingBacklog }),
       ...(this.#longRunsSkipped === undefined ? {} : { longRunsSkipped: this.#longRunsSkipped }),
       ...(this.#untilUs === undefined ? {} : { untilUs: this.#untilUs }),
       contradictions: this.#contradictions.toSorted((one, other) => one.at - other.at),

@@ -24,6 +24,8 @@ export interface JudgedRun {
   readonly shortRun?: string | undefined;
   /** In a search: makes a metric unknown if a transient at the end of the run can still change it. */
   readonly rejectsTransients?: true;
+  /** In a search: assumes the best outcome for requests that had not completed when the follow-up ended. */
+  readonly assumesBestCase?: true;
   /** Outside a search: makes a latency include the requests in flight, where that raises it. See `Metric.withInFlight`. */
   readonly countsInFlight?: true;
   readonly view: RunView;
@@ -53,7 +55,7 @@ export const answers: Readonly<Record<QuestionName, (call: Call, run: JudgedRun)
     if (check.verdict === "inapplicable") return { unknown: `it does not apply: ${check.why}` };
     return { value: check.verdict === "invalid" };
   },
-  metric({ metric }, { view, bounded, shortRun, rejectsTransients, countsInFlight }) {
+  metric({ metric }, { view, bounded, shortRun, rejectsTransients, assumesBestCase, countsInFlight }) {
     if (view.counted !== undefined && requiresHistory(metric!)) return { unknown: NO_HISTORY };
     const objective = bounded && objectiveValue(metric!, bounded, view);
     // An objective value includes the eventual outcomes of the requests in flight.
@@ -75,9 +77,12 @@ export const answers: Readonly<Record<QuestionName, (call: Call, run: JudgedRun)
         unknown: `the run ends in a transient: ${transient}. Use a longer run.until, or limit the metric's time span with to=`,
       };
     if (objective?.text !== undefined) return { value: objective.value, text: objective.text };
-    const { value, note = formatCoverage(computeCoverage(metric!, view)) } = objective ?? {
-      value: computeMetric(metric!, view),
-    };
+    if (assumesBestCase && objective?.bestCase !== undefined)
+      return { value: inClaimUnits(metric!, objective.bestCase) };
+    const { value, note = formatCoverage(objective?.coverage ?? computeCoverage(metric!, view)) } =
+      objective ?? {
+        value: computeMetric(metric!, view),
+      };
     const raised = countsInFlight && computeWithInFlight(metric!, view);
     if (raised !== undefined && raised > (value ?? -1))
       return {

@@ -27,8 +27,10 @@ export interface ClaimResult {
   readonly found: string;
   /** For a false claim: the comparisons that make it false, or else the whole expression, with the values found. */
   readonly failed?: string;
-  /** In a search: the condition holds so far, but its verdict is unknown because the run ends in a transient. */
+  /** In a search: the verdict is unknown because the run ends in a transient, or because it depends on requests that have not completed. */
   readonly isUnconfirmed?: true;
+  /** In a search, if the claim holds: describes a backlog that keeps growing and that has had no effect on its metrics. */
+  readonly growingBacklog?: string;
 }
 
 export function parseClaim(say: string, expect: string, known: KnownNames): Result<Claim, TextProblem> {

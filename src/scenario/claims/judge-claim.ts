@@ -1,7 +1,9 @@
 import { formatDuration } from "../../base/index.ts";
 import type { MetricRequest } from "../metrics/metric-request.ts";
+import { findBacklog } from "../metrics/objective-value.ts";
 import { findMetric } from "../metrics/registry.ts";
 import { answers, type JudgedRun } from "./answers.ts";
+import { callsIn } from "./calls-in.ts";
 import type { Claim, ClaimResult } from "./claim.ts";
 import type { Expression, Operator } from "./expression.ts";
 import type { QuestionName } from "./questions.ts";
@@ -13,10 +15,25 @@ export function judgeClaim({ say, expect, expression }: Claim, run: JudgedRun): 
   const value = evaluate(expression, run, found, failed);
   const verdict = value === undefined ? "unknown" : value === true ? "valid" : "invalid";
   const result = { say, expect, verdict, found: joinDistinct(found) } as const;
+  if (value !== undefined && run.bounded !== undefined) {
+    const best: string[] = [];
+    if (evaluate(expression, { ...run, assumesBestCase: true }, best) !== value)
+      return {
+        ...result,
+        verdict: "unknown",
+        found: `${result.found}, but if the remaining requests complete, at best ${joinDistinct(best)}. Use a longer run.until, or a client timeout`,
+        isUnconfirmed: true,
+      };
+  }
   if (verdict === "valid" && run.bounded !== undefined) {
     const reasons: string[] = [];
     if (evaluate(expression, { ...run, rejectsTransients: true }, reasons) !== true)
       return { ...result, verdict: "unknown", found: joinDistinct(reasons), isUnconfirmed: true };
+    const backlogs = callsIn(expression).flatMap(({ metric }) =>
+      metric ? findBacklog(metric, run.view) : [],
+    );
+    const warning = backlogs.find(({ unmeasured }) => unmeasured !== undefined)?.unmeasured;
+    if (warning !== undefined) return { ...result, growingBacklog: warning };
   }
   if (value !== undefined && run.bounded === undefined && dependsOnInFlight(expression)) {
     const raised: string[] = [];
@@ -147,8 +164,6 @@ const NUMERIC: Readonly<
 function describe(value: boolean | number | string | null, kind: Expression["kind"]): string {
   if (value === null) return "none";
   if (typeof value !== "number") return String(value);
-  if (value === Infinity && kind === "duration")
-    return "unbounded, because a backlog grows or too many requests failed, were discarded or never completed";
   if (Math.abs(value) === Infinity) return value > 0 ? "unbounded" : "unbounded below";
   if (kind === "duration") return formatDuration(Math.round(value));
   return kind === "rate" ? `${round(value * 1e6)}/s` : String(round(value));

@@ -42,7 +42,7 @@ function tallyOf(request: MetricRequest, { counted, cluster }: RunView): Tally |
   return tally;
 }
 
-function viewOf(request: MetricRequest, run: RunView): RunView {
+export function viewOf(request: MetricRequest, run: RunView): RunView {
   const { name, of, fromUs, toUs, number } = request;
   const level = levelOf(request);
   const view = level === undefined ? run : { ...run, level };

@@ -25,16 +25,17 @@ import {
 export interface FollowUp {
   /** The requests that started during the run, with their eventual outcomes. */
   readonly view: RunView;
+  /** The time up to which the requests were followed, µs. */
+  readonly endUs: number;
   /** The client groups at the end of the run, and at the end of the follow-up. */
   readonly groupsAtEnd: readonly ClientGroupEvidence[];
   readonly groups: readonly ClientGroupEvidence[];
-  /** Describes a backlog, a number of requests in flight, or the use of a burst allowance, that keeps growing. */
-  readonly growth: string | undefined;
-  /**
-   * Describes a growing backlog that has not affected the metric's nodes yet, but may once a buffer or a pool is full; or one that
-   * cannot be ruled out because the follow-up did not finish.
-   */
-  readonly otherGrowth?: string;
+  /** Describes a backlog that keeps growing. This and `trend` are extrapolations, so they never fail a condition. */
+  readonly backlog?: string | undefined;
+  /** Whether that backlog is at the metric's servers, or its clients fare worse after the run than during it. */
+  readonly isAffected?: boolean;
+  /** Describes another sign that the metric has not settled, such as a draining burst allowance or a leak. */
+  readonly trend?: string | undefined;
 }
 
 type Backlog = Pick<SystemEvidence, "name" | "backlog">;
@@ -68,28 +69,29 @@ export function followUp(run: RunView, { of, toUs = Infinity }: MetricRequest): 
 function follow(run: RunView, reachesEnd: boolean, of: readonly string[] | undefined): FollowUp {
   const { untilUs } = run;
   const groupsAtEnd = clientGroups(run.cluster, Infinity);
-  const asIs = { view: run, groupsAtEnd, groups: groupsAtEnd };
+  const asIs = { view: run, endUs: untilUs, groupsAtEnd, groups: groupsAtEnd };
   const burst = drainingBurst(run.cluster);
   const backlog = growingBacklog(run.cluster);
-  const evident = burst ?? (of === undefined ? backlog : undefined);
-  if (reachesEnd && evident !== undefined) return { ...asIs, growth: evident };
   const systems = sampledSystems(run.cluster);
   const bursts = systems.map((system) => ({ name: system.name, backlog: system.burst }));
   const requests = countRequests(groupsAtEnd);
   const mayGrow =
     reachesEnd &&
     (backlog !== undefined ||
+      burst !== undefined ||
       isNotable(systems, requests) ||
       hangingCalls(run.cluster, 0, 0.9 * untilUs) !== undefined ||
       [...systems, ...bursts, ...inFlightOverTime(groupsAtEnd, untilUs)].some(endsHigh));
-  if (!mayGrow && !hasInFlight(groupsAtEnd, untilUs)) return { ...asIs, growth: undefined };
+  if (!mayGrow && !hasInFlight(groupsAtEnd, untilUs)) return asIs;
 
   const cluster = copyOf(run, MAX_DURATION * untilUs);
   const maxEvents = maxEventsAfter(cluster);
   let stop: Stop | undefined;
   let groups = groupsAtEnd;
+  let endUs = untilUs;
   for (const factor of mayGrow ? [MAX_DURATION] : STOPS) {
     stop = runExtra("follow-up", cluster, run.extraRuns, Math.floor(factor * untilUs), maxEvents);
+    endUs = stop === undefined ? Math.floor(factor * untilUs) : Math.max(endUs, cluster.nowUs);
     groups = clientGroups(cluster, Infinity);
     if (stop !== undefined || !hasInFlight(groups, untilUs)) break;
   }
@@ -97,8 +99,8 @@ function follow(run: RunView, reachesEnd: boolean, of: readonly string[] | undef
     cluster.observer instanceof RunMetrics
       ? { ...run, cluster, counted: cluster.observer }
       : { ...run, cluster, operations: toOperations(valuesOf(cluster.history)) };
-  if (!mayGrow) return { view, groupsAtEnd, groups, growth: undefined };
-  let later = findGrowth(cluster, groups);
+  if (!mayGrow) return { view, endUs, groupsAtEnd, groups };
+  let later = growingBacklog(cluster);
   // With few requests, an overload takes longer to build a backlog that stands out from ordinary queueing.
   let last: RunView = { ...view, untilUs: cluster.spec.untilUs };
   for (
@@ -109,35 +111,39 @@ function follow(run: RunView, reachesEnd: boolean, of: readonly string[] | undef
     isNotable(sampledSystems(last.cluster), expected);
     expected *= MAX_DURATION
   ) {
-    const endUs = MAX_DURATION * last.untilUs;
-    const longer = copyOf(last, endUs);
-    stop = runExtra("follow-up", longer, run.extraRuns, endUs, maxEventsAfter(longer));
+    const longerUs = MAX_DURATION * last.untilUs;
+    const longer = copyOf(last, longerUs);
+    stop = runExtra("follow-up", longer, run.extraRuns, longerUs, maxEventsAfter(longer));
     if (stop !== undefined) break;
     later = growingBacklog(longer);
     const { observer } = longer;
     last = {
       ...run,
       cluster: longer,
-      untilUs: endUs,
+      untilUs: longerUs,
       ...(observer instanceof RunMetrics && { counted: observer }),
     };
   }
-  const overload = later ?? backlog;
-  if (overload !== undefined && of !== undefined && !isAffected(of, last.cluster, groups, untilUs))
-    return { view, groupsAtEnd, groups, growth: drainingBurst(cluster), otherGrowth: overload };
-  // Calls that stay in flight for longer than the run's duration indicate a leak, so the run has not reached a steady state.
-  // Skip this check if the follow-up found an overload, because queueing then explains the long waits.
-  const leak = later === undefined ? hangingCalls(cluster, untilUs, cluster.nowUs - untilUs) : undefined;
-  const growth = overload ?? drainingBurst(cluster) ?? leak;
-  return growth === undefined && stop !== undefined
-    ? {
-        view,
-        groupsAtEnd,
-        groups,
-        growth,
-        otherGrowth: `${stop.reason} and cannot rule out a growing backlog`,
-      }
-    : { view, groupsAtEnd, groups, growth };
+  const isAffected = stop !== undefined || affects(last.cluster, of, untilUs);
+  const trend =
+    burst ??
+    drainingBurst(cluster) ??
+    // Calls that stay in flight for longer than the run's duration indicate a leak, unless queueing explains the long waits.
+    (later === undefined ? hangingCalls(cluster, untilUs, cluster.nowUs - untilUs) : undefined) ??
+    // The number of requests in flight also rises to its steady level, and varies, while nothing waits.
+    (isAffected
+      ? findGrowingBacklog(inFlightOverTime(groups, endUs), sampleTimesUs(endUs), endUs)
+      : undefined) ??
+    (stop && `${stop.reason} and cannot rule out a growing backlog`);
+  return {
+    view,
+    endUs,
+    groupsAtEnd,
+    groups,
+    backlog: later ?? (isAffected ? backlog : undefined),
+    isAffected,
+    trend,
+  };
 }
 
 /** Returns the total number of events at which a continuation by `MAX_DURATION` has run away. */
@@ -145,31 +151,32 @@ function maxEventsAfter({ events }: Cluster): number {
   return 4 * MAX_DURATION * events + 100_000;
 }
 
-/** Whether the backlog of the named servers grows, or the requests of the named clients fare worse after the run than during it. */
-function isAffected(
-  of: readonly string[],
-  cluster: Cluster,
-  groups: readonly ClientGroupEvidence[],
-  untilUs: number,
-): boolean {
-  const names = new Set(
-    cluster.nodes.filter(({ name }) => of.includes(name)).map(({ spec }) => spec.group ?? ""),
-  );
+/**
+ * Whether, in the continuation of a run that ended at `untilUs`, the backlog of the named servers grows or the requests of the named
+ * clients fare worse than during the run. Without names, all clients count.
+ */
+function affects(cluster: Cluster, of: readonly string[] | undefined, untilUs: number): boolean {
+  const names =
+    of && new Set(cluster.nodes.filter(({ name }) => of.includes(name)).map(({ spec }) => spec.group ?? ""));
+  if (names !== undefined && growingBacklog(cluster, names) !== undefined) return true;
   const fare = ({ requests, succeeded, latencyUs }: RequestTotals) => ({
+    requests,
     unserved: (requests - succeeded) / Math.max(1, requests),
     meanUs: latencyUs / Math.max(1, succeeded),
   });
-  const series = groups
-    .filter(({ name }) => names.has(name))
-    .flatMap(({ operations }) => Array.from(operations.values()));
-  return (
-    growingBacklog(cluster, names) !== undefined ||
-    series.some(({ byStart }) => {
+  const endUs = cluster.spec.untilUs;
+  return clientGroups(cluster, Infinity)
+    .filter(({ name }) => names?.has(name) !== false)
+    .flatMap(({ operations }) => Array.from(operations.values()))
+    .some(({ byStart }) => {
       const during = fare(sumBins(byStart, 0, untilUs));
-      const after = fare(sumBins(byStart, 2 * untilUs, 3 * untilUs));
-      return after.unserved > 2 * during.unserved + 0.01 || after.meanUs > 2 * during.meanUs;
-    })
-  );
+      const after = fare(sumBins(byStart, endUs / 2, 0.75 * endUs));
+      // By Little's law, this many more requests are waiting. That reveals a queue behind a long service time.
+      const waiting = ((after.meanUs - during.meanUs) * after.requests) / (endUs / 4);
+      return (
+        after.unserved > 2 * during.unserved + 0.01 || after.meanUs > (waiting >= 1 ? 1.1 : 2) * during.meanUs
+      );
+    });
 }
 
 /** Returns the time that the continuation of a run has reached, µs, and by client group the requests that started after `untilUs`. */
@@ -195,14 +202,6 @@ export function copyOf(
   const spec = { ...cluster.spec, untilUs: endUs };
   const recording = counted && { notes: new Set<string>(), observer: counted.forRequestsUntil(untilUs) };
   return Cluster.restore(spec, cluster.kernel.seed, cluster.checkpoint(), new Trace("off"), recording);
-}
-
-function findGrowth(cluster: Cluster, groups: readonly ClientGroupEvidence[]): string | undefined {
-  const { untilUs } = cluster.spec;
-  return (
-    growingBacklog(cluster) ??
-    findGrowingBacklog(inFlightOverTime(groups, untilUs), sampleTimesUs(untilUs), untilUs)
-  );
 }
 
 /** Whether a level ends above the usual fluctuation around its mean, so that it may be growing too slowly for the run to show it. */

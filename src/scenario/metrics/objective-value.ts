@@ -1,13 +1,14 @@
-import { counted } from "../../base/index.ts";
-import { REQUEST_BIN_US, sumBins, type ClientGroupEvidence } from "../../metrics/index.ts";
-import { computeCoverage, computeMetric, computeQuantile } from "./compute-metric.ts";
+import { counted, formatDuration } from "../../base/index.ts";
+import { REQUEST_BIN_US, sumBins, type ClientGroupEvidence, type Coverage } from "../../metrics/index.ts";
+import { computeCoverage, computeMetric, computeQuantile, viewOf } from "./compute-metric.ts";
 import { followUp } from "./follow-up.ts";
 import { discardedMessages, fillingCache, spentReserve } from "./recovery-evidence.ts";
 import type { MetricRequest } from "./metric-request.ts";
 import type { RunView } from "./metric.ts";
 import { errorBudgetAt } from "./objective-metrics.ts";
-import { exceedsUnserved, inFlightStarts } from "./overdue.ts";
+import { countOverdue, exceedsUnserved, inFlightStarts } from "./overdue.ts";
 import { findMetric } from "./registry.ts";
+import { hasCacheMisses } from "./service-metrics.ts";
 import { STATISTICS } from "./summary-statistics.ts";
 
 const LATENCY = /^((?:\w+ )?latency) (.+)$/;
@@ -16,14 +17,16 @@ const AVAILABILITY = "answered";
 interface ObjectiveValue {
   /** In the metric's unit. */
   readonly value: number | null;
+  /** The best value that requests with an unknown outcome allow; `value` assumes that they never complete. */
+  readonly bestCase?: number | null;
+  /** The requests that the value is computed from, if it includes their outcomes after the end of the run. */
+  readonly coverage?: Coverage;
   /** Why the value is worse than the completed requests suggest. */
   readonly note?: string;
   /** Text to show instead of `value` when that is a placeholder for a missed objective, not a measurement. */
   readonly text?: string;
   /** Why the run does not decide the value, which is then null. */
   readonly unknown?: string;
-  /** True if the value is the limit that a transient leads to. */
-  readonly isLimit?: true;
 }
 
 /** The latencies of asynchronous work. They are maxima, so one discarded message misses any limit. */
@@ -32,17 +35,18 @@ const ERROR_BUDGET = "error-budget";
 /** The metrics other than latencies that have no limit while a backlog grows. */
 const UNBOUNDED_METRICS: ReadonlySet<string> = new Set([
   ...BACKLOG_METRICS,
-  ERROR_BUDGET,
   "longest queue",
   "lag max",
   "inside mean",
 ]);
+/** The metrics that only describe the requests of clients. A backlog changes them only through those requests. */
+const CLIENT_METRIC = /^((\w+ )?latency .+|answered|error-budget|throughput|operations( .+)?)$/;
 
 /**
  * Returns the value of a metric in the condition or cost of a search. A latency statistic or an availability normally leaves some requests
  * out, so a configuration could improve it by serving fewer. Here, the requests in flight at the end count with their eventual outcome
- * (see `followUp`). Those that fail or never complete are infinitely slow, as in a latency SLO. A backlog that keeps growing gives
- * an infinite latency and an availability of 0, which are the limits for any deadline.
+ * (see `followUp`). Those that fail or never complete are infinitely slow, as in a latency SLO. Trends have no effect
+ * on the value (see `findTransient`).
  *
  * @param bounded - Metrics with a lower bound that must hold together with this part of the condition. If the availability of the same
  *   requests is among them, it states how many may fail, and failed requests are left out of the latency. The availability
@@ -57,28 +61,22 @@ export function objectiveValue(
   const isLatency = statistic !== undefined;
   const missed = BACKLOG_METRICS.has(request.name) ? describeDiscards(request, bounded, run) : undefined;
   if (missed !== undefined) return { value: Infinity, text: missed };
-  const isUnbounded = isLatency || UNBOUNDED_METRICS.has(request.name);
-  if (!isUnbounded && request.name !== AVAILABILITY) return { value: computeMetric(request, run) };
-  const { view, growth, otherGrowth } = followUp(run, request);
-  if (growth !== undefined) return { value: isUnbounded ? Infinity : 0, note: growth, isLimit: true };
-  if (otherGrowth !== undefined)
-    return {
-      value: null,
-      unknown: `${otherGrowth}, which may affect this metric later. To ignore that, end its time span before the run ends`,
-    };
   if (request.name === ERROR_BUDGET) {
-    const availability = objectiveValue({ ...request, name: AVAILABILITY }, bounded, run);
+    const { value, bestCase, ...rest } = objectiveValue({ ...request, name: AVAILABILITY }, bounded, run);
     return {
-      ...availability,
-      value: availability.value === null ? null : errorBudgetAt(availability.value, run),
+      ...rest,
+      value: value === null ? null : errorBudgetAt(value, run),
+      ...(typeof bestCase === "number" && { bestCase: errorBudgetAt(bestCase, run) }),
     };
   }
-  if (isUnbounded && !isLatency) return { value: computeMetric(request, run) };
+  if (!isLatency && request.name !== AVAILABILITY) return { value: computeMetric(request, run) };
+  const { view, endUs } = followUp(run, request);
 
   // A history continues past the end of the run, whereas the tallies of a follow-up leave later requests out by themselves.
   const started = run.counted === undefined ? { toUs: run.untilUs + 1, ...request } : request;
   const tail = { ...started, name: `${family} p99` };
-  const { requests, covered, inFlight } = computeCoverage(tail, view)!;
+  const coverage = computeCoverage(tail, view)!;
+  const { requests, covered, inFlight } = coverage;
   const failed = requests - covered - inFlight;
   const unsent = countUnsent(request, isLatency, run);
   if (requests + unsent === 0) return { value: null, unknown: "no request started in its time span" };
@@ -88,40 +86,98 @@ export function objectiveValue(
     ...(unsent === 0 ? [] : [`blocked clients did not send about ${unsent} requests`]),
     ...(discarded === 0 ? [] : [`about ${discarded} acknowledged messages were discarded`]),
   ];
-  const note = notes.length === 0 ? {} : { note: notes.join("; ") };
-  if (!isLatency) return { value: (covered - discarded) / (requests + unsent), ...note };
+  const explain = (...causes: string[]) => {
+    const note = [...causes, ...notes].join("; ");
+    return note === "" ? {} : { note };
+  };
+  if (!isLatency) {
+    const value = (covered - discarded) / (requests + unsent);
+    if (inFlight === 0) return { value, coverage, ...explain() };
+    const overdue = countOverdue({ ...viewOf(started, view), whole: { ...view, untilUs: endUs } });
+    const bestCase = value + Math.max(0, inFlight - overdue) / (requests + unsent);
+    return { value, bestCase, coverage, ...explain() };
+  }
 
-  const value =
-    findMetric(request.name)!.isSampled === true ? computeMetric(request, run) : computeMetric(started, view);
+  const measured =
+    findMetric(request.name)!.isSampled === true
+      ? { value: computeMetric(request, run) }
+      : { value: computeMetric(started, view), coverage };
   const allowsFailures = bounded.some((other) => other.name === AVAILABILITY && hasSameScope(other, request));
-  const unserved = inFlight + unsent + (allowsFailures ? 0 : failed + discarded);
-  if (unserved === 0) return { value };
-  if (exceedsUnserved(statistic, covered, unserved)) return { value: Infinity, ...note };
+  const lost = allowsFailures ? 0 : failed + discarded;
+  const censored = inFlight + unsent;
+  const unserved = lost + censored;
+  if (unserved === 0) return measured;
   const fraction = STATISTICS[statistic]?.fraction;
-  if (fraction === undefined) return { value };
-  const rank = fraction * (covered + unserved) - 1e-9;
-  return { value: computeQuantile(tail, Math.max(0, rank / covered), view) };
+  if (!exceedsUnserved(statistic, covered, unserved)) {
+    if (fraction === undefined) return measured;
+    const rank = fraction * (covered + unserved) - 1e-9;
+    return { ...measured, value: computeQuantile(tail, Math.max(0, rank / covered), view) };
+  }
+  const share = (count: number): string => `${count} of ${counted(requests, "request")}`;
+  const unbounded = {
+    ...measured,
+    value: Infinity,
+    ...explain(
+      ...(failed === 0 || (allowsFailures && censored > 0) ? [] : [`${share(failed)} failed`]),
+      ...(inFlight === 0 ? [] : [`${share(inFlight)} had not completed at ${formatDuration(endUs)}`]),
+    ),
+  };
+  if (exceedsUnserved(statistic, covered + censored, lost)) return unbounded;
+  // The censored requests take at least as long as the youngest of them has waited.
+  const ageMs =
+    (inFlight > 0 ? endUs - Math.min(run.untilUs, request.toUs ?? Infinity) : run.untilUs / 2) / 1000;
+  const bestCase =
+    fraction === undefined
+      ? (covered * (measured.value ?? 0) + censored * ageMs) / (covered + censored)
+      : Math.max(ageMs, measured.value ?? 0);
+  return { ...unbounded, bestCase };
 }
 
 /**
  * Describes a transient at the end of a run that can still change a metric's objective value: a growing backlog, a draining reserve
- * or a filling cache. Undefined if there is none, or if the metric has an explicit end, is a recovery metric or is already at its limit.
+ * or a filling cache. Undefined if there is none, or if the metric has an explicit end, is a recovery metric or is already infinite.
  */
 export function findTransient(
   request: MetricRequest,
-  { value, isLimit }: ObjectiveValue,
+  { value }: ObjectiveValue,
   run: RunView,
 ): string | undefined {
-  if (request.toUs !== undefined || findMetric(request.name)!.readsRecovery === true) return undefined;
-  if (value === Infinity || isLimit === true) return undefined;
-  const { growth, otherGrowth } = followUp(run, request);
-  return growth ?? otherGrowth ?? spentReserve(run.cluster) ?? fillingCache(run.cluster);
+  if (!canChange(request) || value === Infinity) return undefined;
+  return (
+    findBacklog(request, run).measured ??
+    followUp(run, request).trend ??
+    spentReserve(run.cluster) ??
+    // The contents of a cache matter to clients only if they look up entries.
+    (CLIENT_METRIC.test(request.name) && !hasCacheMisses(run) ? undefined : fillingCache(run.cluster))
+  );
 }
 
-/** Returns the objective value of a metric that is the cost of a search; null if a transient can still change it. */
-export function costValue(request: MetricRequest, run: RunView): number | null {
+/** Describes a backlog that keeps growing, as one that a metric may depend on or as one that has had no effect on it. */
+export function findBacklog(
+  request: MetricRequest,
+  run: RunView,
+): { readonly measured?: string; readonly unmeasured?: string } {
+  if (!canChange(request)) return {};
+  const { backlog, isAffected } = followUp(run, request);
+  if (backlog === undefined) return {};
+  const isScoped = request.of !== undefined || CLIENT_METRIC.test(request.name);
+  return isScoped && isAffected !== true ? { unmeasured: backlog } : { measured: backlog };
+}
+
+function canChange({ name, toUs }: MetricRequest): boolean {
+  return toUs === undefined && findMetric(name)!.readsRecovery !== true;
+}
+
+/**
+ * Returns the objective value of a metric that is the cost of a search; null if a transient can still change it. A latency or a queue
+ * length that grows with a backlog is infinite, so that an overloaded setting ranks last.
+ */
+export function costValue(request: MetricRequest, run: RunView): ObjectiveValue {
   const objective = objectiveValue(request, [], run);
-  return findTransient(request, objective, run) === undefined ? objective.value : null;
+  if (findTransient(request, objective, run) === undefined) return objective;
+  const hasNoLimit = LATENCY.test(request.name) || UNBOUNDED_METRICS.has(request.name);
+  const note = hasNoLimit ? findBacklog(request, run).measured : undefined;
+  return note === undefined ? { ...objective, value: null } : { ...objective, value: Infinity, note };
 }
 
 /** Explains why discarded messages miss a limit on the age of messages; undefined if there are none or the condition allows some. */

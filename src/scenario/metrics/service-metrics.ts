@@ -214,6 +214,13 @@ export function growth(view: RunView, measure: string, counted = view.replicas):
   return sum;
 }
 
+/** Whether any read of a whole run has missed a cache. It needs no samples. */
+export function hasCacheMisses({ cluster, untilUs }: RunView): boolean {
+  return cluster.nodes.some(
+    (node) => node.program.measures?.["misses"] !== undefined && measureAt(node, "misses", untilUs) > 0,
+  );
+}
+
 function measureAt(node: Node, measure: string, timeUs: number): number {
   return measureNode(node, timeUs)[Object.keys(node.program.measures!).indexOf(measure)]!;
 }
