@@ -60,6 +60,8 @@ export interface Usage {
   readonly replicas: number;
   /** The number of nodes in the system that it calls; 0 if it calls none or several. */
   readonly calleeReplicas: number;
+  /** The most requests that its callers have in flight at one node; Infinity if no bound is known. */
+  readonly maxInFlight: number;
   /** One of its nodes may restart. */
   readonly restarts: boolean;
   /** An `ask` fault sends it an operator's request. */

@@ -16,7 +16,8 @@ import {
   pendingReaction,
   type Run,
 } from "../scenario/index.ts";
-import { findHeavyTail, findRareBranch, findScheduledChange, findTemporaryLoad } from "./stationarity.ts";
+import { findRareBranch } from "./rare-branch.ts";
+import { findHeavyTail, findLateLoad, findScheduledChange, findTemporaryLoad } from "./stationarity.ts";
 import { steadyMean, type SteadyMean } from "./statistics/steady-mean.ts";
 
 /** The steady-state mean latency of one client group in ms, or the reason why the run does not give one. */
@@ -100,7 +101,7 @@ export async function steadyLatencies(
   const confirm = (index: number, name = ""): SteadyLatency => {
     const mean = wide[index]!;
     if (mean.kind !== "found") return at(index, confidence);
-    const change = findLaterChange(mean, name, later!);
+    const change = findLaterChange(mean, name, later!) ?? findLateLoad(scenario, untilUs);
     if (change !== undefined) return inconclusive(`the current state will not last: ${change}`);
     return isDone(longer!.cluster)
       ? at(index, confidence)

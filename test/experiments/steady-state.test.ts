@@ -11,6 +11,8 @@ interface Variation {
   readonly clients?: string;
   readonly faults?: string;
   readonly run?: string;
+  readonly network?: string;
+  readonly rest?: string;
 }
 
 async function estimate(variation: Variation): Promise<SteadyLatency> {
@@ -27,14 +29,17 @@ function estimateAll(variation: Variation): ReturnType<typeof steadyLatencies> {
     clients = "",
     faults = "",
     run = "until: 30s",
+    network = "",
+    rest = "",
   } = variation;
   const text = `lightcone: 1
 title: A queue
 services: { s: { work: "${work}", ${service} }, ${services} }
 clients: { users: { calls: ${calls}, mix: { read: 1 }, ${client} }, ${clients} }
-network: { latency: 0 }
+network: { latency: 0, ${network} }
 faults: [${faults}]
 run: { ${run} }
+${rest}
 `;
   const scenario = parseScenario(text, "queue.yaml");
   if (!scenario.ok) throw new Error(scenario.error[0]!.problem);
@@ -116,6 +121,45 @@ it.each<[string, Variation]>([
     'the operation "write" of "batch" is expected 0.0',
     { clients: "batch: { calls: s, rate: 10/s, mix: { read: 9999, write: 1 } }" },
   ],
+  // Each count is the declared rate times 30 s.
+  ['a request of "batch" is expected 0.005 times', { clients: "batch: { calls: s, rate: 0.01/min }" }],
+  ['a request of "batch" is expected 0.05 times', { clients: "batch: { calls: s, rate: [[0s, 0.1/min]] }" }],
+  [
+    'a request of "batch" is expected 0.5 times',
+    { clients: "batch: { calls: s, rate: 9/s }", faults: "{ at: 0s, load: batch, to: 1/min }" },
+  ],
+  [
+    'a request of "batch" is expected 0.0083 times',
+    { clients: "batch: { calls: s, think: exponential(1h) }" },
+  ],
+  [
+    "scripted operation at 20s",
+    { clients: "batch: { calls: s, script: [{ at: 20s, client: batch1, read: x }] }" },
+  ],
+  ["only part", { clients: "batch: { calls: s, rate: 5/s, overrides: { batch1: { operations: 900 } } }" }],
+  ["the nemesis", { rest: "nemesis: { every: 100h, quiet: 0s }" }],
+  ...["loss", "duplicate", "reorder"].flatMap((key): [string, Variation][] => [
+    [`\`${key}\` is expected 0.00`, { network: `${key}: 0.000001` }],
+    [`\`${key}\` is expected 0.00`, { network: `clients: { ${key}: 0.000001 }` }],
+  ]),
+  ["`lossy` is expected 0.00", { faults: "{ at: 0s, lossy: [users, s], probability: 0.000001 }" }],
+  [
+    'the tail of a distribution of "s"',
+    { faults: '{ at: 0s, change: s, to: { work: "mix(99.99% 1ms, 0.01% 20s)" } }' },
+  ],
+  ['the timer `pauses` of "s"', { service: "nodeOptions: { s1: { pauses: { every: 1h, for: 1s } } }" }],
+  ["less popular half of its keys", { client: "rate: 50/s, keys: 4, popularity: zipf(10), policy: {}" }],
+  ...[
+    ['a request from "b" to s2 is expected 0.01', "weights: { s2: 0.00001 }"],
+    ['the timer `every` of "b" is expected 0.5 times', "checks: { every: 1min }"],
+  ].map(([reason, option]): [string, Variation] => [
+    reason!,
+    { service: "replicas: 2", services: `b: { program: balancer, calls: s, ${option} }`, calls: "b" },
+  ]),
+  ...["rate: 5/s, from: 1h", "rate: [[0s, 0/s], [1h, 0/s], [2h, 5/s]]"].map((load): [string, Variation] => [
+    '"late" starts sending requests at',
+    { service: "slots: 100", client: "rate: 500/s, policy: {}", clients: `late: { calls: s, ${load} }` },
+  ]),
   ["stopped early", { run: "until: 30s, budget: { events: 100 }" }],
 ])("is inconclusive with the reason: %s", async (reason, variation) => {
   const mean = await estimate(variation);
@@ -128,7 +172,7 @@ it("covers the mean when every branch is frequent", async () => {
   expect(mean.kind === "found" && [mean.low < 2, mean.high > 2]).toEqual([true, true]);
 });
 
-it.each(["rate: 0/s", "rate: 5/s, from: 1h", "rate: [[0s, 0/s], [1h, 0/s], [2h, 5/s]]"])(
+it.each(["rate: 0/s", "rate: 5/s, from: 1h, until: 1h"])(
   "ignores an idle client group with %s",
   async (load) => {
     const means = await estimateAll({

@@ -34,6 +34,23 @@ const CASES: readonly (readonly [setting: string, scenario: string, ...enablers:
   ["services.s.queue=priority", scenarioText("s: {}")],
   ["services.s.queue=fair", scenarioText("s: {}", "nodes: 1"), "clients.p.nodes=5"],
   ["services.s.weights.gold=5", scenarioText("s: { queue: fair, weights: {} }")],
+  ...["queue=lifo", "room=2", "patience=1ms"].flatMap((setting) => [
+    [
+      `services.b.${setting}`,
+      scenarioText("s: { program: queue, calls: b }, b: { slots: 2, work: 50ms }", "mix: { write: 1 }"),
+      "services.s.prefetch=9",
+    ] as const,
+    [
+      `services.s.${setting}`,
+      scenarioText("s: { slots: 2 }", "think: 1ms, policy: {}").replace('"rate":"100/s",', ""),
+      "clients.p.nodes=9",
+    ] as const,
+  ]),
+  [
+    "services.s.weights={ b1: 2, b2: 2 }",
+    scenarioText(`s: { program: balancer, calls: b }, ${BACKEND}`),
+    "services.b.replicas=3",
+  ],
   ["services.s.holds=false", scenarioText("s: {}")],
   ["services.s.policy={ timeout: 1ms }", scenarioText("s: {}")],
   [
@@ -181,6 +198,25 @@ it.each([
   expect(warningsOf(open(scenarioText("s: { replicas: 2 }", "until: 400ms", rest)))).toEqual([
     expect.stringContaining(expected),
   ]);
+});
+
+it.each<[target: string, to: string, service: string, reported: string | undefined]>([
+  ["s", "queue: priority", "", "queue"],
+  ["s", "queue: priority", "queue: lifo", undefined],
+  ["s", "queue: lifo", "", undefined],
+  ["s", "queue: lifo", "room: 1", "queue"],
+  ["s", "queue: lifo, room: 9", "room: 1", undefined],
+  ["s", "patience: 1ms", "room: 1", "patience"],
+  ["s", "slots: 3", "slots: 3", "slots"],
+  ["s", "slots: 3", "", undefined],
+  ["s", "limit: { rate: 9/s, by: window, burst: 2 }", "", "limit.burst"],
+  ["p", "policy: { grows: [1, 2] }", "", "policy.grows"],
+])("checks a change of %s to { %s } with { %s }", (target, to, service, reported) => {
+  const faults = `faults: [{ at: 100ms, change: ${target}, to: { ${to} } }]`;
+  const warnings = warningsOf(open(scenarioText(`s: { ${service} }`, "policy: {}", faults)));
+  expect(warnings.map((warning) => warning.split(" has no effect")[0])).toEqual(
+    reported === undefined ? [] : [`\`faults[0].to.${reported}\``],
+  );
 });
 
 it("warns that clients lose their identity behind a balancer, unless they name a tenant", () => {

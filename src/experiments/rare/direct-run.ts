@@ -1,5 +1,5 @@
 import { createRun } from "../../scenario/index.ts";
-import { findRareBranch } from "../stationarity.ts";
+import { findRareBranch } from "../rare-branch.ts";
 import { startRun, type RarePath } from "./flux.ts";
 import type { PreparedRare } from "./rare-job.ts";
 

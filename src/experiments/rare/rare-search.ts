@@ -143,7 +143,7 @@ export class RareSearch {
   #whyInconclusive({ hitsUs, maxLevel }: DirectRun, inapplicable: string | undefined): string {
     const estimates = this.#estimates;
     if (this.#prepared.change !== undefined)
-      return "the scenario is not stationary; measure `time until` with `lightcone repeat` instead";
+      return `the scenario is not stationary; measure the time to a level instead, as in \`lightcone run FILE --repeat 10% --metric "time until waiting >= ${this.#prepared.plan.reach}"\``;
     if (hitsUs[0] === 0) return "the level is reached at the start; try a higher --reach";
     if (inapplicable !== undefined)
       return `splitting does not apply, and the direct run has too few hits; ${hitsUs.length === 0 ? "try a lower --reach or" : "try"} a larger --effort`;
@@ -170,7 +170,7 @@ export class RareSearch {
     if (cycle !== undefined) return `${cycle.description}, so the risk depends on the time`;
     // Splitting follows a gradual rise, and misses a level that results from one extreme draw.
     const jump = findHeavyTail(scenario) ?? rareBranch;
-    if (jump !== undefined) return `a single rare draw may cause the level: ${jump}`;
+    if (jump !== undefined) return `a single rare event may cause the level: ${jump}`;
     return this.#estimates.some(({ isStuck }) => isStuck)
       ? `some runs neither reach the level nor return to ${calm}: the system can stay in between, so try a lower --reach`
       : undefined;

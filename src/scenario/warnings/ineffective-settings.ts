@@ -1,7 +1,10 @@
+import { isSame } from "../../base/index.ts";
 import type { CallPolicy } from "../../calls/index.ts";
 import type { Ineffective, Usage } from "../../cluster/index.ts";
+import type { FaultEntry } from "../fault-schema.ts";
 import { formatPath, valueAtPath, type Path } from "../place-of-path.ts";
 import type { ClientGroup, System } from "../systems.ts";
+import { maxInFlight } from "./max-in-flight.ts";
 import {
   hasTimeout,
   mergedTenants,
@@ -12,10 +15,13 @@ import {
   whyIgnored,
   type Flow,
 } from "./request-flow.ts";
-import { isService, isSystem, settingsOf, type Edge, type Topology } from "./topology.ts";
+import { isService, isSystem, settingsOf, type Edge, type Owner, type Topology } from "./topology.ts";
 
 /** A position in the scenario, and the settings below it that would have no effect. */
 type Findings = readonly [Path, Ineffective];
+
+/** The new settings of a `change` fault. */
+type Change = Extract<FaultEntry, { change: unknown }>["to"];
 
 /**
  * Warns about settings that cannot affect any run, because they need another setting, caller or fault that the scenario lacks.
@@ -29,6 +35,7 @@ export function ineffectiveSettings(topology: Topology, addsFaults: boolean): st
     ...topology.groups.map((group) => ofClients(group, topology)),
     ...ofPolicies(topology, flows),
     ...ofNetwork(topology, addsFaults),
+    ...ofChanges(topology, flows, addsFaults),
   ];
   const warnings = findings.flatMap(([parent, reasons]) =>
     Object.entries(reasons).flatMap(([option, reason]) => {
@@ -87,6 +94,73 @@ function ofSystem(
   ];
 }
 
+/** Applies the checks of static settings to those of `change` faults. A setting is reported only if it is ineffective for every target. */
+function ofChanges(
+  topology: Topology,
+  flows: ReadonlyMap<System, readonly Flow[]>,
+  addsFaults: boolean,
+): Findings[] {
+  const changes = topology.scenario.document.faults.flatMap((fault, index) =>
+    "change" in fault && !fault.muted
+      ? [{ index, to: fault.to, owners: topology.ownersOf(fault.change) }]
+      : [],
+  );
+  const reasonsFor = (owner: Owner, to: Change): Ineffective[] => {
+    const all = changes.filter(({ owners }) => owners.includes(owner)).map((change) => change.to);
+    if (isSystem(owner)) {
+      const usage = usageOf(owner, flows.get(owner)!, topology, addsFaults);
+      return topology
+        .optionsOf(owner)
+        .map((options) => ofChangedOptions(owner, options as Change, to, all, usage));
+    }
+    const { policy } = to;
+    if (policy === undefined) return [];
+    const edge = topology.edges.find(({ from }) => from === owner)!;
+    const reasons = Object.entries({ ...ofLayers(policy), ...ofContext(edge, policy, [], topology) });
+    return [Object.fromEntries(reasons.map(([option, reason]) => [`policy.${option}`, reason]))];
+  };
+  return changes.map(({ index, to, owners }) => {
+    const [first = {}, ...others] = owners.flatMap((owner) => reasonsFor(owner, to));
+    const common = Object.entries(first).filter(([option]) =>
+      others.every((other) => typeof other[option] === "string"),
+    );
+    return [["faults", index, "to"], Object.fromEntries(common)];
+  });
+}
+
+/** @param all - Every change of this system, including `to`. */
+function ofChangedOptions(
+  { program }: System,
+  initial: Change,
+  to: Change,
+  all: readonly Change[],
+  usage: Usage,
+): Ineffective {
+  const states = [initial, ...all];
+  // Assume the combination of changes under which the most requests wait.
+  const slots = Math.min(...states.map((state) => state.slots ?? Infinity));
+  const isRoomFixed = all.every(({ room }) => room === undefined);
+  const check = (change: Change): Ineffective =>
+    program.ineffectiveOptions?.(
+      { ...initial, ...(!isRoomFixed && { room: undefined }), ...change, ...(slots < Infinity && { slots }) },
+      usage,
+    ) ?? {};
+  const whole = (Object.keys(to) as (keyof Change)[]).map((key): [string, string | false] => {
+    const values = states
+      .map((state) => state[key])
+      .filter((value, index) => index === 0 || value !== undefined);
+    if (values.every((value) => isSame(value, to[key]))) return [key, "the setting already has this value"];
+    // Replacing a value that has an effect is itself an effect. Only a FIFO queue can switch to newest first.
+    const replacesEffect = values.some((value) =>
+      value === "fifo"
+        ? "shed" in initial && initial.shed !== undefined
+        : value !== undefined && !check({ [key]: value })[key],
+    );
+    return [key, !replacesEffect && (check({ [key]: to[key] })[key] ?? false)];
+  });
+  return { ...check(to), ...Object.fromEntries(whole) };
+}
+
 function usageOf(system: System, flows: readonly Flow[], topology: Topology, addsFaults: boolean): Usage {
   const { faults, edges, scenario } = topology;
   const isTarget = (selector: readonly string[]): boolean => topology.ownersOf(selector).includes(system);
@@ -94,6 +168,7 @@ function usageOf(system: System, flows: readonly Flow[], topology: Topology, add
   return {
     replicas: system.replicas.length,
     calleeReplicas: callees.size === 1 ? Array.from(callees)[0]!.replicas.length : 0,
+    maxInFlight: addsFaults ? Infinity : maxInFlight(system, topology),
     restarts:
       addsFaults ||
       scenario.document.nemesis !== undefined ||

@@ -1,5 +1,5 @@
 import type { CallPolicy } from "../../calls/index.ts";
-import { SELECTOR_WORDS } from "../../cluster/index.ts";
+import { SELECTOR_WORDS, type SystemCall } from "../../cluster/index.ts";
 import type { FaultEntry } from "../fault-schema.ts";
 import { formatPath, type Path } from "../place-of-path.ts";
 import { programs } from "../programs.ts";
@@ -16,6 +16,7 @@ export interface Edge {
   readonly only?: RequestKind | undefined;
   readonly policy: CallPolicy | undefined;
   readonly policyAt: Path;
+  readonly concurrency?: SystemCall["concurrency"];
 }
 
 /** The settings that most kinds of workload have; durations in µs. */
@@ -86,10 +87,11 @@ export class Topology {
       ...this.systems.flatMap((from) =>
         this.optionsOf(from)
           .flatMap((options) => programs[from.settings.program]!.calls(options))
-          .map(({ system, only, policy, policyAt = [] }) => ({
+          .map(({ system, only, policy, policyAt = [], concurrency }) => ({
             from,
             to: this.systemNamed(system),
             only,
+            concurrency,
             policy: policy as CallPolicy | undefined,
             policyAt: [...from.optionsAt, ...policyAt],
           })),

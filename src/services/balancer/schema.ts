@@ -94,7 +94,7 @@ export function balancerCalls({ calls, weights, shards }: WrittenBalancer): read
     ...problemsOfWeights(weights, nodes),
     ...problemsOfShards(shards, calls, nodes),
   ];
-  return [{ at: ["calls"], system: calls, problems }];
+  return [{ at: ["calls"], system: calls, weights, problems }];
 }
 
 /** A queue for connections is common to all tenants, so one of them would keep the others waiting. */
@@ -135,13 +135,17 @@ export function ineffectiveBalancerOptions(written: WrittenBalancer, usage: Usag
   const { rule, retries, checks, ejects, connections, limit, weights } = completeOptions(written);
   const isAlone = usage.calleeReplicas === 1 && `"${written.calls}" has only one node`;
   const isHashed = (rule === "hash" || rule === "consistent-hash") && `\`rule: ${rule}\` ignores weights`;
+  const shares = Object.values(weights);
+  const common = shares.length < usage.calleeReplicas ? 1 : shares[0];
+  const areEqual =
+    shares.length > 0 && shares.every((share) => share === common) && "all nodes have the same weight";
   const drawsNone = rule !== "two-choices" && "it applies only to `rule: two-choices`";
   const retriesNone = retries.most === 0 && "`retries.most` is 0";
   return {
     rule: isAlone,
     draws: drawsNone,
     drawsSame: drawsNone,
-    weights: !Object.values(weights).includes(0) && (isAlone || isHashed),
+    weights: !shares.includes(0) && (isAlone || isHashed || areEqual),
     ejects: isAlone,
     slowStart:
       isAlone ||

@@ -113,14 +113,15 @@ function completeBack(written: BackTo | Back = "place"): QueueOptions["back"] {
 }
 
 export function queueCalls(written: WrittenQueue): readonly SystemCall[] {
-  const { calls, lease, acknowledges } = completeQueue(written);
+  const { calls, lease, acknowledges, prefetch } = completeQueue(written);
   const warnings = (_: readonly string[], answerUs: number): string[] =>
     lease >= answerUs || acknowledges === "before"
       ? []
       : [
           `A lease of ${formatDuration(lease)} is over before "${calls}" can answer (${formatDuration(answerUs)}): every message goes back to the queue while it is being processed. \`lease: ${formatDuration(10 * answerUs)}\` leaves time for it.`,
         ];
-  return [{ at: ["calls"], system: calls, only: "writes", warnings }];
+  const concurrency = acknowledges === "after" ? { limit: prefetch, timeoutUs: lease } : undefined;
+  return [{ at: ["calls"], system: calls, only: "writes", concurrency, warnings }];
 }
 
 /** Settings for what follows a delivery that has failed. */

@@ -1,4 +1,5 @@
 import * as z from "zod";
+import { counted } from "../../base/index.ts";
 import {
   distribution,
   duration,
@@ -169,10 +170,12 @@ export function serviceHonors({ queue, limit, weights, cancels }: ServiceOptions
 export function ineffectiveServiceOptions(options: ServiceOptions, usage: Usage): Ineffective {
   const { slots, room, queue, cores = 0, start, limit, weights, holds } = options;
   const calls = options.calls.flat();
+  const bounded = `its callers keep at most ${counted(usage.maxInFlight, "request")} in flight per node unless one times out`;
   const neverQueues =
-    typeof room === "number" &&
-    room <= slots &&
-    "no request ever waits, because `room` does not exceed `slots`";
+    (typeof room === "number" &&
+      room <= slots &&
+      "no request ever waits, because `room` does not exceed `slots`") ||
+    (usage.maxInFlight <= slots && `no request waits, because ${bounded}`);
   const unused = calls.map(({ at, only, share }) => [
     ["calls", ...at.slice(0, -1)].join("."),
     (share === 0 && "its `share` is 0") ||
@@ -183,6 +186,7 @@ export function ineffectiveServiceOptions(options: ServiceOptions, usage: Usage)
       neverQueues ||
       (queue === "fair" && usage.tenantProblem) ||
       (queue === "priority" && usage.priorityProblem),
+    room: typeof room === "number" && usage.maxInFlight <= room && bounded,
     patience: neverQueues,
     shed: neverQueues,
     "room.timeout": typeof room === "object" && room.by !== "aimd" && "it applies only to `by: aimd`",

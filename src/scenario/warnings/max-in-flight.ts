@@ -1,0 +1,59 @@
+import type { Distribution } from "../../cluster/index.ts";
+import { meanUs } from "../../kernel/index.ts";
+import type { System } from "../systems.ts";
+import { isSystem, settingsOf, type Edge, type Topology } from "./topology.ts";
+
+/** A timeout of this many times the mean service time is assumed never to expire. */
+const SAFE_TIMEOUT_FACTOR = 40;
+const LIGHT_TAILS = new Set<Distribution["kind"]>(["constant", "uniform", "exponential"]);
+
+/**
+ * Returns the most requests that the callers of a system have in flight at one of its nodes, or Infinity if no bound is known. A caller
+ * that gives up on a request may send another, so there is a bound only without faults and if timeouts are out of reach.
+ */
+export function maxInFlight(system: System, topology: Topology): number {
+  const { network, nemesis } = topology.scenario.document;
+  const isDisturbed =
+    nemesis !== undefined ||
+    topology.faults.some((fault) => !("change" in fault) || "work" in fault.to || "policy" in fault.to) ||
+    [network, network.clients ?? {}, ...network.links].some(
+      (link) => "duplicate" in link && link.duplicate !== 0,
+    );
+  const incoming = topology.edges.filter(({ to }) => to === system).map(concurrencyOf);
+  if (isDisturbed || incoming.length === 0) return Infinity;
+  const limit = incoming.reduce((sum, one) => sum + one.limit, 0);
+  const safeUs = topology
+    .optionsOf(system)
+    .reduce((maxUs: number, one) => Math.max(maxUs, safeTimeoutUs(one)), 0);
+  const delayUs = 2 * SAFE_TIMEOUT_FACTOR * meanUs(network.latency);
+  const isAlone = !topology.edges.some(({ from }) => from === system);
+  const isSafe = ({ timeoutUs }: (typeof incoming)[number]): boolean =>
+    timeoutUs >= topology.scenario.untilUs || (isAlone && timeoutUs >= limit * safeUs + delayUs);
+  return incoming.every(isSafe) ? limit : Infinity;
+}
+
+function concurrencyOf({ from, concurrency, policy }: Edge): NonNullable<Edge["concurrency"]> {
+  const unbounded = { limit: Infinity, timeoutUs: Infinity };
+  if (isSystem(from))
+    return concurrency === undefined
+      ? unbounded
+      : { ...concurrency, limit: concurrency.limit * from.replicas.length };
+  const { think, script = [], overrides, timeout, deadline } = settingsOf(from);
+  if (think === undefined || policy?.hedge !== undefined || script.length + Object.keys(overrides).length > 0)
+    return unbounded;
+  return {
+    limit: from.clients.length,
+    timeoutUs: Math.min(policy?.timeoutUs ?? timeout, policy?.deadlineUs ?? deadline),
+  };
+}
+
+/** Returns a time that the work on one request practically never exceeds; Infinity if there is none. */
+function safeTimeoutUs(options: unknown): number {
+  const { work, pauses, start, contention } = options as { readonly work?: Distribution } & Record<
+    string,
+    unknown
+  >;
+  const isPlain =
+    work !== undefined && LIGHT_TAILS.has(work.kind) && (pauses ?? start ?? contention) === undefined;
+  return isPlain ? SAFE_TIMEOUT_FACTOR * meanUs(work) : Infinity;
+}

@@ -1,0 +1,67 @@
+import { globSync, readFileSync } from "node:fs";
+import { expect, it } from "vitest";
+import { workplace } from "./command.ts";
+
+const { run, write } = workplace();
+
+const FLAG = /(?<![\w-])--[a-z][a-z-]*/g;
+
+it("names only commands and flags that exist", async () => {
+  const flags = new Map<string, readonly string[]>();
+  for (const [, command] of (await run("--help")).out.split("Commands:")[1]!.matchAll(/^ {2}([a-z]+)/gm)) {
+    const { out } = await run("help", command!);
+    flags.set(command!, out.match(/(?<=^ {2}(-\w, )?)--[a-z-]+/gm) ?? []);
+  }
+  const known = new Set(Array.from(flags.values()).flat());
+  const unknown: string[] = [];
+  const root = new URL("../../", import.meta.url).pathname;
+  for (const file of globSync(["src/**/*.{ts,tsx}", "docs/*.md", "README.md"], { cwd: root })) {
+    const text = readFileSync(root + file, "utf8");
+    for (const [, command, rest] of text.matchAll(/(?:`|npx |: )lightcone ([a-z]+)([^`|#\n]*)/g)) {
+      const wrong = flags.has(command!)
+        ? rest!.match(FLAG)?.filter((flag) => !flags.get(command!)!.includes(flag))
+        : [""];
+      unknown.push(...(wrong ?? []).map((flag) => `${file}: ${command} ${flag}`));
+    }
+    // In the web app and in exports, such names are CSS properties.
+    if (/^src\/(?!ui|session\/exports)/.test(file))
+      unknown.push(
+        ...(text.match(FLAG) ?? []).filter((flag) => !known.has(flag)).map((flag) => `${file}: ${flag}`),
+      );
+  }
+  expect(flags.get("run")).toContain("--repeat");
+  expect(unknown).toEqual([]);
+});
+
+const rare = (clients: string) =>
+  run(
+    "rare",
+    write(
+      "queue.yaml",
+      `lightcone: 1
+title: A queue
+services: { s: { work: exponential(10ms) } }
+clients: { p: { calls: s, rate: 5/s, mix: { read: 1 }, policy: {} }, batch: { calls: s, ${clients} } }
+run: { until: 10s }`,
+    ),
+    ..."--reach 7 --effort 10 --workers 1 --watch".split(" "),
+    "waiting of s",
+  );
+
+it("recommends a command that works if the scenario is not stationary", async () => {
+  const { out } = await rare("rate: 200/s, from: 1s, until: 2s");
+  const words = /`lightcone (.*?)`/
+    .exec(out.replace(/\s+/g, " "))![1]!
+    .match(/(?<=")[^ "][^"]*(?=")|[^ "]+/g)!;
+  const answer = await run(...words.map((word) => word.replace("FILE", "queue.yaml")), "--workers", "1");
+  expect(answer).toMatchObject({
+    code: 0,
+    out: expect.stringContaining("time until waiting >= 7") as string,
+  });
+});
+
+it("does not extrapolate past a client group that the direct run never sees", async () => {
+  const { code, out } = await rare("rate: 0.0002/min");
+  expect(out.replace(/\s+/g, " ")).toContain('a request of "batch" is expected');
+  expect(code).toBe(2);
+});
