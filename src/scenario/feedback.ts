@@ -6,7 +6,9 @@ interface FeedbackOptions {
   readonly contention?: unknown;
   readonly ejects?: unknown;
   readonly checks?: unknown;
-  readonly retries?: { readonly most: number };
+  readonly retries?: { readonly most?: number };
+  /** The preset, which the other options override. */
+  readonly like?: FeedbackOptions;
 }
 
 /**
@@ -16,12 +18,14 @@ interface FeedbackOptions {
 export function findFeedback(scenario: Scenario): string[] {
   const topology = new Topology(scenario);
   const ofSystems = topology.systems.flatMap(({ name = "cluster", program, settings }) => {
-    const { contention, ejects, checks, retries } = settings.options as FeedbackOptions;
+    const { contention, ejects, checks, retries, like } = settings.options as FeedbackOptions;
     const isBalancer = program.name === "balancer";
     return [
       contention !== undefined && `contention in "${name}"`,
-      isBalancer && (ejects ?? checks) !== undefined && `ejection by "${name}"`,
-      isBalancer && retries!.most > 0 && `retries by "${name}"`,
+      isBalancer &&
+        (ejects ?? checks ?? like?.ejects ?? like?.checks) !== undefined &&
+        `ejection by "${name}"`,
+      isBalancer && (retries?.most ?? like?.retries?.most ?? 0) > 0 && `retries by "${name}"`,
       program.name === "queue" && `redelivery by "${name}"`,
     ];
   });

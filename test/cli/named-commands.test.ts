@@ -1,10 +1,17 @@
-import { globSync, readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { workplace } from "./command.ts";
 
 const { run, write } = workplace();
 
 const FLAG = /(?<![\w-])--[a-z][a-z-]*/g;
+const NODE_FLAG = "--min-semi-space-size";
+
+/** Returns the string literals of a source file. Comments may name the flags of other programs. */
+function stringsIn(source: string): string {
+  const code = source.replace(/^\s*(\/\/|\/?\*).*/gm, "");
+  return (code.match(/"(\\.|[^"\\\n])*"|`(\\.|[^`\\\n])*`/g) ?? []).join(" ");
+}
 
 it("names only commands and flags that exist", async () => {
   const flags = new Map<string, readonly string[]>();
@@ -12,10 +19,13 @@ it("names only commands and flags that exist", async () => {
     const { out } = await run("help", command!);
     flags.set(command!, out.match(/(?<=^ {2}(-\w, )?)--[a-z-]+/gm) ?? []);
   }
-  const known = new Set(Array.from(flags.values()).flat());
+  const known = new Set([...Array.from(flags.values()).flat(), NODE_FLAG]);
   const unknown: string[] = [];
   const root = new URL("../../", import.meta.url).pathname;
-  for (const file of globSync(["src/**/*.{ts,tsx}", "docs/*.md", "README.md"], { cwd: root })) {
+  const files = ["src", "docs"].flatMap((folder) =>
+    readdirSync(root + folder, { recursive: true, encoding: "utf8" }).map((file) => `${folder}/${file}`),
+  );
+  for (const file of ["README.md", ...files.filter((one) => /\.(tsx?|md)$/.test(one))]) {
     const text = readFileSync(root + file, "utf8");
     for (const [, command, rest] of text.matchAll(/(?:`|npx |: )lightcone ([a-z]+)([^`|#\n]*)/g)) {
       const wrong = flags.has(command!)
@@ -26,7 +36,9 @@ it("names only commands and flags that exist", async () => {
     // In the web app and in exports, such names are CSS properties.
     if (/^src\/(?!ui|session\/exports)/.test(file))
       unknown.push(
-        ...(text.match(FLAG) ?? []).filter((flag) => !known.has(flag)).map((flag) => `${file}: ${flag}`),
+        ...(stringsIn(text).match(FLAG) ?? [])
+          .filter((flag) => !known.has(flag))
+          .map((flag) => `${file}: ${flag}`),
       );
   }
   expect(flags.get("run")).toContain("--repeat");

@@ -147,11 +147,11 @@ it.each<[string, Variation]>([
     'the tail of a distribution of "s"',
     { faults: '{ at: 0s, change: s, to: { work: "mix(99.99% 1ms, 0.01% 20s)" } }' },
   ],
-  ['the timer `pauses` of "s"', { service: "nodeOptions: { s1: { pauses: { every: 1h, for: 1s } } }" }],
+  ["does not fire until 3600s", { service: "nodeOptions: { s1: { pauses: { every: 1h, for: 1s } } }" }],
   ["less popular half of its keys", { client: "rate: 50/s, keys: 4, popularity: zipf(10), policy: {}" }],
   ...[
     ['a request from "b" to s2 is expected 0.01', "weights: { s2: 0.00001 }"],
-    ['the timer `every` of "b" is expected 0.5 times', "checks: { every: 1min }"],
+    ['the timer `every` of "b" is expected 7.5 times', "checks: { every: 4s }"],
   ].map(([reason, option]): [string, Variation] => [
     reason!,
     { service: "replicas: 2", services: `b: { program: balancer, calls: s, ${option} }`, calls: "b" },

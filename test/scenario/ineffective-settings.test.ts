@@ -38,7 +38,8 @@ const CASES: readonly (readonly [setting: string, scenario: string, ...enablers:
     [
       `services.b.${setting}`,
       scenarioText("s: { program: queue, calls: b }, b: { slots: 2, work: 50ms }", "mix: { write: 1 }"),
-      "services.s.prefetch=9",
+      // The order of messages that differ only in their payload does not change the fingerprint.
+      ...(setting === "queue=lifo" ? [] : ["services.s.prefetch=9"]),
     ] as const,
     [
       `services.s.${setting}`,
