@@ -224,12 +224,14 @@ export class Cluster {
     const limitUs = Math.min(untilUs, this.spec.untilUs);
     const { kernel, samples } = this;
     while (kernel.events < maxEvents) {
-      if (next(this, Math.min(limitUs, samples.nextUs))) {
+      if (next(this, Math.min(limitUs, samples.horizonUs))) {
         if (kernel.events >= this.#standstill.nextLook) this.#standstill.look(kernel.events, this.nowUs);
         continue;
       }
       if (samples.nextUs > limitUs) return true;
-      samples.take(this.nodes, kernel.queue.count);
+      if (kernel.queue.earliestUs() === samples.nextUs && samples.horizonUs < samples.nextUs)
+        samples.takeBefore(this.nodes);
+      else samples.take(this.nodes, kernel.queue.count);
     }
     return false;
   }

@@ -9,7 +9,7 @@ import { recordFate } from "./message-fate.ts";
 import { DropReason } from "./network.ts";
 import type { Node } from "./node.ts";
 import type { Message, NodeId } from "./program.ts";
-import { holdRequest } from "./samples.ts";
+import { holdRequest, wasHeld, withoutRecounting } from "./samples.ts";
 import { flushInterval } from "./syncs.ts";
 import { register, unregister } from "./timers.ts";
 import { markUsed } from "./unused-faults.ts";
@@ -78,7 +78,9 @@ function handle(
       recordFate(cluster, fate, node.id, peer, tag, cause, payload);
       if (fate !== EventKind.deliver) return;
       if (numberIn(extra) > 0) answer(cluster, cluster.connections!, peer, node.id, extra);
-      node.program.onMessage(node.state, peer, payload as Message, context);
+      const message = payload as Message;
+      if (wasHeld(message)) deliverHeld(node, peer, message, cluster);
+      else node.program.onMessage(node.state, peer, message, context);
       break;
     }
     case EventKind.timer:
@@ -102,6 +104,10 @@ function handle(
       node.state = node.program.init(node.spec.options, context);
   }
   cluster.watch(node);
+}
+
+function deliverHeld(node: Node, from: NodeId, message: Message, { contexts, nowUs }: Cluster): void {
+  withoutRecounting(node, nowUs, () => node.program.onMessage(node.state, from, message, contexts[node.id]!));
 }
 
 /** The outcome of a message that arrives now, or did before: the event kind under which it is recorded. */

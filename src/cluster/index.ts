@@ -35,7 +35,7 @@ export type { ClientEntry, FaultNote, Note, RecordedEntry, UpdateStep } from "./
 export type { Observer, Recording } from "./recording.ts";
 export {
   hasServices,
-  isLoad,
+  wasHeld,
   measureNode,
   stepAt,
   type Sample,

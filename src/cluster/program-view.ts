@@ -57,10 +57,12 @@ export interface Measure {
    */
   readonly role?: "backlog" | "in-flight" | "warmth" | "burst" | "completed" | "dropped";
   /**
-   * What `measureNode` adds for requests that wait for the paused node, which its program has not seen yet: their number, for a
-   * level, or the time that they have waited in µs, for a total.
+   * What `measureNode` adds for requests that wait for the paused node, which its program has not seen yet.
+   * - `requests`: their number, to a level.
+   * - `time`: the time that they have waited in µs, to a total.
+   * - `arrivals`, `retries`: each request, or each retry, to a total when it arrives. It does not count again after the pause.
    */
-  readonly whilePaused?: "requests" | "time";
+  readonly whilePaused?: "requests" | "time" | "arrivals" | "retries";
   /** False if it is always 0 with these options of the node, so that the recovery analysis need not sample it. */
   readonly canChange?: (options: unknown) => boolean;
 }

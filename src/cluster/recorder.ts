@@ -18,6 +18,11 @@ import type { Observer, Recording } from "./recording.ts";
 /** A history entry as a client records it. */
 export interface ClientEntry extends Omit<HistoryEntry, "timeUs"> {
   readonly update?: UpdateStep;
+  /**
+   * On the last entry of a successful request: its latency in µs, by `TIME_PART` of `calls`. Omitted if a store accounts for all of
+   * it. For measurements only.
+   */
+  readonly spent?: readonly number[];
 }
 
 /** Marks an entry as part of a read-modify-write. Checkers see its operations; metrics count it as one request. */
@@ -135,7 +140,7 @@ export class Recorder {
   }
 
   #keep(node: NodeId, entry: ClientEntry, timeUs: number): void {
-    const { type, process, f, key, value, error, update } = entry;
+    const { type, process, f, key, value, error, update, spent } = entry;
     const event = this.#kernel.current;
     // Written out: a spread followed by more fields is slow, and a field added later takes memory of its own.
     const recorded: { -readonly [field in keyof RecordedEntry]: RecordedEntry[field] } =
@@ -144,6 +149,7 @@ export class Recorder {
         : { type, process, f, key, value, timeUs, event, node };
     if (error !== undefined) recorded.error = error;
     if (update !== undefined) recorded.update = update;
+    if (spent !== undefined) recorded.spent = spent;
     pushTo(this.history, recorded);
   }
 

@@ -1,12 +1,15 @@
 import { createAppendList, forkList, pushTo, type AppendList } from "../base/index.ts";
 import type { Node } from "./node.ts";
 import type { ClientRequest, Message, NodeId } from "./program.ts";
+import type { Measure } from "./program-view.ts";
 
 /** The numbers of all nodes at one time. */
 export interface Sample {
   readonly timeUs: number;
   /** By column of the samples. */
   readonly values: Float64Array;
+  /** The same without the events at exactly `timeUs`, for time spans that exclude their end. */
+  readonly before: Float64Array;
   /** Events in the kernel's queue. This includes work that waits for a CPU, a disk or a link, which no program measures. */
   readonly pendingEvents: number;
 }
@@ -36,6 +39,8 @@ export class Samples {
   /** Time of the next sample, µs; Infinity in a run with neither measures nor clients. */
   nextUs: number;
   #taken: AppendList<Sample> = createAppendList();
+  /** `Sample.before` of the next sample, while the events at its time run. */
+  #before: Float64Array | undefined;
   /** For each node, the indexes of its sampled measures. */
   readonly #sampled: readonly (readonly number[])[];
   /** The nodes whose offered load is sampled, in the last columns. */
@@ -73,8 +78,25 @@ export class Samples {
     return this.#taken;
   }
 
-  /** Measures all nodes. */
+  /** The time up to which events may run before the nodes must be measured, µs, inclusive. */
+  get horizonUs(): number {
+    return this.#before === undefined ? this.nextUs - 1 : this.nextUs;
+  }
+
+  /** Measures all nodes before the events at `nextUs`. Needed only if there are any. */
+  takeBefore(nodes: readonly Node[]): void {
+    this.#before = this.#measure(nodes);
+  }
+
+  /** Measures all nodes after the events at `nextUs`. */
   take(nodes: readonly Node[], pendingEvents: number): void {
+    const values = this.#measure(nodes);
+    pushTo(this.#taken, { timeUs: this.nextUs, values, before: this.#before ?? values, pendingEvents });
+    this.#before = undefined;
+    this.nextUs += stepAt(this.nextUs);
+  }
+
+  #measure(nodes: readonly Node[]): Float64Array {
     const values = this.#row();
     let at = 0;
     for (let id = 0; id < this.#sampled.length; id++) {
@@ -87,8 +109,7 @@ export class Samples {
       values[at++] = nodes[id]!.offered;
       values[at++] = nodes[id]!.offeredRetries;
     }
-    pushTo(this.#taken, { timeUs: this.nextUs, values, pendingEvents });
-    this.nextUs += stepAt(this.nextUs);
+    return values;
   }
 
   /** Room for another sample. Memory of its own for each would cost more than the asking. */
@@ -107,10 +128,11 @@ export class Samples {
   }
 
   checkpoint(): SavedSamples {
-    return { taken: forkList(this.#taken), nextUs: this.nextUs };
+    return { taken: forkList(this.#taken), nextUs: this.nextUs, before: this.#before };
   }
 
-  restore({ taken, nextUs }: SavedSamples): void {
+  restore({ taken, nextUs, before }: SavedSamples): void {
+    this.#before = before;
     this.#taken = forkList(taken);
     this.nextUs = nextUs;
   }
@@ -130,7 +152,13 @@ export function measureNode(node: Node, nowUs: number): readonly number[] {
       : (program.measure?.(state, nowUs, status === "paused") ?? []);
   const measured = pastTotals === undefined ? own : own.map((value, index) => value + pastTotals[index]!);
   if (node.held === undefined) return measured;
-  const added = { requests: node.held.count, time: heldTimeUs(node, nowUs), none: 0 };
+  const added = {
+    requests: node.held.count,
+    time: heldTimeUs(node, nowUs),
+    arrivals: 0,
+    retries: 0,
+    none: 0,
+  };
   return Object.values(program.measures ?? {}).map(
     ({ whilePaused }, index) => measured[index]! + added[whilePaused ?? "none"],
   );
@@ -152,6 +180,33 @@ export function countOffered(receiver: Node, message: Message): void {
 export function holdRequest(node: Node, message: Message, nowUs: number): void {
   if (!isLoad(message)) return;
   node.held = { count: (node.held?.count ?? 0) + 1, waitedUs: heldTimeUs(node, nowUs), sinceUs: nowUs };
+  // A request that waits through several pauses arrives only once.
+  if (message.pausedUs !== undefined) return;
+  const retries = (message.attempt ?? 1) > 1 ? 1 : 0;
+  addToTotals(node, ({ whilePaused }) =>
+    whilePaused === "arrivals" ? 1 : whilePaused === "retries" ? retries : 0,
+  );
+}
+
+/** Returns true for a request that `holdRequest` has counted. */
+export function wasHeld(message: Message): boolean {
+  return isLoad(message) && message.pausedUs !== undefined;
+}
+
+/** Runs `deliver` for a request that `holdRequest` has counted, and cancels out the program's second count of it. */
+export function withoutRecounting(node: Node, nowUs: number, deliver: () => void): void {
+  const before = measureNode(node, nowUs);
+  deliver();
+  const after = measureNode(node, nowUs);
+  addToTotals(node, ({ whilePaused }, index) =>
+    whilePaused === "arrivals" || whilePaused === "retries" ? before[index]! - after[index]! : 0,
+  );
+}
+
+function addToTotals(node: Node, amountOf: (measure: Measure, index: number) => number): void {
+  node.pastTotals = Object.values(node.program.measures ?? {}).map(
+    (measure, index) => (node.pastTotals?.[index] ?? 0) + amountOf(measure, index),
+  );
 }
 
 /** Ends the wait of the held requests when a node resumes, and keeps their waiting time in its totals. */
@@ -159,9 +214,7 @@ export function releaseRequests(node: Node, nowUs: number): void {
   if (node.held === undefined) return;
   const waitedUs = heldTimeUs(node, nowUs);
   node.held = undefined;
-  node.pastTotals = Object.values(node.program.measures ?? {}).map(
-    ({ whilePaused }, index) => (node.pastTotals?.[index] ?? 0) + (whilePaused === "time" ? waitedUs : 0),
-  );
+  addToTotals(node, ({ whilePaused }) => (whilePaused === "time" ? waitedUs : 0));
 }
 
 function heldTimeUs({ held }: Node, nowUs: number): number {
@@ -187,6 +240,7 @@ export function hasServices(nodes: readonly Node[]): boolean {
 export interface SavedSamples {
   readonly taken: AppendList<Sample>;
   readonly nextUs: number;
+  readonly before: Float64Array | undefined;
 }
 
 const NONE: readonly number[] = [];

@@ -25,11 +25,15 @@ interface RequestCounts {
   failed: number;
   /** Latencies of the started requests that succeeded, µs. The remaining requests are in flight. */
   readonly latency: Histogram;
+  /** Sums of `ClientEntry.spent` over the same requests, µs. Empty until one of them has a breakdown. */
+  readonly spentUs: number[];
+  /** Sum of the latencies of those without a breakdown, µs. */
+  storeOnlyUs: number;
   /** Requests that succeeded within the part's time span, whenever they started. */
   completed: number;
 }
 
-type Entry = Pick<RecordedEntry, "type" | "process" | "f" | "error" | "update">;
+type Entry = Pick<RecordedEntry, "type" | "process" | "f" | "error" | "update" | "spent">;
 
 /** The operation name under which updates are logged. */
 const UPDATE = "update";
@@ -86,7 +90,14 @@ export class RunMetrics implements Observer {
       .map((part) => ({
         part,
         counts: new Map(),
-        requests: { started: 0, failed: 0, latency: createHistogram(), completed: 0 },
+        requests: {
+          started: 0,
+          failed: 0,
+          latency: createHistogram(),
+          spentUs: [],
+          storeOnlyUs: 0,
+          completed: 0,
+        },
       }));
   }
 
@@ -160,7 +171,7 @@ export class RunMetrics implements Observer {
       if (hasSucceeded && includes(part, client, timeUs)) requests.completed++;
       if (!includes(part, client, startUs)) continue;
       if (isStart) requests.started++;
-      else if (hasSucceeded) recordValue(requests.latency, timeUs - startUs);
+      else if (hasSucceeded) countSuccess(requests, timeUs - startUs, entry);
       else requests.failed++;
     }
   }
@@ -207,6 +218,13 @@ export class RunMetrics implements Observer {
     this.#updates = clone(updates);
     this.#lastUpdateUs = lastUpdateUs;
   }
+}
+
+function countSuccess(requests: RequestCounts, latencyUs: number, { spent }: Entry): void {
+  const { latency, spentUs } = requests;
+  recordValue(latency, latencyUs);
+  if (spent === undefined) requests.storeOnlyUs += latencyUs;
+  else for (let part = 0; part < spent.length; part++) spentUs[part] = (spentUs[part] ?? 0) + spent[part]!;
 }
 
 function includes({ fromUs, toUs, clients }: Part, client: NodeId, timeUs: number): boolean {

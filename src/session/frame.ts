@@ -2,7 +2,7 @@ import { take } from "../base/index.ts";
 import {
   eachLink,
   EventKind,
-  isLoad,
+  wasHeld,
   kindOf,
   willBeDropped,
   type Cluster,
@@ -108,7 +108,7 @@ function releasedRequests({ kernel: { queue }, nowUs }: Cluster): ReadonlyMap<nu
   )) {
     const message = queue.payload[slot] as Message;
     const node = queue.node[slot]!;
-    if (isLoad(message) && message.pausedUs !== undefined) counts.set(node, (counts.get(node) ?? 0) + 1);
+    if (wasHeld(message)) counts.set(node, (counts.get(node) ?? 0) + 1);
   }
   return counts;
 }

@@ -314,8 +314,12 @@ class Client {
       this.#onUpdateStep(state, takeFrom(state.updates, call.id), ended, entry, ctx);
       return;
     }
+    if (isAnswer(ended)) {
+      const time = createTimeParts();
+      addCall(time, call, ctx.monotonicTime());
+      reportTime(state, entry, time);
+    }
     ctx.record(entry);
-    if (isAnswer(ended)) addCall(state.time, call, ctx.monotonicTime());
     this.#endRequest(state, ended, isAnswer(ended), ctx);
   }
 
@@ -328,8 +332,9 @@ class Client {
     if (isConflict) update.conflicts++;
     const waitUs = isConflict ? waitAfterConflict(state.options, update, call.id) : -1;
     entry.update = { id: update.id, position: hasRead || waitUs >= 0 ? "inner" : "last" };
-    ctx.record(entry);
     if (isAnswer(ended)) addCall(update.time, call, nowUs);
+    if (type === "ok" && !hasRead) reportTime(state, entry, timeOfUpdate(update, nowUs));
+    ctx.record(entry);
     if (hasRead) {
       this.#ask(state, update, { f: "cas", key: call.key, value: [value, this.#chooseValue(state)] }, ctx);
     } else if (waitUs >= 0) {
@@ -337,7 +342,6 @@ class Client {
       state.updates!.set(call.id, update);
       ctx.setTimer("again", Math.round(waitUs), call.id);
     } else {
-      if (type === "ok") addUpdate(state.time, update, nowUs);
       this.#endRequest(state, ended, type === "ok", ctx);
     }
   }
@@ -377,10 +381,18 @@ class Client {
   }
 }
 
-/** Adds the latency breakdown of a successful update. The time between its operations is backoff. */
-function addUpdate(sum: TimeParts, { startUs, time }: Update, nowUs: number): void {
-  time.forEach((us, part) => (sum[part]! += us));
-  sum[TIME_PART.backoff]! += nowUs - startUs - time.reduce((total, us) => total + us, 0);
+/** Adds the latency breakdown of a successful request to the client's totals and to the request's last entry. */
+function reportTime(state: ClientState, entry: NewEntry, time: TimeParts): void {
+  for (let part = 0; part < time.length; part++) {
+    state.time[part]! += time[part]!;
+    if (part !== TIME_PART.store && time[part] !== 0) entry.spent = time;
+  }
+}
+
+/** Returns the latency breakdown of a successful update. The time between its operations is backoff. */
+function timeOfUpdate({ startUs, time }: Update, nowUs: number): TimeParts {
+  const betweenUs = nowUs - startUs - time.reduce((total, us) => total + us, 0);
+  return time.with(TIME_PART.backoff, time[TIME_PART.backoff]! + betweenUs);
 }
 
 function takeFrom(updates: DenseMap<Update>, id: number): Update {
@@ -407,7 +419,7 @@ function meanOf(gap: Distribution): number {
   return gap.kind === "exponential" ? gap.meanUs : (gap as Extract<Distribution, { kind: "constant" }>).us;
 }
 
-type NewEntry = Omit<HistoryEntry, "timeUs"> & { error?: string; update?: UpdateStep };
+type NewEntry = Omit<HistoryEntry, "timeUs"> & { error?: string; update?: UpdateStep; spent?: TimeParts };
 
 /** An entry of the history; with a key where the operation has one. */
 function entryOf(type: HistoryEntry["type"], process: number, { f, key }: Operation, value: Value): NewEntry {

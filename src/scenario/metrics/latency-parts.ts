@@ -1,7 +1,7 @@
-import type { TIME_PART } from "../../calls/index.ts";
+import { TIME_PART } from "../../calls/index.ts";
 import type { Metric } from "./metric.ts";
 import { latencyCoverage } from "./operation-metrics.ts";
-import { growth } from "./service-metrics.ts";
+import { requestsOf } from "./requests.ts";
 
 const SAYS: Readonly<Record<keyof typeof TIME_PART, string>> = {
   queue: "waiting for slots of services, or for a paused service, cache or balancer to resume",
@@ -16,17 +16,26 @@ const SAYS: Readonly<Record<keyof typeof TIME_PART, string>> = {
 };
 
 /** Why answers take as long as they do. */
-export const latencyParts: readonly Metric[] = Object.entries(SAYS).map(([part, says]) => ({
+export const latencyParts: readonly Metric[] = (Object.keys(SAYS) as (keyof typeof SAYS)[]).map((part) => ({
   name: `latency ${part}`,
   unit: "ms",
-  says: `The mean time that answered operations spent ${says}. Seven such parts add up to the mean latency; of calls made side by side, the last one answered counts.`,
+  says: `The mean time that successful requests spent ${SAYS[part]}. The seven parts cover the same requests as \`latency mean\` and add up to it; of calls made side by side, the last one answered counts.`,
   hasWindow: true,
   scope: "clients",
-  isSampled: true,
   coverage: latencyCoverage,
   compute(view) {
-    const us = growth(view, `latency ${part}`, view.clients);
-    const answered = growth(view, "ok", view.clients);
-    return us === null || answered === null || answered === 0 ? null : us / answered / 1000;
+    const succeeded = requestsOf(view).filter(({ isSuccess }) => isSuccess);
+    const sumUs = succeeded.reduce(
+      (sum, { startUs, endUs, spent }) =>
+        sum + (spent?.[TIME_PART[part]] ?? (part === "store" ? endUs! - startUs : 0)),
+      0,
+    );
+    return meanMs(sumUs, succeeded.length);
   },
+  fromCounts: ({ requests: { spentUs, storeOnlyUs, latency } }) =>
+    meanMs((spentUs[TIME_PART[part]] ?? 0) + (part === "store" ? storeOnlyUs : 0), latency.count),
 }));
+
+function meanMs(sumUs: number, requests: number): number | null {
+  return requests === 0 ? null : sumUs / requests / 1000;
+}

@@ -10,6 +10,7 @@ export interface MetricRequest {
   /** Names of clients or of replicas, by the metric's scope. */
   readonly of?: readonly string[];
   readonly fromUs?: number;
+  /** Exclusive. */
   readonly toUs?: number;
   /** Of the operations that count only this one, from 1 in order of invocation. */
   readonly number?: number;
@@ -71,7 +72,10 @@ export function parseMetric(text: string, names: MetricNames): Result<MetricRequ
     if (problem !== undefined) return err(problem);
   }
   const problem = checkRequest(request, names.untilUs);
-  return problem === undefined ? ok(request) : err({ problem, offset: 0 });
+  if (problem !== undefined) return err({ problem, offset: 0 });
+  // Events also occur at the last instant of a run. A span that ends there includes them, so that adjacent spans cover the run.
+  if (request.toUs === names.untilUs) request.toUs++;
+  return ok(request);
 }
 
 /** The unit to be written behind the number of a metric that a checked document asks for. */

@@ -10,6 +10,8 @@ interface Request {
   /** Undefined while the request is in flight. */
   endUs: number | undefined;
   isSuccess: boolean;
+  /** See `ClientEntry.spent`. */
+  spent: readonly number[] | undefined;
 }
 
 const requestsOfRun = new WeakMap<RunView, readonly Request[]>();
@@ -36,7 +38,7 @@ function joinEntries({ cluster, operations }: RunView): Request[] {
     const { node: client, timeUs: startUs, update } = history[invokeEntry]!;
     let request = update && updates.get(update.id);
     if (request === undefined) {
-      request = { client, startUs, endUs: undefined, isSuccess: false };
+      request = { client, startUs, endUs: undefined, isSuccess: false, spent: undefined };
       requests.push(request);
       if (update !== undefined) updates.set(update.id, request);
     }
@@ -44,6 +46,7 @@ function joinEntries({ cluster, operations }: RunView): Request[] {
     if (completion === undefined || completion.update?.position === "inner") continue;
     request.endUs = completion.timeUs;
     request.isSuccess = isSuccess(completion);
+    request.spent = completion.spent;
   }
   return requests;
 }

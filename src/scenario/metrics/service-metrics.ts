@@ -4,9 +4,13 @@ import type { Metric, RunView } from "./metric.ts";
 
 /** Numbers of services, from their samples: exact wherever one was taken, and at the run's end. */
 export const serviceMetrics: readonly Metric[] = [
-  count("requests", "arrived", "Requests that arrived at services, repeated ones included."),
+  count("requests", "arrived", "Requests that arrived at services, paused or not, repeated ones included."),
   count("requests repeated", "repeated", "Requests that arrived and had been sent before."),
-  count("requests waited", "waited", "Requests that had to wait for a slot."),
+  count(
+    "requests waited",
+    "waited",
+    "Requests that had to wait for a slot, or for a paused service to resume.",
+  ),
   count("requests expired", "expired", "Requests that left the queue before a slot was free."),
   count("requests refused", "refused", "Requests that a service refused for want of room."),
   count("requests throttled", "throttled", "Requests over the rate limit of a service or a balancer."),
@@ -113,7 +117,7 @@ export function highest(name: string, measure: string, unit: "" | "ms", says: st
     ...sampled(name, ""),
     unit,
     says: `${says} What is on the disk of a crashed node still counts. Ten times a second this is looked at, after ten minutes once a second.`,
-    compute({ cluster: { samples }, fromUs, untilUs, replicas }) {
+    compute({ cluster: { samples }, fromUs, untilUs, replicas, part }) {
       const wanted = samples.columns.flatMap((column, index) =>
         column.name === measure && replicas?.has(column.node) !== false ? [index] : [],
       );
@@ -129,7 +133,8 @@ export function highest(name: string, measure: string, unit: "" | "ms", says: st
       ) {
         const sample = valueAt(samples.taken, at);
         if (sample === undefined || sample.timeUs > untilUs) return unit === "ms" ? most / 1000 : most;
-        for (const column of wanted) most = Math.max(most, sample.values[column]!);
+        const values = sample.timeUs === part?.toUs ? sample.before : sample.values;
+        for (const column of wanted) most = Math.max(most, values[column]!);
       }
     },
   };
@@ -161,7 +166,7 @@ function firstTimeAt(view: RunView, measure: string): number | null {
   let seen = 0;
   for (let at = countLeading(taken.length, (index) => valueAt(taken, index)!.timeUs < fromUs); ; at++) {
     const sample = valueAt(taken, at);
-    if (sample === undefined || sample.timeUs > untilUs) return null;
+    if (sample === undefined || sample.timeUs > untilUs || sample.timeUs === view.part?.toUs) return null;
     const { timeUs, values } = sample;
     for (; seen < changes.length && changes[seen]!.timeUs <= timeUs; seen++) {
       const { node, text } = changes[seen]!;
@@ -196,20 +201,21 @@ function withPolicy({ cluster }: RunView): ReadonlySet<NodeId> {
   return new Set(clients.map(({ id }) => id));
 }
 
-/** The growth of a total over the view's span, over all nodes that count; null where no node has it. */
-export function growth(view: RunView, measure: string, counted = view.replicas): number | null {
+/** The growth of a total over the view's half-open span, over all nodes that count; null where no node has it. */
+function growth(view: RunView, measure: string, counted = view.replicas): number | null {
   const { cluster, fromUs, untilUs } = view;
   const { columns, taken } = cluster.samples;
   const endUs = (view.whole ?? view).untilUs;
-  const from = countLeading(taken.length, (index) => valueAt(taken, index)!.timeUs <= fromUs);
-  const to = countLeading(taken.length, (index) => valueAt(taken, index)!.timeUs <= untilUs);
+  const [from, to] = [fromUs, untilUs].map((timeUs) => {
+    const samples = countLeading(taken.length, (index) => valueAt(taken, index)!.timeUs <= timeUs);
+    const latest = samples === 0 ? undefined : valueAt(taken, samples - 1)!;
+    return latest?.timeUs === timeUs ? latest.before : latest?.values;
+  });
   let sum: number | null = null;
   columns.forEach(({ node, name }, column) => {
     if (name !== measure || counted?.has(node) === false) return;
-    const after = (samples: number): number =>
-      samples === 0 ? 0 : valueAt(taken, samples - 1)!.values[column]!;
-    const last = untilUs === endUs ? measureAt(cluster.nodes[node]!, measure, endUs) : after(to);
-    sum = (sum ?? 0) + last - after(from);
+    const last = untilUs === endUs ? measureAt(cluster.nodes[node]!, measure, endUs) : (to?.[column] ?? 0);
+    sum = (sum ?? 0) + last - (from?.[column] ?? 0);
   });
   return sum;
 }

@@ -75,7 +75,7 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
   isAdaptive: ({ options }) => (options.ejects ?? options.checks ?? options.limit) !== undefined,
   cooldowns: ({ limiter, options }, nowUs) => limitCooldowns(limiter.values(), options.limit, nowUs),
   measures: {
-    arrived: total("requests that arrived"),
+    arrived: { ...total("requests that arrived"), whilePaused: "arrivals" },
     throttled: total("requests over the rate limit"),
     retried: total("attempts at a second node, or the same again"),
     failed: total("requests that no node answered"),

@@ -8,7 +8,10 @@ const level = (says: string, of: Measured["of"]): Measured => ({ kind: "level", 
 
 /** The numbers of a queue over time. */
 export const queueMeasures = {
-  arrived: total("messages that arrived, repeated ones too", ({ counts }) => counts.arrived),
+  arrived: {
+    ...total("messages that arrived, repeated ones too", ({ counts }) => counts.arrived),
+    whilePaused: "arrivals",
+  },
   acknowledged: total("messages that a consumer has acknowledged", ({ counts }) => counts.acknowledged),
   processed: {
     ...total("deliveries that a consumer completed, including late ones", ({ counts }) => counts.processed),

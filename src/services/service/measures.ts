@@ -11,9 +11,18 @@ const level = (says: string, of: Measured["of"]): Measured => ({ kind: "level", 
 
 /** The numbers of a service over time. */
 export const serviceMeasures = {
-  arrived: total("requests that arrived, repeated ones too", ({ arrived }) => arrived),
-  repeated: total("of these, the ones that were repeated", ({ repeated }) => repeated),
-  waited: total("requests that had to wait for a slot", ({ waited }) => waited),
+  arrived: {
+    ...total("requests that arrived, repeated ones too", ({ arrived }) => arrived),
+    whilePaused: "arrivals",
+  },
+  repeated: {
+    ...total("of these, the ones that were repeated", ({ repeated }) => repeated),
+    whilePaused: "retries",
+  },
+  waited: {
+    ...total("requests that had to wait for a slot or for a pause to end", ({ waited }) => waited),
+    whilePaused: "arrivals",
+  },
   refused: {
     ...total("requests rejected because the queue was full", ({ refused }) => refused),
     role: "dropped",

@@ -21,6 +21,7 @@ export const streamMeasures = {
   arrived: {
     kind: "total",
     says: "messages that clients have sent",
+    whilePaused: "arrivals",
     of: ({ appended, restored }) => appended - restored,
   },
   delivered: ofGroups("messages sent to consumers, repeated ones too", ({ delivered }) => delivered),

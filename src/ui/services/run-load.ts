@@ -167,8 +167,7 @@ export class RunLoad {
     const arrived = rate("arrived");
     const refused = rate("refused") + rate("throttled") + rate("shed");
     const left = done + expired;
-    // Requests for a paused node count as arrived only when it resumes, so the growth of the queue is tested as well.
-    const imbalance = Math.max(Math.abs(arrived - refused - left), Math.abs(rate("waiting")));
+    const imbalance = Math.abs(arrived - refused - left);
     const isSteady = left > 0.5 && imbalance < UNSTEADY * left;
     return {
       offered: rate("offered"),
