@@ -98,10 +98,7 @@ export function objectiveValue(
     return { value, bestCase, coverage, ...explain() };
   }
 
-  const measured =
-    findMetric(request.name)!.isSampled === true
-      ? { value: computeMetric(request, run) }
-      : { value: computeMetric(started, view), coverage };
+  const measured = { value: computeMetric(started, view), coverage };
   const allowsFailures = bounded.some((other) => other.name === AVAILABILITY && hasSameScope(other, request));
   const lost = allowsFailures ? 0 : failed + discarded;
   const censored = inFlight + unsent;
