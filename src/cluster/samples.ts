@@ -165,7 +165,7 @@ export function measureNode(node: Node, nowUs: number): readonly number[] {
 }
 
 /** Heartbeats never queue, so they are not load. */
-export function isLoad(message: Message): message is ClientRequest {
+function isLoad(message: Message): message is ClientRequest {
   return message.kind === "Request" && (message as ClientRequest).f !== "heartbeat";
 }
 

@@ -360,9 +360,8 @@ describe.each(["full", "metrics"])("a run that ends in a transient, recording %s
   });
 
   it("reports the coverage of a part of the latency", () => {
-    // 200 requests start in 4 s, and the service completes 100 of them.
+    // 200 requests start in 4 s. The follow-up run completes all of them, as it does for the mean.
     const { covered, inFlight } = evaluate("latency queue", bounded, at(50), run).coverage!["latency queue"]!;
-    expect(Math.abs(covered - 100)).toBeLessThanOrEqual(1);
-    expect(Math.abs(inFlight - 100)).toBeLessThanOrEqual(1);
+    expect({ covered, inFlight }).toEqual({ covered: 200, inFlight: 0 });
   });
 });

@@ -107,12 +107,12 @@ describe.each(["full", "metrics"])("during a pause from 1 s to 3 s, with record:
     faults: ["{ at: 1s, pause: front, for: 2s }"],
     record,
   };
-  const check = (changes: Partial<Setup>, expected: Record<string, number>): void =>
+  const expectMetrics = (changes: Partial<Setup>, expected: Record<string, number>): void =>
     expect(measure({ ...paused, ...changes }, Object.keys(expected))).toEqual(expected);
 
   it("the wait belongs to the span in which a request started", () => {
     // The requests that arrive from 1.1 s to 2 s wait from 1.9 s to 1 s.
-    check({}, { "latency queue from 1s to 2s": 1450, "latency queue from 3s": 0 });
+    expectMetrics({}, { "latency queue from 1s to 2s": 1450, "latency queue from 3s": 0 });
   });
 
   it.each([
@@ -121,7 +121,7 @@ describe.each(["full", "metrics"])("during a pause from 1 s to 3 s, with record:
     ["queue", `front: { program: queue, calls: back }, ${BACK}`],
     ["stream", `front: { program: stream, groups: { g: { calls: back } } }, ${BACK}`],
   ])("a %s counts each request once, when it arrives", (_, services) => {
-    check(
+    expectMetrics(
       { services },
       { "requests of front from 2s to 3s": 10, "requests of front from 3s": 11, "requests of front": 39 },
     );
@@ -135,11 +135,11 @@ describe.each(["full", "metrics"])("during a pause from 1 s to 3 s, with record:
       ["{ at: 1s, pause: front, for: 1s }", "{ at: 2s, pause: front, for: 1s }"],
     ],
   ])("each request waits once if the pause %s", (_, faults) => {
-    check({ faults }, { "requests waited from 1100ms to 3s": 19, "requests from 1100ms to 3s": 19 });
+    expectMetrics({ faults }, { "requests waited from 1100ms to 3s": 19, "requests from 1100ms to 3s": 19 });
   });
 
   it("a request that waits for the pause and then for a slot counts once", () => {
-    check(
+    expectMetrics(
       { services: "front: { work: 1ms }" },
       { "requests waited from 1100ms to 3s": 19, "requests waited from 3s": 0 },
     );
@@ -148,11 +148,11 @@ describe.each(["full", "metrics"])("during a pause from 1 s to 3 s, with record:
   it("a retry counts when it arrives", () => {
     const clients =
       "mix: { write: 1 }, rate: 1/s, arrivals: constant, operations: 1, policy: { timeout: 1s, retry: { attempts: 2, wait: 100ms, jitter: 100% } }";
-    check({ clients }, { "requests repeated to 3s": 1, "requests repeated from 3s": 0 });
+    expectMetrics({ clients }, { "requests repeated to 3s": 1, "requests repeated from 3s": 0 });
   });
 
   it("events at a boundary belong to the later span", () => {
-    check(
+    expectMetrics(
       {},
       {
         "attempts to 2s": 19,

@@ -37,7 +37,9 @@ function verdictOf(entries: readonly LocatedEntry[]): string {
 describe("a history as Jepsen writes it", () => {
   it("reads back as the run's own, entry by entry: the nemesis is left out", () => {
     const facts = factsOf();
-    const own = valuesOf(facts.cluster.history).map(({ event: _event, node: _node, ...entry }) => entry);
+    const own = valuesOf(facts.cluster.history).map(
+      ({ event: _event, spent: _spent, node: _node, ...entry }) => entry,
+    );
     const read = readBack(facts).map(({ line: _line, column: _column, ...entry }) => entry);
     expect(read).toEqual(own);
   });
