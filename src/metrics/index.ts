@@ -9,7 +9,7 @@ export {
 export { formatCensoring, formatCoverage, isCensored, type Coverage } from "./coverage.ts";
 export { createCounts, sumCounts, type CountsByKind, type OperationCounts } from "./operation-counts.ts";
 export { flowOf, nodeCountsOf, type Flow, type NodeCounts } from "./read-series.ts";
-export { analyzeRecovery, inconclusive, normalSince } from "./recovery/analyze.ts";
+export { analyzeRecovery, blockedByOutage, inconclusive, normalSince } from "./recovery/analyze.ts";
 export {
   findDrainingBurst,
   findFillingCache,

@@ -109,13 +109,17 @@ function systemsBehind(
   const found = new Map<string | undefined, readonly Node[]>([[group, membersOf(group, nodes)]]);
   for (const [name, members] of found) {
     if (members[0] === undefined || (name !== group && isEnd(members))) continue;
-    const { program, options } = members[0].spec;
-    const entry = Object.hasOwn(programs, program.name) ? programs[program.name] : undefined;
-    for (const { system } of entry?.calls(options) ?? [])
+    for (const system of calleesOf(members[0]))
       if (!found.has(system)) found.set(system, membersOf(system, nodes));
   }
   found.delete(group);
   return Array.from(found.values());
+}
+
+/** Returns the names of the systems that a replica calls. */
+export function calleesOf({ spec: { program, options } }: Node): string[] {
+  const entry = Object.hasOwn(programs, program.name) ? programs[program.name] : undefined;
+  return entry?.calls(options).map(({ system }) => system) ?? [];
 }
 
 /** A key's name among all systems that clients call: the same key of two stores is two keys. */

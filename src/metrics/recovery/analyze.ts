@@ -19,7 +19,7 @@ import {
   type Advice,
 } from "./advice.ts";
 import { checkDraining, checkSystem } from "./backlogs.ts";
-import type { Finding, RecoveryEvidence } from "./evidence.ts";
+import type { Finding, Outage, RecoveryEvidence } from "./evidence.ts";
 import type { Recovery } from "./recovery.ts";
 import { checkClientBacklog, checkClientGroup, hasSteadyHarm, isBetweenFailures } from "./requests.ts";
 import { BLOCKS } from "./trend.ts";
@@ -148,7 +148,7 @@ function truncate(evidence: RecoveryEvidence, endUs: number): RecoveryEvidence {
 }
 
 function analyzeSignals(evidence: RecoveryEvidence): Recovery {
-  const { faultEndUs, endUs, systems, isLasting, pendingAction } = evidence;
+  const { faultEndUs, endUs, isLasting, pendingAction } = evidence;
   const observedUs = endUs - faultEndUs;
   if (observedUs <= 0)
     return inconclusive(evidence, `the last fault is not over until ${formatTime(faultEndUs)}`);
@@ -163,18 +163,20 @@ function analyzeSignals(evidence: RecoveryEvidence): Recovery {
   const inState = (...states: Finding["state"][]): Finding[] =>
     states.flatMap((wanted) => [...findings, pendingEvents].filter(({ state }) => state === wanted));
   const degraded = inState("degraded", "growing");
-  const down = systems.find(({ isDown }) => isDown);
+  const [blamed] = withOutages(findings, evidence);
+  // No trend or reaction brings back a system that is down. The lookahead checks that it is the cause.
+  const isBlocked = blamed?.outage.isBehindCache === false;
   const [hopeful] =
     inState("growing").length > 0
       ? inState("draining", "improving")
       : inState("draining", "improving", "wandering");
   const [symptom] = [...degraded, ...abnormal];
-  if (hopeful !== undefined && symptom!.advice === undefined && (down === undefined || degraded.length === 0))
+  if (hopeful !== undefined && symptom!.advice === undefined && !isBlocked)
     return undecided(
       evidence,
       hopeful,
       hopeful.isHint === true
-        ? `${symptom!.description!}, but ${hopeful.description!}`
+        ? `${symptom!.description!}, ${symptom!.description!.includes(", but ") ? "and" : "but"} ${hopeful.description!}`
         : hopeful.description!,
     );
   if (degraded.length === 0)
@@ -182,11 +184,13 @@ function analyzeSignals(evidence: RecoveryEvidence): Recovery {
       ? undecided(evidence, symptom!, symptom!.description!)
       : inconclusive(evidence, symptom!.description!, symptom!.advice);
   if (observedUs < MIN_OBSERVATION_US) return inconclusive(evidence, tooShort);
-  const symptoms = Array.from(new Set([degraded[0]!.description!, degraded.at(-1)!.description!]));
-  if (down === undefined && pendingAction !== undefined)
+  const symptoms = Array.from(
+    new Set([(blamed?.finding ?? degraded[0]!).description!, degraded.at(-1)!.description!]),
+  );
+  if (!isBlocked && pendingAction !== undefined)
     return inconclusive(evidence, `${symptoms[0]!}, but ${pendingAction}`);
-  const cause =
-    down === undefined ? [] : [`${down.name === "" ? "every node" : `"${down.name}"`} is down or paused`];
+  const down = blamed?.outage.system;
+  const cause = down === undefined ? [] : [`${down === "" ? "every node" : `"${down}"`} is down or paused`];
   return {
     kind: "not-recovered",
     faultEndUs,
@@ -196,16 +200,42 @@ function analyzeSignals(evidence: RecoveryEvidence): Recovery {
   };
 }
 
+/** Returns the client groups and systems that are degraded and that call a down system with no cache in between. */
+export function blockedByOutage(evidence: RecoveryEvidence): string[] {
+  return withOutages(checkSignals(evidence), evidence)
+    .filter(({ outage }) => !outage.isBehindCache)
+    .map(({ finding }) => finding.owner!);
+}
+
+/** Returns the degraded signals whose owners can reach a down system, first those with no cache in between. */
+function withOutages(
+  findings: readonly Finding[],
+  { outages }: RecoveryEvidence,
+): { finding: Finding; outage: Outage }[] {
+  return findings
+    .filter(({ state }) => state === "degraded" || state === "growing")
+    .flatMap((finding) => {
+      const outage = outages.get(finding.owner!);
+      return outage === undefined ? [] : [{ finding, outage }];
+    })
+    .sort((a, b) => Number(a.outage.isBehindCache) - Number(b.outage.isBehindCache));
+}
+
 function checkSignals(evidence: RecoveryEvidence): Finding[] {
   const { faultEndUs, endUs, groups, systems } = evidence;
   const requestsPerUs = countRequests(evidence, faultEndUs, Infinity, "requests") / (endUs - faultEndUs);
+  const checkEach = <T extends { name: string }>(
+    owners: readonly T[],
+    check: (owner: T) => Finding | Finding[],
+  ): Finding[] =>
+    owners.flatMap((owner) => [check(owner)].flat().map((finding) => ({ ...finding, owner: owner.name })));
   const findings = [
-    ...groups.flatMap((group) => checkClientGroup(group, evidence)),
-    ...systems.flatMap((system) => checkSystem(system, requestsPerUs, evidence)),
+    ...checkEach(groups, (group) => checkClientGroup(group, evidence)),
+    ...checkEach(systems, (system) => checkSystem(system, requestsPerUs, evidence)),
   ];
   // The backlog at the clients includes the others, so it adds information only if nothing else is wrong.
   if (!findings.some(isAbnormal))
-    findings.push(...groups.flatMap((group) => checkClientBacklog(group, evidence)));
+    findings.push(...checkEach(groups, (group) => checkClientBacklog(group, evidence)));
   return findings;
 }
 
@@ -236,8 +266,8 @@ function confirmRecovery(findings: readonly Finding[], evidence: RecoveryEvidenc
     return inconclusive(evidence, `backlogs are sampled only every ${formatTime(stepUs)} this late in a run`);
   if (evidence.mask !== undefined)
     return haveClientsStopped(evidence)
-      ? inconclusive(evidence, `${evidence.mask}, but the clients have stopped`, KEEP_SENDING)
-      : inconclusive(evidence, evidence.mask);
+      ? inconclusive(evidence, `${evidence.mask.description}, but the clients have stopped`, KEEP_SENDING)
+      : inconclusive(evidence, evidence.mask.description, evidence.mask.advice);
   if (evidence.hasLastingFault && countRequests(evidence, 0, evidence.faultStartUs, "succeeded") === 0)
     return inconclusive(
       evidence,

@@ -38,7 +38,16 @@ export interface RecoveryEvidence {
   /** Describes a timer, cooldown or scheduled fault that can still change the outcome after the end of the run. */
   readonly pendingAction: string | undefined;
   /** Describes cached data or a reserve that can still hide a lasting fault. */
-  readonly mask: string | undefined;
+  readonly mask: { readonly description: string; readonly advice?: Advice } | undefined;
+  /** For each client group and system that is down or can reach a system that is: the nearest one, preferably not behind a cache. */
+  readonly outages: ReadonlyMap<string, Outage>;
+}
+
+/** A system whose replicas are all down or paused at the end, with no fault scheduled to change that. */
+export interface Outage {
+  readonly system: string;
+  /** Whether every path to it leads through a cache, so that it may not be needed. */
+  readonly isBehindCache: boolean;
 }
 
 export interface ClientGroupEvidence {
@@ -55,8 +64,6 @@ export interface SystemEvidence {
   readonly name: string;
   /** Whether it responds before it processes a request, so that its clients do not notice a backlog or a loss. */
   readonly isAsync: boolean;
-  /** Whether all its replicas are down or paused at the end, with no fault scheduled to change that. */
-  readonly isDown: boolean;
   readonly backlog: readonly number[];
   readonly inFlight: readonly number[];
   readonly warmth: readonly number[];
@@ -79,6 +86,8 @@ export interface Finding {
    */
   readonly state: "normal" | "degraded" | "growing" | "wandering" | "improving" | "draining" | "unclear";
   readonly normalFromUs?: number;
+  /** The client group or system that has the signal. */
+  readonly owner?: string;
   /** True for a signal that can rule out "not recovered" but that does not rule out "recovered". */
   readonly isHint?: true;
   /** A clause that describes the signal; required unless the state is `normal`. */

@@ -24,16 +24,16 @@ const FAILURE_NOISE = 0.01;
 
 /**
  * Whether the system is as degraded without its faults, for example by pauses that the baseline was too short to contain.
- * A system that is down needs no control run. Returns a `Stop` if the control run does not finish.
+ * Returns a `Stop` if the control run does not finish.
  */
 export function happensWithoutFaults(
   cluster: Cluster,
   evidence: RecoveryEvidence,
   options?: ExtraRunOptions,
 ): boolean | Stop {
-  const { systems, faultStartUs, endUs } = evidence;
+  const { faultStartUs, endUs } = evidence;
   const spec = withoutFaults(cluster, faultStartUs);
-  if (spec === undefined || systems.some(({ isDown }) => isDown)) return false;
+  if (spec === undefined) return false;
   const run = createControl(spec, cluster);
   const stop = runExtra("control run", run, options, endUs);
   if (stop !== undefined) return stop;
@@ -44,6 +44,7 @@ export function happensWithoutFaults(
     pendingEvents: valuesOf(run.samples.taken).map(({ pendingEvents }) => pendingEvents),
     beforeFollowUps: [],
     mask: undefined,
+    outages: new Map(),
   };
   if (analyzeRecovery(control).kind === "recovered") return false;
   const without = symptomsOf(control);

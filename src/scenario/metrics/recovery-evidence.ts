@@ -28,6 +28,7 @@ import {
   type SystemEvidence,
 } from "../../metrics/index.ts";
 import type { ClientOptions, ClientState } from "../../workloads/index.ts";
+import { findOutages } from "./outages.ts";
 
 /** Entries of `faults` that steer a run without disturbing the system. */
 const HARMLESS: ReadonlySet<Fault["do"]> = new Set(["reseed", "operation", "deliver", "fire", "sync"]);
@@ -132,6 +133,7 @@ function collectEvidence(
   const samples = valuesOf(cluster.samples.taken).filter(({ timeUs }) => timeUs <= toUs);
   const [next] = toUs === cluster.spec.untilUs ? scheduledFaults(cluster) : [];
   const faultStartUs = Math.min(earliest(disturbances), faultEndUs);
+  const outages: RecoveryEvidence["outages"] = next === undefined ? findOutages(cluster.nodes) : new Map();
   const evidence: RecoveryEvidence = {
     baselineStartUs: Math.max(settledLoadUs(cluster, faultStartUs), latest(all.filter(isWarmUp))),
     faultStartUs,
@@ -151,7 +153,6 @@ function collectEvidence(
     systems: systems(
       cluster,
       samples.map(({ values }) => values),
-      next === undefined,
       next === undefined ? abandonedReplicas(cluster) : undefined,
     ),
     pendingEvents: samples.map(({ pendingEvents }) => pendingEvents),
@@ -160,6 +161,7 @@ function collectEvidence(
         ? (pendingReaction(cluster, faultEndUs) ?? endingLoad(cluster, groups, faultEndUs))
         : `"${next.text}" is scheduled for ${formatDuration(next.timeUs)}`,
     mask: hasLastingFault ? maskOf(cluster, faultEndUs) : undefined,
+    outages,
   };
   return { evidence, disturbances };
 }
@@ -382,7 +384,7 @@ export function fillingCache(cluster: Cluster): string | undefined {
 /** Returns the measures of each system over a whole run; no systems if the run took no samples. */
 export function sampledSystems(cluster: Cluster): SystemEvidence[] {
   const rows = valuesOf(cluster.samples.taken).map(({ values }) => values);
-  return rows.length === 0 ? [] : systems(cluster, rows, true);
+  return rows.length === 0 ? [] : systems(cluster, rows);
 }
 
 function sampleTimes({ samples }: Cluster): number[] {
@@ -431,7 +433,6 @@ function abandonedReplicas(cluster: Cluster): Map<number, number> {
 function systems(
   { nodes, samples }: Cluster,
   rows: readonly Float64Array[],
-  isFinal: boolean,
   abandoned?: ReadonlyMap<number, number>,
 ): SystemEvidence[] {
   const nameOf = ({ isReplica, spec }: Pick<Node, "isReplica" | "spec">): string =>
@@ -439,19 +440,15 @@ function systems(
   const zeros = (): number[] => rows.map(() => 0);
   const byName = new Map<
     string,
-    SystemEvidence & { isDown: boolean } & Record<
-        "backlog" | "inFlight" | "warmth" | "burst" | "completed" | "dropped",
-        number[]
-      >
+    SystemEvidence & Record<"backlog" | "inFlight" | "warmth" | "burst" | "completed" | "dropped", number[]>
   >();
-  for (const { isReplica, spec, program, status } of nodes) {
+  for (const { isReplica, spec, program } of nodes) {
     const name = nameOf({ isReplica, spec });
     const isAsync = program.answersFirst === true;
     if (!byName.has(name))
       byName.set(name, {
         name,
         isAsync,
-        isDown: isFinal && isReplica,
         backlog: zeros(),
         inFlight: zeros(),
         warmth: zeros(),
@@ -459,7 +456,6 @@ function systems(
         completed: zeros(),
         dropped: zeros(),
       });
-    if (status === "up") byName.get(name)!.isDown = false;
   }
   samples.columns.forEach(({ node, name }, column) => {
     const { isReplica, program, spec } = nodes[node]!;
@@ -486,6 +482,13 @@ export function pendingReaction(
   faultEndUs: number,
 ): string | undefined {
   const observedUs = spec.untilUs - faultEndUs;
+  // Cooldowns come first, because they name a cause. An old timer, such as the TTL of a waiting message, can be a mere symptom.
+  for (const { name, program, state, workClock } of nodes) {
+    const workUs = readWorkClock(workClock, spec.untilUs);
+    const cooldowns = state === undefined ? [] : (program.cooldowns?.(state, spec.untilUs, workUs) ?? []);
+    const long = cooldowns.find(({ durationUs }) => durationUs > observedUs / 4);
+    if (long !== undefined) return `the ${long.name} of ${name} lasts ${formatDuration(long.durationUs)}`;
+  }
   const [slot] = queue.waiting((one) => {
     if (queue.kind[one] !== EventKind.timer) return false;
     const name = tagNames[queue.tag[one]!]!;
@@ -507,12 +510,6 @@ export function pendingReaction(
   );
   if (message !== undefined)
     return `a message to ${nodes[queue.node[message]!]!.name} does not arrive until ${formatDuration(Math.ceil(queue.time[message]! / 1e6) * 1e6)}`;
-  for (const { name, program, state, workClock } of nodes) {
-    const workUs = readWorkClock(workClock, spec.untilUs);
-    const cooldowns = state === undefined ? [] : (program.cooldowns?.(state, spec.untilUs, workUs) ?? []);
-    const long = cooldowns.find(({ durationUs }) => durationUs > observedUs / 4);
-    if (long !== undefined) return `the ${long.name} of ${name} lasts ${formatDuration(long.durationUs)}`;
-  }
   return undefined;
 }
 
@@ -569,10 +566,10 @@ export function hangingCalls({ nodes }: Cluster, fromUs: number, toUs: number): 
 }
 
 /** Describes cached data or a reserve that hides a lasting fault from the clients until it runs out. */
-function maskOf(cluster: Cluster, faultEndUs: number): string | undefined {
+function maskOf(cluster: Cluster, faultEndUs: number): RecoveryEvidence["mask"] {
   const { nodes, spec } = cluster;
   const reserve = spentReserve(cluster, faultEndUs);
-  if (reserve !== undefined) return reserve;
+  if (reserve !== undefined) return { description: reserve };
   for (const { name, program, state } of nodes) {
     const stored = state === undefined ? undefined : program.storedData?.(state);
     if (stored === undefined || stored.refreshedUs > (faultEndUs + spec.untilUs) / 2) continue;
@@ -580,14 +577,32 @@ function maskOf(cluster: Cluster, faultEndUs: number): string | undefined {
       stored.lifetimeUs < Infinity &&
       stored.refreshedUs + stored.lifetimeUs > (faultEndUs + spec.untilUs) / 2
     )
-      return `${name} still serves data that it fetched earlier, for up to ${formatDuration(stored.lifetimeUs)}`;
+      return {
+        description: `${name} still serves data that it fetched earlier, for up to ${formatDuration(stored.lifetimeUs)}`,
+      };
   }
   const stopped = nodes.find((node) => loadOf(node)?.isClosedLoop === false && node.status !== "up");
   if (stopped !== undefined)
-    return `the client ${stopped.name} has stopped, so its requests are missing from the load`;
+    return {
+      description: `the client ${stopped.name} has stopped, so its requests are missing from the load`,
+    };
   // No caller has a fallback, so a system that is down only goes unnoticed while it is rarely needed.
-  const servers = nodes.filter(({ isReplica, program }) => isReplica && "Response" in program.messages);
-  const running = new Set(servers.filter(({ status }) => status === "up").map((node) => node.spec.group));
-  const down = servers.find((node) => !running.has(node.spec.group));
-  return down && `"${down.spec.group ?? down.name}" is still down, and would fail any request that needs it`;
+  const outages = findOutages(nodes);
+  const outageOf = (node: Node) => outages.get(node.spec.group ?? "");
+  const reached = nodes.flatMap((node) => (node.isReplica ? [] : (outageOf(node) ?? [])));
+  const outage = reached.find(({ isBehindCache }) => !isBehindCache) ?? reached[0];
+  if (outage === undefined) return undefined;
+  const down = `${outage.system === "" ? "every node" : `"${outage.system}"`} is still down`;
+  const isHiddenForever =
+    outage.isBehindCache &&
+    nodes.every((node) => {
+      const stored = node.state === undefined ? undefined : node.program.storedData?.(node.state);
+      return stored === undefined || outageOf(node) === undefined || stored.lifetimeUs === Infinity;
+    });
+  return isHiddenForever
+    ? {
+        description: `${down}, behind a cache whose entries never expire`,
+        advice: { text: "Give the cache a ttl, or send requests that miss it", needsLongerRun: false },
+      }
+    : { description: `${down}, and would fail any request that needs it` };
 }

@@ -2,12 +2,14 @@ import { formatDuration } from "../../base/index.ts";
 import type { Cluster } from "../../cluster/index.ts";
 import {
   analyzeRecovery,
+  blockedByOutage,
   findGrowingBacklog,
   findStandingBacklog,
   formatRecovery,
   hasHangingRequest,
   inconclusive,
   sumBins,
+  type ClientGroupEvidence,
   type Recovery,
   type RecoveryEvidence,
 } from "../../metrics/index.ts";
@@ -107,7 +109,10 @@ const SUSPICIOUS_BACKLOG = 20;
 /** A system that failed more than this fraction of its requests before the fault may do so again. */
 const MAX_HEALTHY_FAILURES = 0.02;
 
-/** Whether a longer run can plausibly reverse a verdict. It cannot if the system is idle, down, or in a storm with no defense. */
+/**
+ * Whether a longer run can plausibly reverse a verdict. It cannot if the system is idle, or in a storm with no defense.
+ * While a node is down or the network is impaired, a failover can end even such a storm.
+ */
 function mayChange({ kind }: Recovery, evidence: RecoveryEvidence, cluster: Cluster): boolean {
   const { systems, isLasting, pendingAction } = evidence;
   if (kind === "recovered")
@@ -122,8 +127,10 @@ function mayChange({ kind }: Recovery, evidence: RecoveryEvidence, cluster: Clus
       failsMore(evidence, 0, evidence.faultStartUs, MAX_HEALTHY_FAILURES) ||
       systems.some(({ backlog }) => backlog.at(-1)! >= SUSPICIOUS_BACKLOG)
     );
-  if (kind === "inconclusive" || systems.some(({ isDown }) => isDown)) return false;
+  if (kind === "inconclusive") return false;
   return (
+    cluster.nodes.some(({ status }) => status !== "up") ||
+    cluster.network.conditions.length > 0 ||
     !isCollapsing(evidence) ||
     laterRateChange(cluster) !== undefined ||
     cluster.nodes.some(({ program, state }) => state !== undefined && program.isAdaptive?.(state) === true)
@@ -152,6 +159,17 @@ function failsMore({ groups }: RecoveryEvidence, fromUs: number, toUs: number, f
     .map(({ byEnd }) => sumBins(byEnd, fromUs, toUs))
     .reduce((sum, { failed, requests }) => sum + failed - fraction * requests, 0);
   return excess > 0;
+}
+
+/** Whether a client group has finished its load, and most of its requests in the last second of that load did not succeed. */
+function endsInFailure({ isSending, operations }: ClientGroupEvidence): boolean {
+  return (
+    !isSending &&
+    Array.from(operations.values()).some(({ byStart }) => {
+      const { requests, succeeded } = sumBins(byStart, (byStart.timesUs.at(-1) ?? 0) - 1_000_000, Infinity);
+      return succeeded < requests / 2;
+    })
+  );
 }
 
 /** Multiples of a run's duration at which a continuation is analyzed. */
@@ -249,6 +267,11 @@ function lookAhead(run: RunView, fromUs: number, initial: RecoveryEvidence, reco
         },
       );
   }
+  const blocked = new Set(recovery.kind === "not-recovered" ? blockedByOutage(initial) : []);
+  // Clients that fail until their load ends leave nothing to observe, which is no sign of recovery.
+  const haveGivenUp = latest.groups.some((group) => blocked.has(group.name) && endsInFailure(group));
+  if (blocked.size > 0 && (later.kind === "not-recovered" || (later.kind === "inconclusive" && haveGivenUp)))
+    return recovery;
   // A continuation that ran away did not reach the end of its spec.
   const unreached = laterRateChange(cluster, latest.endUs);
   if (recovery.kind === "not-recovered" && later.kind === "not-recovered" && unreached !== undefined)
@@ -265,7 +288,7 @@ function lookAhead(run: RunView, fromUs: number, initial: RecoveryEvidence, reco
   if (later.kind === "not-recovered" && happensWithoutFaults(cluster, latest, run.extraRuns) === true)
     return notCausedByFault(recovery, `if the run continues to ${horizon}, ${later.reason}`);
   const isReversal = recovery.kind !== "inconclusive" || later.kind === "recovered";
-  const continued = `${now}${isReversal ? ", but" : ";"} if the run continues to ${horizon}`;
+  const continued = `${now}${isReversal && !now.includes(", but ") ? ", but" : ";"} if the run continues to ${horizon}`;
   if (later.kind !== "inconclusive") return inconclusive(recovery, `${continued}, the verdict is "${title}"`);
   // The reason of the continuation ends in its own advice.
   if (later.plateau === undefined)

@@ -83,7 +83,8 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
   onChange: onServiceChange,
   onReseed: redrawWork,
   describe: describeService,
-  cooldowns: ({ downstream, limiter, options, startedUs }, nowUs) => [
+  cooldowns: ({ downstream, limiter, options, startedUs, coldStartUs }, nowUs, workUs) => [
+    ...(workUs < startedUs ? [{ name: "cold start", durationUs: coldStartUs }] : []),
     ...downstream.flatMap(({ caller }) => cooldownsOf(caller, nowUs)),
     ...limitCooldowns(limiter.values(), options.limit, nowUs),
     ...(options.warmUp !== undefined && nowUs < startedUs + options.warmUp.for

@@ -29,6 +29,8 @@ export interface ServiceState {
   progress: Progress | undefined;
   /** When the process started, on the work clock, µs; −Infinity if it is warm from the beginning. */
   startedUs: number;
+  /** The duration of the latest cold start, µs; 0 if there was none. */
+  coldStartUs: number;
   /** Scaled to zero: the next request starts it. */
   isOff: boolean;
   readonly limiter: RateLimiter;
@@ -79,6 +81,7 @@ export function createService(options: ServiceOptions, ctx: Context): ServiceSta
     capacity: { ...createOccupancy(ctx.monotonicTime()), present: options.slots },
     progress: hasSharedWork(options) ? createProgress(options, ctx) : undefined,
     startedUs: -Infinity,
+    coldStartUs: 0,
     isOff: options.start !== undefined,
     limiter: new Map(),
     codel: options.shed?.by === "codel" ? createCodel() : undefined,

@@ -10,7 +10,8 @@ export function beginWork(state: ServiceState, place: number, job: Job, ctx: Con
   const { options, progress } = state;
   if (state.isOff) {
     state.isOff = false;
-    stallUntil(progress!, options, ctx.workTime() + ctx.drawUs(options.start!), ctx);
+    state.coldStartUs = ctx.drawUs(options.start!);
+    stallUntil(progress!, options, ctx.workTime() + state.coldStartUs, ctx);
     state.startedUs = progress!.stalledUntilUs;
   }
   const workUs = ctx.drawUs(options.work) / warmth(state, ctx);

@@ -1,0 +1,107 @@
+import { describe, expect, it } from "vitest";
+import { verdictOf } from "./verdict.ts";
+
+const reads = (name: string, calls: string, settings: string): string =>
+  `${name}: { calls: ${calls}, mix: { read: 1 }, ${settings} }`;
+const CACHED = "c: { program: cache, calls: s }, s: { work: 10ms }";
+
+describe("a down system that is not the cause", () => {
+  // The backlog of 800 requests drains at 20 per second, which takes 40 s.
+  it.each([
+    ["that other clients reach", "u: { work: 10ms }", `, ${reads("g", "c", "rate: 10/s, keys: 3")}`],
+    ["behind a warm cache", "u: { work: 10ms, calls: c, holds: false }", ""],
+  ])("does not hide a draining backlog: one %s", (_, front, others) => {
+    const verdict = verdictOf(
+      `${CACHED}, ${front}`,
+      reads("p", "u", "rate: 80/s, keys: 3, policy: {}") + others,
+      "{ at: 10s, crash: s1 }, { at: 10s, pause: u1, for: 10s }",
+      30,
+    );
+    expect(verdict).toMatch(/^Recovery inconclusive: .*backlog of "u"/);
+  });
+
+  it("does not hide a pending session timeout", () => {
+    const verdict = verdictOf(
+      "q: { program: stream, partitions: 4, groups: { g: { calls: w } } }, w: { replicas: 2, work: 10ms }, s: { work: 10ms }",
+      `g: { calls: q, rate: 20/s, keys: 100, mix: { write: 1 } }, ${reads("p", "s", "rate: 10/s, until: 5s")}`,
+      "{ at: 10s, crash: [w1, s1] }",
+      30,
+    );
+    expect(verdict).toMatch(/^Recovery inconclusive/);
+  });
+
+  it("does not hide a pending health check, or the recovery after it", () => {
+    const parts = [
+      "b: { program: balancer, calls: s, checks: { every: 30s } }, s: { replicas: 2, work: 10ms }, m: { program: balancer, calls: t }, t: { work: 1ms }",
+      reads("p", "b", "rate: 20/s, policy: { timeout: 1s }"),
+      "{ at: 10s, crash: [s1, t1] }",
+    ] as const;
+    expect(verdictOf(...parts, 25)).toMatch(/^Recovery inconclusive/);
+    expect(verdictOf(...parts, 200)).toMatch(/^Recovered after/);
+  });
+
+  it("is checked by the lookahead if the clients need it only rarely", () => {
+    const verdict = verdictOf(
+      "u: { work: 10ms, holds: false, calls: [{ to: s, share: 0.01% }], policy: { timeout: 100ms } }, s: { work: 1ms }",
+      reads("p", "u", "rate: 80/s, policy: {}"),
+      "{ at: 10s, crash: s1 }, { at: 10s, pause: u1, for: 10s }",
+      30,
+    );
+    expect(verdict).toMatch(/^Recovery inconclusive/);
+  });
+
+  it("is not blamed for the failures of clients that cannot reach it", () => {
+    const verdict = verdictOf(
+      `${CACHED}, u: { work: 10ms }`,
+      `${reads("p", "u", "rate: 10/s, policy: { timeout: 1s }")}, ${reads("g", "c", "rate: 10/s, keys: 3")}`,
+      "{ at: 10s, crash: [s1, u1] }",
+      20,
+    );
+    expect(verdict).toMatch(/^No recovery within 10 s: "u" is down or paused; 100% .* of "p"/);
+  });
+});
+
+it.each(["policy: { timeout: 1s }", "policy: { timeout: 1s }, until: 40s"])(
+  "finds no recovery if the clients need a system that stays down, with %s",
+  (settings) => {
+    const services = "u: { work: 1ms, calls: s, policy: { timeout: 100ms } }, s: { work: 1ms }";
+    expect(
+      verdictOf(services, reads("p", "u", `rate: 10/s, ${settings}`), "{ at: 10s, crash: s1 }", 20),
+    ).toMatch(/^No recovery within 10 s: "s" is down or paused/);
+  },
+);
+
+describe("the reason", () => {
+  it("does not ask for a longer run if a cache without a TTL hides a down system", () => {
+    expect(verdictOf(CACHED, reads("g", "c", "rate: 10/s, keys: 3"), "{ at: 10s, crash: s1 }", 30)).toMatch(
+      /never expire\. Give the cache a ttl, or send requests that miss it$/,
+    );
+  });
+
+  it("names a log replay rather than the TTL of the messages that wait for it", () => {
+    const verdict = verdictOf(
+      "q: { program: queue, calls: w, ttl: 60s }, w: { work: 10ms, calls: d, policy: { timeout: 50ms } }, d: { program: single-node, nodes: 1, options: { replay: 100ms } }",
+      "p: { calls: q, rate: 20/s, keys: 100, mix: { write: 1 } }",
+      "{ at: 20s, crash: d1, for: 1s }",
+      35,
+    );
+    expect(verdict).toContain("but the log replay of d1 lasts");
+  });
+
+  it("names a cold start", () => {
+    const clients = reads("p", "s", "rate: 5/s, policy: { timeout: 1s }");
+    expect(
+      verdictOf("s: { work: 10ms, start: 40s }", clients, "{ at: 500s, crash: s1, for: 1s }", 515),
+    ).toContain("but the cold start of s1 lasts 40s");
+  });
+
+  it("joins two signs of improvement with one contrast", () => {
+    const verdict = verdictOf(
+      "c: { program: cache, calls: s }, s: { slots: 10, work: 100ms }",
+      reads("p", "c", "rate: 20/s, keys: 200"),
+      "{ at: 100s, ask: c, to: purge }",
+      110,
+    );
+    expect(verdict).toContain('but falling, and "c" is still filling');
+  });
+});
