@@ -4,7 +4,7 @@ import { CONVERGENCE } from "./checks.ts";
 import { callsIn } from "./claims/calls-in.ts";
 import { checksAskedFor } from "./claims/checks-asked-for.ts";
 import type { Call } from "./claims/expression.ts";
-import { partOfRequest } from "./metrics/compute-metric.ts";
+import { partOfRequest, usesTally } from "./metrics/compute-metric.ts";
 import { requiresHistory } from "./metrics/metric-request.ts";
 import { metricsAskedFor } from "./metrics-asked-for.ts";
 import { groupNames } from "./metrics/recovery-evidence.ts";
@@ -28,9 +28,7 @@ export function countingOnly(
 ): Recording {
   const calls = callsOf(scenario);
   const parts = metricsAskedFor(scenario)
-    .filter(
-      ({ name }) => findMetric(name)!.fromCounts !== undefined || findMetric(name)!.coverage !== undefined,
-    )
+    .filter(usesTally)
     .map((request) => partOfRequest(request, nodes));
   const counted = calls.flatMap(({ name, args }) => (name === "count" ? [args[0]!] : []));
   const moments = nodes.flatMap(({ program }) => program.moments ?? []);

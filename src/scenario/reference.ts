@@ -237,6 +237,13 @@ function claimsPart(): string[] {
     "compared with their like by `==  !=  <  <=  >  >=`; there are `+ - * /`, `and`, `or`, `not` and parentheses. `none` stands",
     "for what is not there. A claim that depends on an unknown verdict is unknown.",
     "",
+    "A comparison with a metric that has no value is unknown, except for `== none` and `!= none`. `not`, `and` and `or` use three-valued",
+    "logic: `not unknown` is unknown, `false and unknown` is false, and `true or unknown` is true.",
+    "",
+    "The time until an event that did not happen (`recovery-time`, `time until …`, `time-to-…`) is none, but it is known to be at least the",
+    "observed time. After 20 s without recovery, `metric(recovery-time) > 5s` is true, `< 5s` is false, and `< 60s` is unknown.",
+    "An upper limit on a latency is unknown if the requests in flight at the end could break it (see recovery.md).",
+    "",
     ...table(["question", "answer"], rows),
     ...table(["program", "roles of its nodes", "kinds of notes"], words),
   ];

@@ -74,7 +74,6 @@ describe("claims over a run", () => {
     "check(linearizable) == invalid",
     "1 == 2",
     "outcome(c1, 1) == info",
-    "metric(read latency p50 from 1us to 2us) < 1h",
     "violated(raft/election-safety)",
   ])("%s is not so", (expression) => {
     expect(judge(expression)).toBe("invalid");

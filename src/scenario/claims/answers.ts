@@ -1,19 +1,15 @@
-import { isLeadingRole, valuesOf } from "../../base/index.ts";
+import { formatDuration, isLeadingRole, valuesOf } from "../../base/index.ts";
 import { valueText, type Operation } from "../../history/index.ts";
 import { NO_HISTORY, type CheckResult } from "../checks.ts";
 import { formatCoverage } from "../../metrics/index.ts";
-import {
-  computeCoverage,
-  computeMetric,
-  computeWithInFlight,
-  whyUnknown,
-} from "../metrics/compute-metric.ts";
+import { computeBounds, computeCoverage, computeMetric, whyUnknown } from "../metrics/compute-metric.ts";
 import { partOf, type RunView } from "../metrics/metric.ts";
 import { requiresHistory, type MetricRequest } from "../metrics/metric-request.ts";
 import { findTransient, objectiveValue } from "../metrics/objective-value.ts";
 import { knownMetric } from "../metrics/metric-names.ts";
 import { leaderAt, rolesAt } from "../metrics/role-history.ts";
 import type { Call } from "./expression.ts";
+import { MISSING, type Interval } from "./interval.ts";
 import type { QuestionName } from "./questions.ts";
 
 /** A run that is over, as claims see it. */
@@ -26,8 +22,6 @@ export interface JudgedRun {
   readonly rejectsTransients?: true;
   /** In a search: assumes the best outcome for requests that had not completed when the follow-up ended. */
   readonly assumesBestCase?: true;
-  /** Outside a search: makes a latency include the requests in flight, where that raises it. See `Metric.withInFlight`. */
-  readonly countsInFlight?: true;
   readonly view: RunView;
   readonly checks: readonly CheckResult[];
 }
@@ -36,6 +30,8 @@ export interface JudgedRun {
 export type Answer =
   | {
       readonly value: boolean | number | string | null;
+      /** Replaces the value in calculations and comparisons, if it is censored or missing. */
+      readonly interval?: Interval;
       readonly note?: string;
       /** Replaces the value in the evidence. */
       readonly text?: string;
@@ -55,7 +51,7 @@ export const answers: Readonly<Record<QuestionName, (call: Call, run: JudgedRun)
     if (check.verdict === "inapplicable") return { unknown: `it does not apply: ${check.why}` };
     return { value: check.verdict === "invalid" };
   },
-  metric({ metric }, { view, bounded, shortRun, rejectsTransients, assumesBestCase, countsInFlight }) {
+  metric({ metric }, { view, bounded, shortRun, rejectsTransients, assumesBestCase }) {
     if (view.counted !== undefined && requiresHistory(metric!)) return { unknown: NO_HISTORY };
     const objective = bounded && objectiveValue(metric!, bounded, view);
     // An objective value includes the eventual outcomes of the requests in flight.
@@ -78,18 +74,26 @@ export const answers: Readonly<Record<QuestionName, (call: Call, run: JudgedRun)
       };
     if (objective?.text !== undefined) return { value: objective.value, text: objective.text };
     if (assumesBestCase && objective?.bestCase !== undefined)
-      return { value: inClaimUnits(metric!, objective.bestCase) };
+      return objective.bestCase === null
+        ? { value: null, interval: MISSING }
+        : { value: inClaimUnits(metric!, objective.bestCase) };
     const { value, note = formatCoverage(objective?.coverage ?? computeCoverage(metric!, view)) } =
       objective ?? {
         value: computeMetric(metric!, view),
       };
-    const raised = countsInFlight && computeWithInFlight(metric!, view);
-    if (raised !== undefined && raised > (value ?? -1))
-      return {
-        value: inClaimUnits(metric!, raised),
-        ...(raised === Infinity && { text: "possibly unbounded" }),
-      };
-    return { value: inClaimUnits(metric!, value), ...(note === "" ? {} : { note }) };
+    const answer = {
+      value: value === null ? null : inClaimUnits(metric!, value),
+      ...(note === "" ? {} : { note }),
+    };
+    // An objective value already accounts for the work in flight.
+    const bounds = isOpen ? computeBounds(metric!, value, view) : undefined;
+    if (bounds === undefined) return value === null ? { ...answer, interval: MISSING } : answer;
+    const [low, high] = [inClaimUnits(metric!, bounds.low), inClaimUnits(metric!, bounds.high)];
+    return {
+      ...answer,
+      interval: { ...bounds, low, high, isNone: value === null },
+      ...(value === null && { note: `not within ${formatDuration(Math.round(low))}` }),
+    };
   },
   leader({ times }, { view }) {
     const leader = leaderAt(view.notes, times.at ?? Infinity);
@@ -127,8 +131,7 @@ function checkOf({ args }: Call, { checks }: JudgedRun): CheckResult | undefined
 }
 
 /** In the units of expressions: µs, and events per µs. */
-function inClaimUnits(request: MetricRequest, value: number | null): number | null {
-  if (value === null) return null;
+function inClaimUnits(request: MetricRequest, value: number): number {
   const { unit } = knownMetric(request.name)!;
   if (unit === "ms") return value * 1000;
   return unit === "per s" ? value / 1e6 : value;

@@ -1,11 +1,11 @@
 import { formatDuration } from "../../base/index.ts";
 import type { MetricRequest } from "../metrics/metric-request.ts";
 import { findBacklog } from "../metrics/objective-value.ts";
-import { findMetric } from "../metrics/registry.ts";
 import { answers, type JudgedRun } from "./answers.ts";
 import { callsIn } from "./calls-in.ts";
 import type { Claim, ClaimResult } from "./claim.ts";
 import type { Expression, Operator } from "./expression.ts";
+import { calculate, compare, isArithmetic, MISSING, type Interval } from "./interval.ts";
 import type { QuestionName } from "./questions.ts";
 
 /** Executes a claim over a run that is over. `unknown` when an answer it depends on is. */
@@ -35,26 +35,8 @@ export function judgeClaim({ say, expect, expression }: Claim, run: JudgedRun): 
     const warning = backlogs.find(({ unmeasured }) => unmeasured !== undefined)?.unmeasured;
     if (warning !== undefined) return { ...result, growingBacklog: warning };
   }
-  if (value !== undefined && run.bounded === undefined && dependsOnInFlight(expression)) {
-    const raised: string[] = [];
-    if (evaluate(expression, { ...run, countsInFlight: true }, raised) !== value)
-      return {
-        ...result,
-        verdict: "unknown",
-        found: `${result.found}, but with the requests in flight at the end, ${joinDistinct(raised)}. Use a client timeout that is much shorter than the run`,
-      };
-  }
   if (verdict !== "invalid") return result;
   return { ...result, failed: failed.length > 0 ? failed.join("; ") : formatFailure(expect, found) };
-}
-
-function dependsOnInFlight(expression: Expression): boolean {
-  if (expression.is === "literal") return false;
-  if (expression.is === "binary")
-    return dependsOnInFlight(expression.left) || dependsOnInFlight(expression.right);
-  if (expression.is !== "call") return dependsOnInFlight(expression.of);
-  const { metric } = expression.call;
-  return metric !== undefined && findMetric(metric.name)!.withInFlight !== undefined;
 }
 
 function joinDistinct(found: readonly string[]): string {
@@ -66,7 +48,7 @@ function formatFailure(text: string, found: readonly string[]): string {
 }
 
 /** `null` is none; undefined is unknown. */
-type Value = boolean | number | string | null | undefined;
+type Value = boolean | number | string | Interval | null | undefined;
 
 /** Appends every answer to `found`, and the comparisons that make the expression false to `failed`. */
 function evaluate(expression: Expression, run: JudgedRun, found: string[], failed: string[] = []): Value {
@@ -80,7 +62,7 @@ function evaluate(expression: Expression, run: JudgedRun, found: string[], faile
       found.push(
         `${call.text} is ${"unknown" in answer ? `unknown: ${answer.unknown}` : (answer.text ?? describe(answer.value, kind))}${note}`,
       );
-      return "unknown" in answer ? undefined : answer.value;
+      return "unknown" in answer ? undefined : (answer.interval ?? answer.value);
     }
     case "not": {
       const value = evaluate(expression.of, run, found);
@@ -88,7 +70,11 @@ function evaluate(expression: Expression, run: JudgedRun, found: string[], faile
     }
     case "negate": {
       const value = evaluate(expression.of, run, found);
-      return typeof value === "number" ? -value : value;
+      return isInterval(value)
+        ? { ...value, low: -value.high, high: -value.low }
+        : typeof value === "number"
+          ? -value
+          : value;
     }
     case "binary": {
       const { operator, left, right, text } = expression;
@@ -98,11 +84,13 @@ function evaluate(expression: Expression, run: JudgedRun, found: string[], faile
           : run;
       const firstFound = found.length;
       const causes: string[] = [];
-      const value = binary(
-        operator,
-        evaluate(left, inner, found, causes),
-        evaluate(right, inner, found, causes),
-      );
+      const a = evaluate(left, inner, found, causes);
+      const b = evaluate(right, inner, found, causes);
+      const testsForNone =
+        (operator === "==" || operator === "!=") &&
+        [left, right].some((side) => side.is === "literal" && side.value === null);
+      const value = testsForNone ? binary(operator, orNone(a), orNone(b)) : binary(operator, a, b);
+      if (value === undefined) found.push(...[a, b].filter(isInterval).flatMap(({ reason }) => reason ?? []));
       if (value === false)
         failed.push(...(text === undefined ? causes : [formatFailure(text, found.slice(firstFound))]));
       return value;
@@ -122,6 +110,7 @@ function boundedBelow(expression: Expression): MetricRequest[] {
   return larger.flatMap((side) => (side.is === "call" ? (side.call.metric ?? []) : []));
 }
 
+/** Applies an operator in three-valued (Kleene) logic. */
 function binary(operator: Operator, left: Value, right: Value): Value {
   if (operator === "and")
     return left === false || right === false
@@ -136,30 +125,26 @@ function binary(operator: Operator, left: Value, right: Value): Value {
         ? undefined
         : false;
   if (left === undefined || right === undefined) return undefined;
-  if (operator === "==") return left === right;
-  if (operator === "!=") return left !== right;
-  return typeof left === "number" && typeof right === "number"
-    ? NUMERIC[operator](left, right)
-    : whereNone(operator);
+  // None is an ordinary value of a leader, a role or an answer, but it has no order.
+  if ((operator === "==" || operator === "!=") && !isInterval(left) && !isInterval(right))
+    return (left === right) === (operator === "==");
+  if (!isArithmetic(operator)) return compare(operator, toInterval(left), toInterval(right));
+  const result = calculate(operator, toInterval(left), toInterval(right));
+  return result.low === result.high && result.isNone !== true ? result.low : result;
 }
 
-/** Nothing is more or less than none, and a sum with it is none. */
-function whereNone(operator: Operator): Value {
-  return ["<", "<=", ">", ">="].includes(operator) ? false : null;
+function isInterval(value: Value): value is Interval {
+  return typeof value === "object" && value !== null;
 }
 
-const NUMERIC: Readonly<
-  Record<Exclude<Operator, "and" | "or" | "==" | "!=">, (left: number, right: number) => Value>
-> = {
-  "<": (left, right) => left < right,
-  "<=": (left, right) => left <= right,
-  ">": (left, right) => left > right,
-  ">=": (left, right) => left >= right,
-  "+": (left, right) => left + right,
-  "-": (left, right) => left - right,
-  "*": (left, right) => left * right,
-  "/": (left, right) => left / right,
-};
+function toInterval(value: Value): Interval {
+  return isInterval(value) ? value : typeof value === "number" ? { low: value, high: value } : MISSING;
+}
+
+/** Reduces an interval to null if the run gives no number, and otherwise to any of its numbers. */
+function orNone(value: Value): Value {
+  return isInterval(value) ? (value.isNone === true ? null : value.low) : value;
+}
 
 function describe(value: boolean | number | string | null, kind: Expression["kind"]): string {
   if (value === null) return "none";

@@ -1,7 +1,7 @@
 import { assert } from "../../base/index.ts";
 import type { NodeId } from "../../cluster/index.ts";
 import type { Coverage, Part, Tally } from "../../metrics/index.ts";
-import { partOf, type Level, type RunView } from "./metric.ts";
+import { partOf, type Bounds, type Level, type RunView } from "./metric.ts";
 import type { MetricRequest } from "./metric-request.ts";
 import { findMetric } from "./registry.ts";
 
@@ -29,14 +29,24 @@ export function whyUnknown(request: MetricRequest, run: RunView): string | undef
   return findMetric(request.name)!.whyUnknown?.(viewOf(request, run), tallyOf(request, run));
 }
 
-/** Returns a metric's value with the requests in flight (see `Metric.withInFlight`); undefined if there is no such value. */
-export function computeWithInFlight(request: MetricRequest, run: RunView): number | undefined {
-  return findMetric(request.name)!.withInFlight?.(viewOf(request, run), tallyOf(request, run));
+/** Returns the range of a metric whose computed `value` is censored (see `Metric.bounds`). */
+export function computeBounds(
+  request: MetricRequest,
+  value: number | null,
+  run: RunView,
+): Bounds | undefined {
+  return findMetric(request.name)!.bounds?.(value, viewOf(request, run), tallyOf(request, run));
+}
+
+/** Whether a run without a history must count the request's operations separately. */
+export function usesTally({ name }: MetricRequest): boolean {
+  const metric = findMetric(name)!;
+  return metric.fromCounts !== undefined || metric.coverage !== undefined;
 }
 
 /** Returns the counts that answer a request in a run that keeps no history. */
 function tallyOf(request: MetricRequest, { counted, cluster }: RunView): Tally | undefined {
-  if (counted === undefined) return undefined;
+  if (counted === undefined || !usesTally(request)) return undefined;
   const tally = counted.tallyOf(partOfRequest(request, cluster.nodes));
   assert(tally !== undefined, "the run was not asked beforehand for a part that a metric needs");
   return tally;

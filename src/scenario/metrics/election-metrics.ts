@@ -1,6 +1,6 @@
 import { isLeadingRole } from "../../base/index.ts";
 import type { NodeId, Note } from "../../cluster/index.ts";
-import type { Metric, RunView } from "./metric.ts";
+import { rightCensored, type Metric, type RunView } from "./metric.ts";
 import { roleChanges } from "./role-history.ts";
 
 /** Elections and leaders of any program that notes `role` and `elected`, and its leader's first message (`leader-heard`). */
@@ -14,6 +14,7 @@ export const electionMetrics: readonly Metric[] = [
     hasWindow: true,
     scope: "replicas",
     compute: (view) => toMs(findGap(view), (gap) => gap.electedUs),
+    bounds: rightCensored(awaitedUs),
   },
   {
     name: "time-to-leader-heard",
@@ -24,6 +25,7 @@ export const electionMetrics: readonly Metric[] = [
     hasWindow: true,
     scope: "replicas",
     compute: (view) => toMs(findGap(view), (gap) => heardUs(view, gap)),
+    bounds: rightCensored(awaitedUs),
   },
   counted("elections", "Terms in which a node stood for election.", (view) => candidatesByTerm(view).size),
   {
@@ -105,6 +107,19 @@ function findGap(view: RunView): Gap | undefined {
   );
   const next = elections.find(({ timeUs }) => timeUs >= sinceUs)!;
   return { sinceUs, electedUs: next.timeUs, leader: next.node, term: next.value };
+}
+
+/** Returns how long a new leader had been awaited at the end; undefined if no replica has a role or no election was needed. */
+function awaitedUs(view: RunView): number | undefined {
+  const { cluster, fromUs, untilUs, whole = view, replicas } = view;
+  const isCounted = (node: NodeId): boolean => replicas?.has(node) !== false;
+  if (!cluster.nodes.some(({ id, program }) => isCounted(id) && program.roleOf !== undefined))
+    return undefined;
+  const gap = findGap(view);
+  if (gap !== undefined) return untilUs - gap.sinceUs;
+  const lossUs = leaderLosses(whole.notes, isCounted).findLast(({ timeUs }) => timeUs <= untilUs)?.timeUs;
+  if (lossUs !== undefined && lossUs >= fromUs) return untilUs - lossUs;
+  return timeWhile(view, (leading) => leading.size > 0) === 0 ? untilUs - fromUs : undefined;
 }
 
 /** Moments at which a leader was taken away: for certain where it crashed or paused, perhaps where links were cut. */

@@ -1,6 +1,6 @@
 import { TIME_PART } from "../../calls/index.ts";
 import type { Metric } from "./metric.ts";
-import { latencyCoverage } from "./operation-metrics.ts";
+import { latencyCoverage, latencyPartBounds } from "./operation-metrics.ts";
 import { requestsOf } from "./requests.ts";
 
 const SAYS: Readonly<Record<keyof typeof TIME_PART, string>> = {
@@ -23,6 +23,7 @@ export const latencyParts: readonly Metric[] = (Object.keys(SAYS) as (keyof type
   hasWindow: true,
   scope: "clients",
   coverage: latencyCoverage,
+  bounds: latencyPartBounds,
   compute(view) {
     const succeeded = requestsOf(view).filter(({ isSuccess }) => isSuccess);
     const sumUs = succeeded.reduce(

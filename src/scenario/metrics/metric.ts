@@ -36,10 +36,10 @@ export interface Metric {
   /** Why the run does not decide a metric, if it does not. A claim about the metric is then unknown. */
   whyUnknown?(view: RunView, tally?: Tally): string | undefined;
   /**
-   * Given for a latency: its value if the requests in flight at the end count with their age; Infinity if too many are overdue.
-   * Undefined if none is in flight. A claim is unknown if this value changes its verdict.
+   * Bounds the true value if the end of the observation censors it; undefined if `value` is exact, or null with nothing known.
+   * A comparison in a claim is unknown unless it has the same result for all values within the bounds.
    */
-  withInFlight?(view: RunView, tally?: Tally): number | undefined;
+  bounds?(value: number | null, view: RunView, tally?: Tally): Bounds | undefined;
   /** True for a metric of the recovery verdict, which needs samples of the backlogs. */
   readonly readsRecovery?: true;
   /** True when `fromCounts` may differ: from `compute` by 1/128 at most. */
@@ -50,6 +50,29 @@ export interface Metric {
   readonly isSampled?: true;
   /** True for a time until a level is reached, which `RunView.level` names. */
   readonly hasLevel?: true;
+}
+
+/** The range of a censored value, both ends included, in the metric's unit. `high` may be Infinity. */
+export interface Bounds {
+  readonly low: number;
+  readonly high: number;
+  /** Why the value is not exact, and what would make it so. Shown if a comparison is unknown. */
+  readonly reason?: string | undefined;
+}
+
+/**
+ * Returns the `bounds` of a time until an event. If the event did not happen, the time is right-censored: at least the observed time.
+ *
+ * @param observedUs - Returns how long the event was awaited, µs; undefined if the metric does not apply to the run.
+ */
+export function rightCensored(
+  observedUs: (view: RunView) => number | undefined,
+): NonNullable<Metric["bounds"]> {
+  return (value, view) => {
+    const us = value === null ? observedUs(view) : undefined;
+    if (us === undefined || us < 0) return undefined;
+    return { low: us / 1000, high: Infinity, reason: "so a longer observation is needed" };
+  };
 }
 
 /** A run, or a part of it, as metrics see it. It does not depend on the trace level. Times are fromUs ≤ t < untilUs. */

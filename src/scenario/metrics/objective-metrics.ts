@@ -8,7 +8,7 @@ import {
   type Answers,
   type Coverage,
 } from "../../metrics/index.ts";
-import type { Metric, RunView } from "./metric.ts";
+import { rightCensored, type Metric, type RunView } from "./metric.ts";
 import { countOverdue, describeUndecided } from "./overdue.ts";
 import { clientGroups } from "./recovery-evidence.ts";
 
@@ -38,17 +38,25 @@ export const objectiveMetrics: readonly Metric[] = [
     ...ofClients(`time-to-detect ${name}`, "ms"),
     says: `Time from the first fault until the alert on a burn rate of ${burnRate} over ${name} fires. ${SAYS}. Before the run there were as many requests a second, all answered. None when it does not fire.`,
     compute: (view) => timeToDetectMs(name, view),
+    bounds: rightCensored((view) => {
+      const [faultUs, lastUs] = [firstFaultUs(view), answersOf(view).timesUs.at(-1)];
+      return faultUs === undefined || lastUs === undefined ? undefined : lastUs - faultUs;
+    }),
     // Requests that fail later cannot make an alert fire earlier, but they can make one fire.
     whyUnknown: (view) => (timeToDetectMs(name, view) === null ? whyBudgetIsUnknown(view) : undefined),
   })),
 ];
 
 function timeToDetectMs(alertName: string, view: RunView): number | null {
-  const faultUs = view.notes.find(({ kind }) => kind === "fault")?.timeUs;
+  const faultUs = firstFaultUs(view);
   if (faultUs === undefined) return null;
   const firings = firingsOf(answersOf(view), objectiveOf(view));
   const fired = firings.find(({ alert, fromUs }) => alert.name === alertName && fromUs >= faultUs);
   return fired === undefined ? null : (fired.fromUs - faultUs) / 1000;
+}
+
+function firstFaultUs({ notes }: RunView): number | undefined {
+  return notes.find(({ kind }) => kind === "fault")?.timeUs;
 }
 
 function countRequests({ cluster }: RunView): Coverage & { failed: number } {

@@ -1,8 +1,20 @@
-import { addHistogram, createHistogram, recordValue, type Histogram } from "../../base/index.ts";
+import {
+  addHistogram,
+  createHistogram,
+  formatDuration,
+  recordValue,
+  type Histogram,
+} from "../../base/index.ts";
 import { isAnswer, type Operation } from "../../history/index.ts";
-import { sumCounts, type Coverage, type OperationCounts, type Tally } from "../../metrics/index.ts";
-import type { Metric, RunView } from "./metric.ts";
-import { countOverdue, describeUndecided, exceedsUnserved, minInFlightAgesUs } from "./overdue.ts";
+import {
+  isCensored,
+  sumCounts,
+  type Coverage,
+  type OperationCounts,
+  type Tally,
+} from "../../metrics/index.ts";
+import { rightCensored, type Bounds, type Metric, type RunView } from "./metric.ts";
+import { countOverdue, describeUndecided, minInFlightAgesUs } from "./overdue.ts";
 import { requestsOf } from "./requests.ts";
 import { quantile, STATISTICS, summarize, summarizeHistogram } from "./summary-statistics.ts";
 
@@ -79,6 +91,9 @@ export const operationMetrics: readonly Metric[] = [
       const lastUs = operations.reduce((last, { completeUs = Infinity }) => Math.max(last, completeUs), 0);
       return lastUs === Infinity ? null : (lastUs - fromUs) / 1000;
     },
+    bounds: rightCensored((view) =>
+      view.operations.length === 0 ? undefined : (view.whole ?? view).untilUs - view.fromUs,
+    ),
   },
   count("operations", "Operations begun.", () => true, begunOf),
   ...TYPES.map((type) =>
@@ -145,6 +160,10 @@ function availability({ succeeded, failed }: Outcomes): number | null {
 function latency(f: string | undefined, statistic: string): Metric {
   const histogramOf = ({ counts, requests }: Tally): Histogram =>
     (f === undefined ? requests : sumCounts(counts, f)).latency;
+  const quantileMs = (fraction: number, view: RunView, tally?: Tally): number =>
+    tally === undefined
+      ? quantile(fraction).of(latenciesMs(view, f).sort((a, b) => a - b))
+      : quantile(fraction).ofHistogram(histogramOf(tally)) / 1000;
   return {
     name: `${f === undefined ? "" : `${f} `}latency ${statistic}`,
     unit: "ms",
@@ -157,23 +176,25 @@ function latency(f: string | undefined, statistic: string): Metric {
       return us === null ? null : us / 1000;
     },
     coverage: (view, tally) => latencyCoverage(view, tally, f),
-    withInFlight(view, tally) {
-      const { covered, inFlight } = latencyCoverage(view, tally, f);
-      if (inFlight === 0) return undefined;
-      const overdue = Math.min(inFlight, countOverdue(view, f));
-      if (overdue > 0 && exceedsUnserved(statistic, covered + inFlight - overdue, overdue)) return Infinity;
+    bounds(value, view, tally) {
+      const coverage = latencyCoverage(view, tally, f);
+      const { covered, inFlight } = coverage;
+      if (value === null || inFlight === 0) return undefined;
+      if (isBacklogged(coverage, view, f)) {
+        const { fraction = 1 } = STATISTICS[statistic]!;
+        // The margin absorbs rounding when the percentile is exactly the slowest success.
+        const rank = Math.max(0, fraction * (covered + inFlight) - 1e-9);
+        return inFlightBounds(value, rank > covered ? Infinity : quantileMs(rank / covered, view, tally));
+      }
+      const agesMs = inFlightAgesMs(inFlight, view, tally, f);
       if (tally === undefined)
-        return summarize([...latenciesMs(view, f), ...inFlightAgesMs(view, f)], statistic)!;
+        return inFlightBounds(value, summarize([...latenciesMs(view, f), ...agesMs], statistic)!);
       const histogram = createHistogram();
       addHistogram(histogram, histogramOf(tally));
-      const agesUs = minInFlightAgesUs(view, f);
-      for (let index = 0; index < inFlight; index++) recordValue(histogram, agesUs[index] ?? 0);
-      return summarizeHistogram(histogram, statistic)! / 1000;
+      for (const ageMs of agesMs) recordValue(histogram, Math.round(ageMs * 1000));
+      return inFlightBounds(value, summarizeHistogram(histogram, statistic)! / 1000);
     },
-    quantile: (fraction, view, tally) =>
-      tally === undefined
-        ? quantile(fraction).of(latenciesMs(view, f).sort((a, b) => a - b))
-        : quantile(fraction).ofHistogram(histogramOf(tally)) / 1000,
+    quantile: quantileMs,
     isEstimated: STATISTICS[statistic]!.isExact !== true,
   };
 }
@@ -185,6 +206,39 @@ export function latencyCoverage(view: RunView, tally?: Tally, f?: string): Cover
   return { requests: started, covered: succeeded, inFlight: started - succeeded - failed };
 }
 
+/** Bounds the mean of one part of the latency. A request in flight may have spent all its time in that part. */
+export function latencyPartBounds(value: number | null, view: RunView, tally?: Tally): Bounds | undefined {
+  const coverage = latencyCoverage(view, tally);
+  const { covered, inFlight } = coverage;
+  if (value === null || inFlight === 0) return undefined;
+  if (isBacklogged(coverage, view)) return inFlightBounds(value, Infinity);
+  const maxMs =
+    tally === undefined
+      ? (summarize(latenciesMs(view, undefined), "max") ?? 0)
+      : tally.requests.latency.most / 1000;
+  // Requests within the range of the completed ones are assumed to resemble them.
+  const excessMs = inFlightAgesMs(inFlight, view, tally).reduce(
+    (sum, ageMs) => sum + (ageMs > maxMs ? ageMs : 0),
+    0,
+  );
+  return inFlightBounds(value, value + excessMs / (covered + inFlight));
+}
+
+/** Whether the requests in flight are more or older than in a healthy run, so that their age says nothing about their final latency. */
+function isBacklogged(coverage: Coverage, view: RunView, f?: string): boolean {
+  return isCensored(coverage) || countOverdue(view, f) > 0;
+}
+
+function inFlightBounds(valueMs: number, highMs: number): Bounds | undefined {
+  if (highMs <= valueMs) return undefined;
+  const limit = highMs === Infinity ? "without limit" : `to ${formatDuration(Math.round(highMs * 1000))}`;
+  return {
+    low: valueMs,
+    high: highMs,
+    reason: `but the requests in flight at the end can raise it ${limit}. Use a client timeout that is much shorter than the run`,
+  };
+}
+
 function latenciesMs(view: RunView, f: string | undefined): number[] {
   if (f !== undefined) return view.operations.filter((one) => one.f === f && isAnswer(one)).map(latencyMs);
   return requestsOf(view)
@@ -192,7 +246,11 @@ function latenciesMs(view: RunView, f: string | undefined): number[] {
     .map(({ startUs, endUs }) => (endUs! - startUs) / 1000);
 }
 
-function inFlightAgesMs(view: RunView, f: string | undefined): number[] {
+function inFlightAgesMs(inFlight: number, view: RunView, tally?: Tally, f?: string): number[] {
+  if (tally !== undefined) {
+    const agesUs = minInFlightAgesUs(view, f);
+    return Array.from({ length: inFlight }, (_, index) => (agesUs[index] ?? 0) / 1000);
+  }
   const startsUs =
     f === undefined
       ? requestsOf(view).flatMap(({ startUs, endUs }) => (endUs === undefined ? [startUs] : []))

@@ -6,7 +6,7 @@ import { clientGroups } from "./recovery-evidence.ts";
 import { STATISTICS } from "./summary-statistics.ts";
 
 /** A younger request is never overdue, µs. */
-const MIN_OVERDUE_US = 500_000;
+export const MIN_OVERDUE_US = 500_000;
 /** Fraction of requests that a mean or another statistic that is not a percentile may leave out. */
 const MAX_UNSERVED = 0.01;
 

@@ -16,7 +16,7 @@ import {
 import { happensWithoutFaults, harmComparedWithControl } from "./control-run.ts";
 import { runExtra, type Stop } from "./extra-run.ts";
 import { copyOf } from "./follow-up.ts";
-import type { Metric, RunView } from "./metric.ts";
+import { rightCensored, type Metric, type RunView } from "./metric.ts";
 import { hangingCalls, laterRateChange, recoveryEvidence, unconfirmedRequests } from "./recovery-evidence.ts";
 
 const CRITERIA =
@@ -42,6 +42,10 @@ export const recoveryMetrics: readonly Metric[] = [
       const recovery = recoveryOfView(view);
       return recovery?.kind === "recovered" ? recovery.recoveryTimeUs / 1000 : null;
     },
+    bounds: rightCensored((view) => {
+      const recovery = recoveryOfView(view);
+      return recovery?.kind === "not-recovered" ? recovery.withinUs : undefined;
+    }),
   },
   {
     ...common,

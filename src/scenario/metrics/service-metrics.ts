@@ -1,6 +1,7 @@
 import { countLeading, valueAt, valuesOf } from "../../base/index.ts";
 import { measureNode, type Node, type NodeId } from "../../cluster/index.ts";
-import type { Metric, RunView } from "./metric.ts";
+import { rightCensored, type Bounds, type Metric, type RunView } from "./metric.ts";
+import { MIN_OVERDUE_US } from "./overdue.ts";
 
 /** Numbers of services, from their samples: exact wherever one was taken, and at the run's end. */
 export const serviceMetrics: readonly Metric[] = [
@@ -117,27 +118,62 @@ export function highest(name: string, measure: string, unit: "" | "ms", says: st
     ...sampled(name, ""),
     unit,
     says: `${says} What is on the disk of a crashed node still counts. Ten times a second this is looked at, after ten minutes once a second.`,
-    compute({ cluster: { samples }, fromUs, untilUs, replicas, part }) {
-      const wanted = samples.columns.flatMap((column, index) =>
-        column.name === measure && replicas?.has(column.node) !== false ? [index] : [],
-      );
-      if (wanted.length === 0) return null;
-      let most = 0;
-      for (
-        let at = countLeading(
-          samples.taken.length,
-          (index) => valueAt(samples.taken, index)!.timeUs < fromUs,
-        );
-        ;
-        at++
-      ) {
-        const sample = valueAt(samples.taken, at);
-        if (sample === undefined || sample.timeUs > untilUs) return unit === "ms" ? most / 1000 : most;
-        const values = sample.timeUs === part?.toUs ? sample.before : sample.values;
-        for (const column of wanted) most = Math.max(most, values[column]!);
-      }
+    compute(view) {
+      const most = maxSample(view, measure);
+      return most !== null && unit === "ms" ? most / 1000 : most;
     },
+    ...(unit === "ms" && { bounds: (value, view) => risingAgeBounds(value, view, measure) }),
   };
+}
+
+function maxSample(
+  { cluster: { samples }, fromUs, untilUs, replicas, part }: RunView,
+  measure: string,
+): number | null {
+  const { columns, taken } = samples;
+  const wanted = columns.flatMap((column, index) =>
+    column.name === measure && replicas?.has(column.node) !== false ? [index] : [],
+  );
+  if (wanted.length === 0) return null;
+  let most = 0;
+  for (let at = countLeading(taken.length, (index) => valueAt(taken, index)!.timeUs < fromUs); ; at++) {
+    const sample = valueAt(taken, at);
+    if (sample === undefined || sample.timeUs > untilUs) return most;
+    const values = sample.timeUs === part?.toUs ? sample.before : sample.values;
+    for (const column of wanted) most = Math.max(most, values[column]!);
+  }
+}
+
+/** An age is still rising if it ends near its maximum and well above its maximum in the first half of the run. */
+const RISING_AGE = { minOfMax: 0.9, minOfFirstHalf: 1.5 };
+
+/** The maximum age of messages has no upper bound if it is still rising when the run ends. An explicit end asks about that span only. */
+function risingAgeBounds(valueMs: number | null, view: RunView, measure: string): Bounds | undefined {
+  if (valueMs === null || view.part?.toUs !== undefined) return undefined;
+  const lastUs = maxSample({ ...view, fromUs: lastSampleUs(view) }, measure)!;
+  const earlyUs = maxSample({ ...view, fromUs: 0, untilUs: view.untilUs / 2 }, measure)!;
+  const minUs = Math.max(
+    MIN_OVERDUE_US,
+    RISING_AGE.minOfMax * valueMs * 1000,
+    RISING_AGE.minOfFirstHalf * earlyUs,
+  );
+  if (lastUs < minUs) return undefined;
+  return {
+    low: valueMs,
+    high: Infinity,
+    reason:
+      "but it is still rising at the end. Use a longer run.until, or limit the metric's time span with to=",
+  };
+}
+
+function lastSampleUs({
+  cluster: {
+    samples: { taken },
+  },
+  untilUs,
+}: RunView): number {
+  const count = countLeading(taken.length, (index) => valueAt(taken, index)!.timeUs <= untilUs);
+  return count === 0 ? 0 : valueAt(taken, count - 1)!.timeUs;
 }
 
 export function timeUntil(measure: string, says: string): Metric {
@@ -149,6 +185,9 @@ export function timeUntil(measure: string, says: string): Metric {
       "1 or more unless given. A node that is down never meets an upper limit. Ten times a second this is looked at, after ten minutes once a second. None when it never is so.",
     hasLevel: true,
     compute: (view) => firstTimeAt(view, measure),
+    bounds: rightCensored((view) =>
+      maxSample(view, measure) === null ? undefined : lastSampleUs(view) - view.fromUs,
+    ),
   };
 }
 

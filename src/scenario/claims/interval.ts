@@ -1,0 +1,65 @@
+/** Interval arithmetic and three-valued comparisons for numbers that a run does not determine exactly. */
+import type { Bounds } from "../metrics/metric.ts";
+import type { Operator } from "./expression.ts";
+
+export interface Interval extends Bounds {
+  /** True if the run gives no number, so that `== none` holds. */
+  readonly isNone?: boolean;
+}
+
+/** A missing number about which nothing is known. */
+export const MISSING: Interval = { low: -Infinity, high: Infinity, isNone: true };
+
+type Arithmetic = "+" | "-" | "*" | "/";
+type Comparison = Exclude<Operator, Arithmetic | "and" | "or">;
+
+const ARITHMETIC: Readonly<Record<Arithmetic, (left: number, right: number) => number>> = {
+  "+": (left, right) => left + right,
+  "-": (left, right) => left - right,
+  "*": (left, right) => left * right,
+  "/": (left, right) => left / right,
+};
+
+export function isArithmetic(operator: Operator): operator is Arithmetic {
+  return Object.hasOwn(ARITHMETIC, operator);
+}
+
+/** Returns an interval that contains every possible result. The result is none if an operand is. */
+export function calculate(operator: Arithmetic, left: Interval, right: Interval): Interval {
+  const corners = [left.low, left.high].flatMap((a) =>
+    [right.low, right.high].map((b) => ARITHMETIC[operator](a, b)),
+  );
+  // A corner such as ∞ / ∞ has no value, but its limits lie between the other corners.
+  const values = corners.filter((value) => !Number.isNaN(value));
+  const crossesZero = operator === "/" && right.low < right.high && right.low <= 0 && right.high >= 0;
+  const isUnbounded = crossesZero || values.length === 0;
+  return {
+    low: isUnbounded ? -Infinity : Math.min(...values),
+    high: isUnbounded ? Infinity : Math.max(...values),
+    isNone: left.isNone === true || right.isNone === true,
+    reason: left.reason ?? right.reason,
+  };
+}
+
+/** Returns the result that a comparison has for all values in the intervals; undefined if it depends on the values. */
+export function compare(operator: Comparison, left: Interval, right: Interval): boolean | undefined {
+  switch (operator) {
+    case "<":
+      return left.high < right.low ? true : left.low >= right.high ? false : undefined;
+    case ">":
+      return compare("<", right, left);
+    case "<=":
+      return not(compare(">", left, right));
+    case ">=":
+      return not(compare("<", left, right));
+    case "==":
+      if (left.high < right.low || right.high < left.low) return false;
+      return left.low === left.high && right.low === right.high ? true : undefined;
+    case "!=":
+      return not(compare("==", left, right));
+  }
+}
+
+function not(value: boolean | undefined): boolean | undefined {
+  return value === undefined ? undefined : !value;
+}

@@ -1,0 +1,130 @@
+import { describe, expect, it } from "vitest";
+import { createRun, type RunResult, type Verdict } from "../../src/scenario/index.ts";
+import { open } from "./open.ts";
+
+const service = (rate: string, policy: string, faults: string): string => `
+services: { s: { work: 10ms } }
+clients: { users: { calls: s, rate: ${rate}, mix: { read: 1 }, policy: { ${policy} } } }
+faults: [${faults}]
+checks: []
+run: { until: 30s }`;
+
+const CRASH = service("20/s", "timeout: 100ms", "{ at: 10s, crash: s1 }");
+
+describe.each([undefined, "least"] as const)("record: %s", (record) => {
+  function expectVerdicts(text: string, expected: Record<string, Verdict>, isObjective = false): RunResult {
+    const claims = JSON.stringify(Object.keys(expected).map((claim) => ({ say: claim, expect: claim })));
+    const run = createRun(
+      open(`lightcone: 1\ntitle: Test\n${text}\nclaims: ${claims}`),
+      record && { record },
+    );
+    run.advance();
+    const result = run.result({ isObjective });
+    expect(Object.fromEntries(result.claims.map(({ say, verdict }) => [say, verdict]))).toEqual(expected);
+    return result;
+  }
+
+  it("does not confirm a limit on a part of the latency while requests wait for a paused service", () => {
+    const { claims } = expectVerdicts(service("20/s", "", "{ at: 10s, pause: s1 }"), {
+      "metric(latency queue) < 50ms": "unknown",
+      "metric(latency store) < 50ms": "unknown",
+      "metric(latency sd) < 60s": "unknown",
+      "metric(latency work) > 5ms": "valid",
+      "metric(latency queue, to=9s) < 50ms": "valid",
+      "metric(latency queue) != none": "valid",
+    });
+    expect(claims[0]!.found).toContain("the requests in flight at the end can raise it without limit");
+  });
+
+  it("does not take the age of a backlog for its final latency", () => {
+    // At twice the capacity, a request that starts at t takes t: the final mean is 15 s, and that of the completed half is 7.5 s.
+    expectVerdicts(service("200/s", "", ""), {
+      "metric(latency mean) < 10s": "unknown",
+      "not (metric(latency mean) >= 10s)": "unknown",
+      "metric(latency p90) < 20s": "unknown",
+      "metric(latency mean) < 1s": "invalid",
+      "metric(latency p25) < 5s": "unknown",
+      "metric(latency p25) < 10s": "valid",
+    });
+  });
+
+  it("decides latencies in a healthy run", () => {
+    expectVerdicts(service("50/s", "", ""), {
+      "metric(latency mean) < 100ms and metric(latency max) < 1s": "valid",
+      "metric(latency queue) < 100ms and metric(latency backoff) == 0ms": "valid",
+    });
+  });
+
+  it("does not confirm a limit on a message age that is still rising", () => {
+    const queue = (fault: string): string => `
+services: { q: { program: queue, calls: w }, w: { work: 10ms } }
+clients: { users: { calls: q, rate: 20/s, mix: { write: 1 } } }
+faults: [{ at: 10s, pause: w1${fault} }]
+checks: []
+run: { until: 30s }`;
+    expectVerdicts(queue(""), {
+      "metric(oldest message) < 60s": "unknown",
+      "metric(oldest message) > 5s": "valid",
+      "metric(oldest message, to=30s) < 60s": "valid",
+    });
+    expectVerdicts(queue(", for: 5s"), { "metric(oldest message) < 60s": "valid" });
+  });
+
+  it.each([false, true])(
+    "bounds a time until an event that did not happen, in a search: %s",
+    (isObjective) => {
+      expectVerdicts(
+        CRASH,
+        {
+          "metric(recovery-time) > 5s": "valid",
+          "not (metric(recovery-time) > 5s)": "invalid",
+          "metric(recovery-time) <= 5s": "invalid",
+          "metric(recovery-time) == 5s": "invalid",
+          "metric(recovery-time) > 21s": "unknown",
+          "metric(recovery-time) < 21s": "unknown",
+          "metric(recovery-time) == none": "valid",
+          "metric(recovery-time) / 2 + 1s > 10s": "valid",
+          "metric(recovery-time) / 2 + 1s > 12s": "unknown",
+          "30s - metric(recovery-time) < 11s": "valid",
+          "-metric(recovery-time) < -5s": "valid",
+          "metric(time until waiting >= 1000) > 29s": "valid",
+          "metric(time until waiting >= 1000, from=20s) > 11s": "unknown",
+        },
+        isObjective,
+      );
+    },
+  );
+
+  it("uses three-valued logic for other missing values", () => {
+    const missing = "metric(latency p99 from 12s to 20s)";
+    expectVerdicts(CRASH, {
+      [`${missing} > 50ms`]: "unknown",
+      [`not (${missing} > 50ms)`]: "unknown",
+      [`${missing} != 50ms`]: "unknown",
+      [`${missing} == ${missing}`]: "unknown",
+      [`${missing} == none`]: "valid",
+      [`${missing} == none or ${missing} < 50ms`]: "valid",
+      [`${missing} != none and ${missing} < 50ms`]: "invalid",
+      "metric(time until lag) > 1s": "unknown",
+      "metric(time-to-leader) > 1s": "unknown",
+    });
+    expectVerdicts(CRASH, { [`${missing} < 50ms`]: "invalid" }, true);
+  });
+
+  it("bounds the time until an alert that did not fire", () => {
+    expectVerdicts(service("20/s", "", "{ at: 10s, pause: s1, for: 100ms }"), {
+      "metric(time-to-detect 1h) > 19s": "valid",
+      "metric(time-to-detect 1h) > 21s": "unknown",
+    });
+  });
+
+  it("bounds the time to a new leader from the loss of the old one", () => {
+    const raft = (faults: string): string =>
+      `cluster: { program: raft, nodes: 3 }\nfaults: [${faults}]\nchecks: []\nrun: { until: 5s }`;
+    expectVerdicts(raft("{ at: 2s, crash: n1 }, { at: 2s, crash: n2 }, { at: 2s, crash: n3 }"), {
+      "metric(time-to-leader) > 2.9s and metric(time-to-leader-heard) > 2.9s": "valid",
+      "metric(time-to-leader) > 3.1s": "unknown",
+    });
+    expectVerdicts(raft(""), { "metric(time-to-leader, from=2s) > 1s": "unknown" });
+  });
+});
