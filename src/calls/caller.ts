@@ -46,7 +46,7 @@ export interface Caller {
   options: CallerOptions;
   /** Calls begun so far; also the id of the last one, so that ids rise in every session. */
   begun: number;
-  /** Attempts after the first of each call, including those that follow a redirect. A policy counts its own. */
+  /** Attempts after the first of each call, including those that follow a redirect. Counted when they are sent. */
   resent: number;
   /** Sessions used so far, each a process in a history; the k-th has number index + k · callers. */
   processes: number;

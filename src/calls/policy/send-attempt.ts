@@ -17,6 +17,7 @@ export function sendAttempt(
   const session = sessionOf(caller, place, route);
   caller.layers!.counts.attempts++;
   attempt.number = ++call.attempts;
+  if (attempt.number > 1) caller.resent++;
   call.node = attempt.node;
   if (nowUs !== undefined) {
     attempt.sentUs = nowUs;

@@ -1,6 +1,7 @@
 import type { ReactNode } from "react";
 import type { LoadQuestion } from "../../experiments/index.ts";
 import { countText } from "../format/time.ts";
+import { useTheme } from "../theme/theme-store.ts";
 import { rateText } from "./boundary-words.ts";
 import { UNKNOWN_CAPACITY, type Capacity } from "./capacity.ts";
 import { loadZones } from "./load-zones.ts";
@@ -10,13 +11,15 @@ import type { BoundarySoFar } from "./search-boundary.ts";
 export const BAND_HEIGHT = 72;
 /** Room on both sides of a zone's words. */
 const ZONE_GAP = 8;
-/** Width of a character of the words, about. */
+/** Approximate width of a character of a label, px. */
 const CHARACTER = 6;
+const PROJECTOR_CHARACTER = 10;
 
 /** Words for each zone, the longest first: those that find room in it are shown. */
 const ZONES = {
   unknown: [],
   back: ["comes back by itself", "comes back"],
+  unconfirmed: ["most runs recover, no safe load confirmed", "most runs recover"],
   risky: ["may not recover", "at risk"],
   fragile: ["works until something happens, then stays down", "stays down after a fault", "stays down"],
   nearCapacity: ["stays down, may be over capacity", "may be over capacity"],
@@ -42,11 +45,12 @@ export function topOfBand(
 /** All loads from nothing on: where it comes back, where it works until something happens, and where it never works. */
 export function LoadBand({ question, soFar, scale, top }: Props): ReactNode {
   const { result, capacity = UNKNOWN_CAPACITY } = soFar;
+  const character = useTheme((state) => state.isProjector) ? PROJECTOR_CHARACTER : CHARACTER;
   return (
     <g className="load-band">
       {loadZones(question, soFar, top).map(({ id, from, to }) => {
         const [x, right] = [scale(from) + (from === 0 ? 0 : 3), scale(to) - (to === top ? 0 : 3)];
-        const words = ZONES[id].find(({ length }) => right - x > length * CHARACTER + ZONE_GAP);
+        const words = ZONES[id].find(({ length }) => right - x > length * character + ZONE_GAP);
         return (
           <g key={id}>
             <path className={`zone ${id}`} d={`M${x} 34H${right}`} />
@@ -118,7 +122,7 @@ function Marks({ question: { load }, point, scale, top, capacity }: MarksProps):
 export function BandLegend({ load }: Pick<LoadQuestion, "load">): ReactNode {
   return (
     <ul className="band-legend">
-      {(["back", "risky", "fragile", "nearCapacity", "tooMuch"] as const).map((id) => (
+      {(["back", "unconfirmed", "risky", "fragile", "nearCapacity", "tooMuch"] as const).map((id) => (
         <li key={id}>
           <svg width="28" height="8" aria-hidden="true">
             <path className={`zone ${id}`} d="M0 4H28" />

@@ -2,9 +2,9 @@ import type { LoadQuestion } from "../../experiments/index.ts";
 import { UNKNOWN_CAPACITY } from "./capacity.ts";
 import type { BoundarySoFar } from "./search-boundary.ts";
 
-/** Loads with one fate. `risky`: most runs recover, but the load is not confirmed to be safe. `fragile`: it works until something happens, and then stays down. `nearCapacity`: it stays down, and may not work even without a fault. `tooMuch`: it never works. */
+/** Loads with one fate. `unconfirmed`: most runs recover, and no safe load is known yet. `risky`: most runs recover, but the load is not confirmed to be safe. `fragile`: it works until something happens, and then stays down. `nearCapacity`: it stays down, and may not work even without a fault. `tooMuch`: it never works. */
 export interface LoadZone {
-  readonly id: "unknown" | "back" | "risky" | "fragile" | "nearCapacity" | "tooMuch";
+  readonly id: "unknown" | "back" | "unconfirmed" | "risky" | "fragile" | "nearCapacity" | "tooMuch";
   readonly from: number;
   readonly to: number;
 }
@@ -28,11 +28,11 @@ export function loadZones(
   const safe = result?.safe?.value;
   /** Splits loads at which most runs recover at the safe load. */
   const recovering = (from: number, to: number): readonly LoadZone[] => {
+    if (safe === undefined) return [{ id: "unconfirmed", from, to }];
     const isRising = result?.holds === "from";
-    const at = safe ?? (isRising ? to : from);
     return [
-      { id: isRising ? "risky" : "back", from, to: at },
-      { id: isRising ? "back" : "risky", from: at, to },
+      { id: isRising ? "risky" : "back", from, to: safe },
+      { id: isRising ? "back" : "risky", from: safe, to },
     ];
   };
   const zones = (): readonly LoadZone[] => {

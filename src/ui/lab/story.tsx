@@ -1,4 +1,5 @@
 import { useEffect, useState, type ReactNode } from "react";
+import { useRun } from "../state/run-store.ts";
 import { tellStory } from "./tell-story.ts";
 
 const MOST_LINES = 20;
@@ -6,6 +7,13 @@ const MOST_LINES = 20;
 /** The story of the run while it plays, for screen readers: they read each line that is added. */
 export function Story(): ReactNode {
   const [lines, setLines] = useState<readonly { readonly id: number; readonly text: string }[]>([]);
+  useEffect(
+    () =>
+      useRun.subscribe(({ source }, before) => {
+        if (source !== before.source) setLines([]);
+      }),
+    [],
+  );
   useEffect(
     () =>
       tellStory((text) =>

@@ -3,7 +3,7 @@ import { countText } from "../format/time.ts";
 import { LETTER, shortName } from "../parts/short-name.ts";
 import { GroupButton } from "./group-button.tsx";
 import { loopPaths, type Flow, type LoopPaths, type LoopWidths } from "./loop-paths.ts";
-import { formatSent, rejectionCause, type Exchange } from "./exchange.ts";
+import { formatSent, rejectionCause, roundAttempts, type Exchange } from "./exchange.ts";
 import type { Box, LoopPlace } from "./stage-places.ts";
 
 interface Props {
@@ -141,7 +141,8 @@ function Clients({ place, flows, paths, textSize: size }: Omit<WordsProps, "targ
   // A long name begins under its square's edge: there is more room to the right.
   const isLong = name.length > CENTRED_LETTERS;
   const letters = Math.max(CENTRED_LETTERS, (paths.inside.x1 - left) / (size * LETTER));
-  const hasWords = flows.again >= 0.5 && room > size * LETTER * 14;
+  const { again } = roundAttempts(flows);
+  const hasWords = again > 0 && room > size * LETTER * 14;
   const says = `${countText(flows.first)} requests a second, ${countText(flows.inTime)} answered in time`;
   return (
     <GroupButton
@@ -171,7 +172,7 @@ function Clients({ place, flows, paths, textSize: size }: Omit<WordsProps, "targ
       )}
       {hasWords && (
         <text className="halo" x={left + side + size} y={top + side / 2} style={{ fontSize: size }}>
-          <tspan className="tb">{countText(flows.again)} ask again</tspan>
+          <tspan className="tb">{countText(again)} ask again</tspan>
         </text>
       )}
     </GroupButton>

@@ -27,18 +27,35 @@ export function rejectionCause({ refused, overflowed }: Exchange): string {
 }
 
 /**
- * Formats the rate of sent attempts so that it adds up with the rounded rates of new requests and retries. Attempts are held back
- * while a retry waits for its backoff, or when the client's policy queues or rejects them. Other attempts were held back earlier,
- * or are further requests of one operation. Returns undefined if only new requests are sent.
+ * Rounds the rates so that `first + again - heldBack = sent`. `heldBack` counts new requests that the client queued or rejected.
+ * It is negative if the client sends requests that it queued earlier, or several requests for one operation.
  */
-export function formatSent({ first, again, sent }: Exchange, isWide: boolean): string | undefined {
-  const heldBack = Math.round(first + again - sent);
-  if (again < 0.5 && heldBack <= 0) return undefined;
-  const wanted = Math.round(first) + Math.round(again);
-  const shown = countText(Math.max(0, wanted - heldBack));
+export function roundAttempts({
+  first,
+  again,
+  sent,
+}: Exchange): Record<"again" | "heldBack" | "sent", number> {
+  const firstSent = Math.round(Math.abs(first + again - sent) < 0.5 ? first : sent - again);
+  return {
+    again: Math.round(sent) - firstSent,
+    heldBack: Math.round(first) - firstSent,
+    sent: Math.round(sent),
+  };
+}
+
+/** Formats the rate of sent attempts, and what it lacks or has beyond new requests and retries. Returns undefined if only new requests are sent. */
+export function formatSent(exchange: Exchange, isWide: boolean): string | undefined {
+  const { again, heldBack, sent } = roundAttempts(exchange);
+  if (again <= 0 && heldBack <= 0) return undefined;
+  const shown = countText(sent);
   if (heldBack === 0) return `${shown} sent`;
-  if (heldBack < 0) return `${shown} sent (${countText(-heldBack)} ${isWide ? "other attempts" : "other"})`;
-  return isWide ? `${shown} sent, ${countText(heldBack)} held back` : `${shown} of ${countText(wanted)} sent`;
+  if (heldBack < 0) {
+    const noun = heldBack === -1 ? "other attempt" : "other attempts";
+    return `${shown} sent (${countText(-heldBack)} ${isWide ? noun : "other"})`;
+  }
+  return isWide
+    ? `${shown} sent, ${countText(heldBack)} held back`
+    : `${shown} of ${countText(sent + heldBack)} sent`;
 }
 
 /** Answers that are on their way make so much of a difference, as a share. */
@@ -54,18 +71,18 @@ export function exchangeOf(load: RunLoad, clients: CallGroup, row: number): Exch
   const known = { first: own.begun, inTime: own.ok, errors: own.failed };
   if (load.groups.find(({ name }) => name === target)?.kind !== "service")
     return { ...known, again: own.repeated, sent: own.sent, refused: 0, overflowed: 0, late: 0 };
-  const { offered, repeated, refused, overflowed, served } = load.service(target, row);
+  const { repeated, refused, overflowed, served } = load.service(target, row);
   const callers = load.groups.filter(({ kind, calls }) => kind === "clients" && calls[0] === target);
   const all = callers.map(({ name }) => load.clients(name, row));
   const begun = all.reduce((sum, one) => sum + one.begun, 0);
   const ok = all.reduce((sum, one) => sum + one.ok, 0);
   const share = begun === 0 ? 0 : own.begun / begun;
   // A load balancer may add retries of its own.
-  const again = Math.max(own.repeated, Math.min(repeated, offered) * share);
+  const added = Math.max(0, repeated - all.reduce((sum, one) => sum + one.repeated, 0)) * share;
   return {
     ...known,
-    again,
-    sent: own.sent + again - own.repeated,
+    again: own.repeated + added,
+    sent: own.sent + added,
     refused: refused * share,
     overflowed: overflowed * share,
     late: served - ok > UNDER_WAY * served ? (served - ok) * share : 0,

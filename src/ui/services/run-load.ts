@@ -50,7 +50,7 @@ export interface ClientLoad {
   readonly begun: number;
   readonly ok: number;
   readonly failed: number;
-  /** Retries and hedged requests. */
+  /** The part of `sent` that is not a first attempt: retries, hedged requests and followed redirects. */
   readonly repeated: number;
   /** Attempts that left the clients. Those that a circuit breaker or a limit rejected are not included. */
   readonly sent: number;
@@ -194,7 +194,7 @@ export class RunLoad {
       begun: rate("begun"),
       ok: rate("ok"),
       failed: rate("failed") + rate("unknown"),
-      repeated: rate("retries") + rate("hedges"),
+      repeated: rate("resent"),
       sent: rate("attempts"),
       completedAttempts: rate("completed attempts"),
       // The load is set before the first sample is taken.

@@ -81,9 +81,10 @@ export function toStart(): void {
   seek(0);
 }
 
+/** Goes to the end of what is computed, or to an unanswered question before it. */
 export function toEnd(): void {
   pause();
-  seek(runNow().computedUs);
+  seek(limitUs());
 }
 
 export function setSpeed(speed: number): void {

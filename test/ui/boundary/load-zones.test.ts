@@ -33,7 +33,7 @@ test("nothing is said of loads that nobody tried", () => {
   expect(zones(undefined)).toBe("unknown 0-300");
   expect(zones({ kind: "undecided" })).toBe("unknown 0-300");
   expect(zones({ kind: "everywhere", safe: safeAt(200) })).toBe("back 0-200, unknown 200-300");
-  expect(zones({ kind: "everywhere" })).toBe("risky 0-200, unknown 200-300");
+  expect(zones({ kind: "everywhere" })).toBe("unconfirmed 0-200, unknown 200-300");
   expect(zones({ kind: "nowhere" }, 260)).toBe("unknown 0-50, fragile 50-260, tooMuch 260-300");
   expect(zones({ kind: "nowhere" }, 40)).toBe("unknown 0-40, tooMuch 40-300");
 });

@@ -1,8 +1,15 @@
 import { expect, test } from "vitest";
+import { EventKind } from "../../../src/cluster/index.ts";
 import { createSession, type RunInfo, type SessionApi } from "../../../src/session/index.ts";
 import { RunData } from "../../../src/ui/run/run-data.ts";
 import { chartOf } from "../../../src/ui/services/chart-of.ts";
-import { exchangeOf, formatSent, rejectionCause, type Exchange } from "../../../src/ui/services/exchange.ts";
+import {
+  exchangeOf,
+  formatSent,
+  rejectionCause,
+  roundAttempts,
+  type Exchange,
+} from "../../../src/ui/services/exchange.ts";
 import { groupFacts } from "../../../src/ui/services/group-facts.ts";
 import { limitOf } from "../../../src/ui/services/limit-of.ts";
 import { answerTimes, loadStory } from "../../../src/ui/services/load-story.ts";
@@ -199,8 +206,40 @@ test("keeps released requests in the queue at the event that ends a pause", asyn
 test.each([
   ["retry: { attempts: 3, wait: 0s }", "200 sent"],
   // Requests time out from 5 s on, and their retries are not due before 15 s.
-  ["retry: { attempts: 3, wait: 10s, jitter: 100%..100% }", "100 sent, 67 held back"],
+  ["retry: { attempts: 3, wait: 10s, jitter: 100%..100% }", undefined],
 ])("accounts for every new request and retry with %s", async (retry, expected) => {
   const outage = await run(PAUSE, undefined, steady("p", `rate: 100/s, policy: { timeout: 1s, ${retry} }`));
   expect(formatSent(exchangeAt(outage, 7e6), true)).toBe(expected);
+});
+
+test("shows the requests that the trace has in each window, whatever backoffs cross its edges", async () => {
+  const policy = "policy: { timeout: 1s, retry: { attempts: 3 } }";
+  const storm = await run(
+    "{ at: 1s, pause: s1, for: 4s }",
+    "s: { work: 10ms }",
+    `p: { calls: s, nodes: 4, rate: 80/s, ${policy} }, q: { calls: s, nodes: 1, rate: 10/s, policy: { timeout: 1s } }`,
+  );
+  const { kind, peer, cause, timeUs, length } = storm.data.columns;
+  const { nodes } = storm.load.groups.find(({ name }) => name === "p")!;
+  // A request is sent by the event that causes its delivery.
+  const sentUs = Array.from({ length }, (_, event) => event)
+    .filter((event) => kind[event] === EventKind.deliver && nodes.includes(peer[event]!))
+    .map((event) => timeUs[cause[event]!]!);
+  for (let toUs = 3e6; toUs < 10e6; toUs += 100_000) {
+    const sent = Math.round(sentUs.filter((atUs) => atUs > toUs - 3e6 && atUs <= toUs).length / 3);
+    const exchange = exchangeAt(storm, toUs);
+    expect(formatSent(exchange, true)).toBe(`${sent} sent`);
+    expect(Math.round(exchange.first) + roundAttempts(exchange).again).toBe(sent);
+  }
+});
+
+test("shows what an open circuit breaker holds back", async () => {
+  const policy = "policy: { timeout: 100ms, breaker: { opens: 50%, of: 1s, openFor: 1min } }";
+  const outage = await run(PAUSE, undefined, steady("p", `rate: 100/s, ${policy}`));
+  expect(formatSent(exchangeAt(outage, 9e6), true)).toBe("0 sent, 100 held back");
+});
+
+test("uses the singular for one other attempt", () => {
+  const rest = { refused: 0, overflowed: 0, late: 0, inTime: 0, errors: 0 };
+  expect(formatSent({ first: 10, again: 5, sent: 16, ...rest }, true)).toBe("16 sent (1 other attempt)");
 });

@@ -10,6 +10,7 @@ import {
   setSpeed,
   settle,
   stepMoment,
+  toEnd,
   unsettle,
 } from "../../../src/ui/state/player.ts";
 import { useRun } from "../../../src/ui/state/run-store.ts";
@@ -152,4 +153,14 @@ test("stepping to the next moment stops at a question that is not answered", () 
   expect(playheadNow().timeUs).toBe(500_000);
   stepMoment(1);
   expect(playheadNow().timeUs).toBe(600_000);
+});
+
+test("going to the end stops at a question until it is answered", () => {
+  setGate(500_000);
+  toEnd();
+  toEnd();
+  expect(playheadNow().timeUs).toBe(500_000);
+  setGate(Infinity);
+  toEnd();
+  expect(playheadNow().timeUs).toBe(useRun.getState().computedUs);
 });
