@@ -9,7 +9,7 @@ import { recordFate } from "./message-fate.ts";
 import { DropReason } from "./network.ts";
 import type { Node } from "./node.ts";
 import type { Message, NodeId } from "./program.ts";
-import { holdRequest, wasHeld, withoutRecounting } from "./samples.ts";
+import { countCpuRequest, countDelayed, holdRequest, wasHeld, withoutRecounting } from "./samples.ts";
 import { flushInterval } from "./syncs.ts";
 import { register, unregister } from "./timers.ts";
 import { markUsed } from "./unused-faults.ts";
@@ -47,6 +47,7 @@ export function next(cluster: Cluster, untilUs: number): boolean {
     return true;
   }
   const node = cluster.nodes[nodeId]!;
+  countCpuRequest(node, kind, payload, -1);
   if (kind !== EventKind.deliver) unregister(cluster, node, slot, kind, tag, extra);
   if (numberIn(extra) > 0 && (kind === EventKind.deliver || kind === EventKind.disconnect)) {
     const packet = { slot, kind, node: nodeId, peer, tag, extra, cause, payload };
@@ -143,6 +144,7 @@ function hasToWait(
   if (kind === EventKind.deliver) {
     if (fateOf(cluster, kind, node, peer, extra) !== EventKind.deliver) return false;
     queued |= ARRIVED;
+    if (node.status === "paused" || node.busyUntilUs > cluster.nowUs) countDelayed(node, payload as Message);
   } else if (kind === EventKind.disconnect) {
     queued |= ARRIVED;
   } else if (kind === EventKind.disk) {
@@ -152,6 +154,8 @@ function hasToWait(
   }
   if (node.status === "paused") {
     markUsed(cluster, node, "paused");
+    // A request that was queued for the CPU before the pause stays in that count.
+    countCpuRequest(node, kind, payload, 1);
     if (kind === EventKind.deliver) holdRequest(node, payload as Message, cluster.nowUs);
     node.backlog.push({
       kind: queued,
@@ -171,5 +175,6 @@ function hasToWait(
   const dueUs = node.busyUntilUs;
   const slot = queue.schedule(dueUs, queued | PROCESSED, node.id, peer, tag, extra, cause, payload);
   register(cluster, node, slot, kind, tag, extra);
+  countCpuRequest(node, queued | PROCESSED, payload, 1);
   return true;
 }

@@ -65,6 +65,10 @@ export interface NodeState {
   backlog: WaitingEvent[];
   /** Undefined if `backlog` has no requests. */
   held: HeldRequests | undefined;
+  /** Requests that wait for the CPU or are using it. */
+  cpuRequests: number;
+  /** Requests so far that found the node paused or its CPU busy. */
+  delayed: number;
   /** Requests sent to the node so far, whether or not they reached it. */
   offered: number;
   /** The retries among `offered`. */
@@ -108,6 +112,8 @@ export class Node implements NodeState {
   unreadClockFaults: number[] = [];
   backlog: WaitingEvent[] = [];
   held: HeldRequests | undefined;
+  cpuRequests = 0;
+  delayed = 0;
   offered = 0;
   offeredRetries = 0;
   deferred: readonly Command[] = [];
@@ -174,6 +180,8 @@ export function saveNode(node: Node): NodeState {
     unreadClockFaults: node.unreadClockFaults.slice(),
     backlog: node.backlog.map((event) => ({ ...event })),
     held: node.held,
+    cpuRequests: node.cpuRequests,
+    delayed: node.delayed,
     offered: node.offered,
     offeredRetries: node.offeredRetries,
     deferred: node.deferred,
@@ -197,6 +205,8 @@ export function loadNode(node: Node, saved: NodeState): void {
   node.backlog = saved.backlog.map((event) => ({ ...event }));
   node.workClock = saved.workClock;
   node.held = saved.held;
+  node.cpuRequests = saved.cpuRequests;
+  node.delayed = saved.delayed;
   node.offered = saved.offered;
   node.offeredRetries = saved.offeredRetries;
   node.deferred = saved.deferred;

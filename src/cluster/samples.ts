@@ -1,4 +1,5 @@
 import { createAppendList, forkList, pushTo, type AppendList } from "../base/index.ts";
+import { EventKind, kindOf, PROCESSED } from "./event-kind.ts";
 import type { Node } from "./node.ts";
 import type { ClientRequest, Message, NodeId } from "./program.ts";
 import type { Measure } from "./program-view.ts";
@@ -23,7 +24,12 @@ export type Sampling = "all" | "recovery";
 /** A number of one node over time. */
 export interface SampleColumn {
   readonly node: NodeId;
-  /** The name of one of the program's measures, or "offered" or "offered retries", which the cluster counts for a replica. */
+  /**
+   * The name of one of the program's measures, or of one that the cluster keeps for a replica:
+   * - `offered`, `offered retries`: totals of the requests sent to it.
+   * - `queued`: a level of all that waits at it: in the program's own queue, for the end of a pause, or for the CPU.
+   * - `delayed`: a total of the requests that found it paused or its CPU busy. Absent if the program measures `waited`.
+   */
   readonly name: string;
 }
 
@@ -43,8 +49,12 @@ export class Samples {
   #before: Float64Array | undefined;
   /** For each node, the indexes of its sampled measures. */
   readonly #sampled: readonly (readonly number[])[];
-  /** The nodes whose offered load is sampled, in the last columns. */
+  /** The nodes whose offered load is sampled, after the programs' columns. */
   readonly #offered: readonly NodeId[];
+  /** The nodes with a `queued` column, each with the column of its program's `waiting` measure, if any. */
+  readonly #queued: readonly { readonly id: NodeId; readonly waiting: number | undefined }[];
+  /** The nodes with a `delayed` column. */
+  readonly #delayed: readonly NodeId[];
   /** The memory of the newest samples, and how many of them are in it. */
   #page = NO_PAGE;
   #rows = ROWS_A_PAGE;
@@ -52,23 +62,30 @@ export class Samples {
   constructor(nodes: readonly Node[], sampling?: Sampling) {
     const isMeasured = sampling === "all" || (sampling === undefined && hasServices(nodes));
     const columns: SampleColumn[] = [];
+    const waitingColumns = new Map<NodeId, number>();
     this.#sampled = nodes.map(({ id: node, program, spec }) => {
       if (program.measures === undefined) return NONE;
       const indexes: number[] = [];
       Object.entries(program.measures).forEach(([name, { role, canChange }], index) => {
         if (!isMeasured && (role === undefined || canChange?.(spec.options) === false)) return;
         indexes.push(index);
+        if (name === "waiting") waitingColumns.set(node, columns.length);
         columns.push({ node, name });
       });
       return indexes;
     });
-    this.#offered = nodes
-      .filter(
-        ({ isReplica, program }) => isMeasured && isReplica && program.measures?.["arrived"] !== undefined,
-      )
+    const replicas = nodes.filter(({ isReplica }) => isMeasured && isReplica);
+    this.#offered = replicas
+      .filter(({ program }) => program.measures?.["arrived"] !== undefined)
       .map(({ id }) => id);
     for (const node of this.#offered)
       columns.push({ node, name: "offered" }, { node, name: "offered retries" });
+    this.#queued = replicas.map(({ id }) => ({ id, waiting: waitingColumns.get(id) }));
+    for (const { id } of this.#queued) columns.push({ node: id, name: "queued" });
+    this.#delayed = replicas
+      .filter(({ program }) => program.measures?.["waited"] === undefined)
+      .map(({ id }) => id);
+    for (const node of this.#delayed) columns.push({ node, name: "delayed" });
     this.columns = columns;
     this.nextUs = isMeasured || nodes.some(({ isReplica }) => !isReplica) ? FIRST_STEP_US : Infinity;
   }
@@ -109,6 +126,13 @@ export class Samples {
       values[at++] = nodes[id]!.offered;
       values[at++] = nodes[id]!.offeredRetries;
     }
+    for (const { id, waiting } of this.#queued) {
+      const node = nodes[id]!;
+      // A `waiting` measure already includes the requests that a pause holds.
+      values[at++] =
+        (waiting === undefined ? (node.held?.count ?? 0) : values[waiting]!) + cpuQueueLength(node);
+    }
+    for (const id of this.#delayed) values[at++] = nodes[id]!.delayed;
     return values;
   }
 
@@ -174,6 +198,23 @@ export function countOffered(receiver: Node, message: Message): void {
   if (!isLoad(message)) return;
   receiver.offered++;
   if ((message.attempt ?? 1) > 1) receiver.offeredRetries++;
+}
+
+/** Updates `Node.cpuRequests` by `change` if the event is a request that has been queued for the CPU. */
+export function countCpuRequest(node: Node, kind: number, payload: unknown, change: 1 | -1): void {
+  if ((kind & PROCESSED) !== 0 && kindOf(kind) === EventKind.deliver && isLoad(payload as Message))
+    node.cpuRequests += change;
+}
+
+/** Returns the number of requests that wait for the CPU. On a running node, the first one is assumed to be using it. */
+function cpuQueueLength({ status, cpuRequests }: Node): number {
+  if (status === "down") return 0;
+  return status === "paused" ? cpuRequests : Math.max(0, cpuRequests - 1);
+}
+
+/** Counts a message that finds its node paused or the CPU busy on arrival, if it is a request. */
+export function countDelayed(node: Node, message: Message): void {
+  if (isLoad(message)) node.delayed++;
 }
 
 /** Counts a message that starts to wait for a paused node, if it is a request. */

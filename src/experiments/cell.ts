@@ -113,6 +113,7 @@ export function sumCoverage(a: Coverage, b: Coverage | undefined): Coverage {
         requests: a.requests + b.requests,
         covered: a.covered + b.covered,
         inFlight: a.inFlight + b.inFlight,
+        ...((a.overdue ?? b.overdue) !== undefined && { overdue: (a.overdue ?? 0) + (b.overdue ?? 0) }),
       };
 }
 

@@ -8,6 +8,8 @@ export interface Coverage {
   readonly covered: number;
   /** Those that were still in flight at the end of the run. They are censored: neither covered nor failed. */
   readonly inFlight: number;
+  /** Those in flight for longer than any request of their kind took to complete. Absent if there are none. */
+  readonly overdue?: number;
 }
 
 /** Formats a coverage to be shown next to its value, such as "covers 83.6% of 1000 requests; 164 in flight". Empty without one. */
@@ -22,9 +24,11 @@ export function formatCoverage(coverage: Coverage | undefined): string {
 /** A healthy run also ends with a few requests in flight, so a smaller fraction is not reported. */
 const MAX_CENSORED_FRACTION = 0.05;
 
-/** Returns true if so many requests were still in flight that a value computed from the others may be far off. */
+/** Returns true if requests were overdue, or so many were still in flight that a value computed from the others may be far off. */
 export function isCensored(coverage: Coverage | undefined): boolean {
-  return coverage !== undefined && coverage.inFlight > MAX_CENSORED_FRACTION * coverage.requests;
+  if (coverage === undefined) return false;
+  // One overdue request can block a closed-loop client, which then sends no more, so their fraction says nothing.
+  return coverage.overdue !== undefined || coverage.inFlight > MAX_CENSORED_FRACTION * coverage.requests;
 }
 
 /** Returns the warning for a value whose coverage is censored (see `isCensored`); empty for any other. */

@@ -50,7 +50,7 @@ export function runInfo(branch: Branch, cluster: Cluster, facts: RunFacts): RunI
     measures: (hasServices(cluster.nodes) ? cluster.samples.columns : []).map(({ node, name }) => ({
       node,
       name,
-      kind: cluster.nodes[node]!.program.measures![name]?.kind ?? "total",
+      kind: cluster.nodes[node]!.program.measures?.[name]?.kind ?? (name === "queued" ? "level" : "total"),
     })),
     positions: scenario.document.view?.positions ?? {},
     tags: tagsOf(cluster),

@@ -144,7 +144,8 @@ function measuresOutOfRange({ samples, nodes }: Cluster): string[] {
     samples.columns.forEach(({ node, name }, column) => {
       const { program, name: nodeName } = nodes[node]!;
       const value = values[column]!;
-      const min = program.measures![name]?.kind === "level" ? 0 : (previous?.[column] ?? 0);
+      const min =
+        name === "queued" || program.measures?.[name]?.kind === "level" ? 0 : (previous?.[column] ?? 0);
       if (!(value >= min - 1e-6 && value < Infinity))
         failures.set(
           name,

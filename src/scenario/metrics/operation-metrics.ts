@@ -57,7 +57,10 @@ export const operationMetrics: readonly Metric[] = [
     fromCounts: (tally) => availability(outcomesOfTally(tally)),
     coverage(view, tally) {
       const { started, succeeded, failed } = tally === undefined ? outcomesOf(view) : outcomesOfTally(tally);
-      return { requests: started, covered: succeeded + failed, inFlight: started - succeeded - failed };
+      return withOverdue(
+        { requests: started, covered: succeeded + failed, inFlight: started - succeeded - failed },
+        view,
+      );
     },
     whyUnknown(view, tally) {
       const { started, succeeded, failed } = tally === undefined ? outcomesOf(view) : outcomesOfTally(tally);
@@ -180,7 +183,7 @@ function latency(f: string | undefined, statistic: string): Metric {
       const coverage = latencyCoverage(view, tally, f);
       const { covered, inFlight } = coverage;
       if (value === null || inFlight === 0) return undefined;
-      if (isBacklogged(coverage, view, f)) {
+      if (isCensored(coverage)) {
         const { fraction = 1 } = STATISTICS[statistic]!;
         // The margin absorbs rounding when the percentile is exactly the slowest success.
         const rank = Math.max(0, fraction * (covered + inFlight) - 1e-9);
@@ -203,7 +206,16 @@ function latency(f: string | undefined, statistic: string): Metric {
 export function latencyCoverage(view: RunView, tally?: Tally, f?: string): Coverage {
   const { started, succeeded, failed } =
     tally === undefined ? outcomesOf(view, f) : outcomesOfTally(tally, f);
-  return { requests: started, covered: succeeded, inFlight: started - succeeded - failed };
+  return withOverdue(
+    { requests: started, covered: succeeded, inFlight: started - succeeded - failed },
+    view,
+    f,
+  );
+}
+
+function withOverdue(coverage: Coverage, view: RunView, f?: string): Coverage {
+  const overdue = coverage.inFlight === 0 ? 0 : Math.min(coverage.inFlight, countOverdue(view, f));
+  return overdue === 0 ? coverage : { ...coverage, overdue };
 }
 
 /** Bounds the mean of one part of the latency. A request in flight may have spent all its time in that part. */
@@ -211,7 +223,7 @@ export function latencyPartBounds(value: number | null, view: RunView, tally?: T
   const coverage = latencyCoverage(view, tally);
   const { covered, inFlight } = coverage;
   if (value === null || inFlight === 0) return undefined;
-  if (isBacklogged(coverage, view)) return inFlightBounds(value, Infinity);
+  if (isCensored(coverage)) return inFlightBounds(value, Infinity);
   const maxMs =
     tally === undefined
       ? (summarize(latenciesMs(view, undefined), "max") ?? 0)
@@ -222,11 +234,6 @@ export function latencyPartBounds(value: number | null, view: RunView, tally?: T
     0,
   );
   return inFlightBounds(value, value + excessMs / (covered + inFlight));
-}
-
-/** Whether the requests in flight are more or older than in a healthy run, so that their age says nothing about their final latency. */
-function isBacklogged(coverage: Coverage, view: RunView, f?: string): boolean {
-  return isCensored(coverage) || countOverdue(view, f) > 0;
 }
 
 function inFlightBounds(valueMs: number, highMs: number): Bounds | undefined {

@@ -459,7 +459,7 @@ function systems(
   }
   samples.columns.forEach(({ node, name }, column) => {
     const { isReplica, program, spec } = nodes[node]!;
-    const role = program.measures![name]?.role;
+    const role = program.measures?.[name]?.role;
     if (role === undefined) return;
     const sums = byName.get(nameOf({ isReplica, spec }))![role === "in-flight" ? "inFlight" : role];
     const pausedRow =

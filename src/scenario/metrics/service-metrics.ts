@@ -7,11 +7,16 @@ import { MIN_OVERDUE_US } from "./overdue.ts";
 export const serviceMetrics: readonly Metric[] = [
   count("requests", "arrived", "Requests that arrived at services, paused or not, repeated ones included."),
   count("requests repeated", "repeated", "Requests that arrived and had been sent before."),
-  count(
-    "requests waited",
-    "waited",
-    "Requests that had to wait for a slot, or for a paused service to resume.",
-  ),
+  {
+    ...sampled(
+      "requests waited",
+      "Requests that had to wait for a slot or for a paused node to resume, or for the CPU of a node without slots.",
+    ),
+    compute(view) {
+      const [waited, delayed] = [growth(view, "waited"), growth(view, "delayed")];
+      return waited === null ? delayed : waited + (delayed ?? 0);
+    },
+  },
   count("requests expired", "expired", "Requests that left the queue before a slot was free."),
   count("requests refused", "refused", "Requests that a service refused for want of room."),
   count("requests throttled", "throttled", "Requests over the rate limit of a service or a balancer."),
@@ -93,9 +98,9 @@ export const serviceMetrics: readonly Metric[] = [
   highest("dead letters", "dead letters", "", "The most messages that a queue had given up and kept."),
   highest(
     "longest queue",
-    "waiting",
+    "queued",
     "",
-    "The greatest number of requests or messages that waited at one node, including requests that waited for it to resume from a pause.",
+    "The greatest number of requests or messages that waited at one node of any program, including requests that waited for its CPU or for it to resume from a pause.",
   ),
   highest(
     "oldest message",
@@ -104,7 +109,7 @@ export const serviceMetrics: readonly Metric[] = [
     "The longest time that the next message to be delivered had waited in a queue. Unlike ApproximateAgeOfOldestMessage in SQS, it excludes messages that are delivered or prefetched but not acknowledged.",
   ),
   timeUntil("busy", "so many slots are in use"),
-  timeUntil("waiting", "so many requests wait for a slot"),
+  timeUntil("waiting", "so many requests wait for a slot, the CPU or the end of a pause", "queued"),
 ];
 
 function cacheHits(view: RunView): number | null {
@@ -172,16 +177,16 @@ function lastSampleUs({
   },
   untilUs,
 }: RunView): number {
-  const count = countLeading(taken.length, (index) => valueAt(taken, index)!.timeUs <= untilUs);
-  return count === 0 ? 0 : valueAt(taken, count - 1)!.timeUs;
+  const samples = countLeading(taken.length, (index) => valueAt(taken, index)!.timeUs <= untilUs);
+  return samples === 0 ? 0 : valueAt(taken, samples - 1)!.timeUs;
 }
 
-export function timeUntil(measure: string, says: string): Metric {
+export function timeUntil(name: string, says: string, measure = name): Metric {
   return {
-    ...sampled(`time until ${measure}`, ""),
+    ...sampled(`time until ${name}`, ""),
     unit: "ms",
     says:
-      `Time from the start, or from the beginning of the span, until ${says} at some node: \`time until ${measure} >= 40\`, or \`<= 5\`; ` +
+      `Time from the start, or from the beginning of the span, until ${says} at some node: \`time until ${name} >= 40\`, or \`<= 5\`; ` +
       "1 or more unless given. A node that is down never meets an upper limit. Ten times a second this is looked at, after ten minutes once a second. None when it never is so.",
     hasLevel: true,
     compute: (view) => firstTimeAt(view, measure),
@@ -267,5 +272,6 @@ export function hasCacheMisses({ cluster, untilUs }: RunView): boolean {
 }
 
 function measureAt(node: Node, measure: string, timeUs: number): number {
+  if (measure === "delayed") return node.delayed;
   return measureNode(node, timeUs)[Object.keys(node.program.measures!).indexOf(measure)]!;
 }

@@ -1,0 +1,77 @@
+import { describe, expect, it } from "vitest";
+import { createRun, isCensored, parseScenario } from "../../src/scenario/index.ts";
+import { programs } from "../../src/scenario/programs.ts";
+
+const OPEN_LOOP = "rate: 20/s, arrivals: constant";
+
+function run(services: string, faults: string, metrics: string, load = OPEN_LOOP) {
+  const scenario = parseScenario(
+    `lightcone: 1
+title: Queues
+services: { ${services} }
+clients: { api: { calls: front, ${load}, mix: { write: 100 }, policy: {} } }
+faults: [${faults}]
+run: { until: 10s }
+metrics: [${metrics}]`,
+    "test.yaml",
+  );
+  if (!scenario.ok) throw new Error(JSON.stringify(scenario.error));
+  const started = createRun(scenario.value);
+  started.advance();
+  return started.result();
+}
+
+/** The settings of the programs that need something other than `nodes: 1`. */
+const SETTINGS: Readonly<Record<string, string>> = {
+  service: "work: 1ms",
+  cache: "calls: back",
+  balancer: "calls: back",
+  queue: "calls: back",
+  stream: "groups: { g: { calls: back } }",
+  quorum: "nodes: 1, options: { n: 1, r: 1, w: 1 }",
+  chain: "nodes: 2",
+};
+const WITHOUT_CLIENTS = new Set(["clocks", "ping", "sentinel", "two-phase"]);
+const SERVERS = Object.keys(programs).filter((program) => !WITHOUT_CLIENTS.has(program));
+
+describe.each(SERVERS)("requests that wait at a node of %s", (program) => {
+  const settings = SETTINGS[program] ?? "nodes: 1";
+  const back = settings.includes("back") ? ", back: { work: 1ms }" : "";
+  const front = (extra = ""): string => `front: { program: ${program}, ${settings}${extra} }${back}`;
+  const metrics = "longest queue of front, requests waited of front to 8s, time until waiting >= 10 of front";
+
+  it("count during a pause", () => {
+    // 20 requests per second for 5 s. The tolerance of 2 is one sampling interval.
+    const result = run(front(), "{ at: 3s, pause: front, for: 5s }", metrics).metrics;
+    expect(Math.abs(result["longest queue of front"]! - 100)).toBeLessThanOrEqual(2);
+    expect(Math.abs(result["requests waited of front to 8s"]! - 100)).toBeLessThanOrEqual(2);
+    expect(Math.abs(result["time until waiting >= 10 of front"]! - 3500)).toBeLessThanOrEqual(100);
+  });
+
+  it("count while the CPU is busy", () => {
+    // Of 200 requests, a CPU can handle at most 10. Clients spread them over both nodes of a chain until one redirects them.
+    const longest = run(front(", cpu: 1s"), "", metrics).metrics["longest queue of front"];
+    expect(longest).toBeGreaterThanOrEqual(200 / (program === "chain" ? 2 : 1) - 12);
+    expect(longest).toBeLessThanOrEqual(200);
+  });
+});
+
+it("counts each request once when a node with a CPU backlog is paused", () => {
+  const { metrics } = run(
+    "front: { program: single-node, nodes: 1, cpu: 1s }",
+    "{ at: 2500ms, pause: front, for: 3s }, { at: 9s, crash: front }",
+    "longest queue to 5s, longest queue from 9500ms, requests waited to 8s",
+  );
+  // By 5 s, 100 requests have arrived, and 2 were handled before the pause.
+  expect(Math.abs(metrics["longest queue to 5s"]! - 98)).toBeLessThanOrEqual(1);
+  expect(metrics["longest queue from 9500ms"]).toBe(0);
+  expect(Math.abs(metrics["requests waited to 8s"]! - 159)).toBeLessThanOrEqual(1);
+});
+
+it("reports censoring if a lost request blocks a closed-loop client", () => {
+  const coverageWith = (faults: string) =>
+    run("front: { work: 10ms }", faults, "answered", "nodes: 1, think: 10ms").coverage["answered"];
+  const blocked = coverageWith("{ at: 3s, crash: front, for: 100ms }");
+  expect(blocked).toMatchObject({ inFlight: 1, overdue: 1 });
+  expect([isCensored(blocked), isCensored(coverageWith(""))]).toEqual([true, false]);
+});
