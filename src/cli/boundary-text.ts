@@ -65,15 +65,16 @@ export function describeBoundary(
 
 function safeFinding(
   { vary: [parameter, range], share = USUAL_SHARE }: BoundaryOptions,
-  { safe, noSafeValue, holds, confidence, untilUs }: BoundaryResult,
+  result: BoundaryResult,
 ): string[] {
+  const { safe, noSafeValue, holds, confidence, untilUs } = result;
   const often = `at least ${formatPercent(safeProbability(share))} of runs`;
   if (noSafeValue === "unreliable")
     return [`No safe value: no value in the range could be shown to hold in ${often}.`];
   if (noSafeValue === "too-few-runs") return ["No safe value yet: confirming one needs more runs."];
   if (safe === undefined) return [];
   return [
-    `Safe ${holds === "up-to" ? "up to" : "from"} ${parameter} = ${rangeValue(range, safe.value)}${formatScope(untilUs)}: there it holds in ${often}, with ${formatPercent(confidence)} confidence (${safe.held} of ${safe.runs}).`,
+    `Safe ${holds === "up-to" ? "up to" : "from"} ${parameter} = ${rangeValue(range, safe.value)}${formatScope(result)}: there it holds in ${often}, with ${formatPercent(confidence)} confidence (${safe.held} of ${safe.runs}).`,
     ...(untilUs === undefined ? [] : [formatConfirmation(safe.longRuns)]),
   ];
 }
@@ -106,7 +107,7 @@ function findings(
   const { kind, low, high, point, confidence, isPrecise, undecided, reversal } = result;
   const show = (value: number): string => rangeValue(range, round(value, range.high - range.low));
   const isTemporary = result.contradictions.some(({ contradiction }) => contradiction === "fails-later");
-  const scope = `${formatScope(result.untilUs)}${isTemporary ? " only" : ""}`;
+  const scope = `${formatScope(result)}${isTemporary ? " only" : ""}`;
   const whole = `from ${show(range.low)} to ${show(range.high)}`;
   switch (kind) {
     case "everywhere":

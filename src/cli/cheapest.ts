@@ -176,7 +176,7 @@ function problemOf(file: string, problem: string): InputError {
 
 function toJson(
   { keep, cost, share }: CheapestOptions,
-  { kind, best, tried, runs, untilUs }: CheapestResult,
+  { kind, best, tried, runs, untilUs, extendedToUs }: CheapestResult,
 ): object {
   const plain = ({ set, ...rest }: TriedSetting): object => ({
     parameters: Object.fromEntries(set),
@@ -191,6 +191,7 @@ function toJson(
     share,
     runs,
     ...(untilUs === undefined ? {} : { untilUs }),
+    ...(extendedToUs === undefined ? {} : { extendedToUs }),
     ...(best === undefined ? {} : { best: plain(best) }),
     tried: tried.filter((one) => one.runs > 0).map(plain),
   };

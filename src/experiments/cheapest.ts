@@ -9,7 +9,9 @@ import {
   formatContradiction,
   formatScope,
   LongRunCheck,
+  widenScope,
   type LongRunResult,
+  type Scope,
 } from "./long-runs.ts";
 import { shareInterval } from "./statistics/share.ts";
 import type { Estimate } from "./statistics/estimate.ts";
@@ -52,13 +54,13 @@ export interface TriedSetting {
   readonly evidence?: string;
   /** Long runs check the answer and the settings just below it. They do not count in `runs`, and can only turn `holds` into another verdict. */
   readonly longRuns?: LongRunResult;
-  /** Why `longRuns` is absent, if a long run exceeded the budget. */
+  /** Why `longRuns` is absent, if a long run exceeded the budget or the load had ended. */
   readonly longRunsSkipped?: string;
   /** Describes a backlog that the objective does not measure, and that kept growing in the longest runs that met it. */
   readonly growingBacklog?: string;
 }
 
-export interface CheapestResult {
+export interface CheapestResult extends Scope {
   /**
    * `found`: `best` meets the objective, and every cheaper setting fails. `none`: every setting fails. `inconclusive`: anything else.
    */
@@ -68,8 +70,6 @@ export interface CheapestResult {
   /** All, the cheapest first. */
   readonly tried: readonly TriedSetting[];
   readonly runs: number;
-  /** The duration of the runs that the result covers; absent if it is varied. */
-  readonly untilUs?: number;
 }
 
 interface Candidate {
@@ -113,7 +113,7 @@ export class CheapestSearch implements Experiment {
   #placed: readonly Candidate[] = [];
   #isLong = false;
   #runs = 0;
-  #untilUs: number | undefined;
+  #scope: Scope = {};
 
   constructor(plan: CheapestPlan) {
     this.#plan = plan;
@@ -165,7 +165,7 @@ export class CheapestSearch implements Experiment {
         one.longRuns!.take(row);
         continue;
       }
-      this.#untilUs = row.untilUs;
+      this.#scope = widenScope(this.#scope, row);
       one.runs++;
       const held = hasHeld(condition, row);
       if (held !== undefined) one.decided++;
@@ -188,8 +188,7 @@ export class CheapestSearch implements Experiment {
       : tried.every(({ verdict }) => verdict === "fails")
         ? "none"
         : "inconclusive";
-    const scope = this.#untilUs === undefined ? {} : { untilUs: this.#untilUs };
-    return { kind, ...(best === undefined ? {} : { best }), tried, runs: this.#runs, ...scope };
+    return { kind, ...(best === undefined ? {} : { best }), tried, runs: this.#runs, ...this.#scope };
   }
 
   /** Returns long runs of the answer, if there is one, and after those, of the settings that mostly fail just below it. */
@@ -283,11 +282,9 @@ export function formatCheapest(result: CheapestResult, formatSetting: (set: Swee
   return [formatAnswer(result, formatSetting), warning, note].filter((text) => text !== undefined).join(" ");
 }
 
-function formatAnswer(
-  { kind, best, tried, untilUs }: CheapestResult,
-  formatSetting: (set: SweepSet) => string,
-): string {
-  const scope = formatScope(untilUs);
+function formatAnswer(result: CheapestResult, formatSetting: (set: SweepSet) => string): string {
+  const { kind, best, tried } = result;
+  const scope = formatScope(result);
   if (kind === "none")
     return tried.some(({ longRuns }) => longRuns?.contradiction === "fails-later")
       ? "No combination keeps meeting the objective."

@@ -2,7 +2,7 @@
  * The conclusion of a search covers runs of the scenario's duration. These checks repeat the settings that it rests on with much longer
  * runs. They need no detector for a particular cause, so they also find a slight overload, a slowly draining reserve or a warm-up.
  */
-import { formatDuration } from "../base/index.ts";
+import { formatDuration, parseDuration } from "../base/index.ts";
 import { shareInterval } from "./statistics/share.ts";
 import type { LongRun, SweepRow } from "./sweep.ts";
 
@@ -74,7 +74,7 @@ export class LongRunCheck {
     };
   }
 
-  /** Why the check could not run, if its first run exceeded the budget. */
+  /** Why the check could not run, if its first run exceeded the budget or the load had ended. */
   get skipped(): string | undefined {
     return this.#skipped;
   }
@@ -125,9 +125,31 @@ export class LongRunCheck {
   }
 }
 
+/** The durations of the runs that the conclusion of a search rests on. */
+export interface Scope {
+  /** The scenario's duration; absent if it is varied. */
+  readonly untilUs?: number;
+  /** The duration of the longest run that was extended because it ended in a transient; absent if none was. */
+  readonly extendedToUs?: number;
+}
+
+/** Returns the scope that also covers the run of `row`. */
+export function widenScope(scope: Scope, { untilUs, extendedTo }: SweepRow): Scope {
+  if (untilUs === undefined) return scope;
+  const extended = extendedTo === undefined ? undefined : parseDuration(extendedTo);
+  return extended?.ok === true
+    ? { untilUs, extendedToUs: Math.max(extended.value, scope.extendedToUs ?? 0) }
+    : { ...scope, untilUs };
+}
+
 /** Returns the scope of a conclusion, such as " for runs of 30s"; empty if the duration is unknown or varies. */
-export function formatScope(untilUs: number | undefined): string {
-  return untilUs === undefined ? "" : ` for runs of ${formatDuration(untilUs)}`;
+export function formatScope({ untilUs, extendedToUs }: Scope): string {
+  if (untilUs === undefined) return "";
+  const extension =
+    extendedToUs === undefined
+      ? ""
+      : ` (extended to as much as ${formatDuration(extendedToUs)} if not yet settled)`;
+  return ` for runs of ${formatDuration(untilUs)}${extension}`;
 }
 
 /** Returns a sentence on the long runs that checked a recommended setting. */

@@ -5,6 +5,7 @@ import {
   createRun,
   delayClaim,
   findSettingConflicts,
+  hasLoadEnded,
   isOpenEnded,
   parseScenario,
   withoutOverridden,
@@ -91,7 +92,7 @@ export interface SweepRow {
   /** In a search that does not vary it: the duration of the scenario. */
   readonly untilUs?: number;
   readonly longRun?: LongRun;
-  /** Why a job with `isLong` has no `longRun`, if its long run exceeded the budget. */
+  /** Why a job with `isLong` has no `longRun`, if its long run exceeded the budget or the load had ended. */
   readonly longRunSkipped?: string;
 }
 
@@ -236,8 +237,13 @@ export class JobRunner {
     const isLong = job.isLong === true && claims.length > 0 && isOpenEnded(claims[0]!);
     const long = isLong ? this.#runLonger(source, scenario, job, LONG_RUN) : undefined;
     if (long === undefined) return { ...this.#decide(source, scenario, job, EXTENSIONS), untilUs };
-    if (typeof long === "string")
-      return { ...this.#decide(source, scenario, job, []), untilUs, longRunSkipped: long };
+    const skip = (longRunSkipped: string): SweepRow => ({
+      ...this.#decide(source, scenario, job, []),
+      untilUs,
+      longRunSkipped,
+    });
+    if (typeof long === "string") return skip(long);
+    if (hasLoadEnded(this.#run!.cluster, untilUs)) return skip("the load ends before the run does");
     const { result, whole, last, evidence, extendedTo } = long;
     const longRun = { untilUs: LONG_RUN * untilUs, whole: whole.verdict, last: last.verdict };
     return { ...this.#toRow(job, { ...result, claims: [whole] }), evidence, extendedTo, untilUs, longRun };

@@ -35,6 +35,7 @@ export {
   drainingBurst,
   fillingCache,
   growingBacklog,
+  hasLoadEnded,
   pendingReaction,
   spentReserve,
 } from "./metrics/recovery-evidence.ts";

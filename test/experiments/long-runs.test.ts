@@ -5,6 +5,7 @@ import {
   combinationsOf,
   conditionSettings,
   formatCheapest,
+  formatScope,
   readCondition,
   runJobs,
   type BoundaryResult,
@@ -72,6 +73,14 @@ describe("boundary", () => {
     expect([untilUs, contradictions[0]!.contradiction]).toEqual([2e6, "fails-later"]);
   });
 
+  it("states that runs were extended, and rejects a safe value whose backlog grows slowly", () => {
+    // The capacity is 50/s. Within 2 s, the latency would reach 1 s only at 75/s; within 20 s, at 52.5/s.
+    const result = boundary(scenario("s: { work: 20ms }"), "metric(latency max) < 1s");
+    expect(formatScope(result)).toBe(" for runs of 2s (extended to as much as 16s if not yet settled)");
+    expect(result.safe!.value).toBeLessThanOrEqual(50.1);
+    expect(result.safe!.value).toBeGreaterThan(45);
+  });
+
   it("reports that a burst allowance raises the threshold of a short run", () => {
     // The bucket admits 50/s + 8 / 2 s = 54/s in the run, and 50.4/s in a long one.
     const limited = scenario("s: { work: 1ms, limit: { rate: 50/s, burst: 8 } }");
@@ -111,8 +120,39 @@ describe("cheapest", () => {
     expect(result.tried.map(({ longRunsSkipped }) => longRunsSkipped)).toContain(reason);
   });
 
+  it("passes over a size whose backlog grows too slowly to fail a long run", () => {
+    // 1% over the capacity, the latency reaches only 220 ms in 20 s.
+    const [overloaded, sufficient] = sizes("metric(latency max) < 1s").tried;
+    expect([overloaded!.verdict, sufficient!.verdict]).toEqual(["undecided", "holds"]);
+    expect(overloaded!.evidence).toContain('the backlog of "s" grows');
+  });
+
+  it("states that runs were extended", () => {
+    // At 25 ms, the latency is 0.5 s after 2 s and 4 s after 16 s.
+    const result = cheapest(scenario("s: { work: 20ms }"), "metric(latency max) < 2s", "services.s.work", [
+      "25ms",
+      "19ms",
+    ]);
+    expect(formatCheapest(result, (set) => set[0]![1])).toContain(
+      "The cheapest for runs of 2s (extended to as much as 16s if not yet settled): 19ms",
+    );
+  });
+
+  it.each([
+    ["1s", "Longer runs were not checked: the load ends before the run does."],
+    ["1h", "It also held in 8 of 8 runs of 20s."],
+  ])("claims long runs only if the load continues: until %s", (until, sentence) => {
+    const text = scenario("s: { work: 20ms }").replace("rate: 50/s", `rate: 50/s, until: ${until}`);
+    const result = cheapest(text, "metric(latency max) < 100ms", "services.s.work", ["10ms", "5ms"]);
+    expect(formatCheapest(result, (set) => set[0]![1])).toContain(sentence);
+  });
+
   it("does not reject a count only because a long run has more", () => {
-    expect(sizes("metric(operations ok) < 110").tried[0]).toMatchObject({
+    const result = cheapest(scenario("s: { work: 20ms }"), "metric(operations ok) < 110", "services.s.work", [
+      "19ms",
+      "10ms",
+    ]);
+    expect(result.tried[0]).toMatchObject({
       verdict: "holds",
       longRuns: { held: 8 },
     });

@@ -97,7 +97,7 @@ it.each(["metric(error-budget) < 0.000001", "metric(longest queue) < 5000", "met
   "accepts %s only below the capacity",
   (condition) => {
     expect(evaluate(condition, "work: 5ms", STEADY).held).toBe(true);
-    expect(evaluate(condition, "work: 20ms", STEADY).held).not.toBe(true);
+    expect(evaluate(condition, "work: 20ms", STEADY).held).toBeUndefined();
   },
 );
 
@@ -156,13 +156,17 @@ describe.each(["full", "metrics"])("requests in flight at the end, recording %s"
   const run = (until: string): string => `run: { until: ${until}, record: ${record} }`;
 
   it.each([
-    ["twice the capacity", "work: 20ms", "5s"],
-    ["25% above the capacity", "work: 12.5ms", "5s"],
-    ["a backlog of few requests", "work: 20ms", "500ms"],
-  ])("meet no objective under overload: %s", (_, service, until) => {
-    for (const condition of ["metric(answered) > 0.99", "metric(latency p99) < 30s"]) {
+    ["twice the capacity", "work: 20ms", "5s", false],
+    // In these two, the latency stays below 30 s even in the longest run.
+    ["25% above the capacity", "work: 12.5ms", "5s", undefined],
+    ["a backlog of few requests", "work: 20ms", "500ms", undefined],
+  ])("meet no objective under overload: %s", (_, service, until, meetsLatency) => {
+    for (const [condition, expected] of [
+      ["metric(answered) > 0.99", undefined],
+      ["metric(latency p99) < 30s", meetsLatency],
+    ] as const) {
       const { held, evidence } = evaluate(condition, service, "rate: 100/s, policy: {}", run(until));
-      expect(held, evidence).not.toBe(true);
+      expect(held, evidence).toBe(expected);
       if (held === undefined) expect(evidence).toContain("grows by");
     }
     expect(evaluate("metric(latency p99) < 200ms", service, "rate: 100/s, policy: {}", run(until)).held).toBe(
@@ -280,7 +284,7 @@ describe.each(["full", "metrics"])("a service that is slower than the run, recor
 
   it("does not fail an objective because closed-loop clients wait for it", () => {
     const clients = "nodes: 4, think: 10ms, policy: {}";
-    expect(evaluate("metric(latency p99) < 9s", "work: 8s, slots: 1000", clients, run).held).not.toBe(false);
+    expect(evaluate("metric(latency p99) < 9s", "work: 8s, slots: 1000", clients, run).held).toBeUndefined();
   });
 
   it("meets its objective however the number of requests in flight varies", () => {

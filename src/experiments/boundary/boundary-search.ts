@@ -1,5 +1,5 @@
 import type { Experiment } from "../experiment.ts";
-import { LongRunCheck, type LongRunResult } from "../long-runs.ts";
+import { LongRunCheck, widenScope, type LongRunResult, type Scope } from "../long-runs.ts";
 import type { SweepJob, SweepRow } from "../sweep.ts";
 import type { BoundaryPlan } from "./boundary-plan.ts";
 import { hasHeld } from "./condition.ts";
@@ -12,7 +12,7 @@ import { addTrial, pool, type Trials } from "./trials.ts";
 /** The last sentence of a recovery verdict about a system that is unhealthy without the fault. */
 const BASELINE_ADVICE = /\. Remove [^.]* to get a healthy baseline/;
 
-export interface BoundaryResult {
+export interface BoundaryResult extends Scope {
   /**
    * `found`: the condition holds on one side of `point`. `everywhere`, `nowhere`: in at least the share, or less than it, of the
    * runs at every value of the range. `not-monotone`: there is more than one boundary. `undecided`: too few runs could tell.
@@ -44,11 +44,9 @@ export interface BoundaryResult {
   readonly undecidedReason?: string;
   /** Runs that were repeated with a later end because recovery was still in progress or the run ended in a transient. */
   readonly extended: number;
-  /** The duration of the runs that the result covers; absent if it is the varied parameter. */
-  readonly untilUs?: number;
-  /** Values at which long runs contradict those of that duration. They are not part of `trials`. */
+  /** Values at which long runs contradict those of the scenario's duration. They are not part of `trials`. */
   readonly contradictions: readonly (LongRunResult & { readonly at: number })[];
-  /** Why the long runs at some value were skipped, if they exceeded the budget. */
+  /** Why the long runs at some value were skipped, if they exceeded the budget or the load had ended. */
   readonly longRunsSkipped?: string;
   /** A backlog that the condition does not measure, and that kept growing in the last run in which one did although the condition held. */
   readonly growingBacklog?: { readonly at: number; readonly description: string };
@@ -109,7 +107,7 @@ export class BoundarySearch implements Experiment {
   #longRunsSkipped: string | undefined;
   #growingBacklog: BoundaryResult["growingBacklog"];
   #extended = 0;
-  #untilUs: number | undefined;
+  #scope: Scope = {};
   /** The check that the last runs belong to, if they were long ones. */
   #probe: Probe | undefined;
   /** The checks beside the threshold; defined once all other runs are done. */
@@ -147,7 +145,7 @@ export class BoundarySearch implements Experiment {
     if (this.#probe !== undefined) return this.#takeLongRuns(this.#probe, rows);
     const undecidedBefore = this.#undecided;
     for (const [index, row] of rows.entries()) {
-      this.#untilUs = row.untilUs;
+      this.#scope = widenScope(this.#scope, row);
       const at = this.#placed[index]!;
       const before = this.#trials.get(at) ?? { at, held: 0, runs: 0, undecided: 0 };
       const didHold = hasHeld(this.#plan.condition, row);
@@ -186,7 +184,7 @@ export class BoundarySearch implements Experiment {
       extended: this.#extended,
       ...(this.#growingBacklog === undefined ? {} : { growingBacklog: this.#growingBacklog }),
       ...(this.#longRunsSkipped === undefined ? {} : { longRunsSkipped: this.#longRunsSkipped }),
-      ...(this.#untilUs === undefined ? {} : { untilUs: this.#untilUs }),
+      ...this.#scope,
       contradictions: this.#contradictions.toSorted((one, other) => one.at - other.at),
       trials,
     } as const;

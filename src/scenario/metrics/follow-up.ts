@@ -1,5 +1,5 @@
 /** Continues a copy of a finished run past its end, to learn what becomes of the requests in flight and of the backlogs. */
-import { mean, valuesOf } from "../../base/index.ts";
+import { formatDuration, mean, valuesOf } from "../../base/index.ts";
 import { Cluster } from "../../cluster/index.ts";
 import { toOperations } from "../../history/index.ts";
 import { Trace } from "../../kernel/index.ts";
@@ -50,6 +50,8 @@ const SAMPLES = 64;
 const NOTABLE_BACKLOG = 0.01;
 /** After this many requests, a notable backlog is long enough for its growth to be detected. */
 const MAX_EXTENDED_REQUESTS = 10_000;
+/** Over this many requests, a backlog that is caused by random arrivals or service times also shrinks at times. */
+const MIN_REQUESTS_FOR_SLOW_GROWTH = 400;
 
 const followUps = new WeakMap<RunView, Map<string, FollowUp>>();
 
@@ -71,10 +73,10 @@ function follow(run: RunView, reachesEnd: boolean, of: readonly string[] | undef
   const groupsAtEnd = clientGroups(run.cluster, Infinity);
   const asIs = { view: run, endUs: untilUs, groupsAtEnd, groups: groupsAtEnd };
   const burst = drainingBurst(run.cluster);
-  const backlog = growingBacklog(run.cluster);
   const systems = sampledSystems(run.cluster);
   const bursts = systems.map((system) => ({ name: system.name, backlog: system.burst }));
   const requests = countRequests(groupsAtEnd);
+  const backlog = growingBacklog(run.cluster) ?? findSlowGrowth(systems, requests, untilUs);
   const mayGrow =
     reachesEnd &&
     (backlog !== undefined ||
@@ -208,6 +210,27 @@ export function copyOf(
 function endsHigh({ backlog }: Backlog): boolean {
   const usual = mean(backlog);
   return (backlog.at(-1) ?? 0) > usual + 2 * Math.sqrt(usual) + 2;
+}
+
+/**
+ * Describes a backlog that rises in every quarter of a run and never shrinks by more than one request. A slight overload with constant
+ * arrivals looks like this long before its backlog stands out by its length.
+ */
+function findSlowGrowth(systems: readonly Backlog[], requests: number, untilUs: number): string | undefined {
+  if (requests < MIN_REQUESTS_FOR_SLOW_GROWTH) return undefined;
+  const growing = systems.find(({ backlog }) => {
+    let peak = 0;
+    for (const length of backlog) {
+      if (length < peak - 1) return false;
+      peak = Math.max(peak, length);
+    }
+    const size = Math.floor(backlog.length / 4);
+    const quarter = (index: number): number => mean(backlog.slice(index * size, (index + 1) * size));
+    return size > 0 && [1, 2, 3].every((index) => quarter(index) >= quarter(index - 1) + 0.5);
+  });
+  if (growing === undefined) return undefined;
+  const owner = growing.name === "" ? "the service" : `"${growing.name}"`;
+  return `the backlog of ${owner} grows steadily, to ${growing.backlog.at(-1)} at ${formatDuration(untilUs)}`;
 }
 
 /** Whether a backlog in the last tenth of a run is a notable fraction of the run's requests. */

@@ -294,6 +294,11 @@ export function unconfirmedRequests({
   return undefined;
 }
 
+/** Whether a finished run has generated load, and all of it stopped by `endUs` or used up its number of requests. */
+export function hasLoadEnded({ nodes }: Cluster, endUs: number): boolean {
+  return nodes.some((node) => loadOf(node) !== undefined) && !nodes.some((node) => isSending(node, endUs));
+}
+
 function isSending(node: Node, endUs: number): boolean {
   const load = loadOf(node);
   if (load === undefined || (load.untilUs ?? Infinity) <= endUs) return false;

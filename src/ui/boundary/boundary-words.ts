@@ -1,5 +1,5 @@
 import { counted, formatDuration, formatPercent, formatTime } from "../../base/index.ts";
-import type { BoundaryResult, LoadQuestion, Trials } from "../../experiments/index.ts";
+import { formatScope, type BoundaryResult, type LoadQuestion, type Trials } from "../../experiments/index.ts";
 import { countText } from "../format/time.ts";
 import type { BoundaryAddress } from "./boundary-address.ts";
 import type { Capacity } from "./capacity.ts";
@@ -56,14 +56,11 @@ export function formatCapacity({ low, high }: Capacity): string {
   return `The capacity without faults is ${bounds} requests per second. Longer runs measure it more precisely.`;
 }
 
-function safeAnswer(
-  { safe, noSafeValue, holds, confidence }: BoundaryResult,
-  untilUs: number,
-  isSettled: boolean,
-): Answer | undefined {
+function safeAnswer(result: BoundaryResult, untilUs: number, isSettled: boolean): Answer | undefined {
+  const { safe, noSafeValue, holds, confidence } = result;
   if (safe !== undefined)
     return {
-      says: `Safe load: ${holds === "up-to" ? "up to" : "at least"} ${safe.value} requests per second, for runs of ${formatTime(untilUs)}.`,
+      says: `Safe load: ${holds === "up-to" ? "up to" : "at least"} ${safe.value} requests per second,${formatScope({ ...result, untilUs })}.`,
       more: `At that load it recovers in at least ${formatPercent(safe.probability)} of runs, with ${formatPercent(confidence)} confidence.`,
     };
   if (noSafeValue === "unreliable")
