@@ -47,8 +47,7 @@ interface TimerProps {
 }
 
 function Timer({ node, name, dueUs }: TimerProps): ReactNode {
-  // While a run plays the frame is a little behind: its timer may have fired since.
-  const leftUs = usePlayhead((state) => Math.max(-100, Math.round((dueUs - state.timeUs) / 100) * 100));
+  const leftUs = Math.round((dueUs - useShownTimeUs()) / 100) * 100;
   return (
     <button type="button" className="line" onClick={() => goToTimer(node, name, dueUs)}>
       <span>{name}</span>
@@ -75,10 +74,18 @@ function goToTimer(node: number, name: string, dueUs: number): void {
   announce(`The ${name} timer did not fire then: it was set anew or stopped before`);
 }
 
-/** The frame is of the last event; the clock goes on from there to the playhead. */
+/**
+ * Returns the virtual time that the panel describes, µs. A frame holds the state after the last event, which remains valid up to a
+ * stopped playhead. During playback the frame lags behind, and its timers may have fired since, so the frame's own time applies.
+ */
+function useShownTimeUs(): number {
+  const frameUs = useRun((state) => state.frame?.timeUs ?? 0);
+  return usePlayhead((state) => (state.isPlaying ? frameUs : Math.max(frameUs, Math.round(state.timeUs))));
+}
+
 function LocalTime({ clock }: { readonly clock: NodeFrame["clock"] }): ReactNode {
   const frameUs = useRun((state) => state.frame?.timeUs ?? 0);
-  const sinceUs = usePlayhead((state) => Math.max(0, Math.round(state.timeUs) - frameUs));
+  const sinceUs = useShownTimeUs() - frameUs;
   const localUs = clock.localUs + sinceUs * (1 + clock.driftPpm / 1e6);
   const offUs = localUs - frameUs - sinceUs;
   return (
