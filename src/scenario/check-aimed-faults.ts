@@ -57,6 +57,8 @@ function checkChange(
   path: Path,
 ): Problem[] {
   if (Object.keys(to).length === 0) return [{ path: [...path, "to"], problem: "nothing is changed" }];
+  const isSystem = (word: string): boolean =>
+    nodes.replicas.includes(word) || nodes.systems.some(({ name }) => name === word);
   return change.flatMap((word): Problem[] => {
     const groups = nodes.groups.filter(({ name, clients }) => name === word || clients.includes(word));
     if (
@@ -71,6 +73,9 @@ function checkChange(
           accepted: ["policy: {} for these clients"],
         },
       ];
+    // The target may be in a section that has an error of its own.
+    if (groups.length === 0 && !(nodes.areReplicasKnown && (nodes.areClientsKnown || isSystem(word))))
+      return [];
     const known =
       groups.length > 0
         ? ["policy"]

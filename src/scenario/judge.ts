@@ -17,7 +17,7 @@ import { costValue } from "./metrics/objective-value.ts";
 import { recoveryOfView } from "./metrics/recovery.ts";
 import { outcomesOfRun } from "./metrics/operation-metrics.ts";
 import { countOverdue } from "./metrics/overdue.ts";
-import { discardedMessages, growingBacklog } from "./metrics/recovery-evidence.ts";
+import { discardedMessages, growingBacklog, pendingReaction } from "./metrics/recovery-evidence.ts";
 import { runChecks } from "./run-check.ts";
 import { worstVerdict, type Scenario, type Verdict } from "./scenario.ts";
 import { findSkippedChecks, hasUnstoredWrites } from "./skipped-checks.ts";
@@ -132,13 +132,15 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
     ((isCounting && recovery === undefined) ||
       checks.some(({ name }) => Object.hasOwn(DELIVERY_CHECKS, name)));
   const hasAcknowledged = isCounting && view.operations.some((one) => isUpdate(one) && one.type === "ok");
+  const growth = done && recovery === undefined ? growingBacklog(cluster) : undefined;
+  const pending = growth === undefined ? undefined : pendingReaction(cluster, 0);
   const summary = summarizeRun({
     checks,
     claims,
     requests: outcomesOfRun(view),
     recovery,
     overdue: recovery?.kind === "not-recovered" ? countOverdue(view) : 0,
-    growingBacklog: done && recovery === undefined ? growingBacklog(cluster) : undefined,
+    growingBacklog: pending === undefined ? growth : `${growth!}, but ${pending}`,
     lostUpdates:
       isCounting && !hasUnstoredWrites(scenario)
         ? (lost ?? lostUpdates.compute(view) ?? undefined)

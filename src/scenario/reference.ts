@@ -170,7 +170,7 @@ function checksPart(): string[] {
     "the violation of a variant that a claim's `with` creates.",
     "",
     "`lightcone run`, `lightcone claims` and the web app lead with the run's main result (`summary` in JSON). It is the first of these",
-    "that applies: a violated check, no recovery, an early stop, fewer than half of the requests succeeding, a backlog that keeps growing,",
+    "that applies: a violated check, no recovery, an early stop, fewer than half of the requests succeeding, a backlog that is still growing,",
     "an undecided check. Otherwise it is the check that passed or, for services without `checks`, the recovery or the availability.",
     "The main result describes the simulated system; the exit code depends only on checks and claims. A self-check of the simulator",
     "(`service/littles-law`) is reported only if it fails or `checks` names it.",

@@ -80,7 +80,11 @@ export function summarizeRun(facts: RunFacts): Summary {
     recovery?.status === "ok" ? undefined : having("failed", requests),
     facts.growingBacklog === undefined
       ? undefined
-      : { status: "degraded" as const, title: "Backlog keeps growing", detail: facts.growingBacklog },
+      : {
+          status: "degraded" as const,
+          title: "Backlog is still growing at the end",
+          detail: facts.growingBacklog,
+        },
     concludeDiscards(facts.discardedMessages ?? new Map()),
     concludeUndelivered(facts),
     checksLead ? checks : undefined,

@@ -124,7 +124,7 @@ describe("cheapest", () => {
     // 1% over the capacity, the latency reaches only 220 ms in 20 s.
     const [overloaded, sufficient] = sizes("metric(latency max) < 1s").tried;
     expect([overloaded!.verdict, sufficient!.verdict]).toEqual(["undecided", "holds"]);
-    expect(overloaded!.evidence).toContain('the backlog of "s" grows');
+    expect(overloaded!.evidence).toContain('the backlog of "s" grew');
   });
 
   it("states that runs were extended", () => {

@@ -122,7 +122,7 @@ describe("an overload", () => {
     const queue = "program: queue, room: 5000, calls: w }, w: { work: 20ms";
     expect(evaluate("metric(answered of users) > 0.99", queue, STEADY)).toMatchObject({
       held: true,
-      growingBacklog: expect.stringContaining('"s" grows by'),
+      growingBacklog: expect.stringContaining('"s" grew by'),
     });
   });
 
@@ -167,7 +167,7 @@ describe.each(["full", "metrics"])("requests in flight at the end, recording %s"
     ] as const) {
       const { held, evidence } = evaluate(condition, service, "rate: 100/s, policy: {}", run(until));
       expect(held, evidence).toBe(expected);
-      if (held === undefined) expect(evidence).toContain("grows by");
+      if (held === undefined) expect(evidence).toContain("grew by");
     }
     expect(evaluate("metric(latency p99) < 200ms", service, "rate: 100/s, policy: {}", run(until)).held).toBe(
       false,
@@ -308,7 +308,7 @@ it.each([
   const clients = "rate: 50/s, keys: 100000, arrivals: constant, policy: {}";
   expect(evaluate("metric(latency p99) < 200ms", services, clients, "run: { until: 3s }")).toMatchObject({
     held: true,
-    growingBacklog: expect.stringContaining("grows by"),
+    growingBacklog: expect.stringContaining("grew by"),
   });
 });
 

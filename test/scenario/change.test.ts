@@ -77,3 +77,17 @@ run: { until: 2s }
     [12, "nothing is changed"],
   ]);
 });
+
+it("does not reject a change because another service has an error", () => {
+  const parsed = parseScenario(
+    `lightcone: 1
+title: Typo
+services: { q: { program: queue, calls: s, late: ignored }, s: { work: 5ms } }
+clients: { p: { calls: q, rate: 1/s } }
+faults: [{ at: 1s, change: s, to: { work: 200ms } }]
+run: { until: 2s }
+`,
+    "typo.yaml",
+  );
+  expect(parsed.ok ? [] : parsed.error.map(({ problem }) => problem)).toEqual(['unknown late "ignored"']);
+});

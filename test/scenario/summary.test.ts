@@ -74,8 +74,20 @@ describe("the main result of a run", () => {
       `services: { q: { program: queue, calls: s }, s: { work: ${work} } }
 clients: { c: { calls: q, rate: 50/s, mix: { write: 1 } } }
 run: { until: 10s }`;
-    expect(run(queue("100ms")).summary).toMatchObject({ status: "degraded", title: "Backlog keeps growing" });
+    expect(run(queue("100ms")).summary).toMatchObject({
+      status: "degraded",
+      title: "Backlog is still growing at the end",
+    });
     expect(run(queue("1ms")).summary).toMatchObject({ status: "ok", title: "100% of requests succeeded" });
+  });
+
+  it("names the scheduled flush that a growing backlog waits for", () => {
+    const { summary } =
+      run(`services: { q: { program: cache, calls: s, writes: behind, delay: 60s }, s: { work: 1ms } }
+clients: { c: { calls: q, rate: 50/s, mix: { write: 1 } } }
+checks: []
+run: { until: 10s }`);
+    expect(summary.detail).toMatch(/, but the write-behind timer of q1 does not fire until 61s$/);
   });
 
   it("is the recovery of a service after a fault", () => {

@@ -266,7 +266,11 @@ function confirmRecovery(findings: readonly Finding[], evidence: RecoveryEvidenc
     return inconclusive(evidence, `backlogs are sampled only every ${formatTime(stepUs)} this late in a run`);
   if (evidence.mask !== undefined)
     return haveClientsStopped(evidence)
-      ? inconclusive(evidence, `${evidence.mask.description}, but the clients have stopped`, KEEP_SENDING)
+      ? inconclusive(
+          evidence,
+          `${evidence.mask.description}${evidence.mask.isStoppedClient === true ? "" : ", but the clients have stopped"}`,
+          KEEP_SENDING,
+        )
       : inconclusive(evidence, evidence.mask.description, evidence.mask.advice);
   if (evidence.hasLastingFault && countRequests(evidence, 0, evidence.faultStartUs, "succeeded") === 0)
     return inconclusive(
@@ -277,7 +281,7 @@ function confirmRecovery(findings: readonly Finding[], evidence: RecoveryEvidenc
   const successes = countRequests(evidence, faultEndUs, Infinity, "succeeded");
   if (successes >= (isLasting ? MIN_LASTING_SUCCESSES : 1)) {
     const asyncSystems = systems
-      .filter(({ isAsync }) => evidence.hasLastingFault && isAsync)
+      .filter(({ isAsync, defersWrites }) => evidence.hasLastingFault && (isAsync || defersWrites))
       .map(({ name }) => name);
     const recovered = {
       kind: "recovered",

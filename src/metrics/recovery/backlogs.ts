@@ -251,7 +251,7 @@ function checkBacklog(label: string, level: Level, isDropping: boolean, evidence
     blocks.length > 0 && splitIntoBlocks(late).every((block) => block.some((value) => value <= normal));
   if (settled < after.length && (isMostlyNormal || isRecurrent))
     return { state: "normal", normalFromUs: timeOfIndex(settled, evidence) };
-  const description = `${label} stays at about ${formatNumber(Math.round(mean(late)))}`;
+  const description = `${label} is ${after.at(-1)!} at ${formatTime(level.lastSampleUs)}, with a recent mean of ${formatNumber(Math.round(mean(late)))}`;
   if (blocks.length === 0)
     return {
       state: "improving",
@@ -275,7 +275,10 @@ function checkBacklog(label: string, level: Level, isDropping: boolean, evidence
   }
   if (canDrain) return wandering(label, level);
   const isStuck = (isDropping || isMeanReverting(level)) && blocks.every((value) => value > normal);
-  return isStuck ? { state: "degraded", description } : { ...wandering(label, level), state: "unclear" };
+  const baseline = formatNumber(Math.round(level.baselineMean));
+  return isStuck
+    ? { state: "degraded", description: `${description} against a baseline of ${baseline}` }
+    : { ...wandering(label, level), state: "unclear" };
 }
 
 /** Whether a level without a clear trend can return to its baseline by chance. */
@@ -343,7 +346,7 @@ function isGrowing(level: Level): boolean {
 function growing(label: string, level: Level): Finding {
   const steps = differences(level.blocks);
   const perSecond = (sustainedStep(steps) * 1e6) / level.blockUs;
-  const description = `${label} grows by ${formatNumber(perSecond)} per second, to ${level.after.at(-1)!} at ${formatTime(level.lastSampleUs)}`;
+  const description = `${label} grew by ${formatNumber(perSecond)} per second, to ${level.after.at(-1)!} at ${formatTime(level.lastSampleUs)}`;
   // Growth that slows down can turn around, for example while a cache fills.
   const drawdown = maximum(level.late) - level.late.at(-1)!;
   const noise = Math.max(standardDeviation(differences(level.late)), standardDeviation(steps.slice(0, -1)));

@@ -38,7 +38,9 @@ export interface RecoveryEvidence {
   /** Describes a timer, cooldown or scheduled fault that can still change the outcome after the end of the run. */
   readonly pendingAction: string | undefined;
   /** Describes cached data or a reserve that can still hide a lasting fault. */
-  readonly mask: { readonly description: string; readonly advice?: Advice } | undefined;
+  readonly mask:
+    | { readonly description: string; readonly advice?: Advice; readonly isStoppedClient?: true }
+    | undefined;
   /** For each client group and system that is down or can reach a system that is: the nearest one, preferably not behind a cache. */
   readonly outages: ReadonlyMap<string, Outage>;
 }
@@ -64,6 +66,8 @@ export interface SystemEvidence {
   readonly name: string;
   /** Whether it responds before it processes a request, so that its clients do not notice a backlog or a loss. */
   readonly isAsync: boolean;
+  /** Whether it does so for writes only, as a write-behind cache does. */
+  readonly defersWrites: boolean;
   readonly backlog: readonly number[];
   readonly inFlight: readonly number[];
   readonly warmth: readonly number[];

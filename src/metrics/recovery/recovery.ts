@@ -15,6 +15,8 @@ export type Recovery =
       readonly resolutionUs?: number;
       /** Given under a lasting fault or reconfiguration: the asynchronous systems. They keep up, but may deliver more slowly than before. */
       readonly asyncSystems?: readonly string[];
+      /** Given if a continuation of the run to `endUs` has a clearly different recovery time, µs. */
+      readonly lookahead?: { readonly endUs: number; readonly recoveryTimeUs: number };
     }
   | {
       readonly kind: "not-recovered";
@@ -48,7 +50,7 @@ export function formatRecovery(recovery: Recovery): { readonly title: string; re
       title: `No recovery within ${formatTime(recovery.withinUs)}`,
       reason: [recovery.reason, ...origin].join("; "),
     };
-  const { recoveryTimeUs, resolutionUs, asyncSystems } = recovery;
+  const { recoveryTimeUs, resolutionUs, asyncSystems, lookahead } = recovery;
   const notes = [
     ...(asyncSystems === undefined
       ? []
@@ -56,6 +58,11 @@ export function formatRecovery(recovery: Recovery): { readonly title: string; re
           `the fault or change persists, and delivery by ${asyncSystems.map((name) => `"${name}"`).join(", ")} may be slower than before`,
         ]),
     ...origin,
+    ...(lookahead === undefined
+      ? []
+      : [
+          `the recovery time is uncertain: it is ${formatTime(lookahead.recoveryTimeUs)} if the run continues to ${formatTime(lookahead.endUs)}`,
+        ]),
     ...(resolutionUs === undefined ? [] : [`backlogs are sampled every ${formatTime(resolutionUs)}`]),
   ];
   const time = `${resolutionUs === undefined ? "after" : "within"} ${formatTime(recoveryTimeUs)}`;

@@ -454,6 +454,7 @@ function systems(
       byName.set(name, {
         name,
         isAsync,
+        defersWrites: program.defersWrites?.(spec.options) === true,
         backlog: zeros(),
         inFlight: zeros(),
         warmth: zeros(),
@@ -590,6 +591,7 @@ function maskOf(cluster: Cluster, faultEndUs: number): RecoveryEvidence["mask"] 
   if (stopped !== undefined)
     return {
       description: `the client ${stopped.name} has stopped, so its requests are missing from the load`,
+      isStoppedClient: true,
     };
   // No caller has a fallback, so a system that is down only goes unnoticed while it is rarely needed.
   const outages = findOutages(nodes);

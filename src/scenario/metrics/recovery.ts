@@ -183,6 +183,9 @@ const RUNAWAY_FACTOR = 20;
 /** The events that a continuation may always take, even if it only improves the advice of an inconclusive verdict. */
 const CHEAP_EVENTS = 1_000_000;
 
+/** Two recovery times agree if the longer one is at most twice the shorter one plus this, µs. */
+const RECOVERY_TIME_SLACK_US = 1_000_000;
+
 interface Continuation {
   readonly cluster: Cluster;
   readonly latest: RecoveryEvidence;
@@ -270,6 +273,11 @@ function lookAhead(run: RunView, fromUs: number, initial: RecoveryEvidence, reco
           needsLongerRun: false,
         },
       );
+    const [nowUs, laterUs] = [recovery.recoveryTimeUs, later.recoveryTimeUs];
+    const isComparable =
+      later.faultEndUs === recovery.faultEndUs && later.resolutionUs === recovery.resolutionUs;
+    if (isComparable && Math.max(nowUs, laterUs) > 2 * Math.min(nowUs, laterUs) + RECOVERY_TIME_SLACK_US)
+      return { ...recovery, lookahead: { endUs: latest.endUs, recoveryTimeUs: laterUs } };
   }
   const blocked = new Set(recovery.kind === "not-recovered" ? blockedByOutage(initial) : []);
   // Clients that fail until their load ends leave nothing to observe, which is no sign of recovery.

@@ -75,6 +75,7 @@ export const cache: Program<CacheState, ClientRequest | ClientReply, CacheOption
   cooldowns: ({ downstream }, nowUs) => downstream.flatMap(({ caller }) => cooldownsOf(caller, nowUs)),
   storedData: ({ refreshedUs, options: { ttl = Infinity, stale } }) =>
     refreshedUs === undefined ? undefined : { refreshedUs, lifetimeUs: ttl + stale },
+  defersWrites: ({ writes }) => writes === "behind",
   isAdaptive: () => true,
   spentReserve: ({ downstream }) => downstream.map(({ caller }) => spentReserveOf(caller)).find(Boolean),
   outstanding: ({ downstream }) => downstream.flatMap(({ caller }) => outstandingOf(caller)),

@@ -146,28 +146,28 @@ describe("not recovered", () => {
       "s: { work: 10ms }",
       reads("rate: 50/s, policy: {}"),
       "{ at: 5s, load: p, to: 200/s }",
-      /the backlog of "s" grows by (9\d|10\d)\b.* per second, to \d+ at [\d.]+ s/,
+      /the backlog of "s" grew by (9\d|10\d)\b.* per second, to \d+ at [\d.]+ s/,
     ],
     [
       "overload of shared cores",
       "s: { work: 10ms, slots: 10000, cores: 1 }",
       reads("rate: 50/s, policy: {}"),
       "{ at: 5s, load: p, to: 150/s }",
-      /the backlog of "s" grows/,
+      /the backlog of "s" grew/,
     ],
     [
       "an outbox that cannot publish",
       "s: { program: single-node, nodes: 1, options: { publishes: t } }, t: { program: single-node, nodes: 1 }",
       "p: { calls: s, rate: 50/s, mix: { write: 1 } }",
       "{ at: 5s, cut: [s, t] }",
-      /the backlog of "s" grows/,
+      /the backlog of "s" grew/,
     ],
     [
       "a write-behind cache with few keys and no store",
       "q: { program: cache, calls: s, writes: behind }, s: { program: single-node, nodes: 1 }",
       "p: { calls: q, rate: 50/s, keys: 2, mix: { write: 1 } }",
       "{ at: 5s, crash: s }",
-      /the backlog of "q" grows/,
+      /the backlog of "q" grew/,
     ],
     [
       "a slow server although the load has changed too",
@@ -237,7 +237,7 @@ describe("not recovered", () => {
       "q: { program: queue, calls: s }, s: { work: 10ms }",
       writes("rate: 50/s"),
       "{ at: 5s, crash: s }",
-      /"s" is down or paused; the backlog of "q" grows/,
+      /"s" is down or paused; the backlog of "q" grew/,
     ],
     [
       "a queue that drops what it cannot hold",
@@ -496,7 +496,7 @@ it("reports the growing backlog of a replica that stays paused", () => {
   const clients = reads("rate: 200/s, target: random, policy: { timeout: 50ms }");
   expect(recoveryOf("s: { work: 1ms, replicas: 25 }", clients, "{ at: 5s, pause: s1 }")).toMatchObject({
     kind: "not-recovered",
-    reason: expect.stringMatching(/backlog of "s" grows by [78]/),
+    reason: expect.stringMatching(/backlog of "s" grew by [78]/),
   });
 });
 
@@ -775,7 +775,7 @@ it("reports the growth rate of a backlog without a one-time jump", () => {
     reads("rate: 50/s, arrivals: constant, policy: {}"),
     "{ at: 5s, load: p, to: 150/s }",
   );
-  expect(recovery).toHaveProperty("reason", expect.stringMatching(/grows by (49|50|51)\b/));
+  expect(recovery).toHaveProperty("reason", expect.stringMatching(/grew by (49|50|51)\b/));
 });
 
 describe("the advice of an inconclusive verdict", () => {
