@@ -24,8 +24,8 @@ export function callGraphOf({ nodes, calls, measures }: RunInfo): readonly CallG
     if (known === undefined) members.set(name, [id]);
     else known.push(id);
   }
-  // A store counts no requests, although it may report a backlog.
-  const measured = new Set(measures.filter(({ kind }) => kind === "total").map(({ node }) => node));
+  // A store does not count arrivals, although it has a backlog and delayed requests.
+  const measured = new Set(measures.filter(({ name }) => name === "arrived").map(({ node }) => node));
   const kindOf = (id: number): CallGroup["kind"] => {
     const { kind, program } = nodes[id]!;
     if (kind === "client") return "clients";
