@@ -230,7 +230,7 @@ function findSlowGrowth(systems: readonly Backlog[], requests: number, untilUs: 
   });
   if (growing === undefined) return undefined;
   const owner = growing.name === "" ? "the service" : `"${growing.name}"`;
-  return `the backlog of ${owner} grows steadily, to ${growing.backlog.at(-1)} at ${formatDuration(untilUs)}`;
+  return `the backlog of ${owner} grew steadily, to ${growing.backlog.at(-1)} at ${formatDuration(untilUs)}`;
 }
 
 /** Whether a backlog in the last tenth of a run is a notable fraction of the run's requests. */
