@@ -119,7 +119,8 @@ function fateOf(
   from: NodeId,
   dropReason: number,
 ): EventKind {
-  if ((queued & ARRIVED) !== 0) return node.status === "down" ? EventKind.dropDown : EventKind.deliver;
+  if ((queued & ARRIVED) !== 0) return EventKind.deliver;
+  if (dropReason === DropReason.crash) return EventKind.dropDown;
   if (dropReason === DropReason.loss) return EventKind.dropLoss;
   if (dropReason === DropReason.cut) return EventKind.dropCut;
   if (dropReason === DropReason.overflow) return EventKind.dropOverflow;

@@ -1,8 +1,9 @@
 import type { Cluster } from "./cluster.ts";
 import { closeAll } from "./connections.ts";
 import { loseUnsynced, readDurable } from "./disk.ts";
-import { EventKind, kindOf } from "./event-kind.ts";
+import { ARRIVED, EventKind, kindOf } from "./event-kind.ts";
 import type { Operation } from "./fault.ts";
+import { DropReason } from "./network.ts";
 import type { Node } from "./node.ts";
 import type { ClientRequest, Load, Message, NodeId } from "./program.ts";
 import { releaseRequests, saveTotals } from "./samples.ts";
@@ -13,28 +14,43 @@ import { markUsed } from "./unused-faults.ts";
 /** Volatile state and unsynced writes are lost, timers are disarmed, connections closed, whatever waited for the node is gone. */
 export function crash(cluster: Cluster, node: Node): void {
   if (node.status === "down") return;
-  const { backlog, state } = node;
+  const { state } = node;
   saveTotals(node, cluster.nowUs);
   node.status = "down";
   node.state = undefined;
-  node.backlog = [];
-  node.held = undefined;
   node.deferred = [];
   node.outages = node.outages.filter((outage) => outage.kind !== "paused");
-  node.busyUntilUs = 0;
   disarm(cluster, node);
   updateWorkClock(cluster, node);
   if (node.disk.lied.length > 0) markUsed(cluster, node, "lie");
   loseUnsynced(node.disk, flushInterval(cluster, node));
   if (state !== undefined)
     node.accounting = node.program.saveAccounting?.(state, readDurable(node.disk), node.context);
-  const { queue } = cluster.kernel;
-  for (const { kind, peer, tag, extra, cause, payload } of backlog) {
-    if (kindOf(kind) !== EventKind.deliver) continue;
-    queue.schedule(queue.nowUs, kind, node.id, peer, tag, extra, cause, payload);
-  }
+  dropQueued(cluster, node);
   closeAll(cluster, node);
   cluster.recorder.note(node.id, "status", "down", 0);
+}
+
+/** Discards the events that wait for a node's CPU or for its pause to end. Each message among them is recorded as dropped. */
+function dropQueued({ kernel: { queue } }: Cluster, node: Node): void {
+  const drop = (kind: number, peer: number, tag: number, cause: number, payload: unknown): void => {
+    if (kindOf(kind) === EventKind.deliver)
+      queue.schedule(queue.nowUs, EventKind.deliver, node.id, peer, tag, DropReason.crash, cause, payload);
+  };
+  for (const { kind, peer, tag, cause, payload } of node.backlog) drop(kind, peer, tag, cause, payload);
+  if (node.busyUntilUs >= queue.nowUs) {
+    const slots = queue.waiting(
+      (slot) => queue.node[slot] === node.id && (queue.kind[slot]! & ARRIVED) !== 0,
+    );
+    for (const slot of slots) {
+      drop(queue.kind[slot]!, queue.peer[slot]!, queue.tag[slot]!, queue.cause[slot]!, queue.payload[slot]);
+      queue.cancel(slot);
+    }
+  }
+  node.backlog = [];
+  node.held = undefined;
+  node.cpuRequests = 0;
+  node.busyUntilUs = 0;
 }
 
 export function restart(cluster: Cluster, node: Node): void {
@@ -64,6 +80,7 @@ export function resume(cluster: Cluster, node: Node): void {
   const { queue } = cluster.kernel;
   const backlog = node.backlog;
   node.backlog = [];
+  node.busyUntilUs = Math.max(node.busyUntilUs, queue.nowUs);
   releaseRequests(node, queue.nowUs);
   for (const event of backlog) {
     const { kind, peer, tag, extra, cause, dueUs } = event;

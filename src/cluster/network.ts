@@ -65,7 +65,7 @@ export interface Condition {
 }
 
 /** Why a message under way will not arrive; 0 when it will. */
-export const DropReason = { none: 0, loss: 1, cut: 2, overflow: 3, fault: 4 } as const;
+export const DropReason = { none: 0, loss: 1, cut: 2, overflow: 3, fault: 4, crash: 5 } as const;
 
 export interface NetworkCheckpoint {
   readonly conditions: readonly Condition[];

@@ -53,7 +53,7 @@ export interface NodeState {
   clock: Clock;
   workClock: WorkClock;
   disk: DiskState;
-  /** Processor time an event, µs, and when the processor is free. */
+  /** CPU time per event, µs, and the time by which all events that have reached the running node are handled. */
   costUs: number;
   costFactor: number;
   busyUntilUs: number;

@@ -208,7 +208,6 @@ export function countCpuRequest(node: Node, kind: number, payload: unknown, chan
 
 /** Returns the number of requests that wait for the CPU. On a running node, the first one is assumed to be using it. */
 function cpuQueueLength({ status, cpuRequests }: Node): number {
-  if (status === "down") return 0;
   return status === "paused" ? cpuRequests : Math.max(0, cpuRequests - 1);
 }
 

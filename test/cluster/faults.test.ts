@@ -394,3 +394,32 @@ describe("a message's fate", () => {
     expect((cluster.nodes[0]!.state as { fired: number }).fired).toBe(1_000);
   });
 });
+
+describe("a crash drops the messages that wait at the node, however soon it restarts:", () => {
+  // Beat n arrives at 10n + 1 ms.
+  const crash: Fault = { do: "crash", nodes: ["n2"], forUs: 1_000 };
+  const pause: Fault = { do: "pause", nodes: ["n2"] };
+
+  it("for the CPU", () => {
+    const busy: Fault = { do: "slow-node", nodes: ["n2"], costUs: 30_000, factor: 1, forUs: 34_000 };
+    const cluster = runWith(
+      [
+        [500, busy],
+        [35_000, crash],
+      ],
+      200_000,
+    );
+    expect(heard(cluster, 1)).toEqual(Array.from({ length: 16 }, (_, index) => index + 4));
+    expect(kinds(cluster).get(EventKind.dropDown)).toBe(3);
+  });
+
+  it.each<[string, Fault[]]>([
+    ["for a pause to end", []],
+    ["after a pause that ends at the same instant", [{ do: "resume", nodes: ["n2"] }]],
+  ])("%s", (_, before) => {
+    const faults: Fault[] = [...before, { do: "crash", nodes: ["n2"] }, { do: "restart", nodes: ["n2"] }];
+    const cluster = runWith([[500, pause], ...faults.map((fault) => [35_000, fault] as const)]);
+    expect(heard(cluster, 1)).toEqual([4, 5, 6, 7, 8, 9]);
+    expect(kinds(cluster).get(EventKind.dropDown)).toBe(3);
+  });
+});
