@@ -26,8 +26,9 @@ export function attempt(caller: Caller, place: number, call: Call, route: Route,
 }
 
 /** The call is answered: it tells of the attempt that was. A store does not say which; then it is the newest. */
-export function tellAnswered(call: Call, { attempt: number = 1, spent, isStateless }: ClientResponse): void {
-  call.spent = spent;
+export function tellAnswered(call: Call, response: ClientResponse): void {
+  const { attempt: number = 1, spent, isStateless } = response;
+  call.timing = response;
   call.isStateless = isStateless === true;
   if (spent !== undefined && number < call.attempts) Object.assign(call, call.earlier![number - 1]);
 }

@@ -1,4 +1,4 @@
-import type { NodeId, Operation, Value } from "../cluster/index.ts";
+import type { ClientResponse, NodeId, Operation, Value } from "../cluster/index.ts";
 
 /** The manner in which an operation is asked for. */
 export interface Manner {
@@ -43,8 +43,8 @@ export interface Call extends Operation, Omit<Manner, "node"> {
   pooledUs: number;
   /** The attempts before the newest one, oldest first. They may still get a response. */
   earlier: Sent[] | undefined;
-  /** Of the answer. */
-  spent: readonly number[] | undefined;
+  /** Of the response. */
+  timing: Pick<ClientResponse, "spent" | "queuedUs" | "cpuUs"> | undefined;
   /** See `ClientResponse.isStateless`. */
   isStateless: boolean;
 }

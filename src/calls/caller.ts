@@ -127,7 +127,7 @@ export function beginCall(caller: Caller, operation: Operation, manner: Manner, 
     pausedSinceUs: 0,
     pooledUs: 0,
     earlier: undefined,
-    spent: undefined,
+    timing: undefined,
     isStateless: false,
     origin,
   };

@@ -9,7 +9,14 @@ import { recordFate } from "./message-fate.ts";
 import { DropReason } from "./network.ts";
 import type { Node } from "./node.ts";
 import type { Message, NodeId } from "./program.ts";
-import { countCpuRequest, countDelayed, holdRequest, wasHeld, withoutRecounting } from "./samples.ts";
+import {
+  addReceiverTime,
+  countCpuRequest,
+  countDelayed,
+  holdRequest,
+  wasHeld,
+  withoutRecounting,
+} from "./samples.ts";
 import { flushInterval } from "./syncs.ts";
 import { register, unregister } from "./timers.ts";
 import { markUsed } from "./unused-faults.ts";
@@ -172,9 +179,12 @@ function hasToWait(
   }
   const queue = cluster.kernel.queue;
   markUsed(cluster, node, "cost");
-  node.busyUntilUs = Math.max(queue.nowUs, node.busyUntilUs) + Math.round(node.costUs * node.costFactor);
-  const dueUs = node.busyUntilUs;
-  const slot = queue.schedule(dueUs, queued | PROCESSED, node.id, peer, tag, extra, cause, payload);
+  const waitUs = Math.max(0, node.busyUntilUs - queue.nowUs);
+  const cpuUs = Math.round(node.costUs * node.costFactor);
+  node.busyUntilUs = queue.nowUs + waitUs + cpuUs;
+  const timed =
+    kindOf(kind) === EventKind.deliver ? addReceiverTime(payload as Message, waitUs, cpuUs) : payload;
+  const slot = queue.schedule(node.busyUntilUs, queued | PROCESSED, node.id, peer, tag, extra, cause, timed);
   register(cluster, node, slot, kind, tag, extra);
   countCpuRequest(node, queued | PROCESSED, payload, 1);
   return true;

@@ -1,12 +1,12 @@
 import type { Cluster } from "./cluster.ts";
 import { closeAll } from "./connections.ts";
 import { loseUnsynced, readDurable } from "./disk.ts";
-import { ARRIVED, EventKind, kindOf } from "./event-kind.ts";
+import { ARRIVED, EventKind, kindOf, PROCESSED } from "./event-kind.ts";
 import type { Operation } from "./fault.ts";
 import { DropReason } from "./network.ts";
 import type { Node } from "./node.ts";
 import type { ClientRequest, Load, Message, NodeId } from "./program.ts";
-import { releaseRequests, saveTotals } from "./samples.ts";
+import { addReceiverTime, releaseRequests, saveTotals } from "./samples.ts";
 import { flushInterval } from "./syncs.ts";
 import { disarm, register, updateWorkClock } from "./timers.ts";
 import { markUsed } from "./unused-faults.ts";
@@ -86,7 +86,7 @@ export function resume(cluster: Cluster, node: Node): void {
     const { kind, peer, tag, extra, cause, dueUs } = event;
     const payload =
       kindOf(kind) === EventKind.deliver
-        ? addPause(event.payload as Message, queue.nowUs - dueUs)
+        ? addPause(event.payload as Message, kind, queue.nowUs - dueUs)
         : event.payload;
     const slot = queue.schedule(queue.nowUs, kind, node.id, peer, tag, extra, cause, payload);
     register(cluster, node, slot, kind, tag, extra);
@@ -97,10 +97,12 @@ export function resume(cluster: Cluster, node: Node): void {
   for (const command of deferred) execute(node, command);
 }
 
-/** Records in a request how long it waited for a paused node. Other messages are returned unchanged. */
-function addPause(message: Message, waitedUs: number): Message | ClientRequest {
-  if (message.kind !== "Request") return message;
-  const request = message as ClientRequest;
+/** Records in a message how long it waited for a paused node. */
+function addPause(message: Message, kind: number, waitedUs: number): Message | ClientRequest {
+  const timed = addReceiverTime(message, waitedUs, 0);
+  // `holdRequest` has not counted a request that was already queued for the CPU.
+  if (timed.kind !== "Request" || (kind & PROCESSED) !== 0) return timed;
+  const request = timed as ClientRequest;
   return { ...request, pausedUs: (request.pausedUs ?? 0) + waitedUs };
 }
 

@@ -229,11 +229,19 @@ export interface Durable {
   readonly files: Readonly<Record<string, AppendList<unknown>>>;
 }
 
+/** Set by the simulator on a request or response: its time from reaching its receiver until it is handled. For measurements only. */
+export interface ReceiverTime {
+  /** The wait for the CPU or for a pause to end, µs. */
+  readonly queuedUs?: number;
+  /** The CPU time that the message itself took, µs. */
+  readonly cpuUs?: number;
+}
+
 /**
  * A client's operation on its way to a replica: the one protocol between workloads and all stores.
  * `session` and `id` name it for ever, so a store that remembers them makes retries exactly-once.
  */
-export interface ClientRequest extends Message {
+export interface ClientRequest extends Message, ReceiverTime {
   readonly kind: "Request";
   readonly session: number;
   readonly id: number;
@@ -261,7 +269,7 @@ export interface ClientRequest extends Message {
   readonly process?: number;
   /** Set by the simulator on both copies of a request that the network duplicates. Only `failureOutcome` may read it. */
   readonly isDuplicated?: true;
-  /** Set by the simulator: how long the request waited for its paused receiver, µs. For measurements only. */
+  /** The part of `queuedUs` for which the receiver's measures counted the request as held by a pause, µs. */
   readonly pausedUs?: number;
 }
 
@@ -279,7 +287,7 @@ export interface Cancel extends Message {
  * wrong fails with no error. `info`: nobody knows, since the server gave up a call of its own. `redirect`: not here; ask
  * `leader` if it is known.
  */
-export interface ClientResponse {
+export interface ClientResponse extends ReceiverTime {
   readonly session: number;
   readonly id: number;
   readonly outcome: "ok" | "fail" | "info" | "redirect";

@@ -1,7 +1,7 @@
 import { createAppendList, forkList, pushTo, type AppendList } from "../base/index.ts";
 import { EventKind, kindOf, PROCESSED } from "./event-kind.ts";
 import type { Node } from "./node.ts";
-import type { ClientRequest, Message, NodeId } from "./program.ts";
+import type { ClientRequest, Message, NodeId, ReceiverTime } from "./program.ts";
 import type { Measure } from "./program-view.ts";
 
 /** The numbers of all nodes at one time. */
@@ -214,6 +214,13 @@ function cpuQueueLength({ status, cpuRequests }: Node): number {
 /** Counts a message that finds its node paused or the CPU busy on arrival, if it is a request. */
 export function countDelayed(node: Node, message: Message): void {
   if (isLoad(message)) node.delayed++;
+}
+
+/** Returns a request or response with more time at its receiver recorded in it. Other messages are returned unchanged. */
+export function addReceiverTime(message: Message, waitUs: number, workUs: number): Message & ReceiverTime {
+  if (message.kind !== "Request" && message.kind !== "Response") return message;
+  const { queuedUs = 0, cpuUs = 0 } = message as ReceiverTime;
+  return { ...message, queuedUs: queuedUs + waitUs, cpuUs: cpuUs + workUs };
 }
 
 /** Counts a message that starts to wait for a paused node, if it is a request. */

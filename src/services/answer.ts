@@ -1,4 +1,4 @@
-import { TIME_PART } from "../calls/index.ts";
+import { withReceiverTime } from "../calls/index.ts";
 import {
   failureOutcome,
   type ClientReply,
@@ -19,9 +19,8 @@ export function answer(
   ctx: Context,
   time?: readonly number[],
 ): void {
-  const { session, id, attempt, pausedUs } = request;
-  const spent =
-    pausedUs === undefined ? time : time?.with(TIME_PART.queue, time[TIME_PART.queue]! + pausedUs);
+  const { session, id, attempt } = request;
+  const spent = time === undefined ? undefined : withReceiverTime(time, request);
   const { value, error, retryAfterUs, isStateless } = result;
   // An unsupported operation fails for every copy of the request.
   const outcome =

@@ -10,6 +10,8 @@ type Names = Pick<Cluster, "nodes" | "tagNames" | "nameOf">;
 const MOST_LINES = 24;
 const MOST_CAUSES = 5_000;
 const TEXT_LIMIT = 200;
+/** A message's kind is shown separately, and the other fields are measurements. */
+const HIDDEN_FIELDS: ReadonlySet<string> = new Set(["kind", "spent", "queuedUs", "cpuUs", "pausedUs"]);
 
 /** One event in words, with the chain of causes that led to it, newest first. */
 export function eventDetail(
@@ -96,7 +98,7 @@ export function messageText(cluster: Names, sender: number, payload: unknown): s
       (id) => cluster.nameOf(id),
       cluster.nodes[sender]!.context.replicas,
     );
-  return fieldsText(Object.entries(message).filter(([name]) => name !== "kind" && name !== "spent"));
+  return fieldsText(Object.entries(message).filter(([name]) => !HIDDEN_FIELDS.has(name)));
 }
 
 /** The text of a cell of a node's disk by the node's program, otherwise its fields. */

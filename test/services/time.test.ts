@@ -113,3 +113,37 @@ it("does not count the time of a pause toward the warm-up", () => {
   ];
   expect(doneMs).toBeCloseTo(1000 + 1000 / 0.5005, 0);
 });
+
+describe("latency parts at a node with CPU time", () => {
+  const PARTS = ["latency queue", "latency work", "latency network", "latency store"];
+  const readsAt = (...times: string[]): string => {
+    const steps = times.map((at, index) => `{ at: ${at}, client: p${index + 1}, read: k${index} }`);
+    return `p: { calls: s, nodes: ${times.length}, policy: {}, script: [${steps.join(", ")}] }`;
+  };
+
+  it.each([
+    ["balancer", "db: { slots: 2, work: 300ms }", [50, 500, 0, 0]],
+    ["cache", "db: { slots: 2, work: 300ms }", [50, 500, 0, 0]],
+    ["cache", "db: { program: single-node, nodes: 1 }", [150, 200, 0, 0]],
+  ])("count the wait of requests and responses at a %s before %s", (program, db, expected) => {
+    // Two requests arrive together, so one waits 100 ms. Responses that come back immediately wait another 100 ms each.
+    const services = `s: { program: ${program}, cpu: 100ms, calls: db }\n${db}`;
+    expect(metricsOf(PARTS, services, readsAt("1s", "1s"))).toEqual(expected);
+  });
+
+  it("count the wait of a response at a paused client", () => {
+    const faults = "faults: [{ at: 1500ms, pause: p, for: 800ms }]";
+    expect(metricsOf(PARTS, "s: { work: 1s }", readsAt("1s"), faults)).toEqual([300, 1000, 0, 0]);
+  });
+
+  it("count a request once if a pause begins while it has the CPU", () => {
+    const faults = "faults: [{ at: 1050ms, pause: s, for: 1s }]";
+    const names = ["requests", "latency network"];
+    expect(metricsOf(names, "s: { work: 1s, cpu: 100ms }", readsAt("1s"), faults)).toEqual([1, 0]);
+  });
+
+  it("leave the waits at a store in its own part", () => {
+    const store = "s: { program: single-node, nodes: 1, cpu: 100ms }";
+    expect(metricsOf(PARTS, store, readsAt("1s", "1s"))).toEqual([0, 0, 0, 150]);
+  });
+});

@@ -45,7 +45,7 @@ export function beginGuarded(
     pausedSinceUs: 0,
     pooledUs: 0,
     earlier: undefined,
-    spent: undefined,
+    timing: undefined,
     isStateless: false,
     origin,
     untilUs: Math.min(nowUs + policy.deadlineUs, (policy.propagates && origin?.untilUs) || Infinity),
@@ -332,9 +332,10 @@ function succeed(
   place: number,
   call: GuardedCall,
   attempt: Attempt,
-  { outcome, value, error, spent, isStateless, executesRetries }: ClientResponse,
+  response: ClientResponse,
   route: Route,
 ): EndedCall {
+  const { outcome, value, error, spent, isStateless, executesRetries } = response;
   const policy = caller.options.policy!;
   const layers = caller.layers!;
   if (policy.inside.length > 0) leave(layers, policy, attempt, "ok", route.ctx.monotonicTime());
@@ -342,7 +343,7 @@ function succeed(
   unlink(call, attempt);
   call.sentUs = attempt.sentUs;
   call.pooledUs += attempt.sentUs - attempt.begunUs;
-  call.spent = spent;
+  call.timing = response;
   call.isStateless = isStateless === true;
   // Most stores deduplicate attempts. A service does not, so a failed `cas` may have seen the effect of its own other attempt.
   const isAmbiguous =

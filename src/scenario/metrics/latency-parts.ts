@@ -4,13 +4,15 @@ import { latencyCoverage, latencyPartBounds } from "./operation-metrics.ts";
 import { requestsOf } from "./requests.ts";
 
 const SAYS: Readonly<Record<keyof typeof TIME_PART, string>> = {
-  queue: "waiting for slots of services, or for a paused service, cache or balancer to resume",
-  work: "in slots of services, without the calls that they make",
+  queue:
+    "waiting for a slot of a service, for a cache's fetch on behalf of another request, or for a busy (`cpu`) or paused service, cache, balancer or client to take the request or its response. Waits at stores are in `latency store`",
+  work: "in service at services, caches and balancers, without the calls that they make: `work`, and the `cpu` time of the request and its response. Delays after `work` has begun are included: shared `cores`, pauses, cold starts, and the wait for a busy `cpu` to handle its completion",
   network:
-    "on the way between clients, balancers and services, there and back, including the time until a CPU-bound node accepts a message or a paused caller accepts a response",
+    "in the network between clients, balancers, caches and services, in both directions, including waits for bandwidth and retransmissions",
   backoff: "in pauses before an attempt was repeated",
-  pool: "waiting at a caller for room, or at a balancer for a connection",
-  store: "asking stores, the way there and back included",
+  pool: "waiting in a caller's bulkhead (`room`), or at a balancer for a connection",
+  store:
+    "in calls to stores, queues and streams: the network in both directions, and every wait there, such as for the CPU, a pause, a disk, a lock or replication",
   "earlier attempts":
     "before the attempt that was answered was made: on others that failed, timed out, were redirected or were overtaken",
 };

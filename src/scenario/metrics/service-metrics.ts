@@ -5,12 +5,16 @@ import { MIN_OVERDUE_US } from "./overdue.ts";
 
 /** Numbers of services, from their samples: exact wherever one was taken, and at the run's end. */
 export const serviceMetrics: readonly Metric[] = [
-  count("requests", "arrived", "Requests that arrived at services, paused or not, repeated ones included."),
+  count(
+    "requests",
+    "arrived",
+    "Requests that arrived at services, paused or not, repeated ones included. One that waits for the node's `cpu` counts when its turn comes.",
+  ),
   count("requests repeated", "repeated", "Requests that arrived and had been sent before."),
   {
     ...sampled(
       "requests waited",
-      "Requests that had to wait for a slot or for a paused node to resume, or for the CPU of a node without slots.",
+      "Requests that had to wait for a slot or for a paused node to resume, or for the CPU of a node without slots. Waits for `cores`, bulkheads, disks and locks are not counted.",
     ),
     compute(view) {
       const [waited, delayed] = [growth(view, "waited"), growth(view, "delayed")];
@@ -83,7 +87,7 @@ export const serviceMetrics: readonly Metric[] = [
   {
     ...sampled(
       "inside mean",
-      "The mean number of requests inside services: running, queued, waiting for a call, or waiting for a pause to end.",
+      "The mean number of requests inside services: running, queued, waiting for a call, or waiting for a pause to end. A request that waits for the node's `cpu` has not entered yet.",
     ),
     compute(view) {
       const inside = growth(view, "time inside");
@@ -100,7 +104,7 @@ export const serviceMetrics: readonly Metric[] = [
     "longest queue",
     "queued",
     "",
-    "The greatest number of requests or messages that waited at one node of any program, including requests that waited for its CPU or for it to resume from a pause.",
+    "The greatest number of requests or messages that waited at one node of any program, including requests that waited for its CPU or for it to resume from a pause. Requests that have started are not included: those that share `cores` or wait for a bulkhead, a cache's fetch, a disk or a lock.",
   ),
   highest(
     "oldest message",

@@ -147,7 +147,7 @@ export function onResponse(state: BalancerState, reply: ClientReply, ctx: Contex
   state.answered++;
   // This node has not done it, but one that was asked before may have.
   const isUnknown = pending.isUncertain && reply.outcome === "fail";
-  addAnswer(pending.time, ctx.monotonicTime() - pending.toldUs, reply.spent);
+  addAnswer(pending.time, ctx.monotonicTime() - pending.toldUs, reply);
   answer(client, pending.request, isUnknown ? { ...reply, outcome: "info" } : reply, ctx, pending.time);
 }
 

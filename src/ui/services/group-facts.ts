@@ -7,8 +7,28 @@ import { queueFacts, queueLoad } from "./queue-load.ts";
 import { MEAN_US, type RunLoad } from "./run-load.ts";
 import { streamFacts, streamLoad } from "./stream-load.ts";
 
-/** What the samples tell of a group at a row; nothing of a store, which is not measured. */
+/** Returns the measurements of a group at a row. */
 export function groupFacts(load: RunLoad, group: CallGroup, row: number): readonly Fact[] {
+  return [...ownFacts(load, group, row), ...waitFacts(load, group, row)];
+}
+
+/** Lists the waits that `ownFacts` does not show separately, while there are any. */
+function waitFacts(load: RunLoad, { name, kind }: CallGroup, row: number): readonly Fact[] {
+  const level = (measure: string): number | undefined => load.series(name).at(measure, row);
+  const [queued = 0, waiting] = [level("queued"), level("waiting")];
+  const counts = {
+    "waiting for CPU or resume": waiting === undefined ? queued : 0,
+    "waiting for CPU": waiting === undefined ? 0 : queued - waiting,
+    "waiting for a connection or resume": kind === "balancer" ? waiting : 0,
+    "running beyond the cores": level("waiting for cpu"),
+    "calls waiting in bulkheads": level("waiting for pool"),
+  };
+  return Object.entries(counts).flatMap(([label, count = 0]) =>
+    count > 0 ? [{ label, value: countText(count), isLong: true }] : [],
+  );
+}
+
+function ownFacts(load: RunLoad, group: CallGroup, row: number): readonly Fact[] {
   const { name, kind } = group;
   if (kind === "store") return [];
   if (kind === "cache") return cacheFacts(cacheLoad(load, group, row));
@@ -50,7 +70,8 @@ function serviceFacts(load: RunLoad, name: string, row: number): readonly Fact[]
   );
   const law = staysUs === undefined ? "" : ` = ${rate((inside / staysUs) * 1e6)} × ${formatTime(staysUs)}`;
   const mean = inside < 10 ? Number(inside.toPrecision(2)) : countText(inside);
-  const most = room > 0 ? ` of ${countText(room - slots)}` : "";
+  // Requests that wait for the CPU or for a pause to end do not take up room.
+  const most = room > 0 && waiting <= room - slots ? ` of ${countText(room - slots)}` : "";
   return [
     { label: "busy now", value: `${countText(busy)} of ${counted(slots, "slot")}`, isLong: true },
     { label: "waiting now", value: `${countText(waiting)}${most}`, isLong: true },

@@ -1,7 +1,7 @@
 import type { ReactNode } from "react";
 import { counted } from "../../base/index.ts";
 import { countText } from "../format/time.ts";
-import { Facts } from "../inspector/facts.tsx";
+import { Facts, type Fact } from "../inspector/facts.tsx";
 import { useRun } from "../state/run-store.ts";
 import { select, useSelection } from "../state/selection-store.ts";
 import { useSide } from "../state/sides.ts";
@@ -28,6 +28,7 @@ export function GroupPanel({ tools }: { readonly tools?: ReactNode }): ReactNode
   const group = now?.load.groups.find(({ name }) => name === chosen) ?? now?.load.groups.find(isMeasured);
   if (now === undefined || group === undefined) return null;
   const { load, row } = now;
+  const facts = groupFacts(load, group, row);
   const dials = load.groups.map(
     (clients) =>
       (clients === group || (clients.kind === "clients" && clients.calls.includes(group.name))) && (
@@ -41,7 +42,7 @@ export function GroupPanel({ tools }: { readonly tools?: ReactNode }): ReactNode
       </h2>
       {tools !== undefined && dials}
       {tools}
-      {group.kind === "store" ? <StoreFacts group={group} /> : <Facts facts={groupFacts(load, group, row)} />}
+      {group.kind === "store" ? <StoreFacts group={group} measured={facts} /> : <Facts facts={facts} />}
       {group.kind === "service" && group.nodes.length > 1 && <Replicas {...{ load, group, row }} />}
       {group.kind === "stream" && <Partitions group={group} />}
       {group.kind === "cache" && <ReadShares now={cacheLoad(load, group, row)} />}
@@ -61,7 +62,13 @@ function sizeOf(load: RunLoad, { name, kind, nodes }: CallGroup, row: number): s
   return nodes.length === 1 ? each : `${count} alike${each === "" ? "" : `, ${each} each`}`;
 }
 
-function StoreFacts({ group }: { readonly group: CallGroup }): ReactNode {
+function StoreFacts({
+  group,
+  measured,
+}: {
+  readonly group: CallGroup;
+  readonly measured: readonly Fact[];
+}): ReactNode {
   const data = useRun((state) => state.data);
   const nodes = useRun((state) => state.info?.nodes);
   const { playhead } = useSide();
@@ -69,7 +76,13 @@ function StoreFacts({ group }: { readonly group: CallGroup }): ReactNode {
   const { down, says } = systemAt(data, group.nodes, nodes, playhead.getState().timeUs);
   const up = `${group.nodes.length - down} of ${group.nodes.length}`;
   return (
-    <Facts facts={[...(says === "" ? [] : [{ label: "now", value: says }]), { label: "up", value: up }]} />
+    <Facts
+      facts={[
+        ...(says === "" ? [] : [{ label: "now", value: says }]),
+        { label: "up", value: up },
+        ...measured,
+      ]}
+    />
   );
 }
 
@@ -86,7 +99,7 @@ const MOST_REPLICAS = 12;
 function Replicas({ load, group: { nodes, name }, row }: ReplicasProps): ReactNode {
   const names = useRun((state) => state.info?.nodes);
   const busy = load.levels("busy", nodes, row);
-  const waiting = load.levels("waiting", nodes, row);
+  const waiting = load.levels("queued", nodes, row);
   return (
     <table className="replicas" aria-label={`Nodes of ${name}`}>
       <thead>

@@ -77,7 +77,7 @@ export function loadRowsOf(
     {
       id: "waiting",
       title: "waiting",
-      detail: "for a slot",
+      detail: "for slot or CPU",
       shapes: [{ look: "flow", values: waiting }],
       says: (bin) => [rate(waiting, bin), ""],
     },

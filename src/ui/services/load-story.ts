@@ -46,7 +46,7 @@ function lastFaults(load: RunLoad, data: RunData, service: string, untilUs: numb
   let first = begun.length - 1;
   const isLater = (): boolean => {
     const { startUs } = begun[first]!;
-    const isBusy = (load.series(service).at("waiting", load.rowAt(startUs)) ?? 0) > 0;
+    const isBusy = (load.series(service).at("queued", load.rowAt(startUs)) ?? 0) > 0;
     return isBusy || startUs - (begun[first - 1]!.endUs ?? Infinity) < TOGETHER_US;
   };
   while (first > 0 && isLater()) first--;

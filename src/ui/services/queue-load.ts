@@ -40,7 +40,7 @@ export function queueLoad(
     redelivered: rate("redelivered"),
     refused: rate("refused"),
     dropped: rate("dropped"),
-    waiting: level("waiting"),
+    waiting: level("queued"),
     out: level("out"),
     blocked: level("blocked"),
     dead: level("dead letters"),
@@ -79,7 +79,7 @@ export function queueWords(now: QueueLoad): readonly Wordings[] {
 
 export function queueFacts(now: QueueLoad): readonly Fact[] {
   const rate = (value: number): string => `${countText(value)}/s`;
-  const most = now.room > 0 ? ` of ${countText(now.room)}` : "";
+  const most = now.room > 0 && now.waiting <= now.room ? ` of ${countText(now.room)}` : "";
   return [
     { label: "waiting", value: `${countText(now.waiting)}${most}`, isLong: true },
     { label: "the next has waited", value: now.waiting > 0 ? formatTime(now.ageUs) : "–", isLong: true },

@@ -32,6 +32,7 @@ export interface ServiceLoad {
   readonly expired: number;
   readonly failed: number;
   readonly served: number;
+  /** Requests that wait for a slot, for the CPU or for a pause to end. */
   readonly waiting: number;
   readonly busy: number;
   readonly slots: number;
@@ -177,7 +178,7 @@ export class RunLoad {
       expired,
       failed,
       served,
-      waiting: level("waiting"),
+      waiting: level("queued"),
       busy: level("busy"),
       slots,
       room: level("room", Math.max(0, row)),
@@ -306,7 +307,7 @@ export class RunLoad {
     }
     for (const [name, longest] of this.#longest) {
       this.peak = Math.max(this.peak, this.rate(name, "offered", row) ?? 0);
-      longest.push(Math.max(longest[row - 1] ?? 0, this.#series.get(name)!.at("waiting", row) ?? 0));
+      longest.push(Math.max(longest[row - 1] ?? 0, this.#series.get(name)!.at("queued", row) ?? 0));
     }
   }
 }

@@ -19,7 +19,7 @@ interface RowsProps {
 
 /** A row for each replica: those who wait in a bar as long as its room, and a cell for each slot. Those that get no requests are crossed out. */
 export function ServiceRows({ group, load, row, box, now }: RowsProps): ReactNode {
-  const waiting = merged(load.levels("waiting", group.nodes, row));
+  const waiting = merged(load.levels("queued", group.nodes, row));
   const busy = merged(load.levels("busy", group.nodes, row));
   const slots = merged(load.levels("slots", group.nodes, row));
   const isEach = waiting.length === group.nodes.length;

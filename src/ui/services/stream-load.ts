@@ -43,7 +43,7 @@ export function streamWords({ lag, ageUs, redelivered, lost }: StreamLoad): read
   const [behind, again, gone] = [lag, redelivered, lost].map(countText);
   const age = formatTime(ageUs);
   return [
-    lag < 0.5 ? ["nothing waits"] : [`${behind} behind`],
+    lag < 0.5 ? ["no lag"] : [`${behind} behind`],
     lag < 0.5 ? [] : [`the oldest for ${age}`, `for ${age}`],
     redelivered < 0.5 ? [] : [`${again} delivered again`, `${again} again`],
     lost < 0.5 ? [] : [`${gone} lost`],

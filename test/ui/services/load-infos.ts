@@ -11,6 +11,7 @@ const MEASURES: readonly Pick<MeasureInfo, "name" | "kind">[] = [
   { name: "offered retries", kind: "total" },
   { name: "served", kind: "total" },
   { name: "waiting", kind: "level" },
+  { name: "queued", kind: "level" },
   { name: "busy", kind: "level" },
   { name: "slots", kind: "level" },
   { name: "time in slots", kind: "total" },
@@ -67,8 +68,8 @@ const OWN_MEASURES: Readonly<
   Record<string, Readonly<Record<string, { readonly kind: MeasureInfo["kind"] }>>>
 > = {
   cache: cacheMeasures,
-  queue: { ...queueMeasures, offered: { kind: "total" } },
-  stream: { ...streamMeasures, offered: { kind: "total" } },
+  queue: { ...queueMeasures, offered: { kind: "total" }, queued: { kind: "level" } },
+  stream: { ...streamMeasures, offered: { kind: "total" }, queued: { kind: "level" } },
 };
 
 /** Samples ten times a second: `valueOf` tells a measure of a node at a row. */

@@ -243,3 +243,21 @@ test("uses the singular for one other attempt", () => {
   const rest = { refused: 0, overflowed: 0, late: 0, inTime: 0, errors: 0 };
   expect(formatSent({ first: 10, again: 5, sent: 16, ...rest }, true)).toBe("16 sent (1 other attempt)");
 });
+
+test.each([
+  ["work: 0", ["waiting now", "waiting for CPU"]],
+  ["program: queue, calls: db", ["waiting for CPU"]],
+  ["program: balancer, calls: db", ["waiting for CPU"]],
+  ["program: cache, calls: db", ["waiting for CPU or resume"]],
+  ["program: single-node, nodes: 1", ["waiting for CPU or resume"]],
+])("shows the requests that wait for the CPU of a node with %s", async (settings, labels) => {
+  const script = Array.from({ length: 5 }, (_, index) => `{ at: 1s, client: p${index + 1}, write: [x, 1] }`);
+  const { load } = await run(
+    "",
+    `s: { ${settings}, cpu: 2s }, db: { work: 1ms }`,
+    `p: { calls: s, nodes: 5, policy: {}, script: [${script.join(", ")}] }, q: { calls: db, rate: 1/s }`,
+  );
+  // At 2 s, one of the five requests is using the CPU.
+  const facts = groupFacts(load, load.groups[0]!, load.rowAt(2e6));
+  for (const label of labels) expect(facts).toContainEqual(expect.objectContaining({ label, value: "4" }));
+});

@@ -18,6 +18,7 @@ function value(_node: number, name: string, row: number): number {
     "offered retries": 20 * seconds,
     served: 50 * seconds,
     waiting: row,
+    queued: row,
     busy: 5,
     slots: 10,
     "time in slots": 5e6 * seconds,

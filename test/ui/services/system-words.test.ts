@@ -50,7 +50,7 @@ test("only all of them are 100%, and only none of them 0%", () => {
 });
 
 test("a queue tells who waits, for how long, and what was given up", () => {
-  const levels = { waiting: 12, out: 3, age: 2_500_000, "dead letters": 1, room: 50 };
+  const levels = { waiting: 12, queued: 12, out: 3, age: 2_500_000, "dead letters": 1, room: 50 };
   const load = loadWith("queue", { offered: 20, redelivered: 4 }, levels);
   expect(wordsOf(load)).toBe(
     "12 wait, the next for 2.5 s, 3 with consumers, 1 dead letter, 4 delivered again",
