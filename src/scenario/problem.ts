@@ -29,6 +29,8 @@ export interface TextProblem {
   readonly offset: number;
   readonly found?: string;
   readonly accepted?: readonly string[];
+  /** See `Problem.nearest`. */
+  readonly nearest?: string | undefined;
 }
 
 /** The same as a problem of the document that has the text at `path`. */

@@ -33,3 +33,38 @@ it.each([[{ lightcone: 1 }], [[]], [null], [undefined], [7]])("explains that %j 
     error: [{ problem: expect.stringContaining("expected YAML or JSON text") }],
   });
 });
+
+function errorsOf(source: string) {
+  const parsed = parseScenario(source, "t.yaml");
+  return parsed.ok ? [] : parsed.error;
+}
+
+it.each([
+  ["goodput", "throughput"],
+  ["availability", "answered"],
+  ["error rate", "answered"],
+  ["p99", "latency p99"],
+  ["p99.9", "latency p99.9"],
+  ["p95", "latency p95"],
+  ["p50", "latency p50"],
+  ["p99 latency", "latency p99"],
+  ["latency", "latency mean"],
+  ["queue_depth", "longest queue"],
+])("suggests for the metric %s: %s", (name, nearest) => {
+  const source = `${SOURCE}metrics: [${name}]\nclaims: [{ say: S, expect: "metric(${name}) > 0" }]`;
+  expect(errorsOf(source).map((error) => error.nearest)).toEqual([nearest, nearest]);
+});
+
+it("explains that the error rate is the complement of the suggested metric", () => {
+  expect(errorsOf(`${SOURCE}metrics: [error-rate]`)[0]!.problem).toContain('1 minus "answered"');
+});
+
+it.each([
+  ["program: balancer, calls: shop, algorithm: random", "rule"],
+  ["program: cache, calls: shop, algorithm: lru", "evicts"],
+  ["work: 1ms, limit: { rate: 1/s, algorithm: bucket }", "by"],
+  ["algorithm: raft", "program"],
+])("suggests for the unknown key in { %s }: %s", (settings, nearest) => {
+  const errors = errorsOf(SOURCE.replace("services: {", `services: { front: { ${settings} },`));
+  expect(errors.find(({ found }) => found === "algorithm")?.nearest).toBe(nearest);
+});

@@ -191,8 +191,8 @@ class Parser {
       throw refuse("metric needs a metric", token, [questions["metric"]!.form]);
     const request = parseMetric(text, this.#known);
     if (!request.ok) {
-      const { problem, offset, accepted = [], found } = request.error;
-      throw refuse(problem, { offset: token.insideOffset + offset }, accepted, found);
+      const { problem, offset, accepted = [], found, nearest } = request.error;
+      throw refuse(problem, { offset: token.insideOffset + offset }, accepted, found, nearest);
     }
     return { args: [request.value.name], times: {}, metric: request.value };
   }
@@ -367,12 +367,14 @@ function refuse(
   { offset }: Pick<Token, "offset">,
   accepted: readonly string[],
   found?: string,
+  meant?: string,
 ): Refused {
-  const nearest = found === undefined ? undefined : nearestName(found, accepted);
+  const nearest = meant ?? (found === undefined ? undefined : nearestName(found, accepted));
   return new Refused({
     problem,
     offset,
     ...(found === undefined ? {} : { found }),
+    ...(meant === undefined ? {} : { nearest: meant }),
     accepted:
       nearest === undefined || accepted.length <= 20
         ? accepted

@@ -1,4 +1,5 @@
 import { err, formatDuration, ok, parseDuration, type Result } from "../../base/index.ts";
+import { findMeant } from "../other-words.ts";
 import type { TextProblem } from "../problem.ts";
 import { stepAt } from "../../cluster/index.ts";
 import { knownMetric, metricNames } from "./metric-names.ts";
@@ -64,8 +65,7 @@ interface Word {
 export function parseMetric(text: string, names: MetricNames): Result<MetricRequest, TextProblem> {
   const { name, clauses } = cut(text);
   const metric = knownMetric(name);
-  if (metric === undefined)
-    return err({ problem: `unknown metric "${name}"`, offset: 0, found: name, accepted: metricNames });
+  if (metric === undefined) return err(unknownMetric(name));
   const request: Draft = { name };
   for (const [word, ...values] of clauses) {
     const problem = readClause(request, word!, values, names);
@@ -76,6 +76,19 @@ export function parseMetric(text: string, names: MetricNames): Result<MetricRequ
   // Events also occur at the last instant of a run. A span that ends there includes them, so that adjacent spans cover the run.
   if (request.toUs === names.untilUs) request.toUs++;
   return ok(request);
+}
+
+function unknownMetric(name: string): TextProblem {
+  const nearest = findMeant(name, (known) => knownMetric(known) !== undefined);
+  // A claim about an error rate would mean the opposite if only the name were replaced.
+  const note = nearest === "answered" && /^(error|failure)/i.test(name) ? ': it is 1 minus "answered"' : "";
+  return {
+    problem: `unknown metric "${name}"${note}`,
+    offset: 0,
+    found: name,
+    accepted: metricNames,
+    nearest,
+  };
 }
 
 /** The unit to be written behind the number of a metric that a checked document asks for. */
