@@ -31,7 +31,7 @@ export interface PendingMessage {
   readonly payload: unknown;
 }
 
-/** Returns the messages in the network and those queued at a node, in no particular order. */
+/** Returns the messages in the network and those queued at a node, in the order of the events that sent them. */
 export function pendingMessages({ kernel: { queue }, nodes }: Cluster): PendingMessage[] {
   const pending: PendingMessage[] = [];
   queue.forEachWaiting((slot) => {
@@ -51,5 +51,5 @@ export function pendingMessages({ kernel: { queue }, nodes }: Cluster): PendingM
     for (const { kind, peer, tag, cause, payload } of backlog)
       if (kindOf(kind) === EventKind.deliver)
         pending.push({ from: peer, to: id, tag, cause, dueUs: queue.nowUs, isQueued: true, payload });
-  return pending;
+  return pending.sort((a, b) => a.cause - b.cause || a.to - b.to || a.dueUs - b.dueUs || a.tag - b.tag);
 }

@@ -54,7 +54,7 @@ export function attemptsOf(
       attempt.answer = message.error ?? message.outcome;
     }
   }
-  for (const { from, to, cause, payload } of pendingMessages(cluster).sort((a, b) => a.cause - b.cause)) {
+  for (const { from, to, cause, payload } of pendingMessages(cluster)) {
     const message = payload as Partial<ClientRequest> | undefined;
     if (from !== node || cause < event || message?.session !== process || message.f === undefined) continue;
     const sentUs = trace.timeUs(cause);

@@ -34,7 +34,8 @@ describe("lightcone export", () => {
     expect(await csv("--seed", "another")).not.toBe(one);
     expect(await csv("--set", "loss=0.2")).toContain(" is lost");
     const half = await csv("--until", "1s");
-    expect(one.startsWith(half)).toBe(true);
+    // Rows without an event number list the messages that are pending at the end.
+    expect(one.startsWith(half.replaceAll(/^,.*\r\n/gm, ""))).toBe(true);
     expect(half.length).toBeLessThan(one.length);
   });
 
@@ -104,6 +105,6 @@ describe("lightcone export", () => {
     const { code, out, err } = await run("export", "budget.yaml", "--to", "csv");
     expect(code).toBe(2);
     expect(err).toContain("budget");
-    expect(out.trim().split("\r\n")).toHaveLength(301);
+    expect(out.match(/^\d+,/gm)).toHaveLength(300);
   });
 });

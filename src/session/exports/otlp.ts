@@ -1,12 +1,12 @@
 import { createDigest, formatDigest, mixString } from "../../base/index.ts";
-import { EventKind, isDrop } from "../../cluster/index.ts";
+import { EventKind, isDrop, type PendingMessage } from "../../cluster/index.ts";
 import { valueText } from "../../history/index.ts";
 import { NO_CAUSE, NO_NODE } from "../../kernel/index.ts";
 import { eventText } from "../words.ts";
 import { CARRIED_NAME } from "./carried-run.ts";
 import { savedRunOf, type ExportFacts } from "./facts.ts";
 import { lastingFaults } from "./fault-spans.ts";
-import { kindName } from "./kind-name.ts";
+import { kindName, pendingKindName } from "./kind-name.ts";
 import { traceOperations, type OperationTraces, type TracedOperation } from "./operation-traces.ts";
 import { groupRecords, isMessage, type RecordLists } from "./record-lists.ts";
 
@@ -45,6 +45,8 @@ export function* otlpPieces(facts: ExportFacts): Generator<string> {
     isMessage(trace.kind(index)) && trace.cause(index) !== NO_CAUSE ? trace.peer(index) : -1,
   );
   const roots = findBackgroundRoots(facts, traces);
+  const pending = cluster.nodes.map((): number[] => []);
+  facts.pending.forEach(({ from }, index) => pending[from]!.push(index));
   yield '{"resourceSpans":[\n';
   yield* resource(
     facts,
@@ -55,7 +57,7 @@ export function* otlpPieces(facts: ExportFacts): Generator<string> {
   );
   for (const { id, name } of cluster.nodes) {
     yield ",\n";
-    yield* resource(facts, name, [], prefix, nodeSpans(facts, traces, bySender, roots, id));
+    yield* resource(facts, name, [], prefix, nodeSpans(facts, traces, bySender, pending[id]!, roots, id));
   }
   yield "\n]}\n";
 }
@@ -100,6 +102,7 @@ function* nodeSpans(
   facts: ExportFacts,
   traces: OperationTraces,
   bySender: RecordLists,
+  pending: readonly number[],
   roots: Uint8Array,
   node: number,
 ): Generator<Span> {
@@ -114,6 +117,7 @@ function* nodeSpans(
   const isOperation = new Set(traces.operations.map(({ invokeEvent }) => invokeEvent));
   for (let place = 0; place < bySender.count(node); place++)
     yield messageSpan(facts, traces, isOperation, bySender.at(node, place));
+  for (const index of pending) yield pendingSpan(facts, traces, isOperation, index);
 }
 
 /** One that a fault issued is below the fault. */
@@ -141,21 +145,16 @@ function operationSpan({ cluster, trace }: ExportFacts, operation: TracedOperati
 }
 
 function messageSpan(
-  { cluster, trace }: ExportFacts,
-  { root, parent }: OperationTraces,
+  facts: ExportFacts,
+  traces: OperationTraces,
   operations: ReadonlySet<number>,
   index: number,
 ): Span {
-  const cause = trace.cause(index);
-  const above = parent[cause]!;
+  const { cluster, trace } = facts;
   const kind = trace.kind(index);
   return {
-    root: root[index]!,
+    ...sending(facts, traces, operations, { cause: trace.cause(index), tag: trace.tag(index) }),
     id: eventId(index),
-    parent: operations.has(above) ? operationId(above) : eventId(above),
-    name: cluster.tagNames[trace.tag(index)]!,
-    kind: SPAN_KIND.producer,
-    startUs: trace.timeUs(cause),
     endUs: trace.timeUs(index),
     attributes: [
       ["lightcone.event", index],
@@ -165,11 +164,55 @@ function messageSpan(
   };
 }
 
+/** The span of a pending message ends with the run. Its outcome is unknown, so it has no status. */
+function pendingSpan(
+  facts: ExportFacts,
+  traces: OperationTraces,
+  operations: ReadonlySet<number>,
+  index: number,
+): Span {
+  const { cluster, pending } = facts;
+  const message = pending[index]!;
+  return {
+    ...sending(facts, traces, operations, message),
+    id: `b${hex(index + 1, 15)}`,
+    endUs: cluster.nowUs,
+    attributes: [
+      ["lightcone.pending", pendingKindName(message)],
+      ["lightcone.to", cluster.nameOf(message.to)],
+    ],
+  };
+}
+
+/** Returns the fields of a message's span that are known when it is sent. */
+function sending(
+  { cluster, trace }: ExportFacts,
+  { root, parent }: OperationTraces,
+  operations: ReadonlySet<number>,
+  { cause, tag }: Pick<PendingMessage, "cause" | "tag">,
+): Omit<Span, "id" | "endUs" | "attributes"> {
+  const above = parent[cause]!;
+  return {
+    root: root[cause]!,
+    parent: operations.has(above) ? operationId(above) : eventId(above),
+    name: cluster.tagNames[tag]!,
+    kind: SPAN_KIND.producer,
+    startUs: trace.timeUs(cause),
+  };
+}
+
 /** Records that root a trace without being an operation, and led to a message: the others tell nothing. */
-function findBackgroundRoots({ trace }: ExportFacts, { operations, root }: OperationTraces): Uint8Array {
+function findBackgroundRoots(
+  { trace, pending }: ExportFacts,
+  { operations, root }: OperationTraces,
+): Uint8Array {
   const roots = new Uint8Array(trace.length);
+  const mark = (cause: number): void => {
+    if (cause !== NO_CAUSE && trace.node(root[cause]!) !== NO_NODE) roots[root[cause]!] = 1;
+  };
   for (let index = 0; index < trace.length; index++)
-    if (isMessage(trace.kind(index)) && trace.node(root[index]!) !== NO_NODE) roots[root[index]!] = 1;
+    if (isMessage(trace.kind(index))) mark(trace.cause(index));
+  for (const { cause } of pending) mark(cause);
   for (const { invokeEvent } of operations) roots[invokeEvent] = 0;
   return roots;
 }
@@ -215,7 +258,7 @@ function traceIdPrefix({ scenario, seed, engine }: ExportFacts): string {
   return /^0+$/.test(digits) ? "1".padStart(16, "0") : digits;
 }
 
-/** Span ids are never 0; an operation's begins with another digit than an event's. */
+/** Span ids are never 0; those of operations and of pending messages begin with a letter. */
 function eventId(index: number): string {
   return hex(index + 1, 16);
 }

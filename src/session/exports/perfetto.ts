@@ -4,7 +4,7 @@ import { eventText, messageText } from "../words.ts";
 import { CARRIED_NAME } from "./carried-run.ts";
 import { savedRunOf, type ExportFacts } from "./facts.ts";
 import { faultSlices } from "./fault-spans.ts";
-import { kindName } from "./kind-name.ts";
+import { kindName, pendingKindName } from "./kind-name.ts";
 import { operationSlices } from "./operation-slices.ts";
 import { isMessage, messagesByCause, type RecordLists } from "./record-lists.ts";
 import { roleSlices } from "./role-slices.ts";
@@ -17,15 +17,20 @@ import { LANE, line, processOf, type SliceLine } from "./trace-event.ts";
  * - a process a node, with threads for its events, its role, and messages that were lost on their way to it;
  * - an event is a slice of 1 µs: it takes no time, but an arrow needs a slice at each end;
  * - a message is a flow (`s` at its sending, `f` at its arrival), a client's operation an async slice (`b`, `e`);
+ * - a message that is pending at the end is an async slice at its receiver, which begins at its sending and stays open;
  * - faults and broken invariants are instants, and a fault that lasted an async slice besides; messages under way and open operations are counters.
  */
 export function* perfettoLines(facts: ExportFacts): Generator<string> {
   yield `{"displayTimeUnit":"ms","otherData":${JSON.stringify(otherData(facts))},"traceEvents":[\n`;
   yield nameLines(facts);
   const sent = messagesByCause(facts.trace);
-  const aside = [operationSlices(facts), roleSlices(facts), faultSlices(facts), violationInstants(facts)].map(
-    lookAhead,
-  );
+  const aside = [
+    operationSlices(facts),
+    roleSlices(facts),
+    faultSlices(facts),
+    violationInstants(facts),
+    pendingSlices(facts),
+  ].map(lookAhead);
   const counter = new FlightCounter();
   const pending = new Map<number, number>();
   for (const { cause } of facts.pending) pending.set(cause, (pending.get(cause) ?? 0) + 1);
@@ -129,6 +134,23 @@ function* violationInstants({ cluster }: ExportFacts): Generator<SliceLine> {
     yield {
       event,
       text: line({ ph: "i", s: "g", ...at, name: invariant, cat: "violation", args: { message } }),
+    };
+  }
+}
+
+function* pendingSlices({ cluster, trace, pending }: ExportFacts): Generator<SliceLine> {
+  for (const [id, message] of pending.entries()) {
+    const { from, to, tag, cause, payload } = message;
+    const pid = processOf(to);
+    const at = { pid, tid: LANE.events + pid, ts: trace.timeUs(cause) };
+    const args = {
+      from: cluster.nameOf(from),
+      state: pendingKindName(message),
+      says: messageText(cluster, from, payload),
+    };
+    yield {
+      event: cause,
+      text: line({ ph: "b", ...at, name: cluster.tagNames[tag], cat: "pending", id, args }),
     };
   }
 }

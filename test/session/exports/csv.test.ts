@@ -25,8 +25,8 @@ describe("events as CSV", () => {
   });
 
   it("have a row an event, with its cause before it", () => {
-    expect(rows).toHaveLength(facts.trace.length);
-    rows.forEach(([event, timeUs, , , , , cause], index) => {
+    expect(rows).toHaveLength(facts.trace.length + facts.pending.length);
+    rows.slice(0, facts.trace.length).forEach(([event, timeUs, , , , , cause], index) => {
       expect(Number(event)).toBe(index);
       expect(Number(timeUs)).toBe(facts.trace.timeUs(index));
       if (cause !== "") expect(Number(cause)).toBeLessThan(index);

@@ -29,7 +29,8 @@ const spans = spansOf(facts);
 const eventOf = (span: Span): number =>
   Number(span.attributes.find(({ key }) => key === "lightcone.event")!.value.intValue);
 const isOperation = (span: Span): boolean => span.kind === 3;
-const isMessage = (span: Span): boolean => span.kind === 4;
+const isMessage = (span: Span): boolean =>
+  span.kind === 4 && !span.attributes.some(({ key }) => key === "lightcone.pending");
 
 function resourcesOf(of: ExportFacts): readonly Resource[] {
   const file = JSON.parse(exportText("otlp", of)) as { readonly resourceSpans: readonly Resource[] };
