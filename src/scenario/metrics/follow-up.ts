@@ -1,6 +1,6 @@
 /** Continues a copy of a finished run past its end, to learn what becomes of the requests in flight and of the backlogs. */
 import { formatDuration, mean, valuesOf } from "../../base/index.ts";
-import { Cluster } from "../../cluster/index.ts";
+import { Cluster, EventKind } from "../../cluster/index.ts";
 import { toOperations } from "../../history/index.ts";
 import { Trace } from "../../kernel/index.ts";
 import {
@@ -53,6 +53,10 @@ const MAX_EXTENDED_REQUESTS = 10_000;
 /** Over this many requests, a backlog that is caused by random arrivals or service times also shrinks at times. */
 const MIN_REQUESTS_FOR_SLOW_GROWTH = 400;
 
+/** Limits of `drain`: 30 days, and this many events more than the follow-up has had. */
+const MAX_DRAIN_US = 30 * 86_400e6;
+const MIN_DRAIN_EVENTS = 10_000;
+
 const followUps = new WeakMap<RunView, Map<string, FollowUp>>();
 
 /**
@@ -97,10 +101,7 @@ function follow(run: RunView, reachesEnd: boolean, of: readonly string[] | undef
     groups = clientGroups(cluster, Infinity);
     if (stop !== undefined || !hasInFlight(groups, untilUs)) break;
   }
-  const view =
-    cluster.observer instanceof RunMetrics
-      ? { ...run, cluster, counted: cluster.observer }
-      : { ...run, cluster, operations: toOperations(valuesOf(cluster.history)) };
+  const view = continuedView(run, cluster);
   if (!mayGrow) return { view, endUs, groupsAtEnd, groups };
   let later = growingBacklog(cluster);
   // With few requests, an overload takes longer to build a backlog that stands out from ordinary queueing.
@@ -146,6 +147,32 @@ function follow(run: RunView, reachesEnd: boolean, of: readonly string[] | undef
     isAffected,
     trend,
   };
+}
+
+/** Returns the view of a run's requests with their outcomes in a continuation of it. */
+function continuedView(run: RunView, cluster: Cluster): RunView {
+  return cluster.observer instanceof RunMetrics
+    ? { ...run, cluster, counted: cluster.observer }
+    : { ...run, cluster, operations: toOperations(valuesOf(cluster.history)) };
+}
+
+const drains = new WeakMap<RunView, RunView>();
+
+/**
+ * Continues the view of a follow-up until its work is done, to distinguish slow requests from lost ones. Open-loop clients stop sending,
+ * and no fault begins or ends. Periodic timers and closed-loop clients never stop, so the number of events is limited.
+ */
+export function drain(view: RunView): RunView {
+  if (drains.has(view)) return drains.get(view)!;
+  const cluster = copyOf(view, view.cluster.nowUs + MAX_DRAIN_US);
+  const { queue } = cluster.kernel;
+  for (const slot of queue.waiting((one) => queue.kind[one] === EventKind.fault)) queue.cancel(slot);
+  for (const { id, program, state, status } of cluster.nodes)
+    if (status === "up") program.onLoad?.(state, { perUs: 0, overUs: 0 }, cluster.contexts[id]!);
+  cluster.samples.nextUs = Infinity;
+  runExtra("follow-up", cluster, view.extraRuns, Infinity, 2 * cluster.events + MIN_DRAIN_EVENTS);
+  drains.set(view, continuedView(view, cluster));
+  return drains.get(view)!;
 }
 
 /** Returns the total number of events at which a continuation by `MAX_DURATION` has run away. */

@@ -1,7 +1,7 @@
 import { counted, formatDuration } from "../../base/index.ts";
 import { REQUEST_BIN_US, sumBins, type ClientGroupEvidence, type Coverage } from "../../metrics/index.ts";
 import { computeCoverage, computeMetric, computeQuantile, viewOf } from "./compute-metric.ts";
-import { followUp } from "./follow-up.ts";
+import { drain, followUp } from "./follow-up.ts";
 import { discardedMessages, fillingCache, spentReserve } from "./recovery-evidence.ts";
 import type { MetricRequest } from "./metric-request.ts";
 import type { RunView } from "./metric.ts";
@@ -94,7 +94,10 @@ export function objectiveValue(
     const value = (covered - discarded) / (requests + unsent);
     if (inFlight === 0) return { value, coverage, ...explain() };
     const overdue = countOverdue({ ...viewOf(started, view), whole: { ...view, untilUs: endUs } });
-    const bestCase = value + Math.max(0, inFlight - overdue) / (requests + unsent);
+    // Age alone does not show that a request is lost: its service time can be longer than the follow-up.
+    const late = overdue + unsent === 0 ? 0 : computeCoverage(tail, drain(view))!.covered - covered;
+    const blocked = unsent * (1 - late / inFlight);
+    const bestCase = (covered - discarded + Math.max(late, inFlight - overdue)) / (requests + blocked);
     return { value, bestCase, coverage, ...explain() };
   }
 
