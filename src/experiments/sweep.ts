@@ -7,6 +7,7 @@ import {
   findSettingConflicts,
   hasLoadEnded,
   isOpenEnded,
+  knownMetric,
   parseScenario,
   withoutOverridden,
   type Param,
@@ -244,89 +245,62 @@ export class JobRunner {
     });
     if (typeof long === "string") return skip(long);
     if (hasLoadEnded(this.#run!.cluster, untilUs)) return skip("the load ends before the run does");
-    const { result, whole, last, evidence, extendedTo } = long;
+    const { result, evidence, extendedTo } = long;
+    const [whole, last] = [result.claims[0]!, result.claims[1]!];
     const longRun = { untilUs: LONG_RUN * untilUs, whole: whole.verdict, last: last.verdict };
     return { ...this.#toRow(job, { ...result, claims: [whole] }), evidence, extendedTo, untilUs, longRun };
   }
 
-  /** Evaluates the condition, and repeats the run with the given multiples of its duration while it ends in a transient. */
-  #decide(source: SweepSource, scenario: Scenario, job: SweepJob, factors: readonly number[]): SweepRow {
-    let result = this.#execute(scenario, job);
-    let extended = {};
-    const isRecovering = result.recovery?.kind === "inconclusive" && result.recovery.needsLongerRun;
-    if (result.claims[0]?.isUnconfirmed === true && !isRecovering) {
-      const row = { ...this.#toRow(job, result), evidence: evidenceOf(result) };
-      return this.#confirm(source, scenario, job, row, factors);
-    }
-    for (const factor of factors) {
-      const { recovery, claims } = result;
-      const isUndecided = claims.every(({ verdict }) => verdict === "unknown");
-      if (!isUndecided || recovery?.kind !== "inconclusive" || !recovery.needsLongerRun) break;
-      const extendedTo = formatDuration(factor * scenario.untilUs);
-      const longer = readCombination(source, [...job.set, ["run.until", extendedTo]]);
-      if (!longer.ok) break;
-      result = this.#execute(longer.value, job);
-      extended = { extendedTo };
-    }
-    return { ...this.#toRow(job, result), evidence: evidenceOf(result), ...extended };
-  }
-
   /**
-   * Decides a condition that a transient or unfinished requests left open. A longer run is judged as a whole, and over a last time span as
-   * long as the original run. Both must agree: the whole run dilutes averages and inflates counts, and the last span misses earlier events.
+   * Evaluates the condition. While a recovery, a transient or unfinished requests leave it open, the run is repeated with the given
+   * multiples of its duration. A longer run is judged as a whole, and over a last time span as long as the original run. Both must
+   * agree: the whole run dilutes averages and inflates counts, and the last span misses earlier events.
    */
-  #confirm(
-    source: SweepSource,
-    scenario: Scenario,
-    job: SweepJob,
-    row: SweepRow,
-    factors: readonly number[],
-  ): SweepRow {
-    let { evidence } = row;
-    for (const factor of factors) {
+  #decide(source: SweepSource, scenario: Scenario, job: SweepJob, factors: readonly number[]): SweepRow {
+    const first = this.#execute(scenario, job);
+    let open: Pick<SweepRow, "evidence" | "extendedTo"> = { evidence: evidenceOf(first) };
+    for (const factor of needsLongerRun(first) ? factors : []) {
       const longer = this.#runLonger(source, scenario, job, factor);
       if (longer === undefined) break;
       if (typeof longer === "string")
-        return { ...row, evidence: evidence === undefined ? longer : `${evidence}; ${longer}` };
-      const { result, whole, last, extendedTo, evidence: found } = longer;
-      if (whole.verdict === "unknown" || last.verdict === "unknown") continue;
-      if (whole.verdict === last.verdict) {
-        // A cost that is a count is only comparable at the original duration.
-        const { metrics, coverage, whyUnbounded = {} } = row;
-        const decided = this.#toRow(job, {
-          ...result,
-          claims: [whole],
-          metrics,
-          coverage: coverage ?? {},
-          whyUnbounded,
-        });
-        return { ...decided, evidence: found, extendedTo };
+        return { ...this.#toRow(job, first), ...open, evidence: `${open.evidence}; ${longer}` };
+      const { result, evidence, extendedTo } = longer;
+      const verdicts = new Set(result.claims.map(({ verdict }) => verdict));
+      const isOpen = verdicts.has("unknown") || (verdicts.size === 0 && needsLongerRun(result));
+      if (!isOpen && verdicts.size < 2) {
+        // Costs are only comparable at the original duration, except for those that describe the recovery.
+        const metrics = { ...first.metrics };
+        for (const { name, text } of scenario.metrics)
+          if (knownMetric(name)!.readsRecovery) metrics[text] = result.metrics[text] ?? null;
+        const claims = result.claims.slice(0, 1);
+        return { ...this.#toRow(job, { ...first, metrics, claims }), evidence, extendedTo };
       }
-      evidence = `the result depends on the length of the run: ${found}. Give the metric a time span with from= and to=`;
+      open = {
+        extendedTo,
+        evidence: isOpen
+          ? evidence
+          : `the result depends on the length of the run: ${evidence}. Give the metric a time span with from= and to=`,
+      };
     }
-    return { ...row, ...(evidence === undefined ? {} : { evidence }) };
+    return { ...this.#toRow(job, first), ...open };
   }
 
-  /** Evaluates the condition over a longer run and over its last span; undefined if that run is invalid, and the reason if it stops early. */
+  /**
+   * Repeats a run with a multiple of its duration. If the condition is a claim, the result has it twice: over the whole run and over its
+   * last span. Returns undefined if that run is invalid, and the reason if it stops early.
+   */
   #runLonger(source: SweepSource, { untilUs }: Scenario, job: SweepJob, factor: number) {
     const extendedTo = formatDuration(factor * untilUs);
     const longer = readCombination(source, [...job.set, ["run.until", extendedTo]]);
     if (!longer.ok) return undefined;
-    const claim = longer.value.claims[0]!;
-    const claims = [claim, delayClaim(claim, (factor - 1) * untilUs)];
+    const claims = longer.value.claims.flatMap((claim) => [claim, delayClaim(claim, (factor - 1) * untilUs)]);
     const result = this.#execute({ ...longer.value, claims }, job);
     if (result.budget !== undefined)
       return `a run of ${extendedTo} exceeds the budget of ${result.budget} (see run.budget)`;
-    const [whole, last] = [result.claims[0]!, result.claims[1]!];
+    const [whole, last] = result.claims;
     const inLast =
-      last.found === whole.found ? "" : `; in its last ${formatDuration(untilUs)}, ${last.found}`;
-    return {
-      result,
-      whole,
-      last,
-      extendedTo,
-      evidence: `in a run of ${extendedTo}, ${whole.found}${inLast}`,
-    };
+      last?.found === whole?.found ? "" : `; in its last ${formatDuration(untilUs)}, ${last!.found}`;
+    return { result, extendedTo, evidence: `in a run of ${extendedTo}, ${evidenceOf(result)}${inLast}` };
   }
 
   #execute(scenario: Scenario, job: SweepJob): RunResult {
@@ -377,6 +351,12 @@ export class JobRunner {
       .map(({ name }) => name);
     return parsed;
   }
+}
+
+/** Whether a longer run may decide a condition that this one leaves open. */
+function needsLongerRun({ claims: [claim], recovery }: RunResult): boolean {
+  const isRecovering = recovery?.kind === "inconclusive" && recovery.needsLongerRun;
+  return claim?.isUnconfirmed === true || (isRecovering && (claim?.verdict ?? "unknown") === "unknown");
 }
 
 function evidenceOf({ budget, claims: [claim], metrics, recovery }: RunResult): string {

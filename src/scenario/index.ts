@@ -24,7 +24,7 @@ export { interestingMoment, type RunMoment } from "./interesting-moment.ts";
 export { isDone, judge, type Judgement, type JudgeOptions } from "./judge.ts";
 export { meetingsOf } from "./meetings.ts";
 export type { Metric, Unit } from "./metrics/metric.ts";
-export { metricNames } from "./metrics/metric-names.ts";
+export { knownMetric, metricNames } from "./metrics/metric-names.ts";
 export { isYesOrNo, unitOfMetric } from "./metrics/metric-request.ts";
 export { policyPresets } from "../calls/index.ts";
 export { RandomStreams, type RandomStream } from "../kernel/index.ts";

@@ -152,6 +152,31 @@ it("extends a run whose backlog is still draining", () => {
   expect(evaluate("comes-back", "work: 9ms", STEADY, more)).toMatchObject({ held: true, extendedTo: "128s" });
 });
 
+describe("a run that is extended until it has recovered", () => {
+  const more = "faults: [{ at: 4s, pause: s, for: 1s }]\nrun: { until: 10s }";
+
+  it("reports a count for the original duration", () => {
+    const text = `lightcone: 1
+title: A service
+services: { s: { work: 9ms } }
+clients: { users: { calls: s, mix: { read: 1 }, ${STEADY} } }
+metrics: [comes-back, operations]
+${more}`;
+    const rows = runJobs({ file: "s.yaml", text, set: [] }, [
+      { index: 0, seed: "1", set: [], isSearch: true },
+    ]);
+    expect(rows.ok && rows.value[0]).toMatchObject({
+      extendedTo: "20s",
+      metrics: { "comes-back": 1, operations: expect.closeTo(1000, -1) },
+    });
+  });
+
+  it("does not fail a limit on a count because it is longer", () => {
+    const condition = "metric(comes-back) == 1 and metric(operations) < 1100";
+    expect(evaluate(condition, "work: 9ms", STEADY, more).held).not.toBe(false);
+  });
+});
+
 describe.each(["full", "metrics"])("requests in flight at the end, recording %s", (record) => {
   const run = (until: string): string => `run: { until: ${until}, record: ${record} }`;
 
@@ -280,6 +305,26 @@ describe.each(["full", "metrics"])("a service that is slower than the run, recor
     expect(held(`metric(latency mean) < ${seconds + 1}s`)).toBe(true);
     expect(held(`metric(latency p99) < ${seconds - 1}s`)).toBe(false);
     expect(held("metric(answered) > 0.99")).toBe(true);
+  });
+
+  const closed = "nodes: 4, think: 10ms, policy: {}";
+
+  // Every request succeeds eventually. The longest run follows requests until 160 s.
+  it.each([
+    ["work: 30s, slots: 1000", open, true],
+    ["work: 1h, slots: 100000", open, undefined],
+    ['work: "mix(90% 1ms, 10% 1h)", slots: 1000', open, undefined],
+    ["work: 1h, slots: 4", closed, undefined],
+    ["work: 1h, slots: 9999, calls: d, policy: {} }, d: { work: 1h, slots: 9999", open, undefined],
+  ])("does not count slow requests as lost: { %s } with { %s }", (service, clients, held) => {
+    const row = evaluate("metric(answered) > 0.99", service, clients, run);
+    expect(row.held, row.evidence).toBe(held);
+  });
+
+  it("counts requests that a crash has lost", () => {
+    const more = `faults: [{ at: 1s, crash: s }]\n${run}`;
+    for (const clients of [open, closed])
+      expect(evaluate("metric(answered) > 0.99", "work: 30s, slots: 1000", clients, more).held).toBe(false);
   });
 
   it("does not fail an objective because closed-loop clients wait for it", () => {
