@@ -6,6 +6,7 @@ import {
   conditionSettings,
   countCombinations,
   formatCheapest,
+  formatCostNote,
   formatHeld,
   metricsSetting,
   provenanceOf,
@@ -20,7 +21,7 @@ import {
   type TriedSetting,
   type Variations,
 } from "../experiments/index.ts";
-import { formatCoverage, isYesOrNo } from "../scenario/index.ts";
+import { isYesOrNo } from "../scenario/index.ts";
 import { conduct, type Conducted } from "./conduct.ts";
 import { startUp, ENDED_TEXT } from "./ending.ts";
 import { EXIT, type ExitCode } from "./exit-code.ts";
@@ -231,11 +232,10 @@ function describe(
   ].join("\n");
 }
 
-function formatCost({ cost, coverage }: TriedSetting): string {
+function formatCost(setting: TriedSetting): string {
+  const { cost } = setting;
   if (Number.isNaN(cost)) return "–";
-  const value = cost === Infinity ? "unbounded" : String(Number(cost.toPrecision(6)));
-  const covered = formatCoverage(coverage);
-  return covered === "" ? value : `${value} (${covered})`;
+  return `${cost === Infinity ? "unbounded" : Number(cost.toPrecision(6))}${formatCostNote(setting)}`;
 }
 
 function settingText(set: SweepSet): string {

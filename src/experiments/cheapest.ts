@@ -13,6 +13,7 @@ import {
   type LongRunResult,
   type Scope,
 } from "./long-runs.ts";
+import { meanInterval } from "./statistics/mean.ts";
 import { shareInterval } from "./statistics/share.ts";
 import type { Estimate } from "./statistics/estimate.ts";
 import type { SweepJob, SweepRow, SweepSet } from "./sweep.ts";
@@ -38,6 +39,8 @@ export interface TriedSetting {
   readonly set: SweepSet;
   /** A measured cost is NaN if every run gave no value or ended in a transient, and Infinity if a run overloaded or left too many requests unserved. */
   readonly cost: number;
+  /** Runs that a finite measured cost leaves out because they gave no value or ended in a transient; absent if there are none. */
+  readonly missingCosts?: number;
   /** Why the cost is infinite, in the first run in which it was. */
   readonly whyUnbounded?: string;
   /** If the cost is a latency: the requests that succeeded, summed over the runs. */
@@ -62,7 +65,7 @@ export interface TriedSetting {
 
 export interface CheapestResult extends Scope {
   /**
-   * `found`: `best` meets the objective, and every cheaper setting fails. `none`: every setting fails. `inconclusive`: anything else.
+   * `found`: `best` meets the objective, and every cheaper setting fails (see `COST_TOLERANCE`). `none`: every setting fails. `inconclusive`: anything else.
    */
   readonly kind: "found" | "none" | "inconclusive";
   /** The cheapest setting that meets the objective or, with the verdict `open`, has met it in some runs and may meet it. */
@@ -70,10 +73,14 @@ export interface CheapestResult extends Scope {
   /** All, the cheapest first. */
   readonly tried: readonly TriedSetting[];
   readonly runs: number;
+  /** The number of settings that have not failed and may cost less than `best`; 0 without one. */
+  readonly rivals: number;
 }
 
 interface Candidate {
   readonly set: SweepSet;
+  /** The measured cost of each run, in order of seeds; NaN where it is missing or infinite. */
+  readonly costs: number[];
   /** The finite costs, and whether a run had an infinite one. */
   readonly cost: Moments;
   isUnbounded: boolean;
@@ -97,6 +104,8 @@ const FIRST_RUNS = 4;
 const MIN_RUNS_UNDECIDED = 16;
 /** The number of failing settings, just below the answer in cost, that long runs check for a failure that is only temporary. */
 const MAX_PROBES = 4;
+/** Measured costs that differ by less than this fraction count as equal. Without it, no number of runs would resolve a tie. */
+const COST_TOLERANCE = 0.01;
 
 /**
  * The cheapest setting that keeps an objective, by halving: all are tried with a few seeds; those that surely fail drop out; the
@@ -121,6 +130,7 @@ export class CheapestSearch implements Experiment {
     this.#candidates = points.map((set) => ({
       set,
       cost: createMoments(cost.kind === "known" ? [cost.of(set)] : []),
+      costs: [],
       isUnbounded: false,
       held: 0,
       runs: 0,
@@ -138,10 +148,13 @@ export class CheapestSearch implements Experiment {
 
   next(): SweepJob[] {
     const open = this.#inOrder().filter((one) => ["open", "holds"].includes(this.#verdictOf(one)));
-    const isFound = open.length === 0 || this.#isOver(open[0]!);
-    this.#isLong = isFound;
-    if (isFound) return this.#nextLongRuns(open[0]);
-    const group = open.slice(0, this.#width).filter((one) => !this.#isOver(one));
+    const [leader] = open;
+    const isDecided = leader === undefined || this.#isOver(leader);
+    const group = isDecided
+      ? this.#nextToCompare(leader)
+      : open.slice(0, this.#width).filter((one) => !this.#isOver(one));
+    this.#isLong = group.length === 0;
+    if (this.#isLong) return this.#nextLongRuns(leader);
     this.#width = Math.max(2, Math.ceil(Math.min(this.#width, open.length) / 2));
     this.#placed = group.flatMap((one) => {
       const more = Math.min(Math.max(FIRST_RUNS, one.runs), this.#plan.mostRuns - one.runs);
@@ -179,16 +192,44 @@ export class CheapestSearch implements Experiment {
   }
 
   result(): CheapestResult {
-    const tried = this.#inOrder().map((one) => this.#describe(one));
+    const candidates = this.#inOrder();
+    const tried = candidates.map((one) => this.#describe(one));
     const best = tried.find(({ verdict, held }) => verdict === "holds" || (verdict === "open" && held > 0));
-    const isFound =
-      best?.verdict === "holds" && Number.isFinite(best.cost) && mayBeCheaper(tried, best).length === 0;
+    const rivals = best === undefined ? 0 : this.#rivalsOf(candidates[tried.indexOf(best)]!).length;
+    const isFound = best?.verdict === "holds" && Number.isFinite(best.cost) && rivals === 0;
     const kind = isFound
       ? "found"
       : tried.every(({ verdict }) => verdict === "fails")
         ? "none"
         : "inconclusive";
-    return { kind, ...(best === undefined ? {} : { best }), tried, runs: this.#runs, ...this.#scope };
+    return { kind, ...(best === undefined ? {} : { best }), tried, runs: this.#runs, rivals, ...this.#scope };
+  }
+
+  /** Returns the settings that have not failed and may cost less than `best`. Measured costs are compared seed by seed. */
+  #rivalsOf(best: Candidate): Candidate[] {
+    const { cost, confidence } = this.#plan;
+    const bestCost = costOf(best);
+    return this.#candidates.filter((one) => {
+      const own = costOf(one);
+      if (one === best || this.#verdictOf(one) === "fails") return false;
+      if (Number.isNaN(own) || own < bestCost) return true;
+      if (cost.kind === "known" || own === Infinity || Number.isNaN(bestCost)) return false;
+      const differences = one.costs.map((value, seed) => value - (best.costs[seed] ?? Number.NaN));
+      const excess = meanInterval(createMoments(differences.filter(Number.isFinite)), confidence);
+      return excess === undefined || excess.low < -COST_TOLERANCE * Math.abs(bestCost);
+    });
+  }
+
+  /** Returns the settings that need more runs to show whether the measured cost of `leader` is the lowest. */
+  #nextToCompare(leader: Candidate | undefined): Candidate[] {
+    if (leader === undefined || this.#verdictOf(leader) !== "holds") return [];
+    const { mostRuns } = this.#plan;
+    const rivals = this.#rivalsOf(leader).filter(
+      (one) => Number.isFinite(costOf(one)) && this.#verdictOf(one) !== "undecided",
+    );
+    const behind = rivals.filter(({ runs }) => runs < leader.runs);
+    if (behind.length > 0) return behind;
+    return rivals.length > 0 && leader.runs < mostRuns ? [leader] : [];
   }
 
   /** Returns long runs of the answer, if there is one, and after those, of the settings that mostly fail just below it. */
@@ -251,6 +292,7 @@ export class CheapestSearch implements Experiment {
     const [share, verdict] = [this.#shareOf(one), this.#verdictOf(one)];
     const outcomes = verdict === "fails" ? [false] : verdict === "holds" ? [true] : [undefined, false, true];
     const longRuns = one.longRuns?.result;
+    const missingCosts = Number.isFinite(costOf(one)) ? one.costs.filter(Number.isNaN).length : 0;
     const evidence =
       longRuns?.contradiction === "fails-later"
         ? longRuns.evidence
@@ -258,6 +300,7 @@ export class CheapestSearch implements Experiment {
     return {
       set,
       cost: costOf(one),
+      ...(missingCosts > 0 && { missingCosts }),
       ...(one.whyUnbounded === undefined ? {} : { whyUnbounded: one.whyUnbounded }),
       ...(coverage === undefined ? {} : { coverage }),
       held,
@@ -296,18 +339,24 @@ function formatAnswer(result: CheapestResult, formatSetting: (set: SweepSet) => 
     return `Inconclusive: ${undecided?.evidence ?? "too few runs to name a combination"}.`;
   }
   const { set, cost, held, runs, verdict } = best;
-  const coverage = formatCoverage(best.coverage);
-  const note = coverage === "" ? "" : ` (${coverage})`;
+  const note = formatCostNote(best);
   if (Number.isNaN(cost))
     return "Inconclusive: the runs give no value for the cost, or they end in a transient that can still change it (a growing backlog, a draining reserve or a filling cache). Use a longer run.until, or limit the time span of the cost.";
   if (cost === Infinity)
-    return `Inconclusive: the cost of ${formatSetting(set)} is unbounded${best.whyUnbounded === undefined ? note : ` (${best.whyUnbounded})`}, and no combination with a finite cost meets the objective. Add capacity, or use a lower percentile as the cost.`;
+    return `Inconclusive: the cost of ${formatSetting(set)} is unbounded${best.whyUnbounded === undefined ? note : ` (${best.whyUnbounded})`}, and no combination with a finite cost was shown to meet the objective. Add capacity, or use a lower percentile as the cost.`;
   const found = `${formatSetting(set)}, at a cost of ${Number(cost.toPrecision(6))}${note}`;
   if (kind === "found")
     return `The cheapest${scope}: ${found}.${scope === "" ? "" : ` ${formatConfirmation(best.longRuns, best.longRunsSkipped)}`}`;
   return verdict === "holds"
-    ? `Inconclusive: ${found}, meets the objective${scope}, but the runs do not rule out ${counted(mayBeCheaper(tried, best).length, "cheaper combination")}.`
+    ? `Inconclusive: ${found}, meets the objective${scope}, but the runs do not rule out ${counted(result.rivals, "cheaper combination")}.`
     : `Perhaps ${found}: it held in ${held} of ${runs} runs, too few to be sure.`;
+}
+
+/** Returns what a measured cost leaves out, in parentheses after a space; empty if there is nothing to report. */
+export function formatCostNote({ coverage, missingCosts, runs }: TriedSetting): string {
+  const missing = missingCosts === undefined ? "" : `${missingCosts} of ${runs} runs gave no cost`;
+  const note = [formatCoverage(coverage), missing].filter((text) => text !== "").join("; ");
+  return note === "" ? "" : ` (${note})`;
 }
 
 /** Formats the number of runs in which a setting met the objective, for the CLI and the web app. */
@@ -316,12 +365,9 @@ export function formatHeld({ held, runs, undecided, longRuns }: TriedSetting): s
   return `${held} of ${runs}${undecided === 0 ? "" : `, ${undecided} undecided`}${long ?? ""}`;
 }
 
-function mayBeCheaper(tried: readonly TriedSetting[], best: TriedSetting): readonly TriedSetting[] {
-  return tried.filter(({ verdict, cost }) => verdict !== "fails" && (Number.isNaN(cost) || cost < best.cost));
-}
-
 function addCost(candidate: Candidate, row: SweepRow, metric: string): void {
   const value = observedValue(row, { kind: "metric", name: metric });
+  candidate.costs.push(value === null || value === Infinity ? Number.NaN : value);
   if (value === null) return;
   if (value === Infinity) candidate.isUnbounded = true;
   else addValue(candidate.cost, value);

@@ -115,6 +115,8 @@ export class LongRunCheck {
   #contradicts(): boolean {
     const expectation = this.#expectation;
     const { length } = this.#runs;
+    // Undecided runs alone do not show that a failure is temporary.
+    if (expectation.kind === "fails" && this.#count(true) === 0) return false;
     if (expectation.kind !== "reliable") return length >= MIN_RUNS && this.#contrary().length === length;
     const interval = shareInterval(this.#count(true), length, expectation.confidence);
     return interval !== undefined && interval.high < expectation.probability;

@@ -69,6 +69,36 @@ describe("the search for the cheapest setting", () => {
     expect(best).toMatchObject({ cost: 8, verdict: "holds" });
   });
 
+  it("does not name a combination whose measured cost is lower only by chance", () => {
+    // The mean costs are 10 and 11. The first varies by ±8, so that its first four runs often cost more.
+    const winners = numbers(40).map((trial) => {
+      const points = combinationsOf([["slots", ["1", "2"]]]);
+      const cheapest = new CheapestSearch({ ...plan, points, cost: cost("price") });
+      for (let jobs = cheapest.next(); jobs.length > 0; jobs = cheapest.next())
+        cheapest.take(
+          jobs.map(({ seed, set }) => {
+            const price = set[0]![1] === "2" ? 11 : 2 + 16 * new RandomStreams(seed).get(trial)();
+            return { metrics: { "comes-back": 1, price } } as unknown as SweepRow;
+          }),
+        );
+      const { kind, best } = cheapest.result();
+      return kind === "found" ? best!.set[0]![1] : kind;
+    });
+    expect(winners.filter((winner) => winner !== "1").length).toBeLessThanOrEqual(2);
+  });
+
+  it("counts the runs that give no cost", () => {
+    const cheapest = new CheapestSearch({ ...plan, points: [[]], cost: cost("price") });
+    for (let jobs = cheapest.next(); jobs.length > 0; jobs = cheapest.next())
+      cheapest.take(
+        jobs.map(({ seed }) => {
+          const price = Number(seed) % 2 === 0 ? null : 3;
+          return { metrics: { "comes-back": 1, price } } as unknown as SweepRow;
+        }),
+      );
+    expect(formatCheapest(cheapest.result(), String)).toContain("cost of 3 (32 of 64 runs gave no cost)");
+  });
+
   it("finds none where none keeps it, and is not sure where runs are too few", () => {
     expect(search({}, () => 0.2).best).toBeUndefined();
     expect(search({ mostRuns: 8 }, () => 1).best).toMatchObject({ verdict: "open", held: 8, cost: 4 });
