@@ -105,7 +105,12 @@ function findings(
 ): string[] {
   const [parameter, range] = vary;
   const { kind, low, high, point, confidence, isPrecise, undecided, reversal } = result;
-  const show = (value: number): string => rangeValue(range, round(value, range.high - range.low));
+  const show = (value: number): string => rangeValue(range, value);
+  // The ends of the interval are rounded outward.
+  const width = (high ?? range.high) - (low ?? range.low);
+  const step = 10 ** (Math.floor(Math.log10(Math.min(range.high - range.low, 100 * width || Infinity))) - 3);
+  const rounded = (value: number, round = Math.round): string =>
+    show(round(Number((value / step).toPrecision(12))) * step);
   const isTemporary = result.contradictions.some(({ contradiction }) => contradiction === "fails-later");
   const scope = `${formatScope(result)}${isTemporary ? " only" : ""}`;
   const whole = `from ${show(range.low)} to ${show(range.high)}`;
@@ -128,14 +133,14 @@ function findings(
         `${placeOf(reversal!.higher, show)} in ${countOf(reversal!.higher)}. Look for each in a part of the range.`,
       ];
     case "found": {
-      const from = low === undefined ? `below ${show(range.low)}` : show(low);
-      const to = high === undefined ? `beyond ${show(range.high)}` : show(high);
+      const from = low === undefined ? `below ${show(range.low)}` : rounded(low, Math.floor);
+      const to = high === undefined ? `beyond ${show(range.high)}` : rounded(high, Math.ceil);
       const fraction = `${formatPercent(1 - share)} of runs`;
       const interval = `between ${from} and ${to} with ${formatPercent(confidence)} confidence`;
       // No run has a value between two whole numbers.
       const threshold = isWhole
         ? `as ${parameter} ${result.holds === "up-to" ? "rises" : "falls"}, it starts to fail in more than ${fraction} ${interval}`
-        : `at ${parameter} = ${show(point!)} it fails in ${fraction} (${interval})`;
+        : `at ${parameter} = ${rounded(point!)} it fails in ${fraction} (${interval})`;
       return [
         `${share === USUAL_SHARE ? "Median threshold" : "Threshold"}${scope}: ${threshold}.`,
         ...(result.assumes === "logistic"
@@ -149,12 +154,6 @@ function findings(
       ];
     }
   }
-}
-
-/** Three digits more than the range has, so that a point is no longer than its interval makes sense of. */
-function round(value: number, span: number): number {
-  const step = 10 ** (Math.floor(Math.log10(span)) - 3);
-  return Math.round(value / step) * step;
 }
 
 function placeOf(trials: readonly Trials[], show: (value: number) => string): string {

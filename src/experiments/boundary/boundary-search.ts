@@ -1,3 +1,4 @@
+import { ln } from "../../base/index.ts";
 import type { Experiment } from "../experiment.ts";
 import { LongRunCheck, widenScope, type LongRunResult, type Scope } from "../long-runs.ts";
 import type { SweepJob, SweepRow } from "../sweep.ts";
@@ -300,7 +301,22 @@ export class BoundarySearch implements Experiment {
         return [...rise.lower, ...rise.higher].flatMap(({ at }) => repeated(at, SECOND_RUNS));
     }
     if (this.#isSecondLook && findReversal(known.falling) !== undefined) return [];
-    return known.isSettled ? this.#skirtUndecided(known) : this.#pairs(known);
+    if (!known.isSettled) return this.#pairs(known);
+    return [...this.#skirtUndecided(known), ...this.#balanceEnds(known)];
+  }
+
+  /**
+   * While all runs agree, the direction of the response is unknown, so either end of the range can be the worse one. Returns runs at the
+   * end that the other stages leave out: as many as at the opposite end, and if the condition holds, enough to show that it is safe.
+   */
+  #balanceEnds({ trials }: Known): readonly number[] {
+    const { held, runs } = pool(trials);
+    if (held > 0 && held < runs) return [];
+    const { share, confidence } = this.#plan;
+    const [first, last] = [trials[0]!, trials.at(-1)!];
+    const [end, opposite] = held === 0 ? [last, first] : [first, last];
+    const safeRuns = held === 0 ? 0 : Math.ceil(ln(1 - confidence) / ln(safeProbability(share)));
+    return repeated(end.at, Math.max(0, Math.max(opposite.runs, safeRuns) - end.runs - end.undecided));
   }
 
   /** If undecided runs keep the interval wide, places one last look halfway between them and each end of the interval. */

@@ -53,9 +53,10 @@ export function oriented(trials: readonly Trials[], isFalling: boolean): readonl
   return isFalling ? trials : trials.map((one) => ({ ...one, held: one.runs - one.held }));
 }
 
-/** The largest half-width; near zero, where a relative one would have no end, a thousandth of the range. */
+/** Returns the largest half-width. A relative one cannot be reached at 0, so a range that includes 0 has a minimum. */
 export function toleranceAt(value: number, { range, precision }: BoundaryPlan): number {
-  return Math.max(precision * Math.abs(value), (range.high - range.low) / 1000);
+  const minValue = range.low <= 0 && range.high >= 0 ? (range.high - range.low) / 20 : 0;
+  return precision * Math.max(Math.abs(value), minValue);
 }
 
 function isNarrow({ low, high }: BoundaryInterval, plan: BoundaryPlan): boolean {

@@ -146,6 +146,13 @@ describe("the boundary of an unknown falling response", () => {
     expect(high! - low!).toBeGreaterThan(20);
   });
 
+  it("is as precise as asked near the start of a wide range", () => {
+    const range = { low: 1, high: 100_000, unit: "/s" };
+    const { low, high, isPrecise } = search((at) => (at < 47 ? 1 : 0), "1", { range });
+    expect([isPrecise, low! < 47, high! >= 47]).toEqual([true, true, true]);
+    expect((high! - low!) / (high! + low!)).toBeLessThanOrEqual(0.02);
+  });
+
   it("may be the lowest value from which the condition holds", () => {
     const { holds, point } = search((at) => (at < 640 ? 0 : 1));
     expect(holds).toBe("from");
@@ -164,6 +171,15 @@ describe("a response without one boundary", () => {
   it("holds everywhere, or nowhere", () => {
     expect(search(() => 1)).toMatchObject({ kind: "everywhere", isPrecise: true, safe: { value: 900 } });
     expect(search(() => 0)).toMatchObject({ kind: "nowhere", isPrecise: true, runs: 36 });
+  });
+
+  it("checks both ends of the range before it assumes a direction", () => {
+    for (let seed = 1; seed <= 20; seed++) {
+      const rising = (at: number): number => (at < 150 ? 0.8 : 1);
+      expect(search(rising, String(seed)).holds).toBe("from");
+      expect(search(rising, String(seed), { share: 0.95 }).kind).not.toBe("everywhere");
+      expect(search((at) => (at > 850 ? 0.2 : 0), String(seed), { share: 0.05 }).kind).not.toBe("nowhere");
+    }
   });
 
   it("is noticed where it holds again at higher values", () => {
