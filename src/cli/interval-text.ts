@@ -3,11 +3,13 @@ import type { MeanOfRuns, ReplicationResult, ShareOfRuns } from "../experiments/
 import { formatCensoring, formatCoverage, isYesOrNo, unitOfMetric } from "../scenario/index.ts";
 import { thousands } from "./print.ts";
 
-/** A number with as many digits as its interval gives a meaning to: two of the half-width. */
+/** Formats a number to two significant digits of its interval's half-width, or without an interval, so that no fraction is rounded away. */
 export function digits(value: number, half: number): string {
-  const places = half > 0 ? Math.max(0, 1 - Math.floor(Math.log10(half))) : 3;
-  const rounded = value.toFixed(Math.min(places, 12));
-  return half > 0 ? rounded : String(Number(rounded));
+  const placesOf = (size: number): number => Math.min(12, Math.max(0, 1 - Math.floor(Math.log10(size))));
+  if (half > 0) return value.toFixed(placesOf(half));
+  const fraction = Math.abs(value - Math.round(value));
+  const places = Math.max(3, fraction <= 1e-9 * Math.abs(value) ? 0 : placesOf(fraction));
+  return value.toFixed(places).replace(/\.?0+$/, "");
 }
 
 /** Returns the table cells for a mean over `all` runs: `234.1 ms  229.6 to 238.5  ±1.9%`, and a note on what it leaves out. */
@@ -19,8 +21,8 @@ function meanText(mean: MeanOfRuns, unit: string, all: number): readonly string[
       "–",
       "",
       "",
-      `too few operations for it: ${thousands(operations)} a run, where it needs ${thousands(atLeast)}; ` +
-        `let the run take ${Math.ceil(atLeast / Math.max(1, operations))} times as long`,
+      `too few operations for it: ${thousands(operations)} a run, where it needs ${thousands(atLeast)}` +
+        (operations === 0 ? "" : `; let the run take ${Math.ceil(atLeast / operations)} times as long`),
     ];
   }
   const constant =
@@ -73,8 +75,9 @@ export function stoppedEarlyText(stoppedEarly: number, all: number): string {
 /** Explains why a precision was not reached for these metrics, whatever the number of runs. */
 export function unattainableText({ unattainable = [], metrics }: ReplicationResult): string[] {
   return unattainable.map((name) => {
-    const { tooFew, runs } = metrics[name]!;
-    return `${name} ${tooFew ? "has too few operations" : runs === 0 ? "has no value" : "is 0 in every run"}`;
+    const { tooFew, runs, missing } = metrics[name]!;
+    const zero = `is 0 in every run${missing === 0 ? "" : " that gave a value"}`;
+    return `${name} ${tooFew ? "has too few operations" : runs === 0 ? "has no value" : zero}`;
   });
 }
 
@@ -82,8 +85,10 @@ export function unattainableText({ unattainable = [], metrics }: ReplicationResu
 export function shareText({ value, low, high, held, runs }: ShareOfRuns, all: number): readonly string[] {
   if (value === undefined) return ["–", "", "no run could decide it"];
   const points = (share: number): string => String(Math.round(share * 1000) / 10);
+  // 0% and 100% mean no run and every run.
+  const isRoundedAway = held > 0 && held < runs && ["0", "100"].includes(points(value));
   return [
-    `${points(value)}%`,
+    `${isRoundedAway ? (value < 0.5 ? "<0.1" : ">99.9") : points(value)}%`,
     `${points(Math.min(low!, 0.999))} to ${points(Math.max(high!, 0.001))}%`,
     `${thousands(held)} of ${thousands(runs)} runs${runs < all ? `; ${thousands(all - runs)} more could not decide it` : ""}`,
   ];

@@ -132,6 +132,8 @@ function precisionText(result: ReplicationResult, ended: Conducted["ended"], max
   const { precision, isPrecise, slowest } = result;
   const cut = ended === undefined ? "" : `cut short: ${ENDED_TEXT[ended]}`;
   if (precision === undefined) return cut === "" ? "as many runs as asked" : cut;
+  if (Object.keys(result.metrics).length === 0)
+    return `not applicable: the scenario names no metrics (see --metric)${cut === "" ? "" : `; ${cut}`}`;
   const wanted = `±${formatPercent(precision)}`;
   const most = slowest === undefined ? "" : `; ${slowest} needs the most runs`;
   if (isPrecise === true) return `${wanted} reached${most}`;

@@ -25,7 +25,7 @@ export interface ReplicationPlan {
 export interface ReplicationResult extends CellSummary {
   readonly confidence: number;
   readonly precision?: number;
-  /** True when every metric that counts is as precise as asked; undefined where nothing was asked. */
+  /** True when every metric that counts is as precise as asked; undefined without a precision or without metrics. */
   readonly isPrecise?: boolean;
   /** The metric that is the least precise in proportion to its mean: it needed the most runs. */
   readonly slowest?: string;
@@ -92,9 +92,9 @@ export class Replication implements Experiment {
     return {
       ...summary,
       ...(slowest === undefined ? {} : { slowest: slowest.name }),
-      ...(precision === undefined
-        ? {}
-        : { precision, isPrecise: this.#isDone() && unattainable.length === 0 }),
+      ...(precision !== undefined && { precision }),
+      ...(precision !== undefined &&
+        this.#metrics().length > 0 && { isPrecise: this.#isDone() && unattainable.length === 0 }),
       ...(unattainable.length === 0 ? {} : { unattainable }),
     };
   }

@@ -261,7 +261,7 @@ export class Sensitivity implements Experiment {
     metric: string,
     effects: readonly Effect[],
   ): Pick<MetricSensitivity, "variance" | "inconclusive"> {
-    const { factors, points, confidence } = this.#plan;
+    const { factors, points, seeds, confidence } = this.#plan;
     if (points === 0 || factors.length < 2) return {};
     if (this.#hasTooManyExcluded(metric, this.#variance ?? this.#screening))
       return { inconclusive: "excluded-runs" };
@@ -281,7 +281,9 @@ export class Sensitivity implements Experiment {
     const detected = this.#groups.map((group) =>
       group.some((factor) => effects[factor]!.verdict === "detected"),
     );
-    const variance = varianceIndices(blocks, detected, confidence);
+    const indices = varianceIndices(blocks, detected, confidence);
+    // Each result is the mean of `seeds` runs.
+    const variance = { ...indices, noise: indices.noise * Math.sqrt(seeds) };
     return variance.isResolved ? { variance } : { variance, inconclusive: "sampling-error" };
   }
 }

@@ -130,7 +130,7 @@ function findLaterChange(
   const sum = (column: "requests" | "succeeded" | "latencyUs"): number =>
     (groups.get(group) ?? []).reduce((all, totals) => all + totals[column], 0);
   const [requests, succeeded] = [sum("requests"), sum("succeeded")];
-  const continued = `if the run continues to ${formatDuration(Math.floor(endUs / 1e6) * 1e6)}`;
+  const continued = `if the run continues to ${formatDuration(endUs < 1e6 ? endUs : Math.floor(endUs / 1e6) * 1e6)}`;
   const tolerated = (1 - MIN_SUCCESS_RATIO) * requests;
   if (requests - succeeded > tolerated + 3 * Math.sqrt(tolerated))
     return `${continued}, ${toPercent(1 - succeeded / requests, 1)}% of the later requests fail or never complete`;
@@ -225,13 +225,13 @@ function latenciesOf(requests: readonly Request[]): number[] {
   return requests.flatMap(({ latencyUs }) => (latencyUs === undefined ? [] : latencyUs / 1000));
 }
 
-/** Returns true if every value in the last fifth exceeds the mean of the first fifth: the queue no longer drains. */
+/** Returns true if every value in the last fifth exceeds the mean of the second fifth. The first fifth can contain a finished warm-up. */
 function isRising(values: readonly number[]): boolean {
   if (values.length < MIN_VALUES_FOR_TREND) return false;
   const fifth = Math.floor(values.length / 5);
-  const first = values.slice(0, fifth).reduce((sum, value) => sum + value, 0) / fifth;
+  const earlier = values.slice(fifth, 2 * fifth).reduce((sum, value) => sum + value, 0) / fifth;
   // The margin keeps rounding from making a constant series look like a rising one.
-  return values.slice(-fifth).every((value) => value > first * 1.01);
+  return values.slice(-fifth).every((value) => value > earlier * 1.01);
 }
 
 function inconclusive(reason: string): Inconclusive {

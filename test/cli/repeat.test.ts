@@ -32,6 +32,12 @@ describe("lightcone run --repeat", () => {
     expect({ ...again, wallMs: 0 }).toEqual({ ...found, wallMs: 0 });
   });
 
+  it("claims no precision if there is no metric", async () => {
+    const args = ["--repeat", "2%", "--set", "metrics=[]"];
+    expect((await repeat(...args)).found).not.toHaveProperty("isPrecise");
+    expect((await run("run", "small.yaml", ...args)).out).toContain("precision    not applicable");
+  });
+
   it("refuses a p99 of too few operations, in words with what would suffice", async () => {
     expect((await repeat("--repeat", "10")).found.metrics["latency p99"]).toMatchObject({
       tooFew: { atLeast: 299 },

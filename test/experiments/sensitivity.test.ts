@@ -124,6 +124,12 @@ it("does not report floating-point error as an effect", () => {
   expect(variance!.total[1]!.value).toBe(0);
 });
 
+it.each([1, 4])("reports the standard deviation between seeds when it averages %d of them", (seeds) => {
+  const { variance } = analyze(unit(2), ([x, y], seed) => x! + y! + seedrandom.alea(seed)(), { seeds });
+  // That of a uniform distribution on [0, 1].
+  expect(variance!.noise).toBeCloseTo(Math.sqrt(1 / 12), 1);
+});
+
 it("calls the shares inconclusive when noise hides the variance", () => {
   const { inconclusive, ranked } = analyze(
     unit(2),

@@ -55,6 +55,16 @@ it("covers the mean latency of M/M/1, 1 / (μ − λ)", async () => {
   expect(mean).not.toHaveProperty("caveat");
 });
 
+it("does not take a finished warm-up for a rising latency", async () => {
+  // 200 closed-loop clients share one slot, so each request after the first round takes 200 × 1 ms.
+  const mean = await estimate({
+    work: "1ms",
+    client: "nodes: 200, think: 0ms, policy: {}",
+    run: "until: 12s",
+  });
+  expect(mean).toMatchObject({ kind: "found", value: expect.closeTo(200, 1) });
+});
+
 it("limits the interval to the observed time if contention can make the system collapse", async () => {
   const mean = await estimate({
     service: "slots: 1000, contention: { at: 10, power: 2 }",

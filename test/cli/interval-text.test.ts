@@ -1,0 +1,22 @@
+import { expect, it } from "vitest";
+import { digits, shareText } from "../../src/cli/interval-text.ts";
+
+it.each([
+  [0, "0"],
+  [100, "100"],
+  [12.34567, "12.346"],
+  [0.00024, "0.00024"],
+  [0.9996, "0.9996"],
+  [20.000000000001, "20"],
+])("formats %d without an interval as %s", (value, text) => {
+  expect(digits(value, 0)).toBe(text);
+});
+
+it.each([
+  [0, "0%"],
+  [1, "<0.1%"],
+  [9_999, ">99.9%"],
+  [10_000, "100%"],
+])("formats %d of 10,000 runs as %s", (held, text) => {
+  expect(shareText({ held, runs: 10_000, value: held / 10_000, low: 0, high: 1 }, 10_000)[0]).toBe(text);
+});
