@@ -1,5 +1,7 @@
 import { expect, it } from "vitest";
+import { analyzeRecovery } from "../../../src/metrics/index.ts";
 import type { RunResult } from "../../../src/scenario/index.ts";
+import { recoveryEvidence } from "../../../src/scenario/metrics/recovery-evidence.ts";
 import { tries } from "../../thorough.ts";
 import { generateAdversarialGraph, generateGraph, RUN_SECONDS } from "./graphs.ts";
 import { findContradiction, runOf } from "./oracle.ts";
@@ -7,8 +9,8 @@ import { findContradiction, runOf } from "./oracle.ts";
 const GRAPHS = tries(500);
 const LONG_SECONDS = 10 * RUN_SECONDS;
 
-function simulate(graph: object, seconds: number, metrics: readonly string[] = []): RunResult {
-  const run = runOf(graph, seconds, metrics);
+function simulate(graph: object, seconds: number): RunResult {
+  const run = runOf(graph, seconds);
   run.advance();
   return run.result();
 }
@@ -20,9 +22,14 @@ function contradiction(graph: object, kind: "recovered" | "not-recovered"): stri
     `from ${LONG_SECONDS - RUN_SECONDS}s`,
   ];
   const names = [early, late].flatMap((span) => [`answered ${span}`, `longest queue ${span}`]);
-  const { recovery, metrics, virtualTimeUs } = simulate(graph, LONG_SECONDS, names);
-  expect(virtualTimeUs).toBe(LONG_SECONDS * 1e6);
-  if (kind === "not-recovered") return recovery?.kind === "recovered" ? "it recovers later" : undefined;
+  const run = runOf(graph, LONG_SECONDS, { metrics: names, analyzesRecovery: kind === "not-recovered" });
+  expect(run.advance()).toBe("done");
+  if (kind === "not-recovered") {
+    // Only the signals count: a lookahead beyond the long run could withdraw "recovered" and hide the contradiction.
+    const later = analyzeRecovery(recoveryEvidence(run.cluster, 0, LONG_SECONDS * 1e6)!);
+    return later.kind === "recovered" ? "it recovers later" : undefined;
+  }
+  const { metrics } = run.result();
   const [answeredEarly, queueEarly, answeredLate, queueLate] = names.map((name) => metrics[name] ?? 0);
   if (Math.max(answeredEarly!, answeredLate!) < 0.8) return "the outage continues";
   // After a fault that is over, a collapse much later is a new incident. Under a lasting fault, slow growth continues the old one.

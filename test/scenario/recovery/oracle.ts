@@ -33,11 +33,15 @@ const SLIGHT: Tolerance = { failures: 0.02, count: 0, latency: 1.7, goodput: 1.0
 /** A few seconds are noisier than a long span. */
 const OUTAGE: Tolerance = { failures: 0.3, count: 3, latency: 10, goodput: 3, inFlight: Infinity };
 
-export function runOf(graph: object, seconds: number, metrics: readonly string[] = []) {
+export function runOf(
+  graph: object,
+  seconds: number,
+  { metrics = [] as readonly string[], analyzesRecovery = true } = {},
+) {
   const run = { until: `${seconds}s`, budget: { events: 1e9, memory: "8GB" } };
   return createRun(open(JSON.stringify({ ...graph, run, metrics })), {
     record: "least",
-    analyzesRecovery: true,
+    analyzesRecovery,
   });
 }
 
