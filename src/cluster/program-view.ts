@@ -49,13 +49,14 @@ export interface Measure {
   /**
    * How the recovery analysis reads the measure, if at all.
    * - `backlog`: a level of waiting work. It must return to its baseline.
+   * - `lag`: the time for which work has been overdue, µs. It shows a stall if the backlog has a low bound, such as a few keys.
    * - `in-flight`: a level of accepted work. Only its trend matters, because requests that were lost can stay in it forever.
    * - `warmth`: a level whose growth takes load off other systems, such as the entries of a cache.
    * - `burst`: a level of a finite allowance in use. While it grows, a healthy state will not last.
    * - `completed`: a total of finished work.
    * - `dropped`: a total of work that was turned away or discarded.
    */
-  readonly role?: "backlog" | "in-flight" | "warmth" | "burst" | "completed" | "dropped";
+  readonly role?: "backlog" | "lag" | "in-flight" | "warmth" | "burst" | "completed" | "dropped";
   /**
    * What `measureNode` adds for requests that wait for the paused node, which its program has not seen yet.
    * - `requests`: their number, to a level.

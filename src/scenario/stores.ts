@@ -1,5 +1,5 @@
 import { valueAt } from "../base/index.ts";
-import type { Cluster, Node, NodeId } from "../cluster/index.ts";
+import type { Cluster, Node, NodeId, SystemCall } from "../cluster/index.ts";
 import type { Operation } from "../history/index.ts";
 import { programs } from "./programs.ts";
 import { callersOf, clientGroupsOf, systemsOf } from "./systems.ts";
@@ -109,17 +109,17 @@ function systemsBehind(
   const found = new Map<string | undefined, readonly Node[]>([[group, membersOf(group, nodes)]]);
   for (const [name, members] of found) {
     if (members[0] === undefined || (name !== group && isEnd(members))) continue;
-    for (const system of calleesOf(members[0]))
+    for (const { system } of callsOf(members[0]))
       if (!found.has(system)) found.set(system, membersOf(system, nodes));
   }
   found.delete(group);
   return Array.from(found.values());
 }
 
-/** Returns the names of the systems that a replica calls. */
-export function calleesOf({ spec: { program, options } }: Node): string[] {
+/** Returns the calls that a replica makes to other systems. */
+export function callsOf({ spec: { program, options } }: Node): readonly SystemCall[] {
   const entry = Object.hasOwn(programs, program.name) ? programs[program.name] : undefined;
-  return entry?.calls(options).map(({ system }) => system) ?? [];
+  return entry?.calls(options) ?? [];
 }
 
 /** A key's name among all systems that clients call: the same key of two stores is two keys. */

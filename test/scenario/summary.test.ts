@@ -81,13 +81,17 @@ run: { until: 10s }`;
     expect(run(queue("1ms")).summary).toMatchObject({ status: "ok", title: "100% of requests succeeded" });
   });
 
-  it("names the scheduled flush that a growing backlog waits for", () => {
-    const { summary } =
-      run(`services: { q: { program: cache, calls: s, writes: behind, delay: 60s }, s: { work: 1ms } }
-clients: { c: { calls: q, rate: 50/s, mix: { write: 1 } } }
+  it("is a growing backlog only if the flushes of a write-behind cache are overdue", () => {
+    const summaryOf = (cache: string, work: string) =>
+      run(`services: { q: { program: cache, calls: s, writes: behind, ${cache} }, s: { work: ${work} } }
+clients: { c: { calls: q, rate: 50/s, keys: 2, mix: { write: 1 } } }
 checks: []
-run: { until: 10s }`);
-    expect(summary.detail).toMatch(/, but the write-behind timer of q1 does not fire until 61s$/);
+run: { until: 10s }`).summary;
+    expect(summaryOf("delay: 60s", "1ms").title).not.toContain("Backlog");
+    // The first flush is sent at about 1 s and is overdue from the round at 2 s on.
+    expect(summaryOf("delay: 1s, policy: {}", "1h").detail).toMatch(
+      /^a flush of "q" is (7\.9\d*|8) s overdue at 10 s/,
+    );
   });
 
   it("is the recovery of a service after a fault", () => {

@@ -21,7 +21,13 @@ import {
 import { checkDraining, checkSystem } from "./backlogs.ts";
 import type { Finding, Outage, RecoveryEvidence } from "./evidence.ts";
 import type { Recovery } from "./recovery.ts";
-import { checkClientBacklog, checkClientGroup, hasSteadyHarm, isBetweenFailures } from "./requests.ts";
+import {
+  checkClientBacklog,
+  checkClientGroup,
+  endOfSteadyHarm,
+  isBetweenFailures,
+  requestRate,
+} from "./requests.ts";
 import { BLOCKS } from "./trend.ts";
 
 /** The time for which a system must be observed before it is called down, or healthy under a lasting fault, µs. */
@@ -77,7 +83,7 @@ export function normalSince(before: RecoveryEvidence): number | undefined {
  */
 function analyzeAfterFault(evidence: RecoveryEvidence): Recovery {
   const recovery = analyzeSignals(evidence);
-  if (recovery.kind === "inconclusive" || hasSteadyHarm(evidence)) return recovery;
+  if (recovery.kind === "inconclusive") return recovery;
   const { faultEndUs, endUs } = evidence;
   const lastUs = recovery.kind === "recovered" ? faultEndUs + recovery.recoveryTimeUs : endUs;
   const firstUs = firstRecoveryTime(evidence, lastUs);
@@ -97,7 +103,10 @@ function analyzeAfterFault(evidence: RecoveryEvidence): Recovery {
 /** Returns the recovery time according to the shortest part of the run before `toUs` that ends in a healthy period, if any. */
 function firstRecoveryTime(evidence: RecoveryEvidence, toUs: number): number | undefined {
   const { faultEndUs } = evidence;
+  if (faultEndUs + MIN_OBSERVATION_US >= toUs) return undefined;
+  const harmEndUs = endOfSteadyHarm(evidence);
   for (let spanUs = MIN_OBSERVATION_US; faultEndUs + spanUs < toUs; spanUs *= 1.5) {
+    if (faultEndUs + spanUs < harmEndUs) continue;
     const early = analyzeSignals(truncate(evidence, faultEndUs + spanUs));
     if (
       early.kind === "recovered" &&
@@ -138,6 +147,7 @@ function truncate(evidence: RecoveryEvidence, endUs: number): RecoveryEvidence {
     systems: systems.map((system) => ({
       ...system,
       backlog: system.backlog.slice(0, rows),
+      lag: system.lag.slice(0, rows),
       inFlight: system.inFlight.slice(0, rows),
       warmth: system.warmth.slice(0, rows),
       burst: system.burst.slice(0, rows),
@@ -165,7 +175,7 @@ function analyzeSignals(evidence: RecoveryEvidence): Recovery {
   const degraded = inState("degraded", "growing");
   const [blamed] = withOutages(findings, evidence);
   // No trend or reaction brings back a system that is down. The lookahead checks that it is the cause.
-  const isBlocked = blamed?.outage.isBehindCache === false;
+  const isBlocked = blamed?.outage.isRequired === true;
   const [hopeful] =
     inState("growing").length > 0
       ? inState("draining", "improving")
@@ -200,14 +210,14 @@ function analyzeSignals(evidence: RecoveryEvidence): Recovery {
   };
 }
 
-/** Returns the client groups and systems that are degraded and that call a down system with no cache in between. */
+/** Returns the client groups and systems that are degraded and that require a system that is down. */
 export function blockedByOutage(evidence: RecoveryEvidence): string[] {
   return withOutages(checkSignals(evidence), evidence)
-    .filter(({ outage }) => !outage.isBehindCache)
+    .filter(({ outage }) => outage.isRequired)
     .map(({ finding }) => finding.owner!);
 }
 
-/** Returns the degraded signals whose owners can reach a down system, first those with no cache in between. */
+/** Returns the degraded signals whose owners can reach a down system, first those that require it. */
 function withOutages(
   findings: readonly Finding[],
   { outages }: RecoveryEvidence,
@@ -218,12 +228,15 @@ function withOutages(
       const outage = outages.get(finding.owner!);
       return outage === undefined ? [] : [{ finding, outage }];
     })
-    .sort((a, b) => Number(a.outage.isBehindCache) - Number(b.outage.isBehindCache));
+    .sort((a, b) => Number(b.outage.isRequired) - Number(a.outage.isRequired));
 }
 
 function checkSignals(evidence: RecoveryEvidence): Finding[] {
-  const { faultEndUs, endUs, groups, systems } = evidence;
-  const requestsPerUs = countRequests(evidence, faultEndUs, Infinity, "requests") / (endUs - faultEndUs);
+  const { faultEndUs, groups, systems } = evidence;
+  const requestsPerUs = requestRate(
+    groups.flatMap(({ operations }) => Array.from(operations.values(), ({ byStart }) => byStart)),
+    faultEndUs,
+  );
   const checkEach = <T extends { name: string }>(
     owners: readonly T[],
     check: (owner: T) => Finding | Finding[],

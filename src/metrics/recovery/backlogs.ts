@@ -5,6 +5,7 @@ import { REQUEST_BIN_US } from "../request-log.ts";
 import { changeScenario, LATER_FAULT, RUN_LONGER } from "./advice.ts";
 import type { Finding, RecoveryEvidence, SystemEvidence } from "./evidence.ts";
 import {
+  AFTERMATH_US,
   blockBounds,
   BLOCKS,
   decline,
@@ -36,6 +37,8 @@ const MAX_WAITING_FRACTION = 0.75;
 const LASTING_SLACK_US = 100_000;
 /** A system that dropped messages at more than this fraction of the request rate before the fault has no healthy baseline. */
 const MAX_BASELINE_LOSS = 0.1;
+/** Work that is overdue for less than this does not delay the recovery, µs. */
+const MIN_LAG_US = 500_000;
 /** A baseline with fewer samples does not show what is normal. */
 const MIN_BASELINE_SAMPLES = 10;
 
@@ -100,6 +103,7 @@ export function checkSystem(
       : [];
   return [
     backlog,
+    checkLag(name, system.lag, evidence),
     ...inFlight,
     ...(system.isAsync ? [checkLoss(name, dropped, requestsPerUs, evidence)] : []),
     checkWarming(name, system.warmth, evidence),
@@ -124,14 +128,16 @@ export function checkGrowth(label: string, values: readonly number[], evidence: 
 
 /** Describes a backlog that grows steadily in the second half of a run without faults; undefined if there is none. */
 export function findGrowingBacklog(
-  systems: readonly Pick<SystemEvidence, "name" | "backlog">[],
+  systems: readonly (Pick<SystemEvidence, "name" | "backlog"> & { lag?: SystemEvidence["lag"] })[],
   sampleTimesUs: readonly number[],
   endUs: number,
 ): string | undefined {
-  for (const { name, backlog } of systems) {
+  for (const { name, backlog, lag = [] } of systems) {
     const level = levelOfRun(backlog, sampleTimesUs, endUs);
     if (isGrowing(level) && backlog.at(-1)! >= MIN_REPORTED_BACKLOG)
       return growing(`the backlog of ${name === "" ? "the service" : `"${name}"`}`, level).description;
+    const lagLevel = levelOfRun(lag, sampleTimesUs, endUs);
+    if (isStalled(lagLevel)) return describeLag(`"${name}"`, lagLevel);
   }
   return undefined;
 }
@@ -175,6 +181,31 @@ function levelOfRun(values: readonly number[], sampleTimesUs: readonly number[],
 
 function isFilling(level: Level): boolean {
   return driftScore(level) > 3 && level.blocks.at(-1)! > 1.05 * level.blocks[0]! + 5;
+}
+
+/** A backlog of a few keys stays short however long they wait, so only its lag shows that it has stalled. */
+function checkLag(name: string, values: readonly number[], evidence: RecoveryEvidence): Finding {
+  const { faultEndUs, isLasting } = evidence;
+  const level = toLevel(values, 0, evidence);
+  if (isStalled(level)) return { state: "growing", description: describeLag(name, level) };
+  // A flush that met the fault can fail after it, when its timeout expires.
+  const affectedUs = faultEndUs + (isLasting ? 0 : AFTERMATH_US);
+  const normalUs = Math.max(MIN_LAG_US, 3 * level.baselineMax);
+  const last = level.after.findLastIndex(
+    (lagUs, index) => lagUs > normalUs && timeOfIndex(index, evidence) - lagUs < affectedUs,
+  );
+  return last >= 0 && last === level.after.length - 1
+    ? { state: "improving", description: describeLag(name, level) }
+    : { state: "normal", normalFromUs: timeOfIndex(last + 1, evidence) };
+}
+
+/** Whether a lag grows, and the same work has been overdue for the last quarter of the observation. */
+function isStalled(lag: Level): boolean {
+  return isGrowing(lag) && lag.after.at(-1)! >= (BLOCKS / 2) * lag.blockUs;
+}
+
+function describeLag(name: string, { after, lastSampleUs }: Level): string {
+  return `a flush of ${name} is ${formatTime(after.at(-1)!)} overdue at ${formatTime(lastSampleUs)}`;
 }
 
 function checkInFlight(label: string, values: readonly number[], evidence: RecoveryEvidence): Finding {
@@ -237,7 +268,10 @@ function checkBacklog(label: string, level: Level, isDropping: boolean, evidence
   if (after.length === 0) return { state: "normal" };
   if (isGrowing(level)) return growing(label, level);
   const minFraction = evidence.isLasting ? MIN_NORMAL_FRACTION_IF_LASTING : MIN_NORMAL_FRACTION;
-  const settled = settlingIndex(after, normal, evidence.isLasting);
+  const { faultEndUs } = evidence;
+  const aftermath = indexAt(faultEndUs + AFTERMATH_US, evidence) - indexAt(faultEndUs, evidence);
+  const baselineMax = level.baselineState === "short" ? undefined : level.baselineMax;
+  const settled = settlingIndex(after, { normal, baselineMax, aftermath }, evidence.isLasting);
   const recent = after.slice(
     Math.max(
       Math.floor((settled + after.length) / 2),

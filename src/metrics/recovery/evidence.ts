@@ -41,7 +41,7 @@ export interface RecoveryEvidence {
   readonly mask:
     | { readonly description: string; readonly advice?: Advice; readonly isStoppedClient?: true }
     | undefined;
-  /** For each client group and system that is down or can reach a system that is: the nearest one, preferably not behind a cache. */
+  /** For each client group and system that is down or can reach a system that is: the nearest one, preferably a required one. */
   readonly outages: ReadonlyMap<string, Outage>;
 }
 
@@ -50,6 +50,8 @@ export interface Outage {
   readonly system: string;
   /** Whether every path to it leads through a cache, so that it may not be needed. */
   readonly isBehindCache: boolean;
+  /** Whether every request of some operation needs it: one path has no cache and no call that only some requests make. */
+  readonly isRequired: boolean;
 }
 
 export interface ClientGroupEvidence {
@@ -69,6 +71,8 @@ export interface SystemEvidence {
   /** Whether it does so for writes only, as a write-behind cache does. */
   readonly defersWrites: boolean;
   readonly backlog: readonly number[];
+  /** The maximum over the replicas, µs. */
+  readonly lag: readonly number[];
   readonly inFlight: readonly number[];
   readonly warmth: readonly number[];
   readonly burst: readonly number[];

@@ -11,8 +11,16 @@ import {
 import { changeScenario, LATER_FAULT, RUN_WITHOUT_FAULT } from "./advice.ts";
 import { checkGrowth } from "./backlogs.ts";
 import type { ClientGroupEvidence, Finding, RecoveryEvidence } from "./evidence.ts";
-import { checkTail } from "./tail-latency.ts";
-import { blockBounds, BLOCKS, decline, maximum, settlingIndex, standardError } from "./trend.ts";
+import { checkTail, endOfSlowTail } from "./tail-latency.ts";
+import {
+  AFTERMATH_US,
+  blockBounds,
+  BLOCKS,
+  decline,
+  maximum,
+  settlingIndex,
+  standardError,
+} from "./trend.ts";
 
 /** Goodput must reach this fraction of the rate of new requests. */
 const MIN_GOODPUT = 0.95;
@@ -138,10 +146,7 @@ function toStream(
   const typical = baseline.succeeded >= MIN_REQUESTS ? baseline : sumBins(byEnd, 0, Infinity);
   // Under a different load, a higher latency can be normal. The backlogs show whether it is stable.
   const current = evidence.isLoadChanged ? sumBins(byEnd, evidence.faultEndUs, Infinity) : typical;
-  const limitsUs = [typical, current].map(
-    (one) => MAX_LATENCY_FACTOR * meanLatency(one) + 4 * latencyDeviation(one),
-  );
-  const overdueUs = Math.max(MIN_OVERDUE_US, ...limitsUs);
+  const overdueUs = Math.max(MIN_OVERDUE_US, overdueAgeUs(typical), overdueAgeUs(current));
   return {
     label,
     bins: byStart,
@@ -151,6 +156,11 @@ function toStream(
     baselineFromUs,
     overdueBeforeUs: evidence.endUs - overdueUs - REQUEST_BIN_US,
   };
+}
+
+/** Returns the age that a request like these rarely reaches, µs. */
+function overdueAgeUs(totals: RequestTotals, deviationUs = latencyDeviation(totals)): number {
+  return MAX_LATENCY_FACTOR * meanLatency(totals) + 4 * deviationUs;
 }
 
 function checkGoodput(stream: Stream, group: ClientGroupEvidence, evidence: RecoveryEvidence): Finding {
@@ -278,10 +288,10 @@ function findOutages(
   stream: Stream,
   tolerated: number,
   background: number,
-  { faultEndUs, endUs }: RecoveryEvidence,
+  { faultEndUs }: RecoveryEvidence,
 ): Outage[] {
   const { timesUs } = stream.bins;
-  const perUs = sumBins(stream.bins, faultEndUs, Infinity).requests / (endUs - faultEndUs);
+  const perUs = requestRate([stream.bins], faultEndUs);
   const threshold = Math.max(MIN_EXCESS_FAILURES + NOISE_PER_BACKGROUND * background, perUs * MIN_OUTAGE_US);
   const outages: Outage[] = [];
   let [sum, toUs] = [0, 0];
@@ -297,6 +307,13 @@ function findOutages(
   if (sum > 0 && outages.at(-1)?.toUs !== toUs && sum > NOISE_PER_BACKGROUND * background)
     outages.push({ fromUs: faultEndUs, toUs });
   return outages;
+}
+
+/** Returns the requests per µs from `fromUs` to the last one. The idle end of a run does not dilute this rate. */
+export function requestRate(byStart: readonly RequestBins[], fromUs: number): number {
+  const lastUs = Math.max(fromUs, maximum(byStart.map(({ timesUs }) => timesUs.at(-1) ?? 0)));
+  const requests = byStart.reduce((sum, bins) => sum + sumBins(bins, fromUs, Infinity).requests, 0);
+  return requests / (lastUs + REQUEST_BIN_US - fromUs);
 }
 
 /** Whether the requests since the last outage show that it is over, and that it is not one in a series. */
@@ -327,8 +344,7 @@ function checkLatency({ label, bins, baseline }: Stream, evidence: RecoveryEvide
   if (baseline.succeeded < (hasLastingFault ? 1 : MIN_REQUESTS) || (isLoadChanged && !hasLastingFault))
     return { state: "normal" };
   const before = meanLatency(baseline);
-  // A few requests give no estimate of the deviation, so it is taken to be twice that of an exponential distribution.
-  const deviationUs = baseline.succeeded < MIN_REQUESTS ? 2 * before : latencyDeviation(baseline);
+  const deviationUs = assumedDeviation(baseline);
   const limitUs = MAX_LATENCY_FACTOR * (before + (2 * deviationUs) / Math.sqrt(baseline.succeeded));
   if (hasLastingFault && endsSlow(bins, limitUs, evidence))
     return {
@@ -338,7 +354,11 @@ function checkLatency({ label, bins, baseline }: Stream, evidence: RecoveryEvide
     };
   const batches = latencyBatches(bins, faultEndUs);
   const latencies = batches.map(({ meanUs }) => meanUs);
-  const settled = settlingIndex(latencies, limitUs, isLasting);
+  const aftermath = countLeading(
+    batches.length,
+    (index) => batches[index]!.fromUs < faultEndUs + AFTERMATH_US,
+  );
+  const settled = settlingIndex(latencies, { normal: limitUs, baselineMax: limitUs, aftermath }, isLasting);
   const normalFromUs = endOfSlowRequests(
     bins,
     faultEndUs,
@@ -403,13 +423,17 @@ function checkTailLatency(stream: Stream, evidence: RecoveryEvidence): Finding {
       (normal) => `up from ${normal}`,
     );
   const lastUs = stream.bins.timesUs.at(-1) ?? 0;
-  if (lastUs >= (faultEndUs + endUs) / 2 || lastUs <= lastingFromUs)
-    return check((faultEndUs + endUs) / 2, endUs);
-  // The requests stopped under a fault that is still in force.
-  const { state, description } = check((lastingFromUs + lastUs) / 2, lastUs);
-  return state === "normal"
-    ? { state }
-    : { state: "unclear", description: `${description!}, and none followed`, advice: KEEP_SENDING };
+  const hasStoppedUnderFault = lastUs < (faultEndUs + endUs) / 2 && lastUs > lastingFromUs;
+  const finding = hasStoppedUnderFault
+    ? check((lastingFromUs + lastUs) / 2, lastUs)
+    : check((faultEndUs + endUs) / 2, endUs);
+  if (finding.state === "normal") {
+    const normalFromUs = endOfSlowTail(latencySamples(stream, faultEndUs, endUs), faultEndUs, baseline);
+    return normalFromUs > faultEndUs ? { state: "normal", normalFromUs } : finding;
+  }
+  return hasStoppedUnderFault
+    ? { state: "unclear", description: `${finding.description!}, and none followed`, advice: KEEP_SENDING }
+    : finding;
 }
 
 /**
@@ -477,18 +501,21 @@ function checkHanging(
       };
 }
 
-/** Whether a minority of the requests steadily hangs or is slow. A part of the run can be too short to show this. */
-export function hasSteadyHarm(evidence: RecoveryEvidence): boolean {
-  return evidence.groups.some((group) =>
-    Array.from(group.operations.values()).some((series) => {
+/**
+ * Returns until when a minority of the requests steadily hangs or is slow, µs: 0 if it never does, and Infinity if it still does.
+ * A part of the run can be too short to show this.
+ */
+export function endOfSteadyHarm(evidence: RecoveryEvidence): number {
+  const endsUs = evidence.groups.flatMap((group) =>
+    Array.from(group.operations.values(), (series) => {
       const stream = toStream("", series, evidence);
-      return (
-        checkHanging(stream, group, evidence).state === "degraded" ||
-        (checkLatency(stream, evidence).state === "normal" &&
-          checkTailLatency(stream, evidence).state === "degraded")
-      );
+      if (checkHanging(stream, group, evidence).state === "degraded") return Infinity;
+      if (checkLatency(stream, evidence).state !== "normal") return 0;
+      const { state, normalFromUs = 0 } = checkTailLatency(stream, evidence);
+      return state === "degraded" ? Infinity : normalFromUs;
     }),
   );
+  return maximum(endsUs);
 }
 
 /** Steady failures that began with a fault are damage, such as a few dead keys or clients, even below the tolerated rate. */
@@ -727,7 +754,14 @@ function checkBlockedClients(
       ),
     );
     const unblockedUs = endsUs.sort((a, b) => b - a)[Math.floor(tolerated)] ?? 0;
-    const overdueUs = endUs - Math.min(...streams.map(({ overdueBeforeUs }) => overdueBeforeUs));
+    // A baseline is preferred, because the latencies of the whole run change with its length.
+    const usualUs = maximum(
+      streams.map(({ baseline }) => overdueAgeUs(baseline, assumedDeviation(baseline))),
+    );
+    const overdueUs =
+      usualUs > 0
+        ? Math.max(MIN_OVERDUE_US, usualUs) + REQUEST_BIN_US
+        : endUs - Math.min(...streams.map(({ overdueBeforeUs }) => overdueBeforeUs));
     return { state: "normal", normalFromUs: unblockedUs > faultEndUs + overdueUs ? unblockedUs : faultEndUs };
   }
   const description = `${blockedSince(endUs)} of ${closedLoopClients} clients${name === "" ? "" : ` of "${name}"`} are blocked waiting for a response`;
@@ -760,6 +794,11 @@ function meanLatency({ succeeded, latencyUs }: RequestTotals): number {
 function latencyDeviation(totals: RequestTotals): number {
   const meanUs = meanLatency(totals);
   return Math.sqrt(Math.max(0, totals.latencySquares / Math.max(1, totals.succeeded) - meanUs * meanUs));
+}
+
+/** A few requests give no estimate of the deviation, so it is taken to be twice that of an exponential distribution. */
+function assumedDeviation(totals: RequestTotals): number {
+  return totals.succeeded < MIN_REQUESTS ? 2 * meanLatency(totals) : latencyDeviation(totals);
 }
 
 /** Returns the standard error of the mean latency. */

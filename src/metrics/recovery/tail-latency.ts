@@ -1,8 +1,8 @@
 /** Compares the tail of the latency with a reference. A minority of slow clients or replicas barely moves the mean. */
 import { formatPercent, formatTime, mean } from "../../base/index.ts";
-import type { LatencySample } from "../request-log.ts";
+import { REQUEST_BIN_US, type LatencySample } from "../request-log.ts";
 import type { Finding } from "./evidence.ts";
-import { BLOCKS, decline, maximum, standardError } from "./trend.ts";
+import { AFTERMATH_US, BLOCKS, decline, maximum, standardError } from "./trend.ts";
 
 /** The percentiles that are compared. The lower one detects a smaller slowdown of more requests. */
 const PERCENTILES = [99, 95];
@@ -43,26 +43,73 @@ export function checkTail(
   return findings.find(({ state }) => state !== "normal") ?? findings[0]!;
 }
 
-function checkPercentile(
-  percent: number,
-  label: string,
+/**
+ * Returns when the last request of a steady excess in the tail started, µs; `fromUs` if there is none. The end of the excess is the
+ * maximum of a cumulative sum from `fromUs` on, so healthy time after it does not move it.
+ */
+export function endOfSlowTail(
+  samples: readonly LatencySample[],
+  fromUs: number,
+  reference: readonly LatencySample[],
+): number {
+  if (countOf(reference) < MIN_REFERENCE_REQUESTS) return fromUs;
+  const endsUs = PERCENTILES.map((percent) => {
+    const tail = (100 - percent) / 100;
+    const slowUs = MAX_TAIL_FACTOR * tailLatencyUs(reference, tail);
+    if (countOf(samples.filter(({ latencyUs }) => latencyUs > slowUs)) < MIN_SLOW_REQUESTS) return fromUs;
+    const byStart = samples
+      .map(({ endUs, latencyUs, requests }) => ({ endUs: endUs - latencyUs, latencyUs, requests }))
+      .filter(({ endUs }) => endUs >= fromUs)
+      .sort((a, b) => a.endUs - b.endUs);
+    let [sum, largest, toUs] = [0, 0, fromUs];
+    for (const { endUs, latencyUs, requests } of byStart) {
+      // An excess that begins later is a relapse.
+      if (largest === 0 && endUs > fromUs + AFTERMATH_US) break;
+      sum += requests * (Number(latencyUs > slowUs) - tail);
+      if (sum > largest) [largest, toUs] = [sum, endUs];
+    }
+    const during = { samples: byStart.filter(({ endUs }) => endUs <= toUs), fromUs, toUs };
+    return toUs - fromUs > AFTERMATH_US && findSteadyExcess(tail, during, reference) !== undefined
+      ? Math.ceil(toUs / REQUEST_BIN_US) * REQUEST_BIN_US
+      : fromUs;
+  });
+  return maximum(endsUs);
+}
+
+/** Returns the slow requests, with their fraction in total and in each block, if that steadily exceeds `tail`. */
+function findSteadyExcess(
+  tail: number,
   { samples, fromUs, toUs }: Observation,
   reference: readonly LatencySample[],
-  compare: (normal: string) => string,
-): Finding {
-  const tail = (100 - percent) / 100;
+): { normalUs: number; slow: LatencySample[]; fraction: number; fractions: number[] } | undefined {
   const normalUs = tailLatencyUs(reference, tail);
   const slow = samples.filter(({ latencyUs }) => latencyUs > MAX_TAIL_FACTOR * normalUs);
   const fraction = countOf(slow) / countOf(samples);
   if (countOf(slow) < MIN_SLOW_REQUESTS || fraction * countOf(reference) < MIN_EXPECTED_SLOW)
-    return { state: "normal" };
+    return undefined;
   const inBlock = (some: readonly LatencySample[], block: number): number =>
     countOf(some.filter(({ endUs }) => Math.floor((BLOCKS * (endUs - fromUs)) / (toUs - fromUs)) === block));
   const fractions = Array.from(
     { length: BLOCKS },
     (_, block) => inBlock(slow, block) / Math.max(1, inBlock(samples, block)),
   );
-  if (mean(fractions) - 3 * standardError(fractions) <= tail) return { state: "normal" };
+  return mean(fractions) - 3 * standardError(fractions) > tail
+    ? { normalUs, slow, fraction, fractions }
+    : undefined;
+}
+
+function checkPercentile(
+  percent: number,
+  label: string,
+  observed: Observation,
+  reference: readonly LatencySample[],
+  compare: (normal: string) => string,
+): Finding {
+  const tail = (100 - percent) / 100;
+  const excess = findSteadyExcess(tail, observed, reference);
+  if (excess === undefined) return { state: "normal" };
+  const { samples } = observed;
+  const { normalUs, slow, fraction, fractions } = excess;
   const lastUs = maximum(slow.map(({ endUs }) => endUs));
   if (fraction * countOf(samples.filter(({ endUs }) => endUs > lastUs)) >= MIN_MISSING_SLOW)
     return { state: "normal", normalFromUs: lastUs };

@@ -47,17 +47,41 @@ export function decline(values: readonly number[], z: number): number {
 /** A signal has settled after this many consecutive values without an excursion. */
 const SETTLED_VALUES = 10;
 
+/** A peak within this time after a fault is attributed to the fault, µs. */
+export const AFTERMATH_US = 5_000_000;
+
+/** What a signal is compared with to find out when it settles. */
+interface Reference {
+  /** Values up to this one are normal. */
+  readonly normal: number;
+  /** The height of the random peaks before the fault; undefined if the baseline is too short to show it. */
+  readonly baselineMax: number | undefined;
+  /** The number of values within `AFTERMATH_US` after the fault. */
+  readonly aftermath: number;
+}
+
 /**
  * Returns the index at which a signal settles at or below `normal`, or `values.length` if it does not.
  *
- * An excursion is a value far above both `normal` and the last quarter of the signal. After a fault that is over, the signal has
- * settled at its first calm return to normal, because later peaks are the random ones of a busy queue, unless they are twice as high as an excursion. A lasting fault can take
- * effect late, so there the signal settles after its last excursion.
+ * An excursion is a value far above the random peaks of the signal. After a fault that is over, the signal has settled at its first
+ * calm return to normal, unless a later peak is twice as high as an excursion. The baseline gives the height of random peaks, so the
+ * result does not depend on the length of the run. Only a peak after the aftermath must also stand out from the last quarter.
+ *
+ * A lasting fault changes the random peaks and can take effect late, so there the signal settles after its last excursion above the last quarter.
  */
-export function settlingIndex(values: readonly number[], normal: number, isLasting: boolean): number {
-  const excursion = 3 * Math.max(normal, maximum(values.slice(Math.floor(values.length * 0.75))));
+export function settlingIndex(
+  values: readonly number[],
+  { normal, baselineMax, aftermath }: Reference,
+  isLasting: boolean,
+): number {
+  const lateExcursion = 3 * Math.max(normal, maximum(values.slice(Math.floor(values.length * 0.75))));
+  const excursion =
+    isLasting || baselineMax === undefined ? lateExcursion : 3 * Math.max(normal, baselineMax);
   const isCalm = (from: number): boolean => maximum(values.slice(from, from + SETTLED_VALUES)) <= excursion;
-  let index = values.findLastIndex((value) => value > (isLasting ? 1 : 2) * excursion) + 1;
+  let index =
+    values.findLastIndex(
+      (value, at) => value > (isLasting ? 1 : 2) * Math.max(excursion, at < aftermath ? 0 : lateExcursion),
+    ) + 1;
   while (index < values.length && (values[index]! > normal || !isCalm(index))) index++;
   return index;
 }

@@ -92,8 +92,9 @@ function symptomsOf(evidence: RecoveryEvidence): Map<string, { value: number; no
       if (closedLoopClients > 0) add("blocked", early.requests - early.succeeded - early.failed);
     }
   const row = sampleTimesUs.findIndex((us) => us >= fromUs);
-  for (const { name, backlog, inFlight, dropped } of systems) {
+  for (const { name, backlog, lag, inFlight, dropped } of systems) {
     symptoms.set(`backlog ${name}`, { value: mean(backlog.slice(row)), noise: 1 });
+    symptoms.set(`lag ${name}`, { value: mean(lag.slice(row)), noise: 0 });
     symptoms.set(`in flight ${name}`, { value: mean(inFlight.slice(row)), noise: 1 });
     symptoms.set(`dropped ${name}`, { value: dropped.at(-1)! - dropped.at(row)!, noise: 1 });
   }

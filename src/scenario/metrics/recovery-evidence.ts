@@ -133,7 +133,8 @@ function collectEvidence(
   const samples = valuesOf(cluster.samples.taken).filter(({ timeUs }) => timeUs <= toUs);
   const [next] = toUs === cluster.spec.untilUs ? scheduledFaults(cluster) : [];
   const faultStartUs = Math.min(earliest(disturbances), faultEndUs);
-  const outages: RecoveryEvidence["outages"] = next === undefined ? findOutages(cluster.nodes) : new Map();
+  const outages: RecoveryEvidence["outages"] =
+    next === undefined ? findOutages(cluster.nodes, groups) : new Map();
   const evidence: RecoveryEvidence = {
     baselineStartUs: Math.max(settledLoadUs(cluster, faultStartUs), latest(all.filter(isWarmUp))),
     faultStartUs,
@@ -160,7 +161,7 @@ function collectEvidence(
       next === undefined
         ? (pendingReaction(cluster, faultEndUs) ?? endingLoad(cluster, groups, faultEndUs))
         : `"${next.text}" is scheduled for ${formatDuration(next.timeUs)}`,
-    mask: hasLastingFault ? maskOf(cluster, faultEndUs) : undefined,
+    mask: hasLastingFault ? maskOf(cluster, groups, faultEndUs) : undefined,
     outages,
   };
   return { evidence, disturbances };
@@ -445,7 +446,8 @@ function systems(
   const zeros = (): number[] => rows.map(() => 0);
   const byName = new Map<
     string,
-    SystemEvidence & Record<"backlog" | "inFlight" | "warmth" | "burst" | "completed" | "dropped", number[]>
+    SystemEvidence &
+      Record<"backlog" | "lag" | "inFlight" | "warmth" | "burst" | "completed" | "dropped", number[]>
   >();
   for (const { isReplica, spec, program } of nodes) {
     const name = nameOf({ isReplica, spec });
@@ -456,6 +458,7 @@ function systems(
         isAsync,
         defersWrites: program.defersWrites?.(spec.options) === true,
         backlog: zeros(),
+        lag: zeros(),
         inFlight: zeros(),
         warmth: zeros(),
         burst: zeros(),
@@ -474,7 +477,10 @@ function systems(
     const isFrozen = rows[Math.floor((pausedRow + 3 * rows.length) / 4)]?.[column] === rows.at(-1)?.[column];
     rows
       .slice(0, isFrozen ? pausedRow : rows.length)
-      .forEach((values, row) => (sums[row]! += values[column]!));
+      .forEach(
+        (values, row) =>
+          (sums[row] = role === "lag" ? Math.max(sums[row]!, values[column]!) : sums[row]! + values[column]!),
+      );
   });
   return Array.from(byName.values());
 }
@@ -483,10 +489,13 @@ function systems(
  * Describes a reaction that the system began long ago and has not completed: an election timeout, an ejection, a lease, a cold
  * start, an open circuit breaker. Until it completes, the run cannot show that the system stays down.
  */
-export function pendingReaction(
-  { kernel: { queue }, nodes, tagNames, spec }: Cluster,
-  faultEndUs: number,
-): string | undefined {
+export function pendingReaction(cluster: Cluster, faultEndUs: number): string | undefined {
+  const {
+    kernel: { queue },
+    nodes,
+    tagNames,
+    spec,
+  } = cluster;
   const observedUs = spec.untilUs - faultEndUs;
   // Cooldowns come first, because they name a cause. An old timer, such as the TTL of a waiting message, can be a mere symptom.
   for (const { name, program, state, workClock } of nodes) {
@@ -503,10 +512,7 @@ export function pendingReaction(
     // An old timeout is normal under overload. It matters only if the fault may have lost its request.
     return queue.since[one]! <= (name === "timeout" ? faultEndUs : faultEndUs + observedUs / 2);
   });
-  if (slot !== undefined) {
-    const timer = `the ${tagNames[queue.tag[slot]!]!} timer of ${nodes[queue.node[slot]!]!.name}`;
-    return `${timer} does not fire until ${formatDuration(Math.ceil(queue.time[slot]! / 1e6) * 1e6)}`;
-  }
+  if (slot !== undefined) return describeTimer(cluster, slot);
   // A message that a fault delayed, or that a connection retransmits. One that waits for a CPU is part of a backlog instead.
   const [message] = queue.waiting(
     (one) =>
@@ -517,6 +523,11 @@ export function pendingReaction(
   if (message !== undefined)
     return `a message to ${nodes[queue.node[message]!]!.name} does not arrive until ${formatDuration(Math.ceil(queue.time[message]! / 1e6) * 1e6)}`;
   return undefined;
+}
+
+function describeTimer({ kernel: { queue }, nodes, tagNames }: Cluster, slot: number): string {
+  const timer = `the ${tagNames[queue.tag[slot]!]!} timer of ${nodes[queue.node[slot]!]!.name}`;
+  return `${timer} does not fire until ${formatDuration(Math.ceil(queue.time[slot]! / 1e6) * 1e6)}`;
 }
 
 /** Describes a load that ends after the run. Closed-loop clients that are blocked never get to the end of theirs. */
@@ -572,7 +583,11 @@ export function hangingCalls({ nodes }: Cluster, fromUs: number, toUs: number): 
 }
 
 /** Describes cached data or a reserve that hides a lasting fault from the clients until it runs out. */
-function maskOf(cluster: Cluster, faultEndUs: number): RecoveryEvidence["mask"] {
+function maskOf(
+  cluster: Cluster,
+  groups: readonly ClientGroupEvidence[],
+  faultEndUs: number,
+): RecoveryEvidence["mask"] {
   const { nodes, spec } = cluster;
   const reserve = spentReserve(cluster, faultEndUs);
   if (reserve !== undefined) return { description: reserve };
@@ -587,6 +602,15 @@ function maskOf(cluster: Cluster, faultEndUs: number): RecoveryEvidence["mask"] 
         description: `${name} still serves data that it fetched earlier, for up to ${formatDuration(stored.lifetimeUs)}`,
       };
   }
+  // Deferred writes meet a fault only when they are flushed.
+  const { queue } = cluster.kernel;
+  const [flush] = queue.waiting((slot) => {
+    if (queue.kind[slot] !== EventKind.timer || queue.since[slot]! > (faultEndUs + spec.untilUs) / 2)
+      return false;
+    const node = nodes[queue.node[slot]!]!;
+    return node.program.defersWrites?.(node.spec.options) === true;
+  });
+  if (flush !== undefined) return { description: describeTimer(cluster, flush) };
   const stopped = nodes.find((node) => loadOf(node)?.isClosedLoop === false && node.status !== "up");
   if (stopped !== undefined)
     return {
@@ -594,7 +618,7 @@ function maskOf(cluster: Cluster, faultEndUs: number): RecoveryEvidence["mask"] 
       isStoppedClient: true,
     };
   // No caller has a fallback, so a system that is down only goes unnoticed while it is rarely needed.
-  const outages = findOutages(nodes);
+  const outages = findOutages(nodes, groups);
   const outageOf = (node: Node) => outages.get(node.spec.group ?? "");
   const reached = nodes.flatMap((node) => (node.isReplica ? [] : (outageOf(node) ?? [])));
   const outage = reached.find(({ isBehindCache }) => !isBehindCache) ?? reached[0];

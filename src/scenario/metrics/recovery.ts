@@ -3,6 +3,7 @@ import type { Cluster } from "../../cluster/index.ts";
 import {
   analyzeRecovery,
   blockedByOutage,
+  countInFlight,
   findGrowingBacklog,
   findStandingBacklog,
   formatRecovery,
@@ -114,7 +115,7 @@ const SUSPICIOUS_BACKLOG = 20;
 const MAX_HEALTHY_FAILURES = 0.02;
 
 /**
- * Whether a longer run can plausibly reverse a verdict. It cannot if the system is idle, or in a storm with no defense.
+ * Whether a longer run can plausibly reverse a verdict. It cannot if the system is idle, or in a storm that new requests sustain, with no defense.
  * While a node is down or the network is impaired, a failover can end even such a storm.
  */
 function mayChange({ kind }: Recovery, evidence: RecoveryEvidence, cluster: Cluster): boolean {
@@ -136,6 +137,7 @@ function mayChange({ kind }: Recovery, evidence: RecoveryEvidence, cluster: Clus
     cluster.nodes.some(({ status }) => status !== "up") ||
     cluster.network.conditions.length > 0 ||
     !isCollapsing(evidence) ||
+    hasLongCalls(cluster, evidence) ||
     laterRateChange(cluster) !== undefined ||
     cluster.nodes.some(({ program, state }) => state !== undefined && program.isAdaptive?.(state) === true)
   );
@@ -146,12 +148,38 @@ function stuckCalls(cluster: Cluster, { faultEndUs, endUs }: RecoveryEvidence): 
   return hangingCalls(cluster, -Infinity, (faultEndUs + endUs) / 2);
 }
 
-/** Whether most recent requests have failed while a backlog keeps growing. */
-function isCollapsing(evidence: RecoveryEvidence): boolean {
-  const { systems, pendingEvents, sampleTimesUs, faultEndUs, endUs } = evidence;
-  const backlogs = [...systems, { name: "", backlog: pendingEvents }];
+/**
+ * Whether a call has lasted for a quarter of the observation. Its retries may still carry the load of the fault, even after its
+ * client has timed out, and that load ends when they do.
+ */
+function hasLongCalls(cluster: Cluster, { groups, faultEndUs, endUs }: RecoveryEvidence): boolean {
+  const beforeUs = endUs - (endUs - faultEndUs) / 4;
   return (
-    failsMore(evidence, (faultEndUs + endUs) / 2, endUs, 0.5) &&
+    hangingCalls(cluster, -Infinity, beforeUs) !== undefined ||
+    groups.some(({ operations }) =>
+      Array.from(operations.values()).some(({ byStart }) => countInFlight(byStart, 0, beforeUs) > 0),
+    )
+  );
+}
+
+/** A backlog that grows by less than this multiple of the square root of its throughput can be a random walk with a downward drift. */
+const MIN_GROWTH_DEVIATIONS = 10;
+
+/** Whether most recent requests have failed while a backlog keeps growing, by far more than chance explains. */
+function isCollapsing(evidence: RecoveryEvidence): boolean {
+  const { groups, systems, pendingEvents, sampleTimesUs, faultEndUs, endUs } = evidence;
+  const fromUs = (faultEndUs + endUs) / 2;
+  const row = sampleTimesUs.findIndex((us) => us >= fromUs);
+  const increase = (values: readonly number[]): number => (values.at(-1) ?? 0) - (values[row] ?? 0);
+  const requests = groups
+    .flatMap(({ operations }) => Array.from(operations.values()))
+    .reduce((sum, { byStart }) => sum + sumBins(byStart, fromUs, endUs).requests, 0);
+  const backlogs = [...systems, { name: "", backlog: pendingEvents, completed: [] }].filter(
+    ({ backlog, completed }) =>
+      increase(backlog) > MIN_GROWTH_DEVIATIONS * Math.sqrt(Math.max(requests, increase(completed))),
+  );
+  return (
+    failsMore(evidence, fromUs, endUs, 0.5) &&
     findGrowingBacklog(backlogs, sampleTimesUs, endUs) !== undefined
   );
 }

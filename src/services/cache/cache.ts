@@ -105,7 +105,7 @@ function onEnded(state: CacheState, answered: Answered | undefined, ctx: Context
   const task = takeOut(state.tasks, place);
   if (task.kind === "fetch") onFetched(state, place, task, ended, ctx);
   else if (task.kind === "write") onWritten(state, task.asker, ended, ctx);
-  else if (task.kind === "write-behind") onWrittenBehind(state, task.key, task.version, ended);
+  else if (task.kind === "write-behind") onWrittenBehind(state, task.key, task.version, ended, ctx);
 }
 
 function describe(state: CacheState): NodeDescription {

@@ -1,7 +1,7 @@
 import type { Measure } from "../../cluster/index.ts";
 import type { CacheState } from "./state.ts";
 
-type Measured = Measure & { of(state: CacheState): number };
+type Measured = Measure & { of(state: CacheState, nowUs: number): number };
 
 const total = (says: string, of: Measured["of"]): Measured => ({ kind: "total", says, of });
 const level = (says: string, of: Measured["of"]): Measured => ({ kind: "level", says, of });
@@ -21,14 +21,21 @@ export const cacheMeasures = {
     "keys whose acknowledged value the store does not have yet",
     ({ unwritten }) => unwritten.size,
   ),
-  unflushed: {
-    ...level("acknowledged writes that the store does not reflect yet", ({ unflushed }) => unflushed),
+  overdue: {
+    ...level("keys whose flush has failed or outlasted a round", ({ overdue }) => overdue.size),
     role: "backlog",
+  },
+  lag: {
+    ...level(
+      "time for which the oldest of these has been overdue, in µs",
+      ({ overdue }, nowUs) => nowUs - (overdue.values().next().value ?? nowUs),
+    ),
+    role: "lag",
   },
 } satisfies Readonly<Record<string, Measured>>;
 
 const all: readonly Measured[] = Object.values(cacheMeasures);
 
-export function measureCache(state: CacheState): readonly number[] {
-  return all.map(({ of }) => of(state));
+export function measureCache(state: CacheState, nowUs: number): readonly number[] {
+  return all.map(({ of }) => of(state, nowUs));
 }

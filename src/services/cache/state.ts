@@ -26,8 +26,8 @@ export interface CacheState {
   readonly writing: Map<string, Writing>;
   /** Writes that were answered and that the store does not have yet. */
   readonly unwritten: PersistentMap<string, Unwritten>;
-  /** The client writes behind `unwritten`, including those that a later write of the same key has replaced. */
-  unflushed: number;
+  /** The keys of `unwritten` whose flush has failed or outlasted a round, with the time since when, µs; the oldest first. */
+  readonly overdue: Map<string, number>;
   /** When a fetch last succeeded, µs; undefined before the first one. */
   refreshedUs: number | undefined;
   hits: number;
@@ -78,9 +78,6 @@ export interface Writing {
 }
 
 export interface Unwritten {
-  /** The client writes that this value stands for, and how many of them the write in flight covers. */
-  readonly count: number;
-  readonly sentCount?: number;
   readonly value: Value;
   /** Number of the write. */
   readonly version: number;
@@ -106,7 +103,7 @@ export function createCache(options: CacheOptions, ctx: Context): CacheState {
     fetches: new Map(),
     writing: new Map(),
     unwritten: new PersistentMap(),
-    unflushed: 0,
+    overdue: new Map(),
     refreshedUs: undefined,
     hits: 0,
     misses: 0,

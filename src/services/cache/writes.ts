@@ -85,17 +85,19 @@ function writeBehind(state: CacheState, asker: Asker, ctx: Context): void {
   if (state.unwritten.size === 0) planRound(state, ctx);
   const before = state.unwritten.get(key);
   if (before !== undefined) ctx.noteDiscard(key, before.value, value);
-  state.unwritten.set(key, { ...before, value, version: state.writes, count: (before?.count ?? 0) + 1 });
-  state.unflushed++;
+  state.unwritten.set(key, { ...before, value, version: state.writes });
   keep(state, key, value, ctx);
   answer(client, request, { outcome: "ok", value }, ctx, ownTime(asker));
 }
 
 /** A round: the newest value of each key that has changed goes to the store, one write a key at a time. */
 export function onWriteBehind(state: CacheState, ctx: Context): void {
-  const due = Array.from(state.unwritten).filter(([, { sent }]) => sent === undefined);
-  for (const [key, { value, version, count }] of due) {
-    state.unwritten.set(key, { value, version, count, sent: version, sentCount: count });
+  for (const [key, { value, version, sent }] of Array.from(state.unwritten)) {
+    if (sent !== undefined) {
+      markOverdue(state, key, ctx);
+      continue;
+    }
+    state.unwritten.set(key, { value, version, sent: version });
     const place = putIn<Task>(state.tasks, { kind: "write-behind", key, version });
     callFor(state.downstream, { index: 0 }, place, { f: "write", key, value }, undefined, ctx);
   }
@@ -107,10 +109,20 @@ function planRound({ options: { delay = 100_000 } }: CacheState, ctx: Context): 
 }
 
 /** What did not arrive, or has changed since, goes with the next round. */
-export function onWrittenBehind(state: CacheState, key: string, sent: number, { type }: EndedCall): void {
-  const { value, version, count, sentCount } = state.unwritten.get(key)!;
-  const flushed = type === "ok" ? sentCount! : 0;
-  state.unflushed -= flushed;
+export function onWrittenBehind(
+  state: CacheState,
+  key: string,
+  sent: number,
+  { type }: EndedCall,
+  ctx: Context,
+): void {
+  const { value, version } = state.unwritten.get(key)!;
+  if (type === "ok") state.overdue.delete(key);
+  else markOverdue(state, key, ctx);
   if (type === "ok" && version === sent) state.unwritten.delete(key);
-  else state.unwritten.set(key, { value, version, count: count - flushed });
+  else state.unwritten.set(key, { value, version });
+}
+
+function markOverdue({ overdue }: CacheState, key: string, ctx: Context): void {
+  if (!overdue.has(key)) overdue.set(key, ctx.monotonicTime());
 }

@@ -50,6 +50,19 @@ describe("a down system that is not the cause", () => {
     expect(verdict).toMatch(/^Recovery inconclusive/);
   });
 
+  it.each(["share: 0.1%", "only: writes"])(
+    "does not hide an open circuit breaker if its call has %s",
+    (setting) => {
+      const verdict = verdictOf(
+        `u: { work: 10ms, calls: [{ to: s, ${setting} }] }, s: { work: 1ms }`,
+        reads("p", "u", "rate: 20/s, policy: { timeout: 1s, breaker: { opens: 3, openFor: 400s } }"),
+        "{ at: 10s, crash: s1 }, { at: 10s, pause: u1, for: 3s }",
+        30,
+      );
+      expect(verdict).toMatch(/^Recovery inconclusive: .*open circuit breaker of p1 lasts 400s/);
+    },
+  );
+
   it("is not blamed for the failures of clients that cannot reach it", () => {
     const verdict = verdictOf(
       `${CACHED}, u: { work: 10ms }`,
@@ -70,6 +83,16 @@ it.each(["policy: { timeout: 1s }", "policy: { timeout: 1s }, until: 40s"])(
     ).toMatch(/^No recovery within 10 s: "s" is down or paused/);
   },
 );
+
+it("finds no recovery behind an open circuit breaker if every read needs a system that stays down", () => {
+  const verdict = verdictOf(
+    "u: { work: 10ms, calls: [{ to: s, only: reads }] }, s: { work: 1ms }",
+    reads("p", "u", "rate: 20/s, policy: { timeout: 1s, breaker: { opens: 3, openFor: 400s } }"),
+    "{ at: 10s, crash: s1 }",
+    30,
+  );
+  expect(verdict).toMatch(/^No recovery within 20 s: "s" is down or paused/);
+});
 
 describe("the reason", () => {
   it("does not ask for a longer run if a cache without a TTL hides a down system", () => {

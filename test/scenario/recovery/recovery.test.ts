@@ -167,7 +167,7 @@ describe("not recovered", () => {
       "q: { program: cache, calls: s, writes: behind }, s: { program: single-node, nodes: 1 }",
       "p: { calls: q, rate: 50/s, keys: 2, mix: { write: 1 } }",
       "{ at: 5s, crash: s }",
-      /the backlog of "q" grew/,
+      /a flush of "q" is [\d.]+ s overdue/,
     ],
     [
       "a slow server although the load has changed too",
@@ -884,6 +884,6 @@ describe("a system with a cycle of its own", () => {
       "{ at: 10s, pause: q1, for: 1s }",
       "run: { until: 250s }",
     );
-    expect(formatRecovery(recovery).reason).toContain("Start the first fault later");
+    expect(recovery.kind).toBe("recovered");
   });
 });

@@ -53,3 +53,33 @@ it.each([47, 48, 49, 50, 51, 52])(
     expect(verdictOf(services, clients, faults, 40)).toMatch(/^No recovery/);
   },
 );
+
+it("looks ahead in a collapse that only the retries of a past burst sustain", () => {
+  // The burst's calls end after 8 × 3 s. New requests then bring at most 8 attempts per second to a capacity of 20.
+  const verdict = verdictOf(
+    "u: { work: 10ms, calls: s, holds: false, policy: { timeout: 3s, retry: { attempts: 8, wait: 1ms } } }, s: { work: 50ms }",
+    "p: { calls: u, rate: 1/s, mix: { read: 1 }, policy: { timeout: 500ms } }",
+    "{ at: 10s, load: p, to: 50/s, for: 4s }",
+    30,
+  );
+  expect(verdict).toMatch(/^Recovery inconclusive.*the verdict is "Recovered after/);
+});
+
+it("looks ahead if the backlog of a retry storm grows only by chance", () => {
+  // At most 3 × 31 attempts per second arrive at a capacity of 100.
+  const run = createRun(
+    open(`lightcone: 1
+title: T
+services: { u: { work: exponential(10ms) } }
+clients: { p: { calls: u, rate: 31/s, mix: { read: 1 }, policy: { timeout: 200ms, retry: { attempts: 3, wait: 1ms } } } }
+faults: [{ at: 5s, pause: u, for: 5s }]
+checks: []
+run: { until: 18s }`),
+    { seed: "32", record: "least", analyzesRecovery: true },
+  );
+  run.advance();
+  expect(run.result().recovery).toMatchObject({
+    kind: "inconclusive",
+    reason: expect.stringContaining("if the run continues") as string,
+  });
+});
