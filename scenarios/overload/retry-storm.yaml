@@ -27,7 +27,7 @@ predict:
   choices: [Within a second, "After a few seconds, when the queue is empty", "Not while the load and the retries continue"]
   answer: 3
   seen: 6s
-  why: Responses resume at once, but clients retry after 200 ms, so the queue keeps growing. From about 3.9 s on, every response arrives after its client has given up.
+  why: Responses resume at once, but clients retry after 200 ms, so the queue keeps growing. From about 3.8 s on, every response arrives after its client has given up.
 claims:
   - { say: "Before the pause every request is answered.", expect: "metric(operations fail, from=0s, to=1.5s) == 0 and metric(operations ok, from=1s, to=2s) > 0" }
   - { say: "From two seconds after the pause on, no request succeeds.", expect: "metric(operations ok, from=4.5s, to=10s) == 0" }

@@ -37,6 +37,8 @@ export interface DiskState {
   busyUntilUs: number;
   /** Syncs may not complete before this, µs of virtual time: the disk stalls. */
   stalledUntilUs: number;
+  /** When the latest stall began, µs of virtual time. */
+  stalledSinceUs?: number;
   /** Id of the fault that set `stalledUntilUs`. */
   stalledBy?: number;
   /** While it lies, the disk acknowledges syncs and keeps nothing; a crash then loses `lied`. */

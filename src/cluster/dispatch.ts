@@ -1,6 +1,7 @@
 import type { Cluster } from "./cluster.ts";
 import { numberIn } from "./connection-table.ts";
 import { answer, hearOfDisconnect, receivePacket } from "./connections.ts";
+import { eventCpuUs } from "./cpu-queue.ts";
 import { completeSync, format } from "./disk.ts";
 import { ARRIVED, EventKind, kindOf, PROCESSED } from "./event-kind.ts";
 import { applyFault } from "./fault-effects.ts";
@@ -162,8 +163,6 @@ function hasToWait(
   }
   if (node.status === "paused") {
     markUsed(cluster, node, "paused");
-    // A request that was queued for the CPU before the pause stays in that count.
-    countCpuRequest(node, kind, payload, 1);
     if (kind === EventKind.deliver) holdRequest(node, payload as Message, cluster.nowUs);
     node.backlog.push({
       kind: queued,
@@ -180,7 +179,7 @@ function hasToWait(
   const queue = cluster.kernel.queue;
   markUsed(cluster, node, "cost");
   const waitUs = Math.max(0, node.busyUntilUs - queue.nowUs);
-  const cpuUs = Math.round(node.costUs * node.costFactor);
+  const cpuUs = eventCpuUs(node);
   node.busyUntilUs = queue.nowUs + waitUs + cpuUs;
   const timed =
     kindOf(kind) === EventKind.deliver ? addReceiverTime(payload as Message, waitUs, cpuUs) : payload;

@@ -1,14 +1,15 @@
 import type { Cluster } from "./cluster.ts";
 import { closeAll } from "./connections.ts";
+import { requeue, suspendCpu } from "./cpu-queue.ts";
 import { loseUnsynced, readDurable } from "./disk.ts";
-import { ARRIVED, EventKind, kindOf, PROCESSED } from "./event-kind.ts";
+import { ARRIVED, EventKind, kindOf } from "./event-kind.ts";
 import type { Operation } from "./fault.ts";
 import { DropReason } from "./network.ts";
 import type { Node } from "./node.ts";
-import type { ClientRequest, Load, Message, NodeId } from "./program.ts";
-import { addReceiverTime, releaseRequests, saveTotals } from "./samples.ts";
+import type { Load, NodeId } from "./program.ts";
+import { releaseRequests, saveTotals } from "./samples.ts";
 import { flushInterval } from "./syncs.ts";
-import { disarm, register, updateWorkClock } from "./timers.ts";
+import { disarm, updateWorkClock } from "./timers.ts";
 import { markUsed } from "./unused-faults.ts";
 
 /** Volatile state and unsynced writes are lost, timers are disarmed, connections closed, whatever waited for the node is gone. */
@@ -68,42 +69,24 @@ export function restart(cluster: Cluster, node: Node): void {
 export function pause(cluster: Cluster, node: Node): void {
   if (node.status !== "up") return;
   node.status = "paused";
+  node.backlog = suspendCpu(cluster, node);
+  if (node.backlog.length > 0) markUsed(cluster, node, "paused");
   updateWorkClock(cluster, node);
   cluster.recorder.note(node.id, "status", "paused", 0);
 }
 
-/** The node goes on; what waited happens now, in order. */
+/** The CPU continues where it stopped. The events that became due during the pause follow, in order. */
 export function resume(cluster: Cluster, node: Node): void {
   if (node.status !== "paused") return;
   node.status = "up";
   cluster.recorder.note(node.id, "status", "up", 0);
-  const { queue } = cluster.kernel;
-  const backlog = node.backlog;
+  releaseRequests(node, cluster.nowUs);
+  requeue(cluster, node, node.backlog);
   node.backlog = [];
-  node.busyUntilUs = Math.max(node.busyUntilUs, queue.nowUs);
-  releaseRequests(node, queue.nowUs);
-  for (const event of backlog) {
-    const { kind, peer, tag, extra, cause, dueUs } = event;
-    const payload =
-      kindOf(kind) === EventKind.deliver
-        ? addPause(event.payload as Message, kind, queue.nowUs - dueUs)
-        : event.payload;
-    const slot = queue.schedule(queue.nowUs, kind, node.id, peer, tag, extra, cause, payload);
-    register(cluster, node, slot, kind, tag, extra);
-  }
   updateWorkClock(cluster, node);
   const { deferred } = node;
   node.deferred = [];
   for (const command of deferred) execute(node, command);
-}
-
-/** Records in a message how long it waited for a paused node. */
-function addPause(message: Message, kind: number, waitedUs: number): Message | ClientRequest {
-  const timed = addReceiverTime(message, waitedUs, 0);
-  // `holdRequest` has not counted a request that was already queued for the CPU.
-  if (timed.kind !== "Request" || (kind & PROCESSED) !== 0) return timed;
-  const request = timed as ClientRequest;
-  return { ...request, pausedUs: (request.pausedUs ?? 0) + waitedUs };
 }
 
 /** A change that a fault plan makes to a running program. */

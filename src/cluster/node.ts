@@ -11,9 +11,11 @@ import type { Program } from "./program.ts";
 import { INITIAL_WORK_CLOCK, type WorkClock } from "./work-clock.ts";
 
 /** An event that waits for a paused node. */
-interface WaitingEvent extends EventFields {
-  /** When it became due, µs. */
+export interface WaitingEvent extends EventFields {
+  /** When it became due, or left the CPU's queue, µs. */
   readonly dueUs: number;
+  /** For an event from the CPU's queue: the CPU time until it is handled, in multiples of the time of one event. */
+  readonly cpuTurns?: number;
 }
 
 /** The requests among the events that wait for a paused node. */

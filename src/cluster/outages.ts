@@ -1,5 +1,6 @@
 import { setDrift } from "./clock.ts";
 import type { Cluster } from "./cluster.ts";
+import { requeue, suspendCpu } from "./cpu-queue.ts";
 import { endLie } from "./disk.ts";
 import { crash, execute, pause, restart, resume } from "./lifecycle.ts";
 import type { Node } from "./node.ts";
@@ -54,10 +55,13 @@ function apply(cluster: Cluster, node: Node, kind: Outage["kind"]): void {
     case "drift":
       setDrift(node.clock, cluster.nowUs, driftOf(node));
       return;
-    case "cost":
+    case "cost": {
+      const queued = suspendCpu(cluster, node);
       setCost(node);
+      requeue(cluster, node, queued);
       updateWorkClock(cluster, node);
       return;
+    }
     case "load": {
       const load = node.outages.findLast((outage) => outage.kind === "load");
       execute(node, { kind: "load", load });

@@ -24,7 +24,15 @@ export function flushInterval(cluster: Cluster, node: Node): number | undefined 
   const { flushUs } = diskOf(cluster, node);
   if (flushUs === undefined) return undefined;
   const { index, replicas } = node.context;
-  return Math.floor(cluster.nowUs / flushUs + index / replicas.length);
+  const intervalAt = (timeUs: number): number => Math.floor(timeUs / flushUs + index / replicas.length);
+  const { stalledSinceUs, stalledUntilUs, stalledBy, lied } = node.disk;
+  const current = intervalAt(cluster.nowUs);
+  if (cluster.nowUs >= stalledUntilUs) return current;
+  // A stalled disk flushes nothing, so the interval in which the stall began continues.
+  const stalled = intervalAt(stalledSinceUs!);
+  if (stalled !== current && node.disk.interval === stalled && lied.length > 0)
+    cluster.recorder.unusedFaults.delete(stalledBy!);
+  return stalled;
 }
 
 function diskOf({ spec }: Cluster, node: Node): DiskSpec {
@@ -37,6 +45,7 @@ export function stallDisk(cluster: Cluster, node: Node, forUs: number, faultId: 
   const endUs = queue.nowUs + forUs;
   const longerUs = endUs - Math.max(queue.nowUs, node.disk.stalledUntilUs);
   if (longerUs <= 0) return;
+  if (queue.nowUs >= node.disk.stalledUntilUs) node.disk.stalledSinceUs = queue.nowUs;
   node.disk.stalledUntilUs = endUs;
   node.disk.stalledBy = faultId;
   // A sync that has completed and waits for the processor has a mark on its kind: the disk is done with it.

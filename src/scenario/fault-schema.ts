@@ -109,7 +109,9 @@ const faultForms = (known: typeof workloads) => ({
   }),
   resume: z.strictObject({
     ...when,
-    resume: selector.describe("paused nodes that go on; waiting events are handled now"),
+    resume: selector.describe(
+      "paused nodes that go on; their work continues where it stopped, and waiting events follow in order",
+    ),
   }),
   isolate: z.strictObject({
     ...when,
@@ -188,7 +190,9 @@ const faultForms = (known: typeof workloads) => ({
     "slow-node": selector.describe("nodes whose processor is slow"),
     factor: factor
       .default(1)
-      .describe("multiplies service time, including work in progress, and the CPU time of each event"),
+      .describe(
+        "multiplies service time and the CPU time of each event, including work that is queued or in progress",
+      ),
     add: duration.prefault("0").describe("CPU time added to each event"),
     for: span,
   }),

@@ -127,6 +127,14 @@ describe("faults", () => {
     expect(ticks.slice(0, 2)).toEqual([20_000, 30_000]);
   });
 
+  it("pause: a message that arrives at the instant of the resume does not overtake those that waited", () => {
+    const cluster = runWith([
+      [25_000, { do: "pause", nodes: ["n2"] }],
+      [51_000, { do: "resume", nodes: ["n2"] }],
+    ]);
+    expect(heard(cluster, 1)).toEqual([1, 2, 3, 4, 5, 6, 7, 8, 9]);
+  });
+
   it("slow-node: each event takes its processor that long, one after the other", () => {
     const cluster = runWith([[0, { do: "slow-node", nodes: ["n2"], costUs: 3_000, factor: 1 }]]);
     const { heard: all } = cluster.nodes[1]!.state as BeatState;
@@ -401,7 +409,7 @@ describe("a crash drops the messages that wait at the node, however soon it rest
   const pause: Fault = { do: "pause", nodes: ["n2"] };
 
   it("for the CPU", () => {
-    const busy: Fault = { do: "slow-node", nodes: ["n2"], costUs: 30_000, factor: 1, forUs: 34_000 };
+    const busy: Fault = { do: "slow-node", nodes: ["n2"], costUs: 30_000, factor: 1, forUs: 34_500 };
     const cluster = runWith(
       [
         [500, busy],

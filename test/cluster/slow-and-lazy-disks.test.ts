@@ -38,3 +38,19 @@ it("loses all when power fails before it is written out, and nothing when each s
   expect(never["discarded"]).toBe(never["writes ok"]);
   expect(resultOf(open(POWER.replace(", flush: FLUSH", ""))).metrics["discarded"]).toBe(0);
 });
+
+it("does not flush a stalled disk until the stall ends", () => {
+  const survives = (stall: string): boolean =>
+    resultOf(
+      open(`lightcone: 1
+title: T
+cluster: { nodes: 1, program: raft, disk: { sync: 1ms, flush: 1s }, options: { initialLeader: n1 } }
+workload: { clients: [c], script: [{ at: 1200ms, client: c, write: [x, 1] }] }
+faults: [{ at: 1500ms, disk-stall: n1, for: ${stall} }, { at: 3500ms, crash: n1, for: 100ms }]
+run: { until: 6s }
+metrics: [discarded]
+`),
+    ).metrics["discarded"] === 0;
+  // The write is acknowledged at 1.2 s, and its flush is due at 2 s.
+  expect([survives("1s"), survives("3s")]).toEqual([true, false]);
+});

@@ -147,3 +147,81 @@ describe("latency parts at a node with CPU time", () => {
     expect(metricsOf(PARTS, store, readsAt("1s", "1s"))).toEqual([0, 0, 0, 150]);
   });
 });
+
+/** Reads of the keys `a`, `b`, … from separate clients at the given times, ms. */
+function readsAtMs(...times: number[]): string {
+  const steps = times.map((at, index) => `{ at: ${at}ms, client: p${index + 1}, read: ${"abcd"[index]} }`);
+  return `p: { calls: s, nodes: ${times.length}, policy: {}, script: [${steps.join(", ")}] }`;
+}
+
+function doneMsOf(services: string, clients: string, faults: string): number[] {
+  const answers = answersOf(services, clients, `faults: [${faults}]`, "20s");
+  return answers.toSorted(([a], [b]) => a.localeCompare(b)).map(([, ms]) => ms);
+}
+
+const PAUSE = "{ at: 1150ms, pause: s, for: 1s }";
+
+describe.each([
+  "s: { program: single-node, nodes: 1, cpu: 100ms }",
+  "s: { slots: 1, work: 100ms }",
+  "s: { slots: 1, work: 100ms, queue: fair }",
+])("a backlog at %s", (services) => {
+  // Without a fault, the requests complete at 1100, 1200 and 1300 ms. At 1150 ms, the second one is half done.
+  it.each([
+    ["stops during a pause", PAUSE, [1100, 2200, 2300]],
+    ["stops during a short pause", "{ at: 1150ms, pause: s, for: 20ms }", [1100, 1220, 1320]],
+    ["stops during each pause", `${PAUSE}, { at: 2250ms, pause: s, for: 1s }`, [1100, 2200, 3300]],
+    ["slows down", "{ at: 1150ms, slow-node: s, factor: 4 }", [1100, 1350, 1750]],
+    ["speeds up", "{ at: 0s, slow-node: s, factor: 10, for: 1500ms }", [1550, 1650, 1750]],
+    ["slows down after a pause", `${PAUSE}, { at: 2s, slow-node: s, factor: 2 }`, [1100, 2250, 2450]],
+    ["ignores a clock step", "{ at: 1150ms, clock-step: s, by: 60s }", [1100, 1200, 1300]],
+    ["is lost in a crash during a pause", `${PAUSE}, { at: 1160ms, crash: s, for: 10ms }`, [1100]],
+  ])("%s", (_, faults, doneMs) => {
+    expect(doneMsOf(services, readsAtMs(1000, 1001, 1002), faults)).toEqual(doneMs);
+  });
+
+  it("is served before the requests that arrive during a pause", () => {
+    expect(doneMsOf(services, readsAtMs(1000, 1001, 1002, 1160), PAUSE)).toEqual([1100, 2200, 2300, 2400]);
+  });
+});
+
+describe("a CPU backlog", () => {
+  it("ends with the added CPU time, so later requests do not overtake it", () => {
+    const faults = "{ at: 0s, slow-node: s, add: 1s, for: 2500ms }";
+    expect(
+      doneMsOf("s: { program: single-node, nodes: 1 }", readsAtMs(1000, 1001, 1002, 2600), faults),
+    ).toEqual([2000, 2500, 2500, 2600]);
+  });
+
+  it.each([
+    // The CPU handles both requests, and then both completions: at 1100, 2200, 2300 and 2400 ms. The second request waits 1100 ms.
+    [PAUSE, [550, 800, 0]],
+    // At 1250, 1650, 2050 and 2450 ms. The second request waits 250 ms.
+    ["{ at: 1050ms, slow-node: s, factor: 4 }", [125, 1125, 0]],
+  ])("is split into latency parts under %s", (fault, expected) => {
+    const parts = ["latency queue", "latency work", "latency network"];
+    const services = "s: { work: 0, slots: 2, cpu: 100ms }";
+    expect(metricsOf(parts, services, readsAtMs(1000, 1000), `faults: [${fault}]`)).toEqual(expected);
+  });
+});
+
+describe.each([
+  // Two requests share one core: 2 s without a fault.
+  ["processor sharing", "s: { work: 1s, slots: 2, cores: 1 }", [1000, 1000], 3000],
+  ["a cold start", "s: { work: 1s, start: 1s }", [1000], 3000],
+  // The request works until 1400 ms, and from 1900 ms until 2500 ms.
+  ["`pauses`", "s: { work: 1s, pauses: { every: 1400ms, for: 500ms } }", [1000], 2500],
+])("%s", (_name, services, times, healthyMs) => {
+  it.each([
+    ["is delayed by the length of a pause", "{ at: 1200ms, pause: s, for: 3s }", healthyMs + 3000],
+    ["is delayed by a pause in its middle", "{ at: 1500ms, pause: s, for: 3s }", healthyMs + 3000],
+    [
+      "loses 9 s in 10 s at a tenth of the speed",
+      "{ at: 1200ms, slow-node: s, factor: 10, for: 10s }",
+      healthyMs + 9000,
+    ],
+    ["runs after a pause from the start", "{ at: 0s, pause: s, for: 1us }", healthyMs],
+  ])("%s", (_, faults, doneMs) => {
+    expect(doneMsOf(services, readsAtMs(...times), faults)).toEqual(times.map(() => doneMs));
+  });
+});

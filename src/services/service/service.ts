@@ -38,7 +38,7 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
   name: "service",
   messages: { ...CLIENT_MESSAGES, Cancel: { family: "client" } },
   timers: ["work", "progress", "pause", "patience", ...CALLER_TIMERS],
-  workTimers: ["work", "progress"],
+  workTimers: ["work", "progress", "pause"],
   ignoresWallClock: true,
   init: (options, ctx) => createService(options, ctx),
   onRestart(_durable, ctx, options) {
@@ -87,7 +87,7 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
     ...(workUs < startedUs ? [{ name: "cold start", durationUs: coldStartUs }] : []),
     ...downstream.flatMap(({ caller }) => cooldownsOf(caller, nowUs)),
     ...limitCooldowns(limiter.values(), options.limit, nowUs),
-    ...(options.warmUp !== undefined && nowUs < startedUs + options.warmUp.for
+    ...(options.warmUp !== undefined && workUs < startedUs + options.warmUp.for
       ? [{ name: "warm-up", durationUs: options.warmUp.for }]
       : []),
   ],
