@@ -11,7 +11,7 @@ export interface ProgramView<S = unknown, M extends Message = Message> {
   /** Its numbers over time, by name, for charts and metrics; none when left out. */
   readonly measures?: Readonly<Record<string, Measure>>;
   /** What they are now, in the same order. `nowUs` is `Context.monotonicTime`. The timers of a paused node may be overdue. */
-  measure?(state: S, nowUs: number, isPaused: boolean): readonly number[];
+  measure?(state: S, nowUs: number): readonly number[];
   /**
    * The measures while the node is down, given the result of `Program.saveAccounting`. Levels describe the work on its disk, and
    * totals what was lost in the crash or has expired since, which the next process must count too. Required with

@@ -167,13 +167,11 @@ export class Samples {
  * decrease. The levels of a node that is down count only what is on its disk.
  */
 export function measureNode(node: Node, nowUs: number): readonly number[] {
-  const { program, state, status, pastTotals, accounting } = node;
+  const { program, state, pastTotals, accounting } = node;
   if (state === undefined && accounting === undefined)
     return pastTotals ?? Object.keys(program.measures ?? {}).map(() => 0);
   const own =
-    state === undefined
-      ? program.measureDown!(accounting, nowUs)
-      : (program.measure?.(state, nowUs, status === "paused") ?? []);
+    state === undefined ? program.measureDown!(accounting, nowUs) : (program.measure?.(state, nowUs) ?? []);
   const measured = pastTotals === undefined ? own : own.map((value, index) => value + pastTotals[index]!);
   if (node.held === undefined) return measured;
   const added = {

@@ -96,7 +96,7 @@ describe("a crashed broker", () => {
 it("ages the delayed messages of a paused queue", () => {
   const names = ["oldest message to 5s", "oldest message"];
   const [early, late] = metricsOf(`${QUEUE}, delay: 5s`, "at: 3s, pause: b1", names);
-  expect(early).toBe(0);
+  expect(early! / 1000).toBeCloseTo(4, 1);
   expect(late! / 1000).toBeCloseTo(9, 1);
 });
 

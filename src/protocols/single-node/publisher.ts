@@ -1,3 +1,4 @@
+import { PersistentMap } from "../../base/index.ts";
 import { callFor, createDownstream, type Answered, type Downstream } from "../../calls/index.ts";
 import type { Context, Durable, Operation } from "../../cluster/index.ts";
 import { entryAt, flush, writeCell, type DurableLog } from "../replicated-log/log.ts";
@@ -8,6 +9,8 @@ export interface Publisher {
   readonly everyUs: number | undefined;
   /** Changes up to here are answered; on disk with the next sync, so a crash has some published again. */
   published: number;
+  /** The highest published request id of each session. A retried request is in the log again, but is not a new change. */
+  readonly lastIds: PersistentMap<number, number>;
   isCalling: boolean;
 }
 
@@ -17,16 +20,31 @@ const PAUSE_US = 100_000;
 
 export function createPublisher(
   { to, every }: { readonly to: string; readonly every?: number | undefined },
+  log: DurableLog,
   ctx: Context,
   durable?: Durable,
 ): Publisher {
   if (every !== undefined) ctx.setTimer("publish", every);
-  return {
+  const publisher: Publisher = {
     downstream: [createDownstream({ to, index: 0 }, undefined, ctx)],
     everyUs: every,
-    published: publishedOnDisk(durable),
+    published: 0,
+    lastIds: new PersistentMap(),
     isCalling: false,
   };
+  while (publisher.published < publishedOnDisk(durable)) advance(publisher, log);
+  return publisher;
+}
+
+/** Marks the next entry of the log as published. */
+function advance(publisher: Publisher, log: DurableLog): void {
+  const { session, id } = entryAt(log, ++publisher.published)!.command!;
+  publisher.lastIds.set(session, Math.max(id, publisher.lastIds.get(session) ?? id));
+}
+
+function isRetry({ lastIds }: Publisher, log: DurableLog, index: number): boolean {
+  const { session, id } = entryAt(log, index)!.command!;
+  return id <= (lastIds.get(session) ?? -Infinity);
 }
 
 /** Returns the number of changes that the disk records as published. */
@@ -36,7 +54,10 @@ export function publishedOnDisk(durable: Durable | undefined): number {
 
 /** The next change goes out, if there is one; `applied` of the log are carried out. */
 export function publishNext(publisher: Publisher, log: DurableLog, applied: number, ctx: Context): void {
-  if (publisher.isCalling || publisher.published >= applied) return;
+  if (publisher.isCalling) return;
+  while (publisher.published < applied && isRetry(publisher, log, publisher.published + 1))
+    markPublished(publisher, log, ctx);
+  if (publisher.published >= applied) return;
   publisher.isCalling = true;
   callFor(
     publisher.downstream,
@@ -56,14 +77,19 @@ export function onPublished(
   ctx: Context,
 ): void {
   publisher.isCalling = false;
-  if (call.type !== "ok") {
+  // A compare-and-set that found another value has been delivered, and has no error.
+  if (call.type === "info" || call.error !== undefined) {
     ctx.setTimer("publish", PAUSE_US);
     return;
   }
-  publisher.published++;
+  markPublished(publisher, log, ctx);
+  publishNext(publisher, log, applied, ctx);
+}
+
+function markPublished(publisher: Publisher, log: DurableLog, ctx: Context): void {
+  advance(publisher, log);
   writeCell(log, CELL, publisher.published, ctx);
   flush(log, ctx);
-  publishNext(publisher, log, applied, ctx);
 }
 
 /** Changes that the other system has still to hear of. */

@@ -135,7 +135,7 @@ function start(log: DurableLog, options: SingleNodeOptions, ctx: Context, disk?:
     machine: replay(log, log.durable),
     ...(publishes === undefined || ctx.self !== server
       ? {}
-      : { publisher: createPublisher(publishes, ctx, disk) }),
+      : { publisher: createPublisher(publishes, log, ctx, disk) }),
     ...(idempotency === undefined ? {} : { repeats: rememberedBy(log, idempotency, ctx) }),
     ...(disk === undefined || options.replay === undefined
       ? {}

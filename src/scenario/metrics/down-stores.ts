@@ -4,7 +4,9 @@ import type { Metric, RunView } from "./metric.ts";
 /** Explains that a store has no running node at the end of the run; undefined if every store among `replicas` has one. */
 export function describeDownStore(replicas: readonly Node[]): string | undefined {
   const running = new Set(replicas.filter(({ status }) => status === "up").map(({ spec }) => spec.group));
-  const down = replicas.find(({ spec }) => !running.has(spec.group));
+  const down = replicas.find(
+    ({ spec, program }) => program.contents !== undefined && !running.has(spec.group),
+  );
   if (down === undefined) return undefined;
   const store = down.spec.group === undefined ? "every node" : `"${down.spec.group}"`;
   return `${store} is down or paused at the end, so its data cannot be inspected. End the fault before the run ends`;

@@ -104,13 +104,13 @@ export const serviceMetrics: readonly Metric[] = [
     "longest queue",
     "queued",
     "",
-    "The greatest number of requests or messages that waited at one node of any program, including requests that waited for its CPU or for it to resume from a pause. Requests that have started are not included: those that share `cores` or wait for a bulkhead, a cache's fetch, a disk or a lock.",
+    "The greatest number of requests or messages that waited at one node of any program, including requests that waited for its CPU or for it to resume from a pause. Requests that have started are not included: those that share `cores` or wait for a bulkhead, a cache's fetch, a disk or a lock. Neither are senders that a full queue holds back, or unpublished changes in an outbox.",
   ),
   highest(
     "oldest message",
     "age",
     "ms",
-    "The longest time that the next message to be delivered had waited in a queue. Unlike ApproximateAgeOfOldestMessage in SQS, it excludes messages that are delivered or prefetched but not acknowledged.",
+    "The greatest age of a message that waited in a queue, measured from when it was stored. It includes messages that wait for their `delay`, for a redelivery or behind their key. Unlike ApproximateAgeOfOldestMessage in SQS, it excludes messages that are delivered or prefetched but not acknowledged. For a stream it equals `message age max`.",
   ),
   timeUntil("busy", "so many slots are in use"),
   timeUntil("waiting", "so many requests wait for a slot, the CPU or the end of a pause", "queued"),
@@ -275,7 +275,7 @@ export function hasCacheMisses({ cluster, untilUs }: RunView): boolean {
   );
 }
 
-function measureAt(node: Node, measure: string, timeUs: number): number {
+export function measureAt(node: Node, measure: string, timeUs: number): number {
   if (measure === "delayed") return node.delayed;
   return measureNode(node, timeUs)[Object.keys(node.program.measures!).indexOf(measure)]!;
 }

@@ -1,5 +1,5 @@
-import type { Metric } from "./metric.ts";
-import { count, highest, timeUntil } from "./service-metrics.ts";
+import type { Metric, RunView } from "./metric.ts";
+import { count, highest, measureAt, timeUntil } from "./service-metrics.ts";
 
 /** Numbers of queues and streams, from their samples. Where a stream has several groups of consumers, each message counts once for each. */
 export const streamMetrics: readonly Metric[] = [
@@ -13,13 +13,50 @@ export const streamMetrics: readonly Metric[] = [
     "redelivered",
     "Messages that were sent to a consumer, and had been sent to one before.",
   ),
-  count(
-    "messages lost",
-    "lost",
-    "Messages that a stream dropped before a consumer group got them, that waited only in the memory of a queue or stream when it crashed, or that were committed or acknowledged and then not processed.",
-  ),
+  messagesLost(),
   count("rebalances", "rebalances", "Times that consumers came into a group or left it."),
-  highest("lag max", "lag", "", "The most retained messages that a group had not processed."),
-  highest("message age max", "age", "ms", "The greatest age of a message that a group had not processed."),
+  highest(
+    "lag max",
+    "lag",
+    "",
+    "The greatest consumer lag of a group: the retained messages from the first unprocessed one of each partition on. With `inFlight` above 1, this can include processed messages.",
+  ),
+  highest(
+    "message age max",
+    "age",
+    "ms",
+    "The greatest age of a message that a group had not processed. For a queue it equals `oldest message`.",
+  ),
   timeUntil("lag", "so many messages are not processed"),
 ];
+
+function messagesLost(): Metric {
+  const metric = count(
+    "messages lost",
+    "lost",
+    "Messages that a stream dropped before a consumer group got them, that waited only in the memory of a queue or stream when it crashed, or that were committed or acknowledged before delivery and whose consumer then failed, restarted or let its session expire. " +
+      "While a queue with `acknowledges: before` has expired leases without a response, this is a lower bound, and unknown instead of 0.",
+  );
+  const reason =
+    "a queue with `acknowledges: before` got no response to some deliveries, which may or may not have been processed. Use `updates lost` with a store behind the consumers";
+  const isUnknown = (view: RunView): boolean => metric.compute(view) === 0 && countUnconfirmed(view) > 0;
+  return {
+    ...metric,
+    compute: (view) => (isUnknown(view) ? null : metric.compute(view)),
+    whyUnknown: (view) => (isUnknown(view) ? reason : undefined),
+    bounds(value, view) {
+      const unconfirmed = countUnconfirmed(view);
+      if (value === null || unconfirmed === 0) return undefined;
+      return { low: value, high: value + unconfirmed, reason: `but ${reason}` };
+    },
+  };
+}
+
+/** Counts the at-most-once deliveries whose outcome is unknown at the end of the run. */
+function countUnconfirmed({ cluster, replicas }: RunView): number {
+  return cluster.nodes
+    .filter(
+      ({ id, program }) => program.measures?.["unconfirmed"] !== undefined && replicas?.has(id) !== false,
+    )
+    .reduce((sum, node) => sum + measureAt(node, "unconfirmed", cluster.nowUs), 0);
+}

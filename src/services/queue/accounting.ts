@@ -39,7 +39,7 @@ export function saveAccounting(state: QueueState, durable: Durable): QueueAccoun
   };
 }
 
-/** Every message on disk waits until the restart, unless its TTL passes first. The oldest one counts as the next. */
+/** Every message on disk waits until the restart, unless its TTL passes first. */
 export function measureDownQueue(accounting: QueueAccounting, nowUs: number): readonly number[] {
   const { options, storedUs, deadLetters, lost } = accounting;
   const dropped = countLeading(storedUs.length, (index) => nowUs - storedUs[index]! > options.ttl);
@@ -52,7 +52,7 @@ export function measureDownQueue(accounting: QueueAccounting, nowUs: number): re
     due,
     room: options.room === Infinity ? 0 : options.room,
     "dead letters": deadLetters,
-    age: due === 0 ? 0 : nowUs - storedUs[dropped]!,
+    age: dropped === storedUs.length ? 0 : nowUs - storedUs[dropped]!,
   } satisfies Partial<Record<keyof typeof queueMeasures, number>>;
   return Object.keys(queueMeasures).map((name) => values[name] ?? 0);
 }

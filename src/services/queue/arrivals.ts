@@ -2,7 +2,7 @@ import { dequeue, enqueue, fifoLength } from "../../base/index.ts";
 import { followSync, type Context } from "../../cluster/index.ts";
 import { answer } from "../answer.ts";
 import { HEARTBEAT } from "../heartbeat.ts";
-import { remove, store, takeReady } from "./messages.ts";
+import { drop, store } from "./messages.ts";
 import type { QueueState, Sender } from "./state.ts";
 import { isKnown, remember } from "./window.ts";
 
@@ -25,7 +25,10 @@ function acknowledgeKnown(state: QueueState, sender: Sender, ctx: Context): void
 
 function take(state: QueueState, sender: Sender, ctx: Context): void {
   const { room, overflow } = state.options;
-  if (state.waiting < room || (overflow === "drop-oldest" && dropNext(state, ctx))) {
+  if (state.waiting < room) {
+    storeNew(state, sender, ctx);
+  } else if (overflow === "drop-oldest") {
+    drop(state, state.byAge[0]!.place, ctx);
     storeNew(state, sender, ctx);
   } else if (overflow === "wait") {
     enqueue(state.blocked, sender);
@@ -36,16 +39,6 @@ function take(state: QueueState, sender: Sender, ctx: Context): void {
     state.counts.dropped++;
     acknowledge(state, sender, ctx);
   }
-}
-
-/** Makes room by dropping the message that would be delivered next. False when none is ready. */
-function dropNext(state: QueueState, ctx: Context): boolean {
-  const next = takeReady(state, ctx);
-  if (next === undefined) return false;
-  state.counts.dropped++;
-  state.waiting--;
-  remove(state, next, ctx);
-  return true;
 }
 
 function storeNew(state: QueueState, sender: Sender, ctx: Context): void {

@@ -64,6 +64,8 @@ function orphanDeliveries(state: QueueState, index: number, beforeUs: number, ct
     enqueue(state.free, index);
     if (!delivery.hasEnded) return;
     expire(state, delivery, ctx);
+    // Its loss is certain and has been counted.
+    if (state.options.acknowledges === "before") state.unanswered.delete(delivery.id);
     endDelivery(state, place, ctx);
   });
 }

@@ -38,8 +38,6 @@ function send(state: QueueState, place: number, consumer: number, ctx: Context):
   const { tenant, priority } = message;
   const id = ++state.sent;
   const isForgotten = state.options.acknowledges === "before";
-  state.waiting--;
-  message.where = "out";
   message.deliveries++;
   if (message.deliveries > 1) state.counts.redelivered++;
   message.sentUs = ctx.monotonicTime();

@@ -21,7 +21,7 @@ export const queueKnobs = {
     .refine((us) => us > 0, "a lease must last")
     .optional()
     .describe(
-      "visibility time-out: without an answer within this a message is delivered again, to another consumer; 30s unless given",
+      "visibility time-out: without an answer within this a message returns to the queue. The delivery still counts against the `prefetch` of its consumer until the response arrives, or for three more leases; 30s unless given",
     ),
   back: z
     .union([backTo, back])
@@ -34,7 +34,9 @@ export const queueKnobs = {
     ),
   expiries: wholeNumber(1)
     .optional()
-    .describe("the same for messages whose consumer gave no answer; without it only `deliveries` counts"),
+    .describe(
+      "a separate limit for deliveries without a response; without it they count toward `deliveries`",
+    ),
   late: z
     .enum(["accepted", "refused"])
     .optional()

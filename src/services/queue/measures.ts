@@ -1,7 +1,7 @@
 import type { Measure } from "../../cluster/index.ts";
 import type { QueueState } from "./state.ts";
 
-type Measured = Measure & { of(state: QueueState, nowUs: number, isPaused: boolean): number };
+type Measured = Measure & { of(state: QueueState, nowUs: number): number };
 
 const total = (says: string, of: Measured["of"]): Measured => ({ kind: "total", says, of });
 const level = (says: string, of: Measured["of"]): Measured => ({ kind: "level", says, of });
@@ -38,6 +38,10 @@ export const queueMeasures = {
     ),
     role: "dropped",
   },
+  unconfirmed: level(
+    "messages acknowledged before delivery whose lease has expired without a response",
+    ({ options, unanswered }) => (options.acknowledges === "before" ? unanswered.size : 0),
+  ),
   deduplicated: total("messages that had come before", ({ counts }) => counts.deduplicated),
   waiting: { ...level("messages that wait", ({ waiting }) => waiting), whilePaused: "requests" },
   due: {
@@ -63,28 +67,13 @@ export const queueMeasures = {
     ...level("messages that were dead-lettered", ({ dead }) => dead.length),
     role: "dropped",
   },
-  age: level("time that the next message has waited, µs", ageOfNext),
+  age: level("age of the oldest waiting message, µs", ({ byAge: [oldest], messages }, nowUs) =>
+    oldest === undefined ? 0 : nowUs - messages.at[oldest.place]!.storedUs,
+  ),
 } satisfies Readonly<Record<string, Measured>>;
 
 const all: readonly Measured[] = Object.values(queueMeasures);
 
-export function measureQueue(state: QueueState, nowUs: number, isPaused: boolean): readonly number[] {
-  return all.map(({ of }) => of(state, nowUs, isPaused));
-}
-
-function ageOfNext(
-  { ready, messages, waiting, options }: QueueState,
-  nowUs: number,
-  isPaused: boolean,
-): number {
-  if (isPaused && ready.length === 0 && waiting > 0) {
-    // The timers that would make delayed messages ready do not fire during a pause.
-    const ageUs = messages.at.reduce(
-      (oldest, message) => (message?.where === "later" ? Math.max(oldest, nowUs - message.storedUs) : oldest),
-      0,
-    );
-    return ageUs >= options.delay ? ageUs : 0;
-  }
-  const next = ready.length === 0 ? undefined : messages.at[ready[0]!];
-  return next === undefined || next.where === "done" ? 0 : nowUs - next.storedUs;
+export function measureQueue(state: QueueState, nowUs: number): readonly number[] {
+  return all.map(({ of }) => of(state, nowUs));
 }

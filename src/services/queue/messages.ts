@@ -22,6 +22,8 @@ export function store(
 ): void {
   const { f, key, value, tenant, priority } = stored;
   const storedUs = restored?.storedUs ?? ctx.monotonicTime();
+  const { perKey, delay, durable } = state.options;
+  const delayUs = storedUs + delay - ctx.monotonicTime();
   const message: Message = {
     id: restored?.id ?? ++state.sent,
     f,
@@ -34,15 +36,18 @@ export function store(
     deliveries: restored?.deliveries ?? 0,
     rejections: 0,
     expiries: 0,
+    isDelayed: delayUs > 0,
     where: "ready",
     delivery: 0,
     sentUs: 0,
   };
   const place = putIn(state.messages, message);
-  const { perKey, delay, durable } = state.options;
   if (durable) ctx.disk.write(CELL + place, { ...message });
-  state.waiting++;
-  scheduleExpiry(state, place, ctx);
+  startWaiting(state, place, ctx);
+  if (message.isDelayed) {
+    state.delayed++;
+    ctx.setTimer("due", delayUs, place);
+  }
   const behind = perKey ? state.behind.get(message.key) : undefined;
   if (behind !== undefined) {
     message.where = "behind";
@@ -50,58 +55,77 @@ export function store(
     return;
   }
   if (perKey) state.behind.set(message.key, createFifo());
-  makeReady(state, place, storedUs + delay - ctx.monotonicTime(), ctx);
+  makeReady(state, place);
 }
 
-/** Sets the timer that drops a waiting message when its TTL has passed. */
-function scheduleExpiry({ messages, options: { ttl } }: QueueState, place: number, ctx: Context): void {
-  if (ttl === Infinity) return;
-  ctx.setTimer("ttl", Math.max(0, messages.at[place]!.storedUs + ttl + 1 - ctx.monotonicTime()), place);
+/** Counts a message as waiting, and sets the timer that drops it when its TTL has passed. */
+function startWaiting(state: QueueState, place: number, ctx: Context): void {
+  const { id, storedUs } = state.messages.at[place]!;
+  const { ttl } = state.options;
+  state.waiting++;
+  pushOnHeap(state.byAge, { id, place }, isOlder);
+  if (ttl !== Infinity) ctx.setTimer("ttl", Math.max(0, storedUs + ttl + 1 - ctx.monotonicTime()), place);
 }
 
-function cancelExpiry({ options: { ttl } }: QueueState, place: number, ctx: Context): void {
-  if (ttl !== Infinity) ctx.cancelTimer("ttl", place);
+function stopWaiting(state: QueueState, place: number, where: "out" | "done", ctx: Context): void {
+  const { byAge, messages, options } = state;
+  messages.at[place]!.where = where;
+  state.waiting--;
+  if (options.ttl !== Infinity) ctx.cancelTimer("ttl", place);
+  while (byAge.length > 0) {
+    const oldest = messages.at[byAge[0]!.place];
+    if (oldest?.id === byAge[0]!.id && oldest.where !== "out" && oldest.where !== "done") return;
+    popFromHeap(byAge, isOlder);
+  }
 }
 
-export function onExpired(state: QueueState, place: number, ctx: Context): void {
+function isOlder(one: Pick<Message, "id">, other: Pick<Message, "id">): boolean {
+  return one.id < other.id;
+}
+
+/** Drops a waiting message because of its TTL or to make room. */
+export function drop(state: QueueState, place: number, ctx: Context): void {
   state.counts.dropped++;
   removeWaiting(state, place, ctx);
-  // Without consumers, nothing else removes expired messages from the heap.
+}
+
+/** Makes a message deliverable, or leaves that to `onDue` if its delay is not over. */
+function makeReady(state: QueueState, place: number): void {
+  const message = state.messages.at[place]!;
+  message.where = message.isDelayed ? "later" : "ready";
+  if (!message.isDelayed) pushOnHeap(state.ready, place, orderOf(state));
+}
+
+/** The `delay` of a new message or the `pause` of a failed one is over. */
+export function onDue(state: QueueState, place: number): void {
+  const message = state.messages.at[place]!;
+  if (message.isDelayed) state.delayed--;
+  message.isDelayed = false;
+  if (message.where === "later") makeReady(state, place);
+}
+
+/** Takes the next message for delivery; undefined when none is ready. */
+export function takeReady(state: QueueState, ctx: Context): number | undefined {
+  const { ready, messages, options } = state;
+  while (ready.length > 0) {
+    const place = ready[0]!;
+    const { where, storedUs } = messages.at[place]!;
+    if (where === "done") discardDone(state);
+    else if (ctx.monotonicTime() - storedUs > options.ttl) drop(state, place, ctx);
+    else {
+      popFromHeap(ready, orderOf(state));
+      stopWaiting(state, place, "out", ctx);
+      return place;
+    }
+  }
+  return undefined;
+}
+
+/** Removes the messages that are done from the top of the ready heap. */
+function discardDone(state: QueueState): void {
   const { ready, messages } = state;
   while (ready.length > 0 && messages.at[ready[0]!]!.where === "done")
     takeOut(messages, popFromHeap(ready, orderOf(state))!);
-}
-
-/** A message can be delivered after a wait. */
-function makeReady(state: QueueState, place: number, waitUs: number, ctx: Context): void {
-  const message = state.messages.at[place]!;
-  if (message.deliveries === 0) state.delayed += Number(waitUs > 0) - Number(message.where === "later");
-  message.where = waitUs > 0 ? "later" : "ready";
-  if (waitUs > 0) ctx.setTimer("due", waitUs, place);
-  else pushOnHeap(state.ready, place, orderOf(state));
-}
-
-export function onDue(state: QueueState, place: number, ctx: Context): void {
-  makeReady(state, place, 0, ctx);
-}
-
-/** The next message to be delivered; undefined when none is ready. It is still among those that wait. */
-export function takeReady(state: QueueState, ctx: Context): number | undefined {
-  const { ready, messages, options, counts } = state;
-  const nowUs = ctx.monotonicTime();
-  for (;;) {
-    const place = popFromHeap(ready, orderOf(state));
-    if (place === undefined) return undefined;
-    const message = messages.at[place]!;
-    cancelExpiry(state, place, ctx);
-    if (message.where === "done") takeOut(messages, place);
-    else if (nowUs - message.storedUs <= options.ttl) return place;
-    else {
-      counts.dropped++;
-      state.waiting--;
-      remove(state, place, ctx);
-    }
-  }
 }
 
 /** Which of two messages is delivered first. */
@@ -116,27 +140,24 @@ function orderOf({
   };
 }
 
-/** A message leaves for good that is out, or was taken from the heap. */
+/** A message leaves for good that is out. */
 export function remove(state: QueueState, place: number, ctx: Context): void {
   const { key } = takeOut(state.messages, place);
   erase(state, place, ctx);
-  followUp(state, key, ctx);
+  followUp(state, key);
 }
 
 /** The same for one that waits. */
 export function removeWaiting(state: QueueState, place: number, ctx: Context): void {
-  const message = state.messages.at[place]!;
-  const { where, key } = message;
-  state.waiting--;
-  message.where = "done";
-  cancelExpiry(state, place, ctx);
+  const { where, key, isDelayed } = state.messages.at[place]!;
+  stopWaiting(state, place, "done", ctx);
   erase(state, place, ctx);
-  if (where === "later") {
-    if (message.deliveries === 0) state.delayed--;
-    ctx.cancelTimer("due", place);
-    takeOut(state.messages, place);
-  }
-  if (where !== "behind") followUp(state, key, ctx);
+  if (isDelayed) state.delayed--;
+  if (isDelayed || where === "later") ctx.cancelTimer("due", place);
+  if (where === "later") takeOut(state.messages, place);
+  // Without consumers, nothing else would remove it from the heap.
+  discardDone(state);
+  if (where !== "behind") followUp(state, key);
 }
 
 function erase(state: QueueState, place: number, ctx: Context): void {
@@ -148,12 +169,12 @@ function erase(state: QueueState, place: number, ctx: Context): void {
 }
 
 /** With `perKey`: the message behind one that has left is ready now. */
-function followUp(state: QueueState, key: string, ctx: Context): void {
+function followUp(state: QueueState, key: string): void {
   const behind = state.behind.get(key);
   if (behind === undefined) return;
   const place = nextBehind(state, behind);
   if (place === undefined) state.behind.delete(key);
-  else makeReady(state, place, 0, ctx);
+  else makeReady(state, place);
 }
 
 function nextBehind({ messages }: QueueState, behind: Fifo<number>): number | undefined {
@@ -167,13 +188,15 @@ function nextBehind({ messages }: QueueState, behind: Fifo<number>): number | un
 /** A message goes back into the queue. With `perKey` it stays the first one of its key. */
 export function putBack(state: QueueState, place: number, to: BackTo, ctx: Context): void {
   const message = state.messages.at[place]!;
-  state.waiting++;
-  scheduleExpiry(state, place, ctx);
+  startWaiting(state, place, ctx);
   if (to === "front") message.position = --state.first;
   else if (to === "end") message.position = ++state.last;
   // Without a network that takes time, a message that is refused at once would come back for ever in one moment.
   const least = message.sentUs === ctx.monotonicTime() ? LEAST_PAUSE_US : 0;
-  makeReady(state, place, Math.max(state.options.pause, least), ctx);
+  const pauseUs = Math.max(state.options.pause, least);
+  message.where = "later";
+  if (pauseUs > 0) ctx.setTimer("due", pauseUs, place);
+  else makeReady(state, place);
 }
 
 /** Returns the messages on disk in their order. */

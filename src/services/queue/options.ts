@@ -42,7 +42,9 @@ export const queueOptions = z.strictObject({
   ...queueKnobs,
   pause: duration
     .optional()
-    .describe("wait before a rejected message can be delivered again; none unless given"),
+    .describe(
+      "wait before a message can be delivered again after an error or an expired lease; none unless given",
+    ),
   acknowledges: z
     .enum(["after", "before"])
     .optional()
@@ -64,12 +66,16 @@ export const queueOptions = z.strictObject({
     .refine((us) => us > 0, "a time to live must last")
     .optional()
     .describe("a waiting message is dropped as soon as it is older than this; never unless given"),
-  room: wholeNumber(1).optional().describe("messages that may wait; without it there is no bound"),
+  room: wholeNumber(1)
+    .optional()
+    .describe(
+      "waiting messages at which the queue is full; redeliveries and redriven dead letters can exceed it. Without it there is no bound",
+    ),
   overflow: z
     .enum(["refuse", "drop-oldest", "drop-newest", "wait"])
     .optional()
     .describe(
-      "with `room`, what becomes of a message for which there is none: it is refused, it takes the place of the one that is next, it is dropped and nobody is told, or its sender waits for the answer (backpressure); refuse unless given",
+      "with `room`, what becomes of a message for which there is none: it is refused, it replaces the oldest waiting message, it is dropped and nobody is told, or its sender waits for the answer (backpressure); refuse unless given",
     ),
   deduplicates: duration
     .optional()
@@ -153,6 +159,14 @@ export function queueProblems(written: WrittenQueue): readonly OptionProblem[] {
         found: option,
         accepted: ["acknowledges: after"],
       });
+  if (perKey === true && acknowledges === "before")
+    problems.push({
+      option: "perKey",
+      problem:
+        "perKey has no effect: a message that is acknowledged when it is sent does not hold back the next one of its key",
+      found: "true",
+      accepted: ["acknowledges: after"],
+    });
   if (perKey === true && order === "priority")
     problems.push({
       option: "order",

@@ -1,3 +1,4 @@
+import { fifoLength } from "../../base/index.ts";
 import {
   CLIENT_MESSAGES,
   takeSynced,
@@ -16,7 +17,7 @@ import { check, checkAll, isAboutConsumer, onThere, probe, resume } from "./cons
 import { deadLettersOnDisk, redrive } from "./dead-letters.ts";
 import { deliver, onAnswer, onLeaseOver, onLost, overdueCooldowns } from "./deliveries.ts";
 import { measureQueue, queueMeasures } from "./measures.ts";
-import { onDue, onExpired, restore } from "./messages.ts";
+import { drop, onDue, restore } from "./messages.ts";
 import type { WrittenQueue } from "./options.ts";
 import { createQueueState, type QueueState } from "./state.ts";
 import { restoreWindow } from "./window.ts";
@@ -54,8 +55,8 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, WrittenQueu
     goOn(state, ctx);
   },
   onTimer(state, name, ctx, key) {
-    if (name === "due") onDue(state, key, ctx);
-    else if (name === "ttl") onExpired(state, key, ctx);
+    if (name === "due") onDue(state, key);
+    else if (name === "ttl") drop(state, key, ctx);
     else if (name === "check") check(state, key, ctx);
     else if (name === "probe") probe(state, key, ctx);
     else if (name === "backoff") resume(state, key);
@@ -95,6 +96,8 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, WrittenQueu
     "A queue hands its messages out by itself: consumers do not ask for them.",
     "A consumer that has died is noticed when a lease is over, or at once where the network has connections.",
     "A restarted consumer receives messages again within about a second; those that it held wait for their lease.",
+    "A restart of the queue resets the failure counts of its messages.",
+    "The replicas of a queue share nothing: limits, order and deduplication apply to each one separately.",
     "An acknowledgement reaches the queue's disk within a second: a crash before that has its message delivered again.",
   ],
   usesDisk: ({ durable = true }) => durable,
@@ -116,9 +119,10 @@ function flush(state: QueueState, ctx: Context): void {
 /** There may be room for senders that wait, and consumers for what has come. */
 function goOn(state: QueueState, ctx: Context): void {
   deliver(state, ctx);
-  if (state.blocked.items.length === 0) return;
-  admit(state, ctx);
-  deliver(state, ctx);
+  while (fifoLength(state.blocked) > 0 && state.waiting < state.options.room) {
+    admit(state, ctx);
+    deliver(state, ctx);
+  }
 }
 
 function owes({ messages, dead }: QueueState): readonly Operation[] {

@@ -15,6 +15,8 @@ export interface QueueState extends SyncedSteps<Sender> {
   readonly behind: Map<string, Fifo<number>>;
   /** Messages that are neither out nor done. */
   waiting: number;
+  /** A min-heap by id of the waiting messages. Entries of messages that have left are removed when they reach the top. */
+  readonly byAge: { readonly id: number; readonly place: number }[];
   /** The waiting messages whose first delivery is not due yet. */
   delayed: number;
   readonly deliveries: Places<Delivery>;
@@ -76,6 +78,8 @@ export interface Message extends Operation {
   deliveries: number;
   rejections: number;
   expiries: number;
+  /** Its `delay` is not over. */
+  isDelayed: boolean;
   where: "ready" | "later" | "behind" | "out" | "done";
   /** The index and the time of its newest delivery. */
   delivery: number;
@@ -126,6 +130,7 @@ export function createQueueState(written: WrittenQueue, ctx: Context): QueueStat
     ready: [],
     behind: new Map(),
     waiting: 0,
+    byAge: [],
     delayed: 0,
     deliveries: createPlaces(),
     unanswered: new Map(),

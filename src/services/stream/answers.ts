@@ -17,8 +17,10 @@ export function onReply(state: StreamState, reply: ClientReply, ctx: Context): v
   const delivery = group.deliveries.at[place];
   // An answer to a delivery that was given up.
   if (delivery?.request?.id !== reply.id) return;
-  if (delivery.isLate) comeBack(state, group, endDelivery(group, place, ctx).member, ctx);
-  else if (reply.outcome === "ok") onProcessed(state, group, place, ctx);
+  if (delivery.isLate) {
+    if (group.options.commit === "before" && reply.outcome !== "ok") group.lost++;
+    comeBack(state, group, endDelivery(group, place, ctx).member, ctx);
+  } else if (reply.outcome === "ok") onProcessed(state, group, place, ctx);
   else onError(state, group, place, ctx);
 }
 

@@ -114,7 +114,7 @@ function takePartitions(
     const holder = first === undefined ? owner[partition] : deliveries.at[first]!.member;
     if (holder !== place) continue;
     const withdrawn = withdraw(group, partition, isWorking, ctx);
-    if (options.commit === "before") group.lost += withdrawn;
+    if (options.commit === "before" && !isWorking) group.lost += withdrawn;
     goTo(group, partition, options.commit === "before" ? next[partition]! : committed[partition]!);
     uncommitted.delete(partition);
     keepPosition(state, group, partition, ctx);
@@ -125,6 +125,8 @@ function takePartitions(
 function forgetLate(group: ConsumerGroup, place: number, ctx: Context): void {
   if (group.members[place]!.late === 0) return;
   group.deliveries.at.forEach((delivery, at) => {
-    if (delivery?.member === place && delivery.isLate) endDelivery(group, at, ctx);
+    if (delivery?.member !== place || !delivery.isLate) return;
+    if (group.options.commit === "before") group.lost++;
+    endDelivery(group, at, ctx);
   });
 }

@@ -74,7 +74,7 @@ const fields = z.strictObject({
   retry: lasting
     .optional()
     .describe(
-      "wait before a message is delivered again whose consumer answered with an error, with `commit: after`; its partition waits as well; 100ms unless given",
+      "wait before a message is delivered again whose consumer answered with an error, with `commit: after`; it counts against `inFlight` meanwhile; 100ms unless given",
     ),
 });
 
@@ -107,6 +107,7 @@ export const streamOptions = z.strictObject({
           for: lasting.optional().describe("a message is kept for so long"),
           messages: wholeNumber(1).optional().describe("newest messages of each partition that are kept"),
         })
+        .refine((written) => Object.keys(written).length > 0, "a retention requires `for` or `messages`")
         .transform((written): Retention => ({
           for: written.for ?? Infinity,
           messages: written.messages ?? Infinity,

@@ -20,7 +20,7 @@ export interface QueueLoad {
   /** Senders that wait for room. */
   readonly blocked: number;
   readonly dead: number;
-  /** The longest time that the next message of a node has waited, µs. */
+  /** The age of the oldest waiting message, µs. */
   readonly ageUs: number;
   /** Messages that may wait; 0 where there is no bound. */
   readonly room: number;
@@ -68,7 +68,7 @@ export function queueWords(now: QueueLoad): readonly Wordings[] {
   const age = formatTime(ageUs);
   return [
     waiting < 0.5 ? ["nothing waits"] : [`${wait} wait`],
-    ageUs <= 0 || waiting < 0.5 ? [] : [`the next for ${age}`, `for ${age}`],
+    ageUs <= 0 || waiting < 0.5 ? [] : [`the oldest for ${age}`, `for ${age}`],
     out < 0.5 ? [] : [`${hands} with consumers`, `${hands} out`],
     blocked < 0.5 ? [] : [`${countText(blocked)} senders held back`, `${countText(blocked)} held back`],
     lost < 0.5 ? [] : [`${countText(lost)} turned away`],
@@ -82,7 +82,7 @@ export function queueFacts(now: QueueLoad): readonly Fact[] {
   const most = now.room > 0 && now.waiting <= now.room ? ` of ${countText(now.room)}` : "";
   return [
     { label: "waiting", value: `${countText(now.waiting)}${most}`, isLong: true },
-    { label: "the next has waited", value: now.waiting > 0 ? formatTime(now.ageUs) : "–", isLong: true },
+    { label: "the oldest has waited", value: now.waiting > 0 ? formatTime(now.ageUs) : "–", isLong: true },
     { label: "with consumers", value: countText(now.out), isLong: true },
     { label: "arrive", value: rate(now.arrived) },
     { label: "done", value: rate(now.acknowledged) },

@@ -39,7 +39,7 @@ export function queueRowsOf(all: readonly QueueLoad[]): readonly LoadRow[] {
     {
       id: "age",
       title: "age",
-      detail: "of the next",
+      detail: "of the oldest",
       shapes: [{ look: "line", values: ages }],
       says: (bin) => [ages[bin] ? formatTime(ages[bin]) : "–", ""],
     },

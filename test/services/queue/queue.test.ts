@@ -68,7 +68,7 @@ describe("a queue before one worker", () => {
     expect(orderWith("room: 2, overflow: drop-newest", messages(5))).toBe("123");
     expect(orderWith("room: 2, overflow: refuse", messages(5))).toBe("123");
     expect(orderWith("room: 2, overflow: wait", messages(5))).toBe("12345");
-    expect(orderWith("room: 2, overflow: drop-oldest, delay: 1s", messages(5))).toBe("12");
+    expect(orderWith("room: 2, overflow: drop-oldest, delay: 1s", messages(5))).toBe("45");
   });
 
   it("forgets what has waited too long, and what came before", () => {

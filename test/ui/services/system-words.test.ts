@@ -53,7 +53,7 @@ test("a queue tells who waits, for how long, and what was given up", () => {
   const levels = { waiting: 12, queued: 12, out: 3, age: 2_500_000, "dead letters": 1, room: 50 };
   const load = loadWith("queue", { offered: 20, redelivered: 4 }, levels);
   expect(wordsOf(load)).toBe(
-    "12 wait, the next for 2.5 s, 3 with consumers, 1 dead letter, 4 delivered again",
+    "12 wait, the oldest for 2.5 s, 3 with consumers, 1 dead letter, 4 delivered again",
   );
   const now = queueLoad(load, load.groups[0]!, ROWS - 1);
   expect(fullAt(now, 12)).toEqual({ full: 50, isBound: true });

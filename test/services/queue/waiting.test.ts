@@ -1,0 +1,217 @@
+import fc from "fast-check";
+import { describe, expect, it } from "vitest";
+import { measureNode } from "../../../src/cluster/index.ts";
+import type { QueueState } from "../../../src/services/queue/state.ts";
+import { open, resultOf } from "../../scenario/open.ts";
+import { runOf } from "../answers-of.ts";
+
+function run(body: string, metrics: readonly string[] = []) {
+  return resultOf(open(`lightcone: 1\ntitle: Messaging\n${body}\nmetrics: ${JSON.stringify(metrics)}`));
+}
+
+function metricsOf(body: string, metrics: readonly string[]): (number | null)[] {
+  const found = run(`${body}\nchecks: []`, metrics).metrics;
+  return metrics.map((name) => found[name]!);
+}
+
+/** One client for each write, so that none waits for another. */
+function writes(...all: readonly (readonly [atMs: number, key: string])[]): string {
+  const steps = all.map(
+    ([atMs, key], index) => `{ at: ${atMs}ms, client: p${index + 1}, write: [${key}, ${index}] }`,
+  );
+  return `clients: { p: { calls: q, nodes: ${all.length}, script: [${steps.join(", ")}] } }`;
+}
+
+const DB = "db: { program: single-node, nodes: 1 }";
+
+describe("oldest message", () => {
+  it("includes messages that wait behind their key", () => {
+    const [ageMs] = metricsOf(
+      `services: { q: { program: queue, calls: w, perKey: true, prefetch: 10 }, w: { slots: 10, work: 50ms } }
+network: { latency: 0ms }
+clients: { p: { calls: q, rate: 50/s, arrivals: constant, keys: 1, mix: { write: 1 } } }
+run: { until: 10s }`,
+      ["oldest message"],
+    );
+    // 20 of 50 messages per second are processed, so the oldest one at 10 s arrived at 4 s.
+    expect(ageMs! / 1000).toBeCloseTo(6, 1);
+  });
+
+  it("includes a message that higher priorities starve", () => {
+    const [ageMs] = metricsOf(
+      `services: { q: { program: queue, calls: w, order: priority }, w: { work: 100ms } }
+clients:
+  high: { calls: q, priority: 0, rate: 11/s, arrivals: constant, mix: { write: 1 } }
+  low: { calls: q, priority: 9, script: [{ at: 3s, client: low1, write: [x, 1] }] }
+run: { until: 10s }`,
+      ["oldest message"],
+    );
+    expect(ageMs! / 1000).toBeCloseTo(7, 1);
+  });
+
+  it.each(["delay: 20s", "pause: 20s, lease: 1s"])(
+    "includes a message that waits because of %s",
+    (options) => {
+      const [ageMs] = metricsOf(
+        `services: { q: { program: queue, calls: w, ${options} }, w: { work: 60s } }
+${writes([1000, "x"])}
+run: { until: 10s }`,
+        ["oldest message"],
+      );
+      expect(ageMs! / 1000).toBeCloseTo(9, 1);
+    },
+  );
+});
+
+it("measures the same backlog as a scan of all messages, for any combination of options", () => {
+  const options = fc.subarray([
+    "perKey: true",
+    "delay: 300ms",
+    "ttl: 700ms",
+    "pause: 200ms",
+    "back: end",
+    "prefetch: 3",
+    "deliveries: 2",
+    "room: 6, overflow: drop-oldest",
+  ]);
+  const faults = fc.constantFrom("", "{ at: 1s, crash: q, for: 100ms }", "{ at: 1s, pause: w, for: 500ms }");
+  fc.assert(
+    fc.property(options, faults, fc.integer({ min: 1200, max: 2500 }), (chosen, fault, untilMs) => {
+      const { cluster } = runOf(
+        `q: { ${["program: queue, calls: w, lease: 100ms", ...chosen].join(", ")} }\nw: { replicas: 2, work: 10ms..150ms }`,
+        "p: { calls: q, rate: 40/s, keys: 3, mix: { write: 1 } }",
+        `faults: [${fault}]`,
+        `${untilMs}ms`,
+      );
+      const node = cluster.nodeNamed("q1")!;
+      const state = node.state as QueueState;
+      const ages = state.messages.at.flatMap((message) =>
+        message === undefined || message.where === "out" || message.where === "done"
+          ? []
+          : [cluster.nowUs - message.storedUs],
+      );
+      const values = measureNode(node, cluster.nowUs);
+      expect(
+        Object.fromEntries(Object.keys(node.program.measures!).map((name, index) => [name, values[index]])),
+      ).toMatchObject({
+        waiting: ages.length,
+        due: ages.filter((ageUs) => ageUs >= state.options.delay).length,
+        age: Math.max(0, ...ages),
+      });
+    }),
+    { numRuns: 40, seed: 1 },
+  );
+});
+
+describe("perKey", () => {
+  it("keeps the delay of a message that waited behind its key", () => {
+    const processed = metricsOf(
+      `services: { q: { program: queue, calls: w, perKey: true, delay: 5s }, w: { work: 1ms } }
+${writes([1000, "x"], [4000, "x"])}
+run: { until: 10s }`,
+      ["messages processed to 9s", "messages processed"],
+    );
+    expect(processed).toEqual([1, 2]);
+  });
+
+  it("is rejected with acknowledges: before", () => {
+    const services =
+      "services: { q: { program: queue, calls: w, perKey: true, acknowledges: before }, w: {} }";
+    expect(() => run(`${services}\n${writes([1000, "x"])}`)).toThrow(/perKey has no effect/);
+  });
+});
+
+describe("a full queue", () => {
+  it.each(["perKey: true", "delay: 20s"])("drops its oldest message with drop-oldest and %s", (options) => {
+    const [dropped, ageMs] = metricsOf(
+      `services: { q: { program: queue, calls: w, room: 1, overflow: drop-oldest, ${options} }, w: { work: 60s } }
+${writes([1000, "x"], [2000, "x"], [7000, "x"])}
+run: { until: 10s }`,
+      ["messages dropped from 3s", "oldest message from 8s"],
+    );
+    expect(dropped).toBe(1);
+    expect(ageMs! / 1000).toBeCloseTo(3, 1);
+  });
+
+  it("admits blocked senders for every free prefetch slot of a restarted consumer", () => {
+    const [requests] = metricsOf(
+      `services: { q: { program: queue, calls: w, prefetch: 5, room: 1, overflow: wait }, w: { slots: 9, work: 60s } }
+${writes(...Array.from({ length: 11 }, (_, index) => [1000 + index, "x"] as const))}
+faults: [{ at: 1500ms, crash: w, for: 100ms }]
+run: { until: 2100ms }`,
+      ["requests of w from 1600ms"],
+    );
+    // The probe at 2 s detects the restart, which frees all five slots.
+    expect(requests).toBe(5);
+  });
+});
+
+describe("messages lost with at-most-once delivery", () => {
+  it.each([
+    ["unknown if the consumer never responds", "", null],
+    ["exact once the consumer has restarted", ", for: 5s", 2],
+  ])("is %s", (_, duration, lost) => {
+    expect(
+      metricsOf(
+        `services: { q: { program: queue, calls: w, acknowledges: before, prefetch: 2, lease: 1s }, w: { work: 1ms } }
+${writes([1000, "x"], [1100, "y"])}
+faults: [{ at: 500ms, crash: w${duration} }]
+run: { until: 10s }`,
+        ["messages lost"],
+      ),
+    ).toEqual([lost]);
+  });
+
+  it.each([
+    ["", 0, 1],
+    ["{ at: 2500ms, crash: w, for: 1s }", 1, 0],
+  ])(
+    "counts the message of a slow stream consumer only if it is not processed: [%s]",
+    (fault, lost, served) => {
+      expect(
+        metricsOf(
+          `services: { q: { program: stream, groups: { g: { calls: w, commit: before, maxPoll: 1s } } }, w: { work: 2s } }
+${writes([1000, "x"])}
+faults: [${fault}]
+run: { until: 10s }`,
+          ["messages lost", "requests served of w"],
+        ),
+      ).toEqual([lost, served]);
+    },
+  );
+});
+
+describe("an outbox", () => {
+  const outbox = (to: string): string =>
+    `services: { q: { program: single-node, nodes: 1, options: { publishes: ${to} } }, w: { work: 1ms, calls: db }, ${DB} }`;
+
+  it("continues after a compare-and-set that found another value", () => {
+    const [requests] = metricsOf(
+      `${outbox("w")}
+clients: { p: { calls: q, script: [{ at: 1s, client: p1, cas: [x, 7, 8] }, { at: 2s, client: p1, write: [x, 1] }] } }
+run: { until: 5s }`,
+      ["requests of w"],
+    );
+    expect(requests).toBe(2);
+  });
+
+  it.each(["", ", { at: 4s, crash: q, for: 1s }"])("publishes a retried request once%s", (crash) => {
+    expect(
+      metricsOf(
+        `${outbox("w")}
+${writes([1000, "x"], [1100, "x"], [6000, "x"])}
+faults: [{ at: 900ms, pause: q, for: 1500ms }${crash}]
+run: { until: 8s }`,
+        ["requests of w", "updates doubled", "updates lost"],
+      ),
+    ).toEqual([3, 0, 0]);
+  });
+});
+
+it("does not report lost updates as unknown when a stateless service is down", () => {
+  const { summary } = run(`services: { q: { work: 1ms } }
+${writes([1000, "x"])}
+faults: [{ at: 2s, crash: q }]
+run: { until: 5s }`);
+  expect(JSON.stringify(summary)).not.toContain("cannot be inspected");
+});
