@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { Caller } from "../../src/calls/index.ts";
+import { callPolicy, type Caller } from "../../src/calls/index.ts";
 import { Cluster } from "../../src/cluster/index.ts";
 import { Trace } from "../../src/kernel/index.ts";
 import { answersOf, metricsOf, runOf, script } from "../services/answers-of.ts";
@@ -43,6 +43,96 @@ it.each(["", ", order: [room, retry]"])("a call leaves a bulkhead's queue after 
     ["b", 2300, "no-room"],
     ["a", 6000],
   ]);
+});
+
+describe("a timeout around a bulkhead", () => {
+  const policy = (settings: string): string => `policy: { ${settings}, order: [timeout, room] }`;
+
+  it("grows with each attempt", () => {
+    const clients = script(
+      ["read: a"],
+      policy("timeout: 100ms, grows: [1, 4], retry: { wait: 1ms, jitter: 100% }, room: 1"),
+    );
+    expect(answersOf("s: { slots: 9, work: constant(300ms) }", clients)).toEqual([["a", 1401]]);
+  });
+
+  it.each([
+    ["600ms", ["b", 4000]],
+    ["300ms", ["b", 2300, "no-room"]],
+  ])("is independent of a queue timeout of %s", (wait, expected) => {
+    const clients = script(
+      ["read: a", "read: b"],
+      policy(`timeout: 9s, room: { calls: 1, queue: 1, wait: ${wait} }`),
+    );
+    expect(answersOf("s: { work: constant(1500ms) }", clients)).toContainEqual(expected);
+  });
+});
+
+it("a retry joins a bulkhead's queue at the end", () => {
+  // b waits from 2 s to 3.2 s and again from 3.3 s. c has waited since 3 s when a ends at 3.5 s.
+  const retry = "retry: { attempts: 2, wait: 100ms, jitter: 100%, on: [room] }";
+  const clients = script(
+    ["read: a", "read: b", "read: c"],
+    `policy: { room: { calls: 1, queue: 9, wait: 1200ms }, ${retry} }`,
+  );
+  expect(answersOf("s: { work: constant(2500ms) }", clients)).toEqual([
+    ["a", 3500],
+    ["b", 4500, "no-room"],
+    ["c", 6000],
+  ]);
+});
+
+describe.each(["breaker, limit", "breaker, retry", "breaker, limit, retry"])("with order [%s]", (order) => {
+  it.each([
+    [false, "over-limit"],
+    [true, "breaker-open"],
+  ])("a breaker counts rejections by the rate limit: %s", (countsFull, error) => {
+    const policy = `policy: { limit: 1/min, retry: {}, breaker: { opens: 1, countsFull: ${countsFull} }, order: [${order}] }`;
+    expect(answersOf("s: { work: 0 }", script(["read: a", "read: b", "read: c"], policy)).at(-1)).toEqual([
+      "c",
+      3000,
+      error,
+    ]);
+  });
+});
+
+it("a breaker without trial calls stays open longer after each opening", () => {
+  const policy = "policy: { timeout: 50ms, breaker: { opens: 1, openFor: [500ms, 5s], tries: 0 } }";
+  const answers = answersOf(
+    "s: { work: constant(100ms) }",
+    script(["read: a", "read: b", "read: c"], policy),
+  );
+  expect(answers.map(([, , error]) => error)).toEqual(["timed-out", "timed-out", "breaker-open"]);
+});
+
+describe("adaptive throttling", () => {
+  const counts = (policy: string): (number | null)[] =>
+    metricsOf(
+      ["operations ok", "requests"],
+      "s: { slots: 999, work: constant(1s) }",
+      `p: { calls: s, rate: 100/s, operations: 300, mix: { read: 1 }, policy: { throttle: {}, ${policy} } }`,
+    );
+
+  it.each(["", "hedge: { after: 1ms, attempts: 3 }"])(
+    "rejects nothing while a slow server accepts everything { %s }",
+    (policy) => {
+      expect(counts(policy)[0]).toBe(300);
+    },
+  );
+
+  it.each(["timeout", "deadline"])("counts a %s as a rejection", (key) => {
+    // Request n is sent with probability 1/n: about 6 of 300.
+    expect(counts(`${key}: 1ms`)[1]).toBeLessThan(20);
+  });
+});
+
+it.each<[Parameters<typeof callPolicy.parse>[0], string]>([
+  [{ limit: { rate: "1.5/s", by: "log" } }, "such as 3/2s"],
+  [{ like: "rate-limiter-flexible" }, "needs its `rate`"],
+  [{ like: "kafkajs", retry: { factor: "linear" } }, "`factor` must be a number"],
+  [{ breaker: { opens: 5, of: 3 } }, "never opens"],
+])("rejects the policy %j", (policy, problem) => {
+  expect(callPolicy.safeParse(policy).error?.issues[0]?.message).toContain(problem);
 });
 
 it("a call with 20,000 attempts can be checkpointed and hashed", () => {

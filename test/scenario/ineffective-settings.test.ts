@@ -220,6 +220,36 @@ it.each<[target: string, to: string, service: string, reported: string | undefin
   );
 });
 
+it.each([
+  ["retry: { wait: 1min }", "retry.wait"],
+  ["retry: { throttledWait: 1min }", "retry.throttledWait"],
+  ["retry: { attempts: 2, factor: 5 }", "retry.factor"],
+  ["retry: { jitter: decorrelated, capLast: true }", "retry.capLast"],
+  ["retry: { retryAfter: { beyond: give-up } }", "retry.retryAfter.beyond"],
+  ["breaker: { opens: 3, reached: true }", "breaker.reached"],
+  ["breaker: { of: 20, countsRefused: true }", "breaker.countsRefused"],
+  ["breaker: { countsFull: true }", "breaker.countsFull"],
+  ["breaker: { tries: 0, keeps: all }", "breaker.keeps"],
+  ["retry: {}, order: [breaker, retry]", "order"],
+  ["retry: {}, breaker: {}, order: [breaker, retry]", undefined],
+  ["timeout: 100ms, grows: [1, 4], retry: {}, hedge: { after: 200ms, atFailure: false }", undefined],
+])("checks the policy { %s }", (policy, reported) => {
+  const warnings = warningsOf(open(scenarioText("s: {}", `policy: { ${policy} }`)));
+  expect(warnings.map((warning) => warning.split(" has no effect")[0])).toEqual(
+    reported === undefined ? [] : [`\`clients.p.policy.${reported}\``],
+  );
+});
+
+it.each([
+  [
+    "constant(0.4us)",
+    ["`services.s.work` is rounded from 0.4us to 0: simulated time has a resolution of 1us."],
+  ],
+  ["1.2345ms", []],
+])("checks the rounding of the duration %s", (work, warnings) => {
+  expect(warningsOf(open(scenarioText(`s: { work: ${work} }`)))).toEqual(warnings);
+});
+
 it("warns that clients lose their identity behind a balancer, unless they name a tenant", () => {
   const services = "s: { program: balancer, calls: b }, b: { limit: { rate: 20/s, per: tenant } }";
   expect(warningsOf(open(scenarioText(services)))).toEqual([

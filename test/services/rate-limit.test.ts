@@ -59,7 +59,9 @@ it("counts what it turned away", () => {
 it.each([
   ["0/s", '4:15 "0/s" is not a rate'],
   ["{ burst: 3 }", '"rate" is missing'],
-  ["{ rate: 0.5/s, by: window }", "4:15 no request ever passes"],
+  ["{ rate: 0.5/s, by: window }", "4:15 `by: window` counts whole requests"],
+  ["{ rate: 1.4/s, by: log }", "such as 7/5s"],
+  ["{ rate: 1.9/s, by: sliding }", "such as 19/10s"],
   ["{ rate: 5/s, by: windows }", "window"],
 ])("refuses the limit %s", (limit, problem) => {
   expect(problemsOf(`s: { limit: ${limit} }`)[0]).toContain(problem);

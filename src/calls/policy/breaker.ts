@@ -108,6 +108,7 @@ export function tellBreaker(
   const isLate = ticket !== breaker.era;
   if (isLate && policy.late === "good-counts" && !isGood) return;
   if (!isGood) breaker.failedUs = nowUs;
+  else if (breaker.state === "closed") breaker.openings = 0;
   const isBad = count(breaker, policy, isGood, nowUs);
   if (breaker.state === "half-open" && (!isLate || policy.late === "decides")) {
     judgeTry(breaker, policy, isGood, nowUs);
@@ -127,12 +128,15 @@ function judgeTry(breaker: Breaker, policy: BreakerPolicy, isGood: boolean, nowU
   breaker.ended++;
   if (!isGood) breaker.triesBad++;
   if (breaker.ended < policy.tries) return;
-  changeState(breaker, breaker.triesBad / policy.tries >= policy.triesFail ? "open" : "closed", nowUs);
+  const reopens = breaker.triesBad / policy.tries >= policy.triesFail;
+  changeState(breaker, reopens ? "open" : "closed", nowUs);
+  if (!reopens) breaker.openings = 0;
   forget(breaker);
 }
 
 function close(breaker: Breaker, policy: BreakerPolicy, isGood: boolean, nowUs: number): void {
   changeState(breaker, "closed", nowUs);
+  breaker.openings = 0;
   if (policy.keeps !== "all") forget(breaker);
   if (policy.keeps === "try") count(breaker, policy, isGood, nowUs);
 }
@@ -146,8 +150,6 @@ function changeState(breaker: Breaker, state: Breaker["state"], nowUs: number): 
   if (state === "open") {
     breaker.openedUs = nowUs;
     breaker.openings++;
-  } else if (state === "closed") {
-    breaker.openings = 0;
   }
 }
 

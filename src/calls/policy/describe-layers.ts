@@ -9,10 +9,9 @@ export function describeLayers({ options: { policy }, layers }: Caller): [string
     (layer) => policy[layer] !== undefined,
   );
   const rows: [string, string][] = [
-    [
-      "sent",
-      `${counted(counts.attempts, "request")}, ${counts.retries} of them retries, ${counts.hedges} hedges`,
-    ],
+    ["sent", counted(counts.attempts, "request")],
+    ["retries scheduled", String(counts.retries)],
+    ["hedges started", String(counts.hedges)],
     ["timed out", String(counts.timeouts)],
   ];
   if (breaker !== undefined) rows.push(["breaker", breaker.state]);

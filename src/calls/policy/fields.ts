@@ -50,7 +50,9 @@ export const writtenPolicy = z
           .describe(
             "each wait is so many times the one before; linear: the n-th is n times the first. 2 unless given, 3 with decorrelated jitter",
           ),
-        upTo: lasting.describe("the longest wait; 20s unless given"),
+        upTo: lasting.describe(
+          "cap on the backoff, including the first wait. Jitter above 100%, `extra` and a server's Retry-After can exceed it. Default: 20s",
+        ),
         jitter: jitter.describe(
           "the wait is multiplied by a share drawn from this range (0%..100% is full jitter, 50%..100% equal jitter, 100% none); exponential: by an exponential number with mean 1; decorrelated: it is drawn from the first wait to `factor` times the last one. 0%..100% unless given",
         ),
@@ -83,7 +85,7 @@ export const writtenPolicy = z
         throttled: amount.describe(
           "price of a retry after a server said `throttled`; as `retry` unless given",
         ),
-        failure: amount.describe("price of a failure, retried or not"),
+        failure: amount.describe("price of each request that fails before the deadline, retried or not"),
         success: amount.describe("gain from a success; 1 unless given"),
         refund: flag.describe("a success after retries gives back the price of the last one instead"),
         above: probability.describe(
@@ -102,7 +104,7 @@ export const writtenPolicy = z
       })
       .partial()
       .describe(
-        "client-side throttling: requests are refused here in proportion to those that the server turned away",
+        "client-side throttling: requests are refused here in proportion to those that the server rejected or did not answer",
       ),
     breaker: z
       .strictObject({
@@ -118,7 +120,9 @@ export const writtenPolicy = z
         atLeast: wholeNumber(0).describe("calls before a share is looked at; 10 unless given"),
         atSuccess: flag.describe("the share is looked at after successes, too"),
         countsRefused: flag.describe("calls that the breaker refused are calls"),
-        countsFull: flag.describe("calls that a limit or a full room behind it refused are failures"),
+        countsFull: flag.describe(
+          "calls rejected by a rate limit, bulkhead or throttle inside the breaker count as failures",
+        ),
         openFor: z
           .union([lasting, z.array(lasting).min(1)])
           .describe(

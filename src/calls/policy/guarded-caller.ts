@@ -11,8 +11,8 @@ import { findAnswered, openAttempts, unlink, type Attempt, type GuardedCall } fr
 import { createLayers, enter, leave } from "./layers.ts";
 import { planRetry } from "./plan-retry.ts";
 import type { Failure } from "./retry.ts";
-import { cancel, sendAttempt } from "./send-attempt.ts";
-import { tellAccepted } from "./throttle.ts";
+import { attemptTimeoutUs, cancel, sendAttempt } from "./send-attempt.ts";
+import { tellThrottle } from "./throttle.ts";
 
 /**
  * A caller with a policy. An attempt passes the layers, is sent, and is answered, times out or loses its connection; then its
@@ -80,7 +80,7 @@ function start(caller: Caller, place: number, call: GuardedCall, route: Route, n
   if (entered === "waits") {
     call.queueDeadlineUs = nowUs + policy.room!.waitUs;
     arm(place, call, route, nowUs);
-  } else if (entered !== undefined) endSoon(place, call, OWN_ERRORS[entered], route);
+  } else if (entered !== undefined) endSoon(place, call, failCall(caller, call, entered, nowUs), route);
   else endSoon(place, call, beginRound(caller, place, call, route), route);
 }
 
@@ -121,10 +121,10 @@ function reenter(caller: Caller, place: number, call: GuardedCall, route: Route,
     start(caller, place, call, route, nowUs);
     return;
   }
-  const { timesQueue, timeoutUs } = caller.options.policy!;
+  const policy = caller.options.policy!;
   arm(place, call, route, nowUs);
   for (const attempt of openAttempts(call).filter(({ number }) => number === 0)) {
-    attempt.dueUs = timesQueue ? attempt.begunUs + timeoutUs : Infinity;
+    attempt.dueUs = policy.timesQueue ? attempt.begunUs + attemptTimeoutUs(policy, call) : Infinity;
     endSoon(place, call, passOn(caller, place, call, attempt, 0, route), route);
   }
 }
@@ -141,6 +141,17 @@ const OWN_ERRORS: Readonly<Record<Failure, string>> = {
   room: "no-room",
   throttle: "throttled-here",
 };
+
+/** Reports a call's final failure to the layers outside of its retries, and returns the error that ends the call. */
+function failCall(
+  { layers, options }: Caller,
+  { pass }: GuardedCall,
+  failure: Failure,
+  nowUs: number,
+): string {
+  if (pass !== undefined) leave(layers!, options.policy!, pass, failure, nowUs);
+  return OWN_ERRORS[failure];
+}
 
 /** An attempt, and with hedges the copies that may follow it. Like all below it gives the error that ends the call, if it does. */
 function beginRound(caller: Caller, place: number, call: GuardedCall, route: Route): string | undefined {
@@ -164,7 +175,7 @@ function beginAttempt(caller: Caller, place: number, call: GuardedCall, route: R
     standing: "outside",
     number: 0,
     node: call.node,
-    dueUs: policy.timesQueue ? nowUs + policy.timeoutUs : Infinity,
+    dueUs: policy.timesQueue ? nowUs + attemptTimeoutUs(policy, call) : Infinity,
     begunUs: nowUs,
     sentUs: nowUs,
     next: call.open,
@@ -215,7 +226,7 @@ function fail(
 ): string | undefined {
   const policy = caller.options.policy!;
   const layers = caller.layers!;
-  const { hedge, budget } = policy;
+  const { hedge, budget, throttle } = policy;
   const nowUs = route.ctx.monotonicTime();
   const wasSent = attempt.number > 0;
   unlink(call, attempt);
@@ -223,7 +234,10 @@ function fail(
   if (wasSent) {
     if (response === undefined || response.outcome !== "fail") call.isUncertain = true;
     if (budget !== undefined) tellFailure(layers.budget, budget);
-    if (response === undefined) forgetNode(caller, route, attempt.node);
+    if (response === undefined) {
+      forgetNode(caller, route, attempt.node);
+      if (throttle !== undefined) tellThrottle(layers.throttle!, throttle, false, nowUs);
+    }
   }
   if (hedge?.atFailure === true && call.copies < hedge.attempts) return sendCopy(caller, place, call, route);
   if (call.open !== undefined) {
@@ -232,7 +246,10 @@ function fail(
   }
   call.hedgeUs = Infinity;
   const waitUs = planRetry(caller, policy, layers, call, failure, response?.retryAfterUs);
-  if (waitUs < 0) return response?.error ?? OWN_ERRORS[failure];
+  if (waitUs < 0) {
+    const error = failCall(caller, call, failure, nowUs);
+    return response?.error ?? error;
+  }
   call.node = nodeForRetry(caller, call, route);
   call.isBackingOff = true;
   call.pausedSinceUs = nowUs;
@@ -289,8 +306,8 @@ export function onGuardedResponse(
   const layers = caller.layers!;
   if (token !== undefined && caller.options.hasToken === true) caller.tokens.set(place, token);
   const isTurnedAway = error === "throttled" || error === "refused";
-  if (policy.throttle !== undefined && !isTurnedAway)
-    tellAccepted(layers.throttle!, policy.throttle, route.ctx.monotonicTime());
+  if (policy.throttle !== undefined)
+    tellThrottle(layers.throttle!, policy.throttle, !isTurnedAway, route.ctx.monotonicTime());
   let ended: EndedCall | undefined;
   if (outcome === "redirect") {
     if (follow(caller, place, call, attempt, from, response, route)) return undefined;
@@ -438,17 +455,18 @@ function onDue(caller: Caller, place: number, call: GuardedCall, route: Route): 
       call.isUncertain = true;
       layers.counts.timeouts++;
       leave(layers, policy, attempt, "timeout", nowUs);
+      if (policy.throttle !== undefined) tellThrottle(layers.throttle!, policy.throttle, false, nowUs);
     }
     return OWN_ERRORS.timeout;
   }
   if (nowUs >= call.queueDeadlineUs) {
     layers.counts.room++;
-    leave(layers, policy, call.pass!, "room", nowUs);
-    return OWN_ERRORS.room;
+    return failCall(caller, call, "room", nowUs);
   }
   let error: string | undefined;
   for (let due = findDue(call, nowUs); due !== undefined; due = findDue(call, nowUs)) {
-    const isTooLong = due.number === 0 && !policy.timesQueue;
+    const isTooLong =
+      due.number === 0 && (!policy.timesQueue || due.dueUs < due.begunUs + attemptTimeoutUs(policy, call));
     if (isTooLong) layers.counts.room++;
     else layers.counts.timeouts++;
     cancel(caller, place, call, due, route);
@@ -481,11 +499,11 @@ function admit(caller: Caller, route: Route): void {
   const policy = caller.options.policy!;
   const layers = caller.layers!;
   while (layers.waiting > 0 && layers.inside < policy.room!.calls) {
-    const { place, id } = dequeue(layers.queue)!;
+    const { place, id, queuedUs } = dequeue(layers.queue)!;
     const call = caller.calls.get(place) as GuardedCall | undefined;
     if (call?.id !== id) continue;
     const isWhole = call.pass?.standing === "waits";
-    const pass = isWhole ? call.pass : findWaiting(call);
+    const pass = isWhole ? call.pass : findWaiting(call, queuedUs);
     if (pass === undefined) continue;
     layers.waiting--;
     layers.inside++;
@@ -503,20 +521,21 @@ function letIn(
 ): string | undefined {
   const policy = caller.options.policy!;
   const layers = caller.layers!;
-  if (attempt !== undefined) {
-    attempt.dueUs = policy.timesQueue ? attempt.dueUs : Infinity;
+  if (attempt !== undefined)
     return passOn(caller, place, call, attempt, policy.inside.indexOf("room") + 1, route);
-  }
   call.queueDeadlineUs = Infinity;
   const from = policy.outside.indexOf("room") + 1;
   const nowUs = route.ctx.monotonicTime();
   const entered = enter(layers, policy, policy.outside, from, call.pass!, place, call.id, call.jitter, nowUs);
-  return entered === undefined ? beginRound(caller, place, call, route) : OWN_ERRORS[entered as Failure];
+  return entered === undefined
+    ? beginRound(caller, place, call, route)
+    : failCall(caller, call, entered as Failure, nowUs);
 }
 
-function findWaiting({ open }: GuardedCall): Attempt | undefined {
+/** Returns the attempt of a queue entry. A retry does not inherit the position of an attempt that left the queue. */
+function findWaiting({ open }: GuardedCall, queuedUs: number): Attempt | undefined {
   for (let attempt = open; attempt !== undefined; attempt = attempt.next)
-    if (attempt.standing === "waits") return attempt;
+    if (attempt.standing === "waits" && attempt.begunUs <= queuedUs) return attempt;
   return undefined;
 }
 

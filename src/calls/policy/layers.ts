@@ -22,8 +22,9 @@ export interface Layers {
 }
 
 export interface LayerCounts {
-  /** Requests sent; those among them that repeat a failed one, and those that went beside a slow one. */
+  /** Requests sent. */
   attempts: number;
+  /** Retries scheduled and hedges started. A layer or the deadline may still prevent their requests. */
   retries: number;
   hedges: number;
   timeouts: number;
@@ -42,6 +43,7 @@ export interface LayerCounts {
 interface Waiter {
   readonly place: number;
   readonly id: number;
+  readonly queuedUs: number;
 }
 
 /** What a call, or one attempt of it, holds of the layers that it passed. */
@@ -99,7 +101,7 @@ export function enter(
       if (layers.waiting < policy.room!.queue) {
         layers.waiting++;
         pass.standing = "waits";
-        enqueue(layers.queue, { place, id });
+        enqueue(layers.queue, { place, id, queuedUs: nowUs });
         return "waits";
       }
     } else if (gate === "breaker") {

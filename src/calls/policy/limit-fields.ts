@@ -1,21 +1,34 @@
 import * as z from "zod";
-import { err, ok, parseDuration, type QuantityError, type Result } from "../../base/index.ts";
+import {
+  err,
+  formatDuration,
+  ok,
+  parseExactDuration,
+  type QuantityError,
+  type Result,
+} from "../../base/index.ts";
 import { duration, field, wholeNumber } from "../../cluster/index.ts";
 import { LIMIT_RULES, type LimitPolicy } from "./limit.ts";
 
-/** `10/s` → so many in so many µs. */
-export const callRate = field("a rate", ["10/s", "600/min"], readCallRate);
+const RATE_FORMS = ["10/s", "600/min", "7/5s"];
+
+/** `10/s` or `7/5s` → a number of requests and a period in µs. */
+export const callRate = field("a rate", RATE_FORMS, readCallRate);
 
 export const limitFields = z
   .strictObject({
-    rate: callRate.describe("requests in a time"),
+    rate: callRate.describe(
+      "requests per period; the period is the window of every algorithm except `bucket`",
+    ),
     by: z
       .enum(LIMIT_RULES)
       .describe(
         "bucket: tokens that fill up evenly. window: a count that begins anew with the first request after its end. sliding: two counts, of which the older one fades. log: no span of that length has more. bucket unless given",
       ),
-    burst: wholeNumber(1).describe("size of the bucket; the number in `rate` unless given"),
-    block: duration.describe("after a refusal everything is refused for so long"),
+    burst: wholeNumber(1).describe("size of the bucket; default: the number in `rate`, at least 1"),
+    block: duration.describe(
+      "after a rejection, all requests are rejected for this duration. With `by: window`, a new window starts afterward, even if the old one has not ended",
+    ),
   })
   .partial();
 
@@ -26,10 +39,12 @@ export function completeLimit({ rate, by, burst, block }: z.output<typeof limitF
 }
 
 /** What cannot be meant; undefined for a limit that lets some requests through. */
-export function problemOfLimit({ by, calls }: LimitPolicy): string | undefined {
+export function problemOfLimit({ by, calls, perUs }: LimitPolicy): string | undefined {
   if (calls === Infinity) return "a limit needs its `rate`";
-  if (by === "bucket" || calls >= 1) return undefined;
-  return `no request ever passes this limit: a ${by} counts whole requests, so it needs a longer time, such as 1/min`;
+  if (by === "bucket" || Number.isInteger(calls)) return undefined;
+  const factor = [2, 4, 5, 10, 100, 1000].find((one) => Number.isInteger(calls * one));
+  const example = factor === undefined ? "7/5s" : `${calls * factor}/${formatDuration(perUs * factor)}`;
+  return `\`by: ${by}\` counts whole requests and cannot enforce ${calls} per ${formatDuration(perUs)}: use a whole number with a longer window, such as ${example}, or \`by: bucket\``;
 }
 
 /** A service's limit on the requests that it takes, for all together or for each tenant. */
@@ -38,7 +53,7 @@ export interface RateLimit extends LimitPolicy {
 }
 
 const serverFields = limitFields.extend({
-  rate: callRate.describe("requests in a time"),
+  rate: limitFields.shape.rate.unwrap(),
   per: z
     .enum(["all", "tenant"])
     .optional()
@@ -58,8 +73,14 @@ export const rateLimit = z
 function readCallRate(
   text: string | number,
 ): Result<{ readonly calls: number; readonly perUs: number }, QuantityError> {
-  const [calls = "", unit = "", ...rest] = String(text).split("/");
-  const per = parseDuration(`1${unit.trim()}`);
-  if (rest.length === 0 && per.ok && Number(calls) > 0) return ok({ calls: Number(calls), perUs: per.value });
-  return err({ problem: `"${text}" is not a rate`, accepted: ["10/s", "600/min"] });
+  const [count = "", period = "", ...rest] = String(text)
+    .split("/")
+    .map((part) => part.trim());
+  const calls = Number(count);
+  const per = parseExactDuration(/\d/.test(period) ? period : `1${period}`);
+  // Decimal fractions such as 1.001s are not exact in binary.
+  const perUs = per.ok ? Number(per.value.toPrecision(15)) : 0;
+  if (rest.length === 0 && calls > 0 && calls < Infinity && perUs > 0 && Number.isInteger(perUs))
+    return ok({ calls, perUs });
+  return err({ problem: `"${text}" is not a rate`, accepted: RATE_FORMS });
 }

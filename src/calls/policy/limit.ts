@@ -47,7 +47,11 @@ export function createLimit({ burst, perUs }: LimitPolicy, nowUs: number): Limit
 /** True when a request may pass now. */
 export function passLimit(limit: Limit, policy: LimitPolicy, nowUs: number): boolean {
   if (nowUs < limit.blockedUntilUs) return false;
-  if (limit.blockedUntilUs > -Infinity) startAnew(limit);
+  if (limit.blockedUntilUs > -Infinity) {
+    limit.blockedUntilUs = -Infinity;
+    // As in rate-limiter-flexible, a block replaces the rest of a fixed window.
+    if (policy.by === "window") limit.sinceUs = -Infinity;
+  }
   const passes = passBy(limit, policy, nowUs);
   if (!passes && policy.blockUs > 0) limit.blockedUntilUs = nowUs + policy.blockUs;
   return passes;
@@ -63,7 +67,8 @@ function passBy(limit: Limit, { by, calls, perUs, burst }: LimitPolicy, nowUs: n
   }
   if (by === "sliding") {
     slideTo(limit, perUs, nowUs);
-    if (countedParts(limit, perUs, nowUs) + perUs > calls * perUs) return false;
+    // Requiring room for a whole request would sustain only `calls - 1` per window, because the previous window fades last.
+    if (countedParts(limit, perUs, nowUs) >= calls * perUs) return false;
     limit.seen++;
     return true;
   }
@@ -100,17 +105,17 @@ export function isWindowFull({ log, seen, before }: Limit, { by, calls }: LimitP
 }
 
 /** After a refusal: the time until the next request would pass if none came before it, µs. */
-export function retryAfterUs(limit: Limit, { by, calls, perUs }: LimitPolicy, nowUs: number): number {
-  if (nowUs < limit.blockedUntilUs) return limit.blockedUntilUs - nowUs;
-  if (by === "window") return limit.sinceUs + perUs - nowUs;
-  if (by === "log") return limit.log.items[limit.log.head]! + perUs - nowUs;
-  if (by === "bucket") return Math.ceil((perUs - limit.parts) / calls);
-  const left = calls - limit.seen - 1;
-  const fadedUs = left < 0 ? Infinity : Math.ceil(perUs - (left * perUs) / limit.before);
-  if (fadedUs < perUs) return limit.sinceUs + fadedUs - nowUs;
-  // Not in this window: in the next one its requests fade.
-  const nextUs = limit.seen === 0 ? 0 : Math.max(0, Math.ceil(perUs - ((calls - 1) * perUs) / limit.seen));
-  return limit.sinceUs + perUs + nextUs - nowUs;
+export function retryAfterUs(limit: Limit, policy: LimitPolicy, nowUs: number): number {
+  return Math.max(limit.blockedUntilUs, nextPassUs(limit, policy)) - nowUs;
+}
+
+/** Returns the time at which the algorithm admits a request again, after it has rejected one. */
+function nextPassUs(limit: Limit, { by, calls, perUs, blockUs }: LimitPolicy): number {
+  if (by === "window") return blockUs > 0 ? limit.blockedUntilUs : limit.sinceUs + perUs;
+  if (by === "log") return limit.log.items[limit.log.head]! + perUs;
+  if (by === "bucket") return limit.filledUs + Math.ceil((perUs - limit.parts) / calls);
+  const left = calls - limit.seen;
+  return limit.sinceUs + perUs + 1 - (left === 0 ? 0 : Math.ceil((left * perUs) / limit.before));
 }
 
 /** Windows that slide begin at multiples of their length. */
@@ -125,12 +130,4 @@ function slideTo(limit: Limit, perUs: number, nowUs: number): void {
 /** Requests in the last `perUs`, each as `perUs` parts. */
 function countedParts({ before, seen, sinceUs }: Limit, perUs: number, nowUs: number): number {
   return before * (perUs - (nowUs - sinceUs)) + seen * perUs;
-}
-
-function startAnew(limit: Limit): void {
-  limit.blockedUntilUs = -Infinity;
-  limit.seen = 0;
-  limit.before = 0;
-  limit.log.items.length = 0;
-  limit.log.head = 0;
 }

@@ -181,7 +181,17 @@ export function contradictionsOf(own: WrittenPolicy, all: WrittenPolicy): Contra
     "decorrelated jitter multiplies the last wait: it needs a factor that is a number",
   );
   refuse(
-    budget !== undefined && (budget.retry > budget.tokens || budget.above >= 1),
+    retry?.compounds === true && retry.factor === 0,
+    ["retry", "factor"],
+    "`compounds` multiplies the previous wait, so `factor` must be a number",
+  );
+  refuse(
+    budget?.above === 1,
+    ["budget", "above"],
+    "no retry can ever be paid for: the budget never holds more than 100% of its tokens",
+  );
+  refuse(
+    budget !== undefined && budget.retry > budget.tokens,
     ["budget"],
     `no retry can ever be paid for: it costs ${budget?.retry}, and there are ${budget?.tokens} tokens at most`,
   );
@@ -191,6 +201,11 @@ export function contradictionsOf(own: WrittenPolicy, all: WrittenPolicy): Contra
     `this breaker never opens: it needs ${breaker?.atLeast} calls (\`atLeast\`), and looks at the last ${breaker?.size}`,
   );
   refuse(
+    breaker?.of === "calls" && !breaker.isShare && breaker.opens > breaker.size,
+    ["breaker"],
+    `this breaker never opens: it needs ${breaker?.opens} failures among the last ${breaker?.size} calls`,
+  );
+  refuse(
     breaker?.isShare === true && breaker.opens === 1 && !breaker.reached,
     ["breaker"],
     "this breaker never opens: more than 100% of the calls cannot fail",
@@ -198,9 +213,9 @@ export function contradictionsOf(own: WrittenPolicy, all: WrittenPolicy): Contra
   refuse(
     hedge !== undefined && hedge.afterUs >= deadlineUs,
     ["hedge"],
-    `no hedge is ever sent: the deadline of ${formatDuration(deadlineUs)} comes first`,
+    `the hedging delay never elapses: the deadline of ${formatDuration(deadlineUs)} comes first`,
   );
-  const unlimited = own.limit === undefined || limit === undefined ? undefined : problemOfLimit(limit);
+  const unlimited = limit && problemOfLimit(limit);
   refuse(unlimited !== undefined, ["limit"], unlimited ?? "");
   refuse(own.room !== undefined && room?.calls === Infinity, ["room"], "a bulkhead needs its `calls`");
   return [...found, ...orderProblems(own.order, hedge !== undefined)];

@@ -76,7 +76,7 @@ export function retryWaitUs(
     return Math.min(firstUs + spread * Math.max(0, mostUs - firstUs), upToUs) + extra * extraUs;
   }
   const share = jitter === "exponential" ? -ln(1 - spread) : jitter[0] + spread * (jitter[1] - jitter[0]);
-  if (compounds) return retry === 1 ? firstUs * share : Math.min(beforeUs * factor * share, upToUs);
+  if (compounds) return Math.min((retry === 1 ? firstUs : beforeUs * factor) * share, upToUs);
   const grownUs = factor === 0 ? firstUs * retry : grow(firstUs, factor, retry - 1, upToUs);
   const waitUs = capLast ? Math.min(grownUs * share, upToUs) : Math.min(grownUs, upToUs) * share;
   return waitUs + extra * extraUs;
@@ -87,7 +87,7 @@ function grow(us: number, factor: number, times: number, upToUs: number): number
   let grown = us;
   for (let n = 0; n < times; n++) {
     // Jitter may shorten a wait that is capped last, but not to a part in a million.
-    if (factor === 1 || grown > upToUs * 1e6) return grown;
+    if (factor === 1 || grown === 0 || grown > upToUs * 1e6) return grown;
     grown *= factor;
   }
   return grown;

@@ -2,6 +2,7 @@ import type { Cancel, ClientRequest } from "../../cluster/index.ts";
 import { sessionOf } from "../attempt.ts";
 import type { Caller, Route } from "../caller.ts";
 import { createRequest } from "../request.ts";
+import type { CallPolicy } from "./call-policy.ts";
 import type { Attempt, GuardedCall } from "./guarded-call.ts";
 
 /** Sends an attempt that has passed all layers; its time-out begins now, unless `nowUs` is left out. */
@@ -21,9 +22,7 @@ export function sendAttempt(
   call.node = attempt.node;
   if (nowUs !== undefined) {
     attempt.sentUs = nowUs;
-    if (!policy.timesQueue)
-      attempt.dueUs =
-        nowUs + policy.timeoutUs * policy.grows[Math.min(call.rounds, policy.grows.length) - 1]!;
+    attempt.dueUs = (policy.timesQueue ? attempt.begunUs : nowUs) + attemptTimeoutUs(policy, call);
   }
   const request = createRequest(session, call.id, attempt.number, call);
   if (caller.options.hasToken === true) request.token = caller.tokens.get(place) ?? null;
@@ -35,6 +34,11 @@ export function sendAttempt(
     if (leftUs < Infinity) request.deadlineUs = Math.max(0, leftUs);
   }
   route.ctx.send<ClientRequest>(attempt.node, request);
+}
+
+/** Returns the timeout of the attempts in a call's current round, µs. */
+export function attemptTimeoutUs({ timeoutUs, grows }: CallPolicy, { rounds }: GuardedCall): number {
+  return timeoutUs * grows[Math.min(rounds, grows.length) - 1]!;
 }
 
 /** Tells the server of an attempt that nobody waits for it any more, if the policy says so and the server listens. */

@@ -10,7 +10,7 @@ export interface ThrottlePolicy extends Window {
   readonly factor: number;
 }
 
-/** True when a request may be sent; 0 ≤ random < 1. Those refused here are requests, too. */
+/** True when a request may be sent; 0 ≤ random < 1. A local rejection counts as a request that was not accepted. */
 export function passThrottle(
   counts: TimeSlots,
   policy: ThrottlePolicy,
@@ -20,12 +20,17 @@ export function passThrottle(
   turnTo(counts, policy, nowUs);
   const { sumAll: requests, sumMarked: accepts } = counts;
   const refused = (requests - policy.factor * accepts) / (requests + 1);
-  addTo(counts, 1, 0);
+  if (random < refused) addTo(counts, 1, 0);
   return random >= refused;
 }
 
-/** A server took a request, whatever became of it then. */
-export function tellAccepted(counts: TimeSlots, policy: ThrottlePolicy, nowUs: number): void {
+/** Counts a sent request once its result is known. Counting it earlier would treat every request in flight as rejected. */
+export function tellThrottle(
+  counts: TimeSlots,
+  policy: ThrottlePolicy,
+  isAccepted: boolean,
+  nowUs: number,
+): void {
   turnTo(counts, policy, nowUs);
-  addTo(counts, 0, 1);
+  addTo(counts, 1, isAccepted ? 1 : 0);
 }

@@ -1,4 +1,4 @@
-import { isSame } from "../../base/index.ts";
+import { formatDuration, isSame } from "../../base/index.ts";
 import type { CallPolicy } from "../../calls/index.ts";
 import type { Ineffective, Usage } from "../../cluster/index.ts";
 import type { FaultEntry } from "../fault-schema.ts";
@@ -265,8 +265,10 @@ function ofPolicies(topology: Topology, flows: ReadonlyMap<System, readonly Flow
   return Array.from(byPath.values());
 }
 
-function ofLayers({ timeoutUs, retry, hedge, breaker, limit, room }: CallPolicy): Ineffective {
-  const noRetries = (retry?.attempts ?? 1) === 1 && "there are no retries";
+function ofLayers(policy: CallPolicy): Ineffective {
+  const { timeoutUs, grows, retry, hedge, breaker, limit, room, outside, inside, timesQueue } = policy;
+  const noRetries =
+    (retry === undefined || retry.attempts === 1 || retry.on.length === 0) && "there are no retries";
   const backoff = [
     "wait",
     "throttledWait",
@@ -279,6 +281,22 @@ function ofLayers({ timeoutUs, retry, hedge, breaker, limit, room }: CallPolicy)
     "retryAfter",
   ];
   const noWindow = breaker?.of !== "time" && "it applies only to a window of time";
+  const isCount = breaker?.isShare === false && "it applies only if `opens` is a percentage";
+  const isDecorrelated = retry?.jitter === "decorrelated";
+  const isCapped = (key: "waitUs" | "throttledWaitUs"): string | false =>
+    retry !== undefined &&
+    retry[key] > retry.upToUs &&
+    (isDecorrelated || !(retry.capLast || retry.compounds)) &&
+    `\`upTo\` reduces it to ${formatDuration(retry.upToUs)}`;
+  const hasQueue = (room?.queue ?? 0) > 0;
+  const gates = [...outside, ...inside];
+  const isDefaultOrder =
+    (outside.length === 0 || (noRetries !== false && hedge === undefined && !hasQueue)) &&
+    !(timesQueue && hasQueue) &&
+    isSame(
+      gates,
+      ["throttle", "breaker", "limit", "room"].filter((gate) => gates.some((one) => one === gate)),
+    );
   return {
     ...Object.fromEntries(backoff.map((key) => [`retry.${key}`, noRetries])),
     "retry.on":
@@ -286,11 +304,37 @@ function ofLayers({ timeoutUs, retry, hedge, breaker, limit, room }: CallPolicy)
       (timeoutUs === Infinity &&
         retry?.on.join() === "timeout" &&
         "it retries only timeouts, and there is no `timeout`"),
-    "retry.extra": noRetries || (retry?.compounds === true && "`compounds` ignores it"),
+    "retry.wait": noRetries || isCapped("waitUs"),
+    "retry.throttledWait": noRetries || isCapped("throttledWaitUs"),
+    "retry.factor": noRetries || (retry?.attempts === 2 && !isDecorrelated && "there is only one retry"),
+    "retry.extra": noRetries || (retry?.compounds === true && !isDecorrelated && "`compounds` ignores it"),
+    "retry.compounds":
+      noRetries || (isDecorrelated && "decorrelated jitter always grows from the previous wait"),
+    "retry.capLast":
+      noRetries ||
+      ((isDecorrelated || retry?.compounds === true) &&
+        "a wait that grows from the previous one is always capped last"),
+    "retry.retryAfter.beyond":
+      !noRetries &&
+      Math.min(retry!.retryAfter.upToUs, retry!.retryAfter.overUs) === Infinity &&
+      "it requires `retryAfter.upTo` or `retryAfter.over`",
+    order: isDefaultOrder && "with these layers, it is equivalent to the default order",
     budget: noRetries,
     grows: timeoutUs === Infinity && "there is no `timeout`",
-    "hedge.after": hedge !== undefined && hedge.afterUs > timeoutUs && "every attempt times out first",
-    "breaker.atLeast": breaker?.isShare === false && "it applies only if `opens` is a percentage",
+    "hedge.after":
+      hedge !== undefined &&
+      hedge.afterUs > timeoutUs * Math.max(...grows) &&
+      !hasQueue &&
+      "every attempt times out first",
+    "breaker.atLeast": isCount,
+    "breaker.reached": isCount,
+    "breaker.countsRefused": isCount || noWindow,
+    "breaker.countsFull":
+      gates.at(-1) === "breaker" && "there is no rate limit, bulkhead or throttle inside the breaker",
+    "breaker.keeps":
+      breaker?.goodCloses === false &&
+      (breaker.tries === 0 || breaker.triesFail > 0) &&
+      "with `tries: 0` or `triesFail`, the breaker always closes with an empty window",
     "breaker.slots": noWindow,
     "breaker.movedBy": noWindow,
     "breaker.triesFail": breaker?.tries === 0 && "`tries` is 0",

@@ -1,6 +1,6 @@
-import { counted, formatDuration } from "../../base/index.ts";
+import { counted, formatDuration, parseExactDuration } from "../../base/index.ts";
 import { cyclesOf } from "../cycles.ts";
-import { formatPath } from "../place-of-path.ts";
+import { formatPath, type Path } from "../place-of-path.ts";
 import { programs } from "../programs.ts";
 import type { Scenario } from "../scenario.ts";
 import type { ClientGroup, System } from "../systems.ts";
@@ -42,9 +42,25 @@ export function warningsOf(
     ]),
     ...ineffectiveSettings(topology, addsFaults),
     ...ineffectiveFaults(topology),
+    ...roundedDurations(scenario.written, []),
     ...(isEndless ? [] : missedCycles(scenario)),
   ];
   return Array.from(new Set(warnings));
+}
+
+/** Warns about durations that rounding to whole microseconds changes by more than 1%. */
+function roundedDurations(value: unknown, path: Path): string[] {
+  if (typeof value === "object" && value !== null)
+    return Object.entries(value).flatMap(([key, child]) =>
+      roundedDurations(child, [...path, Array.isArray(value) ? Number(key) : key]),
+    );
+  if (typeof value !== "string") return [];
+  const text = /^constant\((.*)\)$/.exec(value)?.[1] ?? value;
+  const us = parseExactDuration(text);
+  if (!us.ok || Math.abs(Math.round(us.value) - us.value) <= 0.01 * Math.abs(us.value)) return [];
+  return [
+    `\`${formatPath(path)}\` is rounded from ${text} to ${formatDuration(Math.round(us.value))}: simulated time has a resolution of 1us.`,
+  ];
 }
 
 /** Warns about periodic settings whose first period ends after the run. */

@@ -31,6 +31,10 @@ const libraries: Readonly<Record<string, Library>> = {
     policy: { like: "rate-limiter-flexible", limit: { rate: "10/s", block: "3s" } },
     create: ofFlexible(3),
   },
+  "rate-limiter-flexible that blocks for less than its window": {
+    policy: { like: "rate-limiter-flexible", limit: { rate: "10/s", block: "250ms" } },
+    create: ofFlexible(0.25),
+  },
   "limiter's TokenBucket": {
     policy: { limit: "8/s" },
     // Its tokens are fractions: of 1024 ms they are exact, and of a second a token may come a moment late.
@@ -72,6 +76,32 @@ describe("a limit lets the same requests through as", () => {
   });
 });
 
+describe.each(LIMIT_RULES)("under overload, by: %s", (by) => {
+  const admitted = (limit: { rate: string; block?: string }): number => {
+    const policy = callPolicy.parse({ limit: { ...limit, by } }).limit!;
+    const model = createLimit(policy, 0);
+    const timesUs = Array.from({ length: 20_000 }, (_, index) => index * 10_000);
+    return timesUs.filter((us) => passLimit(model, policy, us) && us >= 100e6).length;
+  };
+
+  it.each([
+    ["1/s", 100],
+    ["2/s", 200],
+    ["7/5s", 140],
+    ["10/10s", 100],
+    ["1/500ms", 200],
+  ])("%s admits %i requests in 100 s", (rate, expected) => expect(admitted({ rate })).toBe(expected));
+
+  if (by === "window") return;
+  it("a short block does not raise the rate", () => {
+    expect(admitted({ rate: "10/10s", block: "10ms" })).toBe(100);
+  });
+});
+
+it.each(["Infinity/s", "1/0s", "1/1.5us", "1/e3s", "1/"])("%s is not a rate", (limit) => {
+  expect(callPolicy.safeParse({ limit }).success).toBe(false);
+});
+
 describe("a log", () => {
   it("lets no span of its length have more", () => {
     const { limit: knobs } = callPolicy.parse({ limit: { rate: "3/s", by: "log" } });
@@ -106,7 +136,7 @@ describe("a sliding window", () => {
       const begin = Math.floor(ms / 1000) * 1000;
       const before = passed.filter((one) => one >= begin - 1000 && one < begin).length;
       const now = passed.filter((one) => one >= begin).length;
-      const mayPass = before * (1000 - (ms - begin)) + now * 1000 + 1000 <= 10 * 1000;
+      const mayPass = before * (1000 - (ms - begin)) + now * 1000 < 10 * 1000;
       expect([ms, passLimit(model, knobs!, ms * 1000)]).toEqual([ms, mayPass]);
       if (mayPass) passed.push(ms);
     }
@@ -115,7 +145,9 @@ describe("a sliding window", () => {
 
 describe("the time after which to ask again", () => {
   const knobs = LIMIT_RULES.flatMap((by) =>
-    ["1/s", "7/s", "100/min"].map((rate) => callPolicy.parse({ limit: { rate, by } }).limit!),
+    ["1/s", "7/s", "100/min"].flatMap((rate) =>
+      ["0", "50ms"].map((block) => callPolicy.parse({ limit: { rate, by, block } }).limit!),
+    ),
   );
 
   it.each([...knobs, callPolicy.parse({ limit: { rate: "3/s", block: "5s" } }).limit!])(

@@ -7,8 +7,10 @@ describe("presets", () => {
   it.each(Object.entries(PRESETS))(
     "%s is a policy, by its name and by each version",
     (name, { versions }) => {
-      const plain = callPolicy.parse({ like: name });
-      for (const version of versions) expect(callPolicy.parse({ like: `${name}@${version}` })).toEqual(plain);
+      const own = name === "rate-limiter-flexible" ? { limit: "1/s" } : {};
+      const plain = callPolicy.parse({ like: name, ...own });
+      for (const version of versions)
+        expect(callPolicy.parse({ like: `${name}@${version}`, ...own })).toEqual(plain);
     },
   );
 

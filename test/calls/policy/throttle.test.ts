@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { callPolicy } from "../../../src/calls/index.ts";
-import { passThrottle, tellAccepted } from "../../../src/calls/policy/throttle.ts";
+import { passThrottle, tellThrottle } from "../../../src/calls/policy/throttle.ts";
 import { createTimeSlots } from "../../../src/calls/policy/time-slots.ts";
 import { Drawn } from "./library-clock.ts";
 
@@ -17,7 +17,7 @@ function sentPerSecond(capacity: number): number {
     if (request % 100 === 0) taken = 0;
     if (!passThrottle(counts, throttle!, next(), nowUs)) continue;
     if (nowUs >= 300e6) sent++;
-    if (taken++ < capacity) tellAccepted(counts, throttle!, nowUs);
+    tellThrottle(counts, throttle!, taken++ < capacity, nowUs);
   }
   return sent / 300;
 }
@@ -30,7 +30,7 @@ test("a client sends K requests for each one that the server takes", () => {
 
 test("the window forgets: after two minutes without an accepted request a lone one is sent again", () => {
   const counts = createTimeSlots(throttle!, 0);
-  for (let request = 0; request < 50; request++) passThrottle(counts, throttle!, 0.999, 0);
+  for (let request = 0; request < 50; request++) tellThrottle(counts, throttle!, false, 0);
   expect(passThrottle(counts, throttle!, 0.5, 60e6)).toBe(false);
   expect(passThrottle(counts, throttle!, 0.5, 121e6)).toBe(true);
 });
