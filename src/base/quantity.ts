@@ -72,15 +72,27 @@ export function parseDurationRange(text: string | number): Result<readonly [numb
   return ok([low.value, high.value]);
 }
 
-/** `20/s`, `1200/min` → events per µs. */
+/** `20/s`, `1200/min`, `7/5s` → events per µs. */
 export function parseRate(text: string | number): Result<number, QuantityError> {
-  const accepted = ["20/s", "0.5/ms", "1200/min"];
-  const match = /^([\d.]+(?:e[+-]?\d+)?)\s*\/\s*([a-zµ]+)$/.exec(String(text).trim());
-  const scale = match === null ? undefined : scaleOf(US_PER, match[2]!);
-  const count = match === null ? Number.NaN : Number(match[1]);
-  if (scale === undefined || !(count >= 0))
-    return err({ problem: `"${shorten(String(text))}" is not a rate`, accepted });
-  return ok(count / scale);
+  const rate = parseCountPerPeriod(text);
+  return rate.ok ? ok(rate.value.count / rate.value.periodUs) : rate;
+}
+
+/** As {@link parseRate}, but keeps the period, a whole number of µs: `60/min` differs from `1/s`. */
+export function parseCountPerPeriod(
+  text: string | number,
+): Result<{ readonly count: number; readonly periodUs: number }, QuantityError> {
+  const match = /^([\d.]+(?:e[+-]?\d+)?)\s*\/\s*([\d.]*)([a-zµ]+)$/.exec(String(text).trim());
+  const scale = match === null ? undefined : scaleOf(US_PER, match[3]!);
+  const count = Number(match?.[1]);
+  // Decimal fractions such as 1.001s are not exact in binary.
+  const periodUs = Number((Number(match?.[2] || 1) * (scale ?? 0)).toPrecision(15));
+  if (Number.isFinite(count) && Number.isSafeInteger(periodUs) && periodUs > 0)
+    return ok({ count, periodUs });
+  return err({
+    problem: `"${shorten(String(text))}" is not a rate`,
+    accepted: ["20/s", "0.5/ms", "1200/min"],
+  });
 }
 
 /** `64KiB`, `1.5MB` → bytes. */

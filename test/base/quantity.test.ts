@@ -69,6 +69,7 @@ describe("durations", () => {
 describe("other quantities", () => {
   it("reads rates per µs, sizes in bytes, bandwidths in bytes per µs", () => {
     expect(parseRate("20/s")).toEqual({ ok: true, value: 20 / 1e6 });
+    expect(parseRate("7/5s")).toEqual({ ok: true, value: 7 / 5e6 });
     expect(parseBytes("64KiB")).toEqual({ ok: true, value: 65_536 });
     expect(parseBandwidth("8Mbit/s")).toEqual({ ok: true, value: 1 });
     expect(parseBandwidth("1MB/s")).toEqual({ ok: true, value: 1 });

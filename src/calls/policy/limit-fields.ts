@@ -3,7 +3,7 @@ import {
   err,
   formatDuration,
   ok,
-  parseExactDuration,
+  parseCountPerPeriod,
   type QuantityError,
   type Result,
 } from "../../base/index.ts";
@@ -73,14 +73,7 @@ export const rateLimit = z
 function readCallRate(
   text: string | number,
 ): Result<{ readonly calls: number; readonly perUs: number }, QuantityError> {
-  const [count = "", period = "", ...rest] = String(text)
-    .split("/")
-    .map((part) => part.trim());
-  const calls = Number(count);
-  const per = parseExactDuration(/\d/.test(period) ? period : `1${period}`);
-  // Decimal fractions such as 1.001s are not exact in binary.
-  const perUs = per.ok ? Number(per.value.toPrecision(15)) : 0;
-  if (rest.length === 0 && calls > 0 && calls < Infinity && perUs > 0 && Number.isInteger(perUs))
-    return ok({ calls, perUs });
+  const rate = parseCountPerPeriod(text);
+  if (rate.ok && rate.value.count > 0) return ok({ calls: rate.value.count, perUs: rate.value.periodUs });
   return err({ problem: `"${text}" is not a rate`, accepted: RATE_FORMS });
 }
