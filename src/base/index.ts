@@ -52,6 +52,7 @@ export * from "./persistent-map.ts";
 export * from "./power.ts";
 export * from "./push-all.ts";
 export * from "./quantity.ts";
+export * from "./rate-curve.ts";
 export * from "./result.ts";
 export * from "./same.ts";
 export * from "./seed.ts";

@@ -131,6 +131,8 @@ export interface Program<S = unknown, M extends Message = Message, O = unknown>
 
 /** A new request rate, in operations per microsecond, which is reached linearly within `overUs`. */
 export interface Load {
+  /** The fault that sets it. A load is passed again when a later one ends. */
+  readonly id?: number;
   readonly perUs: number;
   readonly overUs: number;
 }

@@ -23,7 +23,7 @@ import { drawExponential, drawNormal } from "./ziggurat.ts";
  * | `5ms` | always 5 ms |
  * | `uniform(3ms, 7ms)`, `3ms..7ms` | uniform between the two |
  * | `exponential(5ms)` | mean 5 ms |
- * | `normal(5ms, 1ms)` | mean and standard deviation; never below 0 |
+ * | `normal(5ms, 1ms)` | mean and standard deviation; a negative draw counts as 0 |
  * | `lognormal(5ms, 0.4)` | median 5 ms, standard deviation 0.4 of the logarithm |
  * | `pareto(1ms, 1.5)` | scale (smallest value) and shape |
  * | `percentiles(p0=1ms, p50=2ms, p99=20ms, p100=80ms)` | linear between the given percentiles |
@@ -86,7 +86,7 @@ function drawSum(parts: readonly Distribution[], states: Float64Array, at: numbe
     // The parts of most sums at hand: `draw` calls this function, so engines do not inline it here.
     if (part.kind === "constant") total += part.us;
     else if (part.kind === "exponential") total += part.meanUs * drawExponential(states, at);
-    else total += draw(part, states, at);
+    else total += Math.max(0, draw(part, states, at));
   }
   return total;
 }

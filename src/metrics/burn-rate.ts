@@ -23,8 +23,9 @@ const USUAL_OBJECTIVE = 0.999;
 
 /** The strictest objective of some clients, as the share of their operations that must be answered. */
 export function strictestObjective(named: readonly (number | undefined)[]): number {
-  const known = named.filter((objective) => objective !== undefined);
-  return known.length === 0 ? USUAL_OBJECTIVE : Math.max(...known);
+  return named.length === 0
+    ? USUAL_OBJECTIVE
+    : Math.max(...named.map((objective) => objective ?? USUAL_OBJECTIVE));
 }
 
 /** Requests answered and not answered from the run's beginning up to some times, in their order. */

@@ -39,7 +39,7 @@ const DISTRIBUTIONS: readonly (readonly [string, string])[] = [
   ["`5ms`", "always the same"],
   ["`3ms..7ms`, `uniform(3ms, 7ms)`", "uniform between the two"],
   ["`exponential(5ms)`", "its mean"],
-  ["`normal(5ms, 1ms)`", "mean and standard deviation; never below 0"],
+  ["`normal(5ms, 1ms)`", "mean and standard deviation; a negative draw counts as 0"],
   ["`lognormal(5ms, 0.4)`", "median, and standard deviation of the logarithm"],
   ["`pareto(1ms, 1.5)`", "smallest value, and shape"],
   ["`percentiles(p0=1ms, p50=2ms, p100=80ms)`", "linear between the given percentiles"],

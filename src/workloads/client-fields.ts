@@ -14,7 +14,7 @@ import {
 import { createClient } from "./client.ts";
 import { name } from "./workload-fields.ts";
 import type { BuiltClient, Surroundings, WorkloadProblem } from "./workload-kind.ts";
-import type { Arrivals, Choices, ClientOptions, Step } from "./workload.ts";
+import { MAX_ROUNDED_RATE, type Arrivals, type Choices, type ClientOptions, type Step } from "./workload.ts";
 
 const TARGET_WORDS: readonly Target[] = ["leader-hint", "random", "sticky"];
 
@@ -208,15 +208,10 @@ export function buildClients(
     options: {
       ...toClientOptions(options, client, before + index, surroundings),
       ordinal: (surroundings.earlierCallers ?? 0) + index,
-      ...headStart(options, index, clients.length),
+      // The clients take turns, so that the operations of the group are evenly spaced.
+      ...(options.arrivals === "constant" ? { phase: (index + 1) / clients.length } : {}),
     },
   }));
-}
-
-/** Clients with constant gaps begin one after another, so that the requests of all together come evenly. */
-function headStart({ rate: perUs, arrivals }: ClientFields, index: number, clients: number): object {
-  if (arrivals !== "constant" || typeof perUs !== "number" || perUs === 0 || clients === 1) return {};
-  return { headStartUs: Math.round((clients - 1 - index) / perUs) };
 }
 
 /** Two points at one time make a step. */
@@ -230,6 +225,8 @@ function toArrivals({ rate: perUs, arrivals, think }: ClientFields, clients: num
     return { kind: "open", gap: unitGap(arrivals), curve };
   }
   if (perUs !== undefined && perUs > 0) {
+    if (perUs / clients > MAX_ROUNDED_RATE)
+      return { kind: "open", gap: unitGap(arrivals), curve: [[0, perUs / clients]] };
     const gapUs = clients / perUs;
     const gap =
       arrivals === "poisson"

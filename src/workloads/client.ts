@@ -1,4 +1,4 @@
-import { DenseMap, PersistentMap } from "../base/index.ts";
+import { countBetween, DenseMap, PersistentMap, rateAt, waitFor, type RateCurve } from "../base/index.ts";
 import {
   addCall,
   beginCall,
@@ -43,17 +43,25 @@ import {
 } from "../cluster/index.ts";
 import { isAnswer, type HistoryEntry, type Value } from "../history/index.ts";
 import { clientMeasures, measureClient } from "./client-measures.ts";
-import { rateAt, waitFor, type LoadCurve } from "./load-curve.ts";
 import { waitAfterConflict, type Update } from "./update.ts";
-import type { Arrivals, ClientMemory, ClientOptions, DrawnOperation, Workload } from "./workload.ts";
+import {
+  MAX_ROUNDED_RATE,
+  type Arrivals,
+  type ClientMemory,
+  type ClientOptions,
+  type DrawnOperation,
+  type Workload,
+} from "./workload.ts";
 
 /** A client: plain data. */
 export interface ClientState extends Caller {
   options: ClientOptions;
   /** On the monotonic clock at its start, µs. */
   readonly startUs: number;
-  /** Its load since that was changed; the workload's unless given. */
-  curve?: LoadCurve;
+  /** The loads that faults have set, oldest first. The last one replaces the workload's rate. */
+  loads?: { readonly id: number | undefined; readonly curve: RateCurve }[];
+  /** The next operation, if its time follows from a curve. */
+  arrival?: Arrival;
   /** Operations drawn so far. */
   drawn: number;
   /** Values written so far: the n-th is unique among all clients. */
@@ -73,6 +81,13 @@ export interface ClientState extends Caller {
   readonly time: TimeParts;
   /** Updates by the id of their last request; only where the workload has any. */
   updates?: DenseMap<Update>;
+}
+
+/** An operation is due at `dueUs`, when the rate has added up to `count` since `fromUs`. Times are not rounded. */
+interface Arrival {
+  readonly fromUs: number;
+  readonly count: number;
+  readonly dueUs: number;
 }
 
 /**
@@ -190,7 +205,7 @@ class Client {
     this.#workload.steps.forEach((step, index) => {
       if (step.client === options.index) ctx.setTimer("step", step.atUs, index);
     });
-    this.#armNext(state, this.#workload.fromUs - (options.headStartUs ?? 0), ctx);
+    this.#armNext(state, this.#workload.fromUs, ctx);
     return state;
   }
 
@@ -233,29 +248,36 @@ class Client {
     this.#begin(state, operation, { isReadOnly, isDrawn: false, node: 0, jitter: 0.5 }, ctx);
   }
 
-  /** The next operation is drawn anew: with Poisson arrivals the time that has passed changes nothing. */
+  /** Constant arrivals keep their phase. Poisson arrivals are memoryless, so the next one is drawn again. */
   onLoad(state: ClientState, load: Load | undefined, ctx: Context): void {
     const { arrivals, fromUs } = this.#workload;
     if (arrivals.kind !== "open") return;
     const nowUs = ctx.monotonicTime() - state.startUs;
-    const before = rateAt(state.curve ?? curveOf(arrivals), nowUs);
-    if (load === undefined) delete state.curve;
-    else if (load.overUs === 0) state.curve = [[nowUs, load.perUs]];
-    else
-      state.curve = [
-        [nowUs, before],
-        [nowUs + load.overUs, load.perUs],
-      ];
+    const before = faultCurveOf(state) ?? curveOf(arrivals);
+    setLoad(state, load, rateAt(before, nowUs), nowUs);
     ctx.cancelTimer("next");
-    this.#armNext(state, Math.max(0, fromUs - nowUs), ctx);
+    const { arrival } = state;
+    if (arrivals.gap.kind === "constant" && arrival !== undefined) {
+      const count = remainingCount(arrival, before, nowUs);
+      this.#armOnCurve(
+        state,
+        faultCurveOf(state) ?? curveOf(arrivals),
+        Math.max(nowUs, arrival.fromUs),
+        count,
+        ctx,
+      );
+    } else {
+      delete state.arrival;
+      this.#armNext(state, Math.max(0, fromUs - nowUs), ctx);
+    }
   }
 
   /** Operations that it is to begin in a second at a time of its clock. */
-  loadAt({ startUs, curve }: ClientState, nowUs: number): number {
+  loadAt(state: ClientState, nowUs: number): number {
     const { arrivals, fromUs, untilUs } = this.#workload;
-    const sinceUs = nowUs - startUs;
+    const sinceUs = nowUs - state.startUs;
     if (arrivals.kind !== "open" || sinceUs < fromUs || sinceUs >= untilUs) return 0;
-    const changing = curve ?? arrivals.curve;
+    const changing = faultCurveOf(state) ?? arrivals.curve;
     return (changing === undefined ? 1 / meanOf(arrivals.gap) : rateAt(changing, sinceUs)) * 1e6;
   }
 
@@ -357,28 +379,74 @@ class Client {
   #armNext(state: ClientState, waitUs: number, ctx: Context): void {
     const { arrivals } = this.#workload;
     if (arrivals.kind === "none" || state.drawn >= state.options.limit) return;
-    const gap = arrivals.kind === "open" ? arrivals.gap : arrivals.think;
-    const curve = state.curve ?? (arrivals.kind === "open" ? arrivals.curve : undefined);
-    if (curve === undefined) ctx.setTimer("next", waitUs + ctx.drawUs(gap));
-    else this.#armOnCurve(state, curve, waitUs, ctx);
+    if (arrivals.kind === "closed") {
+      ctx.setTimer("next", waitUs + ctx.drawUs(arrivals.think));
+      return;
+    }
+    const { gap } = arrivals;
+    const curve = faultCurveOf(state) ?? arrivals.curve;
+    const fromUs = ctx.monotonicTime() - state.startUs + waitUs;
+    // Counting from the unrounded time of the last arrival keeps rounding errors from adding up.
+    const { arrival } = state;
+    const isOverdue = arrival !== undefined && Math.round(arrival.dueUs) < fromUs;
+    const exactUs = arrival === undefined || isOverdue ? fromUs : arrival.dueUs;
+    if (gap.kind === "constant") {
+      const rates = curve ?? curveOf(arrivals);
+      let count = arrival === undefined ? (state.options.phase ?? 1) : 1;
+      if (isOverdue) count = remainingCount(arrival, rates, fromUs);
+      this.#armOnCurve(state, rates, exactUs, count, ctx);
+    } else if (curve === undefined) {
+      ctx.setTimer("next", waitUs + ctx.drawUs(gap));
+    } else {
+      const isFast = rateAt(curve, fromUs) > MAX_ROUNDED_RATE;
+      this.#armOnCurve(state, curve, isFast ? exactUs : fromUs, ctx.drawUs(gap) / meanOf(gap), ctx);
+    }
   }
 
-  onReseed({ curve }: ClientState, ctx: Context): void {
+  onReseed(state: ClientState, ctx: Context): void {
     const { arrivals } = this.#workload;
-    if (arrivals.kind === "none" || curve !== undefined) return;
+    if (arrivals.kind === "none" || faultCurveOf(state) !== undefined) return;
     const gap = arrivals.kind === "open" ? arrivals.gap : arrivals.think;
     const isChanging = arrivals.kind === "open" && arrivals.curve !== undefined;
     if (gap.kind === "exponential" && !isChanging && ctx.cancelTimer("next"))
       ctx.setTimer("next", ctx.drawUs(gap));
   }
 
-  #armOnCurve(state: ClientState, curve: LoadCurve, waitUs: number, ctx: Context): void {
-    const { gap } = this.#workload.arrivals as Extract<Arrivals, { kind: "open" }>;
-    const count = ctx.drawUs(gap) / meanOf(gap);
-    const dueUs = waitFor(curve, ctx.monotonicTime() - state.startUs + waitUs, count);
-    // A load of nothing: only another change of it brings an operation.
-    if (dueUs !== undefined) ctx.setTimer("next", waitUs + Math.round(dueUs));
+  #armOnCurve(state: ClientState, curve: RateCurve, fromUs: number, count: number, ctx: Context): void {
+    const dueUs = fromUs + (waitFor(curve, fromUs, count) ?? Infinity);
+    state.arrival = { fromUs, count, dueUs };
+    // At a rate of zero, only another load brings an operation.
+    if (dueUs < Infinity) ctx.setTimer("next", state.startUs + Math.round(dueUs) - ctx.monotonicTime());
   }
+}
+
+/** Returns the fraction of a constant gap that is left. A client that was paused skips the arrivals that it missed. */
+function remainingCount(arrival: Arrival, curve: RateCurve, nowUs: number): number {
+  const count = arrival.count - countBetween(curve, arrival.fromUs, nowUs);
+  return Math.round(arrival.dueUs) < nowUs ? count - Math.ceil(count) + 1 : Math.max(0, count);
+}
+
+function faultCurveOf({ loads }: ClientState): RateCurve | undefined {
+  return loads?.at(-1)?.curve;
+}
+
+/** Starts a load from the current rate, or returns to an earlier load, whose ramp has continued in the meantime. */
+function setLoad(state: ClientState, load: Load | undefined, perUs: number, nowUs: number): void {
+  if (load === undefined) {
+    delete state.loads;
+    return;
+  }
+  const loads = (state.loads ??= []);
+  const index = loads.findLastIndex(({ id }) => id === load.id);
+  if (index >= 0) loads.length = index + 1;
+  else
+    loads.push({
+      id: load.id,
+      curve: [
+        [nowUs, perUs],
+        [nowUs + load.overUs, load.perUs],
+      ],
+    });
 }
 
 /** Adds the latency breakdown of a successful request to the client's totals and to the request's last entry. */
@@ -410,7 +478,7 @@ function createRoute(ctx: Context, callers: number): OwnRoute {
 }
 
 /** The load of a workload whose rate never changes by itself, as a curve. */
-function curveOf({ gap, curve }: Extract<Arrivals, { kind: "open" }>): LoadCurve {
+function curveOf({ gap, curve }: Extract<Arrivals, { kind: "open" }>): RateCurve {
   return curve ?? [[0, 1 / meanOf(gap)]];
 }
 

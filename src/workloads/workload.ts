@@ -1,6 +1,6 @@
+import type { RateCurve } from "../base/index.ts";
 import type { CallerOptions } from "../calls/index.ts";
 import type { Distribution, Operation } from "../cluster/index.ts";
-import type { LoadCurve } from "./load-curve.ts";
 import type { Value } from "../history/index.ts";
 
 /** Workload of a run's clients, in the engine's units. */
@@ -27,10 +27,13 @@ export type Arrivals =
   | {
       readonly kind: "open";
       readonly gap: Distribution;
-      /** Given where the rate is not always the same: `gap` has a mean of 1 s then, and is drawn for the number of operations due. */
-      readonly curve?: LoadCurve;
+      /** Given if the rate varies or exceeds `MAX_ROUNDED_RATE`: `gap` has a mean of 1 s then, and is drawn for the number of operations due. */
+      readonly curve?: RateCurve;
     }
   | { readonly kind: "none" };
+
+/** Above this rate per client and µs, rounding each Poisson gap to whole µs would change the rate by more than 0.05%. */
+export const MAX_ROUNDED_RATE = 0.1;
 
 /**
  * Operations as they are drawn: one object for each kind of workload. An operation without one key of its own, such as a
@@ -84,8 +87,8 @@ export interface ClientOptions extends CallerOptions {
   readonly limit: number;
   /** The share of its operations that must be answered; only metrics look at it. */
   readonly objective?: number;
-  /** Its first operation comes so much earlier than a whole gap after the beginning, µs. */
-  readonly headStartUs?: number;
+  /** With constant arrivals: the fraction of a gap that precedes its first operation, in (0, 1]. Default: 1. */
+  readonly phase?: number;
   /** How its load behaves. Only the recovery analysis reads it; undefined for a client that only follows a script. */
   readonly load?: LoadShape;
 }

@@ -107,11 +107,11 @@ describe("Little's law holds when sums exceed 2^53 µs:", () => {
 
 it("does not count the time of a pause toward the warm-up", () => {
   const faults = "faults: [{ at: 0s, crash: s, for: 100ms }, { at: 100001us, pause: s, for: 899ms }]";
-  // The process has run for 1 ms of its 1 s warm-up, so the request runs at about half speed.
+  // The process has run for 1 ms of its 1 s warm-up, so the other 999 ms do 749.5 ms of the work.
   const [[, doneMs]] = answersOf("s: { work: 1s, warmUp: { for: 1s, from: 50% } }", ONE_READ, faults) as [
     [string, number],
   ];
-  expect(doneMs).toBeCloseTo(1000 + 1000 / 0.5005, 0);
+  expect(doneMs).toBe(Math.round(1000 + 999 + 250.5));
 });
 
 describe("latency parts at a node with CPU time", () => {

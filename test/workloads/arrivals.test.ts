@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest";
 import { valuesOf } from "../../src/base/index.ts";
 import type { RecordedEntry } from "../../src/cluster/index.ts";
 import { createRun, parseScenario } from "../../src/scenario/index.ts";
+import { metricsOf } from "../services/answers-of.ts";
 
 function historyOf(workload: string, network = "{ latency: 1ms }", until = "200s"): RecordedEntry[] {
   const text = `lightcone: 1\ntitle: T\ncluster: { program: raft, nodes: 1 }\nnetwork: ${network}\nworkload: ${workload}\nrun: { until: ${until} }\n`;
@@ -84,5 +85,57 @@ describe("arrivals", () => {
         historyOf("{ clients: 2, rate: 30/s, keys: 3, mix: { read: 1, write: 1 } }", network, "20s"),
       ).map(({ timeUs, f, key, value }) => [timeUs, f, key, value]);
     expect(of("{ latency: 1ms }")).toEqual(of("{ latency: 80ms, loss: 0.3 }"));
+  });
+});
+
+describe("the rate of an open loop", () => {
+  const measure = (metric: string, load: string, faults = "", until = "10s", work = "5ms"): number =>
+    metricsOf([metric], `s: { work: ${work} }`, `p: { calls: s, ${load} }`, `faults: [${faults}]`, until)[0]!;
+
+  it.each([
+    ["rate: [[0s, 50/s], [5s, 100/s]]", ""],
+    ["rate: 50/s", "{ at: 1234ms, load: p, to: 100/s, over: 1s, for: 3s }"],
+    ["rate: 50/s", "{ at: 1s, load: p, to: 0/s, for: 1s }"],
+  ])("keeps the constant arrivals of a group evenly spaced: %s %s", (rate, faults) => {
+    // The gaps are at least 10 ms, so no request waits.
+    expect(measure("latency max", `nodes: 10, arrivals: constant, ${rate}`, faults)).toBe(5);
+  });
+
+  it("keeps the progress toward the next constant arrival when the load changes", () => {
+    const faults = "{ at: 0s, every: 200ms, load: p, to: 3/s, for: 100ms }";
+    expect(measure("operations", "arrivals: constant, rate: 1/s", faults, "10050ms")).toBe(20);
+  });
+
+  it.each(["", ", { at: 2s, load: p, to: 100/s }"])(
+    "skips the arrivals of a pause and stays evenly spaced%s",
+    (load) => {
+      const group = "nodes: 10, arrivals: constant, rate: 100/s";
+      const faults = `{ at: 1003ms, pause: p, for: 2s }${load}`;
+      // Each client sends at most the one operation whose timer expired.
+      expect(measure("operations from 3s to 3005ms", group, faults)).toBeLessThanOrEqual(10);
+      expect(measure("operations from 4s to 5s", group, faults)).toBe(100);
+      expect(measure("latency max from 4s", group, faults)).toBe(5);
+    },
+  );
+
+  it("resumes with a ramp after it dropped to zero at the time of an arrival", () => {
+    const faults = "{ at: 1s, load: p, to: 0/s }, { at: 2s, load: p, to: 10/s, over: 2s }";
+    expect(measure("operations from 4050ms to 9050ms", "arrivals: constant, rate: 1/s", faults)).toBe(50);
+  });
+
+  it.each([
+    // The ramp has ended, or rises from 50/s to 70/s in the span.
+    ["2s", 110 * 2],
+    ["10s", 60 * 2],
+  ])("returns to an earlier load with a ramp of %s when a spike ends", (over, expected) => {
+    const faults = `{ at: 0s, load: p, to: 110/s, over: ${over} }, { at: 3s, load: p, to: 190/s, for: 1s }`;
+    expect(measure("operations from 4s to 6s", "arrivals: constant, rate: 10/s", faults)).toBe(expected);
+  });
+
+  it("is not changed by rounding gaps to microseconds", () => {
+    expect(measure("operations", "arrivals: constant, rate: 30000/s", "", "100ms", "0")).toBe(3000);
+    expect(measure("operations", "arrivals: constant, rate: 400000/s", "", "5ms", "0")).toBe(2000);
+    const poisson = measure("operations", "rate: 5000000/s", "", "500us", "0");
+    expect(Math.abs(poisson - 2500)).toBeLessThan(4 * Math.sqrt(2500));
   });
 });

@@ -7,6 +7,7 @@ import {
   sumBins,
   type Answers,
   type Coverage,
+  type Firing,
 } from "../../metrics/index.ts";
 import { rightCensored, type Metric, type RunView } from "./metric.ts";
 import { countOverdue, describeUndecided } from "./overdue.ts";
@@ -14,7 +15,7 @@ import { clientGroups } from "./recovery-evidence.ts";
 
 const MONTH_US = 30 * 86_400e6;
 
-const SAYS = "The objective is that of the clients, 99.9% unless they name another";
+const SAYS = "It uses the strictest `objective` of the clients (default: 99.9%)";
 
 export const objectiveMetrics: readonly Metric[] = [
   {
@@ -26,33 +27,43 @@ export const objectiveMetrics: readonly Metric[] = [
     },
     whyUnknown: whyBudgetIsUnknown,
     compute(view) {
-      const answers = answersOf(view);
-      const last = answers.timesUs.length - 1;
-      if (last < 0 || whyBudgetIsUnknown(view) !== undefined) return null;
-      const [good, bad] = [answers.good[last]!, answers.bad[last]!];
-      const allowed = ((good + bad) / answers.timesUs[last]!) * MONTH_US * (1 - objectiveOf(view));
-      return good + bad === 0 ? null : bad / allowed;
+      const { covered, failed } = countRequests(view);
+      if (covered === 0 || whyBudgetIsUnknown(view) !== undefined) return null;
+      return errorBudgetAt(1 - failed / covered, view);
     },
   },
   ...BURN_ALERTS.map(({ name, burnRate }): Metric => ({
     ...ofClients(`time-to-detect ${name}`, "ms"),
-    says: `Time from the first fault until the alert on a burn rate of ${burnRate} over ${name} fires. ${SAYS}. Before the run there were as many requests a second, all answered. None when it does not fire.`,
+    says: `Time from the first fault until the alert on a burn rate of ${burnRate} over ${name} fires. ${SAYS}. Before the run there were as many requests a second, all answered. None if it does not fire, or is already firing at the fault.`,
     compute: (view) => timeToDetectMs(name, view),
     bounds: rightCensored((view) => {
       const [faultUs, lastUs] = [firstFaultUs(view), answersOf(view).timesUs.at(-1)];
       return faultUs === undefined || lastUs === undefined ? undefined : lastUs - faultUs;
     }),
-    // Requests that fail later cannot make an alert fire earlier, but they can make one fire.
-    whyUnknown: (view) => (timeToDetectMs(name, view) === null ? whyBudgetIsUnknown(view) : undefined),
+    whyUnknown(view) {
+      const firing = firingAfterFault(name, view);
+      // Requests that fail later cannot make an alert fire earlier, but they can make one fire.
+      if (firing === undefined) return whyBudgetIsUnknown(view);
+      return firing.fromUs < firstFaultUs(view)!
+        ? "the alert was already firing before the first fault"
+        : undefined;
+    },
   })),
 ];
 
 function timeToDetectMs(alertName: string, view: RunView): number | null {
+  const firing = firingAfterFault(alertName, view);
+  if (firing === undefined) return null;
+  const delayUs = firing.fromUs - firstFaultUs(view)!;
+  return delayUs < 0 ? null : delayUs / 1000;
+}
+
+/** Returns the first firing of an alert that has not ended before the first fault. */
+function firingAfterFault(alertName: string, view: RunView): Firing | undefined {
   const faultUs = firstFaultUs(view);
-  if (faultUs === undefined) return null;
+  if (faultUs === undefined) return undefined;
   const firings = firingsOf(answersOf(view), objectiveOf(view));
-  const fired = firings.find(({ alert, fromUs }) => alert.name === alertName && fromUs >= faultUs);
-  return fired === undefined ? null : (fired.fromUs - faultUs) / 1000;
+  return firings.find(({ alert, toUs }) => alert.name === alertName && toUs > faultUs);
 }
 
 function firstFaultUs({ notes }: RunView): number | undefined {
@@ -99,6 +110,8 @@ function answersOf({ cluster }: RunView): Answers {
 }
 
 function objectiveOf({ cluster }: RunView): number {
-  const optionsOf = cluster.spec.nodes.map(({ options }) => (options ?? {}) as { objective?: number });
+  const optionsOf = cluster.nodes
+    .filter(({ isReplica }) => !isReplica)
+    .map(({ spec }) => (spec.options ?? {}) as { objective?: number });
   return strictestObjective(optionsOf.map(({ objective }) => objective));
 }

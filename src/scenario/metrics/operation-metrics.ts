@@ -85,14 +85,14 @@ export const operationMetrics: readonly Metric[] = [
   {
     name: "time-to-finish",
     unit: "ms",
-    says: "Time from the start, or from the beginning of the span, until the last operation that was begun in it had its answer. None where one had none.",
+    says: "Time from the start, or from the beginning of the span, until the last operation that was begun in it had its response. None if one is still in flight, timed out or was rejected.",
     hasWindow: true,
     scope: "clients",
     needsHistory: true,
     compute({ operations, fromUs }) {
-      if (operations.length === 0) return null;
-      const lastUs = operations.reduce((last, { completeUs = Infinity }) => Math.max(last, completeUs), 0);
-      return lastUs === Infinity ? null : (lastUs - fromUs) / 1000;
+      if (operations.length === 0 || !operations.every(isAnswer)) return null;
+      const lastUs = operations.reduce((last, { completeUs }) => Math.max(last, completeUs!), 0);
+      return (lastUs - fromUs) / 1000;
     },
     bounds: rightCensored((view) =>
       view.operations.length === 0 ? undefined : (view.whole ?? view).untilUs - view.fromUs,
@@ -112,7 +112,7 @@ export const operationMetrics: readonly Metric[] = [
     ...TYPES.map((type) =>
       count(
         `${plural} ${type}`,
-        `Operations ${f} that ended ${type}.`,
+        `Operations ${f} that ended ${type}${type === "info" ? " or not at all" : ""}.`,
         (one) => one.f === f && one.type === type,
         ENDED[type],
         f,

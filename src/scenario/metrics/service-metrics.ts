@@ -21,7 +21,11 @@ export const serviceMetrics: readonly Metric[] = [
       return waited === null ? delayed : waited + (delayed ?? 0);
     },
   },
-  count("requests expired", "expired", "Requests that left the queue before a slot was free."),
+  count(
+    "requests expired",
+    "expired",
+    "Requests that a service dropped because their `patience` ran out, their propagated deadline passed or their caller canceled them, whether they were queued or had started.",
+  ),
   count("requests refused", "refused", "Requests that a service refused for want of room."),
   count("requests throttled", "throttled", "Requests over the rate limit of a service or a balancer."),
   count(

@@ -70,7 +70,7 @@ export const serviceOptions = z.strictObject({
     .record(z.string(), z.number().positive().max(1_000))
     .default({})
     .describe(
-      "shares of tenants, by name, 1 unless given: with `queue: fair` in the order of those who wait, with `cores` in the processors",
+      "weights of tenants, by name (default: 1). With `queue: fair`, waiting tenants are served in this proportion. With `cores`, each running request gets CPU time in proportion to its tenant's weight",
     ),
   room: z
     .union([wholeNumber(1), adaptiveRoom])
@@ -109,7 +109,7 @@ export const serviceOptions = z.strictObject({
     ),
   cores: wholeNumber(1, 100_000)
     .optional()
-    .describe("processors that the requests in work share equally; one for each slot unless given"),
+    .describe("processors that the running requests share, equally or by `weights` (default: one per slot)"),
   contention: z
     .strictObject({
       at: z.number().positive().describe("requests in work at which each has half its speed"),

@@ -1,4 +1,4 @@
-import { popFromHeap, pushOnHeap } from "../../base/index.ts";
+import { countBetween, popFromHeap, pushOnHeap, waitFor, type RateCurve } from "../../base/index.ts";
 import type { Context } from "../../cluster/index.ts";
 import type { ServiceOptions } from "./options.ts";
 
@@ -14,6 +14,8 @@ export interface Progress {
   sinceUs: number;
   /** No work is done before this time: a pause, or a start. */
   stalledUntilUs: number;
+  /** The speed of the process since its latest start; undefined without a warm-up. */
+  warmUp: RateCurve | undefined;
   /** The number of requests added so far. */
   added: number;
   /** By place: the `number` of the request in service and its share; undefined if there is none. */
@@ -50,6 +52,7 @@ export function createProgress({ weights }: ServiceOptions, ctx: Context): Progr
     shares: [...all].sort((a, b) => b - a).map((weight) => ({ weight, given: 0, count: 0, inWork: [] })),
     sinceUs: ctx.workTime(),
     stalledUntilUs: 0,
+    warmUp: undefined,
     added: 0,
     active: [],
   };
@@ -119,10 +122,12 @@ function advance(progress: Progress, options: ServiceOptions, ctx: Context): num
   const nowUs = ctx.workTime();
   const fromUs = Math.max(progress.sinceUs, Math.min(progress.stalledUntilUs, nowUs));
   progress.sinceUs = nowUs;
-  if (nowUs > fromUs)
-    forEachSpeed(progress, options, (share, speed) => {
-      share.given += (nowUs - fromUs) * speed;
-    });
+  if (nowUs <= fromUs) return nowUs;
+  const warmUs =
+    progress.warmUp === undefined ? nowUs - fromUs : countBetween(progress.warmUp, fromUs, nowUs);
+  forEachSpeed(progress, options, (share, speed) => {
+    share.given += warmUs * speed;
+  });
   return nowUs;
 }
 
@@ -136,7 +141,9 @@ function arm(progress: Progress, options: ServiceOptions, nowUs: number, ctx: Co
     return;
   }
   const stalledUs = Math.max(0, progress.stalledUntilUs - nowUs);
-  ctx.setTimer("progress", stalledUs + (leftUs > ROUNDING ? leftUs : 0));
+  if (leftUs <= ROUNDING) leftUs = 0;
+  else if (progress.warmUp !== undefined) leftUs = waitFor(progress.warmUp, nowUs + stalledUs, leftUs)!;
+  ctx.setTimer("progress", stalledUs + leftUs);
 }
 
 /**

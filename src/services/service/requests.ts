@@ -97,9 +97,10 @@ function hasPatience({ patience, shed }: ServiceOptions): boolean {
 export function onPatience(state: ServiceState, place: number, ctx: Context): void {
   const job = state.jobs.at[place]!;
   leaveQueue(state.queue, state.jobs, place);
-  if (state.options.shed?.by === "timeout") state.shed++;
+  const nowUs = ctx.monotonicTime();
+  if (nowUs - job.arrivedUs >= job.maxWaitUs) state.shed++;
   else state.expired++;
-  depart(state, job, ctx.monotonicTime());
+  depart(state, job, nowUs);
   reply(state, job.client, job.request, REFUSED, ctx);
 }
 

@@ -25,7 +25,7 @@ import { takeDone } from "./progress.ts";
 import { onServiceChange, SERVICE_CHANGES } from "./change.ts";
 import { onCallEnded, onCancel, onPatience, onRequest, onWorkDone } from "./requests.ts";
 import { createService, type ServiceState } from "./state.ts";
-import { onPause, redrawWork } from "./work.ts";
+import { onPause, redrawWork, startProcess } from "./work.ts";
 
 /**
  * A service: requests take a slot or wait for one, are worked on, and may need calls to other systems before they are answered. It
@@ -43,7 +43,7 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
   init: (options, ctx) => createService(options, ctx),
   onRestart(_durable, ctx, options) {
     const state = createService(options, ctx);
-    state.startedUs = ctx.workTime();
+    startProcess(state, ctx.workTime(), ctx);
     return state;
   },
 

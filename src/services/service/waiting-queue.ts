@@ -18,6 +18,8 @@ export interface WaitingQueue {
   readonly laneOf: Map<string, number>;
   readonly turns: Fifo<number>;
   readonly weights: Weights;
+  /** The smallest weight of a tenant that has waited. That tenant gets one request per turn. */
+  minWeight: number;
 }
 
 /** Places of requests, oldest first. One that leaves before its turn stays until it is passed. */
@@ -28,8 +30,8 @@ interface Lane {
   gone: number;
   /** With tenants: it stands in `turns`. */
   hasTurn: boolean;
-  /** Requests that are taken in one turn, at least 1; and what is left of them, with fractions from one turn to the next. */
-  readonly quantum: number;
+  readonly weight: number;
+  /** The requests left in its turn. A fraction carries over to the next turn. */
   credit: number;
 }
 
@@ -39,7 +41,15 @@ interface Lane {
  * Source: Shreedhar & Varghese 1995, "Efficient fair queueing using deficit round robin", where each request has the size 1.
  */
 export function createQueue(weights: Weights): WaitingQueue {
-  return { length: 0, emptyUs: 0, lanes: [], laneOf: new Map(), turns: createFifo(), weights };
+  return {
+    length: 0,
+    emptyUs: 0,
+    lanes: [],
+    laneOf: new Map(),
+    turns: createFifo(),
+    weights,
+    minWeight: Infinity,
+  };
 }
 
 export function joinQueue(queue: WaitingQueue, order: QueueOrder, jobs: Jobs, place: number): void {
@@ -117,7 +127,7 @@ function takeTurn(queue: WaitingQueue, index: number): void {
 /** A tenant's request was taken: the next one is its own, too, as long as it has credit. */
 function pay(queue: WaitingQueue, index: number): void {
   const lane = queue.lanes[index]!;
-  if (lane.credit < 1) lane.credit += lane.quantum;
+  if (lane.credit < 1) lane.credit += lane.weight / queue.minWeight;
   lane.credit--;
   if (lane.credit < 1 || lane.places.length === lane.head) endTurn(queue, index);
 }
@@ -133,17 +143,18 @@ function endTurn(queue: WaitingQueue, index: number): void {
 
 function laneFor(queue: WaitingQueue, order: QueueOrder, { request, client }: Job): number {
   let index = 0;
-  let quantum = 1;
+  let weight = 1;
   if (order === "priority") {
     index = request.priority ?? 5;
   } else if (order === "fair") {
     const tenant = tenantOf(client, request);
     index = queue.laneOf.get(tenant) ?? queue.lanes.length;
     queue.laneOf.set(tenant, index);
-    quantum = weightOf(queue.weights, tenant) / Math.min(1, ...Object.values(queue.weights));
+    weight = weightOf(queue.weights, tenant);
+    queue.minWeight = Math.min(queue.minWeight, weight);
   }
   while (index >= queue.lanes.length)
-    queue.lanes.push({ places: [], head: 0, gone: 0, hasTurn: false, quantum, credit: 0 });
+    queue.lanes.push({ places: [], head: 0, gone: 0, hasTurn: false, weight, credit: 0 });
   return index;
 }
 

@@ -12,9 +12,9 @@ export function beginWork(state: ServiceState, place: number, job: Job, ctx: Con
     state.isOff = false;
     state.coldStartUs = ctx.drawUs(options.start!);
     stallUntil(progress!, options, ctx.workTime() + state.coldStartUs, ctx);
-    state.startedUs = progress!.stalledUntilUs;
+    startProcess(state, progress!.stalledUntilUs, ctx);
   }
-  const workUs = ctx.drawUs(options.work) / warmth(state, ctx);
+  const workUs = ctx.drawUs(options.work);
   if (progress !== undefined) {
     addWork(progress, options, place, weightOfJob(state, job), workUs, ctx);
     return;
@@ -65,9 +65,13 @@ function weightOfJob({ options }: ServiceState, { client, request }: Job): numbe
   return weightOf(options.weights, tenantOf(client, request));
 }
 
-/** The speed of a request that begins now, as a fraction of a warm process's. */
-function warmth({ startedUs, options: { warmUp } }: ServiceState, ctx: Context): number {
-  if (warmUp === undefined || startedUs === -Infinity) return 1;
-  const { from, for: lengthUs } = warmUp;
-  return Math.min(1, from + ((1 - from) * Math.max(0, ctx.workTime() - startedUs)) / lengthUs);
+/** Notes that the process, which has no request in service, starts at `startedUs` on the work clock and warms up from then on. */
+export function startProcess(state: ServiceState, startedUs: number, ctx: Context): void {
+  const { warmUp } = state.options;
+  state.startedUs = startedUs;
+  if (warmUp === undefined) return;
+  shareCpus(state, ctx).warmUp = [
+    [startedUs, warmUp.from],
+    [startedUs + warmUp.for, 1],
+  ];
 }

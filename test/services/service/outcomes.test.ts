@@ -142,3 +142,29 @@ q: { calls: s, nodes: [d], policy: {}, script: [{ at: 1s, client: d, read: b }] 
     2200,
   ]);
 });
+
+it.each([
+  ["10ms", [1, 0]],
+  ["200ms", [0, 1]],
+])(
+  "attributes a drop to the shorter of a patience of %s and a shedding interval of 100ms",
+  (patience, expected) => {
+    const clients =
+      "p: { calls: s, nodes: 2, policy: {}, script: [{ at: 1s, client: p1, read: a }, { at: 1s, client: p2, read: b }] }";
+    const service = `s: { work: 1s, shed: timeout, patience: ${patience} }`;
+    expect(metricsOf(["requests expired", "requests shed"], service, clients)).toEqual(expected);
+  },
+);
+
+it("warms up after a cold start while a request is running", () => {
+  // The start takes 1 s, and the 1 s warm-up does 550 ms of the work.
+  const service = "s: { work: 1s, start: 1s, warmUp: { for: 1s, from: 10% } }";
+  expect(answersOf(service, script(["read: a"]))).toEqual([["a", 3450]]);
+});
+
+it("never draws a negative part of a sum", () => {
+  const clients = "p: { calls: s, think: 100ms }";
+  expect(metricsOf(["latency min"], "s: { work: '5ms + normal(1ms, 10ms)' }", clients, "", "5s")).toEqual([
+    5,
+  ]);
+});

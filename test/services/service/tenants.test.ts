@@ -23,6 +23,7 @@ it("a fair queue takes a tenant's requests in proportion to its weight", () => {
   expect(order("s: { work: 1s, queue: fair, weights: { gold: 2 } }")).toBe("abcAdeBfCDEF");
   // Twice as much means the same whatever the others' weight is, and a fraction counts from turn to turn.
   expect(order("s: { work: 1s, queue: fair, weights: { gold: 1, free: 0.5 } }")).toBe("abcAdeBfCDEF");
+  expect(order("s: { work: 1s, queue: fair, weights: { gold: 200, free: 100 } }")).toBe("abcAdeBfCDEF");
   expect(order("s: { work: 1s, queue: fair, weights: { gold: 1.5 } }")).toBe("abAcdBeCfDEF");
 });
 
@@ -57,8 +58,8 @@ it("a process is slow after a restart, and not at the beginning of the run", () 
   const clients = `people: { calls: s, nodes: [c], timeout: 50s, deadline: 50s, script: [${steps}] }`;
   const faults = "faults: [{ at: 10s, crash: s1 }, { at: 11s, restart: s1 }]";
   const answers = answersOf("s: { work: 1s, slots: 9, warmUp: { for: 10s, from: 20% } }", clients, faults);
-  // At 11 s a fifth of its speed, at 16 s three fifths.
-  expect(answers.map(([, ms]) => ms)).toEqual([2000, 16_000, 17_667, 42_000]);
+  // The speed starts at 0.2 and rises by 0.08 per second: 0.2t + 0.04t² = 1 at 11 s, and 0.6t + 0.04t² = 1 at 16 s.
+  expect(answers.map(([, ms]) => ms)).toEqual([2000, 14_090, 17_514, 42_000]);
 });
 
 it("a service hands its caller's deadline on, and works for nobody after it", () => {

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { rateAt, waitFor, type LoadCurve } from "../../src/workloads/load-curve.ts";
+import { rateAt, waitFor, type RateCurve } from "../../src/base/index.ts";
 
-const curve: LoadCurve = [
+const curve: RateCurve = [
   [10, 2],
   [20, 4],
   [20, 0],

@@ -1,12 +1,12 @@
-import { countLeading } from "../base/index.ts";
+import { countLeading } from "./count-leading.ts";
 
 /**
- * Operations per µs over time: straight lines between points, the first and the last rate before and after them. Times in µs since the
- * client's start, rising; two points at one time make a step.
+ * A piecewise linear rate per µs, such as a client's load or a server's speed. The first and the last rate hold before and after
+ * the points. Times are in µs and nondecreasing; two points at one time make a step.
  */
-export type LoadCurve = readonly (readonly [atUs: number, perUs: number])[];
+export type RateCurve = readonly (readonly [atUs: number, perUs: number])[];
 
-export function rateAt(curve: LoadCurve, timeUs: number): number {
+export function rateAt(curve: RateCurve, timeUs: number): number {
   const next = pointsUntil(curve, timeUs);
   if (next === 0) return curve[0]![1];
   const [fromUs, from] = curve[next - 1]!;
@@ -18,7 +18,7 @@ export function rateAt(curve: LoadCurve, timeUs: number): number {
  * Time from `fromUs` until `count` operations are due, µs; undefined when they never are. With a count drawn from an exponential
  * distribution of mean 1 the arrivals are a Poisson process with this rate, exactly.
  */
-export function waitFor(curve: LoadCurve, fromUs: number, count: number): number | undefined {
+export function waitFor(curve: RateCurve, fromUs: number, count: number): number | undefined {
   let left = count;
   let sinceUs = fromUs;
   let rate = rateAt(curve, fromUs);
@@ -36,12 +36,24 @@ export function waitFor(curve: LoadCurve, fromUs: number, count: number): number
   return rate === 0 ? undefined : sinceUs - fromUs + left / rate;
 }
 
+/** Returns the integral of the rate over a time span: the inverse of `waitFor`. */
+export function countBetween(curve: RateCurve, fromUs: number, toUs: number): number {
+  let count = 0;
+  for (let sinceUs = fromUs, next = pointsUntil(curve, fromUs); sinceUs < toUs; next++) {
+    const untilUs = Math.min(toUs, curve[next]?.[0] ?? Infinity);
+    count += rateAt(curve, (sinceUs + untilUs) / 2) * (untilUs - sinceUs);
+    sinceUs = untilUs;
+  }
+  return count;
+}
+
 /** Solves rate · t + slope · t² / 2 = count for the first t, in a form that is exact for small slopes. */
 function timeOn(rate: number, slope: number, count: number): number {
+  if (count === 0) return 0;
   return (2 * count) / (rate + Math.sqrt(Math.max(0, rate * rate + 2 * slope * count)));
 }
 
 /** The number of points at or before a time. */
-function pointsUntil(curve: LoadCurve, timeUs: number): number {
+function pointsUntil(curve: RateCurve, timeUs: number): number {
   return countLeading(curve.length, (index) => curve[index]![0] <= timeUs);
 }
