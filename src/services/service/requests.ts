@@ -178,13 +178,13 @@ function nextStep(state: ServiceState, place: number, job: Job, nowUs: number, c
     finish(state, place, job, resultOf(job), nowUs, ctx);
     return;
   }
-  if (isTooLate(job, nowUs)) {
-    finish(state, place, job, mayHaveEffect(job) ? { ...TOO_LATE, outcome: "info" } : TOO_LATE, nowUs, ctx);
-    return;
-  }
   const needed = step.some(isConditional) ? drawCalls(step, job.request, ctx) : step;
   if (needed.length === 0) {
     nextStep(state, place, job, nowUs, ctx);
+    return;
+  }
+  if (isTooLate(job, nowUs)) {
+    finish(state, place, job, mayHaveEffect(job) ? { ...TOO_LATE, outcome: "info" } : TOO_LATE, nowUs, ctx);
     return;
   }
   job.unanswered = needed.length;

@@ -27,7 +27,9 @@ const fields = z.strictObject({
   newestFirst: z
     .boolean()
     .default(false)
-    .describe("by timeout: while the queue has not been empty for an interval, the newest request is next"),
+    .describe(
+      "by timeout: while the queue has not been empty for an interval, the newest request is next. It has no effect after a `change` to a `queue` other than fifo",
+    ),
 });
 
 /** `codel`, `timeout`, or all knobs. */

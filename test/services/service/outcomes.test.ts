@@ -168,3 +168,9 @@ it("never draws a negative part of a sum", () => {
     5,
   ]);
 });
+
+it("does not drop a late request for a call that it does not need", () => {
+  const services = "s: { work: 1s, calls: { to: db, only: writes } }\ndb: {}";
+  const clients = script(["read: a"], "policy: { timeout: 100ms, propagates: true }");
+  expect(metricsOf(["requests served", "requests expired"], services, clients)).toEqual([1, 0]);
+});
