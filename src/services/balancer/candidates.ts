@@ -1,5 +1,6 @@
 import type { Context } from "../../cluster/index.ts";
 import { choose, type Choice } from "./choose.ts";
+import type { Retries } from "./options.ts";
 import type { Pending } from "./pending.ts";
 import { shardOf, type Shard } from "./shards.ts";
 import type { BalancerState } from "./state.ts";
@@ -8,6 +9,7 @@ import type { BalancerState } from "./state.ts";
 export function chooseFor(state: BalancerState, pending: Pending, ctx: Context): Choice {
   const { servers, options } = state;
   const { key } = pending.request;
+  if (retriesSameNode(pending, options.retries)) return pending.failedAt.at(-1)!;
   const shard = shardFor(state, pending, ctx);
   if (shard === undefined && pending.failedAt.length === 0) return choose(servers, options, key, ctx);
   const turns = shard ?? servers;
@@ -15,6 +17,11 @@ export function chooseFor(state: BalancerState, pending: Pending, ctx: Context):
   const chosen = choose(some, options, key, ctx);
   turns.turn = some.turn;
   return chosen;
+}
+
+/** True if the current attempt is a retry that must go to the node at which the previous one failed. */
+export function retriesSameNode({ retries }: Pending, { to, most }: Retries): boolean {
+  return retries > 0 && (to === "same" || (to === "same-then-rule" && retries < most));
 }
 
 /** Nodes that may get a request: those of its tenant, and where each is asked once, those at which it has not failed. */

@@ -33,36 +33,50 @@ export function choose(
   const nowUs = slowStart === 0 ? 0 : ctx.monotonicTime();
   const areEqual =
     servers.areEqual && (slowStart === 0 || alive.every((place) => isWarm(all[place]!, slowStart, nowUs)));
-  if (rule === "least-connections" && areEqual) return fewest(servers, alive, undefined);
+  if (rule === "least-connections" && areEqual) return fewest(servers, alive);
   const warmth: Warmth = { slowStart, nowUs };
-  if (rule === "least-connections") return fewest(servers, alive, warmth);
+  if (rule === "least-connections") return inWeightedTurn(all, leastLoaded(all, alive, warmth), warmth);
   if (rule === "round-robin") return areEqual ? inTurn(servers, alive) : inWeightedTurn(all, alive, warmth);
-  const one = areEqual ? draw(alive, ctx) : drawWeighted(all, alive, warmth, ctx);
-  if (rule === "random" || alive.length === 1) return one;
-  const drawn = [one];
-  let chosen = one;
+  let chosen = areEqual ? draw(alive, NONE, ctx) : drawWeighted(all, alive, NONE, warmth, ctx);
+  if (rule === "random" || alive.length === 1) return chosen;
+  // The first draw wins a tie, so idle nodes get requests in proportion to their weights.
+  const drawn = drawsSame ? [] : [chosen];
   for (let left = (drawsSame ? draws : Math.min(draws, alive.length)) - 1; left > 0; left--) {
-    const any = areEqual ? draw(alive, ctx) : drawWeighted(all, alive, warmth, ctx);
-    const other = drawsSame ? any : nextUndrawn(alive, any, drawn);
-    drawn.push(other);
+    const other = areEqual ? draw(alive, drawn, ctx) : drawWeighted(all, alive, drawn, warmth, ctx);
+    if (!drawsSame) drawn.splice(indexFrom(drawn, other), 0, other);
     if (loadOf(all[other]!, warmth) < loadOf(all[chosen]!, warmth)) chosen = other;
   }
   return chosen;
 }
 
+const NONE: readonly number[] = [];
+
 function withConnections({ all, alive }: Servers, most: number): number[] {
   return alive.filter((place) => all[place]!.inFlight < most);
 }
 
-/** Requests under way for its weight, with the one that it would get. */
+/** Returns the requests in flight per unit of weight. All idle nodes tie at 0. */
 function loadOf(server: Server, warmth: Warmth): number {
-  return (server.inFlight + 1) / weightNow(server, warmth);
+  return server.inFlight / weightNow(server, warmth);
+}
+
+/** Returns the nodes that tie for the lowest load. As in nginx's `least_conn`, weighted round robin decides among them. */
+function leastLoaded(all: Servers["all"], alive: readonly number[], warmth: Warmth): number[] {
+  const least = alive.reduce((min, place) => Math.min(min, loadOf(all[place]!, warmth)), Infinity);
+  return alive.filter((place) => loadOf(all[place]!, warmth) === least);
 }
 
 function inTurn(servers: Servers, alive: readonly number[]): number {
-  const at = servers.turn % alive.length;
-  servers.turn = at + 1;
-  return alive[at]!;
+  const chosen = alive[indexFrom(alive, servers.turn)] ?? alive[0]!;
+  servers.turn = chosen + 1;
+  return chosen;
+}
+
+/** Returns the index of the first of the sorted `places` that is at least `first`, or their number if there is none. */
+function indexFrom(places: readonly number[], first: number): number {
+  // This holds while no earlier node is excluded, and saves the search.
+  if (places[first] === first) return first;
+  return countLeading(places.length, (index) => places[index]! < first);
 }
 
 /**
@@ -82,41 +96,42 @@ function inWeightedTurn(all: Servers["all"], alive: readonly number[], warmth: W
   return chosen;
 }
 
-/** Of several with as few, the next in turn. Without `warmth` all weigh the same. */
-function fewest(servers: Servers, alive: readonly number[], warmth: Warmth | undefined): number {
+/** Returns the node with the fewest requests in flight. Ties go to the next in turn. */
+function fewest(servers: Servers, alive: readonly number[]): number {
   const { all } = servers;
-  const first = servers.turn % alive.length;
-  let chosen = first;
+  let at = indexFrom(alive, servers.turn) % alive.length;
+  let chosen = at;
   let least = Infinity;
-  let at = first;
   for (let left = alive.length; left > 0; left--) {
-    const server = all[alive[at]!]!;
-    const load = warmth === undefined ? server.inFlight : loadOf(server, warmth);
-    if (load < least) {
-      least = load;
+    const { inFlight } = all[alive[at]!]!;
+    if (inFlight < least) {
+      least = inFlight;
       chosen = at;
     }
     at = at + 1 === alive.length ? 0 : at + 1;
   }
-  servers.turn = chosen + 1;
+  servers.turn = alive[chosen]! + 1;
   return alive[chosen]!;
 }
 
-/** This node, or the next one where it was drawn before. */
-function nextUndrawn(alive: readonly number[], place: number, drawn: readonly number[]): number {
-  let next = place;
-  while (drawn.includes(next)) next = alive[(alive.indexOf(next) + 1) % alive.length]!;
-  return next;
+/** Draws uniformly from the nodes that are not in `except`, a sorted subset of `alive`. */
+function draw(alive: readonly number[], except: readonly number[], ctx: Context): number {
+  let at = Math.floor(ctx.random() * (alive.length - except.length));
+  for (const place of except) if (alive[at]! >= place) at++;
+  return alive[at]!;
 }
 
-function draw(alive: readonly number[], ctx: Context): number {
-  return alive[Math.floor(ctx.random() * alive.length)]!;
-}
-
-function drawWeighted(all: Servers["all"], alive: readonly number[], warmth: Warmth, ctx: Context): number {
-  const weights = alive.map((place) => weightNow(all[place]!, warmth));
+function drawWeighted(
+  all: Servers["all"],
+  alive: readonly number[],
+  except: readonly number[],
+  warmth: Warmth,
+  ctx: Context,
+): number {
+  const places = alive.filter((place) => !except.includes(place));
+  const weights = places.map((place) => weightNow(all[place]!, warmth));
   let left = ctx.random() * weights.reduce((sum, weight) => sum + weight, 0);
-  return alive.find((_, at) => (left -= weights[at]!) < 0) ?? alive.at(-1)!;
+  return places.find((_, at) => (left -= weights[at]!) < 0) ?? places.at(-1)!;
 }
 
 /** The first living node at or after a point. */

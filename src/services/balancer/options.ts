@@ -132,7 +132,7 @@ export const balancerKnobs = {
     })
     .optional()
     .describe(
-      "active health checks: requests of its own, which a service treats as any other, but for its calls",
+      "active health checks. A check fails if it is refused or unanswered; any other response passes, including `throttled`. A service handles it as a request without downstream calls, and a cache answers it after its `work`",
     ),
   ejects: z
     .strictObject({
@@ -148,7 +148,7 @@ export const balancerKnobs = {
     ),
   slowStart: duration
     .optional()
-    .describe("a node that comes back gets its full share after this time, and less before, in proportion"),
+    .describe("time over which the weight of a node that returns to rotation rises linearly from 1% to its full value"),
   connections: z
     .union([wholeNumber(1).transform((most): z.output<typeof connections> => ({ most })), connections])
     .optional()

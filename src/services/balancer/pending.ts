@@ -11,7 +11,7 @@ export interface Pending {
   readonly arrivedUs: number;
   /** The number under which the node knows it, or under which it waits; another each time. */
   id: number;
-  /** The place of the node that works on it, or that it is to be sent to again; -1 while it has none. */
+  /** The place of the node that works on it; -1 while it has none. */
   server: number;
   retries: number;
   redirects: number;

@@ -11,7 +11,7 @@ import { addAnswer, createRequest, placeOf, sessionAt, TIME_PART } from "../../c
 import { answer } from "../answer.ts";
 import { attemptNumber } from "../attempt-number.ts";
 import { checkRate } from "../rate-limit.ts";
-import { candidatesFor, chooseFor } from "./candidates.ts";
+import { candidatesFor, chooseFor, retriesSameNode } from "./candidates.ts";
 import { onChecked, onFailure } from "./health.ts";
 import type { Failure } from "./options.ts";
 import { addPending, removePending, tellTime } from "./pending.ts";
@@ -60,7 +60,9 @@ function forward(state: BalancerState, place: number, ctx: Context): void {
   if (server === "none") {
     giveUp(state, place, "refused", ctx);
   } else if (server === "full" || isFull(state, server)) {
-    waitFor(state, place, server === "full" ? 0 : server, ctx);
+    // A retry that excludes a node must not block the requests that can use it.
+    const excluded = state.options.retries.to === "another" ? pending.failedAt.at(-1) : undefined;
+    waitFor(state, place, server === "full" ? (excluded ?? state.servers.all.length) : server, ctx);
   } else {
     sendTo(state, place, server, ctx);
   }
@@ -199,9 +201,7 @@ export function onTimeout(state: BalancerState, place: number, ctx: Context): vo
   } else {
     pending.waits = undefined;
     tellTime(pending, TIME_PART.backoff, ctx);
-    // Others may have taken its connection meanwhile.
-    if (isFull(state, pending.server)) waitFor(state, place, pending.server, ctx);
-    else sendTo(state, place, pending.server, ctx);
+    forward(state, place, ctx);
   }
 }
 
@@ -236,12 +236,12 @@ function retry(state: BalancerState, place: number, failure: Failure, ctx: Conte
   tellTime(pending, TIME_PART["earlier attempts"], ctx);
   state.servers.all[pending.server]!.inFlight--;
   ctx.cancelTimer("timeout", place);
-  if (to === "same" || (to === "same-then-rule" && pending.retries < most)) {
+  pending.server = -1;
+  if (retriesSameNode(pending, state.options.retries)) {
     pending.id = ++state.sent;
     pending.waits = "retry";
     ctx.setTimer("timeout", wait, place);
   } else {
-    pending.server = -1;
     forward(state, place, ctx);
   }
   return true;

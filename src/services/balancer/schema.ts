@@ -8,7 +8,7 @@ import {
   type SystemCall,
   type Usage,
 } from "../../cluster/index.ts";
-import { balancerKnobs, FAILURES, type BalancerOptions, type Ejection } from "./options.ts";
+import { balancerKnobs, FAILURES, type BalancerOptions, type Ejection, type Failure } from "./options.ts";
 import { like } from "./presets.ts";
 
 /** A balancer as documents describe it. What they leave out is what the preset says, and otherwise what the description says. */
@@ -24,7 +24,7 @@ export const balancerOptions = z.strictObject({
   weights: z
     .record(z.string(), z.number().min(0).max(1_000))
     .default({})
-    .describe("shares of nodes, by name, 1 unless given: a node of weight 2 gets twice as much"),
+    .describe("weights of nodes, by name; default: 1. With `round-robin` and `random`, requests are proportional to weight. `least-connections` and `two-choices` compare requests in flight per unit of weight, and break ties in proportion to weight. Weight 0 excludes a node; hash rules ignore other weights"),
   shards: wholeNumber(1)
     .optional()
     .describe(
@@ -141,12 +141,20 @@ export function ineffectiveBalancerOptions(written: WrittenBalancer, usage: Usag
     shares.length > 0 && shares.every((share) => share === common) && "all nodes have the same weight";
   const drawsNone = rule !== "two-choices" && "it applies only to `rule: two-choices`";
   const retriesNone = retries.most === 0 && "`retries.most` is 0";
+  const neverOccur = (on: readonly Failure[]): string | false =>
+    !usage.hasConnections &&
+    on.length > 0 &&
+    on.every((failure) => failure === "unreachable" || failure === "disconnected") &&
+    "`unreachable` and `disconnected` require `network.connections`";
+  const ignoredWeights = Object.keys(weights).filter((name) => shares.includes(0) && weights[name] !== 1);
   return {
+    ...Object.fromEntries(ignoredWeights.map((name) => [`weights.${name}`, isHashed])),
     rule: isAlone,
     draws: drawsNone,
     drawsSame: drawsNone,
     weights: !shares.includes(0) && (isAlone || isHashed || areEqual),
-    ejects: isAlone,
+    ejects: isAlone || (ejects !== undefined && neverOccur(ejects.on)),
+    "ejects.of": ejects?.failures === 1 && "the first failure ejects a node; it requires `ejects.failures` above 1",
     slowStart:
       isAlone ||
       isHashed ||
@@ -155,6 +163,7 @@ export function ineffectiveBalancerOptions(written: WrittenBalancer, usage: Usag
         !usage.isOperated &&
         "without `checks` or `ejects`, no node is taken out of rotation"),
     shards: written.shards === usage.calleeReplicas ? "every tenant gets all nodes" : false,
+    retries: !retriesNone && ((retries.to === "another" && isAlone) || neverOccur(retries.on)),
     "retries.to": retriesNone,
     "retries.on": retriesNone,
     "retries.onlyIdempotent": retriesNone,

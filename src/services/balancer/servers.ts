@@ -7,7 +7,7 @@ export interface Servers {
   readonly all: Server[];
   /** Places of those that get requests, in order. */
   alive: number[];
-  /** The place after the one that was chosen last, among `alive`. */
+  /** The index in `all` after the node that was chosen last. It stays valid when the set of candidates changes. */
   turn: number;
   /** All have one weight: choosing needs no look at every node. */
   areEqual: boolean;

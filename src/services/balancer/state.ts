@@ -16,7 +16,10 @@ export interface BalancerState {
   readonly free: number[];
   /** Places by the attempt that a caller would cancel; undefined where the nodes finish whatever they began. */
   readonly places: Map<number, number> | undefined;
-  /** Those that wait for a connection: by node where the rule goes by the key, otherwise all in the first one. Some have left since. */
+  /**
+   * Requests that wait for a connection; some have left since. Each node has a queue for the requests that are bound to it by their key or
+   * by a retry, or that must avoid it. The last queue holds those that any node can take.
+   */
   readonly queues: readonly Fifo<Waiter>[];
   waiting: number;
   readonly limiter: RateLimiter;
@@ -49,7 +52,7 @@ export function createBalancer(written: WrittenBalancer, ctx: Context): Balancer
     pending: [],
     free: [],
     places: ctx.cancels(options.calls) ? new Map() : undefined,
-    queues: nodes.map(() => createFifo()),
+    queues: Array.from({ length: nodes.length + 1 }, () => createFifo()),
     waiting: 0,
     limiter: new Map(),
     shards: new Map(),

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { valuesOf } from "../../../src/base/index.ts";
-import { runOf } from "../answers-of.ts";
+import { answersOf, metricsOf, runOf, WITH_CONNECTIONS } from "../answers-of.ts";
 
 const people =
   "people: { calls: front, nodes: 30, think: 0, timeout: 50s, deadline: 50s, mix: { read: 100 } }";
@@ -45,6 +45,97 @@ describe("the node that gets a request", () => {
     const keyed = people.replace("mix:", "keys: 1, mix:");
     for (const rule of ["hash", "consistent-hash"])
       expect(shares(`, rule: ${rule}`, keyed, "5s").filter((share) => share > 0)).toEqual([100]);
+  });
+});
+
+describe("requests per node", () => {
+  /** Sends 840 requests, one at a time. */
+  function counts(settings: string, replicas: number, options = "", faults = ""): (number | null)[] {
+    return metricsOf(
+      Array.from({ length: replicas }, (_, index) => `requests of s${index + 1}`),
+      `front: { program: balancer, calls: s, ${settings} }\ns: { replicas: ${replicas}, work: 1ms${options} }`,
+      "people: { calls: front, nodes: 1, think: 1ms, operations: 840, retry: false }",
+      faults,
+    );
+  }
+
+  // Measured with `least_conn` in nginx 1.22.1.
+  it.each([
+    ["s1: 2", [560, 280]],
+    ["s1: 5", [600, 120, 120]],
+    ["s1: 3, s2: 2", [420, 280, 140]],
+  ])("follow the weights { %s } among idle nodes with least-connections", (weights, expected) => {
+    expect(counts(`rule: least-connections, weights: { ${weights} }`, expected.length)).toEqual(expected);
+  });
+
+  // Binomial with n = 840 and p = 2/3: the standard deviation is 14. `balance random` in HAProxy 2.6.12 gave 568.
+  it.each([false, true])("follow the weights among idle nodes with two-choices, drawsSame: %s", (same) => {
+    const [heavy] = counts(`rule: two-choices, drawsSame: ${same}, weights: { s1: 2 }`, 2);
+    expect(Math.abs(heavy! - 560)).toBeLessThan(3 * 14);
+  });
+
+  it.each(["least-connections", "two-choices"])("rise during slow start at low load with %s", (rule) => {
+    const faults =
+      "faults: [{ at: 0s, ask: front, to: drain, about: s2 }, { at: 1us, ask: front, to: ready, about: s2 }]";
+    // The weight rises from 0 to 1 over the 840 requests: 840 × ∫ w / (1 + w) dw = 258, with a standard deviation of 13.
+    const [, warming] = counts(`rule: ${rule}, slowStart: 1680ms`, 2, "", faults);
+    expect(Math.abs(warming! - 258)).toBeLessThan(3 * 13);
+  });
+
+  it.each(["round-robin", "least-connections"])("stay even when %s retries on another node", (rule) => {
+    const settings = `rule: ${rule}, retries: { most: 1, to: another, on: [throttled] }`;
+    const [first, , third] = counts(settings, 3, ", nodeOptions: { s2: { limit: 1/h } }");
+    expect([first, third]).toEqual([420, 419]);
+  });
+
+  it("do not depend on which neighbor is busy with two-choices", () => {
+    // s1 never responds. Each other node takes a third of the requests that s1 loses: 280, with a standard deviation of 14.
+    const rest = Array.from({ length: 5 }, (_, seed) =>
+      metricsOf(
+        ["requests of s2", "requests of s3", "requests of s4"],
+        `f${seed}: { program: balancer, calls: s, rule: two-choices }
+s: { replicas: 4, work: 0, nodeOptions: { s1: { work: 1h } } }`,
+        `people: { calls: f${seed}, nodes: 1, think: 1ms, operations: 840, retry: false, timeout: 1s, deadline: 1s }`,
+      ),
+    );
+    for (const node of [0, 1, 2]) {
+      const mean = rest.reduce((sum, run) => sum + run[node]!, 0) / rest.length;
+      expect(Math.abs(mean - 280)).toBeLessThan((3 * 14) / Math.sqrt(rest.length));
+    }
+  });
+});
+
+describe("a retry that waits for a connection", () => {
+  function answers(settings: string, nodes: string, atMs: readonly number[], faults: string) {
+    const script = atMs.map((at, index) => `{ at: ${at}ms, client: c, read: ${"abcd"[index]} }`);
+    return answersOf(
+      `front: { program: balancer, calls: s, connections: 1, ${settings} }\ns: { replicas: 2, nodeOptions: { ${nodes} } }`,
+      `people: { calls: front, nodes: [c], timeout: 50s, deadline: 50s, retry: false, script: [${script.join(", ")}] }`,
+      `faults: [${faults}]\n${WITH_CONNECTIONS}`,
+    );
+  }
+
+  it("does not block requests that can use the node that it avoids", () => {
+    // b fails at s2 and waits for s1. d arrives while s2 serves c, and follows it there.
+    const nodes = "s1: { work: 10s }, s2: { work: 1s }";
+    const crash = "{ at: 1500ms, crash: s2, for: 100ms }";
+    expect(answers("retries: { most: 1, to: another }", nodes, [1000, 1100, 2000, 2100], crash)).toEqual([
+      ["c", 3000],
+      ["d", 4000],
+      ["a", 11_000],
+      ["b", 21_000],
+    ]);
+  });
+
+  it("stays with its node if `retries.to` is `same`", () => {
+    // a fails at s1, which serves c by the time of the retry. s2 is free first, at 4.1 s.
+    const nodes = "s1: { work: 10s }, s2: { work: 3s }";
+    const crash = "{ at: 1500ms, crash: s1, for: 100ms }";
+    expect(answers("retries: { most: 1, to: same, wait: 1s }", nodes, [1000, 1100, 2000], crash)).toEqual([
+      ["b", 4100],
+      ["c", 12_000],
+      ["a", 22_000],
+    ]);
   });
 });
 
