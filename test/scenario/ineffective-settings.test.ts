@@ -82,6 +82,34 @@ const CASES: readonly (readonly [setting: string, scenario: string, ...enablers:
     scenarioText(`s: { program: balancer, calls: b, rule: consistent-hash }, ${BACKEND}`),
     "services.s.rule=random",
   ],
+  [
+    "services.s.weights.b2=5",
+    scenarioText("s: { program: balancer, calls: b, rule: hash, weights: { b1: 0 } }, b: { replicas: 3 }"),
+    "services.s.rule=random",
+  ],
+  [
+    "services.s.retries={ most: 2, to: another }",
+    scenarioText("s: { program: balancer, calls: b, timeout: 20ms }, b: { work: 30ms }"),
+    "services.b.replicas=2",
+  ],
+  ...["retries={ most: 2, on: [unreachable] }", "ejects={ on: [unreachable] }"].map(
+    (setting) =>
+      [
+        `services.s.${setting}`,
+        scenarioText(`s: { program: balancer, calls: b }, ${BACKEND}`, "", "faults: [{ at: 100ms, crash: b1 }]"),
+        "network.connections={}",
+      ] as const,
+  ),
+  [
+    "services.s.ejects.of=1us",
+    scenarioText(`s: { program: balancer, calls: b, timeout: 20ms, ejects: {} }, ${BACKEND}`),
+    "services.s.ejects.failures=2",
+  ],
+  [
+    "services.s.entries=1",
+    scenarioText(`s: { program: cache, calls: db }, ${DB}`, "mix: { write: 1 }"),
+    "clients.p.mix.read=1",
+  ],
   ["services.s.slowStart=1s", scenarioText(`s: { program: balancer, calls: b }, ${BACKEND}`)],
   [
     "services.s.retries.wait=9ms",

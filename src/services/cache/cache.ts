@@ -16,6 +16,8 @@ import {
   type NodeDescription,
   type Program,
 } from "../../cluster/index.ts";
+import { answer } from "../answer.ts";
+import { isProbe } from "../heartbeat.ts";
 import { putIn, takeOut } from "../places.ts";
 import { purge } from "./entries.ts";
 import { cacheMeasures, measureCache } from "./measures.ts";
@@ -95,7 +97,8 @@ function onRequest(
   ctx: Context,
 ): void {
   const asker = { client, request, arrivedUs, readyUs: ctx.monotonicTime() };
-  if (asker.request.f === "read") onRead(state, asker, ctx);
+  if (request.f === "read") onRead(state, asker, ctx);
+  else if (isProbe(request)) answer(client, request, { outcome: "ok" }, ctx);
   else onWrite(state, asker, ctx);
 }
 

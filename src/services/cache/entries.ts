@@ -1,9 +1,9 @@
-import type { Context, Value } from "../../cluster/index.ts";
+import type { Context } from "../../cluster/index.ts";
 import type { CacheState, Entry } from "./state.ts";
 import { forgetKey, requestKey } from "./replacement.ts";
 
 /** Keeps the value of a key, in the place of another where there is no room. */
-export function keep(state: CacheState, key: string, value: Value, ctx: Context): void {
+export function keep(state: CacheState, key: string, value: Entry["value"], ctx: Context): void {
   const ttlUs = ttlOf(state, value, ctx);
   if (ttlUs === 0) {
     forget(state, key);
@@ -36,11 +36,11 @@ export function begin(
 /** A draw for each entry where there is jitter, whatever its value. */
 function ttlOf(
   { options: { ttl = Infinity, absent = ttl, jitter } }: CacheState,
-  value: Value,
+  value: Entry["value"],
   ctx: Context,
 ): number {
   const factor = jitter === 0 ? 1 : 1 - jitter * ctx.random();
-  const us = value === null ? absent : ttl;
+  const us = (value ?? null) === null ? absent : ttl;
   return us === Infinity || us === 0 ? us : Math.max(1, Math.round(us * factor));
 }
 

@@ -118,7 +118,7 @@ export function cacheProblems(options: CacheOptions): readonly OptionProblem[] {
     .filter(([, isGiven]) => isGiven && ttl === undefined)
     .map(([option]) => ({
       option,
-      problem: `${option} has no effect without \`ttl\`: no entry ever ends`,
+      problem: `${option} has no effect without \`ttl\`: no value ever expires`,
       found: option,
       accepted: ["ttl: 60s"],
     }));
@@ -139,12 +139,13 @@ export function ineffectiveCacheOptions(
 ): Ineffective {
   const noReads = !hasReads && "no reads arrive";
   const noWrites = !hasWrites && "no writes arrive";
+  const staysEmpty = (!hasWrites || writes === "delete" || writes === "around") && noReads;
   return {
-    ...Object.fromEntries(
-      ["ttl", "absent", "entries", "evicts", "leases"].map((option) => [option, noReads]),
-    ),
+    ...Object.fromEntries(["ttl", "absent", "leases"].map((option) => [option, noReads])),
+    entries: staysEmpty,
+    evicts: staysEmpty,
     singleFlight: noReads || (leases && "`leases` already coalesces fetches"),
     writes: noWrites,
-    delay: writes !== "behind" && "it applies only to `writes: behind`",
+    delay: (writes !== "behind" && "it applies only to `writes: behind`") || noWrites,
   };
 }

@@ -1,9 +1,9 @@
 import { addCall, callFor, TIME_PART, type EndedCall } from "../../calls/index.ts";
 import type { Context } from "../../cluster/index.ts";
-import { answer } from "../answer.ts";
+import { answer, type Answer } from "../answer.ts";
 import { putIn } from "../places.ts";
 import { begin, keep, use } from "./entries.ts";
-import { ownTime, type Asker, type CacheState, type Task } from "./state.ts";
+import { ownTime, type Asker, type CacheState, type Entry, type Task } from "./state.ts";
 
 type Fetch = Extract<Task, { kind: "fetch" }>;
 
@@ -67,19 +67,20 @@ export function onFetched(
 ): void {
   const { key, askers, isVoid } = fetched;
   const nowUs = ctx.monotonicTime();
+  const kept = ended.call.isStateless ? undefined : ended.value;
   if (ended.type === "ok") state.refreshedUs = nowUs;
   if (!isVoid) endFetch(state, key, place);
   if (ended.type === "ok" && isVoid) state.voided++;
   else if (ended.type === "ok" && !hasNewer(state, key, ended.call.sinceUs, nowUs))
-    keep(state, key, ended.value, ctx);
+    keep(state, key, kept, ctx);
   askers.forEach((asker, index) => {
     const { client, request, readyUs } = asker;
     const time = ownTime(asker);
     if (index === 0 && readyUs === ended.call.sinceUs) addCall(time, ended.call, nowUs);
     // A request that joined another one's fetch, or a refresh, counts its wait as queue time.
     else time[TIME_PART.queue] = nowUs - readyUs;
-    const { type: outcome, value, error } = ended;
-    answer(client, request, error === undefined ? { outcome, value } : { outcome, error }, ctx, time);
+    const { type: outcome, error } = ended;
+    answer(client, request, outcome === "ok" ? found(kept) : { outcome, error }, ctx, time);
   });
 }
 
@@ -95,6 +96,10 @@ function endFetch({ fetches }: CacheState, key: string, place: number): void {
   else fetches.set(key, others);
 }
 
-function reply(asker: Asker, value: Asker["request"]["value"], ctx: Context): void {
-  answer(asker.client, asker.request, { outcome: "ok", value }, ctx, ownTime(asker));
+function reply(asker: Asker, value: Entry["value"], ctx: Context): void {
+  answer(asker.client, asker.request, found(value), ctx, ownTime(asker));
+}
+
+function found(value: Entry["value"]): Answer {
+  return value === undefined ? { outcome: "ok", isStateless: true } : { outcome: "ok", value };
 }

@@ -42,7 +42,8 @@ export interface CacheState {
 
 /** Never changed once made. Times on the monotonic clock, µs; Infinity for never. */
 export interface Entry {
-  readonly value: Value;
+  /** Undefined for a response that reached no system with state; see `ClientResponse.isStateless`. */
+  readonly value: Value | undefined;
   readonly storedUs: number;
   /** Time to live, from when it was stored or last renewed; only where hits renew it. */
   readonly ttlUs?: number;

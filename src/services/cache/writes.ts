@@ -32,13 +32,9 @@ export function onWritten(state: CacheState, asker: Asker, ended: EndedCall, ctx
   }
   const time = ownTime(asker);
   addCall(time, ended.call, ctx.monotonicTime());
-  answer(
-    client,
-    request,
-    error === undefined ? { outcome: type, value } : { outcome: type, value, error },
-    ctx,
-    time,
-  );
+  const isStateless = type === "ok" && ended.call.isStateless && state.options.writes !== "update";
+  const result = { outcome: type, value, ...(error !== undefined && { error }) };
+  answer(client, request, isStateless ? { outcome: type, isStateless } : result, ctx, time);
 }
 
 function beginWriting({ writing }: CacheState, key: string): void {

@@ -1,7 +1,7 @@
 import { dequeue, enqueue, fifoLength } from "../../base/index.ts";
 import { followSync, type Context } from "../../cluster/index.ts";
 import { answer } from "../answer.ts";
-import { HEARTBEAT } from "../heartbeat.ts";
+import { isProbe } from "../heartbeat.ts";
 import { drop, store } from "./messages.ts";
 import type { QueueState, Sender } from "./state.ts";
 import { isKnown, remember } from "./window.ts";
@@ -9,7 +9,7 @@ import { isKnown, remember } from "./window.ts";
 /** A message arrives, or a question that a queue cannot answer. */
 export function onSend(state: QueueState, sender: Sender, ctx: Context): void {
   const { client, request } = sender;
-  if (request.f === "check" || request.f === HEARTBEAT.f) answer(client, request, { outcome: "ok" }, ctx);
+  if (isProbe(request)) answer(client, request, { outcome: "ok" }, ctx);
   else if (request.f === "read") answer(client, request, { outcome: "fail", error: "unsupported" }, ctx);
   else {
     state.counts.arrived++;

@@ -7,7 +7,7 @@ import {
   type NodeId,
 } from "../../cluster/index.ts";
 import { answer } from "../answer.ts";
-import { HEARTBEAT } from "../heartbeat.ts";
+import { isProbe } from "../heartbeat.ts";
 import { deliver } from "./deliveries.ts";
 import { addMessage } from "./partition-log.ts";
 import { syncToken, type StreamState } from "./state.ts";
@@ -15,7 +15,7 @@ import { syncToken, type StreamState } from "./state.ts";
 /** What changes something is a message. One that comes again is acknowledged, and not appended again. */
 export function onRequest(state: StreamState, client: NodeId, request: ClientRequest, ctx: Context): void {
   const { f, session, id } = request;
-  if (f === "check" || f === HEARTBEAT.f || f === "read") {
+  if (isProbe(request) || f === "read") {
     answer(client, request, f === "read" ? UNSUPPORTED : { outcome: "ok" }, ctx);
     return;
   }

@@ -153,10 +153,10 @@ checks: [delivered, delivered-once]
 
 it("settings without effect are refused, with what they need", () => {
   expect(problemsOf("s: { program: cache, calls: t, jitter: 10% }\nt: {}")).toContain(
-    "4:42 jitter has no effect without `ttl`: no entry ever ends",
+    "4:42 jitter has no effect without `ttl`: no value ever expires",
   );
   expect(problemsOf("s: { program: cache, calls: t, renews: true }\nt: {}")).toContain(
-    "4:42 renews has no effect without `ttl`: no entry ever ends",
+    "4:42 renews has no effect without `ttl`: no value ever expires",
   );
   expect(problemsOf("s: { program: cache, calls: u }\nt: {}")).toContain('4:31 unknown system "u" (s?)');
 });

@@ -1,0 +1,28 @@
+import { expect, it } from "vitest";
+import { metricsOf, outcomesOf, script } from "../answers-of.ts";
+
+it.each(["delete", "update", "behind"])("answers health checks without its backend, writes: %s", (writes) => {
+  const metrics = metricsOf(
+    ["requests of db", "cache evictions", "answered"],
+    `front: { program: balancer, calls: c, checks: {} }
+c: { program: cache, calls: db, entries: 1, writes: ${writes} }
+db: { work: 1ms }`,
+    "people: { calls: front, rate: 5/s, keys: 1, mix: { read: 1 } }",
+    "faults: [{ at: 5s, crash: db }]",
+    "20s",
+  );
+  // The first read is the only request that needs the backend.
+  expect(metrics).toEqual([1, 0, 1]);
+});
+
+it("does not replace a store's value with the cached response of a stateless service", () => {
+  const outcomes = outcomesOf(
+    `s: { calls: [db, memo] }
+db: { program: single-node, nodes: 1 }
+memo: { program: cache, calls: ads }
+ads: { work: 1ms }`,
+    script(["write: [x, 1]", "read: x", "read: x"]),
+  );
+  // A miss and a hit.
+  expect(outcomes).toEqual(["ok 1", "ok 1", "ok 1"]);
+});
