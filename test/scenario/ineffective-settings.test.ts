@@ -96,7 +96,11 @@ const CASES: readonly (readonly [setting: string, scenario: string, ...enablers:
     (setting) =>
       [
         `services.s.${setting}`,
-        scenarioText(`s: { program: balancer, calls: b }, ${BACKEND}`, "", "faults: [{ at: 100ms, crash: b1 }]"),
+        scenarioText(
+          `s: { program: balancer, calls: b }, ${BACKEND}`,
+          "",
+          "faults: [{ at: 100ms, crash: b1 }]",
+        ),
         "network.connections={}",
       ] as const,
   ),

@@ -8,13 +8,13 @@ export const serviceMetrics: readonly Metric[] = [
   count(
     "requests",
     "arrived",
-    "Requests that arrived at services, paused or not, repeated ones included. One that waits for the node's `cpu` counts when its turn comes.",
+    "Requests that arrived at services and balancers, paused or not, repeated ones included. Caches count hits and misses instead. One that waits for the node's `cpu` counts when its turn comes.",
   ),
   count("requests repeated", "repeated", "Requests that arrived and had been sent before."),
   {
     ...sampled(
       "requests waited",
-      "Requests that had to wait for a slot or for a paused node to resume, or for the CPU of a node without slots. Waits for `cores`, bulkheads, disks and locks are not counted.",
+      "Requests that had to wait for a slot or for a paused node to resume, or for the CPU of a node without slots. Waits for `cores`, bulkheads, balancer connections, cache fetches, disks and locks are not counted.",
     ),
     compute(view) {
       const [waited, delayed] = [growth(view, "waited"), growth(view, "delayed")];

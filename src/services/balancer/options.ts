@@ -148,7 +148,9 @@ export const balancerKnobs = {
     ),
   slowStart: duration
     .optional()
-    .describe("time over which the weight of a node that returns to rotation rises linearly from 1% to its full value"),
+    .describe(
+      "time over which the weight of a node that returns to rotation rises linearly from 1% to its full value",
+    ),
   connections: z
     .union([wholeNumber(1).transform((most): z.output<typeof connections> => ({ most })), connections])
     .optional()

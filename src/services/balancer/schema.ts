@@ -24,7 +24,9 @@ export const balancerOptions = z.strictObject({
   weights: z
     .record(z.string(), z.number().min(0).max(1_000))
     .default({})
-    .describe("weights of nodes, by name; default: 1. With `round-robin` and `random`, requests are proportional to weight. `least-connections` and `two-choices` compare requests in flight per unit of weight, and break ties in proportion to weight. Weight 0 excludes a node; hash rules ignore other weights"),
+    .describe(
+      "weights of nodes, by name; default: 1. With `round-robin` and `random`, requests are proportional to weight. `least-connections` and `two-choices` compare requests in flight per unit of weight, and break ties in proportion to weight. Weight 0 excludes a node; hash rules ignore other weights",
+    ),
   shards: wholeNumber(1)
     .optional()
     .describe(
@@ -154,7 +156,8 @@ export function ineffectiveBalancerOptions(written: WrittenBalancer, usage: Usag
     drawsSame: drawsNone,
     weights: !shares.includes(0) && (isAlone || isHashed || areEqual),
     ejects: isAlone || (ejects !== undefined && neverOccur(ejects.on)),
-    "ejects.of": ejects?.failures === 1 && "the first failure ejects a node; it requires `ejects.failures` above 1",
+    "ejects.of":
+      ejects?.failures === 1 && "the first failure ejects a node; it requires `ejects.failures` above 1",
     slowStart:
       isAlone ||
       isHashed ||

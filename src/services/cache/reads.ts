@@ -80,7 +80,8 @@ export function onFetched(
     // A request that joined another one's fetch, or a refresh, counts its wait as queue time.
     else time[TIME_PART.queue] = nowUs - readyUs;
     const { type: outcome, error } = ended;
-    answer(client, request, outcome === "ok" ? found(kept) : { outcome, error }, ctx, time);
+    const result = outcome === "ok" ? found(kept) : { outcome, ...(error !== undefined && { error }) };
+    answer(client, request, result, ctx, time);
   });
 }
 
