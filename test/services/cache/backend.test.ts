@@ -26,3 +26,15 @@ ads: { work: 1ms }`,
   // A miss and a hit.
   expect(outcomes).toEqual(["ok 1", "ok 1", "ok 1"]);
 });
+
+it("reports its own restart to a queue that it consumes", () => {
+  const [longest] = metricsOf(
+    ["longest queue from 10s"],
+    "q: { program: queue, calls: c, lease: 3s }\nc: { program: cache, calls: db }\ndb: { slots: 9, work: 100ms }",
+    "people: { calls: q, rate: 5/s, arrivals: constant, mix: { write: 1 } }",
+    "faults: [{ at: 3050ms, crash: c, for: 1s }]",
+    "20s",
+  );
+  // The consumer is half utilized, so the backlog of the outage is gone by then.
+  expect(longest).toBe(0);
+});
