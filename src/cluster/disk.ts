@@ -104,11 +104,13 @@ export function completeSync(disk: DiskState, interval?: number): void {
   const { pending } = disk;
   const count = sync.upTo - (disk.issued - pending.length);
   if (disk.lying || interval !== undefined) {
-    const done = pending.slice(0, count);
-    const isKept = ({ do: what }: DiskWrite): boolean =>
-      !disk.lying && sync.isReal === true && what === "write";
-    for (const write of done) if (isKept(write)) applyWrite(disk, write);
-    for (const write of done) if (!isKept(write)) disk.lied.push(write);
+    for (const write of pending.slice(0, count)) {
+      if (!disk.lying && sync.isReal === true && write.do === "write") {
+        applyWrite(disk, write);
+        // Otherwise, the next flush would overwrite the cell with an older value.
+        disk.lied = disk.lied.filter((older) => older.do !== "write" || older.cell !== write.cell);
+      } else disk.lied.push(write);
+    }
   } else {
     for (let index = 0; index < count; index++) applyWrite(disk, pending[index]!);
   }
@@ -122,6 +124,12 @@ function writeOut(disk: DiskState, interval: number): void {
     disk.lied = [];
   }
   disk.interval = interval;
+}
+
+/** The disk starts lying. Flushes that were already due are not affected. */
+export function beginLie(disk: DiskState, interval?: number): void {
+  if (interval !== undefined) writeOut(disk, interval);
+  disk.lying = true;
 }
 
 /** The disk stops lying: what it pretended to have kept, it keeps from now on. */

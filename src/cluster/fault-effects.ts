@@ -11,7 +11,7 @@ import type { Condition } from "./network.ts";
 import type { Node } from "./node.ts";
 import type { FaultNote } from "./recorder.ts";
 import { takeStep } from "./planned-steps.ts";
-import { resolveGroups, resolveNodes } from "./select-nodes.ts";
+import { resolveEnds, resolveGroups, resolveNodes } from "./select-nodes.ts";
 import { stallDisk } from "./syncs.ts";
 import { UNUSED_REASONS } from "./unused-faults.ts";
 
@@ -94,9 +94,15 @@ function startFault(cluster: Cluster, fault: Fault, id: number): Impact {
         factor: fault.factor,
       });
     case "load": {
-      const clients = resolveNodes(cluster, fault.nodes).length;
-      const { perUs, overUs } = fault;
-      const impact = putNodesOut(cluster, fault.nodes, { id, kind: "load", perUs: perUs / clients, overUs });
+      const clients = resolveNodes(cluster, fault.nodes).filter(
+        ({ program }) => program.onLoad !== undefined,
+      );
+      const impact = putNodesOut(cluster, fault.nodes, {
+        id,
+        kind: "load",
+        perUs: fault.perUs / clients.length,
+        overUs: fault.overUs,
+      });
       return impact.missed === undefined
         ? impact
         : { ...impact, missed: "these clients have no `rate` to change" };
@@ -198,9 +204,8 @@ function toCondition(cluster: Cluster, fault: LinkFault, id: number): Condition 
     return { id, kind: "partition", groups, links: linksBetween(groups, count) };
   }
   if (fault.do === "partition") return { id, kind: "partition", ...partitionLinks(cluster, fault.groups) };
-  const from = resolveNodes(cluster, fault.from).map((node) => node.id);
-  const to = resolveNodes(cluster, fault.to).map((node) => node.id);
-  const links = linksAcross(from, to, count);
+  const [from, to] = resolveEnds(cluster, fault.from, fault.to);
+  const links = linksAcross(from!, to!, count);
   if (fault.do === "cut") return { id, kind: "cut", links };
   if (fault.do === "slow") return { id, kind: "slow", links, factor: fault.factor, addUs: fault.addUs };
   return { id, kind: fault.do, links, probability: fault.probability };
@@ -255,11 +260,14 @@ function heal(cluster: Cluster, what: "all" | "partitions" | "links"): Impact {
   }
   for (const id of ids) cluster.recorder.note(NO_NODE, "fault-end", `heal ${what}`, id);
   if (ids.size > 0) return { nodes: [] };
-  return {
-    nodes: [],
-    missed: "there is nothing to heal; crashed and paused nodes need `restart` and `resume`",
-  };
+  return { nodes: [], missed: `there is nothing to heal; ${HEAL_SCOPES[what]}` };
 }
+
+const HEAL_SCOPES = {
+  all: "crashed and paused nodes need `restart` and `resume`, and a `disk-stall` or `load` ends only with its `for`",
+  partitions: "`partitions` ends only `partition`, `isolate` and `cut`",
+  links: "`links` ends only `slow`, `lossy`, `duplicate` and `reorder`",
+};
 
 function undo(cluster: Cluster, effect: Effect): void {
   if (effect.do === "lift") {

@@ -3,9 +3,9 @@ import { TRANSACTION, transactionText, valueText, type Value } from "../history/
 
 /**
  * A selection of nodes: names, or words that are resolved when the fault begins. `leader` is the node that is up,
- * leads (as leader, primary or head) in the highest term; `follower` the first replica that is up and is not it; `random` a
- * replica that is up, drawn from the stream `fault`; `all` every replica; `rest` (in groups) every replica
- * that no other group names.
+ * leads (as leader, primary or head) in the highest term; `follower` the first replica that is up, has a role and does not lead;
+ * `random` a replica that is up and not otherwise selected, drawn from the stream `fault`; `all` every replica; `rest` (in groups)
+ * every replica that no other group names.
  */
 export type Selector = readonly string[];
 
@@ -142,7 +142,7 @@ function describeAction(fault: Fault): string {
     case "lossy":
     case "duplicate":
     case "reorder":
-      return `${fault.do} ${words(fault.from)} to ${words(fault.to)} ${Math.round(fault.probability * 1000) / 10}%`;
+      return `${fault.do} ${words(fault.from)} to ${words(fault.to)} ${rounded(fault.probability * 100, 10)}%`;
     case "clock-step":
       return `clock-step ${words(fault.nodes)} ${fault.byUs < 0 ? "" : "+"}${formatDuration(fault.byUs)}`;
     case "clock-drift":
@@ -157,7 +157,7 @@ function describeAction(fault: Fault): string {
       return `change ${words(fault.nodes)}: ${Object.keys(fault.settings).join(", ")}`;
     case "load": {
       const over = fault.overUs === 0 ? "" : ` over ${formatDuration(fault.overUs)}`;
-      return `load ${words(fault.nodes)} to ${Math.round(fault.perUs * 1e9) / 1e3}/s${over}`;
+      return `load ${words(fault.nodes)} to ${rounded(fault.perUs * 1e6, 1000)}/s${over}`;
     }
     case "operation":
       return `operation ${words(fault.nodes)} ${describeOperation(fault)}`;
@@ -205,6 +205,11 @@ function driftWords(ppm: number): string {
   const much = Math.abs(ppm);
   const amount = much < 1_000 ? `${much} ppm` : `${much / 10_000}%`;
   return ppm === 0 ? "none" : `${amount} ${ppm < 0 ? "slow" : "fast"}`;
+}
+
+/** Rounds to a multiple of 1 / `scale`, but keeps at least two significant digits. */
+function rounded(value: number, scale: number): number {
+  return value * scale < 10 ? Number(value.toPrecision(2)) : Math.round(value * scale) / scale;
 }
 
 function slowness(factor: number, addUs: number): string {

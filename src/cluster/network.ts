@@ -290,7 +290,7 @@ export class Network {
     const waitingBytes = (startUs - nowUs) * spec.bandwidth;
     if (spec.bufferBytes !== undefined && waitingBytes + sizeBytes > spec.bufferBytes) {
       if (this.dropReason === DropReason.none) this.dropReason = DropReason.overflow;
-      return startUs - nowUs;
+      return Math.ceil(startUs - nowUs);
     }
     return this.#getOntoWire(spec, pair, nowUs, sizeBytes);
   }
@@ -298,9 +298,10 @@ export class Network {
   #getOntoWire({ bandwidth }: LinkSpec, pair: number, nowUs: number, sizeBytes: number): number {
     if (bandwidth === undefined) return 0;
     const startUs = Math.max(nowUs, this.#busyUntilUs.get(pair) ?? 0);
-    const doneUs = startUs + Math.ceil(sizeBytes / bandwidth);
+    // Only the delay is rounded. Rounding each transmission would limit every link to one message per microsecond.
+    const doneUs = startUs + sizeBytes / bandwidth;
     this.#busyUntilUs.set(pair, doneUs);
-    return doneUs - nowUs;
+    return Math.ceil(doneUs - nowUs);
   }
 
   #startDelays(from: NodeId): Float64Array {
@@ -342,9 +343,7 @@ export class Network {
     let link = isShared ? this.#ordinary[from] : undefined;
     if (link === undefined) {
       const name = `${this.#names[from]!}>${this.#isCrowded ? "*" : this.#names[to]!}`;
-      const { defaults } = this.#spec;
-      const spec =
-        overrides.length === 0 ? defaults : Object.assign({}, defaults, ...overrides.map((one) => one.link));
+      const spec = overrides.reduce((base, one) => withOverride(base, one.link), this.#spec.defaults);
       link = newLink(spec, name, this.#streams.find(`link:${name}`), isShared);
       if (isShared) this.#ordinary[from] = link;
     }
@@ -354,6 +353,14 @@ export class Network {
     }
     return link;
   }
+}
+
+/** An override of `latencyOf` replaces only the kinds of message that it names. */
+function withOverride(base: LinkSpec, override: Partial<LinkSpec>): LinkSpec {
+  const spec = { ...base, ...override };
+  return override.latencyOf === undefined
+    ? spec
+    : { ...spec, latencyOf: { ...base.latencyOf, ...override.latencyOf } };
 }
 
 function newLink(spec: LinkSpec, name: string, stream: StreamState, isShared: boolean): Link {
@@ -418,14 +425,19 @@ function applyCondition(link: Link, condition: Condition): void {
       link.addUs += condition.addUs ?? 0;
       return;
     case "lossy":
-      link.loss = 1 - (1 - link.loss) * (1 - probability);
+      link.loss = either(link.loss, probability);
       return;
     case "duplicate":
-      link.duplicate = Math.max(link.duplicate, probability);
+      link.duplicate = either(link.duplicate, probability);
       return;
     case "reorder":
-      link.reorder = Math.max(link.reorder, probability);
+      link.reorder = either(link.reorder, probability);
   }
+}
+
+/** The probability that at least one of two independent events occurs. */
+function either(p: number, q: number): number {
+  return 1 - (1 - p) * (1 - q);
 }
 
 /** Whether all messages arrive, once and after a delay that is drawn alike for each, with the chances in force. */

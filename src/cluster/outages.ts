@@ -1,9 +1,10 @@
 import { setDrift } from "./clock.ts";
 import type { Cluster } from "./cluster.ts";
 import { requeue, suspendCpu } from "./cpu-queue.ts";
-import { endLie } from "./disk.ts";
+import { beginLie, endLie } from "./disk.ts";
 import { crash, execute, pause, restart, resume } from "./lifecycle.ts";
 import type { Node } from "./node.ts";
+import { flushInterval } from "./syncs.ts";
 import { updateWorkClock } from "./timers.ts";
 import { markUsed } from "./unused-faults.ts";
 
@@ -49,7 +50,7 @@ function apply(cluster: Cluster, node: Node, kind: Outage["kind"]): void {
       if (!isHeld) resume(cluster, node);
       return;
     case "lie":
-      if (isHeld) node.disk.lying = true;
+      if (isHeld) beginLie(node.disk, flushInterval(cluster, node));
       else endLie(node.disk);
       return;
     case "drift":

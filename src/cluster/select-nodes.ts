@@ -5,21 +5,13 @@ import type { Node } from "./node.ts";
 
 /** The nodes that a selector means at this moment, without repetition, in the selector's order. */
 export function resolveNodes(cluster: Cluster, selector: Selector): Node[] {
-  const found = new Set<Node>();
-  for (const word of selector) {
-    for (const node of resolveWord(cluster, word)) found.add(node);
-  }
-  return [...found];
+  return resolveTogether(cluster, [selector])[0]!;
 }
 
 /** The groups of a partition as node ids; `rest` is every replica that no other group has. */
 export function resolveGroups(cluster: Cluster, groups: readonly Selector[]): number[][] {
-  const resolved = groups.map((group) =>
-    resolveNodes(
-      cluster,
-      group.filter((word) => word !== "rest"),
-    ).map((node) => node.id),
-  );
+  const named = groups.map((group) => group.filter((word) => word !== "rest"));
+  const resolved = resolveTogether(cluster, named).map((group) => group.map((node) => node.id));
   const taken = new Set(resolved.flat());
   groups.forEach((group, index) => {
     if (!group.includes("rest")) return;
@@ -30,38 +22,74 @@ export function resolveGroups(cluster: Cluster, groups: readonly Selector[]): nu
   return resolved;
 }
 
-/** `n1`, `leader`, `store`, `store.leader`. */
+/** The senders and receivers of a link fault as node ids. If one end is a single node, `random` at the other end avoids it. */
+export function resolveEnds(cluster: Cluster, from: Selector, to: Selector): number[][] {
+  const ends = [from, to];
+  const isSingle = (end: Selector): boolean =>
+    end.length === 1 && (isRandom(end[0]!) || resolveNodes(cluster, end).length === 1);
+  const resolved = ends.every(isSingle)
+    ? resolveTogether(cluster, ends)
+    : ends.map((end) => resolveNodes(cluster, end));
+  return resolved.map((end) => end.map((node) => node.id));
+}
+
+/** Each `random` draws a node that is up and that no other word of these selectors has selected. */
+function resolveTogether(cluster: Cluster, selectors: readonly Selector[]): Node[][] {
+  const matches = selectors.map((selector) => selector.map((word) => resolveWord(cluster, word)));
+  const taken = new Set(
+    selectors.flatMap((selector, i) =>
+      selector.flatMap((word, j) => (isRandom(word) ? [] : matches[i]![j]!)),
+    ),
+  );
+  const draw = (candidates: readonly Node[]): readonly Node[] => {
+    const free = candidates.filter((node) => !taken.has(node));
+    const random = cluster.kernel.streams.get("fault");
+    const node = free[Math.floor(random() * free.length)];
+    if (node !== undefined) taken.add(node);
+    return listOf(node);
+  };
+  return selectors.map((selector, i) => [
+    ...new Set(selector.flatMap((word, j) => (isRandom(word) ? draw(matches[i]![j]!) : matches[i]![j]!))),
+  ]);
+}
+
+function isRandom(word: string): boolean {
+  return word === "random" || word.endsWith(".random");
+}
+
+/** `n1`, `leader`, `store`, `store.leader`. For `random`, returns the candidates. */
 function resolveWord(cluster: Cluster, word: string): readonly Node[] {
   if (SELECTOR_WORDS.includes(word)) {
     const replicas = cluster.nodes.filter((node) => node.isReplica);
-    return resolveRole(cluster, replicas, word);
+    return resolveRole(replicas, word);
   }
   const node = cluster.nodeNamed(word);
   if (node !== undefined) return [node];
   const dot = word.indexOf(".");
   const group = dot < 0 ? word : word.slice(0, dot);
   const members = cluster.nodes.filter(({ spec }) => spec.group === group);
-  return dot < 0 ? members : resolveRole(cluster, members, word.slice(dot + 1));
+  return dot < 0 ? members : resolveRole(members, word.slice(dot + 1));
 }
 
-function resolveRole(cluster: Cluster, members: readonly Node[], word: string): readonly Node[] {
+function resolveRole(members: readonly Node[], word: string): readonly Node[] {
   switch (word) {
     case "leader":
       return listOf(leaderOf(members));
     case "follower":
-      return listOf(members.find((node) => node.status === "up" && node !== leaderOf(members)));
+      return listOf(followersOf(members).find((node) => node.status === "up"));
     case "followers":
-      return members.filter((node) => node !== leaderOf(members));
+      return followersOf(members);
     case "random":
-      return listOf(
-        randomOf(
-          cluster,
-          members.filter((node) => node.status === "up"),
-        ),
-      );
+      return members.filter((node) => node.status === "up");
     default:
       return members;
   }
+}
+
+/** Nodes of systems without roles, such as services, are not followers. */
+function followersOf(members: readonly Node[]): readonly Node[] {
+  const leader = leaderOf(members);
+  return members.filter((node) => node.program.roleOf !== undefined && node !== leader);
 }
 
 function leaderOf(members: readonly Node[]): Node | undefined {
@@ -76,11 +104,6 @@ function leaderOf(members: readonly Node[]): Node | undefined {
     }
   }
   return leader;
-}
-
-function randomOf(cluster: Cluster, nodes: readonly Node[]): Node | undefined {
-  const random = cluster.kernel.streams.get("fault");
-  return nodes[Math.floor(random() * nodes.length)];
 }
 
 function listOf(node: Node | undefined): readonly Node[] {

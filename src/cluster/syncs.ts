@@ -69,8 +69,12 @@ function scheduleSync(cluster: Cluster, node: Node, doneUs: number, token: numbe
 
 /** The latency of a sync that is issued now, given the disk's own. */
 function slowedSyncUs({ outages }: Node, latencyUs: number): number {
-  let us = latencyUs;
-  for (const outage of outages)
-    if (outage.kind === "slow-disk") us = Math.round(us * outage.factor) + outage.addUs;
-  return us;
+  let factor = 1;
+  let addUs = 0;
+  for (const outage of outages) {
+    if (outage.kind !== "slow-disk") continue;
+    factor *= outage.factor;
+    addUs += outage.addUs;
+  }
+  return Math.round(latencyUs * factor) + addUs;
 }

@@ -39,14 +39,20 @@ const link = {
   latency: distribution.describe("delay of a message"),
   latencyOf: z
     .record(messageKind, distribution)
-    .describe("the same for some kinds of message, by their names, such as AppendEntries"),
+    .describe("delay by kind of message, such as AppendEntries; takes precedence over any `latency`"),
   loss: probability.describe("probability that a message is lost"),
   duplicate: probability.describe("probability that a message arrives twice"),
-  reorder: probability.describe("probability that a message is delayed further, so that others overtake it"),
+  reorder: probability.describe(
+    "probability that a message is delayed further, so that others overtake it; with `fifo` or `connections` they wait for it instead",
+  ),
   reorderBy: distribution.describe("the further delay"),
   fifo: z.boolean().describe("messages arrive in order, as over one TCP connection"),
-  bandwidth: bandwidth.describe("bandwidth of the link; unlimited unless given"),
-  buffer: bytes.describe("bytes that may wait to be sent; further messages are dropped"),
+  bandwidth: bandwidth.describe(
+    "bandwidth from one node to one other node, not shared with other pairs; unlimited unless given. Messages of clients and services have 100 bytes",
+  ),
+  buffer: bytes.describe(
+    "bytes that may wait to be sent, including the message in transmission; a message that does not fit is dropped",
+  ),
 };
 const someOfLink = z.strictObject(link).partial().shape;
 

@@ -50,7 +50,7 @@ const when = {
     .describe("interval at which the fault repeats"),
   until: duration
     .optional()
-    .describe("with `every`: time of the last repetition; the end of the run unless given"),
+    .describe("with `every`: repetitions start before this time, not at it; the end of the run unless given"),
   muted: z.boolean().default(false).describe("true: the fault stays in the plan and has no effect"),
 };
 const span = duration.optional().describe("ends automatically after this duration");
@@ -128,7 +128,11 @@ const faultForms = (known: typeof workloads) => ({
   cut: z.strictObject({ ...when, cut: directed, for: span }),
   heal: z.strictObject({
     ...when,
-    heal: z.enum(["all", "partitions", "links"]).describe("conditions that end"),
+    heal: z
+      .enum(["all", "partitions", "links"])
+      .describe(
+        "`partitions` ends partition, isolate and cut; `links` ends slow, lossy, duplicate and reorder; `all` ends both, and slow-node, clock-drift, disk-slow and disk-lose",
+      ),
   }),
   slow: z.strictObject({
     ...when,
@@ -163,7 +167,7 @@ const faultForms = (known: typeof workloads) => ({
   "clock-drift": z.strictObject({
     ...when,
     "clock-drift": selector.describe(
-      "nodes whose wall clock and timers drift; services and clients are not affected",
+      "nodes whose wall clock drifts, as do timers that are set during the fault; services and clients are not affected",
     ),
     by: drift,
     for: span,
@@ -182,7 +186,9 @@ const faultForms = (known: typeof workloads) => ({
   }),
   "disk-lose": z.strictObject({
     ...when,
-    "disk-lose": selector.describe("nodes whose disk acknowledges syncs and keeps nothing"),
+    "disk-lose": selector.describe(
+      "nodes whose disk acknowledges syncs, but loses these writes if the node crashes before the fault ends",
+    ),
     for: span,
   }),
   "slow-node": z.strictObject({
@@ -211,7 +217,9 @@ const faultForms = (known: typeof workloads) => ({
     change: selector.describe("clients or services that get other settings while they run"),
     to: z
       .strictObject({
-        policy: callPolicy.describe("of clients that have a policy"),
+        policy: callPolicy.describe(
+          "of clients that have a policy; replaces the whole policy and resets its state",
+        ),
         slots: wholeNumber(1, 100_000).describe("of a service; requests in service finish first"),
         work: distribution.describe("of a service, cache or balancer; applies to requests that start later"),
         queue: z
@@ -312,15 +320,17 @@ export const nemesisSchema = z
       .array(z.enum(NEMESIS_KINDS))
       .min(1)
       .default(["crash", "pause", "partition", "cut", "slow", "lossy"])
-      .describe("kinds of fault, each equally likely"),
+      .describe("kinds of fault, each equally likely; see faults.md for their targets and sizes"),
     every: distribution
       .prefault("exponential(2s)")
       .describe("time from one fault to the next; on average at most 10,000 faults a run"),
     for: distribution.prefault("exponential(1s)").describe("duration of a fault"),
-    from: duration.prefault("0").describe("time of the first possible fault"),
+    from: duration.prefault("0").describe("start time; the first fault follows after one `every`"),
     until: duration
       .optional()
-      .describe("time after the last fault; then all is healed, resumed and restarted"),
+      .describe(
+        "end time; applies `heal: all`, `resume: all` and `restart: all`, which also affect `faults` and nodes that are `down`. Clock steps remain",
+      ),
     quiet: duration
       .optional()
       .describe("instead of `until`: time without faults before the end of the run; 5s unless given"),

@@ -1,5 +1,6 @@
 import { valuesOf } from "../base/index.ts";
 import { describeFault, whyMissed, type Cluster } from "../cluster/index.ts";
+import { toFault } from "./fault-plan.ts";
 import { placeOfPath } from "./place-of-path.ts";
 import { planOf } from "./plan.ts";
 import type { Scenario } from "./scenario.ts";
@@ -42,6 +43,16 @@ export function missedFaults(scenario: Scenario, seed: string, cluster: Cluster)
   for (const { entry, atUs, fault, muted } of entries)
     if (atUs > scenario.untilUs && !muted)
       add(entry, atUs, describeFault(fault), "the drawn time is after the end of the run");
+  const planned = new Set(entries.map(({ entry }) => entry));
+  faults.forEach((fault, entry) => {
+    if (!planned.has(entry) && !fault.muted)
+      add(
+        entry,
+        fault.until ?? scenario.untilUs,
+        describeFault(toFault(fault)),
+        "the drawn time is not before `until`",
+      );
+  });
   return Array.from(missed.values());
 }
 

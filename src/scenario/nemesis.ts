@@ -1,5 +1,6 @@
 import type { Fault, PlannedFault } from "../cluster/index.ts";
 import { drawUs, meanUs, type RandomStream } from "../kernel/index.ts";
+import { earliestUs } from "./fault-plan.ts";
 import type { Nemesis, NemesisKind } from "./fault-schema.ts";
 
 /** The last 5 s are without faults unless the document says otherwise: the system can recover. */
@@ -13,6 +14,11 @@ const STOP_AFTER = 2 * MOST_STRIKES;
 export function expectStrikes(nemesis: Nemesis, untilUs: number): number {
   const gapUs = Math.max(1, meanUs(nemesis.every));
   return Math.max(0, (endOf(nemesis, untilUs) - nemesis.from) / gapUs);
+}
+
+/** Whether the earliest possible fault falls before the end of the nemesis. */
+export function canStrike(nemesis: Nemesis, untilUs: number): boolean {
+  return nemesis.from + Math.max(1, earliestUs(nemesis.every)) < endOf(nemesis, untilUs);
 }
 
 function endOf(nemesis: Nemesis, untilUs: number): number {
@@ -30,6 +36,7 @@ export function planNemesis(
   random: RandomStream,
 ): PlannedFault[] {
   const endUs = endOf(nemesis, untilUs);
+  if (!canStrike(nemesis, untilUs)) return [];
   const planned: PlannedFault[] = [];
   let atUs = nemesis.from;
   while (planned.length < STOP_AFTER) {

@@ -222,6 +222,7 @@ describe.for(CASES)("%s (%#)", ([text, source, ...enablers]) => {
 
 it.each([
   ["nemesis: {}", "`nemesis` has no effect"],
+  ["nemesis: { quiet: 0s, every: 1h }", "`nemesis` has no effect"],
   ["nemesis: { quiet: 0s, kinds: [crash, disk-stall] }", "`nemesis.kinds[1]` (disk-stall) has no effect"],
   ["nemesis: { quiet: 0s, kinds: [partition] }", "`nemesis.kinds[0]` (partition) has no effect"],
   ["faults: [{ at: 1ms, isolate: s1 }]", "only links between replicas"],

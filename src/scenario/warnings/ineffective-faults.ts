@@ -1,7 +1,7 @@
 import { formatDuration } from "../../base/index.ts";
 import { earliestUs } from "../fault-plan.ts";
 import type { FaultEntry, NemesisKind } from "../fault-schema.ts";
-import { expectStrikes } from "../nemesis.ts";
+import { canStrike } from "../nemesis.ts";
 import { hasPath } from "../place-of-path.ts";
 import { isSystem, settingsOf, type Owner, type Topology } from "./topology.ts";
 
@@ -84,9 +84,9 @@ function ofNemesis(topology: Topology): string[] {
   const { document, untilUs, written } = topology.scenario;
   const { nemesis } = document;
   if (nemesis === undefined) return [];
-  if (expectStrikes(nemesis, untilUs) === 0)
+  if (!canStrike(nemesis, untilUs))
     return [
-      "`nemesis` has no effect: there is no time between `from` and `until`; by default, the last 5s are `quiet`.",
+      "`nemesis` has no effect: its first fault, at `from` plus `every`, is not before `until`; by default, the last 5s are `quiet`.",
     ];
   // The default kinds include crashes, which always apply.
   if (!hasPath(written, ["nemesis", "kinds"])) return [];
