@@ -138,9 +138,8 @@ function findings(
       const fraction = `${formatPercent(1 - share)} of runs`;
       const interval = `between ${from} and ${to} with ${formatPercent(confidence)} confidence`;
       // No run has a value between two whole numbers.
-      const threshold = isWhole
-        ? `as ${parameter} ${result.holds === "up-to" ? "rises" : "falls"}, it starts to fail in more than ${fraction} ${interval}`
-        : `at ${parameter} = ${rounded(point!)} it fails in ${fraction} (${interval})`;
+      const place = isWhole ? interval : `at about ${rounded(point!)} (${interval})`;
+      const threshold = `as ${parameter} ${result.holds === "up-to" ? "rises" : "falls"}, it starts to fail in more than ${fraction} ${place}`;
       return [
         `${share === USUAL_SHARE ? "Median threshold" : "Threshold"}${scope}: ${threshold}.`,
         ...(result.assumes === "logistic"

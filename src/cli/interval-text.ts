@@ -58,6 +58,15 @@ export function metricText(name: string, mean: MeanOfRuns, all: number): readonl
   return [...shareText({ ...mean, held }, mean.runs), excludedText(mean, all).join("; ")];
 }
 
+/** Formats a requested precision. It is relative to the mean, except for a boolean metric. */
+export function formatPrecision(precision: number, metrics: readonly string[]): string {
+  const percent = `±${formatPercent(precision)}`;
+  const booleans = metrics.filter(isYesOrNo);
+  if (booleans.length === 0) return percent;
+  const points = percent.replace("%", precision === 0.01 ? " percentage point" : " percentage points");
+  return booleans.length === metrics.length ? points : `${percent} (${points} for ${booleans.join(", ")})`;
+}
+
 /** Describes the runs that a mean leaves out; empty if there are none. */
 function excludedText({ runs, missing }: MeanOfRuns, all: number): string[] {
   const of = (count: number, what: string): string[] =>

@@ -14,7 +14,14 @@ import { conduct, type Conducted } from "./conduct.ts";
 import { startUp, ENDED_TEXT } from "./ending.ts";
 import { EXIT, worse, type ExitCode } from "./exit-code.ts";
 import { readLessonBeside } from "./files.ts";
-import { metricText, shareText, stoppedEarlyText, table, unattainableText } from "./interval-text.ts";
+import {
+  formatPrecision,
+  metricText,
+  shareText,
+  stoppedEarlyText,
+  table,
+  unattainableText,
+} from "./interval-text.ts";
 import { readPositive } from "./limits.ts";
 import { asMetricErrors } from "./metric-option.ts";
 import { CONFIDENCE, type Repeat } from "./precision-options.ts";
@@ -134,7 +141,7 @@ function precisionText(result: ReplicationResult, ended: Conducted["ended"], max
   if (precision === undefined) return cut === "" ? "as many runs as asked" : cut;
   if (Object.keys(result.metrics).length === 0)
     return `not applicable: the scenario names no metrics (see --metric)${cut === "" ? "" : `; ${cut}`}`;
-  const wanted = `±${formatPercent(precision)}`;
+  const wanted = formatPrecision(precision, Object.keys(result.metrics));
   const most = slowest === undefined ? "" : `; ${slowest} needs the most runs`;
   if (isPrecise === true) return `${wanted} reached${most}`;
   const stopped =

@@ -25,6 +25,7 @@ import { causesOf } from "./causes.ts";
 import { ENDED_TEXT, withEnding, type Ending } from "./ending.ts";
 import { EXIT, exitCodeOf, worse, type ExitCode } from "./exit-code.ts";
 import { replayPrefix } from "./interrupted-run.ts";
+import { digits } from "./interval-text.ts";
 import { asMetricErrors, metricOption } from "./metric-option.ts";
 import {
   checkMark,
@@ -255,7 +256,9 @@ function describeResult(
   const { invoke, ok, fail, info } = result.operations;
   const inFlight = invoke - ok - fail - info;
   const checks = [...reportedChecks(result.checks), ...(result.skippedChecks ?? [])];
-  const marks = checks.map(checkMark);
+  const marks = checks.map((check) =>
+    result.skippedChecks?.includes(check) === true ? "– not checked" : checkMark(check),
+  );
   const width = marks.reduce((most, mark) => Math.max(most, mark.length), 0);
   return [
     title,
@@ -321,7 +324,10 @@ function hintAtExpectation({ checks, claims }: RunResult): string[] {
 }
 
 export function metricText(name: string, value: number): string {
-  return `${Math.round(value * 1000) / 1000} ${unitOfMetric(name)}`.trimEnd();
+  const rounded = Math.round(value * 1000) / 1000;
+  // An availability of 0.9999 is not 1.
+  const text = Number.isInteger(rounded) && rounded !== value ? digits(value, 0) : rounded;
+  return `${text} ${unitOfMetric(name)}`.trimEnd();
 }
 
 function section(heading: string, lines: readonly string[]): string[] {

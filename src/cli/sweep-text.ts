@@ -7,6 +7,7 @@ import { ENDED_TEXT } from "./ending.ts";
 import {
   digits,
   durationLines,
+  formatPrecision,
   metricText,
   shareText,
   stoppedEarlyText,
@@ -158,7 +159,7 @@ function countsText(cells: readonly CellResult[]): string {
 }
 
 function precisionText(precision: number, cells: readonly CellResult[]): string {
-  const wanted = `±${formatPercent(precision)}`;
+  const wanted = formatPrecision(precision, Object.keys(cells[0]?.metrics ?? {}));
   const missing = cells.filter(({ isPrecise }) => isPrecise === false);
   if (missing.length === 0) return `${wanted} reached`;
   return `${wanted} not reached by ${missing.map((cell) => `${nameOf(cell)} (${unattainableText(cell).join(", ") || (cell.slowest ?? "no run")})`).join(", ")}`;

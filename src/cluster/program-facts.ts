@@ -45,6 +45,8 @@ export interface ProgramFacts<O = unknown> {
   ineffectiveOptions?(options: O, usage: Usage): Ineffective;
   /** True when it answers before it calls: requests may go round in a circle through it. */
   readonly answersFirst?: true;
+  /** The number of consumer groups that each get every message. Its measures are sums over them. Default: 1. */
+  consumerGroups?(options: O): number;
   /** Whether it acknowledges writes before it passes them on, although its reads may wait for a call. */
   defersWrites?(options: O): boolean;
   /** Kinds of workload whose operations it answers; those that read and write keys unless given. */

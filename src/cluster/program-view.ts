@@ -58,6 +58,12 @@ export interface Measure {
    */
   readonly role?: "backlog" | "lag" | "in-flight" | "warmth" | "burst" | "completed" | "dropped";
   /**
+   * How a run's summary counts the measure of a queue or a stream, if at all.
+   * - `discarded`: accepted messages that will not be processed. Each message counts at most once.
+   * - `refused`: sends that were rejected. The sender knows, and may try again.
+   */
+  readonly fate?: "discarded" | "refused";
+  /**
    * What `measureNode` adds for requests that wait for the paused node, which its program has not seen yet.
    * - `requests`: their number, to a level.
    * - `time`: the time that they have waited in µs, to a total.

@@ -14,6 +14,7 @@ export {
   findDrainingBurst,
   findFillingCache,
   findGrowingBacklog,
+  formatSystem,
   findStandingBacklog,
 } from "./recovery/backlogs.ts";
 export type { ClientGroupEvidence, RecoveryEvidence, SystemEvidence } from "./recovery/evidence.ts";

@@ -11,13 +11,13 @@ import { computeCoverage, computeMetric } from "./metrics/compute-metric.ts";
 import { countUndelivered, deliveriesOf, DELIVERY_CHECKS, isUpdate } from "./delivery.ts";
 import { discarded } from "./metrics/discarded.ts";
 import type { ExtraRunOptions } from "./metrics/extra-run.ts";
-import { lostUpdates } from "./metrics/lost-updates.ts";
+import { hasSizedUpdates, lostUpdates } from "./metrics/lost-updates.ts";
 import type { RunView } from "./metrics/metric.ts";
 import { costValue } from "./metrics/objective-value.ts";
 import { recoveryOfView } from "./metrics/recovery.ts";
 import { outcomesOfRun } from "./metrics/operation-metrics.ts";
 import { countOverdue } from "./metrics/overdue.ts";
-import { discardedMessages, growingBacklog, pendingReaction } from "./metrics/recovery-evidence.ts";
+import { discardsOf, growingBacklog, pendingReaction } from "./metrics/recovery-evidence.ts";
 import { runChecks } from "./run-check.ts";
 import { worstVerdict, type Scenario, type Verdict } from "./scenario.ts";
 import { findSkippedChecks, hasUnstoredWrites } from "./skipped-checks.ts";
@@ -108,7 +108,8 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
   const skippedChecks = findSkippedChecks(scenario);
   const isCounting = done && options.countsDiscarded === true && counted === undefined;
   const isAsked = scenario.metrics.some(({ text }) => text === discarded.name);
-  const lost = isCounting ? discarded.compute(view) : null;
+  const countsLoss = isCounting && !hasUnstoredWrites(scenario);
+  const lost = countsLoss ? discarded.compute(view) : null;
   const recovery = done ? recoveryOfView(view) : undefined;
   const costs =
     done && options.isObjective === true
@@ -124,34 +125,37 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
     return covered === undefined ? [] : [[metric.text, covered] as const];
   });
   const { document } = scenario;
-  // Where there is a recovery verdict, it reports backlogs, unless a delivery check would lead the summary.
-  const mayHideUndelivered =
+  const hasDeliveryCheck = checks.some(({ name }) => Object.hasOwn(DELIVERY_CHECKS, name));
+  const deliveries =
     done &&
     counted === undefined &&
-    cluster.nodes.some(({ program }) => program.owes !== undefined) &&
-    ((isCounting && recovery === undefined) ||
-      checks.some(({ name }) => Object.hasOwn(DELIVERY_CHECKS, name)));
-  const hasAcknowledged = isCounting && view.operations.some((one) => isUpdate(one) && one.type === "ok");
+    (isCounting || hasDeliveryCheck) &&
+    cluster.nodes.some(({ program }) => program.owes !== undefined)
+      ? deliveriesOf(cluster, view.notes, view.operations)
+      : [];
+  const requests = outcomesOfRun(view);
+  const hasInFlight = requests.started > requests.succeeded + requests.failed;
+  // Counting takes a pass over the history, which the runs of an experiment make only if they did not recover.
+  const countsOverdue = done && (options.countsDiscarded === true || recovery?.kind === "not-recovered");
+  const hasAcknowledged = countsLoss && view.operations.some((one) => isUpdate(one) && one.type === "ok");
   const growth = done && recovery === undefined ? growingBacklog(cluster) : undefined;
   const pending = growth === undefined ? undefined : pendingReaction(cluster, 0);
   const summary = summarizeRun({
     checks,
     claims,
-    requests: outcomesOfRun(view),
+    requests,
+    mismatches: countMismatches(view),
     recovery,
-    overdue: recovery?.kind === "not-recovered" ? countOverdue(view) : 0,
+    overdue: countsOverdue && hasInFlight ? countOverdue(view) : undefined,
     growingBacklog: pending === undefined ? growth : `${growth!}, but ${pending}`,
-    lostUpdates:
-      isCounting && !hasUnstoredWrites(scenario)
-        ? (lost ?? lostUpdates.compute(view) ?? undefined)
-        : undefined,
-    countsDiscarded: typeof lost === "number",
+    lostUpdates: countsLoss ? (lost ?? lostUpdates.compute(view) ?? undefined) : undefined,
+    lossKind: lost !== null ? "discarded" : countsLoss && hasSizedUpdates(view) ? "amount" : "updates",
     whyLossIsUnknown: hasAcknowledged && lost === null ? discarded.whyUnknown!(view) : undefined,
-    undelivered: mayHideUndelivered
-      ? countUndelivered(deliveriesOf(cluster, view.notes, view.operations), view.untilUs)
-      : 0,
+    // Where there is a recovery verdict, it reports backlogs, unless a delivery check would lead the summary.
+    undelivered: recovery === undefined || hasDeliveryCheck ? countUndelivered(deliveries, view.untilUs) : 0,
     skippedChecks,
-    discardedMessages: discardedMessages(cluster),
+    discards: discardsOf(cluster),
+    duplicates: deliveries.map(({ system, doubled }) => [doubled.length, `in "${system}"`]),
     stoppedEarly: done ? undefined : `at ${untilUs / 1e6} s of ${cluster.spec.untilUs / 1e6} s`,
     isAboutChecks: document.services === undefined || document.checks !== undefined,
   });
@@ -171,6 +175,15 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
     verdict: worstVerdict(verdicts),
     ...(isAsked || lost === null || lost === 0 ? {} : { discarded: lost }),
   };
+}
+
+/** Counts the compare-and-sets that found another value. */
+function countMismatches({ counted, operations }: RunView): number {
+  if (counted === undefined)
+    return operations.filter((one) => one.f === "cas" && one.type === "fail" && one.error === undefined)
+      .length;
+  const { ok, latency } = sumCounts(counted.tallies[0]!.counts, "cas");
+  return latency.count - ok;
 }
 
 /** True when checks were asked for and none of them applies. A run that only counts is not meant to be judged. */

@@ -5,6 +5,7 @@ import { formatRecovery, type Recovery } from "../metrics/index.ts";
 import type { CheckResult } from "./checks.ts";
 import type { ClaimResult } from "./claims/claim.ts";
 import type { Outcomes } from "./metrics/operation-metrics.ts";
+import type { Discards } from "./metrics/recovery-evidence.ts";
 import type { CheckVerdict } from "./scenario.ts";
 
 /** One finding about a run. Plain data. */
@@ -22,21 +23,30 @@ export interface Summary extends Conclusion {
   readonly others: readonly Conclusion[];
 }
 
+/** A count of one system, and the words that name that system. */
+type SystemCount = readonly [count: number, where: string];
+
 interface RunFacts {
   readonly checks: readonly CheckResult[];
   readonly claims: readonly ClaimResult[];
   readonly requests: Outcomes;
   readonly recovery?: Recovery | undefined;
-  /** In a run without recovery: the requests in flight at the end that are older than any completed one. */
-  readonly overdue?: number;
+  /** The requests in flight at the end that are older than any completed one of their kind. Undefined if they were not counted. */
+  readonly overdue?: number | undefined;
+  /** Operations that the history lists as `fail` although they got a response: compare-and-sets that found another value. */
+  readonly mismatches?: number;
   /** Describes a backlog that is still growing at the end of a run that has no recovery verdict. */
   readonly growingBacklog?: string | undefined;
-  /** Messages dropped, dead-lettered or refused, by queue or stream. */
-  readonly discardedMessages?: ReadonlyMap<string, number>;
+  readonly discards?: readonly Discards[];
+  /** For each store with a log, the number of updates that it applied more than once. */
+  readonly duplicates?: readonly SystemCount[];
   /** Acknowledged updates that the store no longer has. Undefined if they were not counted. */
   readonly lostUpdates?: number | undefined;
-  /** Whether `lostUpdates` is the metric `discarded`, which includes overwritten updates, instead of `lost-updates`. */
-  readonly countsDiscarded?: boolean;
+  /**
+   * What `lostUpdates` counts. `discarded` is that metric, which includes overwritten updates. The others are the metric `lost-updates`:
+   * `updates`, or `amount` if it includes counter increments or insertions of a size other than 1.
+   */
+  readonly lossKind?: "discarded" | "updates" | "amount";
   /** Why lost updates cannot be counted, although some updates were acknowledged. */
   readonly whyLossIsUnknown?: string | undefined;
   /** Updates that a queue, a stream or a cache has yet to deliver, if some have waited for long. */
@@ -62,7 +72,7 @@ const MAX_NORMAL_IN_FLIGHT = 0.05;
 export function summarizeRun(facts: RunFacts): Summary {
   const checks = concludeChecks(facts.checks);
   const recovery = facts.recovery && concludeRecovery(facts.recovery);
-  const requests = concludeRequests(facts.requests, facts.overdue ?? 0);
+  const requests = concludeRequests(facts);
   const stopped: Conclusion | undefined =
     facts.stoppedEarly === undefined
       ? undefined
@@ -85,11 +95,14 @@ export function summarizeRun(facts: RunFacts): Summary {
           title: "Backlog is still growing at the end",
           detail: facts.growingBacklog,
         },
-    concludeDiscards(facts.discardedMessages ?? new Map()),
+    concludeDiscards(facts),
     concludeUndelivered(facts),
     checksLead ? checks : undefined,
     recovery,
+    requests?.status === "ok" ? undefined : requests,
+    concludeCounts(facts.duplicates ?? [], "update", "applied more than once"),
     requests,
+    concludeRefusals(facts),
     checks,
     facts.whyLossIsUnknown === undefined
       ? undefined
@@ -106,7 +119,7 @@ export function summarizeRun(facts: RunFacts): Summary {
   // A check that passes says nothing about the requests that got no response.
   if (main === checks && main.status === "ok" && !isHealthy)
     return {
-      status: "degraded",
+      status: requests.status === "unknown" ? "unknown" : "degraded",
       title: `${main.title}; ${requests.title}`,
       detail: requests.detail,
       others: others.filter((one) => one !== requests),
@@ -197,12 +210,22 @@ function concludeRecovery(recovery: Recovery): Conclusion {
   return { status, title, detail: reason };
 }
 
-function concludeLoss({ lostUpdates: count = 0, countsDiscarded = false }: RunFacts): Conclusion | undefined {
+function concludeLoss({ lostUpdates: count = 0, lossKind = "updates" }: RunFacts): Conclusion | undefined {
   if (count === 0) return undefined;
-  const title = `${counted(count, "acknowledged update")} ${countsDiscarded ? "discarded" : "lost"}`;
-  const fate = countsDiscarded
-    ? "lost before they reached the store or dropped by it, whether or not later writes replaced them"
-    : "missing from the final state";
+  const updates = counted(count, "acknowledged update");
+  const [title, fate] = (
+    {
+      discarded: [
+        `${updates} discarded`,
+        "lost before they reached the store or dropped by it, whether or not later writes replaced them",
+      ],
+      updates: [`${updates} lost`, "missing from the final state; the count is a lower bound"],
+      amount: [
+        "Acknowledged updates lost",
+        `missing from the final state; their sizes (counter increments or characters) add up to at least ${count}`,
+      ],
+    } as const
+  )[lossKind];
   return { status: "failed", title, detail: `reported to clients as successful, but ${fate}` };
 }
 
@@ -213,17 +236,53 @@ function concludeUndelivered({ undelivered = 0 }: RunFacts): Conclusion | undefi
   return { status: "degraded", title: `${counted(undelivered, "update")} undelivered`, detail };
 }
 
-function concludeDiscards(counts: ReadonlyMap<string, number>): Conclusion | undefined {
-  const total = Array.from(counts.values()).reduce((sum, count) => sum + count, 0);
-  if (total === 0) return undefined;
-  const detail = `dropped, lost, dead-lettered or refused by ${Array.from(counts.keys(), (name) => `"${name}"`).join(", ")}`;
-  return { status: "degraded", title: `${counted(total, "message")} discarded`, detail };
+function concludeDiscards({ discards = [] }: RunFacts): Conclusion | undefined {
+  const counts = discards.map(({ name, discarded, consumerGroups }): SystemCount => [
+    discarded,
+    consumerGroups > 1
+      ? `in "${name}", for the worst of its ${consumerGroups} consumer groups`
+      : `dropped, lost or dead-lettered by "${name}"`,
+  ]);
+  const isLowerBound = discards.some(({ discarded, consumerGroups }) => discarded > 0 && consumerGroups > 1);
+  return concludeCounts(counts, "message", "discarded", isLowerBound);
 }
 
-function concludeRequests({ started, succeeded, failed }: Outcomes, overdue: number): Conclusion | undefined {
+function concludeRefusals({ discards = [] }: RunFacts): Conclusion | undefined {
+  const full = discards.filter(({ refused }) => refused > 0);
+  if (full.length === 0) return undefined;
+  const total = full.reduce((sum, { refused }) => sum + refused, 0);
+  const detail = `no room in ${full.map(({ name }) => `"${name}"`).join(", ")}; every attempt counts, even if a retry succeeded`;
+  return { status: "degraded", title: `${counted(total, "send")} refused`, detail };
+}
+
+/** States the largest count. The counts are not added, because the same message or update can count in several systems. */
+function concludeCounts(
+  all: readonly SystemCount[],
+  noun: string,
+  fate: string,
+  isLowerBound = false,
+): Conclusion | undefined {
+  const counts = all.filter(([count]) => count > 0);
+  if (counts.length === 0) return undefined;
+  const most = counts.reduce((max, [count]) => Math.max(max, count), 0);
+  const title = `${isLowerBound || counts.length > 1 ? "At least " : ""}${counted(most, noun)} ${fate}`;
+  const detail = counts.map(([count, where]) => `${count} ${where}`).join("; ");
+  return { status: "degraded", title, detail };
+}
+
+function concludeRequests(facts: RunFacts): Conclusion | undefined {
+  const { requests, overdue = 0, mismatches = 0 } = facts;
+  const { started, succeeded, failed } = requests;
   if (started === 0) return undefined;
   const inFlight = started - succeeded - failed;
-  const detail = `${succeeded} succeeded, ${failed} failed or timed out${inFlight === 0 ? "" : `, ${inFlight} in flight`}`;
+  const detail = [
+    `${succeeded} succeeded, ${failed} failed or timed out${inFlight === 0 ? "" : `, ${inFlight} in flight`}`,
+    ...(mismatches === 0
+      ? []
+      : [
+          `${counted(mismatches, "compare-and-set")} found another value, which is "fail" in the history but a valid response`,
+        ]),
+  ].join("; ");
   if (succeeded === 0)
     return {
       status: "failed",
@@ -236,7 +295,15 @@ function concludeRequests({ started, succeeded, failed }: Outcomes, overdue: num
   // Overdue requests may never complete, and blocked clients send no more that could fail.
   const mayBeStuck = fraction >= MIN_OK_AVAILABILITY && overdue > 0;
   const isOk = fraction >= MIN_OK_AVAILABILITY && !mayBeStuck;
-  const status = isOk ? "ok" : fraction >= MIN_DEGRADED_AVAILABILITY ? "degraded" : "failed";
+  // A run that is short compared with the latency also ends with many requests in flight.
+  const isCensored =
+    hasBacklog &&
+    succeeded / (succeeded + failed) >= MIN_OK_AVAILABILITY &&
+    facts.overdue === 0 &&
+    facts.growingBacklog === undefined &&
+    facts.recovery?.kind !== "not-recovered";
+  const severity = fraction >= MIN_DEGRADED_AVAILABILITY ? "degraded" : "failed";
+  const status = isOk ? "ok" : isCensored ? "unknown" : severity;
   // Rounded down, so that 100% means every request.
   const percent = toPercent(succeeded / total, 1, Math.floor);
   const amount = total < 100 || percent === 0 ? `${succeeded} of ${total}` : `${percent}% of`;
@@ -246,7 +313,7 @@ function concludeRequests({ started, succeeded, failed }: Outcomes, overdue: num
     return {
       status,
       title: `${title}, but ${overdue} did not complete`,
-      detail: `${detail} on a system that has not recovered`,
+      detail: `${detail}; ${overdue} waited for longer than any completed request of the same client group and operation`,
     };
   if (!hasBacklog || failed === 0) return { status, title, detail };
   // The `answered` metric excludes requests in flight, so its value differs from the title's.

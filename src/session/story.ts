@@ -31,8 +31,8 @@ const LASTING_EFFECT = /^(clock-step|drop-message|delay-message) /;
 
 /**
  * The causes of a violation, in order of time: the calls of its witness and who answered them, the faults that could
- * matter, who led, and what the replicas held when the answer was given. Where no event shows the violation, replicas
- * disagree at the end of the run: the story is that of the first key on which they do.
+ * matter, who led, and what the replicas held when the answer was given. Where no event shows the violation, the story ends
+ * with the final state of the witness's key or, without a witness, of the first key on which replicas disagree.
  */
 export function storyOf(
   { event, witness = [] }: Pick<CheckView, "event" | "witness">,
@@ -40,11 +40,9 @@ export function storyOf(
 ): StoryLine[] {
   const { cluster } = run;
   const end = event ?? cluster.events - 1;
-  const key = event === undefined ? differingKey(cluster) : undefined;
-  const calls =
-    event === undefined
-      ? updatesOf(key, cluster)
-      : callsOf(witness.flatMap((at) => valueAt(cluster.history, at) ?? []));
+  const entries = witness.flatMap((at) => valueAt(cluster.history, at) ?? []);
+  const key = event === undefined ? (entries[0]?.key ?? differingKey(cluster)) : undefined;
+  const calls = event === undefined && entries.length === 0 ? updatesOf(key, cluster) : callsOf(entries);
   const from = calls.reduce(
     (first, { invoke }) => Math.min(first, invoke.event),
     calls.length === 0 ? 0 : end,
@@ -166,6 +164,7 @@ function callText({ f, key = "", value }: RecordedEntry): string {
 
 function answerText({ f }: RecordedEntry, { type, value, error = "" }: RecordedEntry): string {
   if (type === "info") return "nothing certain";
+  if (type === "fail" && f === "cas" && error === "") return "found another value";
   if (type === "fail") return error === "" ? "refused" : `refused, ${error}`;
   if (f === TRANSACTION) return transactionText(value, true);
   return f === "read" ? shortText(value) || "nothing" : "done";

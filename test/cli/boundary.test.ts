@@ -61,7 +61,9 @@ describe("lightcone boundary", () => {
     const { code, out } = await run("boundary", "small.yaml", ...args);
     expect(code).toBe(2);
     expect(out).toContain("No safe value yet");
-    expect(out).toMatch(/Threshold for runs of 2s: at workload.rate = \S+ it fails in 10% of runs/);
+    expect(out).toMatch(
+      /Threshold for runs of 2s: as workload.rate rises, it starts to fail in more than 10% of runs at about \S+/,
+    );
     expect(out).toContain("That is wider than the ±0.01% asked for");
     expect(out).toContain("--share 90%");
   });

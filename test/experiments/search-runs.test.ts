@@ -327,9 +327,9 @@ describe.each(["full", "metrics"])("a service that is slower than the run, recor
       expect(evaluate("metric(answered) > 0.99", "work: 30s, slots: 1000", clients, more).held).toBe(false);
   });
 
-  it("does not fail an objective because closed-loop clients wait for it", () => {
+  it("meets an objective although closed-loop clients wait for it", () => {
     const clients = "nodes: 4, think: 10ms, policy: {}";
-    expect(evaluate("metric(latency p99) < 9s", "work: 8s, slots: 1000", clients, run).held).toBeUndefined();
+    expect(evaluate("metric(latency p99) < 9s", "work: 8s, slots: 1000", clients, run).held).toBe(true);
   });
 
   it("meets its objective however the number of requests in flight varies", () => {

@@ -272,3 +272,79 @@ ${rest}`;
     }
   });
 });
+
+describe("a count in the summary", () => {
+  const findings = (text: string) => {
+    const { summary } = run(text);
+    return [summary, ...summary.others];
+  };
+  const titles = (text: string): string[] => findings(text).map(({ title }) => title);
+  const stream = (settings: string, work: string): string => `services:
+  s: { program: stream, partitions: 1, ${settings} groups: { g: { calls: u }, h: { calls: v }, i: { calls: w } } }
+  u: { work: ${work} }
+  v: { work: ${work} }
+  w: { work: ${work} }
+clients: { c: { calls: s, rate: 10/s, arrivals: constant, mix: { write: 1 } } }
+run: { until: 35s }`;
+
+  it("includes a message once, however many consumer groups lose it", () => {
+    // All but the last 2 s of the 20 s pause expire: 18 s at 10 messages per second.
+    const pause = "faults: [{ at: 5s, pause: [u, v, w], for: 20s }]";
+    expect(titles(`${stream("retention: 2s,", "5ms")}\n${pause}`)[0]).toBe("At least 180 messages discarded");
+  });
+
+  it("says that the backlog of a stream is a sum over its groups", () => {
+    expect(findings(stream("", "1s"))[0]!.detail).toContain('"s" (summed over 3 consumer groups)');
+  });
+
+  it("does not include refused sends among the discarded messages", () => {
+    // One message is delivered and one waits. The third is refused once, and accepted 1 s later.
+    const text = `services: { q: { program: queue, calls: w, room: 1, overflow: refuse }, w: { work: 500ms } }
+clients:
+  c: { calls: q, rate: 100/s, arrivals: constant, operations: 3, mix: { write: 1 }, policy: { retry: { wait: 1s, jitter: 100% } } }
+run: { until: 10s }`;
+    expect(titles(text)).toEqual(["3 of 3 requests succeeded", "1 send refused"]);
+  });
+
+  it("includes the updates that a store applied twice", () => {
+    const text = `services: { s: { work: 1ms, calls: [db, db] }, db: { program: single-node, nodes: 1 } }
+clients: { c: { calls: s, rate: 10/s, operations: 5, mix: { write: 1 } } }
+run: { until: 10s }`;
+    expect(titles(text)[0]).toBe("5 updates applied more than once");
+  });
+
+  it.each(["full", "metrics"])("explains compare-and-set mismatches with record: %s", (record) => {
+    const { summary, operations } = run(`services: { db: { program: single-node, nodes: 1 } }
+clients: { c: { calls: db, rate: 50/s, mix: { write: 1, cas: 1 } } }
+run: { until: 2s, record: ${record} }`);
+    expect(summary.detail).toContain("0 failed or timed out");
+    expect(summary.detail).toContain(`; ${operations.fail} compare-and-sets found another value`);
+  });
+
+  it("does not include the writes that `share` keeps from a store", () => {
+    const { discarded } = run(`services:
+  s: { work: 1ms, calls: { to: db, share: 50% } }
+  db: { program: single-node, nodes: 1 }
+clients: { c: { calls: s, rate: 10/s, mix: { write: 1 } } }
+run: { until: 5s }`);
+    expect(discarded).toBeUndefined();
+  });
+
+  it("includes the clients that a lost message has blocked in a run without faults", () => {
+    const text = service("work: 1ms", "nodes: 5, think: 10ms, policy: {}", "network: { loss: 0.2% }");
+    expect(titles(text.replace("until: 10s", "until: 60s"))).toEqual([
+      "100% of completed requests succeeded, but 5 did not complete",
+    ]);
+  });
+
+  it("does not count against a healthy service whose latency is most of the run", () => {
+    expect(run(service("work: 6s, slots: 1000", "rate: 10/s, policy: {}")).summary.status).toBe("unknown");
+  });
+
+  it("includes the growing backlog of an outbox", () => {
+    const text = `services: { db: { program: single-node, nodes: 1, options: { publishes: v } }, v: { work: 100ms } }
+clients: { c: { calls: db, rate: 50/s, mix: { write: 1 } } }
+run: { until: 10s }`;
+    expect(titles(text)[0]).toBe("Backlog is still growing at the end");
+  });
+});

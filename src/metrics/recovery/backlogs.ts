@@ -80,7 +80,7 @@ export function checkSystem(
   requestsPerUs: number,
   evidence: RecoveryEvidence,
 ): Finding[] {
-  const name = system.name === "" ? "the service" : `"${system.name}"`;
+  const name = formatSystem(system);
   const slack = evidence.isLasting ? requestsPerUs * LASTING_SLACK_US : 0;
   // Drops per 100 ms, whatever the sampling interval.
   const stepsUs = differences([0, ...evidence.sampleTimesUs]);
@@ -112,6 +112,15 @@ export function checkSystem(
   ];
 }
 
+/** Names a system in a sentence about its measures. */
+export function formatSystem({
+  name,
+  consumerGroups = 1,
+}: Pick<SystemEvidence, "name" | "consumerGroups">): string {
+  if (name === "") return "the service";
+  return consumerGroups > 1 ? `"${name}" (summed over ${consumerGroups} consumer groups)` : `"${name}"`;
+}
+
 /** Checks a level that may stay above its baseline without harm, and that matters only while it falls. */
 export function checkDraining(label: string, values: readonly number[], evidence: RecoveryEvidence): Finding {
   const level = toLevel(values, 0, evidence);
@@ -128,14 +137,17 @@ export function checkGrowth(label: string, values: readonly number[], evidence: 
 
 /** Describes a backlog that grows steadily in the second half of a run without faults; undefined if there is none. */
 export function findGrowingBacklog(
-  systems: readonly (Pick<SystemEvidence, "name" | "backlog"> & { lag?: SystemEvidence["lag"] })[],
+  systems: readonly (Pick<SystemEvidence, "name" | "backlog" | "consumerGroups"> & {
+    lag?: SystemEvidence["lag"];
+  })[],
   sampleTimesUs: readonly number[],
   endUs: number,
 ): string | undefined {
-  for (const { name, backlog, lag = [] } of systems) {
+  for (const system of systems) {
+    const { name, backlog, lag = [] } = system;
     const level = levelOfRun(backlog, sampleTimesUs, endUs);
     if (isGrowing(level) && backlog.at(-1)! >= MIN_REPORTED_BACKLOG)
-      return growing(`the backlog of ${name === "" ? "the service" : `"${name}"`}`, level).description;
+      return growing(`the backlog of ${formatSystem(system)}`, level).description;
     const lagLevel = levelOfRun(lag, sampleTimesUs, endUs);
     if (isStalled(lagLevel)) return describeLag(`"${name}"`, lagLevel);
   }
@@ -149,10 +161,7 @@ export function findStandingBacklog(evidence: RecoveryEvidence): string | undefi
     const waiting = late.filter((length) => length > 0).length;
     return waiting > MAX_WAITING_FRACTION * late.length && mean(late) > 2 * baselineMean;
   });
-  return (
-    standing &&
-    `the backlog of ${standing.name === "" ? "the service" : `"${standing.name}"`} is rarely empty`
-  );
+  return standing && `the backlog of ${formatSystem(standing)} is rarely empty`;
 }
 
 /** Describes a cache that is still filling in the second half of a run without faults; undefined if there is none. */

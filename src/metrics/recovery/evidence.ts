@@ -70,6 +70,8 @@ export interface SystemEvidence {
   readonly isAsync: boolean;
   /** Whether it does so for writes only, as a write-behind cache does. */
   readonly defersWrites: boolean;
+  /** With several consumer groups, a message counts once for each. Default: 1. */
+  readonly consumerGroups?: number;
   readonly backlog: readonly number[];
   /** The maximum over the replicas, µs. */
   readonly lag: readonly number[];

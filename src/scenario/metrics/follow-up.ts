@@ -5,6 +5,7 @@ import { toOperations } from "../../history/index.ts";
 import { Trace } from "../../kernel/index.ts";
 import {
   findGrowingBacklog,
+  formatSystem,
   RunMetrics,
   sumBins,
   type ClientGroupEvidence,
@@ -38,7 +39,7 @@ export interface FollowUp {
   readonly trend?: string | undefined;
 }
 
-type Backlog = Pick<SystemEvidence, "name" | "backlog">;
+type Backlog = Pick<SystemEvidence, "name" | "backlog" | "consumerGroups">;
 
 /** Requests are followed up to this multiple of the run's duration. */
 const MAX_DURATION = 4;
@@ -256,8 +257,7 @@ function findSlowGrowth(systems: readonly Backlog[], requests: number, untilUs: 
     return size > 0 && [1, 2, 3].every((index) => quarter(index) >= quarter(index - 1) + 0.5);
   });
   if (growing === undefined) return undefined;
-  const owner = growing.name === "" ? "the service" : `"${growing.name}"`;
-  return `the backlog of ${owner} grew steadily, to ${growing.backlog.at(-1)} at ${formatDuration(untilUs)}`;
+  return `the backlog of ${formatSystem(growing)} grew steadily, to ${growing.backlog.at(-1)} at ${formatDuration(untilUs)}`;
 }
 
 /** Whether a backlog in the last tenth of a run is a notable fraction of the run's requests. */

@@ -6,6 +6,7 @@ import { operationNames, pendingUpdates } from "../pending-updates.ts";
 import { calledReplicas } from "../stores.ts";
 import { unknownIfDown } from "./down-stores.ts";
 import { groupByKey } from "./group-by-key.ts";
+import type { RunView } from "./metric.ts";
 
 /**
  * Acknowledged updates that are certainly gone. Every rule counts from below: what may have been overwritten, removed or
@@ -39,6 +40,15 @@ export const lostUpdates = unknownIfDown(({ cluster }) => calledReplicas(cluster
     }, 0);
   },
 });
+
+/** Whether `lost-updates` can count one update as more than 1: a counter increment, or an insertion of several characters. */
+export function hasSizedUpdates({ operations, kindOf }: RunView): boolean {
+  return operations.some((one) =>
+    one.f === "insert"
+      ? charactersOf((one.input as readonly Value[])[1]).length > 1
+      : one.f === "add" && one.input !== 1 && kindOf?.(one) === "counter",
+  );
+}
 
 /** Finds the acknowledged updates that a component in front of the replicas may still hold. */
 function findPending(

@@ -2,7 +2,7 @@ import { counted, formatDuration } from "../../base/index.ts";
 import { REQUEST_BIN_US, sumBins, type ClientGroupEvidence, type Coverage } from "../../metrics/index.ts";
 import { computeCoverage, computeMetric, computeQuantile, viewOf } from "./compute-metric.ts";
 import { drain, followUp } from "./follow-up.ts";
-import { discardedMessages, fillingCache, spentReserve } from "./recovery-evidence.ts";
+import { discardsOf, fillingCache, spentReserve } from "./recovery-evidence.ts";
 import type { MetricRequest } from "./metric-request.ts";
 import type { RunView } from "./metric.ts";
 import { errorBudgetAt } from "./objective-metrics.ts";
@@ -80,8 +80,8 @@ export function objectiveValue(
   const failed = requests - covered - inFlight;
   const unsent = countUnsent(request, isLatency, run);
   if (requests + unsent === 0) return { value: null, unknown: "no request started in its time span" };
-  // Refused messages are among the failed requests. The others were acknowledged, and never served.
-  const discarded = Math.min(covered, Math.max(0, countDiscarded(request, run) - failed));
+  // These messages were acknowledged, and never served. A refused one is retried, or is among the failed requests.
+  const discarded = Math.min(covered, countDiscarded(request, run));
   const notes = [
     ...(unsent === 0 ? [] : [`blocked clients did not send about ${unsent} requests`]),
     ...(discarded === 0 ? [] : [`about ${discarded} acknowledged messages were discarded`]),
@@ -191,10 +191,12 @@ function describeDiscards(
     ({ name, of, fromUs, toUs }) =>
       name === AVAILABILITY && of === undefined && fromUs === request.fromUs && toUs === request.toUs,
   );
-  const counts = Array.from(
-    discardedMessages(cluster),
-    ([name, count]) => `"${name}" discarded ${counted(count, "message")}`,
-  );
+  const counts = discardsOf(cluster).flatMap(({ name, discarded, refused, consumerGroups }) => [
+    ...(discarded === 0
+      ? []
+      : [`"${name}" discarded ${consumerGroups > 1 ? "at least " : ""}${counted(discarded, "message")}`]),
+    ...(refused === 0 ? [] : [`"${name}" refused ${counted(refused, "send")}`]),
+  ]);
   if (allowsDiscards || counts.length === 0) return undefined;
   const span = request.fromUs === undefined && request.toUs === undefined ? "" : " with the same time span";
   return `counted as over any limit: ${counts.join(" and ")}, and each one is a miss for a maximum. To allow some, add "and metric(answered) > 0.99"${span}`;
@@ -206,7 +208,7 @@ function countDiscarded(
   { cluster, untilUs }: RunView,
 ): number {
   if (of !== undefined) return 0;
-  const total = Array.from(discardedMessages(cluster).values()).reduce((sum, count) => sum + count, 0);
+  const total = discardsOf(cluster).reduce((sum, { discarded }) => sum + discarded, 0);
   return Math.round((total * (Math.min(toUs, untilUs) - fromUs)) / untilUs);
 }
 

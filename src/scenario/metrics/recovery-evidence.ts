@@ -1,5 +1,5 @@
 /** Collects what the recovery analysis needs from a finished run: its faults, requests, backlogs and pending timers. */
-import { countLeading, formatDuration, valuesOf } from "../../base/index.ts";
+import { countLeading, formatDuration, formatTime, valuesOf } from "../../base/index.ts";
 import { CALLER_TIMERS } from "../../calls/index.ts";
 import {
   EventKind,
@@ -397,20 +397,31 @@ function sampleTimes({ samples }: Cluster): number[] {
   return valuesOf(samples.taken).map(({ timeUs }) => timeUs);
 }
 
-/** Returns the number of messages that each queue or stream has dropped, dead-lettered or refused so far, if any. */
-export function discardedMessages({ nodes, nowUs }: Cluster): Map<string, number> {
-  const counts = new Map<string, number>();
+/** What one queue or stream has discarded or refused. See `Measure.fate`. */
+export interface Discards {
+  readonly name: string;
+  /** With several consumer groups, the count of the group that lost the most: a lower bound on the distinct messages. */
+  readonly discarded: number;
+  readonly refused: number;
+  readonly consumerGroups: number;
+}
+
+/** Returns the discards of each queue and stream so far. */
+export function discardsOf({ nodes, nowUs }: Cluster): Discards[] {
+  const byName = new Map<string, Discards>();
   for (const node of nodes) {
-    if (node.program.answersFirst !== true || node.program.measures === undefined) continue;
+    const { program, spec } = node;
+    if (program.answersFirst !== true) continue;
+    const name = spec.group ?? node.name;
+    const consumerGroups = program.consumerGroups?.(spec.options) ?? 1;
+    const counts = { discarded: 0, refused: 0, ...byName.get(name), name, consumerGroups };
     const values = measureNode(node, nowUs);
-    const count = Object.values(node.program.measures).reduce(
-      (sum, { role }, index) => sum + (role === "dropped" ? values[index]! : 0),
-      0,
-    );
-    const name = node.spec.group ?? node.name;
-    if (count > 0) counts.set(name, (counts.get(name) ?? 0) + count);
+    Object.values(program.measures ?? {}).forEach(({ fate }, index) => {
+      if (fate !== undefined) counts[fate] += values[index]!;
+    });
+    byName.set(name, counts);
   }
-  return counts;
+  return Array.from(byName.values());
 }
 
 /**
@@ -456,6 +467,7 @@ function systems(
       byName.set(name, {
         name,
         isAsync,
+        consumerGroups: program.consumerGroups?.(spec.options) ?? 1,
         defersWrites: program.defersWrites?.(spec.options) === true,
         backlog: zeros(),
         lag: zeros(),
@@ -570,16 +582,29 @@ export function spentReserve(cluster: Cluster, fromUs = 0): string | undefined {
     if (reserve !== undefined) return `${name} is using up its ${reserve}`;
   }
   const { untilUs } = cluster.spec;
-  return hangingCalls(cluster, fromUs, untilUs - (untilUs - fromUs) / 10);
+  const beforeUs = untilUs - (untilUs - fromUs) / 10;
+  if (hangingCalls(cluster, fromUs, beforeUs) === undefined) return undefined;
+  // A call is not suspect if requests of that duration succeed.
+  return hangingCalls(cluster, fromUs, Math.min(beforeUs, untilUs - 1.5 * usualLatencyUs(cluster, fromUs)));
+}
+
+/** Returns the greatest mean latency of any operation and client group, over the successful requests that started after `fromUs`. */
+function usualLatencyUs(cluster: Cluster, fromUs: number): number {
+  return clientGroups(cluster, Infinity)
+    .flatMap(({ operations }) => Array.from(operations.values()))
+    .map(({ byStart }) => sumBins(byStart, fromUs, Infinity))
+    .reduce((maxUs, { latencyUs, succeeded }) => Math.max(maxUs, latencyUs / Math.max(1, succeeded)), 0);
 }
 
 /** Describes calls that started between two times and still hold capacity; undefined if there are none. */
-export function hangingCalls({ nodes }: Cluster, fromUs: number, toUs: number): string | undefined {
-  const node = nodes.find(
-    ({ program, state }) =>
-      state !== undefined && program.outstanding?.(state).some((us) => us > fromUs && us < toUs) === true,
-  );
-  return node && `calls that get no response are using up the capacity of ${node.name}`;
+export function hangingCalls({ nodes, nowUs }: Cluster, fromUs: number, toUs: number): string | undefined {
+  for (const { name, program, state } of nodes) {
+    const startsUs = state === undefined ? [] : (program.outstanding?.(state) ?? []);
+    const oldestUs = startsUs.reduce((minUs, us) => (us > fromUs ? Math.min(minUs, us) : minUs), Infinity);
+    if (oldestUs < toUs)
+      return `a call of ${name} still holds capacity after ${formatTime(nowUs - oldestUs)} without a response`;
+  }
+  return undefined;
 }
 
 /** Describes cached data or a reserve that hides a lasting fault from the clients until it runs out. */

@@ -6,7 +6,7 @@ export const streamMetrics: readonly Metric[] = [
   count(
     "messages processed",
     "processed",
-    "Messages of queues and streams that consumers have processed, including redeliveries. A message counts when the response reaches the process that sent it, so not if the response is lost or that process has crashed. A stream does not count the results of a consumer that has left its group.",
+    "Messages of queues and streams that consumers have processed, including redeliveries, once for each consumer group. A message counts when the response reaches the process that sent it, so not if the response is lost or that process has crashed. A stream does not count the results of a consumer that has left its group.",
   ),
   count(
     "messages redelivered",
@@ -34,7 +34,7 @@ function messagesLost(): Metric {
   const metric = count(
     "messages lost",
     "lost",
-    "Messages that a stream dropped before a consumer group got them, that waited only in the memory of a queue or stream when it crashed, or that were committed or acknowledged before delivery and whose consumer then failed, restarted or let its session expire (a paused consumer may still process them). " +
+    "Messages that a stream dropped before a consumer group got them, that waited only in the memory of a queue or stream when it crashed, or that were committed or acknowledged before delivery and whose consumer then failed, restarted or let its session expire (a paused consumer may still process them). A message counts once for each consumer group that lost it. " +
       "While a queue with `acknowledges: before` has expired leases without a response, this is a lower bound, and unknown instead of 0.",
   );
   const reason =

@@ -95,8 +95,9 @@ function balancedStore({ name, program, settings }: System, topology: Topology):
     return [
       `The nodes of "${calls}" are not shards: with the program "${store.program.name}", ${store.replicas[0]} holds all data and the others are spares, so every request from "${name}" ends up there.`,
     ];
+  const role = store.program.roles?.join() === "shard" ? "holds a key" : "leads";
   return [
-    `The balancer "${name}" does not remember which node of "${calls}" leads, so requests that it sends to other nodes take a detour or fail.`,
+    `The balancer "${name}" does not remember which node of "${calls}" ${role}, so requests that it sends to other nodes take a detour or fail.`,
   ];
 }
 
@@ -110,7 +111,7 @@ function shortLives(
   const answerUs = program.name === "cache" ? minLatency(topology.systemNamed(calls), "reads") : 0;
   if (ttl >= answerUs) return [];
   return [
-    `\`${path.join(".")}.ttl\`: what "${name}" keeps is over after ${formatDuration(ttl)}, sooner than "${calls}" can answer (${formatDuration(answerUs)}): nearly every request will have to wait. \`ttl: ${formatDuration(100 * answerUs)}\` lets it answer most of them.`,
+    `\`${path.join(".")}.ttl\`: the entries of "${name}" expire after ${formatDuration(ttl)}, which is less than the time to fetch one from "${calls}" (at least ${formatDuration(answerUs)}).`,
   ];
 }
 
@@ -119,7 +120,9 @@ function idlePartitions(group: ClientGroup, topology: Topology): string[] {
   const system = topology.systemNamed(group.calls);
   if (topology.edges.some(({ from, to }) => to === system && from !== group)) return [];
   const partitions = system.program.partitions?.(system.settings.options) ?? 1;
-  const { keys = partitions, rate, think } = settingsOf(group);
+  const { keys = partitions, rate, think, script = [] } = settingsOf(group);
+  // Scripted and injected operations can name other keys.
+  if (script.length > 0 || topology.faults.some((fault) => "operation" in fault)) return [];
   const count = typeof keys === "number" ? keys : keys.length;
   if (count >= partitions || (rate === undefined && think === undefined)) return [];
   return [

@@ -26,10 +26,12 @@ export const queueMeasures = {
   refused: {
     ...total("messages rejected because the queue was full", ({ counts }) => counts.refused),
     role: "dropped",
+    fate: "refused",
   },
   dropped: {
     ...total("messages dropped: no room, or too old", ({ counts }) => counts.dropped),
     role: "dropped",
+    fate: "discarded",
   },
   lost: {
     ...total(
@@ -37,6 +39,7 @@ export const queueMeasures = {
       ({ counts }) => counts.lost,
     ),
     role: "dropped",
+    fate: "discarded",
   },
   unconfirmed: level(
     "messages acknowledged before delivery whose lease has expired without a response",
@@ -66,6 +69,7 @@ export const queueMeasures = {
   "dead letters": {
     ...level("messages that were dead-lettered", ({ dead }) => dead.length),
     role: "dropped",
+    fate: "discarded",
   },
   age: level("age of the oldest waiting message, µs", ({ byAge: [oldest], messages }, nowUs) =>
     oldest === undefined ? 0 : nowUs - messages.at[oldest.place]!.storedUs,

@@ -37,6 +37,12 @@ export const streamMeasures = {
     ),
     role: "dropped",
   },
+  "most lost": {
+    kind: "total",
+    says: "of these, the ones of the group that lost the most",
+    fate: "discarded",
+    of: ({ groups }, firsts) => Math.max(0, ...groups.map((group) => countLost(group, firsts))),
+  },
   rebalances: ofGroups("times that consumers came or went", ({ rebalances }) => rebalances),
   lag: level(
     "retained messages that a group has not processed, of the group that is furthest behind",

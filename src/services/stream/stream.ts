@@ -66,6 +66,7 @@ export const stream: Program<StreamState, ClientRequest | ClientReply, StreamOpt
   },
   refuses: ["read"],
   partitions: ({ partitions }) => partitions,
+  consumerGroups: ({ groups }) => Object.keys(groups).length,
   owes: unprocessed,
   describe: describeStream,
   notes: ["rebalance"],

@@ -139,9 +139,14 @@ describe.each(["full", "metrics"])("during a pause from 1 s to 3 s, with record:
   });
 
   it("a request that waits for the pause and then for a slot counts once", () => {
+    // Of those that arrive from 3 s on, only the first one waits: behind the 20 that arrived from 1 s to 2.9 s, for 1 ms each.
     expectMetrics(
       { services: "front: { work: 1ms }" },
-      { "requests waited from 1100ms to 3s": 19, "requests waited from 3s": 0 },
+      {
+        "requests waited from 1100ms to 3s": 19,
+        "requests waited from 3s": 1,
+        "latency queue from 2900ms to 3s": 20,
+      },
     );
   });
 
