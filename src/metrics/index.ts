@@ -9,7 +9,14 @@ export {
 export { formatCensoring, formatCoverage, isCensored, type Coverage } from "./coverage.ts";
 export { createCounts, sumCounts, type CountsByKind, type OperationCounts } from "./operation-counts.ts";
 export { flowOf, nodeCountsOf, type Flow, type NodeCounts } from "./read-series.ts";
-export { analyzeRecovery, blockedByOutage, inconclusive, normalSince } from "./recovery/analyze.ts";
+export { KEEP_SENDING } from "./recovery/advice.ts";
+export {
+  analyzeRecovery,
+  blockedByOutage,
+  inconclusive,
+  normalSince,
+  splitEvidence,
+} from "./recovery/analyze.ts";
 export {
   findDrainingBurst,
   findFillingCache,
@@ -17,7 +24,12 @@ export {
   formatSystem,
   findStandingBacklog,
 } from "./recovery/backlogs.ts";
-export type { ClientGroupEvidence, RecoveryEvidence, SystemEvidence } from "./recovery/evidence.ts";
+export type {
+  ClientGroupEvidence,
+  LastingEffects,
+  RecoveryEvidence,
+  SystemEvidence,
+} from "./recovery/evidence.ts";
 export { formatRecovery, type Recovery } from "./recovery/recovery.ts";
 export {
   REQUEST_BIN_US,

@@ -19,7 +19,7 @@ import {
   type Advice,
 } from "./advice.ts";
 import { checkDraining, checkSystem } from "./backlogs.ts";
-import type { Finding, Outage, RecoveryEvidence } from "./evidence.ts";
+import type { ClientGroupEvidence, Finding, Outage, RecoveryEvidence } from "./evidence.ts";
 import type { Recovery } from "./recovery.ts";
 import {
   checkClientBacklog,
@@ -44,6 +44,51 @@ const MIN_SAMPLES = 2 * BLOCKS;
 
 /** Returns the recovery verdict for a finished run. The cost is linear in the number of time bins and samples. */
 export function analyzeRecovery(evidence: RecoveryEvidence): Recovery {
+  const verdicts = splitEvidence(evidence).flatMap((part) => {
+    const recovery = analyzeSubgraph(part);
+    // A subgraph without a fault has nothing to recover from. If it stays degraded, the control run reports that.
+    return isDisturbed(part) || !isDisturbed(evidence) || recovery.kind === "not-recovered" ? [recovery] : [];
+  });
+  const recovered = verdicts.filter((verdict) => verdict.kind === "recovered");
+  if (recovered.length < verdicts.length)
+    return (
+      verdicts.find(({ kind }) => kind === "not-recovered") ??
+      verdicts.find((verdict) => verdict.kind === "inconclusive" && verdict.needsLongerRun) ??
+      verdicts.find(({ kind }) => kind === "inconclusive")!
+    );
+  const normalUs = ({ faultEndUs, recoveryTimeUs }: (typeof recovered)[number]): number =>
+    faultEndUs + recoveryTimeUs;
+  const last = recovered.reduce((latest, other) => (normalUs(other) > normalUs(latest) ? other : latest));
+  const asyncSystems = recovered.flatMap((verdict) => verdict.asyncSystems ?? []);
+  return { ...last, ...(asyncSystems.length > 0 && { asyncSystems }) };
+}
+
+/** Returns the evidence for each subgraph, first for those that have a fault. */
+export function splitEvidence(evidence: RecoveryEvidence): RecoveryEvidence[] {
+  return evidence.subgraphs
+    .map((_, index) => restrict(evidence, index))
+    .sort((a, b) => Number(isDisturbed(b)) - Number(isDisturbed(a)));
+}
+
+function restrict(evidence: RecoveryEvidence, index: number): RecoveryEvidence {
+  const subgraph = evidence.subgraphs[index]!;
+  const { names, effects } = subgraph;
+  return {
+    ...evidence,
+    ...effects,
+    subgraphs: [subgraph],
+    groups: evidence.groups.filter(({ name }) => names.has(name)),
+    systems: evidence.systems.filter(({ name }) => names.has(name)),
+    beforeFollowUps: evidence.beforeFollowUps.map((stage) => restrict(stage, index)),
+    mask: effects.hasLastingFault ? evidence.mask : undefined,
+  };
+}
+
+function isDisturbed({ subgraphs }: RecoveryEvidence): boolean {
+  return subgraphs.some((subgraph) => subgraph.isDisturbed);
+}
+
+function analyzeSubgraph(evidence: RecoveryEvidence): Recovery {
   const recovery = analyzeAfterFault(evidence);
   if (recovery.kind === "not-recovered" && evidence.isWithoutEffect)
     return inconclusive(
@@ -52,6 +97,13 @@ export function analyzeRecovery(evidence: RecoveryEvidence): Recovery {
       changeScenario("Remove the cause of this degradation to get a healthy baseline"),
     );
   if (recovery.kind !== "recovered") return recovery;
+  const stopped = findEarlyStop(evidence);
+  if (stopped !== undefined)
+    return inconclusive(
+      evidence,
+      `the clients${stopped.name === "" ? "" : ` of "${stopped.name}"`} stopped at ${formatTime(stopped.stoppedUs)}, before a recovery could be confirmed`,
+      KEEP_SENDING,
+    );
   // The time after the last follow-up decides the verdict. The recovery time is that of the last incident, with its mitigations.
   let incident: { faultEndUs: number; recoveryTimeUs: number } | undefined;
   let degradedFromUs: number | undefined;
@@ -66,6 +118,24 @@ export function analyzeRecovery(evidence: RecoveryEvidence): Recovery {
 }
 
 /**
+ * Returns a client group that stopped after the fault, at a time when the run did not show a recovery yet. Removing load ends even
+ * a metastable failure. A group that only joined after the first fault is a surge on top of the load that remains, and may stop.
+ */
+function findEarlyStop(evidence: RecoveryEvidence): ClientGroupEvidence | undefined {
+  const { groups, faultStartUs, faultEndUs, endUs } = evidence;
+  const isEstablished = ({ operations }: ClientGroupEvidence): boolean =>
+    Array.from(operations.values()).some(({ byStart }) => byStart.timesUs[0]! < faultStartUs);
+  const hasBaseLoad = groups.some((group) => group.isSending && isEstablished(group));
+  return groups.find(
+    (group) =>
+      group.stoppedUs >= faultEndUs &&
+      group.stoppedUs < endUs &&
+      (isEstablished(group) || !hasBaseLoad) &&
+      analyzeSignals(truncate(evidence, group.stoppedUs)).kind !== "recovered",
+  );
+}
+
+/**
  * Returns the time since which all signals are normal, given the evidence up to a later fault, µs; undefined if the system is
  * degraded at that fault, or if the fault follows too closely to tell.
  */
@@ -73,8 +143,13 @@ export function normalSince(before: RecoveryEvidence): number | undefined {
   // The later fault can catch the requests that started just before it.
   const evidence = truncate(before, before.endUs - 2 * REQUEST_BIN_US);
   if (evidence.endUs - evidence.faultEndUs < BLOCKS * REQUEST_BIN_US) return undefined;
-  const findings = checkSignals(evidence);
-  return findings.some(isAbnormal) ? undefined : lastNormalFrom(findings, evidence);
+  let normalUs = evidence.faultEndUs;
+  for (const part of splitEvidence(evidence).filter(isDisturbed)) {
+    const findings = checkSignals(part);
+    if (findings.some(isAbnormal)) return undefined;
+    normalUs = Math.max(normalUs, lastNormalFrom(findings, part));
+  }
+  return normalUs;
 }
 
 /**
@@ -212,7 +287,7 @@ function analyzeSignals(evidence: RecoveryEvidence): Recovery {
 
 /** Returns the client groups and systems that are degraded and that require a system that is down. */
 export function blockedByOutage(evidence: RecoveryEvidence): string[] {
-  return withOutages(checkSignals(evidence), evidence)
+  return withOutages(splitEvidence(evidence).flatMap(checkSignals), evidence)
     .filter(({ outage }) => outage.isRequired)
     .map(({ finding }) => finding.owner!);
 }

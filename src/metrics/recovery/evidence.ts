@@ -2,7 +2,7 @@ import type { RequestSeries } from "../request-log.ts";
 import type { Advice } from "./advice.ts";
 
 /** What the recovery analysis knows about a finished run. Plain data; times are virtual, in µs. */
-export interface RecoveryEvidence {
+export interface RecoveryEvidence extends LastingEffects {
   /** The baseline is the time from here, the end of any warm-up of the load, to `faultStartUs`. */
   readonly baselineStartUs: number;
   /** Start of the first fault after the baseline. */
@@ -23,13 +23,8 @@ export interface RecoveryEvidence {
   /** Whether a fault that has had no effect so far is still in force at the end. */
   readonly hasUnusedFault: boolean;
   readonly endUs: number;
-  /** Whether a fault, a reconfiguration or a changed load is still in effect at the end. */
-  readonly isLasting: boolean;
-  /** Whether a fault or a reconfiguration is among these, and whether a changed load is. */
-  readonly hasLastingFault: boolean;
-  readonly isLoadChanged: boolean;
-  /** When the first lasting fault or reconfiguration began; Infinity if there is none. */
-  readonly lastingFromUs: number;
+  /** The connected components of the call graph. Each is analyzed separately, so that one cannot hide the state of another. */
+  readonly subgraphs: readonly Subgraph[];
   readonly groups: readonly ClientGroupEvidence[];
   readonly sampleTimesUs: readonly number[];
   readonly systems: readonly SystemEvidence[];
@@ -43,6 +38,25 @@ export interface RecoveryEvidence {
     | undefined;
   /** For each client group and system that is down or can reach a system that is: the nearest one, preferably a required one. */
   readonly outages: ReadonlyMap<string, Outage>;
+}
+
+/** What is still in effect at the end of the run. */
+export interface LastingEffects {
+  /** Whether a fault, a reconfiguration or a changed load is. */
+  readonly isLasting: boolean;
+  /** Whether a fault or a reconfiguration is among these, and whether a changed load is. */
+  readonly hasLastingFault: boolean;
+  readonly isLoadChanged: boolean;
+  /** When the first lasting fault or reconfiguration began; Infinity if there is none. */
+  readonly lastingFromUs: number;
+}
+
+/** Client groups and systems that are connected by calls. */
+export interface Subgraph {
+  readonly names: ReadonlySet<string>;
+  /** Whether a fault, a reconfiguration or a load change applies to one of its nodes. */
+  readonly isDisturbed: boolean;
+  readonly effects: LastingEffects;
 }
 
 /** A system whose replicas are all down or paused at the end, with no fault scheduled to change that. */
@@ -60,6 +74,8 @@ export interface ClientGroupEvidence {
   readonly closedLoopClients: number;
   /** Whether a client has load left at the end. */
   readonly isSending: boolean;
+  /** When its load ended; Infinity if it has load left or never had any. */
+  readonly stoppedUs: number;
   readonly operations: ReadonlyMap<string, RequestSeries>;
 }
 

@@ -73,7 +73,7 @@ export function checkClientGroup(group: ClientGroupEvidence, evidence: RecoveryE
     toStream(`${group.operations.size > 1 ? `${operation} ` : ""}requests${owner}`, series, evidence),
   );
   const checkAll = (check: (stream: Stream) => Finding): Finding[] =>
-    describeTogether(streams.map(check), streams, `requests${owner}`);
+    describeTogether(streams.map(check), Array.from(group.operations.keys()), `requests${owner}`);
   const goodput = checkAll((stream) => checkGoodput(stream, group, evidence));
   const isOutageOver = goodput.every(
     ({ normalFromUs = Infinity }) => normalFromUs <= (evidence.faultEndUs + evidence.endUs) / 2,
@@ -97,19 +97,21 @@ export function checkClientGroup(group: ClientGroupEvidence, evidence: RecoveryE
 }
 
 /**
- * Gives the abnormal findings of one check, one per stream, a common description, because a verdict quotes only one of them. It
- * names no operation if all have the same symptom, and otherwise every affected one.
+ * Gives the abnormal findings of one check, one per operation, a common description, because a verdict quotes only one of them. It
+ * names no operation if all have the same description. Otherwise, it states each symptom once, with the numbers of one operation.
  */
-function describeTogether(findings: Finding[], streams: readonly Stream[], groupLabel: string): Finding[] {
-  const abnormal = findings.filter(({ state }) => state !== "normal");
-  if (abnormal.length < 2) return findings;
-  const [first, ...others] = findings.map(({ description }, index) =>
-    description?.replace(streams[index]!.label, () => groupLabel),
+function describeTogether(findings: Finding[], operations: readonly string[], groupLabel: string): Finding[] {
+  if (findings.filter(({ state }) => state !== "normal").length < 2) return findings;
+  const general = findings.map(({ description }, index) =>
+    description?.replace(`${operations[index]!} ${groupLabel}`, () => groupLabel),
   );
-  const description =
-    first !== undefined && others.every((other) => other === first)
-      ? first
-      : abnormal.map((finding) => finding.description!).join(", and ");
+  const symptoms = general.map((text) => text?.replaceAll(/\d[\d.]*( [µm]?s\b)?/g, ""));
+  const clauses = symptoms.flatMap((symptom, index) => {
+    if (symptom === undefined || symptoms.indexOf(symptom) < index) return [];
+    const others = operations.filter((_, other) => other > index && symptoms[other] === symptom);
+    return `${findings[index]!.description!}${others.length === 0 ? "" : `, with the same symptom for ${others.join(" and ")} requests`}`;
+  });
+  const description = general.every((text) => text === general[0]) ? general[0]! : clauses.join(", and ");
   return findings.map((finding) => (finding.state === "normal" ? finding : { ...finding, description }));
 }
 

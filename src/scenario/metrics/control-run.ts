@@ -5,6 +5,7 @@ import {
   analyzeRecovery,
   findHarm,
   RunMetrics,
+  splitEvidence,
   sumBins,
   type RecoveryEvidence,
 } from "../../metrics/index.ts";
@@ -46,11 +47,15 @@ export function happensWithoutFaults(
     mask: undefined,
     outages: new Map(),
   };
-  if (analyzeRecovery(control).kind === "recovered") return false;
-  const without = symptomsOf(control);
-  return Array.from(symptomsOf(evidence)).every(
-    ([name, { value, noise }]) => value <= MAX_FACTOR * (without.get(name)?.value ?? 0) + noise,
-  );
+  const controls = splitEvidence(control);
+  return splitEvidence(evidence).every((part, index) => {
+    if (analyzeRecovery(part).kind !== "not-recovered") return true;
+    if (analyzeRecovery(controls[index]!).kind === "recovered") return false;
+    const without = symptomsOf(controls[index]!);
+    return Array.from(symptomsOf(part)).every(
+      ([name, { value, noise }]) => value <= MAX_FACTOR * (without.get(name)?.value ?? 0) + noise,
+    );
+  });
 }
 
 /**

@@ -1,8 +1,11 @@
-/** Determines which client groups and systems depend on a system that is down. */
+/** Determines which client groups and systems are connected by calls, and which depend on a system that is down. */
 import type { Node, SystemCall } from "../../cluster/index.ts";
 import type { ClientGroupEvidence, RecoveryEvidence } from "../../metrics/index.ts";
 import type { ClientOptions } from "../../workloads/index.ts";
 import { callsOf } from "../stores.ts";
+
+/** The name under which the measures of clients without a group are summed. */
+export const UNGROUPED_CLIENTS = "workload";
 
 type Call = Pick<SystemCall, "system" | "only" | "share">;
 
@@ -11,7 +14,6 @@ export function findOutages(
   nodes: readonly Node[],
   groups: readonly ClientGroupEvidence[],
 ): RecoveryEvidence["outages"] {
-  const nameOf = ({ spec }: Node): string => spec.group ?? "";
   const replicas = nodes.filter(({ isReplica }) => isReplica);
   const running = new Set(replicas.filter(({ status }) => status === "up").map(nameOf));
   const down = replicas.map(nameOf).filter((system) => !running.has(system));
@@ -20,11 +22,7 @@ export function findOutages(
   const caches = new Set(replicas.filter(({ program }) => program.storedData !== undefined).map(nameOf));
   const incoming = new Map<string, { caller: string; call: Call }[]>();
   for (const node of nodes) {
-    const directory = node.isReplica
-      ? undefined
-      : (node.spec.options as ClientOptions | undefined)?.directory?.[0];
-    const calls = node.isReplica ? callsOf(node) : [{ system: node.spec.calls ?? "" }];
-    for (const call of directory === undefined ? calls : [...calls, { system: nameOf(nodes[directory]!) }]) {
+    for (const call of outgoingCalls(node, nodes)) {
       if (!incoming.has(call.system)) incoming.set(call.system, []);
       incoming.get(call.system)!.push({ caller: nameOf(node), call });
     }
@@ -54,4 +52,44 @@ export function findOutages(
       return [name, { system, isBehindCache: !uncached.has(name), isRequired: required !== undefined }];
     }),
   );
+}
+
+/** Returns the names of the client groups and systems in each connected component of the call graph. */
+export function findSubgraphs(nodes: readonly Node[]): Set<string>[] {
+  const neighbors = new Map(nodes.map((node) => [nameOf(node), new Set<string>()]));
+  const everything = new Set([...neighbors.keys(), UNGROUPED_CLIENTS]);
+  for (const node of nodes)
+    for (const { system } of outgoingCalls(node, nodes)) {
+      // A client that names no system calls all replicas.
+      if (system === "" || nameOf(node) === "" || !neighbors.has(system)) return [everything];
+      neighbors.get(nameOf(node))!.add(system);
+      neighbors.get(system)!.add(nameOf(node));
+    }
+  const subgraphs: Set<string>[] = [];
+  for (const first of neighbors.keys()) {
+    const names = new Set([first]);
+    for (const name of names) {
+      for (const neighbor of neighbors.get(name)!) names.add(neighbor);
+      neighbors.delete(name);
+    }
+    subgraphs.push(names);
+  }
+  // A system that no load reaches has no requests by which it could be judged separately.
+  const loaded = nodes
+    .filter(
+      ({ isReplica, spec }) => !isReplica && (spec.options as ClientOptions | undefined)?.load !== undefined,
+    )
+    .map(nameOf);
+  return subgraphs.every((names) => loaded.some((name) => names.has(name))) ? subgraphs : [everything];
+}
+
+function outgoingCalls(node: Node, nodes: readonly Node[]): readonly Call[] {
+  if (node.isReplica) return callsOf(node);
+  const directory = (node.spec.options as ClientOptions | undefined)?.directory?.[0];
+  const call = { system: node.spec.calls ?? "" };
+  return directory === undefined ? [call] : [call, { system: nameOf(nodes[directory]!) }];
+}
+
+function nameOf({ spec }: Node): string {
+  return spec.group ?? "";
 }

@@ -18,17 +18,19 @@ import {
   findDrainingBurst,
   findFillingCache,
   findGrowingBacklog,
+  KEEP_SENDING,
   normalSince,
   RunMetrics,
   sumBins,
   truncateSeries,
   type ClientGroupEvidence,
+  type LastingEffects,
   type RecoveryEvidence,
   type RequestLog,
   type SystemEvidence,
 } from "../../metrics/index.ts";
 import type { ClientOptions, ClientState } from "../../workloads/index.ts";
-import { findOutages } from "./outages.ts";
+import { findOutages, findSubgraphs, UNGROUPED_CLIENTS } from "./outages.ts";
 
 /** Entries of `faults` that steer a run without disturbing the system. */
 const HARMLESS: ReadonlySet<Fault["do"]> = new Set(["reseed", "operation", "deliver", "fire", "sync"]);
@@ -70,7 +72,7 @@ export function recoveryEvidence(
 /** Returns the longest time between two disturbances as the baseline, if it is healthy and longer than the time before the first. */
 function laterBaseline(
   cluster: Cluster,
-  { baselineStartUs, faultStartUs, faultEndUs }: RecoveryEvidence,
+  { baselineStartUs, faultStartUs, faultEndUs, subgraphs }: RecoveryEvidence,
   disturbances: readonly Disturbance[],
 ): Pick<RecoveryEvidence, "baselineStartUs" | "faultStartUs"> | undefined {
   const minUs = Math.max(MIN_BASELINE_US, faultStartUs - baselineStartUs);
@@ -84,12 +86,21 @@ function laterBaseline(
   const before = endUs === 0 ? undefined : collectEvidence(cluster, 0, endUs - 1)?.evidence;
   const normalUs = before && normalSince(before);
   if (normalUs === undefined || endUs - normalUs <= minUs) return undefined;
-  return { baselineStartUs: Math.max(normalUs, settledLoadUs(cluster, endUs)), faultStartUs: endUs };
+  return {
+    baselineStartUs: Math.max(normalUs, settledLoadUs(cluster, subgraphs, endUs)),
+    faultStartUs: endUs,
+  };
 }
 
-/** Returns when the last client group started or stopped well before a fault, which changes the load, too. */
-function settledLoadUs({ nodes }: Cluster, faultStartUs: number): number {
+/** Returns when the last client group of a disturbed subgraph started or stopped well before a fault, which changes the load, too. */
+function settledLoadUs(
+  { nodes }: Cluster,
+  subgraphs: RecoveryEvidence["subgraphs"],
+  faultStartUs: number,
+): number {
+  const disturbed = new Set(subgraphs.flatMap(({ names, isDisturbed }) => (isDisturbed ? [...names] : [])));
   return nodes
+    .filter(({ spec }) => disturbed.has(spec.group ?? ""))
     .flatMap((node) => loadOf(node) ?? [])
     .flatMap((load) => [load.fromUs, load.untilUs ?? 0])
     .reduce((last, us) => (us + MIN_BASELINE_US <= faultStartUs ? Math.max(last, us) : last), 0);
@@ -101,12 +112,12 @@ function collectEvidence(
   fromUs: number,
   toUs: number,
 ): { evidence: RecoveryEvidence; disturbances: Disturbance[] } | undefined {
-  const loads = cluster.nodes.flatMap((node) => loadOf(node) ?? []);
-  if (loads.length === 0) return undefined;
+  if (cluster.nodes.every((node) => loadOf(node) === undefined)) return undefined;
   const groups = clientGroups(cluster, toUs);
-  const changes = loads.flatMap(({ change }) =>
-    change !== undefined && change.fromUs < toUs ? [change] : [],
-  );
+  const changes = cluster.nodes.flatMap((node) => {
+    const change = loadOf(node)?.change;
+    return change !== undefined && change.fromUs < toUs ? [{ ...change, nodes: [node.id] }] : [];
+  });
   const faults = faultsOf(cluster, toUs, groups);
   const noted = [
     ...faults,
@@ -126,9 +137,17 @@ function collectEvidence(
   const disturbances = all.filter((one) => !isWarmUp(one));
   if (disturbances.length === 0 && fromUs === 0) return undefined;
   const faultEndUs = fromUs > 0 ? fromUs : latest(disturbances);
-  const lasting = disturbances.filter(({ isLasting }) => isLasting);
-  const lastingFromUs = earliest(lasting.filter(({ kind }) => kind !== "load"));
-  const hasLastingFault = lastingFromUs < Infinity;
+  const effects = lastingEffects(disturbances);
+  const subgraphs = findSubgraphs(cluster.nodes).map((names) => {
+    const applies = ({ nodes }: Disturbance): boolean =>
+      nodes.length === 0 || nodes.some((id) => names.has(cluster.nodes[id]!.spec.group ?? ""));
+    return {
+      names,
+      // A time span asks about the whole scenario, whatever its faults.
+      isDisturbed: fromUs > 0 || noted.some((one) => !isWarmUp(one) && applies(one)),
+      effects: lastingEffects(disturbances.filter(applies)),
+    };
+  });
   const counted = new Set(disturbances);
   const samples = valuesOf(cluster.samples.taken).filter(({ timeUs }) => timeUs <= toUs);
   const [next] = toUs === cluster.spec.untilUs ? scheduledFaults(cluster) : [];
@@ -136,7 +155,7 @@ function collectEvidence(
   const outages: RecoveryEvidence["outages"] =
     next === undefined ? findOutages(cluster.nodes, groups) : new Map();
   const evidence: RecoveryEvidence = {
-    baselineStartUs: Math.max(settledLoadUs(cluster, faultStartUs), latest(all.filter(isWarmUp))),
+    baselineStartUs: Math.max(settledLoadUs(cluster, subgraphs, faultStartUs), latest(all.filter(isWarmUp))),
     faultStartUs,
     faultEndUs,
     beforeFollowUps: [],
@@ -145,10 +164,8 @@ function collectEvidence(
     isWithoutEffect: noted.length > 0 && effective.length === 0,
     hasUnusedFault: noted.some((one) => !one.hadEffect && (one.isLasting || one.toUs > toUs)),
     endUs: toUs,
-    isLasting: lasting.length > 0,
-    hasLastingFault,
-    lastingFromUs,
-    isLoadChanged: lasting.some(({ kind }) => kind === "load"),
+    ...effects,
+    subgraphs,
     groups,
     sampleTimesUs: samples.map(({ timeUs }) => timeUs),
     systems: systems(
@@ -161,10 +178,21 @@ function collectEvidence(
       next === undefined
         ? (pendingReaction(cluster, faultEndUs) ?? endingLoad(cluster, groups, faultEndUs))
         : `"${next.text}" is scheduled for ${formatDuration(next.timeUs)}`,
-    mask: hasLastingFault ? maskOf(cluster, groups, faultEndUs) : undefined,
+    mask: effects.hasLastingFault ? maskOf(cluster, groups, faultEndUs) : undefined,
     outages,
   };
   return { evidence, disturbances };
+}
+
+function lastingEffects(disturbances: readonly Disturbance[]): LastingEffects {
+  const lasting = disturbances.filter(({ isLasting }) => isLasting);
+  const lastingFromUs = earliest(lasting.filter(({ kind }) => kind !== "load"));
+  return {
+    isLasting: lasting.length > 0,
+    hasLastingFault: lastingFromUs < Infinity,
+    isLoadChanged: lasting.some(({ kind }) => kind === "load"),
+    lastingFromUs,
+  };
 }
 
 /** Returns the spec of a run without its faults from `fromUs` on; undefined if a load curve would still disturb it. */
@@ -189,6 +217,8 @@ function keepingFaults(spec: Cluster["spec"], isWanted: (one: PlannedFault) => b
 /** A fault, a reconfiguration or a change of the load. */
 interface Disturbance {
   readonly kind: Fault["do"];
+  /** The nodes to which it applies; empty if it names none. */
+  readonly nodes: readonly number[];
   readonly fromUs: number;
   /** When it ends, which may be after the run; if it never ends, when it has taken full effect. */
   readonly toUs: number;
@@ -237,6 +267,8 @@ function faultsOf(cluster: Cluster, toUs: number, groups: readonly ClientGroupEv
     const lengthUs = fault.do === "load" ? fault.overUs : fault.do === "disk-stall" ? fault.forUs : 0;
     return {
       kind: fault.do,
+      // The last side of an isolation is every other replica.
+      nodes: fault.do === "isolate" ? (note.fault!.groups?.slice(0, -1).flat() ?? nodes) : nodes,
       hadEffect: hadEffect(note, cluster),
       fromUs: note.timeUs,
       toUs: endUs ?? note.timeUs + lengthUs,
@@ -353,12 +385,27 @@ export function clientGroups(cluster: Cluster, toUs: number): ClientGroupEvidenc
   const sending = new Set(
     cluster.nodes.filter((node) => isSending(node, toUs)).map(({ spec }) => spec.group ?? ""),
   );
+  const loadEndsUs = new Map(
+    cluster.nodes.flatMap((node) => {
+      const load = loadOf(node);
+      return load === undefined ? [] : [[node.spec.group ?? "", load.untilUs ?? Infinity] as const];
+    }),
+  );
+  const stoppedUs = (name: string, operations: ClientGroupEvidence["operations"]): number => {
+    const untilUs = loadEndsUs.get(name);
+    if (untilUs === undefined || sending.has(name)) return Infinity;
+    // Otherwise, the clients have used up their number of requests.
+    return untilUs <= toUs
+      ? untilUs
+      : Math.max(...Array.from(operations.values(), ({ byStart }) => byStart.timesUs.at(-1) ?? 0));
+  };
   // A run includes the events at its last instant.
   const beforeUs = toUs === cluster.spec.untilUs ? toUs + 1 : toUs;
   return Array.from(requestLog(cluster), ([name, operations]) => ({
     name,
     closedLoopClients: closedLoopClients.get(name) ?? 0,
     isSending: sending.has(name),
+    stoppedUs: stoppedUs(name, operations),
     operations: new Map(Array.from(operations, ([f, series]) => [f, truncateSeries(series, beforeUs)])),
   }));
 }
@@ -453,7 +500,7 @@ function systems(
   abandoned?: ReadonlyMap<number, number>,
 ): SystemEvidence[] {
   const nameOf = ({ isReplica, spec }: Pick<Node, "isReplica" | "spec">): string =>
-    spec.group ?? (isReplica ? "" : "workload");
+    spec.group ?? (isReplica ? "" : UNGROUPED_CLIENTS);
   const zeros = (): number[] => rows.map(() => 0);
   const byName = new Map<
     string,
@@ -641,6 +688,8 @@ function maskOf(
     return {
       description: `the client ${stopped.name} has stopped, so its requests are missing from the load`,
       isStoppedClient: true,
+      // Only a later fault can bring the client back.
+      ...(scheduledFaults(cluster).length === 0 && { advice: KEEP_SENDING }),
     };
   // No caller has a fallback, so a system that is down only goes unnoticed while it is rarely needed.
   const outages = findOutages(nodes, groups);

@@ -9,6 +9,7 @@ import {
   formatRecovery,
   hasHangingRequest,
   inconclusive,
+  splitEvidence,
   sumBins,
   type ClientGroupEvidence,
   type Recovery,
@@ -129,7 +130,9 @@ function mayChange({ kind }: Recovery, evidence: RecoveryEvidence, cluster: Clus
       laterRateChange(cluster) !== undefined ||
       stuckCalls(cluster, evidence) !== undefined ||
       hasHangingRequest(evidence) ||
-      failsMore(evidence, 0, evidence.faultStartUs, MAX_HEALTHY_FAILURES) ||
+      splitEvidence(evidence).some((part) =>
+        failsMore(part, 0, evidence.faultStartUs, MAX_HEALTHY_FAILURES),
+      ) ||
       systems.some(({ backlog }) => backlog.at(-1)! >= SUSPICIOUS_BACKLOG)
     );
   if (kind === "inconclusive") return false;
@@ -278,7 +281,9 @@ function lookAhead(run: RunView, fromUs: number, initial: RecoveryEvidence, reco
   const isCutShort = latest.endUs < LOOKAHEAD_FACTORS.at(-1)! * initial.endUs;
   if (recovery.kind === "recovered" && later.kind === "recovered") {
     // Silence is no evidence of health, unless a load change explains it.
-    const unconfirmed = latest.isLoadChanged ? undefined : unconfirmedRequests(latest);
+    const [unconfirmed] = splitEvidence(latest).flatMap((part) =>
+      part.isLoadChanged ? [] : (unconfirmedRequests(part) ?? []),
+    );
     if (unconfirmed !== undefined && (isCutShort || latest.hasUnusedFault || latest.hasLastingFault))
       return inconclusive(recovery, unconfirmed);
     // An overload of a few percent can outlast any lookahead, so the capacity that is left must have room to spare.

@@ -40,6 +40,25 @@ it("says only once that a paused client has stopped", () => {
   ).toMatch(/p1 has stopped, so its requests are missing from the load\. Keep the clients sending/);
 });
 
+it("does not advise a longer run if some clients stay paused", () => {
+  expect(
+    verdictOf("s: { work: 10ms }", "p: { calls: s, nodes: 2, rate: 50/s }", "{ at: 10s, pause: p1 }", 20),
+  ).toMatch(/p1 has stopped.*Keep the clients sending/);
+});
+
+it("states a symptom of several operations once", () => {
+  expect(
+    verdictOf(
+      "s: { slots: 4, work: 5ms }",
+      "p: { calls: s, rate: 50/s }",
+      "{ at: 5s, change: s, to: { work: 30ms } }",
+      15,
+    ),
+  ).toMatch(
+    /: the mean latency of \w+ requests of "p" is [^,]+, up from [^,]+, with the same symptom for \w+ and \w+ requests$/,
+  );
+});
+
 it("calls a recovery time uncertain if the lookahead has a different one", () => {
   const run = createRun(
     open(`lightcone: 1
