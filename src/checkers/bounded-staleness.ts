@@ -1,4 +1,4 @@
-import { formatDuration } from "../base/index.ts";
+import { counted, formatDuration } from "../base/index.ts";
 import { callerName, type Operation } from "../history/index.ts";
 import { describeOperation } from "./describe.ts";
 import type { Initial } from "./initial-value.ts";
@@ -13,7 +13,7 @@ export interface StalenessBound {
 
 /**
  * Bounded staleness: no read is certainly older than the bound (see `measureStaleness`). Ages are lower bounds, so `invalid` is
- * certain, and `valid` says that nothing contradicts.
+ * certain, and `valid` says that no read contradicts the bound. A read of unknown age leaves the verdict unknown.
  */
 export function checkBoundedStaleness(
   operations: readonly Operation[],
@@ -25,8 +25,6 @@ export function checkBoundedStaleness(
   if (us !== Infinity && !isTimed)
     return { verdict: "unknown", why: "The history does not tell when its operations began and ended." };
   const all = measureStaleness(operations, initial);
-  if (reads.length > 0 && all.length === 0)
-    return { verdict: "unknown", why: "Of no read it can be told from its value how old that was." };
   const age = ({ versions: behind, us: late }: Staleness): number => (us === Infinity ? behind : late);
   const stalest = all
     .filter((one) => one.versions > versions || one.us > us)
@@ -35,10 +33,12 @@ export function checkBoundedStaleness(
       undefined,
     );
   if (stalest !== undefined) return explain(stalest, operations, isTimed);
-  return {
-    verdict: "valid",
-    why: `None of the ${all.length} reads of which it can be told was certainly older than the bound.`,
-  };
+  if (all.length < reads.length)
+    return {
+      verdict: "unknown",
+      why: `The age of ${reads.length - all.length} of ${counted(reads.length, "read")} is unknown: the value had not been written, or the key is appended to.`,
+    };
+  return { verdict: "valid", why: "No read was certainly older than the bound." };
 }
 
 function explain(stalest: Staleness, operations: readonly Operation[], isTimed: boolean): LevelResult {

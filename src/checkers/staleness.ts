@@ -19,7 +19,7 @@ export interface Staleness {
 /**
  * The staleness of every read that returned a value: the k and t in "at most k versions or t seconds old". A value names its write.
  * If several wrote it before the read completed, the one that makes the read freshest counts. An unknown write may take effect at any time, so its
- * value is never certainly stale. Reads of values that nobody wrote are left out, and keys that are appended to: there a
+ * value is never certainly stale. Reads of values that had not been written are left out, and keys that are appended to: there a
  * value does not name its write. `initial` is the value at first; left out, it is nil, or the empty text.
  */
 export function measureStaleness(operations: readonly Operation[], initial: Initial = null): Staleness[] {
@@ -52,7 +52,8 @@ function measureKey(operations: readonly Operation[], initial: Value): Staleness
     if (same === undefined) continue;
     // A write that is invoked after the read has completed cannot explain it.
     const visible = countLeading(same.length, (at) => same[at]!.invokeEntry < read.completeEntry);
-    const { since } = same[Math.max(0, visible - 1)]!;
+    if (visible === 0) continue;
+    const { since } = same[visible - 1]!;
     measured.push({ read, ...overwrites.between(since, read), since });
   }
   return measured;

@@ -111,7 +111,7 @@ async function checkAll(files: readonly string[], options: CheckOptions, check: 
       reportSkipped(files.slice(index + 1), json);
       break;
     }
-  if (options.report === undefined) return code;
+  if (options.report === undefined || judged.length === 0) return code;
   return worse(code, await writeReportFile(options.report, judged, json));
 }
 

@@ -1,5 +1,5 @@
 import type { Command } from "commander";
-import { settingWords } from "../base/index.ts";
+import { settingWords, toPercent } from "../base/index.ts";
 import { createRun, type RunResult, type Scenario, type SettingText } from "../scenario/index.ts";
 import { ENDED_TEXT, withEnding, type Ending } from "./ending.ts";
 import { exitCodeOf, worse, EXIT, type ExitCode } from "./exit-code.ts";
@@ -38,7 +38,9 @@ async function judgeClaims(name: string, options: ClaimsOptions, ending: Ending)
   const variants: Variant[] = [];
   let code: ExitCode = EXIT.valid;
   for (const set of settingsOf(opened.value.scenario)) {
-    const variant = openRun(name, options, set);
+    // A claim about a particular seed keeps it.
+    const { seed: _, ...withoutSeed } = options;
+    const variant = openRun(name, set.some(([path]) => path === "seed") ? withoutSeed : options, set);
     if (!variant.ok) return printInputErrors(variant.error, json);
     const { scenario, limits } = variant.value;
     const run = createRun(scenario, limits);
@@ -71,21 +73,27 @@ function settingsOf({ claimsElsewhere }: Scenario): (readonly SettingText[])[] {
 }
 
 function describe({ title }: Scenario, variants: readonly Variant[]): string {
-  const metrics = Object.keys(variants[0]!.result.metrics);
+  const metrics = Array.from(new Set(variants.flatMap(({ result }) => Object.keys(result.metrics))));
   const rows = variants.map(({ set, result }) => [
     settingText(set),
     ...metrics.map((name) => {
       const value = result.metrics[name] ?? null;
-      return value === null ? "–" : metricText(name, value);
+      if (value === null) return "–";
+      const { requests = 0, covered = 0 } = result.coverage[name] ?? {};
+      // Rounded down, so that 100% means every request.
+      const coverage = requests === 0 ? "" : ` (covers ${toPercent(covered / requests, 1, Math.floor)}%)`;
+      return metricText(name, value) + coverage;
     }),
   ]);
-  const claims = variants.flatMap(({ set, result }) => [
-    `  ${settingText(set)}`,
-    ...result.claims.map(
-      ({ say, verdict, expect, found }) =>
-        `    ${verdictMark(verdict)}  ${say}${verdict === "valid" ? "" : ` (${expect}; found ${found})`}`,
-    ),
-  ]);
+  const claims = variants
+    .filter(({ result }) => result.claims.length > 0)
+    .flatMap(({ set, result }) => [
+      `  ${settingText(set)}`,
+      ...result.claims.map(
+        ({ say, verdict, expect, found }) =>
+          `    ${verdictMark(verdict)}  ${say}${verdict === "valid" ? "" : ` (${expect}; found ${found})`}`,
+      ),
+    ]);
   const results = variants.flatMap(({ set, result }) => [
     `  ${settingText(set)}`,
     ...formatSummary(result.summary).map((line) => `    ${line}`),
@@ -96,9 +104,7 @@ function describe({ title }: Scenario, variants: readonly Variant[]): string {
     "Results",
     ...results,
     ...(metrics.length === 0 ? [] : ["", ...table([["", ...metrics], ...rows])]),
-    "",
-    "Claims",
-    ...claims,
+    ...(claims.length === 0 ? [] : ["", "Claims", ...claims]),
   ].join("\n");
 }
 

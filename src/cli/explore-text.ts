@@ -50,7 +50,8 @@ function describeProperty({ kind, name, finding, why, steps }: Property): string
 }
 
 function describeCounterExample(text: string | undefined, out: string | undefined): string[] {
-  if (text === undefined) return [];
+  if (text === undefined)
+    return out === undefined ? [] : ["", `There is no counter-example, so ${out} was not written.`];
   if (out !== undefined) return ["", `The counter-example is a scenario: lightcone run ${out}`];
   return ["", "The counter-example, as a scenario (--out writes it to a file):", "", text.trimEnd()];
 }

@@ -1,4 +1,4 @@
-import type { Command } from "commander";
+import { Option, type Command } from "commander";
 import {
   countOrders,
   Exploration,
@@ -6,7 +6,7 @@ import {
   type ExplorationResult,
 } from "../experiments/index.ts";
 import type { Scenario } from "../scenario/index.ts";
-import { startUp, Ending, withEnding } from "./ending.ts";
+import { startUp, ENDED_TEXT, Ending, withEnding } from "./ending.ts";
 import { EXIT, type ExitCode } from "./exit-code.ts";
 import { describeExploration } from "./explore-text.ts";
 import { readPositive } from "./limits.ts";
@@ -44,7 +44,12 @@ export function addExplore(program: Command, exit: (code: ExitCode) => void): vo
       wholeNumber(2 ** 30),
       2 ** 30,
     )
-    .option("--orders", "only count the orders that differ in what some node sees; for small clusters")
+    .addOption(
+      new Option(
+        "--orders",
+        "only count the orders that differ in what some node sees; for small clusters",
+      ).conflicts(["states", "out"]),
+    )
     .option("--out <file>", "write the counter-example as a scenario")
     .option("--json", "print one JSON object")
     .action(async (file: string, options: ExploreOptions) => exit(await explore(file, options)));
@@ -56,14 +61,15 @@ async function explore(name: string, options: ExploreOptions): Promise<ExitCode>
   if (!opened.ok) return printInputErrors(opened.error, json);
   const timeUs = time === undefined ? undefined : readPositive("--time", time);
   if (timeUs?.ok === false) return printInputErrors([timeUs.error], json);
-  if (options.orders === true) return printOrders(opened.value.scenario, json);
+  const forMs = timeUs === undefined ? undefined : timeUs.value / 1000;
+  if (options.orders === true) return printOrders(opened.value.scenario, forMs ?? Infinity, json);
   const unwritable = out === undefined ? undefined : Target.check("--out", out);
   if (unwritable !== undefined) return printInputErrors([unwritable], json);
   const { scenario } = opened.value;
   const startMs = performance.now();
   const exploration = new Exploration(scenario);
   const most = { states: options.states, bytes: scenario.budget.memoryBytes };
-  const ended = await goOn(exploration, most, timeUs === undefined ? undefined : timeUs.value / 1000);
+  const ended = await goOn(exploration, most, forMs);
   const result =
     (await withEnding((ending) => ending.attempt(() => exploration.finish(ended)))) ??
     exploration.finish("interrupted");
@@ -84,18 +90,33 @@ async function explore(name: string, options: ExploreOptions): Promise<ExitCode>
 /** Steps after which orders are not counted any further: some seconds. */
 const MOST_STEPS = 2_000_000;
 
-function printOrders(scenario: Scenario, json: boolean): ExitCode {
-  const orders = countOrders(new Exploration(scenario).search, MOST_STEPS);
-  const isKnown = orders >= 0;
-  if (json) printJson({ title: scenario.title, orders: isKnown ? orders : null });
-  else
-    tell(
-      isKnown
-        ? `${thousands(orders)} orders that differ in what some node sees`
-        : `too many orders to count: more than ${thousands(MOST_STEPS)} steps, or a run that need not end`,
-      false,
+async function printOrders(scenario: Scenario, forMs: number, json: boolean): Promise<ExitCode> {
+  const { orders, why } = await withEnding(async (ending) => {
+    const found = await ending.attempt(() => countAllOrders(scenario), performance.now() + forMs);
+    return (
+      found ?? {
+        orders: null,
+        why: ending.why === "time" ? ENDED_TEXT.time : `stopped ${ENDED_TEXT.interrupted}`,
+      }
     );
-  return isKnown ? EXIT.valid : EXIT.unknown;
+  });
+  if (json) printJson({ title: scenario.title, orders, why });
+  else if (orders === null) tell(`The number of orders is unknown: ${why!}`, false);
+  else tell(`${thousands(orders)} orders that differ in what some node sees`, false);
+  return orders === null ? EXIT.unknown : EXIT.valid;
+}
+
+function countAllOrders(scenario: Scenario): { readonly orders: number | null; readonly why?: string } {
+  const { search } = new Exploration(scenario);
+  const orders = countOrders(search, MOST_STEPS);
+  if (orders < 0)
+    return {
+      orders: null,
+      why: `too many orders to count: more than ${thousands(MOST_STEPS)} steps, or a run that need not end`,
+    };
+  return search.locals.lucky.size > 0
+    ? { orders: null, why: "a program makes random choices, and only one of them is explored" }
+    : { orders };
 }
 
 /** Explores until there is nothing left or something runs out. */

@@ -6,13 +6,14 @@ import { thousands } from "./print.ts";
 interface Circumstances {
   readonly title: string;
   readonly seed: string;
+  readonly judged: readonly string[];
   readonly spared: Subject["spared"];
   readonly ended: Ended | undefined;
   readonly wallMs: number;
 }
 
 export function describeFuzz(result: FuzzResult, circumstances: Circumstances): string {
-  const { title, seed, spared, ended, wallMs } = circumstances;
+  const { title, seed, judged, spared, ended, wallMs } = circumstances;
   const { runs, events, failures, unfinished } = result;
   const seconds = Math.round(wallMs / 100) / 10;
   const cut = ended === "interrupted" ? "; interrupted" : "";
@@ -21,23 +22,26 @@ export function describeFuzz(result: FuzzResult, circumstances: Circumstances): 
     "",
     `  ${counted(runs, "run")}, ${thousands(events)} events in ${seconds} s with the seed ${seed}${cut}`,
     ...describeTried(result),
+    `  judged       ${judged.join(", ")}`,
+    ...Object.entries(result.tried.undecided).map(
+      ([name, count]) => `  ${name} gave no verdict in ${counted(count, "run")}`,
+    ),
     ...spared.map(([name, why]) => `  ${name} is not judged: ${why}`),
     ...failures.flatMap(describeFailure),
     ...(unfinished === undefined
       ? []
-      : [
-          ...describeFailure({ ...unfinished, properties: [unfinished.property], isSmallest: false }),
-          "",
-          "There was no time to make it small: `lightcone shrink` does that.",
-        ]),
-    ...(failures.length === 0 && unfinished === undefined ? ["", "Nothing found."] : []),
+      : describeFailure({ ...unfinished, properties: [unfinished.property], isSmallest: false })),
+    ...(failures.length === 0 && unfinished === undefined
+      ? ["", runs === 0 ? "Inconclusive: no run finished." : "Nothing found."]
+      : []),
   ].join("\n");
 }
 
-export function describeFailure({ properties, why, atUs, data }: Failure): string[] {
+export function describeFailure({ properties, why, atUs, data, isSmallest }: Failure): string[] {
   return [
     "",
     `✗ ${properties.join(", ")} at ${formatDuration(atUs)}: ${why}`,
+    ...(isSmallest ? [] : ["  Shrinking did not finish, so a smaller scenario may also fail."]),
     "",
     documentText(data).trimEnd(),
   ];
@@ -54,6 +58,6 @@ function describeTried({ tried, meetings, states }: FuzzResult): string[] {
     `  operations   ${thousands(invoke)}, of which ${thousands(ok)} succeeded`,
     ...(leaders === 0 ? [] : [`  leaders      ${thousands(leaders)}`]),
     `  meetings     ${counted(meetings.length, "pair")} of a kind of fault and a kind of message`,
-    `  states       ${thousands(states.count)}, ${late}% of them first seen in the last quarter of the runs`,
+    `  states       ${thousands(states.count)}, ${late}% of them first seen in the last ${counted(states.lateRuns, "run")}`,
   ];
 }

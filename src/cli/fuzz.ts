@@ -1,6 +1,13 @@
 import type { Command } from "commander";
 import { seedProblem, type InputError } from "../base/index.ts";
-import { documentText, Fuzz, subjectOf, type FuzzResult } from "../experiments/index.ts";
+import {
+  documentText,
+  Fuzz,
+  PROGRESS,
+  RESERVED_BY_FUZZ,
+  subjectOf,
+  type FuzzResult,
+} from "../experiments/index.ts";
 import { startUp, Ending, type Ended } from "./ending.ts";
 import { EXIT, type ExitCode } from "./exit-code.ts";
 import { describeFuzz } from "./fuzz-text.ts";
@@ -44,7 +51,7 @@ export function addFuzz(program: Command, exit: (code: ExitCode) => void): void 
     .option("--json", "print one JSON object")
     .addHelpText(
       "after",
-      "\nExit codes: 0 nothing found, 1 a failure was found, 2 interrupted, 3 input error.",
+      "\nExit codes: 0 nothing found, 1 a failure was found, 2 interrupted or no run finished, 3 input error.",
     )
     .action(async (file: string, options: FuzzOptions) => exit(await fuzz(file, options)));
 }
@@ -53,7 +60,7 @@ async function fuzz(name: string, options: FuzzOptions): Promise<ExitCode> {
   const { json = false, seed, runs, keepGoing = false, workers, out } = options;
   const opened = await startUp(() =>
     openScenario(name, options.set, {
-      reserved: { seed: "each trial has its own seed, derived from --seed" },
+      reserved: RESERVED_BY_FUZZ,
     }),
   );
   if (!opened.ok) return printInputErrors(opened.error, json);
@@ -62,11 +69,18 @@ async function fuzz(name: string, options: FuzzOptions): Promise<ExitCode> {
   if (timeUs?.ok === false) return printInputErrors([timeUs.error], json);
   const wrongSeed = seedProblem(seed);
   if (wrongSeed !== undefined) return printInputErrors([flagError("--seed", wrongSeed)], json);
+  const { scenario } = opened.value;
+  const subject = subjectOf(scenario);
+  const { spared } = subject;
+  const judged = [...subject.demanded, ...(subject.workload === undefined ? [] : [PROGRESS])];
+  if (judged.length === 0) {
+    const problem =
+      "there is no property to search violations of; name a check that must hold under `checks`";
+    return printInputErrors([flagError(scenario.file, problem)], json);
+  }
   const target = out === undefined ? undefined : Target.open("--out", out);
   if (target?.ok === false) return printInputErrors([target.error], json);
 
-  const { scenario } = opened.value;
-  const subject = subjectOf(scenario);
   const search = new Fuzz({
     subject,
     seed,
@@ -76,11 +90,10 @@ async function fuzz(name: string, options: FuzzOptions): Promise<ExitCode> {
   const { ended, wallMs } = await conductSearch(search, workers, timeUs?.value, runs);
   const result = search.result();
   if (target !== undefined) saveFirst(target.value, result);
-  if (json) printJson({ title: scenario.title, seed, ...result, spared: subject.spared, ended, wallMs });
-  else
-    tell(describeFuzz(result, { title: scenario.title, seed, spared: subject.spared, ended, wallMs }), false);
+  if (json) printJson({ title: scenario.title, seed, ...result, judged, spared, ended, wallMs });
+  else tell(describeFuzz(result, { title: scenario.title, seed, judged, spared, ended, wallMs }), false);
   if (result.failures.length > 0 || result.unfinished !== undefined) return EXIT.invalid;
-  return ended === "interrupted" ? EXIT.unknown : EXIT.valid;
+  return ended === "interrupted" || result.runs === 0 ? EXIT.unknown : EXIT.valid;
 }
 
 async function conductSearch(

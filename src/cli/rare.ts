@@ -3,13 +3,12 @@ import { counted, formatDuration, formatPercent, type InputError, seedProblem } 
 import {
   prepareRare,
   provenanceOf,
+  rareDocument,
   RareSearch,
   RESERVED_BY_RARE,
-  type RarePath,
   type RareQuestion,
   type RareResult,
 } from "../experiments/index.ts";
-import { appendFault, editData, type Scenario } from "../scenario/index.ts";
 import { startUp, ENDED_TEXT, Ending, type Ended } from "./ending.ts";
 import { EXIT, type ExitCode } from "./exit-code.ts";
 import { readWallTime } from "./experiment-parts.ts";
@@ -102,8 +101,7 @@ async function rare(name: string, options: RareOptions): Promise<ExitCode> {
   const wallMs = Math.round(performance.now() - startMs);
   const result = search.result();
   const { path } = result;
-  if (out !== undefined && path !== undefined)
-    Target.save("--out", out, rareDocument(prepared.value.written, path));
+  if (out !== undefined && path !== undefined) Target.save("--out", out, rareDocument(prepared.value, path));
   const { title } = prepared.value.scenario;
   if (json)
     printJson({
@@ -143,19 +141,6 @@ async function carryOut(
     progress.end();
     ending.forget();
   }
-}
-
-/** The scenario of a run that gets there: the same document, with the seeds that decide from some times on. */
-function rareDocument({ text, file }: Scenario, { seed, reseeds, reachedUs }: RarePath): string {
-  const until = formatDuration(Math.ceil(reachedUs / 1e6 + 1) * 1e6);
-  let document = editData(text, file, (data) => ({
-    ...data,
-    seed,
-    run: { ...(data["run"] as object), until },
-  }));
-  for (const { atUs, seed: luck } of reseeds)
-    if (document.ok) document = appendFault(document.value, file, atUs, `reseed: "${luck}"`);
-  return document.ok ? document.value : text;
 }
 
 function describe(

@@ -20,10 +20,10 @@ interface ShrinkOptions {
 export function addShrink(program: Command, exit: (code: ExitCode) => void): void {
   program
     .command("shrink")
-    .description("make a scenario that violates a check as small as it can be, and still violate it")
+    .description("reduce a scenario that violates a check to a smaller one that still violates it")
     .argument("<file>", "a scenario or run file, or a name from `lightcone list`")
     .addOption(settingsOption())
-    .option("--runs <n>", "runs at most", wholeNumber(MOST_RUNS), 20_000)
+    .option("--runs <n>", "maximum number of candidates", wholeNumber(MOST_RUNS), 20_000)
     .option("--out <file>", "write the small scenario to a .yaml file; it is a regression test")
     .option("--json", "print one JSON object")
     .action(async (file: string, options: ShrinkOptions) => exit(await shrinkFile(file, options)));

@@ -38,13 +38,11 @@ export function findSettingConflicts(
   ].map((setting) => ({ ...setting, path: resolve(setting.name, params) }));
   return all.flatMap(({ flag, name, value, path }, index): InputError[] => {
     const location = { file: `${flag} ${name}`, line: 0, column: 0 };
-    const reason = Object.entries(reserved).find(([other]) => overlaps(path, resolve(other, [])))?.[1];
+    const isLostTo = (other: Path): boolean =>
+      value === undefined ? overlaps(path, other) : replaces(other, path, value);
+    const reason = Object.entries(reserved).find(([other]) => isLostTo(resolve(other, [])))?.[1];
     if (reason !== undefined) return [{ ...location, problem: `this would have no effect: ${reason}` }];
-    const later = all
-      .slice(index + 1)
-      .find((other) =>
-        value === undefined ? overlaps(path, other.path) : replaces(other.path, path, value),
-      );
+    const later = all.slice(index + 1).find((other) => isLostTo(other.path));
     if (later === undefined) return [];
     const problem =
       value === undefined

@@ -49,6 +49,14 @@ describe("bounded staleness", () => {
     expect(judge(appended, { versions: 0 }).verdict).toBe("unknown");
   });
 
+  it("is unknown if the age of one read cannot be told, unless another exceeds the bound", () => {
+    const unwritten = `${OLD}\n2 invoke read\n2 ok read 9`;
+    for (const text of [unwritten, `${unwritten}\n0 invoke write 9\n0 ok write 9`]) {
+      expect(judge(text, { versions: 2 }).verdict).toBe("unknown");
+      expect(judge(text, { versions: 1 }).verdict).toBe("invalid");
+    }
+  });
+
   it("is valid where nothing was read", () => {
     expect(judge("", { versions: 0 }).verdict).toBe("valid");
   });

@@ -72,3 +72,19 @@ it("a check that fails in a variant is named, although every claim holds", async
   expect(out).not.toContain("Claim is false");
   expect(code).toBe(1);
 });
+
+it("shows the coverage of a latency, and keeps the seed that a claim names", async () => {
+  write(
+    "seeded.yaml",
+    `lightcone: 1
+title: One of two requests finishes
+services: { s: { work: 1s } }
+clients: { a: { calls: s, script: [{ at: 0s, client: a1, read: x }, { at: 1.5s, client: a1, read: x }] } }
+run: { until: 2s }
+metrics: [latency p99]
+claims: [{ say: Two requests, with: { seed: 7 }, expect: "metric(operations) == 2" }]`,
+  );
+  expect((await run("claims", "seeded.yaml")).out).toContain("ms (covers 50%)");
+  const { out } = await run("claims", "seeded.yaml", "--seed", "3", "--json");
+  expect(JSON.parse(out)).toMatchObject({ runs: [{ result: { seed: "3" } }, { result: { seed: "7" } }] });
+});

@@ -48,6 +48,13 @@ describe("lightcone explore", () => {
     expect(out).toContain("? unknown   two-phase/consistency");
   });
 
+  it("applies --time to --orders, and rejects the flags that do not apply", async () => {
+    const orders = ["explore", "consensus/first-election", "--orders"];
+    const { code, out } = await run(...orders, "--time", "1ms");
+    expect([code, out]).toEqual([2, expect.stringContaining("--time")]);
+    expect(await run(...orders, "--out", "orders.yaml")).toMatchObject({ code: 3 });
+  });
+
   it("counts the orders that differ: one resource manager gives up, is told to abort first or last, or commits", async () => {
     write("small.yaml", twoPhase.replace("nodes: 4", "nodes: 2").replace("messages: set", "messages: once"));
     const { code, out } = await run("explore", "small.yaml", "--orders", "--json");

@@ -26,6 +26,8 @@ it("says what was tried when it finds nothing, and writes no file", async () => 
   const { code, out } = await run("fuzz", "good.yaml", "--runs", "20", "--out", "nothing.yaml");
   expect(code).toBe(0);
   expect(out).toMatch(/20 runs, .* with the seed 1\n {2}faults .*\n {2}operations .*\n/);
+  // The campaigns have 16 and 4 runs.
+  expect(out).toContain("first seen in the last 4 runs\n  judged       read-committed, progress\n");
   expect(out).toMatch(/Nothing found\.\n$/);
   expect(files()).not.toContain("nothing.yaml");
 });
@@ -36,5 +38,35 @@ it("refuses flags that make no sense, and a file without a failure to make small
   expect(await run("fuzz", "missing.yaml")).toMatchObject({ code: 3 });
   const { code, err } = await run("shrink", "good.yaml");
   expect(code).toBe(3);
-  expect(err).toContain("its run violates no check up to 1s, so there is nothing to make small");
+  expect(err).toContain("no check found a violation in its run, so there is nothing to shrink");
+});
+
+it("rejects settings that trials replace, and a scenario with nothing to judge", async () => {
+  write("good.yaml", store(""));
+  for (const setting of ["workload.rate=5/s", "faults=[]", "run.budget.events=5"])
+    expect(await run("fuzz", "good.yaml", "--runs", "1", "--set", setting)).toMatchObject({
+      code: 3,
+      err: expect.stringContaining("this would have no effect") as string,
+    });
+  const workload = "workload={ kind: transactions, style: list-append, rate: 5/s }";
+  expect(await run("fuzz", "good.yaml", "--runs", "1", "--set", workload)).toMatchObject({ code: 0 });
+  const { code, err } = await run("fuzz", "validation/service", "--runs", "1", "--set", "checks=[]");
+  expect([code, err]).toEqual([3, expect.stringContaining("there is no property")]);
+});
+
+it("says when shrinking runs out of candidates", async () => {
+  const { code, out } = await run("shrink", "known-bad/abd-no-write-back", "--runs", "2");
+  expect([code, out]).toEqual([2, expect.stringContaining("Shrinking did not finish")]);
+});
+
+it.each([
+  "workload: { rate: 10/s, target: n4 }",
+  "workload: { rate: 10/s, clients: 8 }\nnetwork: { links: [{ from: c7, to: n1, latency: 50ms }] }",
+])("keeps the nodes that the scenario names: %j", async (sections) => {
+  write(
+    "named.yaml",
+    `lightcone: 1\ntitle: T\ncluster: { nodes: 4, program: quorum }\n${sections}\nrun: { until: 1s }`,
+  );
+  for (const seed of ["1", "2"])
+    expect(await run("fuzz", "named.yaml", "--runs", "1", "--seed", seed)).toMatchObject({ code: 0 });
 });

@@ -1,8 +1,10 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { expect, it } from "vitest";
 import { workplace } from "./command.ts";
 import { small } from "./documents.ts";
 
-const { run, write } = workplace();
+const { run, write, path } = workplace();
 
 it("tells which settings matter, and which do nothing", async () => {
   write("small.yaml", small);
@@ -78,7 +80,8 @@ title: A queue
 services: { s: { work: exponential(1s) } }
 clients: { people: { calls: s, rate: 0.001/s, policy: {} } }
 run: { until: 100s }
-claims: [{ say: The written scenario keeps the rate of --set., expect: metric(operations) >= 6 }]
+metrics: [latency mean from 99s]
+claims: [{ say: Only the original run is this long., expect: "metric(operations, from=99s) >= 0" }]
 `;
   write("queue.yaml", queue);
   const level = ["--watch", "waiting + busy", "--reach", "6", "--effort", "30", "--precision", "50%"];
@@ -95,5 +98,6 @@ claims: [{ say: The written scenario keeps the rate of --set., expect: metric(op
   // 63 busy periods, of which one begins every four seconds.
   expect(out).toMatch(/first reaches 6 after about [\d.]+ minutes/);
   const again = await run("run", "rare.yaml", "--json");
-  expect(again.code).toBe(0);
+  expect([again.code, JSON.parse(again.out)]).toMatchObject([0, { claims: [] }]);
+  expect(readFileSync(join(path(), "rare.yaml"), "utf8")).toContain("rate: 0.5/s");
 });

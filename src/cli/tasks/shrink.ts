@@ -1,4 +1,4 @@
-import { err, formatDuration, ok, type InputError, type Result } from "../../base/index.ts";
+import { err, ok, type InputError, type Result } from "../../base/index.ts";
 import { knownFailure, reduce, TrialRunner, type Failure, type Find } from "../../experiments/index.ts";
 import { openScenario } from "../open-scenario.ts";
 import type { Settings } from "../settings.ts";
@@ -22,7 +22,7 @@ export default function shrinkFile(
   const runner = new TrialRunner();
   const find = knownFailure(scenario, runner, onFind);
   if (find === undefined) {
-    const problem = `its run violates no check up to ${formatDuration(scenario.untilUs)}, so there is nothing to make small`;
+    const problem = "no check found a violation in its run, so there is nothing to shrink";
     return err([{ file: scenario.file, line: 0, column: 0, problem }]);
   }
   onFind(find);

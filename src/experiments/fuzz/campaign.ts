@@ -2,7 +2,7 @@ import { meetingsOf } from "../../scenario/index.ts";
 import { kindsFor } from "./draw-faults.ts";
 import { branchTrial, drawCampaign, drawTrial, type Campaign } from "./draw-trial.ts";
 import { Luck } from "./luck.ts";
-import { confirmStuck } from "./stuck.ts";
+import { confirmStuck, stuckFind } from "./stuck.ts";
 import { Pursuit } from "./pursuit.ts";
 import { expectViolation, PROGRESS } from "./properties.ts";
 import { RareMoments, type Moment } from "./rare-moments.ts";
@@ -71,9 +71,11 @@ export function runCampaign(
     if (trial === 1) meetings = meetingsOf(run.cluster);
     for (const broken of brokenBy(run)) {
       if (finds.has(broken.property)) continue;
-      const shown = broken.property === PROGRESS ? confirmStuck(data, runner) : data;
-      if (shown !== undefined)
-        finds.set(broken.property, { ...broken, data: expectViolation(shown, broken.property) });
+      const { property } = broken;
+      const shown = property === PROGRESS ? confirmStuck(data, runner) : data;
+      if (shown === undefined) continue;
+      const saved = expectViolation(shown, property);
+      finds.set(property, property === PROGRESS ? stuckFind(saved) : { ...broken, data: saved });
     }
   }
   for (const state of moments.states) states.add(state);

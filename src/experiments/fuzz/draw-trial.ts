@@ -4,7 +4,7 @@ import { drawFaults, type FaultKind, type Trouble } from "./draw-faults.ts";
 import { drawScript, lastOperation, type Traffic } from "./draw-script.ts";
 import { wholeMs, type Luck } from "./luck.ts";
 import { PROGRESS_CLAIM, progressBy } from "./properties.ts";
-import type { DocumentData, Subject } from "./subject.ts";
+import { highestClientIn, type DocumentData, type Subject } from "./subject.ts";
 
 /**
  * What the trials of one campaign have in common. Each kind of fault is in or out: a kind that is always there hides what others
@@ -95,14 +95,16 @@ function timeOf({ at }: DocumentData): number {
 }
 
 function drawWorkload(
-  { workload, replicas }: Subject,
+  { workload, replicas, kept }: Subject,
   { traffic, activeUs, isPinned }: Campaign,
   luck: Luck,
 ): { data: DocumentData; instants: readonly number[]; last: string } | undefined {
   if (workload === undefined) return undefined;
   const { clients } = traffic;
   const script = drawScript(workload, traffic, activeUs, luck);
-  const last = `c${clients + 1}`;
+  // Every client that the network names has to exist.
+  const total = Math.max(clients, highestClientIn(kept)) + 1;
+  const last = `c${total}`;
   const end = { at: formatDuration(activeUs + RECOVERY_US), client: last, ...lastOperation(workload) };
   const homes = Array.from({ length: clients }, (_, index) => [
     `c${index + 1}`,
@@ -111,7 +113,7 @@ function drawWorkload(
   return {
     data: {
       ...workload.kept,
-      clients: clients + 1,
+      clients: total,
       script: [...script.map(({ entry }) => entry), end],
       ...(isPinned ? { overrides: Object.fromEntries(homes) as DocumentData } : {}),
     },

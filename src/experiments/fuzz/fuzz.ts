@@ -33,8 +33,8 @@ export interface FuzzResult {
   readonly tried: Tried;
   /** Kinds of fault and message that met: `crash × AppendEntries`. */
   readonly meetings: readonly string[];
-  /** Different abstract states that were seen, and those among them that only the last quarter of the runs has reached. */
-  readonly states: { readonly count: number; readonly late: number };
+  /** Different abstract states that were seen, and those among them that only the last `lateRuns` runs (a quarter of the campaigns) reached. */
+  readonly states: { readonly count: number; readonly late: number; readonly lateRuns: number };
 }
 
 /** Trials of one campaign. */
@@ -60,8 +60,8 @@ export class Fuzz {
   #tried = NOTHING_TRIED;
   readonly #meetings = new Set<string>();
   readonly #states = new Set<string>();
-  /** The number of states after each campaign. */
-  readonly #growth: number[] = [0];
+  /** The totals after each campaign. */
+  readonly #growth = [{ runs: 0, states: 0 }];
 
   constructor(plan: FuzzPlan) {
     this.#plan = plan;
@@ -88,6 +88,7 @@ export class Fuzz {
 
   result(): FuzzResult {
     const [unfinished] = this.#finds;
+    const early = this.#growth[Math.floor((this.#growth.length - 1) * 0.75)]!;
     return {
       runs: this.#runs,
       events: this.#events,
@@ -97,7 +98,8 @@ export class Fuzz {
       meetings: Array.from(this.#meetings).sort(),
       states: {
         count: this.#states.size,
-        late: this.#states.size - this.#growth[Math.floor((this.#growth.length - 1) * 0.75)]!,
+        late: this.#states.size - early.states,
+        lateRuns: this.#runs - early.runs,
       },
     };
   }
@@ -118,7 +120,7 @@ export class Fuzz {
     this.#tried = addTried(this.#tried, tried);
     for (const meeting of meetings) this.#meetings.add(meeting);
     for (const state of states) this.#states.add(state);
-    this.#growth.push(this.#states.size);
+    this.#growth.push({ runs: this.#runs, states: this.#states.size });
   }
 
   #addFailure(failure: Failure): void {

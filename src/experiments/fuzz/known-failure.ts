@@ -1,26 +1,13 @@
 import { createRun, dataOf, type Scenario } from "../../scenario/index.ts";
 import { asScript } from "../shrink/as-script.ts";
 import type { Find } from "./campaign.ts";
-import { expectViolation } from "./properties.ts";
+import { expectViolation, STUCK_CLAIM } from "./properties.ts";
 import { brokenBy, type TrialRunner } from "./run-trial.ts";
-import { except, type DocumentData } from "./subject.ts";
-
-/** Parts of a document that tell a lesson about its own run, which a smaller scenario does not have. */
-const LESSON = [
-  "claims",
-  "concept",
-  "summary",
-  "also",
-  "metrics",
-  "params",
-  "predict",
-  "lesson",
-  "next",
-  "view",
-];
+import { stuckFind } from "./stuck.ts";
+import { withoutLesson, type DocumentData } from "./subject.ts";
 
 /**
- * Returns the first violation of a check in a scenario's own run, prepared for shrinking, or undefined if there is none.
+ * Returns the first violation of a check in a scenario's own run (or the lack of progress that a saved failure shows), prepared for shrinking, or undefined if there is none.
  * The preparation takes further runs; `onReproduced` receives the violation before them, for callers that may be interrupted.
  */
 export function knownFailure(
@@ -30,10 +17,14 @@ export function knownFailure(
 ): Find | undefined {
   const run = createRun(scenario, { record: "full" });
   run.advance();
-  const [broken] = brokenBy({ result: { ...run.result(), claims: [] }, cluster: run.cluster });
-  if (broken === undefined) return undefined;
+  const result = run.result();
+  const [broken] = brokenBy({ result: { ...result, claims: [] }, cluster: run.cluster });
+  if (broken === undefined)
+    return result.claims.some(({ say, verdict }) => say === STUCK_CLAIM && verdict === "valid")
+      ? stuckFind(dataOf(scenario.text))
+      : undefined;
   const data = expectViolation(
-    { ...except(dataOf(scenario.text), LESSON), seed: seedValue(scenario.seed) },
+    { ...withoutLesson(dataOf(scenario.text)), seed: seedValue(scenario.seed) },
     broken.property,
   );
   onReproduced?.({ ...broken, data });

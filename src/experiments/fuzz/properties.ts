@@ -4,6 +4,8 @@ import type { DocumentData } from "./subject.ts";
 export const PROGRESS = "progress";
 
 export const PROGRESS_CLAIM = "Operations succeed after the last fault.";
+/** The claim of a saved failure of that property. */
+export const STUCK_CLAIM = "Long after the last fault, no operation succeeds.";
 
 /** The claim's expression, given the client that does nothing but ask once all faults are over. */
 export function progressBy(client: string): string {
@@ -16,11 +18,10 @@ export function expectViolation(data: DocumentData, property: string): DocumentD
   if (property !== PROGRESS)
     return { ...rest, title: `Found: ${property} is violated`, checks: [{ [property]: "invalid" }] };
   const [{ expect }] = claims as readonly [{ readonly expect: string }];
-  const say = "Long after the last fault, no operation succeeds.";
   return {
     ...rest,
     title: "Found: no progress after the last fault",
     checks: [],
-    claims: [{ say, expect: expect.replace("> 0", "== 0") }],
+    claims: [{ say: STUCK_CLAIM, expect: expect.replace("> 0", "== 0") }],
   };
 }

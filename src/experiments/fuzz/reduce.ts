@@ -3,7 +3,7 @@ import { shrinkScenario } from "../shrink/shrink-scenario.ts";
 import type { Find } from "./campaign.ts";
 import { expectViolation, PROGRESS } from "./properties.ts";
 import { brokenBy, type TrialRunner } from "./run-trial.ts";
-import { isPatient } from "./stuck.ts";
+import { isPatient, stuckFind } from "./stuck.ts";
 import type { DocumentData } from "./subject.ts";
 
 /** A failure to be made small. Plain data. */
@@ -32,12 +32,15 @@ export function reduce(
   const { property } = find;
   const accepts = property === PROGRESS ? isPatient : undefined;
   const { value, isDone } = shrinkScenario(find.data, runner, { tries }, accepts, (data, trial) =>
-    onSmaller?.({ ...find, ...brokenBy(trial)[0], data }),
+    onSmaller?.(property === PROGRESS ? stuckFind(data) : { ...find, ...brokenBy(trial)[0], data }),
   );
-  if (property === PROGRESS) return { ...find, data: value, properties: [PROGRESS], isSmallest: isDone };
-  const broken = brokenBy(runner.run({ ...value, checks: demanded })!);
+  if (property === PROGRESS) return { ...stuckFind(value), properties: [PROGRESS], isSmallest: isDone };
+  // Other checks may no longer apply to the small scenario.
+  const broken = brokenBy(runner.run({ ...value, checks: demanded }) ?? runner.run(value)!);
   const properties = broken.map((one) => one.property);
-  const shown = broken.find((one) => one.property === property)!;
+  const shown = broken.find((one) => one.property === property);
+  // A trial gives up a costly check, so it may not confirm a failure that a full run has shown.
+  if (shown === undefined) return { ...find, properties: [property], isSmallest: false };
   const shownAt = { ...expectViolations(value, properties), view: { from: formatDuration(shown.atUs) } };
   return { ...shown, data: shownAt, properties, isSmallest: isDone };
 }

@@ -1,5 +1,6 @@
 import { formatDuration, parseDuration } from "../../base/index.ts";
-import { PROGRESS } from "./properties.ts";
+import type { Find } from "./campaign.ts";
+import { PROGRESS, STUCK_CLAIM } from "./properties.ts";
 import { brokenBy, type TrialRunner } from "./run-trial.ts";
 import type { DocumentData } from "./subject.ts";
 
@@ -21,6 +22,11 @@ export function confirmStuck(data: DocumentData, runner: TrialRunner): DocumentD
     if (run === undefined || !brokenBy(run).some(({ property }) => property === PROGRESS)) return undefined;
     if (gapUs === maxGapUs) return extended;
   }
+}
+
+/** Returns the failure that a document with `STUCK_CLAIM` shows at the end of its run. */
+export function stuckFind(data: DocumentData): Find {
+  return { property: PROGRESS, why: STUCK_CLAIM, atUs: timeOf((data["run"] as DocumentData)["until"]), data };
 }
 
 /** Replaces the last operation of a trial by `ATTEMPTS` copies of it, `gapUs` apart. */

@@ -59,6 +59,24 @@ const DRAWN_BY_TRIALS = [
   "elements",
 ];
 
+/** For `findSettingConflicts`: the paths that trials replace or omit. */
+export const RESERVED_BY_FUZZ: Readonly<Record<string, string>> = {
+  seed: "each trial has its own seed; use --seed for another search",
+  ...reserve(["faults", "nemesis"], "each trial draws its own faults"),
+  ...reserve(
+    DRAWN_BY_TRIALS.map((key) => `workload.${key}`).filter((path) => path !== "workload.mix"),
+    "each trial draws its own operations",
+  ),
+  ...reserve(
+    ["claims", "metrics", "explore", "run.budget", "run.record", "run.order"],
+    "trials do not use it",
+  ),
+};
+
+function reserve(paths: readonly string[], reason: string): Record<string, string> {
+  return Object.fromEntries(paths.map((path) => [path, reason]));
+}
+
 const LONGEST_US = 10_000_000;
 const SHORTEST_US = 500_000;
 
@@ -67,12 +85,13 @@ export function subjectOf(scenario: Scenario): Subject {
   const { checks, untilUs } = scenario;
   const spared = sparedChecks(scenario);
   const kept = only(data, KEPT);
+  const workload = workloadOf(scenario, data);
   return {
     kept,
-    ...smallerOf(scenario, kept),
+    ...smallerOf(scenario, kept, workload),
     replicas: scenario.replicas,
     hasLeader: storeFacts(scenario).hasRoles,
-    workload: workloadOf(scenario, data),
+    workload,
     demanded: checks.filter((name) => !spared.some(([one]) => one === name)),
     spared,
     activeUs: Math.min(LONGEST_US, Math.max(SHORTEST_US, untilUs)),
@@ -82,13 +101,25 @@ export function subjectOf(scenario: Scenario): Subject {
 
 const FEW = 3;
 
-function smallerOf({ replicas, document }: Scenario, kept: DocumentData): Pick<Subject, "smaller"> {
+function smallerOf(
+  { replicas, document }: Scenario,
+  kept: DocumentData,
+  workload: SubjectWorkload | undefined,
+): Pick<Subject, "smaller"> {
   if (document.cluster === undefined || typeof document.cluster.nodes !== "number" || replicas.length <= FEW)
     return {};
   const cluster = { ...(kept["cluster"] as DocumentData), nodes: FEW };
-  const data = { ...kept, title: "T", cluster, run: { until: "1s" } };
+  // The clients may name a replica as their target.
+  const clients = workload && { workload: { ...workload.kept, clients: Math.max(1, highestClientIn(kept)) } };
+  const data = { ...kept, ...clients, title: "T", cluster, run: { until: "1s" } };
   const isAllowed = parseScenario("", "smaller.yaml", { data }).ok;
   return isAllowed ? { smaller: { kept: { ...kept, cluster }, replicas: replicas.slice(0, FEW) } } : {};
+}
+
+/** Returns the highest number of a client that these sections name, as in a link from `c7`; 0 if they name none. */
+export function highestClientIn(kept: DocumentData): number {
+  const names = JSON.stringify(kept).matchAll(/"c(\d+)"/g);
+  return Array.from(names).reduce((highest, [, number]) => Math.max(highest, Number(number)), 0);
 }
 
 /**
@@ -127,6 +158,24 @@ function variedParams({ document }: Scenario): VariedParam[] {
     .filter(({ path }) => /^(?:network|cluster\.disk)\b/.test(path))
     .map(({ path, range, choices = range ?? [] }) => ({ path, values: choices }))
     .filter(({ values }) => values.length > 0);
+}
+
+/** Parts of a document that tell a lesson about its own run, which a derived scenario does not have. */
+const LESSON = [
+  "claims",
+  "concept",
+  "summary",
+  "also",
+  "metrics",
+  "params",
+  "predict",
+  "lesson",
+  "next",
+  "view",
+];
+
+export function withoutLesson(data: DocumentData): DocumentData {
+  return except(data, LESSON);
 }
 
 function only(data: DocumentData, keys: readonly string[]): DocumentData {

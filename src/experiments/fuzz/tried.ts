@@ -9,9 +9,11 @@ export interface Tried {
   readonly leaders: number;
   /** Operations by outcome. */
   readonly operations: Readonly<Record<string, number>>;
+  /** By check, the runs in which it gave no verdict. */
+  readonly undecided: Readonly<Record<string, number>>;
 }
 
-export const NOTHING_TRIED: Tried = { faults: {}, leaders: 0, operations: {} };
+export const NOTHING_TRIED: Tried = { faults: {}, leaders: 0, operations: {}, undecided: {} };
 
 export function triedBy({ result, cluster }: Trial): Tried {
   const notes = valuesOf(cluster.notes);
@@ -20,7 +22,10 @@ export function triedBy({ result, cluster }: Trial): Tried {
     if (fault !== undefined && fault.missed === undefined)
       faults[fault.fault.do] = (faults[fault.fault.do] ?? 0) + 1;
   const leaders = notes.filter(({ kind, text }) => kind === "role" && isLeadingRole(text)).length;
-  return { faults, leaders, operations: result.operations };
+  const undecided = Object.fromEntries(
+    result.checks.flatMap(({ name, verdict }) => (verdict === "unknown" ? [[name, 1]] : [])),
+  );
+  return { faults, leaders, operations: result.operations, undecided };
 }
 
 export function addTried(a: Tried, b: Tried): Tried {
@@ -28,6 +33,7 @@ export function addTried(a: Tried, b: Tried): Tried {
     faults: sumOf(a.faults, b.faults),
     leaders: a.leaders + b.leaders,
     operations: sumOf(a.operations, b.operations),
+    undecided: sumOf(a.undecided, b.undecided),
   };
 }
 

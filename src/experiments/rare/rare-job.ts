@@ -1,10 +1,12 @@
-import { err, ok, type InputError, type Result } from "../../base/index.ts";
+import { err, formatDuration, ok, type InputError, type Result } from "../../base/index.ts";
 import type { ClusterSpec } from "../../cluster/index.ts";
-import { compile, type Scenario } from "../../scenario/index.ts";
+import { compile, dataOf, type Scenario } from "../../scenario/index.ts";
+import { documentText } from "../fuzz/document-text.ts";
+import { withoutLesson } from "../fuzz/subject.ts";
 import { findScheduledChange, findTemporaryLoad } from "../stationarity.ts";
 import { readCombination, type SweepSource } from "../sweep.ts";
 import { observeDirectly, type DirectRun } from "./direct-run.ts";
-import { estimateRareEvent, type RareEstimate, type RarePlan } from "./flux.ts";
+import { estimateRareEvent, type RareEstimate, type RarePath, type RarePlan } from "./flux.ts";
 import { readWatchedLevel } from "./watched-level.ts";
 
 /** What is asked: the level as text, and where it begins and ends. Plain data. */
@@ -92,6 +94,24 @@ function findReseed(scenario: Scenario): string | undefined {
   return compile(scenario).faults.some(({ fault }) => fault.do === "reseed")
     ? 'a "reseed" fault gives all runs the same random numbers'
     : undefined;
+}
+
+/**
+ * Returns the text of a scenario that follows `path` to the level. It omits the checks, claims and metrics of the original, which
+ * describe a run with another seed and length.
+ */
+export function rareDocument(
+  { written, change }: PreparedRare,
+  { seed, reseeds, reachedUs }: RarePath,
+): string {
+  const data = withoutLesson(dataOf(written.text));
+  // A scenario that is not stationary schedules events up to its own end.
+  const until = formatDuration(change === undefined ? Math.ceil(reachedUs / 1e6 + 1) * 1e6 : written.untilUs);
+  const faults = [
+    ...((data["faults"] ?? []) as readonly object[]),
+    ...reseeds.map((one) => ({ at: formatDuration(one.atUs), reseed: one.seed })),
+  ];
+  return documentText({ ...data, faults, seed, run: { ...(data["run"] as object), until }, checks: [] });
 }
 
 /** Runs one job after another. The scenario is parsed again only when the question changes. */

@@ -1,4 +1,4 @@
-import { findSlowCycle } from "../../scenario/index.ts";
+import { findMetric, findSlowCycle } from "../../scenario/index.ts";
 import { findHeavyTail } from "../stationarity.ts";
 import { halfWidth, type Estimate } from "../statistics/estimate.ts";
 import { MIN_EFFECTIVE_SAMPLES, ratioInterval, type RatioSample } from "../statistics/ratio.ts";
@@ -142,8 +142,7 @@ export class RareSearch {
 
   #whyInconclusive({ hitsUs, maxLevel }: DirectRun, inapplicable: string | undefined): string {
     const estimates = this.#estimates;
-    if (this.#prepared.change !== undefined)
-      return `the scenario is not stationary; measure the time to a level instead, as in \`lightcone run FILE --repeat 10% --metric "time until waiting >= ${this.#prepared.plan.reach}"\``;
+    if (this.#prepared.change !== undefined) return `the scenario is not stationary; ${this.#alternative()}`;
     if (hitsUs[0] === 0) return "the level is reached at the start; try a higher --reach";
     if (inapplicable !== undefined)
       return `splitting does not apply, and the direct run has too few hits; ${hitsUs.length === 0 ? "try a lower --reach or" : "try"} a larger --effort`;
@@ -153,6 +152,15 @@ export class RareSearch {
     return highest < this.#prepared.plan.reach
       ? `no branch exceeded ${highest}; unless the scenario limits the level, try a larger --effort`
       : "a few estimates dominate the mean; try a larger --effort, or allow more time or more --runs";
+  }
+
+  /** The `time until` metrics read one measure at one node, so they cannot replace a sum. */
+  #alternative(): string {
+    const { measures, nodes } = this.#prepared.plan.watched;
+    const metric = `time until ${measures.join(" + ")}`;
+    return nodes.length === 1 && findMetric(metric) !== undefined
+      ? `measure the time until a periodic sample shows the level instead, as in \`lightcone run FILE --repeat 10% --metric "${metric} >= ${this.#prepared.plan.reach} of ${nodes[0]!}"\``
+      : "remove its scheduled changes";
   }
 
   #findViolatedAssumption({ durationUs, calmUs, excursions, rareBranch }: DirectRun): string | undefined {

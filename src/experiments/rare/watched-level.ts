@@ -11,7 +11,7 @@ export interface WatchedLevel {
 
 type Nodes = ClusterSpec["nodes"];
 
-/** Reads `waiting`, `waiting + busy of orders`: measures of a system or a node; of all that have them unless it is named. An error is a sentence. */
+/** Reads `waiting`, `waiting + busy of orders`: each measure is summed over the named system or node, or over all nodes that have it. An error is a sentence. */
 export function readWatchedLevel(text: string, nodes: Nodes): Result<WatchedLevel, string> {
   const [, wanted = "", owner] = /^(.*?)(?:\s+of\s+(\S+))?$/.exec(text.trim()) ?? [];
   const measures = wanted.split("+").map((name) => name.trim());
@@ -26,7 +26,7 @@ export function readWatchedLevel(text: string, nodes: Nodes): Result<WatchedLeve
   const known = Array.from(new Set(named.flatMap(levelsOf)));
   const strange = measures.find((name) => !known.includes(name));
   if (strange !== undefined) return err(unknown("level", strange, known));
-  const having = named.filter((node) => measures.every((name) => levelsOf(node).includes(name)));
+  const having = named.filter((node) => measures.some((name) => levelsOf(node).includes(name)));
   return ok({ measures, nodes: having.map(({ name }) => name) });
 }
 
@@ -42,7 +42,11 @@ export function levelReader(cluster: Cluster, { measures, nodes }: WatchedLevel)
     .filter(({ name }) => nodes.includes(name))
     .map((node) => ({
       node,
-      columns: measures.map((name) => Object.keys(node.program.measures!).indexOf(name)),
+      columns: measures.flatMap((name) =>
+        node.program.measures![name]?.kind === "level"
+          ? [Object.keys(node.program.measures!).indexOf(name)]
+          : [],
+      ),
     }));
   const levelOf = (node: Node, columns: readonly number[]): number => {
     const values = measureNode(node, cluster.nowUs);

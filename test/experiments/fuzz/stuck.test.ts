@@ -1,7 +1,13 @@
 import { expect, it } from "vitest";
-import { TrialRunner } from "../../../src/experiments/index.ts";
-import { PROGRESS_CLAIM, progressBy } from "../../../src/experiments/fuzz/properties.ts";
+import { documentText, knownFailure, reduce, TrialRunner } from "../../../src/experiments/index.ts";
+import {
+  expectViolation,
+  PROGRESS,
+  PROGRESS_CLAIM,
+  progressBy,
+} from "../../../src/experiments/fuzz/properties.ts";
 import { confirmStuck, isPatient } from "../../../src/experiments/fuzz/stuck.ts";
+import { parseScenario } from "../../../src/scenario/index.ts";
 
 /** A trial in which one write must succeed after the first node has crashed and restarted. */
 const trial = (cluster: object, outage: object = { for: "500ms" }) => ({
@@ -28,4 +34,15 @@ it("reports a system as stuck if it makes no progress for 28 times its longest t
   expect(stuck["run"]).toEqual({ until: `${2 + 14 * 120}s` });
   expect(isPatient(stuck)).toBe(true);
   expect(isPatient({ ...stuck, network: { latency: "5min" } })).toBe(false);
+});
+
+it("shrinks a saved lack of progress, and dates it at the end of its own run", () => {
+  const runner = new TrialRunner();
+  const stuck = confirmStuck(trial({ program: "single-node", nodes: 1 }, {}), runner)!;
+  const saved = parseScenario(documentText(expectViolation(stuck, PROGRESS)), "stuck.yaml");
+  const find = saved.ok ? knownFailure(saved.value, runner) : undefined;
+  expect(find).toMatchObject({ property: PROGRESS, atUs: (2 + 14 * 3) * 1e6 });
+  const { data, atUs } = reduce({ find: find!, demanded: [], tries: 50 }, runner);
+  const { result, cluster } = runner.run(data)!;
+  expect([result.verdict, cluster.spec.untilUs]).toEqual(["valid", atUs]);
 });

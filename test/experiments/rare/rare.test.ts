@@ -252,3 +252,10 @@ function reachedIn({
   };
   return queue.length + inUse.present;
 }
+
+it("sums each watched measure over all nodes that have it", () => {
+  const text = readFileSync("scenarios/messages/backpressure.yaml", "utf8");
+  const nodesOf = (watch: string): readonly string[] =>
+    prepare({ file: "backpressure.yaml", text, set: [] }, { ...question, watch }).plan.watched.nodes;
+  expect(new Set(nodesOf("age + busy"))).toEqual(new Set([...nodesOf("age"), ...nodesOf("busy")]));
+});
