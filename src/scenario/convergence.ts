@@ -1,8 +1,10 @@
 import { formatDuration, valuesOf } from "../base/index.ts";
 import type { Cluster, Node, NodeId } from "../cluster/index.ts";
+import type { RunMetrics } from "../metrics/index.ts";
 import { SETTLE_US } from "./convergence-says.ts";
 import { copiesOf, type Copy } from "./copies.ts";
 import { findDifference } from "./difference.ts";
+import { copyOf } from "./metrics/follow-up.ts";
 import type { Verdict } from "./scenario.ts";
 
 /**
@@ -16,6 +18,7 @@ export function judgeConvergence(
   untilUs: number,
   /** The replicas of one system; all unless given. */
   among?: ReadonlySet<NodeId>,
+  counted?: RunMetrics,
 ): { readonly verdict: Verdict; readonly why: string } {
   const copies = copiesOf(cluster, among);
   if (copies.length < 2) return tooFew(cluster, copies, among);
@@ -25,9 +28,32 @@ export function judgeConvergence(
   if (apart !== undefined) return { verdict: "unknown", why: `${difference}, but ${apart}` };
   const quietUs = untilUs - lastChangeUs(cluster, lastUpdateUs);
   const since = `${formatDuration(quietUs)} after the last update or fault`;
-  return quietUs < SETTLE_US
-    ? { verdict: "unknown", why: `${difference}, but the run ends ${since}` }
-    : { verdict: "invalid", why: `${difference}, ${since}` };
+  if (quietUs < SETTLE_US) return { verdict: "unknown", why: `${difference}, but the run ends ${since}` };
+  return isLasting({ cluster, untilUs, ...(counted && { counted }) }, difference, among)
+    ? { verdict: "invalid", why: `${difference}, ${since}` }
+    : {
+        verdict: "unknown",
+        why: `${difference}, but updates can reach the store after their acknowledgment, and this difference was not seen to last another ${formatDuration(SETTLE_US)}`,
+      };
+}
+
+/**
+ * A queue or cache can deliver an update long after the client's operation, so the quiet time of the clients proves nothing about the
+ * store behind it. In that case, this continues a copy of the run and returns whether the difference remains.
+ */
+function isLasting(
+  run: Parameters<typeof copyOf>[0],
+  difference: string,
+  among?: ReadonlySet<NodeId>,
+): boolean {
+  const { cluster } = run;
+  const isInFront = ({ id, program }: Node): boolean =>
+    program.owes !== undefined && among?.has(id) === false;
+  if (!cluster.nodes.some(isInFront)) return true;
+  const copy = copyOf(run, run.untilUs + SETTLE_US);
+  // The run has lasted at least SETTLE_US, so this limit only stops an event storm.
+  const isFinished = copy.run(copy.spec.untilUs, 3 * cluster.events);
+  return isFinished && findDifference(copiesOf(copy, among)) === difference;
 }
 
 function tooFew(

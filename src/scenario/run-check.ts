@@ -54,7 +54,13 @@ export function runChecks(names: readonly string[], run: CheckedRun): CheckResul
 
 function judgeCopies({ operations, replicas, name }: Store, run: CheckedRun): Found {
   const lastUpdateUs = run.counted === undefined ? findLastUpdateUs(operations) : run.counted.lastUpdateUs;
-  return judgeConvergence(run.cluster, lastUpdateUs, run.untilUs, name === undefined ? undefined : replicas);
+  return judgeConvergence(
+    run.cluster,
+    lastUpdateUs,
+    run.untilUs,
+    name === undefined ? undefined : replicas,
+    run.counted,
+  );
 }
 
 /** Time of the last invocation or answer of an update that may have happened, µs; 0 for none. */

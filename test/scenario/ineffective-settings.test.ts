@@ -156,6 +156,28 @@ const CASES: readonly (readonly [setting: string, scenario: string, ...enablers:
     scenarioText(store("causal"), "target: random", "network: { links: [{ within: s, latency: 50ms }] }"),
     "clients.p.session=token",
   ],
+  ...[
+    ["raft", "reads=log"],
+    ["primary-backup", "reads=any"],
+    ["quorum", "r=3"],
+    ["abd", "bug=no-write-back"],
+  ].map(
+    ([program, option]) =>
+      [
+        `services.s.options.${option}`,
+        scenarioText(store(program!), "mix: { write: 1 }, target: random"),
+        "clients.p.mix.read=1",
+      ] as const,
+  ),
+  [
+    "services.s.options.initialLeader=s2",
+    scenarioText(store("multi-paxos", "proposers: anyone")),
+    "services.s.options.proposers=distinguished",
+  ],
+  ["services.s.options.bug=forget-vote-on-restart", scenarioText(store("raft"))],
+  ["services.s.options.bug=ack-before-backup", scenarioText(store("primary-backup", "acks: 0"))],
+  ["services.s.options.bug=ignore-epoch", scenarioText(store("primary-backup", "fencing: false"))],
+  ["services.s.options.minReplicas=2", scenarioText(store("redis", "maxLag: 0"))],
   ["services.s.options.tombstones=1ms", scenarioText(store("quorum"))],
   ["services.s.options.maxLag=1ms", scenarioText(store("redis")), "services.s.options.minReplicas=1"],
   ["clients.p.policy.cancels=true", scenarioText("s: {}", TIMEOUT), "services.s.cancels=true"],

@@ -206,8 +206,11 @@ describe("stale reads", () => {
           invokeEntry: entryOf(index, false),
           completeEntry: entryOf(index, true),
         }));
-        const view = { operations } as unknown as Parameters<typeof staleReads.compute>[0];
-        expect(staleReads.compute(view)).toBe(countStaleNaively(operations));
+        const view = { operations, cluster: { nodes: [] } } as unknown as Parameters<
+          typeof staleReads.compute
+        >[0];
+        // There is no count if every read returned a value that nobody wrote.
+        expect(staleReads.compute(view) ?? 0).toBe(countStaleNaively(operations));
       }),
       { numRuns: tries(500), seed: 11 },
     );

@@ -24,7 +24,8 @@ export const causal: Program<CausalState, CausalMessage, CausalOptions> = {
   name: "causal",
   messages: MESSAGES,
   timers: ["digest", "patience"],
-  ineffectiveOptions: (_, { hasSessionTokens }) => ({
+  ineffectiveOptions: (_, { hasSessionTokens, replicas }) => ({
+    batch: replicas === 1 && "the system has only one node",
     patience: !hasSessionTokens && "it requires clients with `session: token`",
   }),
   init: (options, ctx) => start(options, undefined, ctx),

@@ -32,7 +32,8 @@ export const multiPaxos: Program<PaxosState, AnyMessage, PaxosOptions> = {
   timers: TIMERS,
   init: (options, ctx) => {
     const state = start(createState(options), ctx);
-    if (options.initialLeader === ctx.nameOf(ctx.self)) ctx.setTimer(TIMEOUT, 0);
+    if (options.proposers === "distinguished" && options.initialLeader === ctx.nameOf(ctx.self))
+      ctx.setTimer(TIMEOUT, 0);
     return state;
   },
   onRestart: (durable: Durable, ctx, options) => start(readState(durable, options), ctx),
@@ -46,6 +47,11 @@ export const multiPaxos: Program<PaxosState, AnyMessage, PaxosOptions> = {
   termWord: "ballot",
   needsMajority: () => true,
   contents: ({ machine }) => machine.store,
+  // A command may be chosen and acknowledged before this node learns of it.
+  owes: ({ accepted, ahead }) =>
+    [...Array.from(accepted.values(), ({ command }) => command), ...ahead.values()].filter(
+      (command) => command !== null,
+    ),
   roles: ["leader", "candidate", "follower", "proposer", "preparing", "acceptor"],
   notes: ["role", "elected", "prepare", "commit"],
   invariants,
@@ -56,9 +62,11 @@ export const multiPaxos: Program<PaxosState, AnyMessage, PaxosOptions> = {
     "Reads are commands in the log.",
     "A node that missed what was chosen learns of it with the next heartbeat, or with the next command where anyone proposes.",
   ],
-  ineffectiveOptions: ({ proposers }) => {
+  ineffectiveOptions: ({ proposers, bug }, { restarts }) => {
     const hasNoLeader = proposers === "anyone" && "it applies only to `proposers: distinguished`";
     return {
+      initialLeader: hasNoLeader,
+      bug: bug === "forget-promise" && !restarts && "no node restarts",
       heartbeat: hasNoLeader,
       timeout: hasNoLeader,
       backoff: proposers !== "anyone" && "it applies only to `proposers: anyone`",

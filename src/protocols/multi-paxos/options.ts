@@ -52,7 +52,9 @@ export const paxosOptions = z
     initialLeader: z
       .string()
       .optional()
-      .describe("distinguished: the proposer at the start; the first replica unless given"),
+      .describe(
+        "distinguished: the node that starts phase 1 immediately; by default, the first node whose timeout expires",
+      ),
     bug: z.enum(BUGS).default("none").describe("a deliberate mistake, for checkers to find"),
   })
   .transform(({ heartbeat, timeout, resend, ...rest }): PaxosOptions => ({

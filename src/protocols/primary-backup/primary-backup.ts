@@ -76,10 +76,23 @@ export const primaryBackup: Program<PrimaryBackupState, AnyMessage, PrimaryBacku
     "Without fencing a backup obeys whichever primary it hears, and two primaries that hear each other keep the later epoch's log.",
     "A client does not compare epochs itself; the token of its session carries the latest one to the node that it asks.",
   ],
-  ineffectiveOptions: ({ mode }) => ({
-    acks: mode !== "semi-sync" && "it applies only to `mode: semi-sync`",
-    unreachable: mode === "async" && "with `mode: async`, no write waits for a backup",
-  }),
+  ineffectiveOptions: ({ mode, acks, fencing, bug }, { replicas, hasReads }) => {
+    const noBackup = replicas === 1 && "the system has only one node";
+    const noWait =
+      (mode === "async" && "with `mode: async`, no write waits for a backup") ||
+      (mode === "semi-sync" && acks === 0 && "with `acks: 0`, no write waits for a backup");
+    return {
+      mode: noBackup,
+      failover: noBackup,
+      acks: mode !== "semi-sync" && "it applies only to `mode: semi-sync`",
+      unreachable: noBackup || noWait,
+      reads: !hasReads && "no client reads",
+      bug:
+        noBackup ||
+        (bug === "ack-before-backup" && noWait) ||
+        ((bug === "ignore-epoch" || bug === "shorter-log-takes-over") && !fencing && "it requires `fencing`"),
+    };
+  },
 };
 
 function onMessage(state: PrimaryBackupState, from: NodeId, message: AnyMessage, ctx: Context): void {

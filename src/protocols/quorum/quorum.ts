@@ -58,10 +58,12 @@ export const quorum: Program<QuorumState, AnyMessage, QuorumOptions> = {
     "The members of the cluster never change.",
   ],
   usesTimeOfDay: ({ versions }) => versions !== "lamport",
-  ineffectiveOptions: ({ placement, hintedHandoff, n }, { replicas, hasDeletes }) => {
+  ineffectiveOptions: ({ placement, hintedHandoff, sloppy, n }, { replicas, hasDeletes, hasReads }) => {
     const noFallback =
       n === replicas && "every node is a replica of every key, so there is no fallback replica";
     return {
+      r: !hasReads && "no client reads",
+      readRepair: (!hasReads && "no client reads") || (n === 1 && !sloppy && "each key has only one replica"),
       virtualNodes: placement !== "ring" && "it applies only to `placement: ring`",
       handoffInterval: !hintedHandoff && "it requires `hintedHandoff`",
       tombstones: !hasDeletes && "no client deletes a key",

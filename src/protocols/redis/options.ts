@@ -17,7 +17,9 @@ export const redisOptions = z
       .describe(
         "min-replicas-to-write: a primary refuses writes while fewer replicas have acknowledged something lately",
       ),
-    maxLag: duration.prefault("10s").describe("min-replicas-max-lag: what counts as lately"),
+    maxLag: duration
+      .prefault("10s")
+      .describe("min-replicas-max-lag: what counts as lately; 0 disables `minReplicas`"),
   })
   .transform(({ maxLag, ...rest }): RedisOptions => ({ maxLagUs: maxLag, ...rest }));
 

@@ -57,7 +57,10 @@ export const redis: Program<RedisState, RedisMessage, RedisOptions> = {
     "A node of redis keeps the commands of its whole life for replicas that come back, not a backlog of limited size.",
     "Retries are not recognised: a write that is sent twice is carried out twice.",
   ],
-  ineffectiveOptions: ({ minReplicas }) => ({ maxLag: minReplicas === 0 && "it requires `minReplicas`" }),
+  ineffectiveOptions: ({ minReplicas, maxLagUs }) => ({
+    maxLag: minReplicas === 0 && "it requires `minReplicas`",
+    minReplicas: maxLagUs === 0 && "`maxLag: 0` disables it, as in Redis",
+  }),
 };
 
 function start(options: RedisOptions, ctx: Context): RedisState {
@@ -109,7 +112,7 @@ function onRequest(state: RedisState, from: NodeId, request: ClientRequest, ctx:
     ctx.respond(from, { session, id, outcome: "ok", value: readKey(state.data, key) });
   } else if (!isPrimary(state)) {
     ctx.respond(from, { session, id, outcome: "redirect", leader: state.primary });
-  } else if (liveCopies(state, ctx) < state.options.minReplicas) {
+  } else if (state.options.maxLagUs > 0 && liveCopies(state, ctx) < state.options.minReplicas) {
     ctx.respond(from, { session, id, outcome: failureOutcome(request), error: "too-few-replicas" });
   } else {
     const answer: Outcome = { outcome: "ok", value: null };

@@ -7,7 +7,7 @@ import { partOf, type RunView } from "../metrics/metric.ts";
 import { requiresHistory, type MetricRequest } from "../metrics/metric-request.ts";
 import { findTransient, objectiveValue } from "../metrics/objective-value.ts";
 import { knownMetric } from "../metrics/metric-names.ts";
-import { leaderAt, rolesAt } from "../metrics/role-history.ts";
+import { hasLeader, leaderAt, replicasBySystem, rolesAt } from "../metrics/role-history.ts";
 import type { Call } from "./expression.ts";
 import { MISSING, type Interval } from "./interval.ts";
 import type { QuestionName } from "./questions.ts";
@@ -96,6 +96,8 @@ export const answers: Readonly<Record<QuestionName, (call: Call, run: JudgedRun)
     };
   },
   leader({ times }, { view }) {
+    if (replicasBySystem(view, hasLeader).length > 1)
+      return { unknown: "several systems have leaders. Use role(…) to ask about one node" };
     const leader = leaderAt(view.notes, times.at ?? Infinity);
     return { value: leader === undefined ? null : view.cluster.nameOf(leader.node) };
   },

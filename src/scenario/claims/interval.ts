@@ -45,7 +45,7 @@ export function calculate(operator: Arithmetic, left: Interval, right: Interval)
 export function compare(operator: Comparison, left: Interval, right: Interval): boolean | undefined {
   switch (operator) {
     case "<":
-      return left.high < right.low ? true : left.low >= right.high ? false : undefined;
+      return isLess(left.high, right.low) ? true : isLess(left.low, right.high) ? undefined : false;
     case ">":
       return compare("<", right, left);
     case "<=":
@@ -53,11 +53,16 @@ export function compare(operator: Comparison, left: Interval, right: Interval): 
     case ">=":
       return not(compare("<", left, right));
     case "==":
-      if (left.high < right.low || right.high < left.low) return false;
+      if (isLess(left.high, right.low) || isLess(right.high, left.low)) return false;
       return left.low === left.high && right.low === right.high ? true : undefined;
     case "!=":
       return not(compare("==", left, right));
   }
+}
+
+/** Ignores floating-point rounding: `99.9%` is 0.9990000000000001, but 999 / 1000 is 0.999. Whole numbers compare exactly. */
+export function isLess(left: number, right: number): boolean {
+  return right - left > Math.min(1e-3, 1e-10 * Math.abs(left));
 }
 
 function not(value: boolean | undefined): boolean | undefined {

@@ -5,7 +5,7 @@ import { answers, type JudgedRun } from "./answers.ts";
 import { callsIn } from "./calls-in.ts";
 import type { Claim, ClaimResult } from "./claim.ts";
 import type { Expression, Operator } from "./expression.ts";
-import { calculate, compare, isArithmetic, MISSING, type Interval } from "./interval.ts";
+import { calculate, compare, isArithmetic, isLess, MISSING, type Interval } from "./interval.ts";
 import type { QuestionName } from "./questions.ts";
 
 /** Executes a claim over a run that is over. `unknown` when an answer it depends on is. */
@@ -50,8 +50,18 @@ function formatFailure(text: string, found: readonly string[]): string {
 /** `null` is none; undefined is unknown. */
 type Value = boolean | number | string | Interval | null | undefined;
 
-/** Appends every answer to `found`, and the comparisons that make the expression false to `failed`. */
-function evaluate(expression: Expression, run: JudgedRun, found: string[], failed: string[] = []): Value {
+/**
+ * Appends every answer to `found`, and the comparisons that make the expression false to `failed`.
+ *
+ * @param limit - The number that the expression is compared with, if it is a literal.
+ */
+function evaluate(
+  expression: Expression,
+  run: JudgedRun,
+  found: string[],
+  failed: string[] = [],
+  limit?: number,
+): Value {
   switch (expression.is) {
     case "literal":
       return expression.value;
@@ -60,7 +70,7 @@ function evaluate(expression: Expression, run: JudgedRun, found: string[], faile
       const answer = answers[call.name as QuestionName](call, run);
       const note = "note" in answer ? ` (${answer.note})` : "";
       found.push(
-        `${call.text} is ${"unknown" in answer ? `unknown: ${answer.unknown}` : (answer.text ?? describe(answer.value, kind))}${note}`,
+        `${call.text} is ${"unknown" in answer ? `unknown: ${answer.unknown}` : (answer.text ?? describe(answer.value, kind, limit))}${note}`,
       );
       return "unknown" in answer ? undefined : (answer.interval ?? answer.value);
     }
@@ -84,8 +94,8 @@ function evaluate(expression: Expression, run: JudgedRun, found: string[], faile
           : run;
       const firstFound = found.length;
       const causes: string[] = [];
-      const a = evaluate(left, inner, found, causes);
-      const b = evaluate(right, inner, found, causes);
+      const a = evaluate(left, inner, found, causes, numberOf(right));
+      const b = evaluate(right, inner, found, causes, numberOf(left));
       const testsForNone =
         (operator === "==" || operator === "!=") &&
         [left, right].some((side) => side.is === "literal" && side.value === null);
@@ -96,6 +106,10 @@ function evaluate(expression: Expression, run: JudgedRun, found: string[], faile
       return value;
     }
   }
+}
+
+function numberOf(expression: Expression): number | undefined {
+  return expression.is === "literal" && typeof expression.value === "number" ? expression.value : undefined;
 }
 
 /** Returns the metrics that have a lower bound whenever the expression is true. */
@@ -126,7 +140,8 @@ function binary(operator: Operator, left: Value, right: Value): Value {
         : false;
   if (left === undefined || right === undefined) return undefined;
   // None is an ordinary value of a leader, a role or an answer, but it has no order.
-  if ((operator === "==" || operator === "!=") && !isInterval(left) && !isInterval(right))
+  const areNumbers = typeof left === "number" && typeof right === "number";
+  if ((operator === "==" || operator === "!=") && !areNumbers && !isInterval(left) && !isInterval(right))
     return (left === right) === (operator === "==");
   if (!isArithmetic(operator)) return compare(operator, toInterval(left), toInterval(right));
   const result = calculate(operator, toInterval(left), toInterval(right));
@@ -146,14 +161,20 @@ function orNone(value: Value): Value {
   return isInterval(value) ? (value.isNone === true ? null : value.low) : value;
 }
 
-function describe(value: boolean | number | string | null, kind: Expression["kind"]): string {
+function describe(value: boolean | number | string | null, kind: Expression["kind"], limit?: number): string {
   if (value === null) return "none";
   if (typeof value !== "number") return String(value);
   if (Math.abs(value) === Infinity) return value > 0 ? "unbounded" : "unbounded below";
   if (kind === "duration") return formatDuration(Math.round(value));
-  return kind === "rate" ? `${round(value * 1e6)}/s` : String(round(value));
+  return kind === "rate" ? `${round(value * 1e6, limit && limit * 1e6)}/s` : String(round(value, limit));
 }
 
-function round(value: number): number {
-  return Math.round(value * 1000) / 1000;
+/** Rounds to three decimals, or to as many as keep the value on the same side of `limit`. */
+function round(value: number, limit = value): number {
+  const sideOf = (one: number): number => Number(isLess(limit, one)) - Number(isLess(one, limit));
+  for (let scale = 1e3; scale < 1e12; scale *= 10) {
+    const rounded = Math.round(value * scale) / scale;
+    if (sideOf(value) === 0 || sideOf(rounded) === sideOf(value)) return rounded;
+  }
+  return value;
 }

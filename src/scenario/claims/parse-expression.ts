@@ -209,12 +209,16 @@ class Parser {
     for (const part of parts) {
       const place = { ...token, offset: offset + (part.length - part.trimStart().length), text: part.trim() };
       const named = /^\s*(\w+)\s*=\s*(.*?)\s*$/.exec(part);
+      if (named !== null && Object.hasOwn(times, named[1]!))
+        throw refuse(`"${named[1]}" is given twice`, place, []);
       if (named !== null) times[this.#timeName(named[1]!, place, timeNames)] = readTime(named[2]!, place);
       else args.push(this.#argument(part.trim().replace(/^(["'])(.*)\1$/, "$2"), kinds[args.length], place));
       offset += part.length + 1;
     }
     const outside = outsideOf(times, this.#known.untilUs);
     if (outside !== undefined) throw refuse(outside, token, []);
+    // As in a metric, a span that ends with the run includes its last instant.
+    if (times.to === this.#known.untilUs) times.to++;
     if (args.length < kinds.length)
       throw refuse(
         `${token.name} needs ${kinds.length === 1 ? `a ${kinds[0]}` : kinds.join(" and ")}`,
@@ -276,7 +280,9 @@ class Parser {
           : kind === "role"
             ? [...this.#known.roles, "none"]
             : WORDS_OF[kind];
-    if (accepted === undefined || accepted.includes(String(word.value))) return { ...word, kind };
+    if (accepted === undefined) return { ...word, kind };
+    if (accepted.includes(String(word.value)))
+      return { ...word, kind, value: word.value === "none" ? null : word.value };
     throw refuse(`"${String(word.value)}" is no ${kind}`, place, accepted, String(word.value));
   }
 

@@ -61,7 +61,7 @@ const all = {
   },
   leader: {
     form: "leader(at=3s)",
-    says: "The node that is up and leads in the highest term, or none; at the end unless a time is given.",
+    says: "The node that is up and leads in the highest term, or none; at the end unless a time is given. Unknown if several systems have leaders.",
     args: [],
     times: ["at"],
     kindOf: () => "node",

@@ -14,7 +14,8 @@ export type Token = { readonly offset: number; readonly text: string } & (
 
 const SPACE = /\s*/y;
 const CALL = /([A-Za-z][A-Za-z0-9-]*)\s*\(/y;
-const NUMBER = /(?:\d+\.?\d*|\.\d+)(?:e[+-]?\d+)?(?:%|\s*\/\s*[a-zµ]+|[a-zµ]+(?![A-Za-z0-9(]))?/y;
+const NUMBER =
+  /(?:\d+\.?\d*|\.\d+)(?:e[+-]?\d+)?(?:%|\s*\/\s*[a-zµ]+(?![a-zµ]|\s*\()|[a-zµ]+(?![A-Za-z0-9(]))?/y;
 const WORD = /[A-Za-z][A-Za-z0-9_/-]*/y;
 const TEXT = /"([^"]*)"|'([^']*)'/y;
 const SYMBOL = /==|!=|<=|>=|[<>()+\-*/]/y;

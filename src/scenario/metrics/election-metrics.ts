@@ -1,84 +1,160 @@
 import { isLeadingRole } from "../../base/index.ts";
-import type { NodeId, Note } from "../../cluster/index.ts";
+import type { Node, NodeId, Note } from "../../cluster/index.ts";
+import { callsOf } from "../stores.ts";
 import { rightCensored, type Metric, type RunView } from "./metric.ts";
-import { roleChanges } from "./role-history.ts";
+import { hasLeader, replicasBySystem, roleChanges, rolesAt } from "./role-history.ts";
 
 /** Elections and leaders of any program that notes `role` and `elected`, and its leader's first message (`leader-heard`). */
 export const electionMetrics: readonly Metric[] = [
-  {
-    name: "time-to-leader",
-    unit: "ms",
-    says:
-      "From the start until an election was won; or from the last fault that took a leader away (its crash or pause, or " +
-      "a partition, isolation or cut that an election followed). None while nobody has been elected since.",
-    hasWindow: true,
-    scope: "replicas",
-    compute: (view) => toMs(findGap(view), (gap) => gap.electedUs),
-    bounds: rightCensored(awaitedUs),
-  },
-  {
-    name: "time-to-leader-heard",
-    unit: "ms",
-    says:
-      "As time-to-leader, until some new leader was known to a majority, itself among them, by its first heartbeat; or to a " +
-      "majority of the monitors that watch it.",
-    hasWindow: true,
-    scope: "replicas",
-    compute: (view) => toMs(findGap(view), (gap) => heardUs(view, gap)),
-    bounds: rightCensored(awaitedUs),
-  },
-  counted("elections", "Terms in which a node stood for election.", (view) => candidatesByTerm(view).size),
+  timeToLeader(
+    "time-to-leader",
+    "From the start until an election was won; or from the last fault that took a leader away (its crash or pause, or " +
+      "a partition, isolation or cut of its links that an election followed). None while nobody has been elected since. " +
+      "With several systems, the longest such time.",
+    (_, gap) => gap.electedUs,
+  ),
+  timeToLeader(
+    "time-to-leader-heard",
+    "As time-to-leader, until some new leader was known to a majority, itself among them, by its first heartbeat; or to a " +
+      "majority of the monitors that watch it. None for programs that do not record this.",
+    heardUs,
+    (view, node) => hearersOf(view, node).length > 0,
+  ),
+  counted(
+    "elections",
+    "Terms in which a node stood for election. None for programs without candidates.",
+    hasCandidates,
+    (view) => candidatesByTerm(view).size,
+  ),
   {
     name: "split-votes",
     unit: "",
     says: "Terms in which two or more stood, nobody was elected, and a later term came.",
     hasWindow: true,
-    compute: (view) => splitTerms(view).length,
+    compute: (view) => sum(systemViews(view, hasCandidates).map((system) => splitTerms(system).length)),
   },
   {
     name: "first-election-split",
     unit: "1 or 0",
     says: "1 if in the first term with a candidate the vote was split, 0 if somebody won it; its mean over seeds is a probability.",
     hasWindow: true,
-    compute: firstElectionSplit,
+    compute(view) {
+      const first = roleNotes(view).find(({ text }) => text === "candidate");
+      const system =
+        first && systemViews(view, hasCandidates).find(({ replicas }) => replicas.has(first.node));
+      return system === undefined ? null : isSplit(system, first!.value);
+    },
   },
-  counted("leaders", "Leaderships: each node in each term that it led.", (view) => leaderships(view).size),
-  counted("terms", "Terms that any node was in.", (view) => termsOf(view).size),
+  counted(
+    "leaders",
+    "Leaderships: each node in each term that it led.",
+    hasLeader,
+    (view) => leaderships(view).size,
+  ),
+  counted(
+    "terms",
+    "Terms that any node was in, counted separately for each system.",
+    hasLeader,
+    (view) => termsOf(view).size,
+  ),
   {
     name: "max-term",
     unit: "",
     says: "The latest term that any node was in; 0 before there was one.",
     hasWindow: true,
     scope: "replicas",
-    compute: (view) => Array.from(termsOf(view)).reduce((most, term) => Math.max(most, term), 0),
+    compute: latestTerm,
   },
   {
     name: "term-rise",
     unit: "",
     says: "How far the latest term rose above that of the first leader: disturbances and elections after it.",
     hasWindow: true,
-    compute: termRise,
+    compute: (view) => max(systemViews(view, hasLeader).flatMap((system) => termRise(system) ?? [])),
   },
   {
     name: "leaderless",
     unit: "ms",
-    says: "Total time in which no node that was up led.",
+    says: "Total time in which a system had no leader that was up. None for programs without leaders.",
     hasWindow: true,
     scope: "replicas",
-    compute: (view) => timeWhile(view, (leading) => leading.size === 0),
+    compute: (view) => timeWhile(view, (leaders) => leaders === 0),
   },
   {
     name: "split-brain",
     unit: "ms",
-    says: "Total time in which two or more nodes of one system were up and led.",
+    says: "Total time in which two or more nodes of one system were up and led. None for programs without leaders.",
     hasWindow: true,
     scope: "replicas",
-    compute: (view) => timeWhile(view, (leading) => hasRivals(leading, view)),
+    compute: (view) => timeWhile(view, (leaders) => leaders > 1),
   },
 ];
 
-function counted(name: string, says: string, compute: (view: RunView) => number): Metric {
-  return { name, unit: "", says, hasWindow: true, scope: "replicas", compute };
+/** A view of the replicas of one system. */
+type SystemView = RunView & { readonly replicas: ReadonlySet<NodeId> };
+
+function systemViews(view: RunView, isIncluded: (node: Node) => boolean): SystemView[] {
+  return replicasBySystem(view, isIncluded).map((replicas) => ({ ...view, replicas }));
+}
+
+function hasCandidates({ program }: Node): boolean {
+  return program.roles?.includes("candidate") === true;
+}
+
+function sum(values: readonly number[]): number | null {
+  return values.length === 0 ? null : values.reduce((total, value) => total + value, 0);
+}
+
+function max(values: readonly number[]): number | null {
+  return values.length === 0 ? null : Math.max(...values);
+}
+
+/** Defines a count that is summed over the systems that it applies to. */
+function counted(
+  name: string,
+  says: string,
+  appliesTo: (node: Node) => boolean,
+  count: (view: SystemView) => number,
+): Metric {
+  return {
+    name,
+    unit: "",
+    says,
+    hasWindow: true,
+    scope: "replicas",
+    compute: (view) => sum(systemViews(view, appliesTo).map(count)),
+  };
+}
+
+/** Defines the longest time from the loss of a leader until `endUs`, among the systems that needed an election. */
+function timeToLeader(
+  name: string,
+  says: string,
+  endUs: (view: SystemView, gap: Gap) => number | undefined,
+  appliesTo: (view: RunView, node: Node) => boolean = () => true,
+): Metric {
+  const waitsOf = (view: RunView): { us: number; isOver: boolean }[] =>
+    systemViews(
+      view,
+      (node) => node.program.notes?.includes("elected") === true && appliesTo(view, node),
+    ).flatMap((system) => {
+      const gap = findGap(system);
+      const sinceUs = gap?.sinceUs ?? awaitedSinceUs(system);
+      const us = gap && endUs(system, gap);
+      return sinceUs === undefined ? [] : [{ us: (us ?? view.untilUs) - sinceUs, isOver: us !== undefined }];
+    });
+  return {
+    name,
+    unit: "ms",
+    says,
+    hasWindow: true,
+    scope: "replicas",
+    compute(view) {
+      const waits = waitsOf(view);
+      return waits.every(({ isOver }) => isOver) ? max(waits.map(({ us }) => us / 1000)) : null;
+    },
+    bounds: rightCensored((view) => max(waitsOf(view).map(({ us }) => us)) ?? undefined),
+  };
 }
 
 /** From the loss of a leader to the next election won. */
@@ -91,79 +167,73 @@ interface Gap {
 
 const PARTITIONS = ["partition", "isolate", "cut"];
 
-function findGap(view: RunView): Gap | undefined {
-  const { fromUs, untilUs, whole = view, replicas } = view;
-  const isCounted = (node: NodeId): boolean => replicas?.has(node) !== false;
-  const elections = view.notes.filter(({ kind, node }) => kind === "elected" && isCounted(node));
+function findGap(view: SystemView): Gap | undefined {
+  const elections = view.notes.filter(({ kind, node }) => kind === "elected" && view.replicas.has(node));
   const last = elections.at(-1);
   if (last === undefined) return undefined;
-  const losses = leaderLosses(whole.notes, isCounted).filter(
-    ({ timeUs }) => timeUs >= fromUs && timeUs <= untilUs,
-  );
+  const losses = leaderLosses(view);
   if (losses.some((loss) => loss.isCertain && loss.timeUs >= last.timeUs)) return undefined;
-  const sinceUs = losses.reduce(
-    (latest, { timeUs }) => (timeUs < last.timeUs ? Math.max(latest, timeUs) : latest),
-    fromUs,
-  );
+  const sinceUs = losses.findLast(({ timeUs }) => timeUs < last.timeUs)?.timeUs ?? view.fromUs;
   const next = elections.find(({ timeUs }) => timeUs >= sinceUs)!;
   return { sinceUs, electedUs: next.timeUs, leader: next.node, term: next.value };
 }
 
-/** Returns how long a new leader had been awaited at the end; undefined if no replica has a role or no election was needed. */
-function awaitedUs(view: RunView): number | undefined {
-  const { cluster, fromUs, untilUs, whole = view, replicas } = view;
-  const isCounted = (node: NodeId): boolean => replicas?.has(node) !== false;
-  if (!cluster.nodes.some(({ id, program }) => isCounted(id) && program.roleOf !== undefined))
+/** Returns since when a new leader has been awaited; undefined if a leader is up at the end, so that none may be needed. */
+function awaitedSinceUs(view: SystemView): number | undefined {
+  const { fromUs, untilUs, whole = view, replicas } = view;
+  const roles = Array.from(rolesAt(whole.notes, untilUs).values());
+  if (roles.some(({ node, isUp, role }) => isUp && isLeadingRole(role) && replicas.has(node)))
     return undefined;
-  const gap = findGap(view);
-  if (gap !== undefined) return untilUs - gap.sinceUs;
-  const lossUs = leaderLosses(whole.notes, isCounted).findLast(({ timeUs }) => timeUs <= untilUs)?.timeUs;
-  if (lossUs !== undefined && lossUs >= fromUs) return untilUs - lossUs;
-  return timeWhile(view, (leading) => leading.size > 0) === 0 ? untilUs - fromUs : undefined;
+  const lossUs = leaderLosses(view).at(-1)?.timeUs;
+  return lossUs ?? (timeWhile(view, (leaders) => leaders > 0) === 0 ? fromUs : undefined);
 }
 
-/** Moments at which a leader was taken away: for certain where it crashed or paused, perhaps where links were cut. */
-function leaderLosses(
-  notes: readonly Note[],
-  isCounted: (node: NodeId) => boolean,
-): { timeUs: number; isCertain: boolean }[] {
+/** Times at which the latest leader was taken away: certainly by a crash or pause, possibly by cutting its links. */
+function leaderLosses(view: SystemView): { timeUs: number; isCertain: boolean }[] {
+  const { fromUs, untilUs, whole = view, replicas } = view;
   const losses: { timeUs: number; isCertain: boolean }[] = [];
-  const roles = new Map<number, string>();
-  for (const { kind, node, text, timeUs, fault } of notes) {
-    if (kind === "role" && isCounted(node)) roles.set(node, text);
-    if (kind === "status" && text !== "up" && isLeadingRole(roles.get(node) ?? ""))
-      losses.push({ timeUs, isCertain: true });
-    if (kind === "status" && text === "down") roles.delete(node);
-    const isPartition = fault !== undefined && PARTITIONS.includes(fault.fault.do);
-    if (isPartition && Array.from(roles.values()).some(isLeadingRole))
+  const leading = new Map<NodeId, number>();
+  const away = new Set<NodeId>();
+  // A leader that a later one has replaced is no loss, and neither is one that is already paused.
+  const isLatest = (node: NodeId): boolean =>
+    !away.has(node) && leading.get(node) === Math.max(...leading.values());
+  for (const { kind, node, text, value, timeUs, fault } of whole.notes) {
+    if (timeUs > untilUs) break;
+    if (kind === "role" && replicas.has(node)) {
+      if (isLeadingRole(text)) leading.set(node, value);
+      else leading.delete(node);
+    } else if (kind === "status") {
+      if (text !== "up" && isLatest(node)) losses.push({ timeUs, isCertain: true });
+      if (text === "up") away.delete(node);
+      else away.add(node);
+      if (text === "down") leading.delete(node);
+    } else if (fault !== undefined && PARTITIONS.includes(fault.fault.do) && fault.nodes.some(isLatest))
       losses.push({ timeUs, isCertain: false });
   }
-  return losses;
+  return losses.filter(({ timeUs }) => timeUs >= fromUs);
 }
 
-/** A leader is heard by the others of its system; where these do not tell, by the monitors, which have no roles themselves. */
-function heardUs({ notes, cluster }: RunView, { electedUs, leader, term }: Gap): number | undefined {
-  const { group } = cluster.nodes[leader]!.spec;
-  const system = cluster.nodes.filter(({ isReplica, spec }) => isReplica && spec.group === group);
+/** Returns the nodes that record hearing from a leader: those of its system, or else the monitors that watch it. */
+function hearersOf({ cluster }: RunView, { spec: { group } }: Node): Node[] {
   const telling = cluster.nodes.filter(({ program }) => program.notes?.includes("leader-heard") === true);
   const own = telling.filter(({ spec }) => spec.group === group);
-  const hearers = own.length > 0 ? own : telling.filter(({ program }) => program.roleOf === undefined);
-  const others = Math.floor((hearers.length > 0 ? hearers : system).length / 2);
-  const ids = new Set(hearers.map(({ id }) => id));
+  return own.length > 0
+    ? own
+    : telling.filter((node) => callsOf(node).some(({ system }) => system === group));
+}
+
+function heardUs(view: RunView, { electedUs, leader, term }: Gap): number | undefined {
+  const ids = new Set(hearersOf(view, view.cluster.nodes[leader]!).map(({ id }) => id));
+  const others = Math.floor(ids.size / 2);
   if (others === 0) return electedUs;
   const heard = new Map<number, number>();
-  for (const { kind, node, value, timeUs } of notes) {
+  for (const { kind, node, value, timeUs } of view.notes) {
     if (kind !== "leader-heard" || value < term || !ids.has(node)) continue;
     const count = (heard.get(value) ?? 0) + 1;
     if (count === others) return timeUs;
     heard.set(value, count);
   }
   return undefined;
-}
-
-function toMs(gap: Gap | undefined, endUs: (gap: Gap) => number | undefined): number | null {
-  const us = gap === undefined ? undefined : endUs(gap);
-  return us === undefined ? null : (us - gap!.sinceUs) / 1000;
 }
 
 /** Changes of role; in a part of a run first the role that each node had when it began. */
@@ -200,61 +270,54 @@ function termsOf(view: RunView): Set<number> {
   );
 }
 
-function splitTerms(view: RunView): number[] {
-  const { whole = view } = view;
-  const won = new Set(whole.notes.filter(({ kind }) => kind === "elected").map(({ value }) => value));
-  const terms = termsOf(whole);
-  const latest = Array.from(terms).reduce((most, term) => Math.max(most, term), 0);
+function latestTerm(view: RunView): number {
+  return Array.from(termsOf(view)).reduce((most, term) => Math.max(most, term), 0);
+}
+
+function wonTerms({ notes, whole, replicas }: SystemView): Set<number> {
+  const elections = (whole?.notes ?? notes).filter(
+    ({ kind, node }) => kind === "elected" && replicas.has(node),
+  );
+  return new Set(elections.map(({ value }) => value));
+}
+
+function splitTerms(view: SystemView): number[] {
+  const won = wonTerms(view);
+  const latest = latestTerm({ ...(view.whole ?? view), replicas: view.replicas });
   const contested = Array.from(candidatesByTerm(view)).filter(([, count]) => count > 1);
   return contested.map(([term]) => term).filter((term) => term < latest && !won.has(term));
 }
 
-function firstElectionSplit(view: RunView): number | null {
-  const first = candidatesByTerm(view).keys().next().value;
-  if (first === undefined) return null;
-  if (splitTerms(view).includes(first)) return 1;
-  const isWon = (view.whole ?? view).notes.some(({ kind, value }) => kind === "elected" && value === first);
-  return isWon ? 0 : null;
+function isSplit(view: SystemView, term: number): number | null {
+  if (splitTerms(view).includes(term)) return 1;
+  return wonTerms(view).has(term) ? 0 : null;
 }
 
-/** Terms of different systems are unrelated, so this is the largest increase in any one of them. */
-function termRise(view: RunView): number | null {
-  const bySystem = new Map<string | undefined, { firstLed?: number; latest: number }>();
-  for (const { node, text, value } of roleNotes(view)) {
-    const { group } = view.cluster.nodes[node]!.spec;
-    const terms = bySystem.get(group) ?? { latest: 0 };
-    terms.latest = Math.max(terms.latest, value);
-    if (isLeadingRole(text)) terms.firstLed ??= value;
-    bySystem.set(group, terms);
-  }
-  const rises = Array.from(bySystem.values()).flatMap(({ firstLed, latest }) =>
-    firstLed === undefined ? [] : [latest - firstLed],
-  );
-  return rises.length === 0 ? null : Math.max(...rises);
+function termRise(view: SystemView): number | undefined {
+  const first = roleNotes(view).find(({ text }) => isLeadingRole(text));
+  return first && latestTerm(view) - first.value;
 }
 
-/** Total time in which the nodes that were up and led met a condition, ms. */
-function timeWhile(
-  { notes, whole, fromUs, untilUs, replicas }: RunView,
-  isMet: (leading: ReadonlySet<NodeId>) => boolean,
-): number {
-  const leading = new Set<NodeId>();
+/** Returns the total time, in ms, in which the number of running leaders of any system met a condition. */
+function timeWhile(view: RunView, isMet: (leaders: number) => boolean): number | null {
+  const { notes, whole, fromUs, untilUs } = view;
+  const systems = replicasBySystem(view, hasLeader).map((replicas) => ({
+    replicas,
+    leading: new Set<NodeId>(),
+  }));
+  if (systems.length === 0) return null;
+  const isAnyMet = (): boolean => systems.some(({ leading }) => isMet(leading.size));
   let totalUs = 0;
   let sinceUs = fromUs;
   for (const { node, role, isUp, timeUs } of roleChanges(whole?.notes ?? notes)) {
     if (timeUs >= untilUs) break;
-    if (replicas?.has(node) === false) continue;
+    const leading = systems.find(({ replicas }) => replicas.has(node))?.leading;
+    if (leading === undefined) continue;
     const changedUs = Math.max(timeUs, fromUs);
-    if (isMet(leading)) totalUs += changedUs - sinceUs;
+    if (isAnyMet()) totalUs += changedUs - sinceUs;
     sinceUs = changedUs;
     if (isUp && isLeadingRole(role)) leading.add(node);
     else leading.delete(node);
   }
-  return (isMet(leading) ? totalUs + untilUs - sinceUs : totalUs) / 1000;
-}
-
-function hasRivals(leading: ReadonlySet<NodeId>, { cluster }: RunView): boolean {
-  if (leading.size < 2) return false;
-  const systems = Array.from(leading, (node) => cluster.nodes[node]!.spec.group);
-  return new Set(systems).size < systems.length;
+  return (isAnyMet() ? totalUs + untilUs - sinceUs : totalUs) / 1000;
 }

@@ -2,8 +2,8 @@ import type { Cluster } from "../../cluster/index.ts";
 import { valueText, type Operation, type Value } from "../../history/index.ts";
 import { copiesOf, copiesWith, type Copy } from "../copies.ts";
 import { groupByName, isUpdate } from "../delivery.ts";
-import { operationNames, pendingUpdates } from "../pending-updates.ts";
-import { calledReplicas } from "../stores.ts";
+import { operationNames, pendingUpdates, updateName } from "../pending-updates.ts";
+import { calledReplicas, keyNames } from "../stores.ts";
 import { unknownIfDown } from "./down-stores.ts";
 import { groupByKey } from "./group-by-key.ts";
 import type { RunView } from "./metric.ts";
@@ -21,7 +21,7 @@ export const lostUpdates = unknownIfDown(({ cluster }) => calledReplicas(cluster
     "that nobody tried to remove, and that no replica holds. Counters: how much the greatest replica lacks of what was " +
     "acknowledged, every unanswered subtraction taken for done. Texts: inserted characters that no replica holds and no " +
     "deletion was answered with, less those that unanswered deletions may have taken. What a store takes away twice when " +
-    "it is asked twice counts as gone. Updates that are still in flight or queued in front of the store do not count. None where no replica says what it holds.",
+    "it is asked twice counts as gone. Updates that are still in flight or queued in front of the store, or that a running replica has logged but not yet applied, do not count. None where no replica says what it holds.",
   hasWindow: false,
   needsHistory: true,
   compute({ cluster, operations, kindOf }) {
@@ -29,8 +29,11 @@ export const lostUpdates = unknownIfDown(({ cluster }) => calledReplicas(cluster
     if (copies.length === 0) return null;
     const all = operations.filter((operation) => isUpdate(operation) && operation.type !== "fail");
     const pending = findPending(cluster, copies, all);
-    // An acknowledged update that has yet to reach the store is as indeterminate as one without a response.
-    const updates = all.map((one): Operation => (pending.has(one) ? { ...one, type: "info" } : one));
+    const unapplied = findUnapplied(cluster, copies);
+    const isOpen = (one: Operation): boolean =>
+      pending.has(one) || unapplied.has(updateName({ f: one.f, key: one.key ?? "", value: one.input }));
+    // An acknowledged update that the store has yet to apply is as indeterminate as one without a response.
+    const updates = all.map((one): Operation => (isOpen(one) ? { ...one, type: "info" } : one));
     return groupByKey(updates).reduce((sum, group) => {
       const { f, key = "" } = group[0]!;
       const rule = rules[f === "add" && kindOf?.(group[0]!) === "counter" ? "counter" : f];
@@ -67,6 +70,28 @@ function findPending(
   );
 }
 
+/**
+ * Returns the names of the writes that follow a running replica's current value in its log. For example, a Raft follower applies an
+ * acknowledged write only when a leader tells it that the write is committed.
+ */
+function findUnapplied(cluster: Cluster, copies: readonly Copy[]): ReadonlySet<string> {
+  const nameOf = keyNames(cluster);
+  const names = new Set<string>();
+  for (const { id, contents } of copies) {
+    const { program, state } = cluster.nodes[id]!;
+    const applied = new Set<string>();
+    for (const command of (program.commands?.(state) ?? []).toReversed()) {
+      if (command === null || (command.f !== "write" && command.f !== "cas")) continue;
+      const { f, value } = command;
+      const key = nameOf(command.key, id);
+      if (valueText(writtenBy({ f, input: value })) === valueText(contents.get(key) ?? null))
+        applied.add(key);
+      if (!applied.has(key)) names.add(updateName({ f, key, value }));
+    }
+  }
+  return names;
+}
+
 /** Number of lost updates of one key, given each copy's value. */
 type Rule = (updates: readonly Operation[], held: readonly Held[]) => number;
 
@@ -94,7 +119,7 @@ function lostWrites(writes: readonly Operation[], held: readonly Held[]): number
   return writes.filter(({ type, invokeEntry }) => type === "ok" && invokeEntry > sinceEntry).length;
 }
 
-function writtenBy({ f, input }: Operation): Value {
+function writtenBy({ f, input }: Pick<Operation, "f" | "input">): Value {
   return f === "cas" ? (input as readonly Value[])[1]! : input;
 }
 

@@ -190,8 +190,12 @@ function nodesMeant(name: string, scope: Scope | undefined, names: MetricNames):
   return inRegion.length > 0 ? inRegion : (names.members?.get(name) ?? [name]);
 }
 
-/** The span of time, once the whole request is known. */
-function checkRequest({ name, fromUs, toUs }: MetricRequest, untilUs: number): string | undefined {
+/** Checks the level and the span of time, once the whole request is known. */
+function checkRequest(
+  { name, fromUs, toUs, atLeast = 0, atMost = Infinity }: MetricRequest,
+  untilUs: number,
+): string | undefined {
+  if (atLeast > atMost) return `no value is both >= ${atLeast} and <= ${atMost}`;
   if (fromUs === undefined && toUs === undefined) return undefined;
   if (!knownMetric(name)!.hasWindow) return `${name} can only be taken over the whole run`;
   const between = [fromUs, toUs].find((us) => us !== undefined && us !== untilUs && us % stepAt(us) !== 0);

@@ -1,5 +1,6 @@
 import { isLeadingRole } from "../../base/index.ts";
-import type { Note, NodeId } from "../../cluster/index.ts";
+import type { Node, Note, NodeId } from "../../cluster/index.ts";
+import type { RunView } from "./metric.ts";
 
 /** A node's role from a moment on. */
 export interface RoleChange {
@@ -37,6 +38,24 @@ export function rolesAt(notes: readonly Note[], timeUs: number): Map<NodeId, Rol
   for (const change of roleChanges(notes.filter((note) => note.timeUs <= timeUs)))
     roles.set(change.node, change);
   return roles;
+}
+
+/** Whether the node's program has a leading role. */
+export function hasLeader({ program }: Node): boolean {
+  return program.roles?.some(isLeadingRole) === true;
+}
+
+/** Groups the replicas that a view counts and that pass `isIncluded` by system. The terms of different systems are unrelated. */
+export function replicasBySystem(
+  { cluster, replicas }: RunView,
+  isIncluded: (node: Node) => boolean,
+): ReadonlySet<NodeId>[] {
+  const systems = new Map<string | undefined, Set<NodeId>>();
+  for (const node of cluster.nodes) {
+    if (!node.isReplica || replicas?.has(node.id) === false || !isIncluded(node)) continue;
+    systems.set(node.spec.group, (systems.get(node.spec.group) ?? new Set<NodeId>()).add(node.id));
+  }
+  return Array.from(systems.values());
 }
 
 /** Of the nodes that are up and lead, the one with the highest term. */

@@ -1,8 +1,8 @@
 import { countLeading } from "../../base/index.ts";
 import { measureStaleness } from "../../checkers/index.ts";
 import type { Operation } from "../../history/index.ts";
-import { groupByKey } from "./group-by-key.ts";
 import type { Metric } from "./metric.ts";
+import { measureWindow } from "./staleness-metrics.ts";
 
 /** Reads of the past. A value that was written several times is attributed to the latest write that the read could have seen. */
 export const staleReads: Metric = {
@@ -10,26 +10,28 @@ export const staleReads: Metric = {
   unit: "",
   says:
     "Reads that returned a value although another value's write had begun after that value's write was answered, and was " +
-    "itself answered before the read began: certainly an old value. Reads that may be old are not counted.",
+    "itself answered before the read began: certainly an old value. Reads that may be old are not counted. None if no read returned " +
+    "the value of a single write, as with sets, counters, texts and siblings.",
   hasWindow: true,
   needsHistory: true,
   scope: "clients",
-  compute({ operations, whole }) {
-    const counted = new Set(operations);
-    const stale = groupByKey(whole?.operations ?? operations).flatMap((group) => findStale(group));
-    return stale.filter((read) => counted.has(read)).length;
+  compute(view) {
+    const reads = measureWindow(view);
+    if (reads.length === 0 && view.operations.some(({ f, type }) => f === "read" && type === "ok"))
+      return null;
+    return reads.filter(({ versions }) => versions > 0).length;
   },
 };
 
 export const freshReads: Metric = {
   name: "fresh-reads",
   unit: "",
-  says: "The share of the reads that ended ok which were not stale, 0 to 1: see stale-reads.",
+  says: "Of the reads that returned the value of a single write or the initial value, the fraction that were not stale, 0 to 1: see stale-reads.",
   hasWindow: true,
   needsHistory: true,
   scope: "clients",
   compute(view) {
-    const reads = view.operations.filter(({ f, type }) => f === "read" && type === "ok").length;
+    const reads = measureWindow(view).length;
     return reads === 0 ? null : 1 - staleReads.compute(view)! / reads;
   },
 };

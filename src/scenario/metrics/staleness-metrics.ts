@@ -1,5 +1,7 @@
 import { measureStaleness, type Staleness } from "../../checkers/index.ts";
 import type { Operation } from "../../history/index.ts";
+import { valueAt } from "../../base/index.ts";
+import { clientsOfStores } from "../stores.ts";
 import type { Metric, RunView } from "./metric.ts";
 import { summarize } from "./summary-statistics.ts";
 
@@ -41,20 +43,31 @@ function summary(
   };
 }
 
-/** Reads that count; the values that they returned may have been written by anybody, at any time. */
-function measureWindow({ operations, whole }: RunView): readonly Staleness[] {
-  if (whole === undefined) return measureOnce(operations);
-  const counted = new Set(operations);
-  return measureOnce(whole.operations).filter(({ read }) => counted.has(read));
+/** Measures the view's reads of registers. The values that they returned may have been written by any client, at any time. */
+export function measureWindow(view: RunView): readonly Staleness[] {
+  if (view.whole === undefined) return measureOnce(view);
+  const counted = new Set(view.operations);
+  return measureOnce(view.whole).filter(({ read }) => counted.has(read));
 }
 
 const measured = new WeakMap<readonly Operation[], readonly Staleness[]>();
 
+/** The value of a set, a counter or a text does not identify the update that produced it. */
+const MERGED_UPDATES: ReadonlySet<string> = new Set(["add", "remove", "insert", "delete"]);
+
 /** All statistics of a run are taken from one measurement. */
-function measureOnce(operations: readonly Operation[]): readonly Staleness[] {
+function measureOnce({ cluster, operations }: RunView): readonly Staleness[] {
   const known = measured.get(operations);
   if (known !== undefined) return known;
-  const reads = measureStaleness(operations);
+  const clients = clientsOfStores(cluster);
+  const areAll = cluster.nodes.every(({ id, isReplica }) => isReplica || clients.has(id));
+  const merged = new Set(operations.filter(({ f }) => MERGED_UPDATES.has(f)).map(({ key }) => key));
+  const reads = measureStaleness(
+    operations.filter(
+      ({ key, invokeEntry }) =>
+        !merged.has(key) && (areAll || clients.has(valueAt(cluster.history, invokeEntry)!.node)),
+    ),
+  );
   measured.set(operations, reads);
   return reads;
 }

@@ -179,7 +179,9 @@ function usageOf(system: System, flows: readonly Flow[], topology: Topology, add
       ),
     isOperated: faults.some((fault) => "ask" in fault && isTarget(fault.ask)),
     hasConnections: linksOf(topology).some(([, link]) => link.connections !== undefined),
-    hasReads: flows.some(({ kind }) => kind === "reads"),
+    // An exploration issues its own operations.
+    hasReads:
+      flows.some(({ kind }) => kind === "reads") || valueAtPath(scenario.written, ["explore"]) !== undefined,
     hasWrites: flows.some(({ kind }) => kind === "writes"),
     hasDeletes: flows.some(({ group }) => topology.operationsOf(group).has("delete")),
     hasSessionTokens: flows.some(({ group }) => {

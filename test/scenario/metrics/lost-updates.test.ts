@@ -23,7 +23,8 @@ function lost(
       entries.push({ type, process: first + index, f, key: "x", value: output }),
     );
   }
-  const nodes = held.map((value) => ({
+  const nodes = held.map((value, id) => ({
+    id,
     isReplica: true,
     spec: {},
     status: "up",
