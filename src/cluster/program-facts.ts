@@ -10,6 +10,8 @@ export interface ProgramFacts<O = unknown> {
   readonly commandTargets?: "one" | "many";
   /** True when a part of the replicas can do what another cannot because it is a majority of them; never unless given. */
   needsMajority?(options: O): boolean;
+  /** True if something other than its slots may limit its throughput, so that idle slots do not imply spare capacity. */
+  hasOtherBottleneck?(options: O): boolean;
   /** Operations of clients that it always answers with `unsupported`; none when left out. */
   readonly refuses?: readonly string[];
   /** Partitions of its data, each key in one of them; with fewer keys some are idle. One unless given. */

@@ -2,8 +2,8 @@ import type { Message, NodeId } from "./program.ts";
 
 /** A program for people: the page, exports and verdicts describe its nodes with it. No run depends on it. */
 export interface ProgramView<S = unknown, M extends Message = Message> {
-  /** A description of the state for people, at a glance and in the inspector. */
-  describe(state: S, names: NodeNames): NodeDescription;
+  /** A description of the state for people, at a glance and in the inspector. `nowUs` is `Context.monotonicTime`. */
+  describe(state: S, names: NodeNames, nowUs: number): NodeDescription;
   /** A description of one message, in a few words. `replicas` is the group of the node that runs this program. */
   describeMessage?(message: M, names: NodeNames, replicas: readonly NodeId[]): string;
   /** A description of one cell of the disk; its fields when left out. */

@@ -51,7 +51,7 @@ function nodeFrame(
   const names = (other: number): string => cluster.nameOf(other);
   const isDescribed = node.status !== "down" && node.state !== undefined;
   const description = isDescribed
-    ? withHeldRequests(node.program.describe(node.state, names), node, cluster.nowUs, released)
+    ? withHeldRequests(node.program.describe(node.state, names, cluster.nowUs), node, cluster.nowUs, released)
     : { rows: [] };
   const { disk } = node;
   return {

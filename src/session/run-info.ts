@@ -91,7 +91,7 @@ function predictOf({ predict }: Branch["scenario"]["document"]): Pick<RunInfo, "
 type ClientGroup = ReturnType<typeof clientGroupsOf>[number];
 
 function nodeInfo(
-  { name, spec, program }: Cluster["nodes"][number],
+  { name, spec, program, costUs }: Cluster["nodes"][number],
   clients: ClientGroup | undefined,
 ): NodeInfo {
   const { kind, group, calls, options } = spec;
@@ -107,6 +107,7 @@ function nodeInfo(
     ...(clients !== undefined && "rate" in clients.workload ? { hasRate: true } : {}),
     ...(objective === undefined ? {} : { objective }),
     ...(program.needsMajority?.(options) === true ? { needsMajority: true } : {}),
+    ...(costUs > 0 || program.hasOtherBottleneck?.(options) === true ? { hasOtherBottleneck: true } : {}),
     ...(termWord === undefined ? {} : { termWord }),
   };
 }

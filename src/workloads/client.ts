@@ -499,7 +499,7 @@ function describeClient(message: ClientRequest | ClientReply | Named): string {
   return message.kind === "Response" ? message.outcome : "";
 }
 
-function describe(state: ClientState, names: NodeNames): NodeDescription {
+function describe(state: ClientState, names: NodeNames, nowUs: number): NodeDescription {
   const { ok, fail, info } = state.outcomes;
   const calls = Array.from(state.calls.values(), (call): readonly [string, string] => [
     describeOperation(call),
@@ -510,7 +510,7 @@ function describe(state: ClientState, names: NodeNames): NodeDescription {
       ["target", targetText(state, names)],
       ...calls.slice(0, 8),
       ["answered", `${ok} ok, ${fail} fail, ${info} info`],
-      ...(state.layers === undefined ? [] : guarded.describe(state)),
+      ...(state.layers === undefined ? [] : guarded.describe(state, nowUs)),
     ],
   };
 }

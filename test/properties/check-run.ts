@@ -66,7 +66,7 @@ export function checkRun(data: Generated): Findings {
 /** The inspector of the web app does this for any state. */
 function describeNodes(cluster: Cluster): void {
   for (const { program, state, status } of cluster.nodes)
-    if (status !== "down") program.describe(state, (id) => cluster.nameOf(id));
+    if (status !== "down") program.describe(state, (id) => cluster.nameOf(id), cluster.nowUs);
 }
 
 /** Settings under which no program promises its invariants: disks that lose acknowledged writes, clocks outside their bounds, timers that fire early, replicas with different options, and causal replication without dependencies. */

@@ -32,9 +32,9 @@ describe.each(Object.entries(protocols))("%s", (name, { program, options, proble
     expect(cluster.violations).toEqual([]);
     expect(() => cluster.checkpoint()).not.toThrow();
     for (const node of cluster.nodes) {
-      const shown = program.describe(node.state, (id) => cluster.nameOf(id));
+      const shown = program.describe(node.state, (id) => cluster.nameOf(id), cluster.nowUs);
       expect(shown.rows.length).toBeGreaterThan(0);
-      expect(program.describe(clone(node.state), (id) => cluster.nameOf(id))).toEqual(shown);
+      expect(program.describe(clone(node.state), (id) => cluster.nameOf(id), cluster.nowUs)).toEqual(shown);
     }
   });
 

@@ -119,6 +119,13 @@ export function tellBreaker(
   } else if (isGood && policy.goodCloses) close(breaker, policy, isGood, nowUs);
 }
 
+/** Returns the state at `nowUs`. The stored state changes only when a call starts or ends. */
+export function describeBreaker(breaker: Breaker, policy: BreakerPolicy, nowUs: number): string {
+  if (breaker.state !== "open" || !isDue(breaker, policy, nowUs)) return breaker.state;
+  const next = policy.tries === 0 ? "closed" : "half-open";
+  return policy.whenAsked ? `${next} at the next call` : next;
+}
+
 function judgeTry(breaker: Breaker, policy: BreakerPolicy, isGood: boolean, nowUs: number): void {
   if (policy.triesFail === 0) {
     if (isGood) close(breaker, policy, isGood, nowUs);

@@ -1,8 +1,9 @@
 import { counted } from "../../base/index.ts";
 import type { Caller } from "../caller.ts";
+import { describeBreaker } from "./breaker.ts";
 
 /** Rows for a node that has a caller with a policy: what its layers are doing, and what they have done. */
-export function describeLayers({ options: { policy }, layers }: Caller): [string, string][] {
+export function describeLayers({ options: { policy }, layers }: Caller, nowUs: number): [string, string][] {
   if (policy === undefined || layers === undefined) return [];
   const { counts, breaker, budget, inside, waiting } = layers;
   const refusals = (["breaker", "limit", "room", "throttle", "budget"] as const).filter(
@@ -14,7 +15,7 @@ export function describeLayers({ options: { policy }, layers }: Caller): [string
     ["hedges started", String(counts.hedges)],
     ["timed out", String(counts.timeouts)],
   ];
-  if (breaker !== undefined) rows.push(["breaker", breaker.state]);
+  if (breaker !== undefined) rows.push(["breaker", describeBreaker(breaker, policy.breaker!, nowUs)]);
   if (policy.budget !== undefined) rows.push(["retry budget", `${budget.tokens} of ${policy.budget.tokens}`]);
   if (policy.room !== undefined) rows.push(["in the room", `${inside}, and ${waiting} waiting`]);
   if (refusals.length > 0)

@@ -5,6 +5,11 @@ export function countText(count: number): string {
   return String(Math.round(count)).replace(/\B(?=(\d{3})+$)/g, ",");
 }
 
+/** Formats a mean or a rate, with two significant digits below 10: `0.33`, `2.5`, `12,431`. */
+export function formatMean(value: number): string {
+  return value < 10 ? String(Number(value.toPrecision(2))) : countText(value);
+}
+
 /** The clock: seconds with six decimals in two groups, `2.173 000`. */
 export function clockText(us: number): string {
   const whole = Math.max(0, Math.floor(us));

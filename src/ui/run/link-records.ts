@@ -1,3 +1,4 @@
+import { percentile } from "../../base/index.ts";
 import type { Columns } from "./columns.ts";
 import { isDrop, isMessage, NO_CAUSE } from "./kinds.ts";
 import { rank } from "./rank.ts";
@@ -57,7 +58,7 @@ export class LinkRecords {
   }
 }
 
-/** The value below which a share of an ascending list lies; undefined of an empty one. */
+/** Returns the nearest-rank percentile of an ascending list, as the metrics do; undefined for an empty list. */
 export function quantile(ascending: readonly number[], share: number): number | undefined {
-  return ascending[Math.min(ascending.length - 1, Math.floor(ascending.length * share))];
+  return ascending.length === 0 ? undefined : percentile(ascending, share);
 }

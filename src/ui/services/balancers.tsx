@@ -59,7 +59,7 @@ interface BarProps {
 }
 
 function Bar({ group, load, row, servers, x, y0, y1, textSize: size, isRoomy }: BarProps): ReactNode {
-  const alive = load.series(group.name).at("alive", row) ?? 0;
+  const alive = load.serversInUse(group.name, row);
   const lacks = row >= 0 && alive < servers ? `${countText(alive)} of ${countText(servers)}` : "";
   const half = isRoomy ? (Math.min(group.name.length, 14) * LETTER * size) / 2 + 4 : 12;
   return (

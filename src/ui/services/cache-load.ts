@@ -1,5 +1,5 @@
 import { toPercent } from "../../base/index.ts";
-import { countText } from "../format/time.ts";
+import { countText, formatMean } from "../format/time.ts";
 import type { Fact } from "../inspector/facts.tsx";
 import type { Wordings } from "./packed-words.ts";
 import type { CallGroup } from "./call-graph.ts";
@@ -53,20 +53,20 @@ export function percentText(share: number | undefined): string {
 export function cacheWords(now: CacheLoad): readonly Wordings[] {
   const { misses, stale, evicted, unwritten } = now;
   const ratio = hitRatio(now);
-  const [percent, missed, old, gone] = [percentText(ratio), ...[misses, stale, evicted].map(countText)];
+  const [percent, missed, old, gone] = [percentText(ratio), ...[misses, stale, evicted].map(formatMean)];
   return [
     ratio === undefined ? ["no reads"] : [`${percent} from memory`, `${percent} hits`, percent],
-    misses < 0.5 ? [] : [`${missed} missed a second`, `${missed} missed`],
-    stale < 0.5 ? [] : [`${old} stale`],
+    misses === 0 ? [] : [`${missed} missed a second`, `${missed} missed`],
+    stale === 0 ? [] : [`${old} stale`],
     unwritten < 0.5 ? [] : [`${countText(unwritten)} not written yet`, `${countText(unwritten)} unwritten`],
-    evicted < 0.5 ? [] : [`${gone} evicted`],
+    evicted === 0 ? [] : [`${gone} evicted`],
   ];
 }
 
 export function cacheFacts(now: CacheLoad): readonly Fact[] {
   // A cache that is down has no room.
   const entries = now.room > 0 ? `${countText(now.entries)} of ${countText(now.room)}` : "–";
-  const rate = (value: number): string => `${countText(value)}/s`;
+  const rate = (value: number): string => `${formatMean(value)}/s`;
   return [
     { label: "entries", value: entries, isLong: true },
     { label: "hits", value: rate(now.hits + now.stale) },

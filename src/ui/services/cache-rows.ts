@@ -1,4 +1,4 @@
-import { countText } from "../format/time.ts";
+import { formatMean } from "../format/time.ts";
 import { hitRatio, percentText, readsOf, type CacheLoad } from "./cache-load.ts";
 import type { LoadRow } from "./load-rows.ts";
 
@@ -6,7 +6,7 @@ import type { LoadRow } from "./load-rows.ts";
 export function cacheRowsOf(all: readonly CacheLoad[]): readonly LoadRow[] {
   const reads = all.map(readsOf);
   const ratio = all.map(hitRatio);
-  const text = (values: readonly number[], bin: number): string => countText(values[bin] ?? 0);
+  const text = (values: readonly number[], bin: number): string => formatMean(values[bin] ?? 0);
   const misses = all.map((now) => now.misses);
   const row = (id: "stale" | "evicted" | "entries", detail: string): LoadRow => {
     const values = all.map((now) => now[id]);

@@ -37,11 +37,11 @@ function getsNothing(load: RunLoad, name: string, row: number): boolean {
   const group = load.groups.find((one) => one.name === name);
   if (group?.kind === "queue") {
     const { waiting, acknowledged } = queueLoad(load, group, row);
-    return waiting > 0 && acknowledged < 0.5;
+    return waiting > 0 && acknowledged === 0;
   }
   if (group?.kind !== "service") return false;
   const { served, failed } = load.service(name, row);
-  return served + failed < 0.5;
+  return served + failed === 0;
 }
 
 /** Px. */

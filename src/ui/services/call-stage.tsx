@@ -1,5 +1,5 @@
 import { useMemo, useRef, type ReactNode } from "react";
-import { countText, secondsText } from "../format/time.ts";
+import { formatMean, secondsText } from "../format/time.ts";
 import { useSize } from "../parts/use-size.ts";
 import { useIsPhone } from "../parts/use-media.ts";
 import { usePlayhead } from "../state/playhead-store.ts";
@@ -8,7 +8,7 @@ import { CallCards } from "./call-cards.tsx";
 import { CallLoop } from "./call-loop.tsx";
 import { placeCards } from "./card-places.ts";
 import { spoken } from "./packed-words.ts";
-import { MEAN_US, type RunLoad } from "./run-load.ts";
+import type { RunLoad } from "./run-load.ts";
 import { placeLoop } from "./stage-places.ts";
 import { systemWords } from "./system-words.ts";
 import { useLoad, type LoadNow } from "./use-load.ts";
@@ -55,7 +55,7 @@ function CallDrawing({ load, row }: LoadNow): ReactNode {
             </g>
           )}
           <text x={isPhone ? 12 : 24} y={textSize} className="t3" style={{ fontSize: textSize }}>
-            {!isPhone && `rates: mean of the last ${secondsText(MEAN_US, 0)} s`}
+            {!isPhone && `rates: mean of the last ${secondsText(load.windowUs(row), 0)} s`}
             <SampleTime sampleUs={load.timeAt(row)} dx={isPhone ? 0 : textSize} />
           </text>
         </>
@@ -82,8 +82,8 @@ function summaryOf(load: RunLoad, row: number): string {
       if (own !== undefined) return `${name}: ${spoken(own)}`;
       if (kind !== "service") return [];
       const { offered, repeated, refused, served } = load.service(name, row);
-      const [all, again] = [countText(offered), countText(repeated)];
-      return `${name}: ${all} requests a second, ${again} of them repeated, ${countText(refused)} refused, ${countText(served)} served`;
+      const [all, again] = [formatMean(offered), formatMean(repeated)];
+      return `${name}: ${all} requests a second, ${again} of them repeated, ${formatMean(refused)} refused, ${formatMean(served)} served`;
     })
     .join(". ");
 }

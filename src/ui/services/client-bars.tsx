@@ -18,7 +18,7 @@ export function ClientBars({ flows, peak, box: { x0, x1, y0, y1 } }: Props): Rea
   const thick = Math.max(3, Math.min(12, (y1 - y0) / 3));
   const middle = (y0 + y1) / 2;
   const bar = (look: string, from: number, rate: number, y: number): ReactNode =>
-    rate >= 0.5 && (
+    rate > 0 && (
       <path className={look} d={`M${x0 + from * scale} ${y}h${rate * scale}`} strokeWidth={thick} />
     );
   return (

@@ -1,5 +1,5 @@
 import type { ReactNode } from "react";
-import { countText } from "../format/time.ts";
+import { countText, formatMean } from "../format/time.ts";
 import { LETTER, shortName } from "../parts/short-name.ts";
 import { GroupButton } from "./group-button.tsx";
 import { loopPaths, type Flow, type LoopPaths, type LoopWidths } from "./loop-paths.ts";
@@ -43,7 +43,7 @@ const NARROW = 8;
 
 /** A flow that is there can be seen, however thin. */
 function widthsOf(flows: Exchange, scale: number): LoopWidths {
-  const width = (rate: number): number => (rate < 0.5 ? 0 : Math.max(1.5, rate * scale));
+  const width = (rate: number): number => (rate <= 0 ? 0 : Math.max(1.5, rate * scale));
   return {
     first: width(flows.first),
     again: width(flows.again),
@@ -86,7 +86,8 @@ function Words({ place: { box }, target, flows, paths, textSize: size }: WordsPr
   return (
     <g style={{ fontSize: size }} className="flow-words">
       <text x={box.x0} y={over} className="tb">
-        {countText(first)} {isWide ? "new a second" : "new"}
+        {sent === undefined || first < 0.5 ? formatMean(first) : countText(first)}{" "}
+        {isWide ? "new a second" : "new"}
       </text>
       {sent !== undefined && (
         <text x={box.x1 - 10} y={over} className="tb end">
@@ -94,20 +95,20 @@ function Words({ place: { box }, target, flows, paths, textSize: size }: WordsPr
         </text>
       )}
       <text x={box.x0} y={under}>
-        {inTime >= 0.5 && (
+        {inTime > 0 && (
           <tspan className="good-words">
-            {countText(inTime)} {isWide ? "answered in time" : "answered"}
+            {formatMean(inTime)} {isWide ? "answered in time" : "answered"}
           </tspan>
         )}
-        {errors >= 0.5 && (
-          <tspan dx={inTime >= 0.5 ? size : 0}>
-            {countText(errors)} {isWide ? "unsuccessful" : "errors"}
+        {errors > 0 && (
+          <tspan dx={inTime > 0 ? size : 0}>
+            {formatMean(errors)} {isWide ? "unsuccessful" : "errors"}
           </tspan>
         )}
       </text>
-      {refused >= 0.5 && (
+      {refused > 0 && (
         <text x={paths.turnsAt.x + 12} y={gap + line} className="halo">
-          {countText(refused)} refused
+          {formatMean(refused)} refused
           {isWide && (
             <tspan className="t2" x={paths.turnsAt.x + 12} dy={line}>
               {rejectionCause(flows)}
@@ -115,9 +116,9 @@ function Words({ place: { box }, target, flows, paths, textSize: size }: WordsPr
           )}
         </text>
       )}
-      {late >= 0.5 && (
+      {late > 0 && (
         <text x={paths.fallsAt.x - 8} y={paths.inside.y1 - size * 1.5} className="end halo">
-          {countText(late)} answers
+          {formatMean(late)} answers
           <tspan className="t2" x={paths.fallsAt.x - 8} dy={line}>
             come too late
           </tspan>
@@ -143,7 +144,7 @@ function Clients({ place, flows, paths, textSize: size }: Omit<WordsProps, "targ
   const letters = Math.max(CENTRED_LETTERS, (paths.inside.x1 - left) / (size * LETTER));
   const { again } = roundAttempts(flows);
   const hasWords = again > 0 && room > size * LETTER * 14;
-  const says = `${countText(flows.first)} requests a second, ${countText(flows.inTime)} answered in time`;
+  const says = `${formatMean(flows.first)} requests a second, ${formatMean(flows.inTime)} answered in time`;
   return (
     <GroupButton
       group={place.clients}

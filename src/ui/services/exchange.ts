@@ -20,10 +20,10 @@ export interface Exchange {
   readonly errors: number;
 }
 
-/** Says why a service rejects requests. A cause that accounts for less than half a request per second is left out. */
+/** Says why a service rejects requests. */
 export function rejectionCause({ refused, overflowed }: Exchange): string {
-  if (refused - overflowed < 0.5) return "no room left";
-  return overflowed < 0.5 ? "throttled or shed" : "full, throttled or shed";
+  if (refused === overflowed) return "no room left";
+  return overflowed === 0 ? "throttled or shed" : "full, throttled or shed";
 }
 
 /**
@@ -58,21 +58,19 @@ export function formatSent(exchange: Exchange, isWide: boolean): string | undefi
     : `${shown} of ${countText(sent + heldBack)} sent`;
 }
 
-/** Answers that are on their way make so much of a difference, as a share. */
-const UNDER_WAY = 0.02;
-
 /**
  * The exchange of a group of clients at a row. A service does not know whose request it repeats or refuses: where several call it, each
- * has its part in proportion to what it asks for. Of any other system only what the clients count is known.
+ * has its part in proportion to what it asks for. Of any other system, and of a service that other systems call too, only what the clients count is known.
  */
 export function exchangeOf(load: RunLoad, clients: CallGroup, row: number): Exchange {
   const target = clients.calls[0]!;
   const own = load.clients(clients.name, row);
   const known = { first: own.begun, inTime: own.ok, errors: own.failed };
-  if (load.groups.find(({ name }) => name === target)?.kind !== "service")
+  const callers = load.callersOf(target);
+  const isService = load.groups.find(({ name }) => name === target)?.kind === "service";
+  if (!isService || callers.some(({ kind }) => kind !== "clients"))
     return { ...known, again: own.repeated, sent: own.sent, refused: 0, overflowed: 0, late: 0 };
   const { repeated, refused, overflowed, served } = load.service(target, row);
-  const callers = load.groups.filter(({ kind, calls }) => kind === "clients" && calls[0] === target);
   const all = callers.map(({ name }) => load.clients(name, row));
   const begun = all.reduce((sum, one) => sum + one.begun, 0);
   const ok = all.reduce((sum, one) => sum + one.ok, 0);
@@ -85,6 +83,25 @@ export function exchangeOf(load: RunLoad, clients: CallGroup, row: number): Exch
     sent: own.sent + added,
     refused: refused * share,
     overflowed: overflowed * share,
-    late: served - ok > UNDER_WAY * served ? (served - ok) * share : 0,
+    late: hasLateResponses(load, callers, row, served - ok) ? (served - ok) * share : 0,
   };
+}
+
+/** Whether `surplus` responses per second, which completed no request, are more than those still in the network explain. */
+function hasLateResponses(
+  load: RunLoad,
+  callers: readonly CallGroup[],
+  row: number,
+  surplus: number,
+): boolean {
+  const target = load.series(callers[0]!.calls[0]!);
+  const hasAbandoned =
+    target.at("offered retries", row)! > 0 ||
+    callers.some(({ name }) =>
+      ["failed", "unknown", "resent"].some((measure) => load.series(name).at(measure, row)! > 0),
+    );
+  // Little's law gives the mean number of messages in the network. About half of them are responses, which leaves a margin.
+  const inNetwork =
+    callers.reduce((sum, { name }) => sum + (load.rate(name, "latency network", row) ?? 0), 0) / 1e6;
+  return hasAbandoned && (surplus * load.windowUs(row)) / 1e6 > inNetwork + 2;
 }

@@ -1,5 +1,5 @@
 import type { ReactNode } from "react";
-import { countText } from "../format/time.ts";
+import { countText, formatMean } from "../format/time.ts";
 import { LETTER, shortName } from "../parts/short-name.ts";
 import { useRun } from "../state/run-store.ts";
 import type { CallGroup } from "./call-graph.ts";
@@ -95,7 +95,7 @@ function useContent({ group, bar }: Card, load: RunLoad, row: number): Content {
   }
   if (group.kind === "balancer") {
     const marks = serversOf(load.groups, group.name).map((node) => (load.isOut(node, row) ? "out" : "up"));
-    const alive = countText(load.series(group.name).at("alive", Math.max(0, row)) ?? 0);
+    const alive = countText(load.serversInUse(group.name, row));
     const all = countText(marks.length);
     return {
       drawing: <NodeRow marks={marks} box={bar} isCalling />,
@@ -120,12 +120,12 @@ function serversOf(groups: readonly CallGroup[], balancer: string): readonly num
 }
 
 function clientWords({ first, again, inTime, errors }: ReturnType<typeof exchangeOf>): readonly Wordings[] {
-  const [new_, ok, repeated, failed] = [first, inTime, again, errors].map(countText);
+  const [new_, ok, repeated, failed] = [first, inTime, again, errors].map(formatMean);
   return [
     [`${new_} new a second`, `${new_} new`],
     [`${ok} answered in time`, `${ok} answered`, `${ok} ok`],
-    again < 0.5 ? [] : [`${repeated} ask again`, `${repeated} again`],
-    errors < 0.5 ? [] : [`${failed} unsuccessful`, `${failed} errors`],
+    again === 0 ? [] : [`${repeated} ask again`, `${repeated} again`],
+    errors === 0 ? [] : [`${failed} unsuccessful`, `${failed} errors`],
   ];
 }
 
@@ -140,7 +140,7 @@ function serviceWords({
   return [
     waiting < 0.5 ? [] : [`${countText(waiting)} wait`],
     [`${full} busy`, full, `${countText(busy)} busy`],
-    refused < 0.5 ? [] : [`${countText(refused)} refused`],
-    capacity === undefined ? [] : [`capacity ≈ ${countText(capacity)}/s`, `≈ ${countText(capacity)}/s`],
+    refused === 0 ? [] : [`${formatMean(refused)} refused`],
+    capacity === undefined ? [] : [`capacity ≈ ${formatMean(capacity)}/s`, `≈ ${formatMean(capacity)}/s`],
   ];
 }

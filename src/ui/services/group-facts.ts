@@ -1,10 +1,10 @@
 import { counted, formatTime } from "../../base/index.ts";
-import { countText } from "../format/time.ts";
+import { countText, formatMean } from "../format/time.ts";
 import type { Fact } from "../inspector/facts.tsx";
 import { cacheFacts, cacheLoad } from "./cache-load.ts";
 import type { CallGroup } from "./call-graph.ts";
 import { queueFacts, queueLoad } from "./queue-load.ts";
-import { MEAN_US, type RunLoad } from "./run-load.ts";
+import type { RunLoad } from "./run-load.ts";
 import { streamFacts, streamLoad } from "./stream-load.ts";
 
 /** Returns the measurements of a group at a row. */
@@ -38,7 +38,7 @@ function ownFacts(load: RunLoad, group: CallGroup, row: number): readonly Fact[]
   return facts(load, name, row);
 }
 
-const rate = (value: number): string => `${countText(value)}/s`;
+const rate = (value: number): string => `${formatMean(value)}/s`;
 
 function clientFacts(load: RunLoad, name: string, row: number): readonly Fact[] {
   const { begun, ok, failed, repeated } = load.clients(name, row);
@@ -59,7 +59,7 @@ function balancerFacts(load: RunLoad, name: string, row: number): readonly Fact[
     { label: "no answer", value: growth("failed") },
     { label: "retried", value: growth("retried") },
     { label: "under way", value: level("in flight") },
-    { label: "spread over", value: level("alive") },
+    { label: "spread over", value: countText(load.serversInUse(name, row)) },
   ];
 }
 
@@ -69,13 +69,16 @@ function serviceFacts(load: RunLoad, name: string, row: number): readonly Fact[]
     row,
   );
   const law = staysUs === undefined ? "" : ` = ${rate((inside / staysUs) * 1e6)} × ${formatTime(staysUs)}`;
-  const mean = inside < 10 ? Number(inside.toPrecision(2)) : countText(inside);
   // Requests that wait for the CPU or for a pause to end do not take up room.
   const most = room > 0 && waiting <= room - slots ? ` of ${countText(room - slots)}` : "";
   return [
     { label: "busy now", value: `${countText(busy)} of ${counted(slots, "slot")}`, isLong: true },
     { label: "waiting now", value: `${countText(waiting)}${most}`, isLong: true },
-    { label: `inside, ${MEAN_US / 1e6} s mean`, value: `${mean}${law}`, isLong: true },
+    {
+      label: `inside, ${load.windowUs(row) / 1e6} s mean`,
+      value: `${formatMean(inside)}${law}`,
+      isLong: true,
+    },
     { label: "offered", value: rate(offered) },
     { label: "estimated capacity", value: capacity === undefined ? "–" : rate(capacity) },
     { label: "repeated", value: rate(repeated) },

@@ -53,13 +53,14 @@ export function GroupPanel({ tools }: { readonly tools?: ReactNode }): ReactNode
   );
 }
 
-function sizeOf(load: RunLoad, { name, kind, nodes }: CallGroup, row: number): string {
+function sizeOf(load: RunLoad, { kind, nodes }: CallGroup, row: number): string {
   const count = countText(nodes.length);
   if (kind === "clients") return nodes.length === 1 ? "one client" : `${count} clients`;
   if (kind !== "service") return nodes.length === 1 ? "one node" : `${count} nodes`;
-  const slots = load.service(name, row).slots / nodes.length;
-  const each = slots === 0 ? "" : counted(Math.round(slots), "slot");
-  return nodes.length === 1 ? each : `${count} alike${each === "" ? "" : `, ${each} each`}`;
+  // A replica that is down has no slots.
+  const sizes = [...new Set(load.levels("slots", nodes, Math.max(0, row)))].filter((slots) => slots > 0);
+  const each = sizes.length === 1 ? counted(sizes[0]!, "slot") : "";
+  return nodes.length === 1 ? each : `${count} replicas${each === "" ? "" : `, ${each} each`}`;
 }
 
 function StoreFacts({

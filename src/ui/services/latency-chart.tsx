@@ -1,5 +1,5 @@
 import { useMemo, type ReactNode } from "react";
-import { formatTime } from "../../base/index.ts";
+import { formatTime, percentile } from "../../base/index.ts";
 import type { Operation } from "../run/operations.ts";
 import { runNow, useRun } from "../state/run-store.ts";
 import { select } from "../state/selection-store.ts";
@@ -32,7 +32,7 @@ export function LatencyChart({ load, group: { name: service } }: Props): ReactNo
     const [from, to] = [bin, bin + 1].map((edge) => Math.round((edge * bins.widthUs) / BIN_US));
     const all = clients.flatMap(({ name }) => load.latencies(name).between(from!, to!)).sort((a, b) => a - b);
     if (all.length === 0) return ["no answers"];
-    const share = (part: number): string => formatTime(all[Math.floor(part * (all.length - 1))]!);
+    const share = (part: number): string => formatTime(percentile(all, part));
     return [
       `p50 ${share(0.5)}`,
       `p99 ${share(0.99)}`,

@@ -1,7 +1,7 @@
 import { useMemo, useRef, useState, type ReactNode } from "react";
 import type { FaultInfo } from "../../session/index.ts";
 import { edit } from "../engine/run-controller.ts";
-import { countText, secondsText } from "../format/time.ts";
+import { countText, formatMean, secondsText } from "../format/time.ts";
 import { announce } from "../parts/announcer.tsx";
 import { playheadNow } from "../state/playhead-store.ts";
 import { runNow, useRun } from "../state/run-store.ts";
@@ -58,12 +58,12 @@ export function LoadDial({ load, clients, row }: Props): ReactNode {
         <span>Load of {clients.name}</span>
         <span>{isReadOnly ? "read-only in this class link" : "a change makes a branch"}</span>
       </h3>
-      <b>{countText(shown)} requests a second</b>
+      <b>{formatMean(shown)} requests a second</b>
       <input
         type="range"
         disabled={isReadOnly}
         aria-label={`Load of ${clients.name}`}
-        aria-valuetext={`${countText(shown)} requests a second`}
+        aria-valuetext={`${formatMean(shown)} requests a second`}
         min={0}
         max={top}
         step={stepOf(top)}
@@ -82,7 +82,7 @@ export function LoadDial({ load, clients, row }: Props): ReactNode {
           <>
             <i style={{ left: markAt }} />
             <span className="load-mark" style={{ left: `clamp(60px, ${markAt}, 100% - 60px)` }}>
-              {mark.service} full at {countText(mark.perSecond)}
+              {mark.service} full at {formatMean(mark.perSecond)}
             </span>
           </>
         )}
@@ -127,5 +127,5 @@ async function turn(name: string, perSecond: number): Promise<void> {
     same?.entry === undefined ? { do: "inject", atUs, yaml } : { do: "fault-text", fault: same.entry, yaml },
   );
   if (errors.length === 0)
-    announce(`From ${secondsText(atUs)} seconds on ${name} ask ${countText(perSecond)} times a second`);
+    announce(`From ${secondsText(atUs)} seconds on ${name} ask ${formatMean(perSecond)} times a second`);
 }

@@ -1,5 +1,5 @@
 import { formatTime } from "../../base/index.ts";
-import { countText } from "../format/time.ts";
+import { countText, formatMean } from "../format/time.ts";
 import { formatCovered } from "./latencies.ts";
 import type { ServicePoint } from "./service-point.ts";
 
@@ -47,7 +47,7 @@ export function loadRowsOf(
   const [capacity, p50, p99, stays] = [of("capacity"), of("p50"), of("p99"), of("stays")];
   const [attempts, burn, coverage] = [of("attempts"), of("burn"), of("coverage")];
   const first = asked.map((all, bin) => all - again[bin]!);
-  const rate = (values: Values, bin: number): string => countText(values[bin] ?? 0);
+  const rate = (values: Values, bin: number): string => formatMean(values[bin] ?? 0);
   const time = (us: number | undefined): string => (us === undefined ? "–" : formatTime(us));
   const decades = burn.map(decadesOf);
   const allowed = burn.map(() => ALLOWED);
@@ -68,11 +68,15 @@ export function loadRowsOf(
       title: "answered",
       detail: "a second",
       shapes: [
-        ...(hasClients ? [{ look: "good", values: inTime } as const] : []),
+        ...(hasClients && inTime.some((value) => value !== undefined)
+          ? [{ look: "good", values: inTime } as const]
+          : []),
         { look: "outline", values: done },
       ],
       says: (bin) =>
-        hasClients ? [`${rate(inTime, bin)} in time`, `${rate(done, bin)} done`] : [rate(done, bin), ""],
+        hasClients && inTime[bin] !== undefined
+          ? [`${rate(inTime, bin)} in time`, `${rate(done, bin)} done`]
+          : [rate(done, bin), ""],
     },
     {
       id: "waiting",
@@ -109,7 +113,7 @@ export function loadRowsOf(
                   `${time(p50[bin])}, ${time(p99[bin])}`,
                   coverage[bin] === undefined ? "" : formatCovered(coverage[bin]),
                 ]
-              : [time(stays[bin]), inTime[bin]! > 0 ? "in the service" : "for nobody"],
+              : [time(stays[bin]), inTime[bin] === 0 ? "for nobody" : "in the service"],
         },
     {
       id: "attempts",

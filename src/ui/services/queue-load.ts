@@ -1,5 +1,5 @@
 import { formatTime } from "../../base/index.ts";
-import { countText } from "../format/time.ts";
+import { countText, formatMean } from "../format/time.ts";
 import type { Fact } from "../inspector/facts.tsx";
 import type { Wordings } from "./packed-words.ts";
 import type { CallGroup } from "./call-graph.ts";
@@ -20,6 +20,8 @@ export interface QueueLoad {
   /** Senders that wait for room. */
   readonly blocked: number;
   readonly dead: number;
+  /** Messages lost so far, in a crash or by a consumer that acknowledged them before it failed. */
+  readonly lost: number;
   /** The age of the oldest waiting message, µs. */
   readonly ageUs: number;
   /** Messages that may wait; 0 where there is no bound. */
@@ -44,6 +46,7 @@ export function queueLoad(
     out: level("out"),
     blocked: level("blocked"),
     dead: level("dead letters"),
+    lost: level("lost"),
     ageUs: Math.max(0, ...load.levels("age", nodes, row)),
     room: level("room", Math.max(0, row)),
   };
@@ -63,26 +66,27 @@ export function fullAt(
 
 export function queueWords(now: QueueLoad): readonly Wordings[] {
   const { waiting, out, blocked, dead, redelivered, ageUs } = now;
-  const [wait, hands, letters, again] = [waiting, out, dead, redelivered].map(countText);
-  const lost = now.refused + now.dropped;
+  const [wait, hands, letters, again] = [waiting, out, dead, redelivered].map(formatMean);
+  const away = now.refused + now.dropped;
   const age = formatTime(ageUs);
   return [
     waiting < 0.5 ? ["nothing waits"] : [`${wait} wait`],
     ageUs <= 0 || waiting < 0.5 ? [] : [`the oldest for ${age}`, `for ${age}`],
     out < 0.5 ? [] : [`${hands} with consumers`, `${hands} out`],
     blocked < 0.5 ? [] : [`${countText(blocked)} senders held back`, `${countText(blocked)} held back`],
-    lost < 0.5 ? [] : [`${countText(lost)} turned away`],
+    away === 0 ? [] : [`${formatMean(away)} turned away`],
+    now.lost === 0 ? [] : [`${countText(now.lost)} lost`],
     dead < 0.5 ? [] : [dead === 1 ? "1 dead letter" : `${letters} dead letters`, `${letters} dead`],
-    redelivered < 0.5 ? [] : [`${again} delivered again`, `${again} again`],
+    redelivered === 0 ? [] : [`${again} delivered again`, `${again} again`],
   ];
 }
 
 export function queueFacts(now: QueueLoad): readonly Fact[] {
-  const rate = (value: number): string => `${countText(value)}/s`;
+  const rate = (value: number): string => `${formatMean(value)}/s`;
   const most = now.room > 0 && now.waiting <= now.room ? ` of ${countText(now.room)}` : "";
   return [
     { label: "waiting", value: `${countText(now.waiting)}${most}`, isLong: true },
-    { label: "the oldest has waited", value: now.waiting > 0 ? formatTime(now.ageUs) : "–", isLong: true },
+    { label: "the oldest has waited", value: now.ageUs > 0 ? formatTime(now.ageUs) : "–", isLong: true },
     { label: "with consumers", value: countText(now.out), isLong: true },
     { label: "arrive", value: rate(now.arrived) },
     { label: "done", value: rate(now.acknowledged) },
@@ -90,6 +94,7 @@ export function queueFacts(now: QueueLoad): readonly Fact[] {
     { label: "refused", value: rate(now.refused) },
     { label: "dropped", value: rate(now.dropped) },
     { label: "dead letters", value: countText(now.dead) },
+    ...(now.lost > 0 ? [{ label: "lost", value: countText(now.lost) }] : []),
     ...(now.blocked > 0 ? [{ label: "held back", value: countText(now.blocked) }] : []),
   ];
 }

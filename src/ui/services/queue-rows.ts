@@ -1,5 +1,5 @@
 import { formatTime } from "../../base/index.ts";
-import { countText } from "../format/time.ts";
+import { countText, formatMean } from "../format/time.ts";
 import type { LoadRow } from "./load-rows.ts";
 import { fullAt, type QueueLoad } from "./queue-load.ts";
 
@@ -14,7 +14,7 @@ export function queueRowsOf(all: readonly QueueLoad[]): readonly LoadRow[] {
   const away = valuesOf((now) => now.refused + now.dropped);
   const longest = waiting.reduce((most, count) => Math.max(most, count), 0);
   const bound = all.map((now) => (fullAt(now, longest).isBound ? now.room : undefined));
-  const text = (values: readonly number[], bin: number): string => countText(values[bin] ?? 0);
+  const text = (values: readonly number[], bin: number): string => formatMean(values[bin] ?? 0);
   return [
     {
       id: "arrived",

@@ -19,6 +19,9 @@ const UNSTEADY = 0.2;
 /** Completions per busy slot that a capacity estimate needs. Partly completed requests then shift it by at most a tenth. */
 const MIN_COMPLETIONS_PER_SLOT = 10;
 
+/** Utilization from which a capacity estimate is a measured throughput rather than an extrapolation. */
+const SATURATED = 0.9;
+
 /** What a service did at a moment: a second, as the mean of the last seconds, and how full it was. */
 export interface ServiceLoad {
   /** Requests sent to it, also while it is paused, down or unreachable. */
@@ -42,7 +45,7 @@ export interface ServiceLoad {
   readonly inside: number;
   /** Time that a request spends inside, the mean of the last seconds, µs; undefined while more come than go, or go than come. */
   readonly staysUs: number | undefined;
-  /** Requests per second that its running replicas can complete at the current speed; undefined if none runs or too few requests have completed to tell. */
+  /** Requests per second that its running replicas can complete at the current speed; undefined if none runs or the run does not tell. */
   readonly capacity: number | undefined;
 }
 
@@ -118,6 +121,26 @@ export class RunLoad {
   /** The time of the last sample, µs. */
   get sampledUs(): number {
     return this.timeAt((this.#data.samples?.length ?? 0) - 1);
+  }
+
+  /** The time span of the means at a row, µs. It exceeds `MEAN_US` late in a long run, where samples are further apart. */
+  windowUs(row: number): number {
+    return Math.max(MEAN_US, this.timeAt(row) - this.timeAt(this.rowAt(this.timeAt(row) - MEAN_US)));
+  }
+
+  /** The groups that call a system, directly or through a load balancer. */
+  callersOf(system: string): readonly CallGroup[] {
+    return this.groups.filter(({ calls }) => calls.includes(system));
+  }
+
+  hasOtherBottleneck(nodes: readonly number[]): boolean {
+    return nodes.some((node) => this.#info.nodes[node]!.hasOtherBottleneck);
+  }
+
+  /** The number of servers that a load balancer sends requests to. If its replicas disagree, it is the highest. */
+  serversInUse(balancer: string, row: number): number {
+    const { nodes } = this.groups.find(({ name }) => name === balancer)!;
+    return Math.max(0, ...this.levels("alive", nodes, Math.max(0, row)));
   }
 
   series(group: string): GroupSeries {
@@ -239,6 +262,7 @@ export class RunLoad {
    * Estimates capacity from completions per unit of slot time. Requests in progress at the edges of the window distort that ratio,
    * so the window doubles until they are negligible. The estimate is discarded if the last `meanUs` contradict it.
    * Replicas that are paused now are left out, and so is the time that the others spent paused.
+   * A service with a bottleneck other than its slots has an estimate only while they are saturated.
    */
   #capacity(group: string, row: number, meanUs: number): number | undefined {
     const series = this.#series.get(group);
@@ -266,6 +290,8 @@ export class RunLoad {
     };
     const recent = windowOf(meanUs);
     if (recent.slotSeconds <= 0) return undefined;
+    if (this.hasOtherBottleneck(nodes) && recent.slotSeconds < (SATURATED * slots * meanUs) / 1e6)
+      return undefined;
     const min = (recent.done - recent.busy) / recent.slotSeconds;
     const max = (recent.done + busyAtEnd) / recent.slotSeconds;
     for (let spanUs = meanUs; ; spanUs *= 2) {

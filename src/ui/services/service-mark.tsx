@@ -1,6 +1,6 @@
 import type { ReactNode } from "react";
 import { counted } from "../../base/index.ts";
-import { countText } from "../format/time.ts";
+import { countText, formatMean } from "../format/time.ts";
 import { LETTER, shortName } from "../parts/short-name.ts";
 import type { CallGroup } from "./call-graph.ts";
 import { GroupButton } from "./group-button.tsx";
@@ -26,12 +26,12 @@ export function ServiceMark({ group, load, row, box, scale, textSize: size }: Pr
   const waits = `${countText(waiting)} wait`;
   const full = `${countText(busy)} of ${counted(slots, "slot")} busy`;
   const letters = (box.x1 - box.x0) / (size * LETTER);
-  const can = capacity === undefined ? "" : `capacity ≈ ${countText(capacity)}/s`;
+  const can = capacity === undefined ? "" : `capacity ≈ ${formatMean(capacity)}/s`;
   const isShort = letters < 26;
   const slotsX = box.x0 + 8 + (box.x1 - box.x0 - 8) * QUEUE + 8;
   return (
     <>
-      <Gate box={box} opening={(capacity ?? 0) * scale} />
+      <Gate box={box} opening={(capacity ?? (now.served > 0 ? Infinity : 0)) * scale} />
       <GroupButton
         group={group}
         says={[waits, full, can].filter(Boolean).join(", ")}
@@ -66,7 +66,7 @@ export function ServiceMark({ group, load, row, box, scale, textSize: size }: Pr
   );
 }
 
-/** Its opening is as wide as what the service can do, on the scale of the flows: what does not fit turns back. */
+/** Its opening is as wide as what the service can do, on the scale of the flows: what does not fit turns back. It is fully open for a working service of unknown capacity. */
 function Gate({ box: { x0, y0, y1 }, opening }: { readonly box: Box; readonly opening: number }): ReactNode {
   const to = Math.min(y1 + 4, Math.max(y0 + 4, y0 + opening));
   return (

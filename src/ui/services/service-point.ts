@@ -9,8 +9,8 @@ export interface ServicePoint {
   /** What its slots can do; undefined where nothing was done. */
   readonly capacity: number | undefined;
   readonly done: number;
-  /** Of these, the ones that a client still waited for. */
-  readonly inTime: number;
+  /** Of these, the ones that a client still waited for; undefined if other systems call it too. */
+  readonly inTime: number | undefined;
   readonly waiting: number;
   readonly p50: number | undefined;
   readonly p99: number | undefined;
@@ -39,7 +39,10 @@ export function servicePoint(load: RunLoad, service: string, row: number, meanUs
   const [ok, failed] = [sumOf("ok"), sumOf("failed")];
   const { capacity, staysUs } = load.service(service, row);
   const endUs = load.timeAt(row);
-  const [from, to] = [Math.max(0, Math.round((endUs - meanUs) / BIN_US)), Math.round(endUs / BIN_US)];
+  const [from, to] = [
+    Math.round(load.timeAt(load.rowAt(endUs - meanUs)) / BIN_US),
+    Math.round(endUs / BIN_US),
+  ];
   const took = (fraction: number): number | undefined => load.latencyQuantile(groups, fraction, from, to);
   const p50 = took(0.5);
   return {
@@ -47,7 +50,7 @@ export function servicePoint(load: RunLoad, service: string, row: number, meanUs
     again: now.repeated,
     capacity,
     done: now.served,
-    inTime: Math.min(now.served, ok),
+    inTime: load.callersOf(service).length === groups.length ? Math.min(now.served, ok) : undefined,
     waiting: now.waiting,
     p50,
     p99: took(0.99),

@@ -1,5 +1,5 @@
 import { formatTime } from "../../base/index.ts";
-import { countText } from "../format/time.ts";
+import { countText, formatMean } from "../format/time.ts";
 import type { Fact } from "../inspector/facts.tsx";
 import type { CallGroup } from "./call-graph.ts";
 import type { Wordings } from "./packed-words.ts";
@@ -40,18 +40,18 @@ export function streamLoad(
 }
 
 export function streamWords({ lag, ageUs, redelivered, lost }: StreamLoad): readonly Wordings[] {
-  const [behind, again, gone] = [lag, redelivered, lost].map(countText);
+  const [behind, again, gone] = [lag, redelivered, lost].map(formatMean);
   const age = formatTime(ageUs);
   return [
     lag < 0.5 ? ["no lag"] : [`${behind} behind`],
     lag < 0.5 ? [] : [`the oldest for ${age}`, `for ${age}`],
-    redelivered < 0.5 ? [] : [`${again} delivered again`, `${again} again`],
+    redelivered === 0 ? [] : [`${again} delivered again`, `${again} again`],
     lost < 0.5 ? [] : [`${gone} lost`],
   ];
 }
 
 export function streamFacts(now: StreamLoad): readonly Fact[] {
-  const rate = (value: number): string => `${countText(value)}/s`;
+  const rate = (value: number): string => `${formatMean(value)}/s`;
   return [
     { label: "behind", value: countText(now.lag), isLong: true },
     { label: "the oldest has waited", value: now.lag > 0 ? formatTime(now.ageUs) : "–", isLong: true },

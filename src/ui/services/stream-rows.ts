@@ -1,12 +1,12 @@
 import { formatTime } from "../../base/index.ts";
-import { countText } from "../format/time.ts";
+import { formatMean } from "../format/time.ts";
 import type { LoadRow } from "./load-rows.ts";
 import type { StreamLoad } from "./stream-load.ts";
 
 /** The rows of a stream's chart. */
 export function streamRowsOf(all: readonly StreamLoad[]): readonly LoadRow[] {
   const valuesOf = (what: keyof StreamLoad): readonly number[] => all.map((now) => now[what]);
-  const text = (what: keyof StreamLoad, bin: number): string => countText(all[bin]?.[what] ?? 0);
+  const text = (what: keyof StreamLoad, bin: number): string => formatMean(all[bin]?.[what] ?? 0);
   return [
     {
       id: "arrived",

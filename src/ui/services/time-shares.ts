@@ -28,16 +28,22 @@ export function answerShares(load: RunLoad, group: CallGroup, row: number): read
  * Where the time inside a service goes, whether anybody still waits for it or not. By Little's law each part is the number of requests in
  * it over the number that leave in a second, so that there are none while a service fills up or runs empty.
  */
-export function insideShares(load: RunLoad, { name }: CallGroup, row: number): readonly TimeShare[] {
+export function insideShares(load: RunLoad, { name, calls }: CallGroup, row: number): readonly TimeShare[] {
   const { staysUs, inside } = load.service(name, row);
   if (staysUs === undefined || inside <= 0) return [];
   const each = staysUs / inside;
-  const queueUs = load.meanOf(name, "waiting", row) * each;
-  const slotUs = Math.min(staysUs - queueUs, ((load.rate(name, "time in slots", row) ?? 0) / 1e6) * each);
+  const slotUs = ((load.rate(name, "time in slots", row) ?? 0) / 1e6) * each;
+  // Slot time is exact, but queue lengths are sampled. They only divide the remaining time.
+  const restUs = staysUs - slotUs;
+  const hasFreeCalls =
+    calls.length > 0 &&
+    load.meanOf(name, "in flight", row) >
+      load.meanOf(name, "waiting", row) + load.meanOf(name, "busy", row) + 1e-9;
+  const queueUs = hasFreeCalls ? Math.min(restUs, load.meanOf(name, "waiting", row) * each) : restUs;
   return [
     { name: "queue", us: queueUs },
     { name: "in a slot", us: slotUs },
-    { name: "calls without a slot", us: staysUs - queueUs - slotUs },
+    { name: "calls without a slot", us: restUs - queueUs },
   ].filter(({ us }) => us > LEAST * staysUs);
 }
 

@@ -23,7 +23,11 @@ export function measureTitle(measure: Measure, units: Units): string {
 
 /** A number without its unit, short enough for a cell: `189`, `1.25`, `12,400`. */
 export function figureText(value: number, measure: Measure, units: Units): string {
-  if (isShare(measure, units)) return String(Math.round(value * 100));
+  if (isShare(measure, units)) {
+    // 100 and 0 mean all runs and none.
+    if (value >= 0.995 && value < 1) return ">99";
+    return value > 0 && value < 0.005 ? "<1" : String(Math.round(value * 100));
+  }
   return Math.abs(value) >= 100 ? countText(value) : String(Number(value.toPrecision(3)));
 }
 

@@ -12,7 +12,7 @@ function shownOf(options: object, kind: string, ...forms: readonly object[]): No
   const workload = { kind, clients: 1, overrides: { c1: { target: "n1" } }, script };
   const cluster = runStore("multi-leader", { options, workload, latency: "5ms", sync: "1ms" });
   const state = stateOf<MultiLeaderState>(cluster, "n2");
-  return multiLeader.describe(state, names);
+  return multiLeader.describe(state, names, 0);
 }
 
 function rowsOf(...run: Parameters<typeof shownOf>): Record<string, string> {

@@ -41,7 +41,7 @@ describe("what a person reads", () => {
       .acknowledge(2, 2);
     node.localUs = 200_000;
     node.hear(9, read(9, 2));
-    const { role, term, rows, log } = raft.describe(node.state, names);
+    const { role, term, rows, log } = raft.describe(node.state, names, 0);
     expect({ role, term }).toEqual({ role: "leader", term: 1 });
     expect(rows.map((row) => row.join(": "))).toEqual([
       "currentTerm: 1",

@@ -46,7 +46,10 @@ describe("Sentinels", () => {
       const { cluster } = runOf("[{ at: 5s, crash: store1 }]", { until });
       return cluster.nodes
         .filter(({ program }) => program.name === "sentinel")
-        .map(({ program, state }) => program.describe(state, (node) => cluster.nameOf(node)).brief);
+        .map(
+          ({ program, state }) =>
+            program.describe(state, (node) => cluster.nameOf(node), cluster.nowUs).brief,
+        );
     };
     expect(briefsAt("5100ms")).toEqual(Array(3).fill("→ store1"));
     expect(briefsAt("6400ms")).toContain("lost store1");

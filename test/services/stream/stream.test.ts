@@ -73,7 +73,7 @@ describe("offsets", () => {
   it("are told for each partition and group, with who reads it", () => {
     const run = runOf(services("interval: 1min", ", partitions: 2"), writers("10/s"), "", "3050ms");
     const { program, state } = run.cluster.nodes[0]!;
-    const { partitions = [] } = program.describe(state, (id) => run.cluster.nameOf(id));
+    const { partitions = [] } = program.describe(state, (id) => run.cluster.nameOf(id), run.cluster.nowUs);
     expect(
       partitions.map(({ readers }) =>
         readers.map(({ name, committed, consumer }) => [name, committed, consumer]),

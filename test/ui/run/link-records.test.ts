@@ -26,7 +26,7 @@ test("a direction counts its own messages, up to the event that is asked for", (
 
 test("a quantile is a value of the list", () => {
   expect(quantile([], 0.5)).toBeUndefined();
-  expect(quantile([1, 2, 3, 4], 0.5)).toBe(3);
+  expect(quantile([1, 2, 3, 4], 0.5)).toBe(2);
   expect(quantile([1, 2, 3, 4], 0.99)).toBe(4);
   expect(quantile([1, 2, 3, 4], 1)).toBe(4);
 });

@@ -261,3 +261,86 @@ test.each([
   const facts = groupFacts(load, load.groups[0]!, load.rowAt(2e6));
   for (const label of labels) expect(facts).toContainEqual(expect.objectContaining({ label, value: "4" }));
 });
+
+const factsAt = ({ load }: Run, timeUs: number): Record<string, unknown> =>
+  Object.fromEntries(
+    groupFacts(load, load.groups[0]!, load.rowAt(timeUs)).map(({ label, value }) => [label, value]),
+  );
+
+test.each([
+  "s: { slots: 100, cores: 2, work: 10ms }",
+  "s: { slots: 100, cpu: 2ms, work: 1ms }",
+  "s: { slots: 100, room: 2, work: 10ms }",
+  "s: { slots: 100, work: 1ms, calls: db, policy: { room: 2 } }, db: { slots: 100, work: 10ms }",
+])("does not extrapolate capacity from idle slots with %s", async (services) => {
+  const { load } = await run("", services);
+  expect(load.service("s", load.rowAt(9e6)).capacity).toBeUndefined();
+  expect(limitOf(load, "s")).toBeUndefined();
+});
+
+test("shows the capacity of shared cores once the slots are saturated", async () => {
+  const { load } = await run("", "s: { slots: 4, cores: 2, work: 40ms }");
+  expect(load.service("s", load.rowAt(9e6)).capacity).toBeCloseTo(2 / 0.04, -1);
+});
+
+test("does not count a growing queue as capacity of its consumer", async () => {
+  const services = "s: { program: queue, calls: w }, w: { work: 20ms }";
+  const limitAt = async (rate: number): Promise<number | undefined> =>
+    limitOf((await run("", services, steady("p", `rate: ${rate}/s, mix: { write: 100 }`))).load, "s")
+      ?.perSecond;
+  expect(await limitAt(20)).toBeCloseTo(50, -1);
+  expect(await limitAt(80)).toBeUndefined();
+});
+
+test("does not attribute another service's calls to the clients", async () => {
+  const shared = await run(
+    "",
+    "s: { slots: 8, work: 10ms }, a: { slots: 50, work: 1ms, calls: s, policy: { timeout: 5ms, retry: { attempts: 3, wait: 0s } } }",
+    `${steady("p", "rate: 20/s")}, q: { calls: a, nodes: 1, rate: 50/s, arrivals: constant, policy: {} }`,
+  );
+  expect(exchangeAt(shared, 9e6)).toMatchObject({ again: 0, sent: 20, late: 0 });
+  expect(valuesAt(shared, 9e6).get("answered")).toEqual(["170", ""]);
+  expect(limitOf(shared.load, "s")).toBeUndefined();
+});
+
+test("does not call responses late that are still in the network", async () => {
+  const slow = await run(
+    "{ at: 0s, slow: [p1, s1], add: 200ms, for: 10s }",
+    undefined,
+    "p: { calls: s, nodes: 1, rate: 30/s, policy: { timeout: 1s } }",
+  );
+  for (let timeUs = 100_000; timeUs < 10e6; timeUs += 100_000) expect(exchangeAt(slow, timeUs).late).toBe(0);
+  const late = await run(
+    "",
+    "s: { slots: 100, work: 200ms }",
+    steady("p", "rate: 30/s, policy: { timeout: 100ms }"),
+  );
+  expect(exchangeAt(late, 9e6).late).toBeCloseTo(30);
+});
+
+test("shows rates below one per second", async () => {
+  const slow = await run("", "s: { work: 1500ms }", steady("p", "rate: 20/min, policy: {}"));
+  expect(factsAt(slow, 8e6)).toMatchObject({ offered: "0.33/s", "estimated capacity": "0.67/s" });
+});
+
+test("counts each server once behind a replicated load balancer", async () => {
+  const balanced = await run(
+    "",
+    "s: { program: balancer, replicas: 2, calls: w }, w: { replicas: 3, work: 1ms }",
+  );
+  expect(factsAt(balanced, 9e6)).toMatchObject({ "spread over": "3" });
+});
+
+test("shows that a circuit breaker is no longer open after its open duration", async () => {
+  const policy = "policy: { timeout: 100ms, breaker: { opens: 50%, of: 1s, openFor: 3s } }";
+  const clients = `${steady("p", `rate: [[0s, 100/s], [6s, 100/s], [6s, 0/s]], ${policy}`)}, ${steady("q", "rate: 10/s")}`;
+  const { session, data, info } = await run(PAUSE, undefined, clients);
+  const stateAt = async (timeUs: number): Promise<string> => {
+    const { nodes } = await session.frame({ event: data.columns.lastAt(timeUs) });
+    return nodes[info.nodes.findIndex(({ name }) => name === "p1")]!.rows.find(
+      ([label]) => label === "breaker",
+    )![1];
+  };
+  expect(await stateAt(7e6)).toBe("open");
+  expect(await stateAt(9e6)).toMatch(/^half-open/);
+});

@@ -28,7 +28,7 @@ function value(_node: number, name: string, row: number): number {
     unknown: 30 * seconds,
     attempts: 160 * seconds,
   };
-  return values[name]!;
+  return values[name] ?? 0;
 }
 
 function loadWith(rows: number): { readonly load: RunLoad; readonly data: RunData } {
