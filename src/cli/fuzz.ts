@@ -74,8 +74,10 @@ async function fuzz(name: string, options: FuzzOptions): Promise<ExitCode> {
   const { spared } = subject;
   const judged = [...subject.demanded, ...(subject.workload === undefined ? [] : [PROGRESS])];
   if (judged.length === 0) {
-    const problem =
-      "there is no property to search violations of; name a check that must hold under `checks`";
+    const problem = [
+      "there is no property to judge; name a check that must hold under `checks`",
+      ...spared.map(([check, why]) => `${check} is not judged: ${why}`),
+    ].join("; ");
     return printInputErrors([flagError(scenario.file, problem)], json);
   }
   const target = out === undefined ? undefined : Target.open("--out", out);
