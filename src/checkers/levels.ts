@@ -6,6 +6,13 @@ import {
   type Family,
 } from "./consistency-levels.ts";
 
+const ALL_LEVELS = [...OBJECT_LEVELS, ...TRANSACTION_LEVELS];
+
+const FAMILY_TEXT: Readonly<Record<Family, string>> = {
+  objects: "single operations",
+  transactions: "transactions",
+};
+
 /** The levels of a family, the strongest first. */
 export function levelsOf(family: Family): readonly ConsistencyLevel[] {
   return family === "objects" ? OBJECT_LEVELS : TRANSACTION_LEVELS;
@@ -13,18 +20,26 @@ export function levelsOf(family: Family): readonly ConsistencyLevel[] {
 
 /**
  * The names in a list with commas between them, the strongest first; `all` stands for all of the family. A name that the family
- * does not have is an input error that lists those it has and suggests the nearest. Without a family the names of either will do.
+ * does not have is an input error that lists those it has. Without a family the names of either will do.
  */
 export function findLevels(
   list: string | undefined,
   family: Family | undefined,
   place = { file: "--level", line: 0, column: 0 },
 ): Result<readonly string[], InputError[]> {
-  const levels = family === undefined ? [...OBJECT_LEVELS, ...TRANSACTION_LEVELS] : levelsOf(family);
+  const levels = family === undefined ? ALL_LEVELS : levelsOf(family);
   const accepted = Array.from(new Set(levels.map(({ name }) => name)));
   const wanted = Array.from(new Set((list ?? "all").split(",").map((name) => name.trim())));
   const unknown = wanted.filter((name) => name !== "all" && !accepted.includes(name));
   if (unknown.length === 0)
     return ok(accepted.filter((name) => wanted.includes("all") || wanted.includes(name)));
-  return err(unknown.map((name) => unknownName(place, "level", name, [...accepted, "all"])));
+  const choices = [...accepted, "all"];
+  return err(
+    unknown.map((name) => {
+      const other = ALL_LEVELS.find((level) => level.name === name);
+      if (other === undefined || family === undefined) return unknownName(place, "level", name, choices);
+      const problem = `the level "${name}" applies to ${FAMILY_TEXT[other.family]}, but this history has ${FAMILY_TEXT[family]}`;
+      return { ...place, problem, found: name, accepted: choices };
+    }),
+  );
 }

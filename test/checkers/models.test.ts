@@ -27,7 +27,15 @@ describe("names", () => {
       expect.stringMatching(
         /unknown level "linearisable"\n.*did you mean "linearizable"[^]*read-your-writes/,
       ),
-      expect.stringMatching(/unknown level "serializable"/),
+      expect.stringMatching(
+        /"serializable" applies to transactions, but this history has single operations\n {2}accepted: linearizable, /,
+      ),
+    ]);
+    const causal = findLevels("causal-memory", "transactions");
+    expect(!causal.ok && causal.error.map(formatInputError)).toEqual([
+      expect.stringMatching(
+        /applies to single operations, but this history has transactions\n.* serializable/,
+      ),
     ]);
     expect(findModel("constructor").ok).toBe(false);
   });
