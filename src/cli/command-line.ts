@@ -14,6 +14,7 @@ import { addFuzz } from "./fuzz.ts";
 import { addList } from "./list.ts";
 import { printJson, tell } from "./print.ts";
 import { addMerge } from "./merge.ts";
+import { refuseOverwrite } from "./overwrite.ts";
 import { addRare } from "./rare.ts";
 import { addRun } from "./run.ts";
 import { addSensitivity } from "./sensitivity.ts";
@@ -67,6 +68,7 @@ function createProgram(exit: (code: ExitCode) => void): Command {
   addExport(program, exit);
   addList(program);
   addValidate(program, exit);
+  program.hook("preAction", (_, command) => refuseOverwrite(command));
   // `check` reads its pipes one at a time, and `merge` accepts none.
   program.hook("preAction", (_, command) =>
     preloadPipes(["check", "merge"].includes(command.name()) ? [] : command.args),

@@ -45,13 +45,18 @@ export function readInput(file: string): Result<Uint8Array, readonly InputError[
 export function readScenarioFile(
   name: string,
 ): Result<{ file: string; bytes: Uint8Array }, readonly InputError[]> {
-  const inGallery = `${scenarioFolder}/${name.replace(/\.yaml$/, "")}.yaml`;
-  const file = !existsSync(name) && existsSync(inGallery) ? inGallery : name;
+  const file = scenarioPath(name);
   const bytes = readInput(file);
   if (bytes.ok) return ok({ file, bytes: bytes.value });
   const names = listScenarios().map((scenario) => scenario.name);
   const nearest = names.find((known) => lastPart(known) === lastPart(name)) ?? nearestName(name, names);
   return err(bytes.error.map((error) => ({ ...error, ...(nearest === undefined ? {} : { nearest }) })));
+}
+
+/** Resolves a name from `lightcone list` to its file. An existing path takes precedence. */
+export function scenarioPath(name: string): string {
+  const inGallery = `${scenarioFolder}/${name.replace(/\.yaml$/, "")}.yaml`;
+  return !existsSync(name) && existsSync(inGallery) ? inGallery : name;
 }
 
 /** `first-election` of `consensus/first-election.yaml`. */

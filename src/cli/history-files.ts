@@ -12,13 +12,18 @@ const DEPTH = 2;
 export function readHistoryFiles(
   path: string,
 ): Result<Uint8Array | TextPieces | readonly HistoryFile[], readonly InputError[]> {
-  if (statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true) return readHistoryInput(path);
-  const names = historyFilesOf(pathsIn(path, DEPTH).map((name) => name.replaceAll(sep, "/")));
-  const [first, ...more] = names;
-  if (first !== undefined && more.length === 0) return readHistoryInput(join(path, first));
-  if (names.length > 0) return readAll(names.map((name) => join(path, name)));
+  const paths = historyPathsIn(path) ?? [path];
+  if (paths.length === 1) return readHistoryInput(paths[0]!);
+  if (paths.length > 0) return readAll(paths);
   const accepted = ["history.edn", "history.bincode", "jepsen.log", "T0.log", "client-1/operations.json"];
   return err([{ file: path, line: 0, column: 0, problem: "there is no history in this folder", accepted }]);
+}
+
+/** Returns the files that make up the history in a folder; undefined if `path` is not a folder. */
+export function historyPathsIn(path: string): string[] | undefined {
+  if (statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true) return undefined;
+  const names = historyFilesOf(pathsIn(path, DEPTH).map((name) => name.replaceAll(sep, "/")));
+  return names.map((name) => join(path, name));
 }
 
 function readAll(paths: readonly string[]): Result<readonly HistoryFile[], readonly InputError[]> {

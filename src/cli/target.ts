@@ -100,7 +100,7 @@ export class Target {
     if (found !== undefined) accessSync(this.#name, constants.W_OK);
     // A link stays a link, and a device a device: only a regular file is replaced.
     this.#file = found === undefined ? this.#name : realpathSync(this.#name);
-    const partial = found?.isFile() === false ? undefined : `${this.#file}.partial`;
+    const partial = found?.isFile() === false ? undefined : partialOf(this.#file);
     this.#out = openSync(partial ?? this.#file, "w");
     this.#partial = partial;
   }
@@ -121,6 +121,11 @@ export class Target {
     if (this.#partial !== undefined) rmSync(this.#partial, { force: true });
     this.#partial = undefined;
   };
+}
+
+/** Returns the temporary file that holds the content of `file` until it is complete. */
+export function partialOf(file: string): string {
+  return `${file}.partial`;
 }
 
 /** `name`: as it was given; none for stdout. */

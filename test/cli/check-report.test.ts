@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { workplace } from "./command.ts";
 
-const { run, write, path } = workplace();
+const { run, write, mkdir, path } = workplace();
 
 const history = (answer: number): string =>
   [
@@ -31,4 +31,19 @@ test("a report that cannot be written is an input error", async () => {
   const { code, err } = await run("check", "good.jsonl", "--report", "nowhere/report.html");
   expect(code).toBe(3);
   expect(err).toContain("nowhere/report.html");
+});
+
+test("--report writes nothing if no history was checked", async () => {
+  write("earlier.html", "earlier");
+  expect(await run("check", "missing.jsonl", "--report", "earlier.html")).toMatchObject({ code: 3 });
+  expect(readFileSync(join(path(), "earlier.html"), "utf8")).toBe("earlier");
+});
+
+test("--report replaces an earlier report in the folder of the history", async () => {
+  mkdir("store");
+  write(
+    "store/history.edn",
+    "{:type :invoke, :process 0, :f :write, :value 1}\n{:type :ok, :process 0, :f :write, :value 1}",
+  );
+  expect(await run("check", "store", "--report", write("store/report.html", ""))).toMatchObject({ code: 0 });
 });

@@ -1,0 +1,47 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, it } from "vitest";
+import { workplace } from "./command.ts";
+import { small } from "./documents.ts";
+
+const { run, write, link, mkdir, path } = workplace();
+const read = (name: string): string => readFileSync(join(path(), name), "utf8");
+
+async function expectRefusal(input: string, ...args: readonly string[]): Promise<void> {
+  const before = read(input);
+  const { code, err } = await run(...args);
+  expect([code, err]).toEqual([3, expect.stringContaining(`would overwrite the input ${input}`)]);
+  expect(read(input)).toBe(before);
+}
+
+it("merge keeps its input under any name", async () => {
+  await run("sweep", write("small.yaml", small), "--seeds", "1", "--shard", "1/1", "--out", "part.json");
+  link("part.json", "link.json");
+  for (const out of ["part.json", "./part.json", "link.json"])
+    await expectRefusal("part.json", "merge", "part.json", "--out", out);
+  const temporary = write("table.json.partial", read("part.json"));
+  await expectRefusal(temporary, "merge", temporary, "--out", "table.json");
+  expect(await run("merge", "part.json", "--out", write("old.json", "[]"))).toMatchObject({ code: 0 });
+});
+
+it.each([
+  "run --trace",
+  "sweep --seeds 1 --out",
+  "export --to perfetto --out",
+  "explore --states 1 --out",
+  "fuzz --runs 1 --out",
+  "shrink --out",
+  "rare --watch waiting --reach 2 --out",
+  "boundary --vary loss=0..1 --until elected --out",
+  "cache --svg",
+  "check --report",
+])("%s keeps its input", async (words) => {
+  const [command, ...flags] = words.split(" ");
+  await expectRefusal(write("input.json", small), command!, "input.json", ...flags, "input.json");
+});
+
+it("check keeps the history in a folder", async () => {
+  mkdir("store");
+  const history = write("store/history.edn", "{:type :invoke, :process 0, :f :write, :value 1}");
+  await expectRefusal(history, "check", "store", "--report", history);
+});
