@@ -1,12 +1,15 @@
 import { decodeUtf8, err, ok, type InputError, type Result } from "../base/index.ts";
+import type { SweepSource } from "../experiments/index.ts";
 import {
   decodeDocument,
+  findIgnoredParts,
   findSettingConflicts,
   parseScenario,
   type LaterSettings,
   type Scenario,
 } from "../scenario/index.ts";
 import { isRunFile, readRunFile, readTraceFile, scenarioOf, type SavedRun } from "../session/index.ts";
+import { formatWarnings } from "./abridge.ts";
 import { readLessonBeside, readScenarioFile } from "./files.ts";
 import { tell } from "./print.ts";
 import type { SavedFingerprint } from "./saved-fingerprint.ts";
@@ -43,8 +46,16 @@ export function openScenario(
     opened = scenario.ok ? ok({ scenario: scenario.value }) : scenario;
   } else opened = saved.ok ? ofSaved(saved.value, set) : saved;
   if (!opened.ok) return opened;
-  const conflicts = findSettingConflicts({ file, text: opened.value.scenario.text, set: settings }, later);
+  const conflicts = checkSettings({ file, text: opened.value.scenario.text, set: settings }, later);
   return conflicts.length > 0 ? err(conflicts) : opened;
+}
+
+/** Returns the conflicts among the settings. If there are none, prints a warning for each part that the command ignores. */
+export function checkSettings(source: SweepSource, later: LaterSettings): InputError[] {
+  const conflicts = findSettingConflicts(source, later);
+  if (conflicts.length === 0)
+    for (const line of formatWarnings(findIgnoredParts(source, later))) tell(line, true);
+  return conflicts;
 }
 
 /** The text of the scenario that `openScenario` opens, and its file, before it is checked. */

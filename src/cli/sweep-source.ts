@@ -1,7 +1,7 @@
 import { err, ok, type InputError, type Result } from "../base/index.ts";
 import { RESERVED_SEED, type SweepSource } from "../experiments/index.ts";
-import { findSettingConflicts, type LaterSettings } from "../scenario/index.ts";
-import { readScenarioText } from "./open-scenario.ts";
+import type { LaterSettings } from "../scenario/index.ts";
+import { checkSettings, readScenarioText } from "./open-scenario.ts";
 import type { Settings } from "./settings.ts";
 
 /**
@@ -17,7 +17,7 @@ export function readSource(
   const read = readScenarioText(name);
   if (!read.ok) return read;
   const source = { file: read.value.file, text: read.value.text, set };
-  const conflicts = findSettingConflicts(source, {
+  const conflicts = checkSettings(source, {
     ...later,
     reserved: { ...RESERVED_SEED, ...later.reserved },
   });

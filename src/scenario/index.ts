@@ -67,7 +67,13 @@ export { replayCommand, RunBug } from "./run-bug.ts";
 export { worstVerdict, type Param, type Scenario, type Verdict } from "./scenario.ts";
 export { knownPaths, schemasAt, type JsonSchema } from "./schema-walk.ts";
 export { standaloneText } from "./standalone-text.ts";
-export { findSettingConflicts, withoutOverridden, type LaterSettings } from "./setting-conflicts.ts";
+export { answersClients } from "./check-program.ts";
+export {
+  findIgnoredParts,
+  findSettingConflicts,
+  withoutOverridden,
+  type LaterSettings,
+} from "./setting-conflicts.ts";
 export { parseQuantity, settingQuantities, type SettingQuantity } from "./setting-unit.ts";
 export { settablePaths, type SettingText } from "./settings.ts";
 export { calledReplicas, clientsOfStores, keyNames } from "./stores.ts";

@@ -12,6 +12,13 @@ export interface LaterSettings {
   readonly reserved?: Readonly<Record<string, string>>;
 }
 
+/** A scenario's text and the user's `--set` values. */
+interface Source {
+  readonly text: string;
+  readonly file: string;
+  readonly set: readonly SettingText[];
+}
+
 /** A named parameter and the path that it stands for. */
 interface NamedPath {
   readonly name: string;
@@ -25,13 +32,12 @@ interface NamedPath {
  * @returns One error per conflicting setting. Unknown paths and invalid YAML are left to `parseScenario`.
  */
 export function findSettingConflicts(
-  { text, file, set }: { readonly text: string; readonly file: string; readonly set: readonly SettingText[] },
+  { text, file, set }: Source,
   { varied = [], reserved = {} }: LaterSettings = {},
 ): InputError[] {
   if (set.length + varied.length === 0) return [];
-  const yaml = readYaml(text, file);
-  if (!yaml.ok) return [];
-  const params = Array.from(paramPaths(yaml.value.data), ([name, path]) => ({ name, path }));
+  const params = paramsOf(text, file);
+  if (params === undefined) return [];
   const all = [
     ...set.map(([name, value]) => ({ flag: "--set", name, value })),
     ...varied.map((name) => ({ flag: "--vary", name, value: undefined })),
@@ -52,6 +58,20 @@ export function findSettingConflicts(
   });
 }
 
+/**
+ * Returns a warning for each reserved path inside a `--set` map. This is not an error, because the map may be invalid without
+ * that key: a `workload` requires a rate even if the command replaces it.
+ */
+export function findIgnoredParts({ text, file, set }: Source, { reserved = {} }: LaterSettings): string[] {
+  const params = set.length === 0 ? [] : (paramsOf(text, file) ?? []);
+  return set.flatMap(([name, value]) => {
+    const path = resolve(name, params);
+    return Object.entries(reserved)
+      .filter(([other]) => contains(path, value, resolve(other, [])))
+      .map(([other, reason]) => `${other} in --set ${name} has no effect: ${reason}.`);
+  });
+}
+
 /** Returns the settings that neither a later one nor one of `laterNames` replaces, so that a printed command has no conflicts. */
 export function withoutOverridden(
   set: readonly SettingText[],
@@ -62,6 +82,12 @@ export function withoutOverridden(
   return set.filter(
     ([, value], index) => !paths.slice(index + 1).some((later) => replaces(later, paths[index]!, value)),
   );
+}
+
+/** Returns undefined for invalid YAML. */
+function paramsOf(text: string, file: string): NamedPath[] | undefined {
+  const yaml = readYaml(text, file);
+  return yaml.ok ? Array.from(paramPaths(yaml.value.data), ([name, path]) => ({ name, path })) : undefined;
 }
 
 function resolve(name: string, params: readonly NamedPath[]): Path {
@@ -82,6 +108,17 @@ function replaces(later: Path, earlier: Path, text: string): boolean {
     const keys = Object.keys(value);
     if (keys.length !== 1 || keys[0] !== String(part)) return false;
     value = Object.values(value)[0];
+  }
+  return true;
+}
+
+/** True if the YAML `text` that is set at `path` has a value at `inner`. */
+function contains(path: Path, text: string, inner: Path): boolean {
+  if (!overlaps(path, inner)) return false;
+  let value = readValue(text);
+  for (const part of inner.slice(path.length)) {
+    if (typeof value !== "object" || value === null || !Object.hasOwn(value, part)) return false;
+    value = (value as Record<string, typeof value>)[part];
   }
   return true;
 }

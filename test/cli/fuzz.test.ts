@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { workplace } from "./command.ts";
 
-const { run, write, files } = workplace();
+const { run, runAlone, write, files } = workplace();
 
 const store = (options: string): string => `lightcone: 1
 title: One database
@@ -69,4 +69,10 @@ it.each([
   );
   for (const seed of ["1", "2"])
     expect(await run("fuzz", "named.yaml", "--runs", "1", "--seed", seed)).toMatchObject({ code: 0 });
+});
+
+it("is inconclusive if no run finishes", () => {
+  // The time is up before a real worker thread has started.
+  const { code, out } = runAlone("fuzz", write("good.yaml", store("")), "--time", "1us", "--workers", "1");
+  expect([code, out]).toEqual([2, expect.stringContaining("Inconclusive: no run finished.")]);
 });

@@ -91,3 +91,13 @@ it("leaves overridden settings out of a replay command", () => {
     "npx lightcone run a.yaml --seed 7 --set services.s.work=2ms",
   );
 });
+
+it("warns about the parts of a map that the command replaces", async () => {
+  const set = ["--set", "run={ until: 1s, budget: { events: 100000 } }"];
+  const fuzz = await run("fuzz", "consensus/first-election", "--runs", "1", ...set);
+  expect(fuzz.err).toContain("Warning: run.budget in --set run has no effect: trials do not use it");
+  expect(fuzz.err).not.toMatch(/run\.(until|record) in/);
+  const rare = await run(...COMMANDS["rare"]!, write("a.yaml", text), ...set, "--time", "1ms");
+  expect(rare.err).toContain("Warning: run.until in --set run has no effect");
+  expect((await run("run", "a.yaml", ...set)).err).toBe("");
+});
