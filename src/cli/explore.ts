@@ -154,5 +154,5 @@ async function goOn(
 function codeOf({ properties }: ExplorationResult): ExitCode {
   const findings = properties.map(({ finding }) => finding);
   if (findings.includes("violated")) return EXIT.invalid;
-  return findings.includes("unknown") ? EXIT.unknown : EXIT.valid;
+  return findings.length === 0 || findings.includes("unknown") ? EXIT.unknown : EXIT.valid;
 }

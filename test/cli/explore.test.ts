@@ -10,6 +10,13 @@ run: { until: 5s }
 explore: { messages: set, sometimes: [committed == 3], eventually: [committed + aborted == 3] }
 `;
 
+const cluster = (program: string, bounds: string): string => `lightcone: 1
+title: Two nodes
+cluster: { nodes: 2, program: ${program} }
+run: { until: 1s }
+explore: { ${bounds} }
+`;
+
 describe("lightcone explore", () => {
   it("prints how many states there are and that every property holds, and ends with 0", async () => {
     write("two-phase.yaml", twoPhase);
@@ -63,6 +70,33 @@ describe("lightcone explore", () => {
       title: "Two-phase commit",
       orders: 5,
     });
+  });
+
+  it("gives no count of orders for a program that makes random choices", async () => {
+    write("random.yaml", cluster("clocks", "timeouts: 1"));
+    const { code, out } = await run("explore", "random.yaml", "--orders", "--json");
+    expect(code).toBe(2);
+    expect(JSON.parse(out)).toMatchObject({ orders: null, why: expect.stringContaining("random") as string });
+  });
+
+  it("gives no verdict on invariants that only client operations exercise", async () => {
+    const idle = await run("explore", write("abd.yaml", cluster("abd", "timeouts: 0")));
+    expect(idle.code).toBe(2);
+    expect(idle.out).toMatch(/unknown +abd\/tags-rise: .*explore\.operations/);
+    expect(idle.out).not.toContain("holds");
+    const used = await run("explore", "abd.yaml", "--set", "explore.operations=[{ write: [x, 1] }]");
+    expect([used.code, used.out]).toEqual([0, expect.stringContaining("holds     abd/tags-rise\n")]);
+  });
+
+  it("says that an invariant was checked without client operations", async () => {
+    const { code, out } = await run("explore", write("raft.yaml", cluster("raft", "timeouts: 1")));
+    expect(code).toBe(0);
+    expect(out).toContain("holds     raft/election-safety: checked without client operations");
+  });
+
+  it("exits with 2 if there is no property", async () => {
+    const { code, out } = await run("explore", write("none.yaml", cluster("ping", "timeouts: 1")));
+    expect([code, out]).toEqual([2, expect.stringContaining("no property to check")]);
   });
 
   it("names the roles there are when a condition has another, and ends with 3", async () => {

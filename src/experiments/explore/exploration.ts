@@ -14,7 +14,7 @@ export interface Property {
   /** The invariant's name, or the condition. */
   readonly name: string;
   finding: Finding;
-  /** The violation in one sentence. */
+  /** The violation, the reason for `unknown`, or a restriction of `holds`. */
   why?: string;
   /** Steps of the shortest way to the violation, or to what was to happen sometimes. */
   steps?: number;
@@ -45,6 +45,8 @@ export class Exploration {
   readonly #properties: readonly Property[];
   /** Of properties that are no invariants. */
   readonly #conditions = new Map<Property, Condition>();
+  /** For each invariant, its number of ghosts after the nodes have started. */
+  readonly #initialGhosts: readonly number[];
   #checked = 0;
   #isViolated = false;
   #counterExample: string | undefined;
@@ -53,6 +55,7 @@ export class Exploration {
     this.#scenario = scenario;
     const spec = compile(scenario);
     this.search = new Search(spec, boundsOf(scenario, isInstant(spec.disk)));
+    this.#initialGhosts = this.search.past.watches.map(({ ghosts }) => ghosts.length);
     const { always = [], sometimes = [], eventually = [] } = scenario.document.explore ?? {};
     const asked = Object.entries({ always, sometimes, eventually }) as [Asked, readonly StateCondition[]][];
     this.#properties = [
@@ -147,9 +150,20 @@ export class Exploration {
     const isCertain = this.search.locals.lucky.size === 0;
     // A node that may not go on, because of a bound, says nothing about what must happen in the end.
     const isCut = this.#reached.some((bound) => ["timeouts", "terms", "entries"].includes(bound));
-    for (const property of this.#properties) {
+    const hasOperations = (this.#scenario.document.explore?.operations.length ?? 0) > 0;
+    for (const [index, property] of this.#properties.entries()) {
       const { kind, finding } = property;
       if (finding !== "unknown") continue;
+      // Invariants come first, in the order of their watches.
+      const watch = this.search.past.watches[index];
+      if (watch?.servesClients === true && !hasOperations) {
+        // If no step changed what the invariant records, it may hold vacuously.
+        if (watch.ghosts.length === this.#initialGhosts[index]) {
+          property.why = "no client operation was explored; list some under `explore.operations`";
+          continue;
+        }
+        property.why = "checked without client operations";
+      }
       if (kind === "sometimes") {
         if (!isCertain) continue;
         property.finding = "violated";

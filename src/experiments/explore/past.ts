@@ -1,5 +1,6 @@
 import { clone } from "../../base/index.ts";
 import { replicasByGroup, unmetCondition, type ClusterSpec, type Invariant } from "../../cluster/index.ts";
+import { answersClients } from "../../scenario/index.ts";
 import type { LocalSteps } from "./local-steps.ts";
 import { PairTable } from "./pair-table.ts";
 import { valueKey } from "./value-key.ts";
@@ -10,6 +11,8 @@ interface Watch {
   readonly name: string;
   readonly invariant: Invariant;
   readonly members: ReadonlySet<number>;
+  /** True if the program handles client operations. */
+  readonly servesClients: boolean;
   readonly ghosts: unknown[];
   readonly numbers: Map<string, number>;
   /** From a ghost and a view of a node to the next ghost. */
@@ -107,7 +110,15 @@ function watchesOf({ nodes, invariants }: ClusterSpec): Watch[] {
         const ghost = invariant.ghost(nodes.length, members.length);
         const numbers = new Map([[valueKey(ghost), 1]]);
         const ghosts = [undefined, ghost];
-        return { name, invariant, members: new Set(ids), ghosts, numbers, next: new PairTable() };
+        return {
+          name,
+          invariant,
+          members: new Set(ids),
+          servesClients: answersClients(program),
+          ghosts,
+          numbers,
+          next: new PairTable(),
+        };
       });
   });
 }
