@@ -44,7 +44,9 @@ export interface DiskState {
   /** While it lies, the disk acknowledges syncs and keeps nothing; a crash then loses `lied`. */
   lying: boolean;
   lied: DiskWrite[];
-  /** Of a disk that is written out every so often only: the interval in which `lied` was acknowledged. */
+  /** Acknowledged writes that wait for the next periodic flush. They are newer than `lied`. */
+  unflushed: DiskWrite[];
+  /** For a disk with periodic flushes: the interval in which `unflushed` was acknowledged. */
   interval?: number;
 }
 
@@ -64,6 +66,7 @@ export function createDisk(): DiskState {
     stalledUntilUs: 0,
     lying: false,
     lied: [],
+    unflushed: [],
   };
 }
 
@@ -103,27 +106,31 @@ export function completeSync(disk: DiskState, interval?: number): void {
   if (sync === undefined) return;
   const { pending } = disk;
   const count = sync.upTo - (disk.issued - pending.length);
-  if (disk.lying || interval !== undefined) {
-    for (const write of pending.slice(0, count)) {
-      if (!disk.lying && sync.isReal === true && write.do === "write") {
-        applyWrite(disk, write);
-        // Otherwise, the next flush would overwrite the cell with an older value.
-        disk.lied = disk.lied.filter((older) => older.do !== "write" || older.cell !== write.cell);
-      } else disk.lied.push(write);
-    }
-  } else {
-    for (let index = 0; index < count; index++) applyWrite(disk, pending[index]!);
+  for (let index = 0; index < count; index++) {
+    const write = pending[index]!;
+    if (interval === undefined) persist(disk, write);
+    else if (sync.isReal === true && write.do === "write") {
+      persist(disk, write);
+      // Otherwise, the next flush would overwrite the cell with an older value.
+      disk.unflushed = disk.unflushed.filter((older) => older.do !== "write" || older.cell !== write.cell);
+    } else disk.unflushed.push(write);
   }
   dropFirst(pending, count);
 }
 
-/** A new interval has begun: everything that was acknowledged before it is durable. */
+/** Flushes the writes that were acknowledged before the current interval. */
 function writeOut(disk: DiskState, interval: number): void {
-  if (disk.interval !== interval && !disk.lying) {
-    for (const write of disk.lied) applyWrite(disk, write);
-    disk.lied = [];
+  if (disk.interval !== interval) {
+    for (const write of disk.unflushed) persist(disk, write);
+    disk.unflushed = [];
   }
   disk.interval = interval;
+}
+
+/** Makes a write durable or, while the disk lies, defers that until it stops. */
+function persist(disk: DiskState, write: DiskWrite): void {
+  if (disk.lying) disk.lied.push(write);
+  else applyWrite(disk, write);
 }
 
 /** The disk starts lying. Flushes that were already due are not affected. */
@@ -132,20 +139,23 @@ export function beginLie(disk: DiskState, interval?: number): void {
   disk.lying = true;
 }
 
-/** The disk stops lying: what it pretended to have kept, it keeps from now on. */
+/** The disk stops lying: the writes that it pretended to persist become durable. `unflushed` still waits for its flush. */
 export function endLie(disk: DiskState): void {
   for (const write of disk.lied) applyWrite(disk, write);
   disk.lied = [];
   disk.lying = false;
 }
 
-/** Power is lost: whatever is not durable is gone. */
-export function loseUnsynced(disk: DiskState, interval?: number): void {
+/** Power is lost: whatever is not durable is gone. Returns true if that includes writes that the disk only pretended to persist. */
+export function loseUnsynced(disk: DiskState, interval?: number): boolean {
   if (interval !== undefined) writeOut(disk, interval);
+  const hasLied = disk.lied.length > 0;
   disk.pending = [];
   disk.syncs = [];
   disk.lied = [];
+  disk.unflushed = [];
   disk.busyUntilUs = 0;
+  return hasLied;
 }
 
 /** The content that a restart reads. The program may keep and change it: the disk does not see that. */

@@ -23,8 +23,7 @@ export function crash(cluster: Cluster, node: Node): void {
   node.outages = node.outages.filter((outage) => outage.kind !== "paused");
   disarm(cluster, node);
   updateWorkClock(cluster, node);
-  if (node.disk.lied.length > 0) markUsed(cluster, node, "lie");
-  loseUnsynced(node.disk, flushInterval(cluster, node));
+  if (loseUnsynced(node.disk, flushInterval(cluster, node))) markUsed(cluster, node, "lie");
   if (state !== undefined)
     node.accounting = node.program.saveAccounting?.(state, readDurable(node.disk), node.context);
   dropQueued(cluster, node);

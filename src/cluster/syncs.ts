@@ -25,12 +25,12 @@ export function flushInterval(cluster: Cluster, node: Node): number | undefined 
   if (flushUs === undefined) return undefined;
   const { index, replicas } = node.context;
   const intervalAt = (timeUs: number): number => Math.floor(timeUs / flushUs + index / replicas.length);
-  const { stalledSinceUs, stalledUntilUs, stalledBy, lied } = node.disk;
+  const { stalledSinceUs, stalledUntilUs, stalledBy, unflushed } = node.disk;
   const current = intervalAt(cluster.nowUs);
   if (cluster.nowUs >= stalledUntilUs) return current;
   // A stalled disk flushes nothing, so the interval in which the stall began continues.
   const stalled = intervalAt(stalledSinceUs!);
-  if (stalled !== current && node.disk.interval === stalled && lied.length > 0)
+  if (stalled !== current && node.disk.interval === stalled && unflushed.length > 0)
     cluster.recorder.unusedFaults.delete(stalledBy!);
   return stalled;
 }

@@ -54,3 +54,21 @@ metrics: [discarded]
   // The write is acknowledged at 1.2 s, and its flush is due at 2 s.
   expect([survives("1s"), survives("3s")]).toEqual([true, false]);
 });
+
+// The write is acknowledged at 1.2 s, and its flush is due at 2 s.
+it.each([
+  ["500ms", "1800ms", 1],
+  ["500ms", "2200ms", 0],
+  ["1200ms", "2200ms", 1],
+  ["1200ms", "2400ms", 0],
+])("keeps the flush schedule after `disk-lose` for %s, with a crash at %s", (span, crashAt, lost) => {
+  const source = `lightcone: 1
+title: T
+cluster: { nodes: 1, program: raft, disk: { sync: 1ms, flush: 1s }, options: { initialLeader: n1 } }
+workload: { clients: [c], script: [{ at: 1200ms, client: c, write: [x, 1] }] }
+faults: [{ at: 1100ms, disk-lose: n1, for: ${span} }, { at: ${crashAt}, crash: n1, for: 100ms }]
+run: { until: 5s }
+metrics: [discarded]
+`;
+  expect(resultOf(open(source)).metrics["discarded"]).toBe(lost);
+});
