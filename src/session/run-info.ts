@@ -37,6 +37,7 @@ export function runInfo(branch: Branch, cluster: Cluster, facts: RunFacts): RunI
   const storesData = calledReplicas(cluster).some(({ program }) => program.contents !== undefined);
   const historyModel =
     clients !== undefined && isOneSystem && storesData ? historyModelOf(clients.workload) : undefined;
+  const changesOf = changesByNode(scenario, cluster);
   return {
     ...rest,
     branch: branch.id,
@@ -44,7 +45,7 @@ export function runInfo(branch: Branch, cluster: Cluster, facts: RunFacts): RunI
     concept: scenario.concept,
     seed,
     untilUs: cluster.spec.untilUs,
-    nodes: cluster.nodes.map((node) => nodeInfo(node, groupOf.get(node.name))),
+    nodes: cluster.nodes.map((node) => nodeInfo(node, groupOf.get(node.name), changesOf(node))),
     calls: callsBetween(scenario.document),
     // Client measures alone, sampled for a metric, do not make a run one of services.
     measures: (hasServices(cluster.nodes) ? cluster.samples.columns : []).map(({ node, name }) => ({
@@ -88,14 +89,38 @@ function predictOf({ predict }: Branch["scenario"]["document"]): Pick<RunInfo, "
   };
 }
 
+/** Returns a function that gives the new settings of the `change` faults that can select a node. */
+function changesByNode(
+  scenario: Branch["scenario"],
+  { nodes }: Cluster,
+): (node: Cluster["nodes"][number]) => readonly object[] {
+  const changes = scenario.document.faults.flatMap((fault) =>
+    "change" in fault && !fault.muted ? [fault] : [],
+  );
+  const names = new Set(nodes.flatMap(({ name, spec }) => [name, spec.group]));
+  // A selector that is not a name, such as `random`, may select any node.
+  return ({ name, spec }) =>
+    changes.flatMap(({ change, to }) =>
+      change.some((word) => word === name || word === spec.group || !names.has(word)) ? [to] : [],
+    );
+}
+
 type ClientGroup = ReturnType<typeof clientGroupsOf>[number];
 
 function nodeInfo(
   { name, spec, program, costUs }: Cluster["nodes"][number],
   clients: ClientGroup | undefined,
+  changes: readonly object[],
 ): NodeInfo {
   const { kind, group, calls, options } = spec;
   const { termWord } = program;
+  // A bottleneck can take two changes: one of `room`, and one of `slots`.
+  const variants = [{}, ...changes];
+  const hasOtherBottleneck =
+    costUs > 0 ||
+    variants.some((one) =>
+      variants.some((other) => program.hasOtherBottleneck?.({ ...(options as object), ...one, ...other })),
+    );
   const { objective } = (kind === "client" ? options : {}) as { objective?: number };
   return {
     name,
@@ -107,7 +132,7 @@ function nodeInfo(
     ...(clients !== undefined && "rate" in clients.workload ? { hasRate: true } : {}),
     ...(objective === undefined ? {} : { objective }),
     ...(program.needsMajority?.(options) === true ? { needsMajority: true } : {}),
-    ...(costUs > 0 || program.hasOtherBottleneck?.(options) === true ? { hasOtherBottleneck: true } : {}),
+    ...(hasOtherBottleneck ? { hasOtherBottleneck: true } : {}),
     ...(termWord === undefined ? {} : { termWord }),
   };
 }

@@ -109,6 +109,7 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
     "A balancer takes any number of requests, unless it has a rate limit.",
     "A balancer follows the redirect of a store to its leader.",
   ],
+  hasOtherBottleneck: ({ limit }) => limit !== undefined,
   honors: ({ shards, limit }) => (shards !== undefined || limit?.per === "tenant" ? ["tenant"] : []),
   forwards: ["tenant", "priority", "deadline", "cancellation"],
   ineffectiveOptions: ineffectiveBalancerOptions,

@@ -97,10 +97,10 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
     downstream.some(({ caller }) => isAdaptiveCaller(caller)),
   spentReserve: ({ downstream }) => downstream.map(({ caller }) => spentReserveOf(caller)).find(Boolean),
   outstanding: ({ downstream }) => downstream.flatMap(({ caller }) => outstandingOf(caller)),
-  hasOtherBottleneck: ({ slots, cores, contention, room, policy, calls }) =>
-    (cores ?? contention) !== undefined ||
+  hasOtherBottleneck: ({ slots, cores, contention, room, limit, policy, calls }) =>
+    (cores ?? contention ?? limit) !== undefined ||
     (typeof room === "number" && room < slots) ||
-    calls.flat().some((call) => (call.policy ?? policy)?.room !== undefined),
+    calls.flat().some(({ policy: own = policy }) => (own?.room ?? own?.limit) !== undefined),
   measures: serviceMeasures,
   measure: measureService,
   invariants: [littlesLaw],

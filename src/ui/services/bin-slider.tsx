@@ -39,7 +39,7 @@ export function BinSlider({ label, bins, untilUs, shown, words, onChoose, childr
     if (by === undefined) go();
     else setPointed({ bin: Math.min(Math.max(0, bin + by), last), height: 0 });
   };
-  const at = secondsText((bin + 1) * bins.widthUs, 1);
+  const at = secondsText(Math.min(untilUs, (bin + 1) * bins.widthUs), 1);
   return (
     // No input could show curves; arrow keys move along them.
     <div
@@ -70,13 +70,13 @@ export function BinSlider({ label, bins, untilUs, shown, words, onChoose, childr
 /** The time up to which bins are whole, and the number of those that were played: whoever asks is drawn anew with each of them. */
 export function useKnownBins(
   load: RunLoad,
-  { widthUs }: TimeBins,
+  { widthUs, count }: TimeBins,
   untilUs: number,
 ): { readonly computedUs: number; readonly seen: number } {
   const computedUs = useRun((state) =>
     state.done ? untilUs : Math.floor(Math.min(state.computedUs, load.sampledUs) / widthUs) * widthUs,
   );
-  const seen = usePlayhead((state) => Math.floor(state.seenUs / widthUs));
+  const seen = usePlayhead((state) => (state.seenUs >= untilUs ? count : Math.floor(state.seenUs / widthUs)));
   load.extend();
   return { computedUs, seen };
 }

@@ -2,7 +2,7 @@ import type { TimeBins } from "../charts/time-bins.ts";
 import { cacheLoad } from "./cache-load.ts";
 import { cacheRowsOf } from "./cache-rows.ts";
 import type { CallGroup } from "./call-graph.ts";
-import { loadBins } from "./load-bins.ts";
+import { binSpan, loadBins } from "./load-bins.ts";
 import { loadRowsOf, type LoadRow } from "./load-rows.ts";
 import { queueLoad } from "./queue-load.ts";
 import { queueRowsOf } from "./queue-rows.ts";
@@ -55,8 +55,11 @@ function binned<T>(
       return all.length;
     },
     extend(computedUs) {
-      while (all.length < bins.count && (all.length + 1) * bins.widthUs <= computedUs)
-        all.push(at(load.rowAt((all.length + 1) * bins.widthUs), bins.widthUs));
+      while (all.length < bins.count) {
+        const [fromUs, toUs] = binSpan(bins, all.length);
+        if (toUs > computedUs || load.rowAt(toUs) === load.rowAt(fromUs)) break;
+        all.push(at(load.rowAt(toUs), toUs - fromUs));
+      }
     },
     rows: () => rowsOf(all),
     // Which rows exist depends on the whole run, so the sample is appended to it.

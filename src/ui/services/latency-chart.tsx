@@ -8,7 +8,7 @@ import type { CallGroup } from "./call-graph.ts";
 import { BIN_US, formatCovered } from "./latencies.ts";
 import { LatencyGrid, rowAt, rowOf } from "./latency-grid.ts";
 import { LatencyPlot } from "./latency-plot.tsx";
-import { loadBins } from "./load-bins.ts";
+import { binSpan, loadBins } from "./load-bins.ts";
 import { clientsOf } from "./service-point.ts";
 import type { RunLoad } from "./run-load.ts";
 
@@ -29,7 +29,7 @@ export function LatencyChart({ load, group: { name: service } }: Props): ReactNo
   grid.extend(known.computedUs);
   const shown = Math.min(known.seen, grid.answers.length);
   const took = (bin: number): readonly string[] => {
-    const [from, to] = [bin, bin + 1].map((edge) => Math.round((edge * bins.widthUs) / BIN_US));
+    const [from, to] = binSpan(bins, bin).map((us) => Math.round(us / BIN_US));
     const all = clients.flatMap(({ name }) => load.latencies(name).between(from!, to!)).sort((a, b) => a - b);
     if (all.length === 0) return ["no answers"];
     const share = (part: number): string => formatTime(percentile(all, part));

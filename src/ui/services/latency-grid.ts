@@ -1,6 +1,6 @@
-import type { TimeBins } from "../charts/time-bins.ts";
 import type { CallGroup } from "./call-graph.ts";
 import { BIN_US } from "./latencies.ts";
+import { binSpan, type LoadBins } from "./load-bins.ts";
 import type { RunLoad } from "./run-load.ts";
 
 /** Rows of equal ratios: each is longer by a factor of 10^(1/5) = 1.58. */
@@ -14,7 +14,7 @@ export const leastOf = (row: number): number => 10 ** (row / ROWS_A_DECADE);
 
 /** Answers that clients got, by when they came and how long they took. It grows with the run, and each bin is counted once. */
 export class LatencyGrid {
-  readonly bins: TimeBins;
+  readonly bins: LoadBins;
   /** By bin and row. */
   readonly answers: ReadonlyMap<number, number>[] = [];
   /** Operations that ended without an answer. */
@@ -22,7 +22,7 @@ export class LatencyGrid {
   readonly #load: RunLoad;
   readonly #clients: readonly CallGroup[];
 
-  constructor(load: RunLoad, clients: readonly CallGroup[], bins: TimeBins) {
+  constructor(load: RunLoad, clients: readonly CallGroup[], bins: LoadBins) {
     this.#load = load;
     this.#clients = clients;
     this.bins = bins;
@@ -30,18 +30,19 @@ export class LatencyGrid {
 
   /** Counts the bins that are over by `computedUs`. */
   extend(computedUs: number): void {
-    const { widthUs, count } = this.bins;
-    for (let end = this.answers.length + 1; end <= count && end * widthUs <= computedUs; end++) {
-      const [from, to] = [Math.round(((end - 1) * widthUs) / BIN_US), Math.round((end * widthUs) / BIN_US)];
+    while (this.answers.length < this.bins.count) {
+      const [fromUs, toUs] = binSpan(this.bins, this.answers.length);
+      if (toUs > computedUs || this.#load.rowAt(toUs) === this.#load.rowAt(fromUs)) break;
+      const [from, to] = [Math.round(fromUs / BIN_US), Math.round(toUs / BIN_US)];
       const rows = new Map<number, number>();
       let failed = 0;
       for (const { name } of this.#clients) {
         for (const us of this.#load.latencies(name).between(from, to))
           rows.set(rowOf(us), (rows.get(rowOf(us)) ?? 0) + 1);
-        failed += this.#load.clients(name, this.#load.rowAt(end * widthUs), widthUs).failed;
+        failed += this.#load.clients(name, this.#load.rowAt(toUs), toUs - fromUs).failed;
       }
       this.answers.push(rows);
-      this.failed.push(Math.round((failed * widthUs) / 1e6));
+      this.failed.push(Math.round((failed * (toUs - fromUs)) / 1e6));
     }
   }
 

@@ -62,7 +62,8 @@ function estimates(
   const [calm, all]: [number[], number[]] = [[], []];
   for (let timeUs = EACH_US; timeUs <= load.sampledUs; timeUs += EACH_US) {
     const row = load.rowAt(timeUs);
-    const { capacity, offered } = load.service(service, row);
+    const { offered } = load.service(service, row);
+    const capacity = load.slotCapacity(service, row);
     const asked = service === system ? offered : load.service(system, row).offered;
     if (capacity === undefined || offered === 0 || asked === 0) continue;
     const isHeldBack = upstream.some(({ name, kind }) => {

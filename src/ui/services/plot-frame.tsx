@@ -46,7 +46,7 @@ export function PlotFrame({ bins, untilUs, shown, pointed, onPoint, children }: 
   const right = Math.max(left + 1, width - textSize * (isPhone ? 8.6 : 9.5));
   const top = textSize * 2;
   const bottom = height - textSize * 1.5;
-  const x = scaleLinear([0, Math.max(1, untilUs)], [left, right]);
+  const x = scaleLinear([0, Math.max(1, untilUs)], [left, right]).clamp(true);
   const point = (event: MouseEvent): void => {
     const box = event.currentTarget.getBoundingClientRect();
     const up = (box.top + bottom - event.clientY) / (bottom - top);

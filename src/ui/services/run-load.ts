@@ -208,8 +208,17 @@ export class RunLoad {
       inside,
       // Little's law: it holds for whatever is inside.
       staysUs: isSteady ? (inside / left) * 1e6 : undefined,
-      capacity: this.#capacity(group, row, meanUs),
+      capacity: this.#capacity(group, row, meanUs, !this.#callsOthers(group)),
     };
+  }
+
+  /** Like `ServiceLoad.capacity`, but assuming that the systems that it calls keep their current latency at any load. */
+  slotCapacity(group: string, row: number): number | undefined {
+    return this.#capacity(group, row, MEAN_US, true);
+  }
+
+  #callsOthers(group: string): boolean {
+    return this.groups.some(({ name, calls }) => name === group && calls.length > 0);
   }
 
   clients(group: string, row: number, meanUs = MEAN_US): ClientLoad {
@@ -262,9 +271,9 @@ export class RunLoad {
    * Estimates capacity from completions per unit of slot time. Requests in progress at the edges of the window distort that ratio,
    * so the window doubles until they are negligible. The estimate is discarded if the last `meanUs` contradict it.
    * Replicas that are paused now are left out, and so is the time that the others spent paused.
-   * A service with a bottleneck other than its slots has an estimate only while they are saturated.
+   * A service with a bottleneck other than its slots has an estimate only while they are saturated, as has any service unless `extrapolates`.
    */
-  #capacity(group: string, row: number, meanUs: number): number | undefined {
+  #capacity(group: string, row: number, meanUs: number, extrapolates: boolean): number | undefined {
     const series = this.#series.get(group);
     if (series === undefined) return undefined;
     const { nodes } = this.groups.find(({ name }) => name === group)!;
@@ -290,7 +299,10 @@ export class RunLoad {
     };
     const recent = windowOf(meanUs);
     if (recent.slotSeconds <= 0) return undefined;
-    if (this.hasOtherBottleneck(nodes) && recent.slotSeconds < (SATURATED * slots * meanUs) / 1e6)
+    if (
+      (!extrapolates || this.hasOtherBottleneck(nodes)) &&
+      recent.slotSeconds < (SATURATED * slots * meanUs) / 1e6
+    )
       return undefined;
     const min = (recent.done - recent.busy) / recent.slotSeconds;
     const max = (recent.done + busyAtEnd) / recent.slotSeconds;

@@ -26,14 +26,19 @@ interface Run {
 const RETRYING =
   "p: { calls: s, nodes: 1, rate: 100/s, arrivals: constant, policy: { timeout: 1s, retry: { attempts: 3, wait: 0s } } }";
 
-async function run(fault: string, services = "s: { slots: 4, work: 1ms }", clients = RETRYING): Promise<Run> {
+async function run(
+  fault: string,
+  services = "s: { slots: 4, work: 1ms }",
+  clients = RETRYING,
+  until = "10s",
+): Promise<Run> {
   const text = `lightcone: 1
 title: Outage
 services: { ${services} }
 clients: { ${clients} }
 network: { latency: 1ms }
 faults: [${fault}]
-run: { until: 10s }`;
+run: { until: ${until} }`;
   const session = createSession(() => performance.now());
   const opened = await session.open({ file: "outage.yaml", text });
   if (!opened.ok) throw new Error(opened.error[0]!.problem);
@@ -271,11 +276,37 @@ test.each([
   "s: { slots: 100, cores: 2, work: 10ms }",
   "s: { slots: 100, cpu: 2ms, work: 1ms }",
   "s: { slots: 100, room: 2, work: 10ms }",
+  "s: { slots: 100, limit: { rate: 200/s }, work: 10ms }",
+  "s: { slots: 100, work: 1ms, calls: db, policy: { limit: { rate: 200/s } } }, db: { slots: 100, work: 10ms }",
   "s: { slots: 100, work: 1ms, calls: db, policy: { room: 2 } }, db: { slots: 100, work: 10ms }",
 ])("does not extrapolate capacity from idle slots with %s", async (services) => {
   const { load } = await run("", services);
   expect(load.service("s", load.rowAt(9e6)).capacity).toBeUndefined();
   expect(limitOf(load, "s")).toBeUndefined();
+});
+
+test.each(["room: 2", "limit: { rate: 200/s }"])(
+  "does not extrapolate capacity after a change to %s",
+  async (to) => {
+    const { load } = await run(`{ at: 1s, change: s, to: { ${to} } }`, "s: { slots: 100, work: 10ms }");
+    expect(load.service("s", load.rowAt(9e6)).capacity).toBeUndefined();
+    expect(limitOf(load, "s")).toBeUndefined();
+  },
+);
+
+test("does not show a capacity that a dependency cannot sustain", async () => {
+  const { load } = await run("", "s: { slots: 100, work: 1ms, calls: db }, db: { work: 5ms }");
+  expect(load.service("s", load.rowAt(9e6)).capacity).toBeUndefined();
+  expect(limitOf(load, "s")?.perSecond).toBeCloseTo(1 / 0.005, -1);
+});
+
+test("charts a final partial bin at its own rate", async () => {
+  const { load, info } = await run("", undefined, steady("p", "rate: 20/s"), "15150ms");
+  const chart = chartOf(load, load.groups[0]!, info.untilUs, false);
+  chart.extend(info.untilUs);
+  // 75 bins of 200 ms, and one that ends with the last sample, at 15.1 s.
+  expect(chart.length).toBe(76);
+  expect(chart.rows()[0]!.says(75)[0]).toBe("20");
 });
 
 test("shows the capacity of shared cores once the slots are saturated", async () => {
