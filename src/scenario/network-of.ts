@@ -5,8 +5,24 @@ import { clientGroupsOf, systemsOf } from "./systems.ts";
 
 type LinkSettings = ScenarioDocument["network"]["clients"] & object;
 
+/** Settings that apply to all messages from some nodes to others. */
+export interface LinkOverride {
+  readonly from: readonly NodeId[];
+  readonly to: readonly NodeId[];
+  /** `network.clients` or an entry of `network.links`. */
+  readonly link: LinkSettings;
+}
+
 /** The links of a scenario's nodes. */
-export function networkOf({ document, replicas, clients }: Scenario): NetworkSpec {
+export function networkOf(scenario: Scenario): NetworkSpec {
+  return {
+    defaults: toLink(scenario.document.network) as LinkSpec,
+    overrides: linkOverrides(scenario).map(({ from, to, link }) => ({ from, to, link: toLink(link) })),
+  };
+}
+
+/** Returns the directed overrides of the network's defaults. Later ones take precedence. */
+export function linkOverrides({ document, replicas, clients }: Scenario): LinkOverride[] {
   const { network } = document;
   const systems = systemsOf(document);
   const groups = clientGroupsOf(document);
@@ -26,9 +42,9 @@ export function networkOf({ document, replicas, clients }: Scenario): NetworkSpe
     });
     return Array.from(new Set(ids));
   };
-  const overrides: NetworkSpec["overrides"][number][] = [];
+  const overrides: LinkOverride[] = [];
   const add = (from: readonly NodeId[], to: readonly NodeId[], link: LinkSettings): void => {
-    overrides.push({ from, to, link: toLink(link) });
+    overrides.push({ from, to, link });
   };
   if (network.clients !== undefined && clientIds.length > 0) {
     add(clientIds, replicaIds, network.clients);
@@ -42,7 +58,7 @@ export function networkOf({ document, replicas, clients }: Scenario): NetworkSpe
       add(idsOf(other), idsOf(one), link);
     } else add(idsOf(link.from), idsOf(link.to), link);
   }
-  return { defaults: toLink(network) as LinkSpec, overrides };
+  return overrides;
 }
 
 /** A document's link settings under the engine's names; what it leaves out stays out. */

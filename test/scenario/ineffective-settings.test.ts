@@ -52,6 +52,16 @@ const CASES: readonly (readonly [setting: string, scenario: string, ...enablers:
     scenarioText(`s: { program: balancer, calls: b }, ${BACKEND}`),
     "services.b.replicas=3",
   ],
+  [
+    "network.clients.latency=20ms",
+    scenarioText(
+      "s: { replicas: 2 }",
+      "",
+      "network: { links: [{ between: [p, s1], latency: 2ms }, { between: [p, s2], latency: 3ms }] }",
+    ),
+    "network.links=[{ from: p, to: s, latency: 2ms }]",
+    "network.links=[{ between: [p, s], loss: 1% }]",
+  ],
   ["services.s.holds=false", scenarioText("s: {}")],
   ["services.s.policy={ timeout: 1ms }", scenarioText("s: {}")],
   [
@@ -228,7 +238,7 @@ describe.for(CASES)("%s (%#)", ([text, source, ...enablers]) => {
   };
   const isReported = (set: readonly SettingText[]): boolean =>
     warningsOf(open(source, set)).some(
-      (warning) => warning.startsWith(`\`${setting[0]}`) && warning.includes("has no effect: "),
+      (warning) => warning.startsWith(`\`${setting[0]}`) && / (has no effect|never applies): /.test(warning),
     );
 
   it("is reported, and does not change the run", () => {
@@ -276,8 +286,6 @@ it.each<[target: string, to: string, service: string, reported: string | undefin
 });
 
 it.each([
-  ["retry: { wait: 1min }", "retry.wait"],
-  ["retry: { throttledWait: 1min }", "retry.throttledWait"],
   ["retry: { attempts: 2, factor: 5 }", "retry.factor"],
   ["retry: { jitter: decorrelated, capLast: true }", "retry.capLast"],
   ["retry: { retryAfter: { beyond: give-up } }", "retry.retryAfter.beyond"],
@@ -315,6 +323,40 @@ it("warns that clients lose their identity behind a balancer, unless they name a
     ["clients.q", "{ calls: s, rate: 1/s, tenant: b }"],
   ];
   expect(warningsOf(open(scenarioText(services), named))).toEqual([]);
+});
+
+it.each([
+  ["policy.retry.wait=1min", "policy: { retry: { upTo: 200ms } }", "never applies"],
+  ["policy.retry.throttledWait=1min", "policy: { retry: { upTo: 200ms } }", "never applies"],
+  ["policy.retry.on=[timeout]", "policy: { retry: {} }", "never applies"],
+  ["policy.retry.on=[]", "policy: { retry: {} }", undefined],
+  ["policy.cancels=true", TIMEOUT, "never applies"],
+  ["timeout=2s", "deadline: 1s, rate: 5/s", "never applies"],
+])("does not call %s ineffective, because it changes the run", (text, clients, wording) => {
+  const service = text.includes("retry") ? "limit: { rate: 50/s }" : "work: 2s";
+  const source = scenarioText(`s: { ${service} }`, clients).replace("600ms", "2s");
+  const setting = settingOf(`clients.p.${text}`);
+  expect(resultOf(open(source, [setting])).fingerprint).not.toBe(resultOf(open(source)).fingerprint);
+  expect(warningsOf(open(source, [setting])).filter((warning) => warning.includes(setting[0] + "`"))).toEqual(
+    wording === undefined ? [] : [expect.stringContaining(wording)],
+  );
+});
+
+it("warns about a link setting that a later entry overrides, and not about the entry's other settings", () => {
+  const network =
+    "network: { links: [{ between: [p, s], latency: 9ms, loss: 1% }, { within: all, latency: 2ms }] }";
+  expect(warningsOf(open(scenarioText("s: {}", "", network)))).toEqual([
+    expect.stringContaining("`network.links[0].latency` has no effect: later entries"),
+  ]);
+});
+
+it("warns that a change of the queue discipline disables `newestFirst`", () => {
+  const service = "s: { shed: { by: timeout, newestFirst: true } }";
+  const faults =
+    "faults: [{ at: 100ms, change: s, to: { queue: fair } }, { at: 200ms, change: s, to: { queue: fifo } }]";
+  expect(warningsOf(open(scenarioText(service, "", faults)))).toEqual([
+    expect.stringContaining("`faults[0].to.queue` disables `services.s.shed.newestFirst`"),
+  ]);
 });
 
 it("applies `cpu` to a client that it names", () => {

@@ -2,6 +2,7 @@ import { formatDuration, isSame } from "../../base/index.ts";
 import type { CallPolicy } from "../../calls/index.ts";
 import type { Ineffective, Usage } from "../../cluster/index.ts";
 import type { FaultEntry } from "../fault-schema.ts";
+import { linkOverrides, type LinkOverride } from "../network-of.ts";
 import { formatPath, valueAtPath, type Path } from "../place-of-path.ts";
 import type { ClientGroup, System } from "../systems.ts";
 import { maxInFlight } from "./max-in-flight.ts";
@@ -19,6 +20,9 @@ import { isService, isSystem, settingsOf, type Edge, type Owner, type Topology }
 
 /** A position in the scenario, and the settings below it that would have no effect. */
 type Findings = readonly [Path, Ineffective];
+
+/** Starts the reason for a value that is never used. The setting still changes the run: it replaces a default, or sends messages. */
+const NEVER_APPLIES = "never applies: ";
 
 /** The new settings of a `change` fault. */
 type Change = Extract<FaultEntry, { change: unknown }>["to"];
@@ -40,11 +44,19 @@ export function ineffectiveSettings(topology: Topology, addsFaults: boolean): st
   const warnings = findings.flatMap(([parent, reasons]) =>
     Object.entries(reasons).flatMap(([option, reason]) => {
       const path = [...parent, ...option.split(".").map((key) => (/^\d+$/.test(key) ? Number(key) : key))];
-      const isSet = reason !== false && !isNeutral(option, valueAtPath(topology.scenario.written, path));
-      return isSet ? [`\`${formatPath(path)}\` has no effect: ${reason}.`] : [];
+      if (reason === false || isNeutral(option, valueAtPath(topology.scenario.written, path))) return [];
+      return [
+        `\`${formatPath(path)}\` ${reason.startsWith(NEVER_APPLIES) ? "" : "has no effect: "}${reason}.`,
+      ];
     }),
   );
-  return [...warnings, ...topology.systems.flatMap((system) => partlyMerged(system, flows.get(system)!))];
+  return [
+    ...warnings,
+    ...topology.systems.flatMap((system) => [
+      ...partlyMerged(system, flows.get(system)!),
+      ...disabledNewestFirst(system, topology),
+    ]),
+  ];
 }
 
 /** True for a value that is absent or switches its feature off, so that no effect is expected. */
@@ -209,6 +221,21 @@ function partlyMerged(system: System, flows: readonly Flow[]): string[] {
   return [`"${system.name}" distinguishes tenants, but ${merged}.`];
 }
 
+/** Warns about each `change` to a queue discipline under which `shed.newestFirst` stops working. */
+function disabledNewestFirst(system: System, topology: Topology): string[] {
+  const options = topology.optionsOf(system) as readonly { shed?: { newestFirst: boolean } }[];
+  if (!options.some(({ shed }) => shed?.newestFirst === true)) return [];
+  const setting = formatPath([...system.optionsAt, "shed", "newestFirst"]);
+  return topology.scenario.document.faults.flatMap((fault, index) =>
+    "change" in fault &&
+    !fault.muted &&
+    (fault.to.queue ?? "fifo") !== "fifo" &&
+    topology.ownersOf(fault.change).includes(system)
+      ? [`\`faults[${index}].to.queue\` disables \`${setting}\`, which applies only to \`queue: fifo\`.`]
+      : [],
+  );
+}
+
 function ofClients(group: ClientGroup, topology: Topology): Findings {
   const {
     rate,
@@ -241,7 +268,7 @@ function ofClients(group: ClientGroup, topology: Topology): Findings {
       isScripted || ((typeof keys === "number" ? keys : keys?.length) === 1 && "there is only one key"),
     target: isAlone,
     reads: isAlone || (!topology.kindsOf(group).includes("reads") && "these clients do not read"),
-    timeout: isUniform && timeout > deadline && "`deadline` expires first",
+    timeout: isUniform && timeout > deadline && `${NEVER_APPLIES}\`deadline\` expires first`,
     backoff: isUniform && !retry && "`retry` is false",
     session: session === "token" && dropsTokens,
     tenant: whyIgnored(callee, "tenant", topology),
@@ -271,17 +298,7 @@ function ofLayers(policy: CallPolicy): Ineffective {
   const { timeoutUs, grows, retry, hedge, breaker, limit, room, outside, inside, timesQueue } = policy;
   const noRetries =
     (retry === undefined || retry.attempts === 1 || retry.on.length === 0) && "there are no retries";
-  const backoff = [
-    "wait",
-    "throttledWait",
-    "factor",
-    "upTo",
-    "jitter",
-    "extra",
-    "on",
-    "onlySafe",
-    "retryAfter",
-  ];
+  const backoff = ["wait", "throttledWait", "factor", "upTo", "jitter", "extra", "onlySafe", "retryAfter"];
   const noWindow = breaker?.of !== "time" && "it applies only to a window of time";
   const isCount = breaker?.isShare === false && "it applies only if `opens` is a percentage";
   const isDecorrelated = retry?.jitter === "decorrelated";
@@ -289,7 +306,7 @@ function ofLayers(policy: CallPolicy): Ineffective {
     retry !== undefined &&
     retry[key] > retry.upToUs &&
     (isDecorrelated || !(retry.capLast || retry.compounds)) &&
-    `\`upTo\` reduces it to ${formatDuration(retry.upToUs)}`;
+    `${NEVER_APPLIES}\`upTo\` reduces it to ${formatDuration(retry.upToUs)}`;
   const hasQueue = (room?.queue ?? 0) > 0;
   const gates = [...outside, ...inside];
   const isDefaultOrder =
@@ -302,10 +319,10 @@ function ofLayers(policy: CallPolicy): Ineffective {
   return {
     ...Object.fromEntries(backoff.map((key) => [`retry.${key}`, noRetries])),
     "retry.on":
-      noRetries ||
+      (retry?.attempts === 1 && noRetries) ||
       (timeoutUs === Infinity &&
         retry?.on.join() === "timeout" &&
-        "it retries only timeouts, and there is no `timeout`"),
+        `${NEVER_APPLIES}it retries only timeouts, and there is no \`timeout\``),
     "retry.wait": noRetries || isCapped("waitUs"),
     "retry.throttledWait": noRetries || isCapped("throttledWaitUs"),
     "retry.factor": noRetries || (retry?.attempts === 2 && !isDecorrelated && "there is only one retry"),
@@ -327,7 +344,7 @@ function ofLayers(policy: CallPolicy): Ineffective {
       hedge !== undefined &&
       hedge.afterUs > timeoutUs * Math.max(...grows) &&
       !hasQueue &&
-      "every attempt times out first",
+      `${NEVER_APPLIES}every attempt times out first`,
     "breaker.atLeast": isCount,
     "breaker.reached": isCount,
     "breaker.countsRefused": isCount || noWindow,
@@ -361,9 +378,10 @@ function ofContext(
     isSystem(from) &&
     from.program.forwards?.includes("deadline") === true &&
     incoming.some(({ carries }) => carries.has("deadline"));
+  const ignored = whyIgnored(to, "cancellation", topology);
   const givesUp = hasTimeout(policy) || inheritsDeadline || policy.hedge !== undefined;
   return {
-    cancels: givesUp ? whyIgnored(to, "cancellation", topology) : lacks("cancellation"),
+    cancels: givesUp ? ignored && NEVER_APPLIES + ignored : lacks("cancellation"),
     propagates:
       !inheritsDeadline && (hasTimeout(policy) ? whyIgnored(to, "deadline", topology) : lacks("deadline")),
   };
@@ -400,6 +418,7 @@ function ofNetwork(topology: Topology, addsFaults: boolean): Findings[] {
       !topology.communicate(owners(from), owners(to)) && "these nodes never communicate",
     ] as const;
   });
+  const overrides = linkOverrides(topology.scenario);
   return [
     ...links.map(([path, link]): Findings => {
       const isConnected = (link.connections ?? network.connections) !== undefined;
@@ -412,6 +431,7 @@ function ofNetwork(topology: Topology, addsFaults: boolean): Findings[] {
             (isConnected && "connections never drop messages"),
           duplicate: isConnected && "connections discard duplicates",
           fifo: isConnected && "connections already deliver in order",
+          ...overriddenSettings(link, overrides),
         },
       ];
     }),
@@ -420,4 +440,37 @@ function ofNetwork(topology: Topology, addsFaults: boolean): Findings[] {
       { clients: topology.groups.length === 0 && "there are no clients", ...Object.fromEntries(idle) },
     ],
   ];
+}
+
+/** Finds the settings of a link entry that later entries replace for every pair of nodes. */
+function overriddenSettings(link: Link, overrides: readonly LinkOverride[]): Ineffective {
+  const own = overrides.filter((override) => override.link === link);
+  if (own.length === 0) return {};
+  const later = overrides.slice(overrides.indexOf(own.at(-1)!) + 1);
+  // An override of `latencyOf` replaces only the kinds of message that it names.
+  const paths = Object.keys(link).flatMap((key) => {
+    if (["within", "between", "from", "to"].includes(key)) return [];
+    return key === "latencyOf" ? Object.keys(link.latencyOf ?? {}).map((kind) => [key, kind]) : [[key]];
+  });
+  const overridden = paths.filter((path) => {
+    const setters = later.filter((override) => valueAtPath(override.link, path) !== undefined);
+    return own.every((override) => isCovered(override, setters));
+  });
+  return Object.fromEntries(
+    overridden.map((path) => [
+      path.join("."),
+      "later entries of `network.links` override it for all of its links",
+    ]),
+  );
+}
+
+/** True if every pair of nodes in an override is also in one of `others`. */
+function isCovered({ from, to }: LinkOverride, others: readonly LinkOverride[]): boolean {
+  const senders = others.map((other) => new Set(other.from));
+  // Senders that are in the same overrides need only one check.
+  const memberships = new Set(from.map((id) => senders.map((set) => Number(set.has(id))).join("")));
+  return Array.from(memberships).every((membership) => {
+    const reached = new Set(others.flatMap((other, index) => (membership[index] === "1" ? other.to : [])));
+    return to.every((id) => reached.has(id));
+  });
 }
