@@ -20,7 +20,8 @@ import { countOverdue } from "./metrics/overdue.ts";
 import { discardsOf, growingBacklog, pendingReaction } from "./metrics/recovery-evidence.ts";
 import { runChecks } from "./run-check.ts";
 import { worstVerdict, type Scenario, type Verdict } from "./scenario.ts";
-import { findSkippedChecks, hasUnstoredWrites } from "./skipped-checks.ts";
+import { findSkippedChecks } from "./skipped-checks.ts";
+import { hasUnstoredWrites } from "./stores.ts";
 import { storesOf, withKeyNames, workloadKinds } from "./stores.ts";
 import { summarizeRun, type Summary } from "./summary.ts";
 
@@ -108,7 +109,7 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
   const skippedChecks = findSkippedChecks(scenario);
   const isCounting = done && options.countsDiscarded === true && counted === undefined;
   const isAsked = scenario.metrics.some(({ text }) => text === discarded.name);
-  const countsLoss = isCounting && !hasUnstoredWrites(scenario);
+  const countsLoss = isCounting && !hasUnstoredWrites(cluster);
   const lost = countsLoss ? discarded.compute(view) : null;
   const recovery = done ? recoveryOfView(view) : undefined;
   const costs =

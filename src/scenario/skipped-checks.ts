@@ -14,7 +14,7 @@ export function findSkippedChecks({ document, checks }: Scenario): CheckResult[]
   const skipped = new Map<string, CheckResult>();
   for (const front of systems) {
     const callers = callersOf(front, groups);
-    const [store] = callers.length === 0 ? [] : storesBehind(front, systems, "any");
+    const [store] = callers.length === 0 ? [] : storesBehind(front, systems);
     if (store === undefined || store === front) continue;
     for (const name of callers.flatMap(({ kind }) => judgementOf(kind).unlessNamed)) {
       const why = `not run by default, because clients reach "${store.name}" through "${front.name}", which may repeat or delay writes; add \`checks: [${name}]\` to run it`;
@@ -24,26 +24,13 @@ export function findSkippedChecks({ document, checks }: Scenario): CheckResult[]
   return Array.from(skipped.values());
 }
 
-/** Returns true if `share` or `only` keeps some writes from a store by design, so that a missing write is not a lost one. */
-export function hasUnstoredWrites({ document }: Scenario): boolean {
-  const systems = systemsOf(document);
-  const groups = clientGroupsOf(document);
-  return systems.some(
-    (front) =>
-      callersOf(front, groups).length > 0 &&
-      storesBehind(front, systems, "any").length > 0 &&
-      storesBehind(front, systems, "every-write").length === 0,
-  );
-}
-
-/** Returns the nearest systems that keep data, following all calls or only those that every write makes. */
-function storesBehind(front: System, systems: readonly System[], calls: "any" | "every-write"): System[] {
+/** Returns the nearest systems that keep data. */
+function storesBehind(front: System, systems: readonly System[]): System[] {
   const reached = new Set([front]);
   for (const { program, settings } of reached) {
     if (program.contents !== undefined) continue;
-    for (const { system, only, share = 1 } of programs[settings.program]!.calls(settings.options))
-      if (calls === "any" || (only !== "reads" && share === 1))
-        reached.add(systems.find(({ name }) => name === system)!);
+    for (const { system } of programs[settings.program]!.calls(settings.options))
+      reached.add(systems.find(({ name }) => name === system)!);
   }
   return Array.from(reached).filter(({ program }) => program.contents !== undefined);
 }

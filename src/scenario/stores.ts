@@ -92,6 +92,26 @@ export function allDataBehind(group: string | undefined, { nodes }: Nodes): read
   return [membersOf(group, nodes), ...systemsBehind(group, nodes, () => false)].filter(keepsData);
 }
 
+/** Returns true if `share` or `only` lets a write of some of the clients bypass every store, so that a missing write is not a lost one. */
+export function hasUnstoredWrites({ nodes }: Nodes, clients?: ReadonlySet<NodeId>): boolean {
+  const fronts = calledSystems({ nodes: nodes.filter(({ id }) => clients?.has(id) !== false) });
+  const isMandatory = ({ only, share = 1 }: SystemCall): boolean => only !== "reads" && share === 1;
+  return Array.from(fronts).some(
+    (front) =>
+      systemsBehind(front, nodes, keepsData).some(keepsData) &&
+      ![membersOf(front, nodes), ...systemsBehind(front, nodes, keepsData, isMandatory)].some(keepsData),
+  );
+}
+
+/** Returns the systems that clients call and from which requests can reach `system`. */
+export function frontsReaching(system: string, cluster: Nodes): string[] {
+  return Array.from(calledSystems(cluster)).filter(
+    (front) =>
+      front === system ||
+      systemsBehind(front, cluster.nodes, () => false).some(([first]) => first?.spec.group === system),
+  );
+}
+
 function keepsData(members: readonly Node[]): boolean {
   return members[0]?.program.contents !== undefined;
 }
@@ -105,11 +125,12 @@ function systemsBehind(
   group: string | undefined,
   nodes: readonly Node[],
   isEnd: (members: readonly Node[]) => boolean,
+  follows: (call: SystemCall) => boolean = () => true,
 ): readonly (readonly Node[])[] {
   const found = new Map<string | undefined, readonly Node[]>([[group, membersOf(group, nodes)]]);
   for (const [name, members] of found) {
     if (members[0] === undefined || (name !== group && isEnd(members))) continue;
-    for (const { system } of callsOf(members[0]))
+    for (const { system } of callsOf(members[0]).filter(follows))
       if (!found.has(system)) found.set(system, membersOf(system, nodes));
   }
   found.delete(group);

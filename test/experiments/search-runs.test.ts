@@ -270,6 +270,15 @@ it("counts discarded messages as misses of a maximum, unless the condition allow
   expect(withAge(" and metric(answered of users) > 0.4").held).toBe(false);
 });
 
+it("does not count a request twice if two queues discard its message", () => {
+  // Both queues drop the same 20 of the 100 messages per second, so 80% of the requests are served.
+  const queue = (to: string) => `{ program: queue, calls: ${to}, room: 2, overflow: drop-newest }`;
+  const services = `slots: 99, work: 1ms, calls: [[a, b]] }, a: ${queue("v")}, b: ${queue("w")}, v: { work: 12ms }, w: { work: 12ms`;
+  const above = (limit: number) => evaluate(`metric(answered) > ${limit}`, services, STEADY);
+  expect(above(0.7).evidence).toContain("may have discarded messages of the same request");
+  expect([above(0.5).held, above(0.9).held]).toEqual([true, false]);
+});
+
 describe.each(["full", "metrics"])("a run with few requests, recording %s", (record) => {
   // The capacity is slots / work, and with constant arrivals nothing waits up to that rate.
   it.each([

@@ -1,6 +1,6 @@
 import { formatDuration } from "../../base/index.ts";
 import type { MetricRequest } from "../metrics/metric-request.ts";
-import { findBacklog } from "../metrics/objective-value.ts";
+import { countDiscarded, findBacklog } from "../metrics/objective-value.ts";
 import { answers, type JudgedRun } from "./answers.ts";
 import { callsIn } from "./calls-in.ts";
 import type { Claim, ClaimResult } from "./claim.ts";
@@ -21,7 +21,7 @@ export function judgeClaim({ say, expect, expression }: Claim, run: JudgedRun): 
       return {
         ...result,
         verdict: "unknown",
-        found: `${result.found}, but if the remaining requests complete, at best ${joinDistinct(best)}. Use a longer run.until, or a client timeout`,
+        found: `${result.found}, but ${describeBestCase(joinDistinct(best), expression, run)}`,
         isUnconfirmed: true,
       };
   }
@@ -37,6 +37,15 @@ export function judgeClaim({ say, expect, expression }: Claim, run: JudgedRun): 
   }
   if (verdict !== "invalid") return result;
   return { ...result, failed: failed.length > 0 ? failed.join("; ") : formatFailure(expect, found) };
+}
+
+function describeBestCase(best: string, expression: Claim["expression"], { view }: JudgedRun): string {
+  const mayOverlap = callsIn(expression)
+    .flatMap(({ metric }) => (metric ? countDiscarded(metric, view) : []))
+    .some(({ min, max }) => min < max);
+  return mayOverlap
+    ? `several systems may have discarded messages of the same request, so at best ${best}. Limit the discards of each system instead`
+    : `if the remaining requests complete, at best ${best}. Use a longer run.until, or a client timeout`;
 }
 
 function joinDistinct(found: readonly string[]): string {

@@ -3,11 +3,11 @@ import type { Operation } from "../../history/index.ts";
 import { acknowledgedAt, appliedUpdates, groupByName, isUpdate, type AppliedUpdates } from "../delivery.ts";
 import { coalescedUpdates, operationNames, pendingUpdates, updateName } from "../pending-updates.ts";
 import { calledReplicas, dataOf, frontsOf, keyNames } from "../stores.ts";
-import { unknownIfDown } from "./down-stores.ts";
+import { unknownIfDown, unknownIfSkipped } from "./down-stores.ts";
 import type { RunView } from "./metric.ts";
 
 /** Updates that write the same value to the same key are matched by count. */
-export const discarded = unknownIfDown(storesOfClients, {
+const missingUpdates = unknownIfDown(storesOfClients, {
   name: "discarded",
   unit: "",
   says:
@@ -27,6 +27,8 @@ export const discarded = unknownIfDown(storesOfClients, {
     return view.operations.filter((operation) => found.has(operation)).length;
   },
 });
+
+export const discarded = unknownIfSkipped(missingUpdates);
 
 /** Returns the replicas that store the data of the view's clients. */
 function storesOfClients({ cluster, clients }: RunView): Node[] {

@@ -1,4 +1,5 @@
 import type { Node } from "../../cluster/index.ts";
+import { hasUnstoredWrites } from "../stores.ts";
 import type { Metric, RunView } from "./metric.ts";
 
 /** Explains that a store has no running node at the end of the run; undefined if every store among `replicas` has one. */
@@ -25,5 +26,19 @@ export function unknownIfDown(replicasOf: (view: RunView) => readonly Node[], me
       const reason = describeDownStore(replicasOf(view));
       return reason !== undefined && (metric.compute(view) ?? 0) === 0 ? reason : undefined;
     },
+  };
+}
+
+/** Wraps a count of missing updates, so that it is unknown if writes can bypass the store by design. */
+export function unknownIfSkipped(metric: Metric): Metric {
+  const isUnknown = (view: RunView): boolean => hasUnstoredWrites(view.cluster, view.clients);
+  return {
+    ...metric,
+    says: `${metric.says} Unknown if a call's \`share\` or \`only\` lets writes bypass every store.`,
+    compute: (view) => (isUnknown(view) ? null : metric.compute(view)),
+    whyUnknown: (view) =>
+      isUnknown(view)
+        ? "a call's `share` or `only` lets writes bypass every store, so a missing write need not be lost"
+        : metric.whyUnknown?.(view),
   };
 }

@@ -4,7 +4,7 @@ import { copiesOf, copiesWith, type Copy } from "../copies.ts";
 import { groupByName, isUpdate } from "../delivery.ts";
 import { operationNames, pendingUpdates, updateName } from "../pending-updates.ts";
 import { calledReplicas, keyNames } from "../stores.ts";
-import { unknownIfDown } from "./down-stores.ts";
+import { unknownIfDown, unknownIfSkipped } from "./down-stores.ts";
 import { groupByKey } from "./group-by-key.ts";
 import type { RunView } from "./metric.ts";
 
@@ -12,7 +12,7 @@ import type { RunView } from "./metric.ts";
  * Acknowledged updates that are certainly gone. Every rule counts from below: what may have been overwritten, removed or
  * taken away by somebody's right is not lost.
  */
-export const lostUpdates = unknownIfDown(({ cluster }) => calledReplicas(cluster), {
+const missingUpdates = unknownIfDown(({ cluster }) => calledReplicas(cluster), {
   name: "lost-updates",
   unit: "",
   says:
@@ -43,6 +43,8 @@ export const lostUpdates = unknownIfDown(({ cluster }) => calledReplicas(cluster
     }, 0);
   },
 });
+
+export const lostUpdates = unknownIfSkipped(missingUpdates);
 
 /** Whether `lost-updates` can count one update as more than 1: a counter increment, or an insertion of several characters. */
 export function hasSizedUpdates({ operations, kindOf }: RunView): boolean {

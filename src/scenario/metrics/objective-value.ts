@@ -1,5 +1,6 @@
 import { counted, formatDuration } from "../../base/index.ts";
 import { REQUEST_BIN_US, sumBins, type ClientGroupEvidence, type Coverage } from "../../metrics/index.ts";
+import { frontsReaching } from "../stores.ts";
 import { computeCoverage, computeMetric, computeQuantile, viewOf } from "./compute-metric.ts";
 import { drain, followUp } from "./follow-up.ts";
 import { discardsOf, fillingCache, spentReserve } from "./recovery-evidence.ts";
@@ -17,7 +18,7 @@ const AVAILABILITY = "answered";
 interface ObjectiveValue {
   /** In the metric's unit. */
   readonly value: number | null;
-  /** The best value that requests with an unknown outcome allow; `value` assumes that they never complete. */
+  /** The best value that requests with an unknown outcome allow; `value` assumes that they never complete, and that no two discarded messages belong to one request. */
   readonly bestCase?: number | null;
   /** The requests that the value is computed from, if it includes their outcomes after the end of the run. */
   readonly coverage?: Coverage;
@@ -57,8 +58,6 @@ export function objectiveValue(
   bounded: readonly MetricRequest[],
   run: RunView,
 ): ObjectiveValue {
-  const [, family = "latency", statistic] = LATENCY.exec(request.name) ?? [];
-  const isLatency = statistic !== undefined;
   const missed = BACKLOG_METRICS.has(request.name) ? describeDiscards(request, bounded, run) : undefined;
   if (missed !== undefined) return { value: Infinity, text: missed };
   if (request.name === ERROR_BUDGET) {
@@ -69,7 +68,24 @@ export function objectiveValue(
       ...(typeof bestCase === "number" && { bestCase: errorBudgetAt(bestCase, run) }),
     };
   }
-  if (!isLatency && request.name !== AVAILABILITY) return { value: computeMetric(request, run) };
+  if (!LATENCY.test(request.name) && request.name !== AVAILABILITY)
+    return { value: computeMetric(request, run) };
+  const { min, max } = countDiscarded(request, run);
+  const worst = valueOfRequests(request, bounded, run, max);
+  if (min === max) return worst;
+  const best = valueOfRequests(request, bounded, run, min);
+  return { ...worst, bestCase: best.bestCase ?? best.value };
+}
+
+/** Returns a latency statistic or an availability, given the number of successful requests whose message was discarded. */
+function valueOfRequests(
+  request: MetricRequest,
+  bounded: readonly MetricRequest[],
+  run: RunView,
+  discards: number,
+): ObjectiveValue {
+  const [, family = "latency", statistic] = LATENCY.exec(request.name) ?? [];
+  const isLatency = statistic !== undefined;
   const { view, endUs } = followUp(run, request);
 
   // A history continues past the end of the run, whereas the tallies of a follow-up leave later requests out by themselves.
@@ -81,7 +97,7 @@ export function objectiveValue(
   const unsent = countUnsent(request, isLatency, run);
   if (requests + unsent === 0) return { value: null, unknown: "no request started in its time span" };
   // These messages were acknowledged, and never served. A refused one is retried, or is among the failed requests.
-  const discarded = Math.min(covered, countDiscarded(request, run));
+  const discarded = Math.min(covered, discards);
   const notes = [
     ...(unsent === 0 ? [] : [`blocked clients did not send about ${unsent} requests`]),
     ...(discarded === 0 ? [] : [`about ${discarded} acknowledged messages were discarded`]),
@@ -202,14 +218,28 @@ function describeDiscards(
   return `counted as over any limit: ${counts.join(" and ")}, and each one is a miss for a maximum. To allow some, add "and metric(answered) > 0.99"${span}`;
 }
 
-/** Estimates the messages that queues and streams discarded in the metric's time span. They are not attributed to client groups. */
-function countDiscarded(
+/**
+ * Estimates bounds on the requests in the metric's time span whose message a queue or stream discarded. They are not attributed to
+ * client groups. The bounds differ if one request can reach several of the systems that discarded messages.
+ */
+export function countDiscarded(
   { of, fromUs = 0, toUs = Infinity }: MetricRequest,
   { cluster, untilUs }: RunView,
-): number {
-  if (of !== undefined) return 0;
-  const total = discardsOf(cluster).reduce((sum, { discarded }) => sum + discarded, 0);
-  return Math.round((total * (Math.min(toUs, untilUs) - fromUs)) / untilUs);
+): { readonly min: number; readonly max: number } {
+  if (of !== undefined) return { min: 0, max: 0 };
+  let [min, max] = [0, 0];
+  const usedFronts = new Set<string>();
+  for (const { name, discarded } of discardsOf(cluster).sort((a, b) => b.discarded - a.discarded)) {
+    if (discarded === 0) break;
+    max += discarded;
+    const fronts = frontsReaching(name, cluster);
+    if (fronts.some((front) => usedFronts.has(front))) continue;
+    min += discarded;
+    for (const front of fronts) usedFronts.add(front);
+  }
+  const inSpan = (total: number): number =>
+    Math.round((total * (Math.min(toUs, untilUs) - fromUs)) / untilUs);
+  return { min: inSpan(min), max: inSpan(max) };
 }
 
 /**

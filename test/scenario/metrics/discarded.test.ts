@@ -203,3 +203,24 @@ metrics: [discarded, stale-reads]
   run.advance();
   expect(run.result().metrics).toEqual({ discarded: 1, "stale-reads": 0 });
 });
+
+it.each([
+  ["share: 50%", null],
+  ["only: reads", null],
+  ["only: writes", 0],
+])("does not count the writes that a call with %s skips", (condition, expected) => {
+  const run = createRun(
+    open(`lightcone: 1
+title: T
+services: { s: { work: 1ms, calls: [{ to: db, ${condition} }] }, db: { program: single-node, nodes: 1 } }
+clients:
+  p: { calls: s, rate: 50/s, keys: 1000, mix: { write: 1 } }
+  direct: { calls: db, rate: 10/s, mix: { write: 1 } }
+run: { until: 1s }
+checks: []
+metrics: [discarded, lost-updates, discarded of direct]
+`),
+  );
+  run.advance();
+  expect(Object.values(run.result().metrics)).toEqual([expected, expected, 0]);
+});
