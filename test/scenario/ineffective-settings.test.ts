@@ -342,6 +342,13 @@ it.each([
   );
 });
 
+it("does not call `disk.flush` ineffective if a node crashes without restarting", () => {
+  const services = `s: { program: queue, calls: db, disk: { flush: 5s } }, ${DB}`;
+  const warnings = (rest: string) => warningsOf(open(scenarioText(services, "mix: { write: 1 }", rest)));
+  expect(warnings("")).toEqual([expect.stringContaining("no node crashes")]);
+  expect(warnings("faults: [{ at: 300ms, crash: s1 }]")).toEqual([]);
+});
+
 it("warns about a link setting that a later entry overrides, and not about the entry's other settings", () => {
   const network =
     "network: { links: [{ between: [p, s], latency: 9ms, loss: 1% }, { within: all, latency: 2ms }] }";

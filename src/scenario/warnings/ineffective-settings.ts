@@ -85,6 +85,10 @@ function ofSystem(
       others.every((other) => typeof other[option] === "string") &&
       (isFixed || !["queue", "patience", "shed", "cores"].includes(option)),
   );
+  // The disk of a node that stays down still decides which updates count as lost.
+  const crashes =
+    usage.restarts ||
+    topology.faults.some((fault) => "crash" in fault && topology.ownersOf(fault.crash).includes(system));
   const noDisk = topology.whyNoDisk(system);
   const usesTime = variants.some((options) => program.usesTimeOfDay?.(options));
   const clocks = Object.keys(valueAtPath(topology.scenario.written, [...path, "clocks"]) ?? {}).map(
@@ -99,7 +103,7 @@ function ofSystem(
       path,
       {
         "disk.sync": noDisk,
-        "disk.flush": noDisk || (settings.disk.flush !== undefined && !usage.restarts && "no node restarts"),
+        "disk.flush": noDisk || (settings.disk.flush !== undefined && !crashes && "no node crashes"),
         ...Object.fromEntries(clocks),
       },
     ],
