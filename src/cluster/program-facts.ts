@@ -35,6 +35,8 @@ export interface ProgramFacts<O = unknown> {
   readonly showsData?: true;
   /** True if it treats an update with the same key and value as an earlier one as a duplicate, and drops it. Default: false. */
   deduplicates?(options: O): boolean;
+  /** True if it keeps the write with the latest timestamp, and records the others in `discard` notes. Default: false. */
+  keepsLatestWrite?(options: O): boolean;
   /** False if it never syncs its disk with these options. Default: true if it has `onDisk`. */
   usesDisk?(options: O): boolean;
   /** True if its behavior depends on the reading of its wall clock, not only on intervals. Default: false. */

@@ -10,7 +10,7 @@ import {
   type UpdateCounts,
 } from "./pending-updates.ts";
 import type { Verdict } from "./scenario.ts";
-import { allDataBehind, frontsOf } from "./stores.ts";
+import { allDataBehind, frontsIn, frontsOf, reachedByEveryWrite } from "./stores.ts";
 
 /**
  * The outcome of the clients' updates in one store. An update is identified by its operation, key and value. Updates that share all
@@ -18,6 +18,8 @@ import { allDataBehind, frontsOf } from "./stores.ts";
  */
 export interface Delivery {
   readonly system: string;
+  /** False if every client's updates can bypass this store by design (`only: reads` or `share`), so that none counts as lost. */
+  readonly isRequired: boolean;
   /** Acknowledged, or applied in another store, but neither applied here nor still pending. */
   readonly lost: readonly Operation[];
   /** Applied more than once. */
@@ -51,8 +53,7 @@ export function deliveriesOf(
 ): readonly Delivery[] {
   const restarted = cluster.withAllRestarted();
   const stores = new Map<Node, { fronts: Set<string | undefined>; applied: AppliedUpdates | undefined }>();
-  const fronts = new Set(cluster.nodes.flatMap(({ isReplica, spec }) => (isReplica ? [] : [spec.calls])));
-  for (const front of fronts)
+  for (const front of frontsIn(cluster))
     for (const members of allDataBehind(front, cluster)) {
       const first = members[0]!;
       if (!stores.has(first))
@@ -61,13 +62,16 @@ export function deliveriesOf(
     }
   const [frontOf, nameOf] = [frontsOf(cluster), operationNames(cluster)];
   const pendingByStore = pendingUpdates(restarted, operations);
-  return Array.from(stores).flatMap(([{ spec, program }, { fronts: own, applied }]) => {
+  return Array.from(stores).flatMap(([store, { fronts: own, applied }]) => {
     if (applied === undefined) return [];
+    const { spec, program } = store;
+    const required = Array.from(own).filter((front) => reachedByEveryWrite(front, cluster).has(store));
     const updates = operations.filter((one) => isUpdate(one) && own.has(frontOf(one)));
     const pending = pendingByStore.get(spec.group) ?? new Map<string, number>();
     const evidence = {
       applied,
       pending,
+      isDue: (update: Operation) => required.includes(frontOf(update)),
       coalesced: coalescedUpdates(
         cluster,
         notes,
@@ -78,14 +82,19 @@ export function deliveriesOf(
         .filter((other) => Array.from(other.fronts).some((front) => own.has(front)))
         .flatMap((other) => other.applied ?? []),
     };
-    return [{ system: spec.group ?? program.name, ...classify(groupByName(updates, nameOf), evidence) }];
+    return [
+      {
+        system: spec.group ?? program.name,
+        isRequired: required.length > 0,
+        ...classify(groupByName(updates, nameOf), evidence),
+      },
+    ];
   });
 }
 
 /** Returns the replicas of all stores with a log that the clients' updates can reach. */
 export function loggingReplicas(cluster: Cluster): Node[] {
-  const fronts = new Set(cluster.nodes.flatMap(({ isReplica, spec }) => (isReplica ? [] : [spec.calls])));
-  return Array.from(fronts)
+  return frontsIn(cluster)
     .flatMap((front) => allDataBehind(front, cluster).flat())
     .filter(({ program }) => program.commands !== undefined);
 }
@@ -161,6 +170,8 @@ interface Evidence {
   readonly applied: AppliedUpdates;
   readonly pending: UpdateCounts;
   readonly coalesced: UpdateCounts;
+  /** Whether an update must be passed on to this store. */
+  readonly isDue: (update: Operation) => boolean;
   /** The logs of all stores that receive updates from the same clients. */
   readonly related: readonly AppliedUpdates[];
 }
@@ -177,8 +188,8 @@ interface Application {
 
 function classify(
   groups: ReadonlyMap<string, readonly Operation[]>,
-  { applied, pending, coalesced, related }: Evidence,
-): Omit<Delivery, "system"> {
+  { applied, pending, coalesced, related, isDue }: Evidence,
+): Omit<Delivery, "system" | "isRequired"> {
   const results = Array.from(groups, ([name, all]) => {
     // A rejected update cannot account for a log entry, unless nothing else can.
     const accepted = all.filter(({ type, error }) => type !== "fail" || error === undefined);
@@ -186,16 +197,18 @@ function classify(
     const entries = applied.get(name) ?? [];
     const positions = entries.filter(({ hasEffect }) => hasEffect).map(({ position }) => position);
     const pendingCount = pending.get(name) ?? 0;
-    const acknowledged = updates.filter(({ type }) => type === "ok").length;
+    const required = updates.filter(isDue);
+    const acknowledged = required.filter(({ type }) => type === "ok").length;
     const appliedAnywhere = Math.max(...related.map((log) => log.get(name)?.length ?? 0));
-    const due = Math.max(acknowledged, Math.min(updates.length, appliedAnywhere));
+    const optional = updates.length - required.length;
+    const due = Math.max(acknowledged, Math.min(required.length, appliedAnywhere - optional));
     // The number of these updates that must be in the log by now.
     const settled = Math.max(0, due - pendingCount - (coalesced.get(name) ?? 0));
     // The number of entries with an effect that must come from different updates.
     const distinct = Math.max(1, settled - (entries.length - positions.length));
     const isAmbiguous = positions.length > distinct && positions.length <= updates.length;
     return {
-      lost: updates.slice(entries.length, settled),
+      lost: required.slice(entries.length, settled),
       open: updates.slice(entries.length, entries.length + pendingCount),
       doubled: updates.slice(0, Math.max(0, positions.length - updates.length)),
       ambiguous: isAmbiguous ? updates : [],
@@ -262,7 +275,7 @@ export const DELIVERY_CHECKS: Readonly<
   >
 > = {
   delivered: {
-    says: "Every update that was acknowledged, or took effect anywhere, has taken effect in every log behind the system that clients call, or is still in flight, queued or on the disk of a crashed node.",
+    says: "Every update that was acknowledged, or took effect anywhere, has taken effect in every log behind the system that clients call, or is still in flight, queued or on the disk of a crashed node. Stores behind a call with `only: reads` or `share` are left out.",
     breaks: "lost",
     words: "never reached",
   },
@@ -286,12 +299,18 @@ function waitingWords(deliveries: readonly Delivery[]): string {
 /** The verdict of one of these checks, with the first update that breaks it. `down` describes a store that cannot be inspected. */
 export function judgeDelivery(
   name: string,
-  deliveries: readonly Delivery[],
+  all: readonly Delivery[],
   down?: string,
 ): { readonly verdict: Verdict; readonly why: string; readonly witness?: readonly number[] } {
   const { breaks, words } = DELIVERY_CHECKS[name]!;
-  if (deliveries.length === 0)
+  if (all.length === 0)
     return { verdict: "unknown", why: "no system that is up has a log of what took effect" };
+  const deliveries = all.filter(({ isRequired }) => isRequired || breaks !== "lost");
+  if (deliveries.length === 0)
+    return {
+      verdict: "unknown",
+      why: down ?? "no store with a log must receive every update, because of `only: reads` or `share`",
+    };
   const broken = deliveries.find((delivery) => delivery[breaks].length > 0);
   if (broken === undefined && down !== undefined) return { verdict: "unknown", why: down };
   const [ambiguous] = breaks === "lost" ? [] : deliveries.flatMap((delivery) => delivery.ambiguous);
@@ -308,13 +327,13 @@ export function judgeDelivery(
   const offenders = broken[breaks];
   const [first] = offenders;
   const shown = offenders.slice(0, 3).map(({ key = "", input }) => `${key} = ${valueText(input)}`);
-  const all =
+  const list =
     offenders.length > shown.length
       ? `${shown.join(", ")} and ${offenders.length - shown.length} more`
       : shown.join(", ");
   return {
     verdict: "invalid",
-    why: `${all} ${words} ${broken.system}`,
+    why: `${list} ${words} ${broken.system}`,
     witness: [first!.invokeEntry, first!.completeEntry].filter((entry) => entry >= 0),
   };
 }

@@ -95,11 +95,10 @@ export function allDataBehind(group: string | undefined, { nodes }: Nodes): read
 /** Returns true if `share` or `only` lets a write of some of the clients bypass every store, so that a missing write is not a lost one. */
 export function hasUnstoredWrites({ nodes }: Nodes, clients?: ReadonlySet<NodeId>): boolean {
   const fronts = calledSystems({ nodes: nodes.filter(({ id }) => clients?.has(id) !== false) });
-  const isMandatory = ({ only, share = 1 }: SystemCall): boolean => only !== "reads" && share === 1;
   return Array.from(fronts).some(
     (front) =>
       systemsBehind(front, nodes, keepsData).some(keepsData) &&
-      ![membersOf(front, nodes), ...systemsBehind(front, nodes, keepsData, isMandatory)].some(keepsData),
+      !Array.from(reachedByEveryWrite(front, { nodes })).some((node) => keepsData([node])),
   );
 }
 
@@ -110,6 +109,23 @@ export function frontsReaching(system: string, cluster: Nodes): string[] {
       front === system ||
       systemsBehind(front, cluster.nodes, () => false).some(([first]) => first?.spec.group === system),
   );
+}
+
+/** Returns the replicas of the systems that every write to a system is passed on to, including its own. */
+export function reachedByEveryWrite(group: string | undefined, { nodes }: Nodes): ReadonlySet<Node> {
+  const isMandatory = ({ only, share = 1 }: SystemCall): boolean => only !== "reads" && share === 1;
+  return new Set([membersOf(group, nodes), ...systemsBehind(group, nodes, () => false, isMandatory)].flat());
+}
+
+/** Returns the systems that clients call; undefined stands for the only system of a run. */
+export function frontsIn({ nodes }: Nodes): (string | undefined)[] {
+  return Array.from(new Set(nodes.flatMap(({ isReplica, spec }) => (isReplica ? [] : [spec.calls]))));
+}
+
+/** Returns true if clients reach only services, balancers, caches, queues and streams, and no store. */
+export function hasNoStore(cluster: Cluster): boolean {
+  const called = calledReplicas(cluster);
+  return called.length > 0 && called.every(({ program }) => programs[program.name]?.isFlat === true);
 }
 
 function keepsData(members: readonly Node[]): boolean {

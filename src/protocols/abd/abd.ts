@@ -37,11 +37,10 @@ export const abd: Program<AbdState, AnyMessage, AbdOptions> = {
   notes: [],
   refuses: ["cas"],
   invariants,
-  ineffectiveOptions: ({ bug }, { replicas, hasReads }) => ({
-    bug:
-      (bug === "no-write-back" && !hasReads && "no client reads") ||
-      (bug === "minority-quorum" && replicas === 1 && "the system has only one node"),
-  }),
+  ineffectiveOptions: ({ bug }, { replicas, hasReads }) => {
+    const isAlone = replicas === 1 && "the system has only one node";
+    return { resend: isAlone, bug: bug === "no-write-back" ? !hasReads && "no client reads" : isAlone };
+  },
   assumptions: [
     "The client does not take part: the node that it asks coordinates for it, and keeps a copy itself.",
     "A register has no compare-and-set: that would be consensus (Herlihy 1991).",

@@ -48,7 +48,7 @@ function begin(state: AbdState, client: NodeId, request: ClientRequest, ctx: Con
   };
   state.calls.set(number, call);
   ask(number, call, ctx);
-  ctx.setTimer(RESEND, state.options.resendUs, number);
+  scheduleResend(state, number, call, ctx);
   if (hasQuorum(state, call, ctx)) onQueried(state, number, call, ctx);
 }
 
@@ -120,6 +120,12 @@ function ask(number: number, call: Call, ctx: Context): void {
   }
 }
 
+/** The same timer ends the operation after `giveUp`. */
+function scheduleResend({ options }: AbdState, number: number, call: Call, ctx: Context): void {
+  const remainingUs = call.sinceUs + options.giveUpUs - ctx.localTime();
+  ctx.setTimer(RESEND, Math.min(options.resendUs, remainingUs), number);
+}
+
 /** Messages may have been lost; and a client does not wait for ever. */
 export function onResend(state: AbdState, number: number, ctx: Context): void {
   const call = state.calls.get(number);
@@ -131,5 +137,5 @@ export function onResend(state: AbdState, number: number, ctx: Context): void {
   const isOwnCopySafe =
     call.phase === "query" || call.request.f === "read" || call.answered.includes(ctx.self);
   if (isOwnCopySafe) ask(number, call, ctx);
-  ctx.setTimer(RESEND, state.options.resendUs, number);
+  scheduleResend(state, number, call, ctx);
 }

@@ -24,10 +24,18 @@ export const causal: Program<CausalState, CausalMessage, CausalOptions> = {
   name: "causal",
   messages: MESSAGES,
   timers: ["digest", "patience"],
-  ineffectiveOptions: (_, { hasSessionTokens, replicas }) => ({
-    batch: replicas === 1 && "the system has only one node",
-    patience: !hasSessionTokens && "it requires clients with `session: token`",
-  }),
+  ineffectiveOptions: (_, { hasSessionTokens, replicas }) => {
+    const isAlone = replicas === 1 && "the system has only one node";
+    return {
+      dependencies: isAlone,
+      // Sessions with tokens stamp their own writes, so these can be concurrent at one node.
+      conflicts: !hasSessionTokens && isAlone,
+      interval: isAlone,
+      batch: isAlone,
+      patience: isAlone || (!hasSessionTokens && "it requires clients with `session: token`"),
+    };
+  },
+  keepsLatestWrite: ({ conflicts }) => conflicts === "lww",
   init: (options, ctx) => start(options, undefined, ctx),
   onRestart: (durable, ctx, options) => start(options, durable, ctx),
   onMessage,

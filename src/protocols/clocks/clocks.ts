@@ -55,6 +55,7 @@ export const clocks: Program<ClocksState, Tell, ClocksOptions> = {
   describe,
   describeMessage: ({ text }) => `stamped ${text}`,
   sizeBytes: ({ sizeBytes }) => 100 + sizeBytes,
+  ineffectiveOptions: (_, { replicas }) => ({ sends: replicas === 1 && "the system has only one node" }),
   notes: ["backwards", "stamp", "ordered", "concurrent"],
   moments: ["backwards"],
   invariants: [clockCondition, hybridBound],

@@ -55,9 +55,18 @@ export const multiLeader: Program<MultiLeaderState, AnyMessage, MultiLeaderOptio
     "A message of contents holds whole contents of the keys that changed, however large they are.",
   ],
   usesTimeOfDay: ({ data, clock }) => data === "lww-register" && clock !== "lamport",
-  ineffectiveOptions: ({ data }) => ({
-    clock: data !== "lww-register" && "it applies only to `data: lww-register`",
-  }),
+  keepsLatestWrite: ({ data }) => data === "lww-register",
+  ineffectiveOptions: ({ data, bug }, { replicas }) => {
+    const isAlone = replicas === 1 && "the system has only one node";
+    return {
+      clock: data !== "lww-register" && "it applies only to `data: lww-register`",
+      replication: isAlone,
+      maxSkew: isAlone,
+      interval: isAlone,
+      // Two writes at one node can have the same timestamp.
+      bug: bug !== "tie-by-arrival" && isAlone,
+    };
+  },
 };
 
 function onMessage(state: MultiLeaderState, from: NodeId, message: AnyMessage, ctx: Context): void {

@@ -62,14 +62,18 @@ export const multiPaxos: Program<PaxosState, AnyMessage, PaxosOptions> = {
     "Reads are commands in the log.",
     "A node that missed what was chosen learns of it with the next heartbeat, or with the next command where anyone proposes.",
   ],
-  ineffectiveOptions: ({ proposers, bug }, { restarts }) => {
+  ineffectiveOptions: ({ proposers, bug }, { replicas, restarts }) => {
+    const isAlone = replicas === 1 && "the system has only one node";
     const hasNoLeader = proposers === "anyone" && "it applies only to `proposers: distinguished`";
     return {
       initialLeader: hasNoLeader,
-      bug: bug === "forget-promise" && !restarts && "no node restarts",
-      heartbeat: hasNoLeader,
+      resend: isAlone,
+      bug:
+        (bug === "forget-promise" && !restarts && "no node restarts") ||
+        ((bug === "accept-anything" || !restarts) && isAlone),
+      heartbeat: hasNoLeader || isAlone,
       timeout: hasNoLeader,
-      backoff: proposers !== "anyone" && "it applies only to `proposers: anyone`",
+      backoff: (proposers !== "anyone" && "it applies only to `proposers: anyone`") || isAlone,
     };
   },
 };

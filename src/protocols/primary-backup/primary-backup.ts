@@ -76,17 +76,22 @@ export const primaryBackup: Program<PrimaryBackupState, AnyMessage, PrimaryBacku
     "Without fencing a backup obeys whichever primary it hears, and two primaries that hear each other keep the later epoch's log.",
     "A client does not compare epochs itself; the token of its session carries the latest one to the node that it asks.",
   ],
-  ineffectiveOptions: ({ mode, acks, fencing, bug }, { replicas, hasReads }) => {
+  ineffectiveOptions: ({ mode, acks, fencing, bug }, { replicas, hasReads, restarts }) => {
     const noBackup = replicas === 1 && "the system has only one node";
+    // A restarted primary waits for `failoverTimeout` before it takes over, even if it is the only node.
+    const alwaysPrimary = !restarts && noBackup;
     const noWait =
       (mode === "async" && "with `mode: async`, no write waits for a backup") ||
       (mode === "semi-sync" && acks === 0 && "with `acks: 0`, no write waits for a backup");
     return {
       mode: noBackup,
+      heartbeat: noBackup,
+      fencing: noBackup,
       failover: noBackup,
+      failoverTimeout: alwaysPrimary,
       acks: mode !== "semi-sync" && "it applies only to `mode: semi-sync`",
       unreachable: noBackup || noWait,
-      reads: !hasReads && "no client reads",
+      reads: alwaysPrimary || (!hasReads && "no client reads"),
       bug:
         noBackup ||
         (bug === "ack-before-backup" && noWait) ||

@@ -57,14 +57,18 @@ export const quorum: Program<QuorumState, AnyMessage, QuorumOptions> = {
     "A stand-in hands over a hint however old it is. Cassandra drops one that is older than tombstones live.",
     "The members of the cluster never change.",
   ],
+  keepsLatestWrite: ({ conflicts }) => conflicts === "lww",
   usesTimeOfDay: ({ versions }) => versions !== "lamport",
   ineffectiveOptions: ({ placement, hintedHandoff, sloppy, n }, { replicas, hasDeletes, hasReads }) => {
+    const isAlone = replicas === 1 && "the system has only one node";
     const noFallback =
       n === replicas && "every node is a replica of every key, so there is no fallback replica";
     return {
       r: !hasReads && "no client reads",
       readRepair: (!hasReads && "no client reads") || (n === 1 && !sloppy && "each key has only one replica"),
-      virtualNodes: placement !== "ring" && "it applies only to `placement: ring`",
+      placement: isAlone,
+      antiEntropy: isAlone,
+      virtualNodes: isAlone || (placement !== "ring" && "it applies only to `placement: ring`"),
       handoffInterval: !hintedHandoff && "it requires `hintedHandoff`",
       tombstones: !hasDeletes && "no client deletes a key",
       sloppy: noFallback,

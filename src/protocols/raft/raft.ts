@@ -68,17 +68,25 @@ export const raft: Program<RaftState, AnyMessage, RaftOptions> = {
     "A node decides by its own clock whether it still hears the leader. This clock may drift and be stepped.",
   ],
   usesTimeOfDay: ({ tickUs }) => tickUs !== undefined,
-  ineffectiveOptions: ({ reads, bug }, { hasConnections, hasReads, replicas, restarts }) => ({
-    // Leases also affect elections.
-    reads: reads !== "lease" && !hasReads && "no client reads",
-    maxBatch: replicas === 1 && "the system has only one node",
-    voteSync: replicas === 1 && "the system has only one node",
-    bug: bug === "forget-vote-on-restart" && !restarts && "no node restarts",
-    clockDriftBound: reads !== "lease" && "it applies only to `reads: lease`",
-    disconnectTimeout:
-      (!hasConnections && "it requires `network.connections`") ||
-      (reads === "lease" && "`reads: lease` ignores it"),
-  }),
+  ineffectiveOptions: ({ reads, bug }, { hasConnections, hasReads, replicas, restarts }) => {
+    const isAlone = replicas === 1 && "the system has only one node";
+    return {
+      // Leases also affect elections.
+      reads: reads !== "lease" && !hasReads && "no client reads",
+      heartbeat: isAlone,
+      checkQuorum: isAlone,
+      maxBatch: isAlone,
+      voteSync: isAlone,
+      bug:
+        (bug === "forget-vote-on-restart" && !restarts && "no node restarts") ||
+        ((bug !== "commit-old-term" || !restarts) && isAlone),
+      clockDriftBound: isAlone || (reads !== "lease" && "it applies only to `reads: lease`"),
+      disconnectTimeout:
+        isAlone ||
+        (!hasConnections && "it requires `network.connections`") ||
+        (reads === "lease" && "`reads: lease` ignores it"),
+    };
+  },
 };
 
 function onMessage(state: RaftState, from: NodeId, message: AnyMessage, ctx: Context): void {

@@ -157,6 +157,9 @@ export function adopt(state: SentinelState, primary: NodeId, configuration: numb
   state.primary = primary;
   state.configuration = configuration;
   state.failover = undefined;
+  // As in `sentinelResetMaster`: a failure of the new primary is handled without delay.
+  state.waitsUntilUs = 0;
+  for (const other of state.others) other.isDown = false;
   for (const one of state.watched) {
     one.primary = primary;
     one.roleSinceUs = ctx.localTime();

@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { duration, wholeNumber, type OptionProblem, type SystemCall } from "../../cluster/index.ts";
+import { positiveDuration, wholeNumber, type OptionProblem, type SystemCall } from "../../cluster/index.ts";
 
 export interface SentinelOptions {
   /** The system that is watched, by its key under `services`. */
@@ -18,15 +18,21 @@ export const sentinelOptions = z
       .min(1)
       .default("store")
       .describe("the system that it watches, by its key under `services`"),
-    downAfter: duration
+    downAfter: positiveDuration
       .prefault("30s")
-      .describe("down-after-milliseconds: silence after which a node counts as down"),
+      .describe(
+        "down-after-milliseconds: time that a ping stays unanswered before a node counts as down. The next ping is sent 1 s after a reply, or after this time if it is shorter",
+      ),
     quorum: wholeNumber(1)
       .optional()
-      .describe("watchers that must agree that the primary is down; a majority unless given"),
-    failoverTimeout: duration
+      .describe(
+        "watchers that must agree that the primary is down; a majority unless given. A failover also needs the votes of a majority",
+      ),
+    failoverTimeout: positiveDuration
       .prefault("180s")
-      .describe("failover-timeout: limit of a failover; the next attempt begins after twice this time"),
+      .describe(
+        "failover-timeout: limit of a failover; after a failed attempt, the next one begins twice this time after its start",
+      ),
   })
   .transform(({ downAfter, failoverTimeout, ...rest }): SentinelOptions => ({
     downAfterUs: downAfter,

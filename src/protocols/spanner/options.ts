@@ -34,7 +34,11 @@ export const spannerOptions = z
       .describe(
         "node that holds a key: letter, by the key's last character (x y z are n1 n2 n3 of three); hash, by its hash",
       ),
-    timeout: duration.prefault("1s").describe("time after which an undecided transaction is aborted"),
+    timeout: duration
+      .prefault("1s")
+      .describe(
+        "time after which an undecided read-write transaction is aborted, and an unfinished read-only one is dropped without a response",
+      ),
     inquiry: positiveDuration
       .prefault("100ms")
       .describe(

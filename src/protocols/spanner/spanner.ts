@@ -70,6 +70,16 @@ export const spanner: Program<SpannerState, AnyMessage, SpannerOptions> = {
     "Versions older than 10 s are dropped, the log is never cut, and client sessions never expire.",
   ],
   usesTimeOfDay: () => true,
+  ineffectiveOptions: ({ bug }, { replicas, restarts, hasReads }) => {
+    const isAlone = replicas === 1 && "the system has only one node";
+    return {
+      placement: isAlone,
+      inquiry: isAlone,
+      bug:
+        (bug === "forget-prepared" && !restarts && "no node restarts") ||
+        (bug === "read-past-prepared" && !hasReads && "no client reads"),
+    };
+  },
 };
 
 function drainInbox(state: SpannerState, ctx: Context): void {

@@ -1,9 +1,9 @@
 import type { Context, NodeId } from "../../cluster/index.ts";
 import { managersOf, PHASE_CELL, type Outcome, type TwoPhaseState } from "./state.ts";
 
-/** TMRcvPrepared: a vote counts until the decision. */
+/** TMRcvPrepared: a vote counts once, until the decision. */
 export function onPrepared(state: TwoPhaseState, from: NodeId, ctx: Context): void {
-  if (state.phase !== "working") return;
+  if (state.phase !== "working" || state.prepared.includes(from)) return;
   state.prepared = managersOf(ctx).filter((id) => id === from || state.prepared.includes(id));
   if (state.prepared.length === managersOf(ctx).length) ctx.setTimer("decide", state.options.decide);
 }

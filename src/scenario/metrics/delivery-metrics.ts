@@ -8,7 +8,7 @@ export const deliveryMetrics: readonly Metric[] = [
   count(
     "updates lost",
     "lost",
-    "Updates that were acknowledged, or took effect elsewhere, but were never applied. Updates that are in flight, queued or on the disk of a crashed node are not lost.",
+    "Updates that were acknowledged, or took effect elsewhere, but were never applied. Updates that are in flight, queued or on the disk of a crashed node are not lost. Stores behind a call with `only: reads` or `share` are left out.",
   ),
   count("updates doubled", "doubled", "Updates that took effect more than once."),
   count(
@@ -36,7 +36,8 @@ function count(
         cluster.nodes.filter(({ id }) => replicas?.has(id) !== false).map(({ spec }) => spec.group),
       );
       const found = deliveriesOf(cluster, all.notes, all.operations).filter(
-        ({ system }) => counted.has(system) || counted.has(undefined),
+        ({ system, isRequired }) =>
+          (counted.has(system) || counted.has(undefined)) && (isRequired || what !== "lost"),
       );
       return found.length === 0 ? null : found.reduce((sum, delivery) => sum + delivery[what].length, 0);
     },

@@ -2,7 +2,7 @@ import type { Node, Note } from "../../cluster/index.ts";
 import type { Operation } from "../../history/index.ts";
 import { acknowledgedAt, appliedUpdates, groupByName, isUpdate, type AppliedUpdates } from "../delivery.ts";
 import { coalescedUpdates, operationNames, pendingUpdates, updateName } from "../pending-updates.ts";
-import { calledReplicas, dataOf, frontsOf, keyNames } from "../stores.ts";
+import { calledReplicas, dataOf, frontsIn, frontsOf, keyNames } from "../stores.ts";
 import { unknownIfDown, unknownIfSkipped } from "./down-stores.ts";
 import type { RunView } from "./metric.ts";
 
@@ -21,7 +21,7 @@ const missingUpdates = unknownIfDown(storesOfClients, {
     const whole = { ...view, ...view.whole };
     const called = storesOfClients(view);
     const unlogged = findUnlogged(whole, called);
-    const isStamped = called.some(({ program }) => program.notes?.includes("discard"));
+    const isStamped = called.some(({ program, spec }) => program.keepsLatestWrite?.(spec.options));
     if (unlogged === undefined && !isStamped) return null;
     const found = new Set([...(unlogged ?? []), ...(isStamped ? findLosers(whole) : [])]);
     return view.operations.filter((operation) => found.has(operation)).length;
@@ -51,7 +51,7 @@ function findUnlogged(
     if (applied !== undefined) logs.set(store, applied);
   }
   if (logs.size === 0) return undefined;
-  const fronts = new Set(cluster.nodes.flatMap(({ isReplica, spec }) => (isReplica ? [] : [spec.calls])));
+  const fronts = new Set(frontsIn(cluster));
   for (const front of fronts)
     if (!dataOf(front, cluster).every(({ spec }) => logs.has(spec.group))) fronts.delete(front);
   const pending = pendingUpdates(restarted, operations);

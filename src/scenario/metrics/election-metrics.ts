@@ -60,10 +60,10 @@ export const electionMetrics: readonly Metric[] = [
   {
     name: "max-term",
     unit: "",
-    says: "The latest term that any node was in; 0 before there was one.",
+    says: "The latest term that any node was in; 0 before there was one. None for programs without leaders.",
     hasWindow: true,
     scope: "replicas",
-    compute: latestTerm,
+    compute: (view) => max(systemViews(view, hasLeader).map(latestTerm)),
   },
   {
     name: "term-rise",

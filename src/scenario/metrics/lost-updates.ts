@@ -3,7 +3,7 @@ import { valueText, type Operation, type Value } from "../../history/index.ts";
 import { copiesOf, copiesWith, type Copy } from "../copies.ts";
 import { groupByName, isUpdate } from "../delivery.ts";
 import { operationNames, pendingUpdates, updateName } from "../pending-updates.ts";
-import { calledReplicas, keyNames } from "../stores.ts";
+import { calledReplicas, frontsIn, keyNames, reachedByEveryWrite } from "../stores.ts";
 import { unknownIfDown, unknownIfSkipped } from "./down-stores.ts";
 import { groupByKey } from "./group-by-key.ts";
 import type { RunView } from "./metric.ts";
@@ -21,12 +21,16 @@ const missingUpdates = unknownIfDown(({ cluster }) => calledReplicas(cluster), {
     "that nobody tried to remove, and that no replica holds. Counters: how much the greatest replica lacks of what was " +
     "acknowledged, every unanswered subtraction taken for done. Texts: inserted characters that no replica holds and no " +
     "deletion was answered with, less those that unanswered deletions may have taken. What a store takes away twice when " +
-    "it is asked twice counts as gone. Updates that are still in flight or queued in front of the store, or that a running replica has logged but not yet applied, do not count. None where no replica says what it holds.",
+    "it is asked twice counts as gone. Updates that are still in flight or queued in front of the store, or that a running replica has logged but not yet applied, do not count. None for transactions, and where no replica says what it holds.",
   hasWindow: false,
   needsHistory: true,
   compute({ cluster, operations, kindOf }) {
     const copies = copiesOf(cluster);
-    if (copies.length === 0) return null;
+    if (copies.length === 0 || operations.some(({ f }) => f === "txn")) return null;
+    // A store that receives only reads says nothing about the writes.
+    const written = frontsIn(cluster).map((front) => reachedByEveryWrite(front, cluster));
+    const isWritten = ({ id }: Copy): boolean => written.some((nodes) => nodes.has(cluster.nodes[id]!));
+    if (written.length > 0 && !copies.some(isWritten)) return null;
     const all = operations.filter((operation) => isUpdate(operation) && operation.type !== "fail");
     const pending = findPending(cluster, copies, all);
     const unapplied = findUnapplied(cluster, copies);

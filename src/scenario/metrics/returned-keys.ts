@@ -1,17 +1,19 @@
 import { groupByKey } from "./group-by-key.ts";
 import type { Metric } from "./metric.ts";
-import { findStale } from "./stale-reads.ts";
+import { findStale, staleReads } from "./stale-reads.ts";
 
 export const returnedKeys: Metric = {
   name: "returned-keys",
   unit: "",
   says:
     "Keys that were read with an old value after they had been deleted: the deletion began after that value's write was " +
-    "answered, and was itself answered before the read began.",
+    "answered, and was itself answered before the read began. None if `stale-reads` is none.",
   hasWindow: true,
   needsHistory: true,
   scope: "clients",
-  compute({ operations, whole }) {
+  compute(view) {
+    if (staleReads.compute(view) === null) return null;
+    const { operations, whole } = view;
     const counted = new Set(operations);
     return groupByKey(whole?.operations ?? operations).filter((group) =>
       findStale(group, ({ f, input }) => f === "write" && input === null).some(

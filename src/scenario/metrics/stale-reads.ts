@@ -11,14 +11,14 @@ export const staleReads: Metric = {
   says:
     "Reads that returned a value although another value's write had begun after that value's write was answered, and was " +
     "itself answered before the read began: certainly an old value. Reads that may be old are not counted. None if no read returned " +
-    "the value of a single write, as with sets, counters, texts and siblings.",
+    "the value of a single write, as with sets, counters, texts, siblings, transactions and services without a store.",
   hasWindow: true,
   needsHistory: true,
   scope: "clients",
   compute(view) {
     const reads = measureWindow(view);
-    if (reads.length === 0 && view.operations.some(({ f, type }) => f === "read" && type === "ok"))
-      return null;
+    const hasRead = ({ f, type }: Operation): boolean => (f === "read" || f === "txn") && type === "ok";
+    if (reads.length === 0 && view.operations.some(hasRead)) return null;
     return reads.filter(({ versions }) => versions > 0).length;
   },
 };

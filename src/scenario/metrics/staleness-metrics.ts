@@ -1,7 +1,7 @@
 import { measureStaleness, type Staleness } from "../../checkers/index.ts";
 import type { Operation } from "../../history/index.ts";
 import { valueAt } from "../../base/index.ts";
-import { clientsOfStores } from "../stores.ts";
+import { clientsOfStores, hasNoStore } from "../stores.ts";
 import type { Metric, RunView } from "./metric.ts";
 import { summarize } from "./summary-statistics.ts";
 
@@ -59,6 +59,7 @@ const MERGED_UPDATES: ReadonlySet<string> = new Set(["add", "remove", "insert", 
 function measureOnce({ cluster, operations }: RunView): readonly Staleness[] {
   const known = measured.get(operations);
   if (known !== undefined) return known;
+  if (hasNoStore(cluster)) return [];
   const clients = clientsOfStores(cluster);
   const areAll = cluster.nodes.every(({ id, isReplica }) => isReplica || clients.has(id));
   const merged = new Set(operations.filter(({ f }) => MERGED_UPDATES.has(f)).map(({ key }) => key));

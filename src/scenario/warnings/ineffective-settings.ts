@@ -61,7 +61,8 @@ export function ineffectiveSettings(topology: Topology, addsFaults: boolean): st
 
 /** True for a value that is absent or switches its feature off, so that no effect is expected. */
 function isNeutral(option: string, value: unknown): boolean {
-  if (value === false) return option !== "holds";
+  // These are true by default.
+  if (value === false) return !["holds", "dependencies", "fencing"].includes(option);
   if (value === 0) return option !== "priority";
   return value === undefined || (typeof value === "string" && /^(0+(\.0*)?[a-z%]*|none)$/.test(value));
 }

@@ -97,6 +97,28 @@ describe("Sentinels", () => {
     }
   });
 
+  // sentinelResetMaster in sentinel.c clears failover_start_time.
+  it("fail over again without waiting if the new primary also fails", () => {
+    const run = runOf("[{ at: 2s, crash: store1 }, { at: 10s, crash: store2 }]", {
+      store: "nodes: 3",
+      clients: "until: 1s",
+    });
+    expect(rolesOf(run)).toEqual(["down", "down", "primary"]);
+  });
+
+  it("do not count reports about the old primary toward the quorum for the new one", () => {
+    const faults = "[{ at: 2s, crash: store1 }, { at: 5500ms, cut: [sentinel1, store2] }]";
+    expect(rolesOf(runOf(faults, { store: "nodes: 3", clients: "until: 1s" }))).toEqual([
+      "down",
+      "primary",
+      "replica",
+    ]);
+  });
+
+  it("reject a failover timeout of 0, as Redis does", () => {
+    expect(() => runOf("[]", { sentinel: ", failoverTimeout: 0s" })).toThrow(/test\.yaml:6/);
+  });
+
   it("choose the replica with most data", () => {
     const faults = "[{ at: 1s, isolate: store2, for: 3500ms }, { at: 4s, crash: store1 }]";
     expect(rolesOf(runOf(faults, { store: "nodes: 3" }))).toEqual(["down", "replica", "primary"]);

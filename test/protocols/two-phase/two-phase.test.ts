@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { open, resultOf } from "../../scenario/open.ts";
 import { runCluster } from "../cluster-of.ts";
 
 // Gray & Lamport, "Consensus on Transaction Commit", 2006, §3.
@@ -22,4 +23,16 @@ it("aborts at every node when one resource manager gives up before it is prepare
 it("aborts when the transaction manager has waited too long for a vote", () => {
   expect(phasesOf({ work: "1s", patience: "3s", timeout: "100ms" })).toContain("aborted");
   expect(phasesOf({ work: "1s", patience: "3s", timeout: "100ms" })).not.toContain("committed");
+});
+
+it("does not postpone the decision when a restarted resource manager repeats its vote", () => {
+  const { claims } = resultOf(
+    open(`lightcone: 1
+title: T
+cluster: { program: two-phase, nodes: 3, options: { decide: 500ms } }
+faults: [{ at: 300ms, crash: n2, for: 50ms }]
+claims: [{ say: It decides, expect: count(decision) == 1 }]
+run: { until: 600ms }`),
+  );
+  expect(claims[0]!.verdict).toBe("valid");
 });
