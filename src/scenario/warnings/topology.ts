@@ -182,7 +182,8 @@ export class Topology {
   kindsOf(group: ClientGroup): readonly RequestKind[] {
     const operations = Array.from(this.operationsOf(group));
     // A workload without a `mix` has its own sequence of reads and writes.
-    const isMixed = settingsOf(group).mix === undefined || operations.includes("update");
+    const isMixed =
+      settingsOf(group).mix === undefined || operations.some((f) => f === "update" || f === "txn");
     return [
       ...(isMixed || operations.includes("read") ? (["reads"] as const) : []),
       ...(isMixed || operations.some((f) => f !== "read") ? (["writes"] as const) : []),
