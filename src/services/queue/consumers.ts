@@ -1,8 +1,8 @@
-import { enqueue } from "../../base/index.ts";
 import { createRequest, placeOf, sessionAt } from "../../calls/index.ts";
 import type { ClientReply, ClientRequest, Context, NodeId } from "../../cluster/index.ts";
 import { HEARTBEAT } from "../heartbeat.ts";
 import { endDelivery, expire } from "./failures.ts";
+import { releaseSlots } from "./free-slots.ts";
 import type { QueueState } from "./state.ts";
 
 /** A consumer that was not heard of is asked at this interval whether it is there, µs. */
@@ -61,7 +61,7 @@ function orphanDeliveries(state: QueueState, index: number, beforeUs: number, ct
     if (delivery?.consumer !== index || delivery.isOrphaned || delivery.sentUs >= beforeUs) return;
     if (state.options.acknowledges === "before") state.counts.lost++;
     delivery.isOrphaned = true;
-    enqueue(state.free, index);
+    releaseSlots(state, index, 1);
     if (!delivery.hasEnded) return;
     expire(state, delivery, ctx);
     // Its loss is certain and has been counted.
@@ -87,10 +87,11 @@ export function onThere(state: QueueState, { session, value }: ClientReply, ctx:
 }
 
 /** Lets a consumer receive messages again. */
-export function resume({ consumers, free }: QueueState, index: number): void {
-  const consumer = consumers[index]!;
+export function resume(state: QueueState, index: number): void {
+  const consumer = state.consumers[index]!;
   consumer.isLost = false;
-  for (; consumer.withheld > 0; consumer.withheld--) enqueue(free, index);
+  releaseSlots(state, index, consumer.withheld);
+  consumer.withheld = 0;
 }
 
 /** Backoff while a store has no leader, with the defaults of a client. */

@@ -1,9 +1,9 @@
-import { dequeue, fifoLength } from "../../base/index.ts";
 import { createRequest, placeOf, sessionAt } from "../../calls/index.ts";
 import type { ClientReply, ClientRequest, Context, Cooldown, NodeId } from "../../cluster/index.ts";
 import { putIn } from "../places.ts";
 import { CHECK_US, doubt, endAll, findLeader } from "./consumers.ts";
 import { endDelivery, expire, putBackOrBury } from "./failures.ts";
+import { nextConsumer, takeSlot } from "./free-slots.ts";
 import { putBack, remove, removeWaiting, takeReady } from "./messages.ts";
 import type { Delivery, QueueState } from "./state.ts";
 
@@ -15,22 +15,14 @@ const FURTHER_LEASES = 3;
 
 /** Sends messages as long as there are any and somebody is free. To be called after whatever may have changed that. */
 export function deliver(state: QueueState, ctx: Context): void {
-  while (state.ready.length > 0 && isAnyFree(state)) {
+  while (state.ready.length > 0) {
+    const consumer = nextConsumer(state);
+    if (consumer === undefined) return;
     const place = takeReady(state, ctx);
     if (place === undefined) return;
-    send(state, place, dequeue(state.free)!, ctx);
+    takeSlot(state);
+    send(state, place, consumer, ctx);
   }
-}
-
-/** Takes lost consumers from the front of those that are free. */
-function isAnyFree({ free, consumers }: QueueState): boolean {
-  while (fifoLength(free) > 0) {
-    const consumer = consumers[free.items[free.head]!]!;
-    if (!consumer.isLost) return true;
-    dequeue(free);
-    consumer.withheld++;
-  }
-  return false;
 }
 
 function send(state: QueueState, place: number, consumer: number, ctx: Context): void {

@@ -1,7 +1,7 @@
-import { enqueue } from "../../base/index.ts";
 import type { Context } from "../../cluster/index.ts";
 import { takeOut } from "../places.ts";
 import { bury } from "./dead-letters.ts";
+import { releaseSlots } from "./free-slots.ts";
 import { putBack } from "./messages.ts";
 import type { Delivery, QueueState } from "./state.ts";
 
@@ -10,7 +10,7 @@ export function endDelivery(state: QueueState, place: number, ctx: Context): voi
   ctx.cancelTimer("lease", place);
   ctx.cancelTimer("probe", place);
   const { consumer, isOrphaned } = takeOut(state.deliveries, place);
-  if (!isOrphaned) enqueue(state.free, consumer);
+  if (!isOrphaned) releaseSlots(state, consumer, 1);
 }
 
 /** Its time is over, or its consumer is gone. */

@@ -2,6 +2,7 @@ import { createFifo, type Fifo } from "../../base/index.ts";
 import type { ClientRequest, Context, NodeId, Operation, SyncedSteps } from "../../cluster/index.ts";
 import { callsBefore } from "../../calls/index.ts";
 import { createPlaces, type Places } from "../places.ts";
+import { createFreeSlots, type FreeSlots } from "./free-slots.ts";
 import type { Stored } from "./messages.ts";
 import { completeQueue, type QueueOptions, type WrittenQueue } from "./options.ts";
 
@@ -23,8 +24,7 @@ export interface QueueState extends SyncedSteps<Sender> {
   /** The message index of each delivery that expired without a response, by delivery id. A late response may still acknowledge it. */
   readonly unanswered: Map<number, number>;
   readonly consumers: readonly Consumer[];
-  /** Consumers by place, one entry for each further message that they can take; entries of lost ones are passed over. */
-  readonly free: Fifo<number>;
+  readonly free: FreeSlots;
   /** Senders that wait until there is room. */
   readonly blocked: Fifo<Sender>;
   /** Messages of the deduplication window: their places, the oldest first, and their names. */
@@ -110,7 +110,7 @@ export interface Consumer {
   isSilent: boolean;
   /** Earliest time of its next probe. */
   nextProbeUs: number;
-  /** Its entries of `free` that were passed over meanwhile. */
+  /** The number of its free slots that were skipped while it was lost. */
   withheld: number;
   /** For a store with a leader: consecutive failures to reach the leader. */
   misses: number;
@@ -120,8 +120,6 @@ export function createQueueState(written: WrittenQueue, ctx: Context): QueueStat
   const options = completeQueue(written);
   const nodes = ctx.resolve(options.calls);
   const consumers = (ctx.hasRoles(options.calls) ? nodes.slice(0, 1) : nodes).map(createConsumer);
-  const free = createFifo<number>();
-  for (let turn = 0; turn < options.prefetch; turn++) free.items.push(...consumers.keys());
   return {
     options,
     unsynced: [],
@@ -135,7 +133,7 @@ export function createQueueState(written: WrittenQueue, ctx: Context): QueueStat
     deliveries: createPlaces(),
     unanswered: new Map(),
     consumers,
-    free,
+    free: createFreeSlots(),
     blocked: createFifo(),
     known: createPlaces(),
     window: createFifo(),

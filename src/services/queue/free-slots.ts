@@ -1,0 +1,43 @@
+import { createFifo, dequeue, enqueue, type Fifo } from "../../base/index.ts";
+import type { QueueState } from "./state.ts";
+
+/**
+ * The free prefetch slots of all consumers, in the order in which they will be used. Slots that are released together share one entry,
+ * so the cost of suspending and resuming a consumer does not depend on `prefetch`. Plain data.
+ */
+export interface FreeSlots {
+  /** The number of slots that have left their initial order. The others come first, and belong to the consumers in turn. */
+  taken: number;
+  readonly released: Fifo<{ readonly consumer: number; count: number }>;
+}
+
+export function createFreeSlots(): FreeSlots {
+  return { taken: 0, released: createFifo() };
+}
+
+export function releaseSlots({ free }: QueueState, consumer: number, count: number): void {
+  if (count > 0) enqueue(free.released, { consumer, count });
+}
+
+/** Returns the consumer of the first free slot, or undefined if there is none. Slots of lost consumers before it are withheld. */
+export function nextConsumer({ free, consumers, options }: QueueState): number | undefined {
+  for (; free.taken < options.prefetch * consumers.length; free.taken++) {
+    const index = free.taken % consumers.length;
+    if (!consumers[index]!.isLost) return index;
+    consumers[index]!.withheld++;
+  }
+  const { released } = free;
+  for (; released.head < released.items.length; dequeue(released)) {
+    const { consumer, count } = released.items[released.head]!;
+    if (!consumers[consumer]!.isLost) return consumer;
+    consumers[consumer]!.withheld += count;
+  }
+  return undefined;
+}
+
+/** Takes the slot that `nextConsumer` has found. */
+export function takeSlot({ free, consumers, options }: QueueState): void {
+  const { released } = free;
+  if (free.taken < options.prefetch * consumers.length) free.taken++;
+  else if (--released.items[released.head]!.count === 0) dequeue(released);
+}
