@@ -21,6 +21,7 @@ export {
   findDrainingBurst,
   findFillingCache,
   findGrowingBacklog,
+  findLargeBacklog,
   formatSystem,
   findStandingBacklog,
 } from "./recovery/backlogs.ts";

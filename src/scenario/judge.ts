@@ -17,7 +17,7 @@ import { costValue } from "./metrics/objective-value.ts";
 import { recoveryOfView } from "./metrics/recovery.ts";
 import { outcomesOfRun } from "./metrics/operation-metrics.ts";
 import { countOverdue } from "./metrics/overdue.ts";
-import { discardsOf, growingBacklog, pendingReaction } from "./metrics/recovery-evidence.ts";
+import { discardsOf, growingBacklog, largeBacklog, pendingReaction } from "./metrics/recovery-evidence.ts";
 import { runChecks } from "./run-check.ts";
 import { worstVerdict, type Scenario, type Verdict } from "./scenario.ts";
 import { findSkippedChecks } from "./skipped-checks.ts";
@@ -149,6 +149,7 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
     recovery,
     overdue: countsOverdue && hasInFlight ? countOverdue(view) : undefined,
     growingBacklog: pending === undefined ? growth : `${growth!}, but ${pending}`,
+    largeBacklog: done && growth === undefined ? largeBacklog(cluster) : undefined,
     lostUpdates: countsLoss ? (lost ?? lostUpdates.compute(view) ?? undefined) : undefined,
     lossKind: lost !== null ? "discarded" : countsLoss && hasSizedUpdates(view) ? "amount" : "updates",
     whyLossIsUnknown: hasAcknowledged && lost === null ? discarded.whyUnknown!(view) : undefined,

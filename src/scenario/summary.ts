@@ -37,6 +37,8 @@ interface RunFacts {
   readonly mismatches?: number;
   /** Describes a backlog that is still growing at the end of a run that has no recovery verdict. */
   readonly growingBacklog?: string | undefined;
+  /** Describes a large backlog that remains at the end, unless `growingBacklog` is given. */
+  readonly largeBacklog?: string | undefined;
   readonly discards?: readonly Discards[];
   /** For each store with a log, the number of updates that it applied more than once. */
   readonly duplicates?: readonly SystemCount[];
@@ -77,6 +79,10 @@ export function summarizeRun(facts: RunFacts): Summary {
     facts.stoppedEarly === undefined
       ? undefined
       : { status: "unknown", title: "Stopped early", detail: facts.stoppedEarly };
+  const backlog: Conclusion | undefined =
+    facts.largeBacklog === undefined || (facts.undelivered ?? 0) > 0
+      ? undefined
+      : { status: "degraded", title: "Large backlog remains at the end", detail: facts.largeBacklog };
   const having = (status: Conclusion["status"], one: Conclusion | undefined): Conclusion | undefined =>
     one?.status === status ? one : undefined;
   const isHealthy = requests === undefined || requests.status === "ok" || recovery?.status === "ok";
@@ -97,9 +103,12 @@ export function summarizeRun(facts: RunFacts): Summary {
         },
     concludeDiscards(facts),
     concludeUndelivered(facts),
+    // A large backlog precedes all good news, but not the failures that it causes. A bad recovery verdict replaces it.
+    isHealthy && (recovery?.status ?? "ok") === "ok" ? backlog : undefined,
     checksLead ? checks : undefined,
     recovery,
     requests?.status === "ok" ? undefined : requests,
+    recovery === undefined ? backlog : undefined,
     concludeCounts(facts.duplicates ?? [], "update", "applied more than once"),
     requests,
     concludeRefusals(facts),

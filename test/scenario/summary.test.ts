@@ -341,6 +341,24 @@ run: { until: 5s }`);
     expect(run(service("work: 6s, slots: 1000", "rate: 10/s, policy: {}")).summary.status).toBe("unknown");
   });
 
+  it.each(["program: queue, calls: w", "program: stream, partitions: 1, groups: { g: { calls: w } }"])(
+    "includes a large backlog that does not grow, with %s",
+    (settings) => {
+      const text = (until: string): string => `services: { q: { ${settings} }, w: { work: 100ms } }
+network: { latency: 0ms }
+clients:
+  burst: { calls: q, nodes: 200, script: [${Array.from({ length: 200 }, (_, index) => `{ at: 1ms, client: burst${index + 1}, write: [k, ${index}] }`).join(", ")}] }
+run: { until: ${until} }`;
+      // By 10.05 s, 100 of the 200 messages are done and one is being processed.
+      expect(run(text("10050ms")).summary).toMatchObject({
+        status: "degraded",
+        title: "Large backlog remains at the end",
+        detail: expect.stringMatching(/^the backlog of "q" is (99|100) at 10/),
+      });
+      expect(run(text("19s")).summary.status).toBe("ok");
+    },
+  );
+
   it("includes the growing backlog of an outbox", () => {
     const text = `services: { db: { program: single-node, nodes: 1, options: { publishes: v } }, v: { work: 100ms } }
 clients: { c: { calls: db, rate: 50/s, mix: { write: 1 } } }

@@ -29,6 +29,8 @@ const MIN_PINNED_FRACTION = 0.7;
 const SMALL_BOUND = 100;
 /** Without a baseline, a shorter backlog is not reported: a busy queue reaches this length by chance. */
 const MIN_REPORTED_BACKLOG = 50;
+/** At the end of a run, a backlog that amounts to less work than this is ordinary queueing, µs. */
+const MIN_REMAINING_US = 1_000_000;
 
 /** A single server with Poisson arrivals has requests waiting for this fraction of the time at a utilization of about 90%. */
 const MAX_WAITING_FRACTION = 0.75;
@@ -152,6 +154,30 @@ export function findGrowingBacklog(
     if (isStalled(lagLevel)) return describeLag(`"${name}"`, lagLevel);
   }
   return undefined;
+}
+
+/**
+ * Describes the largest backlog that remains at the end of a run, whatever its trend; undefined if there is none. A backlog counts if,
+ * throughout the last `MIN_REMAINING_US`, it exceeds both `MIN_REPORTED_BACKLOG` and the work that its system completes in that time.
+ */
+export function findLargeBacklog(
+  systems: readonly SystemEvidence[],
+  sampleTimesUs: readonly number[],
+): string | undefined {
+  const lastUs = sampleTimesUs.at(-1) ?? 0;
+  const from = sampleTimesUs.findLastIndex((timeUs) => timeUs <= lastUs - MIN_REMAINING_US);
+  if (from < 0) return undefined;
+  const [largest] = systems
+    .filter(({ backlog, completed }) => {
+      const work =
+        ((completed.at(-1)! - completed[from]!) * MIN_REMAINING_US) / (lastUs - sampleTimesUs[from]!);
+      return backlog.slice(from).every((length) => length > Math.max(MIN_REPORTED_BACKLOG, work));
+    })
+    .sort((one, other) => other.backlog.at(-1)! - one.backlog.at(-1)!);
+  return (
+    largest &&
+    `the backlog of ${formatSystem(largest)} is ${largest.backlog.at(-1)!} at ${formatTime(lastUs)}`
+  );
 }
 
 /** Describes a backlog that is rarely empty in the second half of the observation, and well above its baseline; undefined if there is none. */

@@ -18,6 +18,7 @@ import {
   findDrainingBurst,
   findFillingCache,
   findGrowingBacklog,
+  findLargeBacklog,
   KEEP_SENDING,
   normalSince,
   RunMetrics,
@@ -422,6 +423,11 @@ function requestLog({ observer, history, spec }: Cluster): RequestLog {
 export function growingBacklog(cluster: Cluster, names?: ReadonlySet<string>): string | undefined {
   const named = sampledSystems(cluster).filter(({ name }) => names?.has(name) !== false);
   return findGrowingBacklog(named, sampleTimes(cluster), cluster.spec.untilUs);
+}
+
+/** Describes a large backlog at the end of a finished run; undefined if there is none. */
+export function largeBacklog(cluster: Cluster): string | undefined {
+  return findLargeBacklog(sampledSystems(cluster), sampleTimes(cluster));
 }
 
 /** Describes a rate limit that is using up its burst allowance in the second half of a finished run; undefined if there is none. */
