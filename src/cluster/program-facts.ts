@@ -72,6 +72,10 @@ export interface Usage {
   readonly maxInFlight: number;
   /** One of its nodes may restart. */
   readonly restarts: boolean;
+  /** Its nodes may differ in their options. */
+  readonly hasNodeOptions: boolean;
+  /** One of its clocks has a negative offset or steps backward, so that it may read less than 0. */
+  readonly hasClockBehind: boolean;
   /** An `ask` fault sends it an operator's request. */
   readonly isOperated: boolean;
   /** Some link uses connections. */

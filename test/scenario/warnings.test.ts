@@ -68,7 +68,7 @@ run: { until: 1s }
   expect(warnings("s: { program: cache, calls: jobs }", "{ write: 1 }")).toEqual([]);
   expect(warnings("s: { calls: { to: jobs, only: writes } }")).toEqual([]);
   expect(warnings("s: { program: cache, calls: w, writes: behind }", "{ cas: 1 }")).toEqual([
-    expect.stringContaining('cas, which the program "cache" does not support'),
+    expect.stringContaining('cas, which the program "cache" does not support with `writes: behind`:'),
   ]);
   expect(warnings("s: { program: queue, calls: jobs }")).toEqual([
     expect.stringContaining('the program "queue" does not support: each one fails'),

@@ -70,9 +70,16 @@ export const spanner: Program<SpannerState, AnyMessage, SpannerOptions> = {
     "Versions older than 10 s are dropped, the log is never cut, and client sessions never expire.",
   ],
   usesTimeOfDay: () => true,
-  ineffectiveOptions: ({ bug }, { replicas, restarts, hasReads }) => {
+  ineffectiveOptions: (
+    { bug, commitWait },
+    { replicas, restarts, hasReads, hasNodeOptions, hasClockBehind },
+  ) => {
     const isAlone = replicas === 1 && "the system has only one node";
     return {
+      // A restarted shard promises a timestamp that depends on the uncertainty. A new shard starts at timestamp 0, which is not shifted.
+      uncertainty:
+        !(commitWait || restarts || hasNodeOptions || hasClockBehind) &&
+        "with `commitWait: false` and no restarts, it shifts all timestamps equally",
       placement: isAlone,
       inquiry: isAlone,
       bug:

@@ -37,7 +37,7 @@ export function ineffectiveSettings(topology: Topology, addsFaults: boolean): st
   const findings: Findings[] = [
     ...topology.systems.flatMap((system) => ofSystem(system, flows.get(system)!, topology, addsFaults)),
     ...topology.groups.map((group) => ofClients(group, topology)),
-    ...ofPolicies(topology, flows),
+    ...ofPolicies(topology, flows, addsFaults),
     ...ofNetwork(topology, addsFaults),
     ...ofChanges(topology, flows, addsFaults),
   ];
@@ -194,6 +194,10 @@ function usageOf(system: System, flows: readonly Flow[], topology: Topology, add
           ? isTarget(fault.restart)
           : "crash" in fault && fault.for !== undefined && isTarget(fault.crash),
       ),
+    hasNodeOptions: topology.optionsOf(system).length > 1,
+    hasClockBehind:
+      Object.values(system.settings.clocks).some(({ offset }) => offset < 0) ||
+      faults.some((fault) => "clock-step" in fault && fault.by < 0 && isTarget(fault["clock-step"])),
     isOperated: faults.some((fault) => "ask" in fault && isTarget(fault.ask)),
     hasConnections: linksOf(topology).some(([, link]) => link.connections !== undefined),
     // An exploration issues its own operations.
@@ -283,13 +287,18 @@ function ofClients(group: ClientGroup, topology: Topology): Findings {
 }
 
 /** A policy that several calls share is ineffective only where it is so for all of them. */
-function ofPolicies(topology: Topology, flows: ReadonlyMap<System, readonly Flow[]>): Findings[] {
+function ofPolicies(
+  topology: Topology,
+  flows: ReadonlyMap<System, readonly Flow[]>,
+  addsFaults: boolean,
+): Findings[] {
   const byPath = new Map<string, Findings>();
   for (const edge of topology.edges) {
     const { from, policy, policyAt } = edge;
     if (policy === undefined) continue;
-    const reasons = {
+    const reasons: Ineffective = {
       ...ofLayers(policy),
+      deadline: !addsFaults && whyNoDeadline(from, policy, topology),
       ...ofContext(edge, policy, isSystem(from) ? flows.get(from)! : [], topology),
     };
     const before = byPath.get(formatPath(policyAt))?.[1] ?? reasons;
@@ -299,10 +308,38 @@ function ofPolicies(topology: Topology, flows: ReadonlyMap<System, readonly Flow
   return Array.from(byPath.values());
 }
 
+/** Explains that every call ends before its deadline; false if one may not. A propagated deadline is that of the attempt if it is earlier. */
+function whyNoDeadline(caller: Owner, policy: CallPolicy, topology: Topology): string | false {
+  const { timeoutUs, grows, deadlineUs, hedge, room } = policy;
+  if (hasRetries(policy) || (room?.queue ?? 0) > 0 || topology.isChanged(caller, "policy")) return false;
+  const longestUs = timeoutUs * grows[0]! + (hedge === undefined ? 0 : (hedge.attempts - 1) * hedge.afterUs);
+  return (
+    deadlineUs > longestUs &&
+    !mayDelayTimers(caller, topology) &&
+    `${NEVER_APPLIES}without retries, \`timeout\` ends every call within ${formatDuration(longestUs)}`
+  );
+}
+
+/** True if a pause or a busy CPU may delay a timer of the owner, so that a timeout is handled only after the deadline. */
+function mayDelayTimers(owner: Owner, topology: Topology): boolean {
+  const usesCpu = isSystem(owner)
+    ? owner.settings.cpu !== 0
+    : topology.systems.some(({ settings }) => typeof settings.cpu !== "number");
+  const delayed = topology.faults.flatMap((fault) =>
+    "pause" in fault ? fault.pause : "slow-node" in fault ? fault["slow-node"] : [],
+  );
+  return (
+    usesCpu || topology.scenario.document.nemesis !== undefined || topology.ownersOf(delayed).includes(owner)
+  );
+}
+
+function hasRetries({ retry }: CallPolicy): boolean {
+  return retry !== undefined && retry.attempts !== 1 && retry.on.length > 0;
+}
+
 function ofLayers(policy: CallPolicy): Ineffective {
   const { timeoutUs, grows, retry, hedge, breaker, limit, room, outside, inside, timesQueue } = policy;
-  const noRetries =
-    (retry === undefined || retry.attempts === 1 || retry.on.length === 0) && "there are no retries";
+  const noRetries = !hasRetries(policy) && "there are no retries";
   const backoff = ["wait", "throttledWait", "factor", "upTo", "jitter", "extra", "onlySafe", "retryAfter"];
   const noWindow = breaker?.of !== "time" && "it applies only to a window of time";
   const isCount = breaker?.isShare === false && "it applies only if `opens` is a percentage";

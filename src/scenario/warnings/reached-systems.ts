@@ -36,8 +36,13 @@ function passesTo({ program, settings }: System, isRead: boolean): readonly stri
     .map(({ to }) => to);
 }
 
-/** The operations that a system always refuses. */
-export function refusedBy({ program, settings }: System): readonly string[] {
+/** The operations that a system always refuses, and the setting that causes this, if any. */
+export function refusedBy({ program, settings }: System): {
+  operations: readonly string[];
+  setting?: string;
+} {
   const isBehind = program.name === "cache" && (settings.options as PassingOn).writes === "behind";
-  return isBehind ? ["cas"] : (program.refuses ?? []);
+  return isBehind
+    ? { operations: ["cas"], setting: "writes: behind" }
+    : { operations: program.refuses ?? [] };
 }

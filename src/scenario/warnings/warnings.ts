@@ -159,12 +159,17 @@ function refusals(group: ClientGroup, topology: Topology): string[] {
   const asked = topology.systemNamed(group.calls);
   return [...topology.operationsOf(group)].flatMap((f) => {
     const refusers = (f === "update" ? ["read", "cas"] : [f]).flatMap((part) =>
-      [...reachedSystems(asked, part, topology.systems)].filter((system) => refusedBy(system).includes(part)),
+      [...reachedSystems(asked, part, topology.systems)].filter((system) =>
+        refusedBy(system).operations.includes(part),
+      ),
     );
-    return [...new Set(refusers)].map(({ name, program }) => {
+    return [...new Set(refusers)].map((system) => {
+      const { name, program } = system;
+      const { setting } = refusedBy(system);
+      const condition = setting === undefined ? "" : ` with \`${setting}\``;
       const [place, which] =
         name === asked.name ? ["", "each one"] : [` of "${name}"`, "each one that gets there"];
-      return `The workload asks for ${f}, which the program "${program.name}"${place} does not support: ${which} fails. Without ${f} in \`${group.path.join(".")}.mix\` there is none.`;
+      return `The workload asks for ${f}, which the program "${program.name}"${place} does not support${condition}: ${which} fails. Without ${f} in \`${group.path.join(".")}.mix\` there is none.`;
     });
   });
 }
