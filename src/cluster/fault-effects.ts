@@ -103,9 +103,13 @@ function startFault(cluster: Cluster, fault: Fault, id: number): Impact {
         perUs: fault.perUs / clients.length,
         overUs: fault.overUs,
       });
-      return impact.missed === undefined
-        ? impact
-        : { ...impact, missed: "these clients have no `rate` to change" };
+      if (clients.length === 0) return { ...impact, missed: "these clients have no `rate` to change" };
+      const haveFinished = clients.every(
+        ({ program, state, status }) => status !== "down" && program.hasFinished?.(state, cluster.nowUs),
+      );
+      return haveFinished
+        ? { ...impact, missed: "these clients have reached their `operations` or `until`" }
+        : impact;
     }
     case "change": {
       const nodes = resolveNodes(cluster, fault.nodes);

@@ -99,6 +99,10 @@ export class NodeContext implements Context {
   localTime(): number {
     const { unreadClockFaults } = this.#node;
     while (unreadClockFaults.length > 0) this.#cluster.recorder.unusedFaults.delete(unreadClockFaults.pop()!);
+    return this.intervalStart();
+  }
+
+  intervalStart(): number {
     return readClock(this.#node.clock, this.#cluster.nowUs);
   }
 

@@ -61,7 +61,7 @@ export interface NodeState {
   busyUntilUs: number;
   /** Outages by faults in force. */
   outages: Outage[];
-  /** Ids of the clock faults since the program last read its wall clock. */
+  /** Ids of the clock faults since the program last called `localTime`. */
   unreadClockFaults: number[];
   /** Events that wait for a paused node, in order. */
   backlog: WaitingEvent[];

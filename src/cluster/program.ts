@@ -83,6 +83,8 @@ export interface Program<S = unknown, M extends Message = Message, O = unknown>
   onReseed?(state: S, ctx: Context): void;
   /** A fault plan changes the rate at which this client begins operations, within `overUs`; undefined: to its own again. */
   onLoad?(state: S, load: Load | undefined, ctx: Context): void;
+  /** True if this client's workload starts no further operations, whatever its rate. */
+  hasFinished?(state: S, nowUs: number): boolean;
   /**
    * This node's own value of each key: its answer if no other node were asked. For the check that replicas agree in the
    * end, and for counting lost updates. A key that was never written is left out. Undefined for
@@ -189,6 +191,11 @@ export interface Context {
   drawUs(distribution: Distribution): number;
   /** This node's wall clock, µs: offset, drift and steps included. Protocols that depend on clocks must use this one. */
   localTime(): number;
+  /**
+   * Reads the wall clock to start an interval. The value may only be compared with a later `localTime()`, so this reading alone
+   * does not count as an effect of a clock fault.
+   */
+  intervalStart(): number;
   /**
    * An ideal monotonic clock for durations and measurements, µs. It has no offset, drift or steps, and it continues through
    * pauses and restarts. Do not compare readings of different nodes: real monotonic clocks have no common origin.

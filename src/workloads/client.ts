@@ -137,6 +137,7 @@ export function createClient(
     ...(workload.arrivals.kind === "open"
       ? { onLoad: (state, load, ctx) => client.onLoad(state, load, ctx) }
       : {}),
+    hasFinished: (state, nowUs) => client.hasFinished(state, nowUs),
     onReseed: (state, ctx) => client.onReseed(state, ctx),
     changes: ["policy"],
     onChange: (state, { policy }, ctx) =>
@@ -222,9 +223,13 @@ class Client {
     ctx.setTimer("renew", RENEW_US);
   }
 
+  hasFinished({ drawn, options, startUs }: ClientState, nowUs: number): boolean {
+    return drawn >= options.limit || nowUs - startUs >= this.#workload.untilUs;
+  }
+
   #onNext(state: ClientState, ctx: Context): void {
-    const { arrivals, untilUs } = this.#workload;
-    if (state.drawn >= state.options.limit || ctx.monotonicTime() - state.startUs >= untilUs) return;
+    const { arrivals } = this.#workload;
+    if (this.hasFinished(state, ctx.monotonicTime())) return;
     state.drawn++;
     const operation = this.#chooseOperation(state, ctx);
     const isReadOnly = this.#workload.choices.isReadOnly(operation);
@@ -274,9 +279,9 @@ class Client {
 
   /** Operations that it is to begin in a second at a time of its clock. */
   loadAt(state: ClientState, nowUs: number): number {
-    const { arrivals, fromUs, untilUs } = this.#workload;
+    const { arrivals, fromUs } = this.#workload;
     const sinceUs = nowUs - state.startUs;
-    if (arrivals.kind !== "open" || sinceUs < fromUs || sinceUs >= untilUs) return 0;
+    if (arrivals.kind !== "open" || sinceUs < fromUs || this.hasFinished(state, nowUs)) return 0;
     const changing = faultCurveOf(state) ?? arrivals.curve;
     return (changing === undefined ? 1 / meanOf(arrivals.gap) : rateAt(changing, sinceUs)) * 1e6;
   }

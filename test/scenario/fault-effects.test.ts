@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { createDigest, formatDigest, mixValue } from "../../src/base/index.ts";
+import { createDigest, formatDigest, mixValue, valuesOf } from "../../src/base/index.ts";
 import { createRun, parseScenario, warningsOf } from "../../src/scenario/index.ts";
 import { documentJsonSchema } from "../../src/scenario/json-schema.ts";
 import { programs } from "../../src/scenario/programs.ts";
@@ -93,6 +93,10 @@ function outcomeOf(scenarioData: object) {
   for (const { state } of run.cluster.nodes) mixValue(states, state);
   return {
     behavior: `${events.join()} ${formatDigest(states)}`,
+    observed: JSON.stringify([
+      events,
+      valuesOf(run.cluster.history).map((entry) => ({ ...entry, event: 0 })),
+    ]),
     isIdle: run.cluster.nowUs < 613_000,
     warnings: warningsOf(parsed.value).filter((text) => text.startsWith("`faults")),
     missed: run.result().missedFaults,
@@ -113,15 +117,17 @@ it("has an example of every kind of fault", () => {
 describe.each(Object.keys(programs))("a fault on %s", (program) => {
   it("changes the run if and only if it is not reported", () => {
     const base = baseOf(program);
-    const { behavior, isIdle } = outcomeOf(base)!;
+    const { behavior, observed, isIdle } = outcomeOf(base)!;
     const wrong = FAULTS.flatMap((fault) => {
       const outcome = outcomeOf({ ...base, faults: [{ at: "613ms", ...fault }] });
       // An input error is a report. A new seed is not reported if the run has no further random draws.
       if (outcome === undefined || (isIdle && "reseed" in fault)) return [];
       const isChanged = outcome.behavior !== behavior;
       const isReported = outcome.missed.length > 0;
+      // A clock step also changes stored start times of intervals, even if the node never compares them with anything.
+      const hasEffect = "clock-step" in fault ? outcome.observed !== observed : isChanged;
       const problems = [
-        isChanged && (isReported || outcome.warnings.length > 0) && "false report",
+        hasEffect && (isReported || outcome.warnings.length > 0) && "false report",
         !isChanged && !isReported && "silent",
       ];
       return problems.filter(Boolean).map((problem) => `${problem}: ${JSON.stringify(fault)}`);

@@ -1,4 +1,6 @@
 import { expect, it } from "vitest";
+import { isSame, valuesOf } from "../../src/base/index.ts";
+import { createRun } from "../../src/scenario/index.ts";
 import { open, resultOf } from "./open.ts";
 
 const SOURCE = `lightcone: 1
@@ -69,4 +71,47 @@ it("an entry that repeats is listed once, and the metric counts every time", () 
   const { missedFaults, metrics } = resultOf(open(source));
   expect(missedFaults).toMatchObject([{ timeUs: 1_000_000, count: 4 }]);
   expect(metrics).toEqual({ "missed-faults": 4, "missed-faults from 2s": 2 });
+});
+
+it.each([
+  ["raft", "", 1],
+  ["raft", "checkQuorum: true, preVote: true", 1],
+  ["raft", "reads: lease", 0],
+  ["primary-backup", "", 1],
+  ["primary-backup", "unreachable: skip", 0],
+  ["abd", "", 1],
+  ["redis", "", 1],
+  ["redis", "minReplicas: 2", 0],
+  ["multi-leader", "clock: lamport", 1],
+  ["multi-leader", "clock: physical", 0],
+  ["quorum", "versions: lamport", 1],
+])("reports a clock step on %s { %s } only if the history is the same", (program, options, count) => {
+  const source = SOURCE.replace("raft,", `${program}, options: { ${options} },`).replace(
+    "clients: 1, rate: 10/s",
+    "clients: 3, rate: 200/s, keys: 1, mix: { read: 1, write: 1 }",
+  );
+  const [plain, stepped] = ["muted: true", "muted: false"].map((muted) => {
+    const run = createRun(
+      open(source.replace("FAULTS", `  - { at: 2100ms, clock-step: [n1, n2], by: 1h, ${muted} }`)),
+    );
+    run.advance();
+    // The fault shifts the numbers of later events.
+    const history = valuesOf(run.cluster.history).map((entry) => ({ ...entry, event: 0 }));
+    return { history, missed: run.result().missedFaults };
+  });
+  expect(stepped!.missed).toHaveLength(count);
+  expect(isSame(stepped!.history, plain!.history)).toBe(count === 1);
+});
+
+it.each([
+  ["operations: 2", 1],
+  ["until: 1s", 1],
+  ["operations: 100", 0],
+])("reports a load on clients with %s only if they have finished", (limit, count) => {
+  const source = SOURCE.replace("10/s", `10/s, ${limit}`);
+  const [plain, loaded] = ["  []", "  - { at: 2s, load: c1, to: 100/s }"].map((faults) =>
+    resultOf(open(source.replace("FAULTS", faults))),
+  );
+  expect(loaded!.missedFaults).toHaveLength(count);
+  expect(isSame(loaded!.operations, plain!.operations)).toBe(count === 1);
 });

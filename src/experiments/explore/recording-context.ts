@@ -103,6 +103,10 @@ export class RecordingContext implements Context {
     return this.#surroundings.nodes[this.self]!.clockOffsetUs ?? 0;
   }
 
+  intervalStart(): number {
+    return this.localTime();
+  }
+
   monotonicTime(): number {
     return 0;
   }

@@ -41,14 +41,14 @@ function begin(state: AbdState, client: NodeId, request: ClientRequest, ctx: Con
   const call: Call = {
     request,
     client,
-    sinceUs: ctx.localTime(),
+    sinceUs: ctx.intervalStart(),
     phase: "query",
     answered: [ctx.self],
     version,
   };
   state.calls.set(number, call);
   ask(number, call, ctx);
-  scheduleResend(state, number, call, ctx);
+  scheduleResend(state, number, 0, ctx);
   if (hasQuorum(state, call, ctx)) onQueried(state, number, call, ctx);
 }
 
@@ -121,21 +121,21 @@ function ask(number: number, call: Call, ctx: Context): void {
 }
 
 /** The same timer ends the operation after `giveUp`. */
-function scheduleResend({ options }: AbdState, number: number, call: Call, ctx: Context): void {
-  const remainingUs = call.sinceUs + options.giveUpUs - ctx.localTime();
-  ctx.setTimer(RESEND, Math.min(options.resendUs, remainingUs), number);
+function scheduleResend({ options }: AbdState, number: number, elapsedUs: number, ctx: Context): void {
+  ctx.setTimer(RESEND, Math.min(options.resendUs, options.giveUpUs - elapsedUs), number);
 }
 
 /** Messages may have been lost; and a client does not wait for ever. */
 export function onResend(state: AbdState, number: number, ctx: Context): void {
   const call = state.calls.get(number);
   if (call === undefined) return;
-  if (ctx.localTime() - call.sinceUs >= state.options.giveUpUs) {
+  const elapsedUs = ctx.localTime() - call.sinceUs;
+  if (elapsedUs >= state.options.giveUpUs) {
     state.calls.delete(number);
     return;
   }
   const isOwnCopySafe =
     call.phase === "query" || call.request.f === "read" || call.answered.includes(ctx.self);
   if (isOwnCopySafe) ask(number, call, ctx);
-  scheduleResend(state, number, call, ctx);
+  scheduleResend(state, number, elapsedUs, ctx);
 }

@@ -71,7 +71,7 @@ function carryOut(
 }
 
 function stampNow(state: MultiLeaderState, ctx: Context): Stamp {
-  state.clock = tick(state.options.clock, state.clock, ctx.localTime());
+  state.clock = tick(state.options.clock, state.clock, ctx);
   return { ...state.clock, node: state.self };
 }
 

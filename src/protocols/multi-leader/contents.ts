@@ -35,5 +35,5 @@ export function noteLoser(state: MultiLeaderState, key: string, loser: unknown, 
 /** The clock hears of what a key has come to by updates of others. */
 export function hearOf(state: MultiLeaderState, key: string, ctx: Context): void {
   const stamp = typeOf(state).stampOf?.(contentOf(state, key));
-  if (stamp !== undefined) state.clock = hear(state.options.clock, state.clock, stamp, ctx.localTime());
+  if (stamp !== undefined) state.clock = hear(state.options.clock, state.clock, stamp, ctx);
 }

@@ -22,7 +22,7 @@ export function onAppendReply(
   }
   if (state.role !== "primary" || message.epoch < state.epoch) return;
   const progress = state.progress[from]!;
-  progress.heardUs = ctx.localTime();
+  progress.heardUs = ctx.intervalStart();
   progress.obeyedRound = Math.max(progress.obeyedRound, message.round);
   if (message.success) countStored(progress, message.index);
   else if (message.index > 0 && goBack(progress, message.round, message.index, state.round + 1))

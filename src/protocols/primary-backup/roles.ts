@@ -36,7 +36,7 @@ export function lead(state: PrimaryBackupState, ctx: Context): void {
   state.promises = [];
   state.round = 0;
   const next = lastIndex(state.log) + 1;
-  for (const peer of ctx.peers) state.progress[peer] = createProgress(next, ctx.localTime());
+  for (const peer of ctx.peers) state.progress[peer] = createProgress(next, ctx.intervalStart());
   noteRole(state, ctx);
   ctx.cancelTimer("failover");
   sendHeartbeats(state, ctx);

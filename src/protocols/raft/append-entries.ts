@@ -44,7 +44,7 @@ function hearLeader(state: RaftState, from: NodeId, term: number, ctx: Context):
     state.heardTerm = term;
     ctx.note("leader-heard", `hears ${ctx.nameOf(from)} lead term ${term}`, term);
   }
-  state.heardLeaderUs = ctx.localTime();
+  state.heardLeaderUs = ctx.intervalStart();
   resetElectionTimer(state, ctx);
 }
 

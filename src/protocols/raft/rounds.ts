@@ -15,7 +15,7 @@ export function beginRound(state: RaftState, ctx: Context): void {
   reading.round++;
   if (reading.leaseRound === 0 && state.options.reads === "lease") {
     reading.leaseRound = reading.round;
-    reading.leaseRoundStartUs = ctx.localTime();
+    reading.leaseRoundStartUs = ctx.intervalStart();
   }
   if (reading.waiting.length === 0 || !hasCommittedInTerm(state)) return;
   for (const read of reading.waiting) if (read.round === 0) read.round = reading.round;

@@ -43,7 +43,7 @@ export function restart(durable: Durable, ctx: Context, options: RaftOptions): R
   const state = createState(options, durable, ctx);
   if (options.bug === "forget-vote-on-restart") state.votedFor = NOBODY;
   // It may have promised a leaseholder silence just before the crash (thesis §6.4.1).
-  if (isSticky(state)) state.heardLeaderUs = ctx.localTime();
+  if (isSticky(state)) state.heardLeaderUs = ctx.intervalStart();
   noteRole(state, ctx);
   resetElectionTimer(state, ctx);
   return state;

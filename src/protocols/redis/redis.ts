@@ -15,7 +15,7 @@ import { REDIS_MESSAGES, type InfoReply, type Pong, type RedisMessage } from "./
 import type { RedisOptions } from "./options.ts";
 import {
   CRON_US,
-  liveCopies,
+  hasTooFewReplicas,
   noteRole,
   onCommands,
   onReplicaOf,
@@ -112,7 +112,7 @@ function onRequest(state: RedisState, from: NodeId, request: ClientRequest, ctx:
     ctx.respond(from, { session, id, outcome: "ok", value: readKey(state.data, key) });
   } else if (!isPrimary(state)) {
     ctx.respond(from, { session, id, outcome: "redirect", leader: state.primary });
-  } else if (state.options.maxLagUs > 0 && liveCopies(state, ctx) < state.options.minReplicas) {
+  } else if (hasTooFewReplicas(state, ctx)) {
     ctx.respond(from, { session, id, outcome: failureOutcome(request), error: "too-few-replicas" });
   } else {
     const answer: Outcome = { outcome: "ok", value: null };

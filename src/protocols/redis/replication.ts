@@ -49,7 +49,7 @@ export function onSync(state: RedisState, from: NodeId, { history, offset }: Syn
 
 function hearCopy({ copies }: RedisState, node: NodeId, offset: number, ctx: Context): void {
   const known = copies.find((copy) => copy.node === node);
-  const heardUs = ctx.localTime();
+  const heardUs = ctx.intervalStart();
   if (known === undefined) copies.push({ node, offset, heardUs });
   else Object.assign(known, { offset, heardUs });
 }
@@ -81,9 +81,11 @@ function forget(state: RedisState, ctx: Context): void {
   state.before = { history: 0, offset: 0 };
 }
 
-/** Replicas that have acknowledged something within the greatest lag. */
-export function liveCopies({ copies, options }: RedisState, ctx: Context): number {
-  return copies.filter(({ heardUs }) => ctx.localTime() - heardUs <= options.maxLagUs).length;
+/** True if fewer than `minReplicas` replicas have sent an acknowledgment within `maxLag`. A value of 0 disables the check. */
+export function hasTooFewReplicas({ copies, options }: RedisState, ctx: Context): boolean {
+  const { minReplicas, maxLagUs } = options;
+  if (minReplicas === 0 || maxLagUs === 0) return false;
+  return copies.filter(({ heardUs }) => ctx.localTime() - heardUs <= maxLagUs).length < minReplicas;
 }
 
 /** A monitor's order. A primary that is to follow another keeps its data until it has the other's. */

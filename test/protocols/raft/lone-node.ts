@@ -128,6 +128,7 @@ export class LoneNode {
       random: () => this.random,
       drawUs: () => 0,
       localTime: () => this.localUs,
+      intervalStart: () => this.localUs,
       monotonicTime: () => this.localUs,
       workTime: () => this.localUs,
       note: (kind, text) => void this.notes.push(`${kind}: ${text}`),
