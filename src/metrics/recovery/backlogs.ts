@@ -428,8 +428,8 @@ function growing(label: string, level: Level): Finding {
 
 function draining(label: string, level: Level, { endUs }: RecoveryEvidence): Finding {
   const length = level.after.at(-1)!;
-  const emptyUs = endUs + (length * level.blockUs) / -mean(differences(level.blocks));
-  const description = `recovery is slow: ${label} is still ${length} at ${formatTime(level.lastSampleUs)}, and at this rate it drains at about ${formatTime(emptyUs)}`;
+  const perUs = -mean(differences(level.blocks)) / level.blockUs;
+  const description = `${label} fell by ${formatNumber(perUs * 1e6)} per second, to ${length} at ${formatTime(level.lastSampleUs)}, and would drain at about ${formatTime(endUs + length / perUs)} if that continued`;
   return { state: "draining", description };
 }
 

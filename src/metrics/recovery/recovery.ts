@@ -61,7 +61,7 @@ export function formatRecovery(recovery: Recovery): { readonly title: string; re
     ...(lookahead === undefined
       ? []
       : [
-          `the recovery time is uncertain: it is ${formatTime(lookahead.recoveryTimeUs)} if the run continues to ${formatTime(lookahead.endUs)}`,
+          `the recovery time is uncertain: the signals give ${formatTime(lookahead.recoveryTimeUs)} if the run continues to ${formatTime(lookahead.endUs)}`,
         ]),
     ...(resolutionUs === undefined ? [] : [`backlogs are sampled every ${formatTime(resolutionUs)}`]),
   ];

@@ -208,7 +208,11 @@ function checkGoodput(stream: Stream, group: ClientGroupEvidence, evidence: Reco
     return isIdle && isAnyClientSending(evidence) ? { state: "normal", normalFromUs: last!.toUs } : stopped;
   const rate = late.failed / late.known;
   const isWaiting = areMostlyOverdue(stream, (faultEndUs + endUs) / 2);
-  const description = `${formatPercent(rate, 1)} of the recent ${label} ${isWaiting ? "are overdue" : "failed"}`;
+  const all = outcomesIn(stream, faultEndUs, Infinity);
+  const symptom =
+    late.failed === 0
+      ? `${all.failed} of ${all.known} ${label} since ${formatTime(faultEndUs)} ${areMostlyOverdue(stream, faultEndUs) ? "did not complete" : "failed"}`
+      : `${formatPercent(rate, 1)} of the recent ${label} ${isWaiting ? "are overdue" : "failed"}`;
   const advice = changeScenario("Remove the cause of these failures to get a healthy baseline");
   if (baseline.failed > 0 && sumBins(stream.bins, 0, Infinity).succeeded === 0)
     return { state: "unclear", description: `the ${label} never succeeded, even before the fault`, advice };
@@ -219,10 +223,14 @@ function checkGoodput(stream: Stream, group: ClientGroupEvidence, evidence: Reco
   ) {
     return {
       state: "unclear",
-      description: `${description}, and ${formatPercent(before, 1)} failed before the fault too`,
+      description: `${symptom}, and ${formatPercent(before, 1)} failed before the fault too`,
       advice,
     };
   }
+  const description =
+    before > MAX_BASELINE_FAILURES
+      ? `${symptom} (${formatPercent(before, 1)} failed in the baseline)`
+      : symptom;
   const bounds = blockBounds((faultEndUs + endUs) / 2, endUs);
   const blocks = bounds.slice(1).map((toUs, index) => outcomesIn(stream, bounds[index]!, toUs));
   const rates = blocks.filter(({ known }) => known > 0).map(({ failed, known }) => failed / known);
@@ -233,6 +241,11 @@ function checkGoodput(stream: Stream, group: ClientGroupEvidence, evidence: Reco
   if (last === undefined) return { state: "unclear", description };
   if (evidence.isLasting && outages.length > BLOCKS && rate < tolerated)
     return { state: "unclear", description: `${description}, in recurring outages`, advice: OWN_OBJECTIVE };
+  if (late.failed === 0)
+    return {
+      state: "unclear",
+      description: `${description}, and too few have succeeded since then to rule out more failures`,
+    };
   const since = sumBins(stream.bins, last.toUs, Infinity);
   const isSucceeding =
     since.requests * rate >= 3 && since.requests - since.succeeded < (since.requests * rate) / 2;

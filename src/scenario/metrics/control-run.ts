@@ -3,6 +3,7 @@ import { mean, valuesOf } from "../../base/index.ts";
 import { Cluster } from "../../cluster/index.ts";
 import {
   analyzeRecovery,
+  findGrowingBacklog,
   findHarm,
   RunMetrics,
   splitEvidence,
@@ -23,18 +24,22 @@ const MAX_FACTOR = 1.5;
 /** Differences in the fraction of failed requests up to this one are noise. */
 const FAILURE_NOISE = 0.01;
 
-/**
- * Whether the system is as degraded without its faults, for example by pauses that the baseline was too short to contain.
- * Returns a `Stop` if the control run does not finish.
- */
-export function happensWithoutFaults(
+interface Comparison {
+  /** Whether the system is as degraded without its faults, for example by pauses that the baseline was too short to contain. */
+  readonly isAsDegraded: boolean;
+  /** A lasting symptom of the control run in a subgraph that has not recovered, as a clause. */
+  readonly symptom?: string | undefined;
+}
+
+/** Compares a run that has not recovered with its control run. Returns a `Stop` if the control run does not finish. */
+export function compareWithControl(
   cluster: Cluster,
   evidence: RecoveryEvidence,
   options?: ExtraRunOptions,
-): boolean | Stop {
+): Comparison | Stop {
   const { faultStartUs, endUs } = evidence;
   const spec = withoutFaults(cluster, faultStartUs);
-  if (spec === undefined) return false;
+  if (spec === undefined) return { isAsDegraded: false };
   const run = createControl(spec, cluster);
   const stop = runExtra("control run", run, options, endUs);
   if (stop !== undefined) return stop;
@@ -48,14 +53,28 @@ export function happensWithoutFaults(
     outages: new Map(),
   };
   const controls = splitEvidence(control);
-  return splitEvidence(evidence).every((part, index) => {
-    if (analyzeRecovery(part).kind !== "not-recovered") return true;
-    if (analyzeRecovery(controls[index]!).kind === "recovered") return false;
-    const without = symptomsOf(controls[index]!);
-    return Array.from(symptomsOf(part)).every(
+  const comparisons = splitEvidence(evidence).flatMap((part, index) =>
+    analyzeRecovery(part).kind === "not-recovered" ? [compareSubgraph(part, controls[index]!)] : [],
+  );
+  return {
+    isAsDegraded: comparisons.every(({ isAsDegraded }) => isAsDegraded),
+    symptom: comparisons.find(({ symptom }) => symptom !== undefined)?.symptom,
+  };
+}
+
+function compareSubgraph(evidence: RecoveryEvidence, control: RecoveryEvidence): Comparison {
+  const recovery = analyzeRecovery(control);
+  if (recovery.kind === "recovered") return { isAsDegraded: false };
+  const without = symptomsOf(control);
+  return {
+    isAsDegraded: Array.from(symptomsOf(evidence)).every(
       ([name, { value, noise }]) => value <= MAX_FACTOR * (without.get(name)?.value ?? 0) + noise,
-    );
-  });
+    ),
+    symptom:
+      recovery.kind === "not-recovered"
+        ? recovery.reason
+        : findGrowingBacklog(control.systems, control.sampleTimesUs, control.endUs),
+  };
 }
 
 /**

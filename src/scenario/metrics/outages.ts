@@ -84,7 +84,7 @@ export function findSubgraphs(nodes: readonly Node[]): Set<string>[] {
 }
 
 function outgoingCalls(node: Node, nodes: readonly Node[]): readonly Call[] {
-  if (node.isReplica) return callsOf(node);
+  if (node.isReplica) return callsOf(node).filter(({ share }) => share !== 0);
   const directory = (node.spec.options as ClientOptions | undefined)?.directory?.[0];
   const call = { system: node.spec.calls ?? "" };
   return directory === undefined ? [call] : [call, { system: nameOf(nodes[directory]!) }];

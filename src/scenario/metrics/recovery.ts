@@ -1,4 +1,4 @@
-import { formatDuration } from "../../base/index.ts";
+import { formatDuration, formatTime } from "../../base/index.ts";
 import type { Cluster } from "../../cluster/index.ts";
 import {
   analyzeRecovery,
@@ -6,7 +6,6 @@ import {
   countInFlight,
   findGrowingBacklog,
   findStandingBacklog,
-  formatRecovery,
   hasHangingRequest,
   inconclusive,
   splitEvidence,
@@ -15,7 +14,7 @@ import {
   type Recovery,
   type RecoveryEvidence,
 } from "../../metrics/index.ts";
-import { happensWithoutFaults, harmComparedWithControl } from "./control-run.ts";
+import { compareWithControl, harmComparedWithControl } from "./control-run.ts";
 import { runExtra, type Stop } from "./extra-run.ts";
 import { copyOf } from "./follow-up.ts";
 import { rightCensored, type Metric, type RunView } from "./metric.ts";
@@ -79,19 +78,25 @@ function analyze(run: RunView, fromUs: number, toUs: number): Recovery | undefin
   const evidence = cluster.samples.nextUs === Infinity ? undefined : recoveryEvidence(cluster, fromUs, toUs);
   if (evidence === undefined) return undefined;
   const recovery = analyzeRecovery(evidence);
+  let controlSymptom: string | undefined;
   if (recovery.kind === "not-recovered") {
-    const control = happensWithoutFaults(cluster, evidence, run.extraRuns);
-    if (control === true) return notCausedByFault(recovery, recovery.reason);
-    if (control !== false) return unchecked(recovery, control);
+    const control = compareWithControl(cluster, evidence, run.extraRuns);
+    if ("advice" in control) return unchecked(recovery, control);
+    if (control.isAsDegraded) return notCausedByFault(recovery, recovery.reason);
+    controlSymptom = control.symptom;
   }
   // For a plateau, the lookahead only improves the advice. That is not worth its cost in the many runs of an experiment.
   const isPlateau =
     recovery.kind === "inconclusive" &&
     recovery.plateau !== undefined &&
     cluster.spec.sampling !== "recovery";
-  return toUs === cluster.spec.untilUs && (isPlateau || mayChange(recovery, evidence, cluster))
-    ? lookAhead(run, fromUs, evidence, recovery)
-    : recovery;
+  const checked =
+    toUs === cluster.spec.untilUs && (isPlateau || mayChange(recovery, evidence, cluster))
+      ? lookAhead(run, fromUs, evidence, recovery)
+      : recovery;
+  return checked.kind === "not-recovered" && controlSymptom !== undefined
+    ? { ...checked, reason: `${checked.reason}; even without the fault, ${controlSymptom}` }
+    : checked;
 }
 
 /** Withdraws a verdict because a check that it requires did not finish. */
@@ -322,7 +327,6 @@ function lookAhead(run: RunView, fromUs: number, initial: RecoveryEvidence, reco
   if (recovery.kind === "not-recovered" && later.kind === "not-recovered" && unreached !== undefined)
     return inconclusive(recovery, `${recovery.reason}, but ${unreached}`);
   if (later === recovery || (later.kind === recovery.kind && later.kind !== "inconclusive")) return recovery;
-  const { title, reason } = formatRecovery(later);
   const now =
     recovery.kind === "inconclusive"
       ? recovery.plateau!
@@ -330,17 +334,26 @@ function lookAhead(run: RunView, fromUs: number, initial: RecoveryEvidence, reco
         ? recovery.reason
         : "all signals are normal";
   const horizon = formatDuration(latest.endUs);
-  if (later.kind === "not-recovered" && happensWithoutFaults(cluster, latest, run.extraRuns) === true)
-    return notCausedByFault(recovery, `if the run continues to ${horizon}, ${later.reason}`);
+  if (later.kind === "not-recovered") {
+    const control = compareWithControl(cluster, latest, run.extraRuns);
+    if ("isAsDegraded" in control && control.isAsDegraded)
+      return notCausedByFault(recovery, `if the run continues to ${horizon}, ${later.reason}`);
+  }
   const isReversal = recovery.kind !== "inconclusive" || later.kind === "recovered";
   const continued = `${now}${isReversal && !now.includes(", but ") ? ", but" : ";"} if the run continues to ${horizon}`;
-  if (later.kind !== "inconclusive") return inconclusive(recovery, `${continued}, the verdict is "${title}"`);
+  // The continuation has had no lookahead of its own, so a run of that length may get another verdict. Only its signals are known.
+  if (later.kind === "not-recovered") return inconclusive(recovery, `${continued}, ${later.reason}`);
+  if (later.kind === "recovered")
+    return inconclusive(
+      recovery,
+      `${continued}, the signals are within their limits from ${formatTime(later.faultEndUs + later.recoveryTimeUs)} until then`,
+    );
   // The reason of the continuation ends in its own advice.
   if (later.plateau === undefined)
     return {
       kind: "inconclusive",
       faultEndUs: recovery.faultEndUs,
-      reason: `${continued}, ${reason}`,
+      reason: `${continued}, ${later.reason}`,
       needsLongerRun: later.needsLongerRun || isCutShort,
     };
   return inconclusive(recovery, `${now}; if the run continues to ${horizon}, ${later.plateau}`, {

@@ -53,12 +53,16 @@ describe("a rate curve that changes after the run", () => {
     );
 
   it("makes a recovery inconclusive only if it overloads the system", () => {
-    expect(direct(50)).toMatch(/^Recovery inconclusive: all signals are normal, but .*"No recovery/);
+    expect(direct(50)).toMatch(
+      /^Recovery inconclusive: all signals are normal, but if the run continues to \d+s, .*(failed|overdue|latency|grew)/,
+    );
     expect(direct(6)).toMatch(/^Recovered/);
   });
 
   it("makes an overload inconclusive only if it may end it", () => {
-    expect(queued("[30s, 10/s], [100s, 1/s]")).toMatch(/^Recovery inconclusive: .*, but .*"Caught up/);
+    expect(queued("[30s, 10/s], [100s, 1/s]")).toMatch(
+      /^Recovery inconclusive: .*, but .*the signals are within their limits/,
+    );
     expect(queued("[900s, 10/s], [910s, 1/s]")).toMatch(/^Recovery inconclusive: .*rate of p1 changes/);
     expect(queued("[30s, 10/s], [40s, 12/s]")).toMatch(/^No recovery/);
   });
@@ -73,7 +77,7 @@ describe("the reason of an inconclusive verdict", () => {
     );
     run.advance();
     expect(formatRecovery(run.result().recovery!).reason).toMatch(
-      /failed; if the run continues to 400s, the verdict is "No recovery/,
+      /failed; if the run continues to 400s, "s" is down or paused; 100% of/,
     );
   });
 

@@ -8,7 +8,9 @@ const CUT = "{ at: 31s, cut: [z1, s1] }";
 const PAUSE = "{ at: 31s, pause: s1, for: 1s }";
 
 it("looks ahead if a rare client has not met a lasting cut yet", () => {
-  expect(verdictOf(SERVICE, CLIENTS, `${CUT}, ${PAUSE}`, 39)).toMatch(/^Recovery inconclusive.*"No recovery/);
+  expect(verdictOf(SERVICE, CLIENTS, `${CUT}, ${PAUSE}`, 39)).toMatch(
+    /^Recovery inconclusive.*if the run continues.*requests of "z"/,
+  );
   expect(verdictOf(SERVICE, CLIENTS, PAUSE, 39)).toMatch(/^Recovered/);
 });
 

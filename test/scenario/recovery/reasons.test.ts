@@ -73,5 +73,53 @@ run: { until: 30s }`),
   run.advance();
   const { title, reason } = formatRecovery(run.result().recovery!);
   expect(title).toMatch(/^Recovered after/);
-  expect(reason).toMatch(/^the recovery time is uncertain: it is 0 ?\S* if the run continues to /);
+  expect(reason).toMatch(/^the recovery time is uncertain: the signals give 0 ?\S* if the run continues to /);
+});
+
+it("counts the failures since the fault if none is recent, and quotes no verdict of the lookahead", () => {
+  const verdict = verdictOf(
+    "a: { slots: 8, work: 1ms, calls: b, policy: { timeout: 2s, room: 5 } }, b: { room: gradient, replicas: 2, slots: 1, work: exponential(30ms), calls: db }, db: { program: single-node, nodes: 1 }",
+    "p: { calls: a, rate: 10/s, keys: 30, mix: { read: 90, write: 10 }, policy: { like: aws-sdk, timeout: 300ms } }",
+    "{ at: 10s, lossy: [a1, b1], probability: 20% }",
+    25,
+  );
+  expect(verdict).toMatch(/^Recovery inconclusive: [1-9]\d* of \d+ write requests of "p" since 10 s failed/);
+  expect(verdict).not.toContain("Recovered");
+});
+
+it("ignores a crashed callee with a share of 0%", () => {
+  expect(
+    verdictOf(
+      "a: { work: 1ms, calls: [{ to: b, share: 0% }] }, b: { work: 10ms }",
+      "p: { calls: a, rate: 20/s, policy: { timeout: 1s } }",
+      "{ at: 3s, crash: b1 }",
+      10,
+    ),
+  ).toMatch(/^Recovered immediately/);
+});
+
+it("gives the failure rate of an unhealthy baseline", () => {
+  // The capacity is 50 of the 100 requests per second before the change, and 20 after it.
+  expect(
+    verdictOf(
+      "s: { work: 20ms, room: 2 }",
+      "p: { calls: s, rate: 100/s, arrivals: constant, mix: { read: 1 }, policy: {} }",
+      "{ at: 4s, change: s, to: { work: 50ms } }",
+      12,
+    ),
+  ).toMatch(/^No recovery.* (79|80)[.\d]*% of the recent .* \((49|50)[.\d]*% failed in the baseline\)/);
+});
+
+it("names a backlog that also grows without the fault", () => {
+  // 20 messages per second arrive at a capacity of 16 without the change, and of 5 with it.
+  expect(
+    verdictOf(
+      "q: { program: queue, calls: s, prefetch: 1 }, s: { work: 62ms }",
+      "p: { calls: q, rate: 20/s, arrivals: constant, mix: { write: 1 } }",
+      "{ at: 4s, change: s, to: { work: 200ms } }",
+      20,
+    ),
+  ).toMatch(
+    /^No recovery.*grew by 15[.\d]* per.*; even without the fault, the backlog of "q" grew by 4[.\d]* per/,
+  );
 });

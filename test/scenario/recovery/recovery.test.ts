@@ -294,14 +294,14 @@ describe("inconclusive until the run is longer", () => {
       "s: { work: 10ms }",
       reads("rate: 90/s, arrivals: constant, policy: { timeout: 500ms }"),
       "{ at: 5s, pause: s, for: 6s }",
-      /recovery is slow: .* drains at about 6[45](\.\d)? s/,
+      /fell by (9\.9\d*|10(\.0\d*)?) per second, .* would drain at about 6[45](\.\d)? s/,
     ],
     [
       "a CPU queue that is draining",
       "s: { program: single-node, nodes: 1, cpu: 10ms }",
       reads("rate: 90/s, arrivals: constant, policy: { timeout: 500ms }"),
       "{ at: 5s, pause: s, for: 6s }",
-      /recovery is slow/,
+      /fell by .* would drain/,
     ],
     [
       "an open circuit breaker",
@@ -350,7 +350,7 @@ describe("inconclusive until the run is longer", () => {
       "s: { work: 10ms }",
       reads("rate: 180/s, arrivals: constant, policy: {}"),
       "{ at: 12s, change: s, to: { slots: 2 } }",
-      /recovery is slow/,
+      /fell by .* would drain/,
     ],
     [
       "a fault just before the end",
@@ -717,7 +717,7 @@ it("estimates the drain time of a backlog that is huge compared with its decline
     recoveryOf("s: { work: 100ms }", clients, "{ at: 10s, pause: s, for: 300s }", "run: { until: 320s }"),
   ).toMatchObject({
     kind: "inconclusive",
-    reason: expect.stringMatching(/drains at about (59|60|61)\d s/) as string,
+    reason: expect.stringMatching(/would drain at about (59|60|61)\d s/) as string,
   });
 });
 

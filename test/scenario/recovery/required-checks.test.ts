@@ -62,7 +62,7 @@ it("looks ahead in a collapse that only the retries of a past burst sustain", ()
     "{ at: 10s, load: p, to: 50/s, for: 4s }",
     30,
   );
-  expect(verdict).toMatch(/^Recovery inconclusive.*the verdict is "Recovered after/);
+  expect(verdict).toMatch(/^Recovery inconclusive.*the signals are within their limits from/);
 });
 
 it("looks ahead if the backlog of a retry storm grows only by chance", () => {
