@@ -159,7 +159,7 @@ export function normalSince(before: RecoveryEvidence): number | undefined {
 function analyzeAfterFault(evidence: RecoveryEvidence): Recovery {
   const recovery = analyzeSignals(evidence);
   if (recovery.kind === "inconclusive") return recovery;
-  const { faultEndUs, endUs } = evidence;
+  const { faultEndUs, lastStartUs, endUs } = evidence;
   const lastUs = recovery.kind === "recovered" ? faultEndUs + recovery.recoveryTimeUs : endUs;
   const firstUs = firstRecoveryTime(evidence, lastUs);
   if (firstUs === undefined || (recovery.kind === "not-recovered" && !isIntermittent(evidence)))
@@ -170,8 +170,12 @@ function analyzeAfterFault(evidence: RecoveryEvidence): Recovery {
       : `intermittently until ${formatTime(endUs)}`;
   return inconclusive(
     evidence,
-    `the system was back to normal after ${formatTime(firstUs)}, but later degraded again ${relapse} without a new fault`,
-    RUN_WITHOUT_FAULT,
+    `the system was back to normal after ${formatTime(firstUs)}, but later degraded again ${relapse}`,
+    lastStartUs > faultEndUs
+      ? changeScenario(
+          `A fault starts at ${formatTime(lastStartUs)}, within this time span. Use "from" and "to" to select one incident`,
+        )
+      : RUN_WITHOUT_FAULT,
   );
 }
 

@@ -42,11 +42,11 @@ const MAX_FOLLOW_UPS = 16;
 
 /**
  * Returns the evidence for the time span from `fromUs` to `toUs`, or undefined if the run has no fault or no client with a rate or a
- * think time. A `fromUs` above 0 replaces the end of the last fault.
+ * think time. If given, `fromUs` replaces the end of the last fault.
  */
 export function recoveryEvidence(
   cluster: Cluster,
-  fromUs: number,
+  fromUs: number | undefined,
   toUs: number,
 ): RecoveryEvidence | undefined {
   const collected = collectEvidence(cluster, fromUs, toUs);
@@ -59,11 +59,11 @@ export function recoveryEvidence(
     earliest(disturbances),
   );
   const followUpsUs = Array.from(new Set(disturbances.map((one) => one.fromUs)))
-    .filter((us) => fromUs === 0 && us > triggerUs)
+    .filter((us) => fromUs === undefined && us > triggerUs)
     .sort((a, b) => a - b)
     .filter((_, index, { length }) => index === 0 || index >= length - MAX_FOLLOW_UPS);
   const beforeFollowUps = followUpsUs
-    .flatMap((us) => collectEvidence(cluster, 0, us - 1)?.evidence ?? [])
+    .flatMap((us) => collectEvidence(cluster, undefined, us - 1)?.evidence ?? [])
     .map((one) =>
       baseline !== undefined && one.endUs >= baseline.faultStartUs ? { ...one, ...baseline } : one,
     );
@@ -84,7 +84,7 @@ function laterBaseline(
     if (isLasting) break;
     quietUs = Math.max(quietUs, toUs);
   }
-  const before = endUs === 0 ? undefined : collectEvidence(cluster, 0, endUs - 1)?.evidence;
+  const before = endUs === 0 ? undefined : collectEvidence(cluster, undefined, endUs - 1)?.evidence;
   const normalUs = before && normalSince(before);
   if (normalUs === undefined || endUs - normalUs <= minUs) return undefined;
   return {
@@ -110,7 +110,7 @@ function settledLoadUs(
 /** Returns the evidence with the time before the first fault as the baseline, and the disturbances that it covers. */
 function collectEvidence(
   cluster: Cluster,
-  fromUs: number,
+  fromUs: number | undefined,
   toUs: number,
 ): { evidence: RecoveryEvidence; disturbances: Disturbance[] } | undefined {
   if (cluster.nodes.every((node) => loadOf(node) === undefined)) return undefined;
@@ -136,8 +136,8 @@ function collectEvidence(
     one.toUs + MIN_BASELINE_US <= firstUs &&
     (one.fromUs === 0 || !isFirstReconfiguration);
   const disturbances = all.filter((one) => !isWarmUp(one));
-  if (disturbances.length === 0 && fromUs === 0) return undefined;
-  const faultEndUs = fromUs > 0 ? fromUs : latest(disturbances);
+  if (disturbances.length === 0 && fromUs === undefined) return undefined;
+  const faultEndUs = fromUs ?? latest(disturbances);
   const effects = lastingEffects(disturbances);
   const subgraphs = findSubgraphs(cluster.nodes).map((names) => {
     const applies = ({ nodes }: Disturbance): boolean =>
@@ -145,7 +145,7 @@ function collectEvidence(
     return {
       names,
       // A time span asks about the whole scenario, whatever its faults.
-      isDisturbed: fromUs > 0 || noted.some((one) => !isWarmUp(one) && applies(one)),
+      isDisturbed: fromUs !== undefined || noted.some((one) => !isWarmUp(one) && applies(one)),
       effects: lastingEffects(disturbances.filter(applies)),
     };
   });

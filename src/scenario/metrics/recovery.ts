@@ -65,15 +65,17 @@ const verdicts = new WeakMap<RunView, Map<string, Recovery | undefined>>();
 
 /** Returns the recovery verdict of a run or of a time span of it; undefined if it has no fault, no load, or no samples. */
 export function recoveryOfView(view: RunView): Recovery | undefined {
-  const { fromUs, untilUs, whole = view } = view;
+  const { untilUs, whole = view } = view;
+  // Unlike `view.fromUs`, this distinguishes `from 0s` from no `from`.
+  const fromUs = view.part?.fromUs;
   const known = verdicts.get(whole) ?? new Map<string, Recovery | undefined>();
   verdicts.set(whole, known);
-  const span = `${fromUs} ${untilUs}`;
+  const span = `${fromUs ?? ""} ${untilUs}`;
   if (!known.has(span)) known.set(span, analyze(whole, fromUs, untilUs));
   return known.get(span);
 }
 
-function analyze(run: RunView, fromUs: number, toUs: number): Recovery | undefined {
+function analyze(run: RunView, fromUs: number | undefined, toUs: number): Recovery | undefined {
   const { cluster } = run;
   const evidence = cluster.samples.nextUs === Infinity ? undefined : recoveryEvidence(cluster, fromUs, toUs);
   if (evidence === undefined) return undefined;
@@ -233,7 +235,7 @@ interface Continuation {
 /** Continues a copy of a run until its verdict is reversed, it runs away in a collapse, or it has the last of `LOOKAHEAD_FACTORS`. */
 function continueRun(
   run: RunView,
-  fromUs: number,
+  fromUs: number | undefined,
   initial: RecoveryEvidence,
   recovery: Recovery,
 ): Continuation {
@@ -279,7 +281,12 @@ function continueRun(
  * that is running out, can reverse it without a trace in the signals so far. The verdict becomes inconclusive if they do.
  * An inconclusive verdict stays so, and says whether a longer run helps.
  */
-function lookAhead(run: RunView, fromUs: number, initial: RecoveryEvidence, recovery: Recovery): Recovery {
+function lookAhead(
+  run: RunView,
+  fromUs: number | undefined,
+  initial: RecoveryEvidence,
+  recovery: Recovery,
+): Recovery {
   const { cluster, latest, later, stop } = continueRun(run, fromUs, initial, recovery);
   if (stop !== undefined && later.kind === recovery.kind) return unchecked(recovery, stop);
   // A lookahead that was cut short leaves longer runs untried.

@@ -26,7 +26,7 @@ function contradiction(graph: object, kind: "recovered" | "not-recovered"): stri
   expect(run.advance()).toBe("done");
   if (kind === "not-recovered") {
     // Only the signals count: a lookahead beyond the long run could withdraw "recovered" and hide the contradiction.
-    const later = analyzeRecovery(recoveryEvidence(run.cluster, 0, LONG_SECONDS * 1e6)!);
+    const later = analyzeRecovery(recoveryEvidence(run.cluster, undefined, LONG_SECONDS * 1e6)!);
     return later.kind === "recovered" ? "it recovers later" : undefined;
   }
   const { metrics } = run.result();

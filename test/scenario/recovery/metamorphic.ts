@@ -32,7 +32,9 @@ function verdictOf(graph: Graph, seconds: number): Recovery | undefined {
 }
 
 function hasEffect(graph: Graph, seconds: number): boolean {
-  return recoveryEvidence(simulate(graph, seconds).cluster, 0, seconds * 1e6)?.isWithoutEffect === false;
+  return (
+    recoveryEvidence(simulate(graph, seconds).cluster, undefined, seconds * 1e6)?.isWithoutEffect === false
+  );
 }
 
 function generate(index: number, isSimple = false): { graph: Graph; seconds: number } {

@@ -887,3 +887,24 @@ describe("a system with a cycle of its own", () => {
     expect(recovery.kind).toBe("recovered");
   });
 });
+
+describe("an explicit start of the time span", () => {
+  const parts = ["s: { work: 10ms, slots: 4 }", reads("rate: 50/s, policy: { timeout: 1s }")] as const;
+
+  it("counts from 0 s, and not from the end of the fault", () => {
+    const rest = "run: { until: 40s }\nmetrics: [recovery-time, recovery-time from 0s]";
+    expect(run(...parts, "{ at: 0s, crash: s, for: 5s }", rest).metrics).toEqual({
+      "recovery-time": 0,
+      "recovery-time from 0s": 5000,
+    });
+  });
+
+  it.each(["recovery-time from 0s", "comes-back from 0s", "recovery-time from 5s"])(
+    "names a fault that follows it: %s",
+    (metric) => {
+      const rest = `run: { until: 40s }\nclaims: [{ say: C, expect: "metric(${metric}) > ${metric.startsWith("comes") ? "0" : "1s"}" }]`;
+      const claims = JSON.stringify(run(...parts, "{ at: 10s, crash: s, for: 5s }", rest).claims);
+      expect(claims).toContain("degraded again until 15 s. A fault starts at 10 s");
+    },
+  );
+});
