@@ -61,8 +61,9 @@ export interface Measure {
    * How a run's summary counts the measure of a queue or a stream, if at all.
    * - `discarded`: accepted messages that will not be processed. Each message counts at most once.
    * - `refused`: sends that were rejected. The sender knows, and may try again.
+   * - `stranded`: messages that wait because no consumer answers heartbeats.
    */
-  readonly fate?: "discarded" | "refused";
+  readonly fate?: "discarded" | "refused" | "stranded";
   /**
    * What `measureNode` adds for requests that wait for the paused node, which its program has not seen yet.
    * - `requests`: their number, to a level.

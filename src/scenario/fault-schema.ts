@@ -103,7 +103,7 @@ const faultForms = (known: typeof workloads) => ({
   pause: z.strictObject({
     ...when,
     pause: selector.describe(
-      "nodes that stop and keep their state, as in a garbage collection; their work makes no progress",
+      "nodes that stop and keep their state, as in a garbage collection; their work makes no progress, and an open-loop client skips the arrivals of the pause",
     ),
     for: span,
   }),
@@ -218,7 +218,7 @@ const faultForms = (known: typeof workloads) => ({
     to: z
       .strictObject({
         policy: callPolicy.describe(
-          "of clients that have a policy; replaces the whole policy and resets its state",
+          "of clients that have a policy; replaces the whole policy, so omitted settings return to their defaults, and resets its state",
         ),
         slots: wholeNumber(1, 100_000).describe("of a service; requests in service finish first"),
         work: distribution.describe("of a service, cache or balancer; applies to requests that start later"),

@@ -79,10 +79,7 @@ export function summarizeRun(facts: RunFacts): Summary {
     facts.stoppedEarly === undefined
       ? undefined
       : { status: "unknown", title: "Stopped early", detail: facts.stoppedEarly };
-  const backlog: Conclusion | undefined =
-    facts.largeBacklog === undefined || (facts.undelivered ?? 0) > 0
-      ? undefined
-      : { status: "degraded", title: "Large backlog remains at the end", detail: facts.largeBacklog };
+  const backlog = concludeBacklog(facts);
   const having = (status: Conclusion["status"], one: Conclusion | undefined): Conclusion | undefined =>
     one?.status === status ? one : undefined;
   const isHealthy = requests === undefined || requests.status === "ok" || recovery?.status === "ok";
@@ -243,6 +240,18 @@ function concludeUndelivered({ undelivered = 0 }: RunFacts): Conclusion | undefi
   const detail =
     "still queued, in flight, dead-lettered or on the disk of a crashed node at the end of the run";
   return { status: "degraded", title: `${counted(undelivered, "update")} undelivered`, detail };
+}
+
+/** Reports a large backlog or, failing that, one of any size that has no consumer. Undelivered updates replace both. */
+function concludeBacklog({ largeBacklog, undelivered = 0, discards = [] }: RunFacts): Conclusion | undefined {
+  if (undelivered > 0) return undefined;
+  if (largeBacklog !== undefined)
+    return { status: "degraded", title: "Large backlog remains at the end", detail: largeBacklog };
+  const counts = discards.map(({ name, stranded }): SystemCount => [
+    stranded,
+    `in "${name}", whose heartbeats get no response`,
+  ]);
+  return concludeCounts(counts, "message", "waiting for a consumer at the end");
 }
 
 function concludeDiscards({ discards = [] }: RunFacts): Conclusion | undefined {

@@ -450,12 +450,13 @@ function sampleTimes({ samples }: Cluster): number[] {
   return valuesOf(samples.taken).map(({ timeUs }) => timeUs);
 }
 
-/** What one queue or stream has discarded or refused. See `Measure.fate`. */
+/** What one queue or stream has discarded, refused or cannot deliver. See `Measure.fate`. */
 export interface Discards {
   readonly name: string;
   /** With several consumer groups, the count of the group that lost the most: a lower bound on the distinct messages. */
   readonly discarded: number;
   readonly refused: number;
+  readonly stranded: number;
   readonly consumerGroups: number;
 }
 
@@ -467,7 +468,7 @@ export function discardsOf({ nodes, nowUs }: Cluster): Discards[] {
     if (program.answersFirst !== true) continue;
     const name = spec.group ?? node.name;
     const consumerGroups = program.consumerGroups?.(spec.options) ?? 1;
-    const counts = { discarded: 0, refused: 0, ...byName.get(name), name, consumerGroups };
+    const counts = { discarded: 0, refused: 0, stranded: 0, ...byName.get(name), name, consumerGroups };
     const values = measureNode(node, nowUs);
     Object.values(program.measures ?? {}).forEach(({ fate }, index) => {
       if (fate !== undefined) counts[fate] += values[index]!;

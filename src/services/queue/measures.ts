@@ -74,6 +74,12 @@ export const queueMeasures = {
   age: level("age of the oldest waiting message, µs", ({ byAge: [oldest], messages }, nowUs) =>
     oldest === undefined ? 0 : nowUs - messages.at[oldest.place]!.storedUs,
   ),
+  stranded: {
+    ...level("due messages while no consumer answers heartbeats", ({ consumers, waiting, delayed }) =>
+      consumers.every(({ isSilent }) => isSilent) ? waiting - delayed : 0,
+    ),
+    fate: "stranded",
+  },
 } satisfies Readonly<Record<string, Measured>>;
 
 const all: readonly Measured[] = Object.values(queueMeasures);

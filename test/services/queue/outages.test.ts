@@ -62,6 +62,38 @@ run: { until: 5s }`,
   });
 });
 
+describe("a consumer whose responses are cut", () => {
+  const run = (cut: string, replicas = 1): ReturnType<typeof resultOf> =>
+    resultOf(
+      open(`lightcone: 1
+title: Messaging
+services: { q: { program: queue, calls: w, lease: 1s, deliveries: 3 }, w: { replicas: ${replicas}, work: 5ms, calls: db }, ${DB} }
+${ONE_MESSAGE}
+faults: [{ at: 500ms, cut: [w1, q1]${cut} }]
+checks: [delivered-once]
+metrics: [messages redelivered, dead letters]
+run: { until: 20s }`),
+    );
+
+  it("gets no redelivery, and the summary reports the waiting message", () => {
+    const { metrics, summary } = run("");
+    expect(metrics).toMatchObject({ "messages redelivered": 0, "dead letters": 0 });
+    expect(summary).toMatchObject({
+      status: "degraded",
+      title: "1 message waiting for a consumer at the end",
+    });
+  });
+
+  it.each([
+    ["the cut ends", ", for: 10s", 1],
+    ["another consumer responds", "", 2],
+  ])("does not strand the message if %s", (_, cut, replicas) => {
+    const { metrics, summary } = run(cut, replicas);
+    expect(metrics["messages redelivered"]).toBe(1);
+    expect(JSON.stringify(summary)).not.toContain("waiting for a consumer");
+  });
+});
+
 describe("a late acknowledgment", () => {
   const deliveries = (late: string, workSeconds: number): (number | null)[] =>
     metricsOf(
