@@ -25,12 +25,21 @@ export function attempt(caller: Caller, place: number, call: Call, route: Route,
   return session;
 }
 
-/** The call is answered: it tells of the attempt that was. A store does not say which; then it is the newest. */
-export function tellAnswered(call: Call, response: ClientResponse): void {
-  const { attempt: number = 1, spent, isStateless } = response;
+/**
+ * Records a response, and attributes it to an attempt. A store does not name the attempt, so its response counts for the latest
+ * one that was sent before the response arrived. That can be earlier than `nowUs` if the caller was paused or its CPU was busy.
+ */
+export function tellAnswered(call: Call, response: ClientResponse, nowUs: number): void {
+  const { attempt: number = 1, spent, isStateless, queuedUs = 0, cpuUs = 0 } = response;
   call.timing = response;
   call.isStateless = isStateless === true;
-  if (spent !== undefined && number < call.attempts) Object.assign(call, call.earlier![number - 1]);
+  const arrivedUs = nowUs - queuedUs - cpuUs;
+  if (spent !== undefined) {
+    if (number < call.attempts) Object.assign(call, call.earlier![number - 1]);
+  } else if (call.sentUs > arrivedUs) {
+    const answered = call.earlier!.findLast(({ sentUs }) => sentUs <= arrivedUs);
+    Object.assign(call, answered);
+  }
 }
 
 /** No node is known that would take the call now: it is repeated after a while. Gives the call if there are no repeats. */

@@ -162,7 +162,7 @@ export function onResponse(
       (response.spent !== undefined || response.executesRetries === true)
     )
       return giveUp(caller, place, call, "unknown", route);
-    tellAnswered(call, response);
+    tellAnswered(call, response, route.ctx.monotonicTime());
     const value = outcome === "ok" ? (response.value ?? call.value) : call.value;
     return endCall(caller, place, call, outcome, value, undefined, route);
   }

@@ -225,3 +225,13 @@ describe.each([
     expect(doneMsOf(services, readsAtMs(...times), faults)).toEqual(times.map(() => doneMs));
   });
 });
+
+it("attributes a store's response to the attempt that was sent before it arrived", () => {
+  // The response arrives at 1300 ms. When the client resumes at 2050 ms, it first handles the timeout of 1200 ms and retries.
+  const parts = ["latency store", "latency queue", "latency earlier attempts"];
+  const store = "s: { program: single-node, nodes: 1, cpu: 300ms }";
+  const client = "p: { calls: s, nodes: [c], timeout: 200ms, script: [{ at: 1s, client: c, read: x }] }";
+  expect(metricsOf(parts, store, client, "faults: [{ at: 1050ms, pause: c, for: 1s }]")).toEqual([
+    300, 750, 0,
+  ]);
+});
