@@ -1,11 +1,12 @@
 import type { Context, NodeId } from "../../cluster/index.ts";
 import { managersOf, PHASE_CELL, type Outcome, type TwoPhaseState } from "./state.ts";
 
-/** TMRcvPrepared: a vote counts once, until the decision. */
+/** TMRcvPrepared: a vote counts until the decision. A repeated vote is accepted, but does not postpone the decision. */
 export function onPrepared(state: TwoPhaseState, from: NodeId, ctx: Context): void {
-  if (state.phase !== "working" || state.prepared.includes(from)) return;
+  if (state.phase !== "working") return;
+  const isNew = !state.prepared.includes(from);
   state.prepared = managersOf(ctx).filter((id) => id === from || state.prepared.includes(id));
-  if (state.prepared.length === managersOf(ctx).length) ctx.setTimer("decide", state.options.decide);
+  if (isNew && state.prepared.length === managersOf(ctx).length) ctx.setTimer("decide", state.options.decide);
 }
 
 /** A resource manager has restarted after its vote: the outcome, or the vote itself, may have been lost. */
