@@ -1,6 +1,6 @@
 import { LEVEL_NAMES, type Family } from "../checkers/index.ts";
 import type { Program } from "../cluster/index.ts";
-import { DELIVERY_CHECKS } from "./delivery.ts";
+import { DELIVERY_CHECKS } from "./delivery-checks.ts";
 import { unknownAt, type Problem } from "./problem.ts";
 import { programs } from "./programs.ts";
 import type { CheckVerdict, Verdict } from "./scenario.ts";

@@ -1,6 +1,7 @@
 import { counted } from "../base/index.ts";
 import type { Cluster, Node, Note } from "../cluster/index.ts";
 import { valueText, type Operation, type Value } from "../history/index.ts";
+import { DELIVERY_CHECKS } from "./delivery-checks.ts";
 import { leaderAt } from "./metrics/role-history.ts";
 import {
   coalescedUpdates,
@@ -266,30 +267,6 @@ function findReordered(applications: Application[]): Operation[] {
       return before > maxCompleteEntry ? [operation] : [];
     });
 }
-
-/** Checks of delivery: what each promises, and which updates break it. */
-export const DELIVERY_CHECKS: Readonly<
-  Record<
-    string,
-    { readonly says: string; readonly breaks: "lost" | "doubled" | "reordered"; readonly words: string }
-  >
-> = {
-  delivered: {
-    says: "Every update that was acknowledged, or took effect anywhere, has taken effect in every log behind the system that clients call, or is still in flight, queued or on the disk of a crashed node. Stores behind a call with `only: reads` or `share` are left out.",
-    breaks: "lost",
-    words: "never reached",
-  },
-  "delivered-once": {
-    says: "No update has taken effect twice, however often it was sent.",
-    breaks: "doubled",
-    words: "took effect more than once in",
-  },
-  "delivered-in-order": {
-    says: "Of two updates of one key, the second begun after the first was acknowledged, the first took effect first.",
-    breaks: "reordered",
-    words: "took effect after a later one in",
-  },
-};
 
 function waitingWords(deliveries: readonly Delivery[]): string {
   const open = Math.max(...deliveries.map((delivery) => delivery.open.length));

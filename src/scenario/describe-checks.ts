@@ -1,7 +1,7 @@
 import { OBJECT_LEVELS, TRANSACTION_LEVELS } from "../checkers/index.ts";
 import { CONVERGENCE } from "./checks.ts";
 import { CONVERGENCE_SAYS } from "./convergence-says.ts";
-import { DELIVERY_CHECKS } from "./delivery.ts";
+import { DELIVERY_CHECKS } from "./delivery-checks.ts";
 import { programs } from "./programs.ts";
 
 /** The property of each check, for the reference: checks of histories, and each program's invariants. */

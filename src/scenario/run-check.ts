@@ -5,7 +5,8 @@ import type { Operation } from "../history/index.ts";
 import type { RunMetrics } from "../metrics/index.ts";
 import { CONVERGENCE, judgementOf, levelNamesOf, NO_HISTORY, type CheckResult } from "./checks.ts";
 import { judgeConvergence } from "./convergence.ts";
-import { deliveriesOf, DELIVERY_CHECKS, judgeDelivery, type Delivery, loggingReplicas } from "./delivery.ts";
+import { DELIVERY_CHECKS } from "./delivery-checks.ts";
+import { deliveriesOf, judgeDelivery, type Delivery, loggingReplicas } from "./delivery.ts";
 import { describeDownStore } from "./metrics/down-stores.ts";
 import type { Store } from "./stores.ts";
 

@@ -1,0 +1,25 @@
+// The parser needs only these names. Keeping them apart from `delivery.ts` lets the web app load the checker on demand.
+
+/** Each delivery check, with its guarantee and the updates that violate it. */
+export const DELIVERY_CHECKS: Readonly<
+  Record<
+    string,
+    { readonly says: string; readonly breaks: "lost" | "doubled" | "reordered"; readonly words: string }
+  >
+> = {
+  delivered: {
+    says: "Every update that was acknowledged, or took effect anywhere, has taken effect in every log behind the system that clients call, or is still in flight, queued or on the disk of a crashed node. Stores behind a call with `only: reads` or `share` are left out.",
+    breaks: "lost",
+    words: "never reached",
+  },
+  "delivered-once": {
+    says: "No update has taken effect twice, however often it was sent.",
+    breaks: "doubled",
+    words: "took effect more than once in",
+  },
+  "delivered-in-order": {
+    says: "Of two updates of one key, the second begun after the first was acknowledged, the first took effect first.",
+    breaks: "reordered",
+    words: "took effect after a later one in",
+  },
+};
