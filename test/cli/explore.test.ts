@@ -94,6 +94,28 @@ describe("lightcone explore", () => {
     expect(out).toContain("holds     raft/election-safety: checked without client operations");
   });
 
+  it("gives no verdict on invariants that the listed operations do not exercise", async () => {
+    // Without a timeout there is no leader, and a read changes no tag.
+    const leaderless = cluster("raft", "timeouts: 0, operations: [{ write: [x, 1] }]");
+    const readOnly = cluster("abd", "timeouts: 0, operations: [{ read: x }]");
+    for (const text of [leaderless, readOnly]) {
+      const { code, out } = await run("explore", write("idle.yaml", text));
+      expect([code, out.includes("holds")]).toEqual([2, false]);
+      expect(out.includes("never succeeded")).toBe(text === leaderless);
+    }
+  });
+
+  it("names an operation that the bounds keep from succeeding", async () => {
+    // The leader's empty entry fills a log of one entry.
+    write("full.yaml", cluster("raft", "timeouts: 1, entries: 1, operations: [{ write: [x, 1] }]"));
+    expect((await run("explore", "full.yaml")).out).toContain(
+      "holds     raft/log-matching: explore.operations[0] never succeeded",
+    );
+    expect((await run("explore", "full.yaml", "--set", "explore.entries=2")).out).toContain(
+      "holds     raft/log-matching\n",
+    );
+  });
+
   it("exits with 2 if there is no property", async () => {
     const { code, out } = await run("explore", write("none.yaml", cluster("ping", "timeouts: 1")));
     expect([code, out]).toEqual([2, expect.stringContaining("no property to check")]);

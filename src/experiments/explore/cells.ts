@@ -29,6 +29,10 @@ export class Cells {
   readonly sent = new IntList();
   /** The bounds of one node's state that have kept something from happening. */
   readonly reached = new Set<"terms" | "entries">();
+  /** A bit for each operation that succeeds in some order. */
+  succeeded = 0;
+  /** The same bits by move, for moves that count only if the bound on timeouts allows them. */
+  readonly succeededByTimeout = new Map<number, number>();
   /** By cell; −1 while nobody has asked. */
   readonly #endOfMoves = new IntList();
   readonly inboxes = new Inboxes();
@@ -167,11 +171,14 @@ export class Cells {
     const next = this.#stepsTaken.data[step]!;
     const sent = this.#stepsTaken.data[step + 1]!;
     const isRefused = this.#stepsTaken.data[step + 2] === 1;
+    const succeeded = this.#stepsTaken.data[step + 3]!;
     if (next < 0) return;
+    if (cost !== Cost.timeout) this.succeeded |= succeeded;
     const isIdle =
       next === local && sent === 0 && (inbox === this.#inboxOf.data[cell] || this.#areIdleLeftOut);
     // An operation that a node does not take is as if it had not come yet.
     if (isIdle && (isRefused || cost !== Cost.none || this.#areIdleLeftOut)) return;
+    if (cost === Cost.timeout && succeeded !== 0) this.succeededByTimeout.set(this.moves.length, succeeded);
     this.moves.push(isIdle ? cell : this.numberOf(next, inbox));
     this.moves.push(sent);
     this.moves.push(cost);
@@ -185,7 +192,7 @@ export class Cells {
     return kind === "crash" || kind === "lose" ? -1 : lookAt(local, kind === "restart");
   }
 
-  /** The place of a step in `#stepsTaken`: next local state or −1 beyond the last term, what was sent, 1 if refused. */
+  /** The place of a step in `#stepsTaken`: next local state or −1 beyond the last term, what was sent, 1 if refused, the bits of `succeeded`. */
   #stepAt(local: number, event: number): number {
     const known = this.#steps.get(local, event);
     if (known >= 0) return known;
@@ -195,6 +202,7 @@ export class Cells {
     this.#stepsTaken.push(this.#isBeyond(taken.local) ? -1 : taken.local);
     this.#stepsTaken.push(this.listOf(this.#locals.nodeOf[local]!, taken.sent));
     this.#stepsTaken.push(taken.isRefused ? 1 : 0);
+    this.#stepsTaken.push(taken.succeeded.reduce((bits, index) => bits | (1 << index), 0));
     return place;
   }
 

@@ -150,19 +150,28 @@ export class Exploration {
     const isCertain = this.search.locals.lucky.size === 0;
     // A node that may not go on, because of a bound, says nothing about what must happen in the end.
     const isCut = this.#reached.some((bound) => ["timeouts", "terms", "entries"].includes(bound));
-    const hasOperations = (this.#scenario.document.explore?.operations.length ?? 0) > 0;
+    const operations = this.#scenario.document.explore?.operations ?? [];
+    const unsuccessful = operations.flatMap((_, index) =>
+      ((this.search.cells.succeeded >> index) & 1) === 0 ? `explore.operations[${index}]` : [],
+    );
+    const neverSucceeded =
+      unsuccessful.length === 0 ? undefined : `${unsuccessful.join(", ")} never succeeded`;
     for (const [index, property] of this.#properties.entries()) {
       const { kind, finding } = property;
       if (finding !== "unknown") continue;
       // Invariants come first, in the order of their watches.
       const watch = this.search.past.watches[index];
-      if (watch?.servesClients === true && !hasOperations) {
+      if (watch?.servesClients === true) {
         // If no step changed what the invariant records, it may hold vacuously.
         if (watch.ghosts.length === this.#initialGhosts[index]) {
-          property.why = "no client operation was explored; list some under `explore.operations`";
+          property.why =
+            operations.length === 0
+              ? "no client operation was explored; list some under `explore.operations`"
+              : `no step changed what it records${neverSucceeded === undefined ? "" : `, and ${neverSucceeded}`}`;
           continue;
         }
-        property.why = "checked without client operations";
+        if (operations.length === 0) property.why = "checked without client operations";
+        else if (neverSucceeded !== undefined) property.why = neverSucceeded;
       }
       if (kind === "sometimes") {
         if (!isCertain) continue;

@@ -18,6 +18,8 @@ export interface LocalStep {
   /** The node's next local state. */
   readonly local: number;
   readonly sent: readonly Sent[];
+  /** The operations, by index, that succeeded in this step. */
+  readonly succeeded: readonly number[];
   /** The handler has touched nothing: the program does not take this event now. */
   readonly isRefused: boolean;
 }
@@ -126,7 +128,8 @@ export class LocalSteps {
     while (this.#isDiskInstant && image.disk.syncs.length > 0)
       program.onDisk?.(image.state, completeOldest(image.disk), context);
     if (image.isUp) program.canonical?.(image.state);
-    return { local: this.numberOf(node, image), sent: context.sent, isRefused: false };
+    const { sent, succeeded } = context;
+    return { local: this.numberOf(node, image), sent, succeeded, isRefused: false };
   }
 
   /** The number of a local state. */

@@ -34,6 +34,8 @@ export class RecordingContext implements Context {
   /** Times that a handler asked for luck. */
   draws = 0;
   sent: Sent[] = [];
+  /** The operations, by index, to which the handler responded with `ok`. */
+  succeeded: number[] = [];
   #image: NodeImage | undefined;
   readonly #surroundings: Surroundings;
 
@@ -50,6 +52,7 @@ export class RecordingContext implements Context {
   enter(image: NodeImage): void {
     this.#image = image;
     this.sent = [];
+    this.succeeded = [];
   }
 
   resolve(group: string): readonly NodeId[] {
@@ -70,6 +73,10 @@ export class RecordingContext implements Context {
 
   send(to: NodeId, message: Message): void {
     if (this.#surroundings.nodes[to]?.kind === "replica") this.sent.push({ to, message });
+    // The client of an operation has an ID beyond those of the nodes.
+    const operation = to - this.#surroundings.nodes.length;
+    if (operation >= 0 && (message as Partial<ClientResponse>).outcome === "ok")
+      this.succeeded.push(operation);
   }
 
   /** Clients are no part of what is explored. */

@@ -114,6 +114,7 @@ export class Search {
       const spent = this.allowance.spend(vector[replicas + 1]!, cost);
       if (spent < 0) return false;
       vector[replicas + 1] = spent;
+      if (cost === Cost.timeout) this.cells.succeeded |= this.cells.succeededByTimeout.get(move) ?? 0;
     }
     vector[node] = moves[move]!;
     if (sent !== 0) this.#putUnderWay(vector, sent);
