@@ -17,24 +17,34 @@ export function describeFuzz(result: FuzzResult, circumstances: Circumstances): 
   const { runs, events, failures, unfinished } = result;
   const seconds = Math.round(wallMs / 100) / 10;
   const cut = ended === "interrupted" ? "; interrupted" : "";
+  const inconclusive = whyInconclusive(result, judged);
   return [
     title,
     "",
     `  ${counted(runs, "run")}, ${thousands(events)} events in ${seconds} s with the seed ${seed}${cut}`,
     ...describeTried(result),
     `  judged       ${judged.join(", ")}`,
-    ...Object.entries(result.tried.undecided).map(
-      ([name, count]) => `  ${name} gave no verdict in ${counted(count, "run")}`,
-    ),
+    ...Object.entries(result.tried.undecided)
+      .filter(([name]) => judged.includes(name))
+      .map(([name, count]) => `  ${name} gave no verdict in ${counted(count, "run")}`),
     ...spared.map(([name, why]) => `  ${name} is not judged: ${why}`),
     ...failures.flatMap(describeFailure),
     ...(unfinished === undefined
       ? []
       : describeFailure({ ...unfinished, properties: [unfinished.property], isSmallest: false })),
     ...(failures.length === 0 && unfinished === undefined
-      ? ["", runs === 0 ? "Inconclusive: no run finished." : "Nothing found."]
+      ? ["", inconclusive === undefined ? "Nothing found." : `Inconclusive: ${inconclusive}.`]
       : []),
   ].join("\n");
+}
+
+/** Returns why a search that found no failure says nothing about some property; undefined if each got a verdict. */
+export function whyInconclusive({ runs, tried }: FuzzResult, judged: readonly string[]): string | undefined {
+  if (runs === 0) return "no run finished";
+  const unchecked = judged.filter((name) => tried.undecided[name] === runs);
+  // A program's invariants (`program/name`) are judged by default, even those that its options turn off.
+  const isMissing = unchecked.length === judged.length || unchecked.some((name) => !name.includes("/"));
+  return isMissing ? `no run gave a verdict on ${unchecked.join(", ")}` : undefined;
 }
 
 export function describeFailure({ properties, why, atUs, data, isSmallest }: Failure): string[] {

@@ -10,7 +10,7 @@ import {
 } from "../experiments/index.ts";
 import { startUp, Ending, type Ended } from "./ending.ts";
 import { EXIT, type ExitCode } from "./exit-code.ts";
-import { describeFuzz } from "./fuzz-text.ts";
+import { describeFuzz, whyInconclusive } from "./fuzz-text.ts";
 import { readPositive } from "./limits.ts";
 import { openScenario } from "./open-scenario.ts";
 import { MOST_RUNS, wholeNumber, workersOption } from "./precision-options.ts";
@@ -51,7 +51,7 @@ export function addFuzz(program: Command, exit: (code: ExitCode) => void): void 
     .option("--json", "print one JSON object")
     .addHelpText(
       "after",
-      "\nExit codes: 0 nothing found, 1 a failure was found, 2 interrupted or no run finished, 3 input error.",
+      "\nExit codes: 0 nothing found, 1 a failure was found, 2 interrupted or inconclusive, 3 input error.",
     )
     .action(async (file: string, options: FuzzOptions) => exit(await fuzz(file, options)));
 }
@@ -95,7 +95,7 @@ async function fuzz(name: string, options: FuzzOptions): Promise<ExitCode> {
   if (json) printJson({ title: scenario.title, seed, ...result, judged, spared, ended, wallMs });
   else tell(describeFuzz(result, { title: scenario.title, seed, judged, spared, ended, wallMs }), false);
   if (result.failures.length > 0 || result.unfinished !== undefined) return EXIT.invalid;
-  return ended === "interrupted" || result.runs === 0 ? EXIT.unknown : EXIT.valid;
+  return ended === "interrupted" || whyInconclusive(result, judged) !== undefined ? EXIT.unknown : EXIT.valid;
 }
 
 async function conductSearch(

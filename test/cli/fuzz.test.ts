@@ -21,6 +21,15 @@ it("finds a failure and saves it as a regression test", async () => {
   expect(await run("run", "found.yaml")).toMatchObject({ code: 0 });
 });
 
+it("is inconclusive if a check gave no verdict in any run", async () => {
+  write(
+    "idle.yaml",
+    "lightcone: 1\ntitle: No clients\ncluster: { nodes: 3, program: raft }\nrun: { until: 1s }\nchecks: [linearizable]\n",
+  );
+  const { code, out } = await run("fuzz", "idle.yaml", "--runs", "3");
+  expect([code, out]).toEqual([2, expect.stringContaining("no run gave a verdict on linearizable")]);
+});
+
 it("says what was tried when it finds nothing, and writes no file", async () => {
   write("good.yaml", store(""));
   const { code, out } = await run("fuzz", "good.yaml", "--runs", "20", "--out", "nothing.yaml");

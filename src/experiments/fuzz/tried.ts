@@ -23,7 +23,9 @@ export function triedBy({ result, cluster }: Trial): Tried {
       faults[fault.fault.do] = (faults[fault.fault.do] ?? 0) + 1;
   const leaders = notes.filter(({ kind, text }) => kind === "role" && isLeadingRole(text)).length;
   const undecided = Object.fromEntries(
-    result.checks.flatMap(({ name, verdict }) => (verdict === "unknown" ? [[name, 1]] : [])),
+    result.checks.flatMap(({ name, verdict }) =>
+      verdict === "unknown" || verdict === "inapplicable" ? [[name, 1]] : [],
+    ),
   );
   return { faults, leaders, operations: result.operations, undecided };
 }
