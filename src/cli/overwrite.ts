@@ -1,7 +1,9 @@
 /** Prevents a command from writing its output over one of its inputs. */
 import { statSync } from "node:fs";
+import { dirname, join } from "node:path";
 import type { Command } from "commander";
-import { scenarioPath } from "./files.ts";
+import { dataOf, decodeDocument } from "../scenario/index.ts";
+import { readInput, scenarioPath } from "./files.ts";
 import { historyPathsIn } from "./history-files.ts";
 import { partialOf } from "./target.ts";
 
@@ -22,8 +24,19 @@ export function refuseOverwrite(command: Command): void {
 }
 
 function inputsOf(command: Command): string[] {
-  if (command.name() !== "check") return command.args.map(scenarioPath);
+  if (command.name() !== "check")
+    return command.args.map(scenarioPath).flatMap((file) => [file, ...lessonOf(file)]);
   return command.args.flatMap((name) => (name === "-" ? "/dev/stdin" : (historyPathsIn(name) ?? name)));
+}
+
+/** Returns the lesson file that a scenario file names, if any. */
+function lessonOf(file: string): string[] {
+  // A pipe or a device can be read only once.
+  if (fileId(file) === undefined) return [];
+  const bytes = readInput(file);
+  const text = bytes.ok ? decodeDocument(bytes.value, file) : bytes;
+  const lesson = text.ok ? dataOf(text.value)["lesson"] : undefined;
+  return typeof lesson === "string" ? [join(dirname(file), lesson)] : [];
 }
 
 /** Identifies a regular file regardless of links and spelling. Returns undefined for anything else. */

@@ -40,6 +40,13 @@ it.each([
   await expectRefusal(write("input.json", small), command!, "input.json", ...flags, "input.json");
 });
 
+it("keeps the lesson that a scenario names", async () => {
+  mkdir("course");
+  const lesson = write("course/lesson.md", "# A lesson\n");
+  const scenario = write("course/small.yaml", `${small}\nlesson: ./lesson.md\n`);
+  await expectRefusal(lesson, "export", scenario, "--to", "perfetto", "--out", lesson);
+});
+
 it("check keeps the history in a folder", async () => {
   mkdir("store");
   const history = write("store/history.edn", "{:type :invoke, :process 0, :f :write, :value 1}");
