@@ -42,14 +42,17 @@ export function withoutClock(completions: readonly LocatedEntry[]): LocatedEntry
 }
 
 /**
- * For formats in which 0 and nothing are both the value of a key that nobody wrote: 0 for all, or, where 0 was written as well,
- * nothing for those keys under which it was not.
+ * Normalizes reads of the initial value in formats that denote it by both 0 and nothing. Every key starts at 0, unless the file
+ * distinguishes the two by reading nothing from a key to which it also writes 0. Then every key starts empty.
  */
 export function withInitialZero({ transactions, notes }: SessionHistory): SessionHistory {
   const written = new Set<string>();
   for (const { steps } of transactions)
     for (const [f, key, value] of steps) if (f === "w" && value === 0) written.add(valueText(key));
-  const initial = written.size === 0 ? 0 : null;
+  const startsEmpty = transactions.some(({ steps }) =>
+    steps.some(([f, key, value]) => f === "r" && value === null && written.has(valueText(key))),
+  );
+  const initial = startsEmpty ? null : 0;
   const isInitial = ([f, key, value]: MicroOperation): boolean =>
     f === "r" && value !== initial && (value === null || (value === 0 && !written.has(valueText(key))));
   const settled = transactions.map((transaction) =>
@@ -62,33 +65,22 @@ export function withInitialZero({ transactions, notes }: SessionHistory): Sessio
         }
       : transaction,
   );
-  return { transactions: settled, initial, notes };
+  const note = "A key to which 0 is written is also read as empty, so keys start empty instead of at 0.";
+  return { transactions: settled, initial, notes: startsEmpty ? [...notes, note] : notes };
 }
 
-/**
- * The initial transaction, which some tools write into the file like any other: a session that gives every key its initial value
- * and does nothing else. It is left out, for that value is known.
- */
+/** The session number of the initial transaction, which some tools write into the file. */
+const INITIAL_SESSION = -1;
+
+/** Removes the initial transaction. A write of the initial value by any other session is an ordinary write. */
 export function withoutInitialSession(history: SessionHistory): SessionHistory {
   const { transactions, initial, notes } = history;
-  const initialText = valueText(initial);
-  const others = new Set<number | string>();
-  const keys = new Set<string>();
-  const begun = new Map<number | string, Set<string>>();
-  for (const { session, steps } of transactions) {
-    const written = begun.get(session) ?? new Set();
-    begun.set(session, written);
-    for (const [f, key, value] of steps) {
-      keys.add(valueText(key));
-      if (f === "w" && valueText(value) === initialText) written.add(valueText(key));
-      else others.add(session);
-    }
-  }
-  const found = [...begun].find(([session, written]) => !others.has(session) && written.size === keys.size);
-  if (found === undefined || keys.size === 0 || begun.size === 1) return history;
-  const note = `Session ${found[0]} gives every key its initial value ${initialText}, and is left out.`;
+  const own = transactions.filter(({ session }) => session === INITIAL_SESSION);
+  const isInitial = own.every(({ steps }) => steps.every(([f, , value]) => f === "w" && value === initial));
+  if (!isInitial || own.length === 0 || own.length === transactions.length) return history;
+  const note = `Session ${INITIAL_SESSION} gives every key its initial value ${valueText(initial)}, and is left out.`;
   return {
-    transactions: transactions.filter(({ session }) => session !== found[0]),
+    transactions: transactions.filter(({ session }) => session !== INITIAL_SESSION),
     initial,
     notes: [...notes, note],
   };

@@ -32,10 +32,21 @@ w(9,104,0,-1)
     expect(recording.notes).toContain("Session -1 gives every key its initial value 0, and is left out.");
   });
 
-  it("begins with nothing where 0 is written, too", () => {
+  it("starts at 0 even if 0 is written", () => {
     const recording = recordingOf("w(1,0,1,1)\nr(1,0,2,2)\nr(2,0,2,2)\n");
-    expect(tellTransactions(recording)).toEqual(["1 ok: w 1 0", "2 ok: r 1 = 0, r 2 = nothing"]);
+    expect(tellTransactions(recording)).toEqual(["1 ok: w 1 0", "2 ok: r 1 = 0, r 2 = 0"]);
+    expect(recording.initial).toBe(0);
+  });
+
+  it("starts empty if a key is read as empty and 0 is written to it", () => {
+    const recording = recordingOf("w(1,0,1,1)\nr(1,nil,2,2)\nr(2,0,2,2)\n");
+    expect(tellTransactions(recording)).toEqual(["1 ok: w 1 0", "2 ok: r 1 = nothing, r 2 = nothing"]);
     expect(recording.initial).toBe(null);
+  });
+
+  it("keeps a client session that only writes 0", () => {
+    const recording = recordingOf("w(1,0,1,1)\nw(1,5,2,2)\nr(1,0,2,3)\n");
+    expect(tellTransactions(recording)).toContain("1 ok: w 1 0");
   });
 
   it("is refused with the line that is none", () => {
