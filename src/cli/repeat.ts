@@ -1,6 +1,7 @@
 import { formatPercent } from "../base/index.ts";
 import type { InputError } from "../base/index.ts";
 import {
+  isPassingSelfCheck,
   provenanceOf,
   readCombination,
   Replication,
@@ -28,7 +29,7 @@ import { CONFIDENCE, type Repeat } from "./precision-options.ts";
 import { printInputErrors, printJson, tell, thousands } from "./print.ts";
 import type { Settings } from "./settings.ts";
 import { readSource } from "./sweep-source.ts";
-import { describeMissingViolations, isPassingSelfCheck } from "./sweep-text.ts";
+import { describeMissingViolations } from "./sweep-text.ts";
 
 export interface RepeatOptions {
   readonly repeat: Repeat;

@@ -1,6 +1,11 @@
 import { counted, formatPercent } from "../base/index.ts";
-import type { CellResult, MeanDifference, ShareOfRuns } from "../experiments/index.ts";
-import { isSelfCheck, isYesOrNo, unitOfMetric } from "../scenario/index.ts";
+import {
+  isPassingSelfCheck,
+  type CellResult,
+  type MeanDifference,
+  type ShareOfRuns,
+} from "../experiments/index.ts";
+import { isYesOrNo, unitOfMetric } from "../scenario/index.ts";
 import type { SweepQuestion } from "./check-sweep.ts";
 import type { Conducted } from "./conduct.ts";
 import { ENDED_TEXT } from "./ending.ts";
@@ -163,11 +168,6 @@ function precisionText(precision: number, cells: readonly CellResult[]): string 
   const missing = cells.filter(({ isPrecise }) => isPrecise === false);
   if (missing.length === 0) return `${wanted} reached`;
   return `${wanted} not reached by ${missing.map((cell) => `${nameOf(cell)} (${unattainableText(cell).join(", ") || (cell.slowest ?? "no run")})`).join(", ")}`;
-}
-
-/** A self-check of the simulator is reported only if it fails. */
-export function isPassingSelfCheck(name: string, shares: readonly ShareOfRuns[]): boolean {
-  return isSelfCheck(name) && shares.every(({ held, runs }) => held === runs);
 }
 
 /** Explains the exit code of runs that lack a violation which the scenario expects. One line per check. */

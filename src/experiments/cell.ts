@@ -1,4 +1,4 @@
-import { isCensored, isYesOrNo, type Coverage } from "../scenario/index.ts";
+import { isCensored, isSelfCheck, isYesOrNo, type Coverage } from "../scenario/index.ts";
 import { tooFewFor, type TooFew } from "./quantile-sample.ts";
 import type { SweepColumns } from "./sweep-columns.ts";
 import type { SweepRow } from "./sweep.ts";
@@ -103,6 +103,11 @@ export function observedValue(row: SweepRow, { kind, name }: SweepColumns["resul
   if (kind === "metric") return row.metrics[name] ?? null;
   const verdict = (kind === "check" ? row.verdicts : row.claims)[name];
   return verdict === "valid" ? 1 : verdict === "invalid" ? 0 : null;
+}
+
+/** A self-check of the simulator is reported only if it fails. */
+export function isPassingSelfCheck(name: string, shares: readonly ShareOfRuns[]): boolean {
+  return isSelfCheck(name) && shares.every(({ held, runs }) => held === runs);
 }
 
 /** Adds the coverage of a run to that of earlier runs, if there are any. */

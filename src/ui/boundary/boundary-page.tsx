@@ -68,6 +68,8 @@ function Found({ address, boundary }: FoundProps): ReactNode {
   if (from === undefined || question === undefined || soFar === undefined)
     return <p className="boundary-answer">Up to which load?</p>;
   const { says, more, caveat, next } = answerOf(question, soFar.result, soFar.isSettled);
+  // A later end does not help runs that exceed their budget.
+  const isOverBudget = soFar.result?.kind === "undecided" && soFar.runs.some((run) => run.hasStoppedEarly);
   const [parameter, range] = question.vary;
   const open = ({ at, seed, extendedTo }: TriedRun): void =>
     void from
@@ -84,7 +86,8 @@ function Found({ address, boundary }: FoundProps): ReactNode {
       <p className="boundary-answer">{says}</p>
       <p className="boundary-more">
         {more}
-        {next !== undefined && boundary.phase === "done" && (
+        {isOverBudget && " Some runs stopped early; raise run.budget."}
+        {next !== undefined && !isOverBudget && boundary.phase === "done" && (
           <>
             {" "}
             <a

@@ -18,6 +18,12 @@ export function rateText(value: number): string {
   return value >= 20 ? countText(value) : String(Number(value.toPrecision(2)));
 }
 
+/** Formats an end of an interval like `rateText`, but rounds it with `round`, so that the interval never shrinks. */
+export function boundText(value: number, round: (value: number) => number): string {
+  const step = value >= 10 || value <= 0 ? 1 : 10 ** (Math.floor(Math.log10(value)) - 1);
+  return rateText(round(Number((value / step).toPrecision(12))) * step);
+}
+
 /** A load that was tried, so exactly that no two look alike. */
 export function triedText(load: number): string {
   return load >= 100 ? countText(load) : String(Number(load.toPrecision(3)));
@@ -52,7 +58,9 @@ function formatUndecided({ undecided, undecidedReason, trials }: BoundaryResult)
 export function formatCapacity({ low, high }: Capacity): string {
   if (low === 0 && high === Infinity) return "The capacity without faults is unknown.";
   const bounds =
-    high === Infinity ? `at least ${rateText(low)}` : `between ${rateText(low)} and ${rateText(high)}`;
+    high === Infinity
+      ? `at least ${boundText(low, Math.floor)}`
+      : `between ${boundText(low, Math.floor)} and ${boundText(high, Math.ceil)}`;
   return `The capacity without faults is ${bounds} requests per second. Longer runs measure it more precisely.`;
 }
 
@@ -64,7 +72,7 @@ function safeAnswer(result: BoundaryResult, untilUs: number, isSettled: boolean)
       more: `At that load it recovers in at least ${formatPercent(safe.probability)} of runs, with ${formatPercent(confidence)} confidence.`,
     };
   if (noSafeValue === "unreliable")
-    return { says: "No load in this range is safe.", more: "None could be shown to recover reliably." };
+    return { says: "No load in this range could be shown to recover reliably.", more: "" };
   return (
     noSafeValue && {
       says: isSettled ? "The runs do not confirm a safe load." : "No safe load is confirmed yet.",
@@ -78,34 +86,35 @@ function thresholdAnswer(
   result: BoundaryResult,
 ): Answer {
   const between = (low: number, high: number): string => `${low}/s..${high}/s`;
-  const [least, most] = [rateText(range.low), rateText(range.high)];
+  const [least, most] = [triedText(range.low), triedText(range.high)];
   switch (result.kind) {
     case "found":
       return {
-        says: `Half of the runs do not recover at ${rateText(result.point!)} requests per second.`,
+        says: `Half of the runs do not recover at ${rateText(result.point!)} requests per second${result.holds === "from" ? "; more recover at higher loads" : ""}.`,
         more: exactWords(result, { least, most }),
       };
     case "everywhere":
       return {
-        says: `Most runs recover at every load up to ${most} requests per second.`,
+        says: `Most runs recover at every load from ${least} to ${most} requests per second.`,
         more: `It recovered in ${countOf(result.trials)} runs.`,
         next: { words: "Try higher loads", change: { range: between(range.high, 3 * range.high) } },
       };
     case "nowhere":
       return {
         says: `Most runs do not recover, even at ${least} requests per second.`,
-        more: `It recovered in ${countOf(result.trials)} runs.`,
+        more: `It recovered in ${countOf(result.trials)} runs. This holds${formatScope({ ...result, untilUs })}.`,
         next: { words: "Try lower loads", change: { range: between(range.low / 10, range.low) } },
       };
     case "not-monotone": {
       const { lower, higher } = result.reversal!;
+      // A range that included the higher loads would show the same reversal again.
+      const end = lower.at(-1)!.at;
       return {
         says: "Recovery is not monotonic in the load.",
-        more: `${placeOf(lower)} it comes back in ${countOf(lower)} runs, ${placeOf(higher).toLowerCase()} in ${countOf(higher)}.`,
-        next: {
-          words: "Look at the lower loads alone",
-          change: { range: between(range.low, higher[0]!.at) },
-        },
+        more: `${placeOf(lower)} it comes back in ${countOf(lower)} conclusive runs, ${placeOf(higher).toLowerCase()} in ${countOf(higher)}.`,
+        ...(end > range.low && {
+          next: { words: "Look at the lower loads alone", change: { range: between(range.low, end) } },
+        }),
       };
     }
     case "undecided": {
@@ -127,14 +136,14 @@ interface Ends {
   readonly most: string;
 }
 
-function exactWords({ low, high, confidence }: BoundaryResult, { least, most }: Ends): string {
-  const from = low === undefined ? `below ${least}` : rateText(low);
-  const to = high === undefined ? `beyond ${most}` : rateText(high);
-  return `That threshold lies between ${from} and ${to} with ${formatPercent(confidence)} confidence.`;
+function exactWords({ low, high, confidence, assumes }: BoundaryResult, { least, most }: Ends): string {
+  const from = low === undefined ? `below ${least}` : boundText(low, Math.floor);
+  const to = high === undefined ? `beyond ${most}` : boundText(high, Math.ceil);
+  return `That threshold lies between ${from} and ${to} with ${formatPercent(confidence)} confidence${assumes === "logistic" ? ", assuming a logistic response near it" : ""}.`;
 }
 
 function placeOf(trials: readonly Trials[]): string {
-  const [first, last] = [rateText(trials[0]!.at), rateText(trials.at(-1)!.at)];
+  const [first, last] = [triedText(trials[0]!.at), triedText(trials.at(-1)!.at)];
   return first === last ? `At ${first}` : `From ${first} to ${last}`;
 }
 

@@ -2,7 +2,7 @@ import type { ReactNode } from "react";
 import type { LoadQuestion } from "../../experiments/index.ts";
 import { countText } from "../format/time.ts";
 import { useTheme } from "../theme/theme-store.ts";
-import { rateText } from "./boundary-words.ts";
+import { boundText, rateText } from "./boundary-words.ts";
 import { UNKNOWN_CAPACITY, type Capacity } from "./capacity.ts";
 import { loadZones } from "./load-zones.ts";
 import type { BoundarySoFar } from "./search-boundary.ts";
@@ -105,7 +105,7 @@ function Marks({ question: { load }, point, scale, top, capacity }: MarksProps):
       )}
       {capacity.high < top && isFree(middle) && scale(top) - scale(middle) > 2 * NUMBER_WIDTH && (
         <text className="quiet" x={scale(middle)} y="64" textAnchor="middle">
-          {rateText(capacity.low)}–{rateText(capacity.high)}
+          {boundText(capacity.low, Math.floor)}–{boundText(capacity.high, Math.ceil)}
         </text>
       )}
       {isFree(top) && (

@@ -41,7 +41,8 @@ export function loadZones(
         const point = result.point!;
         if (result.holds === "from")
           return [
-            { id: "fragile", from: 0, to: point },
+            { id: "unknown", from: 0, to: range.low },
+            { id: "fragile", from: range.low, to: point },
             ...recovering(point, range.high),
             { id: "unknown", from: range.high, to: top },
           ];

@@ -3,7 +3,7 @@ import { counted } from "../../base/index.ts";
 import type { LoadQuestion } from "../../experiments/index.ts";
 import { linearScale } from "../parts/linear-scale.ts";
 import { useSize } from "../parts/use-size.ts";
-import { rateText, triedText } from "./boundary-words.ts";
+import { boundText, triedText } from "./boundary-words.ts";
 import { BAND_HEIGHT, BandLegend, LoadBand, topOfBand } from "./load-band.tsx";
 import { columnsNear, placeAmong, runColumns, type RunColumn } from "./run-columns.ts";
 import type { BoundarySoFar, TriedRun } from "./search-boundary.ts";
@@ -14,7 +14,7 @@ const CELL = 9;
 const MARK = 6;
 /** Top of the columns. */
 const TOP = 124;
-/** Columns become wider before they become higher than this. */
+/** Columns become wider, as far as they fit, before they become higher than this. */
 const MOST_ROWS = 10;
 const LEAST_ACROSS = 4;
 /** Of the number under the band. */
@@ -35,9 +35,11 @@ export function RunsPicture({ question, soFar, onOpen }: Props): ReactNode {
   const most = Math.max(1, Math.floor(width / LEAST_COLUMN));
   const columns = columnsNear(runColumns(soFar.runs), soFar.result?.point, most);
   const longest = Math.max(1, ...columns.map(({ runs }) => runs.length));
-  const across = Math.max(LEAST_ACROSS, Math.ceil(longest / MOST_ROWS));
-  const rows = Math.max(LEAST_ACROSS, Math.ceil(longest / across));
   const columnWidth = width / Math.max(1, columns.length);
+  // One cell stays free between neighboring columns.
+  const fitting = Math.floor(columnWidth / CELL) - 1;
+  const across = Math.max(LEAST_ACROSS, Math.min(fitting, Math.ceil(longest / MOST_ROWS)));
+  const rows = Math.max(LEAST_ACROSS, Math.ceil(longest / across));
   const floor = TOP + rows * CELL;
   const drawn = columns.reduce((sum, { runs }) => sum + runs.length, 0);
   const hasInconclusive = columns.some(({ runs, decided }) => decided < runs.length);
@@ -161,7 +163,7 @@ function Interval({ columns, soFar: { result }, columnWidth, floor }: IntervalPr
         <>
           <path className="cut" d={`M${low} ${y - 4}v8M${low} ${y}H${high}M${high} ${y - 4}v8`} />
           <text className="strong" x={(low + high) / 2} y={y - 9} textAnchor="middle">
-            {rateText(result.low!)} to {rateText(result.high!)}
+            {boundText(result.low!, Math.floor)} to {boundText(result.high!, Math.ceil)}
           </text>
         </>
       )}

@@ -19,6 +19,8 @@ export interface TriedRun {
   readonly seed: string;
   /** Whether it came back; undefined where it was too short to tell. */
   readonly didHold: boolean | undefined;
+  /** True if the run exceeded `run.budget`. */
+  readonly hasStoppedEarly?: true;
   /** The value of `run.until` if the run had to be extended. */
   readonly extendedTo?: string;
 }
@@ -87,6 +89,7 @@ function toTried(row: SweepRow): TriedRun {
     at: Number.parseFloat(row.set[0]![1]),
     seed: row.seed,
     didHold: hasHeld(COMES_BACK, row),
+    ...(row.budget === undefined ? {} : { hasStoppedEarly: true }),
     ...(row.extendedTo === undefined ? {} : { extendedTo: row.extendedTo }),
   };
 }

@@ -48,15 +48,16 @@ export function toldText(told: Told, measure: Measure, units: Units, all: number
   const gave = measure.kind === "metric" ? "gave a number" : "could decide it";
   const stoppedEarly = all - runs - (told.missing ?? all - runs);
   const stopped = stoppedEarly === 0 ? "" : `; ${countText(stoppedEarly)} stopped early (raise run.budget)`;
-  if (value === undefined) return `none of ${countText(all)} runs ${gave}${stopped}`;
-  const few = runs < all ? `; only ${countText(runs)} of ${countText(all)} runs ${gave}` : "";
   const coverage = formatCoverage(told.coverage);
+  const covers = coverage === "" ? "" : `; ${coverage}`;
+  if (value === undefined) return `none of ${countText(all)} runs ${gave}${covers}${stopped}`;
+  const few = runs < all ? `; only ${countText(runs)} of ${countText(all)} runs ${gave}` : "";
   const censoring = formatCensoring(told.coverage);
   const constant =
     told.maxDifferingFraction === undefined
       ? ""
       : ` in ${countText(runs)} runs; up to ${Math.ceil(100 * told.maxDifferingFraction)}% of runs may differ`;
-  return `${intervalText({ value, low, high }, measure, units)}${constant}${coverage === "" ? "" : `; ${coverage}`}${few}${stopped}${censoring === "" ? "" : `; ${censoring}`}`;
+  return `${intervalText({ value, low, high }, measure, units)}${constant}${covers}${few}${stopped}${censoring === "" ? "" : `; ${censoring}`}`;
 }
 
 function intervalText(

@@ -78,8 +78,9 @@ export function worstFirst(rows: readonly SweepRow[], measure: Measure): SweepRo
 /** Fewer runs say nothing about the worst tenth of them. */
 const LEAST_FOR_TENTH = 10;
 
-/** The number that one run in ten is worse than; undefined where few runs or the measure cannot tell. */
-export function worstTenth(rows: readonly SweepRow[], measure: Measure): number | undefined {
+/** The number that at most one complete run in ten is worse than; undefined where few runs or the measure cannot tell. */
+export function worstTenth(all: readonly SweepRow[], measure: Measure): number | undefined {
+  const rows = all.filter(({ budget }) => budget === undefined);
   if (measure.kind !== "metric" || rows.length < LEAST_FOR_TENTH) return undefined;
   const row = worstFirst(rows, measure)[Math.floor(rows.length / 10)]!;
   return observedValue(row, measure) ?? undefined;

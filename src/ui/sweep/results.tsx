@@ -1,11 +1,12 @@
 import { useCallback, type ReactNode } from "react";
-import type { PreparedSweep, Variations } from "../../experiments/index.ts";
+import { counted } from "../../base/index.ts";
+import { isPassingSelfCheck, type PreparedSweep, type Variations } from "../../experiments/index.ts";
 import { countText } from "../format/time.ts";
 import { Curve } from "./curve.tsx";
 import { HeatMaps } from "./heat-maps.tsx";
 import { isPartial, tellCell, worstCell } from "./measure.ts";
 import { MeasureChoice } from "./measure-choice.tsx";
-import { measureTitle, setText, shortPaths, toldText } from "./measure-words.ts";
+import { isShare, measureTitle, setText, shortPaths, toldText } from "./measure-words.ts";
 import { RunTable } from "./run-table.tsx";
 import { Scatters } from "./sample/scatter.tsx";
 import type { SweepAddress } from "./sweep-address.ts";
@@ -29,7 +30,14 @@ interface Props {
 export function Results({ document, vary, runs, prepared, isStill, address, onLook }: Props): ReactNode {
   const select = useCallback((cell: number) => onLook({ cell }), [onLook]);
   const { units } = prepared;
-  const { results } = runs.columns;
+  const summaries = runs.points.map((_, index) => runs.summaryOf(index));
+  const results = runs.columns.results.filter(
+    ({ name }) =>
+      !isPassingSelfCheck(
+        name,
+        summaries.flatMap(({ checks }) => checks[name] ?? []),
+      ),
+  );
   const measure = results.find(({ name }) => name === address.show) ?? results[0];
   if (measure === undefined)
     return (
@@ -40,11 +48,12 @@ export function Results({ document, vary, runs, prepared, isStill, address, onLo
   const against = results.find(({ name }) => name === address.against && name !== measure.name);
   const { cell } = address;
   const isSample = vary.some(([, , together]) => together !== undefined);
-  const summaries = runs.points.map((_, index) => runs.summaryOf(index));
   const selected = cell !== undefined && cell < runs.points.length ? cell : worstCell(summaries, measure);
   const common = { vary, runs, measure, units, selected, onSelect: select };
   const summary = summaries[selected]!;
   const stoppedEarly = summaries.reduce((sum, one) => sum + one.stoppedEarly, 0);
+  const censored = summaries.filter(({ metrics }) => metrics[measure.name]?.isCensored).length;
+  const hasTenths = measure.kind === "metric" && !isShare(measure, units) && runs.seeds >= 10;
   return (
     <>
       <MeasureChoice {...{ results, measure, against, onLook }} hasSeveral={runs.points.length > 1} />
@@ -52,6 +61,12 @@ export function Results({ document, vary, runs, prepared, isStill, address, onLo
         <p className="sweep-told">
           {countText(stoppedEarly)} of {countText(runs.done)} runs stopped early and are left out, which can
           bias the results. Raise <code>run.budget</code>.
+        </p>
+      )}
+      {censored > 0 && (
+        <p className="sweep-told">
+          In {counted(censored, "combination")}, {measure.name} may be far off: it leaves out many requests
+          that were still in flight at the end.
         </p>
       )}
       <div className="sweep-pictures">
@@ -69,7 +84,9 @@ export function Results({ document, vary, runs, prepared, isStill, address, onLo
               <b>{vary.length === 1 ? measureTitle(measure, units) : curveTitle(vary, runs, selected)}</b>
               <span>
                 {`${hasNumbers(vary[0]![1]) ? "Band" : "Line"}: 95% confidence.`}
-                {measure.kind === "metric" && runs.seeds >= 10 && " Dashed: one run in ten is worse."}
+                {hasTenths &&
+                  hasNumbers(vary[0]![1]) &&
+                  " Dashed: at most one run in ten is worse or has no number."}
                 {summaries.some((one) => isPartial(one, measure)) && " Hollow: not every run has a number."}
               </span>
             </figcaption>
@@ -81,7 +98,10 @@ export function Results({ document, vary, runs, prepared, isStill, address, onLo
         <b>{setText(runs.points[selected]!) || measureTitle(measure, units)}</b>{" "}
         {toldText(tellCell(summary, measure), measure, units, summary.runs)}
       </p>
-      <RunTable {...{ runs, measure, units, selected, isStill, document }} source={prepared.source} />
+      <RunTable
+        {...{ runs, results, measure, units, selected, isStill, document }}
+        source={prepared.source}
+      />
     </>
   );
 }

@@ -2,6 +2,7 @@ import { useState, type ReactNode } from "react";
 import { observedValue, type PreparedSweep, type SweepRow } from "../../experiments/index.ts";
 import { formatCoverage } from "../../metrics/index.ts";
 import { countText, secondsText } from "../format/time.ts";
+import { CheckMark } from "../parts/check-mark.tsx";
 import { VerdictMark } from "../parts/verdict-mark.tsx";
 import type { CheckResult } from "../../scenario/index.ts";
 import { isMoreBetter, worstFirst, type Measure } from "./measure.ts";
@@ -11,6 +12,8 @@ import { useMoments, type Opener } from "./use-moments.ts";
 
 interface Props extends Opener {
   readonly runs: SweepRuns;
+  /** The measures on offer. The first checks among them get a column. */
+  readonly results: readonly Measure[];
   readonly measure: Measure;
   readonly units: PreparedSweep["units"];
   readonly selected: number;
@@ -24,7 +27,7 @@ const MOST_CHECKS = 2;
 
 /** The runs of the selected combination, worst first. Each opens at the moment that its number is about. */
 export function RunTable(props: Props): ReactNode {
-  const { runs, measure, units, selected, isStill, document, source } = props;
+  const { runs, results, measure, units, selected, isStill, document, source } = props;
   const [isLong, setLong] = useState(false);
   const all = worstFirst(runs.rowsOf(selected), measure);
   const shown = isLong ? all : all.slice(0, FEW);
@@ -34,7 +37,7 @@ export function RunTable(props: Props): ReactNode {
     measure.name,
   );
   const most = Math.max(...all.map((row) => observedValue(row, measure) ?? 0));
-  const checks = runs.columns.results
+  const checks = results
     .filter(({ kind, name }) => kind === "check" && (measure.kind !== "check" || name !== measure.name))
     .slice(0, MOST_CHECKS);
   const isOfAll = isShare(measure, units);
@@ -50,11 +53,9 @@ export function RunTable(props: Props): ReactNode {
           {countText(shown.length)} of {countText(all.length)},{" "}
           {measure.kind === "claim"
             ? "false first"
-            : isOfAll
+            : measure.kind === "check"
               ? "violated first"
-              : isMoreBetter(measure)
-                ? "lowest first"
-                : "highest first"}
+              : `${(isOfAll ? ["“yes”", "“no”"] : ["highest", "lowest"])[Number(isMoreBetter(measure))]!} first`}
         </span>
         {all.length > FEW && (
           <button type="button" className="textual" onClick={() => setLong(!isLong)}>
@@ -114,9 +115,7 @@ export function RunTable(props: Props): ReactNode {
                 )}
                 {checks.map(({ name }) => (
                   <td key={name} className="wide-only">
-                    {row.verdicts[name] !== undefined && (
-                      <VerdictMark verdict={row.verdicts[name] as CheckResult["verdict"]} />
-                    )}
+                    <CheckVerdict {...{ row, name }} />
                   </td>
                 ))}
                 <td>
@@ -136,6 +135,15 @@ export function RunTable(props: Props): ReactNode {
   );
 }
 
+/** A run that stopped early can show a violation, but not its absence. */
+function CheckVerdict({ row, name }: { readonly row: SweepRow; readonly name: string }): ReactNode {
+  const verdict = row.verdicts[name] as CheckResult["verdict"] | undefined;
+  if (verdict === undefined) return "–";
+  return (
+    <CheckMark check={{ verdict: row.budget !== undefined && verdict === "valid" ? "unknown" : verdict }} />
+  );
+}
+
 function RunValue({
   row,
   measure,
@@ -143,12 +151,12 @@ function RunValue({
 }: Pick<Props, "measure" | "units"> & { readonly row: SweepRow }): ReactNode {
   const value = observedValue(row, measure);
   if (value === null && row.budget !== undefined) return `stopped early: ${row.budget}`;
-  if (measure.kind !== "metric") {
-    const isClaim = measure.kind === "claim";
-    const verdict = (isClaim ? row.claims : row.verdicts)[measure.name] as CheckResult["verdict"] | undefined;
+  if (measure.kind === "check") return <CheckVerdict row={row} name={measure.name} />;
+  if (measure.kind === "claim") {
+    const verdict = row.claims[measure.name] as CheckResult["verdict"] | undefined;
     if (verdict === undefined) return "–";
     // A sentence is true or false.
-    const word = isClaim ? { valid: "true", invalid: "false" }[verdict as string] : undefined;
+    const word = { valid: "true", invalid: "false" }[verdict as string];
     return <VerdictMark verdict={verdict} {...(word === undefined ? {} : { word })} />;
   }
   if (value === null) return "no value";

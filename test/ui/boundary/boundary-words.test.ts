@@ -5,7 +5,7 @@ import {
   readCondition,
   type SweepRow,
 } from "../../../src/experiments/index.ts";
-import { answerOf, type Answer } from "../../../src/ui/boundary/boundary-words.ts";
+import { answerOf, formatCapacity, type Answer } from "../../../src/ui/boundary/boundary-words.ts";
 
 const condition = readCondition("comes-back");
 const range = { low: 50, high: 250, unit: "/s" };
@@ -38,6 +38,15 @@ test("leads with the safe load, then gives the median", () => {
   expect(answerFor((load) => load > 120).says).toMatch(/at least 1[23]\d requests per second/);
 });
 
+test("says so if recovery improves with the load", () => {
+  expect(answerFor((load) => load > 120).more).toContain("more recover at higher loads");
+});
+
+test("rounds the ends of an interval outward", () => {
+  expect(formatCapacity({ low: 8.88, high: 10.4 })).toContain("between 8.8 and 11 ");
+  expect(formatCapacity({ low: 0.3, high: 24 })).toContain("between 0.3 and 24 ");
+});
+
 test("a system without a breaking point in the range, and where to look next", () => {
   expect(answerFor(() => true)).toMatchObject({
     says: expect.stringContaining("Safe load: up to 250 requests per second"),
@@ -47,7 +56,10 @@ test("a system without a breaking point in the range, and where to look next", (
     says: "Most runs do not recover, even at 50 requests per second.",
     next: { change: { range: "5/s..50/s" } },
   });
-  expect(answerFor((load) => load < 90 || load > 180).says).toContain("not monotonic");
+  expect(answerFor((load) => load < 90 || load > 180)).toMatchObject({
+    says: expect.stringContaining("not monotonic"),
+    next: { change: { range: "50/s..175/s" } },
+  });
 });
 
 test("runs that are too short are let run twice as long", () => {

@@ -25,7 +25,7 @@ test("below the breaking point it comes back, above it it works until something 
   expect(zones(found, 260)).toBe("back 0-100, risky 100-120, fragile 120-260, tooMuch 260-300");
   expect(zones(found, Infinity)).toBe("back 0-100, risky 100-120, fragile 120-300");
   expect(zones({ ...found, holds: "from", safe: safeAt(140) })).toBe(
-    "fragile 0-120, risky 120-140, back 140-200, unknown 200-300",
+    "unknown 0-50, fragile 50-120, risky 120-140, back 140-200, unknown 200-300",
   );
 });
 

@@ -76,6 +76,8 @@ it("the worst tenth of the runs is told from ten runs on", () => {
   const measure = { kind: "metric", name: "elections" } as const;
   expect(worstTenth(rows, measure)).toBe(17);
   expect(worstTenth(rows.slice(0, 9), measure)).toBeUndefined();
+  const stoppedEarly = { index: 20, metrics: { elections: 0 }, budget: "5000 events" } as never;
+  expect(worstTenth([...rows, stoppedEarly], measure)).toBe(17);
 });
 
 describe("few runs, or runs without a number", () => {
