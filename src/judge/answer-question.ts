@@ -17,7 +17,7 @@ import {
   type StalenessBound,
 } from "../checkers/index.ts";
 import { callerName, type Operation } from "../history/index.ts";
-import { findHints } from "./hints.ts";
+import { findHints, findVacuity } from "./hints.ts";
 import type { Expectation, Question } from "./question.ts";
 
 /** Wall time in ms from any moment on: this room has no clock. It is asked every few thousand steps. */
@@ -62,7 +62,9 @@ export function answerQuestion({ operations, model, initial, names, question, cl
   const judgeAgain = (some: readonly Operation[], other: AnyModel): LevelResult["verdict"] =>
     worstOf(checkLevels(some, other, names, limits));
   const isInvalid = worstOf(levels) === "invalid";
-  const hints = isInvalid ? findHints(operations, model, initial !== undefined, judgeAgain) : [];
+  const hints = isInvalid
+    ? findHints(operations, model, initial !== undefined, judgeAgain)
+    : findVacuity(operations);
   return { levels, ...(linearization === undefined ? {} : { linearization }), hints, limits };
 }
 

@@ -1,5 +1,12 @@
 import { initialOf, startWith, suggestInitial, type AnyModel } from "../checkers/index.ts";
-import { isObservedMismatch, keyText, type Operation, type Value } from "../history/index.ts";
+import {
+  isObservedMismatch,
+  keyText,
+  microOperationsOf,
+  TRANSACTION,
+  type Operation,
+  type Value,
+} from "../history/index.ts";
 
 type Verdict = "valid" | "invalid" | "unknown";
 
@@ -33,6 +40,23 @@ export function findHints(
     );
   }
   return hints;
+}
+
+/** Operations whose success does not depend on the state. */
+const BLIND_WRITES = new Set(["write", "append", "add", "inc", "dec", "enqueue"]);
+
+/** Returns a hint if no completed operation observed the state, so that any store would pass. */
+export function findVacuity(operations: readonly Operation[]): string[] {
+  return operations.some(observesState)
+    ? []
+    : ["No read succeeded, so this history says nothing about the values that the store returns."];
+}
+
+function observesState(operation: Operation): boolean {
+  const { type, f, output } = operation;
+  if (type !== "ok") return isObservedMismatch(operation);
+  if (f !== TRANSACTION) return !BLIND_WRITES.has(f);
+  return microOperationsOf(output)?.some(([step]) => step === "r") ?? true;
 }
 
 /** `x=1,y=2`, as `--initial` takes it. */

@@ -54,3 +54,17 @@ describe("check, for tests of others", () => {
     expect(() => check(history, model)).toThrow(message);
   });
 });
+
+it("warns that a history without a successful read tests nothing", () => {
+  const hintsOf = (outcome: "ok" | "fail"): readonly string[] =>
+    check([
+      { type: "invoke", process: 0, f: "write", value: 1 },
+      { type: "ok", process: 0, f: "write", value: 1 },
+      { type: "invoke", process: 0, f: "read", value: null },
+      { type: outcome, process: 0, f: "read", value: 1 },
+    ]).hints;
+  expect(hintsOf("fail")).toEqual([expect.stringContaining("No read succeeded")]);
+  expect(hintsOf("ok")).toEqual([]);
+  expect(check("[x:=1]\n").hints).toHaveLength(1);
+  expect(check("[x:=1] [x==1]\n").hints).toEqual([]);
+});
