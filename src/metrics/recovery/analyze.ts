@@ -96,6 +96,13 @@ function analyzeSubgraph(evidence: RecoveryEvidence): Recovery {
       `${recovery.reason}, but no fault had an effect`,
       changeScenario("Remove the cause of this degradation to get a healthy baseline"),
     );
+  const slowed = evidence.groups.find(({ slowedClient }) => slowedClient !== undefined)?.slowedClient;
+  if (recovery.kind === "not-recovered" && slowed !== undefined)
+    return inconclusive(
+      evidence,
+      `${recovery.reason}, but a fault slows down the client ${slowed} itself`,
+      changeScenario("End that fault to judge the system"),
+    );
   if (recovery.kind !== "recovered") return recovery;
   const stopped = findEarlyStop(evidence);
   if (stopped !== undefined)

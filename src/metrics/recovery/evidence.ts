@@ -72,6 +72,9 @@ export interface ClientGroupEvidence {
   readonly name: string;
   /** The number of clients if each waits for its response before it sends the next request; otherwise 0. */
   readonly closedLoopClients: number;
+  /** The number of its clients that are paused at the end, and the name of one that a fault slows down. */
+  readonly stoppedClients: number;
+  readonly slowedClient: string | undefined;
   /** Whether a client has load left at the end. */
   readonly isSending: boolean;
   /** When its load ended; Infinity if it has load left or never had any. */

@@ -85,7 +85,7 @@ export function checkClientGroup(group: ClientGroupEvidence, evidence: RecoveryE
     ...checkAll((stream) => checkBaseline(stream, evidence)),
     ...checkAll((stream) => checkHanging(stream, group, evidence)),
     ...(group.closedLoopClients > 0 ? [checkClientTime(group, owner, streams, evidence)] : []),
-    ...(group.closedLoopClients > 0 && evidence.hasLastingFault
+    ...(group.closedLoopClients > 0 && group.stoppedClients === 0 && evidence.hasLastingFault
       ? [checkClosedLoopRate(group, owner, evidence)]
       : []),
     ...(isOutageOver ? checkAll((stream) => checkResidualFailures(stream, evidence)) : []),
@@ -616,7 +616,7 @@ export function checkClientBacklog(
  * This check weighs each request by the client time that it takes.
  */
 function checkClientTime(
-  { closedLoopClients }: ClientGroupEvidence,
+  { closedLoopClients, stoppedClients }: ClientGroupEvidence,
   owner: string,
   streams: readonly Stream[],
   evidence: RecoveryEvidence,
@@ -633,7 +633,8 @@ function checkClientTime(
     }, 0) /
     (closedLoopClients * Math.max(1, toUs - fromUs));
   const before = lostFraction((baselineStartUs + faultStartUs) / 2, faultStartUs, faultStartUs);
-  const tolerated = 1 - MIN_GOODPUT + 2 * before;
+  // A stopped client may have a request in flight, which the system is not to blame for.
+  const tolerated = 1 - MIN_GOODPUT + 2 * before + stoppedClients / closedLoopClients;
   // The outcomes of the youngest requests are not known yet.
   const knownUs = Math.min(...streams.map(({ overdueBeforeUs }) => overdueBeforeUs));
   const bounds = blockBounds((faultEndUs + endUs) / 2, Math.max(knownUs, endUs - (endUs - faultEndUs) / 8));
@@ -748,7 +749,7 @@ export function findHarm(
 
 /** A closed-loop client that waits for a response sends nothing, so its missing goodput does not show as failures. */
 function checkBlockedClients(
-  { name, closedLoopClients }: ClientGroupEvidence,
+  { name, closedLoopClients, stoppedClients }: ClientGroupEvidence,
   streams: readonly Stream[],
   { faultEndUs, endUs }: RecoveryEvidence,
 ): Finding {
@@ -757,7 +758,8 @@ function checkBlockedClients(
       (sum, { bins, overdueBeforeUs }) => sum + countInFlight(bins, 0, Math.min(timeUs, overdueBeforeUs)),
       0,
     );
-  const tolerated = (1 - MIN_GOODPUT) * closedLoopClients;
+  // A stopped client does not take its response, so it only seems to be blocked.
+  const tolerated = (1 - MIN_GOODPUT) * closedLoopClients + stoppedClients;
   const blocked = blockedSince(endUs - (endUs - faultEndUs) / 8);
   if (closedLoopClients === 0) return { state: "normal" };
   if (blocked <= tolerated) {

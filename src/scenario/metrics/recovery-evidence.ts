@@ -383,6 +383,8 @@ export function clientGroups(cluster: Cluster, toUs: number): ClientGroupEvidenc
     if (loadOf(node)?.isClosedLoop === true)
       closedLoopClients.set(group, (closedLoopClients.get(group) ?? 0) + 1);
   }
+  const impaired = cluster.nodes.filter((node) => loadOf(node) !== undefined && node.outages.length > 0);
+  const impairedIn = (name: string): Node[] => impaired.filter(({ spec }) => (spec.group ?? "") === name);
   const sending = new Set(
     cluster.nodes.filter((node) => isSending(node, toUs)).map(({ spec }) => spec.group ?? ""),
   );
@@ -405,6 +407,10 @@ export function clientGroups(cluster: Cluster, toUs: number): ClientGroupEvidenc
   return Array.from(requestLog(cluster), ([name, operations]) => ({
     name,
     closedLoopClients: closedLoopClients.get(name) ?? 0,
+    stoppedClients: impairedIn(name).filter(({ status }) => status !== "up").length,
+    slowedClient: impairedIn(name).find(({ outages }) =>
+      outages.some(({ kind, id }) => kind === "cost" && !cluster.recorder.unusedFaults.has(id)),
+    )?.name,
     isSending: sending.has(name),
     stoppedUs: stoppedUs(name, operations),
     operations: new Map(Array.from(operations, ([f, series]) => [f, truncateSeries(series, beforeUs)])),
@@ -690,7 +696,7 @@ function maskOf(
     return node.program.defersWrites?.(node.spec.options) === true;
   });
   if (flush !== undefined) return { description: describeTimer(cluster, flush) };
-  const stopped = nodes.find((node) => loadOf(node)?.isClosedLoop === false && node.status !== "up");
+  const stopped = nodes.find((node) => loadOf(node) !== undefined && node.status !== "up");
   if (stopped !== undefined)
     return {
       description: `the client ${stopped.name} has stopped, so its requests are missing from the load`,
