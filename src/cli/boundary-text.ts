@@ -3,6 +3,7 @@ import {
   formatBacklogWarning,
   formatConfirmation,
   formatContradiction,
+  formatFailedRequests,
   formatScope,
   rangeValue,
   safeProbability,
@@ -73,9 +74,12 @@ function safeFinding(
     return [`No safe value: no value in the range could be shown to hold in ${often}.`];
   if (noSafeValue === "too-few-runs") return ["No safe value yet: confirming one needs more runs."];
   if (safe === undefined) return [];
+  const setting = `${parameter} = ${rangeValue(range, safe.value)}`;
+  const failures = formatFailedRequests(setting, result.requestsAtSafe);
   return [
-    `Safe ${holds === "up-to" ? "up to" : "from"} ${parameter} = ${rangeValue(range, safe.value)}${formatScope(result)}: there it holds in ${often}, with ${formatPercent(confidence)} confidence (${safe.held} of ${safe.runs}).`,
+    `Safe ${holds === "up-to" ? "up to" : "from"} ${setting}${formatScope(result)}: there it holds in ${often}, with ${formatPercent(confidence)} confidence (${safe.held} of ${safe.runs}).`,
     ...(untilUs === undefined ? [] : [formatConfirmation(safe.longRuns)]),
+    ...(failures === undefined ? [] : [failures]),
   ];
 }
 

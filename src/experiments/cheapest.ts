@@ -3,6 +3,7 @@ import { formatCoverage, type Coverage } from "../scenario/index.ts";
 import { hasHeld, type Condition } from "./boundary/condition.ts";
 import { observedValue, sumCoverage } from "./cell.ts";
 import type { Experiment } from "./experiment.ts";
+import { addRequests, formatFailedRequests, type RequestCounts } from "./failed-requests.ts";
 import {
   formatBacklogWarning,
   formatConfirmation,
@@ -45,6 +46,8 @@ export interface TriedSetting {
   readonly whyUnbounded?: string;
   /** If the cost is a latency: the requests that succeeded, summed over the runs. */
   readonly coverage?: Coverage;
+  /** Absent before the first run. */
+  readonly requests?: RequestCounts;
   readonly held: number;
   /** All runs, including the `undecided` ones, which could not tell whether the objective held. */
   readonly runs: number;
@@ -86,6 +89,7 @@ interface Candidate {
   isUnbounded: boolean;
   whyUnbounded?: string | undefined;
   coverage?: Coverage;
+  requests?: RequestCounts;
   held: number;
   /** Runs, and those of them that could tell. */
   runs: number;
@@ -180,6 +184,7 @@ export class CheapestSearch implements Experiment {
       }
       this.#scope = widenScope(this.#scope, row);
       one.runs++;
+      one.requests = addRequests(one.requests, row);
       const held = hasHeld(condition, row);
       if (held !== undefined) one.decided++;
       if (held === true) one.held++;
@@ -288,7 +293,7 @@ export class CheapestSearch implements Experiment {
   }
 
   #describe(one: Candidate): TriedSetting {
-    const { set, held, runs, decided, coverage } = one;
+    const { set, held, runs, decided, coverage, requests } = one;
     const [share, verdict] = [this.#shareOf(one), this.#verdictOf(one)];
     const outcomes = verdict === "fails" ? [false] : verdict === "holds" ? [true] : [undefined, false, true];
     const longRuns = one.longRuns?.result;
@@ -303,6 +308,7 @@ export class CheapestSearch implements Experiment {
       ...(missingCosts > 0 && { missingCosts }),
       ...(one.whyUnbounded === undefined ? {} : { whyUnbounded: one.whyUnbounded }),
       ...(coverage === undefined ? {} : { coverage }),
+      ...(requests === undefined ? {} : { requests }),
       held,
       runs,
       undecided: runs - decided,
@@ -322,7 +328,10 @@ export function formatCheapest(result: CheapestResult, formatSetting: (set: Swee
   const note = contradicted && formatContradiction(formatSetting(contradicted.set), contradicted.longRuns!);
   const { best } = result;
   const warning = best?.growingBacklog && formatBacklogWarning(formatSetting(best.set), best.growingBacklog);
-  return [formatAnswer(result, formatSetting), warning, note].filter((text) => text !== undefined).join(" ");
+  const failures = best && formatFailedRequests(formatSetting(best.set), best.requests);
+  return [formatAnswer(result, formatSetting), failures, warning, note]
+    .filter((text) => text !== undefined)
+    .join(" ");
 }
 
 function formatAnswer(result: CheapestResult, formatSetting: (set: SweepSet) => string): string {

@@ -32,6 +32,7 @@ export { PROGRESS } from "./fuzz/properties.ts";
 export { RESERVED_BY_FUZZ, subjectOf, type DocumentData, type Subject } from "./fuzz/subject.ts";
 export * from "./laboratory.ts";
 export { COMES_BACK, readLoadQuestion, type LoadQuestion } from "./load-question.ts";
+export { formatFailedRequests } from "./failed-requests.ts";
 export { formatBacklogWarning, formatConfirmation, formatContradiction, formatScope } from "./long-runs.ts";
 export * from "./matrix-plan.ts";
 export * from "./matrix.ts";

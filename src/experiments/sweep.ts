@@ -76,6 +76,8 @@ export interface SweepRow {
   readonly coverage?: RunResult["coverage"];
   /** In a search: by metric, why its value is infinite. */
   readonly whyUnbounded?: RunResult["whyUnbounded"];
+  /** In a search: the outcomes of the requests of all clients. */
+  readonly requests?: RunResult["requests"];
   /** Of each check. */
   readonly verdicts: Readonly<Record<string, string>>;
   /** Of each claim, by the name of its column: its text, numbered where another has the same. */
@@ -330,6 +332,7 @@ export class JobRunner {
       metrics,
       ...(Object.keys(coverage).length === 0 ? {} : { coverage }),
       ...(whyUnbounded === undefined ? {} : { whyUnbounded }),
+      ...(result.requests === undefined ? {} : { requests: result.requests }),
       verdicts: recordOf(checks.map((check) => [check.name, check.verdict])),
       claims: Object.fromEntries(claims.map((claim, at) => [this.#claimNames[at]!, claim.verdict])),
       verdict,

@@ -22,6 +22,7 @@ import { discardsOf, growingBacklog, largeBacklog, pendingReaction } from "./met
 import { runChecks } from "./run-check.ts";
 import { worstVerdict, type Scenario, type Verdict } from "./scenario.ts";
 import { findSkippedChecks } from "./skipped-checks.ts";
+import type { Outcomes } from "./metrics/operation-metrics.ts";
 import { hasUnstoredWrites } from "./stores.ts";
 import { storesOf, withKeyNames, workloadKinds } from "./stores.ts";
 import { summarizeRun, type Summary } from "./summary.ts";
@@ -45,6 +46,8 @@ export interface Judgement {
   readonly verdict: Verdict;
   /** With `JudgeOptions.isObjective`: by metric, why its value is infinite. */
   readonly whyUnbounded?: Readonly<Record<string, string>>;
+  /** With `JudgeOptions.isObjective`: the outcomes of the requests of all clients. */
+  readonly requests?: Outcomes;
   /** See `JudgeOptions.countsDiscarded`; given where there are some. */
   readonly discarded?: number;
 }
@@ -175,6 +178,7 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
       (metric, index) => [metric.text, costs ? costs[index]!.value : computeMetric(metric, view)] as const,
     ),
     ...(unbounded.length === 0 ? {} : { whyUnbounded: recordOf(unbounded) }),
+    ...(options.isObjective === true && { requests }),
     verdict: worstVerdict(verdicts),
     ...(isAsked || lost === null || lost === 0 ? {} : { discarded: lost }),
   };

@@ -17,6 +17,7 @@ import { isPlanEmpty } from "./plan.ts";
 import { countingOnly, needsHistory } from "./recording.ts";
 import { toRunBug } from "./run-bug.ts";
 import { worstVerdict, type Scenario, type Verdict } from "./scenario.ts";
+import type { Outcomes } from "./metrics/operation-metrics.ts";
 import type { Summary } from "./summary.ts";
 
 export interface RunOptions {
@@ -82,6 +83,8 @@ export interface RunResult {
   readonly skippedChecks?: readonly CheckResult[];
   /** In a search: by metric, why its value is infinite. */
   readonly whyUnbounded?: Readonly<Record<string, string>>;
+  /** In a search: the outcomes of the requests of all clients. */
+  readonly requests?: Outcomes;
   /** Acknowledged updates that the store threw away, where there are some: see `JudgeOptions.countsDiscarded`. */
   readonly discarded?: number;
   /** The worst of checks and claims; `unknown` at best for a run over budget. */
@@ -205,6 +208,7 @@ class ScenarioRun implements Run {
       operations: judgement.operations,
       checks: judgement.checks,
       ...(judgement.whyUnbounded === undefined ? {} : { whyUnbounded: judgement.whyUnbounded }),
+      ...(judgement.requests === undefined ? {} : { requests: judgement.requests }),
       ...(judgement.skippedChecks === undefined ? {} : { skippedChecks: judgement.skippedChecks }),
       claims: judgement.claims,
       metrics: recordOf(judgement.metrics),

@@ -1,5 +1,6 @@
 import { ln } from "../../base/index.ts";
 import type { Experiment } from "../experiment.ts";
+import { addRequests, type RequestCounts } from "../failed-requests.ts";
 import { LongRunCheck, widenScope, type LongRunResult, type Scope } from "../long-runs.ts";
 import type { SweepJob, SweepRow } from "../sweep.ts";
 import type { BoundaryPlan } from "./boundary-plan.ts";
@@ -24,6 +25,8 @@ export interface BoundaryResult extends Scope {
   readonly confidence: number;
   /** A value on the holding side at which the condition was confirmed to hold with high probability. */
   readonly safe?: SafeValue;
+  /** The requests of the runs at the safe value. */
+  readonly requestsAtSafe?: RequestCounts;
   /** Why there is no safe value although the condition holds in part of the range: none qualifies, or the runs were used up. */
   readonly noSafeValue?: "unreliable" | "too-few-runs";
   /** At this value it holds in about the share of runs that was asked for. */
@@ -92,6 +95,7 @@ const CLEAR_MAJORITY = 0.75;
 export class BoundarySearch implements Experiment {
   readonly #plan: BoundaryPlan;
   readonly #trials = new Map<number, Trials>();
+  readonly #requests = new Map<number, RequestCounts>();
   #placed: readonly number[] = [];
   #runs = 0;
   #undecided = 0;
@@ -157,6 +161,7 @@ export class BoundarySearch implements Experiment {
       }
       if (row.growingBacklog !== undefined) this.#growingBacklog = { at, description: row.growingBacklog };
       if (row.extendedTo !== undefined) this.#extended++;
+      this.#requests.set(at, addRequests(this.#requests.get(at), row));
       this.#trials.set(at, addTrial(before, didHold));
     }
     if (this.#safe === undefined) {
@@ -257,9 +262,9 @@ export class BoundarySearch implements Experiment {
     return pool(known.trials).held > 0 && this.#kindOf(known) !== "nowhere";
   }
 
-  #safeResult(): Pick<BoundaryResult, "safe" | "noSafeValue"> {
+  #safeResult(): Pick<BoundaryResult, "safe" | "requestsAtSafe" | "noSafeValue"> {
     const safe = this.#safe?.result;
-    if (safe !== undefined) return { safe };
+    if (safe !== undefined) return { safe, requestsAtSafe: this.#requests.get(safe.value)! };
     return { noSafeValue: this.#safe?.isExhausted === true ? "unreliable" : "too-few-runs" };
   }
 

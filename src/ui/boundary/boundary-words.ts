@@ -1,5 +1,11 @@
 import { counted, formatDuration, formatPercent, formatTime } from "../../base/index.ts";
-import { formatScope, type BoundaryResult, type LoadQuestion, type Trials } from "../../experiments/index.ts";
+import {
+  formatFailedRequests,
+  formatScope,
+  type BoundaryResult,
+  type LoadQuestion,
+  type Trials,
+} from "../../experiments/index.ts";
 import { countText } from "../format/time.ts";
 import type { BoundaryAddress } from "./boundary-address.ts";
 import type { Capacity } from "./capacity.ts";
@@ -66,10 +72,11 @@ export function formatCapacity({ low, high }: Capacity): string {
 
 function safeAnswer(result: BoundaryResult, untilUs: number, isSettled: boolean): Answer | undefined {
   const { safe, noSafeValue, holds, confidence } = result;
+  const failures = formatFailedRequests("that load and the faults", result.requestsAtSafe);
   if (safe !== undefined)
     return {
       says: `Safe load: ${holds === "up-to" ? "up to" : "at least"} ${safe.value} requests per second,${formatScope({ ...result, untilUs })}.`,
-      more: `At that load it recovers in at least ${formatPercent(safe.probability)} of runs, with ${formatPercent(confidence)} confidence.`,
+      more: `At that load it recovers in at least ${formatPercent(safe.probability)} of runs, with ${formatPercent(confidence)} confidence.${failures === undefined ? "" : ` ${failures}`}`,
     };
   if (noSafeValue === "unreliable")
     return { says: "No load in this range could be shown to recover reliably.", more: "" };

@@ -1,0 +1,44 @@
+import { describe, expect, it } from "vitest";
+import {
+  CheapestSearch,
+  conditionSettings,
+  formatCheapest,
+  readCondition,
+  runJobs,
+} from "../../src/experiments/index.ts";
+
+/** Searches among service times for a service that has no queue and gets a request every 10 ms. */
+function answerFor(work: string): string {
+  const condition = readCondition("metric(longest queue) < 10");
+  const text = `lightcone: 1
+title: T
+services: { s: { work: 1ms, room: 1 } }
+clients: { p: { calls: s, rate: 100/s, arrivals: constant, policy: {} } }
+network: { latency: 0 }
+run: { until: 1s }`;
+  const search = new CheapestSearch({
+    points: [[["services.s.work", work]]],
+    cost: { kind: "known", of: () => 1 },
+    condition,
+    share: 0.5,
+    confidence: 0.9,
+    mostRuns: 16,
+  });
+  for (let jobs = search.next(); jobs.length > 0; jobs = search.next()) {
+    const rows = runJobs({ file: "a.yaml", text, set: conditionSettings(condition) }, jobs);
+    if (!rows.ok) throw new Error(rows.error[0]!.problem);
+    search.take(rows.value);
+  }
+  return formatCheapest(search.result(), () => work);
+}
+
+describe("the answer of a search", () => {
+  it("gives the fraction of failed requests", () => {
+    // Every second request finds the service busy.
+    expect(answerFor("15ms")).toMatch(/With 15ms, 50(\.\d)?% of the completed requests failed/);
+  });
+
+  it("does not mention failures if there are none", () => {
+    expect(answerFor("5ms")).toMatch(/^The cheapest(?!.*failed)/);
+  });
+});
