@@ -9,6 +9,7 @@ import {
   STANDSTILL,
   summarizeRun,
   unitOfMetric,
+  untriggeredSettings,
   WALL_TIME,
   warningsOf,
   type Advance,
@@ -19,6 +20,7 @@ import {
   type RunOptions as RunSettings,
   type RunResult,
   type Scenario,
+  type UntriggeredSetting,
 } from "../scenario/index.ts";
 import { abridge, formatWarnings } from "./abridge.ts";
 import { causesOf } from "./causes.ts";
@@ -139,17 +141,21 @@ async function run(name: string, options: RunOptions, ending: Ending): Promise<E
   if (unwritten !== undefined) return printInputErrors([unwritten], json);
   const warnings = warningsOf(scenario);
   for (const line of formatWarnings(warnings)) tell(line, true);
+  const untriggered = (outcome === "done" ? untriggeredSettings(scenario, simulation.cluster) : []).filter(
+    ({ setting }) => !warnings.some((warning) => warning.startsWith(`\`${setting}\``)),
+  );
   const confidence = options.confidence ?? CONFIDENCE;
   const steady =
     options.steady === true
       ? await steadyLatencies(simulation, confidence, (pilot) => complete(pilot, limits.shouldStop, ending))
       : undefined;
-  if (json) printJson({ ...result, warnings, ...(steady === undefined ? {} : { steady }), wallMs });
+  if (json)
+    printJson({ ...result, warnings, untriggered, ...(steady === undefined ? {} : { steady }), wallMs });
   else {
     const causes = (check: CheckResult): string[] =>
       options.why === true && check.verdict === "invalid" ? causesOf(simulation, check) : [];
     const settled = steady === undefined ? [] : describeSteady(steady, confidence);
-    tell([describeResult(scenario, result, wallMs, causes), ...settled].join("\n"), false);
+    tell([describeResult(scenario, result, untriggered, wallMs, causes), ...settled].join("\n"), false);
   }
   if (saved !== undefined && outcome === "done") warnOfOther(saved, result.fingerprint);
   const isInconclusive = Object.values(steady ?? {}).some(({ kind }) => kind === "inconclusive");
@@ -250,6 +256,7 @@ function describeMissed({ line, text, timeUs, why, count }: MissedFault, file: s
 function describeResult(
   { title, file, claimsElsewhere }: Scenario,
   result: RunResult,
+  untriggered: readonly UntriggeredSetting[],
   wallMs: number,
   causes: (check: CheckResult) => string[],
 ): string {
@@ -271,6 +278,11 @@ function describeResult(
     ...(result.discarded === undefined
       ? []
       : [`  discarded    ${thousands(result.discarded)} acknowledged updates, overwritten since or not`]),
+    ...(untriggered.length === 0
+      ? []
+      : [
+          `  untriggered  ${untriggered.map(({ setting, evidence }) => `${setting} (${evidence})`).join(", ")}`,
+        ]),
     ...(result.budget === undefined ? [] : [`  stopped      ${stoppedText(result.budget)}`]),
     ...section(
       "Faults without effect",

@@ -29,6 +29,8 @@ export interface ProgramView<S = unknown, M extends Message = Message> {
   isAdaptive?(state: S): boolean;
   /** Names a finite reserve that the node has partly spent, such as a retry budget. Until it runs out, it can hide a fault. */
   spentReserve?(state: S): string | undefined;
+  /** By the dotted path of an option: what it has not caused since the node started, such as "no eviction"; false if it may have acted. */
+  untriggeredOptions?(state: S, nowUs: number): Readonly<Record<string, string | false>>;
   /** The start times of the calls that hold some of the node's capacity while it waits for their responses, µs. */
   outstanding?(state: S): readonly number[];
   /** The word for a role's number where a person reads it: `ballot`, `epoch`; `term` unless given. */

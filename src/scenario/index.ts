@@ -82,6 +82,7 @@ export { storeFacts } from "./store-facts.ts";
 export { verify, type Verification } from "./verify.ts";
 export { describeShortRun, findSlowCycle, type CycleOptions } from "./cycles.ts";
 export { findFeedback } from "./feedback.ts";
+export { untriggeredSettings, type UntriggeredSetting } from "./warnings/untriggered-settings.ts";
 export { warningsOf, type WarningOptions } from "./warnings/warnings.ts";
 export { loadYamlParser } from "./yaml-parser.ts";
 export { decodeDocument } from "./yaml-text.ts";

@@ -60,7 +60,7 @@ export function ineffectiveSettings(topology: Topology, addsFaults: boolean): st
 }
 
 /** True for a value that is absent or switches its feature off, so that no effect is expected. */
-function isNeutral(option: string, value: unknown): boolean {
+export function isNeutral(option: string, value: unknown): boolean {
   // These are true by default.
   if (value === false) return !["holds", "dependencies", "fencing"].includes(option);
   if (value === 0) return option !== "priority";

@@ -112,6 +112,18 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
   hasOtherBottleneck: ({ limit }) => limit !== undefined,
   honors: ({ shards, limit }) => (shards !== undefined || limit?.per === "tenant" ? ["tenant"] : []),
   forwards: ["tenant", "priority", "deadline", "cancellation"],
+  untriggeredOptions({ servers, throttled, retried }) {
+    const stayedIn = servers.all.every(
+      ({ sinceUs, outUntilUs }) => sinceUs === -Infinity && outUntilUs === 0,
+    );
+    return {
+      limit: throttled === 0 && "no request throttled",
+      retries: retried === 0 && "no retry",
+      checks: stayedIn && "no backend marked down",
+      ejects: stayedIn && "no backend ejected",
+      slowStart: stayedIn && "no backend returned",
+    };
+  },
   ineffectiveOptions: ineffectiveBalancerOptions,
 };
 

@@ -34,14 +34,16 @@ export function begin(
 }
 
 /** A draw for each entry where there is jitter, whatever its value. */
-function ttlOf(
-  { options: { ttl = Infinity, absent = ttl, jitter } }: CacheState,
-  value: Entry["value"],
-  ctx: Context,
-): number {
+function ttlOf({ options }: CacheState, value: Entry["value"], ctx: Context): number {
+  const { jitter } = options;
   const factor = jitter === 0 ? 1 : 1 - jitter * ctx.random();
-  const us = (value ?? null) === null ? absent : ttl;
+  const us = options[lifetimeOption(options, value)] ?? Infinity;
   return us === Infinity || us === 0 ? us : Math.max(1, Math.round(us * factor));
+}
+
+/** Returns the option that sets the lifetime of an entry with this value. */
+export function lifetimeOption({ absent }: CacheState["options"], value: Entry["value"]): "ttl" | "absent" {
+  return absent !== undefined && (value ?? null) === null ? "absent" : "ttl";
 }
 
 /** The entry of a key that is asked for; undefined when there is none. */

@@ -2,7 +2,7 @@ import { addCall, callFor, TIME_PART, type EndedCall } from "../../calls/index.t
 import type { Context } from "../../cluster/index.ts";
 import { answer, type Answer } from "../answer.ts";
 import { putIn } from "../places.ts";
-import { begin, keep, use } from "./entries.ts";
+import { begin, keep, lifetimeOption, use } from "./entries.ts";
 import { ownTime, type Asker, type CacheState, type Entry, type Task } from "./state.ts";
 
 type Fetch = Extract<Task, { kind: "fetch" }>;
@@ -13,6 +13,8 @@ export function onRead(state: CacheState, asker: Asker, ctx: Context): void {
   const nowUs = ctx.monotonicTime();
   const unwritten = state.unwritten.size === 0 ? undefined : state.unwritten.get(key);
   const entry = use(state, key, ctx);
+  if (entry !== undefined && nowUs >= entry.freshUntilUs)
+    state.expired[lifetimeOption(state.options, entry.value)]++;
   if (unwritten !== undefined) {
     state.hits++;
     reply(asker, unwritten.value, ctx);

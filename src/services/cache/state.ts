@@ -38,6 +38,8 @@ export interface CacheState {
   stale: number;
   fetched: number;
   evicted: number;
+  /** Reads that found an expired entry, by the option that set its lifetime. */
+  readonly expired: { ttl: number; absent: number };
   voided: number;
   writes: number;
 }
@@ -115,6 +117,7 @@ export function createCache(options: CacheOptions, ctx: Context): CacheState {
     stale: 0,
     fetched: 0,
     evicted: 0,
+    expired: { ttl: 0, absent: 0 },
     voided: 0,
     writes: 0,
   };

@@ -111,6 +111,13 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
   ],
   honors: serviceHonors,
   forwards: ["tenant", "priority", "deadline"],
+  untriggeredOptions: ({ options, refused, throttled, shed, expired, waited }) => ({
+    room: refused === 0 && "no request rejected",
+    limit: throttled === 0 && "no request throttled",
+    shed: shed === 0 && (waited === 0 || options.shed?.newestFirst !== true) && "no request shed",
+    patience: shed + expired === 0 && "no queue timeout",
+    queue: waited === 0 && "no request waited for a slot",
+  }),
   ineffectiveOptions: ineffectiveServiceOptions,
 };
 

@@ -16,7 +16,13 @@ import type { StreamOptions } from "./options.ts";
 import { onRequest, onSynced } from "./produce.ts";
 import { valuesOf } from "../../base/index.ts";
 import { onRebalanced, sharePartitions } from "./rebalance.ts";
-import { createStream, saveAccounting, type StreamAccounting, type StreamState } from "./state.ts";
+import {
+  createStream,
+  retainedOffsets,
+  saveAccounting,
+  type StreamAccounting,
+  type StreamState,
+} from "./state.ts";
 
 /**
  * A log in partitions, from which groups of consumers read: each group gets every message, and each partition has one consumer in a
@@ -81,6 +87,9 @@ export const stream: Program<StreamState, ClientRequest | ClientReply, StreamOpt
     "A stream's disk keeps how far consumers are, which Kafka's consumers know themselves; what they work on when the stream dies comes again.",
     "A rebalance takes a fixed time, in which consumers finish what they have.",
   ],
+  untriggeredOptions: (state, nowUs) => ({
+    retention: retainedOffsets(state, nowUs).every((first) => first === 0) && "no message removed",
+  }),
   ineffectiveOptions: ({ groups }, { calleeReplicas }) =>
     Object.fromEntries(
       Object.keys(groups).map((name) => [
