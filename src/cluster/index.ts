@@ -29,7 +29,7 @@ export type { Condition, LinkSpec, NetworkSpec } from "./network.ts";
 export type { Node, NodeSpec, NodeStatus } from "./node.ts";
 export * from "./program.ts";
 export * from "./program-entry.ts";
-export type * from "./program-facts.ts";
+export * from "./program-facts.ts";
 export type * from "./program-view.ts";
 export type { ClientEntry, FaultNote, Note, RecordedEntry, UpdateStep } from "./recorder.ts";
 export type { Observer, Recording } from "./recording.ts";

@@ -39,6 +39,8 @@ export interface ProgramFacts<O = unknown> {
   keepsLatestWrite?(options: O): boolean;
   /** False if it never syncs its disk with these options. Default: true if it has `onDisk`. */
   usesDisk?(options: O): boolean;
+  /** False if it never calls `localTime` with these options, so that clock steps do not affect it. Default: true. */
+  readsWallClock?(options: O): boolean;
   /** True if its behavior depends on the reading of its wall clock, not only on intervals. Default: false. */
   usesTimeOfDay?(options: O): boolean;
   /** The parts of a request's context that affect how it serves the request. Default: none. */
@@ -63,6 +65,9 @@ export type ContextField = "tenant" | "priority" | "deadline" | "cancellation";
 /** By the dotted path of an option: the reason why it has no effect, or false if it has one. */
 export type Ineffective = Readonly<Record<string, string | false>>;
 
+/** Starts the reason for a value that is never used. The setting may still change the run: it replaces a default, or sends messages. */
+export const NEVER_APPLIES = "never applies: ";
+
 /** How a scenario uses a system, as far as that is known before a run. */
 export interface Usage {
   readonly replicas: number;
@@ -70,6 +75,8 @@ export interface Usage {
   readonly calleeReplicas: number;
   /** The most requests that its callers have in flight at one node; Infinity if no bound is known. */
   readonly maxInFlight: number;
+  /** The most distinct keys that its requests can name; Infinity if no bound is known. */
+  readonly maxKeys: number;
   /** One of its nodes may restart. */
   readonly restarts: boolean;
   /** Its nodes may differ in their options. */

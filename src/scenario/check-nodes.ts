@@ -103,7 +103,7 @@ function checkSameCallees({ calls }: ProgramEntry, common: unknown, own: unknown
 }
 
 /** A program's options as they are written; those of a service stand among other keys. */
-function optionsIn(written: unknown, { isFlat, options }: ProgramEntry): Record<string, unknown> {
+export function optionsIn(written: unknown, { isFlat, options }: ProgramEntry): Record<string, unknown> {
   const all = (written ?? {}) as Record<string, unknown>;
   if (isFlat !== true) return all;
   const keys = Object.keys((options as ZodObject).shape).filter((key) => Object.hasOwn(all, key));

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
+import { isSame } from "../../src/base/index.ts";
 import { warningsOf, type SettingText } from "../../src/scenario/index.ts";
 import { open, resultOf } from "./open.ts";
 
@@ -240,11 +241,106 @@ const CASES: readonly (readonly [setting: string, scenario: string, ...enablers:
   ["clients.p.priority=0", scenarioText("s: {}")],
   ["clients.p.popularity=zipf(2)", scenarioText("s: {}", "keys: 1"), "clients.p.keys=9"],
   ["clients.p.backoff=1ms", scenarioText(store("raft"), "retry: false"), "clients.p.retry=true"],
-  ["clients.p.session=token", scenarioText("s: { work: 0, calls: db }, db: { program: causal }")],
+  [
+    "clients.p.session=token",
+    scenarioText("s: { work: 0, calls: db }, db: { program: causal }"),
+    "services.s={ program: balancer, calls: db }",
+  ],
   ["network.reorderBy=1s", scenarioText("s: {}"), "network.reorder=50%"],
   ["network.buffer=100B", scenarioText("s: {}"), "network.bandwidth=8kbit/s"],
   ["network.duplicate=50%", scenarioText("s: {}", "", "network: { connections: {} }")],
   ["network.links=[{ within: s, latency: 1s }]", scenarioText("s: { replicas: 2 }")],
+  ...["nodeOptions={ s2: { work: 1ms } }", "cpu={ s2: 9ms }"].map(
+    (setting) =>
+      [
+        `services.s.${setting}`,
+        scenarioText("s: { replicas: 2, down: 1 }"),
+        "faults=[{ at: 9ms, restart: s2 }]",
+      ] as const,
+  ),
+  ["network.fifo=true", scenarioText("s: {}"), "network.latency=1ms..90ms", "network.reorder=50%"],
+  [
+    "network.latency=20ms",
+    scenarioText("s: { replicas: 2 }", "", "network: { clients: { latency: 2ms } }"),
+    "services.s={ program: abd }",
+  ],
+  [
+    "network.loss=50%",
+    scenarioText(
+      "s: { program: abd, nodes: 2 }",
+      "",
+      "network: { clients: { loss: 0% }, links: [{ between: [s1, s2], loss: 1% }] }",
+    ),
+    "services.s.nodes=3",
+  ],
+  [
+    // Two attempts of 20ms, with a backoff of 10ms between them.
+    "clients.p.policy.deadline=51ms",
+    scenarioText(
+      "s: { work: 200ms, slots: 99 }",
+      "policy: { timeout: 20ms, retry: { attempts: 2, wait: 10ms, jitter: 100% } }",
+    ),
+    "clients.p.policy.retry.attempts=3",
+    "clients.p.policy.retry.wait=12ms",
+    "clients.p.policy.retry.extra=5ms",
+    "clients.p.policy.retry.jitter=exponential",
+    "clients.p.policy.grows=[1, 2]",
+    "services.s.limit=5/s",
+  ],
+  [
+    "clients.p.policy.retry.upTo=10ms",
+    scenarioText("s: { work: 200ms }", "policy: { timeout: 20ms, retry: { attempts: 3, wait: 5ms } }"),
+    "clients.p.policy.retry.attempts=4",
+  ],
+  ...["throttledWait=300ms", "retryAfter={ upTo: 1ms }"].map(
+    (setting) =>
+      [
+        `clients.p.policy.retry.${setting}`,
+        scenarioText(`s: { program: balancer, calls: b }, ${BACKEND}`, "policy: { retry: {} }"),
+        "services.s.limit=5/s",
+      ] as const,
+  ),
+  [
+    "clients.p.policy.grows=[1, 1, 4]",
+    scenarioText("s: { work: 200ms }", "policy: { timeout: 20ms, retry: { attempts: 2 } }"),
+    "clients.p.policy.retry.attempts=3",
+  ],
+  [
+    "clients.p.deadline=61ms",
+    scenarioText("s: { work: 200ms }", "timeout: 20ms, retry: false"),
+    "clients.p.retry=true",
+  ],
+  [
+    "clients.p.overrides={ p1: { backoff: 1ms } }",
+    scenarioText(store("raft"), "retry: false"),
+    "clients.p.retry=true",
+  ],
+  [
+    "clients.p.timeout=5ms",
+    scenarioText("s: {}", "overrides: { p1: { timeout: 1s }, p2: { timeout: 1s } }"),
+    "clients.p.nodes=3",
+  ],
+  ["services.s.nodeOptions={ s1: { warmUp: { for: 1s } } }", scenarioText("s: { replicas: 2 }"), RESTART],
+  [
+    "services.s.nodeOptions={ s1: { clockDriftBound: 9 } }",
+    scenarioText(store("raft", "initialLeader: s1")),
+    "services.s.options.reads=lease",
+  ],
+  [
+    "services.s.nodeOptions={ s1: { queue: priority } }",
+    scenarioText("s: { replicas: 2, work: 50ms }"),
+    "services.s.queue=lifo",
+  ],
+  [
+    "services.s.work=50ms",
+    scenarioText("s: { nodeOptions: { s1: { work: 1ms } } }"),
+    "services.s.replicas=2",
+  ],
+  [
+    "services.s.evicts=fifo",
+    scenarioText(`s: { program: cache, calls: db, entries: 5, writes: update }, ${DB}`),
+    "clients.p.keys=9",
+  ],
 ];
 
 function settingOf(text: string): SettingText {
@@ -353,6 +449,7 @@ it.each([
   ["policy.retry.wait=1min", "policy: { retry: { upTo: 200ms } }", "never applies"],
   ["policy.retry.throttledWait=1min", "policy: { retry: { upTo: 200ms } }", "never applies"],
   ["policy.retry.on=[timeout]", "policy: { retry: {} }", "never applies"],
+  ["policy.retry.on=[disconnected, breaker]", "policy: { retry: {} }", "never applies"],
   ["policy.retry.on=[]", "policy: { retry: {} }", undefined],
   ["policy.cancels=true", TIMEOUT, "never applies"],
   ["timeout=2s", "deadline: 1s, rate: 5/s", "never applies"],
@@ -379,6 +476,60 @@ it("warns about a link setting that a later entry overrides, and not about the e
   expect(warningsOf(open(scenarioText("s: {}", "", network)))).toEqual([
     expect.stringContaining("`network.links[0].latency` has no effect: later entries"),
   ]);
+});
+
+it.each([
+  ["at: 100ms, for: 200ms", true],
+  ["at: 0s, for: 50ms, every: 100ms, until: 250ms", true],
+  ["at: 100ms, for: 250ms", false],
+  ["at: 0s, for: 50ms, every: 100ms", false],
+])("reports a load { %s } only if it ends before the clients start", (timing, isReported) => {
+  const [plain, loaded] = ["", `faults: [{ ${timing}, load: p, to: 900/s }]`].map((rest) =>
+    open(scenarioText("s: {}", "from: 300ms, arrivals: constant", rest)),
+  );
+  expect(warningsOf(loaded!)).toEqual(isReported ? [expect.stringContaining("start at 300ms")] : []);
+  expect(isSame(resultOf(loaded!).operations, resultOf(plain!).operations)).toBe(isReported);
+});
+
+it.each([
+  ["raft", "", true],
+  ["raft", "reads: lease", false],
+  ["multi-paxos", "", true],
+  ["primary-backup", "", true],
+  ["primary-backup", "unreachable: skip", false],
+  ["quorum", "versions: lamport", true],
+  ["quorum", "versions: physical", false],
+])(
+  "reports a clock step on %s { %s } only if the run does not read the clock",
+  (program, options, isReported) => {
+    const source = (rest: string) => open(scenarioText(store(program, options), "", rest));
+    const stepped = source("faults: [{ at: 1ms, clock-step: s, by: 1h }]");
+    expect(warningsOf(stepped)).toHaveLength(Number(isReported));
+    expect(resultOf(stepped).missedFaults).toHaveLength(Number(isReported));
+    const nemesis = source("nemesis: { quiet: 0s, every: 100ms, kinds: [clock-step] }");
+    expect(warningsOf(nemesis)).toHaveLength(Number(isReported));
+  },
+);
+
+it.each([
+  ["deadline: 50ms, retry: { wait: 60ms, jitter: 100% }", true],
+  ["deadline: 50ms, retry: { wait: 40ms, jitter: 100%, on: [timeout] }", true],
+  ["deadline: 50ms, retry: { wait: 60ms }", false],
+])("reports the retries of { %s } only if none is sent", (policy, isReported) => {
+  const scenario = open(
+    scenarioText(
+      "s: { work: 200ms }",
+      `policy: { timeout: 20ms, ${policy} }`,
+      "metrics: [requests repeated]",
+    ),
+  );
+  expect(warningsOf(scenario).some((warning) => warning.includes("before the first retry"))).toBe(isReported);
+  expect(resultOf(scenario).metrics["requests repeated"] === 0).toBe(isReported);
+});
+
+it("does not call a timer of a single node ineffective if it takes CPU time", () => {
+  const source = scenarioText("s: { program: raft, nodes: 1, cpu: 1ms, options: { heartbeat: 2ms } }");
+  expect(warningsOf(open(source))).toEqual([expect.stringContaining("heartbeat` never applies")]);
 });
 
 it("warns that a change of the queue discipline disables `newestFirst`", () => {

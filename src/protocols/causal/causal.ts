@@ -24,6 +24,7 @@ export const causal: Program<CausalState, CausalMessage, CausalOptions> = {
   name: "causal",
   messages: MESSAGES,
   timers: ["digest", "patience"],
+  readsWallClock: () => false,
   ineffectiveOptions: (_, { hasSessionTokens, replicas }) => {
     const isAlone = replicas === 1 && "the system has only one node";
     return {

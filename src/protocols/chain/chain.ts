@@ -22,6 +22,7 @@ import { onDurable, onUpdate, onUpdateReply } from "./updates.ts";
 export const chain: Program<ChainState, AnyMessage, ChainOptions> = {
   name: "chain",
   messages: MESSAGES,
+  readsWallClock: () => false,
   timers: TIMERS,
   init: (options, ctx) => start(options, ctx),
   onRestart: (durable, ctx, options) => start(options, ctx, durable),

@@ -19,6 +19,7 @@ export const pingOptions = z.strictObject({
 export const ping: Program<PingState, Ping, z.output<typeof pingOptions>> = {
   name: "ping",
   messages: { Ping: { family: "other" } },
+  readsWallClock: () => false,
   timers: ["pass-on"],
   init({ wait }, ctx) {
     if (ctx.index === 0) ctx.setTimer("pass-on", wait);

@@ -76,6 +76,7 @@ export const primaryBackup: Program<PrimaryBackupState, AnyMessage, PrimaryBacku
     "Without fencing a backup obeys whichever primary it hears, and two primaries that hear each other keep the later epoch's log.",
     "A client does not compare epochs itself; the token of its session carries the latest one to the node that it asks.",
   ],
+  readsWallClock: ({ unreachable }) => unreachable !== "block",
   ineffectiveOptions: ({ mode, acks, fencing, bug }, { replicas, hasReads, restarts }) => {
     const noBackup = replicas === 1 && "the system has only one node";
     // A restarted primary waits for `failoverTimeout` before it takes over, even if it is the only node.

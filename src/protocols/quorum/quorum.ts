@@ -58,6 +58,7 @@ export const quorum: Program<QuorumState, AnyMessage, QuorumOptions> = {
     "The members of the cluster never change.",
   ],
   keepsLatestWrite: ({ conflicts }) => conflicts === "lww",
+  readsWallClock: ({ versions }) => versions !== "lamport",
   usesTimeOfDay: ({ versions }) => versions !== "lamport",
   ineffectiveOptions: ({ placement, hintedHandoff, sloppy, n }, { replicas, hasDeletes, hasReads }) => {
     const isAlone = replicas === 1 && "the system has only one node";
@@ -69,7 +70,7 @@ export const quorum: Program<QuorumState, AnyMessage, QuorumOptions> = {
       placement: isAlone,
       antiEntropy: isAlone,
       virtualNodes: isAlone || (placement !== "ring" && "it applies only to `placement: ring`"),
-      handoffInterval: !hintedHandoff && "it requires `hintedHandoff`",
+      handoffInterval: (!hintedHandoff && "it requires `hintedHandoff`") || noFallback,
       tombstones: !hasDeletes && "no client deletes a key",
       sloppy: noFallback,
       hintedHandoff: noFallback,

@@ -67,6 +67,8 @@ export const raft: Program<RaftState, AnyMessage, RaftOptions> = {
     "Handling an event takes no processor time unless the node is slow.",
     "A node decides by its own clock whether it still hears the leader. This clock may drift and be stepped.",
   ],
+  readsWallClock: ({ tickUs, preVote, checkQuorum, reads }) =>
+    tickUs !== undefined || preVote || checkQuorum || reads === "lease",
   usesTimeOfDay: ({ tickUs }) => tickUs !== undefined,
   ineffectiveOptions: ({ reads, bug }, { hasConnections, hasReads, replicas, restarts }) => {
     const isAlone = replicas === 1 && "the system has only one node";

@@ -57,6 +57,7 @@ export const redis: Program<RedisState, RedisMessage, RedisOptions> = {
     "A node of redis keeps the commands of its whole life for replicas that come back, not a backlog of limited size.",
     "Retries are not recognised: a write that is sent twice is carried out twice.",
   ],
+  readsWallClock: ({ minReplicas, maxLagUs }) => minReplicas > 0 && maxLagUs > 0,
   ineffectiveOptions: ({ minReplicas, maxLagUs }) => ({
     maxLag: minReplicas === 0 && "it requires `minReplicas`",
     minReplicas: maxLagUs === 0 && "`maxLag: 0` disables it, as in Redis",

@@ -121,7 +121,11 @@ export const singleNode: Program<SingleNodeState, ClientRequest | ClientReply, S
     "Client sessions never expire.",
     "The replicas but the first keep nothing.",
   ],
-  ineffectiveOptions: (_, { restarts }) => ({ replay: !restarts && "the node never restarts" }),
+  readsWallClock: ({ idempotency }) => idempotency !== undefined,
+  ineffectiveOptions: (_, { restarts }) => {
+    const staysUp = !restarts && "the node never restarts";
+    return { replay: staysUp, snapshots: staysUp };
+  },
 };
 
 function start(log: DurableLog, options: SingleNodeOptions, ctx: Context, disk?: Durable): SingleNodeState {

@@ -60,6 +60,7 @@ export const transactional: Program<TransactionalState, AnyMessage, Transactiona
     "Keys are locked one by one: there are no searches, so there are no phantoms.",
     "The log of endings is never cut, and client sessions never expire.",
   ],
+  readsWallClock: () => false,
   ineffectiveOptions: ({ isolation, bug }) => {
     const level = {
       "no-read-locks": "serializable",

@@ -19,6 +19,7 @@ export const twoPhase: Program<TwoPhaseState, TwoPhaseMessage, TwoPhaseOptions> 
     Commit: { family: "append" },
     Abort: { family: "other" },
   },
+  readsWallClock: () => false,
   timers: ["work", "patience", "decide", "timeout"],
   workTimers: ["work", "decide"],
   fewestReplicas: 2,

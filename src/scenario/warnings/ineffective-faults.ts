@@ -1,8 +1,10 @@
 import { formatDuration } from "../../base/index.ts";
+import { NEVER_APPLIES } from "../../cluster/index.ts";
 import { earliestUs } from "../fault-plan.ts";
 import type { FaultEntry, NemesisKind } from "../fault-schema.ts";
 import { canStrike } from "../nemesis.ts";
 import { hasPath } from "../place-of-path.ts";
+import { describeReason } from "./ineffective-settings.ts";
 import { isSystem, settingsOf, type Owner, type Topology } from "./topology.ts";
 
 /**
@@ -12,7 +14,7 @@ import { isSystem, settingsOf, type Owner, type Topology } from "./topology.ts";
 export function ineffectiveFaults(topology: Topology): string[] {
   const planned = topology.scenario.document.faults.flatMap((fault, index) => {
     const reason = !fault.muted && (whyNeutral(fault) || whyInapplicable(fault, topology));
-    return reason === false ? [] : [`\`faults[${index}]\` has no effect: ${reason}.`];
+    return reason === false ? [] : [`\`faults[${index}]\` ${describeReason(reason)}`];
   });
   return [...planned, ...ofNemesis(topology)];
 }
@@ -34,11 +36,11 @@ function whyInapplicable(fault: FaultEntry, topology: Topology): string | false 
   if ("disk-stall" in fault) return all(fault["disk-stall"], noDisk);
   if ("disk-lose" in fault) return all(fault["disk-lose"], noDisk);
   if ("disk-slow" in fault) return all(fault["disk-slow"], noDisk);
-  if ("clock-step" in fault) return all(fault["clock-step"], whyNoClock);
+  if ("clock-step" in fault) return all(fault["clock-step"], (owner) => whyNoStep(owner, topology));
   if ("clock-drift" in fault) return all(fault["clock-drift"], whyNoClock);
   if ("slow-node" in fault)
     return fault.add === 0 && all(fault["slow-node"], (owner) => whyNoWork(owner, topology));
-  if ("load" in fault) return all(fault.load, (owner) => whyNoLoad(owner, earliestUs(fault.at)));
+  if ("load" in fault) return all(fault.load, (owner) => whyNoLoad(owner, fault, topology));
   if ("isolate" in fault)
     return (
       idle(fault.isolate, ["all"]) &&
@@ -65,6 +67,14 @@ function whyNoClock(owner: Owner): string | false {
   );
 }
 
+/** Timers follow the rate of a clock but not its steps, so a step matters only to a program that reads the clock. */
+function whyNoStep(owner: Owner, topology: Topology): string | false {
+  if (!isSystem(owner) || owner.program.ignoresWallClock === true) return whyNoClock(owner);
+  const { program } = owner;
+  const isUnread = topology.optionsOf(owner).every((options) => program.readsWallClock?.(options) === false);
+  return isUnread && `as configured, the program "${program.name}" does not read its wall clock`;
+}
+
 function whyNoWork(owner: Owner, topology: Topology): string | false {
   const system = isSystem(owner) ? owner : topology.systemNamed(owner.calls);
   const hasWork = isSystem(owner) && owner.program.workTimers !== undefined;
@@ -72,12 +82,26 @@ function whyNoWork(owner: Owner, topology: Topology): string | false {
   return !hasWork && !addsCost && system.settings.cpu === 0 && "`factor` multiplies a `cpu` of 0; use `add`";
 }
 
-function whyNoLoad(owner: Owner, atUs: number): string | false {
+function whyNoLoad(
+  owner: Owner,
+  fault: Extract<FaultEntry, { load: unknown }>,
+  topology: Topology,
+): string | false {
   if (isSystem(owner)) return false;
-  const { rate = 0, until = Infinity } = settingsOf(owner);
+  const { rate = 0, from, until = Infinity } = settingsOf(owner);
   if (rate === 0)
     return "it requires clients with a `rate` above 0, or with a rate curve such as `[[0s, 0/s]]`";
-  return atUs >= until && `these clients stop at ${formatDuration(until)}`;
+  if (earliestUs(fault.at) >= until) return `these clients stop at ${formatDuration(until)}`;
+  const { at, every, for: forUs = Infinity } = fault;
+  const firstUs = at.kind === "constant" ? earliestUs(at) : at.kind === "uniform" ? at.highUs : Infinity;
+  const lastUs = every === undefined ? firstUs : (fault.until ?? Infinity);
+  // Another load may ramp from this one's rate.
+  const startsRamp = topology.faults.some((other) => other !== fault && "load" in other && other.over > 0);
+  return (
+    lastUs + forUs <= from &&
+    !startsRamp &&
+    `${NEVER_APPLIES}it ends before these clients start at ${formatDuration(from)}`
+  );
 }
 
 function ofNemesis(topology: Topology): string[] {
@@ -101,7 +125,13 @@ function whyNeverApplies(kind: NemesisKind, topology: Topology): string | false 
   if (/^(crash|pause|slow-node)/.test(kind)) return false;
   if (kind === "disk-stall")
     return systems.every((system) => topology.whyNoDisk(system)) && "no system uses a disk";
-  if (kind.startsWith("clock")) return systems.every(whyNoClock) && "services use only a monotonic clock";
+  if (kind.startsWith("clock") && systems.every(whyNoClock)) return "services use only a monotonic clock";
+  if (kind.startsWith("clock"))
+    return (
+      kind === "clock-step" &&
+      systems.every((system) => whyNoStep(system, topology)) &&
+      "no program reads its wall clock"
+    );
   if (!topology.communicate(systems, systems))
     return "it affects only links between replicas, and these carry no messages";
   const minReplicas = kind === "majority-ring" ? 4 : kind === "bridge" ? 3 : 0;

@@ -1,11 +1,14 @@
-import { formatDuration, isSame } from "../../base/index.ts";
+import { counted, formatDuration, isSame } from "../../base/index.ts";
 import type { CallPolicy } from "../../calls/index.ts";
-import type { Ineffective, Usage } from "../../cluster/index.ts";
+import { NEVER_APPLIES, type Ineffective, type Usage } from "../../cluster/index.ts";
+import { optionsIn } from "../check-nodes.ts";
 import type { FaultEntry } from "../fault-schema.ts";
-import { linkOverrides, type LinkOverride } from "../network-of.ts";
 import { formatPath, valueAtPath, type Path } from "../place-of-path.ts";
+import { programs } from "../programs.ts";
 import type { ClientGroup, System } from "../systems.ts";
+import { earliestRetryUs, longestCallUs, reachesMaxBackoff } from "./call-duration.ts";
 import { maxInFlight } from "./max-in-flight.ts";
+import { findOverridden } from "./overridden-links.ts";
 import {
   hasTimeout,
   mergedTenants,
@@ -16,13 +19,18 @@ import {
   whyIgnored,
   type Flow,
 } from "./request-flow.ts";
-import { isService, isSystem, settingsOf, type Edge, type Owner, type Topology } from "./topology.ts";
+import {
+  isService,
+  isSystem,
+  settingsOf,
+  type Edge,
+  type Owner,
+  type Topology,
+  type WorkloadSettings,
+} from "./topology.ts";
 
 /** A position in the scenario, and the settings below it that would have no effect. */
 type Findings = readonly [Path, Ineffective];
-
-/** Starts the reason for a value that is never used. The setting still changes the run: it replaces a default, or sends messages. */
-const NEVER_APPLIES = "never applies: ";
 
 /** The new settings of a `change` fault. */
 type Change = Extract<FaultEntry, { change: unknown }>["to"];
@@ -36,7 +44,7 @@ export function ineffectiveSettings(topology: Topology, addsFaults: boolean): st
   const flows = traceFlows(topology);
   const findings: Findings[] = [
     ...topology.systems.flatMap((system) => ofSystem(system, flows.get(system)!, topology, addsFaults)),
-    ...topology.groups.map((group) => ofClients(group, topology)),
+    ...topology.groups.flatMap((group) => ofClients(group, topology, addsFaults)),
     ...ofPolicies(topology, flows, addsFaults),
     ...ofNetwork(topology, addsFaults),
     ...ofChanges(topology, flows, addsFaults),
@@ -45,9 +53,7 @@ export function ineffectiveSettings(topology: Topology, addsFaults: boolean): st
     Object.entries(reasons).flatMap(([option, reason]) => {
       const path = [...parent, ...option.split(".").map((key) => (/^\d+$/.test(key) ? Number(key) : key))];
       if (reason === false || isNeutral(option, valueAtPath(topology.scenario.written, path))) return [];
-      return [
-        `\`${formatPath(path)}\` ${reason.startsWith(NEVER_APPLIES) ? "" : "has no effect: "}${reason}.`,
-      ];
+      return [`\`${formatPath(path)}\` ${describeReason(reason)}`];
     }),
   );
   return [
@@ -57,6 +63,11 @@ export function ineffectiveSettings(topology: Topology, addsFaults: boolean): st
       ...disabledNewestFirst(system, topology),
     ]),
   ];
+}
+
+/** Returns the part of a warning that follows the name of the setting or fault. */
+export function describeReason(reason: string): string {
+  return `${reason.startsWith(NEVER_APPLIES) ? "" : "has no effect: "}${reason}.`;
 }
 
 /** True for a value that is absent or switches its feature off, so that no effect is expected. */
@@ -77,15 +88,21 @@ function ofSystem(
   const variants = topology.optionsOf(system);
   const usage = usageOf(system, flows, topology, addsFaults);
   // An option is ineffective only if it is so on every replica, and no `change` can make it effective.
-  const [first = {}, ...others] = variants.map(
-    (options) => program.ineffectiveOptions?.(options, usage) ?? {},
-  );
   const isFixed = !topology.isChanged(system, "slots", "room", "queue", "limit");
-  const own = Object.entries(first).filter(
-    ([option]) =>
-      others.every((other) => typeof other[option] === "string") &&
-      (isFixed || !["queue", "patience", "shed", "cores"].includes(option)),
-  );
+  // The timers of a node without peers have nothing to do, but each of them still takes CPU time.
+  const chargesTimers =
+    !isService(system) && system.replicas.length === 1 && mayDelayTimers(system, topology);
+  const commonTo = (all: readonly unknown[]): Ineffective => {
+    const [first = {}, ...others] = all.map((options) => program.ineffectiveOptions?.(options, usage) ?? {});
+    const common = Object.entries(first).filter(
+      ([option]) =>
+        others.every((other) => typeof other[option] === "string") &&
+        (isFixed || !["queue", "patience", "shed", "cores"].includes(option)),
+    );
+    return Object.fromEntries(
+      common.map(([option, reason]) => [option, reason && (chargesTimers ? NEVER_APPLIES + reason : reason)]),
+    );
+  };
   // The disk of a node that stays down still decides which updates count as lost.
   const crashes =
     usage.restarts ||
@@ -99,7 +116,9 @@ function ofSystem(
         : [`clocks.${name}`, "services and clients use only a monotonic clock"],
   );
   return [
-    [optionsAt, Object.fromEntries(own)],
+    [optionsAt, { ...overriddenOnAllNodes(system), ...commonTo(variants) }],
+    ...ofNodeOptions(system, topology, commonTo),
+    [path, usage.restarts ? {} : ofStoppedNodes(system)],
     [
       path,
       {
@@ -109,6 +128,55 @@ function ofSystem(
       },
     ],
   ];
+}
+
+/** The settings of nodes that are down from the start, in a system in which no node restarts. */
+function ofStoppedNodes({ replicas, settings: { down } }: System): Ineffective {
+  const names = typeof down === "number" ? replicas.slice(replicas.length - down) : down;
+  return Object.fromEntries(
+    names.flatMap((name) =>
+      ["nodeOptions", "cpu"].map((key) => [`${key}.${name}`, "the node is `down` and never restarts"]),
+    ),
+  );
+}
+
+function overriddenOnAllNodes({ replicas, settings: { nodeOptions } }: System): Ineffective {
+  const [first = [], ...others] = replicas.map((name) => Object.keys(nodeOptions[name] ?? {}));
+  // The system's own `calls` and `groups` determine which systems its nodes may call.
+  const keys = first.filter(
+    (key) => !["calls", "groups"].includes(key) && others.every((other) => other.includes(key)),
+  );
+  return Object.fromEntries(
+    keys.map((key) => [key, `${NEVER_APPLIES}\`nodeOptions\` replaces it on every node`]),
+  );
+}
+
+/**
+ * Replacing a value that has an effect is itself an effect, so a node's option is reported only if the system's value would also
+ * be ineffective on that node. The nodes of a protocol depend on each other, so there it must be ineffective on all of them.
+ *
+ * @param commonTo - Returns the options that are ineffective in each of the given sets of options.
+ */
+function ofNodeOptions(
+  system: System,
+  topology: Topology,
+  commonTo: (all: readonly unknown[]) => Ineffective,
+): Findings[] {
+  const { path, optionsAt, settings } = system;
+  const entry = programs[settings.program]!;
+  const shared = optionsIn(valueAtPath(topology.scenario.written, optionsAt), entry);
+  const peers = isService(system) ? [] : topology.optionsOf(system);
+  return Object.entries(settings.nodeOptions).flatMap(([name, own]) => {
+    const options = entry.options.parse({ ...shared, ...own });
+    const reasons = Object.entries(commonTo([options, ...peers])).filter(([option]) => {
+      const key = option.split(".")[0]!;
+      if (key !== option || !(key in own)) return key in own;
+      const { [key]: _, ...rest } = own;
+      const without = entry.options.safeParse({ ...shared, ...rest });
+      return !(key in shared) || (without.success && typeof commonTo([without.data])[key] === "string");
+    });
+    return [[[...path, "nodeOptions", name], Object.fromEntries(reasons)] as const];
+  });
 }
 
 /** Applies the checks of static settings to those of `change` faults. A setting is reported only if it is ineffective for every target. */
@@ -186,6 +254,7 @@ function usageOf(system: System, flows: readonly Flow[], topology: Topology, add
     replicas: system.replicas.length,
     calleeReplicas: callees.size === 1 ? Array.from(callees)[0]!.replicas.length : 0,
     maxInFlight: addsFaults ? Infinity : maxInFlight(system, topology),
+    maxKeys: addsFaults ? Infinity : maxKeys(flows, topology),
     restarts:
       addsFaults ||
       scenario.document.nemesis !== undefined ||
@@ -222,6 +291,16 @@ function usageOf(system: System, flows: readonly Flow[], topology: Topology, add
   };
 }
 
+/** Returns an upper bound on the number of distinct keys in the requests. Scripted and injected operations can name any key. */
+function maxKeys(flows: readonly Flow[], topology: Topology): number {
+  if (topology.faults.some((fault) => "operation" in fault)) return Infinity;
+  return Array.from(new Set(flows.map(({ group }) => group))).reduce((total, group) => {
+    const { keys = Infinity, script = [] } = settingsOf(group);
+    if (group.kind !== "key-value" || script.length > 0) return Infinity;
+    return total + (typeof keys === "number" ? keys : keys.length);
+  }, 0);
+}
+
 /** Warns if a system distinguishes tenants, but some clients have lost their identity on the way to it. */
 function partlyMerged(system: System, flows: readonly Flow[]): string[] {
   const merged = mergedTenants(flows);
@@ -245,30 +324,42 @@ function disabledNewestFirst(system: System, topology: Topology): string[] {
   );
 }
 
-function ofClients(group: ClientGroup, topology: Topology): Findings {
-  const {
-    rate,
-    think,
-    from,
-    until = Infinity,
-    keys,
-    retry,
-    timeout,
-    deadline,
-    session,
-    overrides,
-  } = settingsOf(group);
+/** A setting of a group is ineffective if it is so for every client that does not override it. */
+function ofClients(group: ClientGroup, topology: Topology, addsFaults: boolean): Findings[] {
+  const settings = settingsOf(group);
+  const { overrides } = settings;
+  const check = (own: object) => ({
+    own,
+    reasons: ofClientSettings(group, { ...settings, ...own }, topology, addsFaults),
+  });
+  const named = Object.entries(overrides).map(([name, own]) => ({ name, ...check(own) }));
+  const clients = named.length < group.clients.length ? [check({}), ...named] : named;
+  const keys = new Set(clients.flatMap(({ own, reasons }) => Object.keys({ ...reasons, ...own })));
+  const common = Array.from(keys, (key): [string, string | false] => {
+    const reasons = clients.filter(({ own }) => !(key in own)).map((client) => client.reasons[key] ?? false);
+    return [key, !reasons.includes(false) && (reasons[0] ?? "`overrides` replaces it for every client")];
+  });
+  return [
+    [group.path, Object.fromEntries(common)],
+    ...named.map(({ name, reasons }): Findings => [[...group.path, "overrides", name], reasons]),
+  ];
+}
+
+function ofClientSettings(
+  group: ClientGroup,
+  { rate, think, from, until = Infinity, keys, retry, timeout, deadline, session }: WorkloadSettings,
+  topology: Topology,
+  addsFaults: boolean,
+): Ineffective {
   const callee = topology.systemNamed(group.calls);
   const isScripted = rate === undefined && think === undefined && "it requires `rate` or `think`";
   const isLate =
     from >= Math.min(until, topology.scenario.untilUs) &&
     "`from` is not before `until` and the end of the run";
   const isAlone = callee.replicas.length === 1 && "the system has only one node";
-  const isUniform = Object.keys(overrides).length === 0;
-  const dropsTokens =
-    isService(callee) &&
-    `the ${callee.program.name} "${callee.name ?? callee.replicas[0]}" does not pass session tokens on`;
-  const reasons: Ineffective = {
+  // The timeout starts again with each of up to two redirects.
+  const longestUs = 3 * timeout;
+  return {
     ...Object.fromEntries(["from", "until", "operations", "mix"].map((key) => [key, isScripted])),
     rate: isLate,
     think: isLate,
@@ -277,13 +368,31 @@ function ofClients(group: ClientGroup, topology: Topology): Findings {
       isScripted || ((typeof keys === "number" ? keys : keys?.length) === 1 && "there is only one key"),
     target: isAlone,
     reads: isAlone || (!topology.kindsOf(group).includes("reads") && "these clients do not read"),
-    timeout: isUniform && timeout > deadline && `${NEVER_APPLIES}\`deadline\` expires first`,
-    backoff: isUniform && !retry && "`retry` is false",
-    session: session === "token" && dropsTokens,
+    timeout: timeout > deadline && `${NEVER_APPLIES}\`deadline\` expires first`,
+    deadline:
+      !retry &&
+      deadline > longestUs &&
+      !addsFaults &&
+      !mayDelayTimers(group, topology) &&
+      `${NEVER_APPLIES}without retries, \`timeout\` ends every call within ${formatDuration(longestUs)}, including redirects`,
+    backoff: !retry && "`retry` is false",
+    session: session === "token" && whyNoTokens(callee, topology),
     tenant: whyIgnored(callee, "tenant", topology),
     priority: whyIgnored(callee, "priority", topology),
   };
-  return [group.path, reasons];
+}
+
+/** Names the service at which session tokens end; false if they reach a store. A proxy passes them on. */
+function whyNoTokens(first: System, topology: Topology): string | false {
+  const reached = new Set([first]);
+  for (const system of reached) {
+    const { program, name, replicas } = system;
+    if (!isService(system)) return false;
+    if (program.forwards?.includes("cancellation") !== true)
+      return `the ${program.name} "${name ?? replicas[0]}" does not pass session tokens on`;
+    for (const { from, to } of topology.edges) if (from === system) reached.add(to);
+  }
+  return false;
 }
 
 /** A policy that several calls share is ineffective only where it is so for all of them. */
@@ -298,26 +407,77 @@ function ofPolicies(
     if (policy === undefined) continue;
     const reasons: Ineffective = {
       ...ofLayers(policy),
-      deadline: !addsFaults && whyNoDeadline(from, policy, topology),
+      ...ofSchedule(edge, policy, topology, addsFaults),
       ...ofContext(edge, policy, isSystem(from) ? flows.get(from)! : [], topology),
     };
     const before = byPath.get(formatPath(policyAt))?.[1] ?? reasons;
-    const common = Object.entries(before).filter(([option]) => reasons[option] !== false);
+    const common = Object.entries(before).filter(([option]) => typeof reasons[option] === "string");
     byPath.set(formatPath(policyAt), [policyAt, Object.fromEntries(common)]);
   }
   return Array.from(byPath.values());
 }
 
-/** Explains that every call ends before its deadline; false if one may not. A propagated deadline is that of the attempt if it is earlier. */
-function whyNoDeadline(caller: Owner, policy: CallPolicy, topology: Topology): string | false {
-  const { timeoutUs, grows, deadlineUs, hedge, room } = policy;
-  if (hasRetries(policy) || (room?.queue ?? 0) > 0 || topology.isChanged(caller, "policy")) return false;
-  const longestUs = timeoutUs * grows[0]! + (hedge === undefined ? 0 : (hedge.attempts - 1) * hedge.afterUs);
-  return (
-    deadlineUs > longestUs &&
-    !mayDelayTimers(caller, topology) &&
-    `${NEVER_APPLIES}without retries, \`timeout\` ends every call within ${formatDuration(longestUs)}`
-  );
+/** The time limits and retry settings of an initial policy that its other settings put out of reach. */
+function ofSchedule(
+  { from, to }: Edge,
+  policy: CallPolicy,
+  topology: Topology,
+  addsFaults: boolean,
+): Ineffective {
+  const { timeoutUs, grows, deadlineUs, retry } = policy;
+  const retries = hasRetries(policy) ? retry : undefined;
+  const attempts = retries?.attempts ?? 1;
+  const isThrottled = mayThrottle(to, topology);
+  const longestUs = longestCallUs(policy, retries, isThrottled);
+  const isPunctual = !addsFaults && !topology.isChanged(from, "policy") && !mayDelayTimers(from, topology);
+  const cause = retries === undefined ? "without retries, `timeout` ends" : "`timeout` and `retry` end";
+  const isPossible: Partial<Record<string, boolean>> = {
+    throttled: isThrottled,
+    timeout: timeoutUs < Infinity,
+    disconnected: linksOf(topology).some(([, link]) => link.connections !== undefined),
+    breaker: policy.breaker !== undefined,
+    limit: policy.limit !== undefined,
+    room: policy.room !== undefined,
+    throttle: policy.throttle !== undefined,
+  };
+  const unthrottled = ["upTo", "over", "beyond"].map((key) => `retry.retryAfter.${key}`);
+  return {
+    deadline:
+      isPunctual &&
+      deadlineUs > longestUs &&
+      `${NEVER_APPLIES}${cause} every call within ${formatDuration(longestUs)}`,
+    timeout: timeoutUs * Math.min(...grows) > deadlineUs && `${NEVER_APPLIES}\`deadline\` expires first`,
+    ...(timeoutUs < Infinity && {
+      [`grows.${attempts}`]: `a call has at most ${counted(attempts, "round")}`,
+    }),
+    ...(retries !== undefined && {
+      retry:
+        earliestRetryUs(policy, retries) > deadlineUs &&
+        `${NEVER_APPLIES}\`deadline\` expires before the first retry`,
+      "retry.on":
+        retries.on.every((failure) => isPossible[failure] === false) &&
+        `${NEVER_APPLIES}none of these failures can occur in this scenario`,
+      "retry.upTo": !reachesMaxBackoff(retries) && `${NEVER_APPLIES}no backoff grows beyond it`,
+      ...(!isThrottled &&
+        Object.fromEntries(
+          ["retry.throttledWait", "budget.throttled", ...unthrottled].map((key) => [
+            key,
+            "no system that these calls reach has a rate `limit`",
+          ]),
+        )),
+    }),
+  };
+}
+
+/** True if a call to the system can be answered with `throttled`, by it or by a system behind it. */
+function mayThrottle(first: System, topology: Topology): boolean {
+  const reached = new Set([first]);
+  for (const system of reached) {
+    const options = topology.optionsOf(system) as readonly { limit?: unknown }[];
+    if (options.some(({ limit }) => limit !== undefined) || topology.isChanged(system, "limit")) return true;
+    for (const { from, to } of topology.edges) if (from === system) reached.add(to);
+  }
+  return false;
 }
 
 /** True if a pause or a busy CPU may delay a timer of the owner, so that a timeout is handled only after the deadline. */
@@ -460,7 +620,14 @@ function ofNetwork(topology: Topology, addsFaults: boolean): Findings[] {
       !topology.communicate(owners(from), owners(to)) && "these nodes never communicate",
     ] as const;
   });
-  const overrides = linkOverrides(topology.scenario);
+  const overridden = findOverridden(topology);
+  const isInOrder =
+    !reorders &&
+    nemesis === undefined &&
+    !topology.faults.some((fault) => "slow" in fault || "delay-message" in fault) &&
+    links.every(
+      ([, { latency, latencyOf }]) => (latency?.kind ?? "constant") === "constant" && latencyOf === undefined,
+    );
   return [
     ...links.map(([path, link]): Findings => {
       const isConnected = (link.connections ?? network.connections) !== undefined;
@@ -472,8 +639,10 @@ function ofNetwork(topology: Topology, addsFaults: boolean): Findings[] {
             (!hasBandwidth && "it requires `bandwidth`") ||
             (isConnected && "connections never drop messages"),
           duplicate: isConnected && "connections discard duplicates",
-          fifo: isConnected && "connections already deliver in order",
-          ...overriddenSettings(link, overrides),
+          fifo:
+            (isConnected && "connections already deliver in order") ||
+            (isInOrder && "with a constant `latency`, messages already arrive in order"),
+          ...overridden(link),
         },
       ];
     }),
@@ -482,37 +651,4 @@ function ofNetwork(topology: Topology, addsFaults: boolean): Findings[] {
       { clients: topology.groups.length === 0 && "there are no clients", ...Object.fromEntries(idle) },
     ],
   ];
-}
-
-/** Finds the settings of a link entry that later entries replace for every pair of nodes. */
-function overriddenSettings(link: Link, overrides: readonly LinkOverride[]): Ineffective {
-  const own = overrides.filter((override) => override.link === link);
-  if (own.length === 0) return {};
-  const later = overrides.slice(overrides.indexOf(own.at(-1)!) + 1);
-  // An override of `latencyOf` replaces only the kinds of message that it names.
-  const paths = Object.keys(link).flatMap((key) => {
-    if (["within", "between", "from", "to"].includes(key)) return [];
-    return key === "latencyOf" ? Object.keys(link.latencyOf ?? {}).map((kind) => [key, kind]) : [[key]];
-  });
-  const overridden = paths.filter((path) => {
-    const setters = later.filter((override) => valueAtPath(override.link, path) !== undefined);
-    return own.every((override) => isCovered(override, setters));
-  });
-  return Object.fromEntries(
-    overridden.map((path) => [
-      path.join("."),
-      "later entries of `network.links` override it for all of its links",
-    ]),
-  );
-}
-
-/** True if every pair of nodes in an override is also in one of `others`. */
-function isCovered({ from, to }: LinkOverride, others: readonly LinkOverride[]): boolean {
-  const senders = others.map((other) => new Set(other.from));
-  // Senders that are in the same overrides need only one check.
-  const memberships = new Set(from.map((id) => senders.map((set) => Number(set.has(id))).join("")));
-  return Array.from(memberships).every((membership) => {
-    const reached = new Set(others.flatMap((other, index) => (membership[index] === "1" ? other.to : [])));
-    return to.every((id) => reached.has(id));
-  });
 }

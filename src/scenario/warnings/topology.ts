@@ -1,5 +1,6 @@
 import type { CallPolicy } from "../../calls/index.ts";
 import { SELECTOR_WORDS, type SystemCall } from "../../cluster/index.ts";
+import { answersClients } from "../check-program.ts";
 import type { FaultEntry } from "../fault-schema.ts";
 import { formatPath, type Path } from "../place-of-path.ts";
 import { programs } from "../programs.ts";
@@ -57,6 +58,8 @@ export class Topology {
   readonly systems: readonly System[];
   readonly groups: readonly ClientGroup[];
   readonly edges: readonly Edge[];
+  /** The pairs whose nodes can exchange messages, in both directions. */
+  readonly channels: readonly (readonly [Owner, Owner])[];
   /** The entries of `faults` that are not muted. */
   readonly faults: readonly FaultEntry[];
   readonly #owners = new Map<string, Owner>();
@@ -97,6 +100,18 @@ export class Topology {
           })),
       ),
     ];
+    this.channels = [
+      // The only node of a protocol without clients may send to itself.
+      ...this.systems
+        .filter(
+          (system) => !isService(system) && (system.replicas.length > 1 || !answersClients(system.program)),
+        )
+        .map((system) => [system, system] as const),
+      ...this.edges.map(({ from, to }) => [from, to] as const),
+      ...this.groups
+        .filter(({ directory }) => directory !== undefined)
+        .map((group) => [group, this.systemNamed(group.directory)] as const),
+    ];
   }
 
   systemNamed(name: string | undefined): System {
@@ -134,17 +149,7 @@ export class Topology {
   /** True if a node of `one` can send a message to a node of `other`. */
   communicate(one: readonly Owner[], other: readonly Owner[]): boolean {
     const [left, right] = [new Set(one), new Set(other)];
-    const joins = (a: Owner, b: Owner): boolean =>
-      (left.has(a) && right.has(b)) || (left.has(b) && right.has(a));
-    return (
-      this.systems.some(
-        (system) => !isService(system) && system.replicas.length > 1 && joins(system, system),
-      ) ||
-      this.edges.some(({ from, to }) => joins(from, to)) ||
-      this.groups.some(
-        (group) => group.directory !== undefined && joins(group, this.systemNamed(group.directory)),
-      )
-    );
+    return this.channels.some(([a, b]) => (left.has(a) && right.has(b)) || (left.has(b) && right.has(a)));
   }
 
   /** True if a `change` fault gives the owner a new value for one of the settings. */

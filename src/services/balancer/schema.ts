@@ -3,6 +3,7 @@ import { override, rateLimit } from "../../calls/index.ts";
 import {
   distribution,
   wholeNumber,
+  NEVER_APPLIES,
   type Ineffective,
   type OptionProblem,
   type SystemCall,
@@ -147,7 +148,8 @@ export function ineffectiveBalancerOptions(written: WrittenBalancer, usage: Usag
     !usage.hasConnections &&
     on.length > 0 &&
     on.every((failure) => failure === "unreachable" || failure === "disconnected") &&
-    "`unreachable` and `disconnected` require `network.connections`";
+    // The setting may replace one of the preset that has an effect.
+    `${written.like === undefined ? "" : NEVER_APPLIES}\`unreachable\` and \`disconnected\` require \`network.connections\``;
   const ignoredWeights = Object.keys(weights).filter((name) => shares.includes(0) && weights[name] !== 1);
   return {
     ...Object.fromEntries(ignoredWeights.map((name) => [`weights.${name}`, isHashed])),

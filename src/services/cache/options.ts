@@ -6,6 +6,7 @@ import {
   probability,
   wholeNumber,
   type Distribution,
+  NEVER_APPLIES,
   type Ineffective,
   type OptionProblem,
   type SystemCall,
@@ -134,8 +135,8 @@ export function cacheProblems(options: CacheOptions): readonly OptionProblem[] {
 }
 
 export function ineffectiveCacheOptions(
-  { writes, leases }: CacheOptions,
-  { hasReads, hasWrites }: Usage,
+  { writes, leases, entries }: CacheOptions,
+  { hasReads, hasWrites, maxKeys }: Usage,
 ): Ineffective {
   const noReads = !hasReads && "no reads arrive";
   const noWrites = !hasWrites && "no writes arrive";
@@ -143,7 +144,8 @@ export function ineffectiveCacheOptions(
   return {
     ...Object.fromEntries(["ttl", "absent", "leases"].map((option) => [option, noReads])),
     entries: staysEmpty,
-    evicts: staysEmpty,
+    evicts:
+      staysEmpty || (maxKeys <= entries && `${NEVER_APPLIES}all keys fit in \`entries\`, so none is evicted`),
     singleFlight: noReads || (leases && "`leases` already coalesces fetches"),
     writes: noWrites,
     delay: (writes !== "behind" && "it applies only to `writes: behind`") || noWrites,

@@ -1,0 +1,78 @@
+import type { Ineffective, NodeId } from "../../cluster/index.ts";
+import { linkOverrides, type LinkOverride } from "../network-of.ts";
+import { valueAtPath } from "../place-of-path.ts";
+import { isSystem, type Owner, type Topology } from "./topology.ts";
+
+type Link = LinkOverride["link"];
+
+/** The directed links from each of some nodes to each of others. */
+type Pairs = Pick<LinkOverride, "from" | "to">;
+
+const NOT_SETTINGS = ["within", "between", "from", "to", "clients", "regions", "links"];
+
+/**
+ * Returns a function that finds the settings of `network`, `network.clients` or an entry of `network.links` that later entries
+ * replace for every pair of nodes that communicates.
+ */
+export function findOverridden(topology: Topology): (link: Link) => Ineffective {
+  const { document, replicas, clients } = topology.scenario;
+  const ids = new Map([...replicas, ...clients].map((name, id) => [name, id]));
+  const idsOf = (owner: Owner): NodeId[] =>
+    (isSystem(owner) ? owner.replicas : owner.clients).map((name) => ids.get(name)!);
+  const used = topology.channels.flatMap(([one, other]): Pairs[] => [
+    { from: idsOf(one), to: idsOf(other) },
+    { from: idsOf(other), to: idsOf(one) },
+  ]);
+  const all = Array.from(ids.values());
+  const overrides: LinkOverride[] = [
+    { from: all, to: all, link: document.network },
+    ...linkOverrides(topology.scenario),
+  ];
+  return (link) => {
+    const own = overrides.filter((override) => override.link === link);
+    const later = overrides.slice(overrides.indexOf(own.at(-1)!) + 1);
+    const pairs = own.flatMap((override) => used.flatMap((one) => intersect(one, override)));
+    if (pairs.length === 0) return {};
+    // An override of `latencyOf` replaces only the kinds of message that it names.
+    const paths = Object.keys(link).flatMap((key) => {
+      if (NOT_SETTINGS.includes(key)) return [];
+      return key === "latencyOf" ? Object.keys(link.latencyOf ?? {}).map((kind) => [key, kind]) : [[key]];
+    });
+    const overridden = paths.filter((path) => {
+      const setters = later.filter((override) => valueAtPath(override.link, path) !== undefined);
+      return setters.length > 0 && pairs.every((one) => isCovered(one, setters));
+    });
+    const entries =
+      link === document.network
+        ? "`network.clients` or `network.links` overrides"
+        : "later entries of `network.links` override";
+    return Object.fromEntries(
+      overridden.map((path) => [path.join("."), `${entries} it for all nodes that communicate`]),
+    );
+  };
+}
+
+function intersect(one: Pairs, other: Pairs): Pairs[] {
+  const [senders, receivers] = [new Set(other.from), new Set(other.to)];
+  const from = one.from.filter((id) => senders.has(id));
+  const to = one.to.filter((id) => receivers.has(id));
+  return from.length > 0 && to.length > 0 ? [{ from, to }] : [];
+}
+
+/** True if every pair is also in one of `others`. A node sends to itself only if it has no other receiver. */
+function isCovered({ from, to }: Pairs, others: readonly Pairs[]): boolean {
+  const senders = others.map((other) => new Set(other.from));
+  // Senders that are in the same overrides share one list of the receivers that are left.
+  const uncovered = new Map<string, NodeId[]>();
+  return from.every((sender) => {
+    const membership = senders.map((set) => Number(set.has(sender))).join("");
+    if (!uncovered.has(membership)) {
+      const reached = new Set(others.flatMap((other, index) => (membership[index] === "1" ? other.to : [])));
+      uncovered.set(
+        membership,
+        to.filter((id) => !reached.has(id)),
+      );
+    }
+    return uncovered.get(membership)!.every((id) => id === sender && to.length > 1);
+  });
+}
