@@ -24,7 +24,7 @@ export function describeExploration(
   result: ExplorationResult,
   { wallMs, counterExample, out }: Surroundings,
 ): string {
-  const { states, transitions, depth, bytes, ended, reached, properties, lucky } = result;
+  const { states, transitions, depth, bytes, ended, reached, properties, lucky, ignored } = result;
   const perSecond = thousands((1_000 * states) / Math.max(1, wallMs));
   return [
     title,
@@ -37,6 +37,7 @@ export function describeExploration(
       ? []
       : [`  bounds met   ${reached.join(", ")}: more would lead to other states`]),
     ...lucky.map((name) => `  luck         ${name} chooses at random what it does; one choice was explored`),
+    ...(ignored.length === 0 ? [] : [`  ignored      ${ignored.join(", ")} (for runs only)`]),
     "",
     ...(properties.length === 0 ? ["  There is no property to check."] : properties.map(describeProperty)),
     ...describeCounterExample(counterExample, out),

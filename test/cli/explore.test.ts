@@ -116,6 +116,15 @@ describe("lightcone explore", () => {
     );
   });
 
+  it("lists the settings that apply only to runs", async () => {
+    write("plain.yaml", cluster("raft", "timeouts: 1"));
+    expect((await run("explore", "plain.yaml")).out).not.toContain("ignored");
+    const settings = ["--set", "cluster.down=[n2]", "--set", "faults=[{ at: 1ms, crash: n1 }]"];
+    expect((await run("explore", "plain.yaml", ...settings)).out).toContain(
+      "ignored      cluster.down, faults (for runs only)",
+    );
+  });
+
   it("exits with 2 if there is no property", async () => {
     const { code, out } = await run("explore", write("none.yaml", cluster("ping", "timeouts: 1")));
     expect([code, out]).toEqual([2, expect.stringContaining("no property to check")]);

@@ -36,7 +36,12 @@ export interface ExplorationResult {
   readonly properties: readonly Property[];
   /** Nodes of whose random choices only one was explored. */
   readonly lucky: readonly string[];
+  /** Settings of the scenario that apply only to runs. */
+  readonly ignored: readonly string[];
 }
+
+const RUN_ONLY_SECTIONS = ["network", "workload", "clients", "faults", "nemesis", "claims"];
+const RUN_ONLY_CLUSTER_KEYS = ["down", "clocks"];
 
 /** The exploration of a scenario's cluster: `advance` until it is over, then `finish`. */
 export class Exploration {
@@ -102,12 +107,21 @@ export class Exploration {
       reached: this.#reached,
       properties: this.#properties,
       lucky: Array.from(locals.lucky, (node) => this.#scenario.replicas[node]!),
+      ignored: this.#ignored,
     };
   }
 
   /** The shortest way to the violation as a scenario document. */
   get counterExample(): string | undefined {
     return this.#counterExample;
+  }
+
+  get #ignored(): readonly string[] {
+    const written = this.#scenario.written as { readonly cluster?: object };
+    return [
+      ...RUN_ONLY_CLUSTER_KEYS.filter((key) => key in (written.cluster ?? {})).map((key) => `cluster.${key}`),
+      ...RUN_ONLY_SECTIONS.filter((section) => section in written),
+    ];
   }
 
   get #reached(): readonly string[] {
