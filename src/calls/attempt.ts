@@ -15,6 +15,7 @@ export function attempt(caller: Caller, place: number, call: Call, route: Route,
   }
   call.sentUs = nowUs;
   call.attempts++;
+  if (call.isReadOnly) caller.readsSent++;
   const session = sessionOf(caller, place, route);
   const request = createRequest(session, call.id, call.attempts > 1 ? call.attempts : undefined, call);
   if (tenant !== undefined) request.tenant = tenant;
@@ -23,6 +24,11 @@ export function attempt(caller: Caller, place: number, call: Call, route: Route,
   ctx.send<ClientRequest>(call.node, request);
   ctx.setTimer("timeout", Math.max(1, Math.min(timeoutUs, leftUs)), place);
   return session;
+}
+
+/** Returns true for a response without an error, which includes a `cas` that found another value. */
+export function isSuccess({ outcome, error }: ClientResponse): boolean {
+  return outcome === "ok" || (outcome === "fail" && error === undefined);
 }
 
 /**

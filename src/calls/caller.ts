@@ -1,6 +1,6 @@
 import { DenseMap, PersistentMap } from "../base/index.ts";
 import type { ClientResponse, Context, NodeId, Operation, Value } from "../cluster/index.ts";
-import { attempt, backOff, endCall, giveUp, sessionOf, tellAnswered } from "./attempt.ts";
+import { attempt, backOff, endCall, giveUp, isSuccess, sessionOf, tellAnswered } from "./attempt.ts";
 import type { Call, EndedCall, Manner } from "./call.ts";
 import { guarded } from "./policies.ts";
 import type { CallPolicy } from "./policy/call-policy.ts";
@@ -48,6 +48,11 @@ export interface Caller {
   begun: number;
   /** Attempts after the first of each call, including those that follow a redirect. Counted when they are sent. */
   resent: number;
+  /** Attempts of reads that were sent. */
+  readsSent: number;
+  /** Successful responses that ended a call, and those to attempts that it no longer waited for. */
+  timely: number;
+  late: number;
   /** Sessions used so far, each a process in a history; the k-th has number index + k · callers. */
   processes: number;
   /** Places of sessions that may be used again, last one first. */
@@ -86,6 +91,9 @@ export function createCaller(options: CallerOptions, replicas: Route["replicas"]
     options,
     begun: 0,
     resent: 0,
+    readsSent: 0,
+    timely: 0,
+    late: 0,
     processes: 0,
     idle: [],
     calls: new DenseMap(),
@@ -145,12 +153,13 @@ export function onResponse(
   const place = (response.session - caller.options.index) / route.callers;
   const call = caller.calls.get(place);
   if (call === undefined || call.id !== response.id) {
-    if (caller.layers !== undefined && response.outcome === "ok") caller.layers.counts.late++;
+    if (isSuccess(response)) caller.late++;
     return undefined;
   }
   if (caller.layers !== undefined) return guarded.onResponse(caller, place, call, from, response, route);
   const { outcome, error, token } = response;
   if (token !== undefined && caller.options.hasToken === true) caller.tokens.set(place, token);
+  if (isSuccess(response)) caller.timely++;
   if (outcome === "redirect") return onRedirect(caller, place, call, from, response, route);
   if (outcome === "info") return giveUp(caller, place, call, error ?? "unknown", route);
   if (outcome === "ok" || error === undefined) {

@@ -1,3 +1,4 @@
+export { isSuccess } from "./attempt.ts";
 export type { Call, EndedCall, Manner, Origin } from "./call.ts";
 export * from "./caller.ts";
 export {

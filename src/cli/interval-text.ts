@@ -42,7 +42,9 @@ function meanText(mean: MeanOfRuns, unit: string, all: number): readonly string[
   if (value === undefined) return ["–", "", "", few];
   if (low === undefined || high === undefined) return [`${digits(value, 0)} ${unit}`.trimEnd(), "", "", few];
   const half = (high - low) / 2;
-  const relative = value === 0 || half === 0 ? "" : `±${formatPercent(half / Math.abs(value))}`;
+  // One side can be shorter, for example if it ends at the metric's limit.
+  const error = Math.max(high - value, value - low);
+  const relative = value === 0 || half === 0 ? "" : `±${formatPercent(error / Math.abs(value))}`;
   return [
     `${digits(value, half)} ${unit}`.trimEnd(),
     `${digits(low, half)} to ${digits(high, half)}`,

@@ -35,6 +35,8 @@ export type { ClientEntry, FaultNote, Note, RecordedEntry, UpdateStep } from "./
 export type { Observer, Recording } from "./recording.ts";
 export {
   hasServices,
+  isLoad,
+  isRetry,
   wasHeld,
   measureNode,
   stepAt,

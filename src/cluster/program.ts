@@ -256,6 +256,8 @@ export interface ClientRequest extends Message, ReceiverTime {
   readonly id: number;
   /** Number of times its client has sent it to any node, this one included; 1 when left out. Links may duplicate each. */
   readonly attempt?: number;
+  /** Set by a balancer that sends it again. `attempt` stays the caller's, because responses and cancellations name it. */
+  readonly isResent?: true;
   readonly f: string;
   /** "" for an operation without one key of its own. */
   readonly key: string;
@@ -276,6 +278,8 @@ export interface ClientRequest extends Message, ReceiverTime {
    * Only services know this, and tell their start in heartbeats.
    */
   readonly process?: number;
+  /** Set by a stream on a copy that it sends in case the first was lost. The receiver executes only one of them. */
+  readonly isRetransmission?: true;
   /** Set by the simulator on both copies of a request that the network duplicates. Only `failureOutcome` may read it. */
   readonly isDuplicated?: true;
   /** The part of `queuedUs` for which the receiver's measures counted the request as held by a pause, µs. */

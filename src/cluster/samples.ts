@@ -186,16 +186,23 @@ export function measureNode(node: Node, nowUs: number): readonly number[] {
   );
 }
 
-/** Heartbeats never queue, so they are not load. */
-function isLoad(message: Message): message is ClientRequest {
-  return message.kind === "Request" && (message as ClientRequest).f !== "heartbeat";
+/** Heartbeats never queue, and a retransmission adds no work, so they are not load. */
+export function isLoad(message: Message): message is ClientRequest {
+  if (message.kind !== "Request") return false;
+  const { f, isRetransmission } = message as ClientRequest;
+  return f !== "heartbeat" && isRetransmission !== true;
+}
+
+/** Returns true for a retry, a hedge or a redelivery, by the caller or by a balancer on the way. */
+export function isRetry({ attempt = 1, isResent }: ClientRequest): boolean {
+  return attempt > 1 || isResent === true;
 }
 
 /** Counts a request when it is sent, so that the offered load includes what a paused, crashed or unreachable node does not see. */
 export function countOffered(receiver: Node, message: Message): void {
   if (!isLoad(message)) return;
   receiver.offered++;
-  if ((message.attempt ?? 1) > 1) receiver.offeredRetries++;
+  if (isRetry(message)) receiver.offeredRetries++;
 }
 
 /** Updates `Node.cpuRequests` by `change` if the event is a request that has been queued for the CPU. */
@@ -227,7 +234,7 @@ export function holdRequest(node: Node, message: Message, nowUs: number): void {
   node.held = { count: (node.held?.count ?? 0) + 1, waitedUs: heldTimeUs(node, nowUs), sinceUs: nowUs };
   // A request that waits through several pauses arrives only once.
   if (message.pausedUs !== undefined) return;
-  const retries = (message.attempt ?? 1) > 1 ? 1 : 0;
+  const retries = isRetry(message) ? 1 : 0;
   addToTotals(node, ({ whilePaused }) =>
     whilePaused === "arrivals" ? 1 : whilePaused === "retries" ? retries : 0,
   );

@@ -1,10 +1,11 @@
-import { isCensored, isSelfCheck, isYesOrNo, type Coverage } from "../scenario/index.ts";
+import { isCensored, isSelfCheck, isYesOrNo, maxOfMetric, type Coverage } from "../scenario/index.ts";
 import { tooFewFor, type TooFew } from "./quantile-sample.ts";
 import type { SweepColumns } from "./sweep-columns.ts";
 import type { SweepRow } from "./sweep.ts";
 import { halfWidth, type Estimate } from "./statistics/estimate.ts";
 import {
   addToTally,
+  clampInterval,
   createTally,
   relativeError,
   sampleMean,
@@ -174,7 +175,9 @@ function meanOfRuns(cell: Cell, metric: string, confidence: number): MeanOfRuns 
   if (tooFew !== undefined) return { ...counts, tooFew };
   return {
     ...counts,
-    ...(isYesOrNo(metric) ? proportion(tally, confidence) : sampleMean(tally, confidence)),
+    ...(isYesOrNo(metric)
+      ? proportion(tally, confidence)
+      : clampInterval(sampleMean(tally, confidence), 0, maxOfMetric(metric))),
   };
 }
 

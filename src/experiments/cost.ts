@@ -8,6 +8,7 @@ import {
   parseRate,
   type Result,
 } from "../base/index.ts";
+import { unwrapMetric } from "../scenario/index.ts";
 import type { Cost } from "./cheapest.ts";
 
 const TERM = /^(?:(\d+(?:\.\d+)?)\s*\*\s*)?(.+)$/;
@@ -23,7 +24,8 @@ const UNITS = [
 ] as const;
 
 /**
- * Reads what a setting costs: `replicas`, `3*replicas + slots` over parameters that vary, or a metric. Durations count in seconds,
+ * Reads what a setting costs: `replicas`, `3*replicas + slots` over parameters that vary, or a metric, with or without `metric(…)`.
+ * Durations count in seconds,
  * rates per second, sizes in bytes and percentages as fractions; the cost is NaN for any other value that is not a number. An error is a sentence.
  */
 export function readCost(text: string, varied: readonly string[]): Result<Cost, string> {
@@ -45,7 +47,8 @@ export function readCost(text: string, varied: readonly string[]): Result<Cost, 
       `cannot read "${text.trim()}". A cost is one metric, or a sum of parameters that vary, each with an optional ` +
         `nonnegative weight in front, such as "3*${varied[0] ?? "replicas"}"; subtraction and division are not supported`,
     );
-  if (terms.length === 1 && unknown.weight === 1) return ok({ kind: "metric", metric: text.trim() });
+  if (terms.length === 1 && unknown.weight === 1)
+    return ok({ kind: "metric", metric: unwrapMetric(text).trim() });
   const near = nearestName(unknown.name, varied);
   const hint = near === undefined ? `; these vary: ${varied.join(", ")}` : `; did you mean ${near}?`;
   return err(`"${unknown.name}" does not vary${hint}`);

@@ -1,5 +1,5 @@
-import { isYesOrNo } from "../scenario/index.ts";
-import { differenceInterval, type SampleMean } from "./statistics/sample-mean.ts";
+import { isYesOrNo, maxOfMetric } from "../scenario/index.ts";
+import { clampInterval, differenceInterval, type SampleMean } from "./statistics/sample-mean.ts";
 import { shareDifferenceInterval } from "./statistics/share.ts";
 import type { SweepRow } from "./sweep.ts";
 
@@ -39,7 +39,8 @@ export function differencesBySeed(
         return same === undefined ? [] : [[value, same] as const];
       });
       const intervalOf = isYesOrNo(name) ? shareDifferenceInterval : differenceInterval;
-      return [name, { pairs: pairs.length, ...intervalOf(pairs, confidence) }];
+      const max = maxOfMetric(name);
+      return [name, { pairs: pairs.length, ...clampInterval(intervalOf(pairs, confidence), -max, max) }];
     }),
   );
 }

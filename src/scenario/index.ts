@@ -25,7 +25,7 @@ export { isDone, judge, type Judgement, type JudgeOptions } from "./judge.ts";
 export { meetingsOf } from "./meetings.ts";
 export type { Metric, Unit } from "./metrics/metric.ts";
 export { knownMetric, metricNames } from "./metrics/metric-names.ts";
-export { isYesOrNo, unitOfMetric } from "./metrics/metric-request.ts";
+export { isYesOrNo, maxOfMetric, unitOfMetric } from "./metrics/metric-request.ts";
 export { policyPresets } from "../calls/index.ts";
 export { RandomStreams, type RandomStream } from "../kernel/index.ts";
 export { loadRest } from "./load-rest.ts";
@@ -54,6 +54,7 @@ export {
   type RunOptions,
   type RunResult,
 } from "./run.ts";
+export { unwrapMetric } from "./claims/parse-expression.ts";
 export { delayClaim, isOpenEnded } from "./claims/delay-claim.ts";
 export {
   formatCensoring,

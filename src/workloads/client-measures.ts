@@ -3,7 +3,7 @@ import type { Measure } from "../cluster/index.ts";
 import type { ClientOptions } from "./workload.ts";
 import type { ClientState } from "./client.ts";
 
-/** The numbers of a client over time. Hedges, timeouts and late responses are counted only if it has a policy. */
+/** The numbers of a client over time. Hedges and timeouts are counted only if it has a policy. */
 export const clientMeasures: Readonly<Record<string, Measure>> = {
   begun: { says: "operations begun", kind: "total" },
   ok: { says: "operations that were answered", kind: "total" },
@@ -15,7 +15,8 @@ export const clientMeasures: Readonly<Record<string, Measure>> = {
   retries: { says: "requests that repeat a failed one", kind: "total" },
   hedges: { says: "requests sent beside a slow one", kind: "total" },
   timeouts: { says: "requests that were not answered in time", kind: "total" },
-  late: { says: "answers that nobody waited for any more", kind: "total" },
+  timely: { says: "successful responses that it was waiting for", kind: "total" },
+  late: { says: "successful responses that it no longer waited for", kind: "total" },
   kept: {
     says: "requests that the policy did not let out: breaker, limit, room, throttling, budget",
     kind: "total",
@@ -53,7 +54,8 @@ export function measureClient(state: ClientState, load: number, nowUs: number): 
     counts?.retries ?? resent,
     counts?.hedges ?? 0,
     counts?.timeouts ?? 0,
-    counts?.late ?? 0,
+    state.timely,
+    state.late,
     counts === undefined ? 0 : keptBy(counts),
     load,
     callerBurst(state, nowUs),

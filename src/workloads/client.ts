@@ -176,17 +176,17 @@ class Client {
 
   init(options: ClientOptions, ctx: Context): ClientState {
     const startUs = ctx.monotonicTime();
-    const { begun, resent, processes, idle, calls, hint, home, tokens, layers } = createCaller(
-      options,
-      ctx.replicas,
-      startUs,
-    );
+    const { begun, resent, readsSent, timely, late, processes, idle, calls, hint, home, tokens, layers } =
+      createCaller(options, ctx.replicas, startUs);
     // Written out: V8 gives each object that is made by a spread a hidden class of its own, and handlers become slow.
     const state: { -readonly [field in keyof ClientState]: ClientState[field] } = {
       options,
       startUs,
       begun,
       resent,
+      readsSent,
+      timely,
+      late,
       drawn: 0,
       written: 0,
       processes,

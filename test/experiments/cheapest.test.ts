@@ -134,6 +134,11 @@ it("reads costs", () => {
     ok: true,
     value: { kind: "metric", metric: "messages" },
   });
+  for (const text of ["metric(inside mean of s from 2s)", " metric(inside mean, node=s, from = 2s) "])
+    expect(readCost(text, ["replicas"])).toEqual({
+      ok: true,
+      value: { kind: "metric", metric: "inside mean of s from 2s" },
+    });
   const pause = readCost("pause", ["pause"]);
   expect(pause.ok && pause.value.kind === "known" && pause.value.of([["pause", "200ms"]])).toBe(0.2);
 });

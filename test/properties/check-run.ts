@@ -105,15 +105,14 @@ function falseViolations(
     .map(({ name, why }) => `false violation: ${name}: ${why}`);
 }
 
-const FRACTIONS = ["utilization", "answered", "hit-ratio", "wasted-work"];
 /** A budget can be overdrawn. */
 const SIGNED = ["error-budget"];
 
 function metricsOutOfRange({ untilUs }: Scenario, { metrics: values, operations }: RunResult): string[] {
-  const failures = metrics.flatMap(({ name, unit }) => {
+  const failures = metrics.flatMap(({ name, unit, isFraction }) => {
     const value = values[name] ?? 0;
     const max =
-      FRACTIONS.includes(name) || unit === "1 or 0" ? 1 : unit === "ms" ? untilUs / 1_000 : Number.MAX_VALUE;
+      isFraction === true || unit === "1 or 0" ? 1 : unit === "ms" ? untilUs / 1_000 : Number.MAX_VALUE;
     return (value >= 0 || SIGNED.includes(name)) && value <= max + 1e-9
       ? []
       : [`out of range: ${name}: ${value}`];

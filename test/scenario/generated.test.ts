@@ -33,6 +33,7 @@ test("src/scenario/metrics/known-metrics.ts is what the metrics say", async () =
     groups.set(facts, [...(groups.get(facts) ?? []), JSON.stringify(name)]);
   }
   const lines = Array.from(groups, ([facts, names]) => `  [${facts}, [${names.join(", ")}]],\n`);
+  const fractions = metrics.filter(({ isFraction }) => isFraction).map(({ name }) => JSON.stringify(name));
   const text = `import type { Scope, Unit } from "./metric.ts";
 
 type KnownMetrics = readonly [
@@ -47,6 +48,9 @@ type KnownMetrics = readonly [
 // prettier-ignore
 export const KNOWN_METRICS: readonly KnownMetrics[] = [
 ${lines.join("")}];
+
+// prettier-ignore
+export const FRACTION_METRICS: readonly string[] = [${fractions.join(", ")}];
 `;
   await expect(text).toMatchFileSnapshot("../../src/scenario/metrics/known-metrics.ts");
 });

@@ -1,6 +1,6 @@
 import { dequeue } from "../../base/index.ts";
 import type { ClientResponse, NodeId, Operation } from "../../cluster/index.ts";
-import { endCall } from "../attempt.ts";
+import { endCall, isSuccess } from "../attempt.ts";
 import type { Call, EndedCall, Manner } from "../call.ts";
 import type { Caller, Route } from "../caller.ts";
 import { firstNode, forgetNode, learn, nextNode } from "../target.ts";
@@ -299,9 +299,10 @@ export function onGuardedResponse(
   const attempt = findAnswered(call, from, response);
   const { outcome, error, token } = response;
   if (attempt === undefined) {
-    if (outcome === "ok") caller.layers!.counts.late++;
+    if (isSuccess(response)) caller.late++;
     return undefined;
   }
+  if (isSuccess(response)) caller.timely++;
   const policy = caller.options.policy!;
   const layers = caller.layers!;
   if (token !== undefined && caller.options.hasToken === true) caller.tokens.set(place, token);

@@ -28,8 +28,6 @@ export interface LayerCounts {
   retries: number;
   hedges: number;
   timeouts: number;
-  /** Answers that nobody waited for any more. */
-  late: number;
   /** Refused by a layer, so that no request was sent. */
   breaker: number;
   limit: number;
@@ -61,7 +59,6 @@ export function createLayers(policy: CallPolicy, nowUs: number): Layers {
       retries: 0,
       hedges: 0,
       timeouts: 0,
-      late: 0,
       breaker: 0,
       limit: 0,
       room: 0,

@@ -19,6 +19,7 @@ export function sendAttempt(
   caller.layers!.counts.attempts++;
   attempt.number = ++call.attempts;
   if (attempt.number > 1) caller.resent++;
+  if (call.isReadOnly) caller.readsSent++;
   call.node = attempt.node;
   if (nowUs !== undefined) {
     attempt.sentUs = nowUs;

@@ -57,6 +57,16 @@ export function sampleMean(tally: Tally, confidence: number): SampleMean | undef
   return { value, low: tally.min === 0 ? Math.max(0, low) : low, high: Math.max(interval.high, ...limits) };
 }
 
+/** Limits an interval to the possible values. The true mean is among them, so the coverage does not change. */
+export function clampInterval(
+  mean: SampleMean | undefined,
+  min: number,
+  max: number,
+): SampleMean | undefined {
+  if (mean?.low === undefined || mean.high === undefined) return mean;
+  return { ...mean, low: Math.max(min, mean.low), high: Math.min(max, mean.high) };
+}
+
 /** Returns the mean of `other - one` over runs with the same seed (common random numbers; Law, Simulation Modeling and Analysis, §11.2). */
 export function differenceInterval(
   pairs: readonly (readonly [one: number, other: number])[],

@@ -313,6 +313,18 @@ const CLAUSE_OF: Readonly<Record<string, string>> = {
   number: "number",
 };
 
+/** Converts `metric(answered, from=2s)` to `answered from 2s`. Other text is returned unchanged. */
+export function unwrapMetric(text: string): string {
+  const inside = /^\s*metric\(([^()]*)\)\s*$/.exec(text)?.[1];
+  if (inside === undefined) return text;
+  return inside
+    .replaceAll(/(\w+)\s*=/g, (all, name: string) =>
+      Object.hasOwn(CLAUSE_OF, name) ? `${CLAUSE_OF[name]} ` : all,
+    )
+    .replaceAll(/[\s,"']+/g, " ")
+    .trim();
+}
+
 /** `answered, client=c1` as `answered  of     c1`: every character keeps its place. */
 function withClauses({ inside, insideOffset }: Extract<Token, { is: "call" }>): string {
   return inside.replaceAll(/["']/g, " ").replaceAll(/(,?\s*)(\w+)(\s*=)/g, (all, before, name, _, at) => {

@@ -22,7 +22,7 @@ export const electionMetrics: readonly Metric[] = [
   ),
   counted(
     "elections",
-    "Terms in which a node stood for election. None for programs without candidates.",
+    "Terms in which a node stood for election. A time span includes an election in progress at its start. None for programs without candidates.",
     hasCandidates,
     (view) => candidatesByTerm(view).size,
   ),
@@ -47,13 +47,13 @@ export const electionMetrics: readonly Metric[] = [
   },
   counted(
     "leaders",
-    "Leaderships: each node in each term that it led.",
+    "Leaderships: each node in each term that it led. A time span includes those in progress at its start.",
     hasLeader,
     (view) => leaderships(view).size,
   ),
   counted(
     "terms",
-    "Terms that any node was in, counted separately for each system.",
+    "Terms that any node was in, counted separately for each system. A time span includes those in progress at its start.",
     hasLeader,
     (view) => termsOf(view).size,
   ),

@@ -32,3 +32,6 @@ export const KNOWN_METRICS: readonly KnownMetrics[] = [
   ["ms", false, undefined, "samples", ["time-to-detect 1h", "time-to-detect 6h", "time-to-detect 3d"]],
   ["", false, undefined, undefined, ["messages", "delivered", "dropped", "dropped lost", "dropped cut", "dropped down", "dropped overflow", "dropped closed", "dropped by fault", "events"]],
 ];
+
+// prettier-ignore
+export const FRACTION_METRICS: readonly string[] = ["answered", "fresh-reads", "hit-ratio", "wasted-work", "utilization"];

@@ -2,6 +2,7 @@ import { err, formatDuration, ok, parseDuration, type Result } from "../../base/
 import { findMeant } from "../other-words.ts";
 import type { TextProblem } from "../problem.ts";
 import { stepAt } from "../../cluster/index.ts";
+import { FRACTION_METRICS } from "./known-metrics.ts";
 import { knownMetric, metricNames } from "./metric-names.ts";
 import type { Scope, Unit } from "./metric.ts";
 
@@ -100,6 +101,11 @@ export function unitOfMetric(text: string): Exclude<Unit, "1 or 0"> {
 /** True for a metric that is 1 for yes and 0 for no: its mean over runs is a share of them. False for an unknown one. */
 export function isYesOrNo(text: string): boolean {
   return knownMetric(cut(text).name)?.unit === "1 or 0";
+}
+
+/** Returns the greatest possible value of a metric. The least is always 0. */
+export function maxOfMetric(text: string): number {
+  return isYesOrNo(text) || FRACTION_METRICS.includes(cut(text).name) ? 1 : Infinity;
 }
 
 /** The metric's name, and each clause with the word that begins it. A clause has at least one value if any word follows. */

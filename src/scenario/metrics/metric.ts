@@ -17,6 +17,8 @@ export type Scope = "clients" | "replicas";
 export interface Metric {
   readonly name: string;
   readonly unit: Unit;
+  /** True if it cannot exceed 1. No metric is negative. */
+  readonly isFraction?: true;
   /** Its definition, in a sentence or two. */
   readonly says: string;
   /** True when it can be taken over a part of the run. */

@@ -48,6 +48,7 @@ export const operationMetrics: readonly Metric[] = [
   {
     name: "answered",
     unit: "",
+    isFraction: true,
     says:
       "Availability: the fraction of requests that succeeded. A cas that found another value is a success, and an `update` is one " +
       "request. Requests in flight at the end of the run are left out, and their number is reported. A claim about it is unknown if more requests are overdue than have failed. None if no request completed.",

@@ -8,9 +8,13 @@ export const serviceMetrics: readonly Metric[] = [
   count(
     "requests",
     "arrived",
-    "Requests that arrived at services and balancers, paused or not, repeated ones included. Caches count hits and misses instead. One that waits for the node's `cpu` counts when its turn comes.",
+    "Requests that arrived at services, balancers, queues and streams, paused or not, including retries and health checks but not heartbeats. A request counts at each node on its way; select one system with `of`. Caches count hits and misses instead. One that waits for the node's `cpu` counts when its turn comes.",
   ),
-  count("requests repeated", "repeated", "Requests that arrived and had been sent before."),
+  count(
+    "requests repeated",
+    "repeated",
+    "The `requests` that were retries, hedges or redeliveries of their caller or of a balancer on their way. The calls that a service or cache makes for such a request are new requests. Duplicates made by the network are not retries.",
+  ),
   {
     ...sampled(
       "requests waited",
@@ -26,7 +30,7 @@ export const serviceMetrics: readonly Metric[] = [
     "expired",
     "Requests that a service dropped because their `patience` ran out, their propagated deadline passed or their caller canceled them, whether they were queued or had started.",
   ),
-  count("requests refused", "refused", "Requests that a service refused for want of room."),
+  count("requests refused", "refused", "Requests that a service or a queue rejected because it was full."),
   count("requests throttled", "throttled", "Requests over the rate limit of a service or a balancer."),
   count(
     "requests shed",
@@ -36,7 +40,7 @@ export const serviceMetrics: readonly Metric[] = [
   count(
     "requests served",
     "served",
-    "Requests that services answered with success, whether anybody still waited or not.",
+    "Requests that services answered with success, whether or not the caller still waited, including health checks and a cas that found another value.",
   ),
   {
     ...sampled("cache hits", "Reads that caches served from memory, with a fresh or a stale value."),
@@ -46,35 +50,36 @@ export const serviceMetrics: readonly Metric[] = [
   count(
     "cache fetches",
     "fetched",
-    "Reads that caches sent to the system behind them, ahead of time or for a miss.",
+    "Reads that caches sent to the system behind them, ahead of time or for a miss, including retries and hedges.",
   ),
   count("cache evictions", "evicted", "Entries of caches that made room for others."),
   {
     ...sampled("hit-ratio", "The share of reads that caches answered from memory, 0 to 1."),
+    isFraction: true,
     compute(view) {
       const [hits, misses] = [cacheHits(view), growth(view, "misses")];
       return hits === null || misses === null || hits + misses === 0 ? null : hits / (hits + misses);
     },
   },
-  ofClients("attempts", "attempts", "Requests that clients sent, repeated ones included."),
+  ofAllNodes("attempts", "attempts", "Requests that clients sent, repeated ones included."),
+  ofAllNodes(
+    "late answers",
+    "late",
+    "Successful responses that reached a client, service, cache or balancer that no longer waited for them, as after a timeout or a faster hedge. For queues and streams, see `messages redelivered`.",
+  ),
   {
-    ...ofClients(
-      "late answers",
-      "late",
-      "Answers that came when their client no longer waited; for clients with a policy.",
-    ),
-    compute: (view) => growth(view, "late", withPolicy(view)),
-  },
-  {
-    ...ofClients(
+    ...ofAllNodes(
       "wasted-work",
       "late",
-      "The share of successful answers that came when their client no longer waited; for clients with a policy.",
+      "The fraction of successful responses that were `late answers`. It is computed for all clients together and for each calling system, and the greatest is reported.",
     ),
+    isFraction: true,
     compute(view) {
-      const callers = withPolicy(view);
-      const [late, ok] = [growth(view, "late", callers), growth(view, "ok", callers)];
-      return late === null || ok === null || late + ok === 0 ? null : late / (late + ok);
+      const fractions = callingTiers(view).flatMap((tier) => {
+        const [late, timely] = [growth(view, "late", tier) ?? 0, growth(view, "timely", tier) ?? 0];
+        return late + timely === 0 ? [] : late / (late + timely);
+      });
+      return fractions.length === 0 ? null : Math.max(...fractions);
     },
   },
   {
@@ -82,6 +87,7 @@ export const serviceMetrics: readonly Metric[] = [
       "utilization",
       "The mean fraction of slots in use, while their replicas were up. It is weighted by slot time, so a service with many slots can hide a saturated one with few.",
     ),
+    isFraction: true,
     compute(view) {
       const inUse = growth(view, "time in slots");
       const there = growth(view, "time of slots");
@@ -103,7 +109,7 @@ export const serviceMetrics: readonly Metric[] = [
     "dropped",
     "Messages that queues dropped for want of room, or because they had waited too long.",
   ),
-  highest("dead letters", "dead letters", "", "The most messages that a queue had given up and kept."),
+  highest("dead letters", "dead letters", "", "The most messages that one queue node had given up and kept."),
   highest(
     "longest queue",
     "queued",
@@ -239,18 +245,18 @@ export function count(name: string, measure: string, says: string): Metric {
   return { ...sampled(name, says), compute: (view) => growth(view, measure) };
 }
 
-/** Over all clients together. */
-function ofClients(name: string, measure: string, says: string): Metric {
+function ofAllNodes(name: string, measure: string, says: string): Metric {
   return { name, unit: "", says, hasWindow: true, isSampled: true, compute: (view) => growth(view, measure) };
 }
 
-/** The clients with a policy: only these notice answers that come too late. */
-function withPolicy({ cluster }: RunView): ReadonlySet<NodeId> {
-  const clients = cluster.nodes.filter(({ isReplica, spec }) => {
-    const { policy } = (spec.options ?? {}) as { policy?: unknown };
-    return !isReplica && policy !== undefined;
-  });
-  return new Set(clients.map(({ id }) => id));
+/** Groups the nodes by system, with all clients as one. A fraction over all tiers would be diluted by the hops that do not time out. */
+function callingTiers({ cluster }: RunView): ReadonlySet<NodeId>[] {
+  const tiers = new Map<unknown, Set<NodeId>>();
+  for (const { id, isReplica, spec } of cluster.nodes) {
+    const tier = isReplica && spec.group;
+    tiers.set(tier, (tiers.get(tier) ?? new Set<NodeId>()).add(id));
+  }
+  return Array.from(tiers.values());
 }
 
 /** The growth of a total over the view's half-open span, over all nodes that count; null where no node has it. */

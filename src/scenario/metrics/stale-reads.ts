@@ -26,6 +26,7 @@ export const staleReads: Metric = {
 export const freshReads: Metric = {
   name: "fresh-reads",
   unit: "",
+  isFraction: true,
   says: "Of the reads that returned the value of a single write or the initial value, the fraction that were not stale, 0 to 1: see stale-reads.",
   hasWindow: true,
   needsHistory: true,

@@ -6,7 +6,7 @@ export const streamMetrics: readonly Metric[] = [
   count(
     "messages processed",
     "processed",
-    "Messages of queues and streams that consumers have processed, including redeliveries, once for each consumer group. A message counts when the response reaches the process that sent it, so not if the response is lost or that process has crashed. A stream does not count the results of a consumer that has left its group.",
+    "Messages of queues and streams that consumers have processed, including redeliveries, once for each consumer group. A message counts when the response reaches the process that sent it, so not if the response is lost or that process has crashed. A stream does not count the results of a consumer that has left its group. A cas that finds another value is a failed delivery, not a processed message.",
   ),
   count(
     "messages redelivered",

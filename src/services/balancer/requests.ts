@@ -1,13 +1,15 @@
 import { dequeue, enqueue, fifoLength } from "../../base/index.ts";
-import type {
-  Cancel,
-  ClientReply,
-  ClientRequest,
-  Context,
-  DisconnectReason,
-  NodeId,
+import {
+  isLoad,
+  isRetry,
+  type Cancel,
+  type ClientReply,
+  type ClientRequest,
+  type Context,
+  type DisconnectReason,
+  type NodeId,
 } from "../../cluster/index.ts";
-import { addAnswer, createRequest, placeOf, sessionAt, TIME_PART } from "../../calls/index.ts";
+import { addAnswer, createRequest, isSuccess, placeOf, sessionAt, TIME_PART } from "../../calls/index.ts";
 import { answer } from "../answer.ts";
 import { attemptNumber } from "../attempt-number.ts";
 import { checkRate } from "../rate-limit.ts";
@@ -18,11 +20,12 @@ import { addPending, removePending, tellTime } from "./pending.ts";
 import type { BalancerState } from "./state.ts";
 
 export function onRequest(state: BalancerState, client: NodeId, request: ClientRequest, ctx: Context): void {
-  state.arrived++;
+  if (isLoad(request)) state.arrived++;
+  if (isRetry(request)) state.repeated++;
   const { limit, work } = state.options;
   const retryAfterUs = limit && checkRate(state.limiter, limit, client, request, ctx.monotonicTime());
   if (retryAfterUs !== undefined) {
-    state.throttled++;
+    if (isLoad(request)) state.throttled++;
     answer(client, request, { outcome: "fail", error: "throttled", retryAfterUs }, ctx);
     return;
   }
@@ -110,13 +113,14 @@ export function sendCheck(state: BalancerState, server: number, ctx: Context): v
 
 function sendTo(state: BalancerState, place: number, server: number, ctx: Context, id = ++state.sent): void {
   const pending = state.pending[place]!;
-  const { attempt, tenant, priority, token, deadlineUs } = pending.request;
+  const { attempt, tenant, priority, token, deadlineUs, isResent } = pending.request;
   const { node } = state.servers.all[server]!;
   pending.server = server;
   pending.id = id;
   if (pending.client !== undefined) state.servers.all[server]!.inFlight++;
   const session = sessionAt(ctx.self, 0, place);
   const request = createRequest(session, pending.id, attempt, pending.request);
+  if (pending.retries > 0 || isResent === true) request.isResent = true;
   if (tenant !== undefined) request.tenant = tenant;
   if (priority !== undefined) request.priority = priority;
   if (token !== undefined) request.token = token;
@@ -130,8 +134,11 @@ function sendTo(state: BalancerState, place: number, server: number, ctx: Contex
 export function onResponse(state: BalancerState, reply: ClientReply, ctx: Context): void {
   const place = placeOf(reply.session, ctx.self, 0);
   const pending = state.pending[place];
-  // A late answer to an attempt that was given up.
-  if (pending === undefined || pending.id !== reply.id) return;
+  if (pending === undefined || pending.id !== reply.id) {
+    if (isSuccess(reply)) state.late++;
+    return;
+  }
+  if (isSuccess(reply)) state.timely++;
   const { client, server } = pending;
   if (client === undefined) {
     removePending(state, place, ctx);
@@ -146,7 +153,7 @@ export function onResponse(state: BalancerState, reply: ClientReply, ctx: Contex
     if (retry(state, place, failure, ctx)) return;
   }
   removePending(state, place, ctx);
-  state.answered++;
+  if (isLoad(pending.request)) state.answered++;
   // This node has not done it, but one that was asked before may have.
   const isUnknown = pending.isUncertain && reply.outcome === "fail";
   addAnswer(pending.time, ctx.monotonicTime() - pending.toldUs, reply);
@@ -249,6 +256,6 @@ function retry(state: BalancerState, place: number, failure: Failure, ctx: Conte
 
 function giveUp(state: BalancerState, place: number, error: string, ctx: Context): void {
   const { client, request, isUncertain } = removePending(state, place, ctx);
-  state.failed++;
+  if (isLoad(request)) state.failed++;
   answer(client!, request, { outcome: isUncertain ? "info" : "fail", error }, ctx);
 }

@@ -27,10 +27,14 @@ export interface BalancerState {
   /** Numbers given to requests so far. */
   sent: number;
   arrived: number;
+  repeated: number;
   throttled: number;
   retried: number;
   failed: number;
   answered: number;
+  /** Successful responses that it was waiting for, and those to attempts that it had given up. */
+  timely: number;
+  late: number;
 }
 
 export interface Waiter {
@@ -58,9 +62,12 @@ export function createBalancer(written: WrittenBalancer, ctx: Context): Balancer
     shards: new Map(),
     sent: callsBefore(ctx.monotonicTime()),
     arrived: 0,
+    repeated: 0,
     throttled: 0,
     retried: 0,
     failed: 0,
     answered: 0,
+    timely: 0,
+    late: 0,
   };
 }

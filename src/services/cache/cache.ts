@@ -23,7 +23,7 @@ import { purge } from "./entries.ts";
 import { cacheMeasures, measureCache } from "./measures.ts";
 import { ineffectiveCacheOptions, type CacheOptions } from "./options.ts";
 import { onFetched, onRead } from "./reads.ts";
-import { createCache, type Asker, type CacheState, type Task } from "./state.ts";
+import { callerOf, createCache, type Asker, type CacheState, type Task } from "./state.ts";
 import { onWrite, onWriteBehind, onWritten, onWrittenBehind } from "./writes.ts";
 
 /**
@@ -124,7 +124,7 @@ function onEnded(state: CacheState, answered: Answered | undefined, ctx: Context
 }
 
 function describe(state: CacheState): NodeDescription {
-  const { entries, options, hits, misses, stale, joined, evicted, fetched, unwritten, voided } = state;
+  const { entries, options, hits, misses, stale, joined, evicted, unwritten, voided } = state;
   const reads = hits + misses + stale;
   const ratio = reads === 0 ? "no reads yet" : `${((100 * (hits + stale)) / reads).toFixed(1)}% hits`;
   const more = (
@@ -140,7 +140,7 @@ function describe(state: CacheState): NodeDescription {
     rows: [
       ["entries", `${entries.size} of ${options.entries}`],
       ["reads", `${reads}: ${ratio}`],
-      ["fetched", String(fetched)],
+      ["fetched", String(callerOf(state).readsSent)],
       ["evicted", String(evicted)],
       ...more.map(([label, count]) => [label, String(count)] as const),
     ],

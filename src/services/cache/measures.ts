@@ -1,5 +1,5 @@
 import type { Measure } from "../../cluster/index.ts";
-import type { CacheState } from "./state.ts";
+import { callerOf, type CacheState } from "./state.ts";
 
 type Measured = Measure & { of(state: CacheState, nowUs: number): number };
 
@@ -12,7 +12,9 @@ export const cacheMeasures = {
   misses: total("reads that needed the system behind", ({ misses }) => misses),
   joined: total("of these, the ones that waited for another's fetch", ({ joined }) => joined),
   stale: total("reads answered with a value whose time was over", ({ stale }) => stale),
-  fetched: total("reads sent to the system behind", ({ fetched }) => fetched),
+  fetched: total("reads sent to the system behind, repeated ones too", (state) => callerOf(state).readsSent),
+  timely: total("successful responses that it was waiting for", (state) => callerOf(state).timely),
+  late: total("successful responses that it no longer waited for", (state) => callerOf(state).late),
   evicted: total("entries that made room for others", ({ evicted }) => evicted),
   writes: total("requests that change something", ({ writes }) => writes),
   entries: { ...level("entries", ({ entries }) => entries.size), role: "warmth" },
@@ -25,7 +27,7 @@ export const cacheMeasures = {
     ...level("keys whose flush has failed or outlasted a round", ({ overdue }) => overdue.size),
     role: "backlog",
   },
-  lag: {
+  "overdue age": {
     ...level(
       "time for which the oldest of these has been overdue, in µs",
       ({ overdue }, nowUs) => nowUs - (overdue.values().next().value ?? nowUs),

@@ -51,7 +51,6 @@ function fetch(state: CacheState, { request }: Asker, askers: Asker[], ctx: Cont
   const others = state.fetches.get(key);
   if (others === undefined) state.fetches.set(key, [place]);
   else others.push(place);
-  state.fetched++;
   callFor(state.downstream, { index: 0 }, place, request, originOf(request), ctx);
 }
 

@@ -36,7 +36,6 @@ export interface CacheState {
   misses: number;
   joined: number;
   stale: number;
-  fetched: number;
   evicted: number;
   /** Reads that found an expired entry, by the option that set its lifetime. */
   readonly expired: { ttl: number; absent: number };
@@ -115,10 +114,14 @@ export function createCache(options: CacheOptions, ctx: Context): CacheState {
     misses: 0,
     joined: 0,
     stale: 0,
-    fetched: 0,
     evicted: 0,
     expired: { ttl: 0, absent: 0 },
     voided: 0,
     writes: 0,
   };
+}
+
+/** Returns the caller of the one system behind a cache. */
+export function callerOf({ downstream }: CacheState): Downstream["caller"] {
+  return downstream[0]!.caller;
 }

@@ -1,5 +1,5 @@
 import { dequeue, enqueue, fifoLength } from "../../base/index.ts";
-import { followSync, type Context } from "../../cluster/index.ts";
+import { followSync, isLoad, isRetry, type Context } from "../../cluster/index.ts";
 import { answer } from "../answer.ts";
 import { isProbe } from "../heartbeat.ts";
 import { drop, store } from "./messages.ts";
@@ -9,13 +9,12 @@ import { isKnown, remember } from "./window.ts";
 /** A message arrives, or a question that a queue cannot answer. */
 export function onSend(state: QueueState, sender: Sender, ctx: Context): void {
   const { client, request } = sender;
+  if (isLoad(request)) state.counts.arrived++;
+  if (isRetry(request)) state.counts.repeated++;
   if (isProbe(request)) answer(client, request, { outcome: "ok" }, ctx);
   else if (request.f === "read") answer(client, request, { outcome: "fail", error: "unsupported" }, ctx);
-  else {
-    state.counts.arrived++;
-    if (isKnown(state, request, ctx)) acknowledgeKnown(state, sender, ctx);
-    else take(state, sender, ctx);
-  }
+  else if (isKnown(state, request, ctx)) acknowledgeKnown(state, sender, ctx);
+  else take(state, sender, ctx);
 }
 
 function acknowledgeKnown(state: QueueState, sender: Sender, ctx: Context): void {

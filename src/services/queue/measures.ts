@@ -9,8 +9,12 @@ const level = (says: string, of: Measured["of"]): Measured => ({ kind: "level", 
 /** The numbers of a queue over time. */
 export const queueMeasures = {
   arrived: {
-    ...total("messages that arrived, repeated ones too", ({ counts }) => counts.arrived),
+    ...total("requests that arrived, repeated ones too", ({ counts }) => counts.arrived),
     whilePaused: "arrivals",
+  },
+  repeated: {
+    ...total("of these, the ones that were repeated", ({ counts }) => counts.repeated),
+    whilePaused: "retries",
   },
   acknowledged: total("messages that a consumer has acknowledged", ({ counts }) => counts.acknowledged),
   processed: {

@@ -45,6 +45,7 @@ export interface QueueState extends SyncedSteps<Sender> {
 /** Messages so far, by what became of them. */
 export interface QueueCounts {
   arrived: number;
+  repeated: number;
   refused: number;
   dropped: number;
   lost: number;
@@ -145,6 +146,7 @@ export function createQueueState(written: WrittenQueue, ctx: Context): QueueStat
     sent: callsBefore(ctx.monotonicTime()),
     counts: {
       arrived: 0,
+      repeated: 0,
       refused: 0,
       dropped: 0,
       lost: 0,

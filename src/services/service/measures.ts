@@ -38,6 +38,12 @@ export const serviceMeasures = {
   },
   failed: total("requests that failed because a call did", ({ failed }) => failed),
   served: { ...total("requests completed without an error", ({ served }) => served), role: "completed" },
+  timely: total("successful responses that it was waiting for", ({ downstream }) =>
+    downstream.reduce((sum, { caller }) => sum + caller.timely, 0),
+  ),
+  late: total("successful responses that it no longer waited for", ({ downstream }) =>
+    downstream.reduce((sum, { caller }) => sum + caller.late, 0),
+  ),
   waiting: {
     ...level("requests that wait for a slot", ({ queue }) => queue.length),
     role: "backlog",

@@ -8,7 +8,7 @@ import {
   type Answered,
   type Origin,
 } from "../../calls/index.ts";
-import type { Cancel, ClientRequest, Context, NodeId } from "../../cluster/index.ts";
+import { isRetry, type Cancel, type ClientRequest, type Context, type NodeId } from "../../cluster/index.ts";
 import { attemptNumber } from "../attempt-number.ts";
 import { answer, type Answer } from "../answer.ts";
 import { HEARTBEAT } from "../heartbeat.ts";
@@ -40,7 +40,7 @@ export function onRequest(state: ServiceState, client: NodeId, request: ClientRe
   }
   if (isRepeat(state, client, request, ctx)) return;
   state.arrived++;
-  if (request.attempt !== undefined && request.attempt > 1) state.repeated++;
+  if (isRetry(request)) state.repeated++;
   const nowUs = ctx.monotonicTime();
   if (options.limit !== undefined) {
     const retryAfterUs = checkRate(state.limiter, options.limit, client, request, nowUs);

@@ -81,7 +81,7 @@ export function sendAgain(group: ConsumerGroup, place: number, ctx: Context): bo
   const { request, member, waitUs, isLate } = group.deliveries.at[place]!;
   const isOverdue = waitUs >= group.options.maxPoll;
   if (isOverdue && !isLate) return false;
-  ctx.send<ClientRequest>(group.members[member]!.node, request!);
+  ctx.send<ClientRequest>(group.members[member]!.node, { ...request!, isRetransmission: true });
   if (isOverdue)
     ctx.setTimer("poll", Math.max(group.options.maxPoll, RESEND_AFTER_US), timerKey(group, place));
   else waitFor(group, place, ctx, waitUs);

@@ -20,9 +20,15 @@ const ofGroups = (
 export const streamMeasures = {
   arrived: {
     kind: "total",
-    says: "messages that clients have sent",
+    says: "requests that arrived, repeated ones too",
     whilePaused: "arrivals",
-    of: ({ appended, restored }) => appended - restored,
+    of: ({ arrived }) => arrived,
+  },
+  repeated: {
+    kind: "total",
+    says: "of these, the ones that were repeated",
+    whilePaused: "retries",
+    of: ({ repeated }) => repeated,
   },
   delivered: ofGroups("messages sent to consumers, repeated ones too", ({ delivered }) => delivered),
   redelivered: ofGroups("of these, the ones that were repeated", ({ redelivered }) => redelivered),

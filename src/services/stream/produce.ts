@@ -1,6 +1,8 @@
 import { hashText } from "../../base/index.ts";
 import {
   followSync,
+  isLoad,
+  isRetry,
   takeSynced,
   type ClientRequest,
   type Context,
@@ -15,6 +17,8 @@ import { syncToken, type StreamState } from "./state.ts";
 /** What changes something is a message. One that comes again is acknowledged, and not appended again. */
 export function onRequest(state: StreamState, client: NodeId, request: ClientRequest, ctx: Context): void {
   const { f, session, id } = request;
+  if (isLoad(request)) state.arrived++;
+  if (isRetry(request)) state.repeated++;
   if (isProbe(request) || f === "read") {
     answer(client, request, f === "read" ? UNSUPPORTED : { outcome: "ok" }, ctx);
     return;

@@ -18,8 +18,9 @@ export interface StreamState extends SyncedSteps<Waiting> {
   readonly groups: readonly ConsumerGroup[];
   /** Messages in all partitions, those included that are no longer kept. */
   appended: number;
-  /** Of these, the ones that this process found on disk when it started. */
-  readonly restored: number;
+  /** Requests that this process has received, and the retries among them. */
+  arrived: number;
+  repeated: number;
   /** The number of the last request to a consumer. */
   sent: number;
 }
@@ -62,7 +63,8 @@ export function createStream(
       return group;
     }),
     appended: restored,
-    restored,
+    arrived: 0,
+    repeated: 0,
     sent: callsBefore(ctx.monotonicTime()),
   };
 }

@@ -59,3 +59,83 @@ it("a level is reached when the first sample shows it", () => {
   const times = metricsOf("work: 2s", script, asked.map((one) => `time until ${one}`).join(", "));
   expect(Object.values(times)).toEqual([100, 1000, 1000, null, 5000]);
 });
+
+/** Metrics of 10 operations, one a second, that a client sends to `front`. */
+function countsOf(services: readonly string[], client: string, names: string, more = ""): (number | null)[] {
+  const clients = `p: { calls: front, rate: 1/s, arrivals: constant, operations: 10, ${client} }`;
+  return Object.values(
+    runOf(services.join("\n"), clients, `metrics: [${names}]\n${more}`, "20s").result().metrics,
+  );
+}
+
+const READS = "mix: { read: 100 }, policy: { timeout: 900ms }";
+const SLOW = "back: { slots: 10, work: 50ms }";
+const THREE_ATTEMPTS = "policy: { timeout: 20ms, retry: { attempts: 3, wait: 1ms } }";
+
+it.each(["", "faults: [{ at: 0s, pause: back, for: 15s }]"])(
+  "counts a balancer's retries as repeated requests %s",
+  (faults) => {
+    const front =
+      "front: { program: balancer, calls: back, timeout: 20ms, retries: { most: 2, to: another, on: [timeout] } }";
+    const back = "back: { replicas: 3, work: 50ms }";
+    const names =
+      "requests of back, requests repeated of back, requests repeated of front, late answers, wasted-work";
+    expect(countsOf([front, back], READS, names, faults)).toEqual([30, 20, 0, 30, 1]);
+  },
+);
+
+it.each([
+  "program: balancer, calls: back",
+  "program: queue, calls: back",
+  "program: stream, groups: { g: { calls: back } }",
+])("counts retries at { %s }", (front) => {
+  // The response to every attempt is lost.
+  const faults = "faults: [{ at: 0s, cut: [front1, p1] }]";
+  const client = `mix: { write: 100 }, ${THREE_ATTEMPTS}`;
+  const names = "requests of front, requests repeated of front";
+  expect(countsOf([`front: { ${front} }`, SLOW], client, names, faults)).toEqual([30, 20]);
+});
+
+it("does not count the heartbeats that a balancer forwards", () => {
+  const services = [
+    "front: { program: queue, calls: b, prefetch: 10 }",
+    "b: { program: balancer, calls: back }",
+    "back: { slots: 10, work: 5s }",
+  ];
+  expect(countsOf(services, "mix: { write: 100 }", "requests of b, requests of back")).toEqual([10, 10]);
+});
+
+it("does not count a stream's retransmissions to a paused consumer", () => {
+  const services = ["front: { program: stream, partitions: 1, groups: { g: { calls: back } } }", SLOW];
+  const faults = "faults: [{ at: 500ms, pause: back, for: 9s }]";
+  const names = "requests of back, requests waited of back, longest queue of back";
+  expect(countsOf(services, "mix: { write: 100 }", names, faults)).toEqual([10, 1, 1]);
+});
+
+it("counts the reads that a cache sends, not those that it wants to send", () => {
+  const fetches = (policy: string) =>
+    countsOf(
+      [`front: { program: cache, calls: back, ttl: 1ms, ${policy} }`, SLOW],
+      READS,
+      "cache misses, cache fetches, requests of back",
+    );
+  expect(fetches(THREE_ATTEMPTS)).toEqual([10, 30, 30]);
+  expect(fetches("policy: { limit: 1/min }")).toEqual([10, 1, 1]);
+});
+
+it.each(["work: 1ms", "program: cache"])("counts responses that are too late for { %s }", (front) => {
+  const services = [`front: { ${front}, calls: back, ${THREE_ATTEMPTS} }`, SLOW];
+  expect(countsOf(services, READS, "late answers, wasted-work")).toEqual([30, 1]);
+});
+
+it("does not dilute wasted work with the hops that wait long enough", () => {
+  const services = ["front: { program: balancer, calls: back }", SLOW];
+  for (const client of ["policy: { timeout: 20ms }", "timeout: 20ms, retry: false"])
+    expect(countsOf(services, client, "late answers, wasted-work")).toEqual([10, 1]);
+});
+
+it("does not mistake the age of a cache's unwritten keys for consumer lag", () => {
+  const services = ["front: { program: cache, calls: back, writes: behind }", SLOW];
+  const faults = "faults: [{ at: 0s, pause: back }]";
+  expect(countsOf(services, "mix: { write: 100 }", "lag max, time until lag", faults)).toEqual([null, null]);
+});

@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { callerOf, type CacheState } from "../../../src/services/cache/state.ts";
 import { createRun } from "../../../src/scenario/index.ts";
 import { open } from "../../scenario/open.ts";
 import { answersOf, metricsOf, runOf } from "../answers-of.ts";
@@ -58,8 +59,8 @@ describe("a cache before a service that takes a second", () => {
   it("lets requests for one key share a fetch, if it is to", () => {
     const together = people([1000, "read: a"], [1200, "read: a"], [1900, "read: a"]);
     const fetched = (settings: string): number => {
-      const { cluster } = runOf(before(settings), together);
-      return (cluster.nodes[0]!.state as { fetched: number }).fetched;
+      const { cluster } = runOf(before(`${settings}, policy: { timeout: 2s }`), together);
+      return callerOf(cluster.nodes[0]!.state as CacheState).readsSent;
     };
     expect(answersOf(before("singleFlight: true"), together).map(([, at]) => at)).toEqual([2000, 2000, 2000]);
     expect(fetched("singleFlight: true")).toBe(1);
@@ -95,8 +96,8 @@ describe("a cache before a store", () => {
   const steps = people([1000, "read: a"], [2000, "write: [a, 1]"], [3000, "read: a"], [4000, "read: a"]);
   const fetches = (writes: string): readonly number[] => {
     const { cluster } = runOf(`s: { program: cache, calls: t, ${writes} }\n${store}`, steps);
-    const { fetched, hits } = cluster.nodes[0]!.state as { fetched: number; hits: number };
-    return [fetched, hits];
+    const state = cluster.nodes[0]!.state as CacheState;
+    return [callerOf(state).readsSent, state.hits];
   };
 
   it("deletes, updates or keeps the entry of a key that is written", () => {

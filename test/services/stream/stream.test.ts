@@ -218,6 +218,6 @@ b: { work: 2ms }`,
     const write =
       "people: { calls: orders, nodes: [c], timeout: 100ms, deadline: 2s, script: [{ at: 1s, client: c, write: [a, 1] }] }";
     const run = runOf(services("", ", disk: { sync: 350ms }, durable: true"), write, "", "2s");
-    expect(numbersOf(run)).toMatchObject({ arrived: 1, processed: 1 });
+    expect(numbersOf(run)).toMatchObject({ arrived: 4, repeated: 3, processed: 1, lag: 0 });
   });
 });
