@@ -120,7 +120,7 @@ function Words({ place: { box }, target, flows, paths, textSize: size }: WordsPr
         <text x={paths.fallsAt.x - 8} y={paths.inside.y1 - size * 1.5} className="end halo">
           {formatMean(late)} answers
           <tspan className="t2" x={paths.fallsAt.x - 8} dy={line}>
-            come too late
+            late or duplicate
           </tspan>
         </text>
       )}

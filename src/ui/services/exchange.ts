@@ -13,7 +13,7 @@ export interface Exchange {
   readonly refused: number;
   /** The part of `refused` that found the queue full. */
   readonly overflowed: number;
-  /** Answers that nobody waits for any more. */
+  /** Successful responses that arrived after their request had ended, as counted by clients with a policy. */
   readonly late: number;
   readonly inTime: number;
   /** Operations that end without an answer. */
@@ -65,15 +65,14 @@ export function formatSent(exchange: Exchange, isWide: boolean): string | undefi
 export function exchangeOf(load: RunLoad, clients: CallGroup, row: number): Exchange {
   const target = clients.calls[0]!;
   const own = load.clients(clients.name, row);
-  const known = { first: own.begun, inTime: own.ok, errors: own.failed };
+  const known = { first: own.begun, inTime: own.ok, errors: own.failed, late: own.late };
   const callers = load.callersOf(target);
   const isService = load.groups.find(({ name }) => name === target)?.kind === "service";
   if (!isService || callers.some(({ kind }) => kind !== "clients"))
-    return { ...known, again: own.repeated, sent: own.sent, refused: 0, overflowed: 0, late: 0 };
-  const { repeated, refused, overflowed, served } = load.service(target, row);
+    return { ...known, again: own.repeated, sent: own.sent, refused: 0, overflowed: 0 };
+  const { repeated, refused, overflowed } = load.service(target, row);
   const all = callers.map(({ name }) => load.clients(name, row));
   const begun = all.reduce((sum, one) => sum + one.begun, 0);
-  const ok = all.reduce((sum, one) => sum + one.ok, 0);
   const share = begun === 0 ? 0 : own.begun / begun;
   // A load balancer may add retries of its own.
   const added = Math.max(0, repeated - all.reduce((sum, one) => sum + one.repeated, 0)) * share;
@@ -83,25 +82,5 @@ export function exchangeOf(load: RunLoad, clients: CallGroup, row: number): Exch
     sent: own.sent + added,
     refused: refused * share,
     overflowed: overflowed * share,
-    late: hasLateResponses(load, callers, row, served - ok) ? (served - ok) * share : 0,
   };
-}
-
-/** Whether `surplus` responses per second, which completed no request, are more than those still in the network explain. */
-function hasLateResponses(
-  load: RunLoad,
-  callers: readonly CallGroup[],
-  row: number,
-  surplus: number,
-): boolean {
-  const target = load.series(callers[0]!.calls[0]!);
-  const hasAbandoned =
-    target.at("offered retries", row)! > 0 ||
-    callers.some(({ name }) =>
-      ["failed", "unknown", "resent"].some((measure) => load.series(name).at(measure, row)! > 0),
-    );
-  // Little's law gives the mean number of messages in the network. About half of them are responses, which leaves a margin.
-  const inNetwork =
-    callers.reduce((sum, { name }) => sum + (load.rate(name, "latency network", row) ?? 0), 0) / 1e6;
-  return hasAbandoned && (surplus * load.windowUs(row)) / 1e6 > inNetwork + 2;
 }

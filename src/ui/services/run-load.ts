@@ -54,6 +54,8 @@ export interface ClientLoad {
   readonly begun: number;
   readonly ok: number;
   readonly failed: number;
+  /** Successful responses that arrived after their request had ended. */
+  readonly late: number;
   /** The part of `sent` that is not a first attempt: retries, hedged requests and followed redirects. */
   readonly repeated: number;
   /** Attempts that left the clients. Those that a circuit breaker or a limit rejected are not included. */
@@ -227,6 +229,7 @@ export class RunLoad {
       begun: rate("begun"),
       ok: rate("ok"),
       failed: rate("failed") + rate("unknown"),
+      late: rate("late"),
       repeated: rate("resent"),
       sent: rate("attempts"),
       completedAttempts: rate("completed attempts"),

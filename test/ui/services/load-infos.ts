@@ -27,6 +27,7 @@ const CLIENT_MEASURES: typeof MEASURES = [
   "completed attempts",
   "load",
   "latency queue",
+  "late",
   "latency network",
 ].map((name) => ({
   name,

@@ -27,6 +27,7 @@ function value(_node: number, name: string, row: number): number {
     failed: 100 * seconds,
     unknown: 30 * seconds,
     attempts: 160 * seconds,
+    late: 55 * seconds,
   };
   return values[name] ?? 0;
 }
@@ -66,14 +67,14 @@ test("a moment has the last sample before it, and samples that come later are ta
   expect(load.peak).toBeCloseTo(200);
 });
 
-test("what is served and nobody got is late", () => {
+test("late responses are those that the clients count", () => {
   const { load } = loadWith(40);
   const { first, again, late, inTime, errors } = exchangeOf(load, load.groups[1]!, 39);
   expect(first).toBeCloseTo(160);
   expect(again).toBeCloseTo(40);
   expect(inTime).toBeCloseTo(30);
   expect(errors).toBeCloseTo(130);
-  expect(late).toBeCloseTo(70);
+  expect(late).toBeCloseTo(55);
 });
 
 test("times to an answer are those of the answers that arrive in a span", () => {
