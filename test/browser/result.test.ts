@@ -72,6 +72,28 @@ browserTest("recovery stays visible beside a passed check, and a false claim say
   expect(problems).toEqual([]);
 });
 
+const DUPLICATES = `lightcone: 1
+title: A lease that is too short
+services:
+  q: { program: queue, calls: w, lease: 1s, late: refused, deliveries: 2 }
+  w: { work: 1500ms, calls: db }
+  db: { program: single-node, nodes: 1 }
+clients: { p: { calls: q, script: [{ at: 1s, client: p1, write: [x, 1] }] } }
+run: { until: 10s }
+`;
+
+browserTest("the header and the inspector include the secondary findings", async ({ visit }) => {
+  const { page, problems } = await visit(await documentAddress("duplicates.yaml", DUPLICATES));
+  await opened(page);
+  await computed(page);
+  const result = page.locator(".head .run-result");
+  await result.getByText("+1 more").waitFor();
+  expect(await result.getAttribute("title")).toContain("\n1 update applied more than once");
+  await page.locator(".run-summary").getByText("1 update applied more than once").waitFor();
+  await screenshot(page, "result-secondary");
+  expect(problems).toEqual([]);
+});
+
 const DRAIN = `lightcone: 1
 title: A backlog drains
 network: { latency: 1ms }

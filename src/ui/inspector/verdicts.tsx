@@ -11,7 +11,6 @@ import { onDemand } from "../parts/on-demand.tsx";
 import { CheckMark } from "../parts/check-mark.tsx";
 import { ResultMark } from "../parts/result-mark.tsx";
 import { operationText, type Operation } from "../run/operations.ts";
-import { secondaryRecovery } from "../run/secondary-recovery.ts";
 import { goToEvent } from "../state/go-to.ts";
 import { useRun } from "../state/run-store.ts";
 import { setView, useView } from "../state/view-store.ts";
@@ -78,11 +77,12 @@ function Finding({ conclusion }: { readonly conclusion: Conclusion }): ReactNode
 function Judged({ judgement }: { readonly judgement: Judgement }): ReactNode {
   const first = useRun((state) => state.data?.violations[0]);
   const { summary } = judgement;
-  const recovery = secondaryRecovery(judgement);
+  const uniqueKey = createUniqueKeys();
   return (
     <>
-      <Finding conclusion={summary} />
-      {recovery !== undefined && <Finding conclusion={recovery} />}
+      {[summary, ...summary.others].map((conclusion) => (
+        <Finding key={uniqueKey(conclusion.title)} conclusion={conclusion} />
+      ))}
       {first !== undefined && (
         <p className="first-violation">
           <button type="button" className="outline" onClick={() => goToEvent(first.event)}>
@@ -103,12 +103,6 @@ function Judged({ judgement }: { readonly judgement: Judgement }): ReactNode {
         <Claims claims={judgement.claims} />
       </Suspense>
       <Operations operations={judgement.operations} />
-      {judgement.discarded !== undefined && (
-        <p className="discarded">
-          {countText(judgement.discarded)} acknowledged{" "}
-          {judgement.discarded === 1 ? "update was" : "updates were"} discarded.
-        </p>
-      )}
       {judgement.metrics.length > 0 && <Metrics {...judgement} />}
     </>
   );

@@ -1,7 +1,6 @@
 import type { ReactNode } from "react";
 import { isWithheld, useLesson } from "../lesson/lesson-store.ts";
 import { ResultMark } from "../parts/result-mark.tsx";
-import { secondaryRecovery } from "../run/secondary-recovery.ts";
 import { useRun } from "../state/run-store.ts";
 import { setView } from "../state/view-store.ts";
 import "./run-result.css";
@@ -13,16 +12,14 @@ interface Props {
   readonly isLink?: boolean;
 }
 
-/** The main result of the run in words. It is hidden until the lesson's question has been answered. */
+/** The main result of the run in words, and the number of other findings that are not good news. It is hidden until the lesson's question has been answered. */
 export function RunResult({ side, isLink = false }: Props): ReactNode {
   const judgement = useRun((state) => state.judgement);
   const isHidden = useLesson(isWithheld);
   if (isHidden || judgement === undefined) return null;
-  const { summary, checks } = judgement;
-  const recovery = checks.some(({ verdict }) => verdict === "invalid")
-    ? undefined
-    : secondaryRecovery(judgement);
-  const tooltip = [summary, ...(recovery === undefined ? [] : [recovery])]
+  const { summary } = judgement;
+  const problems = summary.others.filter(({ status }) => status !== "ok").length;
+  const tooltip = [summary, ...summary.others]
     .map(({ title, detail }) => (detail === "" ? title : `${title}: ${detail}`))
     .join("\n");
   const content = (
@@ -30,6 +27,7 @@ export function RunResult({ side, isLink = false }: Props): ReactNode {
       <span className="visually-hidden">Result: </span>
       {side !== undefined && <b>{side} </b>}
       <ResultMark conclusion={summary} />
+      {problems > 0 && <span className="second">+{problems} more</span>}
     </>
   );
   return isLink ? (
