@@ -31,6 +31,11 @@ export interface ProgramView<S = unknown, M extends Message = Message> {
   spentReserve?(state: S): string | undefined;
   /** By the dotted path of an option: what it has not caused since the node started, such as "no eviction"; false if it may have acted. */
   untriggeredOptions?(state: S, nowUs: number): Readonly<Record<string, string | false>>;
+  /**
+   * Counts the acknowledged messages or writes that the node has yet to deliver, and returns since when the oldest has been due, µs
+   * (Infinity if none is). It is called once, at the end of a run.
+   */
+  undelivered?(state: S, nowUs: number): { readonly count: number; readonly sinceUs: number };
   /** The start times of the calls that hold some of the node's capacity while it waits for their responses, µs. */
   outstanding?(state: S): readonly number[];
   /** The word for a role's number where a person reads it: `ballot`, `epoch`; `term` unless given. */
@@ -60,12 +65,13 @@ export interface Measure {
    */
   readonly role?: "backlog" | "lag" | "in-flight" | "warmth" | "burst" | "completed" | "dropped";
   /**
-   * How a run's summary counts the measure of a queue or a stream, if at all.
+   * How a run's summary counts the measure of a queue, a stream or a cache, if at all.
    * - `discarded`: accepted messages that will not be processed. Each message counts at most once.
    * - `refused`: sends that were rejected. The sender knows, and may try again.
-   * - `stranded`: messages that wait because no consumer answers heartbeats.
+   * - `unflushed`: acknowledged writes that a crash removed before they were sent on.
+   * - `unconfirmed`: deliveries that got no response and whose message is no longer held. They may or may not have been processed.
    */
-  readonly fate?: "discarded" | "refused" | "stranded";
+  readonly fate?: "discarded" | "refused" | "unflushed" | "unconfirmed";
   /**
    * What `measureNode` adds for requests that wait for the paused node, which its program has not seen yet.
    * - `requests`: their number, to a level.

@@ -101,7 +101,7 @@ export function loggingReplicas(cluster: Cluster): Node[] {
 }
 
 /** An update that is younger than this at the end of a run is in transit, not stuck, µs. */
-const MAX_TRANSIT_US = 1_000_000;
+export const MAX_TRANSIT_US = 1_000_000;
 
 /** Returns the most updates that one store has yet to apply at `endUs`; 0 if all the acknowledged ones among them are recent. */
 export function countUndelivered(deliveries: readonly Delivery[], endUs: number): number {

@@ -23,8 +23,8 @@ import { runChecks } from "./run-check.ts";
 import { worstVerdict, type Scenario, type Verdict } from "./scenario.ts";
 import { findSkippedChecks } from "./skipped-checks.ts";
 import type { Outcomes } from "./metrics/operation-metrics.ts";
-import { hasUnstoredWrites } from "./stores.ts";
-import { storesOf, withKeyNames, workloadKinds } from "./stores.ts";
+import { findStalledDeliveries } from "./stalled-deliveries.ts";
+import { hasUnstoredWrites, storesOf, withKeyNames, workloadKinds } from "./stores.ts";
 import { summarizeRun, type Summary } from "./summary.ts";
 
 /** Verdicts, claims and metrics over a run, or over as much of it as there is: final once it is done. */
@@ -154,6 +154,7 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
     overdue: countsOverdue && hasInFlight ? countOverdue(view) : undefined,
     growingBacklog: pending === undefined ? growth : `${growth!}, but ${pending}`,
     largeBacklog: done && growth === undefined ? largeBacklog(cluster) : undefined,
+    stalled: done && growth === undefined ? findStalledDeliveries(cluster) : [],
     lostUpdates: countsLoss ? (lost ?? lostUpdates.compute(view) ?? undefined) : undefined,
     lossKind: lost !== null ? "discarded" : countsLoss && hasSizedUpdates(view) ? "amount" : "updates",
     whyLossIsUnknown: hasAcknowledged && lost === null ? discarded.whyUnknown!(view) : undefined,

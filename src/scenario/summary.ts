@@ -7,6 +7,7 @@ import type { ClaimResult } from "./claims/claim.ts";
 import type { Outcomes } from "./metrics/operation-metrics.ts";
 import type { Discards } from "./metrics/recovery-evidence.ts";
 import type { CheckVerdict } from "./scenario.ts";
+import type { StalledDeliveries } from "./stalled-deliveries.ts";
 
 /** One finding about a run. Plain data. */
 export interface Conclusion {
@@ -39,6 +40,7 @@ interface RunFacts {
   readonly growingBacklog?: string | undefined;
   /** Describes a large backlog that remains at the end, unless `growingBacklog` is given. */
   readonly largeBacklog?: string | undefined;
+  readonly stalled?: readonly StalledDeliveries[];
   readonly discards?: readonly Discards[];
   /** For each store with a log, the number of updates that it applied more than once. */
   readonly duplicates?: readonly SystemCount[];
@@ -80,6 +82,7 @@ export function summarizeRun(facts: RunFacts): Summary {
       ? undefined
       : { status: "unknown", title: "Stopped early", detail: facts.stoppedEarly };
   const backlog = concludeBacklog(facts);
+  const unconfirmed = concludeUnconfirmed(facts);
   const having = (status: Conclusion["status"], one: Conclusion | undefined): Conclusion | undefined =>
     one?.status === status ? one : undefined;
   const isHealthy = requests === undefined || requests.status === "ok" || recovery?.status === "ok";
@@ -87,7 +90,7 @@ export function summarizeRun(facts: RunFacts): Summary {
   const checksLead = verdicts.has("unknown") || (facts.isAboutChecks && verdicts.has("valid"));
   const ranked = [
     having("failed", checks),
-    concludeLoss(facts),
+    concludeLoss(facts) ?? concludeUnflushed(facts),
     having("failed", recovery),
     stopped,
     recovery?.status === "ok" ? undefined : having("failed", requests),
@@ -102,10 +105,12 @@ export function summarizeRun(facts: RunFacts): Summary {
     concludeUndelivered(facts),
     // A large backlog precedes all good news, but not the failures that it causes. A bad recovery verdict replaces it.
     isHealthy && (recovery?.status ?? "ok") === "ok" ? backlog : undefined,
+    isHealthy ? unconfirmed : undefined,
     checksLead ? checks : undefined,
     recovery,
     requests?.status === "ok" ? undefined : requests,
     recovery === undefined ? backlog : undefined,
+    unconfirmed,
     concludeCounts(facts.duplicates ?? [], "update", "applied more than once"),
     requests,
     concludeRefusals(facts),
@@ -235,6 +240,27 @@ function concludeLoss({ lostUpdates: count = 0, lossKind = "updates" }: RunFacts
   return { status: "failed", title, detail: `reported to clients as successful, but ${fate}` };
 }
 
+function concludeUnflushed({ discards = [] }: RunFacts): Conclusion | undefined {
+  const counts = discards.map(({ name, unflushed }): SystemCount => [
+    unflushed,
+    `not yet flushed when "${name}" crashed, counting only the latest write of each key`,
+  ]);
+  const conclusion = concludeCounts(counts, "acknowledged write", "lost", true);
+  return conclusion && { ...conclusion, status: "failed" };
+}
+
+/** A count of lost updates settles what became of these deliveries. */
+function concludeUnconfirmed({ discards = [], lostUpdates }: RunFacts): Conclusion | undefined {
+  const senders = discards.filter(({ unconfirmed }) => unconfirmed > 0);
+  if (senders.length === 0 || lostUpdates !== undefined) return undefined;
+  const total = senders.reduce((sum, { unconfirmed }) => sum + unconfirmed, 0);
+  return {
+    status: "unknown",
+    title: `${counted(total, "delivery", "deliveries")} unconfirmed`,
+    detail: `${senders.map(({ name }) => `"${name}"`).join(", ")} stopped waiting or crashed before a successful response, so acknowledged work may be lost`,
+  };
+}
+
 function concludeUndelivered({ undelivered = 0 }: RunFacts): Conclusion | undefined {
   if (undelivered === 0) return undefined;
   const detail =
@@ -242,16 +268,16 @@ function concludeUndelivered({ undelivered = 0 }: RunFacts): Conclusion | undefi
   return { status: "degraded", title: `${counted(undelivered, "update")} undelivered`, detail };
 }
 
-/** Reports a large backlog or, failing that, one of any size that has no consumer. Undelivered updates replace both. */
-function concludeBacklog({ largeBacklog, undelivered = 0, discards = [] }: RunFacts): Conclusion | undefined {
+/** Reports a large backlog or, failing that, one of any size that has waited for long. Undelivered updates replace both. */
+function concludeBacklog({ largeBacklog, undelivered = 0, stalled = [] }: RunFacts): Conclusion | undefined {
   if (undelivered > 0) return undefined;
   if (largeBacklog !== undefined)
     return { status: "degraded", title: "Large backlog remains at the end", detail: largeBacklog };
-  const counts = discards.map(({ name, stranded }): SystemCount => [
-    stranded,
-    `in "${name}", whose heartbeats get no response`,
+  const counts = stalled.map(({ name, count, waitUs }): SystemCount => [
+    count,
+    `in "${name}", the oldest for at least ${formatTime(Math.floor(waitUs / 1e6) * 1e6)}`,
   ]);
-  return concludeCounts(counts, "message", "waiting for a consumer at the end");
+  return concludeCounts(counts, "message", "pending at the end");
 }
 
 function concludeDiscards({ discards = [] }: RunFacts): Conclusion | undefined {

@@ -187,7 +187,10 @@ export function findStandingBacklog(evidence: RecoveryEvidence): string | undefi
     const waiting = late.filter((length) => length > 0).length;
     return waiting > MAX_WAITING_FRACTION * late.length && mean(late) > 2 * baselineMean;
   });
-  return standing && `the backlog of ${formatSystem(standing)} is rarely empty`;
+  return (
+    standing &&
+    `the backlog of ${formatSystem(standing)} is empty in less than a quarter of the recent samples`
+  );
 }
 
 /** Describes a cache that is still filling in the second half of a run without faults; undefined if there is none. */
@@ -278,7 +281,11 @@ function isFarAboveBaseline({ blocks, after, baselineMax }: Level): boolean {
 function checkResumed(name: string, completed: readonly number[], evidence: RecoveryEvidence): Finding {
   const { blocks } = toLevel(differences([0, ...completed]), 0, evidence);
   if (blocks.findIndex((rate) => rate > 0) < BLOCKS - 2) return { state: "normal" };
-  return { state: "improving", description: `${name} has only just resumed its work`, isHint: true };
+  return {
+    state: "improving",
+    description: `${name} completed no work in the second half of the observation until shortly before the end`,
+    isHint: true,
+  };
 }
 
 /** A rate limit that is using up its burst allowance will start to reject requests. */
@@ -396,7 +403,7 @@ function checkLoss(
   if (wasLosing && mean(blocks) > baselineMean / 2 && mean(blocks) <= tolerated)
     return {
       state: "unclear",
-      description: `${name} discards messages, as it did before the fault`,
+      description: `${name} discards or refuses messages, as it did before the fault`,
       advice: changeScenario("Remove the cause of this loss to get a healthy baseline"),
     };
   if (mean(blocks.slice(-BLOCKS / 2)) <= tolerated) {
@@ -404,7 +411,10 @@ function checkLoss(
     return { state: "normal", normalFromUs: timeOfIndex(Math.min(last, after.length - 1), evidence) };
   }
   const isPersistent = mean(blocks) - 3 * standardError(blocks) > tolerated;
-  return { state: isPersistent ? "degraded" : "unclear", description: `${name} keeps discarding messages` };
+  return {
+    state: isPersistent ? "degraded" : "unclear",
+    description: `${name} keeps discarding messages or refusing them`,
+  };
 }
 
 function isGrowing(level: Level): boolean {

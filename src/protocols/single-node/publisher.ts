@@ -12,6 +12,8 @@ export interface Publisher {
   /** The highest published request id of each session. A retried request is in the log again, but is not a new change. */
   readonly lastIds: PersistentMap<number, number>;
   isCalling: boolean;
+  /** When this process first sent the next change, µs; undefined if it has not. */
+  firstSentUs: number | undefined;
 }
 
 const CELL = "published";
@@ -31,6 +33,7 @@ export function createPublisher(
     published: 0,
     lastIds: new PersistentMap(),
     isCalling: false,
+    firstSentUs: undefined,
   };
   while (publisher.published < publishedOnDisk(durable)) advance(publisher, log);
   return publisher;
@@ -59,6 +62,7 @@ export function publishNext(publisher: Publisher, log: DurableLog, applied: numb
     markPublished(publisher, log, ctx);
   if (publisher.published >= applied) return;
   publisher.isCalling = true;
+  publisher.firstSentUs ??= ctx.monotonicTime();
   callFor(
     publisher.downstream,
     { index: 0 },
@@ -88,6 +92,7 @@ export function onPublished(
 
 function markPublished(publisher: Publisher, log: DurableLog, ctx: Context): void {
   advance(publisher, log);
+  publisher.firstSentUs = undefined;
   writeCell(log, CELL, publisher.published, ctx);
   flush(log, ctx);
 }

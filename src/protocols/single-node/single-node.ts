@@ -102,6 +102,10 @@ export const singleNode: Program<SingleNodeState, ClientRequest | ClientReply, S
   commands: ({ self, server, log }) => (self === server ? commandsOf(log) : undefined),
   deduplicates: ({ idempotency }) => idempotency !== undefined,
   owes: ({ publisher, log }) => (publisher === undefined ? [] : unpublished(publisher, log)),
+  undelivered: ({ publisher, log }) => ({
+    count: publisher === undefined ? 0 : unpublished(publisher, log).length,
+    sinceUs: publisher?.firstSentUs ?? Infinity,
+  }),
   measures: { unpublished: { kind: "level", says: "changes that have not been published", role: "backlog" } },
   measure: ({ publisher, log }) => [
     publisher === undefined ? 0 : Math.max(0, log.durable - publisher.published),

@@ -456,25 +456,34 @@ function sampleTimes({ samples }: Cluster): number[] {
   return valuesOf(samples.taken).map(({ timeUs }) => timeUs);
 }
 
-/** What one queue or stream has discarded, refused or cannot deliver. See `Measure.fate`. */
+/** What one queue, stream or write-behind cache has discarded or refused. See `Measure.fate`. */
 export interface Discards {
   readonly name: string;
   /** With several consumer groups, the count of the group that lost the most: a lower bound on the distinct messages. */
   readonly discarded: number;
   readonly refused: number;
-  readonly stranded: number;
+  readonly unflushed: number;
+  readonly unconfirmed: number;
   readonly consumerGroups: number;
 }
 
-/** Returns the discards of each queue and stream so far. */
+/** Returns the discards of each queue, stream and write-behind cache so far. */
 export function discardsOf({ nodes, nowUs }: Cluster): Discards[] {
   const byName = new Map<string, Discards>();
   for (const node of nodes) {
     const { program, spec } = node;
-    if (program.answersFirst !== true) continue;
+    if (program.answersFirst !== true && program.defersWrites?.(spec.options) !== true) continue;
     const name = spec.group ?? node.name;
     const consumerGroups = program.consumerGroups?.(spec.options) ?? 1;
-    const counts = { discarded: 0, refused: 0, stranded: 0, ...byName.get(name), name, consumerGroups };
+    const counts = {
+      discarded: 0,
+      refused: 0,
+      unflushed: 0,
+      unconfirmed: 0,
+      ...byName.get(name),
+      name,
+      consumerGroups,
+    };
     const values = measureNode(node, nowUs);
     Object.values(program.measures ?? {}).forEach(({ fate }, index) => {
       if (fate !== undefined) counts[fate] += values[index]!;
@@ -593,13 +602,18 @@ export function pendingReaction(cluster: Cluster, faultEndUs: number): string | 
       queue.since[one]! <= faultEndUs + observedUs / 2,
   );
   if (message !== undefined)
-    return `a message to ${nodes[queue.node[message]!]!.name} does not arrive until ${formatDuration(Math.ceil(queue.time[message]! / 1e6) * 1e6)}`;
+    return `a message to ${nodes[queue.node[message]!]!.name} does not arrive until ${formatEarliest(queue.time[message]!)}`;
   return undefined;
 }
 
 function describeTimer({ kernel: { queue }, nodes, tagNames }: Cluster, slot: number): string {
   const timer = `the ${tagNames[queue.tag[slot]!]!} timer of ${nodes[queue.node[slot]!]!.name}`;
-  return `${timer} does not fire until ${formatDuration(Math.ceil(queue.time[slot]! / 1e6) * 1e6)}`;
+  return `${timer} does not fire until ${formatEarliest(queue.time[slot]!)}`;
+}
+
+/** Rounds down to 100 ms, so that "not until" stays true. */
+function formatEarliest(timeUs: number): string {
+  return formatDuration(timeUs - (timeUs % 100_000));
 }
 
 /** Describes a load that ends after the run. Closed-loop clients that are blocked never get to the end of theirs. */
@@ -710,7 +724,7 @@ function maskOf(
   const reached = nodes.flatMap((node) => (node.isReplica ? [] : (outageOf(node) ?? [])));
   const outage = reached.find(({ isBehindCache }) => !isBehindCache) ?? reached[0];
   if (outage === undefined) return undefined;
-  const down = `${outage.system === "" ? "every node" : `"${outage.system}"`} is still down`;
+  const down = `${outage.system === "" ? "every node" : `"${outage.system}"`} is still down or paused`;
   const isHiddenForever =
     outage.isBehindCache &&
     nodes.every((node) => {

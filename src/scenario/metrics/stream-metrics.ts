@@ -34,11 +34,11 @@ function messagesLost(): Metric {
   const metric = count(
     "messages lost",
     "lost",
-    "Messages that a stream dropped before a consumer group got them, that waited only in the memory of a queue or stream when it crashed, or that were committed or acknowledged before delivery and whose consumer then failed, restarted or let its session expire (a paused consumer may still process them). A message counts once for each consumer group that lost it. " +
-      "While a queue with `acknowledges: before` has expired leases without a response, this is a lower bound, and unknown instead of 0.",
+    "Messages that a stream dropped before a consumer group got them, that waited only in the memory of a queue or stream when it crashed, or that were committed or acknowledged before delivery and whose consumer then failed or restarted. A message counts once for each consumer group that lost it. " +
+      "While messages that were committed or acknowledged before delivery have had no response (after an expired lease or session, or a crash of the queue or stream), this is a lower bound, and unknown instead of 0.",
   );
   const reason =
-    "a queue with `acknowledges: before` got no response to some deliveries, which may or may not have been processed. Use `updates lost` with a store behind the consumers";
+    "some messages that were committed or acknowledged before delivery got no response, and may or may not have been processed. Use `updates lost` with a store behind the consumers";
   const isUnknown = (view: RunView): boolean => metric.compute(view) === 0 && countUnconfirmed(view) > 0;
   return {
     ...metric,

@@ -20,10 +20,10 @@ import { answer } from "../answer.ts";
 import { isProbe } from "../heartbeat.ts";
 import { putIn, takeOut } from "../places.ts";
 import { purge } from "./entries.ts";
-import { cacheMeasures, measureCache } from "./measures.ts";
+import { cacheMeasures, countCrashLosses, measureCache, measureDownCache } from "./measures.ts";
 import { ineffectiveCacheOptions, type CacheOptions } from "./options.ts";
 import { onFetched, onRead } from "./reads.ts";
-import { callerOf, createCache, type Asker, type CacheState, type Task } from "./state.ts";
+import { callerOf, createCache, type Asker, type CacheState, type CrashLosses, type Task } from "./state.ts";
 import { onWrite, onWriteBehind, onWritten, onWrittenBehind } from "./writes.ts";
 
 /**
@@ -38,7 +38,8 @@ export const cache: Program<CacheState, ClientRequest | ClientReply, CacheOption
   workTimers: ["work"],
   ignoresWallClock: true,
   init: createCache,
-  onRestart: (_durable, ctx, options) => createCache(options, ctx),
+  onRestart: (_durable, ctx, options, saved) => createCache(options, ctx, saved as CrashLosses | undefined),
+  saveAccounting: countCrashLosses,
   onMessage(state, from, message, ctx) {
     if (message.kind === "Response") {
       onEnded(state, onDownstreamAnswer(state.downstream, from, message, ctx), ctx);
@@ -73,6 +74,10 @@ export const cache: Program<CacheState, ClientRequest | ClientReply, CacheOption
     ...Array.from(unwritten, ([key, { value }]) => ({ f: "write", key, value })),
     ...tasks.at.flatMap((task) => (task !== undefined && "asker" in task ? task.asker.request : [])),
   ],
+  undelivered: ({ unwritten, overdue }) => ({
+    count: unwritten.size,
+    sinceUs: overdue.values().next().value ?? Infinity,
+  }),
   describe,
   cooldowns: ({ downstream }, nowUs) => downstream.flatMap(({ caller }) => cooldownsOf(caller, nowUs)),
   storedData: ({ refreshedUs, options: { ttl = Infinity, stale } }) =>
@@ -83,6 +88,7 @@ export const cache: Program<CacheState, ClientRequest | ClientReply, CacheOption
   outstanding: ({ downstream }) => downstream.flatMap(({ caller }) => outstandingOf(caller)),
   measures: cacheMeasures,
   measure: measureCache,
+  measureDown: (saved) => measureDownCache(saved as CrashLosses),
   assumptions: [
     "A cache is empty after a restart, and what it has not written yet is lost.",
     "An application and its cache are one node: the way between them takes no time but `work`.",

@@ -1,5 +1,5 @@
 import type { Measure } from "../../cluster/index.ts";
-import { callerOf, type CacheState } from "./state.ts";
+import { callerOf, type CacheState, type CrashLosses } from "./state.ts";
 
 type Measured = Measure & { of(state: CacheState, nowUs: number): number };
 
@@ -23,6 +23,17 @@ export const cacheMeasures = {
     "keys whose acknowledged value the store does not have yet",
     ({ unwritten }) => unwritten.size,
   ),
+  unflushed: {
+    ...total(
+      "keys whose latest write was lost in a crash before its flush",
+      ({ crashed }) => crashed.unflushed,
+    ),
+    fate: "unflushed",
+  },
+  "unconfirmed flushes": {
+    ...level("keys whose flush had not succeeded at a crash", ({ crashed }) => crashed.unconfirmed),
+    fate: "unconfirmed",
+  },
   overdue: {
     ...level("keys whose flush has failed or outlasted a round", ({ overdue }) => overdue.size),
     role: "backlog",
@@ -40,4 +51,16 @@ const all: readonly Measured[] = Object.values(cacheMeasures);
 
 export function measureCache(state: CacheState, nowUs: number): readonly number[] {
   return all.map(({ of }) => of(state, nowUs));
+}
+
+export function countCrashLosses({ unwritten, overdue, crashed }: CacheState): CrashLosses {
+  const unconfirmed = Array.from(unwritten).filter(([key, { version, sent }]) =>
+    sent === undefined ? overdue.has(key) : sent === version,
+  ).length;
+  return { unflushed: unwritten.size - unconfirmed, unconfirmed: crashed.unconfirmed + unconfirmed };
+}
+
+export function measureDownCache({ unflushed, unconfirmed }: CrashLosses): readonly number[] {
+  const values: Partial<Record<string, number>> = { unflushed, "unconfirmed flushes": unconfirmed };
+  return Object.keys(cacheMeasures).map((name) => values[name] ?? 0);
 }

@@ -41,6 +41,15 @@ export interface CacheState {
   readonly expired: { ttl: number; absent: number };
   voided: number;
   writes: number;
+  readonly crashed: CrashLosses;
+}
+
+/** The keys that were in `unwritten` at a crash. */
+export interface CrashLosses {
+  /** At the last crash, those whose latest write had not been sent. */
+  readonly unflushed: number;
+  /** At all crashes, those whose latest write may have been sent, but had no successful response. */
+  readonly unconfirmed: number;
 }
 
 /** Never changed once made. Times on the monotonic clock, µs; Infinity for never. */
@@ -96,7 +105,11 @@ export function ownTime({ arrivedUs, readyUs }: Asker): TimeParts {
   return time;
 }
 
-export function createCache(options: CacheOptions, ctx: Context): CacheState {
+export function createCache(
+  options: CacheOptions,
+  ctx: Context,
+  crashed: CrashLosses = { unflushed: 0, unconfirmed: 0 },
+): CacheState {
   const { calls, policy, evicts, entries } = options;
   return {
     options,
@@ -118,6 +131,7 @@ export function createCache(options: CacheOptions, ctx: Context): CacheState {
     expired: { ttl: 0, absent: 0 },
     voided: 0,
     writes: 0,
+    crashed,
   };
 }
 

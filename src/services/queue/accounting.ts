@@ -2,6 +2,7 @@
 import { countLeading } from "../../base/index.ts";
 import { valueText, type Durable, type Operation } from "../../cluster/index.ts";
 import { deadLettersOnDisk } from "./dead-letters.ts";
+import { atMostOnceDeliveries } from "./deliveries.ts";
 import { queueMeasures } from "./measures.ts";
 import { messagesOnDisk } from "./messages.ts";
 import type { QueueOptions } from "./options.ts";
@@ -16,6 +17,10 @@ export interface QueueAccounting {
   readonly deadLetters: number;
   /** Waiting messages and dead letters that were acknowledged to their senders, but were not on disk. */
   readonly lost: number;
+  /** The measure `unconfirmed`, including the deliveries in flight at the crash. */
+  readonly unconfirmed: number;
+  /** Messages that a consumer had, and that were not on disk. */
+  readonly interrupted: number;
 }
 
 export function saveAccounting(state: QueueState, durable: Durable): QueueAccounting {
@@ -25,29 +30,33 @@ export function saveAccounting(state: QueueState, durable: Durable): QueueAccoun
   const nameOf = ({ f, key, value }: Operation): string => `${f} ${key} ${valueText(value)}`;
   const unacknowledged = new Set([...unsynced, ...syncing].map(({ request }) => nameOf(request)));
   const held = messages.at.filter((message) => message !== undefined);
-  // A consumer can still process a message that is out.
-  const lost = held.filter(
-    (one) =>
-      one.where !== "out" && one.where !== "done" && !ids.has(one.id) && !unacknowledged.has(nameOf(one)),
+  const gone = held.filter(
+    (one) => one.where !== "done" && !ids.has(one.id) && !unacknowledged.has(nameOf(one)),
   );
+  // A consumer can still process a message that is out.
+  const lost = gone.filter(({ where }) => where !== "out");
   return {
     options,
     undelivered: held.filter(({ deliveries }) => deliveries === 0).map(({ id }) => id),
     storedUs: onDisk.map(({ storedUs }) => storedUs).sort((one, other) => one - other),
     deadLetters: deadLettersOnDisk(durable).length,
     lost: lost.length + (options.durable ? 0 : dead.length),
+    unconfirmed: queueMeasures.unconfirmed.of(state, 0) + atMostOnceDeliveries(state).length,
+    interrupted: gone.length - lost.length,
   };
 }
 
 /** Every message on disk waits until the restart, unless its TTL passes first. */
 export function measureDownQueue(accounting: QueueAccounting, nowUs: number): readonly number[] {
-  const { options, storedUs, deadLetters, lost } = accounting;
+  const { options, storedUs, deadLetters, lost, unconfirmed, interrupted } = accounting;
   const dropped = countLeading(storedUs.length, (index) => nowUs - storedUs[index]! > options.ttl);
   const pastDelay = countLeading(storedUs.length, (index) => nowUs - storedUs[index]! >= options.delay);
   const due = Math.max(0, pastDelay - dropped);
   const values: Partial<Record<string, number>> = {
     dropped,
     lost,
+    unconfirmed,
+    interrupted,
     waiting: storedUs.length - dropped,
     due,
     room: options.room === Infinity ? 0 : options.room,

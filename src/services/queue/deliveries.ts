@@ -121,6 +121,12 @@ export function onLeaseOver(state: QueueState, place: number, ctx: Context): voi
   } else doubt(state, consumer, ctx);
 }
 
+/** Returns the deliveries with `acknowledges: before` that still wait for a response, and count as neither lost nor unconfirmed. */
+export function atMostOnceDeliveries({ options, deliveries, unanswered }: QueueState): Delivery[] {
+  if (options.acknowledges !== "before") return [];
+  return deliveries.at.filter((one) => one !== undefined).filter(({ id }) => !unanswered.has(id));
+}
+
 /** Returns a cooldown if most of the consumers' capacity is held by deliveries whose lease has expired. */
 export function overdueCooldowns({ deliveries, options }: QueueState): Cooldown[] {
   const outstanding = deliveries.at.filter((delivery) => delivery !== undefined);

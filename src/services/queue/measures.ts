@@ -45,10 +45,21 @@ export const queueMeasures = {
     role: "dropped",
     fate: "discarded",
   },
-  unconfirmed: level(
-    "messages acknowledged before delivery whose lease has expired without a response",
-    ({ options, unanswered }) => (options.acknowledges === "before" ? unanswered.size : 0),
-  ),
+  unconfirmed: {
+    ...level(
+      "messages acknowledged before delivery that had no response when their lease expired or the queue crashed",
+      ({ options, unanswered, counts }) =>
+        counts.unconfirmed + (options.acknowledges === "before" ? unanswered.size : 0),
+    ),
+    fate: "unconfirmed",
+  },
+  interrupted: {
+    ...total(
+      "messages that a consumer had at a crash, and that were not on disk",
+      ({ counts }) => counts.interrupted,
+    ),
+    fate: "unconfirmed",
+  },
   deduplicated: total("messages that had come before", ({ counts }) => counts.deduplicated),
   waiting: { ...level("messages that wait", ({ waiting }) => waiting), whilePaused: "requests" },
   due: {
@@ -78,12 +89,6 @@ export const queueMeasures = {
   age: level("age of the oldest waiting message, µs", ({ byAge: [oldest], messages }, nowUs) =>
     oldest === undefined ? 0 : nowUs - messages.at[oldest.place]!.storedUs,
   ),
-  stranded: {
-    ...level("due messages while no consumer answers heartbeats", ({ consumers, waiting, delayed }) =>
-      consumers.every(({ isSilent }) => isSilent) ? waiting - delayed : 0,
-    ),
-    fate: "stranded",
-  },
 } satisfies Readonly<Record<string, Measured>>;
 
 const all: readonly Measured[] = Object.values(queueMeasures);

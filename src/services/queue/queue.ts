@@ -15,7 +15,14 @@ import { measureDownQueue, saveAccounting, type QueueAccounting } from "./accoun
 import { admit, onSend, tell } from "./arrivals.ts";
 import { check, checkAll, isAboutConsumer, onThere, probe, resume } from "./consumers.ts";
 import { deadLettersOnDisk, redrive } from "./dead-letters.ts";
-import { deliver, onAnswer, onLeaseOver, onLost, overdueCooldowns } from "./deliveries.ts";
+import {
+  atMostOnceDeliveries,
+  deliver,
+  onAnswer,
+  onLeaseOver,
+  onLost,
+  overdueCooldowns,
+} from "./deliveries.ts";
 import { measureQueue, queueMeasures } from "./measures.ts";
 import { drop, onDue, restore } from "./messages.ts";
 import type { WrittenQueue } from "./options.ts";
@@ -41,6 +48,8 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, WrittenQueu
     const state = createQueueState(options, ctx);
     if (!ctx.hasRoles(state.options.calls)) checkAll(state, ctx);
     state.counts.lost = accounting?.lost ?? 0;
+    state.counts.unconfirmed = accounting?.unconfirmed ?? 0;
+    state.counts.interrupted = accounting?.interrupted ?? 0;
     for (const letter of deadLettersOnDisk(durable)) state.dead.push(letter);
     restoreWindow(state, durable, ctx);
     restore(state, durable, new Set(accounting?.undelivered), ctx);
@@ -83,6 +92,15 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, WrittenQueu
   answersFirst: true,
   deduplicates: ({ deduplicates = 0 }) => deduplicates > 0,
   owes,
+  undelivered(state) {
+    const dueUs = [
+      ...state.messages.at.flatMap((one) =>
+        one === undefined || one.where === "done" ? [] : one.storedUs + state.options.delay,
+      ),
+      ...atMostOnceDeliveries(state).map(({ sentUs }) => sentUs),
+    ];
+    return { count: dueUs.length, sinceUs: dueUs.reduce((minUs, us) => Math.min(minUs, us), Infinity) };
+  },
   describe,
   notes: ["consumer", "dead-letter"],
   moments: ["consumer", "dead-letter"],

@@ -49,6 +49,9 @@ export interface QueueCounts {
   refused: number;
   dropped: number;
   lost: number;
+  /** From earlier processes; see `QueueAccounting`. */
+  unconfirmed: number;
+  interrupted: number;
   deduplicated: number;
   rejected: number;
   expired: number;
@@ -150,6 +153,8 @@ export function createQueueState(written: WrittenQueue, ctx: Context): QueueStat
       refused: 0,
       dropped: 0,
       lost: 0,
+      unconfirmed: 0,
+      interrupted: 0,
       deduplicated: 0,
       rejected: 0,
       expired: 0,

@@ -14,6 +14,7 @@ export function onReply(state: StreamState, reply: ClientReply, ctx: Context): v
     onHeartbeat(state, group, place, reply.value as number, ctx);
     return;
   }
+  if (group.unconfirmed.delete(reply.id) && reply.outcome !== "ok") group.lost++;
   const delivery = group.deliveries.at[place];
   // An answer to a delivery that was given up.
   if (delivery?.request?.id !== reply.id) return;

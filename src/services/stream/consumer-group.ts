@@ -41,6 +41,11 @@ export interface ConsumerGroup {
   processed: number;
   /** Messages that the group has given up: dropped before it got them, or committed and then not processed. */
   lost: number;
+  /**
+   * With `commit: before`: the member of each delivery that was given up without a response, by request id. It may still respond.
+   * The member is −1 if a crash of the stream may have lost the response, so that a later restart of the consumer proves nothing.
+   */
+  readonly unconfirmed: Map<number, number>;
   rebalances: number;
 }
 
@@ -98,6 +103,7 @@ export function createGroup(
     redelivered: 0,
     processed: 0,
     lost: 0,
+    unconfirmed: new Map(),
     rebalances: 0,
   };
 }

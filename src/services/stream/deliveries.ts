@@ -116,8 +116,8 @@ export function endDelivery(group: ConsumerGroup, place: number, ctx: Context): 
   return delivery;
 }
 
-/** Takes back what is under way of a partition, and gives its number. With `isWorking` the member is alive, and will answer late. */
-export function withdraw(group: ConsumerGroup, partition: number, isWorking: boolean, ctx: Context): number {
+/** Takes back what is under way of a partition. With `isWorking` the member is alive, and will answer late. */
+export function withdraw(group: ConsumerGroup, partition: number, isWorking: boolean, ctx: Context): void {
   const underWay = group.underWay.get(partition) ?? [];
   group.underWay.delete(partition);
   for (const place of underWay) {
@@ -130,7 +130,6 @@ export function withdraw(group: ConsumerGroup, partition: number, isWorking: boo
       forget(group, place, ctx);
     }
   }
-  return underWay.length;
 }
 
 function forget(group: ConsumerGroup, place: number, ctx: Context): void {

@@ -49,6 +49,12 @@ export const streamMeasures = {
     fate: "discarded",
     of: ({ groups }, firsts) => Math.max(0, ...groups.map((group) => countLost(group, firsts))),
   },
+  unconfirmed: {
+    ...level("deliveries with `commit: before` that were given up and have had no response", ({ groups }) =>
+      groups.reduce((sum, { unconfirmed }) => sum + unconfirmed.size, 0),
+    ),
+    fate: "unconfirmed",
+  },
   rebalances: ofGroups("times that consumers came or went", ({ rebalances }) => rebalances),
   lag: level(
     "retained messages that a group has not processed, of the group that is furthest behind",
@@ -80,6 +86,17 @@ const all: readonly Measured[] = Object.values(streamMeasures);
 export function measureStream(state: StreamState, nowUs: number): readonly number[] {
   const firsts = retainedOffsets(state, nowUs);
   return all.map(({ of }) => of(state, firsts, nowUs));
+}
+
+/** Implements `Program.undelivered` for the group that is furthest behind in time. */
+export function undeliveredOf(state: StreamState, nowUs: number): { count: number; sinceUs: number } {
+  const firsts = retainedOffsets(state, nowUs);
+  return state.groups
+    .map((group) => ({
+      count: countFrom(state, group.next, firsts) + busyIn(group),
+      sinceUs: nowUs - oldestUs(state, group, firsts, nowUs),
+    }))
+    .reduce((worst, one) => (one.sinceUs < worst.sinceUs ? one : worst), { count: 0, sinceUs: Infinity });
 }
 
 /** The age of the oldest message that a group has not processed; 0 without one. */

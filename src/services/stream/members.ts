@@ -2,7 +2,7 @@ import { createRequest, sessionAt } from "../../calls/index.ts";
 import { followSync, type ClientRequest, type Context } from "../../cluster/index.ts";
 import { HEARTBEAT } from "../heartbeat.ts";
 import { commitOf, keepPosition } from "./commits.ts";
-import { goTo, type ConsumerGroup, type Member } from "./consumer-group.ts";
+import { goTo, type ConsumerGroup, type Delivery, type Member } from "./consumer-group.ts";
 import { deliverAll, endDelivery, timerKey, withdraw } from "./deliveries.ts";
 import { cells } from "./kept.ts";
 import { rebalance } from "./rebalance.ts";
@@ -60,6 +60,7 @@ export function onHeartbeat(
     takePartitions(state, group, place, false, ctx);
     rebalance(state, group, `${ctx.nameOf(member.node)} has restarted`, ctx);
   }
+  if (isAnother) confirmLosses(group, place);
   if (member.mustCommit) commitOf(state, group, place, ctx);
   if (member.isOverdue) leave(state, group, place, "slow", ctx);
   else comeBack(state, group, place, ctx);
@@ -113,20 +114,34 @@ function takePartitions(
     const [first] = underWay.get(partition) ?? [];
     const holder = first === undefined ? owner[partition] : deliveries.at[first]!.member;
     if (holder !== place) continue;
-    const withdrawn = withdraw(group, partition, isWorking, ctx);
-    if (options.commit === "before" && !isWorking) group.lost += withdrawn;
+    if (!isWorking) for (const at of underWay.get(partition) ?? []) abandon(group, deliveries.at[at]!);
+    withdraw(group, partition, isWorking, ctx);
     goTo(group, partition, options.commit === "before" ? next[partition]! : committed[partition]!);
     uncommitted.delete(partition);
     keepPosition(state, group, partition, ctx);
   }
 }
 
-/** What it worked on after it had left, it will never answer. */
+/** A message that was committed before its delivery is not delivered again. A silent consumer may only be paused, and still process it. */
+function abandon({ options, unconfirmed }: ConsumerGroup, { request, member }: Delivery): void {
+  if (options.commit === "before") unconfirmed.set(request!.id, member);
+}
+
+/** A restarted consumer has none of the messages that its previous process received. */
+function confirmLosses(group: ConsumerGroup, place: number): void {
+  for (const [id, member] of group.unconfirmed) {
+    if (member !== place) continue;
+    group.unconfirmed.delete(id);
+    group.lost++;
+  }
+}
+
+/** Stops waiting for the messages that a consumer kept when it left the group. */
 function forgetLate(group: ConsumerGroup, place: number, ctx: Context): void {
   if (group.members[place]!.late === 0) return;
   group.deliveries.at.forEach((delivery, at) => {
     if (delivery?.member !== place || !delivery.isLate) return;
-    if (group.options.commit === "before") group.lost++;
+    abandon(group, delivery);
     endDelivery(group, at, ctx);
   });
 }

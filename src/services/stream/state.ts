@@ -55,6 +55,7 @@ export function createStream(
     groups: Object.entries(options.groups).map(([name, own], index) => {
       const group = createGroup(name, index, own, keptOf(name, partitions, cells), ctx);
       group.lost = accounting?.[index]!.lost ?? 0;
+      for (const [id, member] of accounting?.[index]!.unconfirmed ?? []) group.unconfirmed.set(id, member);
       logs.forEach(({ messages }, partition) => {
         const { reached, settled } = accounting?.[index] ?? group;
         group.reached[partition] = Math.min(messages.length, reached[partition]!);
@@ -70,7 +71,7 @@ export function createStream(
 }
 
 /** The offsets that keep a restarted stream from counting a first delivery or a loss twice, and the messages lost in the crash. */
-type GroupAccounting = Pick<ConsumerGroup, "reached" | "settled" | "lost">;
+type GroupAccounting = Pick<ConsumerGroup, "reached" | "settled" | "lost" | "unconfirmed">;
 
 export interface StreamAccounting {
   readonly groups: readonly GroupAccounting[];
@@ -80,8 +81,14 @@ export interface StreamAccounting {
 
 export function saveAccounting(state: StreamState, durable: Durable, ctx: Context): StreamAccounting {
   const firsts = retainedOffsets(state, ctx.monotonicTime());
-  const groups = state.groups.map(({ reached, settled, next }) => ({
+  const groups = state.groups.map(({ reached, settled, next, options, deliveries, unconfirmed }) => ({
     reached,
+    unconfirmed: new Map([
+      ...unconfirmed,
+      ...(options.commit === "before" ? deliveries.at : []).flatMap((one) =>
+        one === undefined ? [] : [[one.request!.id, -1] as const],
+      ),
+    ]),
     settled: settled.map((offset, partition) =>
       firsts[partition]! > next[partition]! ? Math.max(offset, firsts[partition]!) : offset,
     ),

@@ -10,7 +10,7 @@ import { MOST_SYSTEMS } from "../../calls/index.ts";
 import { onPoll, onReply, onRetry, replay } from "./answers.ts";
 import { setCommitTimer } from "./commits.ts";
 import { describeStream } from "./describe.ts";
-import { measureStream, streamMeasures } from "./measures.ts";
+import { measureStream, streamMeasures, undeliveredOf } from "./measures.ts";
 import { askForCommits, leave, openSessions, sendHeartbeats } from "./members.ts";
 import type { StreamOptions } from "./options.ts";
 import { onRequest, onSynced } from "./produce.ts";
@@ -74,6 +74,7 @@ export const stream: Program<StreamState, ClientRequest | ClientReply, StreamOpt
   partitions: ({ partitions }) => partitions,
   consumerGroups: ({ groups }) => Object.keys(groups).length,
   owes: unprocessed,
+  undelivered: undeliveredOf,
   describe: describeStream,
   notes: ["rebalance"],
   moments: ["rebalance"],

@@ -336,7 +336,7 @@ describe("inconclusive until the run is longer", () => {
       "s: { work: 1ms }",
       reads("nodes: 5, think: 100ms, policy: {}"),
       "{ at: 5s, slow: [s, p], add: 50s, for: 1s }",
-      /a message to p\d does not arrive until 56s/,
+      /a message to p\d does not arrive until 55s/,
     ],
     [
       "a batch that is not finished",

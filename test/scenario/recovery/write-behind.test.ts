@@ -29,6 +29,6 @@ it.each([1, 100])("recovers with the round after a failed flush of %i keys", (ke
 
 it("is inconclusive until a flush has met a lasting fault", () => {
   expect(verdict("1h", 100, "{ at: 5s, change: s, to: { work: 100s } }", 20)).toMatch(
-    /^Recovery inconclusive: the write-behind timer of q1 does not fire until 3601s/,
+    /^Recovery inconclusive: the write-behind timer of q1 does not fire until 3600s/,
   );
 });

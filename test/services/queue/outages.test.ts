@@ -80,7 +80,7 @@ run: { until: 20s }`),
     expect(metrics).toMatchObject({ "messages redelivered": 0, "dead letters": 0 });
     expect(summary).toMatchObject({
       status: "degraded",
-      title: "1 message waiting for a consumer at the end",
+      title: "1 message pending at the end",
     });
   });
 
@@ -90,7 +90,7 @@ run: { until: 20s }`),
   ])("does not strand the message if %s", (_, cut, replicas) => {
     const { metrics, summary } = run(cut, replicas);
     expect(metrics["messages redelivered"]).toBe(1);
-    expect(JSON.stringify(summary)).not.toContain("waiting for a consumer");
+    expect(JSON.stringify(summary)).not.toContain("pending");
   });
 });
 
