@@ -14,8 +14,11 @@ export {
   analyzeRecovery,
   blockedByOutage,
   inconclusive,
+  isNormal,
   normalSince,
-  splitEvidence,
+  stoppedTooEarly,
+  truncate,
+  unconfirmedSurges,
 } from "./recovery/analyze.ts";
 export {
   findDrainingBurst,
@@ -28,6 +31,7 @@ export {
 export type {
   ClientGroupEvidence,
   LastingEffects,
+  Outage,
   RecoveryEvidence,
   SystemEvidence,
 } from "./recovery/evidence.ts";

@@ -14,7 +14,14 @@ import {
 import { createClient } from "./client.ts";
 import { name } from "./workload-fields.ts";
 import type { BuiltClient, Surroundings, WorkloadProblem } from "./workload-kind.ts";
-import { MAX_ROUNDED_RATE, type Arrivals, type Choices, type ClientOptions, type Step } from "./workload.ts";
+import {
+  MAX_ROUNDED_RATE,
+  type Arrivals,
+  type Choices,
+  type ClientOptions,
+  type LoadShape,
+  type Step,
+} from "./workload.ts";
 
 const TARGET_WORDS: readonly Target[] = ["leader-hint", "random", "sticky"];
 
@@ -276,17 +283,22 @@ function loadShapeOf({
   think,
   from: fromUs,
   until: untilUs,
-}: ClientFields): Pick<ClientOptions, "load"> {
+  mix,
+}: ClientFields & Partial<Pick<LoadShape, "mix">>): Pick<ClientOptions, "load"> {
   if (!Array.isArray(load)) {
     const isOpenLoop = load !== undefined && load > 0;
-    return isOpenLoop || think !== undefined ? { load: { isClosedLoop: !isOpenLoop, fromUs, untilUs } } : {};
+    return isOpenLoop || think !== undefined
+      ? { load: { isClosedLoop: !isOpenLoop, fromUs, untilUs, mix } }
+      : {};
   }
   const [initial, final] = [load[0]![1], load.at(-1)![1]];
   const first = load.findIndex(([, perUs]) => perUs !== initial);
-  if (first < 0) return { load: { isClosedLoop: false, fromUs, untilUs } };
+  if (first < 0) return { load: { isClosedLoop: false, fromUs, untilUs, mix } };
   const last = load.findLastIndex(([, perUs]) => perUs !== final);
   const change = { fromUs: load[first - 1]![0], toUs: load[last + 1]![0], isLasting: final !== initial };
-  return { load: { isClosedLoop: false, fromUs, untilUs, change } };
+  return {
+    load: { isClosedLoop: false, fromUs, untilUs, mix, change, ...(final === 0 && { endsAtZero: true }) },
+  };
 }
 
 /** With a directory, clients ask the node that it names instead of looking for the leader; of nodes that are alike, any. */

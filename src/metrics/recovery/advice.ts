@@ -9,6 +9,9 @@ export interface Advice {
 export const RUN_LONGER: Advice = { text: "Increase run.until", needsLongerRun: true };
 export const LATER_FAULT = changeScenario("Start the first fault later");
 export const KEEP_SENDING = changeScenario("Keep the clients sending after the fault");
+export const NO_LOAD_LEFT = changeScenario(
+  "Keep the clients sending after the fault: a longer run alone adds no requests",
+);
 export const RUN_WITHOUT_FAULT = changeScenario(
   "Compare with a run without the fault to see whether the fault is the cause",
 );

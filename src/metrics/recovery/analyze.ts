@@ -14,6 +14,7 @@ import {
   changeScenario,
   KEEP_SENDING,
   LATER_FAULT,
+  NO_LOAD_LEFT,
   RUN_LONGER,
   RUN_WITHOUT_FAULT,
   type Advice,
@@ -41,54 +42,11 @@ const MIN_LASTING_SUCCESSES = 20;
 const MIN_HEALTHY_US = 4_000_000;
 /** Samples of the backlogs after the fault that are needed to see a trend in their second half. */
 const MIN_SAMPLES = 2 * BLOCKS;
+/** The number of faults within a time span that are examined one by one. */
+const MAX_LATER_FAULTS = 16;
 
-/** Returns the recovery verdict for a finished run. The cost is linear in the number of time bins and samples. */
+/** Returns the recovery verdict for a subgraph of a finished run. The cost is linear in the number of time bins and samples. */
 export function analyzeRecovery(evidence: RecoveryEvidence): Recovery {
-  const verdicts = splitEvidence(evidence).flatMap((part) => {
-    const recovery = analyzeSubgraph(part);
-    // A subgraph without a fault has nothing to recover from. If it stays degraded, the control run reports that.
-    return isDisturbed(part) || !isDisturbed(evidence) || recovery.kind === "not-recovered" ? [recovery] : [];
-  });
-  const recovered = verdicts.filter((verdict) => verdict.kind === "recovered");
-  if (recovered.length < verdicts.length)
-    return (
-      verdicts.find(({ kind }) => kind === "not-recovered") ??
-      verdicts.find((verdict) => verdict.kind === "inconclusive" && verdict.needsLongerRun) ??
-      verdicts.find(({ kind }) => kind === "inconclusive")!
-    );
-  const normalUs = ({ faultEndUs, recoveryTimeUs }: (typeof recovered)[number]): number =>
-    faultEndUs + recoveryTimeUs;
-  const last = recovered.reduce((latest, other) => (normalUs(other) > normalUs(latest) ? other : latest));
-  const asyncSystems = recovered.flatMap((verdict) => verdict.asyncSystems ?? []);
-  return { ...last, ...(asyncSystems.length > 0 && { asyncSystems }) };
-}
-
-/** Returns the evidence for each subgraph, first for those that have a fault. */
-export function splitEvidence(evidence: RecoveryEvidence): RecoveryEvidence[] {
-  return evidence.subgraphs
-    .map((_, index) => restrict(evidence, index))
-    .sort((a, b) => Number(isDisturbed(b)) - Number(isDisturbed(a)));
-}
-
-function restrict(evidence: RecoveryEvidence, index: number): RecoveryEvidence {
-  const subgraph = evidence.subgraphs[index]!;
-  const { names, effects } = subgraph;
-  return {
-    ...evidence,
-    ...effects,
-    subgraphs: [subgraph],
-    groups: evidence.groups.filter(({ name }) => names.has(name)),
-    systems: evidence.systems.filter(({ name }) => names.has(name)),
-    beforeFollowUps: evidence.beforeFollowUps.map((stage) => restrict(stage, index)),
-    mask: effects.hasLastingFault ? evidence.mask : undefined,
-  };
-}
-
-function isDisturbed({ subgraphs }: RecoveryEvidence): boolean {
-  return subgraphs.some((subgraph) => subgraph.isDisturbed);
-}
-
-function analyzeSubgraph(evidence: RecoveryEvidence): Recovery {
   const recovery = analyzeAfterFault(evidence);
   if (recovery.kind === "not-recovered" && evidence.isWithoutEffect)
     return inconclusive(
@@ -104,13 +62,8 @@ function analyzeSubgraph(evidence: RecoveryEvidence): Recovery {
       changeScenario("End that fault to judge the system"),
     );
   if (recovery.kind !== "recovered") return recovery;
-  const stopped = findEarlyStop(evidence);
-  if (stopped !== undefined)
-    return inconclusive(
-      evidence,
-      `the clients${stopped.name === "" ? "" : ` of "${stopped.name}"`} stopped at ${formatTime(stopped.stoppedUs)}, before a recovery could be confirmed`,
-      KEEP_SENDING,
-    );
+  const stopped = evidence.groups.find((group) => !isSurge(group, evidence) && stopsEarly(group, evidence));
+  if (stopped !== undefined) return stoppedTooEarly(stopped, evidence);
   // The time after the last follow-up decides the verdict. The recovery time is that of the last incident, with its mitigations.
   let incident: { faultEndUs: number; recoveryTimeUs: number } | undefined;
   let degradedFromUs: number | undefined;
@@ -124,22 +77,42 @@ function analyzeSubgraph(evidence: RecoveryEvidence): Recovery {
   return { ...recovery, ...incident };
 }
 
-/**
- * Returns a client group that stopped after the fault, at a time when the run did not show a recovery yet. Removing load ends even
- * a metastable failure. A group that only joined after the first fault is a surge on top of the load that remains, and may stop.
- */
-function findEarlyStop(evidence: RecoveryEvidence): ClientGroupEvidence | undefined {
-  const { groups, faultStartUs, faultEndUs, endUs } = evidence;
+/** Whether a client group stopped after the fault, before the run showed a recovery. Removing load ends even a metastable failure. */
+function stopsEarly({ stoppedUs }: ClientGroupEvidence, evidence: RecoveryEvidence): boolean {
+  return (
+    stoppedUs >= evidence.faultEndUs &&
+    stoppedUs < evidence.endUs &&
+    analyzeSignals(truncate(evidence, stoppedUs)).kind !== "recovered"
+  );
+}
+
+/** Whether a client group started only after the first fault, on top of a load that remains. */
+function isSurge(group: ClientGroupEvidence, { groups, faultStartUs }: RecoveryEvidence): boolean {
   const isEstablished = ({ operations }: ClientGroupEvidence): boolean =>
     Array.from(operations.values()).some(({ byStart }) => byStart.timesUs[0]! < faultStartUs);
-  const hasBaseLoad = groups.some((group) => group.isSending && isEstablished(group));
-  return groups.find(
-    (group) =>
-      group.stoppedUs >= faultEndUs &&
-      group.stoppedUs < endUs &&
-      (isEstablished(group) || !hasBaseLoad) &&
-      analyzeSignals(truncate(evidence, group.stoppedUs)).kind !== "recovered",
+  return !isEstablished(group) && groups.some((other) => other.isSending && isEstablished(other));
+}
+
+/** Returns the surges that stopped before the run showed a recovery. Only a control run can tell whether they or the fault were the cause. */
+export function unconfirmedSurges(evidence: RecoveryEvidence): ClientGroupEvidence[] {
+  return evidence.groups.filter((group) => isSurge(group, evidence) && stopsEarly(group, evidence));
+}
+
+/** Returns the verdict for a client group that stopped before the run showed a recovery. */
+export function stoppedTooEarly(
+  { name, stoppedUs }: ClientGroupEvidence,
+  evidence: RecoveryEvidence,
+): Recovery {
+  return inconclusive(
+    evidence,
+    `the clients${name === "" ? "" : ` of "${name}"`} stopped at ${formatTime(stoppedUs)}, before a recovery could be confirmed`,
+    KEEP_SENDING,
   );
+}
+
+/** Whether all signals are normal at the end, for however short a time. */
+export function isNormal(evidence: RecoveryEvidence): boolean {
+  return !checkSignals(evidence).some(isAbnormal);
 }
 
 /**
@@ -150,13 +123,8 @@ export function normalSince(before: RecoveryEvidence): number | undefined {
   // The later fault can catch the requests that started just before it.
   const evidence = truncate(before, before.endUs - 2 * REQUEST_BIN_US);
   if (evidence.endUs - evidence.faultEndUs < BLOCKS * REQUEST_BIN_US) return undefined;
-  let normalUs = evidence.faultEndUs;
-  for (const part of splitEvidence(evidence).filter(isDisturbed)) {
-    const findings = checkSignals(part);
-    if (findings.some(isAbnormal)) return undefined;
-    normalUs = Math.max(normalUs, lastNormalFrom(findings, part));
-  }
-  return normalUs;
+  const findings = checkSignals(evidence);
+  return findings.some(isAbnormal) ? undefined : lastNormalFrom(findings, evidence);
 }
 
 /**
@@ -166,9 +134,13 @@ export function normalSince(before: RecoveryEvidence): number | undefined {
 function analyzeAfterFault(evidence: RecoveryEvidence): Recovery {
   const recovery = analyzeSignals(evidence);
   if (recovery.kind === "inconclusive") return recovery;
-  const { faultEndUs, lastStartUs, endUs } = evidence;
+  const { faultEndUs, startsUs, endUs } = evidence;
   const lastUs = recovery.kind === "recovered" ? faultEndUs + recovery.recoveryTimeUs : endUs;
-  const firstUs = firstRecoveryTime(evidence, lastUs);
+  // Only a time span with `from` has faults that start during the observation.
+  const laterStartsUs = startsUs.filter((us) => us > faultEndUs && us < lastUs);
+  const incident = findNewIncident(evidence, laterStartsUs);
+  const firstUs = incident?.recoveryTimeUs ?? firstRecoveryTime(evidence, lastUs);
+  const startUs = incident?.startUs ?? laterStartsUs.at(-1);
   if (firstUs === undefined || (recovery.kind === "not-recovered" && !isIntermittent(evidence)))
     return recovery;
   const relapse =
@@ -178,12 +150,25 @@ function analyzeAfterFault(evidence: RecoveryEvidence): Recovery {
   return inconclusive(
     evidence,
     `the system was back to normal after ${formatTime(firstUs)}, but later degraded again ${relapse}`,
-    lastStartUs > faultEndUs
+    startUs !== undefined
       ? changeScenario(
-          `A fault starts at ${formatTime(lastStartUs)}, within this time span. Use "from" and "to" to select one incident`,
+          `A fault starts at ${formatTime(startUs)}, within this time span. Use "from" and "to" to select one incident`,
         )
       : RUN_WITHOUT_FAULT,
   );
+}
+
+/** Returns the first of the faults that finds the system normal, with the recovery time up to then. */
+function findNewIncident(
+  evidence: RecoveryEvidence,
+  startsUs: readonly number[],
+): { startUs: number; recoveryTimeUs: number } | undefined {
+  for (const startUs of startsUs.slice(0, MAX_LATER_FAULTS)) {
+    const normalUs = normalSince(truncate(evidence, startUs));
+    if (normalUs !== undefined && normalUs < startUs)
+      return { startUs, recoveryTimeUs: normalUs - evidence.faultEndUs };
+  }
+  return undefined;
 }
 
 /** Returns the recovery time according to the shortest part of the run before `toUs` that ends in a healthy period, if any. */
@@ -218,7 +203,7 @@ function isIntermittent(evidence: RecoveryEvidence): boolean {
 }
 
 /** Returns the evidence up to `endUs`. Requests that started by then keep their later outcomes. */
-function truncate(evidence: RecoveryEvidence, endUs: number): RecoveryEvidence {
+export function truncate(evidence: RecoveryEvidence, endUs: number): RecoveryEvidence {
   const { groups, sampleTimesUs, systems, pendingEvents } = evidence;
   const rows = countLeading(sampleTimesUs.length, (row) => sampleTimesUs[row]! <= endUs);
   return {
@@ -298,7 +283,7 @@ function analyzeSignals(evidence: RecoveryEvidence): Recovery {
 
 /** Returns the client groups and systems that are degraded and that require a system that is down. */
 export function blockedByOutage(evidence: RecoveryEvidence): string[] {
-  return withOutages(splitEvidence(evidence).flatMap(checkSignals), evidence)
+  return withOutages(checkSignals(evidence), evidence)
     .filter(({ outage }) => outage.isRequired)
     .map(({ finding }) => finding.owner!);
 }
@@ -446,9 +431,10 @@ function undecided(evidence: RecoveryEvidence, { state }: Finding, reason: strin
 
 /** Returns an inconclusive verdict. `reason` is a clause without a final period. */
 export function inconclusive(
-  { faultEndUs }: Pick<Recovery, "faultEndUs">,
+  { faultEndUs, hasLoadLeft }: RecoveryEvidence,
   reason: string,
-  { text, needsLongerRun }: Advice = RUN_LONGER,
+  advice: Advice = RUN_LONGER,
 ): Extract<Recovery, { kind: "inconclusive" }> {
+  const { text, needsLongerRun } = advice === RUN_LONGER && !hasLoadLeft ? NO_LOAD_LEFT : advice;
   return { kind: "inconclusive", faultEndUs, reason: `${reason}. ${text}`, needsLongerRun };
 }

@@ -1,8 +1,15 @@
 import type { RequestSeries } from "../request-log.ts";
 import type { Advice } from "./advice.ts";
 
-/** What the recovery analysis knows about a finished run. Plain data; times are virtual, in µs. */
+/**
+ * What the recovery analysis knows about one subgraph of a finished run: client groups and systems that are connected by calls. Each
+ * is analyzed separately, so that one cannot hide the state of another. Plain data; times are virtual, in µs.
+ */
 export interface RecoveryEvidence extends LastingEffects {
+  /** The client groups and systems of the subgraph. */
+  readonly names: ReadonlySet<string>;
+  /** Whether a fault, a reconfiguration or a load change applies to it. If none does, the times are those of the other subgraphs' faults. */
+  readonly isDisturbed: boolean;
   /** The baseline is the time from here, the end of any warm-up of the load, to `faultStartUs`. */
   readonly baselineStartUs: number;
   /** Start of the first fault after the baseline. */
@@ -14,17 +21,17 @@ export interface RecoveryEvidence extends LastingEffects {
    * each of them, in time order.
    */
   readonly beforeFollowUps: readonly RecoveryEvidence[];
-  /** The number of faults, reconfigurations and load changes. */
+  /** The number of faults, reconfigurations and load changes in all subgraphs. */
   readonly faults: number;
-  /** When the last of them began, not counting the `rate` curves of clients. */
-  readonly lastStartUs: number;
+  /** When those of this subgraph began, in time order, not counting the `rate` curves of clients. */
+  readonly startsUs: readonly number[];
   /** Whether none of them has had an effect. Otherwise, those without an effect are left out. */
   readonly isWithoutEffect: boolean;
   /** Whether a fault that has had no effect so far is still in force at the end. */
   readonly hasUnusedFault: boolean;
   readonly endUs: number;
-  /** The connected components of the call graph. Each is analyzed separately, so that one cannot hide the state of another. */
-  readonly subgraphs: readonly Subgraph[];
+  /** Whether a longer run would have new requests. */
+  readonly hasLoadLeft: boolean;
   readonly groups: readonly ClientGroupEvidence[];
   readonly sampleTimesUs: readonly number[];
   readonly systems: readonly SystemEvidence[];
@@ -49,14 +56,6 @@ export interface LastingEffects {
   readonly isLoadChanged: boolean;
   /** When the first lasting fault or reconfiguration began; Infinity if there is none. */
   readonly lastingFromUs: number;
-}
-
-/** Client groups and systems that are connected by calls. */
-export interface Subgraph {
-  readonly names: ReadonlySet<string>;
-  /** Whether a fault, a reconfiguration or a load change applies to one of its nodes. */
-  readonly isDisturbed: boolean;
-  readonly effects: LastingEffects;
 }
 
 /** A system whose replicas are all down or paused at the end, with no fault scheduled to change that. */

@@ -1,13 +1,15 @@
 /** Compares a run with a control run: the same scenario and seed without the faults. */
-import { mean, valuesOf } from "../../base/index.ts";
+import { formatPercent, mean, valuesOf } from "../../base/index.ts";
 import { Cluster } from "../../cluster/index.ts";
 import {
   analyzeRecovery,
   findGrowingBacklog,
   findHarm,
+  isNormal,
   RunMetrics,
-  splitEvidence,
   sumBins,
+  truncate,
+  type ClientGroupEvidence,
   type RecoveryEvidence,
 } from "../../metrics/index.ts";
 import { runExtra, type ExtraRunOptions, type Stop } from "./extra-run.ts";
@@ -24,52 +26,62 @@ const MAX_FACTOR = 1.5;
 /** Differences in the fraction of failed requests up to this one are noise. */
 const FAILURE_NOISE = 0.01;
 
-interface Comparison {
+/** Requests fail about as often in two runs if the fractions differ by at most this. */
+const MAX_FAILURE_DIFFERENCE = 0.1;
+/** Clients that fail more often than this without the faults are not healthy there. */
+const MAX_HEALTHY_FAILURES = 0.1;
+
+/** A finished run, with the additional runs that its subgraphs share. */
+export interface CheckedRun {
+  readonly cluster: Cluster;
+  readonly options: ExtraRunOptions | undefined;
+  readonly copies: Map<string, Cluster>;
+}
+
+export interface Comparison {
   /** Whether the system is as degraded without its faults, for example by pauses that the baseline was too short to contain. */
   readonly isAsDegraded: boolean;
-  /** A lasting symptom of the control run in a subgraph that has not recovered, as a clause. */
+  /** A lasting symptom of the control run, as a clause. If it is as degraded: its failure rate, if that is high. */
   readonly symptom?: string | undefined;
 }
 
-/** Compares a run that has not recovered with its control run. Returns a `Stop` if the control run does not finish. */
-export function compareWithControl(
-  cluster: Cluster,
-  evidence: RecoveryEvidence,
-  options?: ExtraRunOptions,
-): Comparison | Stop {
-  const { faultStartUs, endUs } = evidence;
-  const spec = withoutFaults(cluster, faultStartUs);
-  if (spec === undefined) return { isAsDegraded: false };
-  const run = createControl(spec, cluster);
-  const stop = runExtra("control run", run, options, endUs);
-  if (stop !== undefined) return stop;
-  const control: RecoveryEvidence = {
-    ...evidence,
-    groups: clientGroups(run, endUs),
-    systems: sampledSystems(run),
-    pendingEvents: valuesOf(run.samples.taken).map(({ pendingEvents }) => pendingEvents),
-    beforeFollowUps: [],
-    mask: undefined,
-    outages: new Map(),
-  };
-  const controls = splitEvidence(control);
-  const comparisons = splitEvidence(evidence).flatMap((part, index) =>
-    analyzeRecovery(part).kind === "not-recovered" ? [compareSubgraph(part, controls[index]!)] : [],
-  );
-  return {
-    isAsDegraded: comparisons.every(({ isAsDegraded }) => isAsDegraded),
-    symptom: comparisons.find(({ symptom }) => symptom !== undefined)?.symptom,
-  };
-}
-
-function compareSubgraph(evidence: RecoveryEvidence, control: RecoveryEvidence): Comparison {
+/** Compares a subgraph that has not recovered with its control run. Returns a `Stop` if the control run does not finish. */
+export function compareWithControl(run: CheckedRun, evidence: RecoveryEvidence): Comparison | Stop {
+  const control = controlEvidence(run, evidence);
+  if (control === undefined) return { isAsDegraded: false };
+  if ("advice" in control) return control;
   const recovery = analyzeRecovery(control);
   if (recovery.kind === "recovered") return { isAsDegraded: false };
-  const without = symptomsOf(control);
+  const [found, without] = [symptomsOf(evidence), symptomsOf(control)];
+  // Requests that are only in flight are no sign of failure, unless the control run has a lasting symptom.
+  const failing = Array.from(without).filter(
+    ([, { signal, value }]) =>
+      signal === (recovery.kind === "not-recovered" ? "failures" : "errors") && value > MAX_HEALTHY_FAILURES,
+  );
+  const failures = (symptoms: Symptoms, owner: string): number =>
+    symptoms.get(`failures ${owner}`)?.value ?? 0;
+  // If requests fail about as often either way, it does not matter how slow the others are, or how long the queue behind them is.
+  const owners = new Set(
+    failing
+      .map(([, { owner }]) => owner)
+      .filter((owner) => failures(found, owner) <= failures(without, owner) + MAX_FAILURE_DIFFERENCE),
+  );
+  const isSecondary = ({ signal, owner }: Symptom): boolean =>
+    signal === "errors" || (signal === "queue" ? owners.size > 0 : signal === "latency" && owners.has(owner));
+  if (
+    Array.from(found).every(([key, symptom]) => isSecondary(symptom) || !isWorse(symptom, without.get(key)))
+  ) {
+    const owner = failing[0]?.[1].owner;
+    const rate = (symptoms: Symptoms): string => formatPercent(failures(symptoms, owner!), 1);
+    return {
+      isAsDegraded: true,
+      symptom:
+        owner &&
+        `${rate(without)} of the recent ${owner} did not succeed without it, and ${rate(found)} with it`,
+    };
+  }
   return {
-    isAsDegraded: Array.from(symptomsOf(evidence)).every(
-      ([name, { value, noise }]) => value <= MAX_FACTOR * (without.get(name)?.value ?? 0) + noise,
-    ),
+    isAsDegraded: false,
     symptom:
       recovery.kind === "not-recovered"
         ? recovery.reason
@@ -78,49 +90,117 @@ function compareSubgraph(evidence: RecoveryEvidence, control: RecoveryEvidence):
 }
 
 /**
+ * Whether a surge overloads the system without the faults, too, and fails about as many requests by the time it stops. Returns a
+ * `Stop` if the control run does not finish.
+ */
+export function isOverloadedBy(
+  { stoppedUs }: ClientGroupEvidence,
+  run: CheckedRun,
+  evidence: RecoveryEvidence,
+): boolean | Stop {
+  const control = controlEvidence(run, evidence);
+  if (control === undefined) return false;
+  if ("advice" in control) return control;
+  const [found, without] = [evidence, control].map((one) => symptomsOf(truncate(one, stoppedUs)));
+  return (
+    !isNormal({ ...truncate(control, stoppedUs), faultEndUs: control.faultStartUs }) &&
+    Array.from(found!).every(
+      ([key, symptom]) => symptom.signal !== "failures" || !isWorse(symptom, without!.get(key)),
+    )
+  );
+}
+
+/** Returns the evidence with the signals of the control run; undefined if there is no control run. */
+function controlEvidence(run: CheckedRun, evidence: RecoveryEvidence): RecoveryEvidence | Stop | undefined {
+  const { names, faultStartUs, endUs } = evidence;
+  const spec = withoutFaults(run.cluster, evidence);
+  if (spec === undefined) return undefined;
+  const control = controlOf(run, `without faults from ${faultStartUs} to ${endUs}`, spec);
+  return (
+    runExtra("control run", control, run.options, endUs) ?? {
+      ...evidence,
+      groups: clientGroups(control, endUs).filter(({ name }) => names.has(name)),
+      systems: sampledSystems(control).filter(({ name }) => names.has(name)),
+      pendingEvents: valuesOf(control.samples.taken).map(({ pendingEvents }) => pendingEvents),
+      beforeFollowUps: [],
+      startsUs: [],
+      mask: undefined,
+      outages: new Map(),
+    }
+  );
+}
+
+/**
  * Describes how the clients fare worse than in a control run under the same load; undefined if they do not. A baseline can hide
  * this if it has few requests, or if a cold start or a pause has inflated it. Returns a `Stop` if the control run does not finish.
  */
 export function harmComparedWithControl(
-  cluster: Cluster,
+  run: CheckedRun,
   evidence: RecoveryEvidence,
-  options?: ExtraRunOptions,
 ): string | Stop | undefined {
-  const run = createControl(withOnlyLoadChanges(cluster), cluster);
+  const { endUs } = evidence;
+  const control = controlOf(run, `only load changes to ${endUs}`, withOnlyLoadChanges(run.cluster));
   return (
-    runExtra("control run", run, options, evidence.endUs) ??
-    findHarm(evidence, clientGroups(run, evidence.endUs))
+    runExtra("control run", control, run.options, endUs) ?? findHarm(evidence, clientGroups(control, endUs))
   );
 }
 
-/** Creates a run of a spec with the seed of another run. */
-function createControl(spec: Cluster["spec"], { kernel }: Cluster): Cluster {
-  const recording = { notes: new Set<string>(), observer: new RunMetrics(0, [], groupNames(spec.nodes)) };
-  return Cluster.create(spec, kernel.seed, "off", { recording });
+/** Returns the run of a spec with the seed of another run, and creates it on first use. */
+function controlOf({ cluster, copies }: CheckedRun, key: string, spec: Cluster["spec"]): Cluster {
+  if (!copies.has(key)) {
+    const recording = { notes: new Set<string>(), observer: new RunMetrics(0, [], groupNames(spec.nodes)) };
+    copies.set(key, Cluster.create(spec, cluster.kernel.seed, "off", { recording }));
+  }
+  return copies.get(key)!;
 }
 
-/** Returns the signals in the second half of the observation by name. A higher value is worse. */
-function symptomsOf(evidence: RecoveryEvidence): Map<string, { value: number; noise: number }> {
+/** A signal in the second half of the observation. A higher value is worse. */
+interface Symptom {
+  /** `failures` includes the requests in flight, and `errors` does not. A `queue` is one whose delay the clients see. */
+  readonly signal: "failures" | "errors" | "latency" | "queue" | "other";
+  /** The requests or the system that it describes. */
+  readonly owner: string;
+  readonly value: number;
+  readonly noise: number;
+}
+
+type Symptoms = ReadonlyMap<string, Symptom>;
+
+function isWorse({ value, noise }: Symptom, control: Symptom | undefined): boolean {
+  return value > MAX_FACTOR * (control?.value ?? 0) + noise;
+}
+
+function symptomsOf(evidence: RecoveryEvidence): Symptoms {
   const { groups, systems, sampleTimesUs, faultEndUs, endUs } = evidence;
   const fromUs = (faultEndUs + endUs) / 2;
-  const symptoms = new Map<string, { value: number; noise: number }>();
+  const symptoms = new Map<string, Symptom>();
+  const adder =
+    (owner: string) =>
+    (name: string, signal: Symptom["signal"], value: number, noise = 0): unknown =>
+      symptoms.set(`${name} ${owner}`, { signal, owner, value, noise });
   for (const { name, operations, closedLoopClients } of groups)
     for (const [operation, { byStart }] of operations) {
-      const add = (signal: string, value: number, noise = 0): unknown =>
-        symptoms.set(`${signal} ${name} ${operation}`, { value, noise });
-      const { requests, succeeded, latencyUs } = sumBins(byStart, fromUs, Infinity);
-      add("failures", (requests - succeeded) / Math.max(1, requests), FAILURE_NOISE);
-      add("time per success", (endUs - fromUs) / (succeeded + 1));
-      add("latency", latencyUs / Math.max(1, succeeded));
+      const add = adder(`${operation} requests${name === "" ? "" : ` of "${name}"`}`);
+      const { requests, succeeded, failed, latencyUs } = sumBins(byStart, fromUs, Infinity);
+      add("failures", "failures", (requests - succeeded) / Math.max(1, requests), FAILURE_NOISE);
+      add("errors", "errors", failed / Math.max(1, requests));
+      add(
+        "time per success",
+        closedLoopClients > 0 ? "other" : "latency",
+        (endUs - fromUs) / (succeeded + 1),
+      );
+      add("latency", "latency", latencyUs / Math.max(1, succeeded));
       const early = sumBins(byStart, 0, fromUs);
-      if (closedLoopClients > 0) add("blocked", early.requests - early.succeeded - early.failed);
+      if (closedLoopClients > 0) add("blocked", "other", early.requests - early.succeeded - early.failed);
     }
   const row = sampleTimesUs.findIndex((us) => us >= fromUs);
-  for (const { name, backlog, lag, inFlight, dropped } of systems) {
-    symptoms.set(`backlog ${name}`, { value: mean(backlog.slice(row)), noise: 1 });
-    symptoms.set(`lag ${name}`, { value: mean(lag.slice(row)), noise: 0 });
-    symptoms.set(`in flight ${name}`, { value: mean(inFlight.slice(row)), noise: 1 });
-    symptoms.set(`dropped ${name}`, { value: dropped.at(-1)! - dropped.at(row)!, noise: 1 });
+  for (const { name, isAsync, defersWrites, backlog, lag, inFlight, dropped } of systems) {
+    const add = adder(name);
+    const signal = isAsync || defersWrites ? "other" : "queue";
+    add("backlog", signal, mean(backlog.slice(row)), 1);
+    add("lag", signal, mean(lag.slice(row)));
+    add("in flight", signal, mean(inFlight.slice(row)), 1);
+    add("dropped", signal, dropped.at(-1)! - dropped.at(row)!, 1);
   }
   return symptoms;
 }

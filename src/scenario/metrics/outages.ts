@@ -1,6 +1,6 @@
 /** Determines which client groups and systems are connected by calls, and which depend on a system that is down. */
 import type { Node, SystemCall } from "../../cluster/index.ts";
-import type { ClientGroupEvidence, RecoveryEvidence } from "../../metrics/index.ts";
+import type { ClientGroupEvidence, Outage, RecoveryEvidence } from "../../metrics/index.ts";
 import type { ClientOptions } from "../../workloads/index.ts";
 import { callsOf } from "../stores.ts";
 
@@ -9,11 +9,13 @@ export const UNGROUPED_CLIENTS = "workload";
 
 type Call = Pick<SystemCall, "system" | "only" | "share">;
 
-/** Returns `RecoveryEvidence.outages` for the current status of the nodes. The cost is linear in the size of the call graph. */
+/** Returns `RecoveryEvidence.outages` of a subgraph for the current status of its nodes. */
 export function findOutages(
-  nodes: readonly Node[],
+  allNodes: readonly Node[],
+  names: ReadonlySet<string>,
   groups: readonly ClientGroupEvidence[],
 ): RecoveryEvidence["outages"] {
+  const nodes = nodesIn(allNodes, names);
   const replicas = nodes.filter(({ isReplica }) => isReplica);
   const running = new Set(replicas.filter(({ status }) => status === "up").map(nameOf));
   const down = replicas.map(nameOf).filter((system) => !running.has(system));
@@ -22,36 +24,60 @@ export function findOutages(
   const caches = new Set(replicas.filter(({ program }) => program.storedData !== undefined).map(nameOf));
   const incoming = new Map<string, { caller: string; call: Call }[]>();
   for (const node of nodes) {
-    for (const call of outgoingCalls(node, nodes)) {
+    for (const call of outgoingCalls(node, allNodes)) {
       if (!incoming.has(call.system)) incoming.set(call.system, []);
       incoming.get(call.system)!.push({ caller: nameOf(node), call });
     }
   }
   // A breadth-first search toward the clients, which returns the nearest down system of each caller.
-  const search = (passesCaches: boolean, follows?: (call: Call) => boolean): Map<string, string> => {
+  const search = (passesCaches: boolean, follows: (call: Call) => boolean): Map<string, string> => {
     const nearest = new Map(down.map((system) => [system, system]));
     for (const [callee, system] of nearest) {
       if (!passesCaches && callee !== system && caches.has(callee)) continue;
       for (const { caller, call } of incoming.get(callee) ?? [])
-        if (!nearest.has(caller) && follows?.(call) !== false) nearest.set(caller, system);
+        if (!nearest.has(caller) && follows(call)) nearest.set(caller, system);
     }
     return nearest;
   };
-  // No `share` below 1 is certain to fail requests, because a retry can avoid the call.
-  const requiredBy = (kind: Call["only"]): Map<string, string> =>
-    search(false, ({ only = kind, share = 1 }) => only === kind && share === 1);
-  const [uncached, reads, writes] = [search(false), requiredBy("reads"), requiredBy("writes")];
-  const operations = new Map(groups.map((group) => [group.name, Array.from(group.operations.keys())]));
-  const anyOperations = Array.from(new Set(Array.from(operations.values()).flat()));
-  return new Map(
-    Array.from(search(true), ([name, reachable]) => {
-      const required = (operations.get(name) ?? anyOperations)
-        .map((operation) => (operation === "read" ? reads : writes).get(name))
+  const searchFor = (kind: Call["only"]) => {
+    const applies = ({ only = kind }: Call): boolean => only === kind;
+    return {
+      reachable: search(true, applies),
+      uncached: search(false, applies),
+      // No `share` below 1 is certain to fail requests, because a retry can avoid the call.
+      required: search(false, (call) => applies(call) && (call.share ?? 1) === 1),
+    };
+  };
+  const [reads, writes] = [searchFor("reads"), searchFor("writes")];
+  const sent = new Map(groups.map((group) => [group.name, Array.from(group.operations.keys())]));
+  const possible = new Map(Array.from(sent, ([name, operations]) => [name, new Set(operations)]));
+  for (const node of nodes.filter(({ isReplica }) => !isReplica))
+    possible.set(nameOf(node), new Set([...(possible.get(nameOf(node)) ?? []), ...possibleOperations(node)]));
+  const outages = new Map<string, Outage>();
+  for (const name of new Set([...reads.reachable.keys(), ...writes.reachable.keys()])) {
+    const nearest = (level: keyof typeof reads, byGroup: ReadonlyMap<string, Iterable<string>>) =>
+      (byGroup.has(name) ? [byGroup.get(name)!] : Array.from(byGroup.values()))
+        .flatMap((operations) => Array.from(operations))
+        .map((operation) => (operation === "read" ? reads : writes)[level].get(name))
         .find((system) => system !== undefined);
-      const system = required ?? uncached.get(name) ?? reachable;
-      return [name, { system, isBehindCache: !uncached.has(name), isRequired: required !== undefined }];
-    }),
-  );
+    const [required, uncached] = [nearest("required", sent), nearest("uncached", possible)];
+    const system = required ?? uncached ?? nearest("reachable", possible);
+    if (system !== undefined)
+      outages.set(name, {
+        system,
+        isBehindCache: uncached === undefined,
+        isRequired: required !== undefined,
+      });
+  }
+  return outages;
+}
+
+/** Returns the operations that a client can send, however rarely. An update reads first. */
+function possibleOperations({ spec }: Node): string[] {
+  const mix = (spec.options as ClientOptions | undefined)?.load?.mix ?? { read: 1, write: 1 };
+  return Object.keys(mix)
+    .filter((operation) => mix[operation]! > 0)
+    .flatMap((operation) => (operation === "update" ? ["read", operation] : operation));
 }
 
 /** Returns the names of the client groups and systems in each connected component of the call graph. */
@@ -81,6 +107,16 @@ export function findSubgraphs(nodes: readonly Node[]): Set<string>[] {
     )
     .map(nameOf);
   return subgraphs.every((names) => loaded.some((name) => names.has(name))) ? subgraphs : [everything];
+}
+
+/** Returns the nodes of the named client groups and systems; all nodes if there are no names. */
+export function nodesIn(nodes: readonly Node[], names: ReadonlySet<string> | undefined): Node[] {
+  return nodes.filter((node) => isIn(node, names));
+}
+
+/** Whether a node belongs to one of the named client groups and systems, or there are no names. */
+export function isIn(node: Node, names: ReadonlySet<string> | undefined): boolean {
+  return names?.has(nameOf(node)) !== false;
 }
 
 function outgoingCalls(node: Node, nodes: readonly Node[]): readonly Call[] {

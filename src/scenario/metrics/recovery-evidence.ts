@@ -31,7 +31,7 @@ import {
   type SystemEvidence,
 } from "../../metrics/index.ts";
 import type { ClientOptions, ClientState } from "../../workloads/index.ts";
-import { findOutages, findSubgraphs, UNGROUPED_CLIENTS } from "./outages.ts";
+import { findOutages, isIn, nodesIn, UNGROUPED_CLIENTS } from "./outages.ts";
 
 /** Entries of `faults` that steer a run without disturbing the system. */
 const HARMLESS: ReadonlySet<Fault["do"]> = new Set(["reseed", "operation", "deliver", "fire", "sync"]);
@@ -41,15 +41,16 @@ const MIN_BASELINE_US = 2_000_000;
 const MAX_FOLLOW_UPS = 16;
 
 /**
- * Returns the evidence for the time span from `fromUs` to `toUs`, or undefined if the run has no fault or no client with a rate or a
+ * Returns the evidence of a subgraph for the time span from `fromUs` to `toUs`, or undefined if the run has no fault or no client with a rate or a
  * think time. If given, `fromUs` replaces the end of the last fault.
  */
 export function recoveryEvidence(
   cluster: Cluster,
+  names: ReadonlySet<string>,
   fromUs: number | undefined,
   toUs: number,
 ): RecoveryEvidence | undefined {
-  const collected = collectEvidence(cluster, fromUs, toUs);
+  const collected = collectEvidence(cluster, names, fromUs, toUs);
   if (collected === undefined) return undefined;
   const { evidence, disturbances } = collected;
   const baseline = laterBaseline(cluster, evidence, disturbances);
@@ -63,7 +64,7 @@ export function recoveryEvidence(
     .sort((a, b) => a - b)
     .filter((_, index, { length }) => index === 0 || index >= length - MAX_FOLLOW_UPS);
   const beforeFollowUps = followUpsUs
-    .flatMap((us) => collectEvidence(cluster, undefined, us - 1)?.evidence ?? [])
+    .flatMap((us) => collectEvidence(cluster, names, undefined, us - 1)?.evidence ?? [])
     .map((one) =>
       baseline !== undefined && one.endUs >= baseline.faultStartUs ? { ...one, ...baseline } : one,
     );
@@ -73,7 +74,7 @@ export function recoveryEvidence(
 /** Returns the longest time between two disturbances as the baseline, if it is healthy and longer than the time before the first. */
 function laterBaseline(
   cluster: Cluster,
-  { baselineStartUs, faultStartUs, faultEndUs, subgraphs }: RecoveryEvidence,
+  { baselineStartUs, faultStartUs, faultEndUs, names }: RecoveryEvidence,
   disturbances: readonly Disturbance[],
 ): Pick<RecoveryEvidence, "baselineStartUs" | "faultStartUs"> | undefined {
   const minUs = Math.max(MIN_BASELINE_US, faultStartUs - baselineStartUs);
@@ -84,24 +85,18 @@ function laterBaseline(
     if (isLasting) break;
     quietUs = Math.max(quietUs, toUs);
   }
-  const before = endUs === 0 ? undefined : collectEvidence(cluster, undefined, endUs - 1)?.evidence;
+  const before = endUs === 0 ? undefined : collectEvidence(cluster, names, undefined, endUs - 1)?.evidence;
   const normalUs = before && normalSince(before);
   if (normalUs === undefined || endUs - normalUs <= minUs) return undefined;
   return {
-    baselineStartUs: Math.max(normalUs, settledLoadUs(cluster, subgraphs, endUs)),
+    baselineStartUs: Math.max(normalUs, settledLoadUs(cluster, names, endUs)),
     faultStartUs: endUs,
   };
 }
 
-/** Returns when the last client group of a disturbed subgraph started or stopped well before a fault, which changes the load, too. */
-function settledLoadUs(
-  { nodes }: Cluster,
-  subgraphs: RecoveryEvidence["subgraphs"],
-  faultStartUs: number,
-): number {
-  const disturbed = new Set(subgraphs.flatMap(({ names, isDisturbed }) => (isDisturbed ? [...names] : [])));
-  return nodes
-    .filter(({ spec }) => disturbed.has(spec.group ?? ""))
+/** Returns when the last client group of a subgraph started or stopped well before a fault, which changes the load, too. */
+function settledLoadUs({ nodes }: Cluster, names: ReadonlySet<string>, faultStartUs: number): number {
+  return nodesIn(nodes, names)
     .flatMap((node) => loadOf(node) ?? [])
     .flatMap((load) => [load.fromUs, load.untilUs ?? 0])
     .reduce((last, us) => (us + MIN_BASELINE_US <= faultStartUs ? Math.max(last, us) : last), 0);
@@ -110,11 +105,12 @@ function settledLoadUs(
 /** Returns the evidence with the time before the first fault as the baseline, and the disturbances that it covers. */
 function collectEvidence(
   cluster: Cluster,
+  names: ReadonlySet<string>,
   fromUs: number | undefined,
   toUs: number,
 ): { evidence: RecoveryEvidence; disturbances: Disturbance[] } | undefined {
   if (cluster.nodes.every((node) => loadOf(node) === undefined)) return undefined;
-  const groups = clientGroups(cluster, toUs);
+  const groups = clientGroups(cluster, toUs).filter(({ name }) => names.has(name));
   const changes = cluster.nodes.flatMap((node) => {
     const change = loadOf(node)?.change;
     return change !== undefined && change.fromUs < toUs ? [{ ...change, nodes: [node.id] }] : [];
@@ -127,62 +123,65 @@ function collectEvidence(
   // Faults without an effect do not move the baseline or the observation of the others.
   const effective = noted.filter((one) => one.hadEffect);
   const all = effective.length > 0 ? effective : noted;
-  // A load that settles well before the first fault is a warm-up, and the baseline follows it.
-  const firstUs = earliest(all.filter(({ kind, isLasting }) => kind !== "load" || !isLasting));
-  // A reconfiguration can be the response to a surge, so only a load that changes from the start is a warm-up for it.
-  const isFirstReconfiguration = all.some(({ kind, fromUs: us }) => kind === "change" && us === firstUs);
-  const isWarmUp = (one: Disturbance): boolean =>
-    firstUs < Infinity &&
-    one.toUs + MIN_BASELINE_US <= firstUs &&
-    (one.fromUs === 0 || !isFirstReconfiguration);
-  const disturbances = all.filter((one) => !isWarmUp(one));
-  if (disturbances.length === 0 && fromUs === undefined) return undefined;
-  const faultEndUs = fromUs ?? latest(disturbances);
+  const applies = ({ nodes }: Disturbance): boolean =>
+    nodes.length === 0 || nodes.some((id) => isIn(cluster.nodes[id]!, names));
+  const disturbances = withoutWarmUps(all.filter(applies));
+  const everywhere = new Set([...withoutWarmUps(all), ...disturbances]);
+  if (everywhere.size === 0 && fromUs === undefined) return undefined;
+  const timed = disturbances.length > 0 || fromUs !== undefined ? disturbances : Array.from(everywhere);
+  const faultEndUs = fromUs ?? latest(timed);
+  const faultStartUs = Math.min(earliest(timed), faultEndUs);
   const effects = lastingEffects(disturbances);
-  const subgraphs = findSubgraphs(cluster.nodes).map((names) => {
-    const applies = ({ nodes }: Disturbance): boolean =>
-      nodes.length === 0 || nodes.some((id) => names.has(cluster.nodes[id]!.spec.group ?? ""));
-    return {
-      names,
-      // A time span asks about the whole scenario, whatever its faults.
-      isDisturbed: fromUs !== undefined || noted.some((one) => !isWarmUp(one) && applies(one)),
-      effects: lastingEffects(disturbances.filter(applies)),
-    };
-  });
   const counted = new Set(disturbances);
+  const warmUps = all.filter((one) => applies(one) && !counted.has(one));
   const samples = valuesOf(cluster.samples.taken).filter(({ timeUs }) => timeUs <= toUs);
-  const [next] = toUs === cluster.spec.untilUs ? scheduledFaults(cluster) : [];
-  const faultStartUs = Math.min(earliest(disturbances), faultEndUs);
-  const outages: RecoveryEvidence["outages"] =
-    next === undefined ? findOutages(cluster.nodes, groups) : new Map();
+  const elsewhere = new Set(faults.filter((one) => !applies(one)).map(({ id }) => id));
+  const next =
+    toUs === cluster.spec.untilUs ? scheduledFaults(cluster).find(({ id }) => !elsewhere.has(id)) : undefined;
   const evidence: RecoveryEvidence = {
-    baselineStartUs: Math.max(settledLoadUs(cluster, subgraphs, faultStartUs), latest(all.filter(isWarmUp))),
+    names,
+    // A time span asks about the whole scenario, whatever its faults.
+    isDisturbed: fromUs !== undefined || noted.some(applies),
+    baselineStartUs: Math.max(settledLoadUs(cluster, names, faultStartUs), latest(warmUps)),
     faultStartUs,
     faultEndUs,
     beforeFollowUps: [],
-    faults: disturbances.length,
-    lastStartUs: faults.reduce((us, one) => (counted.has(one) ? Math.max(us, one.fromUs) : us), 0),
+    faults: everywhere.size,
+    startsUs: faults.filter((one) => counted.has(one)).map((one) => one.fromUs),
     isWithoutEffect: noted.length > 0 && effective.length === 0,
-    hasUnusedFault: noted.some((one) => !one.hadEffect && (one.isLasting || one.toUs > toUs)),
+    hasUnusedFault: noted.some((one) => !one.hadEffect && (one.isLasting || one.toUs > toUs) && applies(one)),
     endUs: toUs,
+    hasLoadLeft: nodesIn(cluster.nodes, names).some(
+      (node) => isSending(node, toUs) && !hasRateEnded(node, toUs, cluster),
+    ),
     ...effects,
-    subgraphs,
     groups,
     sampleTimesUs: samples.map(({ timeUs }) => timeUs),
     systems: systems(
       cluster,
       samples.map(({ values }) => values),
       next === undefined ? abandonedReplicas(cluster) : undefined,
+      names,
     ),
     pendingEvents: samples.map(({ pendingEvents }) => pendingEvents),
     pendingAction:
       next === undefined
-        ? (pendingReaction(cluster, faultEndUs) ?? endingLoad(cluster, groups, faultEndUs))
+        ? (pendingReaction(cluster, faultEndUs, names) ?? endingLoad(cluster, names, groups, faultEndUs))
         : `"${next.text}" is scheduled for ${formatDuration(next.timeUs)}`,
-    mask: effects.hasLastingFault ? maskOf(cluster, groups, faultEndUs) : undefined,
-    outages,
+    mask: effects.hasLastingFault ? maskOf(cluster, names, groups, faultEndUs) : undefined,
+    outages: next === undefined ? findOutages(cluster.nodes, names, groups) : new Map(),
   };
   return { evidence, disturbances };
+}
+
+/** A load that settles well before the first fault is a warm-up, and the baseline follows it. */
+function withoutWarmUps(all: readonly Disturbance[]): Disturbance[] {
+  const firstUs = earliest(all.filter(({ kind, isLasting }) => kind !== "load" || !isLasting));
+  // A reconfiguration can be the response to a surge, so only a load that changes from the start is a warm-up for it.
+  const isFirstReconfiguration = all.some(({ kind, fromUs }) => kind === "change" && fromUs === firstUs);
+  const isWarmUp = ({ fromUs, toUs }: Disturbance): boolean =>
+    firstUs < Infinity && toUs + MIN_BASELINE_US <= firstUs && (fromUs === 0 || !isFirstReconfiguration);
+  return all.filter((one) => !isWarmUp(one));
 }
 
 function lastingEffects(disturbances: readonly Disturbance[]): LastingEffects {
@@ -196,9 +195,12 @@ function lastingEffects(disturbances: readonly Disturbance[]): LastingEffects {
   };
 }
 
-/** Returns the spec of a run without its faults from `fromUs` on; undefined if a load curve would still disturb it. */
-export function withoutFaults({ spec, nodes }: Cluster, fromUs: number): Cluster["spec"] | undefined {
-  const hasCurve = nodes.some((node) => {
+/** Returns the spec of a run without its faults after the baseline; undefined if a load curve would still disturb the subgraph. */
+export function withoutFaults(
+  { spec, nodes }: Cluster,
+  { names, faultStartUs: fromUs }: RecoveryEvidence,
+): Cluster["spec"] | undefined {
+  const hasCurve = nodesIn(nodes, names).some((node) => {
     const change = loadOf(node)?.change;
     return change !== undefined && change.toUs >= fromUs && change.fromUs < spec.untilUs;
   });
@@ -217,6 +219,8 @@ function keepingFaults(spec: Cluster["spec"], isWanted: (one: PlannedFault) => b
 
 /** A fault, a reconfiguration or a change of the load. */
 interface Disturbance {
+  /** Identifies a fault; undefined for a `rate` curve. */
+  readonly id?: number;
   readonly kind: Fault["do"];
   /** The nodes to which it applies; empty if it names none. */
   readonly nodes: readonly number[];
@@ -267,6 +271,7 @@ function faultsOf(cluster: Cluster, toUs: number, groups: readonly ClientGroupEv
     // A load ramp and a disk stall end without a note of their own.
     const lengthUs = fault.do === "load" ? fault.overUs : fault.do === "disk-stall" ? fault.forUs : 0;
     return {
+      id: note.value,
       kind: fault.do,
       // The last side of an isolation is every other replica.
       nodes: fault.do === "isolate" ? (note.fault!.groups?.slice(0, -1).flat() ?? nodes) : nodes,
@@ -339,6 +344,15 @@ function isSending(node: Node, endUs: number): boolean {
   return (node.state as ClientState | undefined)?.drawn !== (node.spec.options as ClientOptions).limit;
 }
 
+/** Whether the rate of a client has fallen to 0 by `endUs`, and no later fault can raise it. */
+function hasRateEnded(node: Node, endUs: number, cluster: Cluster): boolean {
+  const { change, endsAtZero = false } = loadOf(node) ?? {};
+  // A load fault replaces the curve of the workload.
+  const last = (node.state as ClientState | undefined)?.loads?.at(-1)?.curve.at(-1);
+  const isZero = last === undefined ? endsAtZero && change!.toUs <= endUs : last[1] === 0 && last[0] <= endUs;
+  return isZero && endUs >= cluster.spec.untilUs && scheduledFaults(cluster).length === 0;
+}
+
 function isLoadEnding(node: Node, endUs: number): boolean {
   const load = loadOf(node);
   if (load === undefined) return false;
@@ -386,7 +400,9 @@ export function clientGroups(cluster: Cluster, toUs: number): ClientGroupEvidenc
   const impaired = cluster.nodes.filter((node) => loadOf(node) !== undefined && node.outages.length > 0);
   const impairedIn = (name: string): Node[] => impaired.filter(({ spec }) => (spec.group ?? "") === name);
   const sending = new Set(
-    cluster.nodes.filter((node) => isSending(node, toUs)).map(({ spec }) => spec.group ?? ""),
+    cluster.nodes
+      .filter((node) => isSending(node, toUs) && !hasRateEnded(node, toUs, cluster))
+      .map(({ spec }) => spec.group ?? ""),
   );
   const loadEndsUs = new Map(
     cluster.nodes.flatMap((node) => {
@@ -417,11 +433,18 @@ export function clientGroups(cluster: Cluster, toUs: number): ClientGroupEvidenc
   }));
 }
 
+/** The logs of runs that keep their history, with the number of events at the time. Each subgraph reads the log several times. */
+const logs = new WeakMap<Cluster, { events: number; log: RequestLog }>();
+
 /** A run that keeps its history gets the same log as one that only counts, by counting the history afterward. */
-function requestLog({ observer, history, spec }: Cluster): RequestLog {
+function requestLog(cluster: Cluster): RequestLog {
+  const { observer, history, spec, events } = cluster;
   if (observer instanceof RunMetrics) return observer.log;
+  const known = logs.get(cluster);
+  if (known?.events === events) return known.log;
   const metrics = new RunMetrics(0, [], groupNames(spec.nodes));
   for (const entry of valuesOf(history)) metrics.onEntry(entry.timeUs, entry.node, entry);
+  logs.set(cluster, { events, log: metrics.log });
   return metrics.log;
 }
 
@@ -520,6 +543,7 @@ function systems(
   { nodes, samples }: Cluster,
   rows: readonly Float64Array[],
   abandoned?: ReadonlyMap<number, number>,
+  names?: ReadonlySet<string>,
 ): SystemEvidence[] {
   const nameOf = ({ isReplica, spec }: Pick<Node, "isReplica" | "spec">): string =>
     spec.group ?? (isReplica ? "" : UNGROUPED_CLIENTS);
@@ -529,7 +553,7 @@ function systems(
     SystemEvidence &
       Record<"backlog" | "lag" | "inFlight" | "warmth" | "burst" | "completed" | "dropped", number[]>
   >();
-  for (const { isReplica, spec, program } of nodes) {
+  for (const { isReplica, spec, program } of nodesIn(nodes, names)) {
     const name = nameOf({ isReplica, spec });
     const isAsync = program.answersFirst === true;
     if (!byName.has(name))
@@ -550,7 +574,7 @@ function systems(
   samples.columns.forEach(({ node, name }, column) => {
     const { isReplica, program, spec } = nodes[node]!;
     const role = program.measures?.[name]?.role;
-    if (role === undefined) return;
+    if (role === undefined || !isIn(nodes[node]!, names)) return;
     const sums = byName.get(nameOf({ isReplica, spec }))![role === "in-flight" ? "inFlight" : role];
     const pausedRow =
       (role === "backlog" || role === "in-flight" ? abandoned?.get(node) : undefined) ?? rows.length;
@@ -570,7 +594,11 @@ function systems(
  * Describes a reaction that the system began long ago and has not completed: an election timeout, an ejection, a lease, a cold
  * start, an open circuit breaker. Until it completes, the run cannot show that the system stays down.
  */
-export function pendingReaction(cluster: Cluster, faultEndUs: number): string | undefined {
+export function pendingReaction(
+  cluster: Cluster,
+  faultEndUs: number,
+  names?: ReadonlySet<string>,
+): string | undefined {
   const {
     kernel: { queue },
     nodes,
@@ -579,14 +607,14 @@ export function pendingReaction(cluster: Cluster, faultEndUs: number): string | 
   } = cluster;
   const observedUs = spec.untilUs - faultEndUs;
   // Cooldowns come first, because they name a cause. An old timer, such as the TTL of a waiting message, can be a mere symptom.
-  for (const { name, program, state, workClock } of nodes) {
+  for (const { name, program, state, workClock } of nodesIn(nodes, names)) {
     const workUs = readWorkClock(workClock, spec.untilUs);
     const cooldowns = state === undefined ? [] : (program.cooldowns?.(state, spec.untilUs, workUs) ?? []);
     const long = cooldowns.find(({ durationUs }) => durationUs > observedUs / 4);
     if (long !== undefined) return `the ${long.name} of ${name} lasts ${formatDuration(long.durationUs)}`;
   }
   const [slot] = queue.waiting((one) => {
-    if (queue.kind[one] !== EventKind.timer) return false;
+    if (queue.kind[one] !== EventKind.timer || !isIn(nodes[queue.node[one]!]!, names)) return false;
     const name = tagNames[queue.tag[one]!]!;
     // The other timers of a client generate its load.
     if (!nodes[queue.node[one]!]!.isReplica && !CALLER_TIMERS.includes(name)) return false;
@@ -598,6 +626,7 @@ export function pendingReaction(cluster: Cluster, faultEndUs: number): string | 
   const [message] = queue.waiting(
     (one) =>
       queue.kind[one] === EventKind.deliver &&
+      isIn(nodes[queue.node[one]!]!, names) &&
       queue.time[one]! - queue.since[one]! > observedUs / 4 &&
       queue.since[one]! <= faultEndUs + observedUs / 2,
   );
@@ -619,10 +648,11 @@ function formatEarliest(timeUs: number): string {
 /** Describes a load that ends after the run. Closed-loop clients that are blocked never get to the end of theirs. */
 function endingLoad(
   { nodes, spec }: Cluster,
+  names: ReadonlySet<string>,
   groups: readonly ClientGroupEvidence[],
   faultEndUs: number,
 ): string | undefined {
-  const ending = nodes.filter((node) => isLoadEnding(node, spec.untilUs));
+  const ending = nodesIn(nodes, names).filter((node) => isLoadEnding(node, spec.untilUs));
   // A group has a client that can finish if more of its clients have load left than are blocked.
   const unblocked = new Map<string, number>();
   for (const { name, operations, closedLoopClients } of groups) {
@@ -639,9 +669,9 @@ function endingLoad(
   return finite && `the load of ${finite.name} ends after the run`;
 }
 
-/** Describes a `rate` curve that starts to change only after the end of a finished run. */
-export function laterRateChange({ nodes, spec }: Cluster, endUs = spec.untilUs): string | undefined {
-  for (const node of nodes) {
+/** Describes a `rate` curve that starts to change only after the end of the evidence. */
+export function laterRateChange({ nodes }: Cluster, { names, endUs }: RecoveryEvidence): string | undefined {
+  for (const node of nodesIn(nodes, names)) {
     const { change, untilUs = Infinity } = loadOf(node) ?? {};
     if (change !== undefined && change.fromUs >= endUs && change.fromUs < untilUs)
       return `the rate of ${node.name} changes from ${formatDuration(change.fromUs)} on`;
@@ -650,29 +680,40 @@ export function laterRateChange({ nodes, spec }: Cluster, endUs = spec.untilUs):
 }
 
 /** Describes a finite reserve that a node is using up, as observed from `fromUs` to the end of a finished run. */
-export function spentReserve(cluster: Cluster, fromUs = 0): string | undefined {
-  for (const { name, program, state } of cluster.nodes) {
+export function spentReserve(cluster: Cluster, fromUs = 0, names?: ReadonlySet<string>): string | undefined {
+  for (const { name, program, state } of nodesIn(cluster.nodes, names)) {
     const reserve = state === undefined ? undefined : program.spentReserve?.(state);
     if (reserve !== undefined) return `${name} is using up its ${reserve}`;
   }
   const { untilUs } = cluster.spec;
   const beforeUs = untilUs - (untilUs - fromUs) / 10;
-  if (hangingCalls(cluster, fromUs, beforeUs) === undefined) return undefined;
+  if (hangingCalls(cluster, fromUs, beforeUs, names) === undefined) return undefined;
   // A call is not suspect if requests of that duration succeed.
-  return hangingCalls(cluster, fromUs, Math.min(beforeUs, untilUs - 1.5 * usualLatencyUs(cluster, fromUs)));
+  return hangingCalls(
+    cluster,
+    fromUs,
+    Math.min(beforeUs, untilUs - 1.5 * usualLatencyUs(cluster, fromUs, names)),
+    names,
+  );
 }
 
 /** Returns the greatest mean latency of any operation and client group, over the successful requests that started after `fromUs`. */
-function usualLatencyUs(cluster: Cluster, fromUs: number): number {
+function usualLatencyUs(cluster: Cluster, fromUs: number, names?: ReadonlySet<string>): number {
   return clientGroups(cluster, Infinity)
+    .filter(({ name }) => names?.has(name) !== false)
     .flatMap(({ operations }) => Array.from(operations.values()))
     .map(({ byStart }) => sumBins(byStart, fromUs, Infinity))
     .reduce((maxUs, { latencyUs, succeeded }) => Math.max(maxUs, latencyUs / Math.max(1, succeeded)), 0);
 }
 
 /** Describes calls that started between two times and still hold capacity; undefined if there are none. */
-export function hangingCalls({ nodes, nowUs }: Cluster, fromUs: number, toUs: number): string | undefined {
-  for (const { name, program, state } of nodes) {
+export function hangingCalls(
+  { nodes, nowUs }: Cluster,
+  fromUs: number,
+  toUs: number,
+  names?: ReadonlySet<string>,
+): string | undefined {
+  for (const { name, program, state } of nodesIn(nodes, names)) {
     const startsUs = state === undefined ? [] : (program.outstanding?.(state) ?? []);
     const oldestUs = startsUs.reduce((minUs, us) => (us > fromUs ? Math.min(minUs, us) : minUs), Infinity);
     if (oldestUs < toUs)
@@ -684,11 +725,13 @@ export function hangingCalls({ nodes, nowUs }: Cluster, fromUs: number, toUs: nu
 /** Describes cached data or a reserve that hides a lasting fault from the clients until it runs out. */
 function maskOf(
   cluster: Cluster,
+  names: ReadonlySet<string>,
   groups: readonly ClientGroupEvidence[],
   faultEndUs: number,
 ): RecoveryEvidence["mask"] {
-  const { nodes, spec } = cluster;
-  const reserve = spentReserve(cluster, faultEndUs);
+  const { spec } = cluster;
+  const nodes = nodesIn(cluster.nodes, names);
+  const reserve = spentReserve(cluster, faultEndUs, names);
   if (reserve !== undefined) return { description: reserve };
   for (const { name, program, state } of nodes) {
     const stored = state === undefined ? undefined : program.storedData?.(state);
@@ -706,8 +749,8 @@ function maskOf(
   const [flush] = queue.waiting((slot) => {
     if (queue.kind[slot] !== EventKind.timer || queue.since[slot]! > (faultEndUs + spec.untilUs) / 2)
       return false;
-    const node = nodes[queue.node[slot]!]!;
-    return node.program.defersWrites?.(node.spec.options) === true;
+    const node = cluster.nodes[queue.node[slot]!]!;
+    return isIn(node, names) && node.program.defersWrites?.(node.spec.options) === true;
   });
   if (flush !== undefined) return { description: describeTimer(cluster, flush) };
   const stopped = nodes.find((node) => loadOf(node) !== undefined && node.status !== "up");
@@ -719,7 +762,7 @@ function maskOf(
       ...(scheduledFaults(cluster).length === 0 && { advice: KEEP_SENDING }),
     };
   // No caller has a fallback, so a system that is down only goes unnoticed while it is rarely needed.
-  const outages = findOutages(nodes, groups);
+  const outages = findOutages(cluster.nodes, names, groups);
   const outageOf = (node: Node) => outages.get(node.spec.group ?? "");
   const reached = nodes.flatMap((node) => (node.isReplica ? [] : (outageOf(node) ?? [])));
   const outage = reached.find(({ isBehindCache }) => !isBehindCache) ?? reached[0];

@@ -8,21 +8,29 @@ import {
   findStandingBacklog,
   hasHangingRequest,
   inconclusive,
-  splitEvidence,
+  stoppedTooEarly,
   sumBins,
+  unconfirmedSurges,
   type ClientGroupEvidence,
   type Recovery,
   type RecoveryEvidence,
 } from "../../metrics/index.ts";
-import { compareWithControl, harmComparedWithControl } from "./control-run.ts";
+import {
+  compareWithControl,
+  harmComparedWithControl,
+  isOverloadedBy,
+  type CheckedRun,
+  type Comparison,
+} from "./control-run.ts";
 import { runExtra, type Stop } from "./extra-run.ts";
 import { copyOf } from "./follow-up.ts";
 import { rightCensored, type Metric, type RunView } from "./metric.ts";
+import { findSubgraphs, nodesIn } from "./outages.ts";
 import { hangingCalls, laterRateChange, recoveryEvidence, unconfirmedRequests } from "./recovery-evidence.ts";
 
 const CRITERIA =
   "A system has recovered when, for every client group and operation, goodput is at least 95% of the rate of new requests and mean " +
-  "and tail latency are within 3 times their baselines, and every backlog is back near its baseline (see recovery.md). `from` replaces the end of the last fault";
+  "and tail latency are within 3 times their baselines, and every backlog is back near its baseline (see recovery.md). `from` replaces the end of the last fault. A later fault counts toward the time if it starts within 1 s or before the system is back to normal";
 
 const common = {
   hasWindow: true,
@@ -75,46 +83,120 @@ export function recoveryOfView(view: RunView): Recovery | undefined {
   return known.get(span);
 }
 
-function analyze(run: RunView, fromUs: number | undefined, toUs: number): Recovery | undefined {
+/** A run whose verdict is being checked, with the start of the time span, if it has one. */
+interface Analysis extends CheckedRun {
+  readonly view: RunView;
+  readonly fromUs: number | undefined;
+}
+
+/** Returns the worst verdict of the subgraphs, or the longest recovery. */
+function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recovery | undefined {
+  const { cluster, extraRuns } = view;
+  if (cluster.samples.nextUs === Infinity) return undefined;
+  const run: Analysis = { view, cluster, fromUs, options: extraRuns, copies: new Map() };
+  const subgraphs = findSubgraphs(cluster.nodes)
+    .flatMap((names) => recoveryEvidence(cluster, names, fromUs, toUs) ?? [])
+    .sort((a, b) => Number(b.isDisturbed) - Number(a.isDisturbed));
+  const results: Recovery[] = [];
+  for (const evidence of subgraphs) {
+    const signals = analyzeRecovery(evidence);
+    // A subgraph without a fault has nothing to recover from. If it stays degraded, the control run reports that.
+    if (!evidence.isDisturbed && subgraphs[0]!.isDisturbed && signals.kind !== "not-recovered") continue;
+    const verdict = checkVerdict(run, evidence, signals);
+    if (verdict.kind === "not-recovered") return verdict;
+    results.push(verdict);
+  }
+  const undecided = results.filter((verdict) => verdict.kind === "inconclusive");
+  const recovered = results.filter((verdict) => verdict.kind === "recovered");
+  if (undecided.length > 0 || recovered.length === 0)
+    return undecided.find(({ needsLongerRun }) => needsLongerRun) ?? undecided[0];
+  const longest = recovered.reduce((one, other) => (other.recoveryTimeUs > one.recoveryTimeUs ? other : one));
+  const asyncSystems = recovered.flatMap((verdict) => verdict.asyncSystems ?? []);
+  return { ...longest, ...(asyncSystems.length > 0 && { asyncSystems }) };
+}
+
+/** Checks the verdict of a subgraph's signals with the control run and the lookahead. */
+function checkVerdict(run: Analysis, evidence: RecoveryEvidence, signals: Recovery): Recovery {
   const { cluster } = run;
-  const evidence = cluster.samples.nextUs === Infinity ? undefined : recoveryEvidence(cluster, fromUs, toUs);
-  if (evidence === undefined) return undefined;
-  const recovery = analyzeRecovery(evidence);
+  const canContinue = evidence.endUs === cluster.spec.untilUs;
+  if (signals.kind === "inconclusive" && evidence.pendingAction !== undefined && canContinue)
+    return awaitPendingAction(run, evidence, signals);
   let controlSymptom: string | undefined;
-  if (recovery.kind === "not-recovered") {
-    const control = compareWithControl(cluster, evidence, run.extraRuns);
-    if ("advice" in control) return unchecked(recovery, control);
-    if (control.isAsDegraded) return notCausedByFault(recovery, recovery.reason);
+  if (signals.kind === "not-recovered") {
+    const control = compareWithControl(run, evidence);
+    if ("advice" in control) return unchecked(evidence, signals, control);
+    if (control.isAsDegraded) return notCausedByFault(evidence, signals.reason, control);
     controlSymptom = control.symptom;
+  }
+  for (const surge of signals.kind === "recovered" ? unconfirmedSurges(evidence) : []) {
+    const isCause = isOverloadedBy(surge, run, evidence);
+    if (isCause !== true)
+      return isCause === false ? stoppedTooEarly(surge, evidence) : unchecked(evidence, signals, isCause);
   }
   // For a plateau, the lookahead only improves the advice. That is not worth its cost in the many runs of an experiment.
   const isPlateau =
-    recovery.kind === "inconclusive" &&
-    recovery.plateau !== undefined &&
-    cluster.spec.sampling !== "recovery";
+    signals.kind === "inconclusive" && signals.plateau !== undefined && cluster.spec.sampling !== "recovery";
   const checked =
-    toUs === cluster.spec.untilUs && (isPlateau || mayChange(recovery, evidence, cluster))
-      ? lookAhead(run, fromUs, evidence, recovery)
-      : recovery;
-  return checked.kind === "not-recovered" && controlSymptom !== undefined
-    ? { ...checked, reason: `${checked.reason}; even without the fault, ${controlSymptom}` }
-    : checked;
+    canContinue && (isPlateau || mayChange(signals, evidence, cluster))
+      ? lookAhead(run, evidence, signals)
+      : signals;
+  return withControlSymptom(checked, controlSymptom);
+}
+
+/** Decides a verdict that only a pending action keeps from being "no recovery", if the continuation outlasts that action. */
+function awaitPendingAction(run: Analysis, evidence: RecoveryEvidence, signals: Recovery): Recovery {
+  const settled = { ...evidence, pendingAction: undefined };
+  const presumed = analyzeRecovery(settled);
+  if (presumed.kind !== "not-recovered") return signals;
+  const { cluster, latest, later, stop } = continueRun(run, evidence, presumed);
+  if (stop !== undefined || latest.endUs < LOOKAHEAD_FACTORS.at(-1)! * evidence.endUs) return signals;
+  if (later.kind === "not-recovered" && laterRateChange(cluster, latest) === undefined) {
+    const control = compareWithControl(run, settled);
+    if ("advice" in control) return signals;
+    if (control.isAsDegraded) return notCausedByFault(evidence, presumed.reason, control);
+    return withControlSymptom(presumed, control.symptom);
+  }
+  if (later.kind !== "inconclusive") return signals;
+  const isStillPending = analyzeRecovery({ ...latest, pendingAction: undefined }).kind === "not-recovered";
+  if (isStillPending)
+    return inconclusive(
+      evidence,
+      `${presumed.reason}; the system is still degraded if the run continues to ${formatDuration(latest.endUs)}, but ${latest.pendingAction!}`,
+      {
+        text: "Shorten that time, or extend the run beyond it",
+        needsLongerRun: true,
+      },
+    );
+  return later.needsLongerRun
+    ? signals
+    : {
+        ...later,
+        faultEndUs: evidence.faultEndUs,
+        reason: `${presumed.reason}; if the run continues to ${formatDuration(latest.endUs)}, ${later.reason}`,
+      };
+}
+
+function withControlSymptom(recovery: Recovery, symptom: string | undefined): Recovery {
+  return recovery.kind === "not-recovered" && symptom !== undefined
+    ? { ...recovery, reason: `${recovery.reason}; even without the fault, ${symptom}` }
+    : recovery;
 }
 
 /** Withdraws a verdict because a check that it requires did not finish. */
-function unchecked(recovery: Recovery, { reason, advice }: Stop): Recovery {
+function unchecked(evidence: RecoveryEvidence, recovery: Recovery, { reason, advice }: Stop): Recovery {
   const now = recovery.kind === "not-recovered" ? recovery.reason : "all signals are normal";
-  return inconclusive(recovery, `${now}, but this is unconfirmed because ${reason}`, {
+  return inconclusive(evidence, `${now}, but this is unconfirmed because ${reason}`, {
     text: advice,
     needsLongerRun: false,
   });
 }
 
-function notCausedByFault(recovery: Recovery, symptom: string): Recovery {
-  return inconclusive(recovery, `${symptom}, but the same happens without the fault`, {
-    text: "Remove that cause to get a healthy baseline",
-    needsLongerRun: false,
-  });
+function notCausedByFault(evidence: RecoveryEvidence, reason: string, { symptom }: Comparison): Recovery {
+  return inconclusive(
+    evidence,
+    `${reason}, but much the same happens without the fault${symptom === undefined ? "" : `: ${symptom}`}`,
+    { text: "Remove that cause to get a healthy baseline", needsLongerRun: false },
+  );
 }
 
 /** A backlog of this length at the end of a run may be the start of a slow overload. */
@@ -134,38 +216,37 @@ function mayChange({ kind }: Recovery, evidence: RecoveryEvidence, cluster: Clus
       evidence.hasUnusedFault ||
       unconfirmedRequests(evidence) !== undefined ||
       pendingAction !== undefined ||
-      laterRateChange(cluster) !== undefined ||
+      laterRateChange(cluster, evidence) !== undefined ||
       stuckCalls(cluster, evidence) !== undefined ||
       hasHangingRequest(evidence) ||
-      splitEvidence(evidence).some((part) =>
-        failsMore(part, 0, evidence.faultStartUs, MAX_HEALTHY_FAILURES),
-      ) ||
+      failsMore(evidence, 0, evidence.faultStartUs, MAX_HEALTHY_FAILURES) ||
       systems.some(({ backlog }) => backlog.at(-1)! >= SUSPICIOUS_BACKLOG)
     );
   if (kind === "inconclusive") return false;
+  const nodes = nodesIn(cluster.nodes, evidence.names);
   return (
-    cluster.nodes.some(({ status }) => status !== "up") ||
+    nodes.some(({ status }) => status !== "up") ||
     cluster.network.conditions.length > 0 ||
     !isCollapsing(evidence) ||
     hasLongCalls(cluster, evidence) ||
-    laterRateChange(cluster) !== undefined ||
-    cluster.nodes.some(({ program, state }) => state !== undefined && program.isAdaptive?.(state) === true)
+    laterRateChange(cluster, evidence) !== undefined ||
+    nodes.some(({ program, state }) => state !== undefined && program.isAdaptive?.(state) === true)
   );
 }
 
 /** Describes calls that have held capacity for the whole second half of the observation, such as those that a crash lost. */
-function stuckCalls(cluster: Cluster, { faultEndUs, endUs }: RecoveryEvidence): string | undefined {
-  return hangingCalls(cluster, -Infinity, (faultEndUs + endUs) / 2);
+function stuckCalls(cluster: Cluster, { names, faultEndUs, endUs }: RecoveryEvidence): string | undefined {
+  return hangingCalls(cluster, -Infinity, (faultEndUs + endUs) / 2, names);
 }
 
 /**
  * Whether a call has lasted for a quarter of the observation. Its retries may still carry the load of the fault, even after its
  * client has timed out, and that load ends when they do.
  */
-function hasLongCalls(cluster: Cluster, { groups, faultEndUs, endUs }: RecoveryEvidence): boolean {
+function hasLongCalls(cluster: Cluster, { names, groups, faultEndUs, endUs }: RecoveryEvidence): boolean {
   const beforeUs = endUs - (endUs - faultEndUs) / 4;
   return (
-    hangingCalls(cluster, -Infinity, beforeUs) !== undefined ||
+    hangingCalls(cluster, -Infinity, beforeUs, names) !== undefined ||
     groups.some(({ operations }) =>
       Array.from(operations.values()).some(({ byStart }) => countInFlight(byStart, 0, beforeUs) > 0),
     )
@@ -233,12 +314,7 @@ interface Continuation {
 }
 
 /** Continues a copy of a run until its verdict is reversed, it runs away in a collapse, or it has the last of `LOOKAHEAD_FACTORS`. */
-function continueRun(
-  run: RunView,
-  fromUs: number | undefined,
-  initial: RecoveryEvidence,
-  recovery: Recovery,
-): Continuation {
+function continueRun(run: Analysis, initial: RecoveryEvidence, recovery: Recovery): Continuation {
   const { events, spec } = run.cluster;
   const isRequired = recovery.kind !== "inconclusive";
   let maxEvents = Math.max(events + CHEAP_EVENTS, isRequired ? RUNAWAY_FACTOR * events : 0);
@@ -246,8 +322,10 @@ function continueRun(
   for (const factor of LOOKAHEAD_FACTORS) {
     if (factor * events > maxEvents) break;
     const untilUs = factor * spec.untilUs;
-    const cluster = copyOf({ ...run, cluster: reached.cluster }, untilUs);
-    let stop = runExtra("lookahead", cluster, run.extraRuns, untilUs, maxEvents);
+    const key = `lookahead to ${untilUs}`;
+    const cluster = run.copies.get(key) ?? copyOf({ ...run.view, cluster: reached.cluster }, untilUs);
+    run.copies.set(key, cluster);
+    let stop = runExtra("lookahead", cluster, run.options, untilUs, maxEvents);
     if (stop !== undefined && !isRequired) break;
     for (;;) {
       // An interruption before the first event leaves nothing new to analyze.
@@ -255,11 +333,12 @@ function continueRun(
         return { ...reached, stop };
       const latest = recoveryEvidence(
         cluster,
-        fromUs,
+        initial.names,
+        run.fromUs,
         stop === undefined ? untilUs : Math.max(cluster.nowUs, reached.latest.endUs),
       )!;
       // A fault after the end of the run is a new incident.
-      if (latest.lastStartUs > initial.endUs) return reached;
+      if (latest.startsUs.some((us) => us > initial.endUs)) return reached;
       const later = analyzeRecovery(latest);
       const isReversed = later.kind !== recovery.kind && later.kind !== "inconclusive";
       if (isReversed || (stop?.isAtMaxEvents === true && later.kind === "not-recovered"))
@@ -270,7 +349,7 @@ function continueRun(
       }
       if (!stop.isAtMaxEvents) return { ...reached, stop };
       maxEvents *= 2;
-      stop = runExtra("lookahead", cluster, run.extraRuns, untilUs, maxEvents);
+      stop = runExtra("lookahead", cluster, run.options, untilUs, maxEvents);
     }
   }
   return reached;
@@ -281,37 +360,30 @@ function continueRun(
  * that is running out, can reverse it without a trace in the signals so far. The verdict becomes inconclusive if they do.
  * An inconclusive verdict stays so, and says whether a longer run helps.
  */
-function lookAhead(
-  run: RunView,
-  fromUs: number | undefined,
-  initial: RecoveryEvidence,
-  recovery: Recovery,
-): Recovery {
-  const { cluster, latest, later, stop } = continueRun(run, fromUs, initial, recovery);
-  if (stop !== undefined && later.kind === recovery.kind) return unchecked(recovery, stop);
+function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery): Recovery {
+  const { cluster, latest, later, stop } = continueRun(run, initial, recovery);
+  if (stop !== undefined && later.kind === recovery.kind) return unchecked(initial, recovery, stop);
   // A lookahead that was cut short leaves longer runs untried.
   const isCutShort = latest.endUs < LOOKAHEAD_FACTORS.at(-1)! * initial.endUs;
   if (recovery.kind === "recovered" && later.kind === "recovered") {
     // Silence is no evidence of health, unless a load change explains it.
-    const [unconfirmed] = splitEvidence(latest).flatMap((part) =>
-      part.isLoadChanged ? [] : (unconfirmedRequests(part) ?? []),
-    );
+    const unconfirmed = latest.isLoadChanged ? undefined : unconfirmedRequests(latest);
     if (unconfirmed !== undefined && (isCutShort || latest.hasUnusedFault || latest.hasLastingFault))
-      return inconclusive(recovery, unconfirmed);
+      return inconclusive(initial, unconfirmed);
     // An overload of a few percent can outlast any lookahead, so the capacity that is left must have room to spare.
     const stuck = stuckCalls(cluster, latest);
     const standing = stuck && findStandingBacklog(latest);
     if (standing !== undefined)
-      return inconclusive(recovery, `${stuck!}, and the rest may not cover the load: ${standing}`, {
+      return inconclusive(initial, `${stuck!}, and the rest may not cover the load: ${standing}`, {
         text: `Give these calls a timeout${isCutShort ? ", or increase run.until" : ""}`,
         needsLongerRun: isCutShort,
       });
     const isDamaged = latest.hasLastingFault || latest.hasUnusedFault || stuck !== undefined;
-    const harm = isDamaged ? harmComparedWithControl(cluster, latest, run.extraRuns) : undefined;
-    if (typeof harm === "object") return unchecked(recovery, harm);
+    const harm = isDamaged ? harmComparedWithControl({ ...run, cluster }, latest) : undefined;
+    if (typeof harm === "object") return unchecked(initial, recovery, harm);
     if (harm !== undefined)
       return inconclusive(
-        recovery,
+        initial,
         `all signals are near their baseline, but in a run of ${formatDuration(latest.endUs)}, ${harm}`,
         {
           text: "Start the first fault later to get a better baseline",
@@ -330,9 +402,9 @@ function lookAhead(
   if (blocked.size > 0 && (later.kind === "not-recovered" || (later.kind === "inconclusive" && haveGivenUp)))
     return recovery;
   // A continuation that ran away did not reach the end of its spec.
-  const unreached = laterRateChange(cluster, latest.endUs);
+  const unreached = laterRateChange(cluster, latest);
   if (recovery.kind === "not-recovered" && later.kind === "not-recovered" && unreached !== undefined)
-    return inconclusive(recovery, `${recovery.reason}, but ${unreached}`);
+    return inconclusive(initial, `${recovery.reason}, but ${unreached}`);
   if (later === recovery || (later.kind === recovery.kind && later.kind !== "inconclusive")) return recovery;
   const now =
     recovery.kind === "inconclusive"
@@ -342,17 +414,17 @@ function lookAhead(
         : "all signals are normal";
   const horizon = formatDuration(latest.endUs);
   if (later.kind === "not-recovered") {
-    const control = compareWithControl(cluster, latest, run.extraRuns);
+    const control = compareWithControl({ ...run, cluster }, latest);
     if ("isAsDegraded" in control && control.isAsDegraded)
-      return notCausedByFault(recovery, `if the run continues to ${horizon}, ${later.reason}`);
+      return notCausedByFault(initial, `if the run continues to ${horizon}, ${later.reason}`, control);
   }
   const isReversal = recovery.kind !== "inconclusive" || later.kind === "recovered";
   const continued = `${now}${isReversal && !now.includes(", but ") ? ", but" : ";"} if the run continues to ${horizon}`;
   // The continuation has had no lookahead of its own, so a run of that length may get another verdict. Only its signals are known.
-  if (later.kind === "not-recovered") return inconclusive(recovery, `${continued}, ${later.reason}`);
+  if (later.kind === "not-recovered") return inconclusive(initial, `${continued}, ${later.reason}`);
   if (later.kind === "recovered")
     return inconclusive(
-      recovery,
+      initial,
       `${continued}, the signals are within their limits from ${formatTime(later.faultEndUs + later.recoveryTimeUs)} until then`,
     );
   // The reason of the continuation ends in its own advice.
@@ -363,7 +435,7 @@ function lookAhead(
       reason: `${continued}, ${later.reason}`,
       needsLongerRun: later.needsLongerRun || isCutShort,
     };
-  return inconclusive(recovery, `${now}; if the run continues to ${horizon}, ${later.plateau}`, {
+  return inconclusive(initial, `${now}; if the run continues to ${horizon}, ${later.plateau}`, {
     text: "A run of that length does not decide it either. State the acceptable latency and availability in a claim instead",
     needsLongerRun: isCutShort,
   });

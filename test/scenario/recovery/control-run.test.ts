@@ -32,3 +32,20 @@ it("finds closed-loop clients that are slower than without the fault", () => {
     verdictOf("s: { work: 900ms }", clients, "{ at: 3500ms, change: s, to: { work: 2400ms } }", 70),
   ).toMatch(/^Recovery inconclusive.*succeed, against \d+ without the faults/);
 });
+
+it("does not blame a fault that only lengthens the queue of an overloaded service", () => {
+  // From 9 s on, 120 requests per second arrive at a capacity of 100, so all of them time out from about 14 s on.
+  const policy = "policy: { timeout: 1s }";
+  const clients = `p: { ${steady(10)}, ${policy} }, q: { ${steady(110)}, from: 9s, ${policy} }`;
+  expect(verdictOf("s: { work: 10ms }", clients, "{ at: 10s, pause: s, for: 5s }", 30)).toMatch(
+    /^Recovery inconclusive.*without the fault: 100% .* did not succeed without it, and 100% with it/,
+  );
+});
+
+it("blames a total outage on its fault, although most requests fail without it", () => {
+  // The capacity is 30 of the 100 requests per second.
+  const clients = `p: { ${steady(100)}, policy: { timeout: 1s } }`;
+  expect(verdictOf("s: { work: 33ms, room: 2 }", clients, "{ at: 4s, crash: s }", 12)).toMatch(
+    /^No recovery/,
+  );
+});

@@ -94,6 +94,16 @@ it("finds no recovery behind an open circuit breaker if every read needs a syste
   expect(verdict).toMatch(/^No recovery within 20 s: "s" is down or paused/);
 });
 
+it.each([
+  ["read: 1", "writes", /^Recovered immediately/],
+  ["write: 1", "reads", /^Recovered immediately/],
+  ["read: 100000, write: 1", "writes", /^Recovery inconclusive: "s" is still down/],
+])("judges clients with mix { %s } by whether they reach a down system for %s", (mix, only, verdict) => {
+  const services = `u: { work: 10ms, calls: [{ to: s, only: ${only} }] }, s: { work: 1ms }`;
+  const clients = `p: { calls: u, rate: 20/s, mix: { ${mix} } }`;
+  expect(verdictOf(services, clients, "{ at: 5s, crash: s1 }", 15)).toMatch(verdict);
+});
+
 describe("the reason", () => {
   it("does not ask for a longer run if a cache without a TTL hides a down system", () => {
     expect(verdictOf(CACHED, reads("g", "c", "rate: 10/s, keys: 3"), "{ at: 10s, crash: s1 }", 30)).toMatch(
@@ -112,9 +122,10 @@ describe("the reason", () => {
   });
 
   it("names a cold start", () => {
-    const clients = reads("p", "s", "rate: 5/s, policy: { timeout: 1s }");
+    // Overlapping requests keep the service from scaling to zero.
+    const clients = reads("p", "s", "rate: 2/s, arrivals: constant, policy: { timeout: 2s }");
     expect(
-      verdictOf("s: { work: 10ms, start: 40s }", clients, "{ at: 500s, crash: s1, for: 1s }", 515),
+      verdictOf("s: { work: 1s, slots: 100, start: 40s }", clients, "{ at: 100s, crash: s1, for: 1s }", 115),
     ).toContain("but the cold start of s1 lasts 40s");
   });
 

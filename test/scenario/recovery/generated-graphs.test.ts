@@ -1,6 +1,7 @@
 import { expect, it } from "vitest";
 import { analyzeRecovery } from "../../../src/metrics/index.ts";
 import type { RunResult } from "../../../src/scenario/index.ts";
+import { findSubgraphs } from "../../../src/scenario/metrics/outages.ts";
 import { recoveryEvidence } from "../../../src/scenario/metrics/recovery-evidence.ts";
 import { tries } from "../../thorough.ts";
 import { generateAdversarialGraph, generateGraph, RUN_SECONDS } from "./graphs.ts";
@@ -26,7 +27,8 @@ function contradiction(graph: object, kind: "recovered" | "not-recovered"): stri
   expect(run.advance()).toBe("done");
   if (kind === "not-recovered") {
     // Only the signals count: a lookahead beyond the long run could withdraw "recovered" and hide the contradiction.
-    const later = analyzeRecovery(recoveryEvidence(run.cluster, undefined, LONG_SECONDS * 1e6)!);
+    const [subgraph] = findSubgraphs(run.cluster.nodes);
+    const later = analyzeRecovery(recoveryEvidence(run.cluster, subgraph!, undefined, LONG_SECONDS * 1e6)!);
     return later.kind === "recovered" ? "it recovers later" : undefined;
   }
   const { metrics } = run.result();

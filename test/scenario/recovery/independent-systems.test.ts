@@ -23,6 +23,39 @@ it("accepts clients that stop after the recovery", () => {
   expect(verdictOf(SERVICE, clients, PAUSE, 40)).toMatch(/^Recovered after/);
 });
 
+it("is inconclusive if clients that start during the fault stop in a retry storm", () => {
+  const clients = `r: { calls: s, rate: 2/s }, ${STORM.replace("until:", "from: 11s, until:")}`;
+  expect(verdictOf(SERVICE, clients, "{ at: 10s, pause: s1, for: 4s }", 100)).toMatch(
+    /^Recovery inconclusive: the clients of "p" stopped at 22 s/,
+  );
+});
+
+it.each([
+  ["a fault just before the end", "", ", { at: 29s, pause: t1, for: 500ms }"],
+  ["a fault that ends after the run", "", ", { at: 20s, pause: t1, for: 1h }"],
+  ["a load that ends after the run", ", until: 1h", ""],
+])("finds a retry storm although another system has %s", (_, setting, fault) => {
+  const clients = `${STORM.replace(" until: 22s,", "")}, z: { calls: t, rate: 5/s${setting} }`;
+  expect(verdictOf(`${SERVICE}, ${OTHER}`, clients, PAUSE + fault, 30)).toMatch(/^No recovery within 17 s/);
+});
+
+it("counts the recovery time of each system from its own fault", () => {
+  // 125 requests queue up in 5 s, and drain at 25 per second.
+  const clients = "p: { calls: s, rate: 25/s, arrivals: constant, policy: {} }, z: { calls: t, rate: 50/s }";
+  const faults = "{ at: 10s, pause: s1, for: 5s }, { at: 18s, pause: t1, for: 100ms }";
+  expect(verdictOf(`${SERVICE}, ${OTHER}`, clients, faults, 30)).toMatch(
+    /^Recovered after (4\.[89]|5|5\.1) s: counted from 15 s/,
+  );
+});
+
+it("ignores the cached data of another system", () => {
+  const services = `${SERVICE}, ${OTHER}, c: { program: cache, calls: t, ttl: 1h }`;
+  const clients = "p: { calls: s, rate: 5/s }, z: { calls: c, rate: 5/s, keys: 3, mix: { read: 1 } }";
+  expect(verdictOf(services, clients, "{ at: 10s, change: s, to: { work: 21ms } }", 20)).toMatch(
+    /^Recovered/,
+  );
+});
+
 it.each([
   ["adding a healthy system", checkHealthyNeighbor],
   ["stopping clients", checkStoppedClients],

@@ -1,5 +1,6 @@
 /** Relations between the recovery verdicts of a generated scenario and of its variants. Each returns a violation, if any. */
 import { formatRecovery, type Recovery } from "../../../src/metrics/index.ts";
+import { findSubgraphs } from "../../../src/scenario/metrics/outages.ts";
 import { recoveryEvidence } from "../../../src/scenario/metrics/recovery-evidence.ts";
 import { generateAdversarialGraph, generateGraph, RUN_SECONDS } from "./graphs.ts";
 import { runOf } from "./oracle.ts";
@@ -32,9 +33,9 @@ function verdictOf(graph: Graph, seconds: number): Recovery | undefined {
 }
 
 function hasEffect(graph: Graph, seconds: number): boolean {
-  return (
-    recoveryEvidence(simulate(graph, seconds).cluster, undefined, seconds * 1e6)?.isWithoutEffect === false
-  );
+  const { cluster } = simulate(graph, seconds);
+  const [subgraph] = findSubgraphs(cluster.nodes);
+  return recoveryEvidence(cluster, subgraph!, undefined, seconds * 1e6)?.isWithoutEffect === false;
 }
 
 function generate(index: number, isSimple = false): { graph: Graph; seconds: number } {

@@ -123,3 +123,29 @@ it("names a backlog that also grows without the fault", () => {
     /^No recovery.*grew by 15[.\d]* per.*; even without the fault, the backlog of "q" grew by 4[.\d]* per/,
   );
 });
+
+it.each([
+  ["rate: 20/s", "{ at: 10s, crash: s }, { at: 11s, load: p, to: 0/s }"],
+  ["rate: [[0s, 20/s], [10s, 20/s], [11s, 0/s]]", "{ at: 10s, cut: [p, s] }"],
+  ["rate: 5/s, until: 12s", "{ at: 10s, change: s, to: { work: 11ms } }"],
+])("asks for load instead of time if none is left: %s, %s", (load, faults) => {
+  const verdict = verdictOf("s: { work: 10ms }", `p: { calls: s, ${load} }`, faults, 30);
+  expect(verdict).toMatch(/^Recovery inconclusive: .*Keep the clients sending/);
+  expect(verdict).not.toContain("run.until");
+});
+
+it.each([
+  ["every call times out", "30s", "change: s, to: { work: 500ms }", /^No recovery within 15 s/],
+  ["the fault is over", "30s", "pause: s, for: 2s", /lasts 30s\. Increase run\.until$/],
+  ["it outlasts the lookahead", "1h", "pause: s, for: 2s", /to 200s, but .* lasts 3600s\. Shorten that time/],
+])("looks past an open circuit breaker if %s", (_, openFor, fault, verdict) => {
+  const policy = `{ timeout: 100ms, breaker: { opens: 5, openFor: ${openFor} } }`;
+  expect(
+    verdictOf(
+      "s: { work: 10ms }",
+      `p: { calls: s, rate: 20/s, policy: ${policy} }`,
+      `{ at: 5s, ${fault} }`,
+      20,
+    ),
+  ).toMatch(verdict);
+});

@@ -899,7 +899,15 @@ describe("an explicit start of the time span", () => {
     });
   });
 
-  it.each(["recovery-time from 0s", "comes-back from 0s", "recovery-time from 5s"])(
+  it.each([
+    ["starts within 1 s", "{ at: 8500ms, crash: s, for: 6500ms }"],
+    ["finds the system degraded", "{ at: 8s, crash: s, for: 3s }, { at: 11s, cut: [p, s], for: 4s }"],
+  ])("counts a fault that %s", (_, faults) => {
+    const { metrics } = run(...parts, faults, "run: { until: 30s }\nmetrics: [recovery-time from 8s]");
+    expect(metrics).toEqual({ "recovery-time from 8s": 7000 });
+  });
+
+  it.each(["recovery-time from 0s", "comes-back from 0s", "recovery-time from 5s", "recovery-time from 8s"])(
     "names a fault that follows it: %s",
     (metric) => {
       const rest = `run: { until: 40s }\nclaims: [{ say: C, expect: "metric(${metric}) > ${metric.startsWith("comes") ? "0" : "1s"}" }]`;
