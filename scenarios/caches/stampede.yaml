@@ -4,7 +4,7 @@ concept: caches
 summary: A page takes half a second to make, and a hundred people ask for it every second. When its time is over, all of them have it made.
 also: [cache stampede, dogpile, single flight, request coalescing, thundering herd]
 services:
-  cache: { program: cache, calls: pages, ttl: 10s }
+  cache: { program: cache, calls: pages, ttl: 10s, policy: { timeout: 2s } }
   pages: { slots: 100, work: constant(500ms) }
 clients:
   people: { calls: cache, nodes: 10, rate: 100/s, keys: 1, mix: { read: 100, write: 0 } }

@@ -84,7 +84,7 @@ function madeAnew(what: string, setting: string, perSecond: number): Row {
   return {
     what: `a value made anew, ${what}`,
     source: "renewal theory: (1 + λf) / (T + f + 1/λ)",
-    services: `s: { program: cache, calls: t, ttl: 10s, ${setting} }, t: { slots: 1000, work: constant(500ms) }`,
+    services: `s: { program: cache, calls: t, ttl: 10s, policy: { timeout: 2s }, ${setting} }, t: { slots: 1000, work: constant(500ms) }`,
     clients: people("100/s", "keys: 1, policy: {}"),
     runs: 16,
     until: "1100s",
