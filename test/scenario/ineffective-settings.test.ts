@@ -31,6 +31,11 @@ const CASES: readonly (readonly [setting: string, scenario: string, ...enablers:
   ["services.s.cancels=true", scenarioText("s: {}", TIMEOUT), "clients.p.policy.cancels=true"],
   ["services.b.cancels=true", scenarioText(`s: { slots: 99, calls: b }, ${BACKEND}`, CANCELS)],
   ["services.s.cores=4", scenarioText("s: { slots: 4, work: 50ms }"), "services.s.slots=8"],
+  [
+    "services.b.slots=8",
+    scenarioText("s: { program: queue, calls: b }, b: { work: 50ms }", "mix: { write: 1 }"),
+    "services.s.prefetch=8",
+  ],
   ["services.s.patience=1ms", scenarioText("s: { slots: 2, room: 2 }"), "services.s.room=9"],
   [
     "clients.p.policy.deadline=21ms",

@@ -182,6 +182,7 @@ export function ineffectiveServiceOptions(options: ServiceOptions, usage: Usage)
       (only !== undefined && !(only === "reads" ? usage.hasReads : usage.hasWrites) && `no ${only} arrive`),
   ]);
   return {
+    slots: slots > 1 && usage.maxInFlight === 1 && bounded,
     queue:
       neverQueues ||
       (queue === "fair" && usage.tenantProblem) ||
