@@ -132,9 +132,18 @@ export function normalSince(before: RecoveryEvidence): number | undefined {
  * cannot distinguish that from a delayed effect of the fault, so a relapse is inconclusive unless the system then stays down.
  */
 function analyzeAfterFault(evidence: RecoveryEvidence): Recovery {
+  const { faultEndUs, startsUs, endUs } = evidence;
+  const [firstStartUs = 0] = startsUs;
+  // A time span with `from` can begin before the first fault. The healthy time before that fault is not a recovery.
+  if (firstStartUs > faultEndUs && normalSince(truncate(evidence, firstStartUs)) === faultEndUs) {
+    const faultStartUs = evidence.faultStartUs === faultEndUs ? firstStartUs : evidence.faultStartUs;
+    const later = analyzeAfterFault({ ...evidence, faultStartUs, faultEndUs: firstStartUs });
+    if (later.kind !== "recovered") return later;
+    const leadUs = later.recoveryTimeUs === 0 ? 0 : firstStartUs - faultEndUs;
+    return { ...later, faultEndUs, recoveryTimeUs: leadUs + later.recoveryTimeUs };
+  }
   const recovery = analyzeSignals(evidence);
   if (recovery.kind === "inconclusive") return recovery;
-  const { faultEndUs, startsUs, endUs } = evidence;
   const lastUs = recovery.kind === "recovered" ? faultEndUs + recovery.recoveryTimeUs : endUs;
   // Only a time span with `from` has faults that start during the observation.
   const laterStartsUs = startsUs.filter((us) => us > faultEndUs && us < lastUs);

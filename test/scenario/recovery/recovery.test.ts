@@ -907,11 +907,22 @@ describe("an explicit start of the time span", () => {
     expect(metrics).toEqual({ "recovery-time from 8s": 7000 });
   });
 
+  it("counts the first fault of the run, however late it starts", () => {
+    const rest =
+      "run: { until: 40s }\nmetrics: [recovery-time from 0s, recovery-time from 5s, comes-back from 5s]";
+    expect(run(...parts, "{ at: 10s, crash: s, for: 5s }", rest).metrics).toEqual({
+      "recovery-time from 0s": 15_000,
+      "recovery-time from 5s": 10_000,
+      "comes-back from 5s": 1,
+    });
+  });
+
   it.each(["recovery-time from 0s", "comes-back from 0s", "recovery-time from 5s", "recovery-time from 8s"])(
-    "names a fault that follows it: %s",
+    "names a second incident that follows it: %s",
     (metric) => {
       const rest = `run: { until: 40s }\nclaims: [{ say: C, expect: "metric(${metric}) > ${metric.startsWith("comes") ? "0" : "1s"}" }]`;
-      const claims = JSON.stringify(run(...parts, "{ at: 10s, crash: s, for: 5s }", rest).claims);
+      const faults = "{ at: 3s, crash: s, for: 1s }, { at: 10s, crash: s, for: 5s }";
+      const claims = JSON.stringify(run(...parts, faults, rest).claims);
       expect(claims).toContain("degraded again until 15 s. A fault starts at 10 s");
     },
   );
