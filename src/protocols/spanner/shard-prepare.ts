@@ -4,7 +4,7 @@ import type { Prepare } from "./messages.ts";
 import { coordinatorOf } from "./placement.ts";
 import { giveUp, goOnPreparing, partOf } from "./shard-locks.ts";
 import type { Participation, SpannerState } from "./state.ts";
-import { tell } from "./tell.ts";
+import { scheduleInquiry, tell } from "./tell.ts";
 
 /** Phase 1 at a shard. Locks that a crash took away are not there any more: then it cannot take part. */
 export function onPrepare(state: SpannerState, { id, reads, writes }: Prepare, ctx: Context): void {
@@ -28,5 +28,5 @@ export function onPrepareDurable(state: SpannerState, part: Participation, ctx: 
 
 export function report(state: SpannerState, { id, timestamp, number }: Participation, ctx: Context): void {
   tell(state, coordinatorOf(state, id), { kind: "Prepared", id, timestamp }, ctx);
-  ctx.setTimer("inquiry", state.options.inquiryUs, number);
+  scheduleInquiry(state, number, ctx);
 }

@@ -7,3 +7,8 @@ export function tell(state: SpannerState, to: NodeId, message: SpannerMessage, c
   if (to === state.self) state.inbox.push(message);
   else ctx.send<SpannerMessage>(to, message);
 }
+
+/** Schedules the retransmission of a transaction's message. A node without peers has no message that can be lost. */
+export function scheduleInquiry({ options }: SpannerState, number: number, ctx: Context): void {
+  if (ctx.replicas.length > 1) ctx.setTimer("inquiry", options.inquiryUs, number);
+}

@@ -6,7 +6,7 @@ import { append } from "./log.ts";
 import type { Committed, Prepared } from "./messages.ts";
 import { groupByShard } from "./placement.ts";
 import type { Coordinated, SpannerState } from "./state.ts";
-import { tell } from "./tell.ts";
+import { scheduleInquiry, tell } from "./tell.ts";
 
 export function timeAt({ options }: SpannerState, ctx: Context): TrueTime {
   return trueTimeNow(ctx.localTime(), options.uncertaintyUs);
@@ -94,7 +94,7 @@ function finish(state: SpannerState, transaction: Coordinated, ctx: Context): vo
 export function tellCommit(state: SpannerState, transaction: Coordinated, ctx: Context): void {
   const { id, number, timestamp, missing } = transaction;
   for (const shard of missing) tell(state, shard, { kind: "Commit", id, timestamp }, ctx);
-  ctx.setTimer("inquiry", state.options.inquiryUs, number);
+  scheduleInquiry(state, number, ctx);
 }
 
 /** When all shards have the commit on their disks, the coordinator forgets the transaction. */
