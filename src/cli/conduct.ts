@@ -1,9 +1,11 @@
 import type { InputError } from "../base/index.ts";
-import type { Experiment, SweepRow, SweepSource } from "../experiments/index.ts";
+import { IdenticalRuns, type Experiment, type SweepRow, type SweepSource } from "../experiments/index.ts";
+import { formatWarnings } from "./abridge.ts";
 import { Ending, type Ended } from "./ending.ts";
 import type { ExitCode } from "./exit-code.ts";
 import { EXIT, exitCodeOf, worse } from "./exit-code.ts";
 import { takeRows, type KnownRows } from "./known-rows.ts";
+import { tell } from "./print.ts";
 import { Progress } from "./progress.ts";
 import type { Executor } from "./executor.ts";
 import { runJobs } from "./run-jobs.ts";
@@ -43,6 +45,7 @@ export async function conduct(
   const progress = new Progress();
   const executor = given ?? startThreads(Math.max(1, Math.min(workers, experiment.progress.expected)));
   void executor.gone?.then(() => ending.end("disconnected"));
+  const identical = new IdenticalRuns();
   let errors: readonly InputError[] | undefined;
   let code: ExitCode = EXIT.valid;
   try {
@@ -68,12 +71,14 @@ export async function conduct(
       const count = jobs.length - first;
       errors = await runJobs({ source, count, between }, executor, take, ending.reached);
       experiment.take(rows);
+      identical.take(rows);
     }
   } finally {
     progress.end();
     ending.forget();
     await executor.close();
   }
+  if (errors === undefined) for (const line of formatWarnings(identical.warnings())) tell(line, true);
   return {
     ...(errors === undefined ? {} : { errors }),
     ...(ending.why === undefined ? {} : { ended: ending.why }),

@@ -11,6 +11,7 @@ export { safeProbability } from "./boundary/safe-value.ts";
 export * from "./boundary/trials.ts";
 export * from "./cell.ts";
 export * from "./cell-sweep.ts";
+export * from "./identical-runs.ts";
 export * from "./cheapest.ts";
 export * from "./cost.ts";
 export * from "./design/factor.ts";

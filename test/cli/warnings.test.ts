@@ -43,3 +43,14 @@ it("abridges long lists of warnings and faults without effect, except in JSON", 
   const all = JSON.parse((await run("run", file, "--json")).out) as Record<string, unknown[]>;
   expect([all["warnings"]!.length, all["missedFaults"]!.length]).toEqual([50, 50]);
 });
+
+it.each([
+  "sweep --seeds 2 --vary services.s.work=1ms,2ms",
+  "cheapest --runs 100 --keep metric(answered)>1 --cost services.s.room",
+])("%s names only the varied setting that changed no run", async (line) => {
+  const [command, ...flags] = `${line} --workers 1 --vary services.s.room=50,60,70`.split(" ");
+  const { err } = await run(command!, write("a.yaml", SOURCE), ...flags);
+  expect(err.match(/`.*` changed no run: the \d+ values/g)).toEqual([
+    "`services.s.room` changed no run: the 3 values",
+  ]);
+});

@@ -69,6 +69,12 @@ export function Results({ document, vary, runs, prepared, isStill, address, onLo
           that were still in flight at the end.
         </p>
       )}
+      {runs.done === runs.total &&
+        runs.identical.warnings().map((warning) => (
+          <p key={warning} className="sweep-told">
+            {warning.replaceAll("`", "")}
+          </p>
+        ))}
       <div className="sweep-pictures">
         {isSample && (
           <Scatters

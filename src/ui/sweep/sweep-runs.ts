@@ -2,6 +2,7 @@ import {
   addRow,
   combinationsOf,
   createCell,
+  IdenticalRuns,
   summarizeCell,
   type CellSummary,
   type SweepColumns,
@@ -29,6 +30,7 @@ export class SweepRuns {
   readonly points: readonly SweepSet[];
   readonly seeds: number;
   readonly columns: SweepColumns;
+  readonly identical = new IdenticalRuns();
   /** By combination, then by seed. */
   readonly #rows: SweepRow[][];
   readonly #summaries: (CellSummary | undefined)[] = [];
@@ -72,6 +74,7 @@ export class SweepRuns {
       // Rows of a worker each have a copy of their settings.
       own[seed] = { ...row, set: this.points[cell]! };
       this.#summaries[cell] = undefined;
+      this.identical.take([row]);
       this.#done++;
     }
   }
