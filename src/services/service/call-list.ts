@@ -34,7 +34,11 @@ const one = z.union([
         .describe(
           "requests that need the call: those that read, or those that change something; all unless given",
         ),
-      policy: callPolicy.optional().describe("as the key `policy` beside `calls`"),
+      policy: callPolicy
+        .optional()
+        .describe(
+          "replaces the service's `policy` for this call, with a separate breaker, budget, rate limit and bulkhead",
+        ),
     })
     .transform((call) => ({ ...call, isShort: false })),
 ]);

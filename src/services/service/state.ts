@@ -69,7 +69,8 @@ export interface ServiceState {
 export function createService(options: ServiceOptions, ctx: Context): ServiceState {
   if (options.pauses !== undefined) ctx.setTimer("pause", ctx.drawUs(options.pauses.every));
   const calls = options.calls.flat();
-  const names = calls.map(({ to, policy = options.policy }) => JSON.stringify([to, policy]));
+  // Calls to one system share the state of the service's policy. A call with its own policy has its own state.
+  const names = calls.map(({ to, policy, index }) => (policy === undefined ? to : index));
   const distinct = Array.from(new Set(names));
   return {
     options,

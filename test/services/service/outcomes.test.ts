@@ -107,14 +107,14 @@ describe("a propagated deadline", () => {
   });
 });
 
-it("shares one bulkhead among the calls to the same system", () => {
+it("shares one bulkhead among the calls to the same system, unless a call has its own policy", () => {
   const concurrency = (calls: string): number => {
     const services = `s: { slots: 50, work: 0, calls: ${calls}, policy: { room: { calls: 2, queue: 99 } } }\ndb: { slots: 99, work: 50ms }`;
     const clients = "p: { calls: s, nodes: 20, think: 0, mix: { read: 1 }, policy: {} }";
     return metricsOf(["inside mean of db from 1s"], services, clients, "", "3s")[0]!;
   };
   expect(concurrency("[db, db]")).toBe(2);
-  expect(concurrency("[[db, { to: db, policy: { room: { calls: 2, queue: 99 } } }]]")).toBe(2);
+  expect(concurrency("[[db, { to: db, policy: { room: { calls: 2, queue: 99 } } }]]")).toBeCloseTo(4, 1);
   expect(concurrency("[[db, { to: db, policy: { room: { calls: 3, queue: 99 } } }]]")).toBeCloseTo(4, 1);
 });
 
