@@ -504,6 +504,8 @@ it.each([
   ["primary-backup", "unreachable: skip", false],
   ["quorum", "versions: lamport", true],
   ["quorum", "versions: physical", false],
+  ["multi-leader", "clock: lamport", true],
+  ["multi-leader", "clock: physical", false],
 ])(
   "reports a clock step on %s { %s } only if the run does not read the clock",
   (program, options, isReported) => {
@@ -558,4 +560,37 @@ it("applies `cpu` to a client that it names", () => {
       ),
     ).metrics["latency p50"]!;
   expect(latencyMs("{ p1: 4ms }") - latencyMs("0")).toBeCloseTo(4, 1);
+});
+
+it.each([
+  ["100/s", "", true],
+  ["101/s", "", false],
+  ["100/s", ", { at: 100ms, load: p, to: 9/s }", false],
+])("reports a load of %s%s only if it keeps the rate", (rate, other, isReported) => {
+  const scenario = open(scenarioText("s: {}", "", `faults: [{ at: 200ms, load: p, to: ${rate} }${other}]`));
+  expect(warningsOf(scenario)).toEqual(
+    isReported ? [expect.stringContaining("already have this `rate`")] : [],
+  );
+});
+
+it("does not report a retry schedule that updates follow after a conflict", () => {
+  const policy = "policy: { deadline: 50ms, retry: { wait: 60ms, jitter: 100% } }";
+  const [updates, writes] = ["update", "write"].map((f) =>
+    warningsOf(open(scenarioText(store("single-node"), `${policy}, mix: { ${f}: 1 }`))),
+  );
+  expect([updates, writes]).toEqual([[], [expect.stringContaining("before the first retry")]]);
+});
+
+it("runs a Spanner node without peers identically for every `inquiry`", () => {
+  const [short, long] = ["1ms", "1s"].map(
+    (inquiry) =>
+      resultOf(
+        open(
+          scenarioText(
+            `s: { program: spanner, nodes: 1, options: { uncertainty: 20ms, inquiry: ${inquiry} } }`,
+          ),
+        ),
+      ).fingerprint,
+  );
+  expect(short).toBe(long);
 });

@@ -54,6 +54,7 @@ export const multiLeader: Program<MultiLeaderState, AnyMessage, MultiLeaderOptio
     "A client repeats an update at another replica when the first does not answer in time. It may then count twice, unless operation-based replication had already delivered it there.",
     "A message of contents holds whole contents of the keys that changed, however large they are.",
   ],
+  readsWallClock: ({ data, clock }) => data === "lww-register" && clock !== "lamport",
   usesTimeOfDay: ({ data, clock }) => data === "lww-register" && clock !== "lamport",
   keepsLatestWrite: ({ data }) => data === "lww-register",
   ineffectiveOptions: ({ data, bug }, { replicas }) => {

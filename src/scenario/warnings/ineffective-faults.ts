@@ -36,11 +36,16 @@ function whyInapplicable(fault: FaultEntry, topology: Topology): string | false 
   if ("disk-stall" in fault) return all(fault["disk-stall"], noDisk);
   if ("disk-lose" in fault) return all(fault["disk-lose"], noDisk);
   if ("disk-slow" in fault) return all(fault["disk-slow"], noDisk);
-  if ("clock-step" in fault) return all(fault["clock-step"], (owner) => whyNoStep(owner, topology));
+  if ("clock-step" in fault) {
+    // The run reports an unread step as a missed fault, which a scenario may demonstrate on purpose.
+    const isClaimed = topology.scenario.claims.some(({ expect }) => expect.includes("missed-faults"));
+    return all(fault["clock-step"], (owner) => (isClaimed ? whyNoClock(owner) : whyNoStep(owner, topology)));
+  }
   if ("clock-drift" in fault) return all(fault["clock-drift"], whyNoClock);
   if ("slow-node" in fault)
     return fault.add === 0 && all(fault["slow-node"], (owner) => whyNoWork(owner, topology));
-  if ("load" in fault) return all(fault.load, (owner) => whyNoLoad(owner, fault, topology));
+  if ("load" in fault)
+    return all(fault.load, (owner) => whyNoLoad(owner, fault, topology)) || whySameLoad(fault, topology);
   if ("isolate" in fault)
     return (
       idle(fault.isolate, ["all"]) &&
@@ -101,6 +106,23 @@ function whyNoLoad(
     lastUs + forUs <= from &&
     !startsRamp &&
     `${NEVER_APPLIES}it ends before these clients start at ${formatDuration(from)}`
+  );
+}
+
+/** A load still shifts the random draws of arrivals, so it may change a run even if it keeps the rate. */
+function whySameLoad(fault: Extract<FaultEntry, { load: unknown }>, topology: Topology): string | false {
+  const [group, ...others] = topology.ownersOf(fault.load).filter((owner) => !isSystem(owner));
+  if (group === undefined || isSystem(group) || others.length > 0) return false;
+  const isWholeGroup =
+    fault.load.includes(group.name ?? "") || group.clients.every((name) => fault.load.includes(name));
+  const isOnlyLoad = !topology.faults.some(
+    (other) => other !== fault && "load" in other && topology.ownersOf(other.load).includes(group),
+  );
+  return (
+    isWholeGroup &&
+    isOnlyLoad &&
+    settingsOf(group).rate === fault.to &&
+    `${NEVER_APPLIES}these clients already have this \`rate\``
   );
 }
 

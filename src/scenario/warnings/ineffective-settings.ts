@@ -51,7 +51,7 @@ export function ineffectiveSettings(topology: Topology, addsFaults: boolean): st
   ];
   const warnings = findings.flatMap(([parent, reasons]) =>
     Object.entries(reasons).flatMap(([option, reason]) => {
-      const path = [...parent, ...option.split(".").map((key) => (/^\d+$/.test(key) ? Number(key) : key))];
+      const path = optionPath(parent, option);
       if (reason === false || isNeutral(option, valueAtPath(topology.scenario.written, path))) return [];
       return [`\`${formatPath(path)}\` ${describeReason(reason)}`];
     }),
@@ -63,6 +63,11 @@ export function ineffectiveSettings(topology: Topology, addsFaults: boolean): st
       ...disabledNewestFirst(system, topology),
     ]),
   ];
+}
+
+/** Appends the dotted path of an option to `parent`. */
+export function optionPath(parent: Path, option: string): Path {
+  return [...parent, ...option.split(".").map((key) => (/^\d+$/.test(key) ? Number(key) : key))];
 }
 
 /** Returns the part of a warning that follows the name of the setting or fault. */
@@ -201,7 +206,11 @@ function ofChanges(
     const { policy } = to;
     if (policy === undefined) return [];
     const edge = topology.edges.find(({ from }) => from === owner)!;
-    const reasons = Object.entries({ ...ofLayers(policy), ...ofContext(edge, policy, [], topology) });
+    const reasons = Object.entries({
+      ...ofLayers(policy),
+      ...ofConflicts(owner, policy, topology),
+      ...ofContext(edge, policy, [], topology),
+    });
     return [Object.fromEntries(reasons.map(([option, reason]) => [`policy.${option}`, reason]))];
   };
   return changes.map(({ index, to, owners }) => {
@@ -382,17 +391,23 @@ function ofClientSettings(
   };
 }
 
-/** Names the service at which session tokens end; false if they reach a store. A proxy passes them on. */
+/** Names the service at which session tokens end; false if they reach a store. */
 function whyNoTokens(first: System, topology: Topology): string | false {
+  const receiver = tokenReceiver(first, topology);
+  const { program, name, replicas } = receiver;
+  return (
+    isService(receiver) && `the ${program.name} "${name ?? replicas[0]}" does not pass session tokens on`
+  );
+}
+
+/** Returns the last system that gets the session tokens of a call to `first`. A proxy passes them on. */
+export function tokenReceiver(first: System, topology: Topology): System {
   const reached = new Set([first]);
   for (const system of reached) {
-    const { program, name, replicas } = system;
-    if (!isService(system)) return false;
-    if (program.forwards?.includes("cancellation") !== true)
-      return `the ${program.name} "${name ?? replicas[0]}" does not pass session tokens on`;
+    if (system.program.forwards?.includes("cancellation") !== true) return system;
     for (const { from, to } of topology.edges) if (from === system) reached.add(to);
   }
-  return false;
+  return first;
 }
 
 /** A policy that several calls share is ineffective only where it is so for all of them. */
@@ -408,6 +423,7 @@ function ofPolicies(
     const reasons: Ineffective = {
       ...ofLayers(policy),
       ...ofSchedule(edge, policy, topology, addsFaults),
+      ...ofConflicts(from, policy, topology),
       ...ofContext(edge, policy, isSystem(from) ? flows.get(from)! : [], topology),
     };
     const before = byPath.get(formatPath(policyAt))?.[1] ?? reasons;
@@ -467,6 +483,20 @@ function ofSchedule(
         )),
     }),
   };
+}
+
+/** Withdraws findings: an update follows the `retry` schedule after a conflict, regardless of `retry.on` and `deadline`. */
+function ofConflicts(from: Owner, { retry }: CallPolicy, topology: Topology): Ineffective {
+  if (
+    retry === undefined ||
+    retry.attempts === 1 ||
+    isSystem(from) ||
+    !topology.operationsOf(from).has("update")
+  )
+    return {};
+  const schedule =
+    retry.on.length > 0 ? [] : ["wait", "factor", "upTo", "jitter", "extra", "compounds", "capLast"];
+  return Object.fromEntries(["retry", ...schedule.map((key) => `retry.${key}`)].map((key) => [key, false]));
 }
 
 /** True if a call to the system can be answered with `throttled`, by it or by a system behind it. */
