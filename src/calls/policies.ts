@@ -7,6 +7,7 @@ import {
   onGuardedTimer,
 } from "./policy/guarded-caller.ts";
 import { createLayers } from "./policy/layers.ts";
+import { untriggeredLayers } from "./policy/untriggered-layers.ts";
 
 /** Policies of calls, as a caller uses them. The page's engine begins with `policies.on-demand.ts` in place of this file. */
 export { callPolicy } from "./policy/schema.ts";
@@ -20,6 +21,7 @@ export const guarded = {
   onTimer: onGuardedTimer,
   onDisconnect: onGuardedDisconnect,
   describe: describeLayers,
+  untriggered: untriggeredLayers,
 };
 
 /** Has all this loaded; false when it was, as here. */

@@ -141,9 +141,7 @@ async function run(name: string, options: RunOptions, ending: Ending): Promise<E
   if (unwritten !== undefined) return printInputErrors([unwritten], json);
   const warnings = warningsOf(scenario);
   for (const line of formatWarnings(warnings)) tell(line, true);
-  const untriggered = (outcome === "done" ? untriggeredSettings(scenario, simulation.cluster) : []).filter(
-    ({ setting }) => !warnings.some((warning) => warning.startsWith(`\`${setting}\``)),
-  );
+  const untriggered = outcome === "done" ? untriggeredSettings(scenario, simulation.cluster, warnings) : [];
   const confidence = options.confidence ?? CONFIDENCE;
   const steady =
     options.steady === true

@@ -26,7 +26,7 @@ export * from "./keyed-union.ts";
 export { eachLink, type LinkSet } from "./link-set.ts";
 export { unmetCondition, type Violation } from "./monitors.ts";
 export type { Condition, LinkSpec, NetworkSpec } from "./network.ts";
-export type { Node, NodeSpec, NodeStatus } from "./node.ts";
+export { untriggeredOptions, type Node, type NodeSpec, type NodeStatus } from "./node.ts";
 export * from "./program.ts";
 export * from "./program-entry.ts";
 export * from "./program-facts.ts";

@@ -5,7 +5,7 @@ import { loseUnsynced, readDurable } from "./disk.ts";
 import { ARRIVED, EventKind, kindOf } from "./event-kind.ts";
 import type { Operation } from "./fault.ts";
 import { DropReason } from "./network.ts";
-import type { Node } from "./node.ts";
+import { untriggeredOptions, type Node } from "./node.ts";
 import type { Load, NodeId } from "./program.ts";
 import { releaseRequests, saveTotals } from "./samples.ts";
 import { flushInterval } from "./syncs.ts";
@@ -17,6 +17,7 @@ export function crash(cluster: Cluster, node: Node): void {
   if (node.status === "down") return;
   const { state } = node;
   saveTotals(node, cluster.nowUs);
+  node.untriggered = untriggeredOptions(node, cluster.nowUs);
   node.status = "down";
   node.state = undefined;
   node.deferred = [];

@@ -7,6 +7,7 @@ import type { Groups } from "./groups.ts";
 import type { Command } from "./lifecycle.ts";
 import { NodeContext } from "./node-context.ts";
 import type { Outage } from "./outages.ts";
+import type { Ineffective } from "./program-facts.ts";
 import type { Program } from "./program.ts";
 import { INITIAL_WORK_CLOCK, type WorkClock } from "./work-clock.ts";
 
@@ -81,6 +82,8 @@ export interface NodeState {
   pastTotals: readonly number[] | undefined;
   /** The result of `Program.saveAccounting` at the last crash; immutable. */
   accounting: unknown;
+  /** The result of `untriggeredOptions` at the last crash; immutable. */
+  untriggered: Ineffective | undefined;
   /** Settings that it was given since the start: they survive a restart, as a configuration does. */
   changed?: Readonly<Record<string, unknown>> | undefined;
 }
@@ -121,6 +124,7 @@ export class Node implements NodeState {
   deferred: readonly Command[] = [];
   pastTotals: readonly number[] | undefined;
   accounting: unknown;
+  untriggered: Ineffective | undefined;
   changed: Readonly<Record<string, unknown>> | undefined;
 
   constructor(
@@ -189,6 +193,7 @@ export function saveNode(node: Node): NodeState {
     deferred: node.deferred,
     pastTotals: node.pastTotals,
     accounting: node.accounting,
+    untriggered: node.untriggered,
     ...(node.changed === undefined ? {} : { changed: node.changed }),
   };
 }
@@ -214,5 +219,18 @@ export function loadNode(node: Node, saved: NodeState): void {
   node.deferred = saved.deferred;
   node.pastTotals = saved.pastTotals;
   node.accounting = saved.accounting;
+  node.untriggered = saved.untriggered;
   node.changed = saved.changed;
+}
+
+/** Returns the options that none of a node's processes has triggered; undefined if it has not run or its program reports none. */
+export function untriggeredOptions(
+  { program, state, untriggered }: Node,
+  nowUs: number,
+): Ineffective | undefined {
+  const current = state === undefined ? undefined : program.untriggeredOptions?.(state, nowUs);
+  if (current === undefined || untriggered === undefined) return current ?? untriggered;
+  return Object.fromEntries(
+    Object.entries(current).filter(([key, evidence]) => untriggered[key] === evidence),
+  );
 }

@@ -1,2 +1,9 @@
 /** A file of its own, so that `session` can load it on demand. */
-export { describeChecks, judge, missedFaults, reportedChecks, warningsOf } from "../scenario/index.ts";
+export {
+  describeChecks,
+  judge,
+  missedFaults,
+  reportedChecks,
+  untriggeredSettings,
+  warningsOf,
+} from "../scenario/index.ts";

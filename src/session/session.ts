@@ -332,9 +332,8 @@ function infoOf(open: Open, branch: Branch, keepFrom = branch.id): RunInfo {
 
 /** The checkers are loaded when the first run is over: they are not needed before. */
 async function judgementOf(open: Open, branch: Branch, nowMs: () => number): Promise<Judgement> {
-  const { describeChecks, judge, missedFaults, reportedChecks, warningsOf } = await withParser(
-    import("./judge.ts"),
-  );
+  const { describeChecks, judge, missedFaults, reportedChecks, untriggeredSettings, warningsOf } =
+    await withParser(import("./judge.ts"));
   const { frontier } = open.branches.timelineOf(branch);
   const deadlineMs = nowMs() + MAX_CHECK_MS;
   const judged = judge(branch.scenario, frontier, {
@@ -353,11 +352,13 @@ async function judgementOf(open: Open, branch: Branch, nowMs: () => number): Pro
       ({ text, timeUs, why }) => `"${text}" at ${formatDuration(timeUs)} had no effect: ${why}.`,
     ),
   ];
+  const untriggered = judged.done ? untriggeredSettings(branch.scenario, frontier, warnings) : [];
   return {
     ...judged,
     checks,
     metrics,
     ...(warnings.length === 0 ? {} : { warnings }),
+    ...(untriggered.length === 0 ? {} : { untriggered }),
   };
 }
 

@@ -149,6 +149,7 @@ export function createClient(
     cooldowns: cooldownsOf,
     isAdaptive: isAdaptiveCaller,
     spentReserve: spentReserveOf,
+    untriggeredOptions: ({ layers }) => (layers === undefined ? {} : guarded.untriggered("policy", [layers])),
     outstanding(state) {
       const { load, policy } = state.options;
       return load?.isClosedLoop === true || policy?.room !== undefined ? outstandingOf(state) : [];
@@ -365,6 +366,7 @@ class Client {
     if (hasRead) {
       this.#ask(state, update, { f: "cas", key: call.key, value: [value, this.#chooseValue(state)] }, ctx);
     } else if (waitUs >= 0) {
+      if (state.layers !== undefined) state.layers.triggered.retry = true;
       update.waitedUs = waitUs;
       state.updates!.set(call.id, update);
       ctx.setTimer("again", Math.round(waitUs), call.id);

@@ -3,8 +3,12 @@ import { createRun, untriggeredSettings } from "../../src/scenario/index.ts";
 import { open } from "./open.ts";
 
 /** Runs clients that call `s` every 10 ms, and returns the untriggered settings. */
-function run(services: string, policy = "{}", faults = "") {
-  const mix = /queue,|stream,/.test(services) ? "write" : "read";
+function run(
+  services: string,
+  policy = "{}",
+  faults = "",
+  mix = /queue,|stream,/.test(services) ? "write" : "read",
+) {
   const scenario = open(`lightcone: 1
 title: T
 services: { ${services} }
@@ -14,7 +18,7 @@ checks: []
 run: { until: 2s }`);
   const simulation = createRun(scenario);
   simulation.advance();
-  return untriggeredSettings(scenario, simulation.cluster).map(({ setting }) => setting);
+  return untriggeredSettings(scenario, simulation.cluster, []).map(({ setting }) => setting);
 }
 
 /** These serve 1000 and 20 requests per second. */
@@ -23,6 +27,8 @@ const [FAST, SLOW] = ["work: 1ms", "work: 50ms"];
 describe("untriggered settings", () => {
   it.each([
     ["timeout", "timeout: 30ms"],
+    ["deadline", "deadline: 30ms"],
+    ["room", "room: { calls: 2, queue: 999 }"],
     ["retry", "timeout: 30ms, retry: { attempts: 2 }"],
     ["hedge", "hedge: { after: 30ms }"],
     ["room", "room: { calls: 2 }"],
@@ -52,6 +58,18 @@ describe("untriggered settings", () => {
 
   it.each([
     ["limit", "balancer, calls: w, limit: 500/s", "balancer, calls: w, limit: 10/s"],
+    ["timeout", "balancer, calls: w, timeout: 1s", "balancer, calls: w, timeout: 500us"],
+    ["connections", "balancer, calls: w, connections: 9", "balancer, calls: w, connections: 1"],
+    [
+      "contention",
+      "service, calls: w, work: 0, contention: { at: 1 }",
+      "service, calls: w, contention: { at: 1 }, work: 1ms",
+    ],
+    [
+      "groups.g.maxPoll",
+      "stream, groups: { g: { calls: w, maxPoll: 1s } }",
+      "stream, groups: { g: { calls: w, maxPoll: 500us } }",
+    ],
     ["entries", "cache, calls: w, entries: 5", "cache, calls: w, entries: 4"],
     ["ttl", "cache, calls: w, ttl: 3s", "cache, calls: w, ttl: 1s"],
     ["ttl", "cache, calls: w, ttl: 50ms, absent: 200ms", "cache, calls: w, ttl: 50ms"],
@@ -65,9 +83,53 @@ describe("untriggered settings", () => {
     expect(run(`s: { program: ${triggered} }, w: { ${FAST} }`)).toEqual([]);
   });
 
+  it("include a limit that acted neither before nor after a crash", () => {
+    expect(run(`s: { ${FAST}, room: 2 }`, "{}", "{ at: 1s, crash: s, for: 100ms }")).toEqual([
+      "services.s.room",
+    ]);
+  });
+
+  it("include the settings of both policies around a change", () => {
+    const change = "{ at: 1s, change: p, to: { policy: { timeout: 40ms } } }";
+    expect(run(`s: { ${FAST} }`, "{ timeout: 30ms }", change)).toEqual([
+      "clients.p.policy.timeout",
+      "faults[0].to.policy.timeout",
+    ]);
+    expect(run(`s: { ${SLOW} }`, "{ timeout: 30ms }", change)).toEqual([]);
+  });
+
+  it("include a timeout that an inherited deadline hides", () => {
+    const services = (timeout: string): string =>
+      `s: { slots: 100, ${FAST}, calls: w, policy: { timeout: ${timeout}, propagates: true } }, w: { ${SLOW} }`;
+    const policy = "{ timeout: 30ms, propagates: true }";
+    expect(run(services("1s"), policy)).toEqual(["services.s.policy.timeout"]);
+    expect(run(services("10ms"), policy)).toEqual([]);
+  });
+
+  it("include the options of a spare, but not those of the primary", () => {
+    const services =
+      "s: { program: single-node, nodes: 2, nodeOptions: { s1: { idempotency: 1s }, s2: { idempotency: 1s } } }";
+    expect(run(services)).toEqual(["services.s.nodeOptions.s2.idempotency"]);
+  });
+
+  it("include session tokens only if the store does not use them", () => {
+    const policy = "{}, session: token";
+    expect(run("s: { program: raft }", policy)).toEqual(["clients.p.session"]);
+    expect(run("s: { program: balancer, calls: w }, w: { program: raft }", policy)).toEqual([
+      "clients.p.session",
+    ]);
+    expect(run("s: { program: primary-backup }", policy)).toEqual([]);
+  });
+
+  it("leave out retries that follow only conflicts", () => {
+    const services = "s: { program: single-node, nodes: 1, disk: { sync: 30ms } }";
+    expect(run(services, "{ retry: { attempts: 3 } }", "", "write")).toEqual(["clients.p.policy.retry"]);
+    expect(run(services, "{ retry: { attempts: 3 } }", "", "update")).toEqual([]);
+  });
+
   it("leave out an ejection that has ended", () => {
     const services = `s: { program: balancer, calls: w, timeout: 50ms, ejects: { for: 100ms } }, w: { replicas: 2, ${FAST} }`;
-    expect(run(services)).toEqual(["services.s.ejects"]);
+    expect(run(services)).toEqual(["services.s.timeout", "services.s.ejects"]);
     expect(run(services, "{}", "{ at: 500ms, pause: w1, for: 200ms }")).toEqual([]);
   });
 

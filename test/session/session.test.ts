@@ -69,6 +69,16 @@ describe("session", () => {
     expect(judgement.checks.find((check) => check.name === "linearizable")!.verdict).toBe("valid");
   });
 
+  it("lists untriggered settings once the run is complete", async () => {
+    const { session: other } = await openSmall();
+    await other.edit({ do: "text", text: text.replace("keys: 2", "keys: 2, policy: { timeout: 1h }") });
+    expect((await other.judge()).untriggered).toBeUndefined();
+    await finish(other);
+    expect((await other.judge()).untriggered).toEqual([
+      { setting: "workload.policy.timeout", evidence: "never expired" },
+    ]);
+  });
+
   it("tells a metric with its unit", async () => {
     const { session: other } = await openSmall();
     await other.edit({ do: "text", text: `${text}metrics: [latency p99, elections]\n` });

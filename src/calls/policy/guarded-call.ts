@@ -1,5 +1,6 @@
 import type { ClientResponse, NodeId } from "../../cluster/index.ts";
 import type { Call } from "../call.ts";
+import type { CallPolicy } from "./call-policy.ts";
 import type { Pass } from "./layers.ts";
 
 /** A call under way whose caller has a policy. */
@@ -43,6 +44,11 @@ export interface Attempt extends Pass {
   readonly begunUs: number;
   sentUs: number;
   next: Attempt | undefined;
+}
+
+/** False if the call's deadline is that of the request it was made for. */
+export function hasOwnDeadline({ untilUs, origin }: GuardedCall, { propagates }: CallPolicy): boolean {
+  return !propagates || untilUs !== origin?.untilUs;
 }
 
 /** Returns the attempts that are not over, oldest first. */

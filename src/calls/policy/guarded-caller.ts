@@ -7,7 +7,14 @@ import { firstNode, forgetNode, learn, nextNode } from "../target.ts";
 import { tellFailure, tellSuccess } from "./budget.ts";
 import type { CallPolicy } from "./call-policy.ts";
 import { drawFor } from "./draw.ts";
-import { findAnswered, openAttempts, unlink, type Attempt, type GuardedCall } from "./guarded-call.ts";
+import {
+  findAnswered,
+  hasOwnDeadline,
+  openAttempts,
+  unlink,
+  type Attempt,
+  type GuardedCall,
+} from "./guarded-call.ts";
 import { createLayers, enter, leave } from "./layers.ts";
 import { planRetry } from "./plan-retry.ts";
 import type { Failure } from "./retry.ts";
@@ -91,7 +98,8 @@ function start(caller: Caller, place: number, call: GuardedCall, route: Route, n
  */
 export function changePolicy(caller: Caller, policy: CallPolicy, route: Route): void {
   const nowUs = route.ctx.monotonicTime();
-  const layers = { ...createLayers(policy, nowUs), counts: caller.layers!.counts };
+  const { counts, triggered } = caller.layers!;
+  const layers = { ...createLayers(policy, nowUs), counts, triggered };
   caller.options = { ...caller.options, policy };
   caller.layers = layers;
   const calls = Array.from(caller.calls as Iterable<[number, GuardedCall]>).sort(
@@ -450,8 +458,12 @@ function onDue(caller: Caller, place: number, call: GuardedCall, route: Route): 
   const policy = caller.options.policy!;
   const layers = caller.layers!;
   const nowUs = route.ctx.monotonicTime();
+  // After a pause, the timer that was set for a hedge or a timeout may be handled as a later expiry.
+  if (nowUs >= call.hedgeUs) layers.triggered.hedge = true;
   if (nowUs >= call.untilUs) {
+    if (hasOwnDeadline(call, policy)) layers.triggered.deadline = true;
     for (let attempt = call.open; attempt !== undefined; attempt = attempt.next) {
+      if (attempt.dueUs < call.untilUs) layers.triggered.timeout = true;
       if (attempt.number === 0) continue;
       call.isUncertain = true;
       layers.counts.timeouts++;
@@ -470,6 +482,7 @@ function onDue(caller: Caller, place: number, call: GuardedCall, route: Route): 
       due.number === 0 && (!policy.timesQueue || due.dueUs < due.begunUs + attemptTimeoutUs(policy, call));
     if (isTooLong) layers.counts.room++;
     else layers.counts.timeouts++;
+    layers.triggered.timeout ||= !isTooLong;
     cancel(caller, place, call, due, route);
     error = fail(caller, place, call, due, isTooLong ? "room" : "timeout", undefined, route);
   }

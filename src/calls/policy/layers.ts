@@ -10,6 +10,11 @@ import { createTimeSlots, type TimeSlots } from "./time-slots.ts";
 /** The state of a policy: what all calls of a caller share. Plain data. */
 export interface Layers {
   readonly counts: LayerCounts;
+  /**
+   * Effects that `counts` does not identify: a time limit has expired or was sent to a server, a hedge was due, a call has queued,
+   * an update was retried after a conflict.
+   */
+  readonly triggered: Record<"timeout" | "deadline" | "hedge" | "room" | "retry", boolean>;
   readonly budget: Budget;
   readonly breaker: Breaker | undefined;
   readonly limit: Limit | undefined;
@@ -65,6 +70,7 @@ export function createLayers(policy: CallPolicy, nowUs: number): Layers {
       throttle: 0,
       budget: 0,
     },
+    triggered: { timeout: false, deadline: false, hedge: false, room: false, retry: false },
     budget: { tokens: budget?.tokens ?? 0 },
     breaker: breaker && createBreaker(breaker, nowUs),
     limit: limit && createLimit(limit, nowUs),
@@ -97,6 +103,7 @@ export function enter(
       }
       if (layers.waiting < policy.room!.queue) {
         layers.waiting++;
+        layers.triggered.room = true;
         pass.standing = "waits";
         enqueue(layers.queue, { place, id, queuedUs: nowUs });
         return "waits";

@@ -3,7 +3,7 @@ import { sessionOf } from "../attempt.ts";
 import type { Caller, Route } from "../caller.ts";
 import { createRequest } from "../request.ts";
 import type { CallPolicy } from "./call-policy.ts";
-import type { Attempt, GuardedCall } from "./guarded-call.ts";
+import { hasOwnDeadline, type Attempt, type GuardedCall } from "./guarded-call.ts";
 
 /** Sends an attempt that has passed all layers; its time-out begins now, unless `nowUs` is left out. */
 export function sendAttempt(
@@ -32,7 +32,11 @@ export function sendAttempt(
   if (priority !== undefined) request.priority = priority;
   if (policy.propagates) {
     const leftUs = Math.min(attempt.dueUs, call.untilUs) - route.ctx.monotonicTime();
-    if (leftUs < Infinity) request.deadlineUs = Math.max(0, leftUs);
+    if (leftUs < Infinity) {
+      request.deadlineUs = Math.max(0, leftUs);
+      if (attempt.dueUs < call.untilUs) caller.layers!.triggered.timeout = true;
+      else if (hasOwnDeadline(call, policy)) caller.layers!.triggered.deadline = true;
+    }
   }
   route.ctx.send<ClientRequest>(attempt.node, request);
 }

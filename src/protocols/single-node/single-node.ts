@@ -126,6 +126,10 @@ export const singleNode: Program<SingleNodeState, ClientRequest | ClientReply, S
     "The replicas but the first keep nothing.",
   ],
   readsWallClock: ({ idempotency }) => idempotency !== undefined,
+  untriggeredOptions({ self, server }) {
+    const isSpare = self !== server && "a spare stores no data";
+    return { publishes: isSpare, idempotency: isSpare, replay: isSpare, snapshots: isSpare };
+  },
   ineffectiveOptions: (_, { restarts }) => {
     const staysUp = !restarts && "the node never restarts";
     return { replay: staysUp, snapshots: staysUp };

@@ -118,13 +118,15 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
   hasOtherBottleneck: ({ limit }) => limit !== undefined,
   honors: ({ shards, limit }) => (shards !== undefined || limit?.per === "tenant" ? ["tenant"] : []),
   forwards: ["tenant", "priority", "deadline", "cancellation"],
-  untriggeredOptions({ servers, throttled, retried }) {
+  untriggeredOptions({ servers, throttled, retried, timedOut, wasFull }) {
     const stayedIn = servers.all.every(
       ({ sinceUs, outUntilUs }) => sinceUs === -Infinity && outUntilUs === 0,
     );
     return {
       limit: throttled === 0 && "no request throttled",
       retries: retried === 0 && "no retry",
+      timeout: timedOut === 0 && "never expired",
+      connections: !wasFull && "no backend reached the limit",
       checks: stayedIn && "no backend marked down",
       ejects: stayedIn && "no backend ejected",
       slowStart: stayedIn && "no backend returned",

@@ -118,6 +118,7 @@ function sendTo(state: BalancerState, place: number, server: number, ctx: Contex
   pending.server = server;
   pending.id = id;
   if (pending.client !== undefined) state.servers.all[server]!.inFlight++;
+  state.wasFull ||= isFull(state, server);
   const session = sessionAt(ctx.self, 0, place);
   const request = createRequest(session, pending.id, attempt, pending.request);
   if (pending.retries > 0 || isResent === true) request.isResent = true;
@@ -201,6 +202,7 @@ export function onDisconnect(
 /** The time of a request is over: for its answer, for a connection, or until it is sent again. */
 export function onTimeout(state: BalancerState, place: number, ctx: Context): void {
   const pending = state.pending[place]!;
+  if (pending.client !== undefined && pending.waits !== "retry") state.timedOut++;
   if (pending.waits === undefined) {
     onUnanswered(state, place, "timeout", ctx);
   } else if (pending.waits === "connection") {

@@ -30,6 +30,10 @@ export interface BalancerState {
   repeated: number;
   throttled: number;
   retried: number;
+  /** Attempts and waits for a connection that timed out. Health checks do not count. */
+  timedOut: number;
+  /** True once a backend has had as many requests in flight as `connections` allows. */
+  wasFull: boolean;
   failed: number;
   answered: number;
   /** Successful responses that it was waiting for, and those to attempts that it had given up. */
@@ -65,6 +69,8 @@ export function createBalancer(written: WrittenBalancer, ctx: Context): Balancer
     repeated: 0,
     throttled: 0,
     retried: 0,
+    timedOut: 0,
+    wasFull: false,
     failed: 0,
     answered: 0,
     timely: 0,

@@ -1,5 +1,6 @@
 import {
   CALLER_TIMERS,
+  guarded,
   cooldownsOf,
   outstandingOf,
   spentReserveOf,
@@ -94,16 +95,19 @@ export const cache: Program<CacheState, ClientRequest | ClientReply, CacheOption
     "An application and its cache are one node: the way between them takes no time but `work`.",
   ],
   forwards: ["tenant", "priority"],
-  untriggeredOptions({ options, expired, evicted, stale, joined }) {
+  untriggeredOptions({ options, expired, evicted, stale, joined, downstream }) {
+    const { layers } = downstream[0]!.caller;
     // A refresh depends on the lifetime of an entry even if none expires.
     const noExpiry = options.refresh === undefined && "expired no entry that was read again";
     return {
       ttl: expired.ttl === 0 && noExpiry,
       absent: expired.absent === 0 && noExpiry,
       entries: evicted === 0 && "no eviction",
-      evicts: evicted === 0 && "no eviction",
+      // This policy draws random numbers at every access.
+      evicts: evicted === 0 && options.evicts !== "redis-lfu" && "no eviction",
       stale: stale === 0 && "no stale response",
       singleFlight: joined === 0 && "no read joined a fetch",
+      ...(layers && guarded.untriggered("policy", [layers])),
     };
   },
   ineffectiveOptions: ineffectiveCacheOptions,

@@ -121,7 +121,11 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, WrittenQueu
   usesDisk: ({ durable = true }) => durable,
   honors: ({ order }) => (order === "priority" ? ["priority"] : []),
   forwards: ["tenant", "priority"],
-  untriggeredOptions({ options, counts: { dropped, refused, deduplicated, expired, rejected } }) {
+  untriggeredOptions({
+    options,
+    hasLeaseExpired,
+    counts: { dropped, refused, deduplicated, expired, rejected },
+  }) {
     const noOverflow = options.overflow !== "wait" && dropped + refused === 0 && "no overflow";
     const noFailure = expired + rejected === 0 && "no failed delivery";
     return {
@@ -129,7 +133,7 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, WrittenQueu
       room: noOverflow,
       overflow: noOverflow,
       deduplicates: deduplicated === 0 && "no duplicate dropped",
-      lease: expired === 0 && "no lease expired",
+      lease: !hasLeaseExpired && "no lease expired",
       pause: noFailure,
       deliveries: noFailure,
     };

@@ -1,6 +1,7 @@
 import {
   CALLER_TIMERS,
   cooldownsOf,
+  guarded,
   isAdaptiveCaller,
   outstandingOf,
   spentReserveOf,
@@ -15,6 +16,7 @@ import {
   type ClientReply,
   type ClientRequest,
   type Context,
+  type Ineffective,
   type Program,
 } from "../../cluster/index.ts";
 import { describeService } from "./describe.ts";
@@ -111,15 +113,34 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
   ],
   honors: serviceHonors,
   forwards: ["tenant", "priority", "deadline"],
-  untriggeredOptions: ({ options, refused, throttled, shed, expired, waited }) => ({
+  untriggeredOptions,
+  ineffectiveOptions: ineffectiveServiceOptions,
+};
+
+function untriggeredOptions(state: ServiceState): Ineffective {
+  const { options, refused, throttled, shed, expired, waited, hadWork, downstream, callerOf } = state;
+  const calls = options.calls.flat();
+  const paths = calls.map(({ policy, at }) =>
+    policy === undefined ? "policy" : ["calls", ...at.slice(0, -1), "policy"].join("."),
+  );
+  const policies = Array.from(new Set(paths)).flatMap((path) => {
+    const layers = callerOf.flatMap(
+      (caller, index) => (paths[index] === path && downstream[caller]!.caller.layers) || [],
+    );
+    return layers.length === 0 ? [] : Object.entries(guarded.untriggered(path, layers));
+  });
+  const noWork = !hadWork && "no request had any work";
+  return {
     room: refused === 0 && "no request rejected",
     limit: throttled === 0 && "no request throttled",
     shed: shed === 0 && (waited === 0 || options.shed?.newestFirst !== true) && "no request shed",
     patience: shed + expired === 0 && "no queue timeout",
     queue: waited === 0 && "no request waited for a slot",
-  }),
-  ineffectiveOptions: ineffectiveServiceOptions,
-};
+    cores: noWork,
+    contention: noWork,
+    ...Object.fromEntries(policies),
+  };
+}
 
 /** Work is done, perhaps that of several requests at once. */
 function onProgress(state: ServiceState, ctx: Context): void {

@@ -56,6 +56,8 @@ export interface ServiceState {
   served: number;
   /** Requests that found no free slot. */
   waited: number;
+  /** True once a service time above 0 was drawn. */
+  hadWork: boolean;
   /** Durations, µs: from arrival to departure, and to the begin of work. */
   readonly sojourn: Histogram;
   readonly wait: Histogram;
@@ -100,6 +102,7 @@ export function createService(options: ServiceOptions, ctx: Context): ServiceSta
     failed: 0,
     served: 0,
     waited: 0,
+    hadWork: false,
     sojourn: createHistogram(),
     wait: createHistogram(),
     occupancy: createOccupancy(ctx.monotonicTime()),

@@ -15,6 +15,7 @@ export function beginWork(state: ServiceState, place: number, job: Job, ctx: Con
     startProcess(state, progress!.stalledUntilUs, ctx);
   }
   const workUs = ctx.drawUs(options.work);
+  if (workUs > 0) state.hadWork = true;
   if (progress !== undefined) {
     addWork(progress, options, place, weightOfJob(state, job), workUs, ctx);
     return;

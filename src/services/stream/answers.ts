@@ -35,6 +35,7 @@ function onProcessed(state: StreamState, group: ConsumerGroup, place: number, ct
 function onError(state: StreamState, group: ConsumerGroup, place: number, ctx: Context): void {
   if (group.options.commit === "after") {
     ctx.cancelTimer("poll", timerKey(group, place));
+    group.retried++;
     ctx.setTimer("retry", group.options.retry, timerKey(group, place));
     return;
   }

@@ -47,6 +47,9 @@ export interface ConsumerGroup {
    */
   readonly unconfirmed: Map<number, number>;
   rebalances: number;
+  /** Deliveries that exceeded `maxPoll`, and those that failed and are retried. */
+  overdue: number;
+  retried: number;
 }
 
 export interface Member {
@@ -105,6 +108,8 @@ export function createGroup(
     lost: 0,
     unconfirmed: new Map(),
     rebalances: 0,
+    overdue: 0,
+    retried: 0,
   };
 }
 

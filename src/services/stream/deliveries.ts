@@ -80,6 +80,7 @@ const RESEND_AFTER_US = 1_000_000;
 export function sendAgain(group: ConsumerGroup, place: number, ctx: Context): boolean {
   const { request, member, waitUs, isLate } = group.deliveries.at[place]!;
   const isOverdue = waitUs >= group.options.maxPoll;
+  if (isOverdue) group.overdue++;
   if (isOverdue && !isLate) return false;
   ctx.send<ClientRequest>(group.members[member]!.node, { ...request!, isRetransmission: true });
   if (isOverdue)

@@ -9,7 +9,7 @@ import { rebalance } from "./rebalance.ts";
 import { syncToken, type StreamState } from "./state.ts";
 
 /** Kafka's default; and three of them in a session, as its documentation advises. */
-const HEARTBEAT_US = 3_000_000;
+export const HEARTBEAT_US = 3_000_000;
 
 /** Asks all consumers of a group whether they are there, members or not, and does so again. */
 export function sendHeartbeats(group: ConsumerGroup, ctx: Context): void {

@@ -11,7 +11,7 @@ import { onPoll, onReply, onRetry, replay } from "./answers.ts";
 import { setCommitTimer } from "./commits.ts";
 import { describeStream } from "./describe.ts";
 import { measureStream, streamMeasures, undeliveredOf } from "./measures.ts";
-import { askForCommits, leave, openSessions, sendHeartbeats } from "./members.ts";
+import { askForCommits, HEARTBEAT_US, leave, openSessions, sendHeartbeats } from "./members.ts";
 import type { StreamOptions } from "./options.ts";
 import { onRequest, onSynced } from "./produce.ts";
 import { valuesOf } from "../../base/index.ts";
@@ -90,6 +90,18 @@ export const stream: Program<StreamState, ClientRequest | ClientReply, StreamOpt
   ],
   untriggeredOptions: (state, nowUs) => ({
     retention: retainedOffsets(state, nowUs).every((first) => first === 0) && "no message removed",
+    ...Object.fromEntries(
+      state.groups.flatMap(({ name, options, rebalances, overdue, retried }) =>
+        Object.entries({
+          // A short session also makes heartbeats more frequent.
+          session: rebalances === 0 && options.session >= 3 * HEARTBEAT_US && "no consumer left the group",
+          maxPoll: overdue === 0 && "never expired",
+          retry: retried === 0 && "no failed delivery",
+          rebalance: rebalances === 0 && "no rebalance",
+          pause: rebalances === 0 && "no rebalance",
+        }).map(([key, evidence]) => [`groups.${name}.${key}`, evidence]),
+      ),
+    ),
   }),
   ineffectiveOptions: ({ groups }, { calleeReplicas }) =>
     Object.fromEntries(

@@ -103,6 +103,12 @@ function Judged({ judgement }: { readonly judgement: Judgement }): ReactNode {
         <Claims claims={judgement.claims} />
       </Suspense>
       <Operations operations={judgement.operations} />
+      {judgement.untriggered !== undefined && (
+        <p className="untriggered">
+          Not triggered in this run:{" "}
+          {judgement.untriggered.map(({ setting, evidence }) => `${setting} (${evidence})`).join(", ")}.
+        </p>
+      )}
       {judgement.metrics.length > 0 && <Metrics {...judgement} />}
     </>
   );

@@ -1,0 +1,72 @@
+import { expect, it } from "vitest";
+import { valuesOf } from "../../src/base/index.ts";
+import { createRun, untriggeredSettings, withValueAt } from "../../src/scenario/index.ts";
+import { tries } from "../thorough.ts";
+import { tryParse } from "./components.ts";
+import { drawScenario } from "./draw-scenario.ts";
+import type { Data } from "./draw-value.ts";
+
+const NEVER = "1h";
+
+/** By the end of a setting's path: a value, or the fields of one, with which it cannot act. The first valid one is used. Other settings are removed. */
+const LOOSE: readonly (readonly [RegExp, ...unknown[]])[] = [
+  [/(timeout|deadline|ttl|absent|lease|retention|session|maxPoll|idempotency)$/, NEVER, undefined],
+  [/(groups\.\w+\.retry|pause|replay|slowStart)$/, NEVER],
+  [/retry$/, { attempts: 1 }],
+  [/retries$/, 0],
+  [/budget$/, { tokens: 1_000_000 }],
+  [/breaker$/, { opens: 1_000_000 }, { opens: 1_000 }],
+  [/limit$/, "1000000/s"],
+  [/(room|connections|entries|deliveries|snapshots)$/, 100_000, 1_000],
+  [/checks$/, { down: 1_000_000 }],
+  [/ejects$/, { failures: 1_000_000 }],
+  [/contention$/, { at: 1_000_000 }],
+  [/cores$/, 1, 2],
+  [/queue$/, "fifo"],
+];
+
+function run(data: Data) {
+  const scenario = tryParse({ ...data, checks: [] });
+  if (scenario === undefined) return undefined;
+  const simulation = createRun(scenario);
+  if (simulation.advance() !== "done") return undefined;
+  const history = JSON.stringify(valuesOf(simulation.cluster.history), (key, value: unknown) =>
+    key === "event" ? undefined : value,
+  );
+  return { history, untriggered: untriggeredSettings(scenario, simulation.cluster, []) };
+}
+
+function loosen(data: Data, setting: string) {
+  const path = setting
+    .split(/[.[\]]+/)
+    .filter(Boolean)
+    .map((key) => (/^\d+$/.test(key) ? Number(key) : key));
+  const current = path.reduce<unknown>((value, key) => (value as Data)[key], data);
+  const [, ...others] = LOOSE.find(([pattern]) => pattern.test(setting)) ?? [/./, undefined];
+  // A scaled distribution uses the same random draws.
+  const candidates = setting.endsWith("patience") ? [String(current).replaceAll("ms", "s")] : others;
+  for (const candidate of candidates) {
+    // Health checks are requests, so their schedule must stay the same.
+    const value = setting.endsWith("checks") ? { ...(current as Data), ...(candidate as Data) } : candidate;
+    const result = run(withValueAt(data, path, value) as Data);
+    if (result !== undefined) return result;
+  }
+  return undefined;
+}
+
+it("loosening an untriggered setting leaves the history of a generated scenario unchanged", () => {
+  const changed: string[] = [];
+  let compared = 0;
+  for (let seed = 0; seed < tries(600); seed++) {
+    const data = drawScenario(seed);
+    const original = run(data);
+    for (const { setting } of original?.untriggered ?? []) {
+      const loosened = loosen(data, setting);
+      if (loosened === undefined) continue;
+      compared++;
+      if (loosened.history !== original!.history) changed.push(`seed ${seed}: ${setting}`);
+    }
+  }
+  expect(changed).toEqual([]);
+  expect(compared).toBeGreaterThan(20);
+}, 120_000);
