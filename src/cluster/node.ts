@@ -82,7 +82,7 @@ export interface NodeState {
   pastTotals: readonly number[] | undefined;
   /** The result of `Program.saveAccounting` at the last crash; immutable. */
   accounting: unknown;
-  /** The result of `untriggeredOptions` at the last crash; immutable. */
+  /** Limits `untriggeredOptions` to these findings, such as its result at the last crash; immutable. */
   untriggered: Ineffective | undefined;
   /** Settings that it was given since the start: they survive a restart, as a configuration does. */
   changed?: Readonly<Record<string, unknown>> | undefined;

@@ -121,6 +121,13 @@ describe("untriggered settings", () => {
     expect(run("s: { program: primary-backup }", policy)).toEqual([]);
   });
 
+  it("leave out a timeout that expires while the response is using the CPU", () => {
+    const services = (timeout: string): string =>
+      `s: { program: balancer, calls: w, cpu: 2ms, timeout: ${timeout} }, w: { work: 1ms }`;
+    expect(run(services("1s"))).toEqual(["services.s.timeout"]);
+    expect(run(services("4ms"))).toEqual([]);
+  });
+
   it("leave out retries that follow only conflicts", () => {
     const services = "s: { program: single-node, nodes: 1, disk: { sync: 30ms } }";
     expect(run(services, "{ retry: { attempts: 3 } }", "", "write")).toEqual(["clients.p.policy.retry"]);
