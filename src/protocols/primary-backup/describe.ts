@@ -3,12 +3,13 @@ import { describeClientMessage } from "../replicated-log/describe-client-message
 import { keyRows, logCells, logRow } from "../replicated-log/describe-log.ts";
 import { neededAcks } from "./acknowledge.ts";
 import type { AnyMessage, Append } from "./messages.ts";
+import { roleOf } from "./roles.ts";
 import { NOBODY, type PrimaryBackupState } from "./state.ts";
 
 type Row = readonly [label: string, value: string];
 
 export function describe(state: PrimaryBackupState, names: NodeNames): NodeDescription {
-  const { role, epoch, log, acknowledged, machine } = state;
+  const { epoch, log, acknowledged, machine } = state;
   const rows: Row[] = [
     ["epoch", String(epoch)],
     ["primary", state.primary === NOBODY ? "nobody" : names(state.primary)],
@@ -18,7 +19,7 @@ export function describe(state: PrimaryBackupState, names: NodeNames): NodeDescr
     ...candidateRows(state, names),
     ...keyRows(machine.store),
   ];
-  return { role, term: epoch, rows, log: logCells(log, acknowledged) };
+  return { ...roleOf(state), rows, log: logCells(log, acknowledged) };
 }
 
 function primaryRows(state: PrimaryBackupState, names: NodeNames): Row[] {

@@ -10,6 +10,7 @@ import type { PrimaryBackupOptions } from "./options.ts";
 import { answerConfirmedReads } from "./reads.ts";
 import { sendHeartbeats } from "./replication.ts";
 import { onRequest } from "./requests.ts";
+import { roleOf } from "./roles.ts";
 import { restart, start } from "./start.ts";
 import type { PrimaryBackupState } from "./state.ts";
 import { onEpochDurable, onFailoverTimeout, onTakeover, onTakeoverReply, startTakeover } from "./takeover.ts";
@@ -59,7 +60,7 @@ export const primaryBackup: Program<PrimaryBackupState, AnyMessage, PrimaryBacku
   describeCell,
   contents: ({ machine }) => machine.store,
   commands: ({ log }) => commandsOf(log),
-  roleOf: ({ role, epoch }) => ({ role, term: epoch }),
+  roleOf,
   termWord: "epoch",
   needsMajority: ({ mode, fencing }) => mode === "semi-sync" || fencing,
   sizeBytes,

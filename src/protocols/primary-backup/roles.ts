@@ -1,4 +1,4 @@
-import type { Context, NodeId } from "../../cluster/index.ts";
+import type { Context, NodeId, Role } from "../../cluster/index.ts";
 import { append, lastIndex, writeCell } from "../replicated-log/log.ts";
 import { sendHeartbeats } from "./replication.ts";
 import { redirect } from "./redirect.ts";
@@ -7,8 +7,14 @@ import { armFailover } from "./timers.ts";
 
 export const EPOCH_CELL = "epoch";
 
-export function noteRole({ role, epoch }: PrimaryBackupState, ctx: Context): void {
-  ctx.note("role", role, epoch);
+/** A candidate's term is the epoch that it asks for, which it adopts only after a majority has promised. */
+export function roleOf({ role, epoch, asking }: PrimaryBackupState): Role {
+  return { role, term: role === "candidate" ? asking : epoch };
+}
+
+export function noteRole(state: PrimaryBackupState, ctx: Context): void {
+  const { role, term } = roleOf(state);
+  ctx.note("role", role, term);
 }
 
 /** Nothing that waits for the disk on behalf of an earlier epoch may leave any more. */

@@ -9,8 +9,8 @@ export const electionMetrics: readonly Metric[] = [
   timeToLeader(
     "time-to-leader",
     "From the start until an election was won; or from the last fault that took a leader away (its crash or pause, or " +
-      "a partition, isolation or cut of its links that an election followed). None while nobody has been elected since. " +
-      "With several systems, the longest such time.",
+      "a partition, isolation or cut of its links that an election followed). None while nobody has been elected since, " +
+      "or if there was a leader before the first election and no such fault, as in a planned handover. With several systems, the longest such time.",
     (_, gap) => gap.electedUs,
   ),
   timeToLeader(
@@ -60,7 +60,7 @@ export const electionMetrics: readonly Metric[] = [
   {
     name: "max-term",
     unit: "",
-    says: "The latest term that any node was in; 0 before there was one. None for programs without leaders.",
+    says: "The latest term that any node was in or was a candidate for; 0 before there was one. None for programs without leaders.",
     hasWindow: true,
     scope: "replicas",
     compute: (view) => max(systemViews(view, hasLeader).map(latestTerm)),
@@ -75,7 +75,7 @@ export const electionMetrics: readonly Metric[] = [
   {
     name: "leaderless",
     unit: "ms",
-    says: "Total time in which a system had no leader that was up. None for programs without leaders.",
+    says: "Total time in which a system had no leader that was up. A paused leader is not up, but a partitioned one is. None for programs without leaders.",
     hasWindow: true,
     scope: "replicas",
     compute: (view) => timeWhile(view, (leaders) => leaders === 0),
@@ -173,8 +173,11 @@ function findGap(view: SystemView): Gap | undefined {
   if (last === undefined) return undefined;
   const losses = leaderLosses(view);
   if (losses.some((loss) => loss.isCertain && loss.timeUs >= last.timeUs)) return undefined;
-  const sinceUs = losses.findLast(({ timeUs }) => timeUs < last.timeUs)?.timeUs ?? view.fromUs;
+  const lossUs = losses.findLast(({ timeUs }) => timeUs < last.timeUs)?.timeUs;
+  const sinceUs = lossUs ?? view.fromUs;
   const next = elections.find(({ timeUs }) => timeUs >= sinceUs)!;
+  // If a node led before this election, as before a planned handover, the system was not waiting for it since the start.
+  if (lossUs === undefined && hadLeader({ ...view, untilUs: next.timeUs })) return undefined;
   return { sinceUs, electedUs: next.timeUs, leader: next.node, term: next.value };
 }
 
@@ -185,7 +188,11 @@ function awaitedSinceUs(view: SystemView): number | undefined {
   if (roles.some(({ node, isUp, role }) => isUp && isLeadingRole(role) && replicas.has(node)))
     return undefined;
   const lossUs = leaderLosses(view).at(-1)?.timeUs;
-  return lossUs ?? (timeWhile(view, (leaders) => leaders > 0) === 0 ? fromUs : undefined);
+  return lossUs ?? (hadLeader(view) ? undefined : fromUs);
+}
+
+function hadLeader(view: SystemView): boolean {
+  return timeWhile(view, (leaders) => leaders > 0) !== 0;
 }
 
 /** Times at which the latest leader was taken away: certainly by a crash or pause, possibly by cutting its links. */
@@ -226,12 +233,13 @@ function heardUs(view: RunView, { electedUs, leader, term }: Gap): number | unde
   const ids = new Set(hearersOf(view, view.cluster.nodes[leader]!).map(({ id }) => id));
   const others = Math.floor(ids.size / 2);
   if (others === 0) return electedUs;
-  const heard = new Map<number, number>();
+  const heard = new Map<number, Set<NodeId>>();
   for (const { kind, node, value, timeUs } of view.notes) {
     if (kind !== "leader-heard" || value < term || !ids.has(node)) continue;
-    const count = (heard.get(value) ?? 0) + 1;
-    if (count === others) return timeUs;
-    heard.set(value, count);
+    // A node that restarts hears the same leader again.
+    const nodes = (heard.get(value) ?? new Set<NodeId>()).add(node);
+    if (nodes.size === others) return timeUs;
+    heard.set(value, nodes);
   }
   return undefined;
 }
@@ -248,11 +256,11 @@ function roleNotes({ notes, whole, fromUs, replicas }: RunView): Note[] {
   return replicas === undefined ? roles : roles.filter(({ node }) => replicas.has(node));
 }
 
-/** Number of candidates by term, in order of the first to stand. */
-function candidatesByTerm(view: RunView): Map<number, number> {
-  const candidates = new Map<number, number>();
-  for (const { text, value } of roleNotes(view)) {
-    if (text === "candidate") candidates.set(value, (candidates.get(value) ?? 0) + 1);
+/** The candidates of each term, in order of the first to stand. A node can stand for the same term repeatedly. */
+function candidatesByTerm(view: RunView): Map<number, Set<NodeId>> {
+  const candidates = new Map<number, Set<NodeId>>();
+  for (const { node, text, value } of roleNotes(view)) {
+    if (text === "candidate") candidates.set(value, (candidates.get(value) ?? new Set<NodeId>()).add(node));
   }
   return candidates;
 }
@@ -284,7 +292,7 @@ function wonTerms({ notes, whole, replicas }: SystemView): Set<number> {
 function splitTerms(view: SystemView): number[] {
   const won = wonTerms(view);
   const latest = latestTerm({ ...(view.whole ?? view), replicas: view.replicas });
-  const contested = Array.from(candidatesByTerm(view)).filter(([, count]) => count > 1);
+  const contested = Array.from(candidatesByTerm(view)).filter(([, nodes]) => nodes.size > 1);
   return contested.map(([term]) => term).filter((term) => term < latest && !won.has(term));
 }
 

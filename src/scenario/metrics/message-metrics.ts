@@ -14,10 +14,14 @@ const DROPS: readonly (readonly [name: string, kind: EventKind, says: string])[]
 export const messageMetrics: readonly Metric[] = [
   counter(
     "messages",
-    "Messages that arrived or were dropped.",
+    "Messages that were delivered or dropped.",
     (cluster) => delivered(cluster) + dropped(cluster),
   ),
-  counter("delivered", "Messages that arrived.", delivered),
+  counter(
+    "delivered",
+    "Messages that their receiver has handled. Those that wait for its CPU or for a pause to end are not counted yet.",
+    delivered,
+  ),
   counter("dropped", "Messages that did not arrive, for whatever reason.", dropped),
   ...DROPS.map(([name, kind, says]) =>
     counter(`dropped ${name}`, `Messages dropped ${says}.`, ({ arrivals }) => arrivals[kind]!),

@@ -34,7 +34,7 @@ export const objectiveMetrics: readonly Metric[] = [
   },
   ...BURN_ALERTS.map(({ name, burnRate }): Metric => ({
     ...ofClients(`time-to-detect ${name}`, "ms"),
-    says: `Time from the first fault until the alert on a burn rate of ${burnRate} over ${name} fires. ${SAYS}. Before the run there were as many requests a second, all answered. None if it does not fire, or is already firing at the fault.`,
+    says: `Time from the first fault until the alert on a burn rate of ${burnRate} over ${name} fires. ${SAYS}. Before the run there were as many requests a second, all answered. The alert is evaluated every 100 ms, and less often after ten minutes. None if it does not fire, or is already firing at the fault.`,
     compute: (view) => timeToDetectMs(name, view),
     bounds: rightCensored((view) => {
       const [faultUs, lastUs] = [firstFaultUs(view), answersOf(view).timesUs.at(-1)];

@@ -621,7 +621,8 @@ export function pendingReaction(
     // An old timeout is normal under overload. It matters only if the fault may have lost its request.
     return queue.since[one]! <= (name === "timeout" ? faultEndUs : faultEndUs + observedUs / 2);
   });
-  if (slot !== undefined) return describeTimer(cluster, slot);
+  // Only its age selects this timer, so its effect on the symptom is unknown.
+  if (slot !== undefined) return `${describeTimer(cluster, slot)} (it may be unrelated)`;
   // A message that a fault delayed, or that a connection retransmits. One that waits for a CPU is part of a backlog instead.
   const [message] = queue.waiting(
     (one) =>

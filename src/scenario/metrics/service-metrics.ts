@@ -8,7 +8,7 @@ export const serviceMetrics: readonly Metric[] = [
   count(
     "requests",
     "arrived",
-    "Requests that arrived at services, balancers, queues and streams, paused or not, including retries and health checks but not heartbeats. A request counts at each node on its way; select one system with `of`. Caches count hits and misses instead. One that waits for the node's `cpu` counts when its turn comes.",
+    "Requests that arrived at services, balancers, queues and streams, paused or not, including retries and health checks but not heartbeats. A request counts at each node on its way; select one system with `of`. Caches count hits and misses instead. One that waits for the node's `cpu` counts when its turn comes, unless it arrived during a pause.",
   ),
   count(
     "requests repeated",
@@ -65,13 +65,13 @@ export const serviceMetrics: readonly Metric[] = [
   ofAllNodes(
     "late answers",
     "late",
-    "Successful responses that reached a client, service, cache or balancer that no longer waited for them, as after a timeout or a faster hedge. For queues and streams, see `messages redelivered`.",
+    "Successful responses that reached a client, service, cache or balancer that no longer waited for them, as after a timeout or a faster hedge. For queues and streams, see `messages redelivered`. Responses to the outbox of a store are not counted.",
   ),
   {
     ...ofAllNodes(
       "wasted-work",
       "late",
-      "The fraction of successful responses that were `late answers`. It is computed for all clients together and for each calling system, and the greatest is reported.",
+      "The fraction of successful responses that were `late answers`. It is computed for all clients together and for each system of services, caches or balancers, and the greatest is reported.",
     ),
     isFraction: true,
     compute(view) {
@@ -85,7 +85,7 @@ export const serviceMetrics: readonly Metric[] = [
   {
     ...sampled(
       "utilization",
-      "The mean fraction of slots in use, while their replicas were up. It is weighted by slot time, so a service with many slots can hide a saturated one with few.",
+      "The mean fraction of slots in use, while their replicas were not down. The slots of a paused replica stay as they were. It is weighted by slot time, so a service with many slots can hide a saturated one with few.",
     ),
     isFraction: true,
     compute(view) {
@@ -136,9 +136,9 @@ export function highest(name: string, measure: string, unit: "" | "ms", says: st
   return {
     ...sampled(name, ""),
     unit,
-    says: `${says} What is on the disk of a crashed node still counts. Ten times a second this is looked at, after ten minutes once a second.`,
+    says: `${says} What is on the disk of a crashed node still counts. Ten times a second this is looked at, after ten minutes once a second. None if the run ends before the first sample.`,
     compute(view) {
-      const most = maxSample(view, measure);
+      const most = lastSampleUs(view) === 0 ? null : maxSample(view, measure);
       return most !== null && unit === "ms" ? most / 1000 : most;
     },
     ...(unit === "ms" && { bounds: (value, view) => risingAgeBounds(value, view, measure) }),

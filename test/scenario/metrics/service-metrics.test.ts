@@ -139,3 +139,13 @@ it("does not mistake the age of a cache's unwritten keys for consumer lag", () =
   const faults = "faults: [{ at: 0s, pause: back }]";
   expect(countsOf(services, "mix: { write: 100 }", "lag max, time until lag", faults)).toEqual([null, null]);
 });
+
+it("gives no longest queue for a run that ends before the first sample", () => {
+  const run = runOf(
+    "s: { slots: 1, work: 1s }",
+    "p: { calls: s, rate: 1000/s }",
+    "metrics: [longest queue]",
+    "90ms",
+  );
+  expect(run.result().metrics).toEqual({ "longest queue": null });
+});
