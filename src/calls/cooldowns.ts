@@ -1,5 +1,6 @@
 import type { Cooldown } from "../cluster/index.ts";
 import type { Caller } from "./caller.ts";
+import { awaitsMinimumCalls } from "./policy/breaker.ts";
 import { borrowedRequests, isWindowFull, type Limit, type LimitPolicy } from "./policy/limit.ts";
 
 /** Returns the cooldowns of a caller's policy at `nowUs`: its rate limit, its adaptive throttling and its circuit breaker. */
@@ -15,6 +16,11 @@ export function cooldownsOf({ layers, options: { policy } }: Caller, nowUs: numb
     const { openForUs } = policy!.breaker!;
     const durationUs = openForUs[Math.min(breaker.openings, openForUs.length) - 1]!;
     cooldowns.push({ name: "open circuit breaker", durationUs });
+  }
+  if (breaker !== undefined && awaitsMinimumCalls(breaker, policy!.breaker!)) {
+    const { of, slots, slotUs } = policy!.breaker!;
+    const durationUs = of === "time" ? slots * slotUs : Infinity;
+    cooldowns.push({ name: "circuit breaker window", durationUs, isLatent: true });
   }
   return cooldowns;
 }
@@ -44,7 +50,10 @@ export function callerBurst({ layers, options: { policy } }: Caller, nowUs: numb
   return layers?.limit === undefined ? 0 : borrowedRequests(layers.limit, policy!.limit!, nowUs);
 }
 
-/** Returns the cooldowns of rate limits at `nowUs`: one that blocks its caller, and one whose window is full. */
+/** A window that is ahead of its sustained rate by more than this many requests, or a tenth of its quota, may run out. */
+const MAX_BORROWED_REQUESTS = 10;
+
+/** Returns the cooldowns of rate limits at `nowUs`: one that blocks its caller, and one whose window is full or may run out. */
 export function limitCooldowns(
   limits: Iterable<Limit>,
   policy: LimitPolicy | undefined,
@@ -57,5 +66,8 @@ export function limitCooldowns(
     cooldowns.push({ name: "rate limit block", durationUs: policy.blockUs });
   if (all.some((limit) => isWindowFull(limit, policy)))
     cooldowns.push({ name: "rate limit window", durationUs: policy.perUs });
+  const maxBorrowed = 1 + Math.min(MAX_BORROWED_REQUESTS, policy.calls / 10);
+  if (policy.by !== "bucket" && all.some((limit) => borrowedRequests(limit, policy, nowUs) > maxBorrowed))
+    cooldowns.push({ name: "partly used rate limit window", durationUs: policy.perUs, isLatent: true });
   return cooldowns;
 }

@@ -87,8 +87,10 @@ export interface Measure {
 export interface Cooldown {
   /** A noun phrase, such as "open circuit breaker". */
   readonly name: string;
-  /** Total duration, µs. */
+  /** Total duration, µs; Infinity if it does not end with time. */
   readonly durationUs: number;
+  /** True if it delays the effect of a fault instead of the recovery, as a delivery delay does. It rules out "recovered" only. */
+  readonly isLatent?: true;
 }
 
 export type NodeNames = (id: NodeId) => string;

@@ -356,7 +356,7 @@ function concludeRequests(facts: RunFacts): Conclusion | undefined {
   if (mayBeStuck)
     return {
       status,
-      title: `${title}, but ${overdue} did not complete`,
+      title: `${title}, but ${overdue} ${overdue === 1 ? "is" : "are"} overdue`,
       detail: `${detail}; ${overdue} waited for longer than any completed request of the same client group and operation`,
     };
   if (!hasBacklog || failed === 0) return { status, title, detail };

@@ -111,7 +111,7 @@ run: { until: 10s }`).summary;
     const { summary } = run(text.replace("until: 10s", "until: 60s"));
     expect(summary.title).toMatch(/^No recovery/);
     expect(summary.others).toMatchObject([
-      { status: "degraded", title: "100% of completed requests succeeded, but 10 did not complete" },
+      { status: "degraded", title: "100% of completed requests succeeded, but 10 are overdue" },
     ]);
   });
 
@@ -219,7 +219,7 @@ it("says why requests count against a run that did not recover", () => {
     recovery: { kind: "not-recovered", faultEndUs: 0, withinUs: 1e6, faults: 1, reason: "" },
   });
   expect(others).toMatchObject([
-    { status: "degraded", title: "100% of completed requests succeeded, but 2 did not complete" },
+    { status: "degraded", title: "100% of completed requests succeeded, but 2 are overdue" },
   ]);
 });
 
@@ -333,7 +333,7 @@ run: { until: 5s }`);
   it("includes the clients that a lost message has blocked in a run without faults", () => {
     const text = service("work: 1ms", "nodes: 5, think: 10ms, policy: {}", "network: { loss: 0.2% }");
     expect(titles(text.replace("until: 10s", "until: 60s"))).toEqual([
-      "100% of completed requests succeeded, but 5 did not complete",
+      "100% of completed requests succeeded, but 5 are overdue",
     ]);
   });
 

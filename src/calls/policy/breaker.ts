@@ -126,6 +126,12 @@ export function describeBreaker(breaker: Breaker, policy: BreakerPolicy, nowUs: 
   return policy.whenAsked ? `${next} at the next call` : next;
 }
 
+/** Whether a closed breaker has counted enough failures to open, and only lacks the minimum number of calls. */
+export function awaitsMinimumCalls({ state, last, lastBad, slots }: Breaker, policy: BreakerPolicy): boolean {
+  const [bad, calls] = policy.of === "calls" ? [lastBad, last.length] : [slots.sumMarked, slots.sumAll];
+  return state === "closed" && bad > 0 && calls < policy.atLeast && isTooBad(policy, bad, policy.atLeast);
+}
+
 function judgeTry(breaker: Breaker, policy: BreakerPolicy, isGood: boolean, nowUs: number): void {
   if (policy.triesFail === 0) {
     if (isGood) close(breaker, policy, isGood, nowUs);

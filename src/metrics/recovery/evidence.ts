@@ -39,7 +39,7 @@ export interface RecoveryEvidence extends LastingEffects {
   readonly pendingEvents: readonly number[];
   /** Describes a timer, cooldown or scheduled fault that can still change the outcome after the end of the run. */
   readonly pendingAction: string | undefined;
-  /** Describes cached data or a reserve that can still hide a lasting fault. */
+  /** Describes cached data, a reserve or a delay that can still hide the effect of a fault. */
   readonly mask:
     | { readonly description: string; readonly advice?: Advice; readonly isStoppedClient?: true }
     | undefined;

@@ -7,6 +7,7 @@ import {
   readWorkClock,
   whyMissed,
   type Cluster,
+  type Cooldown,
   type Fault,
   type FaultPayload,
   type Node,
@@ -138,6 +139,12 @@ function collectEvidence(
   const elsewhere = new Set(faults.filter((one) => !applies(one)).map(({ id }) => id));
   const next =
     toUs === cluster.spec.untilUs ? scheduledFaults(cluster).find(({ id }) => !elsewhere.has(id)) : undefined;
+  const delayed =
+    latentCooldown(cluster, names, toUs - faultEndUs) ??
+    (effects.isLasting ? unexpiredData(cluster, names, faultEndUs, effects) : undefined) ??
+    (effects.isLasting || disturbances.some(({ kind }) => kind === "load")
+      ? deferredFlush(cluster, names, faultEndUs)
+      : undefined);
   const evidence: RecoveryEvidence = {
     names,
     // A time span asks about the whole scenario, whatever its faults.
@@ -168,7 +175,12 @@ function collectEvidence(
       next === undefined
         ? (pendingReaction(cluster, faultEndUs, names) ?? endingLoad(cluster, names, groups, faultEndUs))
         : `"${next.text}" is scheduled for ${formatDuration(next.timeUs)}`,
-    mask: effects.hasLastingFault ? maskOf(cluster, names, groups, faultEndUs) : undefined,
+    mask:
+      delayed !== undefined
+        ? { description: delayed }
+        : effects.hasLastingFault
+          ? maskOf(cluster, names, groups, faultEndUs)
+          : undefined,
     outages: next === undefined ? findOutages(cluster.nodes, names, groups) : new Map(),
   };
   return { evidence, disturbances };
@@ -602,27 +614,24 @@ export function pendingReaction(
   const {
     kernel: { queue },
     nodes,
-    tagNames,
     spec,
   } = cluster;
   const observedUs = spec.untilUs - faultEndUs;
   // Cooldowns come first, because they name a cause. An old timer, such as the TTL of a waiting message, can be a mere symptom.
-  for (const { name, program, state, workClock } of nodesIn(nodes, names)) {
-    const workUs = readWorkClock(workClock, spec.untilUs);
-    const cooldowns = state === undefined ? [] : (program.cooldowns?.(state, spec.untilUs, workUs) ?? []);
-    const long = cooldowns.find(({ durationUs }) => durationUs > observedUs / 4);
-    if (long !== undefined) return `the ${long.name} of ${name} lasts ${formatDuration(long.durationUs)}`;
+  for (const node of nodesIn(nodes, names)) {
+    const long = cooldownsAt(node, spec.untilUs).find(
+      ({ durationUs, isLatent }) => isLatent !== true && durationUs > observedUs / 4,
+    );
+    if (long !== undefined) return describeCooldown(node, long);
   }
-  const [slot] = queue.waiting((one) => {
-    if (queue.kind[one] !== EventKind.timer || !isIn(nodes[queue.node[one]!]!, names)) return false;
-    const name = tagNames[queue.tag[one]!]!;
-    // The other timers of a client generate its load.
-    if (!nodes[queue.node[one]!]!.isReplica && !CALLER_TIMERS.includes(name)) return false;
-    // An old timeout is normal under overload. It matters only if the fault may have lost its request.
-    return queue.since[one]! <= (name === "timeout" ? faultEndUs : faultEndUs + observedUs / 2);
-  });
+  // An old timeout is normal under overload. It matters only if the fault may have lost its request.
+  const timer = pendingTimer(
+    cluster,
+    names,
+    (sinceUs, name) => sinceUs <= (name === "timeout" ? faultEndUs : faultEndUs + observedUs / 2),
+  );
   // Only its age selects this timer, so its effect on the symptom is unknown.
-  if (slot !== undefined) return `${describeTimer(cluster, slot)} (it may be unrelated)`;
+  if (timer !== undefined) return `${timer} (it may be unrelated)`;
   // A message that a fault delayed, or that a connection retransmits. One that waits for a CPU is part of a backlog instead.
   const [message] = queue.waiting(
     (one) =>
@@ -636,7 +645,31 @@ export function pendingReaction(
   return undefined;
 }
 
-function describeTimer({ kernel: { queue }, nodes, tagNames }: Cluster, slot: number): string {
+function cooldownsAt({ program, state, workClock }: Node, nowUs: number): readonly Cooldown[] {
+  return state === undefined
+    ? []
+    : (program.cooldowns?.(state, nowUs, readWorkClock(workClock, nowUs)) ?? []);
+}
+
+function describeCooldown(node: Node, { name, durationUs }: Cooldown): string {
+  return `the ${name} of ${node.name} ${durationUs === Infinity ? "has not ended" : `lasts ${formatDuration(durationUs)}`}`;
+}
+
+/** Describes a pending timer that matches, given the time at which it was set; undefined if there is none. */
+export function pendingTimer(
+  { kernel: { queue }, nodes, tagNames }: Cluster,
+  names: ReadonlySet<string> | undefined,
+  matches: (sinceUs: number, name: string, node: Node) => boolean,
+): string | undefined {
+  const [slot] = queue.waiting((one) => {
+    if (queue.kind[one] !== EventKind.timer) return false;
+    const node = nodes[queue.node[one]!]!;
+    const name = tagNames[queue.tag[one]!]!;
+    // The other timers of a client generate its load.
+    if (!node.isReplica && !CALLER_TIMERS.includes(name)) return false;
+    return isIn(node, names) && matches(queue.since[one]!, name, node);
+  });
+  if (slot === undefined) return undefined;
   const timer = `the ${tagNames[queue.tag[slot]!]!} timer of ${nodes[queue.node[slot]!]!.name}`;
   return `${timer} does not fire until ${formatEarliest(queue.time[slot]!)}`;
 }
@@ -723,37 +756,64 @@ export function hangingCalls(
   return undefined;
 }
 
-/** Describes cached data or a reserve that hides a lasting fault from the clients until it runs out. */
+/** Describes the longest latent cooldown, if the effect of a fault may not pass through all of them in the first half of the observation. */
+function latentCooldown(
+  { nodes, spec }: Cluster,
+  names: ReadonlySet<string>,
+  observedUs: number,
+): string | undefined {
+  const latent = nodesIn(nodes, names)
+    .flatMap((node) => cooldownsAt(node, spec.untilUs).map((cooldown) => ({ node, ...cooldown })))
+    .filter(({ isLatent }) => isLatent)
+    .sort((a, b) => a.durationUs - b.durationUs);
+  // The delays of systems in series add up. Those of the replicas of one system do not.
+  const bySystem = new Map(latent.map(({ node, durationUs }) => [node.spec.group, durationUs]));
+  const totalUs = Array.from(bySystem.values()).reduce((sum, us) => sum + us, 0);
+  const longest = latent.at(-1);
+  return longest === undefined || totalUs <= observedUs / 2
+    ? undefined
+    : `${describeCooldown(longest.node, longest)}, so the run may not show the full effect of the fault`;
+}
+
+/** Describes cached data that has not been fetched again in the second half of the observation, and that will expire. */
+function unexpiredData(
+  { nodes, spec }: Cluster,
+  names: ReadonlySet<string>,
+  faultEndUs: number,
+  { hasLastingFault }: LastingEffects,
+): string | undefined {
+  const middleUs = (faultEndUs + spec.untilUs) / 2;
+  for (const { name, program, state } of nodesIn(nodes, names)) {
+    const stored = state === undefined ? undefined : program.storedData?.(state);
+    if (stored === undefined || stored.refreshedUs > middleUs) continue;
+    // A changed load is no longer hidden once every entry has expired under it.
+    if (!hasLastingFault && faultEndUs + stored.lifetimeUs < spec.untilUs) continue;
+    if (stored.lifetimeUs < Infinity && stored.refreshedUs + stored.lifetimeUs > middleUs)
+      return `${name} still serves data that it fetched earlier, for up to ${formatDuration(stored.lifetimeUs)}`;
+  }
+  return undefined;
+}
+
+/** Describes a distant round of deferred writes. They meet a fault, or add to the load, only when they are flushed. */
+function deferredFlush(cluster: Cluster, names: ReadonlySet<string>, faultEndUs: number): string | undefined {
+  return pendingTimer(
+    cluster,
+    names,
+    (sinceUs, _, { program, spec }) =>
+      sinceUs <= (faultEndUs + cluster.spec.untilUs) / 2 && program.defersWrites?.(spec.options) === true,
+  );
+}
+
+/** Describes a reserve that hides a lasting fault from the clients until it runs out, or a stopped node that hides it. */
 function maskOf(
   cluster: Cluster,
   names: ReadonlySet<string>,
   groups: readonly ClientGroupEvidence[],
   faultEndUs: number,
 ): RecoveryEvidence["mask"] {
-  const { spec } = cluster;
   const nodes = nodesIn(cluster.nodes, names);
   const reserve = spentReserve(cluster, faultEndUs, names);
   if (reserve !== undefined) return { description: reserve };
-  for (const { name, program, state } of nodes) {
-    const stored = state === undefined ? undefined : program.storedData?.(state);
-    if (stored === undefined || stored.refreshedUs > (faultEndUs + spec.untilUs) / 2) continue;
-    if (
-      stored.lifetimeUs < Infinity &&
-      stored.refreshedUs + stored.lifetimeUs > (faultEndUs + spec.untilUs) / 2
-    )
-      return {
-        description: `${name} still serves data that it fetched earlier, for up to ${formatDuration(stored.lifetimeUs)}`,
-      };
-  }
-  // Deferred writes meet a fault only when they are flushed.
-  const { queue } = cluster.kernel;
-  const [flush] = queue.waiting((slot) => {
-    if (queue.kind[slot] !== EventKind.timer || queue.since[slot]! > (faultEndUs + spec.untilUs) / 2)
-      return false;
-    const node = cluster.nodes[queue.node[slot]!]!;
-    return isIn(node, names) && node.program.defersWrites?.(node.spec.options) === true;
-  });
-  if (flush !== undefined) return { description: describeTimer(cluster, flush) };
   const stopped = nodes.find((node) => loadOf(node) !== undefined && node.status !== "up");
   if (stopped !== undefined)
     return {

@@ -26,7 +26,13 @@ import { runExtra, type Stop } from "./extra-run.ts";
 import { copyOf } from "./follow-up.ts";
 import { rightCensored, type Metric, type RunView } from "./metric.ts";
 import { findSubgraphs, nodesIn } from "./outages.ts";
-import { hangingCalls, laterRateChange, recoveryEvidence, unconfirmedRequests } from "./recovery-evidence.ts";
+import {
+  hangingCalls,
+  laterRateChange,
+  pendingTimer,
+  recoveryEvidence,
+  unconfirmedRequests,
+} from "./recovery-evidence.ts";
 
 const CRITERIA =
   "A system has recovered when, for every client group and operation, goodput is at least 95% of the rate of new requests and mean " +
@@ -167,7 +173,8 @@ function awaitPendingAction(run: Analysis, evidence: RecoveryEvidence, signals: 
         needsLongerRun: true,
       },
     );
-  return later.needsLongerRun
+  // An action that the continuation has outlasted is not what leaves it undecided.
+  return later.needsLongerRun && latest.pendingAction !== undefined
     ? signals
     : {
         ...later,
@@ -370,6 +377,13 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
     const unconfirmed = latest.isLoadChanged ? undefined : unconfirmedRequests(latest);
     if (unconfirmed !== undefined && (isCutShort || latest.hasUnusedFault || latest.hasLastingFault))
       return inconclusive(initial, unconfirmed);
+    // A reaction to the fault that outlasts the lookahead, such as a wave of retries in its backoff, is as untested as before.
+    const timer = pendingTimer(
+      cluster,
+      initial.names,
+      (sinceUs) => sinceUs >= initial.faultStartUs && sinceUs <= (initial.faultEndUs + initial.endUs) / 2,
+    );
+    if (timer !== undefined) return inconclusive(initial, `all signals are normal, but ${timer}`);
     // An overload of a few percent can outlast any lookahead, so the capacity that is left must have room to spare.
     const stuck = stuckCalls(cluster, latest);
     const standing = stuck && findStandingBacklog(latest);

@@ -106,7 +106,12 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, WrittenQueu
   moments: ["consumer", "dead-letter"],
   outstanding: ({ deliveries }) => deliveries.at.flatMap((delivery) => delivery?.sentUs ?? []),
   isAdaptive: () => true,
-  cooldowns: overdueCooldowns,
+  cooldowns: (state) => [
+    ...overdueCooldowns(state),
+    ...(state.delayed > 0
+      ? [{ name: "delivery delay", durationUs: state.options.delay, isLatent: true } as const]
+      : []),
+  ],
   measures: queueMeasures,
   measure: measureQueue,
   measureDown: measureDownQueue,

@@ -1,0 +1,78 @@
+import { expect, it } from "vitest";
+import { verdictOf } from "./verdict.ts";
+
+const clients = (target: string, rate: number, policy = "", mix = "write", keys = 30): string =>
+  `p: { calls: ${target}, rate: ${rate}/s, mix: { ${mix}: 100 }, keys: ${keys}, policy: { timeout: 1s, ${policy} } }`;
+const BURST = "{ at: 5s, load: p, to: 150/s, for: 3s }";
+const CRASH = "{ at: 5s, crash: w, for: 3s }";
+const SLOWER = "{ at: 5s, change: w, to: { work: 1s } }";
+
+const limited = (by: string, faults: string, seconds: number): string =>
+  verdictOf(`w: { work: 1ms, limit: { rate: 600/min, by: ${by} } }`, clients("w", 5), faults, seconds);
+
+// The burst takes 450 of the 600 requests, so 5 per second use up the rest by 33 s.
+it.each(["window", "log", "sliding"])(
+  "is inconclusive after a burst has used most of a quota by %s",
+  (by) => {
+    expect(limited(by, BURST, 15)).toMatch(/^Recovery inconclusive: the partly used rate limit window of w1/);
+    expect(limited(by, BURST, 150)).toMatch(/^Recovery inconclusive: .* later degraded again/);
+  },
+);
+
+it("recovers if a bucket refills, or if the rest of the quota covers the rest of the window", () => {
+  expect(limited("bucket", BURST, 15)).toMatch(/^Recovered/);
+  expect(limited("window", "{ at: 5s, load: p, to: 15/s, for: 3s }", 15)).toMatch(/^Recovered/);
+});
+
+it.each([SLOWER, BURST, "{ at: 5s, cut: [q, w] }", "{ at: 5s, load: p, to: 200/s }"])(
+  "is inconclusive before delayed messages have met %s",
+  (fault) => {
+    const services = "q: { program: queue, calls: w, delay: 5min }, w: { work: 10ms }";
+    expect(verdictOf(services, clients("q", 20), fault, 15)).toMatch(
+      /^Recovery inconclusive: the delivery delay of q1 lasts 300s/,
+    );
+  },
+);
+
+it("decides once the observation is twice as long as the delays in series", () => {
+  const services =
+    "q: { program: queue, calls: r, delay: 4s }, r: { program: queue, calls: w, delay: 4s }, w: { work: 1ms }";
+  expect(verdictOf(services, clients("q", 20), BURST, 18)).toMatch(
+    /^Recovery inconclusive: the delivery delay/,
+  );
+  expect(verdictOf(services, clients("q", 20), SLOWER, 40)).toMatch(/^No recovery/);
+});
+
+it("does not let a lookahead confirm a recovery before a wave of retries has arrived", () => {
+  const verdict = (wait: string): string =>
+    verdictOf(
+      "w: { work: 1ms }",
+      clients("w", 10, `retry: { attempts: 2, wait: ${wait}, upTo: 1h, jitter: 100% }`),
+      CRASH,
+      15,
+    );
+  expect(verdict("5min")).toMatch(
+    /^Recovery inconclusive: all signals are normal, but the backoff timer of p1/,
+  );
+  expect(verdict("20s")).toMatch(/^Recovered/);
+});
+
+// About 60 of the first 500 calls fail, so the breaker opens at 25 s.
+it.each(["1h", "500"])("is inconclusive while a breaker of %s only lacks its minimum of calls", (of) => {
+  const policy = `breaker: { opens: 5%, of: ${of}, atLeast: 500, atSuccess: true, openFor: 1h }`;
+  const verdict = (seconds: number): string =>
+    verdictOf("w: { work: 1ms }", clients("w", 20, policy), CRASH, seconds);
+  expect(verdict(15)).toMatch(/^Recovery inconclusive: the circuit breaker window of p1/);
+  expect(verdict(60)).toMatch(/open circuit breaker/);
+});
+
+it("is inconclusive while a cache hides a load change", () => {
+  const cached = (options: string): string =>
+    `k: { program: cache, calls: w, ${options} }, w: { work: 20ms }`;
+  expect(
+    verdictOf(cached("ttl: 5min"), clients("k", 40, "", "read"), "{ at: 6s, load: p, to: 100/s }", 20),
+  ).toMatch(/^Recovery inconclusive: k1 still serves data/);
+  expect(verdictOf(cached("writes: behind, delay: 5min"), clients("k", 5), BURST, 20)).toMatch(
+    /^Recovery inconclusive: the write-behind timer of k1/,
+  );
+});
