@@ -4,6 +4,7 @@ export * from "./caller.ts";
 export {
   callerBurst,
   cooldownsOf,
+  countdownsOf,
   isAdaptiveCaller,
   limitCooldowns,
   spentReserveOf,

@@ -20,6 +20,8 @@ export interface ProgramView<S = unknown, M extends Message = Message> {
   measureDown?(accounting: unknown, nowUs: number): readonly number[];
   /** The cooldowns in effect at `nowUs`, which is `workUs` on the work clock. A run that is short compared with one of them cannot show that a system stays down. */
   cooldowns?(state: S, nowUs: number, workUs: number): readonly Cooldown[];
+  /** The node's progress toward reactions that no timer announces, at `localUs` on its wall clock and `nowUs` of virtual time. */
+  countdowns?(state: S, localUs: number, nowUs: number): readonly Countdown[];
   /**
    * For a node that responds from a copy of another system's data: when it last fetched any, and for how long it serves a copy, µs.
    * Until the copies expire, they can hide a failure of that system.
@@ -92,6 +94,23 @@ export interface Cooldown {
   /** True if it delays the effect of a fault instead of the recovery, as a delivery delay does. It rules out "recovered" only. */
   readonly isLatent?: true;
 }
+
+/** Progress toward a reaction, such as an ejection or a failover. While it advances, the node's behavior is not final. */
+export type Countdown = {
+  /** A noun phrase, such as "circuit breaker threshold". */
+  readonly name: string;
+} & (
+  | {
+      /** Events or tokens that are left; 0 if none are being counted. Countdowns of two times are matched by their index. */
+      readonly remaining: number;
+      /** For how long an event counts, µs; forever if omitted. */
+      readonly windowUs?: number;
+    }
+  | {
+      /** For how long a condition has held, such as the silence of a peer, µs; 0 if it does not hold or has had its effect. */
+      readonly elapsedUs: number;
+    }
+);
 
 export type NodeNames = (id: NodeId) => string;
 

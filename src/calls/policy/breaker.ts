@@ -132,6 +132,22 @@ export function awaitsMinimumCalls({ state, last, lastBad, slots }: Breaker, pol
   return state === "closed" && bad > 0 && calls < policy.atLeast && isTooBad(policy, bad, policy.atLeast);
 }
 
+/** Shorter runs of consecutive failures come and go by chance. */
+const MIN_FAILURE_RUN = 10;
+
+/** Returns the failures that a closed breaker lacks to open, or the calls if its failure rate suffices; 0 if neither is building up. */
+export function remainingUntilOpen(
+  { state, row, last, lastBad, slots }: Breaker,
+  policy: BreakerPolicy,
+): number {
+  if (state !== "closed") return 0;
+  if (policy.of === "row") return policy.opens - (row < MIN_FAILURE_RUN ? 0 : row);
+  const [bad, calls] = policy.of === "calls" ? [lastBad, last.length] : [slots.sumMarked, slots.sumAll];
+  if (policy.of === "calls" && calls === policy.size) return 0;
+  if (policy.isShare) return bad >= policy.opens * calls ? Math.max(0, policy.atLeast - calls) : 0;
+  return Math.max(0, bad < policy.opens ? policy.opens - bad : policy.atLeast - calls);
+}
+
 function judgeTry(breaker: Breaker, policy: BreakerPolicy, isGood: boolean, nowUs: number): void {
   if (policy.triesFail === 0) {
     if (isGood) close(breaker, policy, isGood, nowUs);

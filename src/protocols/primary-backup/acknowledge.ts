@@ -1,4 +1,4 @@
-import type { Context } from "../../cluster/index.ts";
+import type { Context, Countdown } from "../../cluster/index.ts";
 import { entryAt, epochAt, lastIndex } from "../replicated-log/log.ts";
 import { executeOnce, toResponse } from "../state-machines/sessions.ts";
 import type { PrimaryBackupOptions } from "./options.ts";
@@ -62,4 +62,12 @@ function skipSilent(state: PrimaryBackupState, ctx: Context): void {
     progress.isSkipped = isSilent;
     ctx.note("skip", `${isSilent ? "does not wait for" : "waits again for"} ${ctx.nameOf(peer)}`, peer);
   }
+}
+
+/** Returns for how long each backup that the primary would skip has been silent. */
+export function skipCountdowns(state: PrimaryBackupState, localUs: number): Countdown[] {
+  if (state.role !== "primary" || state.options.unreachable === "block") return [];
+  return state.progress.flatMap(({ heardUs, isSkipped }) =>
+    isSkipped ? [] : { name: "timeout for a silent backup", elapsedUs: localUs - heardUs },
+  );
 }

@@ -1,6 +1,6 @@
 import type { Context, NodeId, Program } from "../../cluster/index.ts";
 import { commandsOf, flush, onFlushed } from "../replicated-log/log.ts";
-import { acknowledge } from "./acknowledge.ts";
+import { acknowledge, skipCountdowns } from "./acknowledge.ts";
 import { onAppendReply } from "./append-reply.ts";
 import { onAppend } from "./append.ts";
 import { describe, describeCell, describeMessage } from "./describe.ts";
@@ -55,6 +55,7 @@ export const primaryBackup: Program<PrimaryBackupState, AnyMessage, PrimaryBacku
     return undefined;
   },
   requests: [PROMOTE],
+  countdowns: skipCountdowns,
   describe,
   describeMessage,
   describeCell,

@@ -42,6 +42,12 @@ export const redis: Program<RedisState, RedisMessage, RedisOptions> = {
     ctx.setTimer("cron", CRON_US);
     if (!isPrimary(state)) sendSync(state, ctx);
   },
+  countdowns({ copies, options: { minReplicas, maxLagUs } }, localUs) {
+    // Writes are refused once the last of the required replicas has been silent for too long.
+    const silentUs =
+      copies.map(({ heardUs }) => localUs - heardUs).sort((a, b) => a - b)[minReplicas - 1] ?? 0;
+    return [{ name: "`maxLag` limit", elapsedUs: silentUs <= maxLagUs ? silentUs : 0 }];
+  },
   describe,
   describeMessage,
   contents: ({ data }) => data,

@@ -3,7 +3,7 @@ import { describeMessage as describeManagement } from "../redis/redis.ts";
 import { manageFailover, onAskDown, onAskDownReply, onHello, onSubscribe } from "./failover.ts";
 import { SENTINEL_MESSAGES, type SentinelMessage } from "./messages.ts";
 import type { SentinelOptions } from "./options.ts";
-import { createSentinelState, isPrimaryDown, type SentinelState } from "./state.ts";
+import { createSentinelState, isPrimaryDown, type SentinelState, watchedNode } from "./state.ts";
 import { onGone, onPong, onReport, watchStore } from "./watch.ts";
 
 /**
@@ -24,6 +24,12 @@ export const sentinel: Program<SentinelState, SentinelMessage, SentinelOptions> 
     watchStore(state, ctx);
     manageFailover(state, ctx);
     scheduleTick(ctx);
+  },
+  countdowns(state, localUs) {
+    const { pendingSinceUs = -1, isDown = false } = watchedNode(state, state.primary) ?? {};
+    const elapsedUs = pendingSinceUs < 0 ? 0 : localUs - pendingSinceUs;
+    if (!isDown) return [{ name: "`downAfter` timeout", elapsedUs }];
+    return localUs < state.waitsUntilUs ? [{ name: "next failover attempt", elapsedUs }] : [];
   },
   describe,
   describeMessage,

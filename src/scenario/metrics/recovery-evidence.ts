@@ -8,6 +8,7 @@ import {
   whyMissed,
   type Cluster,
   type Cooldown,
+  type Countdown,
   type Fault,
   type FaultPayload,
   type Node,
@@ -653,6 +654,32 @@ function cooldownsAt({ program, state, workClock }: Node, nowUs: number): readon
 
 function describeCooldown(node: Node, { name, durationUs }: Cooldown): string {
   return `the ${name} of ${node.name} ${durationUs === Infinity ? "has not ended" : `lasts ${formatDuration(durationUs)}`}`;
+}
+
+/** Describes a countdown that is still advancing at the end of a continuation, compared with an earlier state of it. */
+export function runningCountdown(
+  earlier: Cluster,
+  later: Cluster,
+  names: ReadonlySet<string>,
+): string | undefined {
+  for (const { id, name } of nodesIn(later.nodes, names)) {
+    const before = countdownsAt(earlier, id);
+    const running = countdownsAt(later, id).find((countdown, index) => {
+      if ("elapsedUs" in countdown) return countdown.elapsedUs > later.nowUs / 4;
+      // A count over a shorter window has reached its steady state, and only fluctuates.
+      const { remaining, windowUs = Infinity } = countdown;
+      const old = before[index];
+      const wasRemaining = old !== undefined && "remaining" in old ? old.remaining : 0;
+      return windowUs > later.nowUs / 2 && remaining > 0 && remaining < wasRemaining;
+    });
+    if (running !== undefined) return `${name} is still approaching the ${running.name}`;
+  }
+  return undefined;
+}
+
+function countdownsAt(cluster: Cluster, id: number): readonly Countdown[] {
+  const { program, state } = cluster.nodes[id]!;
+  return state === undefined ? [] : (program.countdowns?.(state, cluster.localTime(id), cluster.nowUs) ?? []);
 }
 
 /** Describes a pending timer that matches, given the time at which it was set; undefined if there is none. */

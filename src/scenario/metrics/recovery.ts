@@ -31,6 +31,7 @@ import {
   laterRateChange,
   pendingTimer,
   recoveryEvidence,
+  runningCountdown,
   unconfirmedRequests,
 } from "./recovery-evidence.ts";
 
@@ -154,12 +155,13 @@ function awaitPendingAction(run: Analysis, evidence: RecoveryEvidence, signals: 
   const settled = { ...evidence, pendingAction: undefined };
   const presumed = analyzeRecovery(settled);
   if (presumed.kind !== "not-recovered") return signals;
-  const { cluster, latest, later, stop } = continueRun(run, evidence, presumed);
+  const { cluster, latest, later, countdown, stop } = continueRun(run, evidence, presumed);
   if (stop !== undefined || latest.endUs < LOOKAHEAD_FACTORS.at(-1)! * evidence.endUs) return signals;
   if (later.kind === "not-recovered" && laterRateChange(cluster, latest) === undefined) {
     const control = compareWithControl(run, settled);
     if ("advice" in control) return signals;
     if (control.isAsDegraded) return notCausedByFault(evidence, presumed.reason, control);
+    if (countdown !== undefined) return stillCounting(evidence, presumed, latest, countdown);
     return withControlSymptom(presumed, control.symptom);
   }
   if (later.kind !== "inconclusive") return signals;
@@ -196,6 +198,17 @@ function unchecked(evidence: RecoveryEvidence, recovery: Recovery, { reason, adv
     text: advice,
     needsLongerRun: false,
   });
+}
+
+/** Withdraws a verdict because a reaction that can reverse it is still ahead at the end of the lookahead. */
+function stillCounting(
+  evidence: RecoveryEvidence,
+  recovery: Recovery,
+  { endUs }: RecoveryEvidence,
+  countdown: string,
+): Recovery {
+  const now = recovery.kind === "not-recovered" ? recovery.reason : "all signals are normal";
+  return inconclusive(evidence, `${now}, but if the run continues to ${formatDuration(endUs)}, ${countdown}`);
 }
 
 function notCausedByFault(evidence: RecoveryEvidence, reason: string, { symptom }: Comparison): Recovery {
@@ -316,6 +329,8 @@ interface Continuation {
   readonly cluster: Cluster;
   readonly latest: RecoveryEvidence;
   readonly later: Recovery;
+  /** Describes a reaction that a node is still approaching at the end. */
+  readonly countdown?: string | undefined;
   /** Given if it ended before it could confirm or reverse the verdict. */
   readonly stop?: Stop;
 }
@@ -348,10 +363,11 @@ function continueRun(run: Analysis, initial: RecoveryEvidence, recovery: Recover
       if (latest.startsUs.some((us) => us > initial.endUs)) return reached;
       const later = analyzeRecovery(latest);
       const isReversed = later.kind !== recovery.kind && later.kind !== "inconclusive";
+      const countdown = runningCountdown(reached.cluster, cluster, initial.names);
       if (isReversed || (stop?.isAtMaxEvents === true && later.kind === "not-recovered"))
-        return { cluster, latest, later };
+        return { cluster, latest, later, countdown };
       if (stop === undefined) {
-        reached = { cluster, latest, later };
+        reached = { cluster, latest, later, countdown };
         break;
       }
       if (!stop.isAtMaxEvents) return { ...reached, stop };
@@ -368,7 +384,7 @@ function continueRun(run: Analysis, initial: RecoveryEvidence, recovery: Recover
  * An inconclusive verdict stays so, and says whether a longer run helps.
  */
 function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery): Recovery {
-  const { cluster, latest, later, stop } = continueRun(run, initial, recovery);
+  const { cluster, latest, later, countdown, stop } = continueRun(run, initial, recovery);
   if (stop !== undefined && later.kind === recovery.kind) return unchecked(initial, recovery, stop);
   // A lookahead that was cut short leaves longer runs untried.
   const isCutShort = latest.endUs < LOOKAHEAD_FACTORS.at(-1)! * initial.endUs;
@@ -378,10 +394,12 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
     if (unconfirmed !== undefined && (isCutShort || latest.hasUnusedFault || latest.hasLastingFault))
       return inconclusive(initial, unconfirmed);
     // A reaction to the fault that outlasts the lookahead, such as a wave of retries in its backoff, is as untested as before.
+    // So is a timeout that the fault keeps from being reset. Only timers from the start of the run are unrelated.
     const timer = pendingTimer(
       cluster,
       initial.names,
-      (sinceUs) => sinceUs >= initial.faultStartUs && sinceUs <= (initial.faultEndUs + initial.endUs) / 2,
+      (sinceUs) =>
+        sinceUs >= Math.min(1, initial.faultStartUs) && sinceUs <= (initial.faultEndUs + initial.endUs) / 2,
     );
     if (timer !== undefined) return inconclusive(initial, `all signals are normal, but ${timer}`);
     // An overload of a few percent can outlast any lookahead, so the capacity that is left must have room to spare.
@@ -404,6 +422,7 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
           needsLongerRun: false,
         },
       );
+    if (countdown !== undefined) return stillCounting(initial, recovery, latest, countdown);
     const [nowUs, laterUs] = [recovery.recoveryTimeUs, later.recoveryTimeUs];
     const isComparable =
       later.faultEndUs === recovery.faultEndUs && later.resolutionUs === recovery.resolutionUs;
@@ -419,6 +438,8 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
   const unreached = laterRateChange(cluster, latest);
   if (recovery.kind === "not-recovered" && later.kind === "not-recovered" && unreached !== undefined)
     return inconclusive(initial, `${recovery.reason}, but ${unreached}`);
+  if (countdown !== undefined && recovery.kind === "not-recovered" && later.kind === "not-recovered")
+    return stillCounting(initial, recovery, latest, countdown);
   if (later === recovery || (later.kind === recovery.kind && later.kind !== "inconclusive")) return recovery;
   const now =
     recovery.kind === "inconclusive"

@@ -10,7 +10,7 @@ import {
   type Program,
 } from "../../cluster/index.ts";
 import { burstInUse } from "../rate-limit.ts";
-import { check, drain, onReturn } from "./health.ts";
+import { check, drain, healthCountdowns, onReturn } from "./health.ts";
 import {
   admit,
   onCancel,
@@ -74,6 +74,7 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
       : pending.flatMap((one) => (one?.client === undefined ? [] : one.arrivedUs)),
   isAdaptive: ({ options }) => (options.ejects ?? options.checks ?? options.limit) !== undefined,
   cooldowns: ({ limiter, options }, nowUs) => limitCooldowns(limiter.values(), options.limit, nowUs),
+  countdowns: (state, _, nowUs) => healthCountdowns(state, nowUs),
   measures: {
     arrived: { ...total("requests that arrived"), whilePaused: "arrivals" },
     repeated: { ...total("of these, the ones that were repeated"), whilePaused: "retries" },

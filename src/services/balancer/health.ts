@@ -1,4 +1,4 @@
-import type { Context, NodeId } from "../../cluster/index.ts";
+import type { Context, Countdown, NodeId } from "../../cluster/index.ts";
 import type { Failure } from "./options.ts";
 import { refresh } from "./servers.ts";
 import type { BalancerState } from "./state.ts";
@@ -79,4 +79,24 @@ export function drain(
   refresh(servers);
   ctx.note("health", `${ctx.nameOf(server.node)} ${isDraining ? "drains" : "is back"}`);
   return undefined;
+}
+
+/** Returns the progress of each backend toward an ejection, a change of its health status and its full weight. */
+export function healthCountdowns({ servers, options }: BalancerState, nowUs: number): Countdown[] {
+  const { ejects, checks, slowStart } = options;
+  return servers.all.flatMap(({ failures, streak, isDown, sinceUs }) => [
+    {
+      name: "ejection threshold",
+      remaining: (ejects?.failures ?? 0) - failures.length,
+      windowUs: ejects?.of ?? 0,
+    },
+    {
+      name: "health check threshold",
+      elapsedUs: Math.max(0, isDown ? streak : -streak) * (checks?.every ?? 0),
+    },
+    {
+      name: "end of the slow start",
+      elapsedUs: !isDown && nowUs - sinceUs < slowStart ? nowUs - sinceUs : 0,
+    },
+  ]);
 }

@@ -1,6 +1,7 @@
 import {
   CALLER_TIMERS,
   cooldownsOf,
+  countdownsOf,
   guarded,
   isAdaptiveCaller,
   outstandingOf,
@@ -97,6 +98,7 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
   isAdaptive: ({ options, room, downstream }) =>
     (room ?? options.limit ?? options.cores ?? options.contention) !== undefined ||
     downstream.some(({ caller }) => isAdaptiveCaller(caller)),
+  countdowns: ({ downstream }) => downstream.flatMap(({ caller }) => countdownsOf(caller)),
   spentReserve: ({ downstream }) => downstream.map(({ caller }) => spentReserveOf(caller)).find(Boolean),
   outstanding: ({ downstream }) => downstream.flatMap(({ caller }) => outstandingOf(caller)),
   hasOtherBottleneck: ({ slots, cores, contention, room, limit, policy, calls }) =>
