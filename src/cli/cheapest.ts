@@ -228,7 +228,7 @@ function describe(
     `  cost       ${cost}`,
     `  runs       ${thousands(runs)} in ${Math.round(wallMs / 100) / 10} s`,
     ...(ended === undefined ? [] : [`  cut short  ${ENDED_TEXT[ended]}`]),
-    ...(rows.length === 0 ? [] : ["", ...table([["", "setting", "cost", "held", "a typical run"], ...rows])]),
+    ...(rows.length === 0 ? [] : ["", ...table([["", "setting", "cost", "held", "example run"], ...rows])]),
   ].join("\n");
 }
 

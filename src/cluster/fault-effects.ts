@@ -170,7 +170,13 @@ function layCondition(cluster: Cluster, fault: LinkFault, id: number): Impact {
   cluster.network.lay(condition);
   const undoing: readonly Effect[] = [{ do: "lift", condition: id }];
   const { groups, links } = condition;
-  if (isEmpty(links)) return { undoing, nodes: [], missed: whyNobody(cluster, selectorsOf(fault)) };
+  if (isEmpty(links)) {
+    const isAlone = fault.do === "isolate" && resolveNodes(cluster, fault.nodes).length > 0;
+    const missed = isAlone
+      ? "there is no other replica, and `isolate` does not cut a node off from its clients"
+      : whyNobody(cluster, selectorsOf(fault));
+    return { undoing, nodes: [], missed };
+  }
   const nodes = endsOf(links);
   if (groups === undefined) return { undoing, nodes };
   const words = groups.map((group) => group.map((node) => cluster.nameOf(node)).join(" ")).join(" | ");

@@ -56,7 +56,7 @@ export interface TriedSetting {
   readonly share?: Estimate;
   /** `holds` and `fails` with the requested confidence; `undecided` if undecided runs rule out both; `open` if more runs are needed. */
   readonly verdict: "holds" | "fails" | "undecided" | "open";
-  /** What a typical run showed: an undecided one if there is any, otherwise the first that agrees with the verdict. */
+  /** What one run showed: the first that agrees with the verdict or, without a verdict, an undecided or failed one. It need not be typical. */
   readonly evidence?: string;
   /** Long runs check the answer and the settings just below it. They do not count in `runs`, and can only turn `holds` into another verdict. */
   readonly longRuns?: LongRunResult;

@@ -61,6 +61,16 @@ export function unknownKey(path: Path, data: unknown): Problem {
   const accepted = keysAt(map, data);
   const problem = `unknown key "${key}"${isTail(key) ? `: ${CUT_OFF}` : ""}`;
   const unknown = { path, atKey: true, problem, found: key, accepted };
+  if (
+    key === "for" &&
+    map.length === 2 &&
+    map[0] === "faults" &&
+    valueAtPath(data, [...map, "change"]) !== undefined
+  )
+    return {
+      ...unknown,
+      problem: `${problem}: to end a "change", add a second one with the original values`,
+    };
   if (changesSystem(map, data)) {
     // Hints into `policy` would mislead: only clients can change theirs.
     const settings = accepted.filter((name) => name !== "policy");
@@ -120,7 +130,9 @@ function below(path: Path, data: unknown): string | undefined {
 /** `publishes` beside a service: an option that only another program has. */
 function ofProgram(path: Path): string | undefined {
   const key = String(path.at(-1));
-  if (path[0] !== "services" && path[0] !== "cluster") return undefined;
+  // A key inside an option, such as `checks`, is not an option of any program.
+  const map = path.slice(0, path.at(-2) === "options" ? -2 : -1);
+  if (map.length !== (path[0] === "services" ? 2 : path[0] === "cluster" ? 1 : -1)) return undefined;
   const owners = programsWith(key);
   if (owners.length === 0) return undefined;
   return `"${key}" is an option of ${owners.map((name) => `program: ${name}`).join(", ")}`;

@@ -215,6 +215,8 @@ function concludeChecks(all: readonly CheckResult[]): Conclusion | undefined {
 
 function concludeRecovery(recovery: Recovery): Conclusion {
   const { title, reason } = formatRecovery(recovery);
+  if (recovery.kind === "recovered" && recovery.isWithoutEffect)
+    return { status: "unknown", title, detail: reason };
   const status = ({ recovered: "ok", "not-recovered": "failed", inconclusive: "unknown" } as const)[
     recovery.kind
   ];

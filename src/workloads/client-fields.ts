@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { formatDuration } from "../base/index.ts";
+import { formatDuration, type RateCurve } from "../base/index.ts";
 import { callPolicy, type Target } from "../calls/index.ts";
 import {
   distribution,
@@ -279,26 +279,19 @@ function toClientOptions(
 }
 
 function loadShapeOf({
+  clients,
   rate: load,
   think,
   from: fromUs,
   until: untilUs,
   mix,
 }: ClientFields & Partial<Pick<LoadShape, "mix">>): Pick<ClientOptions, "load"> {
-  if (!Array.isArray(load)) {
-    const isOpenLoop = load !== undefined && load > 0;
-    return isOpenLoop || think !== undefined
-      ? { load: { isClosedLoop: !isOpenLoop, fromUs, untilUs, mix } }
-      : {};
-  }
-  const [initial, final] = [load[0]![1], load.at(-1)![1]];
-  const first = load.findIndex(([, perUs]) => perUs !== initial);
-  if (first < 0) return { load: { isClosedLoop: false, fromUs, untilUs, mix } };
-  const last = load.findLastIndex(([, perUs]) => perUs !== final);
-  const change = { fromUs: load[first - 1]![0], toUs: load[last + 1]![0], isLasting: final !== initial };
-  return {
-    load: { isClosedLoop: false, fromUs, untilUs, mix, change, ...(final === 0 && { endsAtZero: true }) },
-  };
+  if (!Array.isArray(load) && (load ?? 0) === 0)
+    return think === undefined ? {} : { load: { isClosedLoop: true, fromUs, untilUs, mix } };
+  const count = typeof clients === "number" ? clients : clients.length;
+  const curve: RateCurve = Array.isArray(load) ? load : [[0, load!]];
+  const share = curve.map(([us, perUs]) => [us, perUs / count] as const);
+  return { load: { isClosedLoop: false, fromUs, untilUs, mix, rate: share } };
 }
 
 /** With a directory, clients ask the node that it names instead of looking for the leader; of nodes that are alike, any. */

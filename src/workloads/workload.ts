@@ -100,10 +100,8 @@ export interface LoadShape {
   readonly fromUs: number;
   /** When the client stops sending, µs; undefined if it does not. */
   readonly untilUs: number | undefined;
-  /** The time span in which the rate changes, µs, and whether the final rate differs from the initial one. */
-  readonly change?: { readonly fromUs: number; readonly toUs: number; readonly isLasting: boolean };
-  /** Given if the final rate of the curve is 0. */
-  readonly endsAtZero?: true;
+  /** This client's share of the rate of an open loop. */
+  readonly rate?: RateCurve;
   /** The weights of its operations; undefined if the workload has its own sequence. */
   readonly mix: Readonly<Record<string, number>> | undefined;
 }

@@ -68,13 +68,25 @@ export function analyzeRecovery(evidence: RecoveryEvidence): Recovery {
   let incident: { faultEndUs: number; recoveryTimeUs: number } | undefined;
   let degradedFromUs: number | undefined;
   for (const stage of [...evidence.beforeFollowUps, evidence]) {
-    const normalUs = stage === evidence ? stage.faultEndUs + recovery.recoveryTimeUs : normalSince(stage);
+    const normalUs =
+      stage === evidence ? stage.faultEndUs + recovery.recoveryTimeUs : normalUnderLoadSince(stage);
+    // Undoing the change that began an incident is the end of that fault, not a mitigation.
+    if ((degradedFromUs ?? incident?.faultEndUs) === stage.undoneFromUs)
+      incident = degradedFromUs = undefined;
     const faultEndUs = degradedFromUs ?? stage.faultEndUs;
     degradedFromUs = normalUs === undefined ? faultEndUs : undefined;
     if (normalUs !== undefined && (incident === undefined || normalUs > faultEndUs))
       incident = { faultEndUs, recoveryTimeUs: normalUs - faultEndUs };
   }
-  return { ...recovery, ...incident };
+  return { ...recovery, ...incident, ...(evidence.isWithoutEffect && { isWithoutEffect: true }) };
+}
+
+/** Like `normalSince`, but undefined if all traffic has been blocked since then. */
+function normalUnderLoadSince(before: RecoveryEvidence): number | undefined {
+  const normalUs = normalSince(before);
+  if (normalUs === undefined || countRequests(before, normalUs + REQUEST_BIN_US, Infinity, "requests") > 0)
+    return normalUs;
+  return isUnusualSilence(before, before.endUs - normalUs) ? undefined : normalUs;
 }
 
 /** Whether a client group stopped after the fault, before the run showed a recovery. Removing load ends even a metastable failure. */
@@ -417,9 +429,11 @@ function endOfSilence(evidence: RecoveryEvidence, fromUs: number): number {
     .flatMap(({ operations }) => Array.from(operations.values()))
     .map(({ byStart: { timesUs } }) => timesUs[countLeading(timesUs.length, (row) => timesUs[row]! < fromUs)])
     .reduce<number>((first, us = Infinity) => Math.min(first, us), Infinity);
-  const perUs = baselineRequestsPerUs(evidence);
-  const isUnusual = nextUs - fromUs > MIN_STABLE_US && (nextUs - fromUs) * perUs > MIN_LASTING_SUCCESSES;
-  return isUnusual && nextUs < Infinity ? nextUs : fromUs;
+  return nextUs < Infinity && isUnusualSilence(evidence, nextUs - fromUs) ? nextUs : fromUs;
+}
+
+function isUnusualSilence(evidence: RecoveryEvidence, lengthUs: number): boolean {
+  return lengthUs > MIN_STABLE_US && lengthUs * baselineRequestsPerUs(evidence) > MIN_LASTING_SUCCESSES;
 }
 
 function countRequests(

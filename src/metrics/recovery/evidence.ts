@@ -21,6 +21,8 @@ export interface RecoveryEvidence extends LastingEffects {
    * each of them, in time order.
    */
   readonly beforeFollowUps: readonly RecoveryEvidence[];
+  /** If `faultEndUs` is the undo of a reconfiguration or a load reduction: when that had taken full effect. */
+  readonly undoneFromUs?: number | undefined;
   /** The number of faults, reconfigurations and load changes in all subgraphs. */
   readonly faults: number;
   /** When those of this subgraph began, in time order, not counting the `rate` curves of clients. */

@@ -11,6 +11,8 @@ export type Recovery =
       readonly recoveryTimeUs: number;
       /** The number of faults in the run. Earlier ones may have taken longer to recover from. */
       readonly faults: number;
+      /** Given if no fault had an effect, so that the run shows a healthy system but does not test its recovery. */
+      readonly isWithoutEffect?: true;
       /** Given if backlogs are sampled less often than every 100 ms: their interval, µs. `recoveryTimeUs` is then an upper bound. */
       readonly resolutionUs?: number;
       /** Given under a lasting fault or reconfiguration: the asynchronous systems. They keep up, but may deliver more slowly than before. */
@@ -50,6 +52,8 @@ export function formatRecovery(recovery: Recovery): { readonly title: string; re
       title: `No recovery within ${formatTime(recovery.withinUs)}`,
       reason: [recovery.reason, ...origin].join("; "),
     };
+  if (recovery.isWithoutEffect)
+    return { title: "No fault had an effect", reason: "the run does not test recovery" };
   const { recoveryTimeUs, resolutionUs, asyncSystems, lookahead } = recovery;
   const notes = [
     ...(asyncSystems === undefined

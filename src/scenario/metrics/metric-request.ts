@@ -1,4 +1,4 @@
-import { err, formatDuration, ok, parseDuration, type Result } from "../../base/index.ts";
+import { err, formatDuration, nearestName, ok, parseDuration, type Result } from "../../base/index.ts";
 import { findMeant } from "../other-words.ts";
 import type { TextProblem } from "../problem.ts";
 import { stepAt } from "../../cluster/index.ts";
@@ -80,14 +80,14 @@ export function parseMetric(text: string, names: MetricNames): Result<MetricRequ
 }
 
 function unknownMetric(name: string): TextProblem {
-  const nearest = findMeant(name, (known) => knownMetric(known) !== undefined);
+  const nearest =
+    findMeant(name, (known) => knownMetric(known) !== undefined) ?? nearestName(name, metricNames);
   // A claim about an error rate would mean the opposite if only the name were replaced.
   const note = nearest === "answered" && /^(error|failure)/i.test(name) ? ': it is 1 minus "answered"' : "";
   return {
-    problem: `unknown metric "${name}"${note}`,
+    problem: `unknown metric "${name}"${note}${nearest === undefined ? ": see the list of metrics in docs/scenario-format.md" : ""}`,
     offset: 0,
     found: name,
-    accepted: metricNames,
     nearest,
   };
 }

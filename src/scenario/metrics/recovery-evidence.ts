@@ -5,14 +5,10 @@ import {
   EventKind,
   measureNode,
   readWorkClock,
-  whyMissed,
   type Cluster,
   type Cooldown,
   type Countdown,
-  type Fault,
-  type FaultPayload,
   type Node,
-  type Note,
   type PlannedFault,
 } from "../../cluster/index.ts";
 import {
@@ -33,12 +29,17 @@ import {
   type SystemEvidence,
 } from "../../metrics/index.ts";
 import type { ClientOptions, ClientState } from "../../workloads/index.ts";
+import {
+  disturbancesOf,
+  HARMLESS,
+  loadOf,
+  MIN_BASELINE_US,
+  rampsOf,
+  scheduledFaults,
+  type Disturbance,
+} from "./disturbances.ts";
 import { findOutages, isIn, nodesIn, UNGROUPED_CLIENTS } from "./outages.ts";
 
-/** Entries of `faults` that steer a run without disturbing the system. */
-const HARMLESS: ReadonlySet<Fault["do"]> = new Set(["reseed", "operation", "deliver", "fire", "sync"]);
-/** The time that must lie between a change of the load and the first fault for the two to be separate, µs. */
-const MIN_BASELINE_US = 2_000_000;
 /** The number of follow-ups that are examined one by one. Those before them are taken together. */
 const MAX_FOLLOW_UPS = 16;
 
@@ -61,8 +62,8 @@ export function recoveryEvidence(
     (us, one) => (one.isFollowUp ? us : Math.max(us, one.fromUs)),
     earliest(disturbances),
   );
-  const followUpsUs = Array.from(new Set(disturbances.map((one) => one.fromUs)))
-    .filter((us) => fromUs === undefined && us > triggerUs)
+  const followUpsUs = Array.from(new Set(disturbances.flatMap((one) => [one.fromUs, one.held?.toUs ?? 0])))
+    .filter((us) => fromUs === undefined && us > triggerUs && us <= toUs)
     .sort((a, b) => a - b)
     .filter((_, index, { length }) => index === 0 || index >= length - MAX_FOLLOW_UPS);
   const beforeFollowUps = followUpsUs
@@ -113,15 +114,8 @@ function collectEvidence(
 ): { evidence: RecoveryEvidence; disturbances: Disturbance[] } | undefined {
   if (cluster.nodes.every((node) => loadOf(node) === undefined)) return undefined;
   const groups = clientGroups(cluster, toUs).filter(({ name }) => names.has(name));
-  const changes = cluster.nodes.flatMap((node) => {
-    const change = loadOf(node)?.change;
-    return change !== undefined && change.fromUs < toUs ? [{ ...change, nodes: [node.id] }] : [];
-  });
-  const faults = faultsOf(cluster, toUs, groups);
-  const noted = [
-    ...faults,
-    ...changes.map((change) => ({ ...change, kind: "load" as const, isFollowUp: false, hadEffect: true })),
-  ];
+  const noted = disturbancesOf(cluster, toUs);
+  const faults = noted.filter(({ id }) => id !== undefined);
   // Faults without an effect do not move the baseline or the observation of the others.
   const effective = noted.filter((one) => one.hadEffect);
   const all = effective.length > 0 ? effective : noted;
@@ -154,6 +148,7 @@ function collectEvidence(
     faultStartUs,
     faultEndUs,
     beforeFollowUps: [],
+    undoneFromUs: undoneFromUs(disturbances, faultEndUs),
     faults: everywhere.size,
     startsUs: faults.filter((one) => counted.has(one)).map((one) => one.fromUs),
     isWithoutEffect: noted.length > 0 && effective.length === 0,
@@ -187,6 +182,13 @@ function collectEvidence(
   return { evidence, disturbances };
 }
 
+/** Returns when the first follow-up that is undone at `endUs` took full effect, unless another disturbance ended just then. */
+function undoneFromUs(disturbances: readonly Disturbance[], endUs: number): number | undefined {
+  const fromUs = disturbances.find(({ held, toUs, isLasting }) => held && !isLasting && toUs === endUs)?.held!
+    .fromUs;
+  return disturbances.some(({ toUs }) => toUs === fromUs) ? undefined : fromUs;
+}
+
 /** A load that settles well before the first fault is a warm-up, and the baseline follows it. */
 function withoutWarmUps(all: readonly Disturbance[]): Disturbance[] {
   const firstUs = earliest(all.filter(({ kind, isLasting }) => kind !== "load" || !isLasting));
@@ -213,10 +215,9 @@ export function withoutFaults(
   { spec, nodes }: Cluster,
   { names, faultStartUs: fromUs }: RecoveryEvidence,
 ): Cluster["spec"] | undefined {
-  const hasCurve = nodesIn(nodes, names).some((node) => {
-    const change = loadOf(node)?.change;
-    return change !== undefined && change.toUs >= fromUs && change.fromUs < spec.untilUs;
-  });
+  const hasCurve = nodesIn(nodes, names).some((node) =>
+    rampsOf(node).some((ramp) => ramp.toUs >= fromUs && ramp.fromUs < spec.untilUs),
+  );
   return hasCurve ? undefined : keepingFaults(spec, ({ atUs }) => atUs < fromUs);
 }
 
@@ -230,22 +231,6 @@ function keepingFaults(spec: Cluster["spec"], isWanted: (one: PlannedFault) => b
   return { ...spec, faults: spec.faults.filter(isKept), drawnFaults: spec.drawnFaults?.filter(isKept) ?? [] };
 }
 
-/** A fault, a reconfiguration or a change of the load. */
-interface Disturbance {
-  /** Identifies a fault; undefined for a `rate` curve. */
-  readonly id?: number;
-  readonly kind: Fault["do"];
-  /** The nodes to which it applies; empty if it names none. */
-  readonly nodes: readonly number[];
-  readonly fromUs: number;
-  /** When it ends, which may be after the run; if it never ends, when it has taken full effect. */
-  readonly toUs: number;
-  readonly isLasting: boolean;
-  /** Whether it can be a response to an earlier fault: a reconfiguration, or a load change that is not a burst. */
-  readonly isFollowUp: boolean;
-  readonly hadEffect: boolean;
-}
-
 function earliest(disturbances: readonly Disturbance[]): number {
   return disturbances.reduce((us, { fromUs }) => Math.min(us, fromUs), Infinity);
 }
@@ -254,80 +239,9 @@ function latest(disturbances: readonly Disturbance[]): number {
   return disturbances.reduce((us, { toUs }) => Math.max(us, toUs), 0);
 }
 
-/** Returns the faults up to `toUs`. */
-function faultsOf(cluster: Cluster, toUs: number, groups: readonly ClientGroupEvidence[]): Disturbance[] {
-  const notes = valuesOf(cluster.notes);
-  // A fault that is healed early ends twice, and the first end counts.
-  const endsUs = new Map(
-    [
-      ...notes
-        .filter(({ kind }) => kind === "fault-end")
-        .map(({ value, timeUs }) => [value, timeUs] as const),
-      ...scheduledFaults(cluster).map(({ id, timeUs }) => [id, timeUs] as const),
-    ].toReversed(),
-  );
-  const upTimesUs = cluster.nodes.map((): number[] => []);
-  for (const { kind, text, node, timeUs } of notes)
-    if (kind === "status" && text === "up") upTimesUs[node]!.push(timeUs);
-  const active = new Set(
-    [...cluster.network.conditions, ...cluster.nodes.flatMap(({ outages }) => outages)].map(({ id }) => id),
-  );
-  const faults = notes.filter(
-    ({ timeUs, fault }) =>
-      timeUs <= toUs && fault !== undefined && fault.missed === undefined && !HARMLESS.has(fault.fault.do),
-  );
-  return faults.map((note) => {
-    const { fault, nodes } = note.fault!;
-    const plannedUs = endsUs.get(note.value);
-    const isOutage = plannedUs !== undefined && (fault.do === "crash" || fault.do === "pause");
-    const endUs = isOutage ? Math.min(plannedUs, allUpUs(nodes, upTimesUs, note.timeUs)) : plannedUs;
-    // A load ramp and a disk stall end without a note of their own.
-    const lengthUs = fault.do === "load" ? fault.overUs : fault.do === "disk-stall" ? fault.forUs : 0;
-    return {
-      id: note.value,
-      kind: fault.do,
-      // The last side of an isolation is every other replica.
-      nodes: fault.do === "isolate" ? (note.fault!.groups?.slice(0, -1).flat() ?? nodes) : nodes,
-      hadEffect: hadEffect(note, cluster),
-      fromUs: note.timeUs,
-      toUs: endUs ?? note.timeUs + lengthUs,
-      isLasting: endUs === undefined && (fault.do === "change" || active.has(note.value)),
-      isFollowUp:
-        fault.do === "change" ||
-        (fault.do === "load" && (endUs === undefined || isReducing(note, cluster, groups))),
-    };
-  });
-}
-
-/** Returns the time by which all the nodes have come up after `fromUs`; Infinity if one has not. */
-function allUpUs(
-  nodes: readonly number[],
-  upTimesUs: readonly (readonly number[])[],
-  fromUs: number,
-): number {
-  return nodes.reduce((lastUs, node) => {
-    const timesUs = upTimesUs[node]!;
-    return Math.max(
-      lastUs,
-      timesUs[countLeading(timesUs.length, (index) => timesUs[index]! <= fromUs)] ?? Infinity,
-    );
-  }, fromUs);
-}
-
 /** Returns the client group of each node, as `RunMetrics` takes them. */
 export function groupNames(nodes: Cluster["spec"]["nodes"]): string[] {
   return nodes.map(({ group }) => group ?? "");
-}
-
-function loadOf({ isReplica, spec }: Node): ClientOptions["load"] {
-  return isReplica ? undefined : (spec.options as ClientOptions | undefined)?.load;
-}
-
-function hadEffect(note: Note, cluster: Cluster): boolean {
-  const { fault, nodes } = note.fault!;
-  const isClockFault = fault.do === "clock-step" || fault.do === "clock-drift";
-  if (isClockFault && nodes.every((id) => cluster.nodes[id]!.program.ignoresWallClock === true)) return false;
-  return whyMissed(cluster, note) === undefined;
 }
 
 /** Describes requests that succeeded before the first fault and not since the last one, although their clients have not finished. */
@@ -359,10 +273,11 @@ function isSending(node: Node, endUs: number): boolean {
 
 /** Whether the rate of a client has fallen to 0 by `endUs`, and no later fault can raise it. */
 function hasRateEnded(node: Node, endUs: number, cluster: Cluster): boolean {
-  const { change, endsAtZero = false } = loadOf(node) ?? {};
+  const ramp = rampsOf(node).at(-1);
   // A load fault replaces the curve of the workload.
   const last = (node.state as ClientState | undefined)?.loads?.at(-1)?.curve.at(-1);
-  const isZero = last === undefined ? endsAtZero && change!.toUs <= endUs : last[1] === 0 && last[0] <= endUs;
+  const isZero =
+    last === undefined ? ramp?.perUs === 0 && ramp.toUs <= endUs : last[1] === 0 && last[0] <= endUs;
   return isZero && endUs >= cluster.spec.untilUs && scheduledFaults(cluster).length === 0;
 }
 
@@ -373,33 +288,6 @@ function isLoadEnding(node: Node, endUs: number): boolean {
   const hasRequestsLeft =
     limit < Number.MAX_SAFE_INTEGER && (node.state as ClientState | undefined)?.drawn !== limit;
   return (load.untilUs ?? 0) > endUs || hasRequestsLeft;
-}
-
-/** Whether a note records a load below the mean rate of its clients so far. */
-function isReducing(
-  { fault: note, timeUs }: Note,
-  { nodes }: Cluster,
-  groups: readonly ClientGroupEvidence[],
-): boolean {
-  if (note?.fault.do !== "load") return false;
-  const names = new Set(note.nodes.map((id) => nodes[id]!.spec.group ?? ""));
-  const series = groups
-    .filter(({ name }) => names.has(name))
-    .flatMap(({ operations }) => Array.from(operations.values()));
-  return (
-    note.fault.perUs * timeUs <
-    series.reduce((sum, { byStart }) => sum + sumBins(byStart, 0, timeUs).requests, 0)
-  );
-}
-
-/** Returns the faults and fault ends that lie after the end of the run, in time order. */
-function scheduledFaults({ kernel: { queue } }: Cluster): { timeUs: number; text: string; id: number }[] {
-  return queue
-    .waiting((slot) => queue.kind[slot] === EventKind.fault)
-    .map((slot) => {
-      const { text, id } = queue.payload[slot] as FaultPayload;
-      return { timeUs: queue.time[slot]!, text, id };
-    });
 }
 
 /** Returns the requests of each client group before `toUs`. */
@@ -730,11 +618,11 @@ function endingLoad(
   return finite && `the load of ${finite.name} ends after the run`;
 }
 
-/** Describes a `rate` curve that starts to change only after the end of the evidence. */
+/** Describes a `rate` curve that starts to rise or fall after the end of the evidence. */
 export function laterRateChange({ nodes }: Cluster, { names, endUs }: RecoveryEvidence): string | undefined {
   for (const node of nodesIn(nodes, names)) {
-    const { change, untilUs = Infinity } = loadOf(node) ?? {};
-    if (change !== undefined && change.fromUs >= endUs && change.fromUs < untilUs)
+    const change = rampsOf(node).find(({ fromUs }) => fromUs >= endUs);
+    if (change !== undefined && change.fromUs < (loadOf(node)!.untilUs ?? Infinity))
       return `the rate of ${node.name} changes from ${formatDuration(change.fromUs)} on`;
   }
   return undefined;

@@ -22,7 +22,7 @@ describe("a metric as a document asks for it", () => {
 
   it.each([
     ["latency p98 of c1", '0: unknown metric "latency p98"'],
-    ["", '0: unknown metric ""'],
+    ["", '0: unknown metric "": see the list of metrics in docs/scenario-format.md'],
     ["answered of c3", '12: unknown client "c3"'],
     ["answered of c1 n1", '15: answered is counted by client, and "n1" is none'],
     ["leaders of c1", '11: leaders is counted by replica, and "c1" is none'],

@@ -26,11 +26,14 @@ describe("a client group that stops beside a healthy one", () => {
   });
 
   it.each([
-    ["before the cut", "until: 5s", cut],
     ["during a cut that heals", "until: 12s", "{ at: 10s, cut: [p1, s1], for: 5s }"],
     ["under a harmless change", "until: 20s", "{ at: 10s, change: s, to: { work: 11ms } }"],
   ])("recovers if it stops %s", (_, group, faults) => {
     expect(verdict(group, faults)).toMatch(/^Recovered/);
+  });
+
+  it("leaves the cut without an effect if it stops before it", () => {
+    expect(verdict("until: 5s", cut)).toMatch(/^No fault had an effect/);
   });
 });
 

@@ -40,15 +40,14 @@ it("is inconclusive if an early change leaves no baseline", () => {
 });
 
 it.each(["200ms", "2s"])(
-  "counts from a release with %s of work, whatever harmless fault precedes it",
+  "counts from the rollback of a release with %s of work, whatever harmless fault precedes it",
   (work) => {
     const release = [change("30s", { work }), change("40s", { work: "10ms" })];
     const alone = recoveryOf(release);
     if (alone.kind !== "recovered") throw new Error(alone.reason);
-    expect(alone.faultEndUs).toBe(30e6);
-    expect(alone.recoveryTimeUs).toBeGreaterThanOrEqual(10e6);
+    expect(alone.faultEndUs).toBe(40e6);
     for (const earlier of [BLIP, change("5s", { room: 9000 }), change("28s", { room: 9000 })])
-      expect(recoveryOf([earlier, ...release])).toEqual({ ...alone, faults: 3 });
+      expect(recoveryOf([earlier, ...release])).toEqual({ ...alone, faults: 2 });
   },
 );
 

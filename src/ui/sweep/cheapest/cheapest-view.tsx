@@ -63,7 +63,7 @@ export function CheapestView({ document, address, vary, onChange }: Props): Reac
         ) : (
           <>
             <p className="sweep-answer">{formatCheapest(result, setText)}</p>
-            {result.best?.evidence !== undefined && <p>In a typical run, {result.best.evidence}.</p>}
+            {result.best?.evidence !== undefined && <p>In one example run, {result.best.evidence}.</p>}
             <Tried {...{ document }} found={work.found} />
           </>
         )}

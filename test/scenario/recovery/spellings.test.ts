@@ -1,0 +1,99 @@
+import fc from "fast-check";
+import { expect, it } from "vitest";
+import { verdictOf } from "./verdict.ts";
+
+/** The faults of a scenario, and the `rate` of its clients if that is not 30/s. */
+type Spelling = readonly [faults: string, rate?: string];
+
+const SYSTEMS = [
+  "s: { slots: 2, work: 40ms }",
+  "s: { program: queue, calls: w, prefetch: 2 }, w: { slots: 2, work: 40ms }",
+];
+
+/** Returns equivalent spellings of each kind of fault that lasts from `from` to `to`, in seconds. */
+function spellings(from: number, to: number, server: string): Record<string, Spelling[]> {
+  const pair = (fault: string, undo: string): Spelling[] => [
+    [`{ at: ${from}s, ${fault}, for: ${to - from}s }`],
+    [`{ at: ${from}s, ${fault} }, { at: ${to}s, ${undo} }`],
+  ];
+  const load = (rate: string): Spelling[] => [
+    ...pair(`load: p, to: ${rate}`, "load: p, to: 30/s"),
+    [
+      "",
+      `[[0s, 30/s], [${from}s, 30/s], [${from}.000001s, ${rate}], [${to - 1}.999999s, ${rate}], [${to}s, 30/s]]`,
+    ],
+  ];
+  const pause = `pause: ${server}, for: 1s`;
+  return {
+    crash: pair(`crash: ${server}`, `restart: ${server}`),
+    pause: pair(`pause: ${server}`, `resume: ${server}`),
+    cut: pair("cut: [p, s]", "heal: partitions"),
+    slowdown: pair(`slow-node: ${server}, factor: 3`, "heal: all"),
+    burst: load("80/s"),
+    reduction: load("6/s"),
+    repetition: [
+      [`{ at: ${from}s, every: ${to - from}s, until: ${to + 1}s, ${pause} }`],
+      [`{ at: ${from}s, ${pause} }, { at: ${to}s, ${pause} }`],
+    ],
+  };
+}
+
+function verdict(system: string, [faults, rate = "30/s"]: Spelling, earlier = ""): string {
+  const clients = `p: { calls: s, nodes: 3, arrivals: constant, rate: ${rate}, mix: { write: 1 }, policy: { timeout: 1s } }`;
+  return verdictOf(system, clients, [earlier, faults].filter(Boolean).join(", "), 50);
+}
+
+it.each(Object.keys(spellings(0, 0, "")))("gives every spelling of a %s the same verdict", (kind) => {
+  const seconds = (min: number, max: number) => fc.integer({ min, max });
+  fc.assert(
+    fc.property(
+      fc.constantFrom(...SYSTEMS),
+      seconds(8, 14),
+      seconds(2, 12),
+      seconds(0, 3),
+      (system, from, length, pause) => {
+        const server = system.includes("w:") ? "w" : "s";
+        const earlier = pause === 0 ? "" : `{ at: 4s, pause: ${server}, for: ${pause}s }`;
+        const [first, ...others] = spellings(from, from + length, server)[kind]!.map((one) =>
+          verdict(system, one, earlier),
+        );
+        for (const other of others) expect(other).toBe(first);
+      },
+    ),
+    { numRuns: 2, seed: 1 },
+  );
+});
+
+it.each(SYSTEMS)("counts from the rollback of a change, as from the end of a slowdown: %s", (system) => {
+  const server = system.includes("w:") ? "w" : "s";
+  const change = (at: string, work: string) => `{ at: ${at}, change: ${server}, to: { work: ${work} } }`;
+  const seconds = (faults: string): number =>
+    Number(/^Recovered after ([\d.]+) s: $/.exec(verdict(system, [faults]))?.[1]);
+  const slowdown = seconds(`{ at: 10s, slow-node: ${server}, factor: 3, for: 10s }`);
+  // Only the two requests in service differ: a change does not apply to them.
+  expect(Math.abs(seconds(`${change("10s", "120ms")}, ${change("20s", "40ms")}`) - slowdown)).toBeLessThan(
+    0.25,
+  );
+});
+
+it("does not count the rest of a temporary mitigation toward the recovery time", () => {
+  const after = (mitigation: string): string =>
+    verdict(SYSTEMS[1]!, [mitigation], "{ at: 4s, pause: w, for: 4s }").split(":")[0]!;
+  const [shed, scale] = ["at: 9s, load: p, to: 3/s", "at: 9s, change: w, to: { work: 20ms }"];
+  // The backlog of about 100 messages drains at 47/s with less load, and at 70/s with faster workers.
+  expect(after(`{ ${shed}, for: 30s }`)).toMatch(/^Recovered after [23]\.\d s/);
+  expect(after(`{ ${shed}, for: 30s }`)).toBe(after(`{ ${shed}, for: 10s }`));
+  expect(after(`{ ${scale} }, { at: 30s, change: w, to: { work: 40ms } }`)).toMatch(
+    /^Recovered after [23]\.\d s/,
+  );
+});
+
+it("keeps a change lasting until all of its settings are restored", () => {
+  const faults =
+    "{ at: 5s, change: w, to: { slots: 3, work: 50ms } }, { at: 9s, change: w, to: { slots: 2 } }";
+  expect(verdict(SYSTEMS[1]!, [faults])).toMatch(/^Keeping up: the fault or change persists/);
+});
+
+it("does not report a recovery if no fault had an effect", () => {
+  expect(verdict(SYSTEMS[0]!, ["{ at: 5s, disk-stall: s1, for: 1s }"])).toMatch(/^No fault had an effect/);
+});
