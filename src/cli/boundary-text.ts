@@ -1,11 +1,13 @@
 import { formatPercent } from "../base/index.ts";
 import {
+  COUNTING_NOTE,
   formatBacklogWarning,
   formatConfirmation,
   formatContradiction,
   formatFailedRequests,
   formatScope,
   rangeValue,
+  readCondition,
   safeProbability,
   USUAL_SHARE,
   type BoundaryResult,
@@ -47,6 +49,7 @@ export function describeBoundary(
     "",
     `  condition  ${options.until}`,
     `  runs       ${thousands(runs)}, each with a seed of its own, in ${Math.round(wallMs / 100) / 10} s`,
+    ...(readCondition(options.until).kind === "expression" ? [`  counting   ${COUNTING_NOTE}`] : []),
     ...(undecided === 0
       ? []
       : [`  undecided  ${thousands(undecided)} runs count as neither passed nor failed: ${undecidedReason}`]),

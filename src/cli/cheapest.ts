@@ -5,6 +5,7 @@ import {
   combinationsOf,
   conditionSettings,
   countCombinations,
+  COUNTING_NOTE,
   formatCheapest,
   formatCostNote,
   formatHeld,
@@ -227,6 +228,7 @@ function describe(
     `  objective  ${keep}, in ${formatPercent(share)} of the runs`,
     `  cost       ${cost}`,
     `  runs       ${thousands(runs)} in ${Math.round(wallMs / 100) / 10} s`,
+    ...(readCondition(keep).kind === "expression" ? [`  counting   ${COUNTING_NOTE}`] : []),
     ...(ended === undefined ? [] : [`  cut short  ${ENDED_TEXT[ended]}`]),
     ...(rows.length === 0 ? [] : ["", ...table([["", "setting", "cost", "held", "example run"], ...rows])]),
   ].join("\n");

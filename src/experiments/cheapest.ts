@@ -8,6 +8,7 @@ import {
   formatBacklogWarning,
   formatConfirmation,
   formatContradiction,
+  formatLongRuns,
   formatScope,
   LongRunCheck,
   widenScope,
@@ -60,7 +61,7 @@ export interface TriedSetting {
   readonly evidence?: string;
   /** Long runs check the answer and the settings just below it. They do not count in `runs`, and can only turn `holds` into another verdict. */
   readonly longRuns?: LongRunResult;
-  /** Why `longRuns` is absent, if a long run exceeded the budget or the load had ended. */
+  /** Why `longRuns` is absent, if the first long run was skipped. */
   readonly longRunsSkipped?: string;
   /** Describes a backlog that the objective does not measure, and that kept growing in the longest runs that met it. */
   readonly growingBacklog?: string;
@@ -71,7 +72,7 @@ export interface CheapestResult extends Scope {
    * `found`: `best` meets the objective, and every cheaper setting fails (see `COST_TOLERANCE`). `none`: every setting fails. `inconclusive`: anything else.
    */
   readonly kind: "found" | "none" | "inconclusive";
-  /** The cheapest setting that meets the objective or, with the verdict `open`, has met it in some runs and may meet it. */
+  /** The cheapest setting that meets the objective or, if there is none, the cheapest `open` one that has met it in some runs. */
   readonly best?: TriedSetting;
   /** All, the cheapest first. */
   readonly tried: readonly TriedSetting[];
@@ -151,7 +152,7 @@ export class CheapestSearch implements Experiment {
   }
 
   next(): SweepJob[] {
-    const open = this.#inOrder().filter((one) => ["open", "holds"].includes(this.#verdictOf(one)));
+    const open = this.#inOrder().filter((one) => this.#isContender(one));
     const [leader] = open;
     const isDecided = leader === undefined || this.#isOver(leader);
     const group = isDecided
@@ -199,7 +200,9 @@ export class CheapestSearch implements Experiment {
   result(): CheapestResult {
     const candidates = this.#inOrder();
     const tried = candidates.map((one) => this.#describe(one));
-    const best = tried.find(({ verdict, held }) => verdict === "holds" || (verdict === "open" && held > 0));
+    const best =
+      tried.find(({ verdict }) => verdict === "holds") ??
+      tried.find(({ verdict, held }) => verdict === "open" && held > 0);
     const rivals = best === undefined ? 0 : this.#rivalsOf(candidates[tried.indexOf(best)]!).length;
     const isFound = best?.verdict === "holds" && Number.isFinite(best.cost) && rivals === 0;
     const kind = isFound
@@ -227,8 +230,8 @@ export class CheapestSearch implements Experiment {
 
   /** Returns the settings that need more runs to show whether the measured cost of `leader` is the lowest. */
   #nextToCompare(leader: Candidate | undefined): Candidate[] {
-    if (leader === undefined || this.#verdictOf(leader) !== "holds") return [];
-    const { mostRuns } = this.#plan;
+    const { cost, mostRuns } = this.#plan;
+    if (cost.kind === "known" || leader === undefined || this.#verdictOf(leader) !== "holds") return [];
     const rivals = this.#rivalsOf(leader).filter(
       (one) => Number.isFinite(costOf(one)) && this.#verdictOf(one) !== "undecided",
     );
@@ -266,6 +269,15 @@ export class CheapestSearch implements Experiment {
     return this.#candidates.toSorted(
       (one, other) => priceOf(one) - priceOf(other) || other.held * one.runs - one.held * other.runs,
     );
+  }
+
+  /**
+   * Whether the search stays with a setting. It moves past one that is still open after all its runs, unless all of them held: then the
+   * runs are too few to confirm any setting.
+   */
+  #isContender(one: Candidate): boolean {
+    const verdict = this.#verdictOf(one);
+    return verdict === "holds" || (verdict === "open" && (!this.#isOver(one) || one.held === one.runs));
   }
 
   /** True when more runs are not needed, or not allowed. */
@@ -354,11 +366,12 @@ function formatAnswer(result: CheapestResult, formatSetting: (set: SweepSet) => 
   if (cost === Infinity)
     return `Inconclusive: the cost of ${formatSetting(set)} is unbounded${best.whyUnbounded === undefined ? note : ` (${best.whyUnbounded})`}, and no combination with a finite cost was shown to meet the objective. Add capacity, or use a lower percentile as the cost.`;
   const found = `${formatSetting(set)}, at a cost of ${Number(cost.toPrecision(6))}${note}`;
-  if (kind === "found")
-    return `The cheapest${scope}: ${found}.${scope === "" ? "" : ` ${formatConfirmation(best.longRuns, best.longRunsSkipped)}`}`;
-  return verdict === "holds"
-    ? `Inconclusive: ${found}, meets the objective${scope}, but the runs do not rule out ${counted(result.rivals, "cheaper combination")}.`
-    : `Perhaps ${found}: it held in ${held} of ${runs} runs, too few to be sure.`;
+  if (verdict !== "holds")
+    return `Perhaps ${found}${scope === "" ? "" : `,${scope}`}: it held in ${held} of ${runs} runs, too few to be sure.`;
+  const confirmation = scope === "" ? "" : ` ${formatConfirmation(best.longRuns, best.longRunsSkipped)}`;
+  return kind === "found"
+    ? `The cheapest${scope}: ${found}.${confirmation}`
+    : `Inconclusive: ${found}, meets the objective${scope}, but the runs do not rule out ${counted(result.rivals, "cheaper combination")}.${confirmation}`;
 }
 
 /** Returns what a measured cost leaves out, in parentheses after a space; empty if there is nothing to report. */
@@ -370,7 +383,7 @@ export function formatCostNote({ coverage, missingCosts, runs }: TriedSetting): 
 
 /** Formats the number of runs in which a setting met the objective, for the CLI and the web app. */
 export function formatHeld({ held, runs, undecided, longRuns }: TriedSetting): string {
-  const long = longRuns && `; ${longRuns.held} of ${counted(longRuns.runs, "long run")}`;
+  const long = longRuns && `; ${formatLongRuns(longRuns)}`;
   return `${held} of ${runs}${undecided === 0 ? "" : `, ${undecided} undecided`}${long ?? ""}`;
 }
 

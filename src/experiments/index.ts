@@ -34,7 +34,13 @@ export { RESERVED_BY_FUZZ, subjectOf, type DocumentData, type Subject } from "./
 export * from "./laboratory.ts";
 export { COMES_BACK, readLoadQuestion, type LoadQuestion } from "./load-question.ts";
 export { formatFailedRequests } from "./failed-requests.ts";
-export { formatBacklogWarning, formatConfirmation, formatContradiction, formatScope } from "./long-runs.ts";
+export {
+  COUNTING_NOTE,
+  formatBacklogWarning,
+  formatConfirmation,
+  formatContradiction,
+  formatScope,
+} from "./long-runs.ts";
 export * from "./matrix-plan.ts";
 export * from "./matrix.ts";
 export * from "./paired-differences.ts";

@@ -2,13 +2,14 @@
  * The conclusion of a search covers runs of the scenario's duration. These checks repeat the settings that it rests on with much longer
  * runs. They need no detector for a particular cause, so they also find a slight overload, a slowly draining reserve or a warm-up.
  */
-import { formatDuration, parseDuration } from "../base/index.ts";
+import { counted, formatDuration, parseDuration } from "../base/index.ts";
 import { shareInterval } from "./statistics/share.ts";
 import type { LongRun, SweepRow } from "./sweep.ts";
 
 /** What the long runs at one setting showed. */
 export interface LongRunResult {
   readonly untilUs: number;
+  /** The runs in which the condition held over the whole run, and did not fail in its last span. */
   readonly held: number;
   /** All runs, including the `undecided` ones. */
   readonly runs: number;
@@ -74,7 +75,7 @@ export class LongRunCheck {
     };
   }
 
-  /** Why the check could not run, if its first run exceeded the budget or the load had ended. */
+  /** Why the check could not run, if its first run was skipped. */
   get skipped(): string | undefined {
     return this.#skipped;
   }
@@ -92,20 +93,7 @@ export class LongRunCheck {
       return;
     }
     this.#untilUs = longRun.untilUs;
-    this.#runs.push({ held: this.#outcomeOf(longRun), evidence });
-  }
-
-  /**
-   * A whole long run inflates counts, and its last span misses early events, so neither can fail a condition alone. Nor can the whole
-   * run show that a failure was temporary.
-   */
-  #outcomeOf({ whole, last }: LongRun): boolean | undefined {
-    if (this.#expectation.kind === "fails") {
-      if (last !== "unknown") return last === "valid";
-      return whole === "invalid" ? false : undefined;
-    }
-    if (whole === "valid" || last === "valid") return true;
-    return whole === "invalid" && last === "invalid" ? false : undefined;
+    this.#runs.push({ held: outcomeOf(longRun), evidence });
   }
 
   #contrary(): readonly { readonly evidence: string | undefined }[] {
@@ -125,6 +113,12 @@ export class LongRunCheck {
   #count(outcome: boolean | undefined): number {
     return this.#runs.filter(({ held }) => held === outcome).length;
   }
+}
+
+/** The whole run decides. It can dilute a late failure, so a success that its last span contradicts is undecided. */
+function outcomeOf({ whole, last }: LongRun): boolean | undefined {
+  if (whole === "invalid") return false;
+  return whole === "valid" && last !== "invalid" ? true : undefined;
 }
 
 /** The durations of the runs that the conclusion of a search rests on. */
@@ -154,11 +148,23 @@ export function formatScope({ untilUs, extendedToUs }: Scope): string {
   return ` for runs of ${formatDuration(untilUs)}${extension}`;
 }
 
+/** States how the counts of a search for an expression differ from those of a sweep with the same claim. */
+export const COUNTING_NOTE =
+  "Unlike in a sweep, failed requests count as infinitely slow unless the condition allows them, requests in flight at the end count with their eventual outcome, and a run that ends in a transient is extended or undecided.";
+
+/** Formats the outcomes of long runs, such as "6 of 8 runs of 100s, with 1 undecided". */
+export function formatLongRuns({ held, runs, undecided, untilUs }: LongRunResult): string {
+  const open = undecided === 0 ? "" : `, with ${undecided} undecided`;
+  return `${held} of ${counted(runs, "run")} of ${formatDuration(untilUs)}${open}`;
+}
+
 /** Returns a sentence on the long runs that checked a recommended setting. */
 export function formatConfirmation(longRuns: LongRunResult | undefined, skipped?: string): string {
-  return longRuns === undefined
-    ? `Longer runs were not checked${skipped === undefined ? "" : `: ${skipped}`}.`
-    : `It also held in ${longRuns.held} of ${longRuns.runs} runs of ${formatDuration(longRuns.untilUs)}.`;
+  if (longRuns === undefined)
+    return `Longer runs were not checked${skipped === undefined ? "" : `: ${skipped}`}.`;
+  return longRuns.held === longRuns.runs
+    ? `It also held in ${formatLongRuns(longRuns)}.`
+    : `Longer runs do not confirm it: it held in ${formatLongRuns(longRuns)} (${longRuns.evidence}).`;
 }
 
 /** Returns a warning about a growing backlog at a setting that meets the condition. */
@@ -167,13 +173,10 @@ export function formatBacklogWarning(setting: string, growingBacklog: string): s
 }
 
 /** Explains long runs that contradict the runs of the scenario's duration at a setting. */
-export function formatContradiction(
-  setting: string,
-  { untilUs, held, runs, undecided, contradiction, evidence }: LongRunResult,
-): string {
-  const counts = `${held} of ${runs} runs of ${formatDuration(untilUs)}`;
-  const open = undecided === 0 ? "" : `, with ${undecided} undecided`;
+export function formatContradiction(setting: string, longRuns: LongRunResult): string {
+  const { undecided, contradiction, evidence } = longRuns;
+  const counts = formatLongRuns(longRuns);
   return contradiction === "fails-early"
-    ? `With ${setting}, the condition ${undecided === 0 ? "fails" : "may fail"} only early in the run: it held at the end of ${counts}${open} (${evidence}). That is expected after a fault; if the cause is a warm-up, leave it out with from=.`
-    : `With ${setting}, the condition ${undecided === 0 ? "does" : "may"} not last: it held in ${counts}${open} (${evidence}). To ask only about the start, give the metric an end with to=.`;
+    ? `With ${setting}, the condition does better in longer runs: it held in ${counts} (${evidence}). That is expected after a fault; if the cause is a warm-up, leave it out with from=.`
+    : `With ${setting}, the condition ${undecided === 0 ? "does" : "may"} not last: it held in ${counts} (${evidence}). To ask only about the start, give the metric an end with to=.`;
 }

@@ -8,6 +8,7 @@ import {
   hasLoadEnded,
   isOpenEnded,
   knownMetric,
+  limitsCount,
   parseScenario,
   withoutOverridden,
   type Param,
@@ -95,7 +96,7 @@ export interface SweepRow {
   /** In a search that does not vary it: the duration of the scenario. */
   readonly untilUs?: number;
   readonly longRun?: LongRun;
-  /** Why a job with `isLong` has no `longRun`, if its long run exceeded the budget or the load had ended. */
+  /** Why a job with `isLong` has no `longRun`, such as an exceeded budget or a load that had ended. */
   readonly longRunSkipped?: string;
 }
 
@@ -249,6 +250,8 @@ export class JobRunner {
     if (hasLoadEnded(this.#run!.cluster, untilUs)) return skip("the load ends before the run does");
     const { result, evidence, extendedTo } = long;
     const [whole, last] = [result.claims[0]!, result.claims[1]!];
+    if (whole.verdict === "invalid" && last.verdict === "valid" && limitsCount(claims[0]!))
+      return skip("the condition limits a count, which grows with the length of the run");
     const longRun = { untilUs: LONG_RUN * untilUs, whole: whole.verdict, last: last.verdict };
     return { ...this.#toRow(job, { ...result, claims: [whole] }), evidence, extendedTo, untilUs, longRun };
   }

@@ -55,7 +55,7 @@ export {
   type RunResult,
 } from "./run.ts";
 export { unwrapMetric } from "./claims/parse-expression.ts";
-export { delayClaim, isOpenEnded } from "./claims/delay-claim.ts";
+export { delayClaim, isOpenEnded, limitsCount } from "./claims/delay-claim.ts";
 export {
   formatCensoring,
   formatCoverage,

@@ -104,6 +104,22 @@ describe("the search for the cheapest setting", () => {
     expect(search({ mostRuns: 8 }, () => 1).best).toMatchObject({ verdict: "open", held: 8, cost: 4 });
   });
 
+  it("confirms a more expensive combination if the runs do not decide a cheaper one", () => {
+    const points = combinationsOf([["slots", numbers(4)]]);
+    const cheapest = new CheapestSearch({ ...plan, points, cost: cost("slots") });
+    // With one slot, exactly the required 90% of the runs hold.
+    for (let jobs = cheapest.next(); jobs.length > 0; jobs = cheapest.next())
+      cheapest.take(
+        jobs.map(({ seed, set }) => {
+          const held = set[0]![1] === "1" ? Number(seed) % 10 !== 0 : set[0]![1] !== "2";
+          return { metrics: { "comes-back": Number(held) } } as unknown as SweepRow;
+        }),
+      );
+    expect(formatCheapest(cheapest.result(), String)).toBe(
+      "Inconclusive: slots,3, at a cost of 3, meets the objective, but the runs do not rule out 1 cheaper combination.",
+    );
+  });
+
   it("counts undecided runs as neither passed nor failed", () => {
     expect(search({}, () => 0.2).kind).toBe("none");
     const never = search({}, () => undefined);

@@ -5,6 +5,7 @@ import {
   combinationsOf,
   conditionSettings,
   formatCheapest,
+  formatConfirmation,
   formatScope,
   readCondition,
   runJobs,
@@ -147,15 +148,45 @@ describe("cheapest", () => {
     expect(formatCheapest(result, (set) => set[0]![1])).toContain(sentence);
   });
 
-  it("does not reject a count only because a long run has more", () => {
-    const result = cheapest(scenario("s: { work: 20ms }"), "metric(operations ok) < 110", "services.s.work", [
-      "19ms",
-      "10ms",
-    ]);
-    expect(result.tried[0]).toMatchObject({
-      verdict: "holds",
-      longRuns: { held: 8 },
-    });
+  it("neither rejects nor confirms a count only because a long run has more", () => {
+    // At 50/s, about 100 requests succeed in 2 s and 1,000 in 20 s.
+    expect(formatCheapest(sizes("metric(operations ok) < 110"), (set) => set[0]![1])).toMatch(
+      /^The cheapest.* Longer runs were not checked: the condition limits a count/,
+    );
+  });
+
+  it.each([
+    // The server is overloaded from 5 s to 10 s, and healthy again in the last 2 s.
+    ["in the middle", "from: 5s, until: 10s", "metric(answered) > 0.99", "fails", "0 of 4 runs of 20s ("],
+    [
+      "a limit of zero failures in the middle",
+      "from: 5s, until: 10s",
+      "metric(operations fail) < 1",
+      "fails",
+      "0 of 4 runs of 20s (",
+    ],
+    // At most 200 of 1,200 requests fail, but half of those in the last 2 s.
+    [
+      "at the end",
+      "from: 18s",
+      "metric(answered) > 0.8",
+      "undecided",
+      "0 of 4 runs of 20s, with 4 undecided (",
+    ],
+  ])("does not confirm a size that fails %s of a long run", (_, span, condition, verdict, counts) => {
+    const text = scenario("s: { work: 10ms, room: 2 }").replace(
+      "clients: {",
+      `clients: { batch: { calls: s, rate: 150/s, arrivals: constant, ${span}, policy: {} },`,
+    );
+    const result = cheapest(text, condition, "services.s.work", ["10ms", "1ms"]);
+    expect(result.tried.map((one) => one.verdict)).toEqual([verdict, "holds"]);
+    expect(formatCheapest(result, String)).toContain(counts);
+  });
+
+  it("does not present mixed long runs as a confirmation", () => {
+    expect(formatConfirmation({ untilUs: 20e6, held: 29, runs: 32, undecided: 1, evidence: "why" })).toBe(
+      "Longer runs do not confirm it: it held in 29 of 32 runs of 20s, with 1 undecided (why).",
+    );
   });
 
   it("reports a failure that only a cold start causes", () => {
@@ -164,7 +195,7 @@ describe("cheapest", () => {
     const result = cheapest(cached, "metric(latency p90) < 20ms", "services.d.work", ["50ms", "10ms"]);
     expect(result.tried[0]).toMatchObject({ verdict: "fails", longRuns: { contradiction: "fails-early" } });
     expect(formatCheapest(result, (set) => set[0]![1])).toContain(
-      "With 50ms, the condition fails only early",
+      "With 50ms, the condition does better in longer runs: it held in 8 of 8 runs of 20s",
     );
   });
 

@@ -1,3 +1,4 @@
+import { FRACTION_METRICS } from "../metrics/known-metrics.ts";
 import { knownMetric } from "../metrics/metric-names.ts";
 import type { MetricRequest } from "../metrics/metric-request.ts";
 import { callsIn } from "./calls-in.ts";
@@ -21,6 +22,29 @@ export function isOpenEnded({ expression }: Claim): boolean {
   const isTotal = ({ name, metric, times }: Call): boolean =>
     metric === undefined ? name === "count" && times.to === undefined : !knownMetric(metric.name)!.hasWindow;
   return calls.some(({ metric }) => metric !== undefined && isDelayed(metric)) && !calls.some(isTotal);
+}
+
+/** Returns whether a claim allows a count to reach a positive limit, which a longer run can exceed at the same rate. */
+export function limitsCount({ expression }: Pick<Claim, "expression">): boolean {
+  if (expression.is !== "binary") return false;
+  const { operator, left, right } = expression;
+  if (operator === "and" || operator === "or")
+    return limitsCount({ expression: left }) || limitsCount({ expression: right });
+  const [count, limit] = operator.startsWith(">") ? [right, left] : [left, right];
+  if (limit.is !== "literal" || typeof limit.value !== "number" || !isCount(count)) return false;
+  return operator.endsWith("=") ? limit.value >= 1 : limit.value > 1;
+}
+
+/** Metrics without a unit that are levels, and so do not accumulate. */
+const LEVEL = /^(inside mean|longest queue|lag max|operations in-flight|staleness-versions .*)$/;
+
+function isCount(expression: Expression): boolean {
+  if (expression.is === "binary")
+    return expression.operator === "+" && isCount(expression.left) && isCount(expression.right);
+  const metric = expression.is === "call" ? expression.call.metric : undefined;
+  if (metric === undefined || !isDelayed(metric)) return false;
+  const { name } = metric;
+  return knownMetric(name)!.unit === "" && !FRACTION_METRICS.includes(name) && !LEVEL.test(name);
 }
 
 function isDelayed({ name, toUs }: MetricRequest): boolean {

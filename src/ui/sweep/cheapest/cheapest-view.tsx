@@ -1,8 +1,10 @@
 import type { ReactNode } from "react";
 import { shellWord } from "../../../base/index.ts";
 import {
+  COUNTING_NOTE,
   formatCheapest,
   formatHeld,
+  readCondition,
   type TriedSetting,
   type Variations,
 } from "../../../experiments/index.ts";
@@ -65,6 +67,7 @@ export function CheapestView({ document, address, vary, onChange }: Props): Reac
             <p className="sweep-answer">{formatCheapest(result, setText)}</p>
             {result.best?.evidence !== undefined && <p>In one example run, {result.best.evidence}.</p>}
             <Tried {...{ document }} found={work.found} />
+            {readCondition(keep).kind === "expression" && <p>{COUNTING_NOTE}</p>}
           </>
         )}
       </main>
