@@ -227,13 +227,9 @@ function isRising(points: readonly (readonly [atUs: number, perUs: number])[]): 
 }
 
 function toArrivals({ rate: perUs, arrivals, think }: ClientFields, clients: number): Arrivals {
-  if (Array.isArray(perUs)) {
-    const curve = perUs.map(([atUs, all]) => [atUs, all / clients] as const);
-    return { kind: "open", gap: unitGap(arrivals), curve };
-  }
+  if (Array.isArray(perUs) || (perUs ?? 0) / clients > MAX_ROUNDED_RATE)
+    return { kind: "open", gap: unitGap(arrivals), followsCurve: true };
   if (perUs !== undefined && perUs > 0) {
-    if (perUs / clients > MAX_ROUNDED_RATE)
-      return { kind: "open", gap: unitGap(arrivals), curve: [[0, perUs / clients]] };
     const gapUs = clients / perUs;
     const gap =
       arrivals === "poisson"

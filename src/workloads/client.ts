@@ -261,7 +261,7 @@ class Client {
     const { arrivals, fromUs } = this.#workload;
     if (arrivals.kind !== "open") return;
     const nowUs = ctx.monotonicTime() - state.startUs;
-    const before = faultCurveOf(state) ?? curveOf(arrivals);
+    const before = curveOf(state, arrivals) ?? steadyCurve(arrivals.gap);
     setLoad(state, load, rateAt(before, nowUs), nowUs);
     ctx.cancelTimer("next");
     const { arrival } = state;
@@ -269,7 +269,7 @@ class Client {
       const count = remainingCount(arrival, before, nowUs);
       this.#armOnCurve(
         state,
-        faultCurveOf(state) ?? curveOf(arrivals),
+        curveOf(state, arrivals) ?? steadyCurve(arrivals.gap),
         Math.max(nowUs, arrival.fromUs),
         count,
         ctx,
@@ -285,7 +285,7 @@ class Client {
     const { arrivals, fromUs } = this.#workload;
     const sinceUs = nowUs - state.startUs;
     if (arrivals.kind !== "open" || sinceUs < fromUs || this.hasFinished(state, nowUs)) return 0;
-    const changing = faultCurveOf(state) ?? arrivals.curve;
+    const changing = curveOf(state, arrivals);
     return (changing === undefined ? 1 / meanOf(arrivals.gap) : rateAt(changing, sinceUs)) * 1e6;
   }
 
@@ -393,14 +393,14 @@ class Client {
       return;
     }
     const { gap } = arrivals;
-    const curve = faultCurveOf(state) ?? arrivals.curve;
+    const curve = curveOf(state, arrivals);
     const fromUs = ctx.monotonicTime() - state.startUs + waitUs;
     // Counting from the unrounded time of the last arrival keeps rounding errors from adding up.
     const { arrival } = state;
     const isOverdue = arrival !== undefined && Math.round(arrival.dueUs) < fromUs;
     const exactUs = arrival === undefined || isOverdue ? fromUs : arrival.dueUs;
     if (gap.kind === "constant") {
-      const rates = curve ?? curveOf(arrivals);
+      const rates = curve ?? steadyCurve(gap);
       let count = arrival === undefined ? (state.options.phase ?? 1) : 1;
       if (isOverdue) count = remainingCount(arrival, rates, fromUs);
       this.#armOnCurve(state, rates, exactUs, count, ctx);
@@ -416,7 +416,7 @@ class Client {
     const { arrivals } = this.#workload;
     if (arrivals.kind === "none" || faultCurveOf(state) !== undefined) return;
     const gap = arrivals.kind === "open" ? arrivals.gap : arrivals.think;
-    const isChanging = arrivals.kind === "open" && arrivals.curve !== undefined;
+    const isChanging = arrivals.kind === "open" && arrivals.followsCurve === true;
     if (gap.kind === "exponential" && !isChanging && ctx.cancelTimer("next"))
       ctx.setTimer("next", ctx.drawUs(gap));
   }
@@ -486,9 +486,16 @@ function createRoute(ctx: Context, callers: number): OwnRoute {
   return { ctx, replicas: ctx.replicas, callers, random: () => ctx.random() };
 }
 
-/** The load of a workload whose rate never changes by itself, as a curve. */
-function curveOf({ gap, curve }: Extract<Arrivals, { kind: "open" }>): RateCurve {
-  return curve ?? [[0, 1 / meanOf(gap)]];
+/** Returns the curve that a client follows now; undefined if it only draws its gaps. */
+function curveOf(
+  state: ClientState,
+  { followsCurve }: Extract<Arrivals, { kind: "open" }>,
+): RateCurve | undefined {
+  return faultCurveOf(state) ?? (followsCurve && state.options.load!.rate);
+}
+
+function steadyCurve(gap: Distribution): RateCurve {
+  return [[0, 1 / meanOf(gap)]];
 }
 
 /** Of the gaps that clients have: exponential or constant. */

@@ -27,8 +27,8 @@ export type Arrivals =
   | {
       readonly kind: "open";
       readonly gap: Distribution;
-      /** Given if the rate varies or exceeds `MAX_ROUNDED_RATE`: `gap` has a mean of 1 s then, and is drawn for the number of operations due. */
-      readonly curve?: RateCurve;
+      /** Given if the rate varies or exceeds `MAX_ROUNDED_RATE`: the client follows `LoadShape.rate`, and `gap` has a mean of 1 s and is drawn for the number of operations due. */
+      readonly followsCurve?: true;
     }
   | { readonly kind: "none" };
 

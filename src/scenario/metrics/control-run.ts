@@ -48,7 +48,6 @@ export interface Comparison {
 /** Compares a subgraph that has not recovered with its control run. Returns a `Stop` if the control run does not finish. */
 export function compareWithControl(run: CheckedRun, evidence: RecoveryEvidence): Comparison | Stop {
   const control = controlEvidence(run, evidence);
-  if (control === undefined) return { isAsDegraded: false };
   if ("advice" in control) return control;
   const recovery = analyzeRecovery(control);
   if (recovery.kind === "recovered") return { isAsDegraded: false };
@@ -99,7 +98,6 @@ export function isOverloadedBy(
   evidence: RecoveryEvidence,
 ): boolean | Stop {
   const control = controlEvidence(run, evidence);
-  if (control === undefined) return false;
   if ("advice" in control) return control;
   const [found, without] = [evidence, control].map((one) => symptomsOf(truncate(one, stoppedUs)));
   return (
@@ -110,11 +108,10 @@ export function isOverloadedBy(
   );
 }
 
-/** Returns the evidence with the signals of the control run; undefined if there is no control run. */
-function controlEvidence(run: CheckedRun, evidence: RecoveryEvidence): RecoveryEvidence | Stop | undefined {
+/** Returns the evidence with the signals of the control run, or a `Stop` if it does not finish. */
+function controlEvidence(run: CheckedRun, evidence: RecoveryEvidence): RecoveryEvidence | Stop {
   const { names, faultStartUs, endUs } = evidence;
-  const spec = withoutFaults(run.cluster, evidence);
-  if (spec === undefined) return undefined;
+  const spec = withoutFaults(run.cluster, faultStartUs);
   const control = controlOf(run, `without faults from ${faultStartUs} to ${endUs}`, spec);
   return (
     runExtra("control run", control, run.options, endUs) ?? {

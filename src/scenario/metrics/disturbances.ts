@@ -18,6 +18,8 @@ import type { ClientOptions } from "../../workloads/index.ts";
 export const HARMLESS: ReadonlySet<Fault["do"]> = new Set(["reseed", "operation", "deliver", "fire", "sync"]);
 /** Entries of `faults` that end other faults. */
 const REPAIRS: ReadonlySet<Fault["do"]> = new Set(["restart", "resume", "heal"]);
+/** The kinds of notes that show when a fault ends. A continuation must keep them. */
+export const FAULT_END_NOTES: ReadonlySet<string> = new Set(["fault-end", "status"]);
 /** The time that must lie between a change of the load and the first fault for the two to be separate, µs. */
 export const MIN_BASELINE_US = 2_000_000;
 
@@ -95,9 +97,9 @@ interface Ramp {
   readonly perUs: number;
 }
 
-/** Returns the time spans in which the `rate` curve of a client rises or falls without interruption. */
+/** Returns the time spans in which the `rate` curve of a client rises or falls without interruption, up to the client's `until`. */
 export function rampsOf(node: Node): Ramp[] {
-  const curve = loadOf(node)?.rate ?? [];
+  const { rate: curve = [], untilUs = Infinity } = loadOf(node) ?? {};
   const ramps: Ramp[] = [];
   let direction = 0;
   for (let index = 1; index < curve.length; index++) {
@@ -106,7 +108,19 @@ export function rampsOf(node: Node): Ramp[] {
     if (sign !== 0) ramps.push({ fromUs: sign === direction ? ramps.pop()!.fromUs : fromUs, toUs, perUs });
     direction = sign;
   }
-  return ramps;
+  return ramps.filter(({ fromUs }) => fromUs < untilUs);
+}
+
+/** Returns the spec of a node whose `rate` curve lacks the ramps that start at or after `fromUs`. */
+export function withoutRamps(node: Node, fromUs: number): Node["spec"] {
+  const ramps = rampsOf(node);
+  const count = ramps.findIndex((ramp) => ramp.fromUs >= fromUs);
+  if (count < 0) return node.spec;
+  const load = loadOf(node)!;
+  const { toUs = 0, perUs = load.rate![0]![1] } = ramps[count - 1] ?? {};
+  const last = load.rate!.findIndex((point) => point[0] >= toUs && point[1] === perUs);
+  const rate = load.rate!.slice(0, last + 1);
+  return { ...node.spec, options: { ...(node.spec.options as ClientOptions), load: { ...load, rate } } };
 }
 
 /** Returns the faults other than `load` and `change`. A repair that ends one is part of that fault. */
@@ -296,7 +310,7 @@ function isRise({ step, before }: Excursion): boolean {
 function toDisturbance(excursions: readonly Excursion[]): Disturbance {
   const { id, kind, fromUs, toUs } = excursions[0]!.step;
   const nodes = Array.from(new Set(excursions.map(({ step }) => step.node)));
-  const common = { id, kind, nodes, fromUs, hadEffect: true };
+  const common = { id, kind, nodes, fromUs, hadEffect: excursions.some(({ step, undo }) => undo !== step) };
   if (excursions.some(({ undo }) => undo === undefined))
     return { ...common, toUs, isLasting: true, isFollowUp: true };
   const last = excursions.map(({ undo }) => undo!).reduce((a, b) => (b.toUs > a.toUs ? b : a));

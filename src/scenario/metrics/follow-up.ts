@@ -12,6 +12,7 @@ import {
   type RequestTotals,
   type SystemEvidence,
 } from "../../metrics/index.ts";
+import { FAULT_END_NOTES } from "./disturbances.ts";
 import { runExtra, type Stop } from "./extra-run.ts";
 import type { MetricRequest } from "./metric-request.ts";
 import type { RunView } from "./metric.ts";
@@ -230,7 +231,7 @@ export function copyOf(
   endUs: number,
 ): Cluster {
   const spec = { ...cluster.spec, untilUs: endUs };
-  const recording = counted && { notes: new Set<string>(), observer: counted.forRequestsUntil(untilUs) };
+  const recording = counted && { notes: FAULT_END_NOTES, observer: counted.forRequestsUntil(untilUs) };
   return Cluster.restore(spec, cluster.kernel.seed, cluster.checkpoint(), new Trace("off"), recording);
 }
 

@@ -36,6 +36,7 @@ import {
   MIN_BASELINE_US,
   rampsOf,
   scheduledFaults,
+  withoutRamps,
   type Disturbance,
 } from "./disturbances.ts";
 import { findOutages, isIn, nodesIn, UNGROUPED_CLIENTS } from "./outages.ts";
@@ -119,8 +120,7 @@ function collectEvidence(
   // Faults without an effect do not move the baseline or the observation of the others.
   const effective = noted.filter((one) => one.hadEffect);
   const all = effective.length > 0 ? effective : noted;
-  const applies = ({ nodes }: Disturbance): boolean =>
-    nodes.length === 0 || nodes.some((id) => isIn(cluster.nodes[id]!, names));
+  const applies = (one: Disturbance): boolean => appliesTo(one, cluster, names);
   const disturbances = withoutWarmUps(all.filter(applies));
   const everywhere = new Set([...withoutWarmUps(all), ...disturbances]);
   if (everywhere.size === 0 && fromUs === undefined) return undefined;
@@ -182,6 +182,20 @@ function collectEvidence(
   return { evidence, disturbances };
 }
 
+function appliesTo({ nodes }: Disturbance, cluster: Cluster, names: ReadonlySet<string>): boolean {
+  return nodes.length === 0 || nodes.some((id) => isIn(cluster.nodes[id]!, names));
+}
+
+/** Returns when the faults of the evidence end in a continuation of its run, which can contain their undo. */
+export function faultEndIn(continuation: Cluster, { names, startsUs }: RecoveryEvidence): number {
+  const starts = new Set(startsUs);
+  return latest(
+    disturbancesOf(continuation, continuation.spec.untilUs).filter(
+      (one) => one.hadEffect && starts.has(one.fromUs) && appliesTo(one, continuation, names),
+    ),
+  );
+}
+
 /** Returns when the first follow-up that is undone at `endUs` took full effect, unless another disturbance ended just then. */
 function undoneFromUs(disturbances: readonly Disturbance[], endUs: number): number | undefined {
   const fromUs = disturbances.find(({ held, toUs, isLasting }) => held && !isLasting && toUs === endUs)?.held!
@@ -210,15 +224,12 @@ function lastingEffects(disturbances: readonly Disturbance[]): LastingEffects {
   };
 }
 
-/** Returns the spec of a run without its faults after the baseline; undefined if a load curve would still disturb the subgraph. */
-export function withoutFaults(
-  { spec, nodes }: Cluster,
-  { names, faultStartUs: fromUs }: RecoveryEvidence,
-): Cluster["spec"] | undefined {
-  const hasCurve = nodesIn(nodes, names).some((node) =>
-    rampsOf(node).some((ramp) => ramp.toUs >= fromUs && ramp.fromUs < spec.untilUs),
-  );
-  return hasCurve ? undefined : keepingFaults(spec, ({ atUs }) => atUs < fromUs);
+/** Returns the spec of a run without the faults and the ramps of `rate` curves that start at or after `fromUs`. */
+export function withoutFaults({ spec, nodes }: Cluster, fromUs: number): Cluster["spec"] {
+  return {
+    ...keepingFaults(spec, ({ atUs }) => atUs < fromUs),
+    nodes: nodes.map((node) => withoutRamps(node, fromUs)),
+  };
 }
 
 /** Returns the spec of a run with its load changes, but without its other faults. */
@@ -622,7 +633,7 @@ function endingLoad(
 export function laterRateChange({ nodes }: Cluster, { names, endUs }: RecoveryEvidence): string | undefined {
   for (const node of nodesIn(nodes, names)) {
     const change = rampsOf(node).find(({ fromUs }) => fromUs >= endUs);
-    if (change !== undefined && change.fromUs < (loadOf(node)!.untilUs ?? Infinity))
+    if (change !== undefined)
       return `the rate of ${node.name} changes from ${formatDuration(change.fromUs)} on`;
   }
   return undefined;

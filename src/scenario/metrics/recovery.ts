@@ -27,6 +27,7 @@ import { copyOf } from "./follow-up.ts";
 import { rightCensored, type Metric, type RunView } from "./metric.ts";
 import { findSubgraphs, nodesIn } from "./outages.ts";
 import {
+  faultEndIn,
   hangingCalls,
   laterRateChange,
   pendingTimer,
@@ -53,7 +54,7 @@ export const recoveryMetrics: readonly Metric[] = [
     ...common,
     name: "recovery-time",
     unit: "ms",
-    says: `Time from the end of the last fault until the system has recovered. A reconfiguration or load change counts as a fault, unless it follows one as a mitigation. ${CRITERIA}. None if it does not recover or the run is inconclusive.`,
+    says: `Time from the end of the last fault until the system has recovered. A reconfiguration or load change counts as a fault, unless it follows one and either mitigates it or leaves the system healthy. A burst of load and any other fault with an effect restart the time, even if they are harmless. ${CRITERIA}. None if it does not recover or the run is inconclusive.`,
     compute(view) {
       const recovery = recoveryOfView(view);
       return recovery?.kind === "recovered" ? recovery.recoveryTimeUs / 1000 : null;
@@ -385,6 +386,11 @@ function continueRun(run: Analysis, initial: RecoveryEvidence, recovery: Recover
  */
 function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery): Recovery {
   const { cluster, latest, later, countdown, stop } = continueRun(run, initial, recovery);
+  if (recovery.kind === "recovered" && initial.isLasting && run.fromUs === undefined) {
+    // A fault that is undone after the run is not lasting, and the time after its undo says nothing about the time before.
+    const faultEndUs = faultEndIn(cluster, initial);
+    if (faultEndUs > initial.endUs) return analyzeRecovery({ ...initial, faultEndUs });
+  }
   if (stop !== undefined && later.kind === recovery.kind) return unchecked(initial, recovery, stop);
   // A lookahead that was cut short leaves longer runs untried.
   const isCutShort = latest.endUs < LOOKAHEAD_FACTORS.at(-1)! * initial.endUs;

@@ -1,5 +1,8 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
+import { formatRecovery } from "../../../src/metrics/index.ts";
+import { createRun } from "../../../src/scenario/index.ts";
+import { open } from "../open.ts";
 import { verdictOf } from "./verdict.ts";
 
 /** The faults of a scenario, and the `rate` of its clients if that is not 30/s. */
@@ -96,4 +99,65 @@ it("keeps a change lasting until all of its settings are restored", () => {
 
 it("does not report a recovery if no fault had an effect", () => {
   expect(verdict(SYSTEMS[0]!, ["{ at: 5s, disk-stall: s1, for: 1s }"])).toMatch(/^No fault had an effect/);
+});
+
+it.each([
+  ["a steady rate", "", "[0s, 60/s]"],
+  ["a warm-up", "{ at: 1s, load: p, to: 60/s }, ", "[0s, 30/s], [1s, 30/s], [1s, 60/s]"],
+])("does not blame a burst on a curve for an overload after %s", (_, warmUp, start) => {
+  // The capacity is 50 requests per second.
+  const curve = verdict(SYSTEMS[0]!, ["", `[${start}, [10s, 60/s], [10s, 61/s], [12s, 61/s], [12s, 60/s]]`]);
+  expect(curve).toMatch(/^Recovery inconclusive: .* much the same happens without the fault/);
+  const burst = `${warmUp}{ at: 10s, load: p, to: 61/s, for: 2s }`;
+  expect(curve).toBe(verdict(SYSTEMS[0]!, [burst, warmUp === "" ? "60/s" : "30/s"]));
+});
+
+it("blames a curve that rises above the capacity", () => {
+  const curve = verdict(SYSTEMS[0]!, ["", "[[0s, 30/s], [10s, 30/s], [10s, 80/s]]"]);
+  expect(curve).toMatch(/^No recovery/);
+  expect(curve).toBe(verdict(SYSTEMS[0]!, ["{ at: 10s, load: p, to: 80/s }"]));
+});
+
+it("ignores the curve of clients that have stopped", () => {
+  const after = (rate: string): string =>
+    verdictOf(
+      SYSTEMS[0]!,
+      `p: { calls: s, rate: 20/s }, q: { calls: s, until: 2s, rate: ${rate} }`,
+      "{ at: 5s, pause: s, for: 3s }",
+      40,
+    );
+  expect(after("[[0s, 1/s], [20s, 1/s], [21s, 5/s], [22s, 1/s]]")).toBe(after("[[0s, 1/s]]"));
+});
+
+it("does not count a load that keeps the rate as a fault", () => {
+  const same = "{ at: 20s, load: p, to: 30/s, for: 2s }";
+  const pause = "{ at: 5s, pause: s, for: 3s }";
+  expect(verdict(SYSTEMS[0]!, [same])).toMatch(/^No fault had an effect/);
+  expect(verdict(SYSTEMS[0]!, [same], pause)).toBe(verdict(SYSTEMS[0]!, [pause]));
+});
+
+it.each([
+  ["change: s, to: { work: 41ms }", /^Recovered after 4\.\d s: counted from 8 s /],
+  ["slow-node: s, factor: 1.02", /^Recovered immediately: counted from 30 s /],
+])("says where the time counts from if an incident is followed by %s", (harmless, expected) => {
+  // The backlog of 90 requests drains at 20 per second.
+  expect(verdict(SYSTEMS[0]!, [`{ at: 30s, ${harmless} }`], "{ at: 5s, pause: s, for: 3s }")).toMatch(
+    expected,
+  );
+});
+
+it.each([
+  ["slow-node: s, factor: 1.1", "heal: all"],
+  ["change: s, to: { work: 41ms }", "change: s, to: { work: 40ms }"],
+  ["load: p, to: 35/s", "load: p, to: 30/s"],
+])("gives no verdict for a run that is cut short before the undo of %s", (fault, undo) => {
+  const cutShort = (faults: string): unknown => {
+    const text = `lightcone: 1\ntitle: T\nservices: { ${SYSTEMS[0]!} }\nclients: { p: { calls: s, arrivals: constant, rate: 30/s } }\nfaults: [${faults}]\nchecks: []\nrun: { until: 60s }`;
+    const run = createRun(open(text), { record: "least", analyzesRecovery: true, untilUs: 20e6 });
+    run.advance();
+    return formatRecovery(run.result().recovery!).reason;
+  };
+  // This is also the verdict for a fault with `for: 45s`.
+  const expected = "the last fault is not over until 50 s. Increase run.until";
+  expect(cutShort(`{ at: 5s, ${fault} }, { at: 50s, ${undo} }`)).toBe(expected);
 });
