@@ -384,11 +384,13 @@ function isMeanReverting({ blocks, late }: Level): boolean {
   return standardDeviation(differences(blocks)) <= 0.35 * ofRandomWalk;
 }
 
-function wandering(label: string, { after, lastSampleUs }: Level): Finding {
-  return {
-    state: "wandering",
-    description: `${label} is ${after.at(-1)!} at ${formatTime(lastSampleUs)}, with no clear trend`,
-  };
+function wandering(label: string, { after, late, normal, lastSampleUs }: Level): Finding {
+  const last = after.at(-1)!;
+  const detail =
+    last <= normal && mean(late) > normal
+      ? `but its recent mean is ${formatNumber(Math.round(mean(late)))}`
+      : "with no clear trend";
+  return { state: "wandering", description: `${label} is ${last} at ${formatTime(lastSampleUs)}, ${detail}` };
 }
 
 /** A queue that discards messages keeps its backlog short and its clients content, but it has not recovered. */

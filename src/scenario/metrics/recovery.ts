@@ -476,7 +476,8 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
       reason: `${continued}, ${later.reason}`,
       needsLongerRun: later.needsLongerRun || isCutShort,
     };
-  return inconclusive(initial, `${now}; if the run continues to ${horizon}, ${later.plateau}`, {
+  const outlook = later.plateau === now ? "that is still the case" : later.plateau;
+  return inconclusive(initial, `${now}; if the run continues to ${horizon}, ${outlook}`, {
     text: "A run of that length does not decide it either. State the acceptable latency and availability in a claim instead",
     needsLongerRun: isCutShort,
   });
