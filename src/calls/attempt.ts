@@ -53,6 +53,7 @@ export function backOff(caller: Caller, place: number, call: Call, route: Route)
   const { retry, backoffUs } = caller.options;
   if (!retry) return giveUp(caller, place, call, "no-leader", route);
   const factor = Math.min(16, 1 << Math.min(call.waits, 4));
+  caller.hasBackedOff = true;
   call.waits++;
   call.hops = 0;
   call.pausedSinceUs = route.ctx.monotonicTime();

@@ -53,6 +53,8 @@ export interface Caller {
   /** Successful responses that ended a call, and those to attempts that it no longer waited for. */
   timely: number;
   late: number;
+  /** A call or an update has waited for `backoffUs`. */
+  hasBackedOff: boolean;
   /** Sessions used so far, each a process in a history; the k-th has number index + k · callers. */
   processes: number;
   /** Places of sessions that may be used again, last one first. */
@@ -94,6 +96,7 @@ export function createCaller(options: CallerOptions, replicas: Route["replicas"]
     readsSent: 0,
     timely: 0,
     late: 0,
+    hasBackedOff: false,
     processes: 0,
     idle: [],
     calls: new DenseMap(),

@@ -92,10 +92,13 @@ function handle(
       else node.program.onMessage(node.state, peer, message, context);
       break;
     }
-    case EventKind.timer:
+    case EventKind.timer: {
       kernel.record(kind, node.id, peer, tag, cause, payload);
-      node.program.onTimer(node.state, cluster.tagNames[tag]!, context, extra);
+      const name = cluster.tagNames[tag]!;
+      node.firedTimerMask |= 1 << node.program.timers.indexOf(name);
+      node.program.onTimer(node.state, name, context, extra);
       break;
+    }
     case EventKind.disk:
       kernel.record(kind, node.id, peer, tag, cause, payload);
       if ((queued & ARRIVED) === 0) completeSync(node.disk, flushInterval(cluster, node));

@@ -84,6 +84,8 @@ export interface NodeState {
   accounting: unknown;
   /** Limits `untriggeredOptions` to these findings, such as its result at the last crash; immutable. */
   untriggered: Ineffective | undefined;
+  /** One bit for each of `Program.timers` that has fired in any of its processes. */
+  firedTimerMask: number;
   /** Settings that it was given since the start: they survive a restart, as a configuration does. */
   changed?: Readonly<Record<string, unknown>> | undefined;
 }
@@ -125,6 +127,7 @@ export class Node implements NodeState {
   pastTotals: readonly number[] | undefined;
   accounting: unknown;
   untriggered: Ineffective | undefined;
+  firedTimerMask = 0;
   changed: Readonly<Record<string, unknown>> | undefined;
 
   constructor(
@@ -194,6 +197,7 @@ export function saveNode(node: Node): NodeState {
     pastTotals: node.pastTotals,
     accounting: node.accounting,
     untriggered: node.untriggered,
+    firedTimerMask: node.firedTimerMask,
     ...(node.changed === undefined ? {} : { changed: node.changed }),
   };
 }
@@ -220,15 +224,18 @@ export function loadNode(node: Node, saved: NodeState): void {
   node.pastTotals = saved.pastTotals;
   node.accounting = saved.accounting;
   node.untriggered = saved.untriggered;
+  node.firedTimerMask = saved.firedTimerMask;
   node.changed = saved.changed;
 }
 
 /** Returns the options that none of a node's processes has triggered; undefined if it has not run or its program reports none. */
 export function untriggeredOptions(
-  { program, state, untriggered }: Node,
+  { program, state, untriggered, firedTimerMask }: Node,
   nowUs: number,
 ): Ineffective | undefined {
-  const current = state === undefined ? undefined : program.untriggeredOptions?.(state, nowUs);
+  const neverFired = (...timers: string[]): string | false =>
+    timers.every((name) => (firedTimerMask & (1 << program.timers.indexOf(name))) === 0) && "never expired";
+  const current = state === undefined ? undefined : program.untriggeredOptions?.(state, neverFired, nowUs);
   if (current === undefined || untriggered === undefined) return current ?? untriggered;
   return Object.fromEntries(
     Object.entries(current).filter(([key, evidence]) => untriggered[key] === evidence),

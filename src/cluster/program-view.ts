@@ -31,8 +31,16 @@ export interface ProgramView<S = unknown, M extends Message = Message> {
   isAdaptive?(state: S): boolean;
   /** Names a finite reserve that the node has partly spent, such as a retry budget. Until it runs out, it can hide a fault. */
   spentReserve?(state: S): string | undefined;
-  /** By the dotted path of an option: what it has not caused since the node started, such as "no eviction"; false if it may have acted. */
-  untriggeredOptions?(state: S, nowUs: number): Readonly<Record<string, string | false>>;
+  /**
+   * By the dotted path of an option: what it has not caused since the node started, such as "no eviction"; false if it may have acted.
+   *
+   * @param neverFired - Returns that result for an option that only sets the duration of the given timers.
+   */
+  untriggeredOptions?(
+    state: S,
+    neverFired: (...timers: string[]) => string | false,
+    nowUs: number,
+  ): Readonly<Record<string, string | false>>;
   /**
    * Counts the acknowledged messages or writes that the node has yet to deliver, and returns since when the oldest has been due, µs
    * (Infinity if none is). It is called once, at the end of a run.

@@ -151,7 +151,15 @@ export function createClient(
     countdowns: countdownsOf,
     isAdaptive: isAdaptiveCaller,
     spentReserve: spentReserveOf,
-    untriggeredOptions: ({ layers }) => (layers === undefined ? {} : guarded.untriggered("policy", [layers])),
+    untriggeredOptions: ({ layers, hasBackedOff }, neverFired) =>
+      layers === undefined
+        ? {
+            timeout: neverFired("timeout"),
+            // No timer expires at the deadline of a call that is backing off.
+            deadline: !hasBackedOff && neverFired("timeout"),
+            backoff: !hasBackedOff && "no call backed off",
+          }
+        : guarded.untriggered("policy", [layers]),
     outstanding(state) {
       const { load, policy } = state.options;
       return load?.isClosedLoop === true || policy?.room !== undefined ? outstandingOf(state) : [];
@@ -192,6 +200,7 @@ class Client {
       late,
       drawn: 0,
       written: 0,
+      hasBackedOff: false,
       processes,
       idle,
       calls,
@@ -368,7 +377,8 @@ class Client {
     if (hasRead) {
       this.#ask(state, update, { f: "cas", key: call.key, value: [value, this.#chooseValue(state)] }, ctx);
     } else if (waitUs >= 0) {
-      if (state.layers !== undefined) state.layers.triggered.retry = true;
+      if (state.layers === undefined) state.hasBackedOff = true;
+      else state.layers.triggered.retry = true;
       update.waitedUs = waitUs;
       state.updates!.set(call.id, update);
       ctx.setTimer("again", Math.round(waitUs), call.id);

@@ -10,7 +10,11 @@ const NEVER = "1h";
 
 /** By the end of a setting's path: a value, or the fields of one, with which it cannot act. The first valid one is used. Other settings are removed. */
 const LOOSE: readonly (readonly [RegExp, ...unknown[]])[] = [
-  [/(timeout|deadline|ttl|absent|lease|retention|session|maxPoll|idempotency)$/, NEVER, undefined],
+  [
+    /([tT]imeout|resend|giveUp|inquiry|deadline|ttl|absent|lease|retention|session|maxPoll|idempotency)$/,
+    NEVER,
+    undefined,
+  ],
   [/(groups\.\w+\.retry|pause|replay|slowStart)$/, NEVER],
   [/retry$/, { attempts: 1 }],
   [/retries$/, 0],

@@ -26,6 +26,16 @@ const [FAST, SLOW] = ["work: 1ms", "work: 50ms"];
 
 describe("untriggered settings", () => {
   it.each([
+    ["back", "end"],
+    ["late", "refused"],
+    ["expiries", "1"],
+  ])("include a queue's %s only if no lease expires", (key, value) => {
+    const queue = `s: { program: queue, calls: w, lease: 30ms, ${key}: ${value} }`;
+    expect(run(`${queue}, w: { ${FAST} }`)).toContain(`services.s.${key}`);
+    expect(run(`${queue}, w: { ${SLOW} }`)).toEqual([]);
+  });
+
+  it.each([
     ["timeout", "timeout: 30ms"],
     ["deadline", "deadline: 30ms"],
     ["room", "room: { calls: 2, queue: 999 }"],
@@ -47,6 +57,7 @@ describe("untriggered settings", () => {
     ["room", "room: 3", "queue"],
     ["ttl", "ttl: 200ms", "queue"],
     ["lease", "lease: 30ms", "queue"],
+    ["perKey", "perKey: true", "queue"],
   ])("include %s only without overload (%s %s)", (key, setting, program) => {
     const services = (work: string): string =>
       program === ""
@@ -108,8 +119,8 @@ describe("untriggered settings", () => {
 
   it("include the options of a spare, but not those of the primary", () => {
     const services =
-      "s: { program: single-node, nodes: 2, nodeOptions: { s1: { idempotency: 1s }, s2: { idempotency: 1s } } }";
-    expect(run(services)).toEqual(["services.s.nodeOptions.s2.idempotency"]);
+      "s: { program: single-node, nodes: 2, nodeOptions: { s1: { replay: 1ms }, s2: { replay: 1ms } } }";
+    expect(run(services)).toEqual(["services.s.nodeOptions.s2.replay"]);
   });
 
   it("include session tokens only if the store does not use them", () => {

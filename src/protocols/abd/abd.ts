@@ -37,6 +37,7 @@ export const abd: Program<AbdState, AnyMessage, AbdOptions> = {
   notes: [],
   refuses: ["cas"],
   invariants,
+  untriggeredOptions: (_, neverFired) => ({ resend: neverFired(RESEND), giveUp: neverFired(RESEND) }),
   ineffectiveOptions: ({ bug }, { replicas, hasReads }) => {
     const isAlone = replicas === 1 && "the system has only one node";
     return { resend: isAlone, bug: bug === "no-write-back" ? !hasReads && "no client reads" : isAlone };

@@ -63,6 +63,7 @@ export const multiPaxos: Program<PaxosState, AnyMessage, PaxosOptions> = {
     "A node that missed what was chosen learns of it with the next heartbeat, or with the next command where anyone proposes.",
   ],
   readsWallClock: () => false,
+  untriggeredOptions: (_, neverFired) => ({ resend: neverFired(RESEND) }),
   ineffectiveOptions: ({ proposers, bug }, { replicas, restarts }) => {
     const isAlone = replicas === 1 && "the system has only one node";
     const hasNoLeader = proposers === "anyone" && "it applies only to `proposers: distinguished`";

@@ -79,6 +79,11 @@ export const primaryBackup: Program<PrimaryBackupState, AnyMessage, PrimaryBacku
     "A client does not compare epochs itself; the token of its session carries the latest one to the node that it asks.",
   ],
   readsWallClock: ({ unreachable }) => unreachable !== "block",
+  untriggeredOptions: ({ options: { failover, unreachable }, hasSkipped }, neverFired) => ({
+    unreachable: unreachable === "skip" && hasSkipped !== true && "no backup skipped",
+    // Only automatic failover sets the timer.
+    failoverTimeout: failover === "automatic" && hasSkipped !== true && neverFired("failover"),
+  }),
   ineffectiveOptions: ({ mode, acks, fencing, bug }, { replicas, hasReads, restarts }) => {
     const noBackup = replicas === 1 && "the system has only one node";
     // A restarted primary waits for `failoverTimeout` before it takes over, even if it is the only node.

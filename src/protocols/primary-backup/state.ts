@@ -11,6 +11,8 @@ export const NOBODY = -1;
 export interface PrimaryBackupState {
   readonly options: PrimaryBackupOptions;
   readonly self: NodeId;
+  /** It has stopped waiting for a silent backup at least once. */
+  hasSkipped?: true;
   readonly replicas: readonly NodeId[];
   /** A candidate asks for the promises that fencing wants. */
   role: "primary" | "backup" | "candidate";

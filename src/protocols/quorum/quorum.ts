@@ -60,6 +60,7 @@ export const quorum: Program<QuorumState, AnyMessage, QuorumOptions> = {
   keepsLatestWrite: ({ conflicts }) => conflicts === "lww",
   readsWallClock: ({ versions }) => versions !== "lamport",
   usesTimeOfDay: ({ versions }) => versions !== "lamport",
+  untriggeredOptions: (_, neverFired) => ({ timeout: neverFired(OPERATION_TIMER) }),
   ineffectiveOptions: ({ placement, hintedHandoff, sloppy, n }, { replicas, hasDeletes, hasReads }) => {
     const isAlone = replicas === 1 && "the system has only one node";
     const noFallback =

@@ -64,6 +64,9 @@ export const redis: Program<RedisState, RedisMessage, RedisOptions> = {
     "Retries are not recognised: a write that is sent twice is carried out twice.",
   ],
   readsWallClock: ({ minReplicas, maxLagUs }) => minReplicas > 0 && maxLagUs > 0,
+  untriggeredOptions: ({ hasRejectedWrite }) => ({
+    minReplicas: hasRejectedWrite !== true && "no write rejected",
+  }),
   ineffectiveOptions: ({ minReplicas, maxLagUs }) => ({
     maxLag: minReplicas === 0 && "it requires `minReplicas`",
     minReplicas: maxLagUs === 0 && "`maxLag: 0` disables it, as in Redis",
@@ -120,6 +123,7 @@ function onRequest(state: RedisState, from: NodeId, request: ClientRequest, ctx:
   } else if (!isPrimary(state)) {
     ctx.respond(from, { session, id, outcome: "redirect", leader: state.primary });
   } else if (hasTooFewReplicas(state, ctx)) {
+    state.hasRejectedWrite = true;
     ctx.respond(from, { session, id, outcome: failureOutcome(request), error: "too-few-replicas" });
   } else {
     const answer: Outcome = { outcome: "ok", value: null };

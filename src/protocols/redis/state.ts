@@ -7,6 +7,8 @@ import type { RedisOptions } from "./options.ts";
 export interface RedisState {
   readonly options: RedisOptions;
   readonly self: NodeId;
+  /** It has rejected a write because of `minReplicas`. */
+  hasRejectedWrite?: true;
   /** The node that it copies; itself when it is the primary. */
   primary: NodeId;
   /** Number of the configuration that made it so. */

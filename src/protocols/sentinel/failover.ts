@@ -25,6 +25,7 @@ const ELECTION_US = 10_000_000;
 export function manageFailover(state: SentinelState, ctx: Context): void {
   const nowUs = ctx.localTime();
   const isDown = isPrimaryDown(state);
+  if (isDown) state.hasSeenPrimaryDown = true;
   if (isDown && state.failover === undefined && nowUs >= state.waitsUntilUs && isAgreed(state, nowUs)) {
     state.epoch++;
     state.failover = { step: "ask", epoch: state.epoch, startedUs: nowUs, replica: NOBODY };

@@ -35,6 +35,9 @@ export const sentinel: Program<SentinelState, SentinelMessage, SentinelOptions> 
   describeMessage,
   notes: ["sdown", "alive", "odown", "voted", "aborted", "named", "leader-heard", "demoted"],
   moments: ["odown", "named", "demoted"],
+  untriggeredOptions: ({ hasSeenPrimaryDown }) => ({
+    quorum: hasSeenPrimaryDown !== true && "the primary was never considered down",
+  }),
   assumptions: [
     "A sentinel that restarts has forgotten its vote and who was primary.",
     "Sentinels know each other and all nodes of the store from the start.",

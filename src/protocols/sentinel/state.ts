@@ -5,6 +5,7 @@ import type { SentinelOptions } from "./options.ts";
 export interface SentinelState {
   readonly options: SentinelOptions;
   readonly self: NodeId;
+  hasSeenPrimaryDown?: true;
   /** The nodes of the watched system. */
   readonly watched: Watched[];
   /** The other watchers. */

@@ -4,6 +4,7 @@ import { valueText, type ClientRequest } from "../../cluster/index.ts";
 /** Writes that came lately, by key and value: an idempotency key for each. Plain data. */
 export interface Repeats {
   readonly forUs: number;
+  hasDeduplicated?: true;
   /** The session and the id of the first request. */
   readonly known: Map<string, string>;
   readonly window: Fifo<{ readonly name: string; readonly untilUs: number }>;

@@ -126,9 +126,10 @@ export const singleNode: Program<SingleNodeState, ClientRequest | ClientReply, S
     "The replicas but the first keep nothing.",
   ],
   readsWallClock: ({ idempotency }) => idempotency !== undefined,
-  untriggeredOptions({ self, server }) {
+  untriggeredOptions({ self, server, repeats }) {
     const isSpare = self !== server && "a spare stores no data";
-    return { publishes: isSpare, idempotency: isSpare, replay: isSpare, snapshots: isSpare };
+    const idempotency = repeats?.hasDeduplicated !== true && "no duplicate dropped";
+    return { publishes: isSpare, idempotency, replay: isSpare, snapshots: isSpare };
   },
   ineffectiveOptions: (_, { restarts }) => {
     const staysUp = !restarts && "the node never restarts";
@@ -195,6 +196,7 @@ function onRequest(state: SingleNodeState, from: NodeId, request: ClientRequest,
   } else if (request.f === "read") {
     ctx.respond(from, { session, id, outcome: "ok", value: readKey(state.machine.store, key) });
   } else if (state.repeats !== undefined && isRepeated(state.repeats, request, ctx.localTime())) {
+    state.repeats.hasDeduplicated = true;
     // Its answer waits for the disk as the first one's does.
     sendDurably<ClientReply>(
       state.log,

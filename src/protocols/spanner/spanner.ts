@@ -70,6 +70,10 @@ export const spanner: Program<SpannerState, AnyMessage, SpannerOptions> = {
     "Versions older than 10 s are dropped, the log is never cut, and client sessions never expire.",
   ],
   usesTimeOfDay: () => true,
+  untriggeredOptions: (_, neverFired) => ({
+    timeout: neverFired("give-up", "lease"),
+    inquiry: neverFired("inquiry"),
+  }),
   ineffectiveOptions: (
     { bug, commitWait },
     { replicas, restarts, hasReads, hasNodeOptions, hasClockBehind },

@@ -55,6 +55,10 @@ export const twoPhase: Program<TwoPhaseState, TwoPhaseMessage, TwoPhaseOptions> 
       : [["phase", phase]],
   }),
   invariants: [consistency],
+  untriggeredOptions: (_, neverFired) => ({
+    patience: neverFired("patience"),
+    timeout: neverFired("timeout"),
+  }),
   assumptions: [
     "There is one transaction, and each resource manager begins its part by itself.",
     "Messages that are lost on the way are not repeated; a node that restarts asks or tells again.",

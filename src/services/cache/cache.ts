@@ -97,7 +97,7 @@ export const cache: Program<CacheState, ClientRequest | ClientReply, CacheOption
     "An application and its cache are one node: the way between them takes no time but `work`.",
   ],
   forwards: ["tenant", "priority"],
-  untriggeredOptions({ options, expired, evicted, stale, joined, downstream }) {
+  untriggeredOptions({ options, expired, evicted, stale, joined, hasLeaseConflict, downstream }) {
     const { layers } = downstream[0]!.caller;
     // A refresh depends on the lifetime of an entry even if none expires.
     const noExpiry = options.refresh === undefined && "expired no entry that was read again";
@@ -109,6 +109,7 @@ export const cache: Program<CacheState, ClientRequest | ClientReply, CacheOption
       evicts: evicted === 0 && options.evicts !== "redis-lfu" && "no eviction",
       stale: stale === 0 && "no stale response",
       singleFlight: joined === 0 && "no read joined a fetch",
+      leases: joined === 0 && !hasLeaseConflict && "no fetch shared or invalidated",
       ...(layers && guarded.untriggered("policy", [layers])),
     };
   },

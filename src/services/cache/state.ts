@@ -24,6 +24,8 @@ export interface CacheState {
   readonly tasks: Places<Task>;
   /** By key: the tasks that fetch it and whose answer is as new as any; others may join the last one. */
   readonly fetches: Map<string, number[]>;
+  /** With leases: a write has invalidated a fetch or overlapped another write. */
+  hasLeaseConflict: boolean;
   /** With leases, by key: writes under way. */
   readonly writing: Map<string, Writing>;
   /** Writes that were answered and that the store does not have yet. */
@@ -126,6 +128,7 @@ export function createCache(
     hits: 0,
     misses: 0,
     joined: 0,
+    hasLeaseConflict: false,
     stale: 0,
     evicted: 0,
     expired: { ttl: 0, absent: 0 },

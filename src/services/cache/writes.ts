@@ -52,8 +52,9 @@ function beginWriting({ writing }: CacheState, key: string): void {
  */
 function endWriting(state: CacheState, key: string): boolean {
   const { writing } = state;
-  voidFetches(state, key);
   const under = writing.get(key)!;
+  state.hasLeaseConflict ||= under.areSeveral || state.fetches.has(key);
+  voidFetches(state, key);
   under.count--;
   if (under.count === 0) writing.delete(key);
   return !under.areSeveral;

@@ -107,7 +107,6 @@ function onLateAnswer(state: QueueState, place: number, deliveryId: number, ctx:
 export function onLeaseOver(state: QueueState, place: number, ctx: Context): void {
   const delivery = state.deliveries.at[place]!;
   const { consumer } = delivery;
-  state.hasLeaseExpired = true;
   if (delivery.isOrphaned) expire(state, delivery, ctx);
   if (delivery.isOrphaned || (delivery.isOverdue && !state.consumers[consumer]!.isLost)) {
     endDelivery(state, place, ctx);

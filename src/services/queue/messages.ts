@@ -50,6 +50,7 @@ export function store(
   }
   const behind = perKey ? state.behind.get(message.key) : undefined;
   if (behind !== undefined) {
+    state.hasWaitedForKey = true;
     message.where = "behind";
     enqueue(behind, place);
     return;

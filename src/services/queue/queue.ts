@@ -126,21 +126,25 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, WrittenQueu
   usesDisk: ({ durable = true }) => durable,
   honors: ({ order }) => (order === "priority" ? ["priority"] : []),
   forwards: ["tenant", "priority"],
-  untriggeredOptions({
-    options,
-    hasLeaseExpired,
-    counts: { dropped, refused, deduplicated, expired, rejected },
-  }) {
+  untriggeredOptions(
+    { options, hasWaitedForKey, counts: { dropped, refused, deduplicated, expired, rejected } },
+    neverFired,
+  ) {
     const noOverflow = options.overflow !== "wait" && dropped + refused === 0 && "no overflow";
     const noFailure = expired + rejected === 0 && "no failed delivery";
+    const noExpiry = expired === 0 && "no delivery expired";
     return {
       ttl: dropped === 0 && "no message dropped",
       room: noOverflow,
       overflow: noOverflow,
       deduplicates: deduplicated === 0 && "no duplicate dropped",
-      lease: !hasLeaseExpired && "no lease expired",
+      lease: neverFired("lease") && "no lease expired",
       pause: noFailure,
       deliveries: noFailure,
+      back: noFailure,
+      expiries: noExpiry,
+      late: noExpiry,
+      perKey: !hasWaitedForKey && "no message waited for its key",
     };
   },
   ineffectiveOptions: ({ order }, { priorityProblem }) => ({

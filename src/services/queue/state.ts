@@ -40,8 +40,8 @@ export interface QueueState extends SyncedSteps<Sender> {
   /** The last id given to a message or a delivery. Ids increase, also across restarts. */
   sent: number;
   readonly counts: QueueCounts;
-  /** Includes the leases of messages that were already acknowledged, which `counts.expired` does not. */
-  hasLeaseExpired: boolean;
+  /** With `perKey`: a message has waited for an earlier one of its key. */
+  hasWaitedForKey: boolean;
 }
 
 /** Messages so far, by what became of them. */
@@ -149,7 +149,7 @@ export function createQueueState(written: WrittenQueue, ctx: Context): QueueStat
     first: 0,
     last: 0,
     sent: callsBefore(ctx.monotonicTime()),
-    hasLeaseExpired: false,
+    hasWaitedForKey: false,
     counts: {
       arrived: 0,
       repeated: 0,

@@ -88,7 +88,7 @@ export const stream: Program<StreamState, ClientRequest | ClientReply, StreamOpt
     "A stream's disk keeps how far consumers are, which Kafka's consumers know themselves; what they work on when the stream dies comes again.",
     "A rebalance takes a fixed time, in which consumers finish what they have.",
   ],
-  untriggeredOptions: (state, nowUs) => ({
+  untriggeredOptions: (state, _, nowUs) => ({
     retention: retainedOffsets(state, nowUs).every((first) => first === 0) && "no message removed",
     ...Object.fromEntries(
       state.groups.flatMap(({ name, options, rebalances, overdue, retried }) =>

@@ -1,0 +1,176 @@
+import { expect, it } from "vitest";
+import { valuesOf } from "../../src/base/index.ts";
+import { createRun, untriggeredSettings, warningsOf, withValueAt } from "../../src/scenario/index.ts";
+import { documentJsonSchema } from "../../src/scenario/json-schema.ts";
+import { valueAtPath } from "../../src/scenario/place-of-path.ts";
+import { programs } from "../../src/scenario/programs.ts";
+import { schemasAt, type JsonSchema } from "../../src/scenario/schema-walk.ts";
+import { isNeutral } from "../../src/scenario/warnings/ineffective-settings.ts";
+import { tryParse } from "./components.ts";
+import type { Data } from "./draw-value.ts";
+
+/** By subject: the options that leave a healthy run unchanged without a report. */
+const EXCEPTIONS: Record<string, readonly string[]> = {
+  // These change what is measured: the error budget, utilization, and the numbers of acknowledged and retained messages.
+  clients: ["objective"],
+  service: ["slots", "holds"],
+  stream: ["retention"],
+  // Also, `durable: true` is the default.
+  queue: ["acknowledges", "durable"],
+  // These change the timestamps or deadlines in every message, although no decision differs.
+  clocks: ["clock"],
+  quorum: ["versions"],
+  "policy with retries": ["propagates"],
+  // Known gaps, which docs/services.md lists: the programs do not record whether these have acted.
+  "cache with a TTL": ["renews"],
+  "multi-leader": ["clock", "maxSkew"],
+  causal: ["dependencies", "conflicts", "batch"],
+  chain: ["reads"],
+  "primary-backup": ["failover", "reads"],
+  raft: ["maxBatch"],
+  sentinel: ["failoverTimeout"],
+};
+
+/** These define the scenario's structure or select a bundle of other options. */
+const SKIPPED = /\.(calls|program|kind|like|bug|nodes|replicas|script|overrides|nodeOptions|directory)$/;
+
+const CLIENTS = { calls: "s", rate: "100/s", keys: 8 };
+const PRODUCERS = { ...CLIENTS, mix: { write: 1 } };
+const BACKEND = { slots: 8, work: "exponential(2ms)", replicas: 2 };
+
+/** A healthy scenario in which clients call the system `s`. */
+function scenarioOf(s: Data, p: Data = CLIENTS, others: Data = {}): Data {
+  return {
+    lightcone: 1,
+    title: "T",
+    services: { s, ...others },
+    clients: { p },
+    checks: [],
+    run: { until: "500ms" },
+  };
+}
+
+const S = ["services", "s"];
+const SUBJECTS: Record<string, readonly [Data, readonly string[]]> = {
+  ...Object.fromEntries(
+    Object.keys(programs).map((program) => {
+      const kind = ["spanner", "transactional"].includes(program) ? { kind: "transactions" } : {};
+      return [program, [scenarioOf({ program }, { ...CLIENTS, ...kind }), [...S, "options"]]];
+    }),
+  ),
+  sentinel: [
+    scenarioOf({ program: "redis" }, CLIENTS, { m: { program: "sentinel", options: { watches: "s" } } }),
+    ["services", "m", "options"],
+  ],
+  ...Object.fromEntries(
+    ["clocks", "ping", "two-phase"].map((program) => [
+      program,
+      [{ ...scenarioOf({ program }), clients: undefined }, [...S, "options"]],
+    ]),
+  ),
+  clients: [scenarioOf(BACKEND), ["clients", "p"]],
+  service: [scenarioOf({ ...BACKEND, calls: "w" }, CLIENTS, { w: BACKEND }), S],
+  balancer: [scenarioOf({ program: "balancer", calls: "w" }, CLIENTS, { w: BACKEND }), S],
+  cache: [scenarioOf({ program: "cache", calls: "w" }, CLIENTS, { w: BACKEND }), S],
+  "cache with a TTL": [
+    scenarioOf({ program: "cache", calls: "w", ttl: "400ms" }, CLIENTS, { w: BACKEND }),
+    S,
+  ],
+  "policy with retries": [
+    scenarioOf(BACKEND, { ...CLIENTS, policy: { timeout: "200ms", retry: { attempts: 3 } } }),
+    ["clients", "p", "policy"],
+  ],
+  queue: [scenarioOf({ program: "queue", calls: "w" }, { ...PRODUCERS, keys: 1 }, { w: BACKEND }), S],
+  stream: [
+    scenarioOf({ program: "stream", partitions: 4, groups: { g: { calls: "w" } } }, PRODUCERS, {
+      w: BACKEND,
+    }),
+    S,
+  ],
+};
+
+/** Values to try for an option, in order. */
+function candidates(schema: JsonSchema): unknown[] {
+  if (schema.enum !== undefined) return [...schema.enum];
+  if (schema.type === "boolean") return [true, false];
+  if (schema.type === "integer" || schema.type === "number") return [7, 3, 2, 1, 50];
+  if (schema.type === "array")
+    return (schema.items as JsonSchema | undefined)?.enum?.map((item) => [item]) ?? [];
+  if (schema.type !== "object")
+    return ["130ms", "40ms", "900/s", "30%", ...(schema.examples ?? []), "s2", "random"];
+  const { properties, required = [] } = schema;
+  if (properties === undefined) return [];
+  return [0, 1, 2, 3].map((index) =>
+    Object.fromEntries(
+      required.map((key) => [key, candidates(properties[key]!).at(index) ?? candidates(properties[key]!)[0]]),
+    ),
+  );
+}
+
+function run(data: Data) {
+  const scenario = tryParse(data);
+  if (scenario === undefined) return undefined;
+  const simulation = createRun(scenario);
+  simulation.advance();
+  const warnings = warningsOf(scenario);
+  const reported = [
+    ...warnings.flatMap((warning) => /^`([^`]+)`/.exec(warning)?.[1] ?? []),
+    ...untriggeredSettings(scenario, simulation.cluster, warnings).map(({ setting }) => setting),
+  ];
+  // The fingerprint does not cover the values in messages.
+  return {
+    behavior: simulation.result().fingerprint + JSON.stringify(valuesOf(simulation.cluster.history)),
+    reported,
+  };
+}
+
+function isReportedIn(reported: readonly string[], name: string): boolean {
+  return reported.some((setting) => `${name}.`.startsWith(`${setting}.`));
+}
+
+/** Returns the options below `parent` for which no tried value changes the run or is reported. */
+function silentOptions(data: Data, parent: readonly string[]): string[] {
+  const { behavior, reported } = run(data)!;
+  const root = documentJsonSchema();
+  const options = new Map(
+    schemasAt(root, parent, data)
+      .toReversed()
+      .flatMap(({ properties = {} }) => Object.entries(properties)),
+  );
+  const keys = options.size > 0 ? Array.from(options.keys()) : Object.keys(valueAtPath(data, parent) ?? {});
+  return keys.flatMap((key) => {
+    const path = [...parent, key];
+    const name = path.join(".");
+    if (SKIPPED.test(name)) return [];
+    const current = valueAtPath(data, path);
+    if (isReportedIn(reported, name)) return [];
+    if (typeof current === "object") return silentOptions(data, path);
+    const schemas = schemasAt(root, path, data);
+    const nested: string[] = [];
+    let isSilent: boolean | undefined;
+    for (const schema of schemas) {
+      for (const value of candidates(schema)) {
+        if (value === (current ?? options.get(key)?.default) || isNeutral(key, value)) continue;
+        const isEmpty = JSON.stringify(value) === "{}";
+        if (isSilent === false && schema.type !== "object") break;
+        const changed = withValueAt(data, path, value) as Data;
+        const result = run(changed);
+        if (result === undefined) continue;
+        const isReported = isReportedIn(result.reported, name);
+        if (!isEmpty) isSilent = isSilent !== false && !isReported && result.behavior === behavior;
+        if (schema.type === "object" && !isReported) nested.push(...silentOptions(changed, path));
+        // The schema does not always give the default, so every alternative is tried.
+        if (schema.enum === undefined && schema.type !== "boolean") break;
+      }
+    }
+    return isSilent === true ? [name, ...nested] : nested;
+  });
+}
+
+it.each(Object.entries(SUBJECTS))(
+  "every option of %s changes a healthy run or is reported",
+  (subject, [data, path]) => {
+    const silent = silentOptions(data, path).map((name) => name.replace(`${path.join(".")}.`, ""));
+    expect(silent).toEqual(EXCEPTIONS[subject] ?? []);
+  },
+);
