@@ -1,5 +1,13 @@
 import { DenseMap, PersistentMap } from "../base/index.ts";
-import type { ClientResponse, Context, NodeId, Operation, Value } from "../cluster/index.ts";
+import type {
+  ClientResponse,
+  Context,
+  Cooldown,
+  Countdown,
+  NodeId,
+  Operation,
+  Value,
+} from "../cluster/index.ts";
 import { attempt, backOff, endCall, giveUp, isSuccess, sessionOf, tellAnswered } from "./attempt.ts";
 import type { Call, EndedCall, Manner } from "./call.ts";
 import { guarded } from "./policies.ts";
@@ -257,4 +265,14 @@ export function onDisconnect(caller: Caller, node: NodeId, route: Route): readon
     }
   }
   return ended;
+}
+
+/** Returns the cooldowns of a caller's policy at `nowUs`. */
+export function cooldownsOf(caller: Caller, nowUs: number): Cooldown[] {
+  return caller.layers === undefined ? [] : guarded.cooldowns(caller, nowUs);
+}
+
+/** Returns the countdowns of a caller's policy. */
+export function countdownsOf(caller: Caller): Countdown[] {
+  return caller.layers === undefined ? [] : guarded.countdowns(caller);
 }

@@ -1,15 +1,7 @@
 export { isSuccess } from "./attempt.ts";
 export type { Call, EndedCall, Manner, Origin } from "./call.ts";
 export * from "./caller.ts";
-export {
-  callerBurst,
-  cooldownsOf,
-  countdownsOf,
-  isAdaptiveCaller,
-  limitCooldowns,
-  spentReserveOf,
-  outstandingOf,
-} from "./cooldowns.ts";
+export { callerBurst, isAdaptiveCaller, limitCooldowns, spentReserveOf, outstandingOf } from "./cooldowns.ts";
 export {
   callFor,
   createDownstream,

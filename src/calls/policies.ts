@@ -6,6 +6,7 @@ import {
   onGuardedResponse,
   onGuardedTimer,
 } from "./policy/guarded-caller.ts";
+import { layerCooldowns, layerCountdowns } from "./policy/layer-cooldowns.ts";
 import { createLayers } from "./policy/layers.ts";
 import { untriggeredLayers } from "./policy/untriggered-layers.ts";
 
@@ -21,6 +22,8 @@ export const guarded = {
   onTimer: onGuardedTimer,
   onDisconnect: onGuardedDisconnect,
   describe: describeLayers,
+  cooldowns: layerCooldowns,
+  countdowns: layerCountdowns,
   untriggered: untriggeredLayers,
 };
 
