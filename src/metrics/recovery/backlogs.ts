@@ -434,7 +434,10 @@ function growing(label: string, level: Level): Finding {
   const hasTurned = drawdown > mean(steps) / 4 + 3 * noise;
   const isSlowing = hasTurned || decline(steps, 2) > mean(steps) / 4;
   return isSlowing
-    ? { state: "improving", description: `${description}, but the growth is slowing` }
+    ? {
+        state: "improving",
+        description: `${description}, but it is unclear whether the growth will continue`,
+      }
     : { state: "growing", description };
 }
 
