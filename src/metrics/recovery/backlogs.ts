@@ -389,7 +389,7 @@ function wandering(label: string, { after, late, normal, lastSampleUs }: Level):
   const detail =
     last <= normal && mean(late) > normal
       ? `but its recent mean is ${formatNumber(Math.round(mean(late)))}`
-      : "with no clear trend";
+      : `and was ${late[0]!} halfway through the observation`;
   return { state: "wandering", description: `${label} is ${last} at ${formatTime(lastSampleUs)}, ${detail}` };
 }
 

@@ -149,3 +149,15 @@ it.each([
     ),
   ).toMatch(verdict);
 });
+
+it("gives two measurements instead of a trend for a backlog that grows slowly with much noise", () => {
+  // Three attempts at 69/s exceed the capacity of 200/s by only 7/s.
+  expect(
+    verdictOf(
+      "portal: { work: 20ms, slots: 4 }",
+      "students: { calls: portal, rate: 69/s, policy: { timeout: 500ms, retry: { attempts: 3 } } }",
+      "{ at: 10s, pause: portal1, for: 3s }",
+      40,
+    ),
+  ).toMatch(/"portal" is \d+ at 40 s, and was \d+ halfway through the observation/);
+});
