@@ -1,25 +1,64 @@
-/** A search's condition may ignore failed requests, so a recommended setting is reported with them. */
-import { formatPercent } from "../base/index.ts";
+/** A search's condition may ignore failed requests and discarded messages, so a recommended setting is reported with them. */
+import { counted, formatPercent } from "../base/index.ts";
 import type { SweepRow } from "./sweep.ts";
 
 /** The requests of all runs at one setting, without those that were in flight at the end. */
 export interface RequestCounts {
   readonly completed: number;
   readonly failed: number;
+  /** Absent if no system lost anything. The same message can count in several systems. */
+  readonly losses?: readonly Loss[];
+}
+
+/** What one system accepted and then lost: the messages of a queue or stream, or the writes of a write-behind cache. */
+interface Loss {
+  readonly system: string;
+  readonly kind: "message" | "write";
+  readonly count: number;
+  readonly isLowerBound: boolean;
 }
 
 /** A smaller fraction of failed requests is not reported. */
 const MIN_REPORTED_FRACTION = 0.01;
 
 /** Returns the counts with the requests of `row` added. */
-export function addRequests(counts: RequestCounts | undefined, { requests }: SweepRow): RequestCounts {
+export function addRequests(
+  counts: RequestCounts | undefined,
+  { requests, discards = [] }: SweepRow,
+): RequestCounts {
   const { succeeded = 0, failed = 0 } = requests ?? {};
-  return { completed: (counts?.completed ?? 0) + succeeded + failed, failed: (counts?.failed ?? 0) + failed };
+  const losses = new Map(counts?.losses?.map((loss) => [loss.system, loss]));
+  for (const { name, discarded, unflushed, consumerGroups } of discards)
+    losses.set(name, {
+      system: name,
+      kind: unflushed > 0 ? "write" : "message",
+      count: (losses.get(name)?.count ?? 0) + discarded + unflushed,
+      // A cache counts only the latest write of each key.
+      isLowerBound: unflushed > 0 || consumerGroups > 1,
+    });
+  return {
+    completed: (counts?.completed ?? 0) + succeeded + failed,
+    failed: (counts?.failed ?? 0) + failed,
+    ...(losses.size > 0 && { losses: Array.from(losses.values()) }),
+  };
 }
 
-/** Returns a sentence on the failed requests at a setting; undefined if there are few. */
+/** Describes the failed requests and the losses at a setting; undefined if few requests failed and nothing was lost. */
 export function formatFailedRequests(setting: string, counts: RequestCounts | undefined): string | undefined {
-  return counts === undefined || counts.failed <= MIN_REPORTED_FRACTION * counts.completed
-    ? undefined
-    : `With ${setting}, ${formatPercent(counts.failed / counts.completed, 1)} of the completed requests failed or timed out.`;
+  if (counts === undefined) return undefined;
+  const { completed, failed, losses } = counts;
+  const findings: string[] = [];
+  if (failed > MIN_REPORTED_FRACTION * completed)
+    findings.push(`${formatPercent(failed / completed, 1)} of the completed requests failed or timed out`);
+  // One request can send any number of messages, so a loss is not a fraction of the requests.
+  if (losses !== undefined)
+    findings.push(
+      `${losses.map(formatLoss).join(" and ")} in runs that completed ${counted(completed, "request")} in total`,
+    );
+  return findings.length === 0 ? undefined : `With ${setting}, ${findings.join(", and ")}.`;
+}
+
+function formatLoss({ system, kind, count, isLowerBound }: Loss): string {
+  const verb = kind === "write" ? "lost" : "discarded, lost or dead-lettered";
+  return `"${system}" ${verb} ${isLowerBound ? "at least " : ""}${counted(count, kind)}`;
 }

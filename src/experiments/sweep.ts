@@ -79,6 +79,8 @@ export interface SweepRow {
   readonly whyUnbounded?: RunResult["whyUnbounded"];
   /** In a search: the outcomes of the requests of all clients. */
   readonly requests?: RunResult["requests"];
+  /** In a search: the queues, streams and caches that discarded messages or lost writes. */
+  readonly discards?: RunResult["discards"];
   /** Of each check. */
   readonly verdicts: Readonly<Record<string, string>>;
   /** Of each claim, by the name of its column: its text, numbered where another has the same. */
@@ -336,6 +338,7 @@ export class JobRunner {
       ...(Object.keys(coverage).length === 0 ? {} : { coverage }),
       ...(whyUnbounded === undefined ? {} : { whyUnbounded }),
       ...(result.requests === undefined ? {} : { requests: result.requests }),
+      ...(result.discards === undefined ? {} : { discards: result.discards }),
       verdicts: recordOf(checks.map((check) => [check.name, check.verdict])),
       claims: Object.fromEntries(claims.map((claim, at) => [this.#claimNames[at]!, claim.verdict])),
       verdict,

@@ -18,7 +18,13 @@ import { costValue } from "./metrics/objective-value.ts";
 import { recoveryOfView } from "./metrics/recovery.ts";
 import { outcomesOfRun } from "./metrics/operation-metrics.ts";
 import { countOverdue } from "./metrics/overdue.ts";
-import { discardsOf, growingBacklog, largeBacklog, pendingReaction } from "./metrics/recovery-evidence.ts";
+import {
+  discardsOf,
+  growingBacklog,
+  largeBacklog,
+  pendingReaction,
+  type Discards,
+} from "./metrics/recovery-evidence.ts";
 import { runChecks } from "./run-check.ts";
 import { worstVerdict, type Scenario, type Verdict } from "./scenario.ts";
 import { findSkippedChecks } from "./skipped-checks.ts";
@@ -48,6 +54,8 @@ export interface Judgement {
   readonly whyUnbounded?: Readonly<Record<string, string>>;
   /** With `JudgeOptions.isObjective`: the outcomes of the requests of all clients. */
   readonly requests?: Outcomes;
+  /** With `JudgeOptions.isObjective`: the queues, streams and caches that discarded messages or lost writes. */
+  readonly discards?: readonly Discards[];
   /** See `JudgeOptions.countsDiscarded`; given where there are some. */
   readonly discarded?: number;
 }
@@ -145,6 +153,8 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
   const hasAcknowledged = countsLoss && view.operations.some((one) => isUpdate(one) && one.type === "ok");
   const growth = done && recovery === undefined ? growingBacklog(cluster) : undefined;
   const pending = growth === undefined ? undefined : pendingReaction(cluster, 0);
+  const discards = discardsOf(cluster);
+  const losses = discards.filter((one) => one.discarded + one.unflushed > 0);
   const summary = summarizeRun({
     checks,
     claims,
@@ -161,7 +171,7 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
     // Where there is a recovery verdict, it reports backlogs, unless a delivery check would lead the summary.
     undelivered: recovery === undefined || hasDeliveryCheck ? countUndelivered(deliveries, view.untilUs) : 0,
     skippedChecks,
-    discards: discardsOf(cluster),
+    discards,
     duplicates: deliveries.map(({ system, doubled }) => [doubled.length, `in "${system}"`]),
     stoppedEarly: done ? undefined : `at ${untilUs / 1e6} s of ${cluster.spec.untilUs / 1e6} s`,
     isAboutChecks: document.services === undefined || document.checks !== undefined,
@@ -180,6 +190,7 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
     ),
     ...(unbounded.length === 0 ? {} : { whyUnbounded: recordOf(unbounded) }),
     ...(options.isObjective === true && { requests }),
+    ...(options.isObjective === true && losses.length > 0 && { discards: losses }),
     verdict: worstVerdict(verdicts),
     ...(isAsked || lost === null || lost === 0 ? {} : { discarded: lost }),
   };

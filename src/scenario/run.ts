@@ -18,6 +18,7 @@ import { countingOnly, needsHistory } from "./recording.ts";
 import { toRunBug } from "./run-bug.ts";
 import { worstVerdict, type Scenario, type Verdict } from "./scenario.ts";
 import type { Outcomes } from "./metrics/operation-metrics.ts";
+import type { Discards } from "./metrics/recovery-evidence.ts";
 import type { Summary } from "./summary.ts";
 
 export interface RunOptions {
@@ -85,6 +86,8 @@ export interface RunResult {
   readonly whyUnbounded?: Readonly<Record<string, string>>;
   /** In a search: the outcomes of the requests of all clients. */
   readonly requests?: Outcomes;
+  /** In a search: the queues, streams and caches that discarded messages or lost writes. */
+  readonly discards?: readonly Discards[];
   /** Acknowledged updates that the store threw away, where there are some: see `JudgeOptions.countsDiscarded`. */
   readonly discarded?: number;
   /** The worst of checks and claims; `unknown` at best for a run over budget. */
@@ -209,6 +212,7 @@ class ScenarioRun implements Run {
       checks: judgement.checks,
       ...(judgement.whyUnbounded === undefined ? {} : { whyUnbounded: judgement.whyUnbounded }),
       ...(judgement.requests === undefined ? {} : { requests: judgement.requests }),
+      ...(judgement.discards === undefined ? {} : { discards: judgement.discards }),
       ...(judgement.skippedChecks === undefined ? {} : { skippedChecks: judgement.skippedChecks }),
       claims: judgement.claims,
       metrics: recordOf(judgement.metrics),

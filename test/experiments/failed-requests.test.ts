@@ -7,13 +7,13 @@ import {
   runJobs,
 } from "../../src/experiments/index.ts";
 
-/** Searches among service times for a service that has no queue and gets a request every 10 ms. */
-function answerFor(work: string): string {
-  const condition = readCondition("metric(longest queue) < 10");
+/** Searches among service times for a service that has no queue and gets a request every 10 ms, directly or from a `queue` with these options. */
+function answerFor(work: string, queue?: string): string {
+  const condition = readCondition("metric(longest queue) < 100");
   const text = `lightcone: 1
 title: T
-services: { s: { work: 1ms, room: 1 } }
-clients: { p: { calls: s, rate: 100/s, arrivals: constant, policy: {} } }
+services: { s: { work: 1ms, room: 1 }, ${queue === undefined ? "" : `q: { program: queue, calls: s, ${queue} }`} }
+clients: { p: { calls: ${queue === undefined ? "s" : "q"}, mix: { write: 1 }, rate: 100/s, arrivals: constant, policy: {} } }
 network: { latency: 0 }
 run: { until: 1s }`;
   const search = new CheapestSearch({
@@ -36,6 +36,22 @@ describe("the answer of a search", () => {
   it("gives the fraction of failed requests", () => {
     // Every second request finds the service busy.
     expect(answerFor("15ms")).toMatch(/With 15ms, 50(\.\d)?% of the completed requests failed/);
+  });
+
+  it.each(["room: 1, overflow: drop-newest", "room: 1, overflow: drop-oldest", "ttl: 15ms"])(
+    "counts the messages that a queue with %s discards",
+    (queue) => {
+      const [, lost, requests] =
+        /With 40ms, "q" discarded, lost or dead-lettered ([\d,]+) messages in runs that completed ([\d,]+) requests/
+          .exec(answerFor("40ms", queue))!
+          .map((text) => Number(text.replaceAll(",", "")));
+      // The consumer takes 25 of the 100 messages per second.
+      expect(lost! / requests!).toBeCloseTo(0.75, 1);
+    },
+  );
+
+  it("does not mention a queue that keeps its messages", () => {
+    expect(answerFor("5ms", "room: 1, overflow: drop-newest")).toMatch(/^The cheapest(?!.*discarded)/);
   });
 
   it("does not mention failures if there are none", () => {
