@@ -45,11 +45,13 @@ export function findTemporaryLoad(
   groups = clientGroupsOf(document),
 ): string | undefined {
   const temporary = groups.find(({ workload }) => {
-    const { from = 0, until = Infinity, operations, overrides = {} } = workload as LoadSchedule;
+    const { rate, from = 0, until = Infinity, operations, overrides = {} } = workload as LoadSchedule;
     const isLimited = [{ operations }, ...Object.values(overrides)].some(
       (own) => own.operations !== undefined,
     );
-    return from > 0 || until < untilUs || isLimited;
+    // A delay of at most one gap between arrivals only sets their phase.
+    const maxPhaseUs = typeof rate === "number" && rate > 0 ? Math.round(1 / rate) : 0;
+    return from > maxPhaseUs || until < untilUs || isLimited;
   });
   return temporary && `"${temporary.name ?? "workload"}" sends requests during only part of the run`;
 }

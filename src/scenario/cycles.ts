@@ -3,15 +3,18 @@ import type { Distribution } from "../cluster/index.ts";
 import { meanUs } from "../kernel/index.ts";
 import type { Path } from "./place-of-path.ts";
 import type { Scenario } from "./scenario.ts";
-import { systemsOf } from "./systems.ts";
+import { clientGroupsOf, systemsOf } from "./systems.ts";
 
-/** A behavior of a component that recurs with its own period. */
+/** A behavior that recurs with its own period. */
 interface Cycle {
-  /** The setting that declares it. */
-  readonly path: Path;
   readonly description: string;
   /** The mean period. */
   readonly periodUs: number;
+}
+
+interface DeclaredCycle extends Cycle {
+  /** The setting that declares it. */
+  readonly path: Path;
   /** It may take effect before one period has passed, as with random intervals or an early refresh. */
   readonly mayActEarly: boolean;
 }
@@ -22,12 +25,26 @@ export interface CycleOptions {
   readonly ttl?: number;
 }
 
+/** The workload options that can make arrivals periodic. */
+interface ArrivalOptions {
+  readonly arrivals?: string;
+  readonly rate?: number | readonly (readonly [atUs: number, perUs: number])[];
+  readonly from?: number;
+  readonly until?: number;
+}
+
 /** Number of periods of a cycle that an observation must span to average over it. */
 const MIN_CYCLES = 10;
+/** A joint pattern with more events of the slower source than this samples the phases of the faster one about evenly. */
+const MAX_PATTERN_EVENTS = 10;
+/** Two rates are nearly commensurate if their joint pattern repeats at least this often in one beat. */
+const MIN_PATTERNS_PER_BEAT = 100;
+/** A smaller relative difference between two rates is floating-point error. */
+const RATE_EPSILON = 1e-14;
 
-/** Returns the cycles of a scenario, the slowest first. */
-export function cyclesOf({ document }: Scenario): Cycle[] {
-  const cycles: Cycle[] = [];
+/** Returns the cycles that the components of a scenario declare, the slowest first. */
+export function cyclesOf({ document }: Scenario): DeclaredCycle[] {
+  const cycles: DeclaredCycle[] = [];
   for (const { name = "cluster", settings, optionsAt } of systemsOf(document)) {
     const { pauses, ttl = Infinity } = settings.options as CycleOptions;
     if (pauses !== undefined) {
@@ -46,7 +63,9 @@ export function cyclesOf({ document }: Scenario): Cycle[] {
 
 /** Returns the slowest cycle if it does not average out within `windowUs`. */
 export function findSlowCycle(scenario: Scenario, windowUs: number): Cycle | undefined {
-  return cyclesOf(scenario).find(({ periodUs }) => periodUs * MIN_CYCLES > windowUs);
+  return [...cyclesOf(scenario), ...beatsOf(scenario)]
+    .sort((a, b) => b.periodUs - a.periodUs)
+    .find(({ periodUs }) => periodUs * MIN_CYCLES > windowUs);
 }
 
 /** Explains why a run of `untilUs` is too short for the cycles of a scenario, and how long it must be; undefined if it is long enough. */
@@ -56,4 +75,42 @@ export function describeShortRun(scenario: Scenario, untilUs: number): string | 
     cycle &&
     `the run is too short to average over a cycle: ${cycle.description}, so run.until must be at least ${formatDuration(MIN_CYCLES * cycle.periodUs)}`
   );
+}
+
+/** Returns the beats between constant arrivals and pauses at constant intervals. Their relative phase, and so the queueing, drifts with that period. */
+function beatsOf({ document }: Scenario): Cycle[] {
+  const groups = clientGroupsOf(document).flatMap(({ name = "workload", workload }) => {
+    const { arrivals, rate = 0, from = 0, until = Infinity } = workload as ArrivalOptions;
+    // A curve stays at its last rate.
+    const perUs = typeof rate === "number" ? rate : rate.at(-1)![1];
+    return arrivals === "constant" && perUs > 0
+      ? [{ name: `the arrivals of "${name}"`, perUs, from, until }]
+      : [];
+  });
+  const pauses = systemsOf(document).flatMap(({ name = "cluster", settings }) => {
+    const every = (settings.options as CycleOptions).pauses?.every;
+    return every?.kind === "constant"
+      ? [{ name: `the pauses of "${name}"`, perUs: 1 / Math.round(every.us), from: 0, until: Infinity }]
+      : [];
+  });
+  const sources = [...groups, ...pauses];
+  return sources.flatMap((a, index) =>
+    sources.slice(index + 1).flatMap((b) => {
+      const periodUs = beatPeriodUs(Math.min(a.perUs, b.perUs), Math.max(a.perUs, b.perUs));
+      if (periodUs === undefined || Math.max(a.from, b.from) >= Math.min(a.until, b.until)) return [];
+      const description = `${a.name} and ${b.name} drift in and out of phase every ${formatDuration(periodUs)}`;
+      return [{ description, periodUs }];
+    }),
+  );
+}
+
+/** Returns 1 / |q × fast − p × slow| if the ratio of two rates per microsecond is close, but not equal, to a simple fraction p / q. */
+function beatPeriodUs(slow: number, fast: number): number | undefined {
+  for (let q = 1; q <= MAX_PATTERN_EVENTS; q++) {
+    const drift = Math.abs(q * fast - Math.round((q * fast) / slow) * slow);
+    if (drift <= RATE_EPSILON * q * fast) return undefined;
+    // The difference has few significant digits.
+    if (drift * MIN_PATTERNS_PER_BEAT <= slow / q) return Math.round(Number((1 / drift).toPrecision(3)));
+  }
+  return undefined;
 }

@@ -170,6 +170,31 @@ it.each<[string, Variation]>([
     '"late" starts sending requests at',
     { service: "slots: 100", client: "rate: 500/s, policy: {}", clients: `late: { calls: s, ${load} }` },
   ]),
+  // The beat periods are 1 / |30.001 − 30|, 1 / |60.01 − 2 × 30| and 1 / |2 × 45.001 − 3 × 30|.
+  ...[
+    ["30.001/s", "1000s"],
+    ["60.01/s", "100s"],
+    ["45.001/s", "500s"],
+  ].map(([rate, period]): [string, Variation] => [
+    `"users" and the arrivals of "batch" drift in and out of phase every ${period}`,
+    {
+      client: "rate: 30/s, arrivals: constant",
+      clients: `batch: { calls: s, rate: ${rate}, arrivals: constant }`,
+    },
+  ]),
+  [
+    'the pauses of "s" drift in and out of phase every 1000s',
+    { client: "rate: 5.001/s, arrivals: constant", service: "pauses: { every: 1s, for: 50ms }" },
+  ],
+  // The run covers 30 beats, so only its number of requests is insufficient.
+  [
+    "requests and needs about",
+    {
+      work: "0.1ms",
+      client: "rate: 200/s, arrivals: constant",
+      clients: "batch: { calls: s, rate: 201/s, arrivals: constant, mix: { read: 1 } }",
+    },
+  ],
   ["stopped early", { run: "until: 30s, budget: { events: 100 }" }],
 ])("is inconclusive with the reason: %s", async (reason, variation) => {
   const mean = await estimate(variation);
@@ -196,3 +221,14 @@ it.each(["rate: 0/s", "rate: 5/s, from: 1h, until: 1h"])(
     expect(mean.kind === "found" && [mean.low < 10, mean.high > 10]).toEqual([true, true]);
   },
 );
+
+it("gives the mean of constant arrivals whose phase is set by a late start", async () => {
+  const mean = await estimate({
+    work: "0.5ms",
+    client: "rate: 500/s, arrivals: constant, from: 0.25ms, policy: {}",
+    clients: "other: { calls: s, mix: { read: 1 }, rate: 500/s, arrivals: constant, policy: {} }",
+    run: "until: 21s",
+  });
+  // Each request arrives 0.25 ms after one of the other group, and waits for the remaining 0.25 ms of its work.
+  expect(mean).toMatchObject({ kind: "found", value: expect.closeTo(0.75, 6) });
+});
