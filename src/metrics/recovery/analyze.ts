@@ -145,15 +145,6 @@ export function normalSince(before: RecoveryEvidence): number | undefined {
  */
 function analyzeAfterFault(evidence: RecoveryEvidence): Recovery {
   const { faultEndUs, startsUs, endUs } = evidence;
-  const [firstStartUs = 0] = startsUs;
-  // A time span with `from` can begin before the first fault. The healthy time before that fault is not a recovery.
-  if (firstStartUs > faultEndUs && normalSince(truncate(evidence, firstStartUs)) === faultEndUs) {
-    const faultStartUs = evidence.faultStartUs === faultEndUs ? firstStartUs : evidence.faultStartUs;
-    const later = analyzeAfterFault({ ...evidence, faultStartUs, faultEndUs: firstStartUs });
-    if (later.kind !== "recovered") return later;
-    const leadUs = later.recoveryTimeUs === 0 ? 0 : firstStartUs - faultEndUs;
-    return { ...later, faultEndUs, recoveryTimeUs: leadUs + later.recoveryTimeUs };
-  }
   const recovery = analyzeSignals(evidence);
   if (recovery.kind === "inconclusive") return recovery;
   const lastUs = recovery.kind === "recovered" ? faultEndUs + recovery.recoveryTimeUs : endUs;

@@ -313,7 +313,10 @@ function checkBacklog(label: string, level: Level, isDropping: boolean, evidence
   const { faultEndUs } = evidence;
   const aftermath = indexAt(faultEndUs + AFTERMATH_US, evidence) - indexAt(faultEndUs, evidence);
   const baselineMax = level.baselineState === "short" ? undefined : level.baselineMax;
-  const settled = settlingIndex(after, { normal, baselineMax, aftermath }, evidence.isLasting);
+  // In a time span without a fault or a baseline, only its second half shows which lengths are ordinary.
+  const ordinary =
+    evidence.faults === 0 && baselineMax === undefined ? Math.max(normal, maximum(late)) : normal;
+  const settled = settlingIndex(after, { normal: ordinary, baselineMax, aftermath }, evidence.isLasting);
   const recent = after.slice(
     Math.max(
       Math.floor((settled + after.length) / 2),

@@ -22,6 +22,7 @@ import {
   type CheckedRun,
   type Comparison,
 } from "./control-run.ts";
+import { disturbancesOf } from "./disturbances.ts";
 import { runExtra, type Stop } from "./extra-run.ts";
 import { copyOf } from "./follow-up.ts";
 import { rightCensored, type Metric, type RunView } from "./metric.ts";
@@ -87,8 +88,36 @@ export function recoveryOfView(view: RunView): Recovery | undefined {
   const known = verdicts.get(whole) ?? new Map<string, Recovery | undefined>();
   verdicts.set(whole, known);
   const span = `${fromUs ?? ""} ${untilUs}`;
-  if (!known.has(span)) known.set(span, analyze(whole, fromUs, untilUs));
+  if (!known.has(span))
+    known.set(
+      span,
+      fromUs === undefined ? analyze(whole, undefined, untilUs) : analyzeFrom(whole, fromUs, untilUs),
+    );
   return known.get(span);
+}
+
+/** Returns the verdict of a time span with `from`, with a recovery time that counts from there. */
+function analyzeFrom(view: RunView, fromUs: number, toUs: number): Recovery | undefined {
+  const startsUs = disturbancesOf(view.cluster, toUs)
+    .filter((one) => one.hadEffect)
+    .map((one) => one.fromUs)
+    .sort((a, b) => a - b);
+  // The time before the first fault is the baseline, not a recovery.
+  const startUs = Math.max(fromUs, startsUs[0] ?? 0);
+  const recovery = analyze(view, startUs, toUs);
+  if (recovery?.kind !== "recovered") return recovery;
+  const normalUs = startUs + recovery.recoveryTimeUs;
+  // A recovery from an earlier fault does not cover a later one.
+  if (startsUs.some((us) => us > normalUs)) {
+    const last = analyze(view, undefined, toUs);
+    if (last?.kind !== "recovered") return last;
+  }
+  // If the first fault did no harm, only a degradation before it counts, such as a cold start.
+  if (recovery.recoveryTimeUs === 0 && startUs > fromUs) {
+    const earlier = analyze(view, fromUs, startUs - 1);
+    if (earlier?.kind !== "not-recovered") return earlier;
+  }
+  return { ...recovery, faultEndUs: fromUs, recoveryTimeUs: normalUs - fromUs };
 }
 
 /** A run whose verdict is being checked, with the start of the time span, if it has one. */

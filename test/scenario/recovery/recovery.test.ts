@@ -917,6 +917,22 @@ describe("an explicit start of the time span", () => {
     });
   });
 
+  it("does not mistake queueing before the first fault for an incident", () => {
+    const metricsAt = (rate: number, seed: number): unknown =>
+      run(
+        "s: { work: 10ms }",
+        `p: { calls: s, rate: ${rate}/s, policy: {} }`,
+        "{ at: 10s, pause: s1, for: 10s }",
+        `seed: ${seed}\nrun: { until: 60s }\nmetrics: [recovery-time from 0s, recovery-time from 0s to 9s]`,
+      ).metrics;
+    // At half load, the backlog of a 10 s pause drains in another 10 s. At 80%, it takes 40 s, until the end of the run.
+    expect(metricsAt(50, 1)).toEqual({
+      "recovery-time from 0s": expect.closeTo(30_000, -3.5),
+      "recovery-time from 0s to 9s": 0,
+    });
+    expect(metricsAt(80, 6)).toMatchObject({ "recovery-time from 0s": null });
+  });
+
   it.each(["recovery-time from 0s", "comes-back from 0s", "recovery-time from 5s", "recovery-time from 8s"])(
     "names a second incident that follows it: %s",
     (metric) => {
