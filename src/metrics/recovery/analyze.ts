@@ -64,6 +64,7 @@ export function analyzeRecovery(evidence: RecoveryEvidence): Recovery {
   if (recovery.kind !== "recovered") return recovery;
   const stopped = evidence.groups.find((group) => !isSurge(group, evidence) && stopsEarly(group, evidence));
   if (stopped !== undefined) return stoppedTooEarly(stopped, evidence);
+  if (evidence.isWithoutEffect) return { ...recovery, recoveryTimeUs: 0, isWithoutEffect: true };
   // The time after the last follow-up decides the verdict. The recovery time is that of the last incident, with its mitigations.
   let incident: { faultEndUs: number; recoveryTimeUs: number } | undefined;
   let degradedFromUs: number | undefined;
@@ -78,7 +79,7 @@ export function analyzeRecovery(evidence: RecoveryEvidence): Recovery {
     if (normalUs !== undefined && (incident === undefined || normalUs > faultEndUs))
       incident = { faultEndUs, recoveryTimeUs: normalUs - faultEndUs };
   }
-  return { ...recovery, ...incident, ...(evidence.isWithoutEffect && { isWithoutEffect: true }) };
+  return { ...recovery, ...incident };
 }
 
 /** Like `normalSince`, but undefined if all traffic has been blocked since then. */

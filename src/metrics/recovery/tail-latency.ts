@@ -55,7 +55,7 @@ export function endOfSlowTail(
   if (countOf(reference) < MIN_REFERENCE_REQUESTS) return fromUs;
   const endsUs = PERCENTILES.map((percent) => {
     const tail = (100 - percent) / 100;
-    const slowUs = MAX_TAIL_FACTOR * tailLatencyUs(reference, tail);
+    const { slowUs, maxFraction } = tailLimit(reference, tail);
     if (countOf(samples.filter(({ latencyUs }) => latencyUs > slowUs)) < MIN_SLOW_REQUESTS) return fromUs;
     const byStart = samples
       .map(({ endUs, latencyUs, requests }) => ({ endUs: endUs - latencyUs, latencyUs, requests }))
@@ -65,7 +65,7 @@ export function endOfSlowTail(
     for (const { endUs, latencyUs, requests } of byStart) {
       // An excess that begins later is a relapse.
       if (largest === 0 && endUs > fromUs + AFTERMATH_US) break;
-      sum += requests * (Number(latencyUs > slowUs) - tail);
+      sum += requests * (Number(latencyUs > slowUs) - maxFraction);
       if (sum > largest) [largest, toUs] = [sum, endUs];
     }
     const during = { samples: byStart.filter(({ endUs }) => endUs <= toUs), fromUs, toUs };
@@ -76,14 +76,30 @@ export function endOfSlowTail(
   return maximum(endsUs);
 }
 
-/** Returns the slow requests, with their fraction in total and in each block, if that steadily exceeds `tail`. */
+/**
+ * Returns the reference's percentile, the latency above which a request is slow, and the fraction of slow requests that is normal.
+ * That fraction exceeds `tail` if the reference is within three binomial standard errors of it: with a cache that misses about 5% of
+ * the time, chance decides whether the p95 is a hit or a miss.
+ */
+function tailLimit(
+  reference: readonly LatencySample[],
+  tail: number,
+): { normalUs: number; slowUs: number; maxFraction: number } {
+  const normalUs = tailLatencyUs(reference, tail);
+  const slowUs = MAX_TAIL_FACTOR * normalUs;
+  const fraction = countOf(reference.filter(({ latencyUs }) => latencyUs > slowUs)) / countOf(reference);
+  const error = Math.sqrt((fraction * (1 - fraction)) / countOf(reference));
+  return { normalUs, slowUs, maxFraction: Math.max(tail, fraction + 3 * error) };
+}
+
+/** Returns the slow requests, with their fraction in total and in each block, if that steadily exceeds the normal one. */
 function findSteadyExcess(
   tail: number,
   { samples, fromUs, toUs }: Observation,
   reference: readonly LatencySample[],
 ): { normalUs: number; slow: LatencySample[]; fraction: number; fractions: number[] } | undefined {
-  const normalUs = tailLatencyUs(reference, tail);
-  const slow = samples.filter(({ latencyUs }) => latencyUs > MAX_TAIL_FACTOR * normalUs);
+  const { normalUs, slowUs, maxFraction } = tailLimit(reference, tail);
+  const slow = samples.filter(({ latencyUs }) => latencyUs > slowUs);
   const fraction = countOf(slow) / countOf(samples);
   if (countOf(slow) < MIN_SLOW_REQUESTS || fraction * countOf(reference) < MIN_EXPECTED_SLOW)
     return undefined;
@@ -93,7 +109,7 @@ function findSteadyExcess(
     { length: BLOCKS },
     (_, block) => inBlock(slow, block) / Math.max(1, inBlock(samples, block)),
   );
-  return mean(fractions) - 3 * standardError(fractions) > tail
+  return mean(fractions) - 3 * standardError(fractions) > maxFraction
     ? { normalUs, slow, fraction, fractions }
     : undefined;
 }

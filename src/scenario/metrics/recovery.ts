@@ -491,11 +491,15 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
   const isReversal = recovery.kind !== "inconclusive" || later.kind === "recovered";
   const continued = `${now}${isReversal && !now.includes(", but ") ? ", but" : ";"} if the run continues to ${horizon}`;
   // The continuation has had no lookahead of its own, so a run of that length may get another verdict. Only its signals are known.
-  if (later.kind === "not-recovered") return inconclusive(initial, `${continued}, ${later.reason}`);
+  // They decide the question, so more time helps even if the clients have finished.
+  const runLonger = { text: "Increase run.until", needsLongerRun: true };
+  if (later.kind === "not-recovered")
+    return inconclusive(initial, `${continued}, ${later.reason}`, runLonger);
   if (later.kind === "recovered")
     return inconclusive(
       initial,
       `${continued}, the signals are within their limits from ${formatTime(later.faultEndUs + later.recoveryTimeUs)} until then`,
+      runLonger,
     );
   // The reason of the continuation ends in its own advice.
   if (later.plateau === undefined)

@@ -1,4 +1,6 @@
 import { describe, expect, it } from "vitest";
+import { createRun } from "../../../src/scenario/index.ts";
+import { open } from "../open.ts";
 import { verdictOf } from "./verdict.ts";
 
 const SERVICE = "s: { slots: 20, work: 10ms }";
@@ -59,4 +61,33 @@ it("ignores the requests at a paused consumer whose partitions have moved", () =
   const writers = "p: { calls: q, rate: 20/s, mix: { write: 1 }, keys: 200 }";
   // The session times out after 45 s.
   expect(verdictOf(services, writers, "{ at: 10s, pause: w1 }", 100)).toMatch(/^Caught up after 4[4-9]/);
+});
+
+describe("a cache that misses about 5% of the time", () => {
+  // Ten keys expire every 2 s, so about 5 requests per second miss, and chance decides whether the p95 is a hit or a miss.
+  const CACHE = "c: { program: cache, calls: d, ttl: 2s }, d: { work: 20ms, slots: 50 }";
+  const readers = (rate: number): string => `p: { calls: c, rate: ${rate}/s, keys: 10, mix: { read: 1 } }`;
+
+  it.each([96, 98, 100, 102])("is not degraded after a harmless fault at %i requests per second", (rate) => {
+    const fault = "{ at: 10s, slow: [p1, c1], add: 1ms, for: 1s }";
+    expect(verdictOf(CACHE, readers(rate), fault, 75)).toMatch(/^Recovered immediately/);
+  });
+
+  it("does not hide a slow client", () => {
+    const ten = "p: { calls: c, nodes: 10, rate: 100/s, keys: 10, mix: { read: 1 } }";
+    expect(verdictOf(CACHE, ten, "{ at: 10s, slow: [p1, c1], add: 20ms }", 75)).not.toMatch(/^Recovered/);
+  });
+});
+
+it("has no recovery time if no fault had an effect", () => {
+  // The burst of the second group is still being worked off at the time of the fault. The service has no disk.
+  const text = `lightcone: 1
+title: T
+services: { s: { work: 10ms } }
+clients: { p: { calls: s, rate: 20/s, policy: {} }, q: { calls: s, rate: 400/s, from: 9s, until: 10s, policy: {} } }
+faults: [{ at: 10.5s, disk-stall: s1, for: 100ms }]
+run: { until: 40s }`;
+  const run = createRun(open(text), { record: "least", analyzesRecovery: true });
+  run.advance();
+  expect(run.result().recovery).toMatchObject({ isWithoutEffect: true, recoveryTimeUs: 0 });
 });

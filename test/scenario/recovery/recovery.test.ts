@@ -779,6 +779,19 @@ it("reports the growth rate of a backlog without a one-time jump", () => {
 });
 
 describe("the advice of an inconclusive verdict", () => {
+  it("asks for time if that decides the question without more load", () => {
+    const parts = [
+      "s: { program: stream, partitions: 4, groups: { g: { calls: w } } }, w: { replicas: 2, work: 10ms }",
+      "p: { calls: s, rate: 100/s, until: 20s, mix: { write: 100 }, keys: 500 }",
+      "{ at: 19.9s, crash: [w1, w2] }",
+    ] as const;
+    expect(recoveryOf(...parts, "run: { until: 100s }")).toMatchObject({
+      reason: expect.stringMatching(/continues to 200s.*Increase run\.until$/) as string,
+      needsLongerRun: true,
+    });
+    expect(recoveryOf(...parts, "run: { until: 200s }")).toMatchObject({ kind: "not-recovered" });
+  });
+
   it.each(["40s", "100s"])("does not ask for a longer run of a plateau after %s", (until) => {
     const parts = [
       "s: { work: exponential(10ms), room: 50 }",
