@@ -24,7 +24,9 @@ params:
 /** Checkpoints stand close together, so that an edit in the middle of the run shares a past with it. */
 export async function openSmall(mostKeptEvents?: number): Promise<{ session: SessionApi; info: RunInfo }> {
   const keeping = { interval: 37, ...(mostKeptEvents === undefined ? {} : { mostKeptEvents }) };
-  const session = createSession(() => performance.now(), keeping);
+  // Each reading of the clock takes 1 ms, so the progress of `advance` does not depend on the machine's speed.
+  let nowMs = 0;
+  const session = createSession(() => nowMs++, keeping);
   const opened = await session.open({ file: "small.yaml", text: smallText, seed: "7" });
   if (!opened.ok) throw new Error(opened.error.map((error) => error.problem).join());
   return { session, info: opened.value };

@@ -34,7 +34,7 @@ describe("an exported run", () => {
 
   it("is the run as it stood when it was asked for, whatever is computed meanwhile", async () => {
     const { session } = await openSmall();
-    await session.advance(5);
+    expect((await session.advance(1)).done).toBe(false);
     const before = session.exportRun("csv");
     await finish(session);
     const whole = await (await session.exportRun("csv")).content.text();
