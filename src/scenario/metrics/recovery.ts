@@ -98,10 +98,9 @@ export function recoveryOfView(view: RunView): Recovery | undefined {
 
 /** Returns the verdict of a time span with `from`, with a recovery time that counts from there. */
 function analyzeFrom(view: RunView, fromUs: number, toUs: number): Recovery | undefined {
-  const startsUs = disturbancesOf(view.cluster, toUs)
-    .filter((one) => one.hadEffect)
-    .map((one) => one.fromUs)
-    .sort((a, b) => a - b);
+  const all = disturbancesOf(view.cluster, toUs);
+  const effective = all.filter((one) => one.hadEffect);
+  const startsUs = (effective.length > 0 ? effective : all).map((one) => one.fromUs).sort((a, b) => a - b);
   // The time before the first fault is the baseline, not a recovery.
   const startUs = Math.max(fromUs, startsUs[0] ?? 0);
   const recovery = analyze(view, startUs, toUs);
