@@ -123,7 +123,7 @@ function checkBaseline({ label, bins, baseline }: Stream, evidence: RecoveryEvid
     state: "unclear",
     description: `the ${label} have no baseline`,
     advice: changeScenario(
-      "Start these clients earlier or the first fault later, so that some succeed before it",
+      "Start the first fault later, so that some succeed before it and after any ramp-up of the load",
     ),
   };
 }
