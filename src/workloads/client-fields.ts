@@ -258,7 +258,7 @@ function toClientOptions(
   return {
     index,
     ...targetOf(toTarget(own.target ?? options.target), directory, areAlike),
-    ...(reads === undefined ? {} : { reads: toTarget(reads) }),
+    ...(reads === undefined ? {} : { reads: targetOf(toTarget(reads), undefined, areAlike).target }),
     ...((own.session ?? options.session) === "token" ? { hasToken: true } : {}),
     timeoutUs: own.timeout ?? options.timeout,
     deadlineUs: own.deadline ?? options.deadline,
