@@ -11,6 +11,7 @@ export interface Clock {
   localUs: number;
   /** −10⁶ < driftPpm: a clock that runs fast has a positive drift. */
   driftPpm: number;
+  hasSteppedBack?: true;
 }
 
 export function createClock(offsetUs = 0, driftPpm = 0): Clock {
@@ -29,6 +30,7 @@ export function toVirtualUs(clock: Clock, localUs: number): number {
 
 export function stepClock(clock: Clock, nowUs: number, byUs: number): void {
   clock.localUs = readClock(clock, nowUs) + byUs;
+  if (byUs < 0) clock.hasSteppedBack = true;
   clock.sinceUs = nowUs;
 }
 

@@ -102,6 +102,7 @@ function startFault(cluster: Cluster, fault: Fault, id: number): Impact {
         kind: "load",
         perUs: fault.perUs / clients.length,
         overUs: fault.overUs,
+        sinceUs: cluster.nowUs,
       });
       if (clients.length === 0) return { ...impact, missed: "these clients have no `rate` to change" };
       const haveFinished = clients.every(

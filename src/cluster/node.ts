@@ -230,12 +230,15 @@ export function loadNode(node: Node, saved: NodeState): void {
 
 /** Returns the options that none of a node's processes has triggered; undefined if it has not run or its program reports none. */
 export function untriggeredOptions(
-  { program, state, untriggered, firedTimerMask }: Node,
+  { program, state, untriggered, firedTimerMask, clock }: Node,
   nowUs: number,
 ): Ineffective | undefined {
   const neverFired = (...timers: string[]): string | false =>
     timers.every((name) => (firedTimerMask & (1 << program.timers.indexOf(name))) === 0) && "never expired";
-  const current = state === undefined ? undefined : program.untriggeredOptions?.(state, neverFired, nowUs);
+  const current =
+    state === undefined
+      ? undefined
+      : program.untriggeredOptions?.(state, neverFired, nowUs, clock.hasSteppedBack === true);
   if (current === undefined || untriggered === undefined) return current ?? untriggered;
   return Object.fromEntries(
     Object.entries(current).filter(([key, evidence]) => untriggered[key] === evidence),

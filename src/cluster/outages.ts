@@ -16,7 +16,13 @@ export type Outage =
   | { readonly id: number; readonly kind: "down" | "paused" | "lie" }
   | { readonly id: number; readonly kind: "drift"; readonly ppm: number }
   | { readonly id: number; readonly kind: "cost"; readonly costUs: number; readonly factor: number }
-  | { readonly id: number; readonly kind: "load"; readonly perUs: number; readonly overUs: number }
+  | {
+      readonly id: number;
+      readonly kind: "load";
+      readonly perUs: number;
+      readonly overUs: number;
+      readonly sinceUs: number;
+    }
   | { readonly id: number; readonly kind: "slow-disk"; readonly addUs: number; readonly factor: number };
 
 /** Begins an outage of a node; false where it cannot: a node that is down is not paused, one that answers has no load to change. */
@@ -34,6 +40,11 @@ export function addOutage(cluster: Cluster, node: Node, outage: Outage): boolean
 /** Takes away the holds for which `isOver` holds; the node is as those that remain have it. */
 export function endOutages(cluster: Cluster, node: Node, isOver: (outage: Outage) => boolean): void {
   const kinds = new Set(node.outages.filter(isOver).map((outage) => outage.kind));
+  // A later `disk-lose` keeps the writes of an earlier one at risk, so the earlier one may still have an effect.
+  if (kinds.has("lie") && node.outages.some((outage) => outage.kind === "lie" && !isOver(outage))) {
+    for (const outage of node.outages)
+      if (outage.kind === "lie" && isOver(outage)) cluster.recorder.unusedFaults.delete(outage.id);
+  }
   node.outages = node.outages.filter((outage) => !isOver(outage));
   for (const kind of kinds) apply(cluster, node, kind);
 }
@@ -48,6 +59,7 @@ function apply(cluster: Cluster, node: Node, kind: Outage["kind"]): void {
       return;
     case "paused":
       if (!isHeld) resume(cluster, node);
+      else if (node.backlog.length + node.workClock.suspended.length > 0) markUsed(cluster, node, kind);
       return;
     case "lie":
       if (isHeld) beginLie(node.disk, flushInterval(cluster, node));

@@ -33,6 +33,7 @@ export interface ProgramView<S = unknown, M extends Message = Message> {
   spentReserve?(state: S): string | undefined;
   /**
    * By the dotted path of an option: what it has not caused since the node started, such as "no eviction"; false if it may have acted.
+   * A protocol keeps the evidence in the field `observed` of its state, which an exploration ignores.
    *
    * @param neverFired - Returns that result for an option that only sets the duration of the given timers.
    */
@@ -40,12 +41,17 @@ export interface ProgramView<S = unknown, M extends Message = Message> {
     state: S,
     neverFired: (...timers: string[]) => string | false,
     nowUs: number,
+    hasClockSteppedBack: boolean,
   ): Readonly<Record<string, string | false>>;
   /**
    * Counts the acknowledged messages or writes that the node has yet to deliver, and returns since when the oldest has been due, µs
    * (Infinity if none is). It is called once, at the end of a run.
    */
   undelivered?(state: S, nowUs: number): { readonly count: number; readonly sinceUs: number };
+  /** The deliveries whose message the node no longer holds, and for whose response it still waits. It is called at the end of a run. */
+  atMostOnceDeliveries?(
+    state: S,
+  ): readonly { readonly node: number; readonly id: number; readonly sentUs: number }[];
   /** The start times of the calls that hold some of the node's capacity while it waits for their responses, µs. */
   outstanding?(state: S): readonly number[];
   /** The word for a role's number where a person reads it: `ballot`, `epoch`; `term` unless given. */

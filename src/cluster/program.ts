@@ -100,7 +100,7 @@ export interface Program<S = unknown, M extends Message = Message, O = unknown>
    * Returns the requests that this node holds and has yet to forward to another system: queued messages, unflushed writes, requests
    * in service. Delivery checks treat them as pending, not lost. Default: none.
    */
-  owes?(state: S): readonly PendingUpdate[];
+  owes?(state: S, nowUs: number): readonly PendingUpdate[];
   /** False for a key of which this node is to keep no copy, for others do; each keeps all unless given. */
   keeps?(state: S, key: string): boolean;
   /**
@@ -137,6 +137,8 @@ export interface Load {
   readonly id?: number;
   readonly perUs: number;
   readonly overUs: number;
+  /** When the ramp began, on the monotonic clock. A paused node gets the load later. Default: now. */
+  readonly sinceUs?: number;
 }
 
 /** An operation that a node has yet to forward. */

@@ -54,7 +54,8 @@ export function pendingUpdates(
   for (const { id, spec, program, state, backlog } of cluster.nodes) {
     for (const { kind, payload } of backlog) addMessage(id, kind, payload);
     if (state === undefined) continue;
-    for (const update of program.owes?.(state) ?? []) add(update.to ?? spec.group, updateName(update));
+    for (const update of program.owes?.(state, cluster.nowUs) ?? [])
+      add(update.to ?? spec.group, updateName(update));
   }
   const [frontOf, nameOf] = [frontsOf(cluster), operationNames(cluster)];
   for (const operation of operations)

@@ -271,7 +271,8 @@ class Client {
     if (arrivals.kind !== "open") return;
     const nowUs = ctx.monotonicTime() - state.startUs;
     const before = curveOf(state, arrivals) ?? steadyCurve(arrivals.gap);
-    setLoad(state, load, rateAt(before, nowUs), nowUs);
+    const sinceUs = load?.sinceUs === undefined ? nowUs : load.sinceUs - state.startUs;
+    setLoad(state, load, rateAt(before, sinceUs), sinceUs);
     ctx.cancelTimer("next");
     const { arrival } = state;
     if (arrivals.gap.kind === "constant" && arrival !== undefined) {

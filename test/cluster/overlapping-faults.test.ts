@@ -124,6 +124,53 @@ metrics: [discarded]`),
   });
 });
 
+describe("faults that overlap on one node", () => {
+  /** One write is sent at 1 s, and each message takes 1 ms. */
+  const once = (faults: string, system: string) =>
+    run(`network: { latency: 1ms }
+services: { s: ${system} }
+clients: { p: { calls: s, script: [{ at: 1s, client: p1, write: [x, 1] }], timeout: 9s, deadline: 9s } }
+faults: [${faults}]
+metrics: [latency max]
+run: { until: 8s }`);
+  const [SERVICE, STORE] = ["{ work: 1s }", "{ program: single-node, nodes: 1, disk: { sync: 10ms } }"];
+
+  it.each([
+    ["{ at: 1.5s, pause: s, for: 2s }, { at: 2.5s, pause: s, for: 2s }", SERVICE, 1002 + 3000],
+    ["{ at: 0.5s, pause: s, for: 2s }, { at: 2s, pause: s, for: 2s }", SERVICE, 3000 + 1001],
+    ["{ at: 1.5s, pause: s, for: 2s }, { at: 2s, slow-node: s, factor: 3 }", SERVICE, 2500 + 3 * 501 + 1],
+    [
+      "{ at: 1.5s, pause: s, for: 2s }, { at: 2s, resume: s }, { at: 2.2s, pause: s, for: 3s }",
+      SERVICE,
+      1002 + 3500,
+    ],
+    ["{ at: 0.1s, crash: s, for: 0.5s }, { at: 0.2s, slow-node: s, factor: 3 }", SERVICE, 3002],
+    ["{ at: 0.1s, crash: s, for: 0.5s }, { at: 0.2s, change: s, to: { work: 2s } }", SERVICE, 2002],
+    ["{ at: 0.5s, disk-stall: s, for: 4s }, { at: 0.6s, crash: s, for: 0.1s }", STORE, 3500 + 11],
+    ["{ at: 0.5s, disk-stall: s, for: 4s }, { at: 0.6s, disk-slow: s, factor: 3 }", STORE, 3500 + 31],
+  ])("all have an effect: %s", (faults, system, latencyMs) => {
+    const { metrics, missedFaults } = once(faults, system);
+    expect([metrics["latency max"], missedFaults]).toEqual([latencyMs, []]);
+  });
+
+  it("does not report a disk-lose whose writes are lost during a later one", () => {
+    const faults =
+      "{ at: 0.5s, disk-lose: s, for: 2s }, { at: 2s, disk-lose: s }, { at: 3s, crash: s, for: 1s }";
+    expect(once(faults, STORE).missedFaults).toEqual([]);
+  });
+
+  it("starts the ramp of a paused client at the time of the fault", () => {
+    // The rate rises from 50/s at 6 s to 70/s at 8 s.
+    expect(
+      metricsOf(`services: { s: { work: 1ms } }
+clients: { p: { calls: s, rate: 10/s, arrivals: constant } }
+faults: [{ at: 1s, pause: p, for: 4s }, { at: 2s, load: p, to: 110/s, over: 10s }]
+metrics: [requests from 6s to 8s]
+run: { until: 9s }`),
+    ).toEqual([120]);
+  });
+});
+
 it("divides a load among the clients that have a rate", () => {
   expect(
     metricsOf(`services: { s: { work: 0 } }

@@ -6,6 +6,7 @@ import { valueAtPath } from "../../src/scenario/place-of-path.ts";
 import { programs } from "../../src/scenario/programs.ts";
 import { schemasAt, type JsonSchema } from "../../src/scenario/schema-walk.ts";
 import { isNeutral } from "../../src/scenario/warnings/ineffective-settings.ts";
+import { workloads } from "../../src/workloads/registry.ts";
 import { tryParse } from "./components.ts";
 import type { Data } from "./draw-value.ts";
 
@@ -13,6 +14,7 @@ import type { Data } from "./draw-value.ts";
 const EXCEPTIONS: Record<string, readonly string[]> = {
   // These change what is measured: the error budget, utilization, and the numbers of acknowledged and retained messages.
   clients: ["objective"],
+  ...Object.fromEntries(workloads.slice(1).map(({ name }) => [`${name} clients`, ["objective"]])),
   service: ["slots", "holds"],
   stream: ["retention"],
   // Also, `durable: true` is the default.
@@ -21,14 +23,6 @@ const EXCEPTIONS: Record<string, readonly string[]> = {
   clocks: ["clock"],
   quorum: ["versions"],
   "policy with retries": ["propagates"],
-  // Known gaps, which docs/services.md lists: the programs do not record whether these have acted.
-  "cache with a TTL": ["renews"],
-  "multi-leader": ["clock", "maxSkew"],
-  causal: ["dependencies", "conflicts", "batch"],
-  chain: ["reads"],
-  "primary-backup": ["failover", "reads"],
-  raft: ["maxBatch"],
-  sentinel: ["failoverTimeout"],
 };
 
 /** These define the scenario's structure or select a bundle of other options. */
@@ -50,6 +44,14 @@ function scenarioOf(s: Data, p: Data = CLIENTS, others: Data = {}): Data {
   };
 }
 
+/** The stores for the workloads that a key-value store does not support. */
+const STORES: Partial<Record<string, Data>> = {
+  counter: { program: "multi-leader", options: { data: "pn-counter" } },
+  set: { program: "multi-leader", options: { data: "or-set" } },
+  text: { program: "multi-leader", options: { data: "text" } },
+  transactions: { program: "transactional" },
+};
+
 const S = ["services", "s"];
 const SUBJECTS: Record<string, readonly [Data, readonly string[]]> = {
   ...Object.fromEntries(
@@ -67,6 +69,22 @@ const SUBJECTS: Record<string, readonly [Data, readonly string[]]> = {
       program,
       [{ ...scenarioOf({ program }), clients: undefined }, [...S, "options"]],
     ]),
+  ),
+  outbox: [
+    scenarioOf({ program: "single-node", nodes: 1, options: { publishes: { to: "w" } } }, CLIENTS, {
+      w: BACKEND,
+    }),
+    [...S, "options", "publishes"],
+  ],
+  ...Object.fromEntries(
+    workloads.slice(1).map(({ name: kind }) => {
+      // With few keys, transactions would wait for each other.
+      const clients = { calls: "s", rate: "100/s", kind, ...(kind !== "write-then-read" && { keys: 5000 }) };
+      return [
+        `${kind} clients`,
+        [scenarioOf(STORES[kind] ?? { program: "single-node", nodes: 1 }, clients), ["clients", "p"]],
+      ];
+    }),
   ),
   clients: [scenarioOf(BACKEND), ["clients", "p"]],
   service: [scenarioOf({ ...BACKEND, calls: "w" }, CLIENTS, { w: BACKEND }), S],

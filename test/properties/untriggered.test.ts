@@ -11,7 +11,7 @@ const NEVER = "1h";
 /** By the end of a setting's path: a value, or the fields of one, with which it cannot act. The first valid one is used. Other settings are removed. */
 const LOOSE: readonly (readonly [RegExp, ...unknown[]])[] = [
   [
-    /([tT]imeout|resend|giveUp|inquiry|deadline|ttl|absent|lease|retention|session|maxPoll|idempotency)$/,
+    /([tT]imeout|resend|giveUp|inquiry|deadline|ttl|absent|lease|retention|session|maxPoll|idempotency|maxSkew)$/,
     NEVER,
     undefined,
   ],
@@ -21,7 +21,7 @@ const LOOSE: readonly (readonly [RegExp, ...unknown[]])[] = [
   [/budget$/, { tokens: 1_000_000 }],
   [/breaker$/, { opens: 1_000_000 }, { opens: 1_000 }],
   [/limit$/, "1000000/s"],
-  [/(room|connections|entries|deliveries|snapshots)$/, 100_000, 1_000],
+  [/(room|connections|entries|deliveries|snapshots|maxBatch|batch)$/, 100_000, 1_000],
   [/checks$/, { down: 1_000_000 }],
   [/ejects$/, { failures: 1_000_000 }],
   [/contention$/, { at: 1_000_000 }],

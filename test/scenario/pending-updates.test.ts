@@ -150,3 +150,48 @@ describe("updates that repeat a value", () => {
     expect(outcome(services, `p: { calls: q, script: [${script}] }`).metrics["stale-reads"]).toBe(1);
   });
 });
+
+describe("counts of messages and of updates", () => {
+  const metricsOf = (services: string, faults: string, metrics: string) =>
+    Object.values(
+      resultOf(
+        open(`lightcone: 1
+title: T
+services: { ${services}, db: { program: single-node, nodes: 1 } }
+clients: { p: { calls: q, rate: 20/s, keys: 100, mix: { write: 1 } } }
+faults: [${faults}]
+metrics: [${metrics}]
+run: { until: 8s }`),
+      ).metrics,
+    );
+  const LOSSES = "updates lost, messages lost";
+  const QUEUE = "q: { program: queue, calls: w, acknowledges: before }";
+
+  it("agree if a message expires while a stream retransmits it", () => {
+    const stream = "q: { program: stream, partitions: 4, retention: 2s, groups: { g: { calls: w } } }";
+    const [updates, messages] = metricsOf(
+      `${stream}, w: { replicas: 2, work: 5ms, calls: db }`,
+      "{ at: 1s, crash: w1 }",
+      LOSSES,
+    );
+    expect(updates).toBeGreaterThan(0);
+    expect(messages).toBe(updates);
+  });
+
+  it("are not 0 lost messages while a dropped at-most-once delivery has a lease", () => {
+    expect(metricsOf(`${QUEUE}, w: { work: 1ms, calls: db }`, "{ at: 1s, cut: [q, w] }", LOSSES)).toEqual([
+      1,
+      null,
+    ]);
+  });
+
+  it("are 0 while a slow consumer holds an at-most-once delivery", () => {
+    expect(metricsOf(`${QUEUE}, w: { work: 5s, calls: db }`, "", LOSSES)).toEqual([0, 0]);
+  });
+
+  it("include late responses to an outbox", () => {
+    const outbox = "q: { program: single-node, nodes: 1, options: { publishes: w } }, w: { work: 1ms, calls: db }";
+    expect(metricsOf(outbox, "", "late answers")).toEqual([0]);
+    expect(metricsOf(outbox, "{ at: 1s, pause: w, for: 5s }", "late answers")[0]).toBeGreaterThan(0);
+  });
+});

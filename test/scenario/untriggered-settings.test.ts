@@ -157,3 +157,68 @@ describe("untriggered settings", () => {
     expect(run(`s: { ${FAST}, room: 2, replicas: 2 }`, "{}", slow)).toEqual([]);
   });
 });
+
+describe("conditional settings", () => {
+  const CRASH = "{ at: 500ms, crash: s2, for: 500ms }";
+  const store = (program: string, options: string) => `s: { program: ${program}, options: { ${options} } }`;
+  const listed = (services: string, faults = "", clients = "") => {
+    const scenario = open(`lightcone: 1
+title: T
+services: { ${services} }
+clients: { p: { calls: s, rate: 100/s, arrivals: constant, keys: 2, mix: { read: 1, write: 1 }, ${clients} } }
+faults: [${faults}]
+checks: []
+run: { until: 2s }`);
+    const simulation = createRun(scenario);
+    simulation.advance();
+    return untriggeredSettings(scenario, simulation.cluster, []).map(({ setting }) =>
+      setting.split(".").at(-1),
+    );
+  };
+
+  it.each([
+    ["maxBatch", store("raft", "maxBatch: 8, initialLeader: s1"), CRASH, ""],
+    ["reads", store("chain", "reads: any"), "", "reads: s2"],
+    ["reads", store("primary-backup", "reads: any"), "", "reads: s2"],
+    ["failover", store("primary-backup", "failover: manual"), "{ at: 1s, crash: s1 }", ""],
+    ["failover", store("primary-backup", "failover: manual"), "{ at: 1s, pause: s1, for: 400ms }", ""],
+    ["clock", store("multi-leader", "clock: lamport"), "", "target: random"],
+    ["clock", store("multi-leader", "clock: lamport"), "{ at: 1s, clock-step: all, by: -1s }", ""],
+    ["maxSkew", store("multi-leader", "maxSkew: 100ms"), "{ at: 1s, clock-step: s1, by: 1s }", "target: s1"],
+    ["batch", store("causal", "batch: 8"), "{ at: 500ms, isolate: s2, for: 500ms }", "target: s1"],
+    [
+      "dependencies",
+      store("causal", "dependencies: false"),
+      "{ at: 500ms, cut: [s1, s2], for: 50ms }",
+      "target: random",
+    ],
+    [
+      "conflicts",
+      store("causal", "conflicts: arrival"),
+      "{ at: 500ms, slow: all, add: 50ms }",
+      "target: random",
+    ],
+    [
+      "failoverTimeout",
+      "s: { program: redis }, m: { program: sentinel, options: { watches: s, downAfter: 200ms, failoverTimeout: 9s } }",
+      "{ at: 500ms, crash: s1 }",
+      "",
+    ],
+    ["warmUp", `s: { ${FAST}, warmUp: { for: 1s, from: 10% } }`, "{ at: 500ms, crash: s, for: 100ms }", ""],
+  ])("include %s only if nothing triggers it (%s, %s)", (key, services, faults, clients) => {
+    expect(listed(services)).toContain(key);
+    expect(listed(services, faults, clients)).not.toContain(key);
+  });
+
+  it("include warmUp if requests have no work", () => {
+    const service = "s: { work: 0, warmUp: { for: 1s, from: 10% } }";
+    expect(listed(service, "{ at: 500ms, crash: s, for: 100ms }")).toContain("warmUp");
+  });
+
+  it("include renews only if no entry outlives its TTL", () => {
+    const cache = (ttl: string) =>
+      `s: { program: cache, calls: w, renews: true, ttl: ${ttl} }, w: { ${FAST} }`;
+    expect(run(cache("3s"))).toContain("services.s.renews");
+    expect(run(cache("1s"))).not.toContain("services.s.renews");
+  });
+});

@@ -23,14 +23,15 @@ export function createImage(): NodeImage {
 
 /**
  * A text that two images of one node share exactly when they are equal. A program's options stand in its state and never
- * change, so they are left out.
+ * change, and no behavior depends on what it has `observed`, so both are left out.
  */
 export function imageKey({ isUp, state, disk, timers }: NodeImage): string {
   if (!isUp) return `down ${diskKey(disk)}`;
   let text = "";
   for (const { name, key } of timers) text += `${name} ${key},`;
   const record = state as Readonly<Record<string, unknown>>;
-  for (const name of sortedKeys(record)) if (name !== "options") text += `${name}:${valueKey(record[name])},`;
+  for (const name of sortedKeys(record))
+    if (name !== "options" && name !== "observed") text += `${name}:${valueKey(record[name])},`;
   return text + diskKey(disk);
 }
 

@@ -36,6 +36,14 @@ export const causal: Program<CausalState, CausalMessage, CausalOptions> = {
       patience: isAlone || (!hasSessionTokens && "it requires clients with `session: token`"),
     };
   },
+  untriggeredOptions: ({ observed: { hasEarlyWrite, hasConflict, hasFullBatch } }) => ({
+    // Without dependencies, a write is applied twice, which changes the outcome of conflicts.
+    dependencies:
+      hasEarlyWrite !== true && hasConflict !== true && "no write arrived before its dependencies",
+    conflicts:
+      hasEarlyWrite !== true && hasConflict !== true && "no write arrived after a newer one of its key",
+    batch: hasFullBatch !== true && "no repair message was full",
+  }),
   keepsLatestWrite: ({ conflicts }) => conflicts === "lww",
   init: (options, ctx) => start(options, undefined, ctx),
   onRestart: (durable, ctx, options) => start(options, durable, ctx),
@@ -68,6 +76,7 @@ function start(options: CausalOptions, durable: Durable | undefined, ctx: Contex
   const logs = readLogs(durable, ctx);
   const state: CausalState = {
     options,
+    observed: {},
     index: ctx.index,
     replicas: ctx.replicas,
     logs,

@@ -34,6 +34,8 @@ export function onWrites(state: CausalState, from: NodeId, { writes, hasMore }: 
     const { origin, number, stamp } = write;
     if (number <= state.logs[origin]!.length || state.early[origin]!.has(number)) continue;
     isNew = true;
+    const isEarly = write.dependencies.some((count, other) => count > state.logs[other]!.length);
+    if (isEarly || number > state.logs[origin]!.length + 1) state.observed.hasEarlyWrite = true;
     state.clock = Math.max(state.clock, stamp.counter);
     if (!state.options.dependencies) apply(state, write, ctx);
     state.early[origin]!.set(number, write);
@@ -71,6 +73,7 @@ export function onDigest(state: CausalState, from: NodeId, { received }: Digest,
     const end = Math.min(state.durable[origin]!, start + state.options.batch - writes.length);
     if (start < end) pushAll(writes, valuesOf(log, start, end));
   });
-  if (writes.length > 0)
-    ctx.send<Writes>(from, { kind: "Writes", writes, hasMore: writes.length === state.options.batch });
+  const hasMore = writes.length === state.options.batch;
+  if (hasMore) state.observed.hasFullBatch = true;
+  if (writes.length > 0) ctx.send<Writes>(from, { kind: "Writes", writes, hasMore });
 }

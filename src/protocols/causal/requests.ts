@@ -30,6 +30,9 @@ function carryOut(state: CausalState, client: NodeId, request: ClientRequest, ct
 
 function answerRead(state: CausalState, client: NodeId, request: ClientRequest, ctx: Context): void {
   const { session, id, key } = request;
+  const { logs, visible, index } = state;
+  if (logs.some(({ length }, origin) => origin !== index && length > visible[origin]!))
+    state.observed.hasEarlyWrite = true;
   const value = state.store.get(key)?.value ?? null;
   const token = keepsSession(request) ? { token: tokenOfAll(state) } : {};
   ctx.respond(client, { session, id, outcome: "ok", value, ...token });

@@ -7,6 +7,13 @@ import type { Write } from "./messages.ts";
 /** The state of a replica: plain data. Arrays over replicas are indexed by position in the group, as is the origin of a write. */
 export interface CausalState {
   readonly options: CausalOptions;
+  /** For `untriggeredOptions` only. */
+  readonly observed: {
+    /** A write arrived before one that it depends on, or a read came while a received write was not yet durable. */
+    hasEarlyWrite?: true;
+    hasConflict?: true;
+    hasFullBatch?: true;
+  };
   /** Position of this replica in `replicas`. */
   readonly index: number;
   readonly replicas: readonly NodeId[];

@@ -43,6 +43,7 @@ function showNext(state: CausalState, origin: number, ctx: Context | undefined):
 export function apply(state: CausalState, write: Write, ctx?: Context): void {
   const { key, value, stamp } = write;
   const held = state.store.get(key);
+  if (held !== undefined && compareLamport(held.stamp, stamp) > 0) state.observed.hasConflict = true;
   const isOver =
     state.options.conflicts === "lww"
       ? held !== undefined && compareLamport(held.stamp, stamp) >= 0

@@ -54,7 +54,12 @@ export const chain: Program<ChainState, AnyMessage, ChainOptions> = {
   fewestReplicas: 2,
   tokens: ({ reads }) => (reads === "any" ? "ignored" : "needless"),
   invariants,
-  untriggeredOptions: (_, neverFired) => ({ failureTimeout: neverFired("silent", "lease") }),
+  untriggeredOptions: (state, neverFired) => ({
+    failureTimeout: neverFired("silent", "lease"),
+    reads:
+      (state.kind === "master" || state.observed.hasNonTailRead !== true) &&
+      "no read reached a server other than the tail",
+  }),
   assumptions: [
     "The first replica is the master and stores nothing; the paper's never fails, this one is a single node that can, and while it is away the leases end and nobody answers.",
     "A server has failed when the master did not hear it in time. The paper's servers stop for good; here one that was only unreachable may go on, so nobody speaks for the chain without a lease, which holds while clocks differ in rate by less than a fifth.",

@@ -25,6 +25,7 @@ export function onRequest(
 }
 
 function onRead(state: ChainState, client: NodeId, request: ClientRequest, hops: number, ctx: Context): void {
+  if (state.kind === "server" && !answersAsTail(state)) state.observed.hasNonTailRead = true;
   const isHere = state.kind === "server" && (answersAsTail(state) || state.options.reads === "any");
   if (isHere) answerRead(state, client, request, ctx);
   else passOn(state, tailOf(chainOf(state)), client, request, hops, ctx);

@@ -16,6 +16,7 @@ export function start(options: ChainOptions, ctx: Context, durable?: Durable): C
     options,
     self: ctx.self,
     master: masterOf(ctx),
+    observed: {},
     configuration: stored?.configuration ?? firstConfiguration(ctx),
     isCurrent: stored?.isCurrent ?? true,
     goal: -1,

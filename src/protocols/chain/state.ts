@@ -26,6 +26,8 @@ export interface ServerState {
   readonly options: ChainOptions;
   readonly self: NodeId;
   readonly master: NodeId;
+  /** For `untriggeredOptions` only. */
+  readonly observed: { hasNonTailRead?: true };
   configuration: Configuration;
   /** It has all that was acknowledged before it came; on disk, with the configuration. */
   isCurrent: boolean;

@@ -2,7 +2,7 @@ import { createAppendList, pushTo, valuesOf, type AppendList } from "../../base/
 import type { Context, Durable, NodeId } from "../../cluster/index.ts";
 import { entryOf, includes, type VectorClock } from "../timestamps/vector.ts";
 import { clockReport } from "./clock-limit.ts";
-import { contentOf, hearOf, noteLoser, typeOf } from "./contents.ts";
+import { contentOf, hearOf, noteLoser, observeWriter, typeOf } from "./contents.ts";
 import type { Summary, Update, Updates } from "./messages.ts";
 import type { MultiLeaderState } from "./state.ts";
 import { sendDurably } from "./storage.ts";
@@ -90,6 +90,7 @@ function isDue(state: MultiLeaderState, { origin, count, after }: Update): boole
 }
 
 function deliver(state: MultiLeaderState, update: Update, ctx: Context): void {
+  observeWriter(state, update.key, update.effect);
   take(state, update);
   noteLoser(state, update.key, update.effect, ctx);
   ctx.disk.append(UPDATES_FILE, update);

@@ -1,6 +1,6 @@
 import { isSame } from "../../base/index.ts";
 import type { Context, Durable, NodeId } from "../../cluster/index.ts";
-import { contentOf, hearOf, noteLoser, typeOf } from "./contents.ts";
+import { contentOf, hearOf, noteLoser, observeWriter, typeOf } from "./contents.ts";
 import type { Contents, ContentsReply } from "./messages.ts";
 import type { Answered, MultiLeaderState } from "./state.ts";
 import { sendDurably } from "./storage.ts";
@@ -46,6 +46,7 @@ export function sendContents(state: MultiLeaderState, peer: NodeId, ctx: Context
 export function onContents(state: MultiLeaderState, from: NodeId, message: Contents, ctx: Context): void {
   for (const [key, other] of message.contents) {
     const held = contentOf(state, key);
+    observeWriter(state, key, other);
     const merged = typeOf(state).merge(held, other);
     if (isSame(merged, held)) {
       noteLoser(state, key, other, ctx);

@@ -9,7 +9,7 @@ import type { Stamp } from "../crdt/lww-register.ts";
 import { publish, deliveredOf } from "./by-operation.ts";
 import { changeByUpdate } from "./by-state.ts";
 import { tick } from "./clock.ts";
-import { contentOf, noteLoser, typeOf, valueOf } from "./contents.ts";
+import { contentOf, noteLoser, observeWriter, typeOf, valueOf } from "./contents.ts";
 import type { Prepared } from "./data-type.ts";
 import { replicaInTime } from "./clock-limit.ts";
 import type { MultiLeaderState } from "./state.ts";
@@ -33,6 +33,7 @@ function update(state: MultiLeaderState, from: NodeId, request: ClientRequest, c
   const { session, id, key } = request;
   const leader = replicaInTime(state, ctx);
   if (leader !== undefined) {
+    state.observed.hasRedirected = true;
     sendDurably(state, from, { kind: "Response", session, id, outcome: "redirect", leader }, ctx);
     return;
   }
@@ -65,6 +66,7 @@ function carryOut(
     const after = deliveredOf(state);
     publish(state, { origin: state.self, count, after, key, effect, session, id, answer: told }, ctx);
   } else {
+    observeWriter(state, key, effect);
     const content = typeOf(state).effect(contentOf(state, key), effect);
     changeByUpdate(state, key, content, session, { id, value: told }, ctx);
   }

@@ -23,6 +23,14 @@ export function valuesOfKeys(state: MultiLeaderState): ReadonlyMap<string, Value
   return new Map(Array.from(state.contents.keys(), (key) => [key, valueOf(state, key)]));
 }
 
+/** Records whether an assignment is about to be compared with one from another replica. */
+export function observeWriter(state: MultiLeaderState, key: string, incoming: unknown): void {
+  const { stampOf } = typeOf(state);
+  const [held, other] = [stampOf?.(contentOf(state, key)), stampOf?.(incoming)];
+  if (held !== undefined && other !== undefined && held.node !== other.node)
+    state.observed.hasSeveralWriters = true;
+}
+
 /** Notes the assignment that loses by its stamp; types without stamps lose none. */
 export function noteLoser(state: MultiLeaderState, key: string, loser: unknown, ctx: Context): void {
   const { stampOf, valueOf: read } = typeOf(state);

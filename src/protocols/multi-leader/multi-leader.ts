@@ -57,6 +57,14 @@ export const multiLeader: Program<MultiLeaderState, AnyMessage, MultiLeaderOptio
   readsWallClock: ({ data, clock }) => data === "lww-register" && clock !== "lamport",
   usesTimeOfDay: ({ data, clock }) => data === "lww-register" && clock !== "lamport",
   keepsLatestWrite: ({ data }) => data === "lww-register",
+  untriggeredOptions: ({ observed }, _neverFired, _nowUs, hasClockSteppedBack) => ({
+    // Every clock orders the writes of one replica in the same way, unless its wall clock goes backward.
+    clock:
+      observed.hasSeveralWriters !== true &&
+      !hasClockSteppedBack &&
+      "no writes of different replicas compared",
+    maxSkew: observed.hasRedirected !== true && "no write redirected",
+  }),
   ineffectiveOptions: ({ data, bug }, { replicas }) => {
     const isAlone = replicas === 1 && "the system has only one node";
     return {

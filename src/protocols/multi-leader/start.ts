@@ -12,6 +12,7 @@ export function start(options: MultiLeaderOptions, ctx: Context): MultiLeaderSta
   return {
     options,
     self: ctx.self,
+    observed: {},
     contents: new PersistentMap(),
     sessions: new PersistentMap(),
     count: 0,

@@ -8,6 +8,8 @@ import type { MultiLeaderOptions } from "./options.ts";
 export interface MultiLeaderState {
   readonly options: MultiLeaderOptions;
   readonly self: NodeId;
+  /** For `untriggeredOptions` only. */
+  readonly observed: { hasSeveralWriters?: true; hasRedirected?: true };
   /** The content of each key, in the form of its data type; contents are never changed, only replaced. */
   readonly contents: PersistentMap<string, unknown>;
   /** The newest request of each session that was carried out, and its answer. */

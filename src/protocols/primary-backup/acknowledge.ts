@@ -60,7 +60,7 @@ function skipSilent(state: PrimaryBackupState, ctx: Context): void {
     const isSilent = ctx.localTime() - progress.heardUs > state.options.failoverTimeoutUs;
     if (isSilent === progress.isSkipped) continue;
     progress.isSkipped = isSilent;
-    state.hasSkipped = true;
+    state.observed.hasSkipped = true;
     ctx.note("skip", `${isSilent ? "does not wait for" : "waits again for"} ${ctx.nameOf(peer)}`, peer);
   }
 }

@@ -14,7 +14,7 @@ import { roleOf } from "./roles.ts";
 import { restart, start } from "./start.ts";
 import type { PrimaryBackupState } from "./state.ts";
 import { onEpochDurable, onFailoverTimeout, onTakeover, onTakeoverReply, startTakeover } from "./takeover.ts";
-import { TIMERS } from "./timers.ts";
+import { hasLongSilence, TIMERS } from "./timers.ts";
 
 /** The request that an operator can make of a backup. */
 const PROMOTE = "promote";
@@ -79,11 +79,20 @@ export const primaryBackup: Program<PrimaryBackupState, AnyMessage, PrimaryBacku
     "A client does not compare epochs itself; the token of its session carries the latest one to the node that it asks.",
   ],
   readsWallClock: ({ unreachable }) => unreachable !== "block",
-  untriggeredOptions: ({ options: { failover, unreachable }, hasSkipped }, neverFired) => ({
-    unreachable: unreachable === "skip" && hasSkipped !== true && "no backup skipped",
-    // Only automatic failover sets the timer.
-    failoverTimeout: failover === "automatic" && hasSkipped !== true && neverFired("failover"),
-  }),
+  untriggeredOptions: (state, neverFired, nowUs) => {
+    const { failover, unreachable } = state.options;
+    const { hasSkipped, hasBackupRead } = state.observed;
+    return {
+      reads: hasBackupRead !== true && "no read reached a backup",
+      failover:
+        neverFired("failover") !== false &&
+        !hasLongSilence(state, nowUs) &&
+        "no backup went `failoverTimeout` without a primary",
+      unreachable: unreachable === "skip" && hasSkipped !== true && "no backup skipped",
+      // Only automatic failover sets the timer.
+      failoverTimeout: failover === "automatic" && hasSkipped !== true && neverFired("failover"),
+    };
+  },
   ineffectiveOptions: ({ mode, acks, fencing, bug }, { replicas, hasReads, restarts }) => {
     const noBackup = replicas === 1 && "the system has only one node";
     // A restarted primary waits for `failoverTimeout` before it takes over, even if it is the only node.

@@ -18,6 +18,7 @@ export function onRequest(
   const { session, id } = request;
   const [epoch, index] = positionOf(request.token);
   if (state.options.fencing && epoch > state.epoch) learnEpoch(state, epoch, ctx);
+  if (request.f === "read" && state.role !== "primary") state.observed.hasBackupRead = true;
   const refusal = refusalOf(request);
   if (refusal !== undefined) {
     ctx.respond(from, { session, id, outcome: "fail", error: refusal });

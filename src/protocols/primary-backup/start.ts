@@ -46,6 +46,7 @@ function createState(
   return {
     options,
     self: ctx.self,
+    observed: {},
     replicas: ctx.replicas,
     role: "backup",
     epoch,

@@ -11,8 +11,15 @@ export const NOBODY = -1;
 export interface PrimaryBackupState {
   readonly options: PrimaryBackupOptions;
   readonly self: NodeId;
-  /** It has stopped waiting for a silent backup at least once. */
-  hasSkipped?: true;
+  /** For `untriggeredOptions` only. */
+  readonly observed: {
+    hasSkipped?: true;
+    hasBackupRead?: true;
+    /** When this node last became a backup or heard from its primary, on the monotonic clock, µs. */
+    heardUs?: number;
+    /** An earlier wait for the primary lasted at least `failoverTimeout`. */
+    hasLongSilence?: true;
+  };
   readonly replicas: readonly NodeId[];
   /** A candidate asks for the promises that fencing wants. */
   role: "primary" | "backup" | "candidate";

@@ -8,7 +8,15 @@ export const TIMERS = ["heartbeat", "failover"] as const;
  * timeout before the one behind it does.
  */
 export function armFailover(state: PrimaryBackupState, ctx: Context): void {
+  const nowUs = ctx.monotonicTime();
+  if (hasLongSilence(state, nowUs)) state.observed.hasLongSilence = true;
+  state.observed.heardUs = nowUs;
   if (state.options.failover === "automatic") armTakeover(state, ctx);
+}
+
+/** True if this node has ever gone `failoverTimeout` without hearing from a primary since it first became a backup. */
+export function hasLongSilence({ observed, options }: PrimaryBackupState, nowUs: number): boolean {
+  return observed.hasLongSilence ?? nowUs - (observed.heardUs ?? nowUs) >= options.failoverTimeoutUs;
 }
 
 /** One timeout for two waits: that of a candidate, and that of a primary that has restarted. */

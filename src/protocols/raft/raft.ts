@@ -70,6 +70,9 @@ export const raft: Program<RaftState, AnyMessage, RaftOptions> = {
   readsWallClock: ({ tickUs, preVote, checkQuorum, reads }) =>
     tickUs !== undefined || preVote || checkQuorum || reads === "lease",
   usesTimeOfDay: ({ tickUs }) => tickUs !== undefined,
+  untriggeredOptions: ({ observed }) => ({
+    maxBatch: observed.hasLimitedBatch !== true && "no batch limited",
+  }),
   ineffectiveOptions: ({ reads, bug }, { hasConnections, hasReads, replicas, restarts }) => {
     const isAlone = replicas === 1 && "the system has only one node";
     return {

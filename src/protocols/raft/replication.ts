@@ -61,6 +61,7 @@ function sendTo(state: RaftState, peer: NodeId, message: AppendEntries, ctx: Con
 function createAppendEntries(state: RaftState, nextIndex: number, count: number): AppendEntries {
   const { log } = state;
   const isEmpty = count === 0 || nextIndex > lastIndex(log);
+  if (!isEmpty && nextIndex + count <= lastIndex(log)) state.observed.hasLimitedBatch = true;
   return {
     kind: "AppendEntries",
     term: state.currentTerm,

@@ -55,6 +55,7 @@ function createState(options: RaftOptions, durable: Durable, ctx: Context): Raft
   return {
     options,
     self: ctx.self,
+    observed: {},
     ...drawTickPhase(options, ctx),
     role: "follower",
     leaderId: NOBODY,

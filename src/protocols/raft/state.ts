@@ -13,6 +13,8 @@ export const NOBODY = -1;
 export interface RaftState {
   readonly options: RaftOptions;
   readonly self: NodeId;
+  /** For `untriggeredOptions` only. */
+  readonly observed: { hasLimitedBatch?: true };
   /** When this process ticks, on its clock, µs: 0 ≤ tickPhaseUs < tickUs. There only with the option `tick`. */
   readonly tickPhaseUs?: number;
   role: RaftRole;

@@ -25,9 +25,10 @@ const ELECTION_US = 10_000_000;
 export function manageFailover(state: SentinelState, ctx: Context): void {
   const nowUs = ctx.localTime();
   const isDown = isPrimaryDown(state);
-  if (isDown) state.hasSeenPrimaryDown = true;
+  if (isDown) state.observed.hasPrimaryDown = true;
   if (isDown && state.failover === undefined && nowUs >= state.waitsUntilUs && isAgreed(state, nowUs)) {
     state.epoch++;
+    state.observed.hasFailover = true;
     state.failover = { step: "ask", epoch: state.epoch, startedUs: nowUs, replica: NOBODY };
     state.waitsUntilUs = nowUs + 2 * state.options.failoverTimeoutUs;
     const primary = ctx.nameOf(state.primary);
@@ -73,6 +74,7 @@ function vote(state: SentinelState, candidate: NodeId, epoch: number, ctx: Conte
   state.epoch = Math.max(state.epoch, epoch);
   if (state.vote.epoch >= epoch || epoch < state.epoch) return;
   state.vote = { node: candidate, epoch };
+  state.observed.hasFailover = true;
   ctx.note("voted", `votes for ${ctx.nameOf(candidate)}`, epoch);
   if (candidate === state.self) return;
   const desyncUs = Math.floor(ctx.random() * DESYNC_US);

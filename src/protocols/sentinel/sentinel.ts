@@ -35,8 +35,9 @@ export const sentinel: Program<SentinelState, SentinelMessage, SentinelOptions> 
   describeMessage,
   notes: ["sdown", "alive", "odown", "voted", "aborted", "named", "leader-heard", "demoted"],
   moments: ["odown", "named", "demoted"],
-  untriggeredOptions: ({ hasSeenPrimaryDown }) => ({
-    quorum: hasSeenPrimaryDown !== true && "the primary was never considered down",
+  untriggeredOptions: ({ observed: { hasPrimaryDown, hasFailover, hasMisconfiguredReplica } }) => ({
+    quorum: hasPrimaryDown !== true && "the primary was never considered down",
+    failoverTimeout: hasFailover !== true && hasMisconfiguredReplica !== true && "no failover attempted",
   }),
   assumptions: [
     "A sentinel that restarts has forgotten its vote and who was primary.",

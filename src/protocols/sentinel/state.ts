@@ -5,7 +5,8 @@ import type { SentinelOptions } from "./options.ts";
 export interface SentinelState {
   readonly options: SentinelOptions;
   readonly self: NodeId;
-  hasSeenPrimaryDown?: true;
+  /** For `untriggeredOptions` only. */
+  readonly observed: { hasPrimaryDown?: true; hasFailover?: true; hasMisconfiguredReplica?: true };
   /** The nodes of the watched system. */
   readonly watched: Watched[];
   /** The other watchers. */
@@ -67,6 +68,7 @@ export function createSentinelState(options: SentinelOptions, ctx: Context): Sen
   const nowUs = ctx.localTime();
   return {
     options,
+    observed: {},
     self: ctx.self,
     watched: nodes.map((node) => ({
       node,

@@ -76,6 +76,7 @@ export function onReport(state: SentinelState, from: NodeId, report: InfoReply, 
   }
   // `+convert-to-slave` and `+fix-slave-config` in sentinel.c.
   const isPrimary = report.primary === from;
+  if (!isPrimary) state.observed.hasMisconfiguredReplica = true;
   const waitUs = isPrimary ? PATIENCE_US : state.options.failoverTimeoutUs;
   if (nowUs - one.roleSinceUs <= waitUs || isPrimaryDown(state)) return;
   if (isPrimary) ctx.note("demoted", `makes ${ctx.nameOf(from)} a replica: it still called itself primary`);

@@ -106,13 +106,19 @@ export const singleNode: Program<SingleNodeState, ClientRequest | ClientReply, S
     count: publisher === undefined ? 0 : unpublished(publisher, log).length,
     sinceUs: publisher?.firstSentUs ?? Infinity,
   }),
-  measures: { unpublished: { kind: "level", says: "changes that have not been published", role: "backlog" } },
+  measures: {
+    unpublished: { kind: "level", says: "changes that have not been published", role: "backlog" },
+    timely: { kind: "total", says: "successful responses that it was waiting for" },
+    late: { kind: "total", says: "successful responses that it no longer waited for" },
+  },
   measure: ({ publisher, log }) => [
     publisher === undefined ? 0 : Math.max(0, log.durable - publisher.published),
+    publisher?.downstream[0]!.caller.timely ?? 0,
+    publisher?.downstream[0]!.caller.late ?? 0,
   ],
   saveAccounting: ({ publisher }, durable) =>
     publisher === undefined ? 0 : Math.max(0, createLog(durable).durable - publishedOnDisk(durable)),
-  measureDown: (unpublishedCount) => [unpublishedCount as number],
+  measureDown: (unpublishedCount) => [unpublishedCount as number, 0, 0],
   cooldowns: ({ replaying }, _, workUs) =>
     replaying !== undefined && workUs < replaying.untilUs + replaying.durationUs
       ? [{ name: "log replay", durationUs: replaying.durationUs }]

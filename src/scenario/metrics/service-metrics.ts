@@ -65,13 +65,13 @@ export const serviceMetrics: readonly Metric[] = [
   ofAllNodes(
     "late answers",
     "late",
-    "Successful responses that reached a client, service, cache or balancer that no longer waited for them, as after a timeout or a faster hedge. For queues and streams, see `messages redelivered`. Responses to the outbox of a store are not counted.",
+    "Successful responses that reached a client, service, cache, balancer or outbox that no longer waited for them, as after a timeout or a faster hedge. For queues and streams, see `messages redelivered`.",
   ),
   {
     ...ofAllNodes(
       "wasted-work",
       "late",
-      "The fraction of successful responses that were `late answers`. It is computed for all clients together and for each system of services, caches or balancers, and the greatest is reported.",
+      "The fraction of successful responses that were `late answers`. It is computed for all clients together and for each service, cache, balancer or store with an outbox, and the greatest is reported.",
     ),
     isFraction: true,
     compute(view) {

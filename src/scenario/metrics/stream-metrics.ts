@@ -1,3 +1,5 @@
+import type { Cluster, Node } from "../../cluster/index.ts";
+import { MAX_TRANSIT_US } from "../delivery.ts";
 import type { Metric, RunView } from "./metric.ts";
 import { count, highest, measureAt, timeUntil } from "./service-metrics.ts";
 
@@ -35,7 +37,7 @@ function messagesLost(): Metric {
     "messages lost",
     "lost",
     "Messages that a stream dropped before a consumer group got them, that waited only in the memory of a queue or stream when it crashed, or that were committed or acknowledged before delivery and whose consumer then failed or restarted. A message counts once for each consumer group that lost it. " +
-      "While messages that were committed or acknowledged before delivery have had no response (after an expired lease or session, or a crash of the queue or stream), this is a lower bound, and unknown instead of 0.",
+      "While messages that were committed or acknowledged before delivery have had no response (after an expired lease or session, a crash of the queue or stream, or for more than 1 s if a queue's consumer does not hold the message), this is a lower bound, and unknown instead of 0.",
   );
   const reason =
     "some messages that were committed or acknowledged before delivery got no response, and may or may not have been processed. Use `updates lost` with a store behind the consumers";
@@ -58,5 +60,19 @@ function countUnconfirmed({ cluster, replicas }: RunView): number {
     .filter(
       ({ id, program }) => program.measures?.["unconfirmed"] !== undefined && replicas?.has(id) !== false,
     )
-    .reduce((sum, node) => sum + measureAt(node, "unconfirmed", cluster.nowUs), 0);
+    .reduce(
+      (sum, node) => sum + measureAt(node, "unconfirmed", cluster.nowUs) + countMissing(node, cluster),
+      0,
+    );
+}
+
+/** Counts the at-most-once deliveries that a node still waits for, although they are neither recent nor held by their consumer. */
+function countMissing({ program, state }: Node, { nodes, nowUs }: Cluster): number {
+  if (state === undefined) return 0;
+  return (program.atMostOnceDeliveries?.(state) ?? []).filter(({ node, id, sentUs }) => {
+    if (nowUs - sentUs <= MAX_TRANSIT_US) return false;
+    const consumer = nodes[node]!;
+    const held = consumer.state === undefined ? [] : (consumer.program.owes?.(consumer.state, nowUs) ?? []);
+    return !held.some((request) => "id" in request && request.id === id);
+  }).length;
 }

@@ -97,13 +97,23 @@ export const cache: Program<CacheState, ClientRequest | ClientReply, CacheOption
     "An application and its cache are one node: the way between them takes no time but `work`.",
   ],
   forwards: ["tenant", "priority"],
-  untriggeredOptions({ options, expired, evicted, stale, joined, hasLeaseConflict, downstream }) {
+  untriggeredOptions({
+    options,
+    expired,
+    evicted,
+    stale,
+    joined,
+    hasLeaseConflict,
+    hasRenewedHit,
+    downstream,
+  }) {
     const { layers } = downstream[0]!.caller;
     // A refresh depends on the lifetime of an entry even if none expires.
     const noExpiry = options.refresh === undefined && "expired no entry that was read again";
     return {
       ttl: expired.ttl === 0 && noExpiry,
       absent: expired.absent === 0 && noExpiry,
+      renews: !hasRenewedHit && options.refresh === undefined && "no hit on an entry older than its TTL",
       entries: evicted === 0 && "no eviction",
       // This policy draws random numbers at every access.
       evicts: evicted === 0 && options.evicts !== "redis-lfu" && "no eviction",

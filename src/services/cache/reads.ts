@@ -15,6 +15,12 @@ export function onRead(state: CacheState, asker: Asker, ctx: Context): void {
   const entry = use(state, key, ctx);
   if (entry !== undefined && nowUs >= entry.freshUntilUs)
     state.expired[lifetimeOption(state.options, entry.value)]++;
+  if (
+    entry?.ttlUs !== undefined &&
+    nowUs >= entry.storedUs + entry.ttlUs &&
+    nowUs < entry.freshUntilUs + state.options.stale
+  )
+    state.hasRenewedHit = true;
   if (unwritten !== undefined) {
     state.hits++;
     reply(asker, unwritten.value, ctx);

@@ -26,6 +26,8 @@ export interface CacheState {
   readonly fetches: Map<string, number[]>;
   /** With leases: a write has invalidated a fetch or overlapped another write. */
   hasLeaseConflict: boolean;
+  /** With `renews`: a read was served from an entry that was older than its TTL. */
+  hasRenewedHit: boolean;
   /** With leases, by key: writes under way. */
   readonly writing: Map<string, Writing>;
   /** Writes that were answered and that the store does not have yet. */
@@ -129,6 +131,7 @@ export function createCache(
     misses: 0,
     joined: 0,
     hasLeaseConflict: false,
+    hasRenewedHit: false,
     stale: 0,
     evicted: 0,
     expired: { ttl: 0, absent: 0 },

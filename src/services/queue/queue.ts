@@ -92,6 +92,12 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, WrittenQueu
   answersFirst: true,
   deduplicates: ({ deduplicates = 0 }) => deduplicates > 0,
   owes,
+  atMostOnceDeliveries: (state) =>
+    atMostOnceDeliveries(state).map(({ consumer, id, sentUs }) => ({
+      node: state.consumers[consumer]!.node,
+      id,
+      sentUs,
+    })),
   undelivered(state) {
     const dueUs = [
       ...state.messages.at.flatMap((one) =>

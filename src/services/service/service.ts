@@ -140,6 +140,7 @@ function untriggeredOptions(state: ServiceState): Ineffective {
     queue: waited === 0 && "no request waited for a slot",
     cores: noWork,
     contention: noWork,
+    warmUp: !state.hadWarmUpWork && "no request had any work during a warm-up",
     ...Object.fromEntries(policies),
   };
 }

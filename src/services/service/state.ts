@@ -58,6 +58,8 @@ export interface ServiceState {
   waited: number;
   /** True once a service time above 0 was drawn. */
   hadWork: boolean;
+  /** A request with a service time got a slot before the end of a warm-up. */
+  hadWarmUpWork: boolean;
   /** Durations, µs: from arrival to departure, and to the begin of work. */
   readonly sojourn: Histogram;
   readonly wait: Histogram;
@@ -103,6 +105,7 @@ export function createService(options: ServiceOptions, ctx: Context): ServiceSta
     served: 0,
     waited: 0,
     hadWork: false,
+    hadWarmUpWork: false,
     sojourn: createHistogram(),
     wait: createHistogram(),
     occupancy: createOccupancy(ctx.monotonicTime()),

@@ -17,6 +17,7 @@ export function beginWork(state: ServiceState, place: number, job: Job, ctx: Con
   const workUs = ctx.drawUs(options.work);
   if (workUs > 0) state.hadWork = true;
   if (progress !== undefined) {
+    if (workUs > 0 && ctx.workTime() < (progress.warmUp?.at(-1)?.[0] ?? 0)) state.hadWarmUpWork = true;
     addWork(progress, options, place, weightOfJob(state, job), workUs, ctx);
     return;
   }

@@ -124,15 +124,17 @@ function start(state: StreamState, ctx: Context): StreamState {
 }
 
 /** Returns each message once for every consumer group that has yet to process it. */
-function unprocessed({ logs, groups }: StreamState): readonly PendingUpdate[] {
-  return groups.flatMap(({ done, options: { calls: to } }) =>
-    logs.flatMap(({ messages, first }, partition) =>
-      valuesOf(messages, Math.max(first, done[partition]!)).map(({ f, key, value }) => ({
-        f,
-        key,
-        value,
-        to,
-      })),
-    ),
+function unprocessed(state: StreamState, nowUs: number): readonly PendingUpdate[] {
+  const firsts = retainedOffsets(state, nowUs);
+  return state.groups.flatMap(({ done, deliveries, options: { calls: to } }) =>
+    [
+      ...state.logs.flatMap(({ messages }, partition) =>
+        valuesOf(messages, Math.max(firsts[partition]!, done[partition]!)),
+      ),
+      // A message that expires during its delivery is still retransmitted.
+      ...deliveries.at.flatMap((one) =>
+        one?.isLate === false && one.offset < firsts[one.partition]! ? one.request! : [],
+      ),
+    ].map(({ f, key, value }) => ({ f, key, value, to })),
   );
 }

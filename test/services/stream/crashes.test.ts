@@ -71,7 +71,7 @@ describe("whatever becomes of consumers, and of the stream", () => {
         expect(acknowledged.filter(({ value }) => !stored.has(value))).toEqual([]);
 
         const { program, state } = run.cluster.nodes[0]!;
-        const owed = new Set(program.owes!(state).map(({ value }) => value));
+        const owed = new Set(program.owes!(state, run.cluster.nowUs).map(({ value }) => value));
         const processed = new Set(effects.map(([, value]) => value));
         expect(messages.filter(({ value }) => !processed.has(value) && !owed.has(value))).toEqual([]);
 
