@@ -29,6 +29,21 @@ async function openServices(visit: Visit, look?: Look): Promise<OpenedPage> {
 const mark = (page: Page, name: string) =>
   page.locator(".call-drawing").getByRole("button", { name: `${name}, ` });
 
+browserTest("shows a crashed replica on the stage and in the inspector", async ({ visit }) => {
+  const source = `lightcone: 1
+title: Crash
+services: { api: { replicas: 3, work: 5ms } }
+clients: { users: { calls: api, rate: 20/s } }
+faults: [{ at: 1s, crash: api2 }]
+run: { until: 2s }
+`;
+  const { page, problems } = await visit(await documentAddress("crash.yaml", source, 1_500_000));
+  await page.locator(".call-drawing").getByText("1 of 3 down").waitFor();
+  expect(await page.locator(".replica-down").count()).toBe(1);
+  await inspector(page).getByRole("row", { name: "api2 down" }).waitFor();
+  expect(problems).toEqual([]);
+});
+
 browserTest("a run with services says that it does not come back, and why", async ({ visit }) => {
   const { page, problems } = await openServices(visit);
   await scrubTo(page, 0.15);

@@ -8,10 +8,10 @@ import { ClientBars } from "./client-bars.tsx";
 import { exchangeOf } from "./exchange.ts";
 import { GroupButton } from "./group-button.tsx";
 import { NodeRow } from "./node-row.tsx";
-import { OpenButton } from "./open-button.tsx";
+import { OPEN, OpenButton } from "./open-button.tsx";
 import { packedWords, spoken, type Wordings } from "./packed-words.ts";
-import { leads, stoppedAt, systemAt } from "./phase-at.ts";
-import type { RunLoad } from "./run-load.ts";
+import { leads, systemAt } from "./phase-at.ts";
+import { withoutTotals, type RunLoad } from "./run-load.ts";
 import { ServiceRows } from "./service-rows.tsx";
 import { SystemDrawing } from "./system-drawing.tsx";
 import { systemWords } from "./system-words.ts";
@@ -62,9 +62,6 @@ export function GroupCard({ card, load, row, textSize: size }: Props): ReactNode
   );
 }
 
-/** Letters of the button that opens a system, and of the space before it. */
-const OPEN = 5;
-
 interface Content {
   readonly drawing: ReactNode;
   /** What matters most comes first. */
@@ -78,20 +75,24 @@ function useContent({ group, bar }: Card, load: RunLoad, row: number): Content {
     const flows = exchangeOf(load, group, row);
     return { drawing: <ClientBars flows={flows} peak={load.peak} box={bar} />, words: clientWords(flows) };
   }
+  const stopped = load.describeStopped(group.nodes, row);
+  const isDown = stopped[0] === "down";
+  const status = stopped.map((text) => [text, withoutTotals(text)]);
   if (group.kind === "service") {
     const now = load.service(group.name, row);
-    return { drawing: <ServiceRows {...{ group, load, row, now }} box={bar} />, words: serviceWords(now) };
+    return {
+      drawing: <ServiceRows {...{ group, load, row, now }} box={bar} />,
+      words: isDown ? status : [...status, ...serviceWords(now)],
+    };
   }
   const own = systemWords(load, group, row);
   if (own !== undefined) {
-    const stopped = data && stoppedAt(data, group.nodes, load.timeAt(row));
-    if (stopped === "down")
+    if (isDown)
       return {
         drawing: <NodeRow marks={group.nodes.map(() => "out")} box={bar} isCalling />,
-        words: [["down"]],
+        words: status,
       };
-    const words = stopped === undefined ? own : [[stopped], ...own];
-    return { drawing: <SystemDrawing {...{ load, group, row }} box={bar} />, words };
+    return { drawing: <SystemDrawing {...{ load, group, row }} box={bar} />, words: [...status, ...own] };
   }
   if (group.kind === "balancer") {
     const marks = serversOf(load.groups, group.name).map((node) => (load.isOut(node, row) ? "out" : "up"));
@@ -99,7 +100,9 @@ function useContent({ group, bar }: Card, load: RunLoad, row: number): Content {
     const all = countText(marks.length);
     return {
       drawing: <NodeRow marks={marks} box={bar} isCalling />,
-      words: [[`spreads over ${alive} of ${all}`, `to ${alive} of ${all}`, `${alive} of ${all}`]],
+      words: isDown
+        ? status
+        : [...status, [`spreads over ${alive} of ${all}`, `to ${alive} of ${all}`, `${alive} of ${all}`]],
     };
   }
   if (data === undefined) return { drawing: null, words: [] };

@@ -29,6 +29,7 @@ export function GroupPanel({ tools }: { readonly tools?: ReactNode }): ReactNode
   if (now === undefined || group === undefined) return null;
   const { load, row } = now;
   const facts = groupFacts(load, group, row);
+  const stopped = load.describeStopped(group.nodes, row).join(", ");
   const dials = load.groups.map(
     (clients) =>
       (clients === group || (clients.kind === "clients" && clients.calls.includes(group.name))) && (
@@ -40,6 +41,7 @@ export function GroupPanel({ tools }: { readonly tools?: ReactNode }): ReactNode
       <h2>
         {group.name} <small className="second">{sizeOf(load, group, row)}</small>
       </h2>
+      {group.kind !== "store" && stopped !== "" && <p className="look-fault">{stopped}</p>}
       {tools !== undefined && dials}
       {tools}
       {group.kind === "store" ? <StoreFacts group={group} measured={facts} /> : <Facts facts={facts} />}
@@ -117,6 +119,9 @@ function Replicas({ load, group: { nodes, name }, row }: ReplicasProps): ReactNo
               <button type="button" className="textual" onClick={() => select({ kind: "node", node })}>
                 {names?.[node]?.name}
               </button>
+              {load.statusOf(node, row) !== "up" && (
+                <small className="look-fault"> {load.statusOf(node, row)}</small>
+              )}
               {load.isOut(node, row) && <small className="second"> taken out</small>}
             </th>
             <td>{countText(busy[index] ?? 0)}</td>

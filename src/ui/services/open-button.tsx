@@ -3,6 +3,9 @@ import { useSide } from "../state/sides.ts";
 import type { CallGroup } from "./call-graph.ts";
 import { openGroup } from "./opened-store.ts";
 
+/** Letters of the button that opens a system, and of the space before it. */
+export const OPEN = 5;
+
 interface Props {
   readonly group: CallGroup;
   readonly x: number;

@@ -10,17 +10,6 @@ export function phaseAt({ nodes }: RunData, node: number, timeUs: number): NodeP
 export const leads = (phase: NodePhase | undefined): boolean =>
   phase !== undefined && phase.status === "up" && isLeadingRole(phase.role);
 
-/** What all nodes of a system have in common when none of them runs. */
-export function stoppedAt(
-  data: RunData,
-  group: readonly number[],
-  timeUs: number,
-): "down" | "paused" | undefined {
-  const all = group.map((node) => phaseAt(data, node, timeUs)?.status ?? "up");
-  if (all.includes("up")) return undefined;
-  return all.includes("paused") ? "paused" : "down";
-}
-
 /** What a system without numbers of its own does at a time. */
 interface SystemState {
   readonly phases: readonly (NodePhase | undefined)[];

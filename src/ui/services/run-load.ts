@@ -2,6 +2,7 @@ import { countLeading } from "../../base/index.ts";
 import { strictestObjective } from "../../metrics/index.ts";
 import type { RunInfo } from "../../session/index.ts";
 import { quantile } from "../run/link-records.ts";
+import type { NodeStatus } from "../run/node-history.ts";
 import type { RunData } from "../run/run-data.ts";
 import { Samples } from "../run/samples.ts";
 import { Alerts } from "./alerts.ts";
@@ -265,6 +266,19 @@ export class RunLoad {
     );
   }
 
+  /** Whether a node is up, paused or down at a row. */
+  statusOf(node: number, row: number): NodeStatus {
+    return phaseAt(this.#data, node, this.timeAt(row))?.status ?? "up";
+  }
+
+  /** Describes the nodes that do not run at a row: `down` if all are, otherwise counts such as `1 of 3 paused`. */
+  describeStopped(nodes: readonly number[], row: number): string[] {
+    return ["down", "paused"].flatMap((status) => {
+      const count = nodes.filter((node) => this.statusOf(node, row) === status).length;
+      return count === 0 ? [] : count === nodes.length ? status : `${count} of ${nodes.length} ${status}`;
+    });
+  }
+
   /** Whether a balancer gives a node no requests at a row. */
   isOut(node: number, row: number): boolean {
     return this.#data.takenOut.isOut(this.#info.nodes[node]!.name, this.timeAt(row));
@@ -280,7 +294,7 @@ export class RunLoad {
     const series = this.#series.get(group);
     if (series === undefined) return undefined;
     const { nodes } = this.groups.find(({ name }) => name === group)!;
-    const paused = nodes.filter((node) => phaseAt(this.#data, node, this.timeAt(row))?.status === "paused");
+    const paused = nodes.filter((node) => this.statusOf(node, row) === "paused");
     if (paused.length === nodes.length) return undefined;
     const running = nodes.filter((node) => !paused.includes(node));
     const at = (measure: string, atRow: number): number =>
@@ -363,4 +377,9 @@ export function loadOf(info: RunInfo, data: RunData): RunLoad {
   if (load === undefined) loads.set(data, (load = new RunLoad(info, data)));
   load.extend();
   return load;
+}
+
+/** Shortens the text of `describeStopped`: `1 of 3 down` becomes `1 down`. */
+export function withoutTotals(text: string): string {
+  return text.replaceAll(/ of \d+/g, "");
 }

@@ -4,8 +4,8 @@ import { countText, formatMean } from "../format/time.ts";
 import { LETTER, shortName } from "../parts/short-name.ts";
 import type { CallGroup } from "./call-graph.ts";
 import { GroupButton } from "./group-button.tsx";
-import { OpenButton } from "./open-button.tsx";
-import type { RunLoad } from "./run-load.ts";
+import { OPEN, OpenButton } from "./open-button.tsx";
+import { withoutTotals, type RunLoad } from "./run-load.ts";
 import { QUEUE, ServiceRows } from "./service-rows.tsx";
 import type { Box } from "./stage-places.ts";
 
@@ -27,21 +27,32 @@ export function ServiceMark({ group, load, row, box, scale, textSize: size }: Pr
   const full = `${countText(busy)} of ${counted(slots, "slot")} busy`;
   const letters = (box.x1 - box.x0) / (size * LETTER);
   const can = capacity === undefined ? "" : `capacity ≈ ${formatMean(capacity)}/s`;
+  const stopped = load.describeStopped(group.nodes, row).join(", ");
   const isShort = letters < 26;
+  const name = shortName(group.name, isShort ? letters * 0.5 : 16);
+  const status = [stopped, withoutTotals(stopped)].find(
+    ({ length }) => name.length + length + OPEN <= letters,
+  );
   const slotsX = box.x0 + 8 + (box.x1 - box.x0 - 8) * QUEUE + 8;
   return (
     <>
       <Gate box={box} opening={(capacity ?? (now.served > 0 ? Infinity : 0)) * scale} />
       <GroupButton
         group={group}
-        says={[waits, full, can].filter(Boolean).join(", ")}
+        says={[stopped, waits, full, can].filter(Boolean).join(", ")}
         box={{ x0: box.x0 + 3, x1: box.x1 + 4, y0: box.y0 - 4, y1: Math.max(box.y1 + 4, box.y0 + 22) }}
       >
         <ServiceRows {...{ group, load, row, now }} box={{ ...box, x0: box.x0 + 8 }} />
         <g style={{ fontSize: size }} className="flow-words">
           <text x={box.x0 + 8} y={box.y0 - size * 1.95} className="halo">
-            <tspan className="tb group-name">{shortName(group.name, isShort ? letters * 0.5 : 16)}</tspan>
-            {letters > 22 && <tspan dx={size * 0.5}>{can}</tspan>}
+            <tspan className="tb group-name">{name}</tspan>
+            {stopped !== "" ? (
+              <tspan dx={size * 0.5} className="tf tb">
+                {status}
+              </tspan>
+            ) : (
+              letters > 22 && <tspan dx={size * 0.5}>{can}</tspan>
+            )}
           </text>
           <text x={box.x0 + 8} y={box.y0 - size * 0.65} className="halo">
             {waiting > 0 || !isShort ? waits : ""}

@@ -17,11 +17,12 @@ interface RowsProps {
   readonly now: ServiceLoad;
 }
 
-/** A row for each replica: those who wait in a bar as long as its room, and a cell for each slot. Those that get no requests are crossed out. */
+/** A row for each replica: those who wait in a bar as long as its room, and a cell for each slot. Those that get no requests have a small cross, and those that are down a cross over the whole row. */
 export function ServiceRows({ group, load, row, box, now }: RowsProps): ReactNode {
   const waiting = merged(load.levels("queued", group.nodes, row));
   const busy = merged(load.levels("busy", group.nodes, row));
   const slots = merged(load.levels("slots", group.nodes, row));
+  const running = merged(group.nodes.map((node) => Number(load.statusOf(node, row) !== "down")));
   const isEach = waiting.length === group.nodes.length;
   const height = (box.y1 - box.y0) / waiting.length;
   const inner = box.x1 - box.x0;
@@ -41,24 +42,33 @@ export function ServiceRows({ group, load, row, box, now }: RowsProps): ReactNod
           // Rows have no other identity than their place.
           // oxlint-disable-next-line react/no-array-index-key
           <g key={index} transform={`translate(0 ${y + (height - thick) / 2})`}>
-            {isEach && load.isOut(group.nodes[index]!, row) && (
+            {isEach && running[index] === 1 && load.isOut(group.nodes[index]!, row) && (
               <path className="taken-out" d={`M${slotsX - 6.5} ${thick / 2 - 2.5}l5 5m0-5l-5 5`} />
             )}
-            <rect
-              className="queue-room"
-              x={queueX}
-              y={0.5}
-              width={queueWidth}
-              height={Math.max(1, thick - 1)}
-            />
-            <rect className="queue" x={queueX} width={filled} height={thick} />
-            <Cells
-              x={slotsX}
-              width={box.x1 - slotsX}
-              height={thick}
-              busy={busy[index]!}
-              slots={slots[index]!}
-            />
+            {running[index] === 0 ? (
+              <path
+                className="replica-down"
+                d={`M${queueX} 0l${inner} ${thick}m0 ${-thick}l${-inner} ${thick}`}
+              />
+            ) : (
+              <>
+                <rect
+                  className="queue-room"
+                  x={queueX}
+                  y={0.5}
+                  width={queueWidth}
+                  height={Math.max(1, thick - 1)}
+                />
+                <rect className="queue" x={queueX} width={filled} height={thick} />
+                <Cells
+                  x={slotsX}
+                  width={box.x1 - slotsX}
+                  height={thick}
+                  busy={busy[index]!}
+                  slots={slots[index]!}
+                />
+              </>
+            )}
           </g>
         );
       })}
