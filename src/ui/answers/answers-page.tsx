@@ -48,7 +48,7 @@ function Given({ answer }: { readonly answer: GivenAnswer }): ReactNode {
   const { title, hash, question, choice, isRight } = inWords(answer);
   return (
     <>
-      <a href={hash}>{title}</a>
+      {hash === undefined ? title : <a href={hash}>{title}</a>}
       <p className="read">{question?.ask}</p>
       <p>
         {isRight ? <DoneIcon /> : <CloseIcon />}

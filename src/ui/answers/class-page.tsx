@@ -114,9 +114,7 @@ function Question({ tally }: { readonly tally: Tally }): ReactNode {
   const uniqueKey = createUniqueKeys();
   return (
     <section className="tally" aria-label={title}>
-      <h3>
-        <a href={hash}>{title}</a>
-      </h3>
+      <h3>{hash === undefined ? title : <a href={hash}>{title}</a>}</h3>
       <p className="read">
         {question?.ask ??
           "This question is not of this page's lessons: the numbers of its answers are counted."}

@@ -8,24 +8,21 @@ import type { GivenAnswer, Question } from "./answers-store.ts";
 /** An answer in words. The question is undefined where this page has no such lesson. */
 export interface AnswerInWords {
   readonly title: string;
-  /** The way to the question. */
-  readonly hash: string;
+  /** The URL fragment of the lesson; undefined if the question is not in the gallery. */
+  readonly hash: string | undefined;
   readonly question: Question | undefined;
   readonly choice: string;
   readonly isRight: boolean;
 }
 
 export function inWords({ lesson, choice, question: own }: GivenAnswer): AnswerInWords {
-  const exercise = findExercise(lesson.replace(/^mistake\//, ""));
+  // With a question of its own, `lesson` is a title, even if it equals the name of a lesson.
+  const exercise = own === undefined ? findExercise(lesson.replace(/^mistake\//, "")) : undefined;
+  const scenario = own === undefined ? findScenario(lesson) : undefined;
   const question = own ?? exercise?.question ?? details[lesson]?.predict;
   return {
-    title: exercise?.title ?? findScenario(lesson)?.title ?? lesson,
-    hash:
-      exercise !== undefined
-        ? exerciseHash(exercise.name)
-        : findScenario(lesson) === undefined
-          ? "#/gallery"
-          : runHash({ name: lesson }),
+    title: exercise?.title ?? scenario?.title ?? lesson,
+    hash: exercise === undefined ? scenario && runHash({ name: lesson }) : exerciseHash(exercise.name),
     question,
     choice: question?.choices[choice - 1] ?? `answer ${choice}`,
     isRight: question?.answer === choice,

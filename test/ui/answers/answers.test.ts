@@ -3,6 +3,7 @@ import { firstReadable, textsIn, toText } from "../../../src/ui/answers/answer-t
 import { keepAnswer, useAnswers, type Answers } from "../../../src/ui/answers/answers-store.ts";
 import { forgetClass, takeIn, useClass } from "../../../src/ui/answers/class-store.ts";
 import { toCsv } from "../../../src/ui/answers/export-answers.ts";
+import { inWords } from "../../../src/ui/answers/question-of.ts";
 import { tallies } from "../../../src/ui/answers/tally.ts";
 
 const LESSON = "replication/one-copy";
@@ -24,6 +25,14 @@ test("answers come back from their text, out of a whole chat", async () => {
     { ok: true, value: a },
     { ok: true, value: b },
   ]);
+});
+
+test("only a question from the gallery has a link", () => {
+  const answer = { lesson: LESSON, choice: 1, reason: "" };
+  const question = { ask: "Why?", choices: ["a", "b"], answer: 1 };
+  expect(inWords(answer).hash).toContain(LESSON);
+  expect(inWords({ ...answer, lesson: "My lesson", question }).hash).toBeUndefined();
+  expect(inWords({ ...answer, question })).toMatchObject({ title: LESSON, hash: undefined });
 });
 
 test("a text that was cut in half is told, and the rest is counted", async () => {
