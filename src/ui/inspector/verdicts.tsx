@@ -104,10 +104,16 @@ function Judged({ judgement }: { readonly judgement: Judgement }): ReactNode {
       </Suspense>
       <Operations operations={judgement.operations} />
       {judgement.untriggered !== undefined && (
-        <p className="untriggered">
-          Not triggered in this run:{" "}
-          {judgement.untriggered.map(({ setting, evidence }) => `${setting} (${evidence})`).join(", ")}.
-        </p>
+        <div className="untriggered">
+          Not triggered in this run:
+          <ul>
+            {judgement.untriggered.map(({ setting, evidence }) => (
+              <li key={setting}>
+                <code>{setting}</code>: {evidence}
+              </li>
+            ))}
+          </ul>
+        </div>
       )}
       {judgement.metrics.length > 0 && <Metrics {...judgement} />}
     </>

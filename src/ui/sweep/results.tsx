@@ -58,21 +58,21 @@ export function Results({ document, vary, runs, prepared, isStill, address, onLo
     <>
       <MeasureChoice {...{ results, measure, against, onLook }} hasSeveral={runs.points.length > 1} />
       {stoppedEarly > 0 && (
-        <p className="sweep-told">
-          {countText(stoppedEarly)} of {countText(runs.done)} runs stopped early and are left out, which can
-          bias the results. Raise <code>run.budget</code>.
+        <p className="sweep-warning">
+          <b>Warning:</b> {countText(stoppedEarly)} of {countText(runs.done)} runs stopped early and are left
+          out, which can bias the results. Raise <code>run.budget</code>.
         </p>
       )}
       {censored > 0 && (
-        <p className="sweep-told">
-          In {counted(censored, "combination")}, {measure.name} may be far off: it leaves out many requests
-          that were still in flight at the end.
+        <p className="sweep-warning">
+          <b>Warning:</b> In {counted(censored, "combination")}, {measure.name} may be far off: it leaves out
+          many requests that were still in flight at the end.
         </p>
       )}
       {runs.done === runs.total &&
         runs.identical.warnings().map((warning) => (
-          <p key={warning} className="sweep-told">
-            {warning.replaceAll("`", "")}
+          <p key={warning} className="sweep-warning">
+            <b>Warning:</b> {warning.replaceAll("`", "")}
           </p>
         ))}
       <div className="sweep-pictures">
