@@ -72,7 +72,7 @@ function calledSystems({ nodes }: Nodes): ReadonlySet<string> {
 }
 
 /** The replicas that keep the data which clients see. */
-export function calledReplicas(cluster: Cluster): Node[] {
+export function calledReplicas(cluster: Nodes): Node[] {
   const called = calledSystems(cluster);
   if (called.size === 0) return dataOf(undefined, cluster);
   const found = new Set(Array.from(called).flatMap((group) => dataOf(group, cluster)));
@@ -123,7 +123,7 @@ export function frontsIn({ nodes }: Nodes): (string | undefined)[] {
 }
 
 /** Returns true if clients reach only services, balancers, caches, queues and streams, and no store. */
-export function hasNoStore(cluster: Cluster): boolean {
+export function hasNoStore(cluster: Nodes): boolean {
   const called = calledReplicas(cluster);
   return called.length > 0 && called.every(({ program }) => programs[program.name]?.isFlat === true);
 }

@@ -1,7 +1,7 @@
 import { valuesOf } from "../../base/index.ts";
 import type { Note, RecordedEntry } from "../../cluster/index.ts";
-import { writeEdn } from "../../history/index.ts";
-import { clientsOfStores, keyNames } from "../../scenario/index.ts";
+import { microOperationsOf, TRANSACTION, writeEdn, type Value } from "../../history/index.ts";
+import { clientsOfStores, hasNoStore, keyNames } from "../../scenario/index.ts";
 import { carriedLine } from "./carried-run.ts";
 import type { ExportFacts } from "./facts.ts";
 
@@ -18,11 +18,11 @@ export function* jepsenLines(facts: ExportFacts): Generator<string> {
   yield `; ${`${scenario.title}; seed ${seed}; ${engine}`.replaceAll(/\s+/g, " ")}\n`;
   yield `; ${carriedLine(facts)}\n`;
   const faults = valuesOf(cluster.notes).filter(({ kind }) => kind === "fault" || kind === "fault-end");
-  const clients = clientsOfStores(cluster);
+  const clients = hasNoStore(cluster) ? new Set() : clientsOfStores(cluster);
   const keyOf = keyNames(cluster);
   const entries = valuesOf(cluster.history)
     .filter(({ node }) => clients.has(node))
-    .map((entry) => (entry.key === undefined ? entry : { ...entry, key: keyOf(entry.key, entry.node) }));
+    .map((entry) => withKeyNames(entry, keyOf));
   const isKeyed = entries.every(({ key }) => key !== undefined);
   let next = 0;
   for (const entry of entries) {
@@ -30,6 +30,18 @@ export function* jepsenLines(facts: ExportFacts): Generator<string> {
     yield writeEdn([isKeyed ? asPair(entry) : entry]);
   }
   while (next < faults.length) yield nemesisLines(faults[next++]!);
+}
+
+/** Renames the key of an entry, or the keys of its micro-operations. */
+function withKeyNames(entry: RecordedEntry, keyOf: ReturnType<typeof keyNames>): RecordedEntry {
+  const { f, key, value, node } = entry;
+  if (key !== undefined) return { ...entry, key: keyOf(key, node) };
+  const steps = f === TRANSACTION ? microOperationsOf(value) : undefined;
+  if (steps === undefined) return entry;
+  return {
+    ...entry,
+    value: steps.map(([step, name, part]): Value => [step, keyOf(name as string, node), part]),
+  };
 }
 
 function asPair({ key, ...entry }: RecordedEntry): Omit<RecordedEntry, "key"> {

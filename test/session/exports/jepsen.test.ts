@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest";
 import { valuesOf } from "../../../src/base/index.ts";
 import { checkLinearizable, models } from "../../../src/checkers/index.ts";
 import { readHistory, toOperations, writeJsonLines, type LocatedEntry } from "../../../src/history/index.ts";
+import { check } from "../../../src/judge/index.ts";
 import { createRun, parseScenario } from "../../../src/scenario/index.ts";
 import { type ExportFacts } from "../../../src/session/exports/index.ts";
 import { exportText, factsOf, smallScenario } from "./facts-of.ts";
@@ -73,6 +74,29 @@ describe("a history as Jepsen writes it", () => {
     const entries = readBack(factsOf("1", twoStores));
     expect(new Set(entries.map(({ key }) => key))).toEqual(new Set(["store/x", "cache/x"]));
     expect(verdictOf(entries)).toBe("valid");
+  });
+
+  it("keeps the keys of two transactional stores apart", () => {
+    const text = `lightcone: 1
+title: Two transactional stores
+services: { a: { program: transactional, nodes: 1 }, b: { program: transactional, nodes: 1 } }
+clients:
+  p: { calls: a, kind: transactions, rate: 20/s }
+  q: { calls: b, kind: transactions, rate: 20/s }
+run: { until: 1s }
+`;
+    // A single node that serializes its transactions is strictly serializable.
+    expect(check(exportText("jepsen", factsOf("1", text))).verdict).toBe("valid");
+  });
+
+  it("has no operations if no system keeps data", () => {
+    const text = `lightcone: 1
+title: A service
+services: { web: { program: service } }
+clients: { visitor: { calls: web, rate: 40/s } }
+run: { until: 1s }
+`;
+    expect(exportText("jepsen", factsOf("1", text))).not.toContain(":invoke");
   });
 
   it("begins with comments of one line each, whatever title and seed are", () => {
