@@ -43,13 +43,26 @@ export function findHints(
 }
 
 /** Operations whose success does not depend on the state. */
-const BLIND_WRITES = new Set(["write", "append", "add", "inc", "dec", "enqueue"]);
+const BLIND_WRITES = new Set([
+  "write",
+  "append",
+  "add",
+  "inc",
+  "dec",
+  "enqueue",
+  "put",
+  "increment",
+  "decrement",
+  "transfer",
+]);
 
-/** Returns a hint if no completed operation observed the state, so that any store would pass. */
+/** Returns a hint if a valid verdict says less than the name of its level: any store would pass, or any store that conserves money. */
 export function findVacuity(operations: readonly Operation[]): string[] {
-  return operations.some(observesState)
-    ? []
-    : ["No read succeeded, so this history says nothing about the values that the store returns."];
+  if (!operations.some(observesState))
+    return ["No read succeeded, so this history says nothing about the values that the store returns."];
+  return operations.some(({ f }) => f === "transfer")
+    ? ["Balances were not compared with the transfers, so stale reads and lost transfers are not detected."]
+    : [];
 }
 
 function observesState(operation: Operation): boolean {

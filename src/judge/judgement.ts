@@ -30,7 +30,7 @@ export interface Judgement {
   readonly anomalies?: readonly string[];
   /** With `invalid`: what went wrong how often, and since when, as far as that can be counted without a search for each. */
   readonly occurrences: readonly JudgedOccurrence[];
-  /** Assumptions that decide an invalid verdict, or a warning that no read succeeded. Whole sentences. */
+  /** Assumptions that decide an invalid verdict, or a warning about what was not checked. Whole sentences. */
   readonly hints: readonly string[];
   /** The contents of the file as they were understood. */
   readonly read: ReadingReport;

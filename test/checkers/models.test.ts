@@ -237,6 +237,17 @@ it.each([
   ],
   ["queue", "{:process 0 :type :invoke :f :enqueue :value nil}", /nil cannot be enqueued/],
   ["counter", "{:process 0 :type :invoke :f :add :value nil}", /add takes a number, not /],
+  ["counter", "{:process 0 :type :invoke :f :add :value 0.1}", /add takes a whole number, not 0.1/],
+  [
+    "bank",
+    "{:process 0 :type :invoke :f :read}\n{:process 0 :type :ok :f :read :value [1 0.1]}",
+    /a balance is a whole number, not 0.1/,
+  ],
+  [
+    "bank",
+    '{:process 0 :type :invoke :f :read}\n{:process 0 :type :ok :f :read :value ["10"]}',
+    /a balance is a whole number, not "10"/,
+  ],
   ["bank", "{:process 0 :type :invoke :f :transfer :value 5}", /a transfer says from where/],
   ["multi-register", "{:process 0 :type :invoke :f :write :value 5}", /a write takes registers by name/],
 ])("%s does not take %s", (model, text, report) => {

@@ -55,6 +55,18 @@ describe("check, for tests of others", () => {
   });
 });
 
+it("says that the bank model does not detect a lost transfer", () => {
+  const operation = (f: string, value: unknown) =>
+    (["invoke", "ok"] as const).map((type) => ({ type, process: 0, f, value }));
+  const audit = operation("read", { a: 5, b: 5 });
+  const transfer = operation("transfer", { from: "a", to: "b", amount: 2 });
+  expect(check([...audit, ...transfer, ...audit], "bank").hints).toEqual([
+    expect.stringContaining("lost transfers are not detected"),
+  ]);
+  expect(check(transfer, "bank").hints).toEqual([expect.stringContaining("No read succeeded")]);
+  expect(check(operation("put", 1), "kv").hints).toEqual([expect.stringContaining("No read succeeded")]);
+});
+
 it("warns that a history without a successful read tests nothing", () => {
   const hintsOf = (outcome: "ok" | "fail"): readonly string[] =>
     check([

@@ -45,9 +45,7 @@ function createBank(
           : ((value ?? undefined) as number | undefined),
       ),
     rejectInitial: (value) =>
-      (typeof value === "object" ? balancesOf(value) : [value]).every(
-        (one) => one === null || typeof one === "number",
-      )
+      (typeof value === "object" ? balancesOf(value) : [value]).every(isBalance)
         ? undefined
         : ["the total: 100", "balances: a=10,b=90"],
     partsOf: (operation) => (isRead(operation) ? Object.keys(operation.output ?? {}) : []),
@@ -102,6 +100,11 @@ function balancesOf(value: Value): readonly Value[] {
   return typeof value === "object" && value !== null ? Object.values(value as readonly Value[]) : [];
 }
 
+/** Fractions are rejected because rounding would make equal sums differ. A missing balance is a violation, not an input error. */
+function isBalance(value: Value): boolean {
+  return value === null || Number.isSafeInteger(value);
+}
+
 function sumOf(balances: readonly Value[]): number {
   return balances.reduce<number>((sum, one) => sum + (typeof one === "number" ? one : 0), 0);
 }
@@ -126,7 +129,12 @@ function decide(
 function misfit(operation: Operation): Misfit | undefined {
   const { type, input, output } = operation;
   if (isRead(operation)) {
-    if (type !== "ok" || (typeof output === "object" && output !== null)) return undefined;
+    if (type !== "ok") return undefined;
+    if (typeof output === "object" && output !== null) {
+      const found = balancesOf(output).find((one) => !isBalance(one));
+      if (found === undefined) return undefined;
+      return { part: "output", problem: "a balance is a whole number", found, accepted: ["150 for 1.50"] };
+    }
     return { part: "output", problem: "a read returns all balances", accepted: ["{0 10, 1 90}", "[10 90]"] };
   }
   const transfer = (typeof input === "object" && input !== null ? input : {}) as { [name: string]: Value };

@@ -17,7 +17,8 @@ function createCounter(init: number): Model<number> {
     misfit,
     init,
     startingWith: (value) => createCounter(typeof value === "number" ? value : 0),
-    rejectInitial: (value) => (value === null || typeof value === "number" ? undefined : ["a number"]),
+    rejectInitial: (value) =>
+      value === null || Number.isSafeInteger(value) ? undefined : ["a whole number"],
     step: (state, operation) =>
       isRead(operation) ? (state === readBy(operation) ? state : undefined) : state + addedBy(operation),
     key: String,
@@ -66,6 +67,9 @@ function misfit(operation: Operation): Misfit | undefined {
     return type !== "ok" || isNumber(output)
       ? undefined
       : { part: "output", problem: "a read of a counter returns a number", accepted: ["7", "nil for 0"] };
-  if (typeof input === "number" || (f !== "add" && input === null)) return undefined;
+  if (Number.isSafeInteger(input) || (f !== "add" && input === null)) return undefined;
+  // A sum of fractions depends on the order of the additions and on the store's rounding.
+  if (typeof input === "number")
+    return { part: "input", problem: `${f} takes a whole number`, accepted: ["150 for 1.50"] };
   return { part: "input", problem: `${f} takes a number`, accepted: ["5"] };
 }
