@@ -12,6 +12,8 @@ interface ClaimsOptions extends RunFlags {
   readonly json?: boolean;
 }
 
+type ClaimElsewhere = Scenario["claimsElsewhere"][number];
+
 /** One run: the settings that it has beyond the document's, and what came out. */
 interface Variant {
   readonly set: readonly SettingText[];
@@ -36,6 +38,7 @@ async function judgeClaims(name: string, options: ClaimsOptions, ending: Ending)
   const opened = await ending.startUp(() => openRun(name, options));
   if (!opened.ok) return printInputErrors(opened.error, json);
   const variants: Variant[] = [];
+  const unchecked: ClaimElsewhere[] = [];
   let code: ExitCode = EXIT.valid;
   for (const set of settingsOf(opened.value.scenario)) {
     // A claim about a particular seed keeps it.
@@ -53,10 +56,14 @@ async function judgeClaims(name: string, options: ClaimsOptions, ending: Ending)
     if (result === undefined || ending.why !== undefined) break;
     code = worse(code, exitCodeOf(result.verdict));
     variants.push({ set, result });
+    unchecked.push(
+      ...scenario.claimsElsewhere.filter((claim) => JSON.stringify(claim.set) === JSON.stringify(set)),
+    );
   }
+  if (unchecked.length > 0) code = worse(code, EXIT.unknown);
   const { scenario } = opened.value;
-  if (json) printJson({ title: scenario.title, runs: variants, ended: ending.why });
-  else if (variants.length > 0) tell(describe(scenario, variants), false);
+  if (json) printJson({ title: scenario.title, runs: variants, unchecked, ended: ending.why });
+  else if (variants.length > 0) tell(describe(scenario, variants, unchecked), false);
   if (ending.why === undefined) return code;
   tell(
     `Stopped ${ENDED_TEXT.interrupted} after ${variants.length} of ${settingsOf(scenario).length} runs.`,
@@ -72,7 +79,11 @@ function settingsOf({ claimsElsewhere }: Scenario): (readonly SettingText[])[] {
   return [...known.values()];
 }
 
-function describe({ title }: Scenario, variants: readonly Variant[]): string {
+function describe(
+  { title }: Scenario,
+  variants: readonly Variant[],
+  unchecked: readonly ClaimElsewhere[],
+): string {
   const metrics = Array.from(new Set(variants.flatMap(({ result }) => Object.keys(result.metrics))));
   const rows = variants.map(({ set, result }) => [
     settingText(set),
@@ -105,6 +116,10 @@ function describe({ title }: Scenario, variants: readonly Variant[]): string {
     ...results,
     ...(metrics.length === 0 ? [] : ["", ...table([["", ...metrics], ...rows])]),
     ...(claims.length === 0 ? [] : ["", "Claims", ...claims]),
+    ...(unchecked.length === 0
+      ? []
+      : ["", "Not checked, because a claim with more settings in `with` matches the same run"]),
+    ...unchecked.map(({ say, set }) => `  ${verdictMark("unknown")}  ${say} (${settingText(set)})`),
   ].join("\n");
 }
 

@@ -19,6 +19,20 @@ it("lightcone claims runs each setting that a claim names, and judges it there",
   );
 });
 
+it("reports a claim that no run checks", async () => {
+  write(
+    "shadowed.yaml",
+    `lightcone: 1
+title: Shadowed
+cluster: { nodes: 3, program: raft }
+run: { until: 10ms }
+claims: [{ say: General, expect: 1 == 2 }, { say: Specific, with: { cluster.nodes: 3 }, expect: 1 == 1 }]`,
+  );
+  const { code, out } = await run("claims", "shadowed.yaml");
+  expect(out).toMatch(/Not checked.*\n {2}\? unknown +General/);
+  expect(code).toBe(2);
+});
+
 const OUTAGE = `lightcone: 1
 title: Split brain
 cluster: { nodes: 2, program: primary-backup, options: { mode: async, fencing: false } }
