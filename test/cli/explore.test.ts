@@ -35,6 +35,13 @@ describe("lightcone explore", () => {
     });
   });
 
+  it("writes a valid scenario if the initial state is the counter-example", async () => {
+    write("two-phase.yaml", twoPhase);
+    const always = ["--set", "explore.always=[working == 0]"];
+    expect((await run("explore", "two-phase.yaml", ...always, "--out", "initial.yaml")).code).toBe(1);
+    expect((await run("run", "initial.yaml")).code).toBe(0);
+  });
+
   it("writes the shortest counter-example as a scenario that breaks the same invariant, and ends with 1", async () => {
     write("two-phase.yaml", twoPhase);
     const bug = ["--set", "cluster.options.bug=abort-alone"];

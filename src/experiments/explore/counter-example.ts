@@ -120,7 +120,7 @@ class Plan {
 /** One section a line, and one fault a line. */
 function documentText(data: Entry): string {
   const lines = Object.entries(data).map(([name, value]) =>
-    name === "faults"
+    name === "faults" && (value as readonly Entry[]).length > 0
       ? `faults:\n${(value as readonly Entry[]).map((fault) => `  - ${flowText(fault)}`).join("\n")}`
       : `${name}: ${flowText(value)}`,
   );
