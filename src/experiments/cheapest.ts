@@ -57,7 +57,7 @@ export interface TriedSetting {
   readonly share?: Estimate;
   /** `holds` and `fails` with the requested confidence; `undecided` if undecided runs rule out both; `open` if more runs are needed. */
   readonly verdict: "holds" | "fails" | "undecided" | "open";
-  /** What one run showed: the first that agrees with the verdict or, without a verdict, an undecided or failed one. It need not be typical. */
+  /** What one run showed: the first that agrees with the verdict; for an `open` setting, one that held if there is any. It need not be typical. */
   readonly evidence?: string;
   /** Long runs check the answer and the settings just below it. They do not count in `runs`, and can only turn `holds` into another verdict. */
   readonly longRuns?: LongRunResult;
@@ -307,7 +307,8 @@ export class CheapestSearch implements Experiment {
   #describe(one: Candidate): TriedSetting {
     const { set, held, runs, decided, coverage, requests } = one;
     const [share, verdict] = [this.#shareOf(one), this.#verdictOf(one)];
-    const outcomes = verdict === "fails" ? [false] : verdict === "holds" ? [true] : [undefined, false, true];
+    const mayHold = verdict === "holds" || (verdict === "open" && held > 0);
+    const outcomes = verdict === "fails" ? [false] : mayHold ? [true] : [undefined, false, true];
     const longRuns = one.longRuns?.result;
     const missingCosts = Number.isFinite(costOf(one)) ? one.costs.filter(Number.isNaN).length : 0;
     const evidence =

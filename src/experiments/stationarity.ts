@@ -39,10 +39,15 @@ export function findScheduledChange(
   return curved && `the request rate of "${curved.name ?? "workload"}" changes during the run`;
 }
 
-/** Returns a description of a client group that is active for only part of the run, if there is one. */
+/**
+ * Returns a description of a client group that is active for only part of the run, if there is one.
+ *
+ * @param warmUpUs - A group that has started by this time counts as active from the start.
+ */
 export function findTemporaryLoad(
   { document, untilUs }: Scenario,
   groups = clientGroupsOf(document),
+  warmUpUs = 0,
 ): string | undefined {
   const temporary = groups.find(({ workload }) => {
     const { rate, from = 0, until = Infinity, operations, overrides = {} } = workload as LoadSchedule;
@@ -51,7 +56,7 @@ export function findTemporaryLoad(
     );
     // A delay of at most one gap between arrivals only sets their phase.
     const maxPhaseUs = typeof rate === "number" && rate > 0 ? Math.round(1 / rate) : 0;
-    return from > maxPhaseUs || until < untilUs || isLimited;
+    return from > Math.max(maxPhaseUs, warmUpUs) || until < untilUs || isLimited;
   });
   return temporary && `"${temporary.name ?? "workload"}" sends requests during only part of the run`;
 }

@@ -60,6 +60,8 @@ const LOOKAHEAD_CONFIDENCE = 0.99;
 const MIN_SHIFT = 0.01;
 /** Number of latencies below which a rising series can be one ordinary busy period. */
 const MIN_VALUES_FOR_TREND = 500;
+/** The fraction of the run within which client groups may start. */
+const MAX_START_FRACTION = 0.1;
 const MAX_LISTED_FEEDBACK = 3;
 
 /**
@@ -170,8 +172,10 @@ function measureGroups(run: Run, groups: ClientGroups): readonly (Latencies | In
   if (problem !== undefined) return groups.map(() => inconclusive(problem));
   const entries = valuesOf(cluster.history);
   const requests = new Map(groups.map(({ name = "clients" }) => [name, [] as Request[]]));
+  const startUs = Math.max(...groups.map(({ workload }) => (workload as { from?: number }).from ?? 0));
   for (const operation of toOperations(entries)) {
     const { invokeEntry, invokeUs = 0, completeUs } = operation;
+    if (invokeUs < startUs) continue;
     const latencyUs = completeUs !== undefined && isAnswer(operation) ? completeUs - invokeUs : undefined;
     const group = cluster.spec.nodes[entries[invokeEntry]!.node]!.group ?? "clients";
     requests.get(group)?.push({ invokeUs, latencyUs });
@@ -182,11 +186,19 @@ function measureGroups(run: Run, groups: ClientGroups): readonly (Latencies | In
 function findProblem(run: Run, groups: ClientGroups): string | undefined {
   const { scenario, cluster } = run;
   if (!isDone(cluster)) return "the run stopped early";
-  // A single group is measured only while it is active, but with several it changes the load that the others see.
-  const change =
-    findScheduledChange(scenario, groups) ??
-    (groups.length > 1 ? findTemporaryLoad({ ...scenario, untilUs: Infinity }, groups) : undefined);
+  const change = findScheduledChange(scenario, groups);
   if (change !== undefined) return `there is no steady state: ${change}`;
+  // A single group is measured only while it is active, but with several it changes the load that the others see.
+  const temporary =
+    groups.length > 1
+      ? findTemporaryLoad(
+          { ...scenario, untilUs: Infinity },
+          groups,
+          MAX_START_FRACTION * cluster.spec.untilUs,
+        )
+      : undefined;
+  if (temporary !== undefined)
+    return `${temporary}; every client group must start within the first tenth of the run and never stop`;
   const cycle = describeShortRun(scenario, cluster.spec.untilUs);
   if (cycle !== undefined) return cycle;
   const growth = growingBacklog(cluster);

@@ -3,7 +3,7 @@ import type { Distribution } from "../cluster/index.ts";
 import { meanUs } from "../kernel/index.ts";
 import type { Path } from "./place-of-path.ts";
 import type { Scenario } from "./scenario.ts";
-import { clientGroupsOf, systemsOf } from "./systems.ts";
+import { callsBetween, clientGroupsOf, systemsOf } from "./systems.ts";
 
 /** A behavior that recurs with its own period. */
 interface Cycle {
@@ -79,18 +79,29 @@ export function describeShortRun(scenario: Scenario, untilUs: number): string | 
 
 /** Returns the beats between constant arrivals and pauses at constant intervals. Their relative phase, and so the queueing, drifts with that period. */
 function beatsOf({ document }: Scenario): Cycle[] {
-  const groups = clientGroupsOf(document).flatMap(({ name = "workload", workload }) => {
+  const groups = clientGroupsOf(document).flatMap(({ name = "workload", workload, calls, directory }) => {
     const { arrivals, rate = 0, from = 0, until = Infinity } = workload as ArrivalOptions;
+    const load = document.faults
+      .flatMap((fault) => ("load" in fault && !fault.muted && fault.for === undefined ? [fault] : []))
+      .findLast((fault) => meanUs(fault.at) === 0 && fault.load.length === 1 && fault.load[0] === name);
     // A curve stays at its last rate.
-    const perUs = typeof rate === "number" ? rate : rate.at(-1)![1];
+    const perUs = load?.to ?? (typeof rate === "number" ? rate : rate.at(-1)![1]);
     return arrivals === "constant" && perUs > 0
-      ? [{ name: `the arrivals of "${name}"`, perUs, from, until }]
+      ? [{ name: `the arrivals of "${name}"`, systems: [calls, directory ?? calls], perUs, from, until }]
       : [];
   });
-  const pauses = systemsOf(document).flatMap(({ name = "cluster", settings }) => {
+  const pauses = systemsOf(document).flatMap(({ name, settings }) => {
     const every = (settings.options as CycleOptions).pauses?.every;
     return every?.kind === "constant"
-      ? [{ name: `the pauses of "${name}"`, perUs: 1 / Math.round(every.us), from: 0, until: Infinity }]
+      ? [
+          {
+            name: `the pauses of "${name ?? "cluster"}"`,
+            systems: [name],
+            perUs: 1 / Math.round(every.us),
+            from: 0,
+            until: Infinity,
+          },
+        ]
       : [];
   });
   const sources = [...groups, ...pauses];
@@ -98,10 +109,24 @@ function beatsOf({ document }: Scenario): Cycle[] {
     sources.slice(index + 1).flatMap((b) => {
       const periodUs = beatPeriodUs(Math.min(a.perUs, b.perUs), Math.max(a.perUs, b.perUs));
       if (periodUs === undefined || Math.max(a.from, b.from) >= Math.min(a.until, b.until)) return [];
+      if (!areConnected(document, a.systems, b.systems)) return [];
       const description = `${a.name} and ${b.name} drift in and out of phase every ${formatDuration(periodUs)}`;
       return [{ description, periodUs }];
     }),
   );
+}
+
+/** Returns whether calls in either direction link two sets of systems. The unnamed system may be any of them. */
+function areConnected(
+  document: Scenario["document"],
+  one: readonly (string | undefined)[],
+  other: readonly (string | undefined)[],
+): boolean {
+  const calls = callsBetween(document);
+  const reached = new Set(one);
+  for (const name of reached)
+    for (const { from, to } of calls) if (from === name || to === name) reached.add(from).add(to);
+  return reached.has(undefined) || other.some((name) => name === undefined || reached.has(name));
 }
 
 /** Returns 1 / |q × fast − p × slow| if the ratio of two rates per microsecond is close, but not equal, to a simple fraction p / q. */

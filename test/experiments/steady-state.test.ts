@@ -186,6 +186,23 @@ it.each<[string, Variation]>([
     'the pauses of "s" drift in and out of phase every 1000s',
     { client: "rate: 5.001/s, arrivals: constant", service: "pauses: { every: 1s, for: 50ms }" },
   ],
+  [
+    "drift in and out of phase every 1000s",
+    {
+      client: "rate: 30/s, arrivals: constant",
+      clients: "batch: { calls: s, rate: 10/s, arrivals: constant }",
+      faults: "{ at: 0s, load: batch, to: 30.001/s }",
+    },
+  ],
+  // Groups that share no system have no beat, so only the number of requests is insufficient.
+  [
+    "requests and needs about",
+    {
+      services: "t: { work: 1ms }",
+      client: "rate: 30/s, arrivals: constant",
+      clients: "batch: { calls: t, rate: 30.001/s, arrivals: constant, mix: { read: 1 } }",
+    },
+  ],
   // The run covers 30 beats, so only its number of requests is insufficient.
   [
     "requests and needs about",
@@ -222,11 +239,14 @@ it.each(["rate: 0/s", "rate: 5/s, from: 1h, until: 1h"])(
   },
 );
 
-it("gives the mean of constant arrivals whose phase is set by a late start", async () => {
+it.each([
+  ["0.25ms", "0s"],
+  ["0.25ms", "500ms"],
+])("gives the mean of constant arrivals that start at %s and %s", async (first, second) => {
   const mean = await estimate({
     work: "0.5ms",
-    client: "rate: 500/s, arrivals: constant, from: 0.25ms, policy: {}",
-    clients: "other: { calls: s, mix: { read: 1 }, rate: 500/s, arrivals: constant, policy: {} }",
+    client: `rate: 500/s, arrivals: constant, from: ${first}, policy: {}`,
+    clients: `other: { calls: s, mix: { read: 1 }, rate: 500/s, arrivals: constant, from: ${second}, policy: {} }`,
     run: "until: 21s",
   });
   // Each request arrives 0.25 ms after one of the other group, and waits for the remaining 0.25 ms of its work.
