@@ -117,7 +117,12 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
       : notYet(claim),
   );
   const verdicts = [...checks.map(outcomeOf), ...claims.map(({ verdict }) => verdict)];
-  if (!done || (claims.length === 0 && foundNothingToJudge(checks))) verdicts.push("unknown");
+  const requests = outcomesOfRun(view);
+  // Without clients, a scenario can be about its invariants or claims, such as those of an election.
+  const hasSubject = claims.length > 0 || checks.some(({ name }) => name.includes("/"));
+  const isIdle =
+    done && requests.started === 0 && (!hasSubject || cluster.nodes.some(({ isReplica }) => !isReplica));
+  if (!done || (claims.length === 0 && (isIdle || foundNothingToJudge(checks)))) verdicts.push("unknown");
   const skippedChecks = findSkippedChecks(scenario);
   const isCounting = done && options.countsDiscarded === true && counted === undefined;
   const isAsked = scenario.metrics.some(({ text }) => text === discarded.name);
@@ -146,7 +151,6 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
     cluster.nodes.some(({ program }) => program.owes !== undefined)
       ? deliveriesOf(cluster, view.notes, view.operations)
       : [];
-  const requests = outcomesOfRun(view);
   const hasInFlight = requests.started > requests.succeeded + requests.failed;
   // Counting takes a pass over the history, which the runs of an experiment make only if they did not recover.
   const countsOverdue = done && (options.countsDiscarded === true || recovery?.kind === "not-recovered");
@@ -159,6 +163,7 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
     checks,
     claims,
     requests,
+    isIdle,
     mismatches: countMismatches(view),
     recovery,
     overdue: countsOverdue && hasInFlight ? countOverdue(view) : undefined,

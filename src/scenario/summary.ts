@@ -31,6 +31,8 @@ interface RunFacts {
   readonly checks: readonly CheckResult[];
   readonly claims: readonly ClaimResult[];
   readonly requests: Outcomes;
+  /** True if a finished run sent no request, although it has clients or nothing else to show. */
+  readonly isIdle?: boolean;
   readonly recovery?: Recovery | undefined;
   /** The requests in flight at the end that are older than any completed one of their kind. Undefined if they were not counted. */
   readonly overdue?: number | undefined;
@@ -93,6 +95,7 @@ export function summarizeRun(facts: RunFacts): Summary {
     concludeLoss(facts) ?? concludeUnflushed(facts),
     having("failed", recovery),
     stopped,
+    facts.isIdle === true ? IDLE : undefined,
     recovery?.status === "ok" ? undefined : having("failed", requests),
     facts.growingBacklog === undefined
       ? undefined
@@ -143,6 +146,8 @@ export function summarizeRun(facts: RunFacts): Summary {
   }
   return { ...main, others };
 }
+
+const IDLE: Conclusion = { status: "unknown", title: "No request was sent", detail: "" };
 
 const COMPLETED: Conclusion = {
   status: "ok",

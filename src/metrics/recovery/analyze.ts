@@ -65,28 +65,48 @@ export function analyzeRecovery(evidence: RecoveryEvidence): Recovery {
   const stopped = evidence.groups.find((group) => !isSurge(group, evidence) && stopsEarly(group, evidence));
   if (stopped !== undefined) return stoppedTooEarly(stopped, evidence);
   if (evidence.isWithoutEffect) return { ...recovery, recoveryTimeUs: 0, isWithoutEffect: true };
-  // The time after the last follow-up decides the verdict. The recovery time is that of the last incident, with its mitigations.
-  let incident: { faultEndUs: number; recoveryTimeUs: number } | undefined;
-  let degradedFromUs: number | undefined;
-  for (const stage of [...evidence.beforeFollowUps, evidence]) {
-    const normalUs =
-      stage === evidence ? stage.faultEndUs + recovery.recoveryTimeUs : normalUnderLoadSince(stage);
-    // Undoing the change that began an incident is the end of that fault, not a mitigation.
-    if ((degradedFromUs ?? incident?.faultEndUs) === stage.undoneFromUs)
-      incident = degradedFromUs = undefined;
-    const faultEndUs = degradedFromUs ?? stage.faultEndUs;
-    degradedFromUs = normalUs === undefined ? faultEndUs : undefined;
-    if (normalUs !== undefined && (incident === undefined || normalUs > faultEndUs))
-      incident = { faultEndUs, recoveryTimeUs: normalUs - faultEndUs };
-  }
-  return { ...recovery, ...incident };
+  return { ...recovery, ...longestIncident(evidence, recovery.recoveryTimeUs) };
 }
 
-/** Like `normalSince`, but undefined if all traffic has been blocked since then. */
-function normalUnderLoadSince(before: RecoveryEvidence): number | undefined {
+/** The time from the end of a fault until the system is normal, including any mitigations. */
+type Incident = Pick<Extract<Recovery, { kind: "recovered" }>, "faultEndUs" | "recoveryTimeUs">;
+
+/** Returns the incident with the longest recovery, or the last of several, given the recovery time of the last stage. */
+function longestIncident(
+  evidence: RecoveryEvidence,
+  lastRecoveryTimeUs: number,
+): Incident & { lastRecoveryUs?: number } {
+  const incidents: Incident[] = [];
+  let degradedFromUs: number | undefined;
+  let triggerUs: number | undefined;
+  for (const stage of [...evidence.earlierStages, evidence]) {
+    const normalUs = stage === evidence ? stage.faultEndUs + lastRecoveryTimeUs : firstNormalUs(stage);
+    // Undoing the change that began an incident is the end of that fault, not a mitigation.
+    const isUndo =
+      stage.undoneFromUs !== undefined &&
+      (degradedFromUs ?? incidents.at(-1)?.faultEndUs) === stage.undoneFromUs;
+    if (isUndo && degradedFromUs === undefined) incidents.pop();
+    const isNewFault = isUndo || stage.triggerUs !== triggerUs;
+    ({ triggerUs } = stage);
+    const faultEndUs = isNewFault ? stage.faultEndUs : (degradedFromUs ?? stage.faultEndUs);
+    degradedFromUs = normalUs === undefined ? faultEndUs : undefined;
+    if (normalUs !== undefined && (isNewFault || incidents.length === 0 || normalUs > faultEndUs))
+      incidents.push({ faultEndUs, recoveryTimeUs: normalUs - faultEndUs });
+  }
+  const longest = incidents.reduce((one, later) =>
+    later.recoveryTimeUs >= one.recoveryTimeUs ? later : one,
+  );
+  const last = incidents.at(-1)!;
+  return longest === last ? last : { ...longest, lastRecoveryUs: last.faultEndUs + last.recoveryTimeUs };
+}
+
+/** Like `normalSince`, but without relapses, which may have another cause, and undefined if all traffic has been blocked since then. */
+function firstNormalUs(before: RecoveryEvidence): number | undefined {
   const normalUs = normalSince(before);
-  if (normalUs === undefined || countRequests(before, normalUs + REQUEST_BIN_US, Infinity, "requests") > 0)
-    return normalUs;
+  if (normalUs === undefined) return undefined;
+  const firstUs = firstRecoveryTime(before, normalUs);
+  if (firstUs !== undefined) return before.faultEndUs + firstUs;
+  if (countRequests(before, normalUs + REQUEST_BIN_US, Infinity, "requests") > 0) return normalUs;
   return isUnusualSilence(before, before.endUs - normalUs) ? undefined : normalUs;
 }
 

@@ -342,14 +342,11 @@ function checkBacklog(label: string, level: Level, isDropping: boolean, evidence
   const isFlowing = !isDropping && standardDeviation(differences(late)) > 0;
   if (isFlowing && level.baselineState !== "steady") {
     // An overloaded queue does not empty. One that is flushed periodically does, and rises in between.
-    const [before, advice] =
-      level.baselineState === "rising" && late.every((value) => value > normal)
-        ? ["was already growing", LOWER_LOAD]
-        : ["had not settled", LATER_FAULT];
+    const hasRisen = level.baselineState === "rising";
     return {
       state: canDrain ? "wandering" : "unclear",
-      description: `${description}, and it ${before} before the fault`,
-      advice,
+      description: `${description}, and ${hasRisen ? "it had already risen before the fault" : "its baseline is too short"}`,
+      advice: hasRisen && late.every((value) => value > normal) ? LOWER_LOAD : LATER_FAULT,
     };
   }
   if (canDrain) return wandering(label, level);
@@ -415,11 +412,9 @@ function checkLoss(
     const last = tolerated === 0 ? after.findLastIndex((count) => count > 0) + 1 : 0;
     return { state: "normal", normalFromUs: timeOfIndex(Math.min(last, after.length - 1), evidence) };
   }
-  const isPersistent = mean(blocks) - 3 * standardError(blocks) > tolerated;
-  return {
-    state: isPersistent ? "degraded" : "unclear",
-    description: `${name} keeps discarding messages or refusing them`,
-  };
+  return mean(blocks) - 3 * standardError(blocks) > tolerated
+    ? { state: "degraded", description: `${name} keeps discarding messages or refusing them` }
+    : { state: "unclear", description: `${name} has recently discarded or refused messages` };
 }
 
 function isGrowing(level: Level): boolean {

@@ -16,11 +16,10 @@ export interface RecoveryEvidence extends LastingEffects {
   readonly faultStartUs: number;
   /** End of the last fault, or its start if it never ends. */
   readonly faultEndUs: number;
-  /**
-   * If the last faults are reconfigurations or load changes that follow another fault, as a mitigation does: the evidence up to
-   * each of them, in time order.
-   */
-  readonly beforeFollowUps: readonly RecoveryEvidence[];
+  /** The evidence up to each later fault, reconfiguration and load change, in time order. */
+  readonly earlierStages: readonly RecoveryEvidence[];
+  /** Start of the last fault that cannot be a mitigation, as a reconfiguration or a load change can; -1 if there is none. */
+  readonly triggerUs: number;
   /** If `faultEndUs` is the undo of a reconfiguration or a load reduction: when that had taken full effect. */
   readonly undoneFromUs?: number | undefined;
   /** The number of faults, reconfigurations and load changes in all subgraphs. */

@@ -2,14 +2,17 @@ import { formatTime } from "../../base/index.ts";
 
 /**
  * Whether a system returns to normal after the last fault, reconfiguration or load change. Plain data.
- * `faultEndUs` is the virtual time at which the last one ended, or began if it never ends, µs.
+ * `faultEndUs` is the virtual time at which the last one ended, or began if it never ends, µs. If the system recovered,
+ * it refers to the one with the longest recovery time.
  */
 export type Recovery =
   | {
       readonly kind: "recovered";
       readonly faultEndUs: number;
       readonly recoveryTimeUs: number;
-      /** The number of faults in the run. Earlier ones may have taken longer to recover from. */
+      /** Given if a later fault has a shorter recovery time: the virtual time of the last recovery, µs. */
+      readonly lastRecoveryUs?: number;
+      /** The number of faults in the run. */
       readonly faults: number;
       /** Given if no fault had an effect, so that the run shows a healthy system but does not test its recovery. */
       readonly isWithoutEffect?: true;

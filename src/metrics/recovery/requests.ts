@@ -234,8 +234,7 @@ function checkGoodput(stream: Stream, group: ClientGroupEvidence, evidence: Reco
   const bounds = blockBounds((faultEndUs + endUs) / 2, endUs);
   const blocks = bounds.slice(1).map((toUs, index) => outcomesIn(stream, bounds[index]!, toUs));
   const rates = blocks.filter(({ known }) => known > 0).map(({ failed, known }) => failed / known);
-  if (decline(rates, 2) > 0.02)
-    return { state: "improving", description: `${description}, but the fraction is falling` };
+  if (decline(rates, 2) > 0.02) return { state: "improving", description };
   const isTotal = late.failed === late.known && late.known >= MIN_REQUESTS / 2;
   const isPersistent = rates.length >= 3 && mean(rates) - 3 * standardError(rates) > tolerated;
   if (last === undefined) return { state: "unclear", description };
@@ -250,7 +249,10 @@ function checkGoodput(stream: Stream, group: ClientGroupEvidence, evidence: Reco
   const isSucceeding =
     since.requests * rate >= 3 && since.requests - since.succeeded < (since.requests * rate) / 2;
   if (isSucceeding && endUs - last.toUs > longestGapUs(outages))
-    return { state: "improving", description: `${description}, but the latest ones succeeded` };
+    return {
+      state: "improving",
+      description: `${description}, but ${since.succeeded} of the last ${since.requests} succeeded`,
+    };
   const isRecent = last.toUs >= Math.min(bounds.at(-3)!, stream.overdueBeforeUs);
   return { state: (isTotal || isPersistent) && isRecent ? "degraded" : "unclear", description };
 }
@@ -393,8 +395,7 @@ function checkLatency({ label, bins, baseline }: Stream, evidence: RecoveryEvide
     .filter(({ requests, succeeded, failed }) => succeeded > 0 && succeeded + failed >= requests / 2)
     .map(meanLatency);
   const description = `the mean latency of ${label} is ${formatTime(blocks.length > 0 ? mean(blocks) : latencies.at(-1)!)}, up from ${formatTime(before)}`;
-  if (decline(blocks, 2) > 0.05 * mean(blocks))
-    return { state: "unclear", description: `${description}, but falling` };
+  if (decline(blocks, 2) > 0.05 * mean(blocks)) return { state: "unclear", description };
   // A busy queue can exceed its baseline for a long time by chance, or because of a higher load.
   const rateOf = (fromUs: number, toUs: number): { rate: number; variance: number } => {
     const rate = sumBins(bins, fromUs, toUs).requests / (toUs - fromUs);
@@ -503,8 +504,8 @@ function checkHanging(
     ? hanging >= (group.closedLoopClients > 0 ? 1 : MIN_HANGING)
     : hanging >= MIN_HANGING && inPart(0, 1 / 2) > 0 && inPart(1 / 2, 1) > 0;
   if (!isLeak) return { state: "normal" };
-  const description = `${label} keep hanging without a response (${countInFlight(bins, 0, Infinity)} in flight)`;
   const isSteady = hanging >= MIN_REQUESTS && Math.min(inPart(0, 1 / 3), inPart(2 / 3, 1)) >= hanging / 6;
+  const description = `${label} ${isSteady ? "keep hanging" : "hang"} without a response (${countInFlight(bins, 0, Infinity)} in flight)`;
   if (!isSteady) return { state: "unclear", description };
   // The fault itself can catch the requests that started just before it.
   return countInFlight(bins, 0, faultStartUs / 2) === 0

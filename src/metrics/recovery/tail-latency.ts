@@ -130,9 +130,7 @@ function checkPercentile(
   if (fraction * countOf(samples.filter(({ endUs }) => endUs > lastUs)) >= MIN_MISSING_SLOW)
     return { state: "normal", normalFromUs: lastUs };
   const description = `${formatPercent(fraction, 1)} of the recent ${label} are slow: the p${percent} latency is about ${formatTime(tailLatencyUs(samples, tail))}, ${compare(formatTime(normalUs))}`;
-  return decline(fractions, 2) > fraction / 10
-    ? { state: "unclear", description: `${description}, but their fraction is falling` }
-    : { state: "degraded", description };
+  return { state: decline(fractions, 2) > fraction / 10 ? "unclear" : "degraded", description };
 }
 
 /** Returns the latency that a fraction of the requests exceeds, µs; 0 without samples. */

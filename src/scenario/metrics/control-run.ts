@@ -119,7 +119,7 @@ function controlEvidence(run: CheckedRun, evidence: RecoveryEvidence): RecoveryE
       groups: clientGroups(control, endUs).filter(({ name }) => names.has(name)),
       systems: sampledSystems(control).filter(({ name }) => names.has(name)),
       pendingEvents: valuesOf(control.samples.taken).map(({ pendingEvents }) => pendingEvents),
-      beforeFollowUps: [],
+      earlierStages: [],
       startsUs: [],
       mask: undefined,
       outages: new Map(),

@@ -77,13 +77,19 @@ export function disturbancesOf(cluster: Cluster, toUs: number): Disturbance[] {
 /** Returns the faults and fault ends that lie after the end of the run, in time order. */
 export function scheduledFaults({
   kernel: { queue },
-}: Cluster): { timeUs: number; text: string; id: number }[] {
+}: Cluster): { timeUs: number; text: string; id: number; kind: Fault["do"] | undefined }[] {
   return queue
     .waiting((slot) => queue.kind[slot] === EventKind.fault)
     .map((slot) => {
-      const { text, id } = queue.payload[slot] as FaultPayload;
-      return { timeUs: queue.time[slot]!, text, id };
+      const { text, id, planned } = queue.payload[slot] as FaultPayload;
+      return { timeUs: queue.time[slot]!, text, id, kind: planned?.fault.do };
     });
+}
+
+/** Returns the kind of fault that can end a lasting disturbance. */
+export function undoKindOf({ kind }: Disturbance): Fault["do"] {
+  if (kind === "load" || kind === "change") return kind;
+  return kind === "crash" ? "restart" : kind === "pause" ? "resume" : "heal";
 }
 
 export function loadOf({ isReplica, spec }: Node): ClientOptions["load"] {

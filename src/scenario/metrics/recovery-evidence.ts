@@ -36,13 +36,14 @@ import {
   MIN_BASELINE_US,
   rampsOf,
   scheduledFaults,
+  undoKindOf,
   withoutRamps,
   type Disturbance,
 } from "./disturbances.ts";
 import { findOutages, isIn, nodesIn, UNGROUPED_CLIENTS } from "./outages.ts";
 
-/** The number of follow-ups that are examined one by one. Those before them are taken together. */
-const MAX_FOLLOW_UPS = 16;
+/** The number of last stages that are examined one by one. Those before them are taken together. */
+const MAX_STAGES = 16;
 
 /**
  * Returns the evidence of a subgraph for the time span from `fromUs` to `toUs`, or undefined if the run has no fault or no client with a rate or a
@@ -58,21 +59,22 @@ export function recoveryEvidence(
   if (collected === undefined) return undefined;
   const { evidence, disturbances } = collected;
   const baseline = laterBaseline(cluster, evidence, disturbances);
-  // Reconfigurations and load changes after the last other fault follow up on it. So do those after the first one, if there is no other.
-  const triggerUs = disturbances.reduce(
-    (us, one) => (one.isFollowUp ? us : Math.max(us, one.fromUs)),
-    earliest(disturbances),
-  );
-  const followUpsUs = Array.from(new Set(disturbances.flatMap((one) => [one.fromUs, one.held?.toUs ?? 0])))
-    .filter((us) => fromUs === undefined && us > triggerUs && us <= toUs)
+  const firstUs = earliest(disturbances);
+  const stageEndsUs = Array.from(new Set(disturbances.flatMap((one) => [one.fromUs, one.held?.toUs ?? 0])))
+    .filter((us) => fromUs === undefined && us > firstUs && us <= toUs)
     .sort((a, b) => a - b)
-    .filter((_, index, { length }) => index === 0 || index >= length - MAX_FOLLOW_UPS);
-  const beforeFollowUps = followUpsUs
+    .filter(
+      (us, index, all) =>
+        index === 0 ||
+        index >= all.length - MAX_STAGES ||
+        (us > evidence.triggerUs && all[index - 1]! <= evidence.triggerUs),
+    );
+  const earlierStages = stageEndsUs
     .flatMap((us) => collectEvidence(cluster, names, undefined, us - 1)?.evidence ?? [])
     .map((one) =>
       baseline !== undefined && one.endUs >= baseline.faultStartUs ? { ...one, ...baseline } : one,
     );
-  return { ...evidence, ...baseline, beforeFollowUps };
+  return { ...evidence, ...baseline, earlierStages };
 }
 
 /** Returns the longest time between two disturbances as the baseline, if it is healthy and longer than the time before the first. */
@@ -147,7 +149,8 @@ function collectEvidence(
     baselineStartUs: Math.max(settledLoadUs(cluster, names, faultStartUs), latest(warmUps)),
     faultStartUs,
     faultEndUs,
-    beforeFollowUps: [],
+    earlierStages: [],
+    triggerUs: disturbances.findLast(({ isFollowUp }) => !isFollowUp)?.fromUs ?? -1,
     undoneFromUs: undoneFromUs(disturbances, faultEndUs),
     faults: everywhere.size,
     startsUs: faults.filter((one) => counted.has(one)).map((one) => one.fromUs),
@@ -170,7 +173,7 @@ function collectEvidence(
     pendingAction:
       next === undefined
         ? (pendingReaction(cluster, faultEndUs, names) ?? endingLoad(cluster, names, groups, faultEndUs))
-        : `"${next.text}" is scheduled for ${formatDuration(next.timeUs)}`,
+        : describeScheduled(next),
     mask:
       delayed !== undefined
         ? { description: delayed }
@@ -194,6 +197,21 @@ export function faultEndIn(continuation: Cluster, { names, startsUs }: RecoveryE
       (one) => one.hadEffect && starts.has(one.fromUs) && appliesTo(one, continuation, names),
     ),
   );
+}
+
+/** Describes an entry of `faults` after the end of a continuation that can undo a lasting fault of the evidence. */
+export function scheduledUndo(continuation: Cluster, { names, endUs }: RecoveryEvidence): string | undefined {
+  const lasting = disturbancesOf(continuation, endUs).filter(
+    (one) => one.isLasting && one.hadEffect && appliesTo(one, continuation, names),
+  );
+  const undo = scheduledFaults(continuation).find(({ kind }) =>
+    lasting.some((one) => undoKindOf(one) === kind),
+  );
+  return undo && describeScheduled(undo);
+}
+
+function describeScheduled({ text, timeUs }: { text: string; timeUs: number }): string {
+  return `"${text}" is scheduled for ${formatDuration(timeUs)}`;
 }
 
 /** Returns when the first follow-up that is undone at `endUs` took full effect, unless another disturbance ended just then. */
@@ -530,8 +548,7 @@ export function pendingReaction(
     names,
     (sinceUs, name) => sinceUs <= (name === "timeout" ? faultEndUs : faultEndUs + observedUs / 2),
   );
-  // Only its age selects this timer, so its effect on the symptom is unknown.
-  if (timer !== undefined) return `${timer} (it may be unrelated)`;
+  if (timer !== undefined) return `${timer} ${MAY_BE_UNRELATED}`;
   // A message that a fault delayed, or that a connection retransmits. One that waits for a CPU is part of a backlog instead.
   const [message] = queue.waiting(
     (one) =>
@@ -581,13 +598,16 @@ function countdownsAt(cluster: Cluster, id: number): readonly Countdown[] {
   return state === undefined ? [] : (program.countdowns?.(state, cluster.localTime(id), cluster.nowUs) ?? []);
 }
 
-/** Describes a pending timer that matches, given the time at which it was set; undefined if there is none. */
+/** Qualifies timers that only their age selects. Their effect on the signals is unknown. */
+export const MAY_BE_UNRELATED = "(which may be unrelated)";
+
+/** Describes the next pending timer of each name that matches, given the time at which it was set; undefined if there is none. */
 export function pendingTimer(
   { kernel: { queue }, nodes, tagNames }: Cluster,
   names: ReadonlySet<string> | undefined,
   matches: (sinceUs: number, name: string, node: Node) => boolean,
 ): string | undefined {
-  const [slot] = queue.waiting((one) => {
+  const slots = queue.waiting((one) => {
     if (queue.kind[one] !== EventKind.timer) return false;
     const node = nodes[queue.node[one]!]!;
     const name = tagNames[queue.tag[one]!]!;
@@ -595,14 +615,19 @@ export function pendingTimer(
     if (!node.isReplica && !CALLER_TIMERS.includes(name)) return false;
     return isIn(node, names) && matches(queue.since[one]!, name, node);
   });
-  if (slot === undefined) return undefined;
-  const timer = `the ${tagNames[queue.tag[slot]!]!} timer of ${nodes[queue.node[slot]!]!.name}`;
-  return `${timer} does not fire until ${formatEarliest(queue.time[slot]!)}`;
+  const byName = new Map<string, string>();
+  for (const slot of slots) {
+    const name = tagNames[queue.tag[slot]!]!;
+    if (byName.has(name)) continue;
+    const timer = `the ${name} timer of ${nodes[queue.node[slot]!]!.name}`;
+    byName.set(name, `${timer} does not fire until ${formatEarliest(queue.time[slot]!)}`);
+  }
+  return slots.length === 0 ? undefined : Array.from(byName.values()).join(" and ");
 }
 
 /** Rounds down to 100 ms, so that "not until" stays true. */
 function formatEarliest(timeUs: number): string {
-  return formatDuration(timeUs - (timeUs % 100_000));
+  return `${Math.floor(timeUs / 100_000) / 10}s`;
 }
 
 /** Describes a load that ends after the run. Closed-loop clients that are blocked never get to the end of theirs. */
@@ -639,11 +664,11 @@ export function laterRateChange({ nodes }: Cluster, { names, endUs }: RecoveryEv
   return undefined;
 }
 
-/** Describes a finite reserve that a node is using up, as observed from `fromUs` to the end of a finished run. */
+/** Describes a finite reserve that a node has partly used, as observed from `fromUs` to the end of a finished run. */
 export function spentReserve(cluster: Cluster, fromUs = 0, names?: ReadonlySet<string>): string | undefined {
   for (const { name, program, state } of nodesIn(cluster.nodes, names)) {
     const reserve = state === undefined ? undefined : program.spentReserve?.(state);
-    if (reserve !== undefined) return `${name} is using up its ${reserve}`;
+    if (reserve !== undefined) return `${name} has used part of its ${reserve}`;
   }
   const { untilUs } = cluster.spec;
   const beforeUs = untilUs - (untilUs - fromUs) / 10;
@@ -766,5 +791,5 @@ function maskOf(
         description: `${down}, behind a cache whose entries never expire`,
         advice: { text: "Give the cache a ttl, or send requests that miss it", needsLongerRun: false },
       }
-    : { description: `${down}, and would fail any request that needs it` };
+    : { description: down };
 }

@@ -31,9 +31,11 @@ import {
   faultEndIn,
   hangingCalls,
   laterRateChange,
+  MAY_BE_UNRELATED,
   pendingTimer,
   recoveryEvidence,
   runningCountdown,
+  scheduledUndo,
   unconfirmedRequests,
 } from "./recovery-evidence.ts";
 
@@ -55,7 +57,7 @@ export const recoveryMetrics: readonly Metric[] = [
     ...common,
     name: "recovery-time",
     unit: "ms",
-    says: `Time from the end of the last fault until the system has recovered. A reconfiguration or load change counts as a fault, unless it follows one and either mitigates it or leaves the system healthy. A burst of load and any other fault with an effect restart the time, even if they are harmless. ${CRITERIA}. None if it does not recover or the run is inconclusive.`,
+    says: `Time from the end of a fault until the system has recovered; with several faults, the longest such time. A reconfiguration or load change counts as a fault, unless it mitigates an earlier one. A burst of load or any other fault that starts before the system has recovered restarts the time. ${CRITERIA}. None if it does not recover or the run is inconclusive.`,
     compute(view) {
       const recovery = recoveryOfView(view);
       return recovery?.kind === "recovered" ? recovery.recoveryTimeUs / 1000 : null;
@@ -169,9 +171,12 @@ function checkVerdict(run: Analysis, evidence: RecoveryEvidence, signals: Recove
     if (isCause !== true)
       return isCause === false ? stoppedTooEarly(surge, evidence) : unchecked(evidence, signals, isCause);
   }
-  // For a plateau, the lookahead only improves the advice. That is not worth its cost in the many runs of an experiment.
+  // For a plateau, the lookahead only improves the advice. That is not worth its cost in the many runs of an experiment, unless
+  // the load has ended: only the lookahead can then tell whether more time helps.
   const isPlateau =
-    signals.kind === "inconclusive" && signals.plateau !== undefined && cluster.spec.sampling !== "recovery";
+    signals.kind === "inconclusive" &&
+    signals.plateau !== undefined &&
+    (cluster.spec.sampling !== "recovery" || !evidence.hasLoadLeft);
   const checked =
     canContinue && (isPlateau || mayChange(signals, evidence, cluster))
       ? lookAhead(run, evidence, signals)
@@ -418,6 +423,8 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
     // A fault that is undone after the run is not lasting, and the time after its undo says nothing about the time before.
     const faultEndUs = faultEndIn(cluster, initial);
     if (faultEndUs > initial.endUs) return analyzeRecovery({ ...initial, faultEndUs });
+    const undo = scheduledUndo(cluster, initial);
+    if (undo !== undefined) return inconclusive(initial, `all signals are normal, but ${undo}`);
   }
   if (stop !== undefined && later.kind === recovery.kind) return unchecked(initial, recovery, stop);
   // A lookahead that was cut short leaves longer runs untried.
@@ -435,7 +442,8 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
       (sinceUs) =>
         sinceUs >= Math.min(1, initial.faultStartUs) && sinceUs <= (initial.faultEndUs + initial.endUs) / 2,
     );
-    if (timer !== undefined) return inconclusive(initial, `all signals are normal, but ${timer}`);
+    if (timer !== undefined)
+      return inconclusive(initial, `all signals are normal, but ${timer} ${MAY_BE_UNRELATED}`);
     // An overload of a few percent can outlast any lookahead, so the capacity that is left must have room to spare.
     const stuck = stuckCalls(cluster, latest);
     const standing = stuck && findStandingBacklog(latest);
@@ -497,7 +505,7 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
   if (later.kind === "recovered")
     return inconclusive(
       initial,
-      `${continued}, the signals are within their limits from ${formatTime(later.faultEndUs + later.recoveryTimeUs)} until then`,
+      `${continued}, the signals are within their limits from ${formatTime(later.lastRecoveryUs ?? later.faultEndUs + later.recoveryTimeUs)} until then`,
       runLonger,
     );
   // The reason of the continuation ends in its own advice.

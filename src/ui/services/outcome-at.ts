@@ -10,7 +10,9 @@ export function outcomeAt(
   untilUs: number,
 ): "valid" | "invalid" | "unknown" | undefined {
   if (recovery.kind === "recovered")
-    return timeUs >= recovery.faultEndUs + recovery.recoveryTimeUs ? "valid" : undefined;
+    return timeUs >= (recovery.lastRecoveryUs ?? recovery.faultEndUs + recovery.recoveryTimeUs)
+      ? "valid"
+      : undefined;
   if (timeUs < Math.min(untilUs, recovery.faultEndUs + REVEAL_DELAY_US)) return undefined;
   return recovery.kind === "not-recovered" ? "invalid" : "unknown";
 }

@@ -129,13 +129,13 @@ describe("the reason", () => {
     ).toContain("but the cold start of s1 lasts 40s");
   });
 
-  it("joins two signs of improvement with one contrast", () => {
+  it("names a filling cache without claiming a trend of the latency", () => {
     const verdict = verdictOf(
       "c: { program: cache, calls: s }, s: { slots: 10, work: 100ms }",
       reads("p", "c", "rate: 20/s, keys: 200"),
       "{ at: 100s, ask: c, to: purge }",
       110,
     );
-    expect(verdict).toContain('but falling, and "c" is still filling');
+    expect(verdict).toContain('up from 2 ms, but "c" is still filling');
   });
 });

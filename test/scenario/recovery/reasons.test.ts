@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { formatRecovery } from "../../../src/metrics/index.ts";
 import { createRun } from "../../../src/scenario/index.ts";
-import { open } from "../open.ts";
+import { open, resultOf } from "../open.ts";
 import { verdictOf } from "./verdict.ts";
 
 it("states the measured backlog if it has no established trend", () => {
@@ -160,4 +160,26 @@ it("gives two measurements instead of a trend for a backlog that grows slowly wi
       40,
     ),
   ).toMatch(/"portal" is \d+ at 40 s, and was \d+ halfway through the observation/);
+});
+
+it("asks for time in an experiment if consumers are down and the load has ended", () => {
+  expect(
+    verdictOf(
+      "s: { program: stream, partitions: 4, groups: { g: { calls: w } } }, w: { replicas: 2, work: 10ms }",
+      "p: { calls: s, rate: 100/s, until: 20s, mix: { write: 1 }, keys: 500 }",
+      "{ at: 10s, crash: [w1, w2] }",
+      60,
+    ),
+  ).toMatch(/"w" is down or paused.*Increase run\.until$/);
+});
+
+it.each([
+  "services: { s: { work: 1ms } }\nclients: { p: { calls: s, rate: 0/s } }",
+  "cluster: { program: raft, nodes: 3 }\nworkload: { clients: 2, rate: 10/s, from: 5s }",
+  "cluster: { program: raft, nodes: 3 }\nchecks: [convergence]",
+])("does not pass a run without requests: %j", (body) => {
+  expect(resultOf(open(`lightcone: 1\ntitle: T\n${body}\nrun: { until: 2s }`))).toMatchObject({
+    verdict: "unknown",
+    summary: { status: "unknown", title: "No request was sent" },
+  });
 });

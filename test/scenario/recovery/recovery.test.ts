@@ -407,14 +407,14 @@ it.each([
     ),
     // Retries hide the losses, and few requests need so many that their latency triples.
     "{ at: 5s, lossy: [p, s], probability: 12% }",
-    /using up its retry budget/,
+    /has used part of its retry budget/,
   ],
   [
     "closed-loop clients that hang one by one",
     "s: { work: 1ms }",
     reads("nodes: 100, think: 1s, policy: {}"),
     "{ at: 5s, lossy: [p, s], probability: 0.1% }",
-    /keep hanging/,
+    /hang without a response/,
   ],
 ])("does not call a lasting fault tolerated because of %s", (_, services, clients, fault, reason) => {
   expect(recoveryOf(services, clients, fault)).toMatchObject({
@@ -815,7 +815,7 @@ describe("the advice of an inconclusive verdict", () => {
     expect(recovery).toMatchObject({
       kind: "inconclusive",
       needsLongerRun: false,
-      reason: expect.stringMatching(/already growing before the fault. Keep the load below/) as string,
+      reason: expect.stringMatching(/already risen before the fault. Keep the load below/) as string,
     });
   });
 });

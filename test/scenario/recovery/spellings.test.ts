@@ -137,12 +137,14 @@ it("does not count a load that keeps the rate as a fault", () => {
 });
 
 it.each([
-  ["change: s, to: { work: 41ms }", /^Recovered after 4\.\d s: counted from 8 s /],
-  ["slow-node: s, factor: 1.02", /^Recovered immediately: counted from 30 s /],
-])("says where the time counts from if an incident is followed by %s", (harmless, expected) => {
+  "change: s, to: { work: 41ms }",
+  "slow-node: s, factor: 1.02",
+  "pause: s, for: 500ms",
+  "load: p, to: 31/s, for: 1s",
+])("keeps the recovery time of an incident that is followed by %s", (minor) => {
   // The backlog of 90 requests drains at 20 per second.
-  expect(verdict(SYSTEMS[0]!, [`{ at: 30s, ${harmless} }`], "{ at: 5s, pause: s, for: 3s }")).toMatch(
-    expected,
+  expect(verdict(SYSTEMS[0]!, [`{ at: 30s, ${minor} }`], "{ at: 5s, pause: s, for: 3s }")).toMatch(
+    /^Recovered after 4\.[45] s: counted from 8 s /,
   );
 });
 
@@ -152,7 +154,7 @@ it.each([
   ["load: p, to: 35/s", "load: p, to: 30/s"],
 ])("gives no verdict for a run that is cut short before the undo of %s", (fault, undo) => {
   const cutShort = (faults: string): unknown => {
-    const text = `lightcone: 1\ntitle: T\nservices: { ${SYSTEMS[0]!} }\nclients: { p: { calls: s, arrivals: constant, rate: 30/s } }\nfaults: [${faults}]\nchecks: []\nrun: { until: 60s }`;
+    const text = `lightcone: 1\ntitle: T\nservices: { ${SYSTEMS[0]!} }\nclients: { p: { calls: s, arrivals: constant, rate: 30/s } }\nfaults: [${faults}]\nchecks: []\nrun: { until: 600s }`;
     const run = createRun(open(text), { record: "least", analyzesRecovery: true, untilUs: 20e6 });
     run.advance();
     return formatRecovery(run.result().recovery!).reason;
@@ -160,4 +162,6 @@ it.each([
   // This is also the verdict for a fault with `for: 45s`.
   const expected = "the last fault is not over until 50 s. Increase run.until";
   expect(cutShort(`{ at: 5s, ${fault} }, { at: 50s, ${undo} }`)).toBe(expected);
+  // The lookahead ends at 200 s.
+  expect(cutShort(`{ at: 5s, ${fault} }, { at: 500s, ${undo} }`)).toMatch(/is scheduled for 500s\. Increase/);
 });
