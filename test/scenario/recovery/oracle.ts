@@ -125,7 +125,7 @@ export function findContradiction(generated: AdversarialGraph, recovery: Recover
   const isSameIncident = hasLastingFault || hasLastingLoad || harm(runUs, 2 * runUs, CLEAR) !== undefined;
   const lasting = harm(6 * runUs, 9 * runUs, CLEAR);
   if (isSameIncident && lasting !== undefined) return `lasting harm to ${lasting}`;
-  const recoveredUs = recovery.faultEndUs + recovery.recoveryTimeUs;
+  const recoveredUs = recovery.lastRecoveryUs ?? recovery.faultEndUs + recovery.recoveryTimeUs;
   const early = [2e6, 5e6, runUs]
     .map((us) => harm(recoveredUs, Math.min(runUs, recoveredUs + us), OUTAGE))
     .find(Boolean);
