@@ -78,9 +78,12 @@ function safeFinding(
   if (noSafeValue === "too-few-runs") return ["No safe value yet: confirming one needs more runs."];
   if (safe === undefined) return [];
   const setting = `${parameter} = ${rangeValue(range, safe.value)}`;
+  // If no run failed, the direction in which the condition gets worse is unknown.
+  const hasDirection = result.trials.some(({ held, runs }) => held < runs);
+  const side = !hasDirection ? "at" : holds === "up-to" ? "up to" : "from";
   const failures = formatFailedRequests(setting, result.requestsAtSafe);
   return [
-    `Safe ${holds === "up-to" ? "up to" : "from"} ${setting}${formatScope(result)}: there it holds in ${often}, with ${formatPercent(confidence)} confidence (${safe.held} of ${safe.runs}).`,
+    `Safe ${side} ${setting}${formatScope(result)}: there it holds in ${often}, with ${formatPercent(confidence)} confidence (${safe.held} of ${safe.runs}).`,
     ...(untilUs === undefined ? [] : [formatConfirmation(safe.longRuns)]),
     ...(failures === undefined ? [] : [failures]),
   ];
@@ -131,7 +134,7 @@ function findings(
     case "undecided":
       return [
         undecided === 0
-          ? "Too few runs to say anything."
+          ? "The threshold is inconclusive: there are too few runs."
           : "The threshold is inconclusive: too many runs could not tell whether the condition held.",
       ];
     case "not-monotone":
@@ -146,9 +149,11 @@ function findings(
       const interval = `between ${from} and ${to} with ${formatPercent(confidence)} confidence`;
       // No run has a value between two whole numbers.
       const place = isWhole ? interval : `at about ${rounded(point!)} (${interval})`;
+      const isOpen = low === undefined || high === undefined;
       const threshold = `as ${parameter} ${result.holds === "up-to" ? "rises" : "falls"}, it starts to fail in more than ${fraction} ${place}`;
       return [
         `${share === USUAL_SHARE ? "Median threshold" : "Threshold"}${scope}: ${threshold}.`,
+        ...(isOpen ? ["The runs do not rule out that there is no threshold in the range."] : []),
         ...(result.assumes === "logistic"
           ? ["The interval assumes a logistic response near it, which the runs do not contradict."]
           : []),

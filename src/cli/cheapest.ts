@@ -22,7 +22,7 @@ import {
   type TriedSetting,
   type Variations,
 } from "../experiments/index.ts";
-import { isYesOrNo } from "../scenario/index.ts";
+import { isYesOrNo, unitOfMetric } from "../scenario/index.ts";
 import { conduct, type Conducted } from "./conduct.ts";
 import { startUp, ENDED_TEXT } from "./ending.ts";
 import { EXIT, type ExitCode } from "./exit-code.ts";
@@ -119,7 +119,17 @@ async function cheapest(name: string, options: CheapestOptions): Promise<ExitCod
       ...(ended === undefined ? {} : { ended }),
       wallMs,
     });
-  else tell(describe(title, options, result, conducted), false);
+  else
+    tell(
+      describe(
+        title,
+        options,
+        result,
+        conducted,
+        plan.cost.kind === "metric" ? unitOfMetric(plan.cost.metric) : "",
+      ),
+      false,
+    );
   return { found: EXIT.valid, none: EXIT.invalid, inconclusive: EXIT.unknown }[result.kind];
 }
 
@@ -178,7 +188,7 @@ function problemOf(file: string, problem: string): InputError {
 
 function toJson(
   { keep, cost, share }: CheapestOptions,
-  { kind, best, tried, runs, untilUs, extendedToUs }: CheapestResult,
+  { kind, best, tried, runs, rivals, untilUs, extendedToUs }: CheapestResult,
 ): object {
   const plain = ({ set, ...rest }: TriedSetting): object => ({
     parameters: Object.fromEntries(set),
@@ -194,7 +204,7 @@ function toJson(
     runs,
     ...(untilUs === undefined ? {} : { untilUs }),
     ...(extendedToUs === undefined ? {} : { extendedToUs }),
-    ...(best === undefined ? {} : { best: plain(best) }),
+    ...(best === undefined ? {} : { best: plain(best), rivals }),
     tried: tried.filter((one) => one.runs > 0).map(plain),
   };
 }
@@ -207,6 +217,7 @@ function describe(
   { keep, cost, share }: CheapestOptions,
   result: CheapestResult,
   { ended, wallMs }: Conducted,
+  costUnit: string,
 ): string {
   const { best, tried, runs } = result;
   const at = Math.max(0, best === undefined ? 0 : tried.indexOf(best) - MOST_ROWS / 2);
@@ -226,7 +237,7 @@ function describe(
     `  ${formatCheapest(result, settingText)}`,
     "",
     `  objective  ${keep}, in ${formatPercent(share)} of the runs`,
-    `  cost       ${cost}`,
+    `  cost       ${cost}${costUnit === "" ? "" : ` (${costUnit})`}`,
     `  runs       ${thousands(runs)} in ${Math.round(wallMs / 100) / 10} s`,
     ...(readCondition(keep).kind === "expression" ? [`  counting   ${COUNTING_NOTE}`] : []),
     ...(ended === undefined ? [] : [`  cut short  ${ENDED_TEXT[ended]}`]),

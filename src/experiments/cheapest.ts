@@ -352,7 +352,7 @@ function formatAnswer(result: CheapestResult, formatSetting: (set: SweepSet) => 
   const scope = formatScope(result);
   if (kind === "none")
     return tried.some(({ longRuns }) => longRuns?.contradiction === "fails-later")
-      ? "No combination keeps meeting the objective."
+      ? `No combination both meets the objective${scope} and keeps meeting it in longer runs.`
       : `No combination meets the objective${scope}.`;
   if (best === undefined) {
     const undecided = tried.find(

@@ -93,7 +93,7 @@ export class LongRunCheck {
       return;
     }
     this.#untilUs = longRun.untilUs;
-    this.#runs.push({ held: outcomeOf(longRun), evidence });
+    this.#runs.push({ held: outcomeOf(longRun, this.#expectation), evidence });
   }
 
   #contrary(): readonly { readonly evidence: string | undefined }[] {
@@ -115,9 +115,12 @@ export class LongRunCheck {
   }
 }
 
-/** The whole run decides. It can dilute a late failure, so a success that its last span contradicts is undecided. */
-function outcomeOf({ whole, last }: LongRun): boolean | undefined {
-  if (whole === "invalid") return false;
+/**
+ * The whole run decides. It can dilute a late failure, so a success that its last span contradicts is undecided. If a failure is expected,
+ * one in the last span repeats it: the whole run may hold only because it has more requests, as with a lower limit on a count.
+ */
+function outcomeOf({ whole, last }: LongRun, { kind }: Expectation): boolean | undefined {
+  if (whole === "invalid" || (kind === "fails" && last === "invalid")) return false;
   return whole === "valid" && last !== "invalid" ? true : undefined;
 }
 

@@ -252,7 +252,7 @@ export class JobRunner {
     if (hasLoadEnded(this.#run!.cluster, untilUs)) return skip("the load ends before the run does");
     const { result, evidence, extendedTo } = long;
     const [whole, last] = [result.claims[0]!, result.claims[1]!];
-    if (whole.verdict === "invalid" && last.verdict === "valid" && limitsCount(claims[0]!))
+    if (whole.verdict === "invalid" && last.verdict === "valid" && limitsCount(claims[0]!.expression))
       return skip("the condition limits a count, which grows with the length of the run");
     const longRun = { untilUs: LONG_RUN * untilUs, whole: whole.verdict, last: last.verdict };
     return { ...this.#toRow(job, { ...result, claims: [whole] }), evidence, extendedTo, untilUs, longRun };

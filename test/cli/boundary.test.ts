@@ -101,7 +101,7 @@ describe("lightcone boundary", () => {
     );
     expect(code).toBe(2);
     expect(out).toMatch(
-      /Safe up to workload.rate = 200\/s for runs of .*\n.*\n  There is no boundary from 10\/s to 200\/s/,
+      /Safe at workload.rate = 200\/s for runs of .*\n.*\n  There is no boundary from 10\/s to 200\/s/,
     );
   });
 

@@ -9,6 +9,7 @@ import {
   formatScope,
   readCondition,
   runJobs,
+  type BoundaryPlan,
   type BoundaryResult,
   type CheapestResult,
   type Experiment,
@@ -32,7 +33,7 @@ network: { latency: 0 }
 ${more}`;
 }
 
-function boundary(text: string, condition: string): BoundaryResult {
+function boundary(text: string, condition: string, changes: Partial<BoundaryPlan> = {}): BoundaryResult {
   const search = new BoundarySearch({
     parameter: "clients.users.rate",
     range: { low: 30, high: 70, unit: "/s" },
@@ -42,6 +43,7 @@ function boundary(text: string, condition: string): BoundaryResult {
     confidence: 0.95,
     precision: 0.005,
     mostRuns: 2_000,
+    ...changes,
   });
   conduct(search, text, condition);
   return search.result();
@@ -80,6 +82,15 @@ describe("boundary", () => {
     expect(formatScope(result)).toBe(" for runs of 2s (extended to as much as 16s if not yet settled)");
     expect(result.safe!.value).toBeLessThanOrEqual(50.1);
     expect(result.safe!.value).toBeGreaterThan(45);
+  });
+
+  it("checks the lower end with long runs if the condition holds everywhere", () => {
+    // One slot is overloaded by 1%, and two are half idle.
+    const slots = { parameter: "services.s.slots", range: { low: 1, high: 2, unit: "" }, isWhole: true };
+    expect(boundary(scenario("s: { work: 20.2ms }"), "metric(latency max) < 100ms", slots)).toMatchObject({
+      kind: "everywhere",
+      contradictions: [{ at: 1, contradiction: "fails-later" }],
+    });
   });
 
   it("reports that a burst allowance raises the threshold of a short run", () => {
@@ -148,12 +159,34 @@ describe("cheapest", () => {
     expect(formatCheapest(result, (set) => set[0]![1])).toContain(sentence);
   });
 
-  it("neither rejects nor confirms a count only because a long run has more", () => {
-    // At 50/s, about 100 requests succeed in 2 s and 1,000 in 20 s.
-    expect(formatCheapest(sizes("metric(operations ok) < 110"), (set) => set[0]![1])).toMatch(
-      /^The cheapest.* Longer runs were not checked: the condition limits a count/,
-    );
+  it("does not take a lower limit on a count for a warm-up", () => {
+    // A Poisson count with a mean of 20 exceeds 23 in 21% of the runs, and one with a mean of 200 always does.
+    const text = scenario("s: { work: 1ms }").replace("arrivals: constant, ", "");
+    const { tried } = cheapest(text, "metric(operations ok) > 23", "clients.users.rate", [
+      "9/s",
+      "10/s",
+      "30/s",
+    ]);
+    expect(tried.map(({ verdict }) => verdict)).toEqual(["fails", "fails", "holds"]);
+    expect(tried.flatMap(({ longRuns }) => longRuns?.contradiction ?? [])).toEqual([]);
   });
+
+  it("states the duration if no size lasts", () => {
+    const result = cheapest(scenario("s: { work: 20ms }"), "metric(latency max) < 100ms", "services.s.work", [
+      "20.2ms",
+    ]);
+    expect(formatCheapest(result, String)).toMatch(/^No combination both meets the objective for runs of 2s/);
+  });
+
+  it.each(["metric(operations ok) < 110", "not (metric(operations ok) >= 110)"])(
+    "neither rejects nor confirms %s only because a long run has more",
+    (condition) => {
+      // At 50/s, about 100 requests succeed in 2 s and 1,000 in 20 s.
+      expect(formatCheapest(sizes(condition), (set) => set[0]![1])).toMatch(
+        /^The cheapest.* Longer runs were not checked: the condition limits a count/,
+      );
+    },
+  );
 
   it.each([
     // The server is overloaded from 5 s to 10 s, and healthy again in the last 2 s.

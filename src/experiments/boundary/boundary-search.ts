@@ -239,6 +239,9 @@ export class BoundarySearch implements Experiment {
     };
     const kind = this.#kindOf(known);
     if (kind === "nowhere") return [...probe(trials, "fails"), ...probe(trials.toReversed(), "fails")];
+    // The check of the safe value covers only one end, and if all runs held, the other can be the worse one.
+    if (kind === "everywhere" && this.#contradictions.length === 0)
+      return probe(isFalling ? trials : trials.toReversed(), "holds");
     if (kind !== "found") return [];
     const below = trials.filter(({ at }) => at <= low).toReversed();
     const above = trials.filter(({ at }) => at >= high);
@@ -254,8 +257,8 @@ export class BoundarySearch implements Experiment {
     if (undecided > runs) return "undecided";
     if (low === range.high) return isFalling ? "everywhere" : "nowhere";
     if (high === range.low) return isFalling ? "nowhere" : "everywhere";
-    // Undecided runs alone are no boundary.
-    return undecided > 0 && (held === 0 || held === runs) ? "undecided" : "found";
+    // A boundary needs runs with both outcomes.
+    return held === 0 || held === runs ? "undecided" : "found";
   }
 
   #hasSafeSide(known: Known): boolean {

@@ -59,9 +59,10 @@ export function toleranceAt(value: number, { range, precision }: BoundaryPlan): 
   return precision * Math.max(Math.abs(value), minValue);
 }
 
+/** An interval with an open end is narrow only if it lies entirely outside the range. */
 function isNarrow({ low, high }: BoundaryInterval, plan: BoundaryPlan): boolean {
-  const [from, to] = [low ?? plan.range.low, high ?? plan.range.high];
-  return (to - from) / 2 <= toleranceAt((from + to) / 2, plan) || (plan.isWhole && to - from <= 1);
+  if (low === undefined || high === undefined) return low === plan.range.high || high === plan.range.low;
+  return (high - low) / 2 <= toleranceAt((low + high) / 2, plan) || (plan.isWhole && high - low <= 1);
 }
 
 /** True unless the condition holds more often at higher values. */

@@ -102,7 +102,11 @@ export class SafeValueSearch {
   /** Moves on to a safer candidate. */
   reject(): void {
     this.#longRuns = undefined;
-    const next = this.#rounded(this.#candidate! + this.#direction * this.#stride);
+    const { low, high } = this.#plan.range;
+    const remaining = this.#direction < 0 ? this.#candidate! - low : high - this.#candidate!;
+    // The end of the range comes last: it can be useless or undecidable, as a rate of 0 is.
+    const stride = remaining > (high - low) / 8 ? Math.min(this.#stride, remaining / 2) : this.#stride;
+    const next = this.#rounded(this.#candidate! + this.#direction * stride);
     this.#candidate = next === this.#candidate ? undefined : next;
     this.#stride *= 2;
     this.#error /= 2;

@@ -25,15 +25,26 @@ export function isOpenEnded({ expression }: Claim): boolean {
 }
 
 /** Returns whether a claim allows a count to reach a positive limit, which a longer run can exceed at the same rate. */
-export function limitsCount({ expression }: Pick<Claim, "expression">): boolean {
+export function limitsCount(expression: Expression, isNegated = false): boolean {
+  if (expression.is === "not") return limitsCount(expression.of, !isNegated);
   if (expression.is !== "binary") return false;
-  const { operator, left, right } = expression;
-  if (operator === "and" || operator === "or")
-    return limitsCount({ expression: left }) || limitsCount({ expression: right });
+  const { left, right } = expression;
+  if (expression.operator === "and" || expression.operator === "or")
+    return limitsCount(left, isNegated) || limitsCount(right, isNegated);
+  const operator = (isNegated ? NEGATED[expression.operator] : undefined) ?? expression.operator;
   const [count, limit] = operator.startsWith(">") ? [right, left] : [left, right];
   if (limit.is !== "literal" || typeof limit.value !== "number" || !isCount(count)) return false;
   return operator.endsWith("=") ? limit.value >= 1 : limit.value > 1;
 }
+
+const NEGATED: Readonly<Record<string, string>> = {
+  "<": ">=",
+  "<=": ">",
+  ">": "<=",
+  ">=": "<",
+  "==": "!=",
+  "!=": "==",
+};
 
 /** Metrics without a unit that are levels, and so do not accumulate. */
 const LEVEL = /^(inside mean|longest queue|lag max|operations in-flight|staleness-versions .*)$/;

@@ -173,6 +173,28 @@ describe("a response without one boundary", () => {
     expect(search(() => 0)).toMatchObject({ kind: "nowhere", isPrecise: true, runs: 36 });
   });
 
+  it("has no threshold before runs have both outcomes", () => {
+    expect(search((at) => (at < 447 ? 1 : 0), "1", { mostRuns: 6 }).kind).toBe("undecided");
+  });
+
+  it.each([
+    [0.7, "everywhere"],
+    [0.3, "found"],
+  ])("decides whether the threshold is in the range if its end holds in %s of the runs", (share, kind) => {
+    const whole = { range: { low: 1, high: 2, unit: "" }, isWhole: true };
+    for (let seed = 1; seed <= 10; seed++) {
+      const result = search((at) => (at === 1 ? share : 1), String(seed), whole);
+      expect([result.kind, result.low]).toEqual([kind, kind === "found" ? 1 : undefined]);
+    }
+  });
+
+  it("tries safe values before an end of the range that no run can decide", () => {
+    const response: Share = (at) => (at === 0 ? undefined : at < 300 ? 1 : at < 700 ? 0.8 : 0);
+    const range = { low: 0, high: 900, unit: "/s" };
+    for (let seed = 1; seed <= 5; seed++)
+      expect(search(response, String(seed), { range, mostRuns: 2000 }).safe!.value).toBeLessThan(300);
+  });
+
   it("checks both ends of the range before it assumes a direction", () => {
     for (let seed = 1; seed <= 20; seed++) {
       const rising = (at: number): number => (at < 150 ? 0.8 : 1);
