@@ -15,6 +15,7 @@ export {
   blockedByOutage,
   inconclusive,
   isNormal,
+  longestOf,
   normalSince,
   stoppedTooEarly,
   truncate,
@@ -35,7 +36,7 @@ export type {
   RecoveryEvidence,
   SystemEvidence,
 } from "./recovery/evidence.ts";
-export { formatRecovery, type Recovery } from "./recovery/recovery.ts";
+export { formatRecovery, TOO_MANY_FAULTS, type Recovery } from "./recovery/recovery.ts";
 export {
   REQUEST_BIN_US,
   sumBins,

@@ -1,11 +1,15 @@
 import { formatDuration, valuesOf } from "../base/index.ts";
 import type { Cluster, Node, NodeId } from "../cluster/index.ts";
 import type { RunMetrics } from "../metrics/index.ts";
+import type { CheckResult } from "./checks.ts";
 import { SETTLE_US } from "./convergence-says.ts";
 import { copiesOf, type Copy } from "./copies.ts";
 import { findDifference } from "./difference.ts";
 import { copyOf } from "./metrics/follow-up.ts";
 import type { Verdict } from "./scenario.ts";
+
+/** Empty replicas are equal whatever the store does. */
+const NO_KEYS = { verdict: "inapplicable", why: "no replica that is up holds a key" } as const;
 
 /**
  * Eventual convergence (Shapiro et al. 2011, §2.1: replicas that have delivered the same updates have equivalent state), as
@@ -19,9 +23,14 @@ export function judgeConvergence(
   /** The replicas of one system; all unless given. */
   among?: ReadonlySet<NodeId>,
   counted?: RunMetrics,
-): { readonly verdict: Verdict; readonly why: string } {
+): Pick<CheckResult, "verdict" | "why"> {
   const copies = copiesOf(cluster, among);
-  if (copies.length < 2) return tooFew(cluster, copies, among);
+  const isEmpty = copies.every(({ contents }) => contents.size === 0);
+  if (copies.length < 2) {
+    const found = tooFew(cluster, copies, among);
+    return isEmpty && found.verdict === "valid" ? NO_KEYS : found;
+  }
+  if (isEmpty) return NO_KEYS;
   const difference = findDifference(copies);
   if (difference === undefined) return { verdict: "valid", why: agreement(copies) };
   const apart = findApart(cluster, copies);

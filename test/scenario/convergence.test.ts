@@ -42,6 +42,12 @@ describe("convergence", () => {
     });
   });
 
+  it.each([1, 3])("does not apply to %i replicas without keys", (nodes) => {
+    const workload = { kind: "counter", clients: 1, script: [{ at: "1s", client: "c1", read: "x" }] };
+    const cluster = { program: "multi-leader", nodes, options: { data: "g-counter" } };
+    expect(convergence({ workload, cluster }).verdict).toBe("inapplicable");
+  });
+
   it("is unknown when the last update is too young, or two replicas are cut off from each other", () => {
     const young = convergence({ run: { until: "1.01s" } });
     expect(young.verdict).toBe("unknown");

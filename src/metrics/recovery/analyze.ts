@@ -28,8 +28,9 @@ import {
   endOfSteadyHarm,
   isBetweenFailures,
   requestRate,
+  usualDurationUs,
 } from "./requests.ts";
-import { BLOCKS } from "./trend.ts";
+import { BLOCKS, maximum } from "./trend.ts";
 
 /** The time for which a system must be observed before it is called down, or healthy under a lasting fault, µs. */
 const MIN_OBSERVATION_US = 5_000_000;
@@ -42,6 +43,8 @@ const MIN_LASTING_SUCCESSES = 20;
 const MIN_HEALTHY_US = 4_000_000;
 /** Samples of the backlogs after the fault that are needed to see a trend in their second half. */
 const MIN_SAMPLES = 2 * BLOCKS;
+/** A fault can catch the requests that started up to this long before it, µs. */
+const CAUGHT_US = 2 * REQUEST_BIN_US;
 /** The number of faults within a time span that are examined one by one. */
 const MAX_LATER_FAULTS = 16;
 
@@ -65,39 +68,93 @@ export function analyzeRecovery(evidence: RecoveryEvidence): Recovery {
   const stopped = evidence.groups.find((group) => !isSurge(group, evidence) && stopsEarly(group, evidence));
   if (stopped !== undefined) return stoppedTooEarly(stopped, evidence);
   if (evidence.isWithoutEffect) return { ...recovery, recoveryTimeUs: 0, isWithoutEffect: true };
-  return { ...recovery, ...longestIncident(evidence, recovery.recoveryTimeUs) };
+  if (evidence.earlierStages === undefined) return { ...recovery, coversLastFaultOnly: true };
+  return {
+    ...recovery,
+    ...longestOf(findIncidents([...evidence.earlierStages, evidence], recovery.recoveryTimeUs)),
+  };
 }
 
-/** The time from the end of a fault until the system is normal, including any mitigations. */
-type Incident = Pick<Extract<Recovery, { kind: "recovered" }>, "faultEndUs" | "recoveryTimeUs">;
+/** The time from the end of a fault until the system is normal, including any mitigations and further faults. */
+type Incident = Pick<
+  Extract<Recovery, { kind: "recovered" }>,
+  "faultEndUs" | "recoveryTimeUs" | "lastRecoveryUs"
+>;
 
-/** Returns the incident with the longest recovery, or the last of several, given the recovery time of the last stage. */
-function longestIncident(
-  evidence: RecoveryEvidence,
-  lastRecoveryTimeUs: number,
-): Incident & { lastRecoveryUs?: number } {
-  const incidents: Incident[] = [];
-  let degradedFromUs: number | undefined;
-  let triggerUs: number | undefined;
-  for (const stage of [...evidence.earlierStages, evidence]) {
-    const normalUs = stage === evidence ? stage.faultEndUs + lastRecoveryTimeUs : firstNormalUs(stage);
-    // Undoing the change that began an incident is the end of that fault, not a mitigation.
-    const isUndo =
-      stage.undoneFromUs !== undefined &&
-      (degradedFromUs ?? incidents.at(-1)?.faultEndUs) === stage.undoneFromUs;
-    if (isUndo && degradedFromUs === undefined) incidents.pop();
-    const isNewFault = isUndo || stage.triggerUs !== triggerUs;
-    ({ triggerUs } = stage);
-    const faultEndUs = isNewFault ? stage.faultEndUs : (degradedFromUs ?? stage.faultEndUs);
-    degradedFromUs = normalUs === undefined ? faultEndUs : undefined;
-    if (normalUs !== undefined && (isNewFault || incidents.length === 0 || normalUs > faultEndUs))
-      incidents.push({ faultEndUs, recoveryTimeUs: normalUs - faultEndUs });
-  }
+/** Returns the incident with the longest recovery, or the last of several, with the time of the last recovery if that is later. */
+export function longestOf<T extends Incident>(incidents: readonly T[]): T {
   const longest = incidents.reduce((one, later) =>
     later.recoveryTimeUs >= one.recoveryTimeUs ? later : one,
   );
-  const last = incidents.at(-1)!;
-  return longest === last ? last : { ...longest, lastRecoveryUs: last.faultEndUs + last.recoveryTimeUs };
+  const lastRecoveryUs = maximum(
+    incidents.map((one) => one.lastRecoveryUs ?? one.faultEndUs + one.recoveryTimeUs),
+  );
+  return lastRecoveryUs > longest.faultEndUs + longest.recoveryTimeUs
+    ? { ...longest, lastRecoveryUs }
+    : longest;
+}
+
+/** Returns the incidents of a run, given its stages and the recovery time of the last one. */
+function findIncidents(stages: readonly RecoveryEvidence[], lastRecoveryTimeUs: number): Incident[] {
+  const incidents: Incident[] = [];
+  // The incident that the previous stage left unfinished. It is confirmed if a stage was long enough to show the degradation.
+  let open: { fromUs: number; isConfirmed: boolean } | undefined;
+  let settledUs = -1;
+  const finish = (faultEndUs: number, normalUs: number): void => {
+    incidents.push({ faultEndUs, recoveryTimeUs: normalUs - faultEndUs });
+    [open, settledUs] = [undefined, normalUs];
+  };
+  stages.forEach((stage, index) => {
+    // Undoing the change that began an incident is the end of that fault, not a mitigation.
+    const isUndo =
+      stage.undoneFromUs !== undefined &&
+      (open?.fromUs ?? incidents.at(-1)?.faultEndUs) === stage.undoneFromUs;
+    if (isUndo && open === undefined) incidents.pop();
+    const isNewFault = isUndo || stage.triggerUs !== stages[index - 1]?.triggerUs;
+    if (isUndo || (isNewFault && open?.isConfirmed === false)) open = undefined;
+    const endsUs = open === undefined ? stage.endsUs.filter((us) => us > settledUs) : [open.fromUs];
+    const hidden = isUndo ? undefined : findRecoveryDuringFault(stage, endsUs);
+    if (hidden !== undefined) finish(hidden.faultEndUs, hidden.normalUs);
+
+    const next = stages[index + 1];
+    // The next fault also catches the requests in flight, which must not make this stage look degraded.
+    const unaffected = { ...stage, endUs: stage.endUs - usualDurationUs(stage) };
+    const normalUs =
+      next === undefined
+        ? stage.faultEndUs + lastRecoveryTimeUs
+        : (firstNormalUs(stage) ??
+          (next.triggerUs === stage.triggerUs ? undefined : earlierNormalUs(unaffected)));
+    const faultEndUs = open?.fromUs ?? stage.faultEndUs;
+    if (normalUs === undefined)
+      open = { fromUs: faultEndUs, isConfirmed: open?.isConfirmed === true || isObservable(unaffected) };
+    else if (isNewFault || incidents.length === 0 || normalUs > faultEndUs) finish(faultEndUs, normalUs);
+    else [open, settledUs] = [undefined, normalUs];
+  });
+  return incidents;
+}
+
+/** Returns when a system recovered that looks degraded just before the next fault; undefined if it never did. */
+function earlierNormalUs(before: RecoveryEvidence): number | undefined {
+  const firstUs = firstRecoveryTime(before, before.endUs);
+  return firstUs === undefined ? firstNormalUs(before) : before.faultEndUs + firstUs;
+}
+
+/** Returns an incident that ends while a tolerated fault is still in force. It counts from the last of `endsUs` before the recovery. */
+function findRecoveryDuringFault(
+  stage: RecoveryEvidence,
+  endsUs: readonly number[],
+): { faultEndUs: number; normalUs: number } | undefined {
+  const [firstUs = Infinity] = endsUs;
+  if (firstUs >= stage.faultEndUs) return undefined;
+  const during = { ...truncate(stage, Math.min(stage.faultEndUs, stage.endUs)), faultEndUs: firstUs };
+  const normalUs = firstNormalUs(during);
+  // A silence, or a gap between two failures, does not show that the fault is tolerated.
+  if (
+    normalUs === undefined ||
+    countRequests(during, normalUs, Infinity, "succeeded") < MIN_LASTING_SUCCESSES
+  )
+    return undefined;
+  return { faultEndUs: endsUs.findLast((us) => us <= normalUs)!, normalUs };
 }
 
 /** Like `normalSince`, but without relapses, which may have another cause, and undefined if all traffic has been blocked since then. */
@@ -153,11 +210,15 @@ export function isNormal(evidence: RecoveryEvidence): boolean {
  * degraded at that fault, or if the fault follows too closely to tell.
  */
 export function normalSince(before: RecoveryEvidence): number | undefined {
-  // The later fault can catch the requests that started just before it.
-  const evidence = truncate(before, before.endUs - 2 * REQUEST_BIN_US);
-  if (evidence.endUs - evidence.faultEndUs < BLOCKS * REQUEST_BIN_US) return undefined;
+  if (!isObservable(before)) return undefined;
+  const evidence = truncate(before, before.endUs - CAUGHT_US);
   const findings = checkSignals(evidence);
   return findings.some(isAbnormal) ? undefined : lastNormalFrom(findings, evidence);
+}
+
+/** Whether the time between a fault and the next one is long enough to tell if the system is normal. */
+function isObservable({ faultEndUs, endUs }: RecoveryEvidence): boolean {
+  return endUs - CAUGHT_US - faultEndUs >= BLOCKS * REQUEST_BIN_US;
 }
 
 /**

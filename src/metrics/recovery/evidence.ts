@@ -16,8 +16,10 @@ export interface RecoveryEvidence extends LastingEffects {
   readonly faultStartUs: number;
   /** End of the last fault, or its start if it never ends. */
   readonly faultEndUs: number;
-  /** The evidence up to each later fault, reconfiguration and load change, in time order. */
-  readonly earlierStages: readonly RecoveryEvidence[];
+  /** The evidence up to each later fault, reconfiguration and load change, in time order; undefined if there are too many. */
+  readonly earlierStages: readonly RecoveryEvidence[] | undefined;
+  /** When each of them ended, or began if it never ends, in time order. Empty in a time span with `from`. */
+  readonly endsUs: readonly number[];
   /** Start of the last fault that cannot be a mitigation, as a reconfiguration or a load change can; -1 if there is none. */
   readonly triggerUs: number;
   /** If `faultEndUs` is the undo of a reconfiguration or a load reduction: when that had taken full effect. */

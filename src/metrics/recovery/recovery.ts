@@ -12,6 +12,8 @@ export type Recovery =
       readonly recoveryTimeUs: number;
       /** Given if a later fault has a shorter recovery time: the virtual time of the last recovery, µs. */
       readonly lastRecoveryUs?: number;
+      /** Given if the run has too many faults to examine each. An earlier one may then have a longer recovery time. */
+      readonly coversLastFaultOnly?: true;
       /** The number of faults in the run. */
       readonly faults: number;
       /** Given if no fault had an effect, so that the run shows a healthy system but does not test its recovery. */
@@ -44,6 +46,10 @@ export type Recovery =
       readonly plateau?: string;
     };
 
+/** Why a verdict with `coversLastFaultOnly` has no recovery time. */
+export const TOO_MANY_FAULTS =
+  'the run has too many faults or changes to measure the longest recovery time. Use "recovery-time" with "from" and "to" to select one incident';
+
 /** Formats a recovery as a short title, such as "No recovery within 20 s", and a reason, which is empty if the system recovered from its only fault. */
 export function formatRecovery(recovery: Recovery): { readonly title: string; readonly reason: string } {
   if (recovery.kind === "inconclusive") return { title: "Recovery inconclusive", reason: recovery.reason };
@@ -57,13 +63,20 @@ export function formatRecovery(recovery: Recovery): { readonly title: string; re
     };
   if (recovery.isWithoutEffect)
     return { title: "No fault had an effect", reason: "the run does not test recovery" };
-  const { recoveryTimeUs, resolutionUs, asyncSystems, lookahead } = recovery;
-  const notes = [
-    ...(asyncSystems === undefined
+  const { recoveryTimeUs, resolutionUs, asyncSystems, lookahead, coversLastFaultOnly } = recovery;
+  const notes =
+    asyncSystems === undefined
       ? []
       : [
           `the fault or change persists, and delivery by ${asyncSystems.map((name) => `"${name}"`).join(", ")} may be slower than before`,
-        ]),
+        ];
+  if (coversLastFaultOnly)
+    return {
+      title:
+        asyncSystems === undefined ? "Recovered after the last fault" : "Keeping up after the last fault",
+      reason: [...notes, TOO_MANY_FAULTS].join("; "),
+    };
+  notes.push(
     ...origin,
     ...(lookahead === undefined
       ? []
@@ -71,7 +84,7 @@ export function formatRecovery(recovery: Recovery): { readonly title: string; re
           `the recovery time is uncertain: the signals give ${formatTime(lookahead.recoveryTimeUs)} if the run continues to ${formatTime(lookahead.endUs)}`,
         ]),
     ...(resolutionUs === undefined ? [] : [`backlogs are sampled every ${formatTime(resolutionUs)}`]),
-  ];
+  );
   const time = `${resolutionUs === undefined ? "after" : "within"} ${formatTime(recoveryTimeUs)}`;
   if (asyncSystems !== undefined)
     return { title: recoveryTimeUs === 0 ? "Keeping up" : `Caught up ${time}`, reason: notes.join("; ") };

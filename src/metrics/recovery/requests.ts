@@ -160,6 +160,12 @@ function toStream(
   };
 }
 
+/** Returns the duration that requests rarely reach in the baseline, µs. */
+export function usualDurationUs(evidence: RecoveryEvidence): number {
+  const series = evidence.groups.flatMap(({ operations }) => Array.from(operations.values()));
+  return maximum(series.map((one) => overdueAgeUs(toStream("", one, evidence).baseline)));
+}
+
 /** Returns the age that a request like these rarely reaches, µs. */
 function overdueAgeUs(totals: RequestTotals, deviationUs = latencyDeviation(totals)): number {
   return MAX_LATENCY_FACTOR * meanLatency(totals) + 4 * deviationUs;

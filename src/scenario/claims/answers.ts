@@ -3,6 +3,7 @@ import { valueText, type Operation } from "../../history/index.ts";
 import { NO_HISTORY, type CheckResult } from "../checks.ts";
 import { formatCoverage } from "../../metrics/index.ts";
 import { computeBounds, computeCoverage, computeMetric, whyUnknown } from "../metrics/compute-metric.ts";
+import { findMetric } from "../metrics/registry.ts";
 import { partOf, type RunView } from "../metrics/metric.ts";
 import { requiresHistory, type MetricRequest } from "../metrics/metric-request.ts";
 import { findTransient, objectiveValue } from "../metrics/objective-value.ts";
@@ -85,8 +86,9 @@ export const answers: Readonly<Record<QuestionName, (call: Call, run: JudgedRun)
       value: value === null ? null : inClaimUnits(metric!, value),
       ...(note === "" ? {} : { note }),
     };
-    // An objective value already accounts for the work in flight.
-    const bounds = isOpen ? computeBounds(metric!, value, view) : undefined;
+    // An objective value already accounts for the work in flight, but not for an uncertain recovery time.
+    const bounds =
+      isOpen || findMetric(metric!.name)!.readsRecovery ? computeBounds(metric!, value, view) : undefined;
     if (bounds === undefined) return value === null ? { ...answer, interval: MISSING } : answer;
     const [low, high] = [inClaimUnits(metric!, bounds.low), inClaimUnits(metric!, bounds.high)];
     return {

@@ -42,8 +42,8 @@ import {
 } from "./disturbances.ts";
 import { findOutages, isIn, nodesIn, UNGROUPED_CLIENTS } from "./outages.ts";
 
-/** The number of last stages that are examined one by one. Those before them are taken together. */
-const MAX_STAGES = 16;
+/** Each stage between two faults takes a pass over the run, so a run with more has no recovery time. */
+const MAX_STAGES = 100;
 
 /**
  * Returns the evidence of a subgraph for the time span from `fromUs` to `toUs`, or undefined if the run has no fault or no client with a rate or a
@@ -62,13 +62,8 @@ export function recoveryEvidence(
   const firstUs = earliest(disturbances);
   const stageEndsUs = Array.from(new Set(disturbances.flatMap((one) => [one.fromUs, one.held?.toUs ?? 0])))
     .filter((us) => fromUs === undefined && us > firstUs && us <= toUs)
-    .sort((a, b) => a - b)
-    .filter(
-      (us, index, all) =>
-        index === 0 ||
-        index >= all.length - MAX_STAGES ||
-        (us > evidence.triggerUs && all[index - 1]! <= evidence.triggerUs),
-    );
+    .sort((a, b) => a - b);
+  if (stageEndsUs.length >= MAX_STAGES) return { ...evidence, ...baseline, earlierStages: undefined };
   const earlierStages = stageEndsUs
     .flatMap((us) => collectEvidence(cluster, names, undefined, us - 1)?.evidence ?? [])
     .map((one) =>
@@ -150,6 +145,7 @@ function collectEvidence(
     faultStartUs,
     faultEndUs,
     earlierStages: [],
+    endsUs: fromUs === undefined ? disturbances.map((one) => one.toUs).sort((a, b) => a - b) : [],
     triggerUs: disturbances.findLast(({ isFollowUp }) => !isFollowUp)?.fromUs ?? -1,
     undoneFromUs: undoneFromUs(disturbances, faultEndUs),
     faults: everywhere.size,

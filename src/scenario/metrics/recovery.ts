@@ -8,8 +8,10 @@ import {
   findStandingBacklog,
   hasHangingRequest,
   inconclusive,
+  longestOf,
   stoppedTooEarly,
   sumBins,
+  TOO_MANY_FAULTS,
   unconfirmedSurges,
   type ClientGroupEvidence,
   type Recovery,
@@ -25,7 +27,7 @@ import {
 import { disturbancesOf } from "./disturbances.ts";
 import { runExtra, type Stop } from "./extra-run.ts";
 import { copyOf } from "./follow-up.ts";
-import { rightCensored, type Metric, type RunView } from "./metric.ts";
+import { rightCensored, type Bounds, type Metric, type RunView } from "./metric.ts";
 import { findSubgraphs, nodesIn } from "./outages.ts";
 import {
   faultEndIn,
@@ -57,15 +59,27 @@ export const recoveryMetrics: readonly Metric[] = [
     ...common,
     name: "recovery-time",
     unit: "ms",
-    says: `Time from the end of a fault until the system has recovered; with several faults, the longest such time. A reconfiguration or load change counts as a fault, unless it mitigates an earlier one. A burst of load or any other fault that starts before the system has recovered restarts the time. ${CRITERIA}. None if it does not recover or the run is inconclusive.`,
+    says: `Time from the end of a fault until the system has recovered; with several faults, the longest such time. A reconfiguration or load change counts as a fault, unless it mitigates an earlier one. A fault that starts more than 1 s after the end of another, but before the system has recovered, does not restart the time. ${CRITERIA}. None if it does not recover, if the run is inconclusive, or if it has more than 100 faults.`,
     compute(view) {
       const recovery = recoveryOfView(view);
-      return recovery?.kind === "recovered" ? recovery.recoveryTimeUs / 1000 : null;
+      return recovery?.kind === "recovered" && !recovery.coversLastFaultOnly
+        ? recovery.recoveryTimeUs / 1000
+        : null;
     },
-    bounds: rightCensored((view) => {
+    whyUnknown(view) {
       const recovery = recoveryOfView(view);
-      return recovery?.kind === "not-recovered" ? recovery.withinUs : undefined;
-    }),
+      return recovery?.kind === "recovered" && recovery.coversLastFaultOnly
+        ? TOO_MANY_FAULTS
+        : common.whyUnknown(view);
+    },
+    bounds(value, view) {
+      const recovery = recoveryOfView(view);
+      if (recovery?.kind === "recovered") return value === null ? undefined : boundsOfTime(recovery);
+      return rightCensored(() => (recovery?.kind === "not-recovered" ? recovery.withinUs : undefined))(
+        value,
+        view,
+      );
+    },
   },
   {
     ...common,
@@ -78,6 +92,24 @@ export const recoveryMetrics: readonly Metric[] = [
     },
   },
 ];
+
+/** Returns the range of a recovery time that the verdict calls uncertain or an upper bound. */
+function boundsOfTime({
+  recoveryTimeUs,
+  resolutionUs,
+  lookahead,
+}: Extract<Recovery, { kind: "recovered" }>): Bounds | undefined {
+  if (resolutionUs === undefined && lookahead === undefined) return undefined;
+  const timesUs = [recoveryTimeUs, lookahead?.recoveryTimeUs ?? recoveryTimeUs];
+  return {
+    low: Math.max(0, Math.min(...timesUs) - (resolutionUs ?? 0)) / 1000,
+    high: Math.max(...timesUs) / 1000,
+    reason:
+      lookahead === undefined
+        ? `but backlogs are sampled every ${formatTime(resolutionUs!)}`
+        : `but the signals give another time if the run continues to ${formatTime(lookahead.endUs)}`,
+  };
+}
 
 /** Verdicts by the whole view of a run and the time span: the metrics, the claims and the result all need the same one. */
 const verdicts = new WeakMap<RunView, Map<string, Recovery | undefined>>();
@@ -118,7 +150,15 @@ function analyzeFrom(view: RunView, fromUs: number, toUs: number): Recovery | un
     const earlier = analyze(view, fromUs, startUs - 1);
     if (earlier?.kind !== "not-recovered") return earlier;
   }
-  return { ...recovery, faultEndUs: fromUs, recoveryTimeUs: normalUs - fromUs };
+  const { lookahead } = recovery;
+  return {
+    ...recovery,
+    faultEndUs: fromUs,
+    recoveryTimeUs: normalUs - fromUs,
+    ...(lookahead && {
+      lookahead: { ...lookahead, recoveryTimeUs: lookahead.recoveryTimeUs + startUs - fromUs },
+    }),
+  };
 }
 
 /** A run whose verdict is being checked, with the start of the time span, if it has one. */
@@ -148,9 +188,12 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
   const recovered = results.filter((verdict) => verdict.kind === "recovered");
   if (undecided.length > 0 || recovered.length === 0)
     return undecided.find(({ needsLongerRun }) => needsLongerRun) ?? undecided[0];
-  const longest = recovered.reduce((one, other) => (other.recoveryTimeUs > one.recoveryTimeUs ? other : one));
   const asyncSystems = recovered.flatMap((verdict) => verdict.asyncSystems ?? []);
-  return { ...longest, ...(asyncSystems.length > 0 && { asyncSystems }) };
+  return {
+    ...longestOf(recovered.toReversed()),
+    ...(recovered.some((verdict) => verdict.coversLastFaultOnly) && { coversLastFaultOnly: true }),
+    ...(asyncSystems.length > 0 && { asyncSystems }),
+  };
 }
 
 /** Checks the verdict of a subgraph's signals with the control run and the lookahead. */

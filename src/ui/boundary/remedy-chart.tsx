@@ -54,7 +54,7 @@ function Curve({ run, remedy: { atUs }, load, width }: Props & { readonly width:
         {rateText(load)}
       </text>
       <path className="cut" d={`M${strike} 0V${HEIGHT}`} />
-      {recovery?.kind === "recovered" && recovery.recoveryTimeUs > 0 && (
+      {recovery?.kind === "recovered" && recovery.recoveryTimeUs > 0 && !recovery.coversLastFaultOnly && (
         <Bracket
           from={x(recovery.faultEndUs)}
           to={x(recovery.faultEndUs + recovery.recoveryTimeUs)}

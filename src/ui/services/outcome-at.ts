@@ -9,10 +9,10 @@ export function outcomeAt(
   timeUs: number,
   untilUs: number,
 ): "valid" | "invalid" | "unknown" | undefined {
-  if (recovery.kind === "recovered")
-    return timeUs >= (recovery.lastRecoveryUs ?? recovery.faultEndUs + recovery.recoveryTimeUs)
-      ? "valid"
-      : undefined;
+  if (recovery.kind === "recovered") {
+    if (timeUs < (recovery.lastRecoveryUs ?? recovery.faultEndUs + recovery.recoveryTimeUs)) return undefined;
+    return recovery.isWithoutEffect ? "unknown" : "valid";
+  }
   if (timeUs < Math.min(untilUs, recovery.faultEndUs + REVEAL_DELAY_US)) return undefined;
   return recovery.kind === "not-recovered" ? "invalid" : "unknown";
 }

@@ -27,7 +27,7 @@ export function Outcome(): ReactNode {
         {title}
       </b>
       <span>
-        {recovery.kind === "recovered"
+        {reason === ""
           ? `Counted from ${secondsText(recovery.faultEndUs, 1)} s. Goodput, latency and backlogs are back to normal.`
           : `${reason.charAt(0).toUpperCase()}${reason.slice(1)}.`}
       </span>

@@ -13,6 +13,17 @@ test("shows a recovery from the time at which it happens", () => {
   ]);
 });
 
+test("does not show a run without an effective fault as a recovery", () => {
+  const recovery: Recovery = {
+    kind: "recovered",
+    faultEndUs: 20e6,
+    recoveryTimeUs: 0,
+    faults: 1,
+    isWithoutEffect: true,
+  };
+  expect(at(recovery, 40e6)).toEqual(["unknown", "unknown", "unknown"]);
+});
+
 test("shows a missing recovery five seconds after the fault", () => {
   const recovery: Recovery = {
     kind: "not-recovered",

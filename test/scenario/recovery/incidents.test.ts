@@ -1,0 +1,94 @@
+import { expect, it } from "vitest";
+import { open, resultOf } from "../open.ts";
+import { verdictOf } from "./verdict.ts";
+
+// A pause of d seconds leaves a backlog of 30d requests, which drains at 20 per second, in 1.5d seconds.
+const SERVICE = "s: { work: 20ms }";
+const CLIENTS = "p: { calls: s, rate: 30/s, arrivals: constant, policy: {} }";
+const PAUSE = "{ at: 5s, pause: s, for: 3s }";
+const SLOW = "slow-node: s, factor: 1.001";
+
+function resultWith(faults: string, seconds: number, rest = "", services = SERVICE, clients = CLIENTS) {
+  return resultOf(
+    open(
+      `lightcone: 1\ntitle: T\nservices: { ${services} }\nclients: { ${clients} }\nfaults: [${faults}]\nchecks: []\nmetrics: [recovery-time, comes-back]\nrun: { until: ${seconds}s }\n${rest}`,
+    ),
+  );
+}
+
+it.each([
+  ["lies within the recovery", `{ at: 10s, ${SLOW}, for: 1s }`],
+  ["ends just after the recovery", `{ at: 10s, ${SLOW}, for: 2700ms }`],
+  ["outlasts the recovery", `{ at: 10s, ${SLOW}, for: 20s }`],
+  ["never ends", `{ at: 10s, ${SLOW} }`],
+  ["overlaps the harmful one and outlasts the recovery", `{ at: 6s, ${SLOW}, for: 20s }`],
+  ["surrounds the incident", `{ at: 3s, ${SLOW}, for: 20s }`],
+  ["is a burst", "{ at: 10s, load: p, to: 31/s, for: 1s }"],
+  ["repeats", `{ at: 10s, every: 500ms, until: 20s, ${SLOW}, for: 100ms }`],
+])("counts from the harmful fault if a harmless one %s", (_, harmless) => {
+  expect(verdictOf(SERVICE, CLIENTS, `${PAUSE}, ${harmless}`, 45)).toMatch(
+    /^Recovered after 4\.[3-7] s: counted from 8 s /,
+  );
+});
+
+it("counts from the first fault if a second one prolongs the recovery", () => {
+  // The pauses last 5 s in all, so the backlog is gone at 5 + 2.5 × 5 = 17.5 s.
+  expect(verdictOf(SERVICE, CLIENTS, `${PAUSE}, { at: 10s, pause: s, for: 2s }`, 40)).toMatch(
+    /^Recovered after 9\.[3-6] s: counted from 8 s /,
+  );
+});
+
+it("counts from the end of overlapping outages", () => {
+  expect(verdictOf(SERVICE, CLIENTS, `${PAUSE}, { at: 6s, pause: s, for: 5s }`, 40)).toMatch(
+    /^Recovered after (8\.[89]|9) s: counted from 11 s /,
+  );
+});
+
+it.each([15, 40])(
+  "does not prolong an incident with the slow requests that a crash at %i s catches",
+  (seconds) => {
+    const faults = `{ at: 10s, crash: s, for: 1s }, { at: ${seconds}s, crash: s, for: 10s }`;
+    const clients = "p: { calls: s, rate: 20/s, policy: { timeout: 5s } }";
+    expect(verdictOf("s: { work: 1s, slots: 100 }", clients, faults, 80)).toMatch(/^Recovered immediately/);
+  },
+);
+
+it("finds a long recovery in the middle of many faults", () => {
+  const faults = `{ at: 3s, every: 3s, until: 120s, ${SLOW}, for: 100ms }, { at: 22s, pause: s, for: 6s }`;
+  expect(verdictOf(SERVICE, CLIENTS, faults, 130)).toMatch(
+    /^Recovered after (8\.[89]|9) s: counted from 28 s /,
+  );
+});
+
+it("gives no recovery time for too many faults", () => {
+  const { metrics, claims, summary } = resultWith(
+    `${PAUSE}, { at: 15s, every: 100ms, until: 30s, ${SLOW}, for: 10ms }`,
+    40,
+    'claims: [{ say: C, expect: "metric(recovery-time) < 1s" }]',
+  );
+  expect(metrics).toEqual({ "recovery-time": null, "comes-back": 1 });
+  expect(claims[0]!.verdict).toBe("unknown");
+  expect(summary.title).toBe("Recovered after the last fault");
+});
+
+it("does not decide a claim within the sampling interval of a late recovery", () => {
+  const { claims } = resultWith(
+    "{ at: 701s, pause: w, for: 500ms }",
+    730,
+    'claims: [{ say: A, expect: "metric(recovery-time) > 300ms" }, { say: B, expect: "metric(recovery-time) < 2s" }]',
+    "s: { program: queue, calls: w }, w: { work: 1ms }",
+    "p: { calls: s, rate: 5/s, from: 680s, arrivals: constant, mix: { write: 1 } }",
+  );
+  expect(claims.map(({ verdict }) => verdict)).toEqual(["unknown", "valid"]);
+});
+
+it("gives the last recovery of all independent systems", () => {
+  const { recovery } = resultWith(
+    `${PAUSE}, { at: 20s, pause: t, for: 1s }`,
+    40,
+    "",
+    `${SERVICE}, t: { work: 20ms }`,
+    `${CLIENTS}, q: { calls: t, rate: 30/s, arrivals: constant, policy: {} }`,
+  );
+  expect(recovery).toMatchObject({ faultEndUs: 8e6, lastRecoveryUs: expect.closeTo(22.5e6, -5.6) as number });
+});
