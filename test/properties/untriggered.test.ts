@@ -16,6 +16,11 @@ const LOOSE: readonly (readonly [RegExp, ...unknown[]])[] = [
     undefined,
   ],
   [/(groups\.\w+\.retry|pause|replay|slowStart)$/, NEVER],
+  [/(hedge\.after|(room|connections)\.wait|retry\.upTo)$/, NEVER],
+  [/(retry\.attempts|hedge\.attempts)$/, 100],
+  [/expiries$/, 100_000, 1_000],
+  // Any jitter uses the same random draws.
+  [/jitter$/, "0.001%"],
   [/retry$/, { attempts: 1 }],
   [/retries$/, 0],
   [/budget$/, { tokens: 1_000_000 }],

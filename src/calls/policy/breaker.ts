@@ -132,6 +132,11 @@ export function awaitsMinimumCalls({ state, last, lastBad, slots }: Breaker, pol
   return state === "closed" && bad > 0 && calls < policy.atLeast && isTooBad(policy, bad, policy.atLeast);
 }
 
+/** Returns the share of failures in the window; NaN if it is empty. */
+export function failureShare({ last, lastBad, slots }: Breaker, policy: BreakerPolicy): number {
+  return policy.of === "calls" ? lastBad / last.length : slots.sumMarked / slots.sumAll;
+}
+
 /** Shorter runs of consecutive failures come and go by chance. */
 const MIN_FAILURE_RUN = 10;
 
@@ -189,7 +194,8 @@ function halfOpenIfDue(breaker: Breaker, policy: BreakerPolicy, nowUs: number): 
   if (policy.tries === 0) forget(breaker);
 }
 
-function isDue(
+/** Whether the time for which the breaker last opened has passed. */
+export function isDue(
   { openedUs, failedUs, openings }: Breaker,
   { openForUs, since }: BreakerPolicy,
   nowUs: number,

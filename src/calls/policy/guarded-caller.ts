@@ -163,12 +163,14 @@ function failCall(
 
 /** An attempt, and with hedges the copies that may follow it. Like all below it gives the error that ends the call, if it does. */
 function beginRound(caller: Caller, place: number, call: GuardedCall, route: Route): string | undefined {
-  const { hedge } = caller.options.policy!;
+  const policy = caller.options.policy!;
+  const { hedge } = policy;
   const nowUs = route.ctx.monotonicTime();
   // Before its first attempt a call only waits for room.
   if (call.rounds === 0) call.pooledUs = nowUs - call.sinceUs;
   else call.pausedUs += nowUs - call.pausedSinceUs;
   call.rounds++;
+  if (attemptTimeoutUs(policy, call) !== policy.timeoutUs) caller.layers!.triggered.grows = true;
   call.copies = 1;
   call.hedgedAt = undefined;
   if (hedge !== undefined) call.hedgeUs = nowUs + hedge.afterUs;
@@ -247,7 +249,10 @@ function fail(
       if (throttle !== undefined) tellThrottle(layers.throttle!, throttle, false, nowUs);
     }
   }
-  if (hedge?.atFailure === true && call.copies < hedge.attempts) return sendCopy(caller, place, call, route);
+  if (hedge !== undefined && call.copies < hedge.attempts) {
+    layers.triggered["hedge.atFailure"] = true;
+    if (hedge.atFailure) return sendCopy(caller, place, call, route);
+  }
   if (call.open !== undefined) {
     arm(place, call, route, nowUs);
     return undefined;
@@ -273,6 +278,8 @@ function sendCopy(caller: Caller, place: number, call: GuardedCall, route: Route
   const { afterUs, attempts } = policy.hedge!;
   call.copies++;
   layers.counts.hedges++;
+  // The last copy that `attempts` allows may have prevented another one.
+  layers.triggered["hedge.attempts"] ||= call.copies > 2 || call.copies === attempts;
   call.hedgeUs = call.copies < attempts ? route.ctx.monotonicTime() + afterUs : Infinity;
   (call.hedgedAt ??= []).push(call.node);
   call.node = otherNode(caller, call, route, call.hedgedAt);
@@ -365,7 +372,10 @@ function succeed(
   const policy = caller.options.policy!;
   const layers = caller.layers!;
   if (policy.inside.length > 0) leave(layers, policy, attempt, "ok", route.ctx.monotonicTime());
-  if (policy.budget !== undefined) tellSuccess(layers.budget, policy.budget, call.price);
+  if (policy.budget !== undefined) {
+    tellSuccess(layers.budget, policy.budget, call.price);
+    layers.triggered["budget.refund"] ||= call.rounds > 1;
+  }
   unlink(call, attempt);
   call.sentUs = attempt.sentUs;
   call.pooledUs += attempt.sentUs - attempt.begunUs;
@@ -459,12 +469,19 @@ function onDue(caller: Caller, place: number, call: GuardedCall, route: Route): 
   const layers = caller.layers!;
   const nowUs = route.ctx.monotonicTime();
   // After a pause, the timer that was set for a hedge or a timeout may be handled as a later expiry.
-  if (nowUs >= call.hedgeUs) layers.triggered.hedge = true;
+  if (nowUs >= call.hedgeUs) {
+    layers.triggered["hedge.after"] = true;
+    layers.triggered["hedge.attempts"] ||= call.copies > 1;
+  }
+  if (nowUs >= call.queueDeadlineUs) layers.triggered["room.wait"] = true;
   if (nowUs >= call.untilUs) {
     if (hasOwnDeadline(call, policy)) layers.triggered.deadline = true;
     for (let attempt = call.open; attempt !== undefined; attempt = attempt.next) {
       if (attempt.dueUs < call.untilUs) layers.triggered.timeout = true;
-      if (attempt.number === 0) continue;
+      if (attempt.number === 0) {
+        layers.triggered["room.wait"] ||= attempt.dueUs <= nowUs;
+        continue;
+      }
       call.isUncertain = true;
       layers.counts.timeouts++;
       leave(layers, policy, attempt, "timeout", nowUs);
@@ -482,7 +499,7 @@ function onDue(caller: Caller, place: number, call: GuardedCall, route: Route): 
       due.number === 0 && (!policy.timesQueue || due.dueUs < due.begunUs + attemptTimeoutUs(policy, call));
     if (isTooLong) layers.counts.room++;
     else layers.counts.timeouts++;
-    layers.triggered.timeout ||= !isTooLong;
+    layers.triggered[isTooLong ? "room.wait" : "timeout"] = true;
     cancel(caller, place, call, due, route);
     error = fail(caller, place, call, due, isTooLong ? "room" : "timeout", undefined, route);
   }

@@ -1,20 +1,27 @@
 import { createFifo, enqueue, type Fifo } from "../../base/index.ts";
-import { askBreaker, createBreaker, returnTicket, tellBreaker, type Breaker } from "./breaker.ts";
+import {
+  askBreaker,
+  createBreaker,
+  failureShare,
+  isDue,
+  returnTicket,
+  tellBreaker,
+  type Breaker,
+  type BreakerPolicy,
+} from "./breaker.ts";
 import type { Budget } from "./budget.ts";
 import type { CallPolicy, Gate } from "./call-policy.ts";
 import { createLimit, passLimit, type Limit } from "./limit.ts";
 import type { Failure } from "./retry.ts";
 import { passThrottle } from "./throttle.ts";
 import { createTimeSlots, type TimeSlots } from "./time-slots.ts";
+import type { Trigger } from "./untriggered-layers.ts";
 
 /** The state of a policy: what all calls of a caller share. Plain data. */
 export interface Layers {
   readonly counts: LayerCounts;
-  /**
-   * Effects that `counts` does not identify: a time limit has expired or was sent to a server, a hedge was due, a call has queued,
-   * an update was retried after a conflict.
-   */
-  readonly triggered: Record<"timeout" | "deadline" | "hedge" | "room" | "retry", boolean>;
+  /** The settings that may have acted. A time limit counts once it has expired or was sent to a server. */
+  readonly triggered: Partial<Record<Trigger, boolean>>;
   readonly budget: Budget;
   readonly breaker: Breaker | undefined;
   readonly limit: Limit | undefined;
@@ -70,7 +77,7 @@ export function createLayers(policy: CallPolicy, nowUs: number): Layers {
       throttle: 0,
       budget: 0,
     },
-    triggered: { timeout: false, deadline: false, hedge: false, room: false, retry: false },
+    triggered: {},
     budget: { tokens: budget?.tokens ?? 0 },
     breaker: breaker && createBreaker(breaker, nowUs),
     limit: limit && createLimit(limit, nowUs),
@@ -110,6 +117,7 @@ export function enter(
       }
     } else if (gate === "breaker") {
       pass.ticket = askBreaker(layers.breaker!, policy.breaker!, nowUs);
+      observeTrials(layers);
       if (pass.ticket !== 0) continue;
     } else if (gate === "limit") {
       if (passLimit(layers.limit!, policy.limit!, nowUs)) continue;
@@ -130,12 +138,45 @@ export function leave(
 ): void {
   if (pass.ticket !== 0) {
     const isOwn = result === "room" || result === "limit" || result === "throttle" || result === "breaker";
+    if (isOwn) layers.triggered["breaker.countsFull"] = true;
     if (result === "unused" || (isOwn && !policy.breaker!.countsFull))
       returnTicket(layers.breaker!, pass.ticket);
-    else tellBreaker(layers.breaker!, policy.breaker!, pass.ticket, result === "ok", nowUs);
+    else reportResult(layers, policy.breaker!, pass.ticket, result === "ok", nowUs);
     pass.ticket = 0;
   }
   if (pass.standing === "inside") layers.inside--;
   else if (pass.standing === "waits") layers.waiting--;
   pass.standing = "outside";
+}
+
+/** Reports the result of a call to the breaker, and records which of its settings had a say. */
+function reportResult(
+  layers: Layers,
+  policy: BreakerPolicy,
+  ticket: number,
+  isGood: boolean,
+  nowUs: number,
+): void {
+  const { triggered } = layers;
+  const breaker = layers.breaker!;
+  const { state, era } = breaker;
+  if (ticket !== era) triggered["breaker.late"] = true;
+  if (state === "open" && isDue(breaker, policy, nowUs)) triggered["breaker.whenAsked"] = true;
+  tellBreaker(breaker, policy, ticket, isGood, nowUs);
+  if (breaker.state === "open" && breaker.failedUs !== breaker.openedUs) triggered["breaker.since"] = true;
+  if (breaker.era === era) return;
+  observeTrials(layers);
+  if (breaker.state === "open") {
+    triggered["breaker.atSuccess"] ||= isGood;
+    // With `triesFail`, the window is already empty.
+    triggered["breaker.reached"] ||= policy.triesFail > 0 || failureShare(breaker, policy) === policy.opens;
+  } else if (breaker.state === "closed") {
+    triggered["breaker.keeps"] = true;
+    triggered["breaker.goodCloses"] ||= state === "open";
+  }
+}
+
+function observeTrials({ breaker, triggered }: Layers): void {
+  // The first era is closed, and the second is open.
+  if (breaker!.era > 2) triggered["breaker.tries"] = triggered["breaker.triesFail"] = true;
 }

@@ -56,6 +56,7 @@ export function cancel(
 ): void {
   const { policy, canCancel } = caller.options;
   if (!policy!.cancels || canCancel !== true || attempt.number === 0) return;
+  caller.layers!.triggered.cancels = true;
   const session = sessionOf(caller, place, route);
   route.ctx.send<Cancel>(attempt.node, { kind: "Cancel", session, id: call.id, attempt: attempt.number });
 }

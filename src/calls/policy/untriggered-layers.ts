@@ -1,16 +1,61 @@
 import type { Ineffective } from "../../cluster/index.ts";
 import type { Layers } from "./layers.ts";
 
+const NO_SECOND_RETRY = "no call needed a second retry";
+const NO_THROTTLED_RETRY = "no retry after `throttled`";
+const NO_TRIAL = "the breaker never left the open state";
+
+/** By the path of a setting: what was measured if it is missing from `Layers.triggered`. */
+const EVIDENCE = {
+  timeout: "never expired",
+  deadline: "never expired",
+  grows: "changed no timeout",
+  cancels: "no cancellation sent",
+  "retry.attempts": NO_SECOND_RETRY,
+  "retry.factor": NO_SECOND_RETRY,
+  "retry.throttledWait": NO_THROTTLED_RETRY,
+  "retry.upTo": "capped no backoff",
+  "retry.capLast": "changed no backoff",
+  "retry.compounds": "changed no backoff",
+  "retry.onlySafe": "prevented no retry",
+  "retry.retryAfter": "no retryable response had Retry-After",
+  "budget.throttled": NO_THROTTLED_RETRY,
+  "budget.refund": "no retry succeeded",
+  "budget.above": "denied no retry that had enough tokens",
+  "hedge.after": "never expired",
+  "hedge.attempts": "no third copy sent",
+  "hedge.atFailure": "no attempt failed before the last copy",
+  "breaker.reached": "never opened at exactly the threshold",
+  "breaker.atSuccess": "never opened after a success",
+  "breaker.countsFull": "no call rejected inside the breaker",
+  "breaker.since": "the last failure was always the one that opened the breaker",
+  "breaker.tries": NO_TRIAL,
+  "breaker.triesFail": NO_TRIAL,
+  "breaker.whenAsked": "no result arrived between the end of `openFor` and the next call",
+  "breaker.keeps": "the breaker never closed again",
+  "breaker.late": "no late result",
+  "breaker.goodCloses": "no late success closed the breaker",
+  "room.wait": "never expired",
+} as const;
+
+/** A setting whose effect `Layers.counts` does not identify. `retry` stands for a retry after a conflict, and `room` for a queued call. */
+export type Trigger = keyof typeof EVIDENCE | "retry" | "room";
+
 /** Returns the settings of the policy at the dotted `path` that have not acted, as `Program.untriggeredOptions` does. */
 export function untriggeredLayers(path: string, all: readonly Layers[]): Ineffective {
   const never = (key: keyof Layers["counts"]): boolean => all.every(({ counts }) => counts[key] === 0);
-  const idle = (key: keyof Layers["triggered"]): boolean => all.every(({ triggered }) => !triggered[key]);
+  const idle = (key: string): boolean => all.every(({ triggered }) => triggered[key as Trigger] !== true);
   const evidence = {
-    timeout: idle("timeout") && "never expired",
-    deadline: idle("deadline") && "never expired",
+    ...Object.fromEntries(
+      Object.entries(EVIDENCE).map(([key, text]) => [
+        key,
+        // A retry after a conflict follows the schedule without recording which of its settings apply.
+        idle(key) && (idle("retry") || !key.startsWith("retry.")) && text,
+      ]),
+    ),
     retry: never("retries") && never("budget") && idle("retry") && "no retry",
     budget: never("budget") && "no retry denied",
-    hedge: never("hedges") && idle("hedge") && "no hedge sent",
+    hedge: never("hedges") && idle("hedge.after") && "no hedge sent",
     breaker: never("breaker") && "rejected no call",
     limit: never("limit") && "rejected no call",
     throttle: never("throttle") && "rejected no call",

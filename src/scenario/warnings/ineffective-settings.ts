@@ -78,7 +78,7 @@ export function describeReason(reason: string): string {
 /** True for a value that is absent or switches its feature off, so that no effect is expected. */
 export function isNeutral(option: string, value: unknown): boolean {
   // These are true by default.
-  if (value === false) return !["holds", "dependencies", "fencing"].includes(option);
+  if (value === false) return !/^(holds|dependencies|fencing|(.*\.)?atFailure)$/.test(option);
   if (value === 0) return option !== "priority";
   return value === undefined || (typeof value === "string" && /^(0+(\.0*)?[a-z%]*|none)$/.test(value));
 }

@@ -14,7 +14,7 @@ export interface UntriggeredSetting {
 }
 
 /**
- * Returns the settings that were triggered at none of their nodes.
+ * Returns the settings that were triggered at none of their nodes. A setting stands for all those below it.
  *
  * @param warnings - The warnings of the scenario. Settings that they name are left out.
  */
@@ -58,7 +58,13 @@ export function untriggeredSettings(
         : [],
     ),
   ];
-  return settings.filter(({ setting }) => !warnings.some((warning) => warning.startsWith(`\`${setting}\``)));
+  const warned = new Set(warnings.map((warning) => /^`([^`]+)`/.exec(warning)?.[1]));
+  const named = new Set([...warned, ...settings.map(({ setting }) => setting)]);
+  return settings.filter(
+    ({ setting }) =>
+      !warned.has(setting) &&
+      !Array.from(setting.matchAll(/\./g)).some(({ index }) => named.has(setting.slice(0, index))),
+  );
 }
 
 function whyNeedlessTokens(callee: System, topology: Topology): string | false {

@@ -23,7 +23,7 @@ import {
 } from "./requests.ts";
 import { ineffectiveBalancerOptions, type WrittenBalancer } from "./schema.ts";
 import type { Server } from "./servers.ts";
-import { createBalancer, type BalancerState } from "./state.ts";
+import { createBalancer, EVIDENCE, type BalancerState } from "./state.ts";
 
 /** Spreads the requests of its callers over the nodes of one system, and gives their answers back. */
 export const balancer: Program<BalancerState, ClientRequest | ClientReply | Cancel, WrittenBalancer> = {
@@ -119,20 +119,11 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
   hasOtherBottleneck: ({ limit }) => limit !== undefined,
   honors: ({ shards, limit }) => (shards !== undefined || limit?.per === "tenant" ? ["tenant"] : []),
   forwards: ["tenant", "priority", "deadline", "cancellation"],
-  untriggeredOptions({ servers, throttled, retried, timedOut, wasFull }) {
-    const stayedIn = servers.all.every(
-      ({ sinceUs, outUntilUs }) => sinceUs === -Infinity && outUntilUs === 0,
-    );
-    return {
-      limit: throttled === 0 && "no request throttled",
-      retries: retried === 0 && "no retry",
-      timeout: timedOut === 0 && "never expired",
-      connections: !wasFull && "no backend reached the limit",
-      checks: stayedIn && "no backend marked down",
-      ejects: stayedIn && "no backend ejected",
-      slowStart: stayedIn && "no backend returned",
-    };
-  },
+  untriggeredOptions: ({ throttled, retried, triggered }) => ({
+    limit: throttled === 0 && "no request throttled",
+    retries: retried === 0 && "no retry",
+    ...Object.fromEntries(Object.entries(EVIDENCE).map(([key, text]) => [key, !(key in triggered) && text])),
+  }),
   ineffectiveOptions: ineffectiveBalancerOptions,
 };
 

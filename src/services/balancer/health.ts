@@ -15,7 +15,7 @@ export function check(
 
 /** A check has ended: so many of a kind in a row take the node out, or bring it back. */
 export function onChecked(
-  { servers, options }: BalancerState,
+  { servers, options, triggered }: BalancerState,
   place: number,
   isPassed: boolean,
   ctx: Context,
@@ -24,7 +24,9 @@ export function onChecked(
   const { down, up } = options.checks!;
   server.streak = isPassed ? Math.max(0, server.streak) + 1 : Math.min(0, server.streak) - 1;
   const changes = server.isDown ? server.streak >= up : -server.streak >= down;
+  if (server.isDown && isPassed) triggered["checks.up"] = true;
   if (!changes) return;
+  triggered[server.isDown ? "slowStart" : "checks"] = true;
   server.isDown = !server.isDown;
   server.sinceUs = ctx.monotonicTime();
   refresh(servers);
@@ -33,7 +35,7 @@ export function onChecked(
 
 /** A client's request failed at a node. The only node is never ejected: nothing would be gained. */
 export function onFailure(
-  { servers, options }: BalancerState,
+  { servers, options, triggered }: BalancerState,
   place: number,
   failure: Failure,
   ctx: Context,
@@ -47,6 +49,7 @@ export function onFailure(
   while (server.failures.length > ejects.failures || nowUs - server.failures[0]! > ejects.of)
     server.failures.shift();
   if (server.failures.length < ejects.failures) return;
+  triggered.ejects = true;
   server.failures = [];
   server.outUntilUs = nowUs + ejects.for;
   refresh(servers);
@@ -55,8 +58,9 @@ export function onFailure(
 }
 
 /** An ejected node gets requests again. */
-export function onReturn({ servers }: BalancerState, place: number, ctx: Context): void {
+export function onReturn({ servers, triggered }: BalancerState, place: number, ctx: Context): void {
   const server = servers.all[place]!;
+  triggered.slowStart = true;
   server.outUntilUs = 0;
   server.sinceUs = ctx.monotonicTime();
   refresh(servers);
@@ -65,7 +69,7 @@ export function onReturn({ servers }: BalancerState, place: number, ctx: Context
 
 /** Stops or resumes sending new requests to a backend. If that has no effect, returns the reason. */
 export function drain(
-  { servers }: BalancerState,
+  { servers, triggered }: BalancerState,
   node: NodeId | undefined,
   isDraining: boolean,
   ctx: Context,
@@ -75,7 +79,10 @@ export function drain(
   if (server.isDraining === isDraining)
     return `${ctx.nameOf(server.node)} is ${isDraining ? "already" : "not"} draining`;
   server.isDraining = isDraining;
-  if (!isDraining) server.sinceUs = ctx.monotonicTime();
+  if (!isDraining) {
+    triggered.slowStart = true;
+    server.sinceUs = ctx.monotonicTime();
+  }
   refresh(servers);
   ctx.note("health", `${ctx.nameOf(server.node)} ${isDraining ? "drains" : "is back"}`);
   return undefined;

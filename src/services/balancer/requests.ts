@@ -118,7 +118,7 @@ function sendTo(state: BalancerState, place: number, server: number, ctx: Contex
   pending.server = server;
   pending.id = id;
   if (pending.client !== undefined) state.servers.all[server]!.inFlight++;
-  state.wasFull ||= isFull(state, server);
+  if (isFull(state, server)) state.triggered.connections = true;
   const session = sessionAt(ctx.self, 0, place);
   const request = createRequest(session, pending.id, attempt, pending.request);
   if (pending.retries > 0 || isResent === true) request.isResent = true;
@@ -202,10 +202,13 @@ export function onDisconnect(
 /** The time of a request is over: for its answer, for a connection, or until it is sent again. */
 export function onTimeout(state: BalancerState, place: number, ctx: Context): void {
   const pending = state.pending[place]!;
-  if (pending.client !== undefined && pending.waits !== "retry") state.timedOut++;
+  // `timeout` is also the default of `connections.wait`.
+  if (pending.waits !== "retry")
+    state.triggered[pending.client === undefined ? "checks.timeout" : "timeout"] = true;
   if (pending.waits === undefined) {
     onUnanswered(state, place, "timeout", ctx);
   } else if (pending.waits === "connection") {
+    state.triggered["connections.wait"] = true;
     giveUp(state, place, "refused", ctx);
   } else {
     pending.waits = undefined;
@@ -237,7 +240,10 @@ function retry(state: BalancerState, place: number, failure: Failure, ctx: Conte
   const { most, to, wait, on, onlyIdempotent } = state.options.retries;
   const { f } = pending.request;
   if (pending.retries >= most || !on.includes(failure)) return false;
-  if (onlyIdempotent && pending.isUncertain && f !== "read" && f !== "write") return false;
+  if (onlyIdempotent && pending.isUncertain && f !== "read" && f !== "write") {
+    state.triggered["retries.onlyIdempotent"] = true;
+    return false;
+  }
   pending.failedAt = [...pending.failedAt, pending.server];
   if (to === "another" && candidatesFor(state, pending, ctx).length === 0) return false;
   pending.retries++;
@@ -249,6 +255,7 @@ function retry(state: BalancerState, place: number, failure: Failure, ctx: Conte
   if (retriesSameNode(pending, state.options.retries)) {
     pending.id = ++state.sent;
     pending.waits = "retry";
+    state.triggered["retries.wait"] = true;
     ctx.setTimer("timeout", wait, place);
   } else {
     forward(state, place, ctx);

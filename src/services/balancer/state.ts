@@ -8,6 +8,20 @@ import { completeOptions, type WrittenBalancer } from "./schema.ts";
 import type { Shards } from "./shards.ts";
 import { createServers, type Servers } from "./servers.ts";
 
+/** By the path of a setting: what was measured if it is missing from `BalancerState.triggered`. */
+export const EVIDENCE = {
+  timeout: "never expired",
+  connections: "no backend reached the limit",
+  "connections.wait": "never expired",
+  "retries.wait": "no retry on the same backend",
+  "retries.onlyIdempotent": "prevented no retry",
+  checks: "no backend marked down",
+  "checks.timeout": "never expired",
+  "checks.up": "no backend passed a check while it was down",
+  ejects: "no backend ejected",
+  slowStart: "no backend returned",
+} as const;
+
 export interface BalancerState {
   options: BalancerOptions;
   readonly servers: Servers;
@@ -30,10 +44,8 @@ export interface BalancerState {
   repeated: number;
   throttled: number;
   retried: number;
-  /** Attempts and waits for a connection that timed out. Health checks do not count. */
-  timedOut: number;
-  /** True once a backend has had as many requests in flight as `connections` allows. */
-  wasFull: boolean;
+  /** The settings that may have acted, where no counter shows it. */
+  readonly triggered: Partial<Record<keyof typeof EVIDENCE, true>>;
   failed: number;
   answered: number;
   /** Successful responses that it was waiting for, and those to attempts that it had given up. */
@@ -69,8 +81,7 @@ export function createBalancer(written: WrittenBalancer, ctx: Context): Balancer
     repeated: 0,
     throttled: 0,
     retried: 0,
-    timedOut: 0,
-    wasFull: false,
+    triggered: {},
     failed: 0,
     answered: 0,
     timely: 0,

@@ -100,6 +100,7 @@ export const cache: Program<CacheState, ClientRequest | ClientReply, CacheOption
   untriggeredOptions({
     options,
     expired,
+    refreshed,
     evicted,
     stale,
     joined,
@@ -108,12 +109,14 @@ export const cache: Program<CacheState, ClientRequest | ClientReply, CacheOption
     downstream,
   }) {
     const { layers } = downstream[0]!.caller;
-    // A refresh depends on the lifetime of an entry even if none expires.
-    const noExpiry = options.refresh === undefined && "expired no entry that was read again";
+    const noExpiry = (option: "ttl" | "absent"): string | false =>
+      expired[option] + refreshed[option] === 0 && "expired no entry that was read again";
     return {
-      ttl: expired.ttl === 0 && noExpiry,
-      absent: expired.absent === 0 && noExpiry,
-      renews: !hasRenewedHit && options.refresh === undefined && "no hit on an entry older than its TTL",
+      ttl: noExpiry("ttl"),
+      absent: noExpiry("absent"),
+      jitter: noExpiry("ttl") && noExpiry("absent"),
+      refresh: refreshed.ttl + refreshed.absent === 0 && "no entry refreshed",
+      renews: !hasRenewedHit && "no hit on an entry older than its TTL",
       entries: evicted === 0 && "no eviction",
       // This policy draws random numbers at every access.
       evicts: evicted === 0 && options.evicts !== "redis-lfu" && "no eviction",

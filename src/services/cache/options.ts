@@ -147,7 +147,7 @@ export function ineffectiveCacheOptions(
     evicts:
       staysEmpty || (maxKeys <= entries && `${NEVER_APPLIES}all keys fit in \`entries\`, so none is evicted`),
     singleFlight: noReads || (leases && "`leases` already coalesces fetches"),
-    writes: noWrites,
+    writes: noWrites || staysEmpty,
     delay: (writes !== "behind" && "it applies only to `writes: behind`") || noWrites,
   };
 }

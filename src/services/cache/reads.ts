@@ -17,7 +17,7 @@ export function onRead(state: CacheState, asker: Asker, ctx: Context): void {
     state.expired[lifetimeOption(state.options, entry.value)]++;
   if (
     entry?.ttlUs !== undefined &&
-    nowUs >= entry.storedUs + entry.ttlUs &&
+    nowUs >= entry.storedUs + Math.round((state.options.refresh ?? 1) * entry.ttlUs) &&
     nowUs < entry.freshUntilUs + state.options.stale
   )
     state.hasRenewedHit = true;
@@ -27,7 +27,8 @@ export function onRead(state: CacheState, asker: Asker, ctx: Context): void {
   } else if (entry !== undefined && nowUs < entry.freshUntilUs) {
     state.hits++;
     reply(asker, entry.value, ctx);
-    if (nowUs >= entry.refreshFromUs) fetchAhead(state, asker, ctx);
+    if (nowUs >= entry.refreshFromUs && fetchAhead(state, asker, ctx))
+      state.refreshed[lifetimeOption(state.options, entry.value)]++;
     if (entry.ttlUs !== undefined) begin(state, key, entry, entry.ttlUs, nowUs);
   } else if (entry !== undefined && nowUs < entry.freshUntilUs + state.options.stale) {
     state.stale++;
@@ -46,9 +47,11 @@ export function onRead(state: CacheState, asker: Asker, ctx: Context): void {
   }
 }
 
-/** The value is fetched anew while the old one is still answered, by one request at a time. */
-function fetchAhead(state: CacheState, asker: Asker, ctx: Context): void {
-  if (!state.fetches.has(asker.request.key)) fetch(state, asker, [], ctx);
+/** The value is fetched anew while the old one is still answered, by one request at a time. Returns whether a fetch started. */
+function fetchAhead(state: CacheState, asker: Asker, ctx: Context): boolean {
+  if (state.fetches.has(asker.request.key)) return false;
+  fetch(state, asker, [], ctx);
+  return true;
 }
 
 function fetch(state: CacheState, { request }: Asker, askers: Asker[], ctx: Context): void {

@@ -26,7 +26,7 @@ export interface CacheState {
   readonly fetches: Map<string, number[]>;
   /** With leases: a write has invalidated a fetch or overlapped another write. */
   hasLeaseConflict: boolean;
-  /** With `renews`: a read was served from an entry that was older than its TTL. */
+  /** With `renews`: a read was served from an entry that would otherwise have expired or been refreshed. */
   hasRenewedHit: boolean;
   /** With leases, by key: writes under way. */
   readonly writing: Map<string, Writing>;
@@ -43,6 +43,8 @@ export interface CacheState {
   evicted: number;
   /** Reads that found an expired entry, by the option that set its lifetime. */
   readonly expired: { ttl: number; absent: number };
+  /** Fetches that `refresh` started, by the same option. */
+  readonly refreshed: { ttl: number; absent: number };
   voided: number;
   writes: number;
   readonly crashed: CrashLosses;
@@ -135,6 +137,7 @@ export function createCache(
     stale: 0,
     evicted: 0,
     expired: { ttl: 0, absent: 0 },
+    refreshed: { ttl: 0, absent: 0 },
     voided: 0,
     writes: 0,
     crashed,

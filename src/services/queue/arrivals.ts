@@ -27,7 +27,7 @@ function take(state: QueueState, sender: Sender, ctx: Context): void {
   if (state.waiting < room) {
     storeNew(state, sender, ctx);
   } else if (overflow === "drop-oldest") {
-    drop(state, state.byAge[0]!.place, ctx);
+    drop(state, state.byAge[0]!.place, "room", ctx);
     storeNew(state, sender, ctx);
   } else if (overflow === "wait") {
     enqueue(state.blocked, sender);
@@ -35,6 +35,7 @@ function take(state: QueueState, sender: Sender, ctx: Context): void {
     state.counts.refused++;
     answer(sender.client, sender.request, { outcome: "fail", error: "refused" }, ctx);
   } else {
+    state.triggered.room = true;
     state.counts.dropped++;
     acknowledge(state, sender, ctx);
   }

@@ -92,8 +92,9 @@ export function onAnswer(state: QueueState, reply: ClientReply, ctx: Context): v
 function onLateAnswer(state: QueueState, place: number, deliveryId: number, ctx: Context): void {
   const message = state.messages.at[place];
   // A message with a greater id has reused the index.
-  if (state.options.late === "refused" || message === undefined || message.id > deliveryId) return;
-  if (message.where === "done") return;
+  if (message === undefined || message.id > deliveryId || message.where === "done") return;
+  state.triggered.late = true;
+  if (state.options.late === "refused") return;
   if (message.where === "out") {
     state.deliveries.at[message.delivery]!.hasEnded = true;
     acknowledge(state, place, ctx);

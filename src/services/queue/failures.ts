@@ -33,6 +33,10 @@ export function putBackOrBury(
   const { back, deliveries, expiries: mostExpiries } = state.options;
   const { rejections, expiries } = state.messages.at[place]!;
   const failures = mostExpiries === Infinity ? rejections + expiries : rejections;
+  state.triggered.deliveries ||= failures >= deliveries;
+  // Without `expiries`, expired deliveries count toward `deliveries`.
+  state.triggered.expiries ||=
+    expiries >= mostExpiries || (expiries > 0 && rejections + expiries >= deliveries);
   if (failures >= deliveries || expiries >= mostExpiries) {
     bury(state, place, ctx);
     return;

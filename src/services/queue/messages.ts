@@ -50,7 +50,7 @@ export function store(
   }
   const behind = perKey ? state.behind.get(message.key) : undefined;
   if (behind !== undefined) {
-    state.hasWaitedForKey = true;
+    state.triggered.perKey = true;
     message.where = "behind";
     enqueue(behind, place);
     return;
@@ -85,7 +85,8 @@ function isOlder(one: Pick<Message, "id">, other: Pick<Message, "id">): boolean 
 }
 
 /** Drops a waiting message because of its TTL or to make room. */
-export function drop(state: QueueState, place: number, ctx: Context): void {
+export function drop(state: QueueState, place: number, cause: "ttl" | "room", ctx: Context): void {
+  state.triggered[cause] = true;
   state.counts.dropped++;
   removeWaiting(state, place, ctx);
 }
@@ -112,7 +113,7 @@ export function takeReady(state: QueueState, ctx: Context): number | undefined {
     const place = ready[0]!;
     const { where, storedUs } = messages.at[place]!;
     if (where === "done") discardDone(state);
-    else if (ctx.monotonicTime() - storedUs > options.ttl) drop(state, place, ctx);
+    else if (ctx.monotonicTime() - storedUs > options.ttl) drop(state, place, "ttl", ctx);
     else {
       popFromHeap(ready, orderOf(state));
       stopWaiting(state, place, "out", ctx);
@@ -189,6 +190,8 @@ function nextBehind({ messages }: QueueState, behind: Fifo<number>): number | un
 /** A message goes back into the queue. With `perKey` it stays the first one of its key. */
 export function putBack(state: QueueState, place: number, to: BackTo, ctx: Context): void {
   const message = state.messages.at[place]!;
+  // A message that has outlived its TTL is dropped at once.
+  state.triggered.redelivery ||= ctx.monotonicTime() - message.storedUs <= state.options.ttl;
   startWaiting(state, place, ctx);
   if (to === "front") message.position = --state.first;
   else if (to === "end") message.position = ++state.last;

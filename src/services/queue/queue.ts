@@ -65,7 +65,7 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, WrittenQueu
   },
   onTimer(state, name, ctx, key) {
     if (name === "due") onDue(state, key);
-    else if (name === "ttl") drop(state, key, ctx);
+    else if (name === "ttl") drop(state, key, "ttl", ctx);
     else if (name === "check") check(state, key, ctx);
     else if (name === "probe") probe(state, key, ctx);
     else if (name === "backoff") resume(state, key);
@@ -132,25 +132,22 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, WrittenQueu
   usesDisk: ({ durable = true }) => durable,
   honors: ({ order }) => (order === "priority" ? ["priority"] : []),
   forwards: ["tenant", "priority"],
-  untriggeredOptions(
-    { options, hasWaitedForKey, counts: { dropped, refused, deduplicated, expired, rejected } },
-    neverFired,
-  ) {
-    const noOverflow = options.overflow !== "wait" && dropped + refused === 0 && "no overflow";
-    const noFailure = expired + rejected === 0 && "no failed delivery";
-    const noExpiry = expired === 0 && "no delivery expired";
+  untriggeredOptions({ options, triggered, counts: { refused, deduplicated } }, neverFired) {
+    const noOverflow =
+      options.overflow !== "wait" && refused === 0 && triggered.room !== true && "no overflow";
+    const noRedelivery = triggered.redelivery !== true && "no unexpired message requeued";
     return {
-      ttl: dropped === 0 && "no message dropped",
+      ttl: triggered.ttl !== true && "no message expired",
       room: noOverflow,
       overflow: noOverflow,
       deduplicates: deduplicated === 0 && "no duplicate dropped",
       lease: neverFired("lease") && "no lease expired",
-      pause: noFailure,
-      deliveries: noFailure,
-      back: noFailure,
-      expiries: noExpiry,
-      late: noExpiry,
-      perKey: !hasWaitedForKey && "no message waited for its key",
+      pause: noRedelivery,
+      back: noRedelivery,
+      deliveries: triggered.deliveries !== true && "no message reached the limit",
+      expiries: triggered.expiries !== true && "no message reached the limit",
+      late: triggered.late !== true && "no late success for a pending message",
+      perKey: triggered.perKey !== true && "no message waited for its key",
     };
   },
   ineffectiveOptions: ({ order }, { priorityProblem }) => ({

@@ -40,8 +40,10 @@ export interface QueueState extends SyncedSteps<Sender> {
   /** The last id given to a message or a delivery. Ids increase, also across restarts. */
   sent: number;
   readonly counts: QueueCounts;
-  /** With `perKey`: a message has waited for an earlier one of its key. */
-  hasWaitedForKey: boolean;
+  /** The settings that may have acted, where no counter shows it. */
+  readonly triggered: Partial<
+    Record<"perKey" | "ttl" | "room" | "redelivery" | "deliveries" | "expiries" | "late", boolean>
+  >;
 }
 
 /** Messages so far, by what became of them. */
@@ -149,7 +151,7 @@ export function createQueueState(written: WrittenQueue, ctx: Context): QueueStat
     first: 0,
     last: 0,
     sent: callsBefore(ctx.monotonicTime()),
-    hasWaitedForKey: false,
+    triggered: {},
     counts: {
       arrived: 0,
       repeated: 0,

@@ -77,6 +77,7 @@ export function onRequest(state: ServiceState, client: NodeId, request: ClientRe
     return;
   }
   state.waited++;
+  if (state.queue.length > 0) state.hadBacklog = true;
   joinQueue(state.queue, options.queue, state.jobs, place);
   if (!hasPatience(options)) return;
   const patienceUs = options.patience === undefined ? Infinity : ctx.drawUs(options.patience);

@@ -137,7 +137,7 @@ function untriggeredOptions(state: ServiceState): Ineffective {
     limit: throttled === 0 && "no request throttled",
     shed: shed === 0 && (waited === 0 || options.shed?.newestFirst !== true) && "no request shed",
     patience: shed + expired === 0 && "no queue timeout",
-    queue: waited === 0 && "no request waited for a slot",
+    queue: !state.hadBacklog && "no two requests waited for a slot at once",
     cores: noWork,
     contention: noWork,
     warmUp: !state.hadWarmUpWork && "no request had any work during a warm-up",

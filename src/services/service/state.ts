@@ -56,6 +56,8 @@ export interface ServiceState {
   served: number;
   /** Requests that found no free slot. */
   waited: number;
+  /** True once two requests have waited at the same time, so that their order matters. */
+  hadBacklog: boolean;
   /** True once a service time above 0 was drawn. */
   hadWork: boolean;
   /** A request with a service time got a slot before the end of a warm-up. */
@@ -104,6 +106,7 @@ export function createService(options: ServiceOptions, ctx: Context): ServiceSta
     failed: 0,
     served: 0,
     waited: 0,
+    hadBacklog: false,
     hadWork: false,
     hadWarmUpWork: false,
     sojourn: createHistogram(),

@@ -91,10 +91,11 @@ export const stream: Program<StreamState, ClientRequest | ClientReply, StreamOpt
   untriggeredOptions: (state, _, nowUs) => ({
     retention: retainedOffsets(state, nowUs).every((first) => first === 0) && "no message removed",
     ...Object.fromEntries(
-      state.groups.flatMap(({ name, options, rebalances, overdue, retried }) =>
+      state.groups.flatMap(({ name, options, owner, rebalances, overdue, retried }) =>
         Object.entries({
           // A short session also makes heartbeats more frequent.
           session: rebalances === 0 && options.session >= 3 * HEARTBEAT_US && "no consumer left the group",
+          assignor: rebalances === 0 && owner.length === 1 && "one partition and no rebalance",
           maxPoll: overdue === 0 && "never expired",
           retry: retried === 0 && "no failed delivery",
           rebalance: rebalances === 0 && "no rebalance",

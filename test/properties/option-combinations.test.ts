@@ -1,0 +1,81 @@
+import { expect, it } from "vitest";
+import { valuesOf } from "../../src/base/index.ts";
+import { createRun, untriggeredSettings, warningsOf, withValueAt } from "../../src/scenario/index.ts";
+import { parse } from "./components.ts";
+import type { Data } from "./draw-value.ts";
+
+const POLICY = "clients.p.policy";
+const CACHE = { program: "cache", calls: "w", ttl: "100ms" };
+const BALANCER = { program: "balancer", calls: "w", timeout: "30ms" };
+const QUEUE = { program: "queue", calls: "w", lease: "30ms" };
+const BACKEND = { slots: 2, work: "exponential(12ms)", replicas: 2 };
+const BREAKER = { opens: 2, openFor: "60ms" };
+
+/** An option, its value, the system `s`, and the policy of its clients. The siblings of each option may act while it does not. */
+const CASES: readonly (readonly [string, unknown, Data, Data?])[] = [
+  ["services.s.refresh", "80%", { ...CACHE, renews: true }],
+  ["services.s.renews", true, { ...CACHE, refresh: "80%" }],
+  ["services.s.retries.onlyIdempotent", true, { ...BALANCER, retries: { most: 2 } }],
+  ["services.s.slowStart", "100ms", { ...BALANCER, ejects: { failures: 3, for: "10s" } }],
+  ["services.s.pause", "20ms", { ...QUEUE, ttl: "10ms" }],
+  ["services.s.room", 5, { ...QUEUE, ttl: "20ms" }],
+  ["services.s.deliveries", 3, QUEUE],
+  ["services.s.late", "refused", { ...QUEUE, ttl: "10ms" }],
+  [`${POLICY}.hedge.atFailure`, false, BACKEND, { timeout: "30ms", hedge: { after: "10ms" } }],
+  [`${POLICY}.hedge.attempts`, 3, BACKEND, { hedge: { after: "40ms" } }],
+  [`${POLICY}.retry.onlySafe`, true, BACKEND, { timeout: "30ms", retry: {} }],
+  [`${POLICY}.retry.factor`, 5, BACKEND, { timeout: "40ms", retry: {} }],
+  [`${POLICY}.retry.capLast`, true, BACKEND, { timeout: "40ms", retry: { upTo: "60ms" } }],
+  [`${POLICY}.breaker.atSuccess`, true, BACKEND, { timeout: "30ms", breaker: BREAKER }],
+  [`${POLICY}.breaker.goodCloses`, true, BACKEND, { timeout: "30ms", breaker: BREAKER }],
+];
+
+const FAULTS = [[], [{ at: "100ms", for: "200ms", crash: ["w1"] }]];
+const WORKLOADS = [
+  { keys: 1, mix: { read: 1 } },
+  { keys: 8, mix: { write: 1 } },
+  { keys: 8, mix: { read: 3, write: 1, cas: 1 } },
+];
+
+function run(data: Data) {
+  const scenario = parse(data);
+  const simulation = createRun(scenario);
+  simulation.advance();
+  const warnings = warningsOf(scenario);
+  return {
+    fingerprint: simulation.result().fingerprint,
+    history: JSON.stringify(valuesOf(simulation.cluster.history), (key, value: unknown) =>
+      key === "event" ? undefined : value,
+    ),
+    reported: [
+      ...warnings.flatMap((warning) => /^`([^`]+)`/.exec(warning)?.[1] ?? []),
+      ...untriggeredSettings(scenario, simulation.cluster, warnings).map(({ setting }) => setting),
+    ],
+  };
+}
+
+it.for(CASES)("%s: %s either changes the run or is reported", ([name, value, s, policy]) => {
+  for (const workload of s["program"] === "queue" ? WORKLOADS.slice(1) : WORKLOADS) {
+    for (const faults of FAULTS) {
+      const p = { calls: policy === undefined ? "s" : "w", rate: "100/s", ...workload, policy };
+      const services = policy === undefined ? { s, w: BACKEND } : { w: s };
+      const data = {
+        lightcone: 1,
+        title: "T",
+        services,
+        clients: { p },
+        faults,
+        checks: [],
+        run: { until: "600ms" },
+      };
+      const { fingerprint, history, reported } = run(withValueAt(data, name.split("."), value) as Data);
+      const without = run(data);
+      const label = JSON.stringify([workload, faults]);
+      const isSame = fingerprint === without.fingerprint && history === without.history;
+      // A layer may be reported as a whole because one of its options kept it from acting.
+      const isCovered = reported.some((setting) => `${name}.`.startsWith(`${setting}.`));
+      expect(isSame && !isCovered, `silent with ${label}`).toBe(false);
+      expect(reported.includes(name) && history !== without.history, `misreported with ${label}`).toBe(false);
+    }
+  }
+});
