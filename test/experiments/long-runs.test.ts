@@ -63,6 +63,25 @@ function cheapest(text: string, condition: string, path: string, values: string[
   return search.result();
 }
 
+it.each([
+  ["<= 1", "undecided"],
+  ["<= 2", "holds"],
+  ["< 1", "fails"],
+])("judges 1 lost and 1 unconfirmed message against the limit %s as %s", (limit, verdict) => {
+  // The consumer restarts with the first message, and is paused for good with the second.
+  const text = `lightcone: 1
+title: A stream
+services:
+  q: { program: stream, partitions: 1, groups: { g: { calls: w, commit: before, session: 3s } } }
+  w: { work: 3s }
+clients: { c: { calls: q, script: [{ at: 10ms, client: c1, write: [a, 1] }, { at: 8s, client: c1, write: [b, 1] }] } }
+faults: [{ at: 2s, crash: w, for: 1s }, { at: 9s, pause: w }]
+run: { until: 20s }`;
+  const condition = `metric(messages lost) ${limit}`;
+  const { tried } = cheapest(text, condition, "services.w.slots", ["1"]);
+  expect(tried[0]!.verdict).toBe(verdict);
+});
+
 describe("boundary", () => {
   it("does not call a slight overload safe", () => {
     // At 51/s, a server with a capacity of 50/s is 40 ms behind after 2 s, and 400 ms after 20 s.
@@ -178,15 +197,17 @@ describe("cheapest", () => {
     expect(formatCheapest(result, String)).toMatch(/^No combination both meets the objective for runs of 2s/);
   });
 
-  it.each(["metric(operations ok) < 110", "not (metric(operations ok) >= 110)"])(
-    "neither rejects nor confirms %s only because a long run has more",
-    (condition) => {
-      // At 50/s, about 100 requests succeed in 2 s and 1,000 in 20 s.
-      expect(formatCheapest(sizes(condition), (set) => set[0]![1])).toMatch(
-        /^The cheapest.* Longer runs were not checked: the condition limits a count/,
-      );
-    },
-  );
+  it.each([
+    "metric(operations ok) < 110",
+    "not (metric(operations ok) >= 110)",
+    "metric(operations ok) * 2 < 220",
+    "0 < 11 * 5 - metric(operations ok) / 2",
+  ])("neither rejects nor confirms %s only because a long run has more", (condition) => {
+    // At 50/s, about 100 requests succeed in 2 s and 1,000 in 20 s.
+    expect(formatCheapest(sizes(condition), (set) => set[0]![1])).toMatch(
+      /^The cheapest.* Longer runs were not checked: the condition limits a count/,
+    );
+  });
 
   it.each([
     // The server is overloaded from 5 s to 10 s, and healthy again in the last 2 s.

@@ -3,7 +3,6 @@ import { valueText, type Operation } from "../../history/index.ts";
 import { NO_HISTORY, type CheckResult } from "../checks.ts";
 import { formatCoverage } from "../../metrics/index.ts";
 import { computeBounds, computeCoverage, computeMetric, whyUnknown } from "../metrics/compute-metric.ts";
-import { findMetric } from "../metrics/registry.ts";
 import { partOf, type RunView } from "../metrics/metric.ts";
 import { requiresHistory, type MetricRequest } from "../metrics/metric-request.ts";
 import { findTransient, objectiveValue } from "../metrics/objective-value.ts";
@@ -55,8 +54,9 @@ export const answers: Readonly<Record<QuestionName, (call: Call, run: JudgedRun)
   metric({ metric }, { view, bounded, shortRun, rejectsTransients, assumesBestCase }) {
     if (view.counted !== undefined && requiresHistory(metric!)) return { unknown: NO_HISTORY };
     const objective = bounded && objectiveValue(metric!, bounded, view);
-    // An objective value includes the eventual outcomes of the requests in flight.
-    const isOpen = (objective?.value ?? null) === null && objective?.unknown === undefined;
+    // An objective value with a coverage includes the eventual outcomes of the requests in flight. Others are as uncertain as in a run.
+    const isOpen =
+      objective?.unknown === undefined && (objective?.coverage === undefined || objective.value === null);
     const unknown = isOpen ? whyUnknown(metric!, view) : undefined;
     if (unknown !== undefined) return { unknown };
     // An unbounded value stays so in a longer run, and an explicit end asks about that time span only.
@@ -86,9 +86,7 @@ export const answers: Readonly<Record<QuestionName, (call: Call, run: JudgedRun)
       value: value === null ? null : inClaimUnits(metric!, value),
       ...(note === "" ? {} : { note }),
     };
-    // An objective value already accounts for the work in flight, but not for an uncertain recovery time.
-    const bounds =
-      isOpen || findMetric(metric!.name)!.readsRecovery ? computeBounds(metric!, value, view) : undefined;
+    const bounds = isOpen ? computeBounds(metric!, value, view) : undefined;
     if (bounds === undefined) return value === null ? { ...answer, interval: MISSING } : answer;
     const [low, high] = [inClaimUnits(metric!, bounds.low), inClaimUnits(metric!, bounds.high)];
     return {

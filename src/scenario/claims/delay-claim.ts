@@ -28,13 +28,58 @@ export function isOpenEnded({ expression }: Claim): boolean {
 export function limitsCount(expression: Expression, isNegated = false): boolean {
   if (expression.is === "not") return limitsCount(expression.of, !isNegated);
   if (expression.is !== "binary") return false;
-  const { left, right } = expression;
   if (expression.operator === "and" || expression.operator === "or")
-    return limitsCount(left, isNegated) || limitsCount(right, isNegated);
+    return limitsCount(expression.left, isNegated) || limitsCount(expression.right, isNegated);
   const operator = (isNegated ? NEGATED[expression.operator] : undefined) ?? expression.operator;
-  const [count, limit] = operator.startsWith(">") ? [right, left] : [left, right];
-  if (limit.is !== "literal" || typeof limit.value !== "number" || !isCount(count)) return false;
-  return operator.endsWith("=") ? limit.value >= 1 : limit.value > 1;
+  const difference = toLinear({ ...expression, operator: "-" });
+  if (difference === undefined) return false;
+  const signs = operator.startsWith("<") ? [1] : operator.startsWith(">") ? [-1] : [1, -1];
+  // The limit is positive if one count can be 1 while the others are 0.
+  return signs.some((sign) => {
+    const { weights, constant } = scale(difference, sign);
+    return weights.some(
+      (weight) => weight > 0 && (operator.endsWith("=") ? weight <= -constant : weight < -constant),
+    );
+  });
+}
+
+/** A weighted sum of counts, plus a constant. */
+interface Linear {
+  readonly weights: readonly number[];
+  readonly constant: number;
+}
+
+/** Returns undefined if the expression is not linear in counts. */
+function toLinear(expression: Expression): Linear | undefined {
+  switch (expression.is) {
+    case "literal":
+      return typeof expression.value === "number" ? { weights: [], constant: expression.value } : undefined;
+    case "call":
+      return isCount(expression.call) ? { weights: [1], constant: 0 } : undefined;
+    case "not":
+      return undefined;
+    case "negate": {
+      const operand = toLinear(expression.of);
+      return operand && scale(operand, -1);
+    }
+    case "binary": {
+      const { operator } = expression;
+      const [left, right] = [toLinear(expression.left), toLinear(expression.right)];
+      if (left === undefined || right === undefined) return undefined;
+      if (operator === "+" || operator === "-") {
+        const { weights, constant } = scale(right, operator === "+" ? 1 : -1);
+        return { weights: [...left.weights, ...weights], constant: left.constant + constant };
+      }
+      if (operator === "*" && left.weights.length === 0) return scale(right, left.constant);
+      if (right.weights.length > 0) return undefined;
+      if (operator === "*") return scale(left, right.constant);
+      return operator === "/" ? scale(left, 1 / right.constant) : undefined;
+    }
+  }
+}
+
+function scale({ weights, constant }: Linear, factor: number): Linear {
+  return { weights: weights.map((weight) => weight * factor), constant: constant * factor };
 }
 
 const NEGATED: Readonly<Record<string, string>> = {
@@ -49,10 +94,7 @@ const NEGATED: Readonly<Record<string, string>> = {
 /** Metrics without a unit that are levels, and so do not accumulate. */
 const LEVEL = /^(inside mean|longest queue|lag max|operations in-flight|staleness-versions .*)$/;
 
-function isCount(expression: Expression): boolean {
-  if (expression.is === "binary")
-    return expression.operator === "+" && isCount(expression.left) && isCount(expression.right);
-  const metric = expression.is === "call" ? expression.call.metric : undefined;
+function isCount({ metric }: Call): boolean {
   if (metric === undefined || !isDelayed(metric)) return false;
   const { name } = metric;
   return knownMetric(name)!.unit === "" && !FRACTION_METRICS.includes(name) && !LEVEL.test(name);
