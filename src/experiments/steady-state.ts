@@ -1,4 +1,4 @@
-import { formatDuration, toPercent, valuesOf } from "../base/index.ts";
+import { createMoments, formatDuration, toPercent, valuesOf } from "../base/index.ts";
 import { isAnswer, toOperations } from "../history/index.ts";
 import {
   clientGroupsOf,
@@ -160,7 +160,18 @@ function estimate(
   caveat: string | undefined,
 ): SteadyLatency {
   if (pilot.kind === "inconclusive") return inconclusive(`in a pilot run with another seed, ${pilot.reason}`);
-  const mean = steadyMean(main.values, pilot.values, confidence);
+  const { values } = main;
+  // Batch means assume random errors. Constant periods can instead drift into another phase after any length of time.
+  if (
+    values.length === pilot.values.length &&
+    values.every((value, index) => value === pilot.values[index])
+  ) {
+    const meanMs = Number(createMoments(values).mean.toPrecision(3));
+    return inconclusive(
+      `a pilot run with another seed has exactly the same latencies, so a confidence interval has no statistical basis. Their mean in this run, including any warm-up, is ${meanMs} ms`,
+    );
+  }
+  const mean = steadyMean(values, pilot.values, confidence);
   return mean.kind === "found"
     ? { ...mean, successRatio: main.successRatio, ...(caveat === undefined ? {} : { caveat }) }
     : inconclusive(`the run is too short: it has ${mean.values} requests and needs about ${mean.atLeast}`);

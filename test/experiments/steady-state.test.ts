@@ -62,7 +62,8 @@ it("does not take a finished warm-up for a rising latency", async () => {
     client: "nodes: 200, think: 0ms, policy: {}",
     run: "until: 12s",
   });
-  expect(mean).toMatchObject({ kind: "found", value: expect.closeTo(200, 1) });
+  // The first round averages 100.5 ms, which lowers the mean of 12,000 requests by 1.7 ms.
+  expect(mean.kind === "inconclusive" && mean.reason).toMatch(/no statistical basis.* is 198 ms$/);
 });
 
 it("limits the interval to the observed time if contention can make the system collapse", async () => {
@@ -207,9 +208,19 @@ it.each<[string, Variation]>([
   [
     "requests and needs about",
     {
-      work: "0.1ms",
+      work: "exponential(0.1ms)",
       client: "rate: 200/s, arrivals: constant",
       clients: "batch: { calls: s, rate: 201/s, arrivals: constant, mix: { read: 1 } }",
+    },
+  ],
+  // The requests collide only after about 400 s.
+  [
+    "no statistical basis",
+    {
+      work: "1ms",
+      client: "nodes: 1, think: 9ms, policy: {}",
+      clients: "batch: { calls: s, rate: 99.999/s, arrivals: constant, from: 5ms, mix: { read: 1 } }",
+      run: "until: 2s",
     },
   ],
   ["stopped early", { run: "until: 30s, budget: { events: 100 }" }],
@@ -242,13 +253,13 @@ it.each(["rate: 0/s", "rate: 5/s, from: 1h, until: 1h"])(
 it.each([
   ["0.25ms", "0s"],
   ["0.25ms", "500ms"],
-])("gives the mean of constant arrivals that start at %s and %s", async (first, second) => {
+])("gives a mean but no interval for constant arrivals that start at %s and %s", async (first, second) => {
   const mean = await estimate({
     work: "0.5ms",
     client: `rate: 500/s, arrivals: constant, from: ${first}, policy: {}`,
     clients: `other: { calls: s, mix: { read: 1 }, rate: 500/s, arrivals: constant, from: ${second}, policy: {} }`,
-    run: "until: 21s",
+    run: "until: 6s",
   });
   // Each request arrives 0.25 ms after one of the other group, and waits for the remaining 0.25 ms of its work.
-  expect(mean).toMatchObject({ kind: "found", value: expect.closeTo(0.75, 6) });
+  expect(mean.kind === "inconclusive" && mean.reason).toMatch(/no statistical basis.* is 0\.75 ms$/);
 });
