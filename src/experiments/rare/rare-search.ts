@@ -144,6 +144,8 @@ export class RareSearch {
     const estimates = this.#estimates;
     if (this.#prepared.change !== undefined) return `the scenario is not stationary; ${this.#alternative()}`;
     if (hitsUs[0] === 0) return "the level is reached at the start; try a higher --reach";
+    if (inapplicable !== undefined && maxLevel === 0)
+      return "the level stayed at 0 in the direct run; check that the scenario has a load that can raise it";
     if (inapplicable !== undefined)
       return `splitting does not apply, and the direct run has too few hits; ${hitsUs.length === 0 ? "try a lower --reach or" : "try"} a larger --effort`;
     if (estimates.length < MIN_EFFECTIVE_SAMPLES)

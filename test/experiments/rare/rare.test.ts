@@ -121,6 +121,11 @@ describe("when the assumptions of splitting fail", () => {
     expect(rare.result().everyS).toBeUndefined();
   });
 
+  it("does not suggest more effort if there is no load", () => {
+    const { inconclusive } = search({ ...source, set: [["clients.people.rate", "0/s"]] }, question);
+    expect(inconclusive).toMatch(/^the level stayed at 0 .* has a load/);
+  });
+
   it("gives up on a level beyond the queue's limit", () => {
     const result = search(lightQueue("room: 3"), { ...question, effort: 5 });
     expect([result.everyS, result.estimates]).toEqual([undefined, 50]);
