@@ -3,6 +3,7 @@
  * `formatDuration` gives the exact form that scenarios and flags accept.
  */
 export function formatTime(us: number): string {
+  if (us > 0 && us < 1) return `${formatNumber(us)} µs`;
   if (us > 0 && us < 999.5) return `${Math.round(us)} µs`;
   if (us < 999_500) return `${formatNumber(us / 1e3)} ms`;
   return us < 1e10 ? `${formatNumber(us / 1e6)} s` : `${formatNumber(us / 60e6)} min`;

@@ -35,9 +35,9 @@ export function lineAt(line: number, us: number | undefined, startUs: StartUs): 
     : `line ${line} (${timeText(us - startUs)})`;
 }
 
-/** `12us`, `3.4ms`, `1.203s`: as exact as it takes to tell neighbours apart. */
+/** `0.25us`, `3.4ms`, `1.203s`: as exact as it takes to tell neighbours apart. */
 function timeText(us: number): string {
   const size = Math.abs(us);
-  if (size < 1_000) return us === 0 ? "0" : `${Math.round(us)}us`;
+  if (size < 1_000) return us === 0 ? "0" : `${Number(us.toFixed(3))}us`;
   return size < 1_000_000 ? `${Number((us / 1_000).toFixed(3))}ms` : `${(us / 1_000_000).toFixed(3)}s`;
 }
