@@ -49,9 +49,7 @@ export interface ProgramView<S = unknown, M extends Message = Message> {
    */
   undelivered?(state: S, nowUs: number): { readonly count: number; readonly sinceUs: number };
   /** The deliveries whose message the node no longer holds, and for whose response it still waits. It is called at the end of a run. */
-  atMostOnceDeliveries?(
-    state: S,
-  ): readonly { readonly node: number; readonly id: number; readonly sentUs: number }[];
+  atMostOnceDeliveries?(state: S): readonly { readonly node: number; readonly id: number }[];
   /** The start times of the calls that hold some of the node's capacity while it waits for their responses, µs. */
   outstanding?(state: S): readonly number[];
   /** The word for a role's number where a person reads it: `ballot`, `epoch`; `term` unless given. */

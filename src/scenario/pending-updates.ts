@@ -28,6 +28,18 @@ function increment(counts: Map<string, number>, name: string): void {
   counts.set(name, (counts.get(name) ?? 0) + 1);
 }
 
+/** Visits the messages that will arrive at a node, or have arrived and wait for it to handle them. */
+export function forEachMessageInFlight(
+  { kernel: { queue }, nodes }: Cluster,
+  visit: (to: number, message: Message) => void,
+): void {
+  const visitEvent = (node: number, kind: number, payload: unknown): void => {
+    if (kindOf(kind) === EventKind.deliver) visit(node, payload as Message);
+  };
+  queue.forEachWaiting((slot) => visitEvent(queue.node[slot]!, queue.kind[slot]!, queue.payload[slot]));
+  for (const { id, backlog } of nodes) for (const { kind, payload } of backlog) visitEvent(id, kind, payload);
+}
+
 /**
  * Counts the updates that may still reach each store, by the store's name: those that a client, a message in flight or a component
  * in front of the store still holds. They are censored, not lost. An update that is held in several places counts several times, so
@@ -45,14 +57,10 @@ export function pendingUpdates(
     if (!byHolder.has(system)) byHolder.set(system, new Map());
     increment(byHolder.get(system)!, name);
   };
-  const addMessage = (node: number, kind: number, payload: unknown): void => {
-    if (kindOf(kind) === EventKind.deliver && (payload as Message).kind === "Request")
-      add(cluster.nodes[node]!.spec.group, updateName(payload as ClientRequest));
-  };
-  const { queue } = cluster.kernel;
-  queue.forEachWaiting((slot) => addMessage(queue.node[slot]!, queue.kind[slot]!, queue.payload[slot]));
-  for (const { id, spec, program, state, backlog } of cluster.nodes) {
-    for (const { kind, payload } of backlog) addMessage(id, kind, payload);
+  forEachMessageInFlight(cluster, (to, message) => {
+    if (message.kind === "Request") add(cluster.nodes[to]!.spec.group, updateName(message as ClientRequest));
+  });
+  for (const { spec, program, state } of cluster.nodes) {
     if (state === undefined) continue;
     for (const update of program.owes?.(state, cluster.nowUs) ?? [])
       add(update.to ?? spec.group, updateName(update));

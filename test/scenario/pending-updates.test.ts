@@ -178,11 +178,17 @@ run: { until: 8s }`),
     expect(messages).toBe(updates);
   });
 
-  it("are not 0 lost messages while a dropped at-most-once delivery has a lease", () => {
-    expect(metricsOf(`${QUEUE}, w: { work: 1ms, calls: db }`, "{ at: 1s, cut: [q, w] }", LOSSES)).toEqual([
-      1,
-      null,
-    ]);
+  it.each(["1s", "7.5s"])(
+    "are not 0 lost messages while a delivery that was dropped at %s has a lease",
+    (at) => {
+      const fault = `{ at: ${at}, cut: [q, w] }`;
+      expect(metricsOf(`${QUEUE}, w: { work: 1ms, calls: db }`, fault, LOSSES)).toEqual([1, null]);
+    },
+  );
+
+  it.each(["[q, w]", "[w, q]"])("are 0 while an at-most-once delivery is in flight on %s", (link) => {
+    const fault = `{ at: 7s, slow: ${link}, add: 3s }`;
+    expect(metricsOf(`${QUEUE}, w: { work: 1ms, calls: db }`, fault, LOSSES)).toEqual([0, 0]);
   });
 
   it("are 0 while a slow consumer holds an at-most-once delivery", () => {
@@ -190,7 +196,8 @@ run: { until: 8s }`),
   });
 
   it("include late responses to an outbox", () => {
-    const outbox = "q: { program: single-node, nodes: 1, options: { publishes: w } }, w: { work: 1ms, calls: db }";
+    const outbox =
+      "q: { program: single-node, nodes: 1, options: { publishes: w } }, w: { work: 1ms, calls: db }";
     expect(metricsOf(outbox, "", "late answers")).toEqual([0]);
     expect(metricsOf(outbox, "{ at: 1s, pause: w, for: 5s }", "late answers")[0]).toBeGreaterThan(0);
   });

@@ -1,5 +1,5 @@
-import type { Cluster, Node } from "../../cluster/index.ts";
-import { MAX_TRANSIT_US } from "../delivery.ts";
+import type { ClientReply, ClientRequest, Cluster, Node } from "../../cluster/index.ts";
+import { forEachMessageInFlight } from "../pending-updates.ts";
 import type { Metric, RunView } from "./metric.ts";
 import { count, highest, measureAt, timeUntil } from "./service-metrics.ts";
 
@@ -37,7 +37,7 @@ function messagesLost(): Metric {
     "messages lost",
     "lost",
     "Messages that a stream dropped before a consumer group got them, that waited only in the memory of a queue or stream when it crashed, or that were committed or acknowledged before delivery and whose consumer then failed or restarted. A message counts once for each consumer group that lost it. " +
-      "While messages that were committed or acknowledged before delivery have had no response (after an expired lease or session, a crash of the queue or stream, or for more than 1 s if a queue's consumer does not hold the message), this is a lower bound, and unknown instead of 0.",
+      "While messages that were committed or acknowledged before delivery have had no response (after an expired lease or session, a crash of the queue or stream, or if a queue's message is neither in the network nor known to be held by its consumer), this is a lower bound, and unknown instead of 0.",
   );
   const reason =
     "some messages that were committed or acknowledged before delivery got no response, and may or may not have been processed. Use `updates lost` with a store behind the consumers";
@@ -66,13 +66,24 @@ function countUnconfirmed({ cluster, replicas }: RunView): number {
     );
 }
 
-/** Counts the at-most-once deliveries that a node still waits for, although they are neither recent nor held by their consumer. */
-function countMissing({ program, state }: Node, { nodes, nowUs }: Cluster): number {
-  if (state === undefined) return 0;
-  return (program.atMostOnceDeliveries?.(state) ?? []).filter(({ node, id, sentUs }) => {
-    if (nowUs - sentUs <= MAX_TRANSIT_US) return false;
-    const consumer = nodes[node]!;
-    const held = consumer.state === undefined ? [] : (consumer.program.owes?.(consumer.state, nowUs) ?? []);
-    return !held.some((request) => "id" in request && request.id === id);
-  }).length;
+/** Counts the at-most-once deliveries that a node still waits for, although they are neither in flight nor held by their consumer. */
+function countMissing({ id: sender, program, state }: Node, cluster: Cluster): number {
+  const deliveries = state === undefined ? [] : (program.atMostOnceDeliveries?.(state) ?? []);
+  if (deliveries.length === 0) return 0;
+  const consumers = new Map(deliveries.map(({ id, node }) => [id, node]));
+  const onFound = (node: number, id: number): void => {
+    if (consumers.get(id) === node) consumers.delete(id);
+  };
+  forEachMessageInFlight(cluster, (to, message) => {
+    if (message.kind === "Request") onFound(to, (message as ClientRequest).id);
+    else if (message.kind === "Response" && to === sender && (message as ClientReply).outcome === "ok")
+      consumers.delete((message as ClientReply).id);
+  });
+  for (const node of new Set(consumers.values())) {
+    const consumer = cluster.nodes[node]!;
+    if (consumer.state === undefined) continue;
+    for (const request of consumer.program.owes?.(consumer.state, cluster.nowUs) ?? [])
+      if ("id" in request) onFound(node, request.id as number);
+  }
+  return consumers.size;
 }

@@ -93,11 +93,7 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, WrittenQueu
   deduplicates: ({ deduplicates = 0 }) => deduplicates > 0,
   owes,
   atMostOnceDeliveries: (state) =>
-    atMostOnceDeliveries(state).map(({ consumer, id, sentUs }) => ({
-      node: state.consumers[consumer]!.node,
-      id,
-      sentUs,
-    })),
+    atMostOnceDeliveries(state).map(({ consumer, id }) => ({ node: state.consumers[consumer]!.node, id })),
   undelivered(state) {
     const dueUs = [
       ...state.messages.at.flatMap((one) =>
