@@ -111,7 +111,8 @@ it("keeps counting the outbox of a crashed store", () => {
   const services =
     "b: { program: single-node, nodes: 1, options: { publishes: { to: w } } }\nw: { work: 60s }";
   const { cluster } = runOf(services, TEN, "faults: [{ at: 3s, crash: b1 }]", "10s");
-  expect(measureNode(cluster.nodeNamed("b1")!, cluster.nowUs)).toEqual([10]);
+  // Ten messages are pending, and the consumer has sent no response, timely or late.
+  expect(measureNode(cluster.nodeNamed("b1")!, cluster.nowUs)).toEqual([10, 0, 0]);
 });
 
 describe("the summary", () => {
