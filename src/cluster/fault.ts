@@ -119,6 +119,8 @@ export type PartitionShape = readonly Selector[] | "bridge" | "majority-ring";
 export interface PlannedFault {
   readonly atUs: number;
   readonly fault: Fault;
+  /** Given for the faults of a series that only the end of the run cuts short. It is endless if no longer run reaches its end. */
+  readonly series?: { readonly everyUs: number; readonly isEndless: boolean };
 }
 
 /** The fault in a few words, as the timeline shows it: `crash n3`, `partition n1 n2 | n3 n4 n5`. */

@@ -30,7 +30,9 @@ export function planFaults(
     const repeated: PlannedEntry[] = [];
     const endUs = Math.min(until ?? untilUs, untilUs);
     for (let atUs = firstUs; atUs < endUs; atUs += every) repeated.push({ ...planned, atUs });
-    return repeated;
+    const isCutShort = firstUs + repeated.length * every < (until ?? Infinity);
+    const series = { everyUs: every, isEndless: until === undefined };
+    return isCutShort ? repeated.map((strike) => ({ ...strike, series })) : repeated;
   });
 }
 

@@ -77,8 +77,8 @@ const MAX_NORMAL_IN_FLIGHT = 0.05;
  */
 export function summarizeRun(facts: RunFacts): Summary {
   const checks = concludeChecks(facts.checks);
-  const recovery = facts.recovery && concludeRecovery(facts.recovery);
   const requests = concludeRequests(facts);
+  const recovery = facts.recovery && concludeRecovery(facts.recovery, requests);
   const stopped: Conclusion | undefined =
     facts.stoppedEarly === undefined
       ? undefined
@@ -112,7 +112,7 @@ export function summarizeRun(facts: RunFacts): Summary {
     checksLead ? checks : undefined,
     recovery,
     requests?.status === "ok" ? undefined : requests,
-    recovery === undefined ? backlog : undefined,
+    recovery === undefined || recovery.status === "degraded" ? backlog : undefined,
     unconfirmed,
     concludeCounts(facts.duplicates ?? [], "update", "applied more than once"),
     requests,
@@ -218,10 +218,14 @@ function concludeChecks(all: readonly CheckResult[]): Conclusion | undefined {
   return { status: STATUSES[verdict], title, detail: verdict === "invalid" ? "" : check.why };
 }
 
-function concludeRecovery(recovery: Recovery): Conclusion {
+function concludeRecovery(recovery: Recovery, requests: Conclusion | undefined): Conclusion {
   const { title, reason } = formatRecovery(recovery);
   if (recovery.kind === "recovered" && recovery.isWithoutEffect)
     return { status: "unknown", title, detail: reason };
+  if (recovery.kind === "recovered" && recovery.repeatingFault !== undefined) {
+    const isHarmful = recovery.recoveryTimeUs > 0 || (requests?.status ?? "ok") !== "ok";
+    if (isHarmful) return { status: "degraded", title, detail: reason };
+  }
   const status = ({ recovered: "ok", "not-recovered": "failed", inconclusive: "unknown" } as const)[
     recovery.kind
   ];

@@ -43,6 +43,26 @@ const service = (settings: string, clients: string, rest = ""): string =>
   `services: { s: { ${settings} } }\nclients: { c: { calls: s, ${clients} } }\nrun: { until: 10s }\n${rest}`;
 
 describe("the main result of a run", () => {
+  it.each([
+    [0, 0, "ok"],
+    [0, 100, "degraded"],
+    [0, 600, "failed"],
+    [2e6, 0, "degraded"],
+  ])(
+    "under a repeating fault, with a recovery of %d µs and %d failures, is %s",
+    (recoveryTimeUs, failed, status) => {
+      const recovery = {
+        kind: "recovered",
+        faultEndUs: 5e6,
+        recoveryTimeUs,
+        faults: 3,
+        repeatingFault: "it repeats",
+      } as const;
+      const requests = { started: 1000, succeeded: 1000 - failed, failed };
+      expect(summarize({ recovery, requests }).status).toBe(status);
+    },
+  );
+
   it("is an outage, not a passing self-check, when every request times out without a fault", () => {
     for (const record of ["full", "metrics"]) {
       const text = service("work: 200ms, slots: 100", "rate: 20/s, policy: { timeout: 100ms }");

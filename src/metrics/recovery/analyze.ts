@@ -21,7 +21,7 @@ import {
 } from "./advice.ts";
 import { checkDraining, checkSystem } from "./backlogs.ts";
 import type { ClientGroupEvidence, Finding, Outage, RecoveryEvidence } from "./evidence.ts";
-import type { Recovery } from "./recovery.ts";
+import type { Recovery, Silence } from "./recovery.ts";
 import {
   checkClientBacklog,
   checkClientGroup,
@@ -68,11 +68,12 @@ export function analyzeRecovery(evidence: RecoveryEvidence): Recovery {
   const stopped = evidence.groups.find((group) => !isSurge(group, evidence) && stopsEarly(group, evidence));
   if (stopped !== undefined) return stoppedTooEarly(stopped, evidence);
   if (evidence.isWithoutEffect) return { ...recovery, recoveryTimeUs: 0, isWithoutEffect: true };
-  if (evidence.earlierStages === undefined) return { ...recovery, coversLastFaultOnly: true };
-  return {
-    ...recovery,
-    ...longestOf(findIncidents([...evidence.earlierStages, evidence], recovery.recoveryTimeUs)),
-  };
+  const { earlierStages, repeatingFault } = evidence;
+  const recovered = { ...recovery, ...(repeatingFault && { repeatingFault: repeatingFault.description }) };
+  if (earlierStages === undefined) return { ...recovered, coversLastFaultOnly: true };
+  const incident = longestOf(findIncidents([...earlierStages, evidence], recovery.recoveryTimeUs));
+  const silence = findSilence(evidence, incident.faultEndUs + incident.recoveryTimeUs);
+  return { ...recovered, ...incident, ...(silence && { silence }) };
 }
 
 /** The time from the end of a fault until the system is normal, including any mitigations and further faults. */
@@ -97,8 +98,8 @@ export function longestOf<T extends Incident>(incidents: readonly T[]): T {
 /** Returns the incidents of a run, given its stages and the recovery time of the last one. */
 function findIncidents(stages: readonly RecoveryEvidence[], lastRecoveryTimeUs: number): Incident[] {
   const incidents: Incident[] = [];
-  // The incident that the previous stage left unfinished. It is confirmed if a stage was long enough to show the degradation.
-  let open: { fromUs: number; isConfirmed: boolean } | undefined;
+  // The incident that the previous stage left unfinished. `degradedUs` is the end of the last stage that showed the degradation.
+  let open: { fromUs: number; degradedUs: number | undefined } | undefined;
   let settledUs = -1;
   const finish = (faultEndUs: number, normalUs: number): void => {
     incidents.push({ faultEndUs, recoveryTimeUs: normalUs - faultEndUs });
@@ -111,7 +112,7 @@ function findIncidents(stages: readonly RecoveryEvidence[], lastRecoveryTimeUs: 
       (open?.fromUs ?? incidents.at(-1)?.faultEndUs) === stage.undoneFromUs;
     if (isUndo && open === undefined) incidents.pop();
     const isNewFault = isUndo || stage.triggerUs !== stages[index - 1]?.triggerUs;
-    if (isUndo || (isNewFault && open?.isConfirmed === false)) open = undefined;
+    if (isUndo || (isNewFault && open?.degradedUs === undefined)) open = undefined;
     const endsUs = open === undefined ? stage.endsUs.filter((us) => us > settledUs) : [open.fromUs];
     const hidden = isUndo ? undefined : findRecoveryDuringFault(stage, endsUs);
     if (hidden !== undefined) finish(hidden.faultEndUs, hidden.normalUs);
@@ -125,8 +126,11 @@ function findIncidents(stages: readonly RecoveryEvidence[], lastRecoveryTimeUs: 
         : (firstNormalUs(stage) ??
           (next.triggerUs === stage.triggerUs ? undefined : earlierNormalUs(unaffected)));
     const faultEndUs = open?.fromUs ?? stage.faultEndUs;
-    if (normalUs === undefined)
-      open = { fromUs: faultEndUs, isConfirmed: open?.isConfirmed === true || isObservable(unaffected) };
+    if (normalUs === undefined) {
+      const isDegraded = isObservable(unaffected) && normalSince(stage) === undefined;
+      open = { fromUs: faultEndUs, degradedUs: isDegraded ? stage.endUs + 1 : open?.degradedUs };
+    } else if (normalUs === stage.faultEndUs && normalUs > faultEndUs)
+      finish(faultEndUs, Math.max(endOfHarm(stage, faultEndUs), open?.degradedUs ?? 0));
     else if (isNewFault || incidents.length === 0 || normalUs > faultEndUs) finish(faultEndUs, normalUs);
     else [open, settledUs] = [undefined, normalUs];
   });
@@ -136,7 +140,7 @@ function findIncidents(stages: readonly RecoveryEvidence[], lastRecoveryTimeUs: 
 /** Returns when a system recovered that looks degraded just before the next fault; undefined if it never did. */
 function earlierNormalUs(before: RecoveryEvidence): number | undefined {
   const firstUs = firstRecoveryTime(before, before.endUs);
-  return firstUs === undefined ? firstNormalUs(before) : before.faultEndUs + firstUs;
+  return firstUs === undefined ? normalSince(before) : before.faultEndUs + firstUs;
 }
 
 /** Returns an incident that ends while a tolerated fault is still in force. It counts from the last of `endsUs` before the recovery. */
@@ -157,14 +161,22 @@ function findRecoveryDuringFault(
   return { faultEndUs: endsUs.findLast((us) => us <= normalUs)!, normalUs };
 }
 
-/** Like `normalSince`, but without relapses, which may have another cause, and undefined if all traffic has been blocked since then. */
+/** Like `normalSince`, but without relapses, which may have another cause, and undefined if a silence leaves it untested. */
 function firstNormalUs(before: RecoveryEvidence): number | undefined {
   const normalUs = normalSince(before);
   if (normalUs === undefined) return undefined;
   const firstUs = firstRecoveryTime(before, normalUs);
   if (firstUs !== undefined) return before.faultEndUs + firstUs;
-  if (countRequests(before, normalUs + REQUEST_BIN_US, Infinity, "requests") > 0) return normalUs;
-  return isUnusualSilence(before, before.endUs - normalUs) ? undefined : normalUs;
+  return findSilence(before, normalUs + REQUEST_BIN_US)?.toUs === before.endUs ? undefined : normalUs;
+}
+
+/**
+ * Returns the last evidence of harm from `fromUs` on, for a stage that is normal from its start. The harm can have ended before the
+ * mitigation that begins the stage, or during its ramp. Latencies are compared as if the load were unchanged, so that they count.
+ */
+function endOfHarm(stage: RecoveryEvidence, fromUs: number): number {
+  const since = { ...stage, faultEndUs: fromUs, isLasting: stage.hasLastingFault, isLoadChanged: false };
+  return Math.min(stage.faultEndUs, normalSince(since) ?? Infinity);
 }
 
 /** Whether a client group stopped after the fault, before the run showed a recovery. Removing load ends even a metastable failure. */
@@ -418,7 +430,7 @@ function checkSignals(evidence: RecoveryEvidence): Finding[] {
 }
 
 function lastNormalFrom(findings: readonly Finding[], evidence: RecoveryEvidence): number {
-  return endOfSilence(
+  return endOfBlocking(
     evidence,
     findings.reduce((latest, finding) => Math.max(latest, finding.normalFromUs ?? 0), evidence.faultEndUs),
   );
@@ -496,17 +508,33 @@ function baselineRequestsPerUs(evidence: RecoveryEvidence): number {
   );
 }
 
-/** Without traffic, every signal looks normal. Returns the end of an unusually long time without requests that begins at `fromUs`. */
-function endOfSilence(evidence: RecoveryEvidence, fromUs: number): number {
+/** Returns the unusually long time without requests that begins at `sinceUs`, if there is one. */
+function findSilence(evidence: RecoveryEvidence, sinceUs: number): Silence | undefined {
+  const fromUs = Math.ceil(sinceUs / REQUEST_BIN_US) * REQUEST_BIN_US;
   const nextUs = evidence.groups
     .flatMap(({ operations }) => Array.from(operations.values()))
     .map(({ byStart: { timesUs } }) => timesUs[countLeading(timesUs.length, (row) => timesUs[row]! < fromUs)])
     .reduce<number>((first, us = Infinity) => Math.min(first, us), Infinity);
-  return nextUs < Infinity && isUnusualSilence(evidence, nextUs - fromUs) ? nextUs : fromUs;
+  const toUs = Math.min(nextUs, evidence.endUs);
+  const isUnusual =
+    toUs - fromUs > MIN_STABLE_US &&
+    (toUs - fromUs) * baselineRequestsPerUs(evidence) > MIN_LASTING_SUCCESSES;
+  return isUnusual ? { fromUs, toUs } : undefined;
 }
 
-function isUnusualSilence(evidence: RecoveryEvidence, lengthUs: number): boolean {
-  return lengthUs > MIN_STABLE_US && lengthUs * baselineRequestsPerUs(evidence) > MIN_LASTING_SUCCESSES;
+/**
+ * Without traffic, every signal looks normal. Returns until when a silence that begins at `fromUs` is due to closed-loop clients that
+ * wait for a response. Clients that are idle are no evidence of harm.
+ */
+function endOfBlocking(evidence: RecoveryEvidence, fromUs: number): number {
+  const silence = findSilence(evidence, fromUs);
+  if (silence === undefined) return fromUs;
+  const unblockedUs = evidence.groups
+    .filter(({ closedLoopClients }) => closedLoopClients > 0)
+    .flatMap(({ operations }) => Array.from(operations.values()))
+    .flatMap(({ byStart }) => byStart.lastEndUs.filter((_, row) => byStart.timesUs[row]! < silence.fromUs))
+    .reduce((last, us) => Math.max(last, us), fromUs);
+  return unblockedUs - fromUs > MIN_STABLE_US ? Math.min(unblockedUs, silence.toUs) : fromUs;
 }
 
 function countRequests(
@@ -527,10 +555,15 @@ function undecided(evidence: RecoveryEvidence, { state }: Finding, reason: strin
 
 /** Returns an inconclusive verdict. `reason` is a clause without a final period. */
 export function inconclusive(
-  { faultEndUs, hasLoadLeft }: RecoveryEvidence,
+  { faultEndUs, hasLoadLeft, repeatingFault }: RecoveryEvidence,
   reason: string,
   advice: Advice = RUN_LONGER,
 ): Extract<Recovery, { kind: "inconclusive" }> {
-  const { text, needsLongerRun } = advice === RUN_LONGER && !hasLoadLeft ? NO_LOAD_LEFT : advice;
+  const { text, needsLongerRun } =
+    advice === RUN_LONGER && !hasLoadLeft
+      ? NO_LOAD_LEFT
+      : advice.needsLongerRun && repeatingFault?.isEndless === true
+        ? changeScenario(`${repeatingFault.description}: set its "until", and end the run well after that`)
+        : advice;
   return { kind: "inconclusive", faultEndUs, reason: `${reason}. ${text}`, needsLongerRun };
 }

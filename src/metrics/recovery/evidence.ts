@@ -32,6 +32,8 @@ export interface RecoveryEvidence extends LastingEffects {
   readonly isWithoutEffect: boolean;
   /** Whether a fault that has had no effect so far is still in force at the end. */
   readonly hasUnusedFault: boolean;
+  /** A fault with an effect whose `every` continues after the end of the run. It is endless if it has no `until`. */
+  readonly repeatingFault?: { readonly description: string; readonly isEndless: boolean } | undefined;
   readonly endUs: number;
   /** Whether a longer run would have new requests. */
   readonly hasLoadLeft: boolean;

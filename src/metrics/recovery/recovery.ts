@@ -1,5 +1,11 @@
 import { formatTime } from "../../base/index.ts";
 
+/** A span of virtual time in which no request started, µs. */
+export interface Silence {
+  readonly fromUs: number;
+  readonly toUs: number;
+}
+
 /**
  * Whether a system returns to normal after the last fault, reconfiguration or load change. Plain data.
  * `faultEndUs` is the virtual time at which the last one ended, or began if it never ends, µs. If the system recovered,
@@ -20,6 +26,10 @@ export type Recovery =
       readonly isWithoutEffect?: true;
       /** Given if backlogs are sampled less often than every 100 ms: their interval, µs. `recoveryTimeUs` is then an upper bound. */
       readonly resolutionUs?: number;
+      /** Given if an unusually long time without requests follows the recovery. A request in it might still have failed. */
+      readonly silence?: Silence;
+      /** Given if a fault keeps repeating after the end of the run: a clause that describes it. */
+      readonly repeatingFault?: string;
       /** Given under a lasting fault or reconfiguration: the asynchronous systems. They keep up, but may deliver more slowly than before. */
       readonly asyncSystems?: readonly string[];
       /** Given if a continuation of the run to `endUs` has a clearly different recovery time, µs. */
@@ -63,13 +73,22 @@ export function formatRecovery(recovery: Recovery): { readonly title: string; re
     };
   if (recovery.isWithoutEffect)
     return { title: "No fault had an effect", reason: "the run does not test recovery" };
-  const { recoveryTimeUs, resolutionUs, asyncSystems, lookahead, coversLastFaultOnly } = recovery;
+  const {
+    recoveryTimeUs,
+    resolutionUs,
+    asyncSystems,
+    lookahead,
+    coversLastFaultOnly,
+    silence,
+    repeatingFault,
+  } = recovery;
   const notes =
     asyncSystems === undefined
       ? []
       : [
           `the fault or change persists, and delivery by ${asyncSystems.map((name) => `"${name}"`).join(", ")} may be slower than before`,
         ];
+  if (repeatingFault !== undefined) notes.unshift(repeatingFault);
   if (coversLastFaultOnly)
     return {
       title:
@@ -78,6 +97,11 @@ export function formatRecovery(recovery: Recovery): { readonly title: string; re
     };
   notes.push(
     ...origin,
+    ...(silence === undefined
+      ? []
+      : [
+          `no request started between ${formatTime(silence.fromUs)} and ${formatTime(silence.toUs)}, so that time is untested`,
+        ]),
     ...(lookahead === undefined
       ? []
       : [

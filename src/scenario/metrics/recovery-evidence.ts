@@ -2,6 +2,7 @@
 import { countLeading, formatDuration, formatTime, valuesOf } from "../../base/index.ts";
 import { CALLER_TIMERS } from "../../calls/index.ts";
 import {
+  describeFault,
   EventKind,
   measureNode,
   readWorkClock,
@@ -152,6 +153,7 @@ function collectEvidence(
     startsUs: faults.filter((one) => counted.has(one)).map((one) => one.fromUs),
     isWithoutEffect: noted.length > 0 && effective.length === 0,
     hasUnusedFault: noted.some((one) => !one.hadEffect && (one.isLasting || one.toUs > toUs) && applies(one)),
+    repeatingFault: toUs < cluster.spec.untilUs ? undefined : repeatingFault(cluster, disturbances),
     endUs: toUs,
     hasLoadLeft: nodesIn(cluster.nodes, names).some(
       (node) => isSending(node, toUs) && !hasRateEnded(node, toUs, cluster),
@@ -179,6 +181,22 @@ function collectEvidence(
     outages: next === undefined ? findOutages(cluster.nodes, names, groups) : new Map(),
   };
   return { evidence, disturbances };
+}
+
+/** Describes the first of the disturbances that would keep repeating in a longer run. */
+function repeatingFault(
+  { spec }: Cluster,
+  disturbances: readonly Disturbance[],
+): RecoveryEvidence["repeatingFault"] {
+  const starts = new Set(disturbances.map(({ kind, fromUs }) => `${kind} ${fromUs}`));
+  const { fault, series } =
+    spec.faults.find((one) => one.series !== undefined && starts.has(`${one.fault.do} ${one.atUs}`)) ?? {};
+  return (
+    series && {
+      description: `"${describeFault(fault!)}" keeps repeating every ${formatTime(series.everyUs)}`,
+      isEndless: series.isEndless,
+    }
+  );
 }
 
 function appliesTo({ nodes }: Disturbance, cluster: Cluster, names: ReadonlySet<string>): boolean {

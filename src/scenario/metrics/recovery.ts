@@ -501,9 +501,11 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
     if (harm !== undefined)
       return inconclusive(
         initial,
-        `all signals are near their baseline, but in a run of ${formatDuration(latest.endUs)}, ${harm}`,
+        `in a run of ${formatDuration(latest.endUs)}, ${harm}, but the baseline ${latest.isLoadChanged ? "has a different load" : "does not confirm this"}`,
         {
-          text: "Start the first fault later to get a better baseline",
+          text: latest.isLoadChanged
+            ? "Change the load well before the first fault, or keep it constant"
+            : "Start the first fault later to get a better baseline",
           needsLongerRun: false,
         },
       );

@@ -732,11 +732,6 @@ it("never reports the ordinary backlog of a heavy-tailed service as a failure to
   expect(kinds).not.toContain("not-recovered");
 });
 
-it("does not date a recovery inside a period in which all traffic is blocked", () => {
-  const faults = "{ at: 10s, crash: s, for: 5s }, { at: 12s, load: p, to: 0/s, for: 18s }";
-  expect(timeOf(recoveryOf("s: { work: 1ms }", reads("rate: 100/s"), faults))).toBeCloseTo(15, 0);
-});
-
 it("waits for the messages that a crash strands in their leases", () => {
   const parts = [
     "q: { program: queue, calls: s, prefetch: 100, lease: 30s }, s: { work: 10ms }",

@@ -1,0 +1,81 @@
+import { describe, expect, it } from "vitest";
+import { verdictOf } from "./verdict.ts";
+
+const SERVICE = "s: { work: 5ms, slots: 10 }";
+const CRASH = "{ at: 10s, crash: s, for: 5s }";
+const group = (name: string, load: string): string =>
+  `${name}: { calls: s, ${load}, policy: { timeout: 50ms } }`;
+const USERS = group("p", "rate: 50/s");
+
+// A stateless service answers every request from the moment at which it restarts.
+describe("lowering the load of a stateless service does not lengthen its recovery", () => {
+  const changes = ["14s", "15s", "15500ms", "17s"].flatMap((at) =>
+    ["to: 0.2/s", "to: 0/s, for: 20s", "to: 1/s, over: 10s", "to: 25/s"].map((to) => [at, to]),
+  );
+
+  it.each(changes)("with a load change at %s %s", (at, to) => {
+    expect(verdictOf(SERVICE, USERS, `${CRASH}, { at: ${at}, load: p, ${to} }`, 200)).toMatch(
+      /^Recovered immediately/,
+    );
+  });
+
+  it.each([
+    ["a rate curve", group("p", "rate: [[0s, 50/s], [15s, 50/s], [25s, 1/s]]")],
+    [
+      "a group that starts late",
+      `${group("p", "rate: 50/s, until: 14s")}, ${group("q", "rate: 50/s, from: 30s")}`,
+    ],
+    ["a rare group that remains", `${group("p", "rate: 50/s, until: 14s")}, ${group("q", "rate: 0.1/s")}`],
+    ["a long think time", `${group("p", "rate: 50/s, until: 14s")}, ${group("q", "nodes: 2, think: 20s")}`],
+  ])("with %s", (_, clients) => {
+    expect(verdictOf(SERVICE, clients, CRASH, 200)).toMatch(/^Recovered immediately/);
+  });
+});
+
+describe("a time without requests", () => {
+  const idle = "{ at: 14s, load: p, to: 0/s, for: 20s }";
+
+  it("is reported as untested", () => {
+    expect(verdictOf(SERVICE, USERS, `${CRASH}, ${idle}`, 60)).toContain(
+      "no request started between 15 s and 34 s",
+    );
+  });
+
+  it("does not join two faults into one incident", () => {
+    const faults = `${CRASH}, ${idle}, { at: 33s, crash: s, for: 5s }`;
+    expect(verdictOf(SERVICE, USERS, faults, 60)).toMatch(/^Recovered immediately/);
+  });
+
+  it("counts if requests still fail after it", () => {
+    // The speed rises linearly from 15 s. 50 ms of work meets the timeout of 100 ms only from half speed on, at 45 s.
+    const service = "s: { work: 50ms, slots: 100, warmUp: { for: 60s, from: 1% } }";
+    const users = "p: { calls: s, rate: 10/s, policy: { timeout: 100ms } }";
+    const verdict = verdictOf(service, users, `${CRASH}, ${idle}`, 120);
+    expect(verdict).toMatch(/^Recovered after 3[01](\.\d)? s: counted from 15 s/);
+  });
+});
+
+describe("a fault that repeats until the end of the run", () => {
+  it("needs an end, not a longer run", () => {
+    const pause = "at: 10s, pause: s, for: 200ms, every: 3s";
+    expect(verdictOf(SERVICE, USERS, `{ ${pause} }`, 30)).toMatch(/every 3 s: set its "until"/);
+    expect(verdictOf(SERVICE, USERS, `{ ${pause}, until: 40s }`, 30)).toMatch(/Increase run.until$/);
+    expect(verdictOf(SERVICE, USERS, `{ ${pause}, until: 20s }`, 30)).toMatch(/^Recovered(?!.*repeating)/);
+  });
+
+  it("qualifies a recovery between two repetitions", () => {
+    expect(verdictOf(SERVICE, USERS, "{ at: 10s, crash: s, for: 7s, every: 10s }", 29.9)).toContain(
+      '"crash s for 7s" keeps repeating every 10 s',
+    );
+  });
+});
+
+it("does not call a slow tail normal because the load has changed", () => {
+  const verdict = verdictOf(
+    "lb: { program: balancer, calls: s }, s: { replicas: 25, work: 5ms, slots: 10 }",
+    "p: { calls: lb, rate: 100/s, mix: { read: 100 } }",
+    "{ at: 5s, slow-node: s1, factor: 40 }, { at: 5s, load: p, to: 101/s }",
+    12,
+  );
+  expect(verdict).toMatch(/^Recovery inconclusive: in a run of .* p99 .* the baseline has a different load/);
+});
