@@ -1,4 +1,4 @@
-import { countLeading, pushAll } from "../base/index.ts";
+import { countLeading } from "../base/index.ts";
 
 /** Time resolution of a request log, µs. */
 export const REQUEST_BIN_US = 100_000;
@@ -130,9 +130,9 @@ export function latencySamples(
 export function truncateSeries({ byStart, byEnd, byDuration }: RequestSeries, toUs: number): RequestSeries {
   const truncate = (bins: RequestBins): RequestBins => {
     const rows = countLeading(bins.timesUs.length, (row) => bins.timesUs[row]! < toUs);
-    const copy = createBins();
+    const copy = { ...bins };
     for (const column of Object.keys(copy) as (keyof RequestBins)[])
-      pushAll(copy[column], bins[column].slice(0, rows));
+      copy[column] = bins[column].slice(0, rows);
     return copy;
   };
   return { byStart: truncate(byStart), byEnd: truncate(byEnd), byDuration };

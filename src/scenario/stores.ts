@@ -30,19 +30,22 @@ export function storesOf(
   const joined = joinSharing(
     called.map((system) => ({ systems: [system], data: new Set(dataOf(system.name, cluster)) })),
   );
-  return joined.map(({ systems, data }) => {
+  const operationsByClient = new Map<string, Operation[]>();
+  const stores = joined.map(({ systems, data }) => {
     const callers = systems.flatMap((system) => callersOf(system, groups));
-    const clients = new Set(callers.flatMap((group) => group.clients));
+    const own: Operation[] = [];
+    for (const client of callers.flatMap((group) => group.clients)) operationsByClient.set(client, own);
     return {
       name: systems[0]!.name === undefined ? undefined : systems.map(({ name }) => name).join(" and "),
       kind: callers[0]!.kind,
       replicas: new Set(Array.from(data, ({ id }) => id)),
-      operations:
-        joined.length === 1
-          ? operations
-          : operations.filter((operation) => clients.has(cluster.nameOf(callerOf(operation, cluster)))),
+      operations: joined.length === 1 ? operations : own,
     };
   });
+  if (stores.length > 1)
+    for (const operation of operations)
+      operationsByClient.get(cluster.nameOf(callerOf(operation, cluster)))?.push(operation);
+  return stores;
 }
 
 interface Shown<S> {

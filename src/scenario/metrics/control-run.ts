@@ -116,7 +116,7 @@ function controlEvidence(run: CheckedRun, evidence: RecoveryEvidence): RecoveryE
   return (
     runExtra("control run", control, run.options, endUs) ?? {
       ...evidence,
-      groups: clientGroups(control, endUs).filter(({ name }) => names.has(name)),
+      groups: clientGroups(control, endUs, names),
       systems: sampledSystems(control).filter(({ name }) => names.has(name)),
       pendingEvents: valuesOf(control.samples.taken).map(({ pendingEvents }) => pendingEvents),
       earlierStages: [],

@@ -50,8 +50,7 @@ export function exceedsUnserved(statistic: string, served: number, unserved: num
 
 function seriesOf({ cluster, clients }: RunView, f: string | undefined): RequestSeries[] {
   const names = clients && new Set(Array.from(clients, (id) => cluster.nodes[id]!.spec.group ?? ""));
-  return clientGroups(cluster, Infinity)
-    .filter(({ name }) => names?.has(name) !== false)
+  return clientGroups(cluster, Infinity, names)
     .flatMap(({ operations }) =>
       f === undefined ? Array.from(operations.values()) : (operations.get(f) ?? []),
     );

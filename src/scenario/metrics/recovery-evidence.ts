@@ -112,7 +112,7 @@ function collectEvidence(
   toUs: number,
 ): { evidence: RecoveryEvidence; disturbances: Disturbance[] } | undefined {
   if (cluster.nodes.every((node) => loadOf(node) === undefined)) return undefined;
-  const groups = clientGroups(cluster, toUs).filter(({ name }) => names.has(name));
+  const groups = clientGroups(cluster, toUs, names);
   const noted = disturbancesOf(cluster, toUs);
   const faults = noted.filter(({ id }) => id !== undefined);
   // Faults without an effect do not move the baseline or the observation of the others.
@@ -333,23 +333,24 @@ function isLoadEnding(node: Node, endUs: number): boolean {
   return (load.untilUs ?? 0) > endUs || hasRequestsLeft;
 }
 
-/** Returns the requests of each client group before `toUs`. */
-export function clientGroups(cluster: Cluster, toUs: number): ClientGroupEvidence[] {
+/** Returns the requests before `toUs` of each client group, or of the named ones. */
+export function clientGroups(cluster: Cluster, toUs: number, names?: ReadonlySet<string>): ClientGroupEvidence[] {
+  const nodes = nodesIn(cluster.nodes, names);
   const closedLoopClients = new Map<string, number>();
-  for (const node of cluster.nodes) {
+  for (const node of nodes) {
     const group = node.spec.group ?? "";
     if (loadOf(node)?.isClosedLoop === true)
       closedLoopClients.set(group, (closedLoopClients.get(group) ?? 0) + 1);
   }
-  const impaired = cluster.nodes.filter((node) => loadOf(node) !== undefined && node.outages.length > 0);
+  const impaired = nodes.filter((node) => loadOf(node) !== undefined && node.outages.length > 0);
   const impairedIn = (name: string): Node[] => impaired.filter(({ spec }) => (spec.group ?? "") === name);
   const sending = new Set(
-    cluster.nodes
+    nodes
       .filter((node) => isSending(node, toUs) && !hasRateEnded(node, toUs, cluster))
       .map(({ spec }) => spec.group ?? ""),
   );
   const loadEndsUs = new Map(
-    cluster.nodes.flatMap((node) => {
+    nodes.flatMap((node) => {
       const load = loadOf(node);
       return load === undefined ? [] : [[node.spec.group ?? "", load.untilUs ?? Infinity] as const];
     }),
@@ -364,7 +365,8 @@ export function clientGroups(cluster: Cluster, toUs: number): ClientGroupEvidenc
   };
   // A run includes the events at its last instant.
   const beforeUs = toUs === cluster.spec.untilUs ? toUs + 1 : toUs;
-  return Array.from(requestLog(cluster), ([name, operations]) => ({
+  const log = Array.from(requestLog(cluster)).filter(([name]) => names?.has(name) !== false);
+  return log.map(([name, operations]) => ({
     name,
     closedLoopClients: closedLoopClients.get(name) ?? 0,
     stoppedClients: impairedIn(name).filter(({ status }) => status !== "up").length,
@@ -497,7 +499,9 @@ function systems(
     SystemEvidence &
       Record<"backlog" | "lag" | "inFlight" | "warmth" | "burst" | "completed" | "dropped", number[]>
   >();
-  for (const { isReplica, spec, program } of nodesIn(nodes, names)) {
+  const ids = new Set<number>();
+  for (const { id, isReplica, spec, program } of nodesIn(nodes, names)) {
+    ids.add(id);
     const name = nameOf({ isReplica, spec });
     const isAsync = program.answersFirst === true;
     if (!byName.has(name))
@@ -516,9 +520,10 @@ function systems(
       });
   }
   samples.columns.forEach(({ node, name }, column) => {
+    if (!ids.has(node)) return;
     const { isReplica, program, spec } = nodes[node]!;
     const role = program.measures?.[name]?.role;
-    if (role === undefined || !isIn(nodes[node]!, names)) return;
+    if (role === undefined) return;
     const sums = byName.get(nameOf({ isReplica, spec }))![role === "in-flight" ? "inFlight" : role];
     const pausedRow =
       (role === "backlog" || role === "in-flight" ? abandoned?.get(node) : undefined) ?? rows.length;
@@ -698,8 +703,7 @@ export function spentReserve(cluster: Cluster, fromUs = 0, names?: ReadonlySet<s
 
 /** Returns the greatest mean latency of any operation and client group, over the successful requests that started after `fromUs`. */
 function usualLatencyUs(cluster: Cluster, fromUs: number, names?: ReadonlySet<string>): number {
-  return clientGroups(cluster, Infinity)
-    .filter(({ name }) => names?.has(name) !== false)
+  return clientGroups(cluster, Infinity, names)
     .flatMap(({ operations }) => Array.from(operations.values()))
     .map(({ byStart }) => sumBins(byStart, fromUs, Infinity))
     .reduce((maxUs, { latencyUs, succeeded }) => Math.max(maxUs, latencyUs / Math.max(1, succeeded)), 0);
