@@ -126,20 +126,21 @@ async function run(name: string, options: RunOptions, ending: Ending): Promise<E
   const { scenario, limits, saved } = opened.value;
   const traceProblem = options.trace === undefined ? undefined : checkTraceFile(options.trace);
   if (traceProblem !== undefined) return printInputErrors([traceProblem], json);
-  const simulation = await ending.startUp(() =>
-    createRun(scenario, {
+  // The warnings of a large scenario take too long to compute after a signal.
+  const { warnings, simulation } = await ending.startUp(() => ({
+    warnings: warningsOf(scenario),
+    simulation: createRun(scenario, {
       ...limits,
       ...recordingFor(scenario, options),
       trace: options.trace === undefined && options.why !== true ? "off" : "full",
     }),
-  );
+  }));
   const { wallMs, outcome } = await complete(simulation, limits.shouldStop, ending);
   const result =
     (await evaluate(simulation, { ...limits, countsDiscarded: true }, ending)) ?? evaluatePrefix(simulation);
   const unwritten =
     options.trace === undefined ? undefined : await writeTrace(options.trace, simulation, outcome, ending);
   if (unwritten !== undefined) return printInputErrors([unwritten], json);
-  const warnings = warningsOf(scenario);
   for (const line of formatWarnings(warnings)) tell(line, true);
   const untriggered = outcome === "done" ? untriggeredSettings(scenario, simulation.cluster, warnings) : [];
   const confidence = options.confidence ?? CONFIDENCE;
@@ -311,8 +312,10 @@ function describeResult(
     ...section(
       "Metrics",
       Object.entries(result.metrics).map(([name, value]) => {
-        const coverage = formatCoverage(result.coverage[name]);
-        return `${name.padEnd(24)} ${value === null ? "–" : metricText(name, value)}${coverage === "" ? "" : ` (${coverage})`}`;
+        const note = [formatCoverage(result.coverage[name]), result.whyUnknown?.[name] ?? ""]
+          .filter((text) => text !== "")
+          .join("; ");
+        return `${name.padEnd(24)} ${value === null ? "–" : metricText(name, value)}${note === "" ? "" : ` (${note})`}`;
       }),
     ),
   ].join("\n");

@@ -7,12 +7,13 @@ import type { Claim, ClaimResult } from "./claims/claim.ts";
 import { checksAskedFor } from "./claims/checks-asked-for.ts";
 import { judgeClaim } from "./claims/judge-claim.ts";
 import { describeShortRun } from "./cycles.ts";
-import { computeCoverage, computeMetric } from "./metrics/compute-metric.ts";
+import { computeCoverage, computeMetric, whyUnknown } from "./metrics/compute-metric.ts";
 import { DELIVERY_CHECKS } from "./delivery-checks.ts";
 import { countUndelivered, deliveriesOf, isUpdate } from "./delivery.ts";
 import { discarded } from "./metrics/discarded.ts";
 import type { ExtraRunOptions } from "./metrics/extra-run.ts";
 import { hasSizedUpdates, lostUpdates } from "./metrics/lost-updates.ts";
+import { requiresHistory } from "./metrics/metric-request.ts";
 import type { RunView } from "./metrics/metric.ts";
 import { costValue } from "./metrics/objective-value.ts";
 import { recoveryOfView } from "./metrics/recovery.ts";
@@ -50,6 +51,8 @@ export interface Judgement {
   readonly recovery?: Recovery;
   /** The worst of checks and claims; at best unknown for a run that is not done, or to which none of its checks applies. */
   readonly verdict: Verdict;
+  /** By metric, why a finished run leaves its value null, where the metric gives a reason. Not given in a search. */
+  readonly whyUnknown?: Readonly<Record<string, string>>;
   /** With `JudgeOptions.isObjective`: by metric, why its value is infinite. */
   readonly whyUnbounded?: Readonly<Record<string, string>>;
   /** With `JudgeOptions.isObjective`: the outcomes of the requests of all clients. */
@@ -181,6 +184,14 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
     stoppedEarly: done ? undefined : `at ${untilUs / 1e6} s of ${cluster.spec.untilUs / 1e6} s`,
     isAboutChecks: document.services === undefined || document.checks !== undefined,
   });
+  const metrics = scenario.metrics.map(
+    (metric, index) => [metric.text, costs ? costs[index]!.value : computeMetric(metric, view)] as const,
+  );
+  const reasons = scenario.metrics.flatMap((metric, index) => {
+    if (!done || costs !== undefined || metrics[index]![1] !== null) return [];
+    const reason = counted !== undefined && requiresHistory(metric) ? NO_HISTORY : whyUnknown(metric, view);
+    return reason === undefined ? [] : [[metric.text, reason] as const];
+  });
   return {
     summary,
     done,
@@ -190,9 +201,8 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
     checks,
     ...(skippedChecks.length === 0 ? {} : { skippedChecks }),
     claims,
-    metrics: scenario.metrics.map(
-      (metric, index) => [metric.text, costs ? costs[index]!.value : computeMetric(metric, view)] as const,
-    ),
+    metrics,
+    ...(reasons.length === 0 ? {} : { whyUnknown: recordOf(reasons) }),
     ...(unbounded.length === 0 ? {} : { whyUnbounded: recordOf(unbounded) }),
     ...(options.isObjective === true && { requests }),
     ...(options.isObjective === true && losses.length > 0 && { discards: losses }),

@@ -82,6 +82,8 @@ export interface RunResult {
   readonly missedFaults: readonly MissedFault[];
   /** Default checks that were not run, with the reason; given where there are some. They do not affect the verdict. */
   readonly skippedChecks?: readonly CheckResult[];
+  /** By metric, why a finished run leaves its value null, where the metric gives a reason. Not given in a search. */
+  readonly whyUnknown?: Readonly<Record<string, string>>;
   /** In a search: by metric, why its value is infinite. */
   readonly whyUnbounded?: Readonly<Record<string, string>>;
   /** In a search: the outcomes of the requests of all clients. */
@@ -210,6 +212,7 @@ class ScenarioRun implements Run {
       virtualTimeUs: isOver ? cluster.spec.untilUs : cluster.nowUs,
       operations: judgement.operations,
       checks: judgement.checks,
+      ...(judgement.whyUnknown === undefined ? {} : { whyUnknown: judgement.whyUnknown }),
       ...(judgement.whyUnbounded === undefined ? {} : { whyUnbounded: judgement.whyUnbounded }),
       ...(judgement.requests === undefined ? {} : { requests: judgement.requests }),
       ...(judgement.discards === undefined ? {} : { discards: judgement.discards }),

@@ -17,7 +17,33 @@ metrics: [latency p99, elections]
 claims: [{ say: It works, expect: check(linearizable) == valid }]
 `;
 
+const TWO_PAUSES = `lightcone: 1
+title: T
+services: { s: { slots: 1, work: 5ms } }
+clients: { p: { calls: s, rate: 100/s, policy: { timeout: 100s } } }
+network: { latency: 1ms }
+faults: [{ at: 5s, pause: s1, for: 100ms }, { at: 15s, pause: s1, for: 3s }]
+run: { until: 40s }
+metrics: [recovery-time, recovery-time from 0s]
+`;
+
 describe("a run", () => {
+  it("gives the reason why a metric has no value", () => {
+    const { metrics, whyUnknown } = resultOf(open(TWO_PAUSES));
+    expect(metrics["recovery-time from 0s"]).toBeNull();
+    expect(whyUnknown).toEqual({
+      "recovery-time from 0s": expect.stringContaining("A fault starts at 15 s"),
+    });
+  });
+
+  it("has the same result if it is also evaluated between two faults", () => {
+    const run = createRun(open(TWO_PAUSES));
+    run.advance({ untilUs: 10e6 });
+    run.result();
+    run.advance();
+    expect(run.result()).toEqual(resultOf(open(TWO_PAUSES)));
+  });
+
   it("comes to everything that a face may show", () => {
     const result = resultOf(open(RAFT), "a seed");
     expect(result).toMatchObject({

@@ -117,7 +117,7 @@ function controlEvidence(run: CheckedRun, evidence: RecoveryEvidence): RecoveryE
     runExtra("control run", control, run.options, endUs) ?? {
       ...evidence,
       groups: clientGroups(control, endUs, names),
-      systems: sampledSystems(control).filter(({ name }) => names.has(name)),
+      systems: sampledSystems(control, names),
       pendingEvents: valuesOf(control.samples.taken).map(({ pendingEvents }) => pendingEvents),
       earlierStages: [],
       startsUs: [],
@@ -138,7 +138,8 @@ export function harmComparedWithControl(
   const { endUs } = evidence;
   const control = controlOf(run, `only load changes to ${endUs}`, withOnlyLoadChanges(run.cluster));
   return (
-    runExtra("control run", control, run.options, endUs) ?? findHarm(evidence, clientGroups(control, endUs))
+    runExtra("control run", control, run.options, endUs) ??
+    findHarm(evidence, clientGroups(control, endUs, evidence.names))
   );
 }
 

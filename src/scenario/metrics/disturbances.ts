@@ -43,6 +43,24 @@ export interface Disturbance {
 
 /** Returns the disturbances that start by `toUs`. */
 export function disturbancesOf(cluster: Cluster, toUs: number): Disturbance[] {
+  return allDisturbances(cluster)
+    .filter(({ id, fromUs }) => (id === undefined ? fromUs < toUs : fromUs <= toUs))
+    .sort((a, b) => a.fromUs - b.fromUs)
+    .map((one) =>
+      // Until it is undone, a follow-up is a lasting change.
+      one.held !== undefined && toUs < Math.min(one.held.toUs, cluster.spec.untilUs)
+        ? { ...one, toUs: one.held.fromUs, isLasting: true }
+        : one,
+    );
+}
+
+/** The disturbances of runs, with the number of executed and pending events at the time. Each subgraph and stage reads them. */
+const derived = new WeakMap<Cluster, { events: number; pending: number; all: readonly Disturbance[] }>();
+
+function allDisturbances(cluster: Cluster): readonly Disturbance[] {
+  const [events, pending] = [cluster.events, cluster.kernel.queue.count];
+  const known = derived.get(cluster);
+  if (known?.events === events && known.pending === pending) return known.all;
   const notes = valuesOf(cluster.notes);
   // A fault that is healed early ends twice, and the first end counts.
   const endsUs = new Map(
@@ -63,15 +81,9 @@ export function disturbancesOf(cluster: Cluster, toUs: number): Disturbance[] {
     endsUs,
   );
   const steps = [...loadSteps(cluster, started, endsUs), ...changeSteps(cluster, started)];
-  return [...faults, ...settingChanges(steps, faults)]
-    .filter(({ id, fromUs }) => (id === undefined ? fromUs < toUs : fromUs <= toUs))
-    .sort((a, b) => a.fromUs - b.fromUs)
-    .map((one) =>
-      // Until it is undone, a follow-up is a lasting change.
-      one.held !== undefined && toUs < Math.min(one.held.toUs, cluster.spec.untilUs)
-        ? { ...one, toUs: one.held.fromUs, isLasting: true }
-        : one,
-    );
+  const all = [...faults, ...settingChanges(steps, faults)];
+  derived.set(cluster, { events, pending, all });
+  return all;
 }
 
 /** Returns the faults and fault ends that lie after the end of the run, in time order. */

@@ -50,10 +50,9 @@ export function exceedsUnserved(statistic: string, served: number, unserved: num
 
 function seriesOf({ cluster, clients }: RunView, f: string | undefined): RequestSeries[] {
   const names = clients && new Set(Array.from(clients, (id) => cluster.nodes[id]!.spec.group ?? ""));
-  return clientGroups(cluster, Infinity, names)
-    .flatMap(({ operations }) =>
-      f === undefined ? Array.from(operations.values()) : (operations.get(f) ?? []),
-    );
+  return clientGroups(cluster, Infinity, names).flatMap(({ operations }) =>
+    f === undefined ? Array.from(operations.values()) : (operations.get(f) ?? []),
+  );
 }
 
 /** Explains that requests in flight leave a metric open; undefined unless they could more than double the failures. */

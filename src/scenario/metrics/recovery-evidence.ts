@@ -334,7 +334,11 @@ function isLoadEnding(node: Node, endUs: number): boolean {
 }
 
 /** Returns the requests before `toUs` of each client group, or of the named ones. */
-export function clientGroups(cluster: Cluster, toUs: number, names?: ReadonlySet<string>): ClientGroupEvidence[] {
+export function clientGroups(
+  cluster: Cluster,
+  toUs: number,
+  names?: ReadonlySet<string>,
+): ClientGroupEvidence[] {
   const nodes = nodesIn(cluster.nodes, names);
   const closedLoopClients = new Map<string, number>();
   for (const node of nodes) {
@@ -415,10 +419,10 @@ export function fillingCache(cluster: Cluster): string | undefined {
   return findFillingCache(sampledSystems(cluster), sampleTimes(cluster), cluster.spec.untilUs);
 }
 
-/** Returns the measures of each system over a whole run; no systems if the run took no samples. */
-export function sampledSystems(cluster: Cluster): SystemEvidence[] {
+/** Returns the measures of each system, or of the named ones, over a whole run; no systems if the run took no samples. */
+export function sampledSystems(cluster: Cluster, names?: ReadonlySet<string>): SystemEvidence[] {
   const rows = valuesOf(cluster.samples.taken).map(({ values }) => values);
-  return rows.length === 0 ? [] : systems(cluster, rows);
+  return rows.length === 0 ? [] : systems(cluster, rows, undefined, names);
 }
 
 function sampleTimes({ samples }: Cluster): number[] {
