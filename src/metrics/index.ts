@@ -48,3 +48,4 @@ export {
 export { isSuccess, RunMetrics, type Part, type Tally } from "./run-metrics.ts";
 export type { Bin, Series } from "./run-series.ts";
 export { countInFlight, findHarm, hasHangingRequest } from "./recovery/requests.ts";
+export { formatSpan } from "./recovery/trend.ts";

@@ -10,6 +10,7 @@ import {
   BLOCKS,
   decline,
   differences,
+  formatSpan,
   maximum,
   settlingIndex,
   standardError,
@@ -62,6 +63,9 @@ interface Level {
   readonly blocks: readonly number[];
   /** Length of one block, µs. */
   readonly blockUs: number;
+  /** Start of `late`, and the times of the first and the last sample of the baseline, µs. */
+  readonly lateFromUs: number;
+  readonly baselineUs: readonly [number, number];
   /** Time of the last sample, µs. */
   readonly lastSampleUs: number;
   /** Values up to this one are normal. */
@@ -126,9 +130,7 @@ export function formatSystem({
 /** Checks a level that may stay above its baseline without harm, and that matters only while it falls. */
 export function checkDraining(label: string, values: readonly number[], evidence: RecoveryEvidence): Finding {
   const level = toLevel(values, 0, evidence);
-  return isFarAboveBaseline(level) && driftScore(level) < -3
-    ? draining(label, level, evidence)
-    : { state: "normal" };
+  return isFarAboveBaseline(level) && driftScore(level) < -3 ? draining(label, level) : { state: "normal" };
 }
 
 /** Checks a level that may stay above its baseline without harm, and that matters only while it grows. */
@@ -189,7 +191,7 @@ export function findStandingBacklog(evidence: RecoveryEvidence): string | undefi
   });
   return (
     standing &&
-    `the backlog of ${formatSystem(standing)} is empty in less than a quarter of the recent samples`
+    `the backlog of ${formatSystem(standing)} is empty in less than a quarter of the samples ${formatSpan((evidence.faultEndUs + evidence.endUs) / 2, evidence.endUs)}`
   );
 }
 
@@ -250,7 +252,7 @@ function checkInFlight(label: string, values: readonly number[], evidence: Recov
   const level = toLevel(values, 0, evidence);
   if (!isFarAboveBaseline(level)) return { state: "normal" };
   if (isGrowing(level)) return growing(label, level);
-  if (driftScore(level) < -3) return draining(label, level, evidence);
+  if (driftScore(level) < -3) return draining(label, level);
   return mayDrain(level, false, evidence)
     ? { ...wandering(label, level), isHint: true }
     : { state: "normal" };
@@ -330,14 +332,13 @@ function checkBacklog(label: string, level: Level, isDropping: boolean, evidence
     blocks.length > 0 && splitIntoBlocks(late).every((block) => block.some((value) => value <= normal));
   if (settled < after.length && (isMostlyNormal || isRecurrent))
     return { state: "normal", normalFromUs: timeOfIndex(settled, evidence) };
-  const description = `${label} is ${after.at(-1)!} at ${formatTime(level.lastSampleUs)}, with a recent mean of ${formatNumber(Math.round(mean(late)))}`;
+  const description = `${label} is ${after.at(-1)!} at ${formatTime(level.lastSampleUs)}, with ${describeMean(level)}`;
   if (blocks.length === 0)
     return {
       state: "improving",
       description: `${label} is still ${after.at(-1)!} at ${formatTime(level.lastSampleUs)}`,
     };
-  if (driftScore(level) < (blocks.at(-1)! < 0.95 * blocks[0]! ? -2 : -5))
-    return draining(label, level, evidence);
+  if (driftScore(level) < (blocks.at(-1)! < 0.95 * blocks[0]! ? -2 : -5)) return draining(label, level);
   const canDrain = mayDrain(level, isDropping, evidence);
   const isFlowing = !isDropping && standardDeviation(differences(late)) > 0;
   if (isFlowing && level.baselineState !== "steady") {
@@ -353,7 +354,10 @@ function checkBacklog(label: string, level: Level, isDropping: boolean, evidence
   const isStuck = (isDropping || isMeanReverting(level)) && blocks.every((value) => value > normal);
   const baseline = formatNumber(Math.round(level.baselineMean));
   return isStuck
-    ? { state: "degraded", description: `${description} against a baseline of ${baseline}` }
+    ? {
+        state: "degraded",
+        description: `${description} against ${baseline} ${formatSpan(...level.baselineUs)}`,
+      }
     : { ...wandering(label, level), state: "unclear" };
 }
 
@@ -384,11 +388,16 @@ function isMeanReverting({ blocks, late }: Level): boolean {
   return standardDeviation(differences(blocks)) <= 0.35 * ofRandomWalk;
 }
 
-function wandering(label: string, { after, late, normal, lastSampleUs }: Level): Finding {
+function describeMean({ late, lateFromUs, lastSampleUs }: Level): string {
+  return `a mean of ${formatNumber(Math.round(mean(late)))} ${formatSpan(lateFromUs, lastSampleUs)}`;
+}
+
+function wandering(label: string, level: Level): Finding {
+  const { after, late, normal, lastSampleUs } = level;
   const last = after.at(-1)!;
   const detail =
     last <= normal && mean(late) > normal
-      ? `but its recent mean is ${formatNumber(Math.round(mean(late)))}`
+      ? `but has ${describeMean(level)}`
       : `and was ${late[0]!} halfway through the observation`;
   return { state: "wandering", description: `${label} is ${last} at ${formatTime(lastSampleUs)}, ${detail}` };
 }
@@ -425,7 +434,7 @@ function isGrowing(level: Level): boolean {
 function growing(label: string, level: Level): Finding {
   const steps = differences(level.blocks);
   const perSecond = (sustainedStep(steps) * 1e6) / level.blockUs;
-  const description = `${label} grew by ${formatNumber(perSecond)} per second, to ${level.after.at(-1)!} at ${formatTime(level.lastSampleUs)}`;
+  const description = `${label} grew by ${formatNumber(perSecond)} per second ${describeTrendEnd(level)}`;
   // Growth that slows down can turn around, for example while a cache fills.
   const drawdown = maximum(level.late) - level.late.at(-1)!;
   const noise = Math.max(standardDeviation(differences(level.late)), standardDeviation(steps.slice(0, -1)));
@@ -439,10 +448,15 @@ function growing(label: string, level: Level): Finding {
     : { state: "growing", description };
 }
 
-function draining(label: string, level: Level, { endUs }: RecoveryEvidence): Finding {
-  const length = level.after.at(-1)!;
+/** Returns the time span of a trend and the level at its end. */
+function describeTrendEnd({ after, lateFromUs, lastSampleUs }: Level): string {
+  return `after ${formatTime(lateFromUs)}, to ${after.at(-1)!} at ${formatTime(lastSampleUs)}`;
+}
+
+/** Does not predict when the level reaches zero: a sum can fall while one of its parts, such as a partition, grows. */
+function draining(label: string, level: Level): Finding {
   const perUs = -mean(differences(level.blocks)) / level.blockUs;
-  const description = `${label} fell by ${formatNumber(perUs * 1e6)} per second, to ${length} at ${formatTime(level.lastSampleUs)}, and would drain at about ${formatTime(endUs + length / perUs)} if that continued`;
+  const description = `${label} fell by ${formatNumber(perUs * 1e6)} per second ${describeTrendEnd(level)}`;
   return { state: "draining", description };
 }
 
@@ -469,12 +483,16 @@ function toLevel(values: readonly number[], slack: number, evidence: Timing): Le
   // A level that was already growing before the fault was not normal then, so only its start is a baseline.
   const baseline =
     isRising && recent.length >= MIN_BASELINE_SAMPLES ? whole.slice(0, MIN_BASELINE_SAMPLES) : recent;
+  const baselineRow = baseline === recent ? end! - recent.length : first!;
+  const timeOf = (row: number): number => evidence.sampleTimesUs[row] ?? 0;
   const late = values.slice(indexAt((faultEndUs + endUs) / 2, evidence));
   return {
     after: values.slice(indexAt(faultEndUs, evidence)),
     late,
     blocks: late.length < BLOCKS ? [] : blockMeans(values, late, evidence),
     blockUs: (endUs - faultEndUs) / 2 / BLOCKS,
+    lateFromUs: (faultEndUs + endUs) / 2,
+    baselineUs: [timeOf(baselineRow), timeOf(baselineRow + baseline.length - 1)],
     lastSampleUs: evidence.sampleTimesUs.at(-1) ?? endUs,
     normal: 2 * mean(baseline) + 1 + slack,
     baselineMax: maximum(baseline),

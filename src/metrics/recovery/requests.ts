@@ -17,7 +17,9 @@ import {
   blockBounds,
   BLOCKS,
   decline,
+  formatSpan,
   maximum,
+  nextBinUs,
   settlingIndex,
   standardError,
 } from "./trend.ts";
@@ -32,6 +34,8 @@ const MIN_CLOSED_LOOP_GOODPUT = 2 / 3;
 const MAX_LATENCY_FACTOR = 3;
 /** Under a lasting fault, new and steady failures up to this rate are normal. Above it, they reach the p99 latency. */
 const MAX_LASTING_FAILURES = 0.01;
+/** A failure rate above this multiple of the tolerated one is clearly elevated. */
+const ELEVATED_FACTOR = 1.5;
 /** Fewer requests than this give no usable mean. */
 const MIN_REQUESTS = 10;
 /** Fewer slow requests than this can be a coincidence, whatever their latency. */
@@ -62,6 +66,7 @@ interface Stream {
   readonly byDuration: RequestSeries["byDuration"];
   readonly baseline: RequestTotals;
   readonly baselineFromUs: number;
+  readonly baselineToUs: number;
   /** Requests that started before this time and are still in flight count as failed. Later ones are censored. */
   readonly overdueBeforeUs: number;
 }
@@ -156,6 +161,7 @@ function toStream(
     byDuration,
     baseline,
     baselineFromUs,
+    baselineToUs: nextBinUs(endUs),
     overdueBeforeUs: evidence.endUs - overdueUs - REQUEST_BIN_US,
   };
 }
@@ -196,6 +202,7 @@ function checkGoodput(stream: Stream, group: ClientGroupEvidence, evidence: Reco
     return group.isSending && countInFlight(stream.bins, 0, Infinity) === 0
       ? { state: "unclear", description: stopped.description }
       : stopped;
+  const symptom = describeFailures(stream, late.failed === 0 ? faultEndUs : (faultEndUs + endUs) / 2, endUs);
   if (isOver && isProven) {
     const normalFromUs = last?.toUs ?? faultEndUs;
     const since = outcomesIn(stream, normalFromUs, Infinity);
@@ -206,19 +213,14 @@ function checkGoodput(stream: Stream, group: ClientGroupEvidence, evidence: Reco
       !exceeds(since, background, 3)
     )
       return { state: "normal", normalFromUs };
-    const description = `${formatPercent(since.failed / since.known, 1)} of the recent ${label} ${areMostlyOverdue(stream, normalFromUs) ? "are overdue" : "still fail"}, which is close to the limit of ${formatPercent(tolerated, 1)}`;
+    const description = `${symptom}, against a limit of ${formatPercent(tolerated, 1)}`;
     return { state: "unclear", description, advice: OWN_OBJECTIVE };
   }
   // Otherwise, clients that have finished leave the verdict to those that are still sending.
   if (late.known === 0)
     return isIdle && isAnyClientSending(evidence) ? { state: "normal", normalFromUs: last!.toUs } : stopped;
   const rate = late.failed / late.known;
-  const isWaiting = areMostlyOverdue(stream, (faultEndUs + endUs) / 2);
-  const all = outcomesIn(stream, faultEndUs, Infinity);
-  const symptom =
-    late.failed === 0
-      ? `${all.failed} of ${all.known} ${label} since ${formatTime(faultEndUs)} ${areMostlyOverdue(stream, faultEndUs) ? "did not complete" : "failed"}`
-      : `${formatPercent(rate, 1)} of the recent ${label} ${isWaiting ? "are overdue" : "failed"}`;
+  const failedBefore = `${formatPercent(before, 1)} failed among ${describeBaseline(stream)}`;
   const advice = changeScenario("Remove the cause of these failures to get a healthy baseline");
   if (baseline.failed > 0 && sumBins(stream.bins, 0, Infinity).succeeded === 0)
     return { state: "unclear", description: `the ${label} never succeeded, even before the fault`, advice };
@@ -229,20 +231,20 @@ function checkGoodput(stream: Stream, group: ClientGroupEvidence, evidence: Reco
   ) {
     return {
       state: "unclear",
-      description: `${symptom}, and ${formatPercent(before, 1)} failed before the fault too`,
+      description: `${symptom}, and ${failedBefore}, before the fault too`,
       advice,
     };
   }
-  const description =
-    before > MAX_BASELINE_FAILURES
-      ? `${symptom} (${formatPercent(before, 1)} failed in the baseline)`
-      : symptom;
-  const bounds = blockBounds((faultEndUs + endUs) / 2, endUs);
-  const blocks = bounds.slice(1).map((toUs, index) => outcomesIn(stream, bounds[index]!, toUs));
-  const rates = blocks.filter(({ known }) => known > 0).map(({ failed, known }) => failed / known);
+  const description = before > MAX_BASELINE_FAILURES ? `${symptom} (${failedBefore})` : symptom;
+  const rates = failureRates(stream, (faultEndUs + endUs) / 2, endUs);
   if (decline(rates, 2) > 0.02) return { state: "improving", description };
   const isTotal = late.failed === late.known && late.known >= MIN_REQUESTS / 2;
-  const isPersistent = rates.length >= 3 && mean(rates) - 3 * standardError(rates) > tolerated;
+  const isPersistent =
+    (rates.length >= 3 && mean(rates) - 3 * standardError(rates) > tolerated) ||
+    (evidence.isLasting &&
+      rate > tolerated &&
+      outages.length <= BLOCKS &&
+      isSteadilyElevated(failureRates(stream, faultEndUs, endUs), tolerated));
   if (last === undefined) return { state: "unclear", description };
   if (evidence.isLasting && outages.length > BLOCKS && rate < tolerated)
     return { state: "unclear", description: `${description}, in recurring outages`, advice: OWN_OBJECTIVE };
@@ -254,18 +256,51 @@ function checkGoodput(stream: Stream, group: ClientGroupEvidence, evidence: Reco
   const since = sumBins(stream.bins, last.toUs, Infinity);
   const isSucceeding =
     since.requests * rate >= 3 && since.requests - since.succeeded < (since.requests * rate) / 2;
-  if (isSucceeding && endUs - last.toUs > longestGapUs(outages))
+  const lullUs = longestLullUs(stream, outages);
+  if (isSucceeding && endUs - last.toUs > (evidence.isLasting ? 2 : 1) * lullUs)
     return {
       state: "improving",
-      description: `${description}, but ${since.succeeded} of the last ${since.requests} succeeded`,
+      description: `${description}, but ${since.succeeded} of the ${since.requests} ${formatSpan(last.toUs, endUs)} succeeded`,
     };
-  const isRecent = last.toUs >= Math.min(bounds.at(-3)!, stream.overdueBeforeUs);
+  const isRecent =
+    last.toUs >= Math.min(endUs - Math.max((endUs - faultEndUs) / BLOCKS, lullUs), stream.overdueBeforeUs);
   return { state: (isTotal || isPersistent) && isRecent ? "degraded" : "unclear", description };
 }
 
-/** Whether most of the requests from `fromUs` on that count as failed are still in flight. */
-function areMostlyOverdue(stream: Stream, fromUs: number): boolean {
-  return sumBins(stream.bins, fromUs, Infinity).failed < outcomesIn(stream, fromUs, Infinity).failed / 2;
+/** Returns the failure rates of the blocks of a time span that have requests. */
+function failureRates(stream: Stream, fromUs: number, toUs: number): number[] {
+  const bounds = blockBounds(fromUs, toUs);
+  const blocks = bounds.slice(1).map((us, index) => outcomesIn(stream, bounds[index]!, us));
+  return blocks.filter(({ known }) => known > 0).map(({ failed, known }) => failed / known);
+}
+
+/**
+ * Whether the failure rates of the whole observation are well above a limit and not declining. Bursts make them vary too much for a
+ * test of three standard errors. A margin takes its place, and the lookahead has to find that margin again in a longer run.
+ */
+function isSteadilyElevated(rates: readonly number[], limit: number): boolean {
+  return (
+    mean(rates) > ELEVATED_FACTOR * limit &&
+    rates.filter((rate) => rate > limit).length >= BLOCKS / 2 &&
+    decline(rates, 2) <= 0
+  );
+}
+
+/**
+ * States the fraction of failed requests from `fromUs` on, as the metric `answered` counts it. If more are overdue than have failed,
+ * it counts those too, and leaves out the requests that are too young to be overdue.
+ */
+function describeFailures(stream: Stream, fromUs: number, endUs: number): string {
+  const { label, bins, overdueBeforeUs } = stream;
+  const { succeeded, failed } = sumBins(bins, fromUs, Infinity);
+  if (countInFlight(bins, fromUs, overdueBeforeUs) <= failed)
+    return `${formatPercent(failed / Math.max(1, succeeded + failed), 1)} of the ${label} ${formatSpan(fromUs, endUs)} failed`;
+  const old = sumBins(bins, fromUs, overdueBeforeUs);
+  return `${formatPercent(1 - old.succeeded / old.requests, 1)} of the ${label} ${formatSpan(fromUs, nextBinUs(overdueBeforeUs))} ${old.failed > 0 ? "failed or " : ""}are overdue`;
+}
+
+function describeBaseline({ baselineFromUs, baselineToUs }: Stream): string {
+  return `those completed ${formatSpan(baselineFromUs, baselineToUs)}`;
 }
 
 /** Whether the last requests failed under a fault that is still in force, even if they did so before a later fault. */
@@ -354,14 +389,37 @@ function hasEnded(
   const during = outcomesIn(stream, faultEndUs, toUs);
   const isConvincing =
     (since.known * during.failed) / during.known >= Math.min(3, during.failed) + 2 * since.failed * tolerated;
-  return since.known > 0 && isConvincing && endUs - toUs >= Math.max(2 * longestGapUs(outages), seriesUs);
+  return (
+    since.known > 0 && isConvincing && endUs - toUs >= Math.max(2 * longestLullUs(stream, outages), seriesUs)
+  );
 }
 
-function longestGapUs(outages: readonly Outage[]): number {
-  return maximum(outages.slice(1).map(({ toUs }, index) => outages[index]!.fromUs - toUs));
+/**
+ * Returns the length of the longest gap between two outages, or of the longest stretch within them in which requests failed no more
+ * often than since the last one, µs. A good stretch at the end of a run shows nothing unless it is longer.
+ */
+function longestLullUs(stream: Stream, outages: readonly Outage[]): number {
+  const { timesUs } = stream.bins;
+  const since = outcomesIn(stream, outages[0]!.toUs, Infinity);
+  const rate = since.failed / Math.max(1, since.known);
+  const [first, end] = [outages.at(-1)!.fromUs, outages[0]!.toUs].map((us) =>
+    countLeading(timesUs.length, (row) => timesUs[row]! < us),
+  ) as [number, number];
+  let longestUs = maximum(outages.slice(1).map(({ toUs }, index) => outages[index]!.fromUs - toUs));
+  // A lull that ends at a row starts where the cumulative excess of failures first reached its current value.
+  const peaks: { sum: number; fromUs: number }[] = [];
+  for (let [row, sum] = [first, 0]; row < end; row++) {
+    if (sum > (peaks.at(-1)?.sum ?? -1)) peaks.push({ sum, fromUs: timesUs[row]! });
+    const { known, failed } = outcomesOfRow(stream, row);
+    const next = (sum += failed - rate * known);
+    const start = peaks[countLeading(peaks.length, (at) => peaks[at]!.sum < next)];
+    if (start !== undefined) longestUs = Math.max(longestUs, timesUs[row]! + REQUEST_BIN_US - start.fromUs);
+  }
+  return longestUs;
 }
 
-function checkLatency({ label, bins, baseline }: Stream, evidence: RecoveryEvidence): Finding {
+function checkLatency(stream: Stream, evidence: RecoveryEvidence): Finding {
+  const { label, bins, baseline } = stream;
   const { faultEndUs, endUs, isLasting, hasLastingFault, isLoadChanged } = evidence;
   // A different load has a different normal latency. The backlogs show whether it is stable.
   if (baseline.succeeded < (hasLastingFault ? 1 : MIN_REQUESTS) || (isLoadChanged && !hasLastingFault))
@@ -400,7 +458,8 @@ function checkLatency({ label, bins, baseline }: Stream, evidence: RecoveryEvide
     .map((toUs, index) => sumBins(bins, bounds[index]!, toUs))
     .filter(({ requests, succeeded, failed }) => succeeded > 0 && succeeded + failed >= requests / 2)
     .map(meanLatency);
-  const description = `the mean latency of ${label} is ${formatTime(blocks.length > 0 ? mean(blocks) : latencies.at(-1)!)}, up from ${formatTime(before)}`;
+  const quotedUs = sumBins(bins, bounds[0]!, endUs).succeeded > 0 ? bounds[0]! : faultEndUs;
+  const description = `the mean latency of ${label} ${formatSpan(quotedUs, endUs)} is ${formatTime(meanLatency(sumBins(bins, quotedUs, endUs)))}, up from ${formatTime(before)} for ${describeBaseline(stream)}`;
   if (decline(blocks, 2) > 0.05 * mean(blocks)) return { state: "unclear", description };
   // A busy queue can exceed its baseline for a long time by chance, or because of a higher load.
   const rateOf = (fromUs: number, toUs: number): { rate: number; variance: number } => {
@@ -442,7 +501,7 @@ function checkTailLatency(stream: Stream, evidence: RecoveryEvidence): Finding {
       stream.label,
       { samples: latencySamples(stream, fromUs, toUs), fromUs, toUs },
       baseline,
-      (normal) => `up from ${normal}`,
+      (normal) => `up from ${normal} for ${describeBaseline(stream)}`,
     );
   const lastUs = stream.bins.timesUs.at(-1) ?? 0;
   const hasStoppedUnderFault = lastUs < (faultEndUs + endUs) / 2 && lastUs > lastingFromUs;
@@ -547,7 +606,7 @@ function checkResidualFailures({ label, bins, completed }: Stream, evidence: Rec
   const failingBlocks = bounds
     .slice(1)
     .filter((toUs, index) => sumBins(bins, bounds[index]!, toUs).failed > 0);
-  const { failed, requests } = sumBins(bins, bounds[0]!, endUs);
+  const { succeeded, failed, requests } = sumBins(bins, bounds[0]!, endUs);
   // A lasting fault may fail as many requests as it may slow down.
   const isTolerated =
     isLasting && (isLoadChanged || !exceeds({ failed, known: requests }, MAX_LASTING_FAILURES, 2));
@@ -558,7 +617,7 @@ function checkResidualFailures({ label, bins, completed }: Stream, evidence: Rec
     return { state: "normal" };
   return {
     state: "unclear",
-    description: `${formatPercent(failed / requests, 1)} of the recent ${label} keep failing, and none failed before the fault`,
+    description: `${formatPercent(failed / (succeeded + failed), 1)} of the ${label} ${formatSpan(bounds[0]!, endUs)} failed, and none failed before the fault`,
     advice: isLasting ? OWN_OBJECTIVE : RUN_WITHOUT_FAULT,
   };
 }
@@ -650,7 +709,7 @@ function checkClientTime(
   // After a fault that is over, a single slow period is more likely a disturbance of the system's own.
   if (mean(fractions.slice(BLOCKS / 2)) <= tolerated || lost - (hasLastingFault ? 0 : 2 * error) <= tolerated)
     return { state: "normal" };
-  const description = `the clients${owner} spend ${formatPercent(lost, 1)} of their time on requests that fail, hang or are slow`;
+  const description = `the clients${owner} spend ${formatPercent(lost, 1)} of their time ${formatSpan(bounds[0]!, nextBinUs(bounds.at(-1)!))} on requests that fail, hang or are slow`;
   const isPersistent = lost - 3 * error > tolerated && decline(fractions, 2) <= lost / 10;
   return { state: isPersistent ? "degraded" : "unclear", description };
 }
@@ -710,9 +769,15 @@ function checkClosedLoopRate(
   const isShort = count < 5 * MIN_REQUESTS;
   if (!isLow || (isShort && mean(rates) >= MIN_CLOSED_LOOP_GOODPUT * before * (1 - 2 / Math.sqrt(count))))
     return { state: "normal" };
-  const description = `the goodput${owner} is ${formatNumber(mean(rates))} per second, down from ${formatNumber(before)}`;
+  const goodput = (fromUs: number, toUs: number): string =>
+    `${formatNumber((successes(fromUs, toUs) * 1e6) / (toUs - nextBinUs(fromUs)))} per second ${formatSpan(fromUs, toUs)}`;
+  const description = `the goodput${owner} is ${goodput(bounds[0]!, endUs)}, against ${goodput(baselineStartUs, nextBinUs(faultStartUs))}`;
   if (isShort)
-    return { state: "unclear", description: `${description} in a short baseline`, advice: LATER_FAULT };
+    return {
+      state: "unclear",
+      description: `${description}, which is a short baseline`,
+      advice: LATER_FAULT,
+    };
   return { state: rates.at(-1)! < MIN_CLOSED_LOOP_GOODPUT * before ? "degraded" : "unclear", description };
 }
 
@@ -736,12 +801,12 @@ export function findHarm(
         meanLatency(found) > MAX_LATENCY_FACTOR * (meanLatency(normal) + 2 * latencyError(normal)) &&
         found.succeeded >= MIN_SLOW_REQUESTS
       )
-        return `the mean latency of ${label} is ${formatTime(meanLatency(found))}, against ${formatTime(meanLatency(normal))} without the faults`;
+        return `the mean latency of ${label} ${formatSpan(fromUs, endUs)} is ${formatTime(meanLatency(found))}, against ${formatTime(meanLatency(normal))} without the faults`;
       if (
         closedLoopClients > 0 &&
         found.succeeded + 2 * Math.sqrt(normal.succeeded) < MIN_CLOSED_LOOP_GOODPUT * normal.succeeded
       )
-        return `${found.succeeded} of the recent ${label} succeed, against ${normal.succeeded} without the faults`;
+        return `${found.succeeded} of the ${label} ${formatSpan(fromUs, endUs)} succeed, against ${normal.succeeded} without the faults`;
       const observed = { samples: latencySamples(series, fromUs, endUs), fromUs, toUs: endUs };
       const { description } = checkTail(
         label,

@@ -2,7 +2,7 @@
 import { formatPercent, formatTime, mean } from "../../base/index.ts";
 import { REQUEST_BIN_US, type LatencySample } from "../request-log.ts";
 import type { Finding } from "./evidence.ts";
-import { AFTERMATH_US, BLOCKS, decline, maximum, standardError } from "./trend.ts";
+import { AFTERMATH_US, BLOCKS, decline, formatSpan, maximum, standardError } from "./trend.ts";
 
 /** The percentiles that are compared. The lower one detects a smaller slowdown of more requests. */
 const PERCENTILES = [99, 95];
@@ -124,12 +124,12 @@ function checkPercentile(
   const tail = (100 - percent) / 100;
   const excess = findSteadyExcess(tail, observed, reference);
   if (excess === undefined) return { state: "normal" };
-  const { samples } = observed;
+  const { samples, fromUs, toUs } = observed;
   const { normalUs, slow, fraction, fractions } = excess;
   const lastUs = maximum(slow.map(({ endUs }) => endUs));
   if (fraction * countOf(samples.filter(({ endUs }) => endUs > lastUs)) >= MIN_MISSING_SLOW)
     return { state: "normal", normalFromUs: lastUs };
-  const description = `${formatPercent(fraction, 1)} of the recent ${label} are slow: the p${percent} latency is about ${formatTime(tailLatencyUs(samples, tail))}, ${compare(formatTime(normalUs))}`;
+  const description = `${formatPercent(fraction, 1)} of the ${label} that succeeded ${formatSpan(fromUs, toUs)} are slow: the p${percent} latency is about ${formatTime(tailLatencyUs(samples, tail))}, ${compare(formatTime(normalUs))}`;
   return { state: decline(fractions, 2) > fraction / 10 ? "unclear" : "degraded", description };
 }
 

@@ -1,4 +1,5 @@
 import { mean, percentile, standardDeviation } from "../../base/index.ts";
+import { REQUEST_BIN_US } from "../request-log.ts";
 
 /** The second half of the observation is divided into this many blocks, whose means are treated as batch means. */
 export const BLOCKS = 8;
@@ -6,6 +7,16 @@ export const BLOCKS = 8;
 /** Returns the `BLOCKS + 1` boundaries of equal blocks between two times. */
 export function blockBounds(fromUs: number, toUs: number): number[] {
   return Array.from({ length: BLOCKS + 1 }, (_, index) => fromUs + ((toUs - fromUs) * index) / BLOCKS);
+}
+
+/** Returns the first bin boundary at or after a time. `sumBins` starts and stops there. */
+export function nextBinUs(timeUs: number): number {
+  return Math.ceil(timeUs / REQUEST_BIN_US) * REQUEST_BIN_US;
+}
+
+/** Names the time span of a figure that is summed over bins. The times are not rounded, so a metric can use them as `from` and `to`. */
+export function formatSpan(fromUs: number, toUs: number): string {
+  return `from ${Math.min(nextBinUs(fromUs), Math.round(toUs)) / 1e6} s to ${Math.round(toUs) / 1e6} s`;
 }
 
 export function standardError(values: readonly number[]): number {

@@ -5,6 +5,7 @@ import {
   analyzeRecovery,
   findGrowingBacklog,
   findHarm,
+  formatSpan,
   isNormal,
   RunMetrics,
   sumBins,
@@ -76,7 +77,7 @@ export function compareWithControl(run: CheckedRun, evidence: RecoveryEvidence):
       isAsDegraded: true,
       symptom:
         owner &&
-        `${rate(without)} of the recent ${owner} did not succeed without it, and ${rate(found)} with it`,
+        `${rate(without)} of the ${owner} ${formatSpan((evidence.faultEndUs + evidence.endUs) / 2, evidence.endUs)} did not succeed without it, and ${rate(found)} with it`,
     };
   }
   return {

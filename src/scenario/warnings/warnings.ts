@@ -39,6 +39,7 @@ export function warningsOf(
       ...remarksOnCalls(system, topology, minLatency),
       ...shortLives(system, topology, minLatency),
       ...balancedStore(system, topology),
+      ...repeatedCas(system, topology),
     ]),
     ...ineffectiveSettings(topology, addsFaults),
     ...ineffectiveFaults(topology),
@@ -98,6 +99,23 @@ function balancedStore({ name, program, settings }: System, topology: Topology):
   const role = store.program.roles?.join() === "shard" ? "holds a key" : "leads";
   return [
     `The balancer "${name}" does not remember which node of "${calls}" ${role}, so requests that it sends to other nodes take a detour or fail.`,
+  ];
+}
+
+/** Warns about a system that sends the same compare-and-set to a store more than once. */
+function repeatedCas(system: System, topology: Topology): string[] {
+  const { program, options } = system.settings;
+  const stores = programs[program]!.calls(options)
+    .filter(({ at, only, share }) => at[0] === "calls" && only !== "reads" && share !== 0)
+    .map((call) => topology.systemNamed(call.system))
+    .filter((callee) => !isService(callee) && !refusedBy(callee).operations.includes("cas"));
+  const store = stores.find((callee, index) => stores.indexOf(callee) < index);
+  const receivesCas = (group: ClientGroup): boolean =>
+    [...topology.operationsOf(group)].some((f) => f === "cas" || f === "update") &&
+    [...reachedSystems(topology.systemNamed(group.calls), "cas", topology.systems)].includes(system);
+  if (store === undefined || !topology.groups.some(receivesCas)) return [];
+  return [
+    `\`${formatPath([...system.optionsAt, "calls"])}\` sends each write to "${store.name}" more than once, so a compare-and-set can conflict with itself and fail without any fault. Add \`only: reads\` to all but one of these calls, or remove cas and update from the clients' \`mix\`.`,
   ];
 }
 

@@ -88,6 +88,6 @@ describe("the reason of an inconclusive verdict", () => {
     const services = "l: { program: balancer, calls: s }, s: { replicas: 30, work: 10ms }";
     expect(
       verdictOf(services, "p: { calls: l, rate: 20/s, policy: {} }", "{ at: 10s, crash: s1 }", 30),
-    ).toMatch(/are overdue, which is close to the limit/);
+    ).toMatch(/are overdue, against a limit/);
   });
 });

@@ -136,6 +136,6 @@ describe("the reason", () => {
       "{ at: 100s, ask: c, to: purge }",
       110,
     );
-    expect(verdict).toContain('up from 2 ms, but "c" is still filling');
+    expect(verdict).toMatch(/up from 2 ms for [^,]+, but "c" is still filling/);
   });
 });

@@ -15,7 +15,7 @@ describe("a slow minority", () => {
     ["replica", "s: { replicas: 10, slots: 20, work: 10ms }", "at: 10s, slow-node: s1, factor: 6"],
   ])("is no recovery if one %s of ten stays slow", (_, services, fault) => {
     expect(verdictOf(services, TEN, `{ ${fault} }`, 30)).toMatch(
-      /^No recovery within 20 s: .* p99 latency is about 62 ms, up from 12 ms$/,
+      /^No recovery within 20 s: .* p99 latency is about 62 ms, up from 12 ms for those completed from \S+ s to \S+ s$/,
     );
   });
 
@@ -51,7 +51,7 @@ it.each(["slow: [p, s1], add: 200ms", "slow: [[p1, p2], s1], add: 50ms"])(
 it("does not count it as recovery that one client of 50 stays cut off", () => {
   const fifty = clients("nodes: 50, rate: 50/s, policy: { timeout: 1s }");
   expect(verdictOf(SERVICE, fifty, "{ at: 10s, cut: [p1, s1] }", 200)).toMatch(
-    /^Recovery inconclusive: [12][.\d]*% of the recent requests of "p" keep failing/,
+    /^Recovery inconclusive: [12][.\d]*% of the requests of "p" from \S+ s to \S+ s failed, and none failed before/,
   );
 });
 

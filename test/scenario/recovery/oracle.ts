@@ -45,7 +45,7 @@ export function runOf(
   });
 }
 
-function requestsOf(graph: object, seconds: number): Requests {
+export function requestsOf(graph: object, seconds: number): Requests {
   const { spec, kernel } = runOf(graph, seconds).cluster;
   // This keeps the history, and saves the cost of most samples.
   const cluster = Cluster.create({ ...spec, sampling: "recovery" }, kernel.seed, "off");

@@ -15,7 +15,7 @@ it("looks ahead if a rare client has not met a lasting cut yet", () => {
 });
 
 it("does not count the gaps between failing requests as healthy", () => {
-  expect(verdictOf(SERVICE, CLIENTS, CUT, 200)).toMatch(/^No recovery.*100% of the recent requests of "z"/);
+  expect(verdictOf(SERVICE, CLIENTS, CUT, 200)).toMatch(/^No recovery.*100% of the requests of "z"/);
 });
 
 it("reports all hanging requests", () => {

@@ -12,7 +12,7 @@ it("states the measured backlog if it has no established trend", () => {
       "{ at: 30s, change: s, to: { work: 200ms } }",
       45,
     ),
-  ).toMatch(/"q" is \d+ at 45 s, with a recent mean of \d+ against a baseline of 0$/);
+  ).toMatch(/"q" is \d+ at 45 s, with a mean of \d+ from 37.5 s to 45 s against 0 from 15 s to 29.9 s$/);
 });
 
 it.each([
@@ -55,7 +55,7 @@ it("states a symptom of several operations once", () => {
       15,
     ),
   ).toMatch(
-    /: the mean latency of \w+ requests of "p" is [^,]+, up from [^,]+, with the same symptom for \w+ and \w+ requests$/,
+    /: the mean latency of \w+ requests of "p" from 10 s to 15 s is [^,]+, up from [^,]+, with the same symptom for \w+ and \w+ requests$/,
   );
 });
 
@@ -83,7 +83,9 @@ it("counts the failures since the fault if none is recent, and quotes no verdict
     "{ at: 10s, lossy: [a1, b1], probability: 20% }",
     25,
   );
-  expect(verdict).toMatch(/^Recovery inconclusive: [1-9]\d* of \d+ write requests of "p" since 10 s failed/);
+  expect(verdict).toMatch(
+    /^Recovery inconclusive: [1-9][.\d]*% of the write requests of "p" from 10 s to 25 s failed/,
+  );
   expect(verdict).not.toContain("Recovered");
 });
 
@@ -107,7 +109,9 @@ it("gives the failure rate of an unhealthy baseline", () => {
       "{ at: 4s, change: s, to: { work: 50ms } }",
       12,
     ),
-  ).toMatch(/^No recovery.* (79|80)[.\d]*% of the recent .* \((49|50)[.\d]*% failed in the baseline\)/);
+  ).toMatch(
+    /^No recovery.* (79|80)[.\d]*% of the .* \((49|50)[.\d]*% failed among those completed from 2 s to 4 s\)/,
+  );
 });
 
 it("names a backlog that also grows without the fault", () => {

@@ -146,7 +146,7 @@ describe("not recovered", () => {
       "s: { work: 10ms }",
       reads("rate: 50/s, policy: {}"),
       "{ at: 5s, load: p, to: 200/s }",
-      /the backlog of "s" grew by (9\d|10\d)\b.* per second, to \d+ at [\d.]+ s/,
+      /the backlog of "s" grew by (9\d|10\d)\b.* per second after [\d.]+ s, to \d+ at [\d.]+ s/,
     ],
     [
       "overload of shared cores",
@@ -202,7 +202,7 @@ describe("not recovered", () => {
       "s: { work: 10ms, slots: 4 }",
       reads("nodes: 10, think: 0ms"),
       "{ at: 5s, slow-node: s, factor: 2.8 }",
-      /goodput of "p" is 14\d per second, down from 39\d/,
+      /goodput of "p" is 14\d per second from .*, against 39\d/,
     ],
     [
       "an at-most-once queue whose consumer fails",
@@ -216,7 +216,7 @@ describe("not recovered", () => {
       "s: { work: 10ms }",
       reads(`rate: 60/s, ${RETRIES}`),
       PAUSE,
-      /100% of the recent requests of "p" failed/,
+      /100% of the requests of "p" from \S+ s to \S+ s failed/,
     ],
     [
       "a bad release",
@@ -258,14 +258,14 @@ describe("not recovered", () => {
       "s: { work: 1ms }, t: { work: 1ms }",
       `${reads("rate: 200/s, policy: {}")}, few: { calls: t, rate: 2/s, mix: { read: 1 }, policy: { timeout: 1s } }`,
       "{ at: 5s, crash: t }",
-      /requests of "few" failed/,
+      /requests of "few" from .* failed/,
     ],
     [
       "a rare operation",
       "s: { work: 1ms, slots: 50, calls: [{ to: t, only: writes }], policy: { timeout: 100ms } }, t: { work: 1ms }",
       "p: { calls: s, rate: 200/s, mix: { read: 99, write: 1 }, policy: { timeout: 1s } }",
       "{ at: 5s, crash: t }",
-      /write requests of "p" failed/,
+      /write requests of "p" from .* failed/,
     ],
   ])("reports %s", (_, services, clients, fault, reason) => {
     expect(recoveryOf(services, clients, fault)).toMatchObject({
@@ -294,14 +294,14 @@ describe("inconclusive until the run is longer", () => {
       "s: { work: 10ms }",
       reads("rate: 90/s, arrivals: constant, policy: { timeout: 500ms }"),
       "{ at: 5s, pause: s, for: 6s }",
-      /fell by (9\.9\d*|10(\.0\d*)?) per second, .* would drain at about 6[45](\.\d)? s/,
+      /fell by (9\.9\d*|10(\.0\d*)?) per second after \S+ s, to \d+ at \S+ s\. Increase/,
     ],
     [
       "a CPU queue that is draining",
       "s: { program: single-node, nodes: 1, cpu: 10ms }",
       reads("rate: 90/s, arrivals: constant, policy: { timeout: 500ms }"),
       "{ at: 5s, pause: s, for: 6s }",
-      /fell by .* would drain/,
+      /fell by .* per second/,
     ],
     [
       "an open circuit breaker",
@@ -350,7 +350,7 @@ describe("inconclusive until the run is longer", () => {
       "s: { work: 10ms }",
       reads("rate: 180/s, arrivals: constant, policy: {}"),
       "{ at: 12s, change: s, to: { slots: 2 } }",
-      /fell by .* would drain/,
+      /fell by .* per second/,
     ],
     [
       "a fault just before the end",
@@ -474,7 +474,7 @@ it.each([
     "s: { work: 1ms, replicas: 25 }",
     reads("rate: 200/s, target: random, policy: { timeout: 50ms }"),
     "{ at: 5s, crash: s1 }",
-    /close to the limit of 5%/,
+    /against a limit of 5%/,
   ],
   [
     "a fault from the start",
@@ -710,14 +710,16 @@ it("does not overlook a wave of retries long after the fault", () => {
   });
 });
 
-it("estimates the drain time of a backlog that is huge compared with its decline", () => {
+it("reports the decline of a backlog that is huge compared with its decline", () => {
   // 1,500 requests drain at 5 per second, from 310 s on.
   const clients = reads("rate: 5/s, arrivals: constant, policy: {}");
   expect(
     recoveryOf("s: { work: 100ms }", clients, "{ at: 10s, pause: s, for: 300s }", "run: { until: 320s }"),
   ).toMatchObject({
     kind: "inconclusive",
-    reason: expect.stringMatching(/would drain at about (59|60|61)\d s/) as string,
+    reason: expect.stringMatching(
+      /fell by (4\.9\d|5|5\.0\d) per second after 315 s, to 14[45]\d at 320 s/,
+    ) as string,
   });
 });
 
@@ -843,7 +845,7 @@ it("names no operation when a retry storm fails all of them", () => {
     `p: { calls: s, rate: 150/s, mix: { read: 1, write: 1 }, ${RETRIES} }`,
     PAUSE,
   );
-  expect(formatRecovery(recovery).reason).toContain('100% of the recent requests of "p" failed');
+  expect(formatRecovery(recovery).reason).toMatch(/100% of the requests of "p" from \S+ s to \S+ s failed/);
   expect(formatRecovery(recovery).reason).not.toMatch(/read|write/);
 });
 

@@ -1,0 +1,81 @@
+import { expect, it } from "vitest";
+import { formatRecovery } from "../../../src/metrics/index.ts";
+import { tries } from "../../thorough.ts";
+import { generateGraph, RUN_SECONDS } from "./graphs.ts";
+import { requestsOf, runOf } from "./oracle.ts";
+import { verdictOf } from "./verdict.ts";
+
+const FRACTION =
+  /([\d.]+)% of the (?:(\w+) )?requests of "(\w+)" from ([\d.]+) s to ([\d.]+) s (failed or are overdue|failed|are overdue)/g;
+
+it("quotes the failure rates that the history has in the quoted time spans", { timeout: 3_600_000 }, () => {
+  let quotes = 0;
+  for (let index = 0; index < tries(200); index++) {
+    const graph = generateGraph(`graph-${index}`);
+    const run = runOf(graph, RUN_SECONDS);
+    run.advance();
+    // The rest describes other runs.
+    const [reason = ""] = (formatRecovery(run.result().recovery!).reason ?? "").split(
+      /if the run continues|without the fault|in a run of/,
+    );
+    expect(reason).not.toMatch(/\brecent\b/);
+    for (const [quote, percent, operation, group, from, to, outcome] of reason.matchAll(FRACTION)) {
+      const [fromUs, toUs] = [from, to].map((seconds) => Math.round(Number(seconds) * 1e6));
+      const requests = Array.from(requestsOf(graph, RUN_SECONDS))
+        .filter(([name]) => name.startsWith(`${group} ${operation ?? ""}`))
+        .flatMap(([, all]) => all)
+        .filter(({ startUs }) => startUs >= fromUs! && startUs < toUs!)
+        .filter(({ endUs }) => outcome !== "failed" || endUs < RUN_SECONDS * 1e6);
+      const expected = (100 * requests.filter(({ isOk }) => !isOk).length) / requests.length;
+      expect(Math.abs(Number(percent) - expected), `graph ${index}: ${quote}`).toBeLessThan(0.1);
+      quotes++;
+    }
+  }
+  expect(quotes).toBeGreaterThan(0);
+});
+
+function afterLosingOneOfThree(app: string, rate: number, timeout: string): string {
+  return verdictOf(
+    `lb: { program: balancer, calls: app, checks: {} }, app: { replicas: 3, ${app} }`,
+    `p: { calls: lb, rate: ${rate}/s, mix: { read: 100 }, policy: { timeout: ${timeout} } }`,
+    "{ at: 20s, crash: app3 }",
+    60,
+  );
+}
+
+it("does not take a lull at the end of a permanent overload for the current failure rate", () => {
+  // The capacity is 200 of the 220 requests per second, so at least 9.1% fail.
+  expect(afterLosingOneOfThree("slots: 4, work: exponential(40ms), room: 20", 220, "1s")).toMatch(
+    /^No recovery.*: 1[01][.\d]*% of the requests of "p" from 40 s to 60 s failed$/,
+  );
+});
+
+it("finds no recovery if a permanent overload fails requests in bursts", () => {
+  // The capacity is 50 of the 51 requests per second.
+  const graph = {
+    lightcone: 1,
+    title: "T",
+    seed: 6,
+    services: {
+      lb: { program: "balancer", calls: "app", checks: {} },
+      app: { replicas: 3, slots: 2, work: "exponential(80ms)", room: 10 },
+    },
+    clients: { p: { calls: "lb", rate: "51/s", mix: { read: 100 }, policy: { timeout: "2s" } } },
+    faults: [{ at: "20s", crash: "app3" }],
+  };
+  const run = runOf(graph, 60);
+  run.advance();
+  expect(run.result().recovery!.kind).toBe("not-recovered");
+});
+
+it("does not predict the end of a lag that falls while one partition grows", () => {
+  // One of the remaining consumers gets 55 messages per second and can process 50.
+  expect(
+    verdictOf(
+      "k: { program: stream, partitions: 4, groups: { g: { calls: w, session: 10s } } }, w: { replicas: 4, work: 20ms }",
+      "p: { calls: k, rate: 110/s, keys: 10000, mix: { write: 100 } }",
+      "{ at: 10s, crash: w4 }",
+      40,
+    ),
+  ).toMatch(/fell by \S+ per second after 25 s, to \d+ at 40 s\. Increase run.until$/);
+});
