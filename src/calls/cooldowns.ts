@@ -7,6 +7,12 @@ export function isAdaptiveCaller({ options: { policy } }: Caller): boolean {
   return (policy?.budget ?? policy?.breaker ?? policy?.throttle ?? policy?.limit) !== undefined;
 }
 
+/** Returns how often the circuit breakers of some callers have opened. */
+export function reactionsOf(callers: readonly Caller[]): Record<string, number> {
+  const trips = callers.reduce((sum, { layers }) => sum + (layers?.breaker?.trips ?? 0), 0);
+  return { "the opening of a circuit breaker": trips };
+}
+
 /** Returns the start time of each call in flight, µs. */
 export function outstandingOf({ calls }: Caller): number[] {
   return Array.from(calls.values(), ({ sinceUs }) => sinceUs);

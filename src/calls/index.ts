@@ -1,7 +1,14 @@
 export { isSuccess } from "./attempt.ts";
 export type { Call, EndedCall, Manner, Origin } from "./call.ts";
 export * from "./caller.ts";
-export { callerBurst, isAdaptiveCaller, limitCooldowns, spentReserveOf, outstandingOf } from "./cooldowns.ts";
+export {
+  callerBurst,
+  isAdaptiveCaller,
+  limitCooldowns,
+  reactionsOf,
+  spentReserveOf,
+  outstandingOf,
+} from "./cooldowns.ts";
 export {
   callFor,
   createDownstream,

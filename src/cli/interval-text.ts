@@ -5,11 +5,26 @@ import { thousands } from "./print.ts";
 
 /** Formats a number to two significant digits of its interval's half-width, or without an interval, so that no fraction is rounded away. */
 export function digits(value: number, half: number): string {
-  const placesOf = (size: number): number => Math.min(12, Math.max(0, 1 - Math.floor(Math.log10(size))));
   if (half > 0) return value.toFixed(placesOf(half));
   const fraction = Math.abs(value - Math.round(value));
   const places = Math.max(3, fraction <= 1e-9 * Math.abs(value) ? 0 : placesOf(fraction));
   return value.toFixed(places).replace(/\.?0+$/, "");
+}
+
+/** Formats the ends of an interval to the same digits as `digits`, rounded outward. */
+export function endsText(low: number, high: number, format = (text: string): string => text): string {
+  const half = (high - low) / 2;
+  const ends = half > 0 ? roundOutward(low, high, 10 ** -placesOf(half)) : [low, high];
+  return ends.map((end) => format(digits(end, half))).join(" to ");
+}
+
+/** Returns the nearest multiples of `step` that enclose an interval, ignoring floating-point error. */
+export function roundOutward(low: number, high: number, step: number): [low: number, high: number] {
+  return [Math.floor(low / step + 1e-9) * step, Math.ceil(high / step - 1e-9) * step];
+}
+
+function placesOf(size: number): number {
+  return Math.min(12, Math.max(0, 1 - Math.floor(Math.log10(size))));
 }
 
 /** Returns the table cells for a mean over `all` runs: `234.1 ms  229.6 to 238.5  ±1.9%`, and a note on what it leaves out. */
@@ -45,12 +60,7 @@ function meanText(mean: MeanOfRuns, unit: string, all: number): readonly string[
   // One side can be shorter, for example if it ends at the metric's limit.
   const error = Math.max(high - value, value - low);
   const relative = value === 0 || half === 0 ? "" : `±${formatPercent(error / Math.abs(value))}`;
-  return [
-    `${digits(value, half)} ${unit}`.trimEnd(),
-    `${digits(low, half)} to ${digits(high, half)}`,
-    relative,
-    few,
-  ];
+  return [`${digits(value, half)} ${unit}`.trimEnd(), endsText(low, high), relative, few];
 }
 
 /** Returns the table cells for a metric over `all` runs: a fraction of the runs if it is boolean, and a mean otherwise. */
@@ -100,7 +110,7 @@ export function shareText({ value, low, high, held, runs }: ShareOfRuns, all: nu
   const isRoundedAway = held > 0 && held < runs && ["0", "100"].includes(points(value));
   return [
     `${isRoundedAway ? (value < 0.5 ? "<0.1" : ">99.9") : points(value)}%`,
-    `${points(Math.min(low!, 0.999))} to ${points(Math.max(high!, 0.001))}%`,
+    `${roundOutward(Math.min(low!, 0.999), Math.max(high!, 0.001), 0.001).map(points).join(" to ")}%`,
     `${thousands(held)} of ${thousands(runs)} runs${runs < all ? `; ${thousands(all - runs)} more could not decide it` : ""}`,
   ];
 }

@@ -153,7 +153,7 @@ function describe(
   const details = {
     between:
       everyS &&
-      `${spanText(everyS.low)} and ${spanText(everyS.high)}, with ${formatPercent(confidence)} confidence`,
+      `${spanText(everyS.low, Math.floor)} and ${spanText(everyS.high, Math.ceil)}, with ${formatPercent(confidence)} confidence`,
     precision: everyS === undefined || isPrecise ? undefined : `worse than ±${formatPercent(precision)}`,
     probability: probability && `${probability.value.toPrecision(3)} each time that it rises above ${calm}`,
     "direct run": observed && formatObserved(observed),
@@ -201,9 +201,10 @@ const SPANS = [
 ] as const;
 
 /** `3.2 years`, `41 s`. */
-function spanText(seconds: number): string {
+function spanText(seconds: number, round = Math.round): string {
   const [length, unit] = SPANS.find(([one]) => seconds >= 2 * one) ?? SPANS.at(-1)!;
-  const rounded = Number((seconds / length).toPrecision(2));
+  const [mantissa, exponent] = (seconds / length).toExponential(12).split("e");
+  const rounded = Number(`${round(Number(`${mantissa}e1`))}e${Number(exponent) - 1}`);
   return `${rounded < 10 ? rounded : thousands(rounded)} ${unit}`;
 }
 

@@ -12,7 +12,7 @@ import {
 import { unitOfMetric, type Scenario } from "../scenario/index.ts";
 import type { Conducted } from "./conduct.ts";
 import { ENDED_TEXT } from "./ending.ts";
-import { digits, durationLines, table } from "./interval-text.ts";
+import { digits, durationLines, endsText, table } from "./interval-text.ts";
 import { thousands } from "./print.ts";
 
 export function describeSensitivity(
@@ -48,12 +48,7 @@ function describeMetric(
     if (size === undefined) return [name, "–", "", finding];
     // Floating-point error is not worth digits.
     const half = halfWidth(size) > 1e-9 * size.value ? halfWidth(size) : 0;
-    return [
-      name,
-      withUnit(digits(size.value, half)),
-      `${digits(size.low, half)} to ${digits(size.high, half)}`,
-      finding,
-    ];
+    return [name, withUnit(digits(size.value, half)), endsText(size.low, size.high), finding];
   });
   const shares = ranked.flatMap(({ name, effect, alone, total }) =>
     alone && total

@@ -1,6 +1,6 @@
 import { formatPercent } from "../base/index.ts";
 import type { SteadyLatency } from "../experiments/index.ts";
-import { digits, table } from "./interval-text.ts";
+import { digits, endsText, table } from "./interval-text.ts";
 import { thousands } from "./print.ts";
 
 /** Formats the result of `run --steady`, one line per client group. */
@@ -26,5 +26,5 @@ function formatLatency(latency: SteadyLatency): string {
   const half = (high - low) / 2;
   const failed =
     successRatio === 1 ? "" : `; ${((1 - successRatio) * 100).toPrecision(1)}% failed or did not complete`;
-  return `${digits(value, half)} ms  ${digits(low, half)} to ${digits(high, half)}  ${thousands(values)} requests, the first ${thousands(warmUp)} discarded as warm-up${failed}`;
+  return `${digits(value, half)} ms  ${endsText(low, high)}  ${thousands(values)} requests, the first ${thousands(warmUp)} discarded as warm-up${failed}`;
 }

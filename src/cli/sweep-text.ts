@@ -13,6 +13,7 @@ import {
   digits,
   durationLines,
   formatPrecision,
+  endsText,
   metricText,
   shareText,
   stoppedEarlyText,
@@ -149,7 +150,8 @@ function differenceText(
   const [scale, unit] = isYesOrNo(name) ? [100, " points"] : [1, ` ${unitOfMetric(name)}`.trimEnd()];
   const signed = (number: number): string =>
     `${number > 0 ? "+" : ""}${digits(scale * number, (scale * (high - low)) / 2)}`;
-  const range = `${signed(low)} to ${signed(high)}${unit}${pairs < runs ? `, from ${pairs} of ${runs} seeds` : ""}`;
+  const ends = endsText(scale * low, scale * high, (end) => (Number(end) > 0 ? `+${end}` : end));
+  const range = `${ends}${unit}${pairs < runs ? `, from ${pairs} of ${runs} seeds` : ""}`;
   return low <= 0 && high >= 0 ? `no clear difference: ${range}` : `${signed(value)}${unit}, ${range}`;
 }
 

@@ -20,6 +20,8 @@ export interface ProgramView<S = unknown, M extends Message = Message> {
   measureDown?(accounting: unknown, nowUs: number): readonly number[];
   /** The cooldowns in effect at `nowUs`, which is `workUs` on the work clock. A run that is short compared with one of them cannot show that a system stays down. */
   cooldowns?(state: S, nowUs: number, workUs: number): readonly Cooldown[];
+  /** How often the process has begun each reaction that writes no note, such as a cold start. The keys are noun phrases. */
+  reactions?(state: S): Readonly<Record<string, number>>;
   /** The node's progress toward reactions that no timer announces, at `localUs` on its wall clock and `nowUs` of virtual time. */
   countdowns?(state: S, localUs: number, nowUs: number): readonly Countdown[];
   /**

@@ -1,5 +1,5 @@
 /** Finds events that a scenario declares but that a run is too short to represent. */
-import { formatDuration, pow, valuesOf } from "../base/index.ts";
+import { counted, formatDuration, pow, valuesOf } from "../base/index.ts";
 import { measureNode, type Distribution, type Fault, type NodeId } from "../cluster/index.ts";
 import { meanUs } from "../kernel/index.ts";
 import { clientGroupsOf, programs, systemsOf, type CycleOptions, type Run } from "../scenario/index.ts";
@@ -43,6 +43,15 @@ const TIMERS = new Set(
 /** A timer is regular, so fewer periods represent it than `MIN_OCCURRENCES`. */
 const MIN_PERIODS = 10;
 
+/** By kind of note: the reaction that it records, and the occurrences per note. */
+const NOTED_REACTIONS: Readonly<Record<string, { description: string; perNote: number }>> = {
+  elected: { description: "a reelection in", perNote: 1 },
+  failover: { description: "a failover in", perNote: 1 },
+  rebalance: { description: "a rebalance of", perNote: 1 },
+  // A backend's removal and its return are one note each.
+  health: { description: "the removal of a backend by", perNote: 0.5 },
+};
+
 /**
  * Describes the rarest declared event if it is expected too few times in a run that recorded its history. Such an event can dominate a
  * mean or an extreme without appearing in the sample. The events are the requests of a client group, its operations and unpopular keys,
@@ -69,6 +78,33 @@ export function findRareBranch(
   if (rarest === undefined) return undefined;
   const neededUs = Math.ceil((spanUs * MIN_OCCURRENCES) / rarest.expected / 1e6) * 1e6;
   return `${rarest.description} is expected ${Number(rarest.expected.toPrecision(2))} times; ${MIN_OCCURRENCES} occurrences need a run of about ${formatDuration(neededUs)}`;
+}
+
+/**
+ * Describes a reaction that occurred, but too few times to be represented. Its rate depends on the state of the system, so the scenario
+ * does not give it. A reaction during the warm-up counts, because it can recur: a service that scales to zero starts again after every idle period.
+ */
+export function findRareReaction({ cluster }: Run): string | undefined {
+  const counts = new Map<string, number>();
+  for (const { name, program, state } of cluster.nodes)
+    for (const [reaction, count] of Object.entries(
+      state === undefined ? {} : (program.reactions?.(state) ?? {}),
+    ))
+      counts.set(`${reaction} at ${name}`, count);
+  const servingUs = valuesOf(cluster.history).find(({ type }) => type === "ok")?.timeUs ?? Infinity;
+  for (const { kind, node, timeUs } of valuesOf(cluster.notes)) {
+    const reaction = NOTED_REACTIONS[kind];
+    // The first election is part of every startup.
+    if (reaction === undefined || (kind === "elected" && timeUs <= servingUs)) continue;
+    const { description, perNote } = reaction;
+    const key = `${description} "${cluster.spec.nodes[node]!.group ?? "cluster"}"`;
+    counts.set(key, (counts.get(key) ?? 0) + perNote);
+  }
+  const rare = Array.from(counts).find(([, count]) => count > 0 && Math.ceil(count) < MIN_OCCURRENCES);
+  return (
+    rare &&
+    `${rare[0]} occurred ${counted(Math.ceil(rare[1]), "time")} in ${formatDuration(cluster.spec.untilUs)} and can recur; ${MIN_OCCURRENCES} occurrences are needed`
+  );
 }
 
 function sampleOf({ scenario, cluster }: Run, estimand: Estimand, spanUs: number): Sample {

@@ -16,7 +16,7 @@ import {
   pendingReaction,
   type Run,
 } from "../scenario/index.ts";
-import { findRareBranch } from "./rare-branch.ts";
+import { findRareBranch, findRareReaction } from "./rare-branch.ts";
 import { findHeavyTail, findLateLoad, findScheduledChange, findTemporaryLoad } from "./stationarity.ts";
 import { steadyMean, type SteadyMean } from "./statistics/steady-mean.ts";
 
@@ -63,6 +63,7 @@ const MIN_VALUES_FOR_TREND = 500;
 /** The fraction of the run within which client groups may start. */
 const MAX_START_FRACTION = 0.1;
 const MAX_LISTED_FEEDBACK = 3;
+const TOO_RARE = "the run is too short to sample a rare event";
 
 /**
  * Estimates the steady-state mean latency of each client group from a finished run that recorded its history. Idle groups are left out.
@@ -102,14 +103,15 @@ export async function steadyLatencies(
   const later = longer && laterRequests(longer.cluster, untilUs);
   const confirm = (index: number, name = ""): SteadyLatency => {
     const mean = wide[index]!;
-    if (mean.kind !== "found") return at(index, confidence);
+    if (mean.kind !== "found") return mean;
     const change = findLaterChange(mean, name, later!) ?? findLateLoad(scenario, untilUs);
     if (change !== undefined) return inconclusive(`the current state will not last: ${change}`);
-    return isDone(longer!.cluster)
-      ? at(index, confidence)
-      : inconclusive(
-          `the estimate is unconfirmed because a run ${LOOKAHEAD_FACTOR} times as long stopped early. ${RAISE_BUDGET}, or allow more time`,
-        );
+    if (!isDone(longer!.cluster))
+      return inconclusive(
+        `the estimate is unconfirmed because a run ${LOOKAHEAD_FACTOR} times as long stopped early. ${RAISE_BUDGET}, or allow more time`,
+      );
+    const rare = findRareReaction(longer!);
+    return rare === undefined ? at(index, confidence) : inconclusive(`${TOO_RARE}: ${rare}`);
   };
   return Object.fromEntries(groups.map(({ name }, index) => [name ?? "clients", confirm(index, name)]));
 }
@@ -172,6 +174,10 @@ function estimate(
     );
   }
   const mean = steadyMean(values, pilot.values, confidence);
+  if (mean.kind === "found" && mean.low < 0)
+    return inconclusive(
+      "the confidence interval includes negative latencies: the batch means vary too much for the method to apply",
+    );
   return mean.kind === "found"
     ? { ...mean, successRatio: main.successRatio, ...(caveat === undefined ? {} : { caveat }) }
     : inconclusive(`the run is too short: it has ${mean.values} requests and needs about ${mean.atLeast}`);
@@ -222,8 +228,8 @@ function findProblem(run: Run, groups: ClientGroups): string | undefined {
   if (pending !== undefined) return `the system has not settled: ${pending}`;
   const tail = findHeavyTail(scenario);
   if (tail !== undefined) return `latency may have no finite mean or variance: ${tail}`;
-  const rare = findRareBranch(run, "mean");
-  return rare && `the run is too short to sample a rare event: ${rare}`;
+  const rare = findRareBranch(run, "mean") ?? findRareReaction(run);
+  return rare && `${TOO_RARE}: ${rare}`;
 }
 
 function measure(requests: readonly Request[], untilUs: number): Latencies | Inconclusive {

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { digits, shareText } from "../../src/cli/interval-text.ts";
+import { digits, endsText, shareText } from "../../src/cli/interval-text.ts";
 
 it.each([
   [0, "0"],
@@ -19,4 +19,10 @@ it.each([
   [10_000, "100%"],
 ])("formats %d of 10,000 runs as %s", (held, text) => {
   expect(shareText({ held, runs: 10_000, value: held / 10_000, low: 0, high: 1 }, 10_000)[0]).toBe(text);
+});
+
+it("rounds the ends of an interval outward", () => {
+  expect(endsText(11.69, 15.01)).toBe("11.6 to 15.1");
+  expect(endsText(-15.01, -0.01)).toBe("-15.1 to 0.0");
+  expect(endsText(0.3, 2.9)).toBe("0.3 to 2.9");
 });

@@ -263,3 +263,33 @@ it.each([
   // Each request arrives 0.25 ms after one of the other group, and waits for the remaining 0.25 ms of its work.
   expect(mean.kind === "inconclusive" && mean.reason).toMatch(/no statistical basis.* is 0\.75 ms$/);
 });
+
+it("is inconclusive if the only cold start is in the warm-up", async () => {
+  // With 13.5 requests in flight on average, the service is idle about every e^13.5 / 135 = 5,400 s.
+  const mean = await estimate({
+    work: "exponential(100ms)",
+    service: "slots: 200, start: 1s",
+    client: "rate: 135/s, policy: {}",
+  });
+  expect(mean.kind === "inconclusive" && mean.reason).toMatch(/a cold start at .* occurred 1 time in/);
+});
+
+it("covers the mean when cold starts are frequent", async () => {
+  const mean = await estimate({
+    work: "exponential(1ms)",
+    service: "start: 2ms",
+    client: "rate: 200/s, policy: {}",
+    run: "until: 60s",
+  });
+  // M/M/1 with a constant setup time S: 1 / (μ − λ) + (2S + λS²) / (2 (1 + λS)) (Welch 1964).
+  const exact = 1 / 0.8 + 4.8 / 2.8;
+  expect(mean.kind === "found" && [mean.low < exact, mean.high > exact]).toEqual([true, true]);
+});
+
+it("is inconclusive if a circuit breaker opens only a few times", async () => {
+  const mean = await estimate({
+    service: "slots: 100",
+    client: "rate: 100/s, policy: { timeout: 60ms, breaker: { opens: 1, openFor: 10ms } }",
+  });
+  expect(mean.kind === "inconclusive" && mean.reason).toContain("the opening of a circuit breaker");
+});

@@ -45,6 +45,8 @@ export interface Breaker {
   era: number;
   /** Openings without a success between. */
   openings: number;
+  /** Transitions from closed to open since the process started. */
+  trips: number;
   openedUs: number;
   failedUs: number;
   /** Half-open: calls let through, those that have ended, and those that failed. */
@@ -65,6 +67,7 @@ export function createBreaker(policy: BreakerPolicy, nowUs: number): Breaker {
     state: "closed",
     era: 1,
     openings: 0,
+    trips: 0,
     openedUs: 0,
     failedUs: 0,
     tried: 0,
@@ -183,6 +186,7 @@ function changeState(breaker: Breaker, state: Breaker["state"], nowUs: number): 
   breaker.triesBad = 0;
   if (state === "open") {
     breaker.openedUs = nowUs;
+    if (breaker.openings === 0) breaker.trips++;
     breaker.openings++;
   }
 }

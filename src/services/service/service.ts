@@ -5,6 +5,7 @@ import {
   guarded,
   isAdaptiveCaller,
   outstandingOf,
+  reactionsOf,
   spentReserveOf,
   limitCooldowns,
   onDownstreamAnswer,
@@ -98,6 +99,10 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
   isAdaptive: ({ options, room, downstream }) =>
     (room ?? options.limit ?? options.cores ?? options.contention) !== undefined ||
     downstream.some(({ caller }) => isAdaptiveCaller(caller)),
+  reactions: ({ coldStarts, downstream }) => ({
+    "a cold start": coldStarts,
+    ...reactionsOf(downstream.map(({ caller }) => caller)),
+  }),
   countdowns: ({ downstream }) => downstream.flatMap(({ caller }) => countdownsOf(caller)),
   spentReserve: ({ downstream }) => downstream.map(({ caller }) => spentReserveOf(caller)).find(Boolean),
   outstanding: ({ downstream }) => downstream.flatMap(({ caller }) => outstandingOf(caller)),

@@ -31,6 +31,8 @@ export interface ServiceState {
   startedUs: number;
   /** The duration of the latest cold start, µs; 0 if there was none. */
   coldStartUs: number;
+  /** The number of cold starts so far. */
+  coldStarts: number;
   /** Scaled to zero: the next request starts it. */
   isOff: boolean;
   readonly limiter: RateLimiter;
@@ -89,6 +91,7 @@ export function createService(options: ServiceOptions, ctx: Context): ServiceSta
     progress: hasSharedWork(options) ? createProgress(options, ctx) : undefined,
     startedUs: -Infinity,
     coldStartUs: 0,
+    coldStarts: 0,
     isOff: options.start !== undefined,
     limiter: new Map(),
     codel: options.shed?.by === "codel" ? createCodel() : undefined,

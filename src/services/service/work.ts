@@ -10,6 +10,7 @@ export function beginWork(state: ServiceState, place: number, job: Job, ctx: Con
   const { options, progress } = state;
   if (state.isOff) {
     state.isOff = false;
+    state.coldStarts++;
     state.coldStartUs = ctx.drawUs(options.start!);
     stallUntil(progress!, options, ctx.workTime() + state.coldStartUs, ctx);
     startProcess(state, progress!.stalledUntilUs, ctx);
