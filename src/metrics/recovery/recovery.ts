@@ -96,7 +96,8 @@ export function formatRecovery(recovery: Recovery): { readonly title: string; re
       reason: [...notes, TOO_MANY_FAULTS].join("; "),
     };
   notes.push(
-    ...origin,
+    // The longest recovery time is 0 only if all are, so no fault stands out.
+    ...(recoveryTimeUs === 0 && lookahead === undefined ? [] : origin),
     ...(silence === undefined
       ? []
       : [

@@ -264,7 +264,10 @@ function checkGoodput(stream: Stream, group: ClientGroupEvidence, evidence: Reco
     };
   const isRecent =
     last.toUs >= Math.min(endUs - Math.max((endUs - faultEndUs) / BLOCKS, lullUs), stream.overdueBeforeUs);
-  return { state: (isTotal || isPersistent) && isRecent ? "degraded" : "unclear", description };
+  if ((isTotal || isPersistent) && isRecent) return { state: "degraded", description };
+  const caveat =
+    late.known < MIN_REQUESTS / 2 ? `, but a sample of ${late.known} is too small to decide` : "";
+  return { state: "unclear", description: description + caveat };
 }
 
 /** Returns the failure rates of the blocks of a time span that have requests. */

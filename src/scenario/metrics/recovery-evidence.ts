@@ -563,7 +563,8 @@ export function pendingReaction(
     const long = cooldownsAt(node, spec.untilUs).find(
       ({ durationUs, isLatent }) => isLatent !== true && durationUs > observedUs / 4,
     );
-    if (long !== undefined) return describeCooldown(node, long);
+    if (long !== undefined)
+      return `${describeCooldown(node, long)}${long.durationUs < observedUs ? `, more than a quarter of the ${formatDuration(observedUs)} observed` : ""}`;
   }
   // An old timeout is normal under overload. It matters only if the fault may have lost its request.
   const timer = pendingTimer(
@@ -642,8 +643,13 @@ export function pendingTimer(
   for (const slot of slots) {
     const name = tagNames[queue.tag[slot]!]!;
     if (byName.has(name)) continue;
-    const timer = `the ${name} timer of ${nodes[queue.node[slot]!]!.name}`;
-    byName.set(name, `${timer} does not fire until ${formatEarliest(queue.time[slot]!)}`);
+    const owner = nodes[queue.node[slot]!]!.name;
+    // Under processor sharing, one timer stands for the next completion. It corresponds to no setting.
+    const event =
+      name === "progress"
+        ? `no work in progress on ${owner} is due to finish`
+        : `the ${name} timer of ${owner} does not fire`;
+    byName.set(name, `${event} until ${formatEarliest(queue.time[slot]!)}`);
   }
   return slots.length === 0 ? undefined : Array.from(byName.values()).join(" and ");
 }

@@ -248,7 +248,7 @@ function awaitPendingAction(run: Analysis, evidence: RecoveryEvidence, signals: 
       evidence,
       `${presumed.reason}; the system is still degraded if the run continues to ${formatDuration(latest.endUs)}, but ${latest.pendingAction!}`,
       {
-        text: "Shorten that time, or extend the run beyond it",
+        text: "Increase run.until",
         needsLongerRun: true,
       },
     );
@@ -541,7 +541,10 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
       return notCausedByFault(initial, `if the run continues to ${horizon}, ${later.reason}`, control);
   }
   const isReversal = recovery.kind !== "inconclusive" || later.kind === "recovered";
-  const continued = `${now}${isReversal && !now.includes(", but ") ? ", but" : ";"} if the run continues to ${horizon}`;
+  const hasContrast = [now, later.kind === "recovered" ? "" : later.reason].some((text) =>
+    text.includes(", but "),
+  );
+  const continued = `${now}${isReversal && !hasContrast ? ", but" : ";"} if the run continues to ${horizon}`;
   // The continuation has had no lookahead of its own, so a run of that length may get another verdict. Only its signals are known.
   // They decide the question, so more time helps even if the clients have finished.
   const runLonger = { text: "Increase run.until", needsLongerRun: true };

@@ -80,7 +80,7 @@ describe("the reason of an inconclusive verdict", () => {
     );
     run.advance();
     expect(formatRecovery(run.result().recovery!).reason).toMatch(
-      /failed; if the run continues to 400s, "s" is down or paused; 100% of/,
+      /too small to decide; if the run continues to 400s, "s" is down or paused; 100% of/,
     );
   });
 

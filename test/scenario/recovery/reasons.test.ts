@@ -141,7 +141,12 @@ it.each([
 it.each([
   ["every call times out", "30s", "change: s, to: { work: 500ms }", /^No recovery within 15 s/],
   ["the fault is over", "30s", "pause: s, for: 2s", /lasts 30s\. Increase run\.until$/],
-  ["it outlasts the lookahead", "1h", "pause: s, for: 2s", /to 200s, but .* lasts 3600s\. Shorten that time/],
+  [
+    "it outlasts the lookahead",
+    "1h",
+    "pause: s, for: 2s",
+    /to 200s, but .* lasts 3600s\. Increase run\.until$/,
+  ],
 ])("looks past an open circuit breaker if %s", (_, openFor, fault, verdict) => {
   const policy = `{ timeout: 100ms, breaker: { opens: 5, openFor: ${openFor} } }`;
   expect(
@@ -186,4 +191,36 @@ it.each([
     verdict: "unknown",
     summary: { status: "unknown", title: "No request was sent" },
   });
+});
+
+it("describes slow work on shared cores without naming a timer", () => {
+  // With 100 requests in progress, each takes 10 ms × 100 × (1 + 100²), or about 10,000 s.
+  expect(
+    verdictOf(
+      "s: { slots: 100, work: 10ms, cores: 1, contention: { at: 1, power: 2 } }",
+      "p: { calls: s, rate: 2/s, policy: {} }",
+      "{ at: 5s, load: p, to: 1000/s, for: 1s }",
+      20,
+    ),
+  ).toMatch(
+    /^Recovery inconclusive: .*no work in progress on s1 is due to finish until .*Increase run\.until$/,
+  );
+});
+
+it("says why a cooldown that is shorter than the lookahead still counts", () => {
+  const verdict = verdictOf(
+    "s: { work: 10ms, slots: 100 }",
+    "p: { calls: s, rate: 10/s, policy: { timeout: 100ms, throttle: {} } }",
+    "{ at: 10s, change: s, to: { room: 1, slots: 1, work: 1s } }",
+    30,
+  );
+  expect(verdict).toContain("lasts 120s, more than a quarter of the 290s observed");
+  expect(verdict.split(", but ")).toHaveLength(2);
+});
+
+it("names no starting point if the system recovers immediately from every change", () => {
+  const faults = "{ at: 5s, change: s, to: { slots: 8 } }, { at: 7s, change: s, to: { queue: lifo } }";
+  expect(verdictOf("s: { work: 10ms, slots: 4 }", "p: { calls: s, rate: 20/s }", faults, 15)).toBe(
+    "Recovered immediately: ",
+  );
 });
