@@ -281,11 +281,14 @@ export function saveTotals(node: Node, nowUs: number): void {
   node.pastTotals = Object.values(measures).map(({ kind }, index) => (kind === "total" ? values[index]! : 0));
 }
 
-/** Whether a replica reports its load, as services, caches and queues do. Stores report at most a backlog. */
+/** Whether a replica reports its load, as services, caches and queues do. Stores report at most a backlog and the counters of an optional outbox. */
 export function hasServices(nodes: readonly Node[]): boolean {
   return nodes.some(
     ({ isReplica, program }) =>
-      isReplica && Object.values(program.measures ?? {}).some(({ role }) => role === undefined),
+      isReplica &&
+      Object.values(program.measures ?? {}).some(
+        ({ role, canChange }) => role === undefined && canChange === undefined,
+      ),
   );
 }
 

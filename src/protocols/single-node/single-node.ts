@@ -61,6 +61,8 @@ export interface SingleNodeState {
   readonly replaying?: { readonly untilUs: number; readonly durationUs: number };
 }
 
+const hasOutbox = (options: unknown): boolean => (options as SingleNodeOptions).publishes !== undefined;
+
 /**
  * A store without replication, against which the others are measured: one copy on one disk. A command is written
  * ahead of its answer (Gray & Reuter, "Transaction Processing", 1993, §9.2), those that wait for the disk share a sync,
@@ -108,8 +110,8 @@ export const singleNode: Program<SingleNodeState, ClientRequest | ClientReply, S
   }),
   measures: {
     unpublished: { kind: "level", says: "changes that have not been published", role: "backlog" },
-    timely: { kind: "total", says: "successful responses that it was waiting for" },
-    late: { kind: "total", says: "successful responses that it no longer waited for" },
+    timely: { kind: "total", says: "successful responses that it was waiting for", canChange: hasOutbox },
+    late: { kind: "total", says: "successful responses that it no longer waited for", canChange: hasOutbox },
   },
   measure: ({ publisher, log }) => [
     publisher === undefined ? 0 : Math.max(0, log.durable - publisher.published),
