@@ -353,7 +353,7 @@ it("sweep completes its table if the signal follows the last run", async () => {
 
 it("sweep abandons a large table after the grace period, and --resume writes it", async () => {
   const seeds = String(ROWS_PER_BATCH + 1);
-  const tiny = ["--set", "run.until=1ms", "--seeds", seeds, "--workers", "1"];
+  const tiny = ["--set", "run.until=20ms", "--seeds", seeds, "--workers", "1"];
   const args = ["sweep", "endless.yaml", ...tiny, "--out", "large.parquet"];
   // The signal arrives when the table's rows are opened. Once it has been handled, the clock skips the grace period.
   const slowClock = `
