@@ -122,7 +122,9 @@ describe("an overload", () => {
     const queue = "program: queue, room: 5000, calls: w }, w: { work: 20ms";
     expect(evaluate("metric(answered of users) > 0.99", queue, STEADY)).toMatchObject({
       held: true,
-      growingBacklog: expect.stringContaining('"s" grew by'),
+      growingBacklog: expect.stringMatching(
+        /"s" grew by .* \(measured by continuing the run past its end\)$/,
+      ),
     });
   });
 

@@ -132,23 +132,30 @@ function follow(run: RunView, reachesEnd: boolean, of: readonly string[] | undef
   const isAffected = stop !== undefined || affects(last.cluster, of, untilUs);
   const trend =
     burst ??
-    drainingBurst(cluster) ??
-    // Calls that stay in flight for longer than the run's duration indicate a leak, unless queueing explains the long waits.
-    (later === undefined ? hangingCalls(cluster, untilUs, cluster.nowUs - untilUs) : undefined) ??
-    // The number of requests in flight also rises to its steady level, and varies, while nothing waits.
-    (isAffected
-      ? findGrowingBacklog(inFlightOverTime(groups, endUs), sampleTimesUs(endUs), endUs)
-      : undefined) ??
+    inContinuation(
+      drainingBurst(cluster) ??
+        // Calls that stay in flight for longer than the run's duration indicate a leak, unless queueing explains the long waits.
+        (later === undefined ? hangingCalls(cluster, untilUs, cluster.nowUs - untilUs) : undefined) ??
+        // The number of requests in flight also rises to its steady level, and varies, while nothing waits.
+        (isAffected
+          ? findGrowingBacklog(inFlightOverTime(groups, endUs), sampleTimesUs(endUs), endUs)
+          : undefined),
+    ) ??
     (stop && `${stop.reason} and cannot rule out a growing backlog`);
   return {
     view,
     endUs,
     groupsAtEnd,
     groups,
-    backlog: later ?? (isAffected ? backlog : undefined),
+    backlog: inContinuation(later) ?? (isAffected ? backlog : undefined),
     isAffected,
     trend,
   };
+}
+
+/** Marks a finding whose times may lie past the end of the run. */
+function inContinuation(finding: string | undefined): string | undefined {
+  return finding && `${finding} (measured by continuing the run past its end)`;
 }
 
 /** Returns the view of a run's requests with their outcomes in a continuation of it. */
