@@ -127,10 +127,32 @@ const CASES: readonly (readonly [setting: string, scenario: string, ...enablers:
     scenarioText("s: { program: balancer, calls: b, rule: hash, weights: { b1: 0 } }, b: { replicas: 3 }"),
     "services.s.rule=random",
   ],
+  ...["weights={ b1: 9 }", "rule=hash", "retries={ most: 1, to: another }"].map(
+    (setting) =>
+      [
+        `services.s.${setting}`,
+        scenarioText(
+          "s: { program: balancer, calls: b, shards: 1, timeout: 20ms }, b: { replicas: 2, work: 30ms }",
+        ),
+        "services.s.shards=2",
+      ] as const,
+  ),
+  [
+    "services.s.rule=hash",
+    scenarioText(`s: { program: balancer, calls: b, weights: { b1: 0 } }, ${BACKEND}`),
+    "services.b.replicas=3",
+  ],
+  [
+    "services.s.retries.most=2",
+    scenarioText(
+      `s: { program: balancer, calls: b, timeout: 20ms, retries: { most: 1, to: another } }, ${BACKEND}`,
+    ),
+    "services.b.replicas=3",
+  ],
   [
     "services.s.retries={ most: 2, to: another }",
     scenarioText("s: { program: balancer, calls: b, timeout: 20ms }, b: { work: 30ms }"),
-    "services.b.replicas=2",
+    "services.b.replicas=3",
   ],
   ...["retries={ most: 2, on: [unreachable] }", "ejects={ on: [unreachable] }"].map(
     (setting) =>

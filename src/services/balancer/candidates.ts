@@ -38,5 +38,5 @@ function shardFor(
 ): Shard | undefined {
   if (options.shards === undefined) return undefined;
   // The name is hashed, because node ids change when systems are added.
-  return shardOf(shards, request.tenant ?? ctx.nameOf(client!), options.shards, servers.all.length);
+  return shardOf(shards, request.tenant ?? ctx.nameOf(client!), options.shards, servers.all);
 }

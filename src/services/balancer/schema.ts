@@ -1,4 +1,5 @@
 import * as z from "zod";
+import { counted } from "../../base/index.ts";
 import { override, rateLimit } from "../../calls/index.ts";
 import {
   distribution,
@@ -135,14 +136,24 @@ function problemsOfWeights(
 }
 
 export function ineffectiveBalancerOptions(written: WrittenBalancer, usage: Usage): Ineffective {
-  const { rule, retries, checks, ejects, connections, limit, weights } = completeOptions(written);
+  const { rule, retries, checks, ejects, connections, limit, weights, shards } = completeOptions(written);
   const isAlone = usage.calleeReplicas === 1 && `"${written.calls}" has only one node`;
-  const isHashed = (rule === "hash" || rule === "consistent-hash") && `\`rule: ${rule}\` ignores weights`;
   const shares = Object.values(weights);
+  const eligible =
+    usage.calleeReplicas === 0
+      ? Infinity
+      : usage.calleeReplicas - shares.filter((share) => share === 0).length;
+  // The number of nodes that one request can go to.
+  const choices = Math.min(eligible, shards ?? Infinity);
+  const hasNoChoice =
+    isAlone ||
+    (eligible === 1 && `only one node of "${written.calls}" has a weight above 0`) ||
+    (shards === 1 && "with `shards: 1`, each tenant has only one node");
+  const isHashed = (rule === "hash" || rule === "consistent-hash") && `\`rule: ${rule}\` ignores weights`;
   const common = shares.length < usage.calleeReplicas ? 1 : shares[0];
   const areEqual =
     shares.length > 0 && shares.every((share) => share === common) && "all nodes have the same weight";
-  const drawsNone = rule !== "two-choices" && "it applies only to `rule: two-choices`";
+  const drawsNone = (rule !== "two-choices" && "it applies only to `rule: two-choices`") || hasNoChoice;
   const retriesNone = retries.most === 0 && "`retries.most` is 0";
   const neverOccur = (on: readonly Failure[]): string | false =>
     !usage.hasConnections &&
@@ -152,23 +163,31 @@ export function ineffectiveBalancerOptions(written: WrittenBalancer, usage: Usag
     `${written.like === undefined ? "" : NEVER_APPLIES}\`unreachable\` and \`disconnected\` require \`network.connections\``;
   const ignoredWeights = Object.keys(weights).filter((name) => shares.includes(0) && weights[name] !== 1);
   return {
-    ...Object.fromEntries(ignoredWeights.map((name) => [`weights.${name}`, isHashed])),
-    rule: isAlone,
+    ...Object.fromEntries(ignoredWeights.map((name) => [`weights.${name}`, hasNoChoice || isHashed])),
+    rule: hasNoChoice,
     draws: drawsNone,
     drawsSame: drawsNone,
-    weights: !shares.includes(0) && (isAlone || isHashed || areEqual),
+    weights: !shares.includes(0) && (hasNoChoice || isHashed || areEqual),
     ejects: isAlone || (ejects !== undefined && neverOccur(ejects.on)),
     "ejects.of":
       ejects?.failures === 1 && "the first failure ejects a node; it requires `ejects.failures` above 1",
     slowStart:
-      isAlone ||
+      hasNoChoice ||
       isHashed ||
       (checks === undefined &&
         ejects === undefined &&
         !usage.isOperated &&
         "without `checks` or `ejects`, no node is taken out of rotation"),
-    shards: written.shards === usage.calleeReplicas ? "every tenant gets all nodes" : false,
-    retries: !retriesNone && ((retries.to === "another" && isAlone) || neverOccur(retries.on)),
+    shards:
+      shards !== undefined &&
+      shards >= eligible &&
+      `every tenant gets all nodes${shares.includes(0) ? " with a weight above 0" : ""}`,
+    retries: !retriesNone && ((retries.to === "another" && hasNoChoice) || neverOccur(retries.on)),
+    "retries.most":
+      retries.to === "another" &&
+      !hasNoChoice &&
+      retries.most >= choices &&
+      `${NEVER_APPLIES}with \`to: another\` and ${choices} nodes to choose from, a request is retried at most ${counted(choices - 1, "time")}`,
     "retries.to": retriesNone,
     "retries.on": retriesNone,
     "retries.onlyIdempotent": retriesNone,

@@ -13,19 +13,24 @@ export interface Shard {
   turn: number;
 }
 
+interface Weighted {
+  readonly weight: number;
+}
+
 /** By tenant. */
 export type Shards = Map<string, Shard>;
 
-export function shardOf(shards: Shards, tenant: string, size: number, nodes: number): Shard {
+export function shardOf(shards: Shards, tenant: string, size: number, nodes: readonly Weighted[]): Shard {
   let shard = shards.get(tenant);
   if (shard === undefined) shards.set(tenant, (shard = { places: placesFor(tenant, size, nodes), turn: 0 }));
   return shard;
 }
 
-/** The places with the smallest hashes together with the tenant: every choice is as likely as any other. */
-function placesFor(tenant: string, size: number, nodes: number): readonly number[] {
-  const hashes = Array.from({ length: nodes }, (_, place) => hashText(`${place} ${tenant}`));
+/** Returns the nodes with the smallest hashes for the tenant, so every subset is equally likely. Nodes of weight 0 are excluded. */
+function placesFor(tenant: string, size: number, nodes: readonly Weighted[]): readonly number[] {
+  const hashes = nodes.map((_, place) => hashText(`${place} ${tenant}`));
   return Array.from(hashes.keys())
+    .filter((place) => nodes[place]!.weight > 0)
     .sort((a, b) => hashes[a]! - hashes[b]! || a - b)
     .slice(0, size);
 }

@@ -56,7 +56,13 @@ describe("shuffle sharding", () => {
   it("gives two tenants both of two nodes among eight in 3.57% of cases, and none in 53.57%", () => {
     const shards = Array.from(
       { length: 1_000 },
-      (_, tenant) => shardOf(new Map(), `tenant ${tenant}`, 2, 8).places,
+      (_, tenant) =>
+        shardOf(
+          new Map(),
+          `tenant ${tenant}`,
+          2,
+          Array.from({ length: 8 }, () => ({ weight: 1 })),
+        ).places,
     );
     const common = [0, 0, 0];
     for (const [index, one] of shards.entries())
@@ -65,6 +71,14 @@ describe("shuffle sharding", () => {
     const pairs = (1_000 * 999) / 2;
     expect(Math.abs((100 * common[2]!) / pairs - 3.57)).toBeLessThan(0.3);
     expect(Math.abs((100 * common[0]!) / pairs - 53.57)).toBeLessThan(0.3);
+  });
+
+  it("assigns no tenant to a node of weight 0", () => {
+    const nodes = [{ weight: 1 }, { weight: 0 }, { weight: 5 }];
+    for (let tenant = 0; tenant < 50; tenant++)
+      expect(shardOf(new Map(), `tenant ${tenant}`, 2, nodes).places.toSorted((a, b) => a - b)).toEqual([
+        0, 2,
+      ]);
   });
 
   it("keeps a flood away from the nodes of other tenants", () => {
