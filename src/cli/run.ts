@@ -338,8 +338,9 @@ function hintAtExpectation({ checks, claims }: RunResult): string[] {
 
 export function metricText(name: string, value: number): string {
   const rounded = Math.round(value * 1000) / 1000;
-  // An availability of 0.9999 is not 1.
-  const text = Number.isInteger(rounded) && rounded !== value ? digits(value, 0) : rounded;
+  // An availability of 0.9999 is not 1, and 0.00078 is not 0.001.
+  const text =
+    (Number.isInteger(rounded) || Math.abs(value) < 0.01) && rounded !== value ? digits(value, 0) : rounded;
   return `${text} ${unitOfMetric(name)}`.trimEnd();
 }
 

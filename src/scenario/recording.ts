@@ -5,7 +5,7 @@ import { callsIn } from "./claims/calls-in.ts";
 import { checksAskedFor } from "./claims/checks-asked-for.ts";
 import type { Call } from "./claims/expression.ts";
 import { partOfRequest, usesTally } from "./metrics/compute-metric.ts";
-import { requiresHistory } from "./metrics/metric-request.ts";
+import { requiresHistory, type MetricRequest } from "./metrics/metric-request.ts";
 import { metricsAskedFor } from "./metrics-asked-for.ts";
 import { groupNames } from "./metrics/recovery-evidence.ts";
 import { findMetric } from "./metrics/registry.ts";
@@ -29,6 +29,9 @@ export function countingOnly(
   const calls = callsOf(scenario);
   const parts = metricsAskedFor(scenario)
     .filter(usesTally)
+    .flatMap((request) =>
+      request.name === "error-budget" ? [request, ...perGroup(request, nodes)] : [request],
+    )
     .map((request) => partOfRequest(request, nodes));
   const counted = calls.flatMap(({ name, args }) => (name === "count" ? [args[0]!] : []));
   const moments = nodes.flatMap(({ program }) => program.moments ?? []);
@@ -62,3 +65,13 @@ export const hasRecording = (): boolean => true;
 
 /** Has these loaded; false when they were, as here. The page's engine begins with `recording.on-demand.ts`. */
 export const loadRecording = (): Promise<boolean> => Promise.resolve(false);
+
+/** Returns a request for each client group, if there are several. */
+function perGroup(request: MetricRequest, nodes: ClusterSpec["nodes"]): MetricRequest[] {
+  const clients = nodes.filter(({ kind }) => kind !== "replica");
+  const groups = Array.from(new Set(clients.map(({ group = "" }) => group)));
+  return (groups.length > 1 ? groups : []).map((one) => ({
+    ...request,
+    of: clients.filter(({ group = "" }) => group === one).map(({ name }) => name),
+  }));
+}

@@ -6,7 +6,7 @@ import { drain, followUp } from "./follow-up.ts";
 import { discardsOf, fillingCache, spentReserve } from "./recovery-evidence.ts";
 import type { MetricRequest } from "./metric-request.ts";
 import type { RunView } from "./metric.ts";
-import { errorBudgetAt } from "./objective-metrics.ts";
+import { errorBudgetAt, groupsOf } from "./objective-metrics.ts";
 import { countOverdue, exceedsUnserved, inFlightStarts } from "./overdue.ts";
 import { findMetric } from "./registry.ts";
 import { hasCacheMisses } from "./service-metrics.ts";
@@ -60,14 +60,7 @@ export function objectiveValue(
 ): ObjectiveValue {
   const missed = BACKLOG_METRICS.has(request.name) ? describeDiscards(request, bounded, run) : undefined;
   if (missed !== undefined) return { value: Infinity, text: missed };
-  if (request.name === ERROR_BUDGET) {
-    const { value, bestCase, ...rest } = objectiveValue({ ...request, name: AVAILABILITY }, bounded, run);
-    return {
-      ...rest,
-      value: value === null ? null : errorBudgetAt(value, run),
-      ...(typeof bestCase === "number" && { bestCase: errorBudgetAt(bestCase, run) }),
-    };
-  }
+  if (request.name === ERROR_BUDGET) return worstErrorBudget(bounded, run);
   if (!LATENCY.test(request.name) && request.name !== AVAILABILITY)
     return { value: computeMetric(request, run) };
   const { min, max } = countDiscarded(request, run);
@@ -75,6 +68,31 @@ export function objectiveValue(
   if (min === max) return worst;
   const best = valueOfRequests(request, bounded, run, min);
   return { ...worst, bestCase: best.bestCase ?? best.value };
+}
+
+/** Returns the error budget of the client group that has used the most of its own. */
+function worstErrorBudget(bounded: readonly MetricRequest[], run: RunView): ObjectiveValue {
+  const all = objectiveValue({ name: AVAILABILITY }, bounded, run);
+  const groups = groupsOf(run.cluster);
+  if (all.value === null || groups.length === 0) return { ...all, value: null };
+  const { max: discards } = countDiscarded({ name: AVAILABILITY }, run);
+  const budgets = groups.map(({ nodes, objective }) => {
+    const request = { name: AVAILABILITY, of: nodes.map(({ name }) => name) };
+    // The discarded messages may all belong to this group, or none of them.
+    const [worst, best] = [discards, 0].map((count) =>
+      groups.length === 1 ? all : valueOfRequests(request, bounded, run, count),
+    );
+    return {
+      worst: errorBudgetAt(worst!.value ?? 1, objective, run),
+      best: errorBudgetAt(best!.bestCase ?? best!.value ?? 1, objective, run),
+    };
+  });
+  // Some group is no more available than all of them together.
+  const loosest = Math.min(...groups.map(({ objective }) => objective));
+  const atLeast = errorBudgetAt(all.bestCase ?? all.value, loosest, run);
+  const value = Math.max(...budgets.map(({ worst }) => worst));
+  const bestCase = Math.min(value, Math.max(atLeast, ...budgets.map(({ best }) => best)));
+  return { ...all, value, ...((bestCase < value || all.bestCase !== undefined) && { bestCase }) };
 }
 
 /** Returns a latency statistic or an availability, given the number of successful requests whose message was discarded. */

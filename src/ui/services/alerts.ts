@@ -7,34 +7,42 @@ export function alertText({ alert }: Firing): string {
   return `alert: ${alert.burnRate}× over ${alert.name.replace(/\D/, " $&")}`;
 }
 
-/** The alerts on the error budget of all clients together, as the samples come in. */
+/** The alerts on the error budget of each client group, as the samples come in. */
 export class Alerts {
-  readonly #clients: readonly GroupSeries[];
-  readonly #answers: Record<keyof Answers, number[]> = { timesUs: [], good: [], bad: [] };
-  readonly #watch: BurnWatch;
+  /** In order of time. An alert is on while it is on for any group. */
+  firings: readonly Firing[] = [];
+  readonly #groups: readonly {
+    series: GroupSeries;
+    answers: Record<keyof Answers, number[]>;
+    watch: BurnWatch;
+  }[];
 
-  constructor(clients: readonly GroupSeries[], objective: number) {
-    this.#clients = clients;
-    this.#watch = new BurnWatch(this.#answers, objective);
-  }
-
-  /** In order of time. */
-  get firings(): readonly Firing[] {
-    return this.#watch.firings;
+  constructor(clients: readonly { series: GroupSeries; objective: number }[]) {
+    this.#groups = clients.map(({ series, objective }) => {
+      const answers = { timesUs: [], good: [], bad: [] };
+      return { series, answers, watch: new BurnWatch(answers, objective) };
+    });
   }
 
   /** To be called when the clients' series have the samples. */
   extend({ length, timesUs }: Samples): void {
-    const { timesUs: known, good, bad } = this.#answers;
-    for (let row = known.length; row < length; row++) {
-      known.push(timesUs[row]!);
-      good.push(this.#sum("ok", row));
-      bad.push(this.#sum("failed", row) + this.#sum("unknown", row));
+    for (const { series, answers, watch } of this.#groups) {
+      for (let row = answers.timesUs.length; row < length; row++) {
+        answers.timesUs.push(timesUs[row]!);
+        answers.good.push(series.at("ok", row) ?? 0);
+        answers.bad.push((series.at("failed", row) ?? 0) + (series.at("unknown", row) ?? 0));
+      }
+      watch.extend();
     }
-    this.#watch.extend();
-  }
-
-  #sum(measure: string, row: number): number {
-    return this.#clients.reduce((sum, series) => sum + (series.at(measure, row) ?? 0), 0);
+    const merged: Firing[] = [];
+    for (const firing of this.#groups
+      .flatMap(({ watch }) => watch.firings)
+      .sort((a, b) => a.fromUs - b.fromUs)) {
+      const index = merged.findLastIndex(({ alert }) => alert === firing.alert);
+      const last = merged[index];
+      if (last === undefined || last.toUs < firing.fromUs) merged.push(firing);
+      else merged[index] = { ...last, toUs: Math.max(last.toUs, firing.toUs) };
+    }
+    this.firings = merged;
   }
 }

@@ -96,8 +96,7 @@ export class RunLoad {
     }
     const clients = this.groups.filter(({ kind }) => kind === "clients");
     this.alerts = new Alerts(
-      clients.map(({ name }) => this.series(name)),
-      this.objectiveOf(clients),
+      clients.map((group) => ({ series: this.series(group.name), objective: this.objectiveOf(group) })),
     );
   }
 
@@ -168,9 +167,8 @@ export class RunLoad {
     );
   }
 
-  /** The strictest objective of some clients. */
-  objectiveOf(clients: readonly CallGroup[]): number {
-    const nodes = clients.flatMap((group) => group.nodes);
+  /** Returns the objective of a client group. */
+  objectiveOf({ nodes }: CallGroup): number {
     return strictestObjective(nodes.map((node) => this.#info.nodes[node]!.objective));
   }
 

@@ -45,6 +45,9 @@ export function servicePoint(load: RunLoad, service: string, row: number, meanUs
   ];
   const took = (fraction: number): number | undefined => load.latencyQuantile(groups, fraction, from, to);
   const p50 = took(0.5);
+  const burnRates = clients.map((one, index) =>
+    one.failed === 0 ? 0 : one.failed / (one.ok + one.failed) / (1 - load.objectiveOf(groups[index]!)),
+  );
   return {
     asked: now.offered,
     again: now.repeated,
@@ -57,6 +60,6 @@ export function servicePoint(load: RunLoad, service: string, row: number, meanUs
     coverage: ok + failed > 0 ? ok / (ok + failed) : undefined,
     stays: p50 === undefined ? staysUs : undefined,
     attempts: ok + failed > 0 ? sumOf("completedAttempts") / (ok + failed) : undefined,
-    burn: ok + failed > 0 ? failed / (ok + failed) / (1 - load.objectiveOf(groups)) : undefined,
+    burn: ok + failed > 0 ? Math.max(...burnRates) : undefined,
   };
 }

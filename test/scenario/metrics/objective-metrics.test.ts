@@ -7,10 +7,42 @@ const MONTH_S = 30 * 86_400;
 it.each([
   ["", 0.001],
   [", objective: 90%", 0.01],
-])("uses the strictest objective, including the default: 99%% and {%s }", (other, allowed) => {
+])("reports the worst group, including the default: 99%% and {%s }", (other, allowed) => {
   const clients = `p: { ${FAILING}, objective: 99% }\nq: { ${FAILING}${other} }`;
   const [budget] = metricsOf(["error-budget"], "s: { slots: 9, work: 5ms }", clients, "", "1050ms");
   expect(budget).toBeCloseTo(1.05 / MONTH_S / allowed, 12);
+});
+
+it.each(["0/s", "10/s"])("ignores the objective of a group without failures: %s", (rate) => {
+  const clients = `p: { ${FAILING}, objective: 99% }\nq: { calls: t, rate: ${rate}, objective: 99.999% }`;
+  const metrics = ["error-budget", "time-to-detect 1h"];
+  const faults = "faults: [{ at: 500ms, crash: s }]";
+  const [budget, time] = metricsOf(
+    metrics,
+    "s: { slots: 9, work: 5ms }\nt: { work: 5ms }",
+    clients,
+    faults,
+    "2050ms",
+  );
+  expect(budget).toBeCloseTo(2.05 / MONTH_S / 0.01, 12);
+  expect(time).toBeNull();
+});
+
+it.each([
+  "{ at: 1s, clock-step: s1, by: 1s }",
+  "{ at: 1s, pause: s1, for: 100ms }",
+  "{ at: 1s, crash: t }",
+  "{ at: 10500ms, crash: t }",
+])("counts the time to detect from the outage, not from %s", (other) => {
+  const clients =
+    "p: { calls: s, rate: 50/s, objective: 99.99%, policy: { timeout: 1s } }\nq: { calls: t, rate: 0/s }";
+  const services = "s: { slots: 9, work: 5ms }\nt: { work: 5ms }";
+  const timeWith = (faults: string) =>
+    metricsOf(["time-to-detect 1h"], services, clients, `faults: [${faults}]`, "20s")[0];
+  const outage = "{ at: 10s, pause: s1, for: 9s }";
+  // 14.4 × 0.01% of an hour is 5.2 s of failures.
+  expect(timeWith(outage)).toBeGreaterThan(5000);
+  expect(timeWith(`${other}, ${outage}`)).toBe(timeWith(outage));
 });
 
 it("has no time to detect if the alert is already firing at the fault", () => {
