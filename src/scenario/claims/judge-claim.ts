@@ -178,10 +178,11 @@ function describe(value: boolean | number | string | null, kind: Expression["kin
   return kind === "rate" ? `${round(value * 1e6, limit && limit * 1e6)}/s` : String(round(value, limit));
 }
 
-/** Rounds to three decimals, or to as many as keep the value on the same side of `limit`. */
+/** Rounds to three decimals, or to as many as give two significant digits and keep the value on the same side of `limit`. */
 function round(value: number, limit = value): number {
   const sideOf = (one: number): number => Number(isLess(limit, one)) - Number(isLess(one, limit));
   for (let scale = 1e3; scale < 1e12; scale *= 10) {
+    if (Math.abs(value) * scale < 10 && scale < 1e11) continue;
     const rounded = Math.round(value * scale) / scale;
     if (sideOf(value) === 0 || sideOf(rounded) === sideOf(value)) return rounded;
   }
