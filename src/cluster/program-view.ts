@@ -47,7 +47,7 @@ export interface ProgramView<S = unknown, M extends Message = Message> {
   ): Readonly<Record<string, string | false>>;
   /**
    * Counts the acknowledged messages or writes that the node has yet to deliver, and returns since when the oldest has been due, µs
-   * (Infinity if none is). It is called once, at the end of a run.
+   * (Infinity if none is). It is called at the end of a run.
    */
   undelivered?(state: S, nowUs: number): { readonly count: number; readonly sinceUs: number };
   /** The deliveries whose message the node no longer holds, and for whose response it still waits. It is called at the end of a run. */

@@ -103,7 +103,7 @@ export function checkSystem(
   );
   // The requests in flight at a service include the backlog, so they add information only if the backlog is normal.
   const inFlight = system.isAsync
-    ? [checkUnacknowledged(name, system.inFlight, slack, evidence)]
+    ? [checkUnacknowledged(system, slack, evidence)]
     : backlog.state === "normal"
       ? [checkInFlight(`the number of requests in ${name}`, system.inFlight, evidence)]
       : [];
@@ -259,20 +259,25 @@ function checkInFlight(label: string, values: readonly number[], evidence: Recov
 }
 
 /** Delivered messages are not done until they are acknowledged. Like a latency, their number may triple. */
-function checkUnacknowledged(
-  name: string,
-  values: readonly number[],
-  slack: number,
-  evidence: RecoveryEvidence,
-): Finding {
-  const level = toLevel(values, slack, evidence);
-  const normal = Math.max(level.normal + level.baselineMean, level.baselineMax);
+function checkUnacknowledged(system: SystemEvidence, slack: number, evidence: RecoveryEvidence): Finding {
+  const level = toLevel(system.inFlight, slack, evidence);
+  // By Little's law, slower consumers hold more messages. If they finish all of them, the new level is the baseline.
+  const steady = isTurningOver(system, level, evidence) ? 2 * mean(level.late) + 1 + slack : 0;
+  const normal = Math.max(level.normal + level.baselineMean, level.baselineMax, steady);
   return checkBacklog(
-    `the number of unacknowledged messages of ${name}`,
+    `the number of unacknowledged messages of ${formatSystem(system)}`,
     { ...level, normal },
     false,
     evidence,
   );
+}
+
+/** Whether, under a lasting change, a system ends the run without a message from before the last quarter of the observation. */
+function isTurningOver({ name }: SystemEvidence, level: Level, evidence: RecoveryEvidence): boolean {
+  const held = evidence.undelivered?.get(name);
+  if (!evidence.isLasting || held === undefined || level.blocks.length === 0) return false;
+  // The end of the run says nothing about an earlier stage with a far higher level.
+  return held.sinceUs >= (level.lateFromUs + evidence.endUs) / 2 && mean(level.late) <= 2 * held.count + 10;
 }
 
 function isFarAboveBaseline({ blocks, after, baselineMax }: Level): boolean {

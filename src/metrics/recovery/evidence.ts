@@ -40,6 +40,13 @@ export interface RecoveryEvidence extends LastingEffects {
   readonly groups: readonly ClientGroupEvidence[];
   readonly sampleTimesUs: readonly number[];
   readonly systems: readonly SystemEvidence[];
+  /**
+   * What each queue and stream holds at the end of the run, and since when the oldest message has been due. It is given only if
+   * nothing but reconfigurations and load changes is lasting, so that no fault keeps messages at a consumer.
+   */
+  readonly undelivered?:
+    | ReadonlyMap<string, { readonly count: number; readonly sinceUs: number }>
+    | undefined;
   /** Events in the kernel's queue at each sample: the backlogs of CPUs, disks and links. */
   readonly pendingEvents: readonly number[];
   /** Describes a timer, cooldown or scheduled fault that can still change the outcome after the end of the run. */
