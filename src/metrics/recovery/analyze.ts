@@ -113,8 +113,9 @@ function findIncidents(stages: readonly RecoveryEvidence[], lastRecoveryTimeUs: 
     if (isUndo && open === undefined) incidents.pop();
     const isNewFault = isUndo || stage.triggerUs !== stages[index - 1]?.triggerUs;
     if (isUndo || (isNewFault && open?.degradedUs === undefined)) open = undefined;
-    const endsUs = open === undefined ? stage.endsUs.filter((us) => us > settledUs) : [open.fromUs];
-    const hidden = isUndo ? undefined : findRecoveryDuringFault(stage, endsUs);
+    const afterUs = isUndo ? stages[index - 1]!.endUs : settledUs;
+    const endsUs = open === undefined ? stage.endsUs.filter((us) => us > afterUs) : [open.fromUs];
+    const hidden = findRecoveryDuringFault(stage, endsUs);
     if (hidden !== undefined) finish(hidden.faultEndUs, hidden.normalUs);
 
     const next = stages[index + 1];
@@ -131,8 +132,9 @@ function findIncidents(stages: readonly RecoveryEvidence[], lastRecoveryTimeUs: 
       open = { fromUs: faultEndUs, degradedUs: isDegraded ? stage.endUs + 1 : open?.degradedUs };
     } else if (normalUs === stage.faultEndUs && normalUs > faultEndUs)
       finish(faultEndUs, Math.max(endOfHarm(stage, faultEndUs), open?.degradedUs ?? 0));
-    else if (isNewFault || incidents.length === 0 || normalUs > faultEndUs) finish(faultEndUs, normalUs);
-    else [open, settledUs] = [undefined, normalUs];
+    else if (isNewFault || open !== undefined || incidents.length === 0 || normalUs > faultEndUs)
+      finish(faultEndUs, normalUs);
+    else settledUs = normalUs;
   });
   return incidents;
 }

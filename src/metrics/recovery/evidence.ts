@@ -22,7 +22,7 @@ export interface RecoveryEvidence extends LastingEffects {
   readonly endsUs: readonly number[];
   /** Start of the last fault that cannot be a mitigation, as a reconfiguration or a load change can; -1 if there is none. */
   readonly triggerUs: number;
-  /** If `faultEndUs` is the undo of a reconfiguration or a load reduction: when that had taken full effect. */
+  /** If this stage undoes a reconfiguration or a load reduction: when that had taken full effect. */
   readonly undoneFromUs?: number | undefined;
   /** The number of faults, reconfigurations and load changes in all subgraphs. */
   readonly faults: number;

@@ -250,10 +250,17 @@ function describeScheduled({ text, timeUs }: { text: string; timeUs: number }): 
   return `"${text}" is scheduled for ${formatDuration(timeUs)}`;
 }
 
-/** Returns when the first follow-up that is undone at `endUs` took full effect, unless another disturbance ended just then. */
+/**
+ * Returns when the first follow-up that is undone at `endUs`, or by the latest step while another fault is in force, took full
+ * effect, unless another disturbance ended just then.
+ */
 function undoneFromUs(disturbances: readonly Disturbance[], endUs: number): number | undefined {
-  const fromUs = disturbances.find(({ held, toUs, isLasting }) => held && !isLasting && toUs === endUs)?.held!
-    .fromUs;
+  const undone = disturbances.filter(({ held, isLasting }) => held && !isLasting);
+  const lastStepUs = undone.reduce(
+    (us, { held }) => Math.max(us, held!.toUs),
+    disturbances.at(-1)?.fromUs ?? 0,
+  );
+  const fromUs = undone.find(({ held, toUs }) => toUs === endUs || held!.toUs === lastStepUs)?.held!.fromUs;
   return disturbances.some(({ toUs }) => toUs === fromUs) ? undefined : fromUs;
 }
 

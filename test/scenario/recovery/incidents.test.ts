@@ -92,3 +92,41 @@ it("gives the last recovery of all independent systems", () => {
   );
   expect(recovery).toMatchObject({ faultEndUs: 8e6, lastRecoveryUs: expect.closeTo(22.5e6, -5.6) as number });
 });
+
+const SLOWDOWN = "{ at: 10s, change: s, to: { work: 50ms } }";
+const ROLLBACK = "change: s, to: { work: 20ms }";
+const HARMLESS_CHANGE = "{ at: 5s, change: s, to: { slots: 2 } }";
+
+it.each([
+  ["a rollback", "pause: s", SLOWDOWN, ROLLBACK],
+  ["a rollback", "crash: s", SLOWDOWN, ROLLBACK],
+  ["a second harmless change", "crash: s", HARMLESS_CHANGE, "change: s, to: { slots: 3 }"],
+  [
+    "a change after an earlier fault",
+    "crash: s",
+    "{ at: 5s, pause: s, for: 10ms }",
+    "change: s, to: { slots: 3 }",
+  ],
+  ["a load change", "pause: p", HARMLESS_CHANGE, "load: p, to: 25/s"],
+  ["the end of an overload", "pause: p", "{ at: 10s, load: p, to: 70/s }", "load: p, to: 30/s"],
+])("gives the same recovery for %s during and just after { %s }", (_, outage, earlier, change) => {
+  const [during, after] = ["21s", "22001ms"].map((at) => {
+    const { recovery } = resultWith(
+      `${earlier}, { at: 20s, ${outage}, for: 2s }, { at: ${at}, ${change} }`,
+      60,
+    );
+    if (recovery?.kind !== "recovered") throw new Error(`no recovery with the change at ${at}`);
+    return recovery;
+  });
+  expect(during!.faultEndUs).toBe(22e6);
+  expect(after!.faultEndUs).toBeCloseTo(22e6, -4);
+  expect(during!.recoveryTimeUs).toBeCloseTo(after!.recoveryTimeUs, -6);
+});
+
+it("counts from a rollback during a harmless fault that outlasts the recovery", () => {
+  // The slowdown leaves a backlog of 100 requests, which drains at 20 per second.
+  const faults = `${SLOWDOWN}, { at: 15s, ${SLOW}, for: 25s }, { at: 20s, ${ROLLBACK} }`;
+  expect(verdictOf(SERVICE, CLIENTS, faults, 60)).toMatch(
+    /^Recovered after (4\.[7-9]|5) s: counted from 20 s /,
+  );
+});
