@@ -19,7 +19,7 @@ export function endsText(low: number, high: number, format = (text: string): str
 }
 
 /** Returns the nearest multiples of `step` that enclose an interval, ignoring floating-point error. */
-export function roundOutward(low: number, high: number, step: number): [low: number, high: number] {
+function roundOutward(low: number, high: number, step: number): [low: number, high: number] {
   return [Math.floor(low / step + 1e-9) * step, Math.ceil(high / step - 1e-9) * step];
 }
 
