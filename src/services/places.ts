@@ -23,3 +23,8 @@ export function takeOut<T>(places: Places<T>, place: number): T {
   places.free.push(place);
   return thing;
 }
+
+/** Returns the number of places in use. */
+export function sizeOf({ at, free }: Places<unknown>): number {
+  return at.length - free.length;
+}

@@ -19,10 +19,9 @@ const EXCEPTIONS: Record<string, readonly string[]> = {
   stream: ["retention"],
   // Also, `durable: true` is the default.
   queue: ["acknowledges", "durable"],
-  // These change the timestamps or deadlines in every message, although no decision differs.
+  // These change the timestamps in every message, although no decision differs.
   clocks: ["clock"],
   quorum: ["versions"],
-  "policy with retries": ["propagates"],
 };
 
 /** These define the scenario's structure or select a bundle of other options. */

@@ -21,6 +21,7 @@ const LOOSE: readonly (readonly [RegExp, ...unknown[]])[] = [
   [/expiries$/, 100_000, 1_000],
   // Any jitter uses the same random draws.
   [/jitter$/, "0.001%"],
+  [/breaker\.of$/, NEVER],
   [/retry$/, { attempts: 1 }],
   [/retries$/, 0],
   [/budget$/, { tokens: 1_000_000 }],
@@ -30,7 +31,7 @@ const LOOSE: readonly (readonly [RegExp, ...unknown[]])[] = [
   [/checks$/, { down: 1_000_000 }],
   [/ejects$/, { failures: 1_000_000 }],
   [/contention$/, { at: 1_000_000 }],
-  [/cores$/, 1, 2],
+  [/cores$/, 100_000],
   [/queue$/, "fifo"],
 ];
 

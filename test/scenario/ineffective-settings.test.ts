@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { isSame } from "../../src/base/index.ts";
-import { warningsOf, type SettingText } from "../../src/scenario/index.ts";
+import { createRun, untriggeredSettings, warningsOf, type SettingText } from "../../src/scenario/index.ts";
 import { open, resultOf } from "./open.ts";
 
 const DB = "db: { program: single-node, nodes: 1 }";
@@ -64,7 +64,7 @@ const CASES: readonly (readonly [setting: string, scenario: string, ...enablers:
   ["services.s.queue=priority", scenarioText("s: {}")],
   ["services.s.queue=fair", scenarioText("s: {}", "nodes: 1"), "clients.p.nodes=5"],
   ["services.s.weights.gold=5", scenarioText("s: { queue: fair, weights: {} }")],
-  ...["queue=lifo", "room=2", "patience=1ms"].flatMap((setting) => [
+  ...["queue=lifo", "room=2", "patience=2ms"].flatMap((setting) => [
     [
       `services.b.${setting}`,
       scenarioText("s: { program: queue, calls: b }, b: { slots: 2, work: 50ms }", "mix: { write: 1 }"),
@@ -207,6 +207,7 @@ const CASES: readonly (readonly [setting: string, scenario: string, ...enablers:
     scenarioText(store("primary-backup", "mode: async")),
     "services.s.options.mode=semi-sync",
   ],
+  ["services.s.options.w=3", scenarioText(store("quorum"), "mix: { read: 1 }"), "clients.p.mix.write=1"],
   ["services.s.options.sloppy=true", scenarioText(store("quorum"), "", "faults: [{ at: 0s, crash: s1 }]")],
   [
     "services.s.options.heartbeat=9ms",
@@ -370,6 +371,9 @@ const CASES: readonly (readonly [setting: string, scenario: string, ...enablers:
   ],
 ];
 
+/** Whether these act depends on timing, so a run reports them instead of a warning. */
+const REPORTED_BY_RUN = /policy\.(deadline|retry\.)|\.(queue=lifo|room=2|patience=2ms)/;
+
 function settingOf(text: string): SettingText {
   return [text.slice(0, text.indexOf("=")), text.slice(text.indexOf("=") + 1)];
 }
@@ -383,10 +387,19 @@ describe.for(CASES)("%s (%#)", ([text, source, ...enablers]) => {
     // These change only internal events: other timers for the same service time, or cancellations that are ignored.
     return /warmUp|cores|cancels/.test(text) ? { operations, metrics } : fingerprint;
   };
-  const isReported = (set: readonly SettingText[]): boolean =>
-    warningsOf(open(source, set)).some(
-      (warning) => warning.startsWith(`\`${setting[0]}`) && / (has no effect|never applies): /.test(warning),
+  const isReported = (set: readonly SettingText[]): boolean => {
+    const scenario = open(source, set);
+    if (!REPORTED_BY_RUN.test(text))
+      return warningsOf(scenario).some(
+        (warning) =>
+          warning.startsWith(`\`${setting[0]}`) && / (has no effect|never applies): /.test(warning),
+      );
+    const run = createRun(scenario);
+    run.advance();
+    return untriggeredSettings(scenario, run.cluster, []).some((one) =>
+      `${setting[0]}.`.startsWith(`${one.setting}.`),
     );
+  };
 
   it("is reported, and does not change the run", () => {
     expect(isReported([setting])).toBe(true);
@@ -438,7 +451,9 @@ it.each([
   ["retry: { retryAfter: { beyond: give-up } }", "retry.retryAfter.beyond"],
   ["breaker: { opens: 3, reached: true }", "breaker.reached"],
   ["breaker: { of: 20, countsRefused: true }", "breaker.countsRefused"],
-  ["breaker: { countsFull: true }", "breaker.countsFull"],
+  ["breaker: { opens: 3, keeps: all }", "breaker.keeps"],
+  ["breaker: { triesFail: 50% }", "breaker.triesFail"],
+  ["breaker: { tries: 2, triesFail: 50% }", undefined],
   ["breaker: { tries: 0, keeps: all }", "breaker.keeps"],
   ["retry: {}, order: [breaker, retry]", "order"],
   ["retry: {}, breaker: {}, order: [breaker, retry]", undefined],
@@ -460,6 +475,26 @@ it.each([
   expect(warningsOf(open(scenarioText(`s: { work: ${work} }`)))).toEqual(warnings);
 });
 
+it.each([
+  [5, ["`services.s.retries` never applies"]],
+  [1, []],
+])("checks the shorthand `retries: %i` with a preset that tries each node once", (retries, expected) => {
+  const services = `s: { program: balancer, calls: b, like: nginx, retries: ${retries} }, ${BACKEND}`;
+  expect(warningsOf(open(scenarioText(services))).map((warning) => warning.split(":")[0])).toEqual(expected);
+});
+
+it.each([
+  ["shards", `s: { program: balancer, calls: b, shards: 2 }, ${BACKEND}`],
+  ["calls", `s: { calls: { to: b, share: 0 } }, ${BACKEND}`],
+])(
+  "does not say that `%s` has no effect if it still changes the order of draws or nodes",
+  (key, services) => {
+    expect(warningsOf(open(scenarioText(services)))).toContainEqual(
+      expect.stringContaining(`\`services.s.${key}\` never applies`),
+    );
+  },
+);
+
 it("warns that clients lose their identity behind a balancer, unless they name a tenant", () => {
   const services = "s: { program: balancer, calls: b }, b: { limit: { rate: 20/s, per: tenant } }";
   expect(warningsOf(open(scenarioText(services)))).toEqual([
@@ -475,8 +510,8 @@ it("warns that clients lose their identity behind a balancer, unless they name a
 it.each([
   ["policy.retry.wait=1min", "policy: { retry: { upTo: 200ms } }", "never applies"],
   ["policy.retry.throttledWait=1min", "policy: { retry: { upTo: 200ms } }", "never applies"],
-  ["policy.retry.on=[timeout]", "policy: { retry: {} }", "never applies"],
-  ["policy.retry.on=[disconnected, breaker]", "policy: { retry: {} }", "never applies"],
+  ["policy.retry.on=[timeout]", "policy: { retry: {} }", undefined],
+  ["policy.retry.on=[disconnected, breaker]", "policy: { retry: {} }", undefined],
   ["policy.retry.on=[]", "policy: { retry: {} }", undefined],
   ["policy.cancels=true", TIMEOUT, "never applies"],
   ["timeout=2s", "deadline: 1s, rate: 5/s", "never applies"],

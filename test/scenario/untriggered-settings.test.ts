@@ -58,6 +58,8 @@ describe("untriggered settings", () => {
     ["ttl", "ttl: 200ms", "queue"],
     ["lease", "lease: 30ms", "queue"],
     ["perKey", "perKey: true", "queue"],
+    ["prefetch", "prefetch: 4", "queue"],
+    ["cores", "slots: 4, cores: 2", ""],
   ])("include %s only without overload (%s %s)", (key, setting, program) => {
     const services = (work: string): string =>
       program === ""
@@ -115,6 +117,47 @@ describe("untriggered settings", () => {
     const policy = "{ timeout: 30ms, propagates: true }";
     expect(run(services("1s"), policy)).toEqual(["services.s.policy.timeout"]);
     expect(run(services("10ms"), policy)).toEqual([]);
+  });
+
+  it("include `propagates` and the limits that it sends only if no service acts on a deadline", () => {
+    const services = (work: string): string => `s: { program: balancer, calls: w }, w: { ${work} }`;
+    const policy = "{ deadline: 30ms, propagates: true }";
+    expect(run(services(FAST), policy)).toEqual(["clients.p.policy.deadline", "clients.p.policy.propagates"]);
+    // Every call misses its deadline, but no request waits, so the service never checks it.
+    expect(run(services(`${SLOW}, slots: 99`), policy)).toEqual(["clients.p.policy.propagates"]);
+    expect(run(services(SLOW), policy)).toEqual([]);
+  });
+
+  const BREAKER = "timeout: 30ms, breaker: { opens: 50%";
+  it.each([
+    [
+      "breaker.slots",
+      `${BREAKER}, openFor: 100ms, slots: 2, of: 3s }`,
+      `${BREAKER}, openFor: 100ms, slots: 2, of: 1s }`,
+    ],
+    ["breaker.of", `${BREAKER}, of: 50 }`, `${BREAKER}, of: 10 }`],
+    ["breaker.late", `${BREAKER}, late: counts }`, `${BREAKER}, late: counts, openFor: 5ms }`],
+    ["breaker.since", `${BREAKER}, since: failure }`, `${BREAKER}, since: failure, openFor: 100ms }`],
+    ["breaker.countsFull", `${BREAKER}, countsFull: true }`, `${BREAKER}, countsFull: true }, room: 1`],
+    [
+      "budget.success",
+      "timeout: 30ms, retry: {}, budget: { success: 2 }",
+      "room: 1, retry: { on: [room] }, budget: { success: 2 }",
+    ],
+    [
+      "retry.factor",
+      "timeout: 30ms, retry: { factor: 3 }, budget: { tokens: 5 }",
+      "timeout: 30ms, retry: { factor: 3 }",
+    ],
+    ["retry", "retry: { on: [timeout] }", "timeout: 30ms, retry: { on: [timeout] }"],
+  ])("include %s under overload with { %s }", (key, idle, triggered) => {
+    expect(run(`s: { ${SLOW} }`, `{ ${idle} }`)).toContain(`clients.p.policy.${key}`);
+    expect(run(`s: { ${SLOW} }`, `{ ${triggered} }`)).not.toContain(`clients.p.policy.${key}`);
+  });
+
+  it("include the half of a queue's `back` for which no message was requeued", () => {
+    const queue = "s: { program: queue, calls: w, lease: 30ms, back: { rejected: end, expired: end } }";
+    expect(run(`${queue}, w: { ${SLOW} }`)).toEqual(["services.s.back.rejected"]);
   });
 
   it("include the options of a spare, but not those of the primary", () => {
@@ -178,6 +221,19 @@ run: { until: 2s }`);
 
   it.each([
     ["maxBatch", store("raft", "maxBatch: 8, initialLeader: s1"), CRASH, ""],
+    [
+      "isolation",
+      store("transactional", "isolation: read-committed, step: 1ms"),
+      "{ at: 1s, disk-stall: s, for: 100ms }",
+      "",
+    ],
+    [
+      "patience",
+      store("causal", "patience: 20ms"),
+      "{ at: 500ms, isolate: s2, for: 500ms }",
+      "target: random, session: token",
+    ],
+    ["fencing", store("primary-backup", "mode: async, fencing: false"), "{ at: 1s, crash: s1 }", ""],
     ["reads", store("chain", "reads: any"), "", "reads: s2"],
     ["reads", store("primary-backup", "reads: any"), "", "reads: s2"],
     ["failover", store("primary-backup", "failover: manual"), "{ at: 1s, crash: s1 }", ""],
@@ -208,6 +264,12 @@ run: { until: 2s }`);
   ])("include %s only if nothing triggers it (%s, %s)", (key, services, faults, clients) => {
     expect(listed(services)).toContain(key);
     expect(listed(services, faults, clients)).not.toContain(key);
+  });
+
+  it("include acks only if the log stays empty", () => {
+    const services = store("primary-backup", "acks: 2");
+    expect(run(services)).toEqual(["services.s.options.acks"]);
+    expect(run(services, "{}", "", "write")).toEqual([]);
   });
 
   it("include warmUp if requests have no work", () => {

@@ -201,7 +201,7 @@ function halfOpenIfDue(breaker: Breaker, policy: BreakerPolicy, nowUs: number): 
 /** Whether the time for which the breaker last opened has passed. */
 export function isDue(
   { openedUs, failedUs, openings }: Breaker,
-  { openForUs, since }: BreakerPolicy,
+  { openForUs, since }: Pick<BreakerPolicy, "openForUs" | "since">,
   nowUs: number,
 ): boolean {
   const sinceUs = since === "opening" ? openedUs : failedUs;

@@ -243,7 +243,10 @@ function fail(
   leave(layers, policy, attempt, failure, nowUs);
   if (wasSent) {
     if (response === undefined || response.outcome !== "fail") call.isUncertain = true;
-    if (budget !== undefined) tellFailure(layers.budget, budget);
+    if (budget !== undefined) {
+      tellFailure(layers.budget, budget);
+      layers.triggered["budget.failure"] = true;
+    }
     if (response === undefined) {
       forgetNode(caller, route, attempt.node);
       if (throttle !== undefined) tellThrottle(layers.throttle!, throttle, false, nowUs);
@@ -373,6 +376,8 @@ function succeed(
   const layers = caller.layers!;
   if (policy.inside.length > 0) leave(layers, policy, attempt, "ok", route.ctx.monotonicTime());
   if (policy.budget !== undefined) {
+    layers.triggered["budget.success"] ||=
+      layers.budget.tokens < policy.budget.tokens && !(policy.budget.refund && call.price > 0);
     tellSuccess(layers.budget, policy.budget, call.price);
     layers.triggered["budget.refund"] ||= call.rounds > 1;
   }
@@ -475,7 +480,7 @@ function onDue(caller: Caller, place: number, call: GuardedCall, route: Route): 
   }
   if (nowUs >= call.queueDeadlineUs) layers.triggered["room.wait"] = true;
   if (nowUs >= call.untilUs) {
-    if (hasOwnDeadline(call, policy)) layers.triggered.deadline = true;
+    layers.triggered[hasOwnDeadline(call, policy) ? "deadline" : "propagates"] = true;
     for (let attempt = call.open; attempt !== undefined; attempt = attempt.next) {
       if (attempt.dueUs < call.untilUs) layers.triggered.timeout = true;
       if (attempt.number === 0) {

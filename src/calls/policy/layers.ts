@@ -20,7 +20,7 @@ import type { Trigger } from "./untriggered-layers.ts";
 /** The state of a policy: what all calls of a caller share. Plain data. */
 export interface Layers {
   readonly counts: LayerCounts;
-  /** The settings that may have acted. A time limit counts once it has expired or was sent to a server. */
+  /** The settings that may have acted. */
   readonly triggered: Partial<Record<Trigger, boolean>>;
   readonly budget: Budget;
   readonly breaker: Breaker | undefined;
@@ -116,6 +116,7 @@ export function enter(
         return "waits";
       }
     } else if (gate === "breaker") {
+      observeOpenDuration(layers, policy.breaker!, nowUs);
       pass.ticket = askBreaker(layers.breaker!, policy.breaker!, nowUs);
       observeTrials(layers);
       if (pass.ticket !== 0) continue;
@@ -160,10 +161,20 @@ function reportResult(
   const { triggered } = layers;
   const breaker = layers.breaker!;
   const { state, era } = breaker;
-  if (ticket !== era) triggered["breaker.late"] = true;
-  if (state === "open" && isDue(breaker, policy, nowUs)) triggered["breaker.whenAsked"] = true;
+  const mayLeaveOpen = state === "open" && isDue(breaker, policy, nowUs);
+  if (mayLeaveOpen) triggered["breaker.whenAsked"] = true;
+  const keepsFailure = !isGood && (policy.since === "failure" || policy.keeps === "all");
+  if (ticket !== era && (state !== "open" || mayLeaveOpen || keepsFailure)) triggered["breaker.late"] = true;
+  // With any number of slots, no result leaves a window of time before its full length has passed.
+  const slides =
+    policy.of === "calls"
+      ? breaker.last.length === policy.size
+      : nowUs - breaker.slots.bornUs >= Math.floor(policy.slots * policy.slotUs);
+  if (slides) triggered["breaker.slots"] = triggered["breaker.movedBy"] = true;
+  // `of` also decides whether a number of failures must be consecutive, and whether `countsRefused` applies.
+  if (slides || !policy.isShare || policy.countsRefused) triggered["breaker.of"] = true;
+  observeOpenDuration(layers, policy, nowUs);
   tellBreaker(breaker, policy, ticket, isGood, nowUs);
-  if (breaker.state === "open" && breaker.failedUs !== breaker.openedUs) triggered["breaker.since"] = true;
   if (breaker.era === era) return;
   observeTrials(layers);
   if (breaker.state === "open") {
@@ -174,6 +185,17 @@ function reportResult(
     triggered["breaker.keeps"] = true;
     triggered["breaker.goodCloses"] ||= state === "open";
   }
+}
+
+function observeOpenDuration(
+  { breaker, triggered }: Layers,
+  { openForUs }: BreakerPolicy,
+  nowUs: number,
+): void {
+  if (breaker!.state !== "open") return;
+  triggered["breaker.since"] ||=
+    isDue(breaker!, { openForUs, since: "opening" }, nowUs) !==
+    isDue(breaker!, { openForUs, since: "failure" }, nowUs);
 }
 
 function observeTrials({ breaker, triggered }: Layers): void {

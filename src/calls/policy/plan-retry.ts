@@ -27,17 +27,12 @@ export function planRetry(
   const spread = drawFor(call.jitter, options.ordinal, call.id, 3 * call.rounds + 1);
   const extra = drawFor(call.jitter, options.ordinal, call.id, 3 * call.rounds + 2);
   const ownUs = retryWaitUs(retry, call.rounds, wasThrottled, call.waitedUs, spread, extra);
-  const differs = (other: Partial<RetryPolicy>): boolean =>
-    retryWaitUs({ ...retry, ...other }, call.rounds, wasThrottled, call.waitedUs, spread, extra) !== ownUs;
-  triggered["retry.upTo"] ||= differs({ upToUs: Infinity });
-  triggered["retry.capLast"] ||= retry.capLast && differs({ capLast: false });
-  triggered["retry.compounds"] ||= retry.compounds && differs({ compounds: false });
-  triggered["retry.factor"] ||= call.rounds > 1 || retry.jitter === "decorrelated";
   if (wasThrottled) triggered["retry.throttledWait"] = triggered["budget.throttled"] = true;
   if (retryAfterUs !== undefined) triggered["retry.retryAfter"] = true;
   const waitUs = retryAfterUs === undefined ? ownUs : obeyRetryAfter(retry.retryAfter, ownUs, retryAfterUs);
-  if (waitUs < 0) return -1;
-  if (budget !== undefined) {
+  if (waitUs >= 0 && budget !== undefined) {
+    // `retry` is also the default of `throttled`.
+    triggered["budget.retry"] ||= priceOf(budget, wasThrottled) === budget.retry;
     if (!payRetry(layers.budget, budget, wasThrottled)) {
       layers.counts.budget++;
       triggered["budget.above"] ||= layers.budget.tokens >= priceOf(budget, wasThrottled);
@@ -45,6 +40,13 @@ export function planRetry(
     }
     call.price = priceOf(budget, wasThrottled);
   }
+  const differs = (other: Partial<RetryPolicy>): boolean =>
+    retryWaitUs({ ...retry, ...other }, call.rounds, wasThrottled, call.waitedUs, spread, extra) !== ownUs;
+  triggered["retry.upTo"] ||= differs({ upToUs: Infinity });
+  triggered["retry.capLast"] ||= retry.capLast && differs({ capLast: false });
+  triggered["retry.compounds"] ||= retry.compounds && differs({ compounds: false });
+  triggered["retry.factor"] ||= call.rounds > 1 || retry.jitter === "decorrelated";
+  if (waitUs < 0) return -1;
   layers.counts.retries++;
   call.waitedUs = ownUs;
   call.waits++;

@@ -34,8 +34,8 @@ export function sendAttempt(
     const leftUs = Math.min(attempt.dueUs, call.untilUs) - route.ctx.monotonicTime();
     if (leftUs < Infinity) {
       request.deadlineUs = Math.max(0, leftUs);
-      if (attempt.dueUs < call.untilUs) caller.layers!.triggered.timeout = true;
-      else if (hasOwnDeadline(call, policy)) caller.layers!.triggered.deadline = true;
+      if (attempt.dueUs < call.untilUs) caller.layers!.triggered["timeout.sent"] = true;
+      else if (hasOwnDeadline(call, policy)) caller.layers!.triggered["deadline.sent"] = true;
     }
   }
   route.ctx.send<ClientRequest>(attempt.node, request);

@@ -1,39 +1,49 @@
 import type { Ineffective } from "../../cluster/index.ts";
 import type { Layers } from "./layers.ts";
 
-const NO_SECOND_RETRY = "no call needed a second retry";
 const NO_THROTTLED_RETRY = "no retry after `throttled`";
+const NO_EVICTION = "no result left the window";
 const NO_TRIAL = "the breaker never left the open state";
 
 /** By the path of a setting: what was measured if it is missing from `Layers.triggered`. */
 const EVIDENCE = {
   timeout: "never expired",
   deadline: "never expired",
+  propagates: "no service acted on an expired deadline",
+  // These two are not settings. A time limit that was sent may have acted at a server.
+  "timeout.sent": "never sent",
+  "deadline.sent": "never sent",
   grows: "changed no timeout",
   cancels: "no cancellation sent",
-  "retry.attempts": NO_SECOND_RETRY,
-  "retry.factor": NO_SECOND_RETRY,
+  "retry.attempts": "no call needed a second retry",
+  "retry.factor": "no second retry",
   "retry.throttledWait": NO_THROTTLED_RETRY,
   "retry.upTo": "capped no backoff",
   "retry.capLast": "changed no backoff",
   "retry.compounds": "changed no backoff",
   "retry.onlySafe": "prevented no retry",
   "retry.retryAfter": "no retryable response had Retry-After",
+  "budget.retry": "applied to no retry",
+  "budget.failure": "no attempt failed before the deadline",
+  "budget.success": "applied to no success while tokens were missing",
   "budget.throttled": NO_THROTTLED_RETRY,
   "budget.refund": "no retry succeeded",
   "budget.above": "denied no retry that had enough tokens",
   "hedge.after": "never expired",
   "hedge.attempts": "no third copy sent",
   "hedge.atFailure": "no attempt failed before the last copy",
+  "breaker.of": NO_EVICTION,
+  "breaker.slots": NO_EVICTION,
+  "breaker.movedBy": NO_EVICTION,
   "breaker.reached": "never opened at exactly the threshold",
   "breaker.atSuccess": "never opened after a success",
   "breaker.countsFull": "no call rejected inside the breaker",
-  "breaker.since": "the last failure was always the one that opened the breaker",
+  "breaker.since": "changed no transition from the open state",
   "breaker.tries": NO_TRIAL,
   "breaker.triesFail": NO_TRIAL,
   "breaker.whenAsked": "no result arrived between the end of `openFor` and the next call",
   "breaker.keeps": "the breaker never closed again",
-  "breaker.late": "no late result",
+  "breaker.late": "no late result, except while the breaker was open",
   "breaker.goodCloses": "no late success closed the breaker",
   "room.wait": "never expired",
 } as const;

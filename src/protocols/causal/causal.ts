@@ -36,7 +36,8 @@ export const causal: Program<CausalState, CausalMessage, CausalOptions> = {
       patience: isAlone || (!hasSessionTokens && "it requires clients with `session: token`"),
     };
   },
-  untriggeredOptions: ({ observed: { hasEarlyWrite, hasConflict, hasFullBatch } }) => ({
+  untriggeredOptions: ({ observed: { hasEarlyWrite, hasConflict, hasFullBatch } }, neverFired) => ({
+    patience: neverFired("patience"),
     // Without dependencies, a write is applied twice, which changes the outcome of conflicts.
     dependencies:
       hasEarlyWrite !== true && hasConflict !== true && "no write arrived before its dependencies",

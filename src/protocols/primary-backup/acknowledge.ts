@@ -10,6 +10,7 @@ import type { PrimaryBackupState, Progress } from "./state.ts";
  */
 export function acknowledge(state: PrimaryBackupState, ctx: Context): void {
   skipSilent(state, ctx);
+  if (state.log.durable > 0) state.observed.hasLogEntry = true;
   const index = Math.min(state.log.durable, backedUpTo(state, ctx));
   if (index <= state.acknowledged || epochAt(state.log, index) !== state.epoch) return;
   if (ctx.traced) ctx.note("commit", `acknowledges ${index}`, index);

@@ -80,9 +80,14 @@ export const primaryBackup: Program<PrimaryBackupState, AnyMessage, PrimaryBacku
   ],
   readsWallClock: ({ unreachable }) => unreachable !== "block",
   untriggeredOptions: (state, neverFired, nowUs) => {
-    const { failover, unreachable } = state.options;
-    const { hasSkipped, hasBackupRead } = state.observed;
+    const { mode, failover, unreachable } = state.options;
+    const { hasSkipped, hasBackupRead, hasLogEntry, hasPrimaryRead, hasTakeover } = state.observed;
     return {
+      acks: hasLogEntry !== true && "no log entry to acknowledge",
+      fencing:
+        hasTakeover !== true &&
+        (mode === "async" || hasPrimaryRead !== true) &&
+        "no takeover, and no read to confirm",
       reads: hasBackupRead !== true && "no read reached a backup",
       failover:
         neverFired("failover") !== false &&

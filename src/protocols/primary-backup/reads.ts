@@ -15,6 +15,7 @@ export function onReadAtPrimary(
   request: ClientRequest,
   ctx: Context,
 ): void {
+  state.observed.hasPrimaryRead = true;
   state.waitingReads.push({ client, request, round: 0 });
   answerConfirmedReads(state, ctx);
 }

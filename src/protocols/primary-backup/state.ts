@@ -13,6 +13,9 @@ export interface PrimaryBackupState {
   readonly self: NodeId;
   /** For `untriggeredOptions` only. */
   readonly observed: {
+    hasLogEntry?: boolean;
+    hasPrimaryRead?: boolean;
+    hasTakeover?: boolean;
     hasSkipped?: true;
     hasBackupRead?: true;
     /** When this node last became a backup or heard from its primary, on the monotonic clock, µs. */

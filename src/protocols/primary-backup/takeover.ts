@@ -13,6 +13,7 @@ import { armTakeover } from "./timers.ts";
  * Until the others have promised, the candidate has not: one that cannot win has no effect on others.
  */
 export function startTakeover(state: PrimaryBackupState, ctx: Context): void {
+  state.observed.hasTakeover = true;
   state.role = "candidate";
   state.primary = NOBODY;
   state.asking = nextOwnEpoch(state);

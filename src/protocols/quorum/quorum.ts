@@ -61,12 +61,16 @@ export const quorum: Program<QuorumState, AnyMessage, QuorumOptions> = {
   readsWallClock: ({ versions }) => versions !== "lamport",
   usesTimeOfDay: ({ versions }) => versions !== "lamport",
   untriggeredOptions: (_, neverFired) => ({ timeout: neverFired(OPERATION_TIMER) }),
-  ineffectiveOptions: ({ placement, hintedHandoff, sloppy, n }, { replicas, hasDeletes, hasReads }) => {
+  ineffectiveOptions: (
+    { placement, hintedHandoff, sloppy, n },
+    { replicas, hasDeletes, hasReads, hasWrites },
+  ) => {
     const isAlone = replicas === 1 && "the system has only one node";
     const noFallback =
       n === replicas && "every node is a replica of every key, so there is no fallback replica";
     return {
       r: !hasReads && "no client reads",
+      w: !hasWrites && "no client writes",
       readRepair: (!hasReads && "no client reads") || (n === 1 && !sloppy && "each key has only one replica"),
       placement: isAlone,
       antiEntropy: isAlone,

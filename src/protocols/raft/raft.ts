@@ -79,6 +79,7 @@ export const raft: Program<RaftState, AnyMessage, RaftOptions> = {
       // Leases also affect elections.
       reads: reads !== "lease" && !hasReads && "no client reads",
       heartbeat: isAlone,
+      preVote: isAlone,
       checkQuorum: isAlone,
       maxBatch: isAlone,
       voteSync: isAlone,

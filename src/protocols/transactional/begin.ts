@@ -48,6 +48,7 @@ function begin(
     snapshot: state.clock,
     status: "running",
   };
+  if (state.active.size > 0) state.hasOverlap = true;
   state.active.set(number, transaction);
   armStep(state, transaction, ctx);
 }

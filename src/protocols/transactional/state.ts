@@ -22,6 +22,8 @@ export interface TransactionalState extends SyncedSteps<number> {
   readonly ended: EndedRequests;
   readonly locks: LockTable;
   aborts: number;
+  /** A transaction has begun while another was active. */
+  hasOverlap: boolean;
   /** The newest commit, for those who watch. */
   newest: Commit | undefined;
 }

@@ -61,6 +61,7 @@ export const transactional: Program<TransactionalState, AnyMessage, Transactiona
     "The log of endings is never cut, and client sessions never expire.",
   ],
   readsWallClock: () => false,
+  untriggeredOptions: ({ hasOverlap }) => ({ isolation: !hasOverlap && "no two transactions overlapped" }),
   ineffectiveOptions: ({ isolation, bug }) => {
     const level = {
       "no-read-locks": "serializable",
@@ -98,6 +99,7 @@ function start(
     unsynced: [],
     syncing: [],
     aborts: 0,
+    hasOverlap: false,
     newest: undefined,
   };
   replay(state, records);

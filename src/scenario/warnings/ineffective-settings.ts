@@ -1,12 +1,11 @@
 import { counted, formatDuration, isSame } from "../../base/index.ts";
-import type { CallPolicy } from "../../calls/index.ts";
+import { retryWaitUs, type CallPolicy } from "../../calls/index.ts";
 import { NEVER_APPLIES, type Ineffective, type Usage } from "../../cluster/index.ts";
 import { optionsIn } from "../check-nodes.ts";
 import type { FaultEntry } from "../fault-schema.ts";
 import { formatPath, valueAtPath, type Path } from "../place-of-path.ts";
 import { programs } from "../programs.ts";
 import type { ClientGroup, System } from "../systems.ts";
-import { earliestRetryUs, longestCallUs, reachesMaxBackoff } from "./call-duration.ts";
 import { maxInFlight } from "./max-in-flight.ts";
 import { findOverridden } from "./overridden-links.ts";
 import {
@@ -45,13 +44,13 @@ export function ineffectiveSettings(topology: Topology, addsFaults: boolean): st
   const findings: Findings[] = [
     ...topology.systems.flatMap((system) => ofSystem(system, flows.get(system)!, topology, addsFaults)),
     ...topology.groups.flatMap((group) => ofClients(group, topology, addsFaults)),
-    ...ofPolicies(topology, flows, addsFaults),
+    ...ofPolicies(topology, flows),
     ...ofNetwork(topology, addsFaults),
     ...ofChanges(topology, flows, addsFaults),
   ];
   const warnings = findings.flatMap(([parent, reasons]) =>
     Object.entries(reasons).flatMap(([option, reason]) => {
-      const path = optionPath(parent, option);
+      const path = writtenPath(optionPath(parent, option), topology.scenario.written);
       if (reason === false || isNeutral(option, valueAtPath(topology.scenario.written, path))) return [];
       return [`\`${formatPath(path)}\` ${describeReason(reason)}`];
     }),
@@ -68,6 +67,12 @@ export function ineffectiveSettings(topology: Topology, addsFaults: boolean): st
 /** Appends the dotted path of an option to `parent`. */
 export function optionPath(parent: Path, option: string): Path {
   return [...parent, ...option.split(".").map((key) => (/^\d+$/.test(key) ? Number(key) : key))];
+}
+
+/** Resolves the shorthand `retries: 5` for `retries: { most: 5 }`. */
+function writtenPath(path: Path, written: unknown): Path {
+  const parent = path.slice(0, -1);
+  return path.at(-1) === "most" && typeof valueAtPath(written, parent) === "number" ? parent : path;
 }
 
 /** Returns the part of a warning that follows the name of the setting or fault. */
@@ -259,6 +264,8 @@ function usageOf(system: System, flows: readonly Flow[], topology: Topology, add
   const { faults, edges, scenario } = topology;
   const isTarget = (selector: readonly string[]): boolean => topology.ownersOf(selector).includes(system);
   const callees = new Set(edges.filter(({ from }) => from === system).map(({ to }) => to));
+  // An exploration issues its own operations.
+  const isExplored = valueAtPath(scenario.written, ["explore"]) !== undefined;
   return {
     replicas: system.replicas.length,
     calleeReplicas: callees.size === 1 ? Array.from(callees)[0]!.replicas.length : 0,
@@ -278,10 +285,8 @@ function usageOf(system: System, flows: readonly Flow[], topology: Topology, add
       faults.some((fault) => "clock-step" in fault && fault.by < 0 && isTarget(fault["clock-step"])),
     isOperated: faults.some((fault) => "ask" in fault && isTarget(fault.ask)),
     hasConnections: linksOf(topology).some(([, link]) => link.connections !== undefined),
-    // An exploration issues its own operations.
-    hasReads:
-      flows.some(({ kind }) => kind === "reads") || valueAtPath(scenario.written, ["explore"]) !== undefined,
-    hasWrites: flows.some(({ kind }) => kind === "writes"),
+    hasReads: isExplored || flows.some(({ kind }) => kind === "reads"),
+    hasWrites: isExplored || flows.some(({ kind }) => kind === "writes"),
     hasDeletes: flows.some(({ group }) => topology.operationsOf(group).has("delete")),
     hasSessionTokens: flows.some(({ group }) => {
       const { session, overrides } = settingsOf(group);
@@ -411,18 +416,14 @@ export function tokenReceiver(first: System, topology: Topology): System {
 }
 
 /** A policy that several calls share is ineffective only where it is so for all of them. */
-function ofPolicies(
-  topology: Topology,
-  flows: ReadonlyMap<System, readonly Flow[]>,
-  addsFaults: boolean,
-): Findings[] {
+function ofPolicies(topology: Topology, flows: ReadonlyMap<System, readonly Flow[]>): Findings[] {
   const byPath = new Map<string, Findings>();
   for (const edge of topology.edges) {
     const { from, policy, policyAt } = edge;
     if (policy === undefined) continue;
     const reasons: Ineffective = {
       ...ofLayers(policy),
-      ...ofSchedule(edge, policy, topology, addsFaults),
+      ...ofFirstRetry(policy),
       ...ofConflicts(from, policy, topology),
       ...ofContext(edge, policy, isSystem(from) ? flows.get(from)! : [], topology),
     };
@@ -433,56 +434,14 @@ function ofPolicies(
   return Array.from(byPath.values());
 }
 
-/** The time limits and retry settings of an initial policy that its other settings put out of reach. */
-function ofSchedule(
-  { from, to }: Edge,
-  policy: CallPolicy,
-  topology: Topology,
-  addsFaults: boolean,
-): Ineffective {
+/** A run counts a retry as soon as it is scheduled, so it cannot report one that the deadline always prevents. */
+function ofFirstRetry(policy: CallPolicy): Ineffective {
   const { timeoutUs, grows, deadlineUs, retry } = policy;
-  const retries = hasRetries(policy) ? retry : undefined;
-  const attempts = retries?.attempts ?? 1;
-  const isThrottled = mayThrottle(to, topology);
-  const longestUs = longestCallUs(policy, retries, isThrottled);
-  const isPunctual = !addsFaults && !topology.isChanged(from, "policy") && !mayDelayTimers(from, topology);
-  const cause = retries === undefined ? "without retries, `timeout` ends" : "`timeout` and `retry` end";
-  const isPossible: Partial<Record<string, boolean>> = {
-    throttled: isThrottled,
-    timeout: timeoutUs < Infinity,
-    disconnected: linksOf(topology).some(([, link]) => link.connections !== undefined),
-    breaker: policy.breaker !== undefined,
-    limit: policy.limit !== undefined,
-    room: policy.room !== undefined,
-    throttle: policy.throttle !== undefined,
-  };
-  const unthrottled = ["upTo", "over", "beyond"].map((key) => `retry.retryAfter.${key}`);
-  return {
-    deadline:
-      isPunctual &&
-      deadlineUs > longestUs &&
-      `${NEVER_APPLIES}${cause} every call within ${formatDuration(longestUs)}`,
-    timeout: timeoutUs * Math.min(...grows) > deadlineUs && `${NEVER_APPLIES}\`deadline\` expires first`,
-    ...(timeoutUs < Infinity && {
-      [`grows.${attempts}`]: `a call has at most ${counted(attempts, "round")}`,
-    }),
-    ...(retries !== undefined && {
-      retry:
-        earliestRetryUs(policy, retries) > deadlineUs &&
-        `${NEVER_APPLIES}\`deadline\` expires before the first retry`,
-      "retry.on":
-        retries.on.every((failure) => isPossible[failure] === false) &&
-        `${NEVER_APPLIES}none of these failures can occur in this scenario`,
-      "retry.upTo": !reachesMaxBackoff(retries) && `${NEVER_APPLIES}no backoff grows beyond it`,
-      ...(!isThrottled &&
-        Object.fromEntries(
-          ["retry.throttledWait", "budget.throttled", ...unthrottled].map((key) => [
-            key,
-            "no system that these calls reach has a rate `limit`",
-          ]),
-        )),
-    }),
-  };
+  if (retry === undefined || !hasRetries(policy)) return {};
+  const failureUs = retry.on.join() === "timeout" && timeoutUs < Infinity ? timeoutUs * grows[0]! : 0;
+  const backoffs = [false, true].map((wasThrottled) => retryWaitUs(retry, 1, wasThrottled, 0, 0, 0));
+  const earliestUs = Math.floor(failureUs + Math.min(...backoffs));
+  return { retry: earliestUs > deadlineUs && `${NEVER_APPLIES}\`deadline\` expires before the first retry` };
 }
 
 /** Withdraws findings: an update follows the `retry` schedule after a conflict, regardless of `retry.on` and `deadline`. */
@@ -497,17 +456,6 @@ function ofConflicts(from: Owner, { retry }: CallPolicy, topology: Topology): In
   const schedule =
     retry.on.length > 0 ? [] : ["wait", "factor", "upTo", "jitter", "extra", "compounds", "capLast"];
   return Object.fromEntries(["retry", ...schedule.map((key) => `retry.${key}`)].map((key) => [key, false]));
-}
-
-/** True if a call to the system can be answered with `throttled`, by it or by a system behind it. */
-function mayThrottle(first: System, topology: Topology): boolean {
-  const reached = new Set([first]);
-  for (const system of reached) {
-    const options = topology.optionsOf(system) as readonly { limit?: unknown }[];
-    if (options.some(({ limit }) => limit !== undefined) || topology.isChanged(system, "limit")) return true;
-    for (const { from, to } of topology.edges) if (from === system) reached.add(to);
-  }
-  return false;
 }
 
 /** True if a pause or a busy CPU may delay a timer of the owner, so that a timeout is handled only after the deadline. */
@@ -528,8 +476,9 @@ function hasRetries({ retry }: CallPolicy): boolean {
 }
 
 function ofLayers(policy: CallPolicy): Ineffective {
-  const { timeoutUs, grows, retry, hedge, breaker, limit, room, outside, inside, timesQueue } = policy;
+  const { timeoutUs, retry, hedge, breaker, limit, room, outside, inside, timesQueue } = policy;
   const noRetries = !hasRetries(policy) && "there are no retries";
+  const attempts = noRetries === false ? retry!.attempts : 1;
   const backoff = ["wait", "throttledWait", "factor", "upTo", "jitter", "extra", "onlySafe", "retryAfter"];
   const noWindow = breaker?.of !== "time" && "it applies only to a window of time";
   const isCount = breaker?.isShare === false && "it applies only if `opens` is a percentage";
@@ -550,11 +499,7 @@ function ofLayers(policy: CallPolicy): Ineffective {
     );
   return {
     ...Object.fromEntries(backoff.map((key) => [`retry.${key}`, noRetries])),
-    "retry.on":
-      (retry?.attempts === 1 && noRetries) ||
-      (timeoutUs === Infinity &&
-        retry?.on.join() === "timeout" &&
-        `${NEVER_APPLIES}it retries only timeouts, and there is no \`timeout\``),
+    "retry.on": retry?.attempts === 1 && noRetries,
     "retry.wait": noRetries || isCapped("waitUs"),
     "retry.throttledWait": noRetries || isCapped("throttledWaitUs"),
     "retry.factor": noRetries || (retry?.attempts === 2 && !isDecorrelated && "there is only one retry"),
@@ -572,23 +517,23 @@ function ofLayers(policy: CallPolicy): Ineffective {
     order: isDefaultOrder && "with these layers, it is equivalent to the default order",
     budget: noRetries,
     grows: timeoutUs === Infinity && "there is no `timeout`",
-    "hedge.after":
-      hedge !== undefined &&
-      hedge.afterUs > timeoutUs * Math.max(...grows) &&
-      !hasQueue &&
-      `${NEVER_APPLIES}every attempt times out first`,
+    [`grows.${attempts}`]: timeoutUs < Infinity && `a call has at most ${counted(attempts, "round")}`,
     "breaker.atLeast": isCount,
     "breaker.reached": isCount,
     "breaker.countsRefused": isCount || noWindow,
-    "breaker.countsFull":
-      gates.at(-1) === "breaker" && "there is no rate limit, bulkhead or throttle inside the breaker",
     "breaker.keeps":
-      breaker?.goodCloses === false &&
-      (breaker.tries === 0 || breaker.triesFail > 0) &&
-      "with `tries: 0` or `triesFail`, the breaker always closes with an empty window",
+      (breaker?.of === "row" && "the success that closes the breaker also ends the consecutive failures") ||
+      (breaker?.goodCloses === false &&
+        (breaker.tries === 0 || breaker.triesFail > 0) &&
+        "with `tries: 0` or `triesFail`, the breaker always closes with an empty window"),
     "breaker.slots": noWindow,
     "breaker.movedBy": noWindow,
-    "breaker.triesFail": breaker?.tries === 0 && "`tries` is 0",
+    "breaker.triesFail":
+      (breaker?.tries === 0 && "`tries` is 0") ||
+      (breaker?.tries === 1 &&
+        breaker.keeps === "nothing" &&
+        breaker.late === "decides" &&
+        "with `tries: 1`, the first result decides"),
     "limit.burst": limit?.by !== "bucket" && "it applies only to `by: bucket`",
     "room.wait": room?.queue === 0 && "it requires `room.queue`",
   };

@@ -29,7 +29,10 @@ export function untriggeredSettings(
     const session = whyNeedlessTokens(topology.systemNamed(calls), topology);
     for (const name of clients) byNode.set(name, { ...byNode.get(name), session });
   }
-  const namesOf = (owner: Owner) => (isSystem(owner) ? owner.replicas : owner.clients);
+  for (const name of callersOfExpiredDeadlines(topology, byNode).flatMap(namesOf)) {
+    const findings = byNode.get(name);
+    if (findings !== undefined) byNode.set(name, withoutPropagated(findings));
+  }
   const commonTo = (names: readonly string[], parent: Path): UntriggeredSetting[] => {
     const findings = names.map((name) => byNode.get(name)).filter((one) => one !== undefined);
     return Object.entries(findings[0] ?? {}).flatMap(([option, evidence]) => {
@@ -65,6 +68,35 @@ export function untriggeredSettings(
       !warned.has(setting) &&
       !Array.from(setting.matchAll(/\./g)).some(({ index }) => named.has(setting.slice(0, index))),
   );
+}
+
+function namesOf(owner: Owner): readonly string[] {
+  return isSystem(owner) ? owner.replicas : owner.clients;
+}
+
+/** Returns the direct and indirect callers of the services that may have acted on a propagated deadline. */
+function callersOfExpiredDeadlines(
+  topology: Topology,
+  byNode: ReadonlyMap<string, Ineffective | undefined>,
+): Owner[] {
+  const hasActed = (name: string): boolean =>
+    byNode.get(name) !== undefined && typeof byNode.get(name)!["inheritedDeadline"] !== "string";
+  const acting = topology.systems.filter(
+    ({ program, settings, replicas }) =>
+      program.honors?.(settings.options).includes("deadline") === true && replicas.some(hasActed),
+  );
+  const incoming = new Map<Owner, Owner[]>(topology.systems.map((system) => [system, []]));
+  for (const { from, to } of topology.edges) incoming.get(to)!.push(from);
+  const callers = new Set(acting.flatMap((system) => incoming.get(system)!));
+  for (const caller of callers) for (const next of incoming.get(caller) ?? []) callers.add(next);
+  return Array.from(callers);
+}
+
+/** Withdraws the findings about `propagates` and about the time limits that a policy has sent. */
+function withoutPropagated(findings: Ineffective): Ineffective {
+  const mayHaveActed = (option: string): boolean =>
+    /policy\.(propagates|timeout|deadline)$/.test(option) && typeof findings[`${option}.sent`] !== "string";
+  return Object.fromEntries(Object.entries(findings).filter(([option]) => !mayHaveActed(option)));
 }
 
 function whyNeedlessTokens(callee: System, topology: Topology): string | false {

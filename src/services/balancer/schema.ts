@@ -181,7 +181,8 @@ export function ineffectiveBalancerOptions(written: WrittenBalancer, usage: Usag
     shards:
       shards !== undefined &&
       shards >= eligible &&
-      `every tenant gets all nodes${shares.includes(0) ? " with a weight above 0" : ""}`,
+      // Each tenant still has its own round-robin position.
+      `${NEVER_APPLIES}every tenant gets all nodes${shares.includes(0) ? " with a weight above 0" : ""}`,
     retries: !retriesNone && ((retries.to === "another" && hasNoChoice) || neverOccur(retries.on)),
     "retries.most":
       retries.to === "another" &&

@@ -1,6 +1,6 @@
 import { createRequest, placeOf, sessionAt } from "../../calls/index.ts";
 import type { ClientReply, ClientRequest, Context, Cooldown, NodeId } from "../../cluster/index.ts";
-import { putIn } from "../places.ts";
+import { putIn, sizeOf } from "../places.ts";
 import { CHECK_US, doubt, endAll, findLeader } from "./consumers.ts";
 import { endDelivery, expire, putBackOrBury } from "./failures.ts";
 import { nextConsumer, takeSlot } from "./free-slots.ts";
@@ -16,6 +16,7 @@ const FURTHER_LEASES = 3;
 /** Sends messages as long as there are any and somebody is free. To be called after whatever may have changed that. */
 export function deliver(state: QueueState, ctx: Context): void {
   while (state.ready.length > 0) {
+    if (sizeOf(state.deliveries) > 0) state.triggered.prefetch = true;
     const consumer = nextConsumer(state);
     if (consumer === undefined) return;
     const place = takeReady(state, ctx);

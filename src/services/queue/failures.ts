@@ -1,5 +1,5 @@
 import type { Context } from "../../cluster/index.ts";
-import { takeOut } from "../places.ts";
+import { sizeOf, takeOut } from "../places.ts";
 import { bury } from "./dead-letters.ts";
 import { releaseSlots } from "./free-slots.ts";
 import { putBack } from "./messages.ts";
@@ -41,5 +41,6 @@ export function putBackOrBury(
     bury(state, place, ctx);
     return;
   }
+  state.triggered[`back.${why}`] ||= sizeOf(state.messages) > 1;
   putBack(state, place, back[why], ctx);
 }

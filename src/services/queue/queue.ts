@@ -132,6 +132,8 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, WrittenQueu
     const noOverflow =
       options.overflow !== "wait" && refused === 0 && triggered.room !== true && "no overflow";
     const noRedelivery = triggered.redelivery !== true && "no unexpired message requeued";
+    const noRejected = triggered["back.rejected"] !== true;
+    const noExpired = triggered["back.expired"] !== true;
     return {
       ttl: triggered.ttl !== true && "no message expired",
       room: noOverflow,
@@ -139,7 +141,10 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, WrittenQueu
       deduplicates: deduplicated === 0 && "no duplicate dropped",
       lease: neverFired("lease") && "no lease expired",
       pause: noRedelivery,
-      back: noRedelivery,
+      back: noRedelivery || (noRejected && noExpired && "no message requeued while another was stored"),
+      "back.rejected": noRejected && "no rejected message requeued while another was stored",
+      "back.expired": noExpired && "no unanswered message requeued while another was stored",
+      prefetch: triggered.prefetch !== true && "no message was ready while another was in flight",
       deliveries: triggered.deliveries !== true && "no message reached the limit",
       expiries: triggered.expiries !== true && "no message reached the limit",
       late: triggered.late !== true && "no late success for a pending message",

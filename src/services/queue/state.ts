@@ -42,7 +42,19 @@ export interface QueueState extends SyncedSteps<Sender> {
   readonly counts: QueueCounts;
   /** The settings that may have acted, where no counter shows it. */
   readonly triggered: Partial<
-    Record<"perKey" | "ttl" | "room" | "redelivery" | "deliveries" | "expiries" | "late", boolean>
+    Record<
+      | "perKey"
+      | "ttl"
+      | "room"
+      | "redelivery"
+      | "deliveries"
+      | "expiries"
+      | "late"
+      | "prefetch"
+      | "back.rejected"
+      | "back.expired",
+      boolean
+    >
   >;
 }
 

@@ -3,6 +3,7 @@ import { counted } from "../../base/index.ts";
 import {
   distribution,
   duration,
+  NEVER_APPLIES,
   positiveDistribution,
   probability,
   wholeNumber,
@@ -172,14 +173,16 @@ export function ineffectiveServiceOptions(options: ServiceOptions, usage: Usage)
   const calls = options.calls.flat();
   const bounded = `its callers keep at most ${counted(usage.maxInFlight, "request")} in flight per node unless one times out`;
   const neverQueues =
-    (typeof room === "number" &&
-      room <= slots &&
-      "no request ever waits, because `room` does not exceed `slots`") ||
-    (usage.maxInFlight <= slots && `no request waits, because ${bounded}`);
+    typeof room === "number" &&
+    room <= slots &&
+    "no request ever waits, because `room` does not exceed `slots`";
   const unused = calls.map(({ at, only, share }) => [
     ["calls", ...at.slice(0, -1)].join("."),
-    (share === 0 && "its `share` is 0") ||
-      (only !== undefined && !(only === "reads" ? usage.hasReads : usage.hasWrites) && `no ${only} arrive`),
+    // An unused call still consumes a random draw.
+    (share === 0 && `${NEVER_APPLIES}its \`share\` is 0`) ||
+      (only !== undefined &&
+        !(only === "reads" ? usage.hasReads : usage.hasWrites) &&
+        `${NEVER_APPLIES}no ${only} arrive`),
   ]);
   return {
     slots: slots > 1 && usage.maxInFlight === 1 && bounded,
@@ -187,7 +190,6 @@ export function ineffectiveServiceOptions(options: ServiceOptions, usage: Usage)
       neverQueues ||
       (queue === "fair" && usage.tenantProblem) ||
       (queue === "priority" && usage.priorityProblem),
-    room: typeof room === "number" && usage.maxInFlight <= room && bounded,
     patience: neverQueues,
     shed: neverQueues,
     "room.timeout": typeof room === "object" && room.by !== "aimd" && "it applies only to `by: aimd`",

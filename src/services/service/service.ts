@@ -143,10 +143,15 @@ function untriggeredOptions(state: ServiceState): Ineffective {
     shed: shed === 0 && (waited === 0 || options.shed?.newestFirst !== true) && "no request shed",
     patience: shed + expired === 0 && "no queue timeout",
     queue: !state.hadBacklog && "no two requests waited for a slot at once",
-    cores: noWork,
+    cores: noWork || (!state.hadSharedCore && "never more requests in service than cores"),
     contention: noWork,
     warmUp: !state.hadWarmUpWork && "no request had any work during a warm-up",
     ...Object.fromEntries(policies),
+    // Not an option: it decides whether the `propagates` of the callers has acted.
+    inheritedDeadline:
+      expired === 0 &&
+      downstream.every(({ caller }) => caller.layers?.triggered.propagates !== true) &&
+      "never expired",
   };
 }
 

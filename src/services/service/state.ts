@@ -62,6 +62,8 @@ export interface ServiceState {
   hadBacklog: boolean;
   /** True once a service time above 0 was drawn. */
   hadWork: boolean;
+  /** More requests than `cores` were in service at the same time. */
+  hadSharedCore: boolean;
   /** A request with a service time got a slot before the end of a warm-up. */
   hadWarmUpWork: boolean;
   /** Durations, µs: from arrival to departure, and to the begin of work. */
@@ -111,6 +113,7 @@ export function createService(options: ServiceOptions, ctx: Context): ServiceSta
     waited: 0,
     hadBacklog: false,
     hadWork: false,
+    hadSharedCore: false,
     hadWarmUpWork: false,
     sojourn: createHistogram(),
     wait: createHistogram(),

@@ -20,6 +20,9 @@ export function beginWork(state: ServiceState, place: number, job: Job, ctx: Con
   if (progress !== undefined) {
     if (workUs > 0 && ctx.workTime() < (progress.warmUp?.at(-1)?.[0] ?? 0)) state.hadWarmUpWork = true;
     addWork(progress, options, place, weightOfJob(state, job), workUs, ctx);
+    state.hadSharedCore ||=
+      options.cores !== undefined &&
+      progress.shares.reduce((sum, { count }) => sum + count, 0) > options.cores;
     return;
   }
   if (options.cores !== undefined || options.pauses !== undefined) job.workEndUs = ctx.workTime() + workUs;

@@ -11,7 +11,12 @@ import type { QueueState } from "../../../src/services/queue/state.ts";
 
 function stateOf(count: number, prefetch: number): QueueState {
   const consumers = Array.from({ length: count }, () => ({ isLost: false, withheld: 0 }));
-  return { free: createFreeSlots(), consumers, options: { prefetch } } as unknown as QueueState;
+  return {
+    free: createFreeSlots(),
+    consumers,
+    options: { prefetch },
+    triggered: {},
+  } as unknown as QueueState;
 }
 
 it("uses slots in the same order as a list with one entry per slot", () => {
