@@ -4,8 +4,11 @@ const WORDS: Readonly<Record<string, string>> = {
   G1a: "an aborted read: what was read was never committed",
   G1b: "an intermediate read: its writer wrote over it before the commit",
   G1c: "circular information flow: transactions depend on what each other wrote",
-  "G-single": "read skew: one write was missed, and what came after it was seen or overwritten",
-  "G2-item": "as in write skew: transactions read what others then overwrote, and all committed",
+  "G-single":
+    "a cycle with one anti-dependency: one write was missed, and what came after it was seen or overwritten",
+  "G2-item":
+    "a cycle with anti-dependencies, of which write skew is one example: transactions read what others then overwrote",
+  "lost-update": "two transactions read the same version of a key, and both wrote that key",
 };
 
 /** The name of a violation's pattern, with words for those who do not know it. */

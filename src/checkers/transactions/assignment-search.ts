@@ -1,6 +1,6 @@
 import { keyText, microOperationsOf, valueText, type Operation, type Value } from "../../history/index.ts";
 import { Budget } from "../budget.ts";
-import { describeExceeded, type LevelResult } from "../level-result.ts";
+import { describeExceeded, type LevelResult, type LevelWitness } from "../level-result.ts";
 import { listAnomalies, type Anomalies } from "./anomalies.ts";
 import { Assignments, type Assignment, type Choice } from "./assignments.ts";
 import { createJudge, judgeLevel, type CheckContext } from "./check-level.ts";
@@ -39,7 +39,10 @@ export class AssignmentSearch {
   readonly #byIndex: ReadonlyMap<number, Operation>;
   readonly #context: CheckContext;
   readonly #findings: readonly Finding[];
-  /** Attributing a read to a dirty write violates read committed, so that level and stronger ones need not try it. */
+  /**
+   * Attributing a read to a dirty write violates read committed, so that level and stronger ones need not try it. This space
+   * only decides verdicts: a cycle in it may not exist if a read was dirty.
+   */
   readonly #committed: Space;
   #all: Space | undefined;
   #hasViolation = false;
@@ -49,17 +52,22 @@ export class AssignmentSearch {
     this.#operations = operations;
     this.#byIndex = new Map(operations.map((operation) => [operation.index, operation]));
     this.#context = context;
-    this.#findings = findings.filter(dependsOnlyOnValues);
+    this.#findings = findings
+      .filter(dependsOnlyOnValues)
+      .map((one) => withAllAbortedWriters(one, operations));
     this.#committed = this.#createSpace(false);
   }
 
   check(level: string): LevelResult {
     const result = this.#decide(level, this.#createBudget(MAX_SEARCH_STEPS));
-    this.#hasViolation ||= result?.verdict !== "valid" && result?.verdict !== "unknown";
+    if (result !== undefined && result.verdict !== "invalid") return result;
+    this.#hasViolation = true;
     if (result === undefined) return this.#explainExhaustion(level);
-    const { witness } = result;
-    if (witness === undefined) return result;
-    return { ...result, witness: { ...witness, operations: witness.operations.map(this.#untag) } };
+    const all = this.#spaceWithDirtyReads();
+    const known = all === this.#committed ? result : judgeLevel(level, all.certain);
+    if (known.verdict !== "invalid") return this.#explainDirtyAlternative(level, result.witness!);
+    const witness = known.witness!;
+    return { ...known, witness: { ...witness, operations: witness.operations.map(this.#untag) } };
   }
 
   /** Lists the anomalies that every assignment has. `no-order` stands for a violation that has no common cause. */
@@ -125,7 +133,7 @@ export class AssignmentSearch {
   /** Builds a witness by dropping transactions that no remaining read can have observed, while the violation persists. */
   #explainExhaustion(level: string): LevelResult {
     const budget = this.#createBudget(MAX_SHRINK_STEPS);
-    const { size, choices } = this.#committed.assignments;
+    const { size } = this.#committed.assignments;
     let operations = this.#operations;
     for (const candidate of this.#operations.toReversed()) {
       if (!budget.spend(size) || budget.steps > budget.maxSteps) break;
@@ -134,9 +142,34 @@ export class AssignmentSearch {
       const result = new AssignmentSearch(rest, this.#context, []).#decide(level, budget);
       if (result === undefined || result.verdict === "invalid") operations = rest;
     }
+    return this.#explainAmbiguity(level, operations, "");
+  }
+
+  /** Explains a violation whose witness assumes that no read was dirty. Adds every write that its reads may have observed. */
+  #explainDirtyAlternative(level: string, { operations, pattern = "no-order" }: LevelWitness): LevelResult {
+    const readers = operations.map(this.#untag);
+    const members = new Set(readers);
+    return this.#explainAmbiguity(
+      level,
+      this.#operations.filter((one) => members.has(one) || isObserved(one, readers)),
+      pattern === "no-order"
+        ? ""
+        : ` Either a read observed an aborted or intermediate write (G1a or G1b), or the anomaly is ${pattern}.`,
+    );
+  }
+
+  /** The witness has no relations, because they depend on the assignment. */
+  #explainAmbiguity(level: string, operations: readonly Operation[], alternatives: string): LevelResult {
+    const [choice] = new Assignments(operations, this.#context, true).choices;
+    const example =
+      choice === undefined ? "" : `A read of ${choice.describe()} has more than one possible source. `;
+    const subject =
+      operations.length === 1
+        ? "this transaction violates"
+        : `these ${operations.length} transactions violate`;
     return {
       verdict: "invalid",
-      why: `Some values are written more than once, such as ${choices[0]?.describe() ?? "those of aborted transactions"}. Whichever write each read observed, these ${operations.length} transactions violate ${level}.`,
+      why: `${example}Whichever write each read observed, ${subject} ${level}.${alternatives}`,
       witness: { operations, relations: [], pattern: "no-order" },
     };
   }
@@ -225,6 +258,18 @@ function graphAnomalies(judge: Judge): Anomalies {
 function dependsOnlyOnValues({ anomaly, relations }: Finding): boolean {
   if (anomaly === "incompatible-order") return relations.length === 0;
   return ["garbage-read", "internal", "G1a"].includes(anomaly);
+}
+
+/** An aborted read is certain even if several aborted transactions wrote the value, but its writer is not. */
+function withAllAbortedWriters(finding: Finding, history: readonly Operation[]): Finding {
+  if (finding.anomaly !== "G1a") return finding;
+  const reader = finding.operations[finding.relations[0]!.to]!;
+  const operations = history.filter(
+    (one) => one === reader || (one.type === "fail" && isObserved(one, [reader])),
+  );
+  if (operations.length === 2) return finding;
+  const why = `T${operations.indexOf(reader) + 1} read a value that only aborted transactions wrote (G1a, an aborted read).`;
+  return { ...finding, why, operations, relations: [] };
 }
 
 /** Returns true if one of `readers` read a value that `writer` wrote. */

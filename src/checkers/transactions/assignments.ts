@@ -246,18 +246,24 @@ export class Assignments {
       for (let at = before; at < committed.length; at++)
         if (isOther(committed[at]!)) yield committed[at]!.tag;
     }
-    function* dirtyTags(invokedBefore: number): Generator<Value> {
+    function* dirtyTags(): Generator<Value> {
       for (const write of dirty) {
         if (write.transaction.operation.invokeEntry > invokedBefore) return;
         if (isOther(write)) yield write.tag;
       }
     }
     const isExplained = committedTags().next().done !== true;
-    this.hasDirtyAlternatives ||= isExplained && dirtyTags(completeEntry).next().done !== true;
+    // A dirty write that began after the read ended is a candidate only if every committed one did too.
+    const hasEarlierSource =
+      before > 0 ||
+      id === identity(key.initial) ||
+      committed.some((write) => isOther(write) && write.transaction.operation.invokeEntry < completeEntry);
+    const invokedBefore = hasEarlierSource ? completeEntry : Infinity;
+    this.hasDirtyAlternatives ||= isExplained && dirtyTags().next().done !== true;
     const allowsDirty = this.#allowsDirty;
     function* tags(): Generator<Value> {
       yield* committedTags();
-      if (allowsDirty || !isExplained) yield* dirtyTags(isExplained ? completeEntry : Infinity);
+      if (allowsDirty || !isExplained) yield* dirtyTags();
     }
     const [likely, second] = tags();
     // Without any candidate, the transaction read a value that only it writes, later.

@@ -93,7 +93,11 @@ function judgeAtomic(name: string, judge: Judge): LevelResult {
   if (name === "read-atomic") return judgeReadAtomic(judge);
   if (name === "causal") return judgeCausal(judge);
   const lost = name.endsWith("snapshot-isolation") ? judgeLostUpdate(judge) : undefined;
-  return lost ?? judgeOrder(judge, name as OrderLevel);
+  if (lost !== undefined) return lost;
+  const result = judgeOrder(judge, name as OrderLevel);
+  // A lost update also forms a G2-item cycle, and is the more specific name. Prefix consistency allows it.
+  const mayBeLostUpdate = result.witness?.pattern === "G2-item" && name !== "prefix";
+  return (mayBeLostUpdate ? judgeLostUpdate(judge) : undefined) ?? result;
 }
 
 /** Read committed without lost updates: one order in which nobody writes between a read and the write that follows from it. */

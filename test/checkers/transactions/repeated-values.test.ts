@@ -1,7 +1,13 @@
 import { describe, expect, it } from "vitest";
 import { TRANSACTION_LEVELS, type LevelsReport } from "../../../src/checkers/index.ts";
 import { checkTransactions, type TransactionStyle } from "../../../src/checkers/transactions/index.ts";
-import { microOperationsOf, toOperations, type Operation, type Value } from "../../../src/history/index.ts";
+import {
+  keyText,
+  microOperationsOf,
+  toOperations,
+  type Operation,
+  type Value,
+} from "../../../src/history/index.ts";
 import { tries } from "../../thorough.ts";
 import { createDraw } from "../random-history.ts";
 import { allows, type Axiomatic } from "./axioms.ts";
@@ -46,6 +52,40 @@ function generate(shape: Shape, seed: number, initial: Value = null): Operation[
   );
 }
 
+/**
+ * Lists, for each value that `reader` read, the transactions that can have written it; undefined stands for the initial value.
+ * For a register, an aborted or intermediate write from the future counts only if there is no earlier committed source.
+ */
+function sourcesOfReads(
+  reader: Operation,
+  history: readonly Operation[],
+  initial: Value,
+): (Operation | undefined)[][] {
+  return stepsOf(reader).flatMap(([f, key, read]) => {
+    if (f !== "r") return [];
+    const writesOf = (one: Operation): Value[] =>
+      stepsOf(one).flatMap((step) => (step[0] !== "r" && keyText(step[1]) === keyText(key) ? [step[2]] : []));
+    const writersOf = (value: Value) =>
+      history.filter((one) => one !== reader && writesOf(one).includes(value));
+    if (Array.isArray(read)) return (read as Value[]).map(writersOf);
+    const isCommitted = (one: Operation): boolean => one.type !== "fail" && writesOf(one).at(-1) === read;
+    const isEarlier = (one: Operation): boolean => one.invokeEntry < reader.completeEntry;
+    const writers = writersOf(read);
+    const hasEarlier = read === initial || writers.some((one) => isCommitted(one) && isEarlier(one));
+    const possible = writers.filter((one) => !hasEarlier || isCommitted(one) || isEarlier(one));
+    return [read === initial ? [undefined, ...possible] : possible];
+  });
+}
+
+/** Returns true if a transaction read its own append, which identifies that element for every other reader too. */
+function readsOwnAppend(operation: Operation): boolean {
+  return stepsOf(operation).some(
+    ([f, key], at, steps) =>
+      f === "r" &&
+      steps.slice(0, at).some((step) => step[0] === "append" && keyText(step[1]) === keyText(key)),
+  );
+}
+
 function violated({ results }: LevelsReport): string[] {
   return NAMES.filter((name) => results[name]!.verdict !== "valid");
 }
@@ -82,6 +122,38 @@ describe.each<[TransactionStyle, Value]>([
       expect(avoidable, `seed ${seed}`).toEqual([]);
       expect(report.anomalies!.length > 0, `seed ${seed}`).toBe(violated(report).length > 0);
     }
+  });
+
+  it("explain a violation only with a listed anomaly and with dependencies that every assignment has", () => {
+    // Short transactions with many aborts and arbitrary reads often have both a dirty and a committed source for one read.
+    const dirtyCases = Array.from({ length: tries(3000) }, (_, seed) => {
+      const shape = { style, transactions: 4, length: 2, values: 3, stale: 20, wild: 50, info: 10, fail: 25 };
+      const operations = generate({ ...HEALTHY, ...shape }, seed, initial);
+      const levels = ["strict-serializable", NAMES[seed % NAMES.length]!];
+      return { seed, operations, report: checkTransactions(operations, style, levels, {}, initial) };
+    });
+    let checked = 0;
+    for (const { seed, operations, report } of [...cases, ...dirtyCases]) {
+      for (const [level, { why, witness }] of Object.entries(report.results)) {
+        if (witness === undefined) continue;
+        const { pattern, relations, operations: members } = witness;
+        const context = `seed ${seed}, ${level}: ${why}`;
+        const listed = report.anomalies!.flatMap((name) => [name, name.replace("-process", "-realtime")]);
+        expect(pattern === "no-order" ? [pattern] : listed, context).toContain(pattern);
+        if (relations.length === 0) expect(why, context).not.toMatch(/comes before|which T\d+ wrote/);
+        for (const { from, to, kind } of relations) {
+          // The reader of a wr edge must have observed the writer. The reader of an rw edge must have observed one known version.
+          const reader = members[kind === "wr" ? to : from]!;
+          if (kind === "wr" ? readsOwnAppend(members[from]!) : kind !== "rw" || style === "list-append")
+            continue;
+          const known = sourcesOfReads(reader, operations, initial).filter(({ length }) => length <= 1);
+          if (kind === "wr") expect(known.flat(), context).toContain(members[from]);
+          else if (pattern !== "internal") expect(known, context).not.toEqual([]);
+          checked++;
+        }
+      }
+    }
+    expect(checked).toBeGreaterThan(0);
   });
 
   it("get the same verdict when a level is checked alone, with a witness from the history", () => {
@@ -126,6 +198,34 @@ describe("handwritten histories", () => {
     const operations = concurrently("fail [:w :x 1]\n[:w :x 1]\n[:r :x 1] [:w :x 2]\n[:r :x 1] [:w :x 3]");
     const { results, anomalies } = checkTransactions(operations, "rw-register", NAMES);
     expect([results["snapshot-isolation"]!.verdict, anomalies]).toEqual(["invalid", ["no-order"]]);
+  });
+
+  it.each([
+    ["an aborted write", "fail [:w :x 2]\n[:r :x 2]\n[:w :x 2]"],
+    ["an intermediate write", "[:w :x 2] [:w :x 3]\n[:r :x 2]\n[:w :x 2]"],
+    ["a later aborted write", "[:r :x 2]\nfail [:w :x 2]\n[:w :x 2]"],
+  ])("does not attribute a read to a later commit if %s has the same value", (_, text) => {
+    const operations = oneByOne(text);
+    const { results, anomalies } = checkTransactions(operations, "rw-register", NAMES, {}, 1);
+    expect([results["serializable"]!.verdict, anomalies]).toEqual(["valid", ["no-order"]]);
+    expect(results["strict-serializable"]).toMatchObject({
+      verdict: "invalid",
+      why: expect.stringMatching(/Either .* \(G1a or G1b\), or the anomaly is G1c-realtime\.$/),
+      witness: { operations, relations: [], pattern: "no-order" },
+    });
+  });
+
+  it("does not choose among several aborted writers", () => {
+    const operations = oneByOne("fail [:w :x 2]\nfail [:w :x 2]\n[:r :x 2]");
+    const { results } = checkTransactions(operations, "rw-register", ["read-committed"]);
+    expect(results["read-committed"]!.witness).toEqual({ operations, relations: [], pattern: "G1a" });
+  });
+
+  it("names a lost update as such at every level that forbids it", () => {
+    const operations = concurrently("[:r :x 1] [:w :x 2]\n[:r :x 1] [:w :x 2]");
+    const report = checkTransactions(operations, "rw-register", NAMES, {}, 1);
+    const patterns = violated(report).map((level) => report.results[level]!.witness!.pattern);
+    expect(new Set(patterns)).toEqual(new Set(["lost-update"]));
   });
 
   const CROSSED = "[:append :x 1] [:append :y 1]\n[:append :x 2] [:append :y 2]\n[:r :x [1 2]] [:r :y [2 1]]";
