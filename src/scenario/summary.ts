@@ -330,8 +330,10 @@ function concludeRequests(facts: RunFacts): Conclusion | undefined {
   const { started, succeeded, failed } = requests;
   if (started === 0) return undefined;
   const inFlight = started - succeeded - failed;
+  const hasBacklog = inFlight > MAX_NORMAL_IN_FLIGHT * started;
+  const isInTitle = succeeded > 0 && hasBacklog && inFlight > failed;
   const detail = [
-    `${succeeded} succeeded, ${failed} failed or timed out${inFlight === 0 ? "" : `, ${inFlight} in flight`}`,
+    `${succeeded} succeeded, ${failed} failed or timed out${inFlight === 0 || isInTitle ? "" : `, ${inFlight} in flight`}`,
     ...(mismatches === 0
       ? []
       : [
@@ -344,7 +346,6 @@ function concludeRequests(facts: RunFacts): Conclusion | undefined {
       title: failed === 0 ? "No request completed" : "No request succeeded",
       detail,
     };
-  const hasBacklog = inFlight > MAX_NORMAL_IN_FLIGHT * started;
   const total = hasBacklog ? started : succeeded + failed;
   const fraction = succeeded / total;
   // Overdue requests may never complete, and blocked clients send no more that could fail.
@@ -363,7 +364,7 @@ function concludeRequests(facts: RunFacts): Conclusion | undefined {
   const percent = toPercent(succeeded / total, 1, Math.floor);
   const amount = total < 100 || percent === 0 ? `${succeeded} of ${total}` : `${percent}% of`;
   const denominator = hasBacklog ? "started " : mayBeStuck || inFlight > started / 100 ? "completed " : "";
-  const title = `${amount} ${denominator}${total === 1 ? "request" : "requests"} succeeded${hasBacklog && inFlight > failed ? `, ${inFlight} in flight` : ""}`;
+  const title = `${amount} ${denominator}${total === 1 ? "request" : "requests"} succeeded${isInTitle ? `, ${inFlight} in flight` : ""}`;
   if (mayBeStuck)
     return {
       status,

@@ -82,6 +82,13 @@ describe("the main result of a run", () => {
     ]);
   });
 
+  it("states the number of requests in flight once", () => {
+    expect(summarize({ requests: { started: 1000, succeeded: 800, failed: 0 } })).toMatchObject({
+      title: "80% of started requests succeeded, 200 in flight",
+      detail: "800 succeeded, 0 failed or timed out",
+    });
+  });
+
   it("names both denominators when many requests are in flight", () => {
     expect(summarize({ requests: { started: 1000, succeeded: 200, failed: 600 } })).toMatchObject({
       title: "20% of started requests succeeded",
