@@ -143,10 +143,10 @@ function findings(
         `${placeOf(reversal!.higher, show)} in ${countOf(reversal!.higher)}. Look for each in a part of the range.`,
       ];
     case "found": {
-      const from = low === undefined ? `below ${show(range.low)}` : rounded(low, Math.floor);
-      const to = high === undefined ? `beyond ${show(range.high)}` : rounded(high, Math.ceil);
+      const from = low === undefined ? undefined : rounded(low, Math.floor);
+      const to = high === undefined ? undefined : rounded(high, Math.ceil);
       const fraction = `${formatPercent(1 - share)} of runs`;
-      const interval = `between ${from} and ${to} with ${formatPercent(confidence)} confidence`;
+      const interval = `${formatBounds(from, to)} with ${formatPercent(confidence)} confidence`;
       // No run has a value between two whole numbers.
       const place = isWhole ? interval : `at about ${rounded(point!)} (${interval})`;
       const isOpen = low === undefined || high === undefined;
@@ -191,4 +191,10 @@ function trialLines({ vary: [, range] }: BoundaryOptions, trials: readonly Trial
       ];
     }),
   );
+}
+
+/** Formats an interval whose ends may be open. */
+function formatBounds(from: string | undefined, to: string | undefined): string {
+  if (from === undefined) return to === undefined ? "at any value" : `at or below ${to}`;
+  return to === undefined ? `at or above ${from}` : `between ${from} and ${to}`;
 }

@@ -98,7 +98,7 @@ function thresholdAnswer(
     case "found":
       return {
         says: `Half of the runs do not recover at ${rateText(result.point!)} requests per second${result.holds === "from" ? "; more recover at higher loads" : ""}.`,
-        more: exactWords(result, { least, most }),
+        more: formatInterval(result),
       };
     case "everywhere":
       return {
@@ -138,15 +138,16 @@ function thresholdAnswer(
   }
 }
 
-interface Ends {
-  readonly least: string;
-  readonly most: string;
-}
-
-function exactWords({ low, high, confidence, assumes }: BoundaryResult, { least, most }: Ends): string {
-  const from = low === undefined ? `below ${least}` : boundText(low, Math.floor);
-  const to = high === undefined ? `beyond ${most}` : boundText(high, Math.ceil);
-  return `That threshold lies between ${from} and ${to} with ${formatPercent(confidence)} confidence${assumes === "logistic" ? ", assuming a logistic response near it" : ""}.`;
+function formatInterval({ low, high, confidence, assumes, undecided }: BoundaryResult): string {
+  const from = low === undefined ? undefined : boundText(low, Math.floor);
+  const to = high === undefined ? undefined : boundText(high, Math.ceil);
+  const level = `with ${formatPercent(confidence)} confidence${assumes === "logistic" ? ", assuming a logistic response near it" : ""}`;
+  if (from !== undefined && to !== undefined)
+    return `That threshold lies between ${from} and ${to} ${level}.`;
+  const worstCase = undecided === 0 ? "" : " if the inconclusive runs can have either outcome";
+  if (from === undefined && to === undefined) return `The runs do not bound that threshold${worstCase}.`;
+  const [bound, openEnd] = to === undefined ? [`at least ${from!}`, "upper"] : [`at most ${to}`, "lower"];
+  return `That threshold is ${bound} ${level}. The runs give no ${openEnd} bound${worstCase}.`;
 }
 
 function placeOf(trials: readonly Trials[]): string {

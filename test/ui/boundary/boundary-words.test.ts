@@ -12,9 +12,9 @@ const range = { low: 50, high: 250, unit: "/s" };
 const question = { vary: ["load", range], untilUs: 20_000_000 } as const;
 
 /** The answer for a system that comes back, or not, by its load alone. */
-function answerFor(comesBack: (load: number) => boolean | null): Answer {
+function answerFor(comesBack: (load: number) => boolean | null, mostRuns = 400): Answer {
   const plan = { parameter: "load", range, isWhole: false, condition, share: 0.5, confidence: 0.95 };
-  const search = new BoundarySearch({ ...plan, precision: 0.05, mostRuns: 400 });
+  const search = new BoundarySearch({ ...plan, precision: 0.05, mostRuns });
   for (let jobs = search.next(); jobs.length > 0; jobs = search.next())
     search.take(
       jobs.map((job) => {
@@ -36,6 +36,14 @@ test("leads with the safe load, then gives the median", () => {
     /Half of the runs do not recover at 1[12]\d .* lies between 1[01]\d and 12\d with 95% confidence\.$/,
   );
   expect(answerFor((load) => load > 120).says).toMatch(/at least 1[23]\d requests per second/);
+});
+
+test("gives a one-sided bound while inconclusive runs leave the interval open", () => {
+  // After the first 36 runs: 0 of 4 at each of three loads, and 4 inconclusive runs at the highest.
+  const { more } = answerFor((load) => (load === 250 ? null : load < 170), 36);
+  expect(more).toMatch(
+    /is at least 1[25]\d with 95% confidence\. The runs give no upper bound if the inconclusive runs can have either outcome\.$/,
+  );
 });
 
 test("says so if recovery improves with the load", () => {
