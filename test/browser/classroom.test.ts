@@ -1,5 +1,6 @@
 import { expect } from "vitest";
 import { axeFindings, browserTest } from "./browser.ts";
+import { documentAddress } from "./document-address.ts";
 import { computed, opened, openShare, predict, scrubTo, until } from "./lab-steps.ts";
 
 const QUESTION = "#/run/consistency/lww-clock-skew?class=7b&hide=changes+details";
@@ -206,6 +207,24 @@ browserTest(
     }
   },
 );
+
+browserTest("a class link that hides the lesson skips its question", async ({ openPage, visit }) => {
+  const { page } = await visit(await documentAddress("exam.yaml", PASTED));
+  await opened(page);
+  const dialog = await openShare(page);
+  const copy = dialog.getByRole("button", { name: "Copy link for a class" });
+  await until("there is a link", async () => (await copy.getAttribute("title"))?.includes("#/x/") === true);
+  const withLesson = await copy.getAttribute("title");
+  await dialog.getByRole("checkbox", { name: /read the lesson/ }).uncheck();
+  await until("the link changes", async () => {
+    const link = await copy.getAttribute("title");
+    return link !== withLesson && link?.includes("#/x/") === true;
+  });
+  const student = await openPage(new URL((await copy.getAttribute("title"))!).hash);
+  await student.page.getByText("Prepared for a class").waitFor();
+  await student.page.locator(".head .run-result").waitFor();
+  expect(await student.page.getByText("Shown once you have made your prediction").count()).toBe(0);
+});
 
 browserTest("the title and the whole question fit a projector of 1280 × 720", async ({ visit }) => {
   const { page } = await visit("#/run/overload/retry-storm");

@@ -65,6 +65,8 @@ export async function openRoute(route: LabRoute, isLeft: () => boolean): Promise
   select(usualSelection());
   tell(opening);
   const place = placeAt(placeOf(opening), atUs, view);
+  // A hidden question cannot be answered, so it must not stop the run.
+  if ((place?.view.hide ?? view.hide)?.includes("lesson") === true) commitPrediction("skipped", "");
   const needsPlace = place !== undefined || "saved" in run;
   const places = needsPlace ? await import("../link/place.ts").catch(placeNotLoaded) : undefined;
   if (isLeft()) return false;
