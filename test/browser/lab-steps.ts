@@ -145,7 +145,7 @@ export async function sharedFacts(page: Page): Promise<string> {
 
 /** Chooses what the header keeps behind one word. */
 export async function pageTool(page: Page, name: string): Promise<void> {
-  await page.getByRole("button", { name: "More" }).click();
+  await page.getByRole("button", { name: "More", exact: true }).click();
   await page.getByRole("button", { name, exact: true }).click();
 }
 

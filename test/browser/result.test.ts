@@ -37,6 +37,24 @@ browserTest("a phone shows the whole result", async ({ openPage }) => {
   expect(problems).toEqual([]);
 });
 
+const OVERLOADED = `lightcone: 1
+title: Three times the capacity
+services: { api: { slots: 1, work: 10ms } }
+clients: { users: { calls: api, rate: 300/s, policy: {} } }
+run: { until: 10s }
+`;
+
+browserTest("a projector shows the whole result", async ({ openPage }) => {
+  const address = await documentAddress("overloaded.yaml", OVERLOADED);
+  const { page } = await openPage(address, { viewport: { width: 1280, height: 720 } });
+  await opened(page);
+  await pageTool(page, "Projector");
+  const words = page.locator(".head span.run-result .verdict > span");
+  await words.getByText(/in flight$/).waitFor();
+  expect(await words.evaluate((element) => element.scrollWidth <= element.clientWidth)).toBe(true);
+  await screenshot(page, "result-projector");
+});
+
 browserTest("a handout states the result only with its answers", async ({ visit }) => {
   const { page, problems } = await visit("#/handout/consensus/lease-read");
   const answers = page.getByRole("checkbox", { name: "With answers" });
