@@ -72,7 +72,7 @@ export interface Measure {
   /**
    * How the recovery analysis reads the measure, if at all.
    * - `backlog`: a level of waiting work. It must return to its baseline.
-   * - `lag`: the time for which work has been overdue, µs. It shows a stall if the backlog has a low bound, such as a few keys.
+   * - `lag`: the time for which the oldest unfinished work has been due, µs. It shows whether a backlog turns over, however short it is.
    * - `in-flight`: a level of accepted work. Only its trend matters, because requests that were lost can stay in it forever.
    * - `warmth`: a level whose growth takes load off other systems, such as the entries of a cache.
    * - `burst`: a level of a finite allowance in use. While it grows, a healthy state will not last.

@@ -472,8 +472,8 @@ function confirmRecovery(findings: readonly Finding[], evidence: RecoveryEvidenc
     );
   const successes = countRequests(evidence, faultEndUs, Infinity, "succeeded");
   if (successes >= (isLasting ? MIN_LASTING_SUCCESSES : 1)) {
-    const asyncSystems = systems
-      .filter(({ isAsync, defersWrites }) => evidence.hasLastingFault && (isAsync || defersWrites))
+    const asyncSystems = (evidence.hasLastingFault ? systems : [])
+      .filter((one) => one.isAsync || one.defersWrites || (one.holdsAcknowledged && maximum(one.backlog) > 0))
       .map(({ name }) => name);
     const recovered = {
       kind: "recovered",

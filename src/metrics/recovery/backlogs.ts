@@ -95,22 +95,32 @@ export function checkSystem(
   );
   const dropped = toLevel(drops, 0, evidence);
   const isDropping = [dropped.blocks.slice(0, 3), dropped.blocks.slice(-3)].every((rates) => mean(rates) > 0);
+  const lag = toLevel(system.lag, 0, evidence);
+  const waiting = toLevel(system.backlog, slack, evidence);
+  // By Little's law, a system that has become slower holds more work. If it keeps up, that level is the new baseline.
+  const turnsOver = evidence.isLasting && isTurningOver(lag);
+  const rebase = (level: Level, isKnownBounded = false): Level =>
+    turnsOver && !hasTrend(level) && (isKnownBounded || isStationary(level) || isStationary(lag))
+      ? { ...level, normal: Math.max(level.normal, 2 * mean(level.late) + 1 + slack) }
+      : level;
   const backlog = checkBacklog(
     `the backlog of ${name}`,
-    toLevel(system.backlog, slack, evidence),
+    isDropping ? waiting : rebase(waiting),
     isDropping,
     evidence,
   );
-  // The requests in flight at a service include the backlog, so they add information only if the backlog is normal.
-  const inFlight = system.isAsync
-    ? [checkUnacknowledged(system, slack, evidence)]
-    : backlog.state === "normal"
-      ? [checkInFlight(`the number of requests in ${name}`, system.inFlight, evidence)]
-      : [];
+  const levels = [backlog];
+  if (system.isAsync) {
+    const delivered = toLevel(system.inFlight, slack, evidence);
+    levels.push(checkUnacknowledged(name, rebase(delivered, isUnqueued(delivered)), evidence));
+  } else if (backlog.state === "normal") {
+    // The requests in flight at a service include the backlog, so they add information only if the backlog is normal.
+    levels.push(checkInFlight(`the number of requests in ${name}`, system.inFlight, evidence));
+  }
+  const isDegraded = levels.some(({ state }) => state === "degraded" || state === "growing");
   return [
-    backlog,
-    checkLag(name, system.lag, evidence),
-    ...inFlight,
+    ...levels,
+    ...(isDegraded ? [] : [checkLag(system, lag, turnsOver, evidence)]),
     ...(system.isAsync ? [checkLoss(name, dropped, requestsPerUs, evidence)] : []),
     checkWarming(name, system.warmth, evidence),
     checkBurst(name, system.burst, evidence),
@@ -141,19 +151,18 @@ export function checkGrowth(label: string, values: readonly number[], evidence: 
 
 /** Describes a backlog that grows steadily in the second half of a run without faults; undefined if there is none. */
 export function findGrowingBacklog(
-  systems: readonly (Pick<SystemEvidence, "name" | "backlog" | "consumerGroups"> & {
-    lag?: SystemEvidence["lag"];
-  })[],
+  systems: readonly (Pick<SystemEvidence, "name" | "backlog"> & Partial<SystemEvidence>)[],
   sampleTimesUs: readonly number[],
   endUs: number,
 ): string | undefined {
   for (const system of systems) {
-    const { name, backlog, lag = [] } = system;
+    const { backlog, lag = [], defersWrites = false } = system;
     const level = levelOfRun(backlog, sampleTimesUs, endUs);
     if (isGrowing(level) && backlog.at(-1)! >= MIN_REPORTED_BACKLOG)
       return growing(`the backlog of ${formatSystem(system)}`, level).description;
-    const lagLevel = levelOfRun(lag, sampleTimesUs, endUs);
-    if (isStalled(lagLevel)) return describeLag(`"${name}"`, lagLevel);
+    // The number of keys bounds the backlog of a write-behind cache, so only its lag can grow.
+    const lagLevel = levelOfRun(defersWrites ? lag : [], sampleTimesUs, endUs);
+    if (isStalled(lagLevel)) return describeLag({ ...system, defersWrites }, lagLevel);
   }
   return undefined;
 }
@@ -223,19 +232,46 @@ function isFilling(level: Level): boolean {
   return driftScore(level) > 3 && level.blocks.at(-1)! > 1.05 * level.blocks[0]! + 5;
 }
 
-/** A backlog of a few keys stays short however long they wait, so only its lag shows that it has stalled. */
-function checkLag(name: string, values: readonly number[], evidence: RecoveryEvidence): Finding {
+/** Whether all the work that a system held halfway through the observation is done, and its lag has no trend. */
+function isTurningOver(lag: Level): boolean {
+  return lag.blocks.length > 0 && lag.after.at(-1)! < lag.lastSampleUs - lag.lateFromUs && !hasTrend(lag);
+}
+
+function hasTrend(level: Level): boolean {
+  return Math.abs(driftScore(level)) > 2;
+}
+
+/** Whether a level fluctuates around a fixed mean. That of a queue at its capacity is a random walk, and a stalled one is constant. */
+function isStationary(level: Level): boolean {
+  return standardDeviation(differences(level.late)) > 0 && isMeanReverting(level);
+}
+
+/** Whether a level varies about as little as the Poisson count of an M/G/∞ system, however slowly. One that includes a queue varies more. */
+function isUnqueued({ late }: Level): boolean {
+  return standardDeviation(late) <= Math.sqrt(2 * mean(late));
+}
+
+/** A few keys or messages are a short backlog however long they wait, so only the lag shows that they have stalled. */
+function checkLag(
+  system: SystemEvidence,
+  lag: Level,
+  turnsOver: boolean,
+  evidence: RecoveryEvidence,
+): Finding {
   const { faultEndUs, isLasting } = evidence;
-  const level = toLevel(values, 0, evidence);
-  if (isStalled(level)) return { state: "growing", description: describeLag(name, level) };
-  // A flush that met the fault can fail after it, when its timeout expires.
-  const affectedUs = faultEndUs + (isLasting ? 0 : AFTERMATH_US);
-  const normalUs = Math.max(MIN_LAG_US, 3 * level.baselineMax);
-  const last = level.after.findLastIndex(
-    (lagUs, index) => lagUs > normalUs && timeOfIndex(index, evidence) - lagUs < affectedUs,
+  if (isStalled(lag)) return { state: "growing", description: describeLag(system, lag) };
+  // A flush that met the fault becomes overdue after it, when its timeout expires.
+  const affectedUs = faultEndUs + (system.defersWrites && !isLasting ? AFTERMATH_US : 0);
+  const normalUs = Math.max(MIN_LAG_US, 3 * lag.baselineMax, turnsOver ? 3 * Math.min(...lag.blocks) : 0);
+  // A lasting fault also affects later work, until the system has adapted. That lag must stand out from the last quarter.
+  const peakUs = isLasting ? 3 * maximum(lag.late.slice(Math.floor(lag.late.length / 2))) : Infinity;
+  const last = lag.after.findLastIndex(
+    (lagUs, index) =>
+      lagUs > normalUs &&
+      timeOfIndex(index, evidence) - lagUs < (lagUs > peakUs ? faultEndUs + AFTERMATH_US : affectedUs),
   );
-  return last >= 0 && last === level.after.length - 1
-    ? { state: "improving", description: describeLag(name, level) }
+  return last >= 0 && last === lag.after.length - 1
+    ? { state: "improving", description: describeLag(system, lag) }
     : { state: "normal", normalFromUs: timeOfIndex(last + 1, evidence) };
 }
 
@@ -244,8 +280,14 @@ function isStalled(lag: Level): boolean {
   return isGrowing(lag) && lag.after.at(-1)! >= (BLOCKS / 2) * lag.blockUs;
 }
 
-function describeLag(name: string, { after, lastSampleUs }: Level): string {
-  return `a flush of ${name} is ${formatTime(after.at(-1)!)} overdue at ${formatTime(lastSampleUs)}`;
+function describeLag(
+  { name, defersWrites }: Pick<SystemEvidence, "name" | "defersWrites">,
+  { after, lastSampleUs }: Level,
+): string {
+  const [owner, lag, time] = [formatSystem({ name }), formatTime(after.at(-1)!), formatTime(lastSampleUs)];
+  return defersWrites
+    ? `a flush of ${owner} is ${lag} overdue at ${time}`
+    : `a message in ${owner} has been pending for ${lag} at ${time}`;
 }
 
 function checkInFlight(label: string, values: readonly number[], evidence: RecoveryEvidence): Finding {
@@ -259,25 +301,14 @@ function checkInFlight(label: string, values: readonly number[], evidence: Recov
 }
 
 /** Delivered messages are not done until they are acknowledged. Like a latency, their number may triple. */
-function checkUnacknowledged(system: SystemEvidence, slack: number, evidence: RecoveryEvidence): Finding {
-  const level = toLevel(system.inFlight, slack, evidence);
-  // By Little's law, slower consumers hold more messages. If they finish all of them, the new level is the baseline.
-  const steady = isTurningOver(system, level, evidence) ? 2 * mean(level.late) + 1 + slack : 0;
-  const normal = Math.max(level.normal + level.baselineMean, level.baselineMax, steady);
+function checkUnacknowledged(name: string, level: Level, evidence: RecoveryEvidence): Finding {
+  const normal = Math.max(level.normal + level.baselineMean, level.baselineMax);
   return checkBacklog(
-    `the number of unacknowledged messages of ${formatSystem(system)}`,
+    `the number of unacknowledged messages of ${name}`,
     { ...level, normal },
     false,
     evidence,
   );
-}
-
-/** Whether, under a lasting change, a system ends the run without a message from before the last quarter of the observation. */
-function isTurningOver({ name }: SystemEvidence, level: Level, evidence: RecoveryEvidence): boolean {
-  const held = evidence.undelivered?.get(name);
-  if (!evidence.isLasting || held === undefined || level.blocks.length === 0) return false;
-  // The end of the run says nothing about an earlier stage with a far higher level.
-  return held.sinceUs >= (level.lateFromUs + evidence.endUs) / 2 && mean(level.late) <= 2 * held.count + 10;
 }
 
 function isFarAboveBaseline({ blocks, after, baselineMax }: Level): boolean {

@@ -40,13 +40,6 @@ export interface RecoveryEvidence extends LastingEffects {
   readonly groups: readonly ClientGroupEvidence[];
   readonly sampleTimesUs: readonly number[];
   readonly systems: readonly SystemEvidence[];
-  /**
-   * What each queue and stream holds at the end of the run, and since when the oldest message has been due. It is given only if
-   * nothing but reconfigurations and load changes is lasting, so that no fault keeps messages at a consumer.
-   */
-  readonly undelivered?:
-    | ReadonlyMap<string, { readonly count: number; readonly sinceUs: number }>
-    | undefined;
   /** Events in the kernel's queue at each sample: the backlogs of CPUs, disks and links. */
   readonly pendingEvents: readonly number[];
   /** Describes a timer, cooldown or scheduled fault that can still change the outcome after the end of the run. */
@@ -100,6 +93,8 @@ export interface SystemEvidence {
   readonly isAsync: boolean;
   /** Whether it does so for writes only, as a write-behind cache does. */
   readonly defersWrites: boolean;
+  /** Whether its backlog, if it has any, is work that it has already acknowledged. That of an outbox is, too. */
+  readonly holdsAcknowledged: boolean;
   /** With several consumer groups, a message counts once for each. Default: 1. */
   readonly consumerGroups?: number;
   readonly backlog: readonly number[];

@@ -167,11 +167,6 @@ function collectEvidence(
       next === undefined ? abandonedReplicas(cluster) : undefined,
       names,
     ),
-    undelivered: disturbances.every(
-      ({ isLasting, kind }) => !isLasting || kind === "change" || kind === "load",
-    )
-      ? undeliveredMessages(cluster, names)
-      : undefined,
     pendingEvents: samples.map(({ pendingEvents }) => pendingEvents),
     pendingAction:
       next === undefined
@@ -186,23 +181,6 @@ function collectEvidence(
     outages: next === undefined ? findOutages(cluster.nodes, names, groups) : new Map(),
   };
   return { evidence, disturbances };
-}
-
-/** Sums `Program.undelivered` over the replicas of each queue and stream. Returns undefined if one of them is not up. */
-function undeliveredMessages(
-  { nodes, spec }: Cluster,
-  names: ReadonlySet<string>,
-): RecoveryEvidence["undelivered"] {
-  const byName = new Map<string, { count: number; sinceUs: number }>();
-  for (const node of nodesIn(nodes, names)) {
-    if (node.program.answersFirst !== true) continue;
-    const own = node.status === "up" ? node.program.undelivered?.(node.state, spec.untilUs) : undefined;
-    if (own === undefined) return undefined;
-    const name = node.spec.group ?? "";
-    const { count, sinceUs } = byName.get(name) ?? { count: 0, sinceUs: Infinity };
-    byName.set(name, { count: count + own.count, sinceUs: Math.min(sinceUs, own.sinceUs) });
-  }
-  return byName;
 }
 
 /** Describes the first of the disturbances that would keep repeating in a longer run. */
@@ -543,6 +521,7 @@ function systems(
         isAsync,
         consumerGroups: program.consumerGroups?.(spec.options) ?? 1,
         defersWrites: program.defersWrites?.(spec.options) === true,
+        holdsAcknowledged: program.undelivered !== undefined,
         backlog: zeros(),
         lag: zeros(),
         inFlight: zeros(),

@@ -43,7 +43,7 @@ import {
 
 const CRITERIA =
   "A system has recovered when, for every client group and operation, goodput is at least 95% of the rate of new requests and mean " +
-  "and tail latency are within 3 times their baselines, and every backlog is back near its baseline (see recovery.md). `from` replaces the end of the last fault. A later fault counts toward the time if it starts within 1 s or before the system is back to normal";
+  "and tail latency are within 3 times their baselines, and every backlog is back near its baseline or, under a lasting fault, steady (see recovery.md). `from` replaces the end of the last fault. A later fault counts toward the time if it starts within 1 s or before the system is back to normal";
 
 const common = {
   hasWindow: true,

@@ -34,6 +34,10 @@ export const cacheMeasures = {
     ...level("keys whose flush had not succeeded at a crash", ({ crashed }) => crashed.unconfirmed),
     fate: "unconfirmed",
   },
+  "rejected flushes": {
+    ...total("flushes that ended with an error", ({ rejectedFlushes }) => rejectedFlushes),
+    role: "dropped",
+  },
   overdue: {
     ...level("keys whose flush has failed or outlasted a round", ({ overdue }) => overdue.size),
     role: "backlog",

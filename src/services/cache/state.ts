@@ -41,6 +41,7 @@ export interface CacheState {
   joined: number;
   stale: number;
   evicted: number;
+  rejectedFlushes: number;
   /** Reads that found an expired entry, by the option that set its lifetime. */
   readonly expired: { ttl: number; absent: number };
   /** Fetches that `refresh` started, by the same option. */
@@ -136,6 +137,7 @@ export function createCache(
     hasRenewedHit: false,
     stale: 0,
     evicted: 0,
+    rejectedFlushes: 0,
     expired: { ttl: 0, absent: 0 },
     refreshed: { ttl: 0, absent: 0 },
     voided: 0,

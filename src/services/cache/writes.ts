@@ -114,6 +114,7 @@ export function onWrittenBehind(
   ctx: Context,
 ): void {
   const { value, version } = state.unwritten.get(key)!;
+  if (type === "fail") state.rejectedFlushes++;
   if (type === "ok") state.overdue.delete(key);
   else markOverdue(state, key, ctx);
   if (type === "ok" && version === sent) state.unwritten.delete(key);

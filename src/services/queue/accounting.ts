@@ -52,6 +52,7 @@ export function measureDownQueue(accounting: QueueAccounting, nowUs: number): re
   const dropped = countLeading(storedUs.length, (index) => nowUs - storedUs[index]! > options.ttl);
   const pastDelay = countLeading(storedUs.length, (index) => nowUs - storedUs[index]! >= options.delay);
   const due = Math.max(0, pastDelay - dropped);
+  const age = dropped === storedUs.length ? 0 : nowUs - storedUs[dropped]!;
   const values: Partial<Record<string, number>> = {
     dropped,
     lost,
@@ -61,7 +62,8 @@ export function measureDownQueue(accounting: QueueAccounting, nowUs: number): re
     due,
     room: options.room === Infinity ? 0 : options.room,
     "dead letters": deadLetters,
-    age: dropped === storedUs.length ? 0 : nowUs - storedUs[dropped]!,
+    age,
+    "unacknowledged age": Math.max(0, age - options.delay),
   } satisfies Partial<Record<keyof typeof queueMeasures, number>>;
   return Object.keys(queueMeasures).map((name) => values[name] ?? 0);
 }

@@ -114,6 +114,7 @@ export function onLeaseOver(state: QueueState, place: number, ctx: Context): voi
     endDelivery(state, place, ctx);
     return;
   }
+  if (!delivery.isOverdue) state.overdue++;
   delivery.isOverdue = true;
   ctx.setTimer("lease", FURTHER_LEASES * state.options.lease, place);
   expire(state, delivery, ctx);
@@ -130,9 +131,8 @@ export function atMostOnceDeliveries({ options, deliveries, unanswered }: QueueS
 }
 
 /** Returns a cooldown if most of the consumers' capacity is held by deliveries whose lease has expired. */
-export function overdueCooldowns({ deliveries, options }: QueueState): Cooldown[] {
-  const outstanding = deliveries.at.filter((delivery) => delivery !== undefined);
-  const isStalled = 2 * outstanding.filter(({ isOverdue }) => isOverdue).length > outstanding.length;
+export function overdueCooldowns({ deliveries, overdue, options }: QueueState): Cooldown[] {
+  const isStalled = 2 * overdue > deliveries.at.length - deliveries.free.length;
   return isStalled
     ? [{ name: "wait for overdue deliveries", durationUs: FURTHER_LEASES * options.lease }]
     : [];

@@ -7,6 +7,7 @@ import type { Delivery, QueueState } from "./state.ts";
 
 /** The consumer can take another message. */
 export function endDelivery(state: QueueState, place: number, ctx: Context): void {
+  if (state.deliveries.at[place]!.isOverdue) state.overdue--;
   ctx.cancelTimer("lease", place);
   ctx.cancelTimer("probe", place);
   const { consumer, isOrphaned } = takeOut(state.deliveries, place);

@@ -70,10 +70,17 @@ export const queueMeasures = {
   room: level("messages that may wait, 0 where there is no bound", ({ options: { room } }) =>
     room === Infinity ? 0 : room,
   ),
-  out: {
+  out: level(
+    "messages in the hands of consumers",
+    ({ deliveries }) => deliveries.at.length - deliveries.free.length,
+  ),
+  unacknowledged: {
     ...level(
-      "messages in the hands of consumers",
-      ({ deliveries }) => deliveries.at.length - deliveries.free.length,
+      "delivered messages that have had no response and whose lease has not expired",
+      ({ options, held, waiting, deliveries, overdue }) =>
+        options.acknowledges === "before"
+          ? deliveries.at.length - deliveries.free.length - overdue
+          : held.size - waiting,
     ),
     role: "in-flight",
   },
@@ -89,6 +96,14 @@ export const queueMeasures = {
   age: level("age of the oldest waiting message, µs", ({ byAge: [oldest], messages }, nowUs) =>
     oldest === undefined ? 0 : nowUs - messages.at[oldest.place]!.storedUs,
   ),
+  "unacknowledged age": {
+    ...level(
+      "time for which the oldest message, waiting or delivered, has been due, µs",
+      ({ held, options }, nowUs) =>
+        Math.max(0, nowUs - (held.values().next().value ?? nowUs) - options.delay),
+    ),
+    role: "lag",
+  },
 } satisfies Readonly<Record<string, Measured>>;
 
 const all: readonly Measured[] = Object.values(queueMeasures);

@@ -42,6 +42,7 @@ export function store(
     sentUs: 0,
   };
   const place = putIn(state.messages, message);
+  state.held.set(message.id, storedUs);
   if (durable) ctx.disk.write(CELL + place, { ...message });
   startWaiting(state, place, ctx);
   if (message.isDelayed) {
@@ -144,14 +145,16 @@ function orderOf({
 
 /** A message leaves for good that is out. */
 export function remove(state: QueueState, place: number, ctx: Context): void {
-  const { key } = takeOut(state.messages, place);
+  const { id, key } = takeOut(state.messages, place);
+  state.held.delete(id);
   erase(state, place, ctx);
   followUp(state, key);
 }
 
 /** The same for one that waits. */
 export function removeWaiting(state: QueueState, place: number, ctx: Context): void {
-  const { where, key, isDelayed } = state.messages.at[place]!;
+  const { id, where, key, isDelayed } = state.messages.at[place]!;
+  state.held.delete(id);
   stopWaiting(state, place, "done", ctx);
   erase(state, place, ctx);
   if (isDelayed) state.delayed--;
@@ -218,6 +221,10 @@ export function restore(
   ctx: Context,
 ): void {
   for (const cell of Object.keys(durable.cells)) if (cell.startsWith(CELL)) ctx.disk.write(cell, null);
-  for (const message of messagesOnDisk(durable))
+  const messages = messagesOnDisk(durable);
+  // A redelivery can change the order of the queue, but `held` is ordered by age.
+  for (const { id, storedUs } of messages.toSorted((one, other) => one.id - other.id))
+    state.held.set(id, storedUs);
+  for (const message of messages)
     store(state, message, ctx, { ...message, deliveries: undelivered.has(message.id) ? 0 : 1 });
 }

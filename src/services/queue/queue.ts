@@ -106,7 +106,11 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, WrittenQueu
   describe,
   notes: ["consumer", "dead-letter"],
   moments: ["consumer", "dead-letter"],
-  outstanding: ({ deliveries }) => deliveries.at.flatMap((delivery) => delivery?.sentUs ?? []),
+  // A lost consumer receives no messages, so its overdue deliveries hold no usable capacity.
+  outstanding: ({ deliveries, consumers }) =>
+    deliveries.at.flatMap((one) =>
+      one === undefined || (one.isOverdue && consumers[one.consumer]!.isLost) ? [] : one.sentUs,
+    ),
   isAdaptive: () => true,
   cooldowns: (state) => [
     ...overdueCooldowns(state),

@@ -18,9 +18,13 @@ export interface QueueState extends SyncedSteps<Sender> {
   waiting: number;
   /** A min-heap by id of the waiting messages. Entries of messages that have left are removed when they reach the top. */
   readonly byAge: { readonly id: number; readonly place: number }[];
+  /** When each message was stored, by id, oldest first. It includes those that are out. */
+  readonly held: Map<number, number>;
   /** The waiting messages whose first delivery is not due yet. */
   delayed: number;
   readonly deliveries: Places<Delivery>;
+  /** The number of deliveries with `isOverdue`. */
+  overdue: number;
   /** The message index of each delivery that expired without a response, by delivery id. A late response may still acknowledge it. */
   readonly unanswered: Map<number, number>;
   readonly consumers: readonly Consumer[];
@@ -149,8 +153,10 @@ export function createQueueState(written: WrittenQueue, ctx: Context): QueueStat
     behind: new Map(),
     waiting: 0,
     byAge: [],
+    held: new Map(),
     delayed: 0,
     deliveries: createPlaces(),
+    overdue: 0,
     unanswered: new Map(),
     consumers,
     free: createFreeSlots(),

@@ -60,9 +60,12 @@ export const streamMeasures = {
     "retained messages that a group has not processed, of the group that is furthest behind",
     (state, firsts) => Math.max(0, ...state.groups.map((group) => countFrom(state, group.done, firsts))),
   ),
-  age: level("age of the oldest of these, µs", (state, firsts, nowUs) =>
-    Math.max(0, ...state.groups.map((group) => oldestUs(state, group, firsts, nowUs))),
-  ),
+  age: {
+    ...level("age of the oldest of these, µs", (state, firsts, nowUs) =>
+      Math.max(0, ...state.groups.map((group) => oldestUs(state, group, firsts, nowUs))),
+    ),
+    role: "lag",
+  },
   waiting: {
     ...level("messages that have yet to be sent to a consumer", (state, firsts) =>
       state.groups.reduce((sum, { next }) => sum + countFrom(state, next, firsts), 0),

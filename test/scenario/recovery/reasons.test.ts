@@ -174,9 +174,9 @@ it("gives two measurements instead of a trend for a backlog that grows slowly wi
 it("asks for time in an experiment if consumers are down and the load has ended", () => {
   expect(
     verdictOf(
-      "s: { program: stream, partitions: 4, groups: { g: { calls: w } } }, w: { replicas: 2, work: 10ms }",
-      "p: { calls: s, rate: 100/s, until: 20s, mix: { write: 1 }, keys: 500 }",
-      "{ at: 10s, crash: [w1, w2] }",
+      "s: { program: single-node, nodes: 1, options: { publishes: w } }, w: { work: 1ms }",
+      "p: { calls: s, rate: 20/s, until: 38s, mix: { write: 1 }, keys: 500 }",
+      "{ at: 10s, crash: w1 }",
       60,
     ),
   ).toMatch(/"w" is down or paused.*Increase run\.until$/);

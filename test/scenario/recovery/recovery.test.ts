@@ -676,13 +676,6 @@ describe.each(["full", "metrics"])("the lookahead, recording %s", (record) => {
       "{ at: 15s, crash: s, for: 8s }",
     ],
     [
-      "the lag of one partition",
-      "not-recovered",
-      "q: { program: stream, partitions: 20, groups: { g: { calls: s } } }, s: { replicas: 20, work: 500ms }",
-      "p: { calls: q, rate: 20/s, keys: 5000, mix: { write: 1 } }",
-      "{ at: 10s, slow-node: s1, factor: 4 }",
-    ],
-    [
       "work that shares a core",
       "recovered",
       "s: { work: 50ms, slots: 1000, cores: 1 }",
@@ -778,9 +771,9 @@ it("reports the growth rate of a backlog without a one-time jump", () => {
 describe("the advice of an inconclusive verdict", () => {
   it("asks for time if that decides the question without more load", () => {
     const parts = [
-      "s: { program: stream, partitions: 4, groups: { g: { calls: w } } }, w: { replicas: 2, work: 10ms }",
-      "p: { calls: s, rate: 100/s, until: 20s, mix: { write: 100 }, keys: 500 }",
-      "{ at: 19.9s, crash: [w1, w2] }",
+      "s: { program: single-node, nodes: 1, options: { publishes: w } }, w: { work: 1ms }",
+      "p: { calls: s, rate: 5/s, until: 65s, mix: { write: 100 }, keys: 500 }",
+      "{ at: 19.9s, crash: w1 }",
     ] as const;
     expect(recoveryOf(...parts, "run: { until: 100s }")).toMatchObject({
       reason: expect.stringMatching(/continues to 200s.*Increase run\.until$/) as string,

@@ -32,3 +32,8 @@ it("is inconclusive until a flush has met a lasting fault", () => {
     /^Recovery inconclusive: the write-behind timer of q1 does not fire until 3600s/,
   );
 });
+
+// The number of keys bounds the backlog, but the store accepts only 5 of the 20 writes per second.
+it("does not keep up while the store rejects most flushes", () => {
+  expect(verdict("200ms", 20, "{ at: 5s, change: s, to: { limit: 5/s } }", 40)).toMatch(/^No recovery/);
+});
