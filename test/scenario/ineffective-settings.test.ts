@@ -485,6 +485,7 @@ it.each([
 
 it.each([
   ["shards", `s: { program: balancer, calls: b, shards: 2 }, ${BACKEND}`],
+  ["rule", "s: { program: balancer, calls: b, rule: random }, b: {}"],
   ["calls", `s: { calls: { to: b, share: 0 } }, ${BACKEND}`],
 ])(
   "does not say that `%s` has no effect if it still changes the order of draws or nodes",
@@ -494,6 +495,14 @@ it.each([
     );
   },
 );
+
+it.each([
+  ["change: s, to: { limit: 20/s, slots: 2 }", "`faults[0].to.limit` never applies"],
+  ["load: p, to: 9/s, over: 100ms, for: 0s", "`faults[0]` never applies"],
+])("does not say that { %s } has no effect, because it resets state", (fault, expected) => {
+  const scenario = open(scenarioText("s: { limit: 20/s }", "", `faults: [{ at: 300ms, ${fault} }]`));
+  expect(warningsOf(scenario)).toEqual([expect.stringContaining(expected)]);
+});
 
 it("warns that clients lose their identity behind a balancer, unless they name a tenant", () => {
   const services = "s: { program: balancer, calls: b }, b: { limit: { rate: 20/s, per: tenant } }";

@@ -22,7 +22,9 @@ export function ineffectiveFaults(topology: Topology): string[] {
 function whyNeutral(fault: FaultEntry): string | false {
   if ("probability" in fault && fault.probability === 0) return "its `probability` is 0";
   if ("clock-step" in fault && fault.by === 0) return "it steps the clock by 0";
-  return "for" in fault && fault.for === 0 && !("crash" in fault) && "its duration is 0";
+  // A load still shifts the random draws of arrivals.
+  const reason = `${"load" in fault ? NEVER_APPLIES : ""}its duration is 0`;
+  return "for" in fault && fault.for === 0 && !("crash" in fault) && reason;
 }
 
 function whyInapplicable(fault: FaultEntry, topology: Topology): string | false {

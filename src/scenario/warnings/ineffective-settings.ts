@@ -248,7 +248,10 @@ function ofChangedOptions(
     const values = states
       .map((state) => state[key])
       .filter((value, index) => index === 0 || value !== undefined);
-    if (values.every((value) => isSame(value, to[key]))) return [key, "the setting already has this value"];
+    // Setting these again still resets the limiter, the adaptive limit or the queue timeouts.
+    const resets = key === "limit" || key === "patience" || (key === "room" && typeof to.room === "object");
+    if (values.every((value) => isSame(value, to[key])))
+      return [key, `${resets ? NEVER_APPLIES : ""}the setting already has this value`];
     // Replacing a value that has an effect is itself an effect. Only a FIFO queue can switch to newest first.
     const replacesEffect = values.some((value) =>
       value === "fifo"

@@ -164,7 +164,8 @@ export function ineffectiveBalancerOptions(written: WrittenBalancer, usage: Usag
   const ignoredWeights = Object.keys(weights).filter((name) => shares.includes(0) && weights[name] !== 1);
   return {
     ...Object.fromEntries(ignoredWeights.map((name) => [`weights.${name}`, hasNoChoice || isHashed])),
-    rule: hasNoChoice,
+    // Some rules consume a random draw even without a choice.
+    rule: hasNoChoice && NEVER_APPLIES + hasNoChoice,
     draws: drawsNone,
     drawsSame: drawsNone,
     weights: !shares.includes(0) && (hasNoChoice || isHashed || areEqual),
