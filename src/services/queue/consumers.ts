@@ -44,15 +44,22 @@ export function check({ consumers }: QueueState, index: number, ctx: Context): v
   ctx.setTimer("check", CHECK_US, index);
 }
 
-/** Sends a heartbeat to the consumer of a slow delivery, at most once per `CHECK_US`, to detect a restart before the lease expires. */
-export function probe({ consumers, deliveries }: QueueState, place: number, ctx: Context): void {
-  const { consumer: index, isOrphaned, isOverdue } = deliveries.at[place]!;
-  if (isOrphaned || isOverdue) return;
-  ctx.setTimer("probe", CHECK_US, place);
+/** Handles a delivery that has had no response for `CHECK_US`. One timer per consumer serves all its slow deliveries. */
+export function onSlowDelivery(state: QueueState, place: number, ctx: Context): void {
+  const delivery = state.deliveries.at[place]!;
+  if (delivery.isOrphaned || delivery.isOverdue) return;
+  const consumer = state.consumers[delivery.consumer]!;
+  consumer.slowDeliveries.add(place);
+  if (!consumer.isProbing) probe(state, delivery.consumer, ctx);
+}
+
+/** Sends a heartbeat every `CHECK_US` while a consumer has slow deliveries, to detect a restart before their leases expire. */
+export function probe({ consumers }: QueueState, index: number, ctx: Context): void {
   const consumer = consumers[index]!;
-  if (consumer.isLost || ctx.monotonicTime() < consumer.nextProbeUs) return;
-  consumer.nextProbeUs = ctx.monotonicTime() + CHECK_US;
-  ask(consumers, index, ctx);
+  consumer.isProbing = consumer.slowDeliveries.size > 0;
+  if (!consumer.isProbing) return;
+  ctx.setTimer("heartbeat", CHECK_US, index);
+  if (!consumer.isLost) ask(consumers, index, ctx);
 }
 
 /** Frees the prefetch slots of a consumer's deliveries from before `beforeUs`. Their messages still wait for the lease. */
@@ -61,6 +68,7 @@ function orphanDeliveries(state: QueueState, index: number, beforeUs: number, ct
     if (delivery?.consumer !== index || delivery.isOrphaned || delivery.sentUs >= beforeUs) return;
     if (state.options.acknowledges === "before") state.counts.lost++;
     delivery.isOrphaned = true;
+    state.consumers[index]!.slowDeliveries.delete(place);
     releaseSlots(state, index, 1);
     if (!delivery.hasEnded) return;
     expire(state, delivery, ctx);

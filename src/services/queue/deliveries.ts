@@ -116,6 +116,7 @@ export function onLeaseOver(state: QueueState, place: number, ctx: Context): voi
   }
   if (!delivery.isOverdue) state.overdue++;
   delivery.isOverdue = true;
+  state.consumers[consumer]!.slowDeliveries.delete(place);
   ctx.setTimer("lease", FURTHER_LEASES * state.options.lease, place);
   expire(state, delivery, ctx);
   if (ctx.hasRoles(state.options.calls)) {

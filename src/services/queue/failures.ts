@@ -11,6 +11,7 @@ export function endDelivery(state: QueueState, place: number, ctx: Context): voi
   ctx.cancelTimer("lease", place);
   ctx.cancelTimer("probe", place);
   const { consumer, isOrphaned } = takeOut(state.deliveries, place);
+  state.consumers[consumer]!.slowDeliveries.delete(place);
   if (!isOrphaned) releaseSlots(state, consumer, 1);
 }
 

@@ -13,7 +13,7 @@ import {
 } from "../../cluster/index.ts";
 import { measureDownQueue, saveAccounting, type QueueAccounting } from "./accounting.ts";
 import { admit, onSend, tell } from "./arrivals.ts";
-import { check, checkAll, isAboutConsumer, onThere, probe, resume } from "./consumers.ts";
+import { check, checkAll, isAboutConsumer, onThere, onSlowDelivery, probe, resume } from "./consumers.ts";
 import { deadLettersOnDisk, redrive } from "./dead-letters.ts";
 import {
   atMostOnceDeliveries,
@@ -36,7 +36,7 @@ import { restoreWindow } from "./window.ts";
 export const queue: Program<QueueState, ClientRequest | ClientReply, WrittenQueue> = {
   name: "queue",
   messages: CLIENT_MESSAGES,
-  timers: ["lease", "due", "check", "flush", "backoff", "probe", "ttl"],
+  timers: ["lease", "due", "check", "flush", "backoff", "probe", "ttl", "heartbeat"],
   ignoresWallClock: true,
   init(options, ctx) {
     const state = createQueueState(options, ctx);
@@ -67,7 +67,8 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, WrittenQueu
     if (name === "due") onDue(state, key);
     else if (name === "ttl") drop(state, key, "ttl", ctx);
     else if (name === "check") check(state, key, ctx);
-    else if (name === "probe") probe(state, key, ctx);
+    else if (name === "probe") onSlowDelivery(state, key, ctx);
+    else if (name === "heartbeat") probe(state, key, ctx);
     else if (name === "backoff") resume(state, key);
     else if (name === "flush") flush(state, ctx);
     else onLeaseOver(state, key, ctx);

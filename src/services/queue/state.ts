@@ -132,8 +132,9 @@ export interface Consumer {
   /** It gave no answer in time, and gets nothing until it gives one; and it has not answered the question whether it is there. */
   isLost: boolean;
   isSilent: boolean;
-  /** Earliest time of its next probe. */
-  nextProbeUs: number;
+  /** The indexes of its deliveries for which it gets heartbeats, and whether the timer for the next one is set. */
+  readonly slowDeliveries: Set<number>;
+  isProbing: boolean;
   /** The number of its free slots that were skipped while it was lost. */
   withheld: number;
   /** For a store with a leader: consecutive failures to reach the leader. */
@@ -194,7 +195,8 @@ function createConsumer(node: NodeId): Consumer {
     startedUs: undefined,
     isLost: false,
     isSilent: false,
-    nextProbeUs: 0,
+    slowDeliveries: new Set(),
+    isProbing: false,
     withheld: 0,
     misses: 0,
   };

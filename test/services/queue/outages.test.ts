@@ -201,3 +201,17 @@ run: { until: 10s }`,
   expect(Math.round(oldestMs(1)! / 1000)).toBe(3);
   expect(oldestMs(2)).toBe(0);
 });
+
+it("needs a bounded number of events per message, however long its delivery takes", () => {
+  const eventsUntil = (until: string): number =>
+    resultOf(
+      open(`lightcone: 1
+title: Slow deliveries
+services: { q: { program: queue, calls: w, prefetch: 1000, lease: 1h }, w: { work: 1000s } }
+clients: { p: { calls: q, rate: 100/s, until: 1s, mix: { write: 1 } } }
+checks: []
+run: { until: ${until} }`),
+    ).events;
+  // Each second has one timer, one heartbeat and its response.
+  expect(eventsUntil("110s") - eventsUntil("10s")).toBe(300);
+});
