@@ -13,7 +13,8 @@ export function digits(value: number, half: number): string {
 
 /** Formats the ends of an interval to the same digits as `digits`, rounded outward. */
 export function endsText(low: number, high: number, format = (text: string): string => text): string {
-  const half = (high - low) / 2;
+  // A smaller width is floating-point error.
+  const half = high - low > 1e-12 * Math.abs(high) ? (high - low) / 2 : 0;
   const ends = half > 0 ? roundOutward(low, high, 10 ** -placesOf(half)) : [low, high];
   return ends.map((end) => format(digits(end, half))).join(" to ");
 }

@@ -69,8 +69,29 @@ function intervalText(
   if (low === undefined || high === undefined) return words;
   // Times are never negative; an interval from few runs does not know that.
   const least = units[measure.name] === "ms" ? Math.max(0, low) : low;
-  const ends = [least, high].map((end) => valueText(end, measure, units));
-  return ends[0] === ends[1] ? words : `${words}, between ${ends[0]!} and ${ends[1]!}`;
+  if (least === high) return words;
+  const [from, to] = formatEnds(least, high, measure, units);
+  return `${words}, between ${from} and ${to}`;
+}
+
+/** Formats the ends of an interval like `valueText`, rounded outward. */
+export function formatEnds(low: number, high: number, measure: Measure, units: Units): [string, string] {
+  // The margin keeps floating-point error from moving an end that is already round.
+  const format = (end: number, round: (steps: number) => number): string => {
+    const step = resolutionOf(Math.abs(end), measure, units);
+    return valueText(end === 0 ? 0 : round(end / step) * step, measure, units);
+  };
+  return [format(low, (steps) => Math.floor(steps + 1e-9)), format(high, (steps) => Math.ceil(steps - 1e-9))];
+}
+
+/** Returns the value of the last digit that `valueText` shows of a positive number. */
+function resolutionOf(value: number, measure: Measure, units: Units): number {
+  if (isShare(measure, units)) return 0.01;
+  const thirdDigit = (size: number): number => Math.min(1, 10 ** (Math.floor(Math.log10(size)) - 2));
+  if (units[measure.name] !== "ms") return thirdDigit(value);
+  if (value >= 0.001 && value < 1) return 0.001;
+  const unitMs = value < 1_000 ? 1 : value < 1e7 ? 1_000 : 60_000;
+  return unitMs * thirdDigit(value / unitMs);
 }
 
 /** Paths without what stands before the last point, unless two of them would be the same then. */

@@ -108,6 +108,16 @@ describe("few runs, or runs without a number", () => {
     expect(toldText(few, measure, units, 2)).toBe("288 ms, between 0 ms and 1.31 s");
   });
 
+  it.each([
+    [199.9, 200.1, "199 ms and 201 ms"],
+    [1.239, 1.241, "1.23 ms and 1.25 ms"],
+    [0.0129, 0.0131, "12 µs and 14 µs"],
+    [999.9, 1_001, "999 ms and 1.01 s"],
+    [0.3, 4.35, "300 µs and 4.35 ms"],
+  ])("round the interval from %d to %d ms outward", (low, high, ends) => {
+    expect(toldText({ runs: 2, value: low, low, high }, measure, units, 2)).toContain(`between ${ends}`);
+  });
+
   it("are told beside the mean of the others", () => {
     const told = (runs: number, all: number): string =>
       toldText(runs === 0 ? { runs } : { runs, value: 940 }, measure, units, all);

@@ -8,7 +8,7 @@ import {
   type SensitivityResult,
 } from "../../../experiments/index.ts";
 import type { Measure } from "../measure.ts";
-import { measureTitle, valueText } from "../measure-words.ts";
+import { formatEnds, measureTitle, valueText } from "../measure-words.ts";
 import type { Matter } from "./find-matter.ts";
 import { createUniqueKeys } from "../../parts/unique-keys.ts";
 
@@ -61,7 +61,10 @@ export function Effects({ factors, result, metric, units }: Props): ReactNode {
                 {size === undefined ? (
                   finding.charAt(0).toUpperCase() + finding.slice(1)
                 ) : (
-                  <span className="effect" title={`${format(size.low)} to ${format(size.high)}`}>
+                  <span
+                    className="effect"
+                    title={formatEnds(size.low, size.high, measure, units).join(" to ")}
+                  >
                     <i style={{ width: `${scale * size.value}%` }} />
                     <b style={{ left: `${scale * size.low}%`, right: `${100 - scale * size.high}%` }} />
                     <span>{format(size.value)}</span>
