@@ -102,7 +102,11 @@ async function printOrders(scenario: Scenario, forMs: number, json: boolean): Pr
   });
   if (json) printJson({ title: scenario.title, orders, why });
   else if (orders === null) tell(`The number of orders is unknown: ${why!}`, false);
-  else tell(`${thousands(orders)} orders that differ in what some node sees`, false);
+  else
+    tell(
+      `${thousands(orders)} ${orders === 1 ? "order" : "orders"} of the events at each node, within the bounds of \`explore\`. Operations and timers that change nothing, such as local reads, are not counted.`,
+      false,
+    );
   return orders === null ? EXIT.unknown : EXIT.valid;
 }
 

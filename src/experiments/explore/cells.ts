@@ -152,7 +152,8 @@ export class Cells {
     const rest = this.inboxes.withoutOne(inbox, message);
     if (isUp) this.#add(cell, message, rest, Cost.none);
     if (isUp && duplicates > 0) this.#add(cell, message, inbox, Cost.duplicate);
-    if (messages === "lossy") this.#add(cell, this.events.numberOf({ do: "lose" }, ""), rest, Cost.none);
+    if (messages === "lossy")
+      this.#add(cell, this.events.numberOf({ do: "lose" }, String(message)), rest, Cost.none);
   }
 
   #addOperations(cell: number, inbox: number): void {

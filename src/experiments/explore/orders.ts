@@ -1,10 +1,11 @@
 import { MOVE } from "./cells.ts";
 import type { Search } from "./search.ts";
 
-/** A move of a node, by the number of its event. */
+/** A move of a node, by the number of its event and its cost, which distinguishes a duplicate from the last delivery. */
 interface Taken {
   readonly node: number;
   readonly event: number;
+  readonly cost: number;
 }
 
 /** Steps of one order: a run that is longer is taken for one that need not end. */
@@ -40,8 +41,9 @@ function countFrom(
       const next = state.slice();
       if (!search.take(next, node, move)) continue;
       isOver = false;
+      const cost = cells.moves.data[move + 2]!;
       const event = cells.moves.data[move + 3]!;
-      if (sleeping.some((one) => one.node === node && one.event === event)) continue;
+      if (sleeping.some((one) => one.node === node && one.event === event && one.cost === cost)) continue;
       if (left.depth === 0) left.steps = 0;
       if (--left.steps < 0) return count;
       // What was taken here before comes first in another order, unless this move is at the same node.
@@ -49,7 +51,7 @@ function countFrom(
       left.depth--;
       count += countFrom(search, next, stillAsleep, left);
       left.depth++;
-      sleeping.push({ node, event });
+      sleeping.push({ node, event, cost });
     }
   }
   return isOver ? 1 : count;

@@ -23,14 +23,26 @@ function lettersTo(receiverOf: (self: number) => number): Program {
   };
 }
 
-function ordersOf(nodes: number, receiverOf: (self: number) => number): number {
+function ordersOf(
+  nodes: number,
+  receiverOf: (self: number) => number,
+  bounds: Partial<typeof NO_BOUNDS> = {},
+): number {
   const spec = compile(openText(`cluster: { nodes: ${nodes}, program: ping }`));
   const program = lettersTo(receiverOf);
   const own: ClusterSpec = { ...spec, nodes: spec.nodes.map((node) => ({ ...node, program })) };
-  return countOrders(new Search(own, { ...NO_BOUNDS, messages: "once" }), 100_000);
+  return countOrders(new Search(own, { ...NO_BOUNDS, messages: "once", ...bounds }), 100_000);
 }
 
 it("n messages to n nodes have one order, n messages to one node have n!", () => {
   expect([1, 2, 3, 4, 5].map((nodes) => ordersOf(nodes, (self) => self))).toEqual([1, 1, 1, 1, 1]);
   expect([1, 2, 3, 4, 5].map((nodes) => ordersOf(nodes, () => 0))).toEqual([1, 2, 6, 24, 120]);
+});
+
+it("counts each message as delivered or lost: n! × 2^n orders", () => {
+  expect([1, 2, 3].map((nodes) => ordersOf(nodes, () => 0, { messages: "lossy" }))).toEqual([2, 8, 48]);
+});
+
+it("counts the orders with a duplicate: n! + n × (n + 1)! / 2", () => {
+  expect([1, 2, 3].map((nodes) => ordersOf(nodes, () => 0, { duplicates: 1 }))).toEqual([2, 8, 42]);
 });
