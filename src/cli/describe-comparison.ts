@@ -15,14 +15,14 @@ export function describeComparison(
   const both = violated.filter((name) => b.verdicts[name] === "invalid");
   return [
     `${VERDICTS[verdict]}  ${a.file} and ${b.file}`,
-    `  both violate: ${both.length === 0 ? "no level" : both.join(", ")}`,
+    both.length === 0 ? "  no violation was found in both" : `  both violate: ${both.join(", ")}`,
     ...levels.map(({ name, verdicts }) => {
       const [one, other] = verdicts.map((found) => found ?? "no such level");
       return `  ${name}: ${one} in ${a.file}, ${other} in ${b.file}`;
     }),
     ...[a, b].flatMap(({ file }, index) => {
       const only = anomalies[index]!;
-      return only.length === 0 ? [] : [`  anomalies in ${file} alone: ${only.join(", ")}`];
+      return only.length === 0 ? [] : [`  anomalies found only in ${file}: ${only.join(", ")}`];
     }),
   ].join("\n");
 }

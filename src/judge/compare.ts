@@ -2,7 +2,7 @@ import type { Judgement, Verdict } from "./judgement.ts";
 
 /** Whether two histories violate the same. */
 export interface Comparison {
-  /** `unknown` where nothing differs, but some level was not decided in one of them. */
+  /** `unknown` where nothing differs, but some level was not decided for one of them, or does not exist for it. */
   readonly verdict: "same" | "different" | "unknown";
   /** Levels with different verdicts. Undefined: not one of that history's family. */
   readonly levels: readonly {
@@ -19,10 +19,10 @@ export function compareJudgements(a: Judgement, b: Judgement): Comparison {
   const all = names.map((name) => ({ name, verdicts: [a.verdicts[name], b.verdicts[name]] as const }));
   const levels = all.filter(({ verdicts: [one, other] }) => one !== other);
   const anomalies = [without(a.anomalies, b.anomalies), without(b.anomalies, a.anomalies)] as const;
-  const isUndecided = all.some(({ verdicts }) => verdicts.includes("unknown"));
-  const isDifferent =
-    levels.some(({ verdicts }) => !verdicts.includes("unknown")) ||
-    (!isUndecided && anomalies.some((only) => only.length > 0));
+  const isDecided = ({ verdicts }: Comparison["levels"][number]): boolean =>
+    verdicts.every((verdict) => verdict !== undefined && verdict !== "unknown");
+  const isUndecided = !all.every(isDecided);
+  const isDifferent = levels.some(isDecided) || (!isUndecided && anomalies.some((only) => only.length > 0));
   const verdict = isDifferent ? "different" : isUndecided ? "unknown" : "same";
   return { verdict, levels, anomalies };
 }

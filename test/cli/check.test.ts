@@ -338,6 +338,10 @@ describe("lightcone check", () => {
     const different = await run("check", "stale.jsonl", "good.jsonl", "--compare");
     expect(different.code).toBe(1);
     expect(different.out).toContain("linearizable: invalid in stale.jsonl, valid in good.jsonl");
+    // A valid register and a valid transaction have different levels, but neither violates any.
+    const txn = { process: 0, f: "txn", value: [["w", "x", 1]] };
+    write("txn.jsonl", ["invoke", "ok"].map((type) => JSON.stringify({ ...txn, type })).join("\n"));
+    expect((await run("check", "good.jsonl", "txn.jsonl", "--compare")).code).toBe(2);
     write("empty.jsonl", "");
     expect((await run("check", "empty.jsonl", "empty.jsonl", "--compare")).code).toBe(2);
     expect((await run("check", "stale.jsonl", "--compare")).code).toBe(3);
