@@ -5,7 +5,7 @@ import { ENDED_TEXT, withEnding, type Ending } from "./ending.ts";
 import { exitCodeOf, worse, EXIT, type ExitCode } from "./exit-code.ts";
 import { table } from "./interval-text.ts";
 import { addRunFlags, openRun, type RunFlags } from "./open-run.ts";
-import { formatSummary, printInputErrors, printJson, tell, verdictMark } from "./print.ts";
+import { formatClaim, formatSummary, printInputErrors, printJson, tell, verdictMark } from "./print.ts";
 import { complete, evaluate, metricText } from "./run.ts";
 
 interface ClaimsOptions extends RunFlags {
@@ -100,10 +100,7 @@ function describe(
     .filter(({ result }) => result.claims.length > 0)
     .flatMap(({ set, result }) => [
       `  ${settingText(set)}`,
-      ...result.claims.map(
-        ({ say, verdict, expect, found }) =>
-          `    ${verdictMark(verdict)}  ${say}${verdict === "valid" ? "" : ` (${expect}; found ${found})`}`,
-      ),
+      ...result.claims.map((claim) => `    ${formatClaim(claim)}`),
     ]);
   const results = variants.flatMap(({ set, result }) => [
     `  ${settingText(set)}`,

@@ -1,5 +1,5 @@
 import { formatInputError, type InputError } from "../base/index.ts";
-import type { CheckResult, Conclusion, Summary, Verdict } from "../scenario/index.ts";
+import type { CheckResult, ClaimResult, Conclusion, Summary, Verdict } from "../scenario/index.ts";
 import { EXIT, type ExitCode } from "./exit-code.ts";
 
 /** Text for people: to stderr when stdout carries JSON or CSV, otherwise to stdout. */
@@ -22,6 +22,12 @@ export function printInputErrors(errors: readonly InputError[], json: boolean): 
 /** `✓ valid`: a verdict always has its word, not only a colour or a sign. */
 export function verdictMark(verdict: Verdict): string {
   return { valid: "✓ valid  ", invalid: "✗ invalid", unknown: "? unknown" }[verdict];
+}
+
+/** Formats a claim with its verdict and, unless it holds, its expression and the values that were found. */
+export function formatClaim({ verdict, say, expect, found }: ClaimResult): string {
+  const detail = found === "" ? expect : `${expect}; found ${found}`;
+  return `${verdictMark(verdict)}  ${say}${verdict === "valid" ? "" : ` (${detail})`}`;
 }
 
 /** The mark of a check; one that expects a violation is as it should be when it finds one. */

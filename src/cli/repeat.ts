@@ -29,7 +29,7 @@ import { CONFIDENCE, type Repeat } from "./precision-options.ts";
 import { printInputErrors, printJson, tell, thousands } from "./print.ts";
 import type { Settings } from "./settings.ts";
 import { readSource } from "./sweep-source.ts";
-import { describeMissingViolations } from "./sweep-text.ts";
+import { explainExitCode } from "./sweep-text.ts";
 
 export interface RepeatOptions {
   readonly repeat: Repeat;
@@ -132,7 +132,7 @@ function describe(
     ),
     ...section(`Checks: share of runs in which they are valid, ${interval}`, shares(checks)),
     ...section(`Claims: share of runs in which they hold, ${interval}`, shares(claims)),
-    ...describeMissingViolations(violations, [result]),
+    ...explainExitCode(violations, [result]),
   ].join("\n");
 }
 

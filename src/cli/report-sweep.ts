@@ -9,7 +9,7 @@ import type { SweepQuestion } from "./check-sweep.ts";
 import { EXIT, worse, type ExitCode } from "./exit-code.ts";
 import type { ReadySweep } from "./ready-sweep.ts";
 import { printJson, tell } from "./print.ts";
-import { describeMissingViolations, describeSweep, type SweepCourse } from "./sweep-text.ts";
+import { explainExitCode, describeSweep, type SweepCourse } from "./sweep-text.ts";
 
 /** Tells what a sweep found: for people, as JSON, or not at all where its rows were printed; and gives its exit code. */
 export function reportSweep(
@@ -26,8 +26,7 @@ export function reportSweep(
       ...toJson(question, columns, results, course),
     });
   else if (as.rows !== true) tell(describeSweep({ title, untilUs }, question, results, course), false);
-  for (const line of describeMissingViolations(violations, results))
-    tell(line, as.rows === true || as.json === true);
+  for (const line of explainExitCode(violations, results)) tell(line, as.rows === true || as.json === true);
   const isComplete = course.ended === undefined && results.every(({ isPrecise }) => isPrecise !== false);
   return worse(course.code, isComplete ? EXIT.valid : EXIT.unknown);
 }

@@ -36,7 +36,7 @@ import {
   printJson,
   tell,
   thousands,
-  verdictMark,
+  formatClaim,
 } from "./print.ts";
 import { addRunFlags, openRun, type RunFlags } from "./open-run.ts";
 import { Progress, RunProgress } from "./progress.ts";
@@ -298,13 +298,7 @@ function describeResult(
         ...causes(check).map((line) => `    ${line}`),
       ]),
     ),
-    ...section(
-      "Claims",
-      result.claims.map(
-        (claim) =>
-          `${verdictMark(claim.verdict)}  ${claim.say}${claim.verdict === "valid" ? "" : ` (${claim.expect}; found ${claim.found})`}`,
-      ),
-    ),
+    ...section("Claims", result.claims.map(formatClaim)),
     ...hintAtExpectation(result),
     ...(claimsElsewhere.length === 0
       ? []

@@ -172,15 +172,23 @@ function precisionText(precision: number, cells: readonly CellResult[]): string 
   return `${wanted} not reached by ${missing.map((cell) => `${nameOf(cell)} (${unattainableText(cell).join(", ") || (cell.slowest ?? "no run")})`).join(", ")}`;
 }
 
-/** Explains the exit code of runs that lack a violation which the scenario expects. One line per check. */
-export function describeMissingViolations(
+/** Explains the exit codes that the tables do not: an expected violation that did not occur, and runs that had nothing to check. */
+export function explainExitCode(
   expected: readonly string[],
-  cells: readonly Pick<CellResult, "checks">[],
+  cells: readonly Pick<CellResult, "checks" | "runs" | "vacuous">[],
 ): string[] {
-  return expected.flatMap((name) => {
+  const missing = expected.flatMap((name) => {
     const held = cells.reduce((sum, { checks }) => sum + (checks[name]?.held ?? 0), 0);
     return held === 0 ? [] : [`✗ Expected violation did not occur in ${counted(held, "run")}: ${name}`];
   });
+  const runs = cells.reduce((sum, cell) => sum + cell.runs, 0);
+  const vacuous = cells.reduce((sum, cell) => sum + (cell.vacuous ?? 0), 0);
+  return vacuous === 0
+    ? missing
+    : [
+        ...missing,
+        `? No verdict in ${thousands(vacuous)} of ${counted(runs, "run")}: no request was sent, or no check applied`,
+      ];
 }
 
 function sharesOf({ checks, claims }: CellResult): Readonly<Record<string, ShareOfRuns>> {

@@ -19,6 +19,8 @@ export interface Cell {
   runs: number;
   /** Runs that exhausted a budget before their end. */
   stoppedEarly: number;
+  /** Finished runs without a verdict, because they sent no request or no check applied. */
+  vacuous: number;
   /** By metric: the values of the runs that reached their end. */
   readonly metrics: ReadonlyMap<string, Tally>;
   /** Request coverage by metric, summed over completed runs. Metrics that do not report coverage have no entry. */
@@ -60,6 +62,8 @@ export interface CellSummary {
   readonly runs: number;
   /** Runs that exhausted a budget before their end. They count only where they violated a check. */
   readonly stoppedEarly: number;
+  /** Finished runs without a verdict, because they sent no request or no check applied; absent if there are none. */
+  readonly vacuous?: number;
   readonly metrics: Readonly<Record<string, MeanOfRuns>>;
   readonly checks: Readonly<Record<string, ShareOfRuns>>;
   readonly claims: Readonly<Record<string, ShareOfRuns>>;
@@ -74,6 +78,7 @@ export function createCell(results: SweepColumns["results"]): Cell {
   return {
     runs: 0,
     stoppedEarly: 0,
+    vacuous: 0,
     metrics: new Map(metrics.map((name) => [name, createTally()])),
     coverage: new Map(),
     checks: held("check"),
@@ -84,6 +89,11 @@ export function createCell(results: SweepColumns["results"]): Cell {
 export function addRow(cell: Cell, row: SweepRow): void {
   cell.runs++;
   if (row.budget !== undefined) cell.stoppedEarly++;
+  else if (
+    row.verdict === "unknown" &&
+    ![row.verdicts, row.claims].some((all) => Object.values(all).includes("unknown"))
+  )
+    cell.vacuous++;
   for (const [name, tally] of cell.metrics) {
     const value = observedValue(row, { kind: "metric", name });
     if (value !== null) addToTally(tally, value);
@@ -142,7 +152,7 @@ export function tooFewIn(
 }
 
 export function summarizeCell(cell: Cell, confidence: number): CellSummary {
-  const { runs, stoppedEarly, metrics, checks, claims } = cell;
+  const { runs, stoppedEarly, vacuous, metrics, checks, claims } = cell;
   const shares = (all: ReadonlyMap<string, Held>): Record<string, ShareOfRuns> =>
     Object.fromEntries(
       Array.from(all, ([name, { held, runs: of }]) => [
@@ -153,6 +163,7 @@ export function summarizeCell(cell: Cell, confidence: number): CellSummary {
   return {
     runs,
     stoppedEarly,
+    ...(vacuous > 0 && { vacuous }),
     metrics: Object.fromEntries(
       Array.from(metrics.keys(), (name) => [name, meanOfRuns(cell, name, confidence)]),
     ),

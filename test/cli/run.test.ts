@@ -172,6 +172,14 @@ describe("lightcone verify", () => {
   });
 });
 
+it("omits the found values of a false claim that has none", async () => {
+  write(
+    "claim.yaml",
+    "lightcone: 1\ntitle: A claim\ncluster: { nodes: 3, program: raft }\nclaims: [{ say: Never, expect: 1 > 2 }]\nrun: { until: 1s }",
+  );
+  expect((await run("run", "claim.yaml")).out).toContain("Never (1 > 2)\n");
+});
+
 it("run --steady tells the mean of a settled run with its interval, or that it is too short", async () => {
   const queue = (until: string): string => `lightcone: 1
 title: A queue

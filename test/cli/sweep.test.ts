@@ -51,6 +51,23 @@ describe("means of a sweep", () => {
     expect(cells[1]!.difference).not.toHaveProperty("latency p99");
   });
 
+  it("explain the exit code of runs without requests", async () => {
+    write(
+      "idle.yaml",
+      "lightcone: 1\ntitle: Idle\nservices: { s: {} }\nclients: { p: { calls: s, rate: 0/s } }\nrun: { until: 1s }",
+    );
+    const { code, out } = await run(
+      "sweep",
+      "idle.yaml",
+      "--vary",
+      "clients.p.rate=0/s,50/s",
+      "--seeds",
+      "2",
+    );
+    expect(code).toBe(2);
+    expect(out).toContain("No verdict in 2 of 4 runs: no request was sent");
+  });
+
   it("are one line where every run has the same", async () => {
     write("small.yaml", small);
     const args = ["--vary", "loss=0,0.01", "--seeds", "2", "--set", "faults=[]", "--metric", "elections"];

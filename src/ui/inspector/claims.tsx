@@ -42,7 +42,8 @@ export function Claims({ claims }: Pick<Judgement, "claims">): ReactNode {
                 {verdict === "unknown" && (
                   <span className="quiet">
                     {" "}
-                    expected {expect}; {found}
+                    expected {expect}
+                    {found && `; ${found}`}
                   </span>
                 )}
               </span>
