@@ -41,6 +41,8 @@ export interface TriedSetting {
   readonly set: SweepSet;
   /** A measured cost is NaN if every run gave no value or ended in a transient, and Infinity if a run overloaded or left too many requests unserved. */
   readonly cost: number;
+  /** The range of the mean cost, if some runs only bound theirs. `high` may be Infinity; `cost` then uses the lower bounds of those runs. */
+  readonly costBounds?: readonly [low: number, high: number];
   /** Runs that a finite measured cost leaves out because they gave no value or ended in a transient; absent if there are none. */
   readonly missingCosts?: number;
   /** Why the cost is infinite, in the first run in which it was. */
@@ -83,8 +85,10 @@ export interface CheapestResult extends Scope {
 
 interface Candidate {
   readonly set: SweepSet;
-  /** The measured cost of each run, in order of seeds; NaN where it is missing or infinite. */
-  readonly costs: number[];
+  /** The range of the measured cost of each run, in order of seeds; undefined where it is missing or infinite. */
+  readonly costs: (readonly [low: number, high: number] | undefined)[];
+  /** The sums of those ranges. */
+  readonly totals: { low: number; high: number };
   /** The finite costs, and whether a run had an infinite one. */
   readonly cost: Moments;
   isUnbounded: boolean;
@@ -136,6 +140,7 @@ export class CheapestSearch implements Experiment {
       set,
       cost: createMoments(cost.kind === "known" ? [cost.of(set)] : []),
       costs: [],
+      totals: { low: 0, high: 0 },
       isUnbounded: false,
       held: 0,
       runs: 0,
@@ -215,17 +220,27 @@ export class CheapestSearch implements Experiment {
 
   /** Returns the settings that have not failed and may cost less than `best`. Measured costs are compared seed by seed. */
   #rivalsOf(best: Candidate): Candidate[] {
-    const { cost, confidence } = this.#plan;
+    const { cost } = this.#plan;
     const bestCost = costOf(best);
     return this.#candidates.filter((one) => {
       const own = costOf(one);
       if (one === best || this.#verdictOf(one) === "fails") return false;
       if (Number.isNaN(own) || own < bestCost) return true;
       if (cost.kind === "known" || own === Infinity || Number.isNaN(bestCost)) return false;
-      const differences = one.costs.map((value, seed) => value - (best.costs[seed] ?? Number.NaN));
-      const excess = meanInterval(createMoments(differences.filter(Number.isFinite)), confidence);
-      return excess === undefined || excess.low < -COST_TOLERANCE * Math.abs(bestCost);
+      const excess = this.#excessOf(one, best);
+      return excess === undefined || excess.low < 0;
     });
+  }
+
+  /** Returns the interval of the least amount by which `one` costs more than `best`, plus the tolerance; undefined without enough runs. */
+  #excessOf(one: Candidate, best: Candidate): Pick<Estimate, "low" | "high"> | undefined {
+    if (best.totals.high === Infinity) return { low: -Infinity, high: -Infinity };
+    const tolerance = COST_TOLERANCE * Math.abs(costOf(best));
+    const differences = one.costs.flatMap((own, seed) => {
+      const other = best.costs[seed];
+      return own && other ? own[0] - other[1] + tolerance : [];
+    });
+    return meanInterval(createMoments(differences), this.#plan.confidence);
   }
 
   /** Returns the settings that need more runs to show whether the measured cost of `leader` is the lowest. */
@@ -237,7 +252,9 @@ export class CheapestSearch implements Experiment {
     );
     const behind = rivals.filter(({ runs }) => runs < leader.runs);
     if (behind.length > 0) return behind;
-    return rivals.length > 0 && leader.runs < mostRuns ? [leader] : [];
+    // More runs do not separate costs whose bounds overlap.
+    const canSeparate = rivals.some((one) => (this.#excessOf(one, leader)?.high ?? 0) >= 0);
+    return canSeparate && leader.runs < mostRuns ? [leader] : [];
   }
 
   /** Returns long runs of the answer, if there is one, and after those, of the settings that mostly fail just below it. */
@@ -310,7 +327,9 @@ export class CheapestSearch implements Experiment {
     const mayHold = verdict === "holds" || (verdict === "open" && held > 0);
     const outcomes = verdict === "fails" ? [false] : mayHold ? [true] : [undefined, false, true];
     const longRuns = one.longRuns?.result;
-    const missingCosts = Number.isFinite(costOf(one)) ? one.costs.filter(Number.isNaN).length : 0;
+    const isMeasured = Number.isFinite(costOf(one));
+    const missingCosts = isMeasured ? one.costs.filter((range) => range === undefined).length : 0;
+    const [low, high] = [one.totals.low / one.cost.count, one.totals.high / one.cost.count];
     const evidence =
       longRuns?.contradiction === "fails-later"
         ? longRuns.evidence
@@ -318,6 +337,7 @@ export class CheapestSearch implements Experiment {
     return {
       set,
       cost: costOf(one),
+      ...(isMeasured && low < high && { costBounds: [low, high] as const }),
       ...(missingCosts > 0 && { missingCosts }),
       ...(one.whyUnbounded === undefined ? {} : { whyUnbounded: one.whyUnbounded }),
       ...(coverage === undefined ? {} : { coverage }),
@@ -376,10 +396,16 @@ function formatAnswer(result: CheapestResult, formatSetting: (set: SweepSet) => 
 }
 
 /** Returns what a measured cost leaves out, in parentheses after a space; empty if there is nothing to report. */
-export function formatCostNote({ coverage, missingCosts, runs }: TriedSetting): string {
+export function formatCostNote({ costBounds, coverage, missingCosts, runs }: TriedSetting): string {
+  const bounds = costBounds === undefined ? "" : formatBounds(...costBounds);
   const missing = missingCosts === undefined ? "" : `${missingCosts} of ${runs} runs gave no cost`;
-  const note = [formatCoverage(coverage), missing].filter((text) => text !== "").join("; ");
+  const note = [bounds, formatCoverage(coverage), missing].filter((text) => text !== "").join("; ");
   return note === "" ? "" : ` (${note})`;
+}
+
+function formatBounds(low: number, high: number): string {
+  const [from, to] = [low, high].map((end) => Number(end.toPrecision(6)));
+  return `the runs only bound it: ${high === Infinity ? `at least ${from}` : `${from} to ${to}`}`;
 }
 
 /** Formats the number of runs in which a setting met the objective, for the CLI and the web app. */
@@ -389,11 +415,18 @@ export function formatHeld({ held, runs, undecided, longRuns }: TriedSetting): s
 }
 
 function addCost(candidate: Candidate, row: SweepRow, metric: string): void {
-  const value = observedValue(row, { kind: "metric", name: metric });
-  candidate.costs.push(value === null || value === Infinity ? Number.NaN : value);
+  const bounds = row.costBounds?.[metric];
+  // A time until an event that did not happen has no value, but leaving it out would drop the most expensive runs.
+  const value = observedValue(row, { kind: "metric", name: metric }) ?? bounds?.[0] ?? null;
+  const range = value === null || value === Infinity ? undefined : (bounds ?? ([value, value] as const));
+  candidate.costs.push(range);
   if (value === null) return;
-  if (value === Infinity) candidate.isUnbounded = true;
-  else addValue(candidate.cost, value);
+  if (range === undefined) candidate.isUnbounded = true;
+  else {
+    addValue(candidate.cost, value);
+    candidate.totals.low += range[0];
+    candidate.totals.high += range[1];
+  }
   candidate.whyUnbounded ??= row.whyUnbounded?.[metric];
   const coverage = row.coverage?.[metric];
   if (coverage !== undefined) candidate.coverage = sumCoverage(coverage, candidate.coverage);
@@ -403,8 +436,10 @@ function costOf({ cost, isUnbounded }: Candidate): number {
   return isUnbounded ? Infinity : cost.count === 0 ? Number.NaN : cost.mean;
 }
 
-/** An unknown cost sorts after all finite ones. */
+/** An unknown cost, or one without an upper bound, sorts after all finite ones. */
 function priceOf(candidate: Candidate): number {
   const cost = costOf(candidate);
-  return Number.isNaN(cost) ? Number.MAX_VALUE : cost;
+  return Number.isNaN(cost) || (cost < Infinity && candidate.totals.high === Infinity)
+    ? Number.MAX_VALUE
+    : cost;
 }

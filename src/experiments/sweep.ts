@@ -77,6 +77,8 @@ export interface SweepRow {
   readonly coverage?: RunResult["coverage"];
   /** In a search: by metric, why its value is infinite. */
   readonly whyUnbounded?: RunResult["whyUnbounded"];
+  /** In a search: by metric, the range of a value that the run only bounds. */
+  readonly costBounds?: RunResult["costBounds"];
   /** In a search: the outcomes of the requests of all clients. */
   readonly requests?: RunResult["requests"];
   /** In a search: the queues, streams and caches that discarded messages or lost writes. */
@@ -276,11 +278,17 @@ export class JobRunner {
       const isOpen = verdicts.has("unknown") || (verdicts.size === 0 && needsLongerRun(result));
       if (!isOpen && verdicts.size < 2) {
         // Costs are only comparable at the original duration, except for those that describe the recovery.
-        const metrics = { ...first.metrics };
-        for (const { name, text } of scenario.metrics)
-          if (knownMetric(name)!.readsRecovery) metrics[text] = result.metrics[text] ?? null;
+        const sources = scenario.metrics.map(
+          ({ name, text }) => [text, knownMetric(name)!.readsRecovery ? result : first] as const,
+        );
+        const metrics = recordOf(sources.map(([text, run]) => [text, run.metrics[text] ?? null]));
+        const costBounds = recordOf(
+          sources.flatMap(([text, run]) =>
+            run.costBounds?.[text] ? [[text, run.costBounds[text]] as const] : [],
+          ),
+        );
         const claims = result.claims.slice(0, 1);
-        return { ...this.#toRow(job, { ...first, metrics, claims }), evidence, extendedTo };
+        return { ...this.#toRow(job, { ...first, metrics, costBounds, claims }), evidence, extendedTo };
       }
       open = {
         extendedTo,
@@ -337,6 +345,7 @@ export class JobRunner {
       metrics,
       ...(Object.keys(coverage).length === 0 ? {} : { coverage }),
       ...(whyUnbounded === undefined ? {} : { whyUnbounded }),
+      ...(Object.keys(result.costBounds ?? {}).length === 0 ? {} : { costBounds: result.costBounds }),
       ...(result.requests === undefined ? {} : { requests: result.requests }),
       ...(result.discards === undefined ? {} : { discards: result.discards }),
       verdicts: recordOf(checks.map((check) => [check.name, check.verdict])),

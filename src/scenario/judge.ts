@@ -55,6 +55,8 @@ export interface Judgement {
   readonly whyUnknown?: Readonly<Record<string, string>>;
   /** With `JudgeOptions.isObjective`: by metric, why its value is infinite. */
   readonly whyUnbounded?: Readonly<Record<string, string>>;
+  /** With `isObjective`: by metric, the range of a value that the run only bounds. `high` may be Infinity. */
+  readonly costBounds?: Readonly<Record<string, readonly [low: number, high: number]>>;
   /** With `JudgeOptions.isObjective`: the outcomes of the requests of all clients. */
   readonly requests?: Outcomes;
   /** With `JudgeOptions.isObjective`: the queues, streams and caches that discarded messages or lost writes. */
@@ -140,6 +142,10 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
     const cost = costs?.[index];
     return cost?.value === Infinity ? [[text, cost.note ?? cost.text ?? ""] as const] : [];
   });
+  const costBounds = scenario.metrics.flatMap(({ text }, index) => {
+    const bounds = costs?.[index]!.bounds;
+    return bounds === undefined ? [] : [[text, [bounds.low, bounds.high] as const] as const];
+  });
   const coverage = scenario.metrics.flatMap((metric, index) => {
     const inRun = computeCoverage(metric, view);
     const covered = inRun && (costs?.[index]!.coverage ?? inRun);
@@ -204,6 +210,7 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
     metrics,
     ...(reasons.length === 0 ? {} : { whyUnknown: recordOf(reasons) }),
     ...(unbounded.length === 0 ? {} : { whyUnbounded: recordOf(unbounded) }),
+    ...(costBounds.length === 0 ? {} : { costBounds: recordOf(costBounds) }),
     ...(options.isObjective === true && { requests }),
     ...(options.isObjective === true && losses.length > 0 && { discards: losses }),
     verdict: worstVerdict(verdicts),

@@ -86,6 +86,8 @@ export interface RunResult {
   readonly whyUnknown?: Readonly<Record<string, string>>;
   /** In a search: by metric, why its value is infinite. */
   readonly whyUnbounded?: Readonly<Record<string, string>>;
+  /** In a search: by metric, the range of a value that the run only bounds. `high` may be Infinity. */
+  readonly costBounds?: Readonly<Record<string, readonly [low: number, high: number]>>;
   /** In a search: the outcomes of the requests of all clients. */
   readonly requests?: Outcomes;
   /** In a search: the queues, streams and caches that discarded messages or lost writes. */
@@ -214,6 +216,7 @@ class ScenarioRun implements Run {
       checks: judgement.checks,
       ...(judgement.whyUnknown === undefined ? {} : { whyUnknown: judgement.whyUnknown }),
       ...(judgement.whyUnbounded === undefined ? {} : { whyUnbounded: judgement.whyUnbounded }),
+      ...(judgement.costBounds === undefined ? {} : { costBounds: judgement.costBounds }),
       ...(judgement.requests === undefined ? {} : { requests: judgement.requests }),
       ...(judgement.discards === undefined ? {} : { discards: judgement.discards }),
       ...(judgement.skippedChecks === undefined ? {} : { skippedChecks: judgement.skippedChecks }),

@@ -216,3 +216,52 @@ run: { until: 2s }`;
     expect(searchWith("latency p25", [rejecting]).best!.cost).toBeCloseTo(15, 0);
   });
 });
+
+describe("a cost that the runs only bound", () => {
+  type Bounded = Pick<SweepRow, "costBounds"> & { readonly price: number | null };
+
+  function searchWith(first: (seed: number) => Bounded, second: Bounded): CheapestResult {
+    const points = combinationsOf([["replicas", numbers(2)]]);
+    const cheapest = new CheapestSearch({ ...plan, points, cost: cost("price") });
+    for (let jobs = cheapest.next(); jobs.length > 0; jobs = cheapest.next())
+      cheapest.take(
+        jobs.map(({ seed, set }) => {
+          const { price, costBounds } = set === points[0] ? first(Number(seed)) : second;
+          return { metrics: { "comes-back": 1, price }, costBounds, claims: {} } as unknown as SweepRow;
+        }),
+      );
+    return cheapest.result();
+  }
+
+  it("counts the runs in which a time is censored", () => {
+    const censored = { price: null, costBounds: { price: [1_000, Infinity] } } as const;
+    const { kind, best, tried } = searchWith((seed) => (seed % 2 === 0 ? censored : { price: 1 }), {
+      price: 9,
+    });
+    expect([kind, best!.cost]).toEqual(["found", 9]);
+    expect(tried[1]!.costBounds).toEqual([500.5, Infinity]);
+  });
+
+  it.each([
+    [8, "found"],
+    [10, "inconclusive"],
+    [Infinity, "inconclusive"],
+  ])("compares an upper bound of %d with a cost of 9", (high, kind) => {
+    const result = searchWith(() => ({ price: 5, costBounds: { price: [5, high] } }), { price: 9 });
+    expect(result.kind).toBe(kind);
+    expect(result.runs).toBeLessThan(plan.mostRuns);
+  });
+
+  it("gets the bounds from the run", () => {
+    const text = `lightcone: 1
+title: No quorum
+cluster: { nodes: 3, program: raft }
+faults: [{ at: 0s, crash: [n1, n2] }]
+metrics: [time-to-leader]
+run: { until: 2s }`;
+    const rows = runJobs({ file: "raft.yaml", text, set: [] }, [
+      { index: 0, seed: "1", set: [], isSearch: true },
+    ]);
+    expect(rows.ok && rows.value[0]!.costBounds).toEqual({ "time-to-leader": [2_000, Infinity] });
+  });
+});

@@ -1,11 +1,18 @@
 import { counted, formatDuration } from "../../base/index.ts";
 import { REQUEST_BIN_US, sumBins, type ClientGroupEvidence, type Coverage } from "../../metrics/index.ts";
 import { frontsReaching } from "../stores.ts";
-import { computeCoverage, computeMetric, computeQuantile, viewOf } from "./compute-metric.ts";
+import {
+  computeBounds,
+  computeCoverage,
+  computeMetric,
+  computeQuantile,
+  viewOf,
+  whyUnknown,
+} from "./compute-metric.ts";
 import { drain, followUp } from "./follow-up.ts";
 import { discardsOf, fillingCache, spentReserve } from "./recovery-evidence.ts";
 import type { MetricRequest } from "./metric-request.ts";
-import type { RunView } from "./metric.ts";
+import type { Bounds, RunView } from "./metric.ts";
 import { errorBudgetAt, groupsOf } from "./objective-metrics.ts";
 import { countOverdue, exceedsUnserved, inFlightStarts } from "./overdue.ts";
 import { findMetric } from "./registry.ts";
@@ -206,9 +213,18 @@ function canChange({ name, toUs }: MetricRequest): boolean {
  * Returns the objective value of a metric that is the cost of a search; null if a transient can still change it. A latency or a queue
  * length that grows with a backlog is infinite, so that an overloaded setting ranks last.
  */
-export function costValue(request: MetricRequest, run: RunView): ObjectiveValue {
+export function costValue(
+  request: MetricRequest,
+  run: RunView,
+): ObjectiveValue & { readonly bounds?: Bounds | undefined } {
   const objective = objectiveValue(request, [], run);
-  if (findTransient(request, objective, run) === undefined) return objective;
+  if (findTransient(request, objective, run) === undefined) {
+    // A value with a coverage includes the eventual outcomes of the requests in flight.
+    if (objective.coverage !== undefined || objective.value === Infinity) return objective;
+    return whyUnknown(request, run) === undefined
+      ? { ...objective, bounds: computeBounds(request, objective.value, run) }
+      : { ...objective, value: null };
+  }
   const hasNoLimit = LATENCY.test(request.name) || UNBOUNDED_METRICS.has(request.name);
   const note = hasNoLimit ? findBacklog(request, run).measured : undefined;
   return note === undefined ? { ...objective, value: null } : { ...objective, value: Infinity, note };

@@ -3,12 +3,12 @@ import { shellWord } from "../../../base/index.ts";
 import {
   COUNTING_NOTE,
   formatCheapest,
+  formatCostNote,
   formatHeld,
   readCondition,
   type TriedSetting,
   type Variations,
 } from "../../../experiments/index.ts";
-import { formatCoverage } from "../../../metrics/index.ts";
 import { countText } from "../../format/time.ts";
 import { CopyButton } from "../../parts/copy-button.tsx";
 import { VerdictMark } from "../../parts/verdict-mark.tsx";
@@ -117,9 +117,9 @@ function Tried({ document, found }: Pick<Props, "document"> & { readonly found: 
               <th scope="row">{setText(one.set)}</th>
               <td className="number">
                 {costText(one.cost)}
-                {one.coverage !== undefined && (
+                {formatCostNote(one) !== "" && (
                   <div>
-                    <small>{formatCoverage(one.coverage)}</small>
+                    <small>{formatCostNote(one)}</small>
                   </div>
                 )}
               </td>
