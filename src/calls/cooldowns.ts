@@ -1,4 +1,4 @@
-import type { Cooldown } from "../cluster/index.ts";
+import type { Cooldown, Reaction } from "../cluster/index.ts";
 import type { Caller } from "./caller.ts";
 import { borrowedRequests, isWindowFull, type Limit, type LimitPolicy } from "./policy/limit.ts";
 
@@ -7,10 +7,20 @@ export function isAdaptiveCaller({ options: { policy } }: Caller): boolean {
   return (policy?.budget ?? policy?.breaker ?? policy?.throttle ?? policy?.limit) !== undefined;
 }
 
-/** Returns how often the circuit breakers of some callers have opened. */
-export function reactionsOf(callers: readonly Caller[]): Record<string, number> {
-  const trips = callers.reduce((sum, { layers }) => sum + (layers?.breaker?.trips ?? 0), 0);
-  return { "the opening of a circuit breaker": trips };
+/** Returns the reactions of a caller's circuit breaker and rate limit. */
+export function reactionsOf({ layers, options: { policy } }: Caller): Reaction[] {
+  const reactions = limitReactions(layers?.limit === undefined ? [] : [layers.limit], policy?.limit);
+  if (layers?.breaker === undefined) return reactions;
+  const outageUs = policy!.breaker!.openForUs[0]!;
+  return [...reactions, { name: "the opening of a circuit breaker", count: layers.breaker.trips, outageUs }];
+}
+
+/** Returns the reaction of rate limits that block their callers. */
+export function limitReactions(limits: Iterable<Limit>, policy: LimitPolicy | undefined): Reaction[] {
+  const all = Array.from(limits);
+  if (policy === undefined || policy.blockUs === 0 || all.length === 0) return [];
+  const count = all.reduce((sum, { blocks }) => sum + blocks, 0);
+  return [{ name: "a rate limit block", count, outageUs: policy.blockUs }];
 }
 
 /** Returns the start time of each call in flight, µs. */

@@ -5,6 +5,7 @@ export {
   callerBurst,
   isAdaptiveCaller,
   limitCooldowns,
+  limitReactions,
   reactionsOf,
   spentReserveOf,
   outstandingOf,

@@ -20,8 +20,8 @@ export interface ProgramView<S = unknown, M extends Message = Message> {
   measureDown?(accounting: unknown, nowUs: number): readonly number[];
   /** The cooldowns in effect at `nowUs`, which is `workUs` on the work clock. A run that is short compared with one of them cannot show that a system stays down. */
   cooldowns?(state: S, nowUs: number, workUs: number): readonly Cooldown[];
-  /** How often the process has begun each reaction that writes no note, such as a cold start. The keys are noun phrases. */
-  reactions?(state: S): Readonly<Record<string, number>>;
+  /** How often the process has begun each reaction that writes no note, such as a cold start. */
+  reactions?(state: S): readonly Reaction[];
   /** The node's progress toward reactions that no timer announces, at `localUs` on its wall clock and `nowUs` of virtual time. */
   countdowns?(state: S, localUs: number, nowUs: number): readonly Countdown[];
   /**
@@ -162,4 +162,13 @@ export interface LogCell {
   /** The command: `x 7`, or `–` for an empty entry. */
   readonly label: string;
   readonly committed: boolean;
+}
+
+/** A change of behavior that the state of a node triggers. */
+export interface Reaction {
+  /** A noun phrase, such as "a cold start". */
+  readonly name: string;
+  readonly count: number;
+  /** For a reaction that rejects requests: for how long it does so each time, µs. */
+  readonly outageUs?: number;
 }

@@ -52,6 +52,13 @@ const NOTED_REACTIONS: Readonly<Record<string, { description: string; perNote: n
   health: { description: "the removal of a backend by", perNote: 0.5 },
 };
 
+/** By measure: the event that it counts, which adds load when the system is slow. */
+const FEEDBACK_MEASURES: Readonly<Record<string, string>> = {
+  retries: "a retry by",
+  repeated: "a repeated request at",
+  redelivered: "a redelivery by",
+};
+
 /**
  * Describes the rarest declared event if it is expected too few times in a run that recorded its history. Such an event can dominate a
  * mean or an extreme without appearing in the sample. The events are the requests of a client group, its operations and unpopular keys,
@@ -87,10 +94,10 @@ export function findRareBranch(
 export function findRareReaction({ cluster }: Run): string | undefined {
   const counts = new Map<string, number>();
   for (const { name, program, state } of cluster.nodes)
-    for (const [reaction, count] of Object.entries(
-      state === undefined ? {} : (program.reactions?.(state) ?? {}),
-    ))
-      counts.set(`${reaction} at ${name}`, count);
+    for (const reaction of state === undefined ? [] : (program.reactions?.(state) ?? [])) {
+      const key = `${reaction.name} at ${name}`;
+      counts.set(key, (counts.get(key) ?? 0) + reaction.count);
+    }
   const servingUs = valuesOf(cluster.history).find(({ type }) => type === "ok")?.timeUs ?? Infinity;
   for (const { kind, node, timeUs } of valuesOf(cluster.notes)) {
     const reaction = NOTED_REACTIONS[kind];
@@ -104,6 +111,47 @@ export function findRareReaction({ cluster }: Run): string | undefined {
   return (
     rare &&
     `${rare[0]} occurred ${counted(Math.ceil(rare[1]), "time")} in ${formatDuration(cluster.spec.untilUs)} and can recur; ${MIN_OCCURRENCES} occurrences are needed`
+  );
+}
+
+/**
+ * Describes a reaction that never occurred, but that could still reject more than `maxFraction` of the requests. By the rule of three,
+ * an event that did not occur in a run is expected at most 3 times per run, with 95% confidence.
+ */
+export function findUnseenOutage({ cluster }: Run, maxFraction: number): string | undefined {
+  const { untilUs } = cluster.spec;
+  for (const { name, program, state } of cluster.nodes) {
+    const reactions = state === undefined ? [] : (program.reactions?.(state) ?? []);
+    const unseen = reactions.find(
+      ({ count, outageUs = 0 }) => count === 0 && 3 * outageUs > maxFraction * untilUs,
+    );
+    if (unseen !== undefined)
+      return `${unseen.name} at ${name} did not occur in ${formatDuration(untilUs)}, but each one would reject requests for ${formatDuration(unseen.outageUs!)}. Remove that setting to measure the state without it`;
+  }
+  return undefined;
+}
+
+/**
+ * Describes retries or lease expiries that occur only a few times in the continuation of a run. The load is then within reach of a
+ * feedback loop that the run does not sample. Those of the run itself do not count, because most belong to the startup.
+ */
+export function findRareFeedback(run: Run, longer: Run): string | undefined {
+  const counts = new Map<string, number>();
+  for (const [{ cluster }, sign] of [
+    [longer, 1],
+    [run, -1],
+  ] as const)
+    for (const node of cluster.nodes)
+      for (const [index, measure] of Object.keys(node.program.measures ?? {}).entries()) {
+        if (!Object.hasOwn(FEEDBACK_MEASURES, measure)) continue;
+        const key = `${FEEDBACK_MEASURES[measure]} "${cluster.spec.nodes[node.id]!.group ?? "clients"}"`;
+        counts.set(key, (counts.get(key) ?? 0) + sign * measureNode(node, cluster.spec.untilUs)[index]!);
+      }
+  const rare = Array.from(counts).find(([, count]) => count > 0 && count < MIN_OCCURRENCES);
+  const [fromUs, toUs] = [run.cluster.spec.untilUs, longer.cluster.spec.untilUs];
+  return (
+    rare &&
+    `${rare[0]} occurs ${counted(rare[1], "time")} if the run continues from ${formatDuration(fromUs)} to ${formatDuration(toUs)}; ${MIN_OCCURRENCES} occurrences are needed`
   );
 }
 

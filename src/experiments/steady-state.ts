@@ -1,4 +1,4 @@
-import { createMoments, formatDuration, toPercent, valuesOf } from "../base/index.ts";
+import { addValue, createMoments, formatDuration, toPercent, valuesOf } from "../base/index.ts";
 import { isAnswer, toOperations } from "../history/index.ts";
 import {
   clientGroupsOf,
@@ -7,6 +7,7 @@ import {
   RAISE_BUDGET,
   describeShortRun,
   drainingBurst,
+  findClosedLoopBeat,
   findFeedback,
   fillingCache,
   spentReserve,
@@ -16,8 +17,10 @@ import {
   pendingReaction,
   type Run,
 } from "../scenario/index.ts";
-import { findRareBranch, findRareReaction } from "./rare-branch.ts";
+import { findRareBranch, findRareFeedback, findRareReaction, findUnseenOutage } from "./rare-branch.ts";
 import { findHeavyTail, findLateLoad, findScheduledChange, findTemporaryLoad } from "./stationarity.ts";
+import { seriesMean } from "./statistics/batch-means.ts";
+import type { Estimate } from "./statistics/estimate.ts";
 import { steadyMean, type SteadyMean } from "./statistics/steady-mean.ts";
 
 /** The steady-state mean latency of one client group in ms, or the reason why the run does not give one. */
@@ -62,6 +65,8 @@ const MIN_SHIFT = 0.01;
 const MIN_VALUES_FOR_TREND = 500;
 /** The fraction of the run within which client groups may start. */
 const MAX_START_FRACTION = 0.1;
+/** A random phase decorrelates at a variance of 1 / (2π²) squared cycles. At this variance, it has done so about 100 times. */
+const MIN_PHASE_VARIANCE = 5;
 const MAX_LISTED_FEEDBACK = 3;
 const TOO_RARE = "the run is too short to sample a rare event";
 
@@ -110,7 +115,10 @@ export async function steadyLatencies(
       return inconclusive(
         `the estimate is unconfirmed because a run ${LOOKAHEAD_FACTOR} times as long stopped early. ${RAISE_BUDGET}, or allow more time`,
       );
-    const rare = findRareReaction(longer!);
+    const rare =
+      findRareReaction(longer!) ??
+      findRareFeedback(run, longer!) ??
+      findUnseenOutage(longer!, 1 - MIN_SUCCESS_RATIO);
     return rare === undefined ? at(index, confidence) : inconclusive(`${TOO_RARE}: ${rare}`);
   };
   return Object.fromEntries(groups.map(({ name }, index) => [name ?? "clients", confirm(index, name)]));
@@ -178,6 +186,15 @@ function estimate(
     return inconclusive(
       "the confidence interval includes negative latencies: the batch means vary too much for the method to apply",
     );
+  if (mean.kind === "found" && pilot.values.length >= mean.warmUp + MIN_VALUES_FOR_TREND) {
+    const [own, other] = [values, pilot.values].map((series) =>
+      seriesMean(series.slice(mean.warmUp), LOOKAHEAD_CONFIDENCE),
+    ) as [Estimate, Estimate];
+    if (own.low > other.high || other.low > own.high)
+      return inconclusive(
+        `a pilot run with another seed differs by more than the batch means explain: its mean latency is ${Number(other.value.toPrecision(4))} ms, and that of this run ${Number(own.value.toPrecision(4))} ms. Use --repeat`,
+      );
+  }
   return mean.kind === "found"
     ? { ...mean, successRatio: main.successRatio, ...(caveat === undefined ? {} : { caveat }) }
     : inconclusive(`the run is too short: it has ${mean.values} requests and needs about ${mean.atLeast}`);
@@ -218,6 +235,8 @@ function findProblem(run: Run, groups: ClientGroups): string | undefined {
     return `${temporary}; every client group must start within the first tenth of the run and never stop`;
   const cycle = describeShortRun(scenario, cluster.spec.untilUs);
   if (cycle !== undefined) return cycle;
+  const beat = findClosedLoopBeat(scenario, cluster.spec.untilUs, regularCycles(run, groups));
+  if (beat !== undefined) return `the run may not sample every phase of a cycle: ${beat}`;
   const growth = growingBacklog(cluster);
   if (growth !== undefined) return `the system is overloaded: ${growth}`;
   const reserve = drainingBurst(cluster) ?? spentReserve(cluster);
@@ -230,6 +249,27 @@ function findProblem(run: Run, groups: ClientGroups): string | undefined {
   if (tail !== undefined) return `latency may have no finite mean or variance: ${tail}`;
   const rare = findRareBranch(run, "mean") ?? findRareReaction(run);
   return rare && `${TOO_RARE}: ${rare}`;
+}
+
+/** Returns, by closed-loop group, the mean time between the requests of a client in µs, if it varies too little to randomize their phase. */
+function regularCycles({ cluster }: Run, groups: ClientGroups): Map<string, number> {
+  const closed = groups.filter(({ workload }) => (workload as { think?: unknown }).think !== undefined);
+  const gaps = new Map(closed.map(({ name = "clients" }) => [name, createMoments([])]));
+  const lastUs = new Map<number, number>();
+  for (const { type, node, timeUs } of valuesOf(cluster.history)) {
+    const own = gaps.get(cluster.spec.nodes[node]!.group ?? "clients");
+    if (type !== "invoke" || own === undefined) continue;
+    if (lastUs.has(node)) addValue(own, timeUs - lastUs.get(node)!);
+    lastUs.set(node, timeUs);
+  }
+  return new Map(
+    closed.flatMap(({ name = "clients", clients }) => {
+      const { count, mean, squares } = gaps.get(name)!;
+      // The phase is a random walk, and `squares` is the sum of the variances of its steps.
+      const isRegular = count > 0 && squares / clients.length < MIN_PHASE_VARIANCE * mean * mean;
+      return isRegular ? [[name, mean] as const] : [];
+    }),
+  );
 }
 
 function measure(requests: readonly Request[], untilUs: number): Latencies | Inconclusive {

@@ -1,4 +1,4 @@
-import { formatDuration } from "../base/index.ts";
+import { formatDuration, formatTime } from "../base/index.ts";
 import type { Distribution } from "../cluster/index.ts";
 import { meanUs } from "../kernel/index.ts";
 import type { Path } from "./place-of-path.ts";
@@ -31,6 +31,15 @@ interface ArrivalOptions {
   readonly rate?: number | readonly (readonly [atUs: number, perUs: number])[];
   readonly from?: number;
   readonly until?: number;
+}
+
+/** Events at a constant rate, and the systems that they reach first. */
+interface Source {
+  readonly name: string;
+  readonly systems: readonly (string | undefined)[];
+  readonly perUs: number;
+  readonly from: number;
+  readonly until: number;
 }
 
 /** Number of periods of a cycle that an observation must span to average over it. */
@@ -79,6 +88,45 @@ export function describeShortRun(scenario: Scenario, untilUs: number): string | 
 
 /** Returns the beats between constant arrivals and pauses at constant intervals. Their relative phase, and so the queueing, drifts with that period. */
 function beatsOf({ document }: Scenario): Cycle[] {
+  const sources = periodicSources(document);
+  return sources.flatMap((a, index) =>
+    sources.slice(index + 1).flatMap((b) => {
+      const periodUs = beatPeriodUs(Math.min(a.perUs, b.perUs), Math.max(a.perUs, b.perUs));
+      if (periodUs === undefined || !overlap(document, a, b)) return [];
+      const description = `${a.name} and ${b.name} drift in and out of phase every ${formatDuration(periodUs)}`;
+      return [{ description, periodUs }];
+    }),
+  );
+}
+
+/**
+ * Describes closed-loop clients whose phase relative to another periodic source changes too slowly for a run of `untilUs`.
+ *
+ * @param cyclesUs - By closed-loop group with a regular cycle, the measured time between the requests of one client.
+ */
+export function findClosedLoopBeat(
+  { document }: Scenario,
+  untilUs: number,
+  cyclesUs: ReadonlyMap<string, number>,
+): string | undefined {
+  const loops = clientGroupsOf(document).flatMap(({ name = "clients", calls, directory }): Source[] => {
+    const cycleUs = cyclesUs.get(name);
+    const systems = [calls, directory ?? calls];
+    return cycleUs === undefined
+      ? []
+      : [{ name: `the requests of "${name}"`, systems, perUs: 1 / cycleUs, from: 0, until: Infinity }];
+  });
+  const sources = [...loops, ...periodicSources(document)];
+  for (const [index, a] of loops.entries())
+    for (const b of sources.slice(index + 1)) {
+      const [slow, fast] = [Math.min(a.perUs, b.perUs), Math.max(a.perUs, b.perUs)];
+      if ((beatPeriodUs(slow, fast) ?? 0) * MIN_CYCLES > untilUs && overlap(document, a, b))
+        return `${a.name} (every ${formatTime(1 / a.perUs)} per client) stay nearly in phase with ${b.name} (every ${formatTime(1 / b.perUs)}). Use a random think time`;
+    }
+  return undefined;
+}
+
+function periodicSources(document: Scenario["document"]): Source[] {
   const groups = clientGroupsOf(document).flatMap(({ name = "workload", workload, calls, directory }) => {
     const { arrivals, rate = 0, from = 0, until = Infinity } = workload as ArrivalOptions;
     const load = document.faults
@@ -104,15 +152,12 @@ function beatsOf({ document }: Scenario): Cycle[] {
         ]
       : [];
   });
-  const sources = [...groups, ...pauses];
-  return sources.flatMap((a, index) =>
-    sources.slice(index + 1).flatMap((b) => {
-      const periodUs = beatPeriodUs(Math.min(a.perUs, b.perUs), Math.max(a.perUs, b.perUs));
-      if (periodUs === undefined || Math.max(a.from, b.from) >= Math.min(a.until, b.until)) return [];
-      if (!areConnected(document, a.systems, b.systems)) return [];
-      const description = `${a.name} and ${b.name} drift in and out of phase every ${formatDuration(periodUs)}`;
-      return [{ description, periodUs }];
-    }),
+  return [...groups, ...pauses];
+}
+
+function overlap(document: Scenario["document"], a: Source, b: Source): boolean {
+  return (
+    Math.max(a.from, b.from) < Math.min(a.until, b.until) && areConnected(document, a.systems, b.systems)
   );
 }
 

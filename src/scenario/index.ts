@@ -81,7 +81,7 @@ export { calledReplicas, clientsOfStores, hasNoStore, keyNames } from "./stores.
 export { callsBetween, clientGroupsOf, systemsOf } from "./systems.ts";
 export { storeFacts } from "./store-facts.ts";
 export { verify, type Verification } from "./verify.ts";
-export { describeShortRun, findSlowCycle, type CycleOptions } from "./cycles.ts";
+export { describeShortRun, findClosedLoopBeat, findSlowCycle, type CycleOptions } from "./cycles.ts";
 export { findFeedback } from "./feedback.ts";
 export { untriggeredSettings, type UntriggeredSetting } from "./warnings/untriggered-settings.ts";
 export { warningsOf, type WarningOptions } from "./warnings/warnings.ts";

@@ -149,7 +149,7 @@ export function createClient(
     describe,
     describeMessage: describeClient,
     cooldowns: cooldownsOf,
-    reactions: (state) => reactionsOf([state]),
+    reactions: reactionsOf,
     countdowns: countdownsOf,
     isAdaptive: isAdaptiveCaller,
     spentReserve: spentReserveOf,

@@ -215,7 +215,7 @@ it.each<[string, Variation]>([
   ],
   // The requests collide only after about 400 s.
   [
-    "no statistical basis",
+    "stay nearly in phase",
     {
       work: "1ms",
       client: "nodes: 1, think: 9ms, policy: {}",
@@ -292,4 +292,37 @@ it("is inconclusive if a circuit breaker opens only a few times", async () => {
     client: "rate: 100/s, policy: { timeout: 60ms, breaker: { opens: 1, openFor: 10ms } }",
   });
   expect(mean.kind === "inconclusive" && mean.reason).toContain("the opening of a circuit breaker");
+});
+
+it.each<[string, Variation]>([
+  [
+    "a rate limit block at s1 did not occur in 100s",
+    { service: "slots: 100, limit: { rate: 5000/s, block: 60s }" },
+  ],
+  [
+    "the opening of a circuit breaker at users1 did not occur in 100s",
+    { client: "rate: 500/s, policy: { breaker: { opens: 5, openFor: 1s } }" },
+  ],
+  // The continuation has 37,500 requests, and e^-8.5 of them time out: about 8.
+  [
+    'a repeated request at "s" occurs',
+    { client: "rate: 500/s, policy: { timeout: 85ms, retry: { attempts: 3 } }" },
+  ],
+  // The cycle is 20.0001 ms, so the two groups first collide after about 1,800 s.
+  [
+    'the requests of "users" (every 20 ms per client) stay nearly in phase with the arrivals of "batch"',
+    {
+      work: "normal(1ms, 10us)",
+      client: "nodes: 1, think: 19.0001ms, policy: {}",
+      clients: "batch: { calls: s, rate: 50/s, arrivals: constant, from: 10ms, mix: { read: 1 } }",
+    },
+  ],
+])("is inconclusive about an event that the run does not sample: %s", async (reason, variation) => {
+  const mean = await estimate({
+    service: "slots: 100",
+    client: "rate: 500/s, policy: {}",
+    run: "until: 25s",
+    ...variation,
+  });
+  expect(mean.kind === "inconclusive" && mean.reason).toContain(reason);
 });

@@ -29,6 +29,8 @@ export interface Limit {
   /** Times of the requests let through. */
   readonly log: Fifo<number>;
   blockedUntilUs: number;
+  /** The number of blocks so far. */
+  blocks: number;
 }
 
 export function createLimit({ burst, perUs }: LimitPolicy, nowUs: number): Limit {
@@ -41,6 +43,7 @@ export function createLimit({ burst, perUs }: LimitPolicy, nowUs: number): Limit
     before: 0,
     log,
     blockedUntilUs: -Infinity,
+    blocks: 0,
   };
 }
 
@@ -53,7 +56,10 @@ export function passLimit(limit: Limit, policy: LimitPolicy, nowUs: number): boo
     if (policy.by === "window") limit.sinceUs = -Infinity;
   }
   const passes = passBy(limit, policy, nowUs);
-  if (!passes && policy.blockUs > 0) limit.blockedUntilUs = nowUs + policy.blockUs;
+  if (!passes && policy.blockUs > 0) {
+    limit.blockedUntilUs = nowUs + policy.blockUs;
+    limit.blocks++;
+  }
   return passes;
 }
 

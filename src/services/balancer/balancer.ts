@@ -1,4 +1,4 @@
-import { limitCooldowns } from "../../calls/index.ts";
+import { limitCooldowns, limitReactions } from "../../calls/index.ts";
 import {
   CLIENT_MESSAGES,
   type Cancel,
@@ -74,6 +74,7 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
       : pending.flatMap((one) => (one?.client === undefined ? [] : one.arrivedUs)),
   isAdaptive: ({ options }) => (options.ejects ?? options.checks ?? options.limit) !== undefined,
   cooldowns: ({ limiter, options }, nowUs) => limitCooldowns(limiter.values(), options.limit, nowUs),
+  reactions: ({ limiter, options }) => limitReactions(limiter.values(), options.limit),
   countdowns: (state, _, nowUs) => healthCountdowns(state, nowUs),
   measures: {
     arrived: { ...total("requests that arrived"), whilePaused: "arrivals" },

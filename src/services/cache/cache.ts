@@ -87,7 +87,7 @@ export const cache: Program<CacheState, ClientRequest | ClientReply, CacheOption
     refreshedUs === undefined ? undefined : { refreshedUs, lifetimeUs: ttl + stale },
   defersWrites: ({ writes }) => writes === "behind",
   isAdaptive: () => true,
-  reactions: ({ downstream }) => reactionsOf(downstream.map(({ caller }) => caller)),
+  reactions: ({ downstream }) => downstream.flatMap(({ caller }) => reactionsOf(caller)),
   countdowns: ({ downstream }) => downstream.flatMap(({ caller }) => countdownsOf(caller)),
   spentReserve: ({ downstream }) => downstream.map(({ caller }) => spentReserveOf(caller)).find(Boolean),
   outstanding: ({ downstream }) => downstream.flatMap(({ caller }) => outstandingOf(caller)),

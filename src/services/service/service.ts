@@ -8,6 +8,7 @@ import {
   reactionsOf,
   spentReserveOf,
   limitCooldowns,
+  limitReactions,
   onDownstreamAnswer,
   onDownstreamDisconnect,
   onDownstreamTimer,
@@ -99,10 +100,11 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
   isAdaptive: ({ options, room, downstream }) =>
     (room ?? options.limit ?? options.cores ?? options.contention) !== undefined ||
     downstream.some(({ caller }) => isAdaptiveCaller(caller)),
-  reactions: ({ coldStarts, downstream }) => ({
-    "a cold start": coldStarts,
-    ...reactionsOf(downstream.map(({ caller }) => caller)),
-  }),
+  reactions: ({ coldStarts, downstream, limiter, options }) => [
+    { name: "a cold start", count: coldStarts },
+    ...downstream.flatMap(({ caller }) => reactionsOf(caller)),
+    ...limitReactions(limiter.values(), options.limit),
+  ],
   countdowns: ({ downstream }) => downstream.flatMap(({ caller }) => countdownsOf(caller)),
   spentReserve: ({ downstream }) => downstream.map(({ caller }) => spentReserveOf(caller)).find(Boolean),
   outstanding: ({ downstream }) => downstream.flatMap(({ caller }) => outstandingOf(caller)),
