@@ -13,9 +13,9 @@ export { KEEP_SENDING } from "./recovery/advice.ts";
 export {
   analyzeRecovery,
   blockedByOutage,
+  findSilence,
   inconclusive,
   isNormal,
-  longestOf,
   normalSince,
   stoppedTooEarly,
   truncate,
@@ -31,11 +31,13 @@ export {
 } from "./recovery/backlogs.ts";
 export type {
   ClientGroupEvidence,
+  FaultInterval,
   LastingEffects,
   Outage,
   RecoveryEvidence,
   SystemEvidence,
 } from "./recovery/evidence.ts";
+export { findIncidents, timeRecoveries, type Incident, type TimedRecovery } from "./recovery/incidents.ts";
 export { formatRecovery, TOO_MANY_FAULTS, type Recovery } from "./recovery/recovery.ts";
 export {
   REQUEST_BIN_US,
@@ -47,5 +49,5 @@ export {
 } from "./request-log.ts";
 export { isSuccess, RunMetrics, type Part, type Tally } from "./run-metrics.ts";
 export type { Bin, Series } from "./run-series.ts";
-export { countInFlight, findHarm, hasHangingRequest } from "./recovery/requests.ts";
+export { countInFlight, findHarm, hasHangingRequest, usualDurationUs } from "./recovery/requests.ts";
 export { formatSpan } from "./recovery/trend.ts";

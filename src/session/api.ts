@@ -479,6 +479,8 @@ export interface Judgement {
   readonly recovery?: Recovery;
   /** Warnings about the scenario, and faults that had no effect in this run; omitted if there are none. */
   readonly warnings?: readonly string[];
+  /** The IDs of the faults that had no effect in this run; omitted if there are none. */
+  readonly missedFaultIds?: readonly number[];
   /** Settings that never acted in this run, each with what was measured; omitted if there are none. */
   readonly untriggered?: readonly { readonly setting: string; readonly evidence: string }[];
   /** Acknowledged updates that the store threw away, where there are some and no metric says it. */

@@ -7,7 +7,7 @@ import {
   valueAt,
   valuesOf,
 } from "../base/index.ts";
-import { pendingMessages } from "../cluster/index.ts";
+import { pendingMessages, whyMissed } from "../cluster/index.ts";
 import { NO_NODE } from "../kernel/index.ts";
 import {
   ENGINE,
@@ -352,12 +352,16 @@ async function judgementOf(open: Open, branch: Branch, nowMs: () => number): Pro
       ({ text, timeUs, why }) => `"${text}" at ${formatDuration(timeUs)} had no effect: ${why}.`,
     ),
   ];
+  const missedFaultIds = valuesOf(frontier.notes)
+    .filter((note) => whyMissed(frontier, note) !== undefined)
+    .map(({ value }) => value);
   const untriggered = judged.done ? untriggeredSettings(branch.scenario, frontier, warnings) : [];
   return {
     ...judged,
     checks,
     metrics,
     ...(warnings.length === 0 ? {} : { warnings }),
+    ...(missedFaultIds.length === 0 ? {} : { missedFaultIds }),
     ...(untriggered.length === 0 ? {} : { untriggered }),
   };
 }

@@ -28,7 +28,6 @@ import {
   endOfSteadyHarm,
   isBetweenFailures,
   requestRate,
-  usualDurationUs,
 } from "./requests.ts";
 import { BLOCKS, maximum } from "./trend.ts";
 
@@ -37,7 +36,7 @@ const MIN_OBSERVATION_US = 5_000_000;
 /** The time for which all signals must stay normal, µs. */
 const MIN_STABLE_US = 2_000_000;
 /** Successful requests that show that a lasting fault is tolerated. */
-const MIN_LASTING_SUCCESSES = 20;
+export const MIN_LASTING_SUCCESSES = 20;
 
 /** A system that is normal for this long has gotten over the fault, so a later degradation may have another cause, µs. */
 const MIN_HEALTHY_US = 4_000_000;
@@ -48,7 +47,10 @@ const CAUGHT_US = 2 * REQUEST_BIN_US;
 /** The number of faults within a time span that are examined one by one. */
 const MAX_LATER_FAULTS = 16;
 
-/** Returns the recovery verdict for a subgraph of a finished run. The cost is linear in the number of time bins and samples. */
+/**
+ * Returns the recovery verdict for a subgraph of a finished run, with a recovery time that counts from the last fault. The cost is
+ * linear in the number of time bins and samples.
+ */
 export function analyzeRecovery(evidence: RecoveryEvidence): Recovery {
   const recovery = analyzeAfterFault(evidence);
   if (recovery.kind === "not-recovered" && evidence.isWithoutEffect)
@@ -68,117 +70,8 @@ export function analyzeRecovery(evidence: RecoveryEvidence): Recovery {
   const stopped = evidence.groups.find((group) => !isSurge(group, evidence) && stopsEarly(group, evidence));
   if (stopped !== undefined) return stoppedTooEarly(stopped, evidence);
   if (evidence.isWithoutEffect) return { ...recovery, recoveryTimeUs: 0, isWithoutEffect: true };
-  const { earlierStages, repeatingFault } = evidence;
-  const recovered = { ...recovery, ...(repeatingFault && { repeatingFault: repeatingFault.description }) };
-  if (earlierStages === undefined) return { ...recovered, coversLastFaultOnly: true };
-  const incident = longestOf(findIncidents([...earlierStages, evidence], recovery.recoveryTimeUs));
-  const silence = findSilence(evidence, incident.faultEndUs + incident.recoveryTimeUs);
-  return { ...recovered, ...incident, ...(silence && { silence }) };
-}
-
-/** The time from the end of a fault until the system is normal, including any mitigations and further faults. */
-type Incident = Pick<
-  Extract<Recovery, { kind: "recovered" }>,
-  "faultEndUs" | "recoveryTimeUs" | "lastRecoveryUs"
->;
-
-/** Returns the incident with the longest recovery, or the last of several, with the time of the last recovery if that is later. */
-export function longestOf<T extends Incident>(incidents: readonly T[]): T {
-  const longest = incidents.reduce((one, later) =>
-    later.recoveryTimeUs >= one.recoveryTimeUs ? later : one,
-  );
-  const lastRecoveryUs = maximum(
-    incidents.map((one) => one.lastRecoveryUs ?? one.faultEndUs + one.recoveryTimeUs),
-  );
-  return lastRecoveryUs > longest.faultEndUs + longest.recoveryTimeUs
-    ? { ...longest, lastRecoveryUs }
-    : longest;
-}
-
-/** Returns the incidents of a run, given its stages and the recovery time of the last one. */
-function findIncidents(stages: readonly RecoveryEvidence[], lastRecoveryTimeUs: number): Incident[] {
-  const incidents: Incident[] = [];
-  // The incident that the previous stage left unfinished. `degradedUs` is the end of the last stage that showed the degradation.
-  let open: { fromUs: number; degradedUs: number | undefined } | undefined;
-  let settledUs = -1;
-  const finish = (faultEndUs: number, normalUs: number): void => {
-    incidents.push({ faultEndUs, recoveryTimeUs: normalUs - faultEndUs });
-    [open, settledUs] = [undefined, normalUs];
-  };
-  stages.forEach((stage, index) => {
-    // Undoing the change that began an incident is the end of that fault, not a mitigation.
-    const isUndo =
-      stage.undoneFromUs !== undefined &&
-      (open?.fromUs ?? incidents.at(-1)?.faultEndUs) === stage.undoneFromUs;
-    if (isUndo && open === undefined) incidents.pop();
-    const isNewFault = isUndo || stage.triggerUs !== stages[index - 1]?.triggerUs;
-    if (isUndo || (isNewFault && open?.degradedUs === undefined)) open = undefined;
-    const afterUs = isUndo ? stages[index - 1]!.endUs : settledUs;
-    const endsUs = open === undefined ? stage.endsUs.filter((us) => us > afterUs) : [open.fromUs];
-    const hidden = findRecoveryDuringFault(stage, endsUs);
-    if (hidden !== undefined) finish(hidden.faultEndUs, hidden.normalUs);
-
-    const next = stages[index + 1];
-    // The next fault also catches the requests in flight, which must not make this stage look degraded.
-    const unaffected = { ...stage, endUs: stage.endUs - usualDurationUs(stage) };
-    const normalUs =
-      next === undefined
-        ? stage.faultEndUs + lastRecoveryTimeUs
-        : (firstNormalUs(stage) ??
-          (next.triggerUs === stage.triggerUs ? undefined : earlierNormalUs(unaffected)));
-    const faultEndUs = open?.fromUs ?? stage.faultEndUs;
-    if (normalUs === undefined) {
-      const isDegraded = isObservable(unaffected) && normalSince(stage) === undefined;
-      open = { fromUs: faultEndUs, degradedUs: isDegraded ? stage.endUs + 1 : open?.degradedUs };
-    } else if (normalUs === stage.faultEndUs && normalUs > faultEndUs)
-      finish(faultEndUs, Math.max(endOfHarm(stage, faultEndUs), open?.degradedUs ?? 0));
-    else if (isNewFault || open !== undefined || incidents.length === 0 || normalUs > faultEndUs)
-      finish(faultEndUs, normalUs);
-    else settledUs = normalUs;
-  });
-  return incidents;
-}
-
-/** Returns when a system recovered that looks degraded just before the next fault; undefined if it never did. */
-function earlierNormalUs(before: RecoveryEvidence): number | undefined {
-  const firstUs = firstRecoveryTime(before, before.endUs);
-  return firstUs === undefined ? normalSince(before) : before.faultEndUs + firstUs;
-}
-
-/** Returns an incident that ends while a tolerated fault is still in force. It counts from the last of `endsUs` before the recovery. */
-function findRecoveryDuringFault(
-  stage: RecoveryEvidence,
-  endsUs: readonly number[],
-): { faultEndUs: number; normalUs: number } | undefined {
-  const [firstUs = Infinity] = endsUs;
-  if (firstUs >= stage.faultEndUs) return undefined;
-  const during = { ...truncate(stage, Math.min(stage.faultEndUs, stage.endUs)), faultEndUs: firstUs };
-  const normalUs = firstNormalUs(during);
-  // A silence, or a gap between two failures, does not show that the fault is tolerated.
-  if (
-    normalUs === undefined ||
-    countRequests(during, normalUs, Infinity, "succeeded") < MIN_LASTING_SUCCESSES
-  )
-    return undefined;
-  return { faultEndUs: endsUs.findLast((us) => us <= normalUs)!, normalUs };
-}
-
-/** Like `normalSince`, but without relapses, which may have another cause, and undefined if a silence leaves it untested. */
-function firstNormalUs(before: RecoveryEvidence): number | undefined {
-  const normalUs = normalSince(before);
-  if (normalUs === undefined) return undefined;
-  const firstUs = firstRecoveryTime(before, normalUs);
-  if (firstUs !== undefined) return before.faultEndUs + firstUs;
-  return findSilence(before, normalUs + REQUEST_BIN_US)?.toUs === before.endUs ? undefined : normalUs;
-}
-
-/**
- * Returns the last evidence of harm from `fromUs` on, for a stage that is normal from its start. The harm can have ended before the
- * mitigation that begins the stage, or during its ramp. Latencies are compared as if the load were unchanged, so that they count.
- */
-function endOfHarm(stage: RecoveryEvidence, fromUs: number): number {
-  const since = { ...stage, faultEndUs: fromUs, isLasting: stage.hasLastingFault, isLoadChanged: false };
-  return Math.min(stage.faultEndUs, normalSince(since) ?? Infinity);
+  const { repeatingFault } = evidence;
+  return { ...recovery, ...(repeatingFault && { repeatingFault: repeatingFault.description }) };
 }
 
 /** Whether a client group stopped after the fault, before the run showed a recovery. Removing load ends even a metastable failure. */
@@ -231,7 +124,7 @@ export function normalSince(before: RecoveryEvidence): number | undefined {
 }
 
 /** Whether the time between a fault and the next one is long enough to tell if the system is normal. */
-function isObservable({ faultEndUs, endUs }: RecoveryEvidence): boolean {
+export function isObservable({ faultEndUs, endUs }: RecoveryEvidence): boolean {
   return endUs - CAUGHT_US - faultEndUs >= BLOCKS * REQUEST_BIN_US;
 }
 
@@ -280,7 +173,7 @@ function findNewIncident(
 }
 
 /** Returns the recovery time according to the shortest part of the run before `toUs` that ends in a healthy period, if any. */
-function firstRecoveryTime(evidence: RecoveryEvidence, toUs: number): number | undefined {
+export function firstRecoveryTime(evidence: RecoveryEvidence, toUs: number): number | undefined {
   const { faultEndUs } = evidence;
   if (faultEndUs + MIN_OBSERVATION_US >= toUs) return undefined;
   const harmEndUs = endOfSteadyHarm(evidence);
@@ -511,7 +404,7 @@ function baselineRequestsPerUs(evidence: RecoveryEvidence): number {
 }
 
 /** Returns the unusually long time without requests that begins at `sinceUs`, if there is one. */
-function findSilence(evidence: RecoveryEvidence, sinceUs: number): Silence | undefined {
+export function findSilence(evidence: RecoveryEvidence, sinceUs: number): Silence | undefined {
   const fromUs = Math.ceil(sinceUs / REQUEST_BIN_US) * REQUEST_BIN_US;
   const nextUs = evidence.groups
     .flatMap(({ operations }) => Array.from(operations.values()))
@@ -539,7 +432,7 @@ function endOfBlocking(evidence: RecoveryEvidence, fromUs: number): number {
   return unblockedUs - fromUs > MIN_STABLE_US ? Math.min(unblockedUs, silence.toUs) : fromUs;
 }
 
-function countRequests(
+export function countRequests(
   { groups }: RecoveryEvidence,
   fromUs: number,
   toUs: number,

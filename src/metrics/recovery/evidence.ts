@@ -18,12 +18,8 @@ export interface RecoveryEvidence extends LastingEffects {
   readonly faultEndUs: number;
   /** The evidence up to each later fault, reconfiguration and load change, in time order; undefined if there are too many. */
   readonly earlierStages: readonly RecoveryEvidence[] | undefined;
-  /** When each of them ended, or began if it never ends, in time order. Empty in a time span with `from`. */
-  readonly endsUs: readonly number[];
-  /** Start of the last fault that cannot be a mitigation, as a reconfiguration or a load change can; -1 if there is none. */
-  readonly triggerUs: number;
-  /** If this stage undoes a reconfiguration or a load reduction: when that had taken full effect. */
-  readonly undoneFromUs?: number | undefined;
+  /** The faults, reconfigurations and load changes, in the order of their start. Empty in a time span with `from`. */
+  readonly intervals: readonly FaultInterval[];
   /** The number of faults, reconfigurations and load changes in all subgraphs. */
   readonly faults: number;
   /** When those of this subgraph began, in time order, not counting the `rate` curves of clients. */
@@ -50,6 +46,18 @@ export interface RecoveryEvidence extends LastingEffects {
     | undefined;
   /** For each client group and system that is down or can reach a system that is: the nearest one, preferably a required one. */
   readonly outages: ReadonlyMap<string, Outage>;
+}
+
+/** The time for which a fault, a reconfiguration or a load change is in force. */
+export interface FaultInterval {
+  readonly fromUs: number;
+  /** When it ends, which may be after the run; if it never ends, when it has taken full effect. */
+  readonly toUs: number;
+  /** Identifies the fault and its parameters, so repetitions share it; undefined for a `rate` curve. */
+  readonly key: string | undefined;
+  /** Names the event at `toUs`, such as `the end of "pause s1"`. */
+  readonly endEvent: string;
+  readonly isReconfiguration: boolean;
 }
 
 /** What is still in effect at the end of the run. */

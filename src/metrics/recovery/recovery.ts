@@ -16,6 +16,8 @@ export type Recovery =
       readonly kind: "recovered";
       readonly faultEndUs: number;
       readonly recoveryTimeUs: number;
+      /** Names the event at `faultEndUs`, such as `the end of "pause s1"`. Omitted if the time is 0 or counts from a given `from`. */
+      readonly origin?: string;
       /** Given if a later fault has a shorter recovery time: the virtual time of the last recovery, µs. */
       readonly lastRecoveryUs?: number;
       /** Given if the run has too many faults to examine each. An earlier one may then have a longer recovery time. */
@@ -64,8 +66,11 @@ export const TOO_MANY_FAULTS =
 export function formatRecovery(recovery: Recovery): { readonly title: string; readonly reason: string } {
   if (recovery.kind === "inconclusive") return { title: "Recovery inconclusive", reason: recovery.reason };
   const { faultEndUs, faults } = recovery;
+  const event = "origin" in recovery ? ` (${recovery.origin})` : "";
   const origin =
-    faults > 1 ? [`counted from ${formatTime(faultEndUs)} in a run with ${faults} faults or changes`] : [];
+    faults > 1
+      ? [`counted from ${formatTime(faultEndUs)}${event} in a run with ${faults} faults or changes`]
+      : [];
   if (recovery.kind === "not-recovered")
     return {
       title: `No recovery within ${formatTime(recovery.withinUs)}`,

@@ -11,6 +11,7 @@ import {
   sumBins,
   truncate,
   type ClientGroupEvidence,
+  type FaultInterval,
   type RecoveryEvidence,
 } from "../../metrics/index.ts";
 import { runExtra, type ExtraRunOptions, type Stop } from "./extra-run.ts";
@@ -19,6 +20,7 @@ import {
   groupNames,
   sampledSystems,
   withOnlyLoadChanges,
+  withoutDisturbances,
   withoutFaults,
 } from "./recovery-evidence.ts";
 
@@ -111,9 +113,25 @@ export function isOverloadedBy(
 
 /** Returns the evidence with the signals of the control run, or a `Stop` if it does not finish. */
 function controlEvidence(run: CheckedRun, evidence: RecoveryEvidence): RecoveryEvidence | Stop {
-  const { names, faultStartUs, endUs } = evidence;
+  const { faultStartUs, endUs } = evidence;
   const spec = withoutFaults(run.cluster, faultStartUs);
-  const control = controlOf(run, `without faults from ${faultStartUs} to ${endUs}`, spec);
+  return signalsOf(controlOf(run, `without faults from ${faultStartUs} to ${endUs}`, spec), run, evidence);
+}
+
+/** Returns the evidence with the signals of a control run that lacks some of the faults, or a `Stop` if it does not finish. */
+export function evidenceWithout(
+  run: CheckedRun,
+  evidence: RecoveryEvidence,
+  excluded: readonly FaultInterval[],
+): RecoveryEvidence | Stop {
+  const control = createControl(run.cluster, withoutDisturbances(run.cluster, excluded));
+  const signals = signalsOf(control, run, evidence);
+  const sampleTimesUs = valuesOf(control.samples.taken).map(({ timeUs }) => timeUs);
+  return "advice" in signals ? signals : { ...signals, sampleTimesUs };
+}
+
+function signalsOf(control: Cluster, run: CheckedRun, evidence: RecoveryEvidence): RecoveryEvidence | Stop {
+  const { names, endUs } = evidence;
   return (
     runExtra("control run", control, run.options, endUs) ?? {
       ...evidence,
@@ -146,11 +164,14 @@ export function harmComparedWithControl(
 
 /** Returns the run of a spec with the seed of another run, and creates it on first use. */
 function controlOf({ cluster, copies }: CheckedRun, key: string, spec: Cluster["spec"]): Cluster {
-  if (!copies.has(key)) {
-    const recording = { notes: new Set<string>(), observer: new RunMetrics(0, [], groupNames(spec.nodes)) };
-    copies.set(key, Cluster.create(spec, cluster.kernel.seed, "off", { recording }));
-  }
+  if (!copies.has(key)) copies.set(key, createControl(cluster, spec));
   return copies.get(key)!;
+}
+
+/** Returns a new run of a spec with the seed of another run. It keeps only counts and samples. */
+export function createControl({ kernel }: Cluster, spec: Cluster["spec"]): Cluster {
+  const recording = { notes: new Set<string>(), observer: new RunMetrics(0, [], groupNames(spec.nodes)) };
+  return Cluster.create(spec, kernel.seed, "off", { recording });
 }
 
 /** A signal in the second half of the observation. A higher value is worse. */
@@ -167,6 +188,44 @@ type Symptoms = ReadonlyMap<string, Symptom>;
 
 function isWorse({ value, noise }: Symptom, control: Symptom | undefined): boolean {
   return value > MAX_FACTOR * (control?.value ?? 0) + noise;
+}
+
+/** Requests are compared in windows of this length, µs. */
+const WINDOW_US = 1_000_000;
+
+/** Whether a signal is clearly worse than in a control run at some time from `fromUs` to `toUs`. */
+export function isEverWorse(
+  found: RecoveryEvidence,
+  control: RecoveryEvidence,
+  fromUs: number,
+  toUs: number,
+): boolean {
+  const exceeds = (value: number, other: number, noise = 0): boolean => value > MAX_FACTOR * other + noise;
+  const hasWorseRequests = found.groups.some(({ name, operations }) =>
+    Array.from(operations).some(([operation, { byStart }]) => {
+      const other = control.groups.find((group) => group.name === name)?.operations.get(operation)?.byStart;
+      // Requests that were in flight at `fromUs` count, too.
+      for (let us = fromUs - WINDOW_US; us < toUs; us += WINDOW_US) {
+        const endUs = Math.min(us + WINDOW_US, toUs);
+        const [a, b] = [sumBins(byStart, us, endUs), other && sumBins(other, us, endUs)];
+        if (exceeds(a.requests - a.succeeded, b === undefined ? 0 : b.requests - b.succeeded)) return true;
+        if (b !== undefined && exceeds(a.latencyUs * b.succeeded, b.latencyUs * a.succeeded)) return true;
+      }
+      return false;
+    }),
+  );
+  const rows = found.sampleTimesUs.flatMap((us, row) => (us >= fromUs && us <= toUs ? [row] : []));
+  return (
+    hasWorseRequests ||
+    found.systems.some((system) => {
+      const other = control.systems.find(({ name }) => name === system.name);
+      return (["backlog", "lag", "inFlight", "dropped"] as const).some((signal) => {
+        const at = (values: readonly number[] = [], row: number): number =>
+          (values[row] ?? 0) - (signal === "dropped" ? (values[rows[0]!] ?? 0) : 0);
+        return rows.some((row) => exceeds(at(system[signal], row), at(other?.[signal], row), 1));
+      });
+    })
+  );
 }
 
 function symptomsOf(evidence: RecoveryEvidence): Symptoms {

@@ -27,6 +27,8 @@ export const MIN_BASELINE_US = 2_000_000;
 export interface Disturbance {
   /** Identifies a fault; undefined for a `rate` curve. */
   readonly id?: number | undefined;
+  /** The JSON of its fault, which repetitions share; undefined for a `rate` curve. */
+  readonly key: string | undefined;
   readonly kind: Fault["do"];
   /** The nodes to which it applies; empty if it names none. */
   readonly nodes: readonly number[];
@@ -34,9 +36,7 @@ export interface Disturbance {
   /** When it ends, which may be after the run; if it never ends, when it has taken full effect. */
   readonly toUs: number;
   readonly isLasting: boolean;
-  /** Whether it can be a response to an earlier fault: a reconfiguration, or a load change that is not a burst. */
-  readonly isFollowUp: boolean;
-  /** For a follow-up that is undone: when it has taken full effect, and when the undo begins. */
+  /** For a reconfiguration or a load reduction that is undone: when it has taken full effect, and when the undo begins. */
   readonly held?: { readonly fromUs: number; readonly toUs: number };
   readonly hadEffect: boolean;
 }
@@ -47,7 +47,7 @@ export function disturbancesOf(cluster: Cluster, toUs: number): Disturbance[] {
     .filter(({ id, fromUs }) => (id === undefined ? fromUs < toUs : fromUs <= toUs))
     .sort((a, b) => a.fromUs - b.fromUs)
     .map((one) =>
-      // Until it is undone, a follow-up is a lasting change.
+      // Until it is undone, a reconfiguration or a load reduction is a lasting change.
       one.held !== undefined && toUs < Math.min(one.held.toUs, cluster.spec.untilUs)
         ? { ...one, toUs: one.held.fromUs, isLasting: true }
         : one,
@@ -81,7 +81,11 @@ function allDisturbances(cluster: Cluster): readonly Disturbance[] {
     endsUs,
   );
   const steps = [...loadSteps(cluster, started, endsUs), ...changeSteps(cluster, started)];
-  const all = [...faults, ...settingChanges(steps, faults)];
+  const keys = new Map(
+    started.filter(isSetting).map(({ value, fault }) => [value, JSON.stringify(fault!.fault)]),
+  );
+  const changes = settingChanges(steps, faults).map((one) => ({ ...one, key: keys.get(one.id ?? -1) }));
+  const all = [...faults, ...changes];
   derived.set(cluster, { events, pending, all });
   return all;
 }
@@ -162,6 +166,7 @@ function faultsOf(
     );
     return {
       id: note.value,
+      key: JSON.stringify(fault),
       kind: fault.do,
       // The last side of an isolation is every other replica.
       nodes: fault.do === "isolate" ? (groups?.slice(0, -1).flat() ?? nodes) : nodes,
@@ -170,7 +175,6 @@ function faultsOf(
       // A disk stall ends without a note of its own.
       toUs: endUs < Infinity ? endUs : note.timeUs + (fault.do === "disk-stall" ? fault.forUs : 0),
       isLasting: endUs === Infinity && active.has(note.value),
-      isFollowUp: false,
     };
   });
   const repairedUs = new Set(faults.filter(({ fromUs, toUs }) => toUs > fromUs).map(({ toUs }) => toUs));
@@ -293,7 +297,7 @@ interface Excursion {
 }
 
 /** Pairs the steps of each setting, which must be in time order, with those that undo them. */
-function settingChanges(steps: readonly Step[], faults: readonly Disturbance[]): Disturbance[] {
+function settingChanges(steps: readonly Step[], faults: readonly Disturbance[]): Omit<Disturbance, "key">[] {
   const firstFaultUs = faults.find((one) => one.hadEffect)?.fromUs ?? Infinity;
   const open = new Map<string, Excursion[]>();
   const byCause = new Map<string, Excursion[]>();
@@ -325,15 +329,14 @@ function isRise({ step, before }: Excursion): boolean {
   return typeof step.value === "number" && step.value > (before as number);
 }
 
-function toDisturbance(excursions: readonly Excursion[]): Disturbance {
+function toDisturbance(excursions: readonly Excursion[]): Omit<Disturbance, "key"> {
   const { id, kind, fromUs, toUs } = excursions[0]!.step;
   const nodes = Array.from(new Set(excursions.map(({ step }) => step.node)));
   const common = { id, kind, nodes, fromUs, hadEffect: excursions.some(({ step, undo }) => undo !== step) };
-  if (excursions.some(({ undo }) => undo === undefined))
-    return { ...common, toUs, isLasting: true, isFollowUp: true };
+  if (excursions.some(({ undo }) => undo === undefined)) return { ...common, toUs, isLasting: true };
   const last = excursions.map(({ undo }) => undo!).reduce((a, b) => (b.toUs > a.toUs ? b : a));
   const ended = { ...common, toUs: last.toUs, isLasting: false };
   return excursions.some(isRise)
-    ? { ...ended, isFollowUp: false }
-    : { ...ended, isFollowUp: true, held: { fromUs: Math.min(toUs, last.fromUs), toUs: last.fromUs } };
+    ? ended
+    : { ...ended, held: { fromUs: Math.min(toUs, last.fromUs), toUs: last.fromUs } };
 }

@@ -4,22 +4,20 @@ import {
   BURN_ALERTS,
   firingsOf,
   isCensored,
-  REQUEST_BIN_US,
   strictestObjective,
   sumBins,
   type Answers,
   type Coverage,
   type RequestSeries,
 } from "../../metrics/index.ts";
+import { createControl } from "./control-run.ts";
 import { disturbancesOf, type Disturbance } from "./disturbances.ts";
+import { runExtra, type Stop } from "./extra-run.ts";
 import { rightCensored, type Metric, type RunView } from "./metric.ts";
 import { countOverdue, describeUndecided } from "./overdue.ts";
-import { clientGroups } from "./recovery-evidence.ts";
+import { clientGroups, withoutDisturbances } from "./recovery-evidence.ts";
 
 const MONTH_US = 30 * 86_400e6;
-
-/** A fault that is still in force counts as harmless if a later one is this many times closer to the first failed request. */
-const CLOSER = 4;
 
 const SAYS = "Each client group is judged against its own `objective` (default: 99.9%)";
 
@@ -50,43 +48,73 @@ export const objectiveMetrics: readonly Metric[] = [
   },
   ...BURN_ALERTS.map(({ name, burnRate }): Metric => ({
     ...ofClients(`time-to-detect ${name}`, "ms"),
-    says: `Time from the first fault with an effect until the alert on a burn rate of ${burnRate} over ${name} fires. A fault without failed requests is skipped if they clearly begin with a later one. ${SAYS}, and the first alert counts. Before the run there were as many requests a second, all answered. The alert is evaluated every 100 ms, and less often after ten minutes. None if it does not fire, or is already firing at the fault.`,
+    says: `Time from the start of the fault that triggers the alert on a burn rate of ${burnRate} over ${name} until it fires. Of several faults, this is the first with which the alert fires, within twice that time, in a control run without the later ones. ${SAYS}, and the first alert counts. Before the run there were as many requests a second, all answered. The alert is evaluated every 100 ms, and less often after ten minutes. None if it does not fire, or is already firing at the fault.`,
     compute(view) {
       const delayUs = detectionDelayUs(name, view);
-      return delayUs === undefined || delayUs < 0 ? null : delayUs / 1000;
+      return typeof delayUs !== "number" || delayUs < 0 ? null : delayUs / 1000;
     },
     bounds: rightCensored((view) => {
-      const faults = faultsOf(view);
-      const observedUs = groupsOf(view.cluster).flatMap((group) => {
-        const answers = answersOf(view, group);
-        const lastUs = answers.timesUs.at(-1);
-        return faults.length === 0 || lastUs === undefined ? [] : [lastUs - causeUs(faults, group, answers)];
-      });
-      return observedUs.length === 0 ? undefined : Math.min(...observedUs);
+      // Any of the faults may yet trigger the alert, so only the time since the last one is certain.
+      const last = faultsOf(view).at(-1);
+      const sampledUs = valuesOf(view.cluster.samples.taken).at(-1)?.timeUs;
+      const isAwaited = groupsOf(view.cluster).length > 0 && detectionDelayUs(name, view) === undefined;
+      return isAwaited && last !== undefined && sampledUs !== undefined ? sampledUs - last.fromUs : undefined;
     }),
     whyUnknown(view) {
       const delayUs = detectionDelayUs(name, view);
       // Requests that fail later cannot make an alert fire earlier, but they can make one fire.
       if (delayUs === undefined) return whyBudgetIsUnknown(view);
+      if (typeof delayUs === "object") return `${delayUs.reason}. ${delayUs.advice}`;
       return delayUs < 0 ? "the alert was already firing before the first fault" : undefined;
     },
   })),
 ];
 
-/** Returns the time from its cause to the first firing that has not ended before the first fault; negative if it began earlier. */
-function detectionDelayUs(alertName: string, view: RunView): number | undefined {
+/** The delays of each run by alert: the value, its bounds and each claim need the same control runs. */
+const delays = new WeakMap<RunView, Map<string, number | Stop | undefined>>();
+
+/**
+ * Returns the time from the triggering fault until an alert fires, µs: negative if it was firing before the first fault, and
+ * undefined if it does not fire. Returns a `Stop` if a control run does not finish.
+ */
+function detectionDelayUs(alertName: string, view: RunView): number | Stop | undefined {
+  const known = delays.get(view) ?? new Map<string, number | Stop | undefined>();
+  delays.set(view, known);
+  if (!known.has(alertName)) known.set(alertName, findDelayUs(alertName, view));
+  return known.get(alertName);
+}
+
+function findDelayUs(alertName: string, view: RunView): number | Stop | undefined {
+  const { cluster, extraRuns } = view;
   const faults = faultsOf(view);
   if (faults.length === 0) return undefined;
-  const detections = groupsOf(view.cluster).flatMap((group) => {
-    const answers = answersOf(view, group);
-    const firing = firingsOf(answers, group.objective).find(
-      ({ alert, toUs }) => alert.name === alertName && toUs > faults[0]!.fromUs,
-    );
-    return firing === undefined
-      ? []
-      : [{ atUs: firing.fromUs, delayUs: firing.fromUs - causeUs(faults, group, answers) }];
-  });
-  return detections.sort((a, b) => a.atUs - b.atUs || b.delayUs - a.delayUs)[0]?.delayUs;
+  const firstUs = faults[0]!.fromUs;
+  const firingUs = (run: Cluster, group: Group): number =>
+    firingsOf(answersOf(run, group), group.objective).find(
+      ({ alert, toUs }) => alert.name === alertName && toUs > firstUs,
+    )?.fromUs ?? Infinity;
+  const [first] = groupsOf(cluster)
+    .map((group) => ({ group, atUs: firingUs(cluster, group) }))
+    .filter(({ atUs }) => atUs < Infinity)
+    .sort((a, b) => a.atUs - b.atUs);
+  if (first === undefined) return undefined;
+  const { group, atUs } = first;
+  const startsUs = Array.from(new Set(faults.map(({ fromUs }) => fromUs))).filter((us) => us < atUs);
+  // Bisects for the shortest prefix of the faults with which the alert fires. The run itself shows this for all of them.
+  let [low, high] = [0, startsUs.length - 1];
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    const startUs = startsUs[middle]!;
+    // The margin keeps a later fault that only advances the alert a little from becoming its trigger.
+    const untilUs = startUs + 2 * (atUs - startUs);
+    const later = faults.filter(({ fromUs }) => fromUs > startUs);
+    const control = createControl(cluster, { ...withoutDisturbances(cluster, later), untilUs });
+    const stop = runExtra("control run", control, extraRuns, untilUs);
+    if (stop !== undefined) return stop;
+    if (firingUs(control, group) < Infinity) high = middle;
+    else low = middle + 1;
+  }
+  return atUs - (startsUs[low] ?? firstUs);
 }
 
 /** Returns the disturbances with an effect, without the ramps of `rate` curves before the first fault. */
@@ -94,28 +122,6 @@ function faultsOf({ cluster, untilUs }: RunView): Disturbance[] {
   const all = disturbancesOf(cluster, untilUs).filter(({ hadEffect }) => hadEffect);
   const first = all.findIndex(({ id }) => id !== undefined);
   return first < 0 ? [] : all.slice(first);
-}
-
-/** Returns the start of the earliest fault that may have caused a group's failures; of the last fault if there are no failures. */
-function causeUs(faults: readonly Disturbance[], { series }: Group, { timesUs, bad }: Answers): number {
-  const firstUs = faults[0]!.fromUs;
-  const badBefore = bad[timesUs.findLastIndex((us) => us < firstUs)] ?? 0;
-  const failedUs = timesUs.find((_, row) => bad[row]! > badBefore);
-  if (failedUs === undefined) return faults.at(-1)!.fromUs;
-  // A request can fail a whole timeout after the fault, so its start says more about the cause than its end.
-  const startedUs = Math.min(
-    failedUs,
-    ...series.map(
-      ({ byStart }) =>
-        byStart.timesUs.find((us, row) => us + REQUEST_BIN_US > firstUs && byStart.failed[row]! > 0) ??
-        Infinity,
-    ),
-  );
-  const distanceUs = ({ fromUs }: Disturbance): number => Math.abs(startedUs - fromUs);
-  const nearest = faults.reduce((a, b) => (b.fromUs <= failedUs && distanceUs(b) < distanceUs(a) ? b : a));
-  const isHarmless = (fault: Disturbance): boolean =>
-    (!fault.isLasting && fault.toUs < startedUs) || CLOSER * distanceUs(nearest) < distanceUs(fault);
-  return faults.find((fault) => fault === nearest || !isHarmless(fault))!.fromUs;
 }
 
 /** Returns the client groups that have sent requests. */
@@ -167,7 +173,7 @@ export function errorBudgetAt(availability: number, objective: number, view: Run
 }
 
 /** Answers of a client group, at the times of the samples. */
-function answersOf({ cluster }: RunView, { nodes }: Group): Answers {
+function answersOf(cluster: Cluster, { nodes }: Group): Answers {
   const ids = new Set(nodes.map(({ id }) => id));
   const { columns, taken } = cluster.samples;
   const isOf = (names: readonly string[]): readonly number[] =>

@@ -24,6 +24,7 @@ import {
   sumBins,
   truncateSeries,
   type ClientGroupEvidence,
+  type FaultInterval,
   type LastingEffects,
   type RecoveryEvidence,
   type RequestLog,
@@ -146,9 +147,7 @@ function collectEvidence(
     faultStartUs,
     faultEndUs,
     earlierStages: [],
-    endsUs: fromUs === undefined ? disturbances.map((one) => one.toUs).sort((a, b) => a - b) : [],
-    triggerUs: disturbances.findLast(({ isFollowUp }) => !isFollowUp)?.fromUs ?? -1,
-    undoneFromUs: undoneFromUs(disturbances, faultEndUs),
+    intervals: fromUs === undefined ? timed.map((one) => toInterval(one, cluster)) : [],
     faults: everywhere.size,
     startsUs: faults.filter((one) => counted.has(one)).map((one) => one.fromUs),
     isWithoutEffect: noted.length > 0 && effective.length === 0,
@@ -228,18 +227,16 @@ function describeScheduled({ text, timeUs }: { text: string; timeUs: number }): 
   return `"${text}" is scheduled for ${formatDuration(timeUs)}`;
 }
 
-/**
- * Returns when the first follow-up that is undone at `endUs`, or by the latest step while another fault is in force, took full
- * effect, unless another disturbance ended just then.
- */
-function undoneFromUs(disturbances: readonly Disturbance[], endUs: number): number | undefined {
-  const undone = disturbances.filter(({ held, isLasting }) => held && !isLasting);
-  const lastStepUs = undone.reduce(
-    (us, { held }) => Math.max(us, held!.toUs),
-    disturbances.at(-1)?.fromUs ?? 0,
-  );
-  const fromUs = undone.find(({ held, toUs }) => toUs === endUs || held!.toUs === lastStepUs)?.held!.fromUs;
-  return disturbances.some(({ toUs }) => toUs === fromUs) ? undefined : fromUs;
+/** The name of the event has no parameters, so that it does not depend on the spelling of the schedule. */
+function toInterval(
+  { fromUs, toUs, key, kind, nodes, isLasting }: Disturbance,
+  cluster: Cluster,
+): FaultInterval {
+  const targets = nodes.map((id) => cluster.nodes[id]!);
+  const names = new Set(targets.map(({ name, spec }) => (targets.length > 1 ? (spec.group ?? name) : name)));
+  const event = `"${[kind, ...names].join(" ")}"`;
+  const endEvent = isLasting || toUs === fromUs ? event : `the end of ${event}`;
+  return { fromUs, toUs, key, endEvent, isReconfiguration: kind === "change" };
 }
 
 /** A load that settles well before the first fault is a warm-up, and the baseline follows it. */
@@ -271,6 +268,19 @@ export function withoutFaults({ spec, nodes }: Cluster, fromUs: number): Cluster
   };
 }
 
+/** Returns the spec of a run without some disturbances. The `rate` curves lose all their ramps from the first excluded one on. */
+export function withoutDisturbances(
+  { spec, nodes }: Cluster,
+  excluded: readonly Pick<Disturbance, "fromUs" | "key">[],
+): Cluster["spec"] {
+  const entries = new Set(excluded.map(({ fromUs, key }) => `${fromUs} ${key}`));
+  const rampUs = earliest(excluded.filter(({ key }) => key === undefined));
+  return {
+    ...keepingFaults(spec, ({ atUs, fault }) => !entries.has(`${atUs} ${JSON.stringify(fault)}`)),
+    nodes: nodes.map((node) => withoutRamps(node, rampUs)),
+  };
+}
+
 /** Returns the spec of a run with its load changes, but without its other faults. */
 export function withOnlyLoadChanges({ spec }: Cluster): Cluster["spec"] {
   return keepingFaults(spec, ({ fault }) => fault.do === "load");
@@ -281,7 +291,7 @@ function keepingFaults(spec: Cluster["spec"], isWanted: (one: PlannedFault) => b
   return { ...spec, faults: spec.faults.filter(isKept), drawnFaults: spec.drawnFaults?.filter(isKept) ?? [] };
 }
 
-function earliest(disturbances: readonly Disturbance[]): number {
+function earliest(disturbances: readonly Pick<Disturbance, "fromUs">[]): number {
   return disturbances.reduce((us, { fromUs }) => Math.min(us, fromUs), Infinity);
 }
 

@@ -8,7 +8,6 @@ import {
   findStandingBacklog,
   hasHangingRequest,
   inconclusive,
-  longestOf,
   stoppedTooEarly,
   sumBins,
   TOO_MANY_FAULTS,
@@ -40,6 +39,7 @@ import {
   scheduledUndo,
   unconfirmedRequests,
 } from "./recovery-evidence.ts";
+import { withLongestRecovery } from "./recovery-time.ts";
 
 const CRITERIA =
   "A system has recovered when, for every client group and operation, goodput is at least 95% of the rate of new requests and mean " +
@@ -59,7 +59,7 @@ export const recoveryMetrics: readonly Metric[] = [
     ...common,
     name: "recovery-time",
     unit: "ms",
-    says: `Time from the end of a fault until the system has recovered; with several faults, the longest such time. A reconfiguration or load change counts as a fault, unless it mitigates an earlier one. A fault that starts more than 1 s after the end of another, but before the system has recovered, does not restart the time. ${CRITERIA}. None if it does not recover, if the run is inconclusive, or if it has more than 100 faults.`,
+    says: `Time from the end of a fault until the system has recovered; with several faults, the longest such time. A reconfiguration or load change counts as a fault. Of several faults in one incident, those that are harmless on their own are ignored, and the others count as one if they overlap or are at most 1 s apart. A later fault does not restart the time unless the system was normal before it. ${CRITERIA}. None if it does not recover, if the run is inconclusive, or if it has too many faults.`,
     compute(view) {
       const recovery = recoveryOfView(view);
       return recovery?.kind === "recovered" && !recovery.coversLastFaultOnly
@@ -180,7 +180,7 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
     const signals = analyzeRecovery(evidence);
     // A subgraph without a fault has nothing to recover from. If it stays degraded, the control run reports that.
     if (!evidence.isDisturbed && subgraphs[0]!.isDisturbed && signals.kind !== "not-recovered") continue;
-    const verdict = checkVerdict(run, evidence, signals);
+    const verdict = withRecoveryTime(run, evidence, checkVerdict(run, evidence, signals));
     if (verdict.kind === "not-recovered") return verdict;
     results.push(verdict);
   }
@@ -189,11 +189,33 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
   if (undecided.length > 0 || recovered.length === 0)
     return undecided.find(({ needsLongerRun }) => needsLongerRun) ?? undecided[0];
   const asyncSystems = recovered.flatMap((verdict) => verdict.asyncSystems ?? []);
+  const longest = recovered.reduce((a, b) => (b.recoveryTimeUs > a.recoveryTimeUs ? b : a));
+  const lastRecoveryUs = Math.max(...recovered.map((one) => one.lastRecoveryUs ?? normalUsOf(one)));
   return {
-    ...longestOf(recovered.toReversed()),
+    ...longest,
+    ...(lastRecoveryUs > normalUsOf(longest) && { lastRecoveryUs }),
     ...(recovered.some((verdict) => verdict.coversLastFaultOnly) && { coversLastFaultOnly: true }),
     ...(asyncSystems.length > 0 && { asyncSystems }),
   };
+}
+
+function normalUsOf({ faultEndUs, recoveryTimeUs }: Extract<Recovery, { kind: "recovered" }>): number {
+  return faultEndUs + recoveryTimeUs;
+}
+
+/** Gives a checked verdict, and its lookahead, the longest recovery time instead of the time since the last fault. */
+function withRecoveryTime(run: Analysis, evidence: RecoveryEvidence, verdict: Recovery): Recovery {
+  if (verdict.kind !== "recovered") return verdict;
+  const { lookahead, ...recovery } = verdict;
+  const now = withLongestRecovery(run, evidence, recovery);
+  if ("advice" in now) return unchecked(evidence, verdict, now);
+  if (lookahead === undefined) return now;
+  const later = withLongestRecovery(run, evidence, { ...recovery, recoveryTimeUs: lookahead.recoveryTimeUs });
+  if ("advice" in later) return unchecked(evidence, verdict, later);
+  const { recoveryTimeUs } = later;
+  return recoveryTimeUs === now.recoveryTimeUs
+    ? now
+    : { ...now, lookahead: { ...lookahead, recoveryTimeUs } };
 }
 
 /** Checks the verdict of a subgraph's signals with the control run and the lookahead. */
@@ -553,7 +575,7 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
   if (later.kind === "recovered")
     return inconclusive(
       initial,
-      `${continued}, the signals are within their limits from ${formatTime(later.lastRecoveryUs ?? later.faultEndUs + later.recoveryTimeUs)} until then`,
+      `${continued}, the signals are within their limits from ${formatTime(normalUsOf(later))} until then`,
       runLonger,
     );
   // The reason of the continuation ends in its own advice.

@@ -20,15 +20,15 @@ interface Props {
 /** Why a service is as it is: the last faults and what they led to, the newest first. A click goes to the moment. */
 export function LoadStory({ load, service, row }: Props): ReactNode {
   const data = useRun((state) => state.data);
-  const recovery = useRun((state) => state.judgement?.recovery);
+  const judgement = useRun((state) => state.judgement);
   const untilUs = useRun((state) => state.info?.untilUs ?? 0);
   const isAsked = useLesson(isWithheld);
-  const outcome = usePlayhead(({ timeUs }) => recovery && !isAsked && outcomeAt(recovery, timeUs, untilUs));
+  const outcome = usePlayhead(({ timeUs }) => judgement && !isAsked && outcomeAt(judgement, timeUs, untilUs));
   if (data === undefined) return null;
-  const turns = loadStory(load, data, service, row);
+  const turns = loadStory(load, data, service, row, judgement?.missedFaultIds);
   if (turns.length === 0) return null;
   const clients = clientsOf(load, service);
-  const times = answerTimes(load, data, service, row);
+  const times = answerTimes(load, data, service, row, judgement?.missedFaultIds);
   const { staysUs } = load.service(service, row);
   const isForNobody = clients.length > 0 && clients.every(({ name }) => load.clients(name, row).ok === 0);
   const title =

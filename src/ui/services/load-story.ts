@@ -24,10 +24,18 @@ const REPEATED = 0.05;
 /**
  * What the last faults before a row did to a service, in order of time: faults and leaders, and from the samples when slots, room and
  * patience ran out. Before the first fault there are alerts at most.
+ *
+ * @param missedIds - The faults that had no effect, which are left out.
  */
-export function loadStory(load: RunLoad, data: RunData, service: string, row: number): readonly Turn[] {
+export function loadStory(
+  load: RunLoad,
+  data: RunData,
+  service: string,
+  row: number,
+  missedIds?: readonly number[],
+): readonly Turn[] {
   const untilUs = load.timeAt(row);
-  const faults = lastFaults(load, data, service, untilUs);
+  const faults = lastFaults(load, data, service, untilUs, missedIds);
   const [first] = faults;
   if (first === undefined) return alertTurns(load, 0, untilUs);
   const from = load.rowAt(first.startUs);
@@ -41,8 +49,15 @@ export function loadStory(load: RunLoad, data: RunData, service: string, row: nu
 }
 
 /** The last fault and those before it, back to one that found the service well. */
-function lastFaults(load: RunLoad, data: RunData, service: string, untilUs: number): readonly FaultSpan[] {
-  const begun = data.faults.spans.filter(({ startUs }) => startUs <= untilUs);
+function lastFaults(
+  load: RunLoad,
+  data: RunData,
+  service: string,
+  untilUs: number,
+  missedIds: readonly number[] | undefined,
+): readonly FaultSpan[] {
+  const missed = new Set(missedIds);
+  const begun = data.faults.spans.filter(({ id, startUs }) => startUs <= untilUs && !missed.has(id));
   let first = begun.length - 1;
   const isLater = (): boolean => {
     const { startUs } = begun[first]!;
@@ -121,8 +136,9 @@ export function answerTimes(
   data: RunData,
   service: string,
   row: number,
+  missedIds?: readonly number[],
 ): { readonly now: string; readonly before: string | undefined } | undefined {
-  const [first] = lastFaults(load, data, service, load.timeAt(row));
+  const [first] = lastFaults(load, data, service, load.timeAt(row), missedIds);
   const took = (untilUs: number): string | undefined => {
     const bin = Math.floor(untilUs / BIN_US);
     const us = load.latencyQuantile(clientsOf(load, service), 0.5, bin - MEAN_US / BIN_US, bin);

@@ -11,12 +11,13 @@ import { outcomeAt } from "./outcome-at.ts";
 
 /** The recovery verdict and its reason, once the playhead has reached it. */
 export function Outcome(): ReactNode {
-  const recovery = useRun((state) => state.judgement?.recovery);
+  const judgement = useRun((state) => state.judgement);
+  const recovery = judgement?.recovery;
   const untilUs = useRun((state) => state.info?.untilUs ?? 0);
   const isAsked = useLesson(isWithheld);
   const isHidden = useIsHidden("details");
   const outcome = usePlayhead((state) =>
-    recovery === undefined || isAsked || isHidden ? undefined : outcomeAt(recovery, state.timeUs, untilUs),
+    judgement === undefined || isAsked || isHidden ? undefined : outcomeAt(judgement, state.timeUs, untilUs),
   );
   if (outcome === undefined || recovery === undefined) return <div className="outcome" />;
   const { title, reason } = formatRecovery(recovery);

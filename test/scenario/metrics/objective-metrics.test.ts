@@ -45,6 +45,22 @@ it.each([
   expect(timeWith(`${other}, ${outage}`)).toBe(timeWith(outage));
 });
 
+it.each([
+  ["an earlier fault that fails a few requests", "{ at: 2s, crash: s, for: 100ms }, { at: 10s, crash: s }"],
+  ["a lasting fault just before it", "{ at: 9900ms, slow-node: s, factor: 1.001 }, { at: 10s, crash: s }"],
+  ["a later fault", "{ at: 10s, crash: s }, { at: 12s, load: p, to: 51/s }"],
+  [
+    "repeated harmless faults",
+    "{ at: 1s, every: 1s, slow-node: s, factor: 1.001, for: 100ms }, { at: 10s, crash: s }",
+  ],
+])("counts the time to detect from the fault that triggers the alert, not from %s", (_, faults) => {
+  const clients =
+    "p: { calls: s, rate: 50/s, arrivals: constant, objective: 99.99%, policy: { timeout: 50ms } }";
+  const [ms] = metricsOf(["time-to-detect 1h"], "s: { work: 5ms }", clients, `faults: [${faults}]`, "20s");
+  // 14.4 × 0.01% of an hour is 5.2 s of failures.
+  expect(Math.abs(ms! - 5184)).toBeLessThan(250);
+});
+
 it("has no time to detect if the alert is already firing at the fault", () => {
   const rest = `faults: [{ at: 8s, crash: s }]
 claims: [{ say: S, expect: "metric(time-to-detect 1h) > 1s" }]`;

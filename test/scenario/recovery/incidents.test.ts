@@ -23,11 +23,17 @@ it.each([
   ["never ends", `{ at: 10s, ${SLOW} }`],
   ["overlaps the harmful one and outlasts the recovery", `{ at: 6s, ${SLOW}, for: 20s }`],
   ["surrounds the incident", `{ at: 3s, ${SLOW}, for: 20s }`],
+  ["ends just before it", `{ at: 4s, ${SLOW}, for: 500ms }`],
+  ["ends during it", "{ at: 6s, load: p, to: 31/s, for: 500ms }"],
+  ["overlaps its end", `{ at: 7s, ${SLOW}, for: 3s }`],
+  ["starts just after it", `{ at: 8500ms, ${SLOW}, for: 2s }`],
+  ["repeats around it", `{ at: 3s, every: 700ms, until: 20s, ${SLOW}, for: 100ms }`],
+  ["is a change just before it", "{ at: 4500ms, change: s, to: { room: 9000 } }"],
   ["is a burst", "{ at: 10s, load: p, to: 31/s, for: 1s }"],
   ["repeats", `{ at: 10s, every: 500ms, until: 20s, ${SLOW}, for: 100ms }`],
 ])("counts from the harmful fault if a harmless one %s", (_, harmless) => {
   expect(verdictOf(SERVICE, CLIENTS, `${PAUSE}, ${harmless}`, 45)).toMatch(
-    /^Recovered after 4\.[3-7] s: counted from 8 s /,
+    /^Recovered after 4\.[3-7] s: counted from 8 s \(the end of "pause s1"\) /,
   );
 });
 
@@ -108,7 +114,6 @@ it.each([
     "change: s, to: { slots: 3 }",
   ],
   ["a load change", "pause: p", HARMLESS_CHANGE, "load: p, to: 25/s"],
-  ["the end of an overload", "pause: p", "{ at: 10s, load: p, to: 70/s }", "load: p, to: 30/s"],
 ])("gives the same recovery for %s during and just after { %s }", (_, outage, earlier, change) => {
   const [during, after] = ["21s", "22001ms"].map((at) => {
     const { recovery } = resultWith(
@@ -128,5 +133,52 @@ it("counts from a rollback during a harmless fault that outlasts the recovery", 
   const faults = `${SLOWDOWN}, { at: 15s, ${SLOW}, for: 25s }, { at: 20s, ${ROLLBACK} }`;
   expect(verdictOf(SERVICE, CLIENTS, faults, 60)).toMatch(
     /^Recovered after (4\.[7-9]|5) s: counted from 20 s /,
+  );
+});
+
+it("counts from the end of an overload, not from a pause of the clients that outlasts it", () => {
+  // 200 requests wait at 20 s and 100 at 22 s. They then drain at 20 per second, until 27 s.
+  const faults = "{ at: 10s, load: p, to: 70/s, for: 11s }, { at: 20s, pause: p, for: 2s }";
+  expect(verdictOf(SERVICE, CLIENTS, faults, 40)).toMatch(
+    /^Recovered after (5\.[89]|6) s: counted from 21 s /,
+  );
+});
+
+it("counts from the rollback of a harmful change that is made during an outage", () => {
+  // The backlog of 90 requests grows by 10 per second until 15 s, and then drains at 20 per second.
+  const faults = `${PAUSE}, { at: 6s, change: s, to: { work: 50ms } }, { at: 15s, ${ROLLBACK} }`;
+  expect(verdictOf(SERVICE, CLIENTS, faults, 40)).toMatch(
+    /^Recovered after (7\.[89]|8) s: counted from 15 s \(the end of "change s1"\)/,
+  );
+});
+
+it("does not let a harmless fault join two outages", () => {
+  const faults = `${PAUSE}, { at: 7s, ${SLOW}, for: 3500ms }, { at: 10s, pause: s, for: 2s }`;
+  expect(verdictOf(SERVICE, CLIENTS, faults, 40)).toMatch(/^Recovered after 9\.[3-6] s: counted from 8 s /);
+});
+
+it("counts from faults that are harmful only together", () => {
+  // A load of 45/s exceeds the capacity of 35.7/s for 8 s. About 69 requests are left at 15 s, and drain at 20 per second.
+  const both = "{ at: 5s, slow-node: s, factor: 1.4, for: 10s }, { at: 6s, load: p, to: 45/s, for: 8s }";
+  expect(verdictOf(SERVICE, CLIENTS, `${both}, { at: 15500ms, ${SLOW}, for: 1s }`, 30)).toMatch(
+    /^Recovered after 3\.[3-5] s: counted from 15 s /,
+  );
+});
+
+it.each([`{ at: 19s, ${SLOW}, for: 3s }`, `{ at: 10s, every: 700ms, until: 30s, ${SLOW}, for: 100ms }`])(
+  "finds a recovery of a few requests under %s",
+  (harmless) => {
+    // Without the harmless fault, the recovery takes 1.8 s.
+    const clients = "p: { calls: s, rate: 1/s, arrivals: constant, policy: {} }";
+    expect(
+      verdictOf("s: { work: 600ms }", clients, `{ at: 15s, pause: s, for: 3s }, ${harmless}`, 50),
+    ).toMatch(/^Recovered after [12](\.\d)? s: counted from 18 s /);
+  },
+);
+
+it("does not count a disturbance of another cause from a change without an effect", () => {
+  const clients = `${CLIENTS}, batch: { calls: s, rate: 60/s, from: 10s, until: 11s, arrivals: constant, policy: {} }`;
+  expect(verdictOf(SERVICE, clients, "{ at: 10s, change: s, to: { room: 9000 } }", 30)).not.toMatch(
+    /^Recovered after/,
   );
 });

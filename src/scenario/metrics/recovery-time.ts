@@ -1,0 +1,126 @@
+/** Measures the recovery time of a run with several faults. Control runs decide which of the faults it can count from. */
+import {
+  findIncidents,
+  findSilence,
+  normalSince,
+  timeRecoveries,
+  usualDurationUs,
+  type FaultInterval,
+  type Incident,
+  type Recovery,
+  type RecoveryEvidence,
+  type TimedRecovery,
+} from "../../metrics/index.ts";
+import { evidenceWithout, isEverWorse, type CheckedRun } from "./control-run.ts";
+import type { Stop } from "./extra-run.ts";
+
+type Recovered = Extract<Recovery, { kind: "recovered" }>;
+
+/** A run has no recovery time if more distinct faults than this need a control run. */
+const MAX_TESTED_FAULTS = 12;
+/** How long a control run continues after its incident, µs. */
+const CONTROL_MARGIN_US = 2_000_000;
+
+/**
+ * Replaces the time since the last fault with the longest recovery time of the run. Returns a `Stop` if a control run does not finish.
+ *
+ * @param recovery - The verdict of `analyzeRecovery` for `evidence`.
+ */
+export function withLongestRecovery(
+  run: CheckedRun,
+  evidence: RecoveryEvidence,
+  recovery: Recovered,
+): Recovered | Stop {
+  if (recovery.isWithoutEffect) return recovery;
+  if (evidence.earlierStages === undefined) return { ...recovery, coversLastFaultOnly: true };
+  const lastUs = recovery.faultEndUs + recovery.recoveryTimeUs;
+  const incidents = findIncidents(evidence, lastUs);
+  let longest: TimedRecovery | undefined;
+  let tested = 0;
+  for (const incident of incidents.toReversed().sort((a, b) => maxTimeUs(b) - maxTimeUs(a))) {
+    if (maxTimeUs(incident) <= (longest?.recoveryTimeUs ?? 0)) break;
+    tested += groupRepetitions(incident.faults).length;
+    if (tested > MAX_TESTED_FAULTS) return { ...recovery, coversLastFaultOnly: true };
+    const causes = findCauses(run, evidence, incident);
+    if ("advice" in causes) return causes;
+    for (const one of timeRecoveries(incident, causes))
+      if (one.recoveryTimeUs > (longest?.recoveryTimeUs ?? 0)) longest = one;
+  }
+  const timed: Recovered =
+    longest === undefined
+      ? { ...recovery, ...(incidents.length > 0 && { recoveryTimeUs: 0 }) }
+      : {
+          ...recovery,
+          faultEndUs: longest.origin.toUs,
+          recoveryTimeUs: longest.recoveryTimeUs,
+          origin: longest.origin.endEvent,
+        };
+  const normalUs = timed.faultEndUs + timed.recoveryTimeUs;
+  const silence = [normalUs, ...incidents.map((one) => one.normalUs)]
+    .map((us) => findSilence(evidence, us))
+    .find((one) => one !== undefined);
+  return { ...timed, ...(lastUs > normalUs && { lastRecoveryUs: lastUs }), ...(silence && { silence }) };
+}
+
+function maxTimeUs({ faults, normalUs }: Incident): number {
+  return normalUs - Math.min(...faults.map(({ toUs }) => toUs));
+}
+
+/**
+ * Returns the faults of an incident that its recovery time can count from: those that degrade the system on their own, or else those
+ * without which the incident is milder. Repetitions of a fault are tested together.
+ */
+function findCauses(
+  run: CheckedRun,
+  { intervals, endUs }: RecoveryEvidence,
+  { stage, faults, normalUs }: Incident,
+): readonly FaultInterval[] | Stop {
+  // A control run would double the cost of the most common kind of scenario.
+  if (intervals.length === 1 && !faults[0]!.isReconfiguration) return faults;
+  const fromUs = faults[0]!.fromUs;
+  const toUs = Math.max(normalUs, ...faults.map((one) => one.toUs));
+  const later = intervals.filter((one) => one.fromUs > toUs);
+  const window = { ...stage, endUs: Math.min(endUs, toUs + CONTROL_MARGIN_US + usualDurationUs(stage)) };
+  const without = (excluded: readonly FaultInterval[]) =>
+    evidenceWithout(run, window, [...excluded, ...later]);
+  const isMilder = (control: RecoveryEvidence): boolean =>
+    !isDegradedAfter(control, faults) || isEverWorse(stage, control, fromUs, toUs);
+
+  const none = without(faults);
+  if ("advice" in none) return none;
+  if (!isMilder(none)) return [];
+  const groups = groupRepetitions(faults);
+  if (groups.length === 1) return faults;
+  const select = (
+    excluded: (group: FaultInterval[]) => FaultInterval[],
+    isCause: (control: RecoveryEvidence, group: FaultInterval[]) => boolean,
+  ): FaultInterval[] | Stop => {
+    const causes = new Set<string | undefined>();
+    for (const group of groups) {
+      const control = without(excluded(group));
+      if ("advice" in control) return control;
+      if (isCause(control, group)) causes.add(group[0]!.key);
+    }
+    return faults.filter(({ key }) => causes.has(key));
+  };
+  const sufficient = select(
+    (group) => faults.filter(({ key }) => key !== group[0]!.key),
+    (alone, group) => isDegradedAfter(alone, group) && isEverWorse(alone, none, fromUs, toUs),
+  );
+  if ("advice" in sufficient || sufficient.length > 0) return sufficient;
+  const necessary = select((group) => group, isMilder);
+  return "advice" in necessary || necessary.length > 0 ? necessary : faults;
+}
+
+function groupRepetitions(faults: readonly FaultInterval[]): FaultInterval[][] {
+  return Array.from(new Set(faults.map(({ key }) => key)), (key) => faults.filter((one) => one.key === key));
+}
+
+/** Whether a signal is not normal after the start of the first of some faults, or after the end of the first or the last. */
+function isDegradedAfter(evidence: RecoveryEvidence, faults: readonly FaultInterval[]): boolean {
+  // The limits for a lasting fault or load change would hide a temporary degradation.
+  const limits = { isLasting: false, hasLastingFault: false, isLoadChanged: false };
+  return [faults[0]!.fromUs, faults[0]!.toUs, Math.max(...faults.map(({ toUs }) => toUs))].some(
+    (faultEndUs) => normalSince({ ...evidence, ...limits, faultEndUs }) !== faultEndUs,
+  );
+}
