@@ -142,10 +142,11 @@ describe("lightcone sweep", () => {
   });
 
   it("writes to a file only when all rows are there", async () => {
+    const before = files();
     const { code, out } = await run("sweep", "small.yaml", "--seeds", "3", "--out", "rows.csv");
     expect(code).toBe(0);
     expect(out).toContain("3, with the seeds 1 to 3, in ");
-    expect(files()).toEqual(["rows.csv", "small.yaml"]);
+    expect(files().filter((name) => !before.includes(name))).toEqual(["rows.csv"]);
     expect(read("rows.csv").split("\n")).toHaveLength(1 + 3 + 1);
   });
 
