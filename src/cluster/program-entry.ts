@@ -28,8 +28,10 @@ export interface SystemCall {
   readonly share?: number | undefined;
   /** The relative share of each of its nodes, by name, if they differ. Default for a node: 1. */
   readonly weights?: Readonly<Record<string, number>> | undefined;
-  /** A caller has at most `limit` requests in flight at each of its nodes, not counting those older than `timeoutUs`. */
-  readonly concurrency?: { readonly limit: number; readonly timeoutUs: number } | undefined;
+  /** A caller has at most `limit` requests in flight at each of its nodes, not counting those older than `timeoutUs`. `option` sets the limit. */
+  readonly concurrency?:
+    | { readonly limit: number; readonly timeoutUs: number; readonly option?: string }
+    | undefined;
   /** The position of the call's policy below the options, if it has one. */
   readonly policyAt?: readonly (string | number)[];
   /** The `CallPolicy` at that position, with its defaults. */

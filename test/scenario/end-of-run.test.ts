@@ -113,7 +113,7 @@ clients: { users: { calls: orders, rate: 3/s, mix: { write: 100 } } }
 faults: [{ at: 10s, change: worker, to: { work: 40ms } }]
 run: { until: 40s }`);
     expect(summary.title).toBe("Keeping up");
-    expect(summary.detail).toContain('delivery by "orders" may be slower than before');
+    expect(summary.detail).toBe("the fault or change persists");
   });
 });
 

@@ -660,3 +660,19 @@ it("runs a Spanner node without peers identically for every `inquiry`", () => {
   );
   expect(short).toBe(long);
 });
+
+it("warns if `prefetch` leaves some slots unused", () => {
+  const warnings = (slots: number): readonly string[] =>
+    warningsOf(
+      open(
+        scenarioText(
+          `s: { program: queue, calls: b, prefetch: 5 }, b: { slots: ${slots} }`,
+          "mix: { write: 1 }",
+        ),
+      ),
+    );
+  expect(warnings(5)).toEqual([]);
+  expect(warnings(6)).toEqual([
+    expect.stringMatching(/^`services.b.slots` is 6, but `services.s.prefetch` .* 5 /),
+  ]);
+});

@@ -12,6 +12,7 @@ run: { until: 1s }
 it.each([
   ["services.shop.concurrency", "services.shop.slots"],
   ["services.shop.slot", "services.shop.slots"],
+  ["services.shop.maxQueue", "services.shop.room"],
   ["servces.shp.threads", "services.shop.slots"],
   ["services.shop.retries", "services.shop.policy.retry.attempts"],
   ["services.shop.breaker", "services.shop.policy.breaker"],

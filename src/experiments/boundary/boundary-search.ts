@@ -11,8 +11,9 @@ import { findReversal, type Reversal } from "./reversal.ts";
 import { safeProbability, SafeValueSearch, type SafeValue } from "./safe-value.ts";
 import { addTrial, pool, type Trials } from "./trials.ts";
 
-/** The last sentence of a recovery verdict about a system that is unhealthy without the fault. */
-const BASELINE_ADVICE = /\. Remove [^.]* to get a healthy baseline/;
+/** The advice of a recovery verdict about a system that is unhealthy without the fault. */
+const BASELINE_ADVICE =
+  /\. (Remove [^.]* to get a healthy baseline|If that is normal behavior.*?remove its cause)/;
 
 export interface BoundaryResult extends Scope {
   /**

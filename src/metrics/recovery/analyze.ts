@@ -26,6 +26,7 @@ import {
   checkClientBacklog,
   checkClientGroup,
   endOfSteadyHarm,
+  findSlowdown,
   isBetweenFailures,
   requestRate,
 } from "./requests.ts";
@@ -70,8 +71,16 @@ export function analyzeRecovery(evidence: RecoveryEvidence): Recovery {
   const stopped = evidence.groups.find((group) => !isSurge(group, evidence) && stopsEarly(group, evidence));
   if (stopped !== undefined) return stoppedTooEarly(stopped, evidence);
   if (evidence.isWithoutEffect) return { ...recovery, recoveryTimeUs: 0, isWithoutEffect: true };
-  const { repeatingFault } = evidence;
-  return { ...recovery, ...(repeatingFault && { repeatingFault: repeatingFault.description }) };
+  const { repeatingFault, hasLastingFault } = evidence;
+  const slowdown = hasLastingFault
+    ? findSlowdown(evidence, recovery.faultEndUs + recovery.recoveryTimeUs)
+    : undefined;
+  return {
+    ...recovery,
+    ...(repeatingFault && { repeatingFault: repeatingFault.description }),
+    ...(hasLastingFault && { hasLastingFault }),
+    ...(slowdown !== undefined && { slowdown }),
+  };
 }
 
 /** Whether a client group stopped after the fault, before the run showed a recovery. Removing load ends even a metastable failure. */

@@ -32,6 +32,10 @@ export type Recovery =
       readonly silence?: Silence;
       /** Given if a fault keeps repeating after the end of the run: a clause that describes it. */
       readonly repeatingFault?: string;
+      /** Given if a fault or reconfiguration is still in force at the end. */
+      readonly hasLastingFault?: true;
+      /** Given if the mean latency then stays clearly above its baseline, although within the limit: a clause with both values. */
+      readonly slowdown?: string;
       /** Given under a lasting fault or reconfiguration: the asynchronous systems. They keep up, but may deliver more slowly than before. */
       readonly asyncSystems?: readonly string[];
       /** Given if a continuation of the run to `endUs` has a clearly different recovery time, µs. */
@@ -56,6 +60,8 @@ export type Recovery =
       readonly needsLongerRun: boolean;
       /** The symptom, if it has no trend and no reaction is pending, so that a longer run may look the same. */
       readonly plateau?: string;
+      /** Given if a backlog grows throughout, with and without the faults: the observed time, a lower bound of the recovery time, µs. */
+      readonly overloadedForUs?: number;
     };
 
 /** Why a verdict with `coversLastFaultOnly` has no recovery time. */
@@ -81,28 +87,30 @@ export function formatRecovery(recovery: Recovery): { readonly title: string; re
   const {
     recoveryTimeUs,
     resolutionUs,
+    hasLastingFault,
+    slowdown,
     asyncSystems,
     lookahead,
     coversLastFaultOnly,
     silence,
     repeatingFault,
   } = recovery;
-  const notes =
-    asyncSystems === undefined
-      ? []
-      : [
-          `the fault or change persists, and delivery by ${asyncSystems.map((name) => `"${name}"`).join(", ")} may be slower than before`,
-        ];
-  if (repeatingFault !== undefined) notes.unshift(repeatingFault);
+  const notes = repeatingFault === undefined ? [] : [repeatingFault];
+  const persistence = hasLastingFault
+    ? [
+        `${faults > 1 ? "a" : "the"} fault or change persists${slowdown === undefined ? "" : `, and ${slowdown}`}`,
+      ]
+    : [];
   if (coversLastFaultOnly)
     return {
       title:
         asyncSystems === undefined ? "Recovered after the last fault" : "Keeping up after the last fault",
-      reason: [...notes, TOO_MANY_FAULTS].join("; "),
+      reason: [...notes, ...persistence, TOO_MANY_FAULTS].join("; "),
     };
   notes.push(
     // The longest recovery time is 0 only if all are, so no fault stands out.
     ...(recoveryTimeUs === 0 && lookahead === undefined ? [] : origin),
+    ...persistence,
     ...(silence === undefined
       ? []
       : [
@@ -116,7 +124,8 @@ export function formatRecovery(recovery: Recovery): { readonly title: string; re
     ...(resolutionUs === undefined ? [] : [`backlogs are sampled every ${formatTime(resolutionUs)}`]),
   );
   const time = `${resolutionUs === undefined ? "after" : "within"} ${formatTime(recoveryTimeUs)}`;
-  if (asyncSystems !== undefined)
-    return { title: recoveryTimeUs === 0 ? "Keeping up" : `Caught up ${time}`, reason: notes.join("; ") };
-  return { title: `Recovered ${recoveryTimeUs === 0 ? "immediately" : time}`, reason: notes.join("; ") };
+  const reason = notes.join("; ");
+  if (recoveryTimeUs === 0)
+    return { title: hasLastingFault ? "Keeping up" : "Recovered immediately", reason };
+  return { title: `${asyncSystems === undefined ? "Recovered" : "Caught up"} ${time}`, reason };
 }

@@ -74,9 +74,7 @@ interface Stream {
 /** Returns the findings for all operations of a client group. */
 export function checkClientGroup(group: ClientGroupEvidence, evidence: RecoveryEvidence): Finding[] {
   const owner = group.name === "" ? "" : ` of "${group.name}"`;
-  const streams = Array.from(group.operations, ([operation, series]) =>
-    toStream(`${group.operations.size > 1 ? `${operation} ` : ""}requests${owner}`, series, evidence),
-  );
+  const streams = streamsOf(group, evidence);
   const checkAll = (check: (stream: Stream) => Finding): Finding[] =>
     describeTogether(streams.map(check), Array.from(group.operations.keys()), `requests${owner}`);
   const goodput = checkAll((stream) => checkGoodput(stream, group, evidence));
@@ -99,6 +97,13 @@ export function checkClientGroup(group: ClientGroupEvidence, evidence: RecoveryE
   return findings.some(({ state }) => state !== "normal")
     ? findings
     : [...findings, ...checkAll((stream) => checkTailLatency(stream, evidence))];
+}
+
+function streamsOf({ name, operations }: ClientGroupEvidence, evidence: RecoveryEvidence): Stream[] {
+  const owner = name === "" ? "" : ` of "${name}"`;
+  return Array.from(operations, ([operation, series]) =>
+    toStream(`${operations.size > 1 ? `${operation} ` : ""}requests${owner}`, series, evidence),
+  );
 }
 
 /**
@@ -462,7 +467,7 @@ function checkLatency(stream: Stream, evidence: RecoveryEvidence): Finding {
     .filter(({ requests, succeeded, failed }) => succeeded > 0 && succeeded + failed >= requests / 2)
     .map(meanLatency);
   const quotedUs = sumBins(bins, bounds[0]!, endUs).succeeded > 0 ? bounds[0]! : faultEndUs;
-  const description = `the mean latency of ${label} ${formatSpan(quotedUs, endUs)} is ${formatTime(meanLatency(sumBins(bins, quotedUs, endUs)))}, up from ${formatTime(before)} for ${describeBaseline(stream)}`;
+  const description = describeLatency(stream, quotedUs, endUs);
   if (decline(blocks, 2) > 0.05 * mean(blocks)) return { state: "unclear", description };
   // A busy queue can exceed its baseline for a long time by chance, or because of a higher load.
   const rateOf = (fromUs: number, toUs: number): { rate: number; variance: number } => {
@@ -477,6 +482,38 @@ function checkLatency(stream: Stream, evidence: RecoveryEvidence): Finding {
     blocks.length >= 3 &&
     blocks.every((us) => us > (isLasting && !isLoadHigher ? 1 : MAX_LATENCY_FACTOR) * limitUs);
   return { state: isPersistent ? "degraded" : "unclear", description };
+}
+
+function describeLatency(stream: Stream, fromUs: number, toUs: number): string {
+  const { label, bins, baseline } = stream;
+  return `the mean latency of ${label} ${formatSpan(fromUs, toUs)} is ${formatTime(meanLatency(sumBins(bins, fromUs, toUs)))}, up from ${formatTime(meanLatency(baseline))} for ${describeBaseline(stream)}`;
+}
+
+/** A mean latency up to this multiple of its baseline is not reported. */
+const MIN_SLOWDOWN = 1.1;
+
+/**
+ * Describes the mean latency that exceeds its baseline by the largest factor, and by three standard errors, in the last part of the
+ * observation; undefined if there is none. The part starts in the middle, or at `normalFromUs` if that is later.
+ */
+export function findSlowdown(evidence: RecoveryEvidence, normalFromUs: number): string | undefined {
+  const { groups, faultEndUs, endUs } = evidence;
+  const fromUs = Math.max(normalFromUs, (faultEndUs + endUs) / 2);
+  const variance = (totals: RequestTotals): number =>
+    (assumedDeviation(totals) * assumedDeviation(totals)) / totals.succeeded;
+  const [slowest] = groups
+    .flatMap((group) => streamsOf(group, evidence))
+    .flatMap((stream) => {
+      const [before, after] = [stream.baseline, sumBins(stream.bins, fromUs, endUs)];
+      if (before.succeeded === 0 || after.succeeded === 0) return [];
+      const factor = meanLatency(after) / meanLatency(before);
+      const errorUs = Math.sqrt(variance(before) + variance(after));
+      return factor > MIN_SLOWDOWN && meanLatency(after) > meanLatency(before) + 3 * errorUs
+        ? { stream, factor }
+        : [];
+    })
+    .sort((a, b) => b.factor - a.factor);
+  return slowest && describeLatency(slowest.stream, fromUs, endUs);
 }
 
 /** Whether the requests stopped while a fault that is still in force was slowing them down. */

@@ -33,7 +33,9 @@ export const primaryBackupOptions = z
       ),
     acks: wholeNumber(0)
       .optional()
-      .describe("semi-sync: number of backups; unless given, enough for a majority with the primary"),
+      .describe(
+        "semi-sync: number of backups that a write waits for (default: enough for a majority with the primary). Unlike `mode: async`, 0 still confirms each read at the primary with a majority if `fencing` is on",
+      ),
     unreachable: z
       .enum(["block", "skip"])
       .default("block")

@@ -46,6 +46,10 @@ export interface Comparison {
   readonly isAsDegraded: boolean;
   /** A lasting symptom of the control run, as a clause. If it is as degraded: its failure rate, if that is high. */
   readonly symptom?: string | undefined;
+  /** If it is as degraded: describes a backlog of the control run that grows with the faults, too. */
+  readonly overload?: string | undefined;
+  /** Whether that backlog was already growing in the control run when the last fault ended. */
+  readonly isAlwaysOverloaded?: boolean;
 }
 
 /** Compares a subgraph that has not recovered with its control run. Returns a `Stop` if the control run does not finish. */
@@ -75,8 +79,15 @@ export function compareWithControl(run: CheckedRun, evidence: RecoveryEvidence):
   ) {
     const owner = failing[0]?.[1].owner;
     const rate = (symptoms: Symptoms): string => formatPercent(failures(symptoms, owner!), 1);
+    const name = control.systems.find(
+      (one) => growthOf(control, one.name) && growthOf(evidence, one.name),
+    )?.name;
     return {
       isAsDegraded: true,
+      ...(name !== undefined && {
+        overload: growthOf(control, name),
+        isAlwaysOverloaded: growthOf(control, name, evidence.faultEndUs) !== undefined,
+      }),
       symptom:
         owner &&
         `${rate(without)} of the ${owner} ${formatSpan((evidence.faultEndUs + evidence.endUs) / 2, evidence.endUs)} did not succeed without it, and ${rate(found)} with it`,
@@ -89,6 +100,13 @@ export function compareWithControl(run: CheckedRun, evidence: RecoveryEvidence):
         ? recovery.reason
         : findGrowingBacklog(control.systems, control.sampleTimesUs, control.endUs),
   };
+}
+
+/** Describes the backlog of a system if it grows steadily in the second half of the time up to `endUs`. */
+function growthOf(evidence: RecoveryEvidence, name: string, endUs = evidence.endUs): string | undefined {
+  const systems = evidence.systems.filter((system) => system.name === name);
+  const part = truncate({ ...evidence, groups: [], systems }, endUs);
+  return findGrowingBacklog(part.systems, part.sampleTimesUs, endUs);
 }
 
 /**

@@ -68,6 +68,7 @@ export const recoveryMetrics: readonly Metric[] = [
     },
     whyUnknown(view) {
       const recovery = recoveryOfView(view);
+      if (degradedForUs(recovery) !== undefined) return undefined;
       return recovery?.kind === "recovered" && recovery.coversLastFaultOnly
         ? TOO_MANY_FAULTS
         : common.whyUnknown(view);
@@ -75,10 +76,7 @@ export const recoveryMetrics: readonly Metric[] = [
     bounds(value, view) {
       const recovery = recoveryOfView(view);
       if (recovery?.kind === "recovered") return value === null ? undefined : boundsOfTime(recovery);
-      return rightCensored(() => (recovery?.kind === "not-recovered" ? recovery.withinUs : undefined))(
-        value,
-        view,
-      );
+      return rightCensored(() => degradedForUs(recovery))(value, view);
     },
   },
   {
@@ -92,6 +90,12 @@ export const recoveryMetrics: readonly Metric[] = [
     },
   },
 ];
+
+/** Returns the observed time if the system is known not to have recovered in it, µs. */
+function degradedForUs(recovery: Recovery | undefined): number | undefined {
+  if (recovery?.kind === "inconclusive") return recovery.overloadedForUs;
+  return recovery?.kind === "not-recovered" ? recovery.withinUs : undefined;
+}
 
 /** Returns the range of a recovery time that the verdict calls uncertain or an upper bound. */
 function boundsOfTime({
@@ -189,10 +193,13 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
   if (undecided.length > 0 || recovered.length === 0)
     return undecided.find(({ needsLongerRun }) => needsLongerRun) ?? undecided[0];
   const asyncSystems = recovered.flatMap((verdict) => verdict.asyncSystems ?? []);
+  const slowdown = recovered.find((verdict) => verdict.slowdown !== undefined)?.slowdown;
   const longest = recovered.reduce((a, b) => (b.recoveryTimeUs > a.recoveryTimeUs ? b : a));
   const lastRecoveryUs = Math.max(...recovered.map((one) => one.lastRecoveryUs ?? normalUsOf(one)));
   return {
+    ...(slowdown !== undefined && { slowdown }),
     ...longest,
+    ...(recovered.some((verdict) => verdict.hasLastingFault) && { hasLastingFault: true }),
     ...(lastRecoveryUs > normalUsOf(longest) && { lastRecoveryUs }),
     ...(recovered.some((verdict) => verdict.coversLastFaultOnly) && { coversLastFaultOnly: true }),
     ...(asyncSystems.length > 0 && { asyncSystems }),
@@ -310,12 +317,24 @@ function stillCounting(
   return inconclusive(evidence, `${now}, but if the run continues to ${formatDuration(endUs)}, ${countdown}`);
 }
 
-function notCausedByFault(evidence: RecoveryEvidence, reason: string, { symptom }: Comparison): Recovery {
-  return inconclusive(
-    evidence,
-    `${reason}, but much the same happens without the fault${symptom === undefined ? "" : `: ${symptom}`}`,
-    { text: "Remove that cause to get a healthy baseline", needsLongerRun: false },
-  );
+function notCausedByFault(evidence: RecoveryEvidence, reason: string, control: Comparison): Recovery {
+  const { symptom, overload, isAlwaysOverloaded = false } = control;
+  const detail = symptom ?? (overload && `the system does not keep up with the load, and ${overload}`);
+  const advice =
+    overload !== undefined
+      ? "Remove the overload to get a healthy baseline"
+      : symptom !== undefined
+        ? "Remove that cause to get a healthy baseline"
+        : "If that is normal behavior, such as cache entries that expire, start the first fault after the system has reached its steady state. Otherwise, remove its cause";
+  return {
+    ...inconclusive(
+      evidence,
+      `${reason}, but much the same happens without the fault${detail === undefined ? "" : `: ${detail}`}`,
+      { text: advice, needsLongerRun: false },
+    ),
+    ...(isAlwaysOverloaded &&
+      evidence.isDisturbed && { overloadedForUs: evidence.endUs - evidence.faultEndUs }),
+  };
 }
 
 /** A backlog of this length at the end of a run may be the start of a slow overload. */

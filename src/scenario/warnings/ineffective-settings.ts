@@ -60,6 +60,7 @@ export function ineffectiveSettings(topology: Topology, addsFaults: boolean): st
     ...topology.systems.flatMap((system) => [
       ...partlyMerged(system, flows.get(system)!),
       ...disabledNewestFirst(system, topology),
+      ...unusableSlots(system, topology, warnings),
     ]),
   ];
 }
@@ -339,6 +340,32 @@ function disabledNewestFirst(system: System, topology: Topology): string[] {
       ? [`\`faults[${index}].to.queue\` disables \`${setting}\`, which applies only to \`queue: fifo\`.`]
       : [],
   );
+}
+
+/**
+ * Warns about each `slots` that exceeds what an option of the system's only caller lets it use.
+ *
+ * @param warnings - Settings that these already name are left out.
+ */
+function unusableSlots(system: System, topology: Topology, warnings: readonly string[]): string[] {
+  const [edge, ...others] = topology.edges.filter(({ to }) => to === system);
+  if (edge?.concurrency?.option === undefined || others.length > 0 || !isSystem(edge.from)) return [];
+  const { from, concurrency } = edge;
+  if (topology.optionsOf(from).length > 1) return [];
+  const { document, written } = topology.scenario;
+  const limit = concurrency.limit * from.replicas.length;
+  const changes = document.faults.flatMap((fault, index) =>
+    "change" in fault && !fault.muted && topology.ownersOf(fault.change).includes(system)
+      ? [["faults", index, "to"]]
+      : [],
+  );
+  return [system.optionsAt, ...changes].flatMap((parent) => {
+    const slots = valueAtPath(written, [...parent, "slots"]);
+    const name = `\`${formatPath([...parent, "slots"])}\``;
+    return typeof slots === "number" && slots > limit && !warnings.some((text) => text.startsWith(name))
+      ? `${name} is ${slots}, but \`${formatPath([...from.optionsAt, concurrency.option!])}\` allows at most ${counted(limit, "request")} in flight per node unless one times out.`
+      : [];
+  });
 }
 
 /** A setting of a group is ineffective if it is so for every client that does not override it. */

@@ -126,7 +126,8 @@ export function queueCalls(written: WrittenQueue): readonly SystemCall[] {
       : [
           `A lease of ${formatDuration(lease)} is over before "${calls}" can answer (${formatDuration(answerUs)}): every message goes back to the queue while it is being processed. \`lease: ${formatDuration(10 * answerUs)}\` leaves time for it.`,
         ];
-  const concurrency = acknowledges === "after" ? { limit: prefetch, timeoutUs: lease } : undefined;
+  const concurrency =
+    acknowledges === "after" ? { limit: prefetch, timeoutUs: lease, option: "prefetch" } : undefined;
   return [{ at: ["calls"], system: calls, only: "writes", concurrency, warnings }];
 }
 

@@ -26,10 +26,10 @@ describe("a client group that stops beside a healthy one", () => {
   });
 
   it.each([
-    ["during a cut that heals", "until: 12s", "{ at: 10s, cut: [p1, s1], for: 5s }"],
-    ["under a harmless change", "until: 20s", "{ at: 10s, change: s, to: { work: 11ms } }"],
-  ])("recovers if it stops %s", (_, group, faults) => {
-    expect(verdict(group, faults)).toMatch(/^Recovered/);
+    ["during a cut that heals", "until: 12s", "{ at: 10s, cut: [p1, s1], for: 5s }", /^Recovered/],
+    ["under a harmless change", "until: 20s", "{ at: 10s, change: s, to: { work: 11ms } }", /^Keeping up/],
+  ])("recovers if it stops %s", (_, group, faults, title) => {
+    expect(verdict(group, faults)).toMatch(title);
   });
 
   it("leaves the cut without an effect if it stops before it", () => {
@@ -59,7 +59,7 @@ describe("a rate curve that changes after the run", () => {
     expect(direct(50)).toMatch(
       /^Recovery inconclusive: all signals are normal, but if the run continues to \d+s, .*(failed|overdue|latency|grew)/,
     );
-    expect(direct(6)).toMatch(/^Recovered/);
+    expect(direct(6)).toMatch(/^Keeping up/);
   });
 
   it("makes an overload inconclusive only if it may end it", () => {

@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { open, resultOf } from "../open.ts";
 import { verdictOf } from "./verdict.ts";
 
 const steady = (rate: number): string => `calls: s, rate: ${rate}/s, arrivals: constant, mix: { read: 1 }`;
@@ -22,7 +23,7 @@ it("finds a lasting slowdown that a baseline of few requests hides", () => {
   expect(verdict("600ms")).toMatch(
     /^Recovery inconclusive.* is 6\d\d ms, against 1\d\d ms without the faults/,
   );
-  expect(verdict("200ms")).toMatch(/^Recovered/);
+  expect(verdict("200ms")).toMatch(/^Keeping up/);
 });
 
 it("finds closed-loop clients that are slower than without the fault", () => {
@@ -48,4 +49,41 @@ it("blames a total outage on its fault, although most requests fail without it",
   expect(verdictOf("s: { work: 33ms, room: 2 }", clients, "{ at: 4s, crash: s }", 12)).toMatch(
     /^No recovery/,
   );
+});
+
+it.each([
+  ["q: { program: queue, calls: s }", "q"],
+  ["", "s"],
+])("bounds the recovery time of a system that never keeps up (%s)", (queue, target) => {
+  // The capacity is about 10 of the 30 requests per second, and the observation lasts 18 s.
+  const { recovery, claims } = resultOf(
+    open(`lightcone: 1
+title: T
+services: { s: { work: 100ms }, ${queue} }
+clients: { p: { calls: ${target}, rate: 30/s, arrivals: constant, mix: { write: 1 }, policy: {} } }
+faults: [{ at: 10s, pause: s, for: 2s }]
+checks: []
+claims:
+  - { say: Within the observation, expect: metric(recovery-time) < 15s }
+  - { say: Beyond it, expect: metric(recovery-time) < 25s }
+run: { until: 30s }`),
+  );
+  expect(recovery).toMatchObject({
+    kind: "inconclusive",
+    overloadedForUs: 18_000_000,
+    reason: expect.stringContaining("Remove the overload") as string,
+  });
+  expect(claims.map(({ verdict }) => verdict)).toEqual(["invalid", "unknown"]);
+});
+
+it("advises a later fault if cache entries begin to expire after the baseline", () => {
+  const verdict = (seconds: number): string =>
+    verdictOf(
+      "c: { program: cache, calls: s, ttl: 15s, jitter: 20% }, s: { slots: 50, work: 50ms }",
+      "p: { calls: c, rate: 200/s, keys: 200, mix: { read: 1 }, policy: {} }",
+      `{ at: ${seconds}s, pause: c, for: 100ms }`,
+      seconds + 60,
+    );
+  expect(verdict(11)).toMatch(/without the fault\. .* after the system has reached its steady state/);
+  expect(verdict(60)).toMatch(/^Recovered/);
 });

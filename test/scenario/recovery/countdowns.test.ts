@@ -79,7 +79,7 @@ it("decides if a count is steady, or if a threshold has been reached or is out o
   );
   expect(verdictOf(balanced("checks: { every: 1s }"), clients("b", 5), crash, 20)).toMatch(/^Recovered/);
   const spareReplica = store("redis", 3, "minReplicas: 1, maxLag: 10min");
-  expect(verdictOf(spareReplica, clients("d", 3), "{ at: 5s, crash: d2 }", 20)).toMatch(/^Recovered/);
+  expect(verdictOf(spareReplica, clients("d", 3), "{ at: 5s, crash: d2 }", 20)).toMatch(/^Keeping up/);
 });
 
 it.each([

@@ -95,8 +95,8 @@ it("finds no recovery behind an open circuit breaker if every read needs a syste
 });
 
 it.each([
-  ["read: 1", "writes", /^Recovered immediately/],
-  ["write: 1", "reads", /^Recovered immediately/],
+  ["read: 1", "writes", /^Keeping up/],
+  ["write: 1", "reads", /^Keeping up/],
   ["read: 100000, write: 1", "writes", /^Recovery inconclusive: "s" is still down/],
 ])("judges clients with mix { %s } by whether they reach a down system for %s", (mix, only, verdict) => {
   const services = `u: { work: 10ms, calls: [{ to: s, only: ${only} }] }, s: { work: 1ms }`;

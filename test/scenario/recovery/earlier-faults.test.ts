@@ -47,7 +47,11 @@ it.each(["200ms", "2s"])(
     if (alone.kind !== "recovered") throw new Error(alone.reason);
     expect(alone.faultEndUs).toBe(40e6);
     for (const earlier of [BLIP, change("5s", { room: 9000 }), change("28s", { room: 9000 })])
-      expect(recoveryOf([earlier, ...release])).toEqual({ ...alone, faults: 2 });
+      expect(recoveryOf([earlier, ...release])).toEqual({
+        ...alone,
+        faults: 2,
+        ...(earlier !== BLIP && { hasLastingFault: true }),
+      });
   },
 );
 

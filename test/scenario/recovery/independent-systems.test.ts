@@ -52,7 +52,7 @@ it("ignores the cached data of another system", () => {
   const services = `${SERVICE}, ${OTHER}, c: { program: cache, calls: t, ttl: 1h }`;
   const clients = "p: { calls: s, rate: 5/s }, z: { calls: c, rate: 5/s, keys: 3, mix: { read: 1 } }";
   expect(verdictOf(services, clients, "{ at: 10s, change: s, to: { work: 21ms } }", 20)).toMatch(
-    /^Recovered/,
+    /^Keeping up/,
   );
 });
 

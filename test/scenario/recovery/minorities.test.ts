@@ -19,8 +19,11 @@ describe("a slow minority", () => {
     );
   });
 
-  it.each([`${SLOW_LINK}, for: 5s`, "at: 10s, slow: [p1, s1], add: 20ms"])("recovers from %s", (fault) => {
-    expect(verdictOf(SERVICE, TEN, `{ ${fault} }`, 30)).toMatch(/^Recovered/);
+  it.each([
+    [`${SLOW_LINK}, for: 5s`, /^Recovered/],
+    ["at: 10s, slow: [p1, s1], add: 20ms", /^Keeping up/],
+  ])("recovers from %s", (fault, title) => {
+    expect(verdictOf(SERVICE, TEN, `{ ${fault} }`, 30)).toMatch(title);
   });
 
   it("shows in the p95 if the p99 was long already", () => {
@@ -75,7 +78,9 @@ describe("a cache that misses about 5% of the time", () => {
 
   it("does not hide a slow client", () => {
     const ten = "p: { calls: c, nodes: 10, rate: 100/s, keys: 10, mix: { read: 1 } }";
-    expect(verdictOf(CACHE, ten, "{ at: 10s, slow: [p1, c1], add: 20ms }", 75)).not.toMatch(/^Recovered/);
+    expect(verdictOf(CACHE, ten, "{ at: 10s, slow: [p1, c1], add: 20ms }", 75)).not.toMatch(
+      /^(Recovered|Keeping up)/,
+    );
   });
 });
 

@@ -16,8 +16,8 @@ it("states the measured backlog if it has no established trend", () => {
 });
 
 it.each([
-  ["behind", /^Keeping up: .*delivery by "q" may be slower/],
-  ["around", /^Recovered immediately/],
+  ["behind", /^Keeping up: the fault or change persists$/],
+  ["around", /^Keeping up: the fault or change persists/],
 ])("reports a cache with writes: %s under a lasting change", (writes, verdict) => {
   expect(
     verdictOf(
@@ -97,7 +97,7 @@ it("ignores a crashed callee with a share of 0%", () => {
       "{ at: 3s, crash: b1 }",
       10,
     ),
-  ).toMatch(/^Recovered immediately/);
+  ).toMatch(/^Keeping up/);
 });
 
 it("gives the failure rate of an unhealthy baseline", () => {
@@ -221,6 +221,17 @@ it("says why a cooldown that is shorter than the lookahead still counts", () => 
 it("names no starting point if the system recovers immediately from every change", () => {
   const faults = "{ at: 5s, change: s, to: { slots: 8 } }, { at: 7s, change: s, to: { queue: lifo } }";
   expect(verdictOf("s: { work: 10ms, slots: 4 }", "p: { calls: s, rate: 20/s }", faults, 15)).toBe(
-    "Recovered immediately: ",
+    "Keeping up: a fault or change persists",
+  );
+});
+
+it.each([
+  // The network adds 2 ms to the service time.
+  ["25ms", /^Keeping up: the fault or change persists, and the mean latency .* is 27 ms, up from 12 ms for /],
+  ["5ms", /^Keeping up: the fault or change persists$/],
+])("states the latency under a lasting change to %s only if it is higher", (work, verdict) => {
+  const change = `{ at: 5s, change: s, to: { work: ${work} } }`;
+  expect(verdictOf("s: { slots: 50, work: 10ms }", "p: { calls: s, rate: 50/s }", change, 15)).toMatch(
+    verdict,
   );
 });

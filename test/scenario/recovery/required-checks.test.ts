@@ -25,7 +25,7 @@ it("is inconclusive if the lookahead exceeds the budget", () => {
   expect(verdict(5_000)).toMatch(
     /^Recovery inconclusive.*lookahead exceeded the budget of 5000 events\. Raise run\.budget/,
   );
-  expect(verdict(50_000)).toMatch(/^Recovered immediately/);
+  expect(verdict(50_000)).toMatch(/^Keeping up/);
 });
 
 it.each([
