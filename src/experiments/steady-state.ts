@@ -145,7 +145,7 @@ function findLaterChange(
   const continued = `if the run continues to ${formatDuration(endUs < 1e6 ? endUs : Math.floor(endUs / 1e6) * 1e6)}`;
   const tolerated = (1 - MIN_SUCCESS_RATIO) * requests;
   if (requests - succeeded > tolerated + 3 * Math.sqrt(tolerated))
-    return `${continued}, ${toPercent(1 - succeeded / requests, 1)}% of the later requests fail or never complete`;
+    return `${continued}, ${toPercent(1 - succeeded / requests, 1)}% of the later requests fail or are still in flight`;
   if (succeeded === 0) return undefined;
   const [now, then] = [(low + high) / 2, sum("latencyUs") / succeeded / 1000];
   // Both means have an error, and the width is twice the margin of error.
@@ -192,7 +192,7 @@ function estimate(
     ) as [Estimate, Estimate];
     if (own.low > other.high || other.low > own.high)
       return inconclusive(
-        `a pilot run with another seed differs by more than the batch means explain: its mean latency is ${Number(other.value.toPrecision(4))} ms, and that of this run ${Number(own.value.toPrecision(4))} ms. Use --repeat`,
+        `a pilot run with another seed differs by more than the batch means explain: its mean latency is ${Number(other.value.toPrecision(4))} ms, and that of this run ${Number(own.value.toPrecision(4))} ms. Use --repeat instead of --steady`,
       );
   }
   return mean.kind === "found"
@@ -285,7 +285,7 @@ function measure(requests: readonly Request[], untilUs: number): Latencies | Inc
   const successRatio = values.length / early.length;
   return successRatio < MIN_SUCCESS_RATIO
     ? inconclusive(
-        `${missing} of ${early.length} requests failed or never completed, so the mean of the others would be biased`,
+        `${missing} of ${early.length} requests failed or are still in flight, so the mean of the others would be biased`,
       )
     : { kind: "measured", values, successRatio };
 }

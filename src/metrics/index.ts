@@ -9,7 +9,7 @@ export {
 export { formatCensoring, formatCoverage, isCensored, type Coverage } from "./coverage.ts";
 export { createCounts, sumCounts, type CountsByKind, type OperationCounts } from "./operation-counts.ts";
 export { flowOf, nodeCountsOf, type Flow, type NodeCounts } from "./read-series.ts";
-export { KEEP_SENDING } from "./recovery/advice.ts";
+export { KEEP_SENDING, OWN_OBJECTIVE } from "./recovery/advice.ts";
 export {
   analyzeRecovery,
   blockedByOutage,
@@ -49,5 +49,11 @@ export {
 } from "./request-log.ts";
 export { isSuccess, RunMetrics, type Part, type Tally } from "./run-metrics.ts";
 export type { Bin, Series } from "./run-series.ts";
-export { countInFlight, findHarm, hasHangingRequest, usualDurationUs } from "./recovery/requests.ts";
+export {
+  countInFlight,
+  findHarm,
+  findStragglers,
+  hasHangingRequest,
+  usualDurationUs,
+} from "./recovery/requests.ts";
 export { formatSpan } from "./recovery/trend.ts";

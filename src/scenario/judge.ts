@@ -23,7 +23,7 @@ import {
   discardsOf,
   growingBacklog,
   largeBacklog,
-  pendingReaction,
+  pendingCooldown,
   type Discards,
 } from "./metrics/recovery-evidence.ts";
 import { runChecks } from "./run-check.ts";
@@ -165,7 +165,7 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
   const countsOverdue = done && (options.countsDiscarded === true || recovery?.kind === "not-recovered");
   const hasAcknowledged = countsLoss && view.operations.some((one) => isUpdate(one) && one.type === "ok");
   const growth = done && recovery === undefined ? growingBacklog(cluster) : undefined;
-  const pending = growth === undefined ? undefined : pendingReaction(cluster, 0);
+  const pending = growth === undefined ? undefined : pendingCooldown(cluster, cluster.spec.untilUs);
   const discards = discardsOf(cluster);
   const losses = discards.filter((one) => one.discarded + one.unflushed > 0);
   const summary = summarizeRun({

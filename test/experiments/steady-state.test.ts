@@ -79,8 +79,8 @@ it("limits the interval to the observed time if contention can make the system c
 it.each<[string, Variation]>([
   ["overloaded", { client: "rate: 120/s, policy: {}" }],
   ["overloaded", { client: "rate: 150/s, policy: {}", service: "queue: lifo" }],
-  ["failed or never completed", { client: "rate: 50/s, policy: { timeout: 30ms }" }],
-  ["failed or never completed", { service: "room: 2" }],
+  ["failed or are still in flight", { client: "rate: 50/s, policy: { timeout: 30ms }" }],
+  ["failed or are still in flight", { service: "room: 2" }],
   ["no request succeeded", { client: "rate: 50/s", faults: "{ at: 0s, crash: s }" }],
   ['the fault "pause s1 for 1s" at 5s', { faults: "{ at: 5s, pause: s1, for: 1s }" }],
   ["changes the system", { faults: "{ at: 5s, load: users, to: 20/s }" }],

@@ -78,6 +78,8 @@ export interface Outage {
   readonly isBehindCache: boolean;
   /** Whether every request of some operation needs it: one path has no cache and no call that only some requests make. */
   readonly isRequired: boolean;
+  /** Whether every path to it has a call with a `share`, so that no operation will ever require it. */
+  readonly isOptional: boolean;
 }
 
 export interface ClientGroupEvidence {

@@ -1,9 +1,19 @@
-import { formatTime } from "../../base/index.ts";
+import { counted, formatTime } from "../../base/index.ts";
 
 /** A span of virtual time in which no request started, µs. */
 export interface Silence {
   readonly fromUs: number;
   readonly toUs: number;
+}
+
+/** The requests that were in flight when a system recovered. */
+export interface Stragglers {
+  readonly atUs: number;
+  readonly requests: number;
+  /** How many of them are still in flight at the end of the run. */
+  readonly inFlight: number;
+  /** When the last of them completed, or else the end of the run, µs. */
+  readonly untilUs: number;
 }
 
 /**
@@ -30,6 +40,8 @@ export type Recovery =
       readonly resolutionUs?: number;
       /** Given if an unusually long time without requests follows the recovery. A request in it might still have failed. */
       readonly silence?: Silence;
+      /** Given if requests from before the recovery remain in flight long after it, for example in a backoff. */
+      readonly stragglers?: Stragglers;
       /** Given if a fault keeps repeating after the end of the run: a clause that describes it. */
       readonly repeatingFault?: string;
       /** Given if a fault or reconfiguration is still in force at the end. */
@@ -93,6 +105,7 @@ export function formatRecovery(recovery: Recovery): { readonly title: string; re
     lookahead,
     coversLastFaultOnly,
     silence,
+    stragglers,
     repeatingFault,
   } = recovery;
   const notes = repeatingFault === undefined ? [] : [repeatingFault];
@@ -111,6 +124,7 @@ export function formatRecovery(recovery: Recovery): { readonly title: string; re
     // The longest recovery time is 0 only if all are, so no fault stands out.
     ...(recoveryTimeUs === 0 && lookahead === undefined ? [] : origin),
     ...persistence,
+    ...(stragglers === undefined ? [] : [describeStragglers(stragglers)]),
     ...(silence === undefined
       ? []
       : [
@@ -128,4 +142,11 @@ export function formatRecovery(recovery: Recovery): { readonly title: string; re
   if (recoveryTimeUs === 0)
     return { title: hasLastingFault ? "Keeping up" : "Recovered immediately", reason };
   return { title: `${asyncSystems === undefined ? "Recovered" : "Caught up"} ${time}`, reason };
+}
+
+function describeStragglers({ atUs, requests, inFlight, untilUs }: Stragglers): string {
+  const subject = `${counted(requests, "request")} in flight at ${formatTime(atUs)}`;
+  return inFlight === 0
+    ? `the ${subject} took until ${formatTime(untilUs)} to complete`
+    : `${inFlight} of the ${subject} had not completed by ${formatTime(untilUs)}`;
 }

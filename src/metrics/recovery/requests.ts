@@ -8,9 +8,10 @@ import {
   type RequestSeries,
   type RequestTotals,
 } from "../request-log.ts";
-import { changeScenario, LATER_FAULT, RUN_WITHOUT_FAULT } from "./advice.ts";
+import { changeScenario, LATER_FAULT, OWN_OBJECTIVE, RUN_WITHOUT_FAULT } from "./advice.ts";
 import { checkGrowth } from "./backlogs.ts";
 import type { ClientGroupEvidence, Finding, RecoveryEvidence } from "./evidence.ts";
+import type { Stragglers } from "./recovery.ts";
 import { checkTail, endOfSlowTail } from "./tail-latency.ts";
 import {
   AFTERMATH_US,
@@ -42,6 +43,8 @@ const MIN_REQUESTS = 10;
 const MIN_SLOW_REQUESTS = 3;
 /** A request in flight is never considered overdue before this age, µs. */
 const MIN_OVERDUE_US = 500_000;
+/** Requests that outlast a recovery by this much more than their usual duration are reported, µs. */
+const MIN_STRAGGLER_US = 2_000_000;
 /** Fewer hanging requests than this do not show a leak. */
 const MIN_HANGING = 3;
 /** A baseline without failures is a coincidence, with a probability of 5% or more, if fewer than this many are expected in it. */
@@ -54,7 +57,6 @@ const MIN_EXCESS_FAILURES = 4;
 const NOISE_PER_BACKGROUND = 70;
 
 const KEEP_SENDING = changeScenario("Keep the clients sending after the fault, or raise their rate");
-const OWN_OBJECTIVE = changeScenario("Compare the metric `answered` with your own objective");
 
 /** The requests of one client group and operation, with what was normal for them before the fault. */
 interface Stream {
@@ -198,7 +200,7 @@ function checkGoodput(stream: Stream, group: ClientGroupEvidence, evidence: Reco
     last === undefined ? !exceeds(late, tolerated, 2) : hasEnded(stream, outages, tolerated, evidence);
   const stopped = {
     state: "unclear",
-    description: `the last ${label} failed, and none followed`,
+    description: `the last ${label} ${countInFlight(stream.bins, 0, Infinity) === 0 ? "failed" : "failed or are still in flight"}, and none followed`,
     advice: KEEP_SENDING,
   } as const;
   const isIdle = sumBins(stream.bins, (faultEndUs + endUs) / 2, Infinity).requests === 0;
@@ -265,7 +267,7 @@ function checkGoodput(stream: Stream, group: ClientGroupEvidence, evidence: Reco
   if (isSucceeding && endUs - last.toUs > (evidence.isLasting ? 2 : 1) * lullUs)
     return {
       state: "improving",
-      description: `${description}, but ${since.succeeded} of the ${since.requests} ${formatSpan(last.toUs, endUs)} succeeded`,
+      description: `${description}, but ${since.succeeded} ${formatSpan(last.toUs, endUs)} succeeded and ${since.failed} failed`,
     };
   const isRecent =
     last.toUs >= Math.min(endUs - Math.max((endUs - faultEndUs) / BLOCKS, lullUs), stream.overdueBeforeUs);
@@ -666,6 +668,23 @@ function checkResidualFailures({ label, bins, completed }: Stream, evidence: Rec
 export function countInFlight(byStart: RequestBins, fromUs: number, toUs: number): number {
   const { requests, succeeded, failed } = sumBins(byStart, fromUs, toUs);
   return requests - succeeded - failed;
+}
+
+/** Returns the requests in flight at `normalUs`, if some remain so for much longer. The signals cover only later requests. */
+export function findStragglers(evidence: RecoveryEvidence, normalUs: number): Stragglers | undefined {
+  const atUs = nextBinUs(normalUs);
+  let [requests, inFlight, lastEndUs] = [0, 0, 0];
+  for (const { operations } of evidence.groups)
+    for (const { byStart, byEnd } of operations.values()) {
+      requests += sumBins(byStart, 0, atUs).requests - sumBins(byEnd, 0, atUs).requests;
+      inFlight += countInFlight(byStart, 0, atUs);
+      for (let row = 0; byStart.timesUs[row]! < atUs; row++)
+        lastEndUs = Math.max(lastEndUs, byStart.lastEndUs[row]!);
+    }
+  const untilUs = inFlight > 0 ? evidence.endUs : lastEndUs;
+  return untilUs - atUs > MIN_STRAGGLER_US + usualDurationUs(evidence)
+    ? { atUs, requests, inFlight, untilUs }
+    : undefined;
 }
 
 /** Whether a request that started before the second half of the observation has not completed. */

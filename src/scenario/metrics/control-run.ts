@@ -77,11 +77,14 @@ export function compareWithControl(run: CheckedRun, evidence: RecoveryEvidence):
   if (
     Array.from(found).every(([key, symptom]) => isSecondary(symptom) || !isWorse(symptom, without.get(key)))
   ) {
-    const owner = failing[0]?.[1].owner;
-    const rate = (symptoms: Symptoms): string => formatPercent(failures(symptoms, owner!), 1);
     const name = control.systems.find(
       (one) => growthOf(control, one.name) && growthOf(evidence, one.name),
     )?.name;
+    const errors = (symptoms: Symptoms, owner: string): number => symptoms.get(`errors ${owner}`)?.value ?? 0;
+    const owner = Array.from(without.values(), (one) => one.owner).find(
+      (one) => Math.min(errors(without, one), errors(found, one)) > MAX_HEALTHY_FAILURES,
+    );
+    const rate = (symptoms: Symptoms): string => formatPercent(errors(symptoms, owner!), 1);
     return {
       isAsDegraded: true,
       ...(name !== undefined && {
@@ -90,7 +93,7 @@ export function compareWithControl(run: CheckedRun, evidence: RecoveryEvidence):
       }),
       symptom:
         owner &&
-        `${rate(without)} of the ${owner} ${formatSpan((evidence.faultEndUs + evidence.endUs) / 2, evidence.endUs)} did not succeed without it, and ${rate(found)} with it`,
+        `${rate(without)} of the ${owner} ${formatSpan((evidence.faultEndUs + evidence.endUs) / 2, evidence.endUs)} failed without it, and ${rate(found)} with it`,
     };
   }
   return {
@@ -194,7 +197,7 @@ export function createControl({ kernel }: Cluster, spec: Cluster["spec"]): Clust
 
 /** A signal in the second half of the observation. A higher value is worse. */
 interface Symptom {
-  /** `failures` includes the requests in flight, and `errors` does not. A `queue` is one whose delay the clients see. */
+  /** `failures` includes the requests in flight, and `errors` censors them. A `queue` is one whose delay the clients see. */
   readonly signal: "failures" | "errors" | "latency" | "queue" | "other";
   /** The requests or the system that it describes. */
   readonly owner: string;
@@ -259,7 +262,7 @@ function symptomsOf(evidence: RecoveryEvidence): Symptoms {
       const add = adder(`${operation} requests${name === "" ? "" : ` of "${name}"`}`);
       const { requests, succeeded, failed, latencyUs } = sumBins(byStart, fromUs, Infinity);
       add("failures", "failures", (requests - succeeded) / Math.max(1, requests), FAILURE_NOISE);
-      add("errors", "errors", failed / Math.max(1, requests));
+      add("errors", "errors", failed / Math.max(1, succeeded + failed));
       add(
         "time per success",
         closedLoopClients > 0 ? "other" : "latency",

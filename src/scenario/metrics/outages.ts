@@ -41,11 +41,13 @@ export function findOutages(
   };
   const searchFor = (kind: Call["only"]) => {
     const applies = ({ only = kind }: Call): boolean => only === kind;
+    const isCertain = (call: Call): boolean => applies(call) && (call.share ?? 1) === 1;
     return {
       reachable: search(true, applies),
       uncached: search(false, applies),
       // No `share` below 1 is certain to fail requests, because a retry can avoid the call.
-      required: search(false, (call) => applies(call) && (call.share ?? 1) === 1),
+      required: search(false, isCertain),
+      requiredOnMiss: search(true, isCertain),
     };
   };
   const [reads, writes] = [searchFor("reads"), searchFor("writes")];
@@ -67,6 +69,7 @@ export function findOutages(
         system,
         isBehindCache: uncached === undefined,
         isRequired: required !== undefined,
+        isOptional: nearest("requiredOnMiss", possible) === undefined,
       });
   }
   return outages;

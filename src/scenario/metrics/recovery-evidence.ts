@@ -18,8 +18,10 @@ import {
   findFillingCache,
   findGrowingBacklog,
   findLargeBacklog,
+  formatSpan,
   KEEP_SENDING,
   normalSince,
+  OWN_OBJECTIVE,
   RunMetrics,
   sumBins,
   truncateSeries,
@@ -135,7 +137,7 @@ function collectEvidence(
     toUs === cluster.spec.untilUs ? scheduledFaults(cluster).find(({ id }) => !elsewhere.has(id)) : undefined;
   const delayed =
     latentCooldown(cluster, names, toUs - faultEndUs) ??
-    (effects.isLasting ? unexpiredData(cluster, names, faultEndUs, effects) : undefined) ??
+    (effects.isLasting ? unexpiredData(cluster, names, faultEndUs, disturbances) : undefined) ??
     (effects.isLasting || disturbances.some(({ kind }) => kind === "load")
       ? deferredFlush(cluster, names, faultEndUs)
       : undefined);
@@ -175,7 +177,7 @@ function collectEvidence(
       delayed !== undefined
         ? { description: delayed }
         : effects.hasLastingFault
-          ? maskOf(cluster, names, groups, faultEndUs)
+          ? maskOf(cluster, names, groups, faultEndUs, toUs)
           : undefined,
     outages: next === undefined ? findOutages(cluster.nodes, names, groups) : new Map(),
   };
@@ -577,13 +579,8 @@ export function pendingReaction(
   } = cluster;
   const observedUs = spec.untilUs - faultEndUs;
   // Cooldowns come first, because they name a cause. An old timer, such as the TTL of a waiting message, can be a mere symptom.
-  for (const node of nodesIn(nodes, names)) {
-    const long = cooldownsAt(node, spec.untilUs).find(
-      ({ durationUs, isLatent }) => isLatent !== true && durationUs > observedUs / 4,
-    );
-    if (long !== undefined)
-      return `${describeCooldown(node, long)}${long.durationUs < observedUs ? `, more than a quarter of the ${formatDuration(observedUs)} observed` : ""}`;
-  }
+  const cooldown = pendingCooldown(cluster, observedUs, names);
+  if (cooldown !== undefined) return cooldown;
   // An old timeout is normal under overload. It matters only if the fault may have lost its request.
   const timer = pendingTimer(
     cluster,
@@ -601,6 +598,22 @@ export function pendingReaction(
   );
   if (message !== undefined)
     return `a message to ${nodes[queue.node[message]!]!.name} does not arrive until ${formatEarliest(queue.time[message]!)}`;
+  return undefined;
+}
+
+/** Describes a cooldown that is in effect at the end of a run and lasts for more than a quarter of the observation. */
+export function pendingCooldown(
+  { nodes, spec }: Cluster,
+  observedUs: number,
+  names?: ReadonlySet<string>,
+): string | undefined {
+  for (const node of nodesIn(nodes, names)) {
+    const long = cooldownsAt(node, spec.untilUs).find(
+      ({ durationUs, isLatent }) => isLatent !== true && durationUs > observedUs / 4,
+    );
+    if (long !== undefined)
+      return `${describeCooldown(node, long)}${long.durationUs < observedUs ? `, more than a quarter of the ${formatDuration(observedUs)} observed` : ""}`;
+  }
   return undefined;
 }
 
@@ -777,12 +790,22 @@ function unexpiredData(
   { nodes, spec }: Cluster,
   names: ReadonlySet<string>,
   faultEndUs: number,
-  { hasLastingFault }: LastingEffects,
+  disturbances: readonly Disturbance[],
 ): string | undefined {
+  const { hasLastingFault } = lastingEffects(disturbances);
   const middleUs = (faultEndUs + spec.untilUs) / 2;
-  for (const { name, program, state } of nodesIn(nodes, names)) {
+  for (const {
+    name,
+    program,
+    state,
+    spec: { group },
+  } of nodesIn(nodes, names)) {
     const stored = state === undefined ? undefined : program.storedData?.(state);
     if (stored === undefined || stored.refreshedUs > middleUs) continue;
+    // Hits cannot hide a slowdown of the cache itself.
+    const isExposed = (one: Disturbance): boolean =>
+      one.kind === "slow-node" && !one.hadEffect && one.nodes.every((id) => nodes[id]!.spec.group === group);
+    if (disturbances.every(isExposed)) continue;
     // A changed load is no longer hidden once every entry has expired under it.
     if (!hasLastingFault && faultEndUs + stored.lifetimeUs < spec.untilUs) continue;
     if (stored.lifetimeUs < Infinity && stored.refreshedUs + stored.lifetimeUs > middleUs)
@@ -807,6 +830,7 @@ function maskOf(
   names: ReadonlySet<string>,
   groups: readonly ClientGroupEvidence[],
   faultEndUs: number,
+  endUs: number,
 ): RecoveryEvidence["mask"] {
   const nodes = nodesIn(cluster.nodes, names);
   const reserve = spentReserve(cluster, faultEndUs, names);
@@ -826,6 +850,16 @@ function maskOf(
   const outage = reached.find(({ isBehindCache }) => !isBehindCache) ?? reached[0];
   if (outage === undefined) return undefined;
   const down = `${outage.system === "" ? "every node" : `"${outage.system}"`} is still down or paused`;
+  if (reached.every(({ isOptional }) => isOptional)) {
+    const { name, operations } = groups.find((group) => outages.get(group.name) === outage) ?? {};
+    const totals = Array.from(operations?.values() ?? [], ({ byStart }) =>
+      sumBins(byStart, faultEndUs, Infinity),
+    );
+    const failed = totals.reduce((sum, one) => sum + one.failed, 0);
+    const completed = totals.reduce((sum, one) => sum + one.succeeded, failed);
+    const failures = `, and ${failed} of the ${completed} completed requests${name ? ` of "${name}"` : ""} ${formatSpan(faultEndUs, endUs)} failed`;
+    return { description: completed === 0 ? down : down + failures, advice: OWN_OBJECTIVE };
+  }
   const isHiddenForever =
     outage.isBehindCache &&
     nodes.every((node) => {

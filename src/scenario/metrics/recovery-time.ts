@@ -2,6 +2,7 @@
 import {
   findIncidents,
   findSilence,
+  findStragglers,
   normalSince,
   timeRecoveries,
   usualDurationUs,
@@ -56,10 +57,15 @@ export function withLongestRecovery(
           origin: longest.origin.endEvent,
         };
   const normalUs = timed.faultEndUs + timed.recoveryTimeUs;
-  const silence = [normalUs, ...incidents.map((one) => one.normalUs)]
-    .map((us) => findSilence(evidence, us))
-    .find((one) => one !== undefined);
-  return { ...timed, ...(lastUs > normalUs && { lastRecoveryUs: lastUs }), ...(silence && { silence }) };
+  const normalTimesUs = [normalUs, ...incidents.map((one) => one.normalUs)];
+  const silence = normalTimesUs.map((us) => findSilence(evidence, us)).find((one) => one !== undefined);
+  const stragglers = normalTimesUs.map((us) => findStragglers(evidence, us)).find((one) => one !== undefined);
+  return {
+    ...timed,
+    ...(lastUs > normalUs && { lastRecoveryUs: lastUs }),
+    ...(silence && { silence }),
+    ...(stragglers && { stragglers }),
+  };
 }
 
 function maxTimeUs({ faults, normalUs }: Incident): number {

@@ -45,12 +45,25 @@ const CRITERIA =
   "A system has recovered when, for every client group and operation, goodput is at least 95% of the rate of new requests and mean " +
   "and tail latency are within 3 times their baselines, and every backlog is back near its baseline or, under a lasting fault, steady (see recovery.md). `from` replaces the end of the last fault. A later fault counts toward the time if it starts within 1 s or before the system is back to normal";
 
+const RUN_LONGER_ADVICE = /(increase) run\.until$/i;
+
 const common = {
   hasWindow: true,
   readsRecovery: true,
   whyUnknown(view: RunView): string | undefined {
     const recovery = recoveryOfView(view);
-    return recovery?.kind === "inconclusive" ? recovery.reason : undefined;
+    const { cluster, part: { toUs = Infinity } = {} } = view;
+    if (recovery === undefined)
+      return toUs < Infinity && disturbancesOf(cluster, view.untilUs).length === 0
+        ? `no fault or load change starts before ${formatTime(toUs)}`
+        : undefined;
+    if (recovery.kind !== "inconclusive") return undefined;
+    if (toUs > cluster.spec.untilUs) return recovery.reason;
+    // A longer run does not extend a time span that has its own end.
+    return recovery.reason.replace(
+      RUN_LONGER_ADVICE,
+      `$1 "to"${toUs < cluster.spec.untilUs ? "" : " and run.until"}`,
+    );
   },
 } as const;
 
@@ -152,6 +165,10 @@ function analyzeFrom(view: RunView, fromUs: number, toUs: number): Recovery | un
   // If the first fault did no harm, only a degradation before it counts, such as a cold start.
   if (recovery.recoveryTimeUs === 0 && startUs > fromUs) {
     const earlier = analyze(view, fromUs, startUs - 1);
+    if (earlier?.kind === "inconclusive") {
+      const reason = `the time before the first fault at ${formatTime(startUs)} is inconclusive on its own. Set "from" to that time`;
+      return { kind: "inconclusive", faultEndUs: fromUs, reason, needsLongerRun: false };
+    }
     if (earlier?.kind !== "not-recovered") return earlier;
   }
   const { lookahead } = recovery;

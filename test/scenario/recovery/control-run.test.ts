@@ -39,7 +39,7 @@ it("does not blame a fault that only lengthens the queue of an overloaded servic
   const policy = "policy: { timeout: 1s }";
   const clients = `p: { ${steady(10)}, ${policy} }, q: { ${steady(110)}, from: 9s, ${policy} }`;
   expect(verdictOf("s: { work: 10ms }", clients, "{ at: 10s, pause: s, for: 5s }", 30)).toMatch(
-    /^Recovery inconclusive.*without the fault: 100% .* did not succeed without it, and 100% with it/,
+    /^Recovery inconclusive.*without the fault: 100% .* failed without it, and 100% with it/,
   );
 });
 

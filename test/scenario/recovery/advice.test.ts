@@ -1,0 +1,93 @@
+import { expect, it } from "vitest";
+import { open, resultOf } from "../open.ts";
+import { verdictOf } from "./verdict.ts";
+
+const READS = "calls: s, rate: 50/s, arrivals: constant, mix: { read: 1 }";
+const scenario = (services: string, clients: string, rest: string) =>
+  open(`lightcone: 1\ntitle: T\nservices: { ${services} }\nclients: { ${clients} }\nchecks: []\n${rest}`);
+
+it("does not count requests in flight as failures of the control run", () => {
+  // Without a timeout or a limit on the queue, no request can fail.
+  const verdict = verdictOf(
+    "s: { slots: 1, work: 10ms }",
+    "p: { calls: s, nodes: 2, think: 100ms, policy: {} }, z: { calls: s, nodes: 200, think: 100ms, from: 10s, policy: {} }",
+    "{ at: 10s, pause: s1, for: 1s }",
+    40,
+  );
+  expect(verdict).toContain("without the fault");
+  expect(verdict).not.toMatch(/failed|succeed/);
+});
+
+it("advises a later end for a time span that ends too early", () => {
+  const { whyUnknown, metrics } = resultOf(
+    scenario(
+      "s: { slots: 1, work: 10ms }",
+      `p: { ${READS}, policy: { timeout: 1s } }`,
+      "faults: [{ at: 10s, pause: s1, for: 5s }]\nrun: { until: 30s }\nmetrics: [comes-back to 9s, comes-back to 12s, comes-back to 17s, comes-back to 28s]",
+    ),
+  );
+  expect(whyUnknown!["comes-back to 9s"]).toBe("no fault or load change starts before 9 s");
+  expect(whyUnknown!["comes-back to 12s"]).toMatch(/Increase "to"$/);
+  expect(whyUnknown!["comes-back to 17s"]).toMatch(/Increase "to"$/);
+  expect(metrics["comes-back to 28s"]).toBe(1);
+});
+
+it("does not advise a longer run if the time before a harmless fault is too short", () => {
+  const { whyUnknown, metrics } = resultOf(
+    scenario(
+      "s: { slots: 4, work: 10ms }",
+      `p: { ${READS} }`,
+      "faults: [{ at: 10s, pause: s1, for: 1ms }]\nrun: { until: 20s }\nmetrics: [comes-back from 9s, comes-back from 10s]",
+    ),
+  );
+  expect(whyUnknown!["comes-back from 9s"]).toMatch(/at 10 s .*Set "from" to that time$/);
+  expect(metrics["comes-back from 10s"]).toBe(1);
+});
+
+it("states the failures, and advises no longer run, if a fraction of the calls go to a down system", () => {
+  const verdict = verdictOf(
+    "s: { slots: 10, work: 5ms, calls: { to: d, share: 1% }, policy: { timeout: 100ms } }, d: { work: 5ms }",
+    `p: { ${READS} }`,
+    "{ at: 10s, crash: d1 }",
+    40,
+  );
+  expect(verdict).toMatch(
+    /"d" is still down or paused, and \d\d? of the 1(49\d|500) completed .*own objective$/,
+  );
+});
+
+it.each([
+  // The 250 requests of the outage time out after 1 s and wait for 25 s, so those of its last second are not sent again by 40 s.
+  [
+    40,
+    /^Recovered immediately: (49|5[01]) of the 25[01] requests in flight at 15 s had not completed by 40 s$/,
+  ],
+  [50, /^Recovered immediately: the 25[01] requests in flight at 15 s took until 41 s to complete$/],
+])("reports requests that are in a backoff after the recovery, in a run of %i s", (seconds, verdict) => {
+  const clients = `p: { ${READS}, policy: { timeout: 1s, retry: { attempts: 2, wait: 25s, upTo: 60s, jitter: 100% } } }`;
+  expect(
+    verdictOf("s: { slots: 10, work: 10ms }", clients, "{ at: 10s, crash: s1, for: 5s }", seconds),
+  ).toMatch(verdict);
+});
+
+it.each([
+  ["s1", /^No fault had an effect/],
+  ["d1", /^Recovery inconclusive: s1 still serves data/],
+])("waits for a TTL only if the cache can hide the slowdown of %s", (node, verdict) => {
+  const services = "s: { program: cache, calls: d, ttl: 1h }, d: { work: 10ms }";
+  expect(
+    verdictOf(services, `p: { ${READS}, keys: 5 }`, `{ at: 10s, slow-node: ${node}, factor: 10 }`, 20),
+  ).toMatch(verdict);
+});
+
+it("names no unrelated timer next to a growing backlog", () => {
+  const { summary } = resultOf(
+    scenario(
+      "q: { program: queue, calls: s, prefetch: 10000 }, s: { slots: 1, work: 10ms }",
+      "p: { calls: q, rate: 200/s, mix: { write: 1 } }",
+      "run: { until: 10s }",
+    ),
+  );
+  expect(JSON.stringify(summary)).toContain("Backlog is still growing");
+  expect(JSON.stringify(summary)).not.toContain("timer");
+});
