@@ -88,7 +88,7 @@ function ofSaved(saved: SavedRun, settings: Settings): Result<Opened, readonly I
   const known = fingerprint === undefined ? {} : { saved: { fingerprint, engine } };
   if (notice !== undefined) tell(notice, true);
   if (settings.length === 0) return { ok: true, value: { scenario, ...known } };
-  const set = parseScenario(scenario.text, scenario.file, { set: settings });
+  const set = parseScenario(scenario.text, scenario.file, { set: settings, original: scenario.original });
   if (!set.ok) return set;
   // The saved seed applies unless a setting names another one.
   const setsSeed = settings.some(

@@ -25,8 +25,12 @@ export function verdictMark(verdict: Verdict): string {
 }
 
 /** Formats a claim with its verdict and, unless it holds, its expression and the values that were found. */
-export function formatClaim({ verdict, say, expect, found }: ClaimResult): string {
+export function formatClaim({ verdict, say, expect, found, isForOtherSettings }: ClaimResult): string {
   const detail = found === "" ? expect : `${expect}; found ${found}`;
+  if (isForOtherSettings) {
+    const mark = { valid: "✓ met    ", invalid: "✗ not met", unknown: "? unknown" }[verdict];
+    return `${mark}  ${detail} (the condition of "${say}", which was written for other settings)`;
+  }
   return `${verdictMark(verdict)}  ${say}${verdict === "valid" ? "" : ` (${detail})`}`;
 }
 

@@ -231,7 +231,7 @@ export class Cluster {
       if (samples.nextUs > limitUs) return true;
       if (kernel.queue.earliestUs() === samples.nextUs && samples.horizonUs < samples.nextUs)
         samples.takeBefore(this.nodes);
-      else samples.take(this.nodes, kernel.queue.count);
+      else samples.take(this.nodes, kernel.queue.count, this.network);
     }
     return false;
   }

@@ -237,6 +237,17 @@ export class Network {
     this.#version++;
   }
 
+  /** Returns the nodes that are still transmitting at `timeUs`, each with the time at which its last link becomes idle, µs. */
+  sendersBusyAt(timeUs: number): Iterable<readonly [NodeId, number]> {
+    if (this.#busyUntilUs.size === 0) return [];
+    const senders = new Map<NodeId, number>();
+    for (const [pair, untilUs] of this.#busyUntilUs) {
+      const from = Math.floor(pair / this.#names.length);
+      if (untilUs >= (senders.get(from) ?? timeUs)) senders.set(from, untilUs);
+    }
+    return senders;
+  }
+
   checkpoint(): NetworkCheckpoint {
     return {
       conditions: this.conditions.slice(),

@@ -1,5 +1,6 @@
 import { createAppendList, forkList, pushTo, type AppendList } from "../base/index.ts";
 import { EventKind, kindOf, PROCESSED } from "./event-kind.ts";
+import type { Network } from "./network.ts";
 import type { Node } from "./node.ts";
 import type { ClientRequest, Message, NodeId, ReceiverTime } from "./program.ts";
 import type { Measure } from "./program-view.ts";
@@ -13,7 +14,20 @@ export interface Sample {
   readonly before: Float64Array;
   /** Events in the kernel's queue. This includes work that waits for a CPU, a disk or a link, which no program measures. */
   readonly pendingEvents: number;
+  /** The resources that have at least `MIN_WAIT_US` of work ahead of them. */
+  readonly waits: readonly ResourceWait[];
 }
+
+/** The time that a resource of a node needs for the work that it has been given. Of a node's outgoing links, the busiest one counts. */
+export interface ResourceWait {
+  readonly node: NodeId;
+  readonly resource: "CPU" | "disk" | "network";
+  readonly waitUs: number;
+}
+
+/** Shorter waits are not recorded, so that the samples of a healthy run stay small. */
+const MIN_WAIT_US = 10_000;
+const NO_WAITS: readonly ResourceWait[] = [];
 
 /**
  * Which measures a run samples. `all`: those of every node. `recovery`: only those with a `Measure.role`. By default a run samples all
@@ -106,9 +120,16 @@ export class Samples {
   }
 
   /** Measures all nodes after the events at `nextUs`. */
-  take(nodes: readonly Node[], pendingEvents: number): void {
+  take(nodes: readonly Node[], pendingEvents: number, network: Network): void {
     const values = this.#measure(nodes);
-    pushTo(this.#taken, { timeUs: this.nextUs, values, before: this.#before ?? values, pendingEvents });
+    const waits = measureWaits(nodes, network, this.nextUs);
+    pushTo(this.#taken, {
+      timeUs: this.nextUs,
+      values,
+      before: this.#before ?? values,
+      pendingEvents,
+      waits,
+    });
     this.#before = undefined;
     this.nextUs += stepAt(this.nextUs);
   }
@@ -160,6 +181,18 @@ export class Samples {
     this.#taken = forkList(taken);
     this.nextUs = nextUs;
   }
+}
+
+function measureWaits(nodes: readonly Node[], network: Network, nowUs: number): readonly ResourceWait[] {
+  const waits: ResourceWait[] = [];
+  const minUs = nowUs + MIN_WAIT_US;
+  for (const { id: node, busyUntilUs, disk } of nodes) {
+    if (busyUntilUs >= minUs) waits.push({ node, resource: "CPU", waitUs: busyUntilUs - nowUs });
+    if (disk.busyUntilUs >= minUs) waits.push({ node, resource: "disk", waitUs: disk.busyUntilUs - nowUs });
+  }
+  for (const [node, untilUs] of network.sendersBusyAt(minUs))
+    waits.push({ node, resource: "network", waitUs: Math.ceil(untilUs - nowUs) });
+  return waits.length === 0 ? NO_WAITS : waits;
 }
 
 /**

@@ -12,6 +12,7 @@ import {
   fillingCache,
   spentReserve,
   growingBacklog,
+  growingInFlight,
   isDone,
   laterRequests,
   pendingReaction,
@@ -237,7 +238,7 @@ function findProblem(run: Run, groups: ClientGroups): string | undefined {
   if (cycle !== undefined) return cycle;
   const beat = findClosedLoopBeat(scenario, cluster.spec.untilUs, regularCycles(run, groups));
   if (beat !== undefined) return `the run may not sample every phase of a cycle: ${beat}`;
-  const growth = growingBacklog(cluster);
+  const growth = growingBacklog(cluster) ?? growingInFlight(cluster);
   if (growth !== undefined) return `the system is overloaded: ${growth}`;
   const reserve = drainingBurst(cluster) ?? spentReserve(cluster);
   if (reserve !== undefined) return `the current state will not last: ${reserve}`;

@@ -25,7 +25,9 @@ export {
   findDrainingBurst,
   findFillingCache,
   findGrowingBacklog,
+  findGrowingInFlight,
   findLargeBacklog,
+  MIN_REPORTED_BACKLOG,
   formatSystem,
   findStandingBacklog,
 } from "./recovery/backlogs.ts";

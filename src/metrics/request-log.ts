@@ -99,6 +99,15 @@ export function sumBins(bins: RequestBins, fromUs: number, toUs: number): Reques
   return totals;
 }
 
+/** Returns the number of requests in flight at each of some ascending times. */
+export function inFlightAt({ byStart, byEnd }: RequestSeries, timesUs: readonly number[]): number[] {
+  let count = 0;
+  return timesUs.map((toUs, index) => {
+    const fromUs = timesUs[index - 1] ?? 0;
+    return (count += sumBins(byStart, fromUs, toUs).requests - sumBins(byEnd, fromUs, toUs).requests);
+  });
+}
+
 /** Successful requests of a similar duration that completed at about the same time. */
 export interface LatencySample {
   readonly endUs: number;

@@ -35,6 +35,7 @@ export {
   drainingBurst,
   fillingCache,
   growingBacklog,
+  growingInFlight,
   hasLoadEnded,
   pendingReaction,
   spentReserve,
@@ -87,6 +88,6 @@ export { untriggeredSettings, type UntriggeredSetting } from "./warnings/untrigg
 export { warningsOf, type WarningOptions } from "./warnings/warnings.ts";
 export { loadYamlParser } from "./yaml-parser.ts";
 export { decodeDocument } from "./yaml-text.ts";
-export { reportedChecks, summarizeRun, type Conclusion, type Summary } from "./summary.ts";
+export { labelOfCheck, reportedChecks, summarizeRun, type Conclusion, type Summary } from "./summary.ts";
 export { isSelfCheck } from "./checks.ts";
 export { programs } from "./programs.ts";

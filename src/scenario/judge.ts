@@ -1,7 +1,13 @@
 import { recordOf, valuesOf } from "../base/index.ts";
 import type { Cluster } from "../cluster/index.ts";
 import { toOperations, type EntryType } from "../history/index.ts";
-import { RunMetrics, sumCounts, type Coverage, type Recovery } from "../metrics/index.ts";
+import {
+  MIN_REPORTED_BACKLOG,
+  RunMetrics,
+  sumCounts,
+  type Coverage,
+  type Recovery,
+} from "../metrics/index.ts";
 import { isSelfCheck, NO_HISTORY, outcomeOf, type CheckResult } from "./checks.ts";
 import type { Claim, ClaimResult } from "./claims/claim.ts";
 import { checksAskedFor } from "./claims/checks-asked-for.ts";
@@ -22,6 +28,7 @@ import { countOverdue } from "./metrics/overdue.ts";
 import {
   discardsOf,
   growingBacklog,
+  growingInFlight,
   largeBacklog,
   pendingCooldown,
   type Discards,
@@ -110,8 +117,8 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
     kindOf: workloadKinds(scenario, cluster),
     ...(counted === undefined ? {} : { counted }),
   };
-  const claims = scenario.claims.map((claim) =>
-    done
+  const claims = scenario.claims.map((claim) => ({
+    ...(done
       ? judgeClaim(claim, {
           view,
           checks: judged,
@@ -119,8 +126,9 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
             ? { bounded: [], shortRun: describeShortRun(scenario, view.untilUs) }
             : {}),
         })
-      : notYet(claim),
-  );
+      : notYet(claim)),
+    ...(claim.isForOtherSettings && { isForOtherSettings: claim.isForOtherSettings }),
+  }));
   const verdicts = [...checks.map(outcomeOf), ...claims.map(({ verdict }) => verdict)];
   const requests = outcomesOfRun(view);
   // Without clients, a scenario can be about its invariants or claims, such as those of an election.
@@ -160,11 +168,14 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
     cluster.nodes.some(({ program }) => program.owes !== undefined)
       ? deliveriesOf(cluster, view.notes, view.operations)
       : [];
-  const hasInFlight = requests.started > requests.succeeded + requests.failed;
+  const inFlight = requests.started - requests.succeeded - requests.failed;
   // Counting takes a pass over the history, which the runs of an experiment make only if they did not recover.
   const countsOverdue = done && (options.countsDiscarded === true || recovery?.kind === "not-recovered");
   const hasAcknowledged = countsLoss && view.operations.some((one) => isUpdate(one) && one.type === "ok");
-  const growth = done && recovery === undefined ? growingBacklog(cluster) : undefined;
+  const growth =
+    done && recovery === undefined
+      ? (growingBacklog(cluster) ?? (inFlight >= MIN_REPORTED_BACKLOG ? growingInFlight(cluster) : undefined))
+      : undefined;
   const pending = growth === undefined ? undefined : pendingCooldown(cluster, cluster.spec.untilUs);
   const discards = discardsOf(cluster);
   const losses = discards.filter((one) => one.discarded + one.unflushed > 0);
@@ -175,7 +186,7 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
     isIdle,
     mismatches: countMismatches(view),
     recovery,
-    overdue: countsOverdue && hasInFlight ? countOverdue(view) : undefined,
+    overdue: countsOverdue && inFlight > 0 ? countOverdue(view) : undefined,
     growingBacklog: pending === undefined ? growth : `${growth!}, but ${pending}`,
     largeBacklog: done && growth === undefined ? largeBacklog(cluster) : undefined,
     stalled: done && growth === undefined ? findStalledDeliveries(cluster) : [],

@@ -21,6 +21,8 @@ export interface ParseOptions {
   readonly readLesson?: (path: string) => string | undefined;
   /** The plain data of the text, where somebody has read it before: without settings and mistakes nothing else is needed. */
   readonly data?: unknown;
+  /** `Scenario.original` of the scenario that this text is an edit of. */
+  readonly original?: unknown;
 }
 
 /**
@@ -32,9 +34,9 @@ export function parseScenario(
   file: string,
   options: ParseOptions = {},
 ): Result<Scenario, readonly InputError[]> {
-  const { data, set = [] } = options;
+  const { data, set = [], original } = options;
   if (data !== undefined && set.length === 0 && typeof source === "string") {
-    const { scenario } = readDocument({ file, text: source, data }, options);
+    const { scenario } = readDocument({ file, text: source, data, original }, options);
     if (scenario !== undefined) return ok(scenario);
   }
   const read = readYaml(source, file);
@@ -45,7 +47,10 @@ export function parseScenario(
   if (errors.length > 0) return err(errors.slice(0, MOST_ERRORS));
   const edited = settings.length === 0 ? ok(read.value) : readEdited(read.value, settings);
   if (!edited.ok) return edited;
-  const { scenario, problems } = readDocument(edited.value, options);
+  const { scenario, problems } = readDocument(
+    { ...edited.value, original: original ?? read.value.data },
+    options,
+  );
   if (scenario === undefined) return err(toInputErrors(problems, read.value, settings).slice(0, MOST_ERRORS));
   recordFaultLines(scenario, edited.value);
   return ok(scenario);
@@ -134,6 +139,7 @@ function toScenario(
     set: options.set ?? [],
     document,
     written: yaml.data,
+    original: yaml.original ?? yaml.data,
     writtenFaults,
     title: document.title,
     concept: document.concept,

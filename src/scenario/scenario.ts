@@ -14,6 +14,8 @@ export interface Scenario {
   readonly document: ScenarioDocument;
   /** The scenario as plain data, with settings applied but without defaults. */
   readonly written: unknown;
+  /** The same before all settings and edits: the scenario that its claims were written for. */
+  readonly original: unknown;
   /** The entries of `faults` in the words of the document. */
   readonly writtenFaults: readonly Readonly<Record<string, unknown>>[];
   readonly title: string;

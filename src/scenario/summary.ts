@@ -4,6 +4,7 @@ import { formatLevelVerdict } from "../checkers/index.ts";
 import { formatRecovery, type Recovery } from "../metrics/index.ts";
 import type { CheckResult } from "./checks.ts";
 import type { ClaimResult } from "./claims/claim.ts";
+import { DELIVERY_CHECKS } from "./delivery-checks.ts";
 import type { Outcomes } from "./metrics/operation-metrics.ts";
 import type { Discards } from "./metrics/recovery-evidence.ts";
 import type { CheckVerdict } from "./scenario.ts";
@@ -169,6 +170,11 @@ const STATUSES: Readonly<Record<CheckVerdict, Conclusion["status"]>> = {
   unknown: "unknown",
   inapplicable: "unknown",
 };
+
+/** Returns what a passed delivery check shows. Its name would suggest that everything has been delivered. */
+export function labelOfCheck({ name, verdict }: CheckResult): string | undefined {
+  return verdict === "valid" && Object.hasOwn(DELIVERY_CHECKS, name) ? PHRASES.get(name)![0] : undefined;
+}
 
 /** States a check's verdict as a phrase that is true without an icon, such as "Duplicate delivery". */
 function formatCheck({ name, verdict, isSelfCheck }: CheckResult): string {
@@ -392,7 +398,13 @@ function concludeExpectations({ checks, claims, stoppedEarly }: RunFacts): Concl
     }));
   const open = claims
     .filter(({ verdict }) => verdict !== "valid")
-    .map(({ verdict, say }): Conclusion => {
+    .map(({ verdict, say, expect, failed = expect, isForOtherSettings }): Conclusion => {
+      if (isForOtherSettings && verdict === "invalid")
+        return {
+          status: "degraded",
+          title: "Condition of a claim is not met with the changed settings",
+          detail: failed,
+        };
       const title = verdict === "invalid" ? "Claim is false" : "Claim is undecided";
       return { status: STATUSES[verdict], title, detail: say };
     });

@@ -19,6 +19,8 @@ export interface DocumentData {
   readonly text: string;
   /** Maps are objects, aliases are copies. */
   readonly data: unknown;
+  /** The data before settings and edits; default: `data`. */
+  readonly original?: unknown;
 }
 
 /** A YAML text that could be read, with the places of everything in it. */

@@ -464,6 +464,8 @@ export interface Judgement {
   };
   readonly checks: readonly CheckView[];
   readonly claims: readonly {
+    /** The scenario has been changed, so the verdict is about `expect` and not about `say`. */
+    readonly isForOtherSettings?: true;
     readonly say: string;
     readonly expect: string;
     readonly verdict: Verdict;
@@ -491,6 +493,8 @@ export type Verdict = "valid" | "invalid" | "unknown";
 
 export interface CheckView {
   readonly name: string;
+  /** Shown instead of a name that would overstate the verdict. */
+  readonly label?: string | undefined;
   /** The property in one sentence, with its source. */
   readonly says: string;
   /** `inapplicable`: the program does not promise it with these options. */

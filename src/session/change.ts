@@ -25,14 +25,14 @@ export function applyChange(
   change: Change,
 ): Result<Recipe, readonly InputError[]> {
   if (change.do === "seed") return seeded(scenario, change.seed);
-  const { file } = scenario;
+  const { file, original } = scenario;
   if (change.do === "set") {
-    const parsed = parseScenario(scenario.text, file, { set: [[change.path, change.value]] });
+    const parsed = parseScenario(scenario.text, file, { set: [[change.path, change.value]], original });
     return parsed.ok ? ok({ scenario: parsed.value, seed }) : parsed;
   }
   const text = changedText(scenario, change);
   if (!text.ok) return text;
-  const parsed = parseScenario(text.value, file);
+  const parsed = parseScenario(text.value, file, { original });
   if (!parsed.ok) return parsed;
   const next = parsed.value;
   const takesSeed =

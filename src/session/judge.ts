@@ -2,6 +2,7 @@
 export {
   describeChecks,
   judge,
+  labelOfCheck,
   missedFaults,
   reportedChecks,
   untriggeredSettings,

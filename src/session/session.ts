@@ -332,8 +332,15 @@ function infoOf(open: Open, branch: Branch, keepFrom = branch.id): RunInfo {
 
 /** The checkers are loaded when the first run is over: they are not needed before. */
 async function judgementOf(open: Open, branch: Branch, nowMs: () => number): Promise<Judgement> {
-  const { describeChecks, judge, missedFaults, reportedChecks, untriggeredSettings, warningsOf } =
-    await withParser(import("./judge.ts"));
+  const {
+    describeChecks,
+    judge,
+    labelOfCheck,
+    missedFaults,
+    reportedChecks,
+    untriggeredSettings,
+    warningsOf,
+  } = await withParser(import("./judge.ts"));
   const { frontier } = open.branches.timelineOf(branch);
   const deadlineMs = nowMs() + MAX_CHECK_MS;
   const judged = judge(branch.scenario, frontier, {
@@ -344,6 +351,7 @@ async function judgementOf(open: Open, branch: Branch, nowMs: () => number): Pro
   const says = new Map(describeChecks());
   const checks = [...reportedChecks(judged.checks), ...(judged.skippedChecks ?? [])].map((check) => ({
     ...check,
+    label: labelOfCheck(check),
     says: says.get(check.name) ?? "",
   }));
   const warnings = [

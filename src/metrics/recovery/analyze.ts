@@ -19,7 +19,7 @@ import {
   RUN_WITHOUT_FAULT,
   type Advice,
 } from "./advice.ts";
-import { checkDraining, checkSystem } from "./backlogs.ts";
+import { checkDraining, checkSystem, checkWaits } from "./backlogs.ts";
 import type { ClientGroupEvidence, Finding, Outage, RecoveryEvidence } from "./evidence.ts";
 import type { Recovery, Silence } from "./recovery.ts";
 import {
@@ -201,6 +201,12 @@ export function firstRecoveryTime(evidence: RecoveryEvidence, toUs: number): num
 
 /** Whether the system is healthy for a while in the last quarter of the observation. */
 function isIntermittent(evidence: RecoveryEvidence): boolean {
+  // These signals count only while they grow, which a short window may not show.
+  const trends = [
+    ...evidence.systems.flatMap((system) => checkWaits(system, evidence)),
+    ...evidence.groups.flatMap((group) => checkClientBacklog(group, evidence)),
+  ];
+  if (trends.some(({ state }) => state === "growing")) return false;
   const stepUs = (evidence.endUs - evidence.faultEndUs) / 64;
   return Array.from({ length: 16 }, (_, index) => evidence.endUs - index * stepUs).some((toUs) => {
     const window = analyzeSignals({ ...truncate(evidence, toUs), faultEndUs: toUs - MIN_OBSERVATION_US });
@@ -234,6 +240,7 @@ export function truncate(evidence: RecoveryEvidence, endUs: number): RecoveryEvi
       burst: system.burst.slice(0, rows),
       completed: system.completed.slice(0, rows),
       dropped: system.dropped.slice(0, rows),
+      waits: system.waits.map(({ label, waitsUs }) => ({ label, waitsUs: waitsUs.slice(0, rows) })),
     })),
   };
 }
@@ -327,6 +334,9 @@ function checkSignals(evidence: RecoveryEvidence): Finding[] {
     ...checkEach(groups, (group) => checkClientGroup(group, evidence)),
     ...checkEach(systems, (system) => checkSystem(system, requestsPerUs, evidence)),
   ];
+  // A resource that is overloaded usually shows in the backlog of a system, too.
+  if (!findings.some(({ state }) => state === "growing"))
+    findings.push(...checkEach(systems, (system) => checkWaits(system, evidence)));
   // The backlog at the clients includes the others, so it adds information only if nothing else is wrong.
   if (!findings.some(isAbnormal))
     findings.push(...checkEach(groups, (group) => checkClientBacklog(group, evidence)));

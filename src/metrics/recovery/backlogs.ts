@@ -1,9 +1,9 @@
 /** Checks the signals that clients may not see: the backlogs of services, queues and streams, and the messages that they discard. */
 import { countLeading, formatNumber, formatTime, mean, standardDeviation } from "../../base/index.ts";
 import { stepAt } from "../../cluster/index.ts";
-import { REQUEST_BIN_US } from "../request-log.ts";
+import { inFlightAt, REQUEST_BIN_US, sumBins, type RequestBins } from "../request-log.ts";
 import { changeScenario, LATER_FAULT, RUN_LONGER } from "./advice.ts";
-import type { Finding, RecoveryEvidence, SystemEvidence } from "./evidence.ts";
+import type { ClientGroupEvidence, Finding, RecoveryEvidence, SystemEvidence } from "./evidence.ts";
 import {
   AFTERMATH_US,
   blockBounds,
@@ -29,7 +29,9 @@ const MIN_PINNED_FRACTION = 0.7;
 /** A queue with a bound below this one drains by chance now and then, unless it is almost always full. */
 const SMALL_BOUND = 100;
 /** Without a baseline, a shorter backlog is not reported: a busy queue reaches this length by chance. */
-const MIN_REPORTED_BACKLOG = 50;
+export const MIN_REPORTED_BACKLOG = 50;
+/** A shorter wait for a CPU, a disk or a link is not reported, µs. */
+const MIN_REPORTED_WAIT_US = 100_000;
 /** At the end of a run, a backlog that amounts to less work than this is ordinary queueing, µs. */
 const MIN_REMAINING_US = 1_000_000;
 
@@ -149,6 +151,36 @@ export function checkGrowth(label: string, values: readonly number[], evidence: 
   return isGrowing(level) ? growing(label, level) : { state: "normal" };
 }
 
+/** Checks the waits for the CPUs, disks and links of a system. No client notices those of asynchronous replication. */
+export function checkWaits({ waits }: SystemEvidence, evidence: RecoveryEvidence): Finding[] {
+  return waits.flatMap(({ label, waitsUs }) => {
+    const level = toLevel(waitsUs, 0, evidence);
+    return keepsGrowing(level, MIN_REPORTED_WAIT_US)
+      ? { state: growing(label, level).state, description: describeWait(label, level) }
+      : [];
+  });
+}
+
+function describeWait(label: string, level: Level): string {
+  const { after, lateFromUs, lastSampleUs } = level;
+  return `${label} grew after ${formatTime(lateFromUs)}, to ${formatTime(after.at(-1)!)} of work at ${formatTime(lastSampleUs)}`;
+}
+
+/**
+ * Whether a level grows to at least `min`. Growth that accelerates, as when retries set in, has too much variance for `isGrowing`.
+ * It counts if the level stays above `min` and ends at its peak, at a multiple of where it began.
+ */
+function keepsGrowing(level: Level, min: number): boolean {
+  const { late, blocks } = level;
+  if (isGrowing(level)) return late.at(-1)! >= min;
+  return (
+    blocks.length > 0 &&
+    late.every((value) => value >= min) &&
+    blocks.at(-1)! > 2 * Math.max(blocks[0]!, level.baselineMax) &&
+    differences([...blocks.slice(-3), late.at(-1)!]).every((step) => step > 0)
+  );
+}
+
 /** Describes a backlog that grows steadily in the second half of a run without faults; undefined if there is none. */
 export function findGrowingBacklog(
   systems: readonly (Pick<SystemEvidence, "name" | "backlog"> & Partial<SystemEvidence>)[],
@@ -158,13 +190,60 @@ export function findGrowingBacklog(
   for (const system of systems) {
     const { backlog, lag = [], defersWrites = false } = system;
     const level = levelOfRun(backlog, sampleTimesUs, endUs);
-    if (isGrowing(level) && backlog.at(-1)! >= MIN_REPORTED_BACKLOG)
+    if (keepsGrowing(level, MIN_REPORTED_BACKLOG))
       return growing(`the backlog of ${formatSystem(system)}`, level).description;
     // The number of keys bounds the backlog of a write-behind cache, so only its lag can grow.
     const lagLevel = levelOfRun(defersWrites ? lag : [], sampleTimesUs, endUs);
     if (isStalled(lagLevel)) return describeLag({ ...system, defersWrites }, lagLevel);
   }
+  for (const { label, waitsUs } of systems.flatMap(({ waits = [] }) => waits)) {
+    const level = levelOfRun(waitsUs, sampleTimesUs, endUs);
+    if (keepsGrowing(level, MIN_REPORTED_WAIT_US)) return describeWait(label, level);
+  }
   return undefined;
+}
+
+/**
+ * Describes a client group whose requests in flight grow in the second half of a run without faults; undefined if there is none.
+ * This covers every queue that no component reports. The number also grows if the rate rises, or if the run is shorter than the
+ * service time, and neither is a backlog.
+ */
+export function findGrowingInFlight(
+  groups: readonly ClientGroupEvidence[],
+  sampleTimesUs: readonly number[],
+  endUs: number,
+): string | undefined {
+  for (const { name, operations } of groups)
+    for (const [operation, series] of operations) {
+      const level = levelOfRun(inFlightAt(series, sampleTimesUs), sampleTimesUs, endUs);
+      if (!keepsGrowing(level, MIN_REPORTED_BACKLOG)) continue;
+      const { byStart } = series;
+      const [first, last] = [level.blocks[0]!, level.blocks.at(-1)!];
+      const [earlier, later] = [0.5, 0.75].map(
+        (from) => sumBins(byStart, from * endUs, (from + 0.25) * endUs).requests,
+      );
+      const expected = first * Math.max(1, (2 * later!) / Math.max(1, earlier!) - 1);
+      if (last > expected + 4 * Math.sqrt(expected) && hasServedFirst(byStart, last, endUs))
+        return growing(formatInFlight(name, operation), level).description;
+    }
+  return undefined;
+}
+
+/**
+ * Whether the first requests completed in the first half of a run. It looks at enough of them to expect 5 that did not, if long
+ * service times explained the number in flight at the end.
+ */
+function hasServedFirst(byStart: RequestBins, inFlight: number, endUs: number): boolean {
+  const { requests, succeeded, failed, lastEndUs } = byStart;
+  let left = (5 * sumBins(byStart, 0, Infinity).requests) / inFlight;
+  for (let row = 0; left > 0; left -= requests[row++]!)
+    if (succeeded[row]! + failed[row]! < requests[row]! || lastEndUs[row]! > endUs / 2) return false;
+  return true;
+}
+
+/** Names the number of requests in flight of a client group and operation. */
+export function formatInFlight(group: string, operation: string): string {
+  return `the number of ${operation} requests${group === "" ? "" : ` of "${group}"`} in flight`;
 }
 
 /**

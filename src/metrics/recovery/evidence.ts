@@ -116,6 +116,8 @@ export interface SystemEvidence {
   /** These two are cumulative. */
   readonly completed: readonly number[];
   readonly dropped: readonly number[];
+  /** The work ahead of each CPU, disk or link that may be overloaded, µs. The label names the node and the resource. */
+  readonly waits: readonly { readonly label: string; readonly waitsUs: readonly number[] }[];
 }
 
 /** What one signal shows, such as the failure rate of a client group or the length of a queue. */

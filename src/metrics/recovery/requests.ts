@@ -1,6 +1,7 @@
 /** Checks the signals that clients see: the success rate and the latency of each client group and operation. */
 import { countLeading, formatNumber, formatPercent, formatTime, mean } from "../../base/index.ts";
 import {
+  inFlightAt,
   latencySamples,
   REQUEST_BIN_US,
   sumBins,
@@ -9,7 +10,7 @@ import {
   type RequestTotals,
 } from "../request-log.ts";
 import { changeScenario, LATER_FAULT, OWN_OBJECTIVE, RUN_WITHOUT_FAULT } from "./advice.ts";
-import { checkGrowth } from "./backlogs.ts";
+import { checkGrowth, formatInFlight } from "./backlogs.ts";
 import type { ClientGroupEvidence, Finding, RecoveryEvidence } from "./evidence.ts";
 import type { Stragglers } from "./recovery.ts";
 import { checkTail, endOfSlowTail } from "./tail-latency.ts";
@@ -722,18 +723,9 @@ export function checkClientBacklog(
   { name, operations }: ClientGroupEvidence,
   evidence: RecoveryEvidence,
 ): Finding[] {
-  return Array.from(operations, ([operation, { byStart, byEnd }]) => {
-    let count = 0;
-    const counts = evidence.sampleTimesUs.map((toUs, index, timesUs) => {
-      const fromUs = timesUs[index - 1] ?? 0;
-      return (count += sumBins(byStart, fromUs, toUs).requests - sumBins(byEnd, fromUs, toUs).requests);
-    });
-    return checkGrowth(
-      `the number of ${operation} requests${name === "" ? "" : ` of "${name}"`} in flight`,
-      counts,
-      evidence,
-    );
-  });
+  return Array.from(operations, ([operation, series]) =>
+    checkGrowth(formatInFlight(name, operation), inFlightAt(series, evidence.sampleTimesUs), evidence),
+  );
 }
 
 /**

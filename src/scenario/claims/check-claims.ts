@@ -39,7 +39,11 @@ export function checkClaims(
   const isMeant = ({ settings }: (typeof read)[number]): boolean =>
     settings.length === most && isSet(yaml, settings);
   return {
-    claims: read.filter(isMeant).map(({ claim }) => claim),
+    claims: read
+      .filter(isMeant)
+      .map(({ claim, settings }) =>
+        isForOtherSettings(claim, settings, yaml) ? { ...claim, isForOtherSettings: true } : claim,
+      ),
     elsewhere: read
       .filter((one) => !isMeant(one))
       .map(({ claim, settings }) => ({
@@ -48,6 +52,42 @@ export function checkClaims(
       })),
     problems,
   };
+}
+
+/** The sections that determine what is simulated. Another seed is another sample of the same system, so it does test a claim. */
+const MODEL_SECTIONS = [
+  "cluster",
+  "services",
+  "network",
+  "workload",
+  "clients",
+  "faults",
+  "nemesis",
+] as const;
+
+/** Whether a claim comes from the original scenario, and the model or the duration differs from that in more than the claim's `with`. */
+function isForOtherSettings(
+  { say, expect }: Claim,
+  settings: readonly (readonly [name: string, value: unknown])[],
+  yaml: DocumentData,
+): boolean {
+  const { data, original = data } = yaml;
+  const claims = valueAtPath(original, ["claims"]);
+  if (original === data || !Array.isArray(claims)) return false;
+  if (!(claims as (Partial<Claim> | null)[]).some((one) => one?.say === say && one.expect === expect))
+    return false;
+  const own = new Set(settings.map(([name]) => JSON.stringify(findSetting(yaml, name))));
+  const differs = (path: readonly (string | number)[]): boolean => {
+    const values = [data, original].map((root) => valueAtPath(root, path));
+    const [now, before] = values.map((value) => JSON.stringify(value));
+    if (now === before || own.has(JSON.stringify(path))) return false;
+    const keys = values.flatMap<string | number>((value) =>
+      Array.isArray(value) ? Array.from(value.keys()) : value instanceof Object ? Object.keys(value) : [],
+    );
+    const hasScalar = values.some((value) => value !== undefined && !(value instanceof Object));
+    return hasScalar || keys.length === 0 || keys.some((key) => differs([...path, key]));
+  };
+  return differs(["run", "until"]) || MODEL_SECTIONS.some((section) => differs([section]));
 }
 
 function problemsWith(yaml: DocumentData, name: string, index: number): Problem[] {

@@ -17,12 +17,16 @@ export interface Claim {
   readonly say: string;
   readonly expect: string;
   readonly expression: Expression;
+  /** The scenario has been changed from the one that the claim was written for, so a run tests `expect` but not `say`. */
+  readonly isForOtherSettings?: true;
 }
 
 export interface ClaimResult {
   readonly say: string;
   readonly expect: string;
   readonly verdict: Verdict;
+  /** See `Claim.isForOtherSettings`. The verdict is then about `expect` only. */
+  readonly isForOtherSettings?: true;
   /** The run's answer to each question in the expression. */
   readonly found: string;
   /** For a false claim: the comparisons that make it false, or else the whole expression, with the values found. */

@@ -11,15 +11,18 @@ import {
   type Countdown,
   type Node,
   type PlannedFault,
+  type Sample,
 } from "../../cluster/index.ts";
 import {
   countInFlight,
   findDrainingBurst,
   findFillingCache,
   findGrowingBacklog,
+  findGrowingInFlight,
   findLargeBacklog,
   formatSpan,
   KEEP_SENDING,
+  MIN_REPORTED_BACKLOG,
   normalSince,
   OWN_OBJECTIVE,
   RunMetrics,
@@ -162,12 +165,7 @@ function collectEvidence(
     ...effects,
     groups,
     sampleTimesUs: samples.map(({ timeUs }) => timeUs),
-    systems: systems(
-      cluster,
-      samples.map(({ values }) => values),
-      next === undefined ? abandonedReplicas(cluster) : undefined,
-      names,
-    ),
+    systems: systems(cluster, samples, next === undefined ? abandonedReplicas(cluster) : undefined, names),
     pendingEvents: samples.map(({ pendingEvents }) => pendingEvents),
     pendingAction:
       next === undefined
@@ -423,6 +421,11 @@ export function growingBacklog(cluster: Cluster, names?: ReadonlySet<string>): s
   return findGrowingBacklog(named, sampleTimes(cluster), cluster.spec.untilUs);
 }
 
+/** Describes requests in flight that pile up in the second half of a finished run, wherever they wait; undefined if they do not. */
+export function growingInFlight(cluster: Cluster): string | undefined {
+  return findGrowingInFlight(clientGroups(cluster, Infinity), sampleTimes(cluster), cluster.spec.untilUs);
+}
+
 /** Describes a large backlog at the end of a finished run; undefined if there is none. */
 export function largeBacklog(cluster: Cluster): string | undefined {
   return findLargeBacklog(sampledSystems(cluster), sampleTimes(cluster));
@@ -440,8 +443,8 @@ export function fillingCache(cluster: Cluster): string | undefined {
 
 /** Returns the measures of each system, or of the named ones, over a whole run; no systems if the run took no samples. */
 export function sampledSystems(cluster: Cluster, names?: ReadonlySet<string>): SystemEvidence[] {
-  const rows = valuesOf(cluster.samples.taken).map(({ values }) => values);
-  return rows.length === 0 ? [] : systems(cluster, rows, undefined, names);
+  const taken = valuesOf(cluster.samples.taken);
+  return taken.length === 0 ? [] : systems(cluster, taken, undefined, names);
 }
 
 function sampleTimes({ samples }: Cluster): number[] {
@@ -510,17 +513,21 @@ function abandonedReplicas(cluster: Cluster): Map<number, number> {
 
 function systems(
   { nodes, samples }: Cluster,
-  rows: readonly Float64Array[],
+  taken: readonly Sample[],
   abandoned?: ReadonlyMap<number, number>,
   names?: ReadonlySet<string>,
 ): SystemEvidence[] {
   const nameOf = ({ isReplica, spec }: Pick<Node, "isReplica" | "spec">): string =>
     spec.group ?? (isReplica ? "" : UNGROUPED_CLIENTS);
+  const rows = taken.map(({ values }) => values);
+  const waits = waitsByNode(taken, nodes);
   const zeros = (): number[] => rows.map(() => 0);
   const byName = new Map<
     string,
     SystemEvidence &
-      Record<"backlog" | "lag" | "inFlight" | "warmth" | "burst" | "completed" | "dropped", number[]>
+      Record<"backlog" | "lag" | "inFlight" | "warmth" | "burst" | "completed" | "dropped", number[]> & {
+        waits: Waits;
+      }
   >();
   const ids = new Set<number>();
   for (const { id, isReplica, spec, program } of nodesIn(nodes, names)) {
@@ -541,7 +548,9 @@ function systems(
         burst: zeros(),
         completed: zeros(),
         dropped: zeros(),
+        waits: [],
       });
+    byName.get(name)!.waits.push(...(waits.get(id) ?? []));
   }
   samples.columns.forEach(({ node, name }, column) => {
     if (!ids.has(node)) return;
@@ -561,6 +570,29 @@ function systems(
       );
   });
   return Array.from(byName.values());
+}
+
+type Waits = SystemEvidence["waits"][number][];
+
+/** Returns the waits over time for the resources that are busy in the last sample. */
+function waitsByNode(taken: readonly Sample[], nodes: readonly Node[]): Map<number, Waits> {
+  const byNode = new Map<number, Waits>();
+  // The waiting work consists of pending events. A few slow ones are ordinary queueing.
+  const last = taken.at(-1);
+  if (!taken.some(({ pendingEvents }) => last!.pendingEvents - pendingEvents >= MIN_REPORTED_BACKLOG))
+    return byNode;
+  const series = new Map<string, number[]>();
+  for (const { node, resource } of last!.waits) {
+    const waitsUs = taken.map(() => 0);
+    series.set(`${node} ${resource}`, waitsUs);
+    const label = `the ${resource} backlog of ${nodes[node]!.name}`;
+    byNode.set(node, [...(byNode.get(node) ?? []), { label, waitsUs }]);
+  }
+  taken.forEach(({ waits }, row) => {
+    for (const { node, resource, waitUs } of waits)
+      series.get(`${node} ${resource}`)?.fill(waitUs, row, row + 1);
+  });
+  return byNode;
 }
 
 /**
@@ -588,12 +620,18 @@ export function pendingReaction(
     (sinceUs, name) => sinceUs <= (name === "timeout" ? faultEndUs : faultEndUs + observedUs / 2),
   );
   if (timer !== undefined) return `${timer} ${MAY_BE_UNRELATED}`;
-  // A message that a fault delayed, or that a connection retransmits. One that waits for a CPU is part of a backlog instead.
+  // A message that a fault delayed, or that a connection retransmits. One that waits for a CPU, or for a link whose
+  // backlog is no shorter now, is part of a backlog instead.
+  const waits = valuesOf(cluster.samples.taken).at(-1)?.waits ?? [];
+  const linkWaitsUs = new Map(
+    waits.filter(({ resource }) => resource === "network").map(({ node, waitUs }) => [node, waitUs]),
+  );
   const [message] = queue.waiting(
     (one) =>
       queue.kind[one] === EventKind.deliver &&
       isIn(nodes[queue.node[one]!]!, names) &&
-      queue.time[one]! - queue.since[one]! > observedUs / 4 &&
+      queue.time[one]! - queue.since[one]! >
+        Math.max(observedUs / 4, linkWaitsUs.get(queue.peer[one]!) ?? 0) &&
       queue.since[one]! <= faultEndUs + observedUs / 2,
   );
   if (message !== undefined)

@@ -93,6 +93,10 @@ export const serviceMetrics: readonly Metric[] = [
       const there = growth(view, "time of slots");
       return inUse === null || there === null || there === 0 ? null : inUse / there;
     },
+    whyUnknown: (view) =>
+      growth(view, "time of slots") === null
+        ? 'it measures the slots of services, and none of these nodes has slots; "longest queue" shows the requests that wait for a CPU'
+        : undefined,
   },
   {
     ...sampled(

@@ -1,17 +1,14 @@
 import type { ReactNode } from "react";
 import type { Judgement, Verdict } from "../../session/index.ts";
-import { listed } from "../format/listed.ts";
 import { VerdictMark } from "../parts/verdict-mark.tsx";
 import { isExplained, useLesson } from "../lesson/lesson-store.ts";
 import { usePlayhead } from "../state/playhead-store.ts";
 import { useRun } from "../state/run-store.ts";
 import { Tries } from "./tries.tsx";
-import { useChanged } from "./use-changed.ts";
 import { createUniqueKeys } from "../parts/unique-keys.ts";
 
 /** The lesson's sentences, held against the run as it is now. One that a reader's change undid was never wrong. */
 export function Claims({ claims }: Pick<Judgement, "claims">): ReactNode {
-  const changed = useChanged();
   const hasTries = useRun((state) => (state.info?.claimsElsewhere.length ?? 0) > 0);
   const seenUs = usePlayhead((state) => state.seenUs);
   // They answer the lesson's question, which the run may not have shown yet.
@@ -24,32 +21,32 @@ export function Claims({ claims }: Pick<Judgement, "claims">): ReactNode {
         <span>The lesson says</span>
       </h3>
       <ul className="verdicts claims">
-        {claims.map(({ say, verdict, found, expect, failed }) =>
-          verdict === "invalid" && changed.length > 0 ? (
-            <li key={uniqueKey(say)}>
+        {claims.map(({ say, verdict, found, expect, failed, isForOtherSettings }) => (
+          <li key={uniqueKey(say)}>
+            {isForOtherSettings ? (
               <span className="verdict second">changed</span>
-              <span>
-                {say} <span className="quiet">No longer so, since you changed {listed(changed)}.</span>
-                <Failed failed={failed} />
-              </span>
-            </li>
-          ) : (
-            <li key={uniqueKey(say)}>
+            ) : (
               <VerdictMark verdict={verdict} word={TRUTH[verdict]} />
-              <span>
-                {say}
-                <Failed failed={failed} />
-                {verdict === "unknown" && (
-                  <span className="quiet">
-                    {" "}
-                    expected {expect}
-                    {found && `; ${found}`}
-                  </span>
-                )}
-              </span>
-            </li>
-          ),
-        )}
+            )}
+            <span>
+              {say}
+              {isForOtherSettings && (
+                <span className="quiet">
+                  {" "}
+                  Written for other settings. With yours, its condition is {CONDITION[verdict]}.
+                </span>
+              )}
+              <Failed failed={failed} />
+              {verdict === "unknown" && (
+                <span className="quiet">
+                  {" "}
+                  expected {expect}
+                  {found && `; ${found}`}
+                </span>
+              )}
+            </span>
+          </li>
+        ))}
         <Tries />
       </ul>
     </>
@@ -62,3 +59,8 @@ function Failed({ failed }: { readonly failed: string | undefined }): ReactNode 
 
 /** A claim is a sentence: "valid: it is not linearizable" could be read either way. */
 const TRUTH: Readonly<Record<Verdict, string>> = { valid: "true", invalid: "false", unknown: "unknown" };
+const CONDITION: Readonly<Record<Verdict, string>> = {
+  valid: "met",
+  invalid: "not met",
+  unknown: "undecided",
+};

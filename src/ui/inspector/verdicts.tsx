@@ -138,7 +138,7 @@ function Check({ check }: { readonly check: CheckView }): ReactNode {
       <CheckMark check={check} />
       <div>
         <details className="check-name">
-          <summary>{name}</summary>
+          <summary>{check.label ?? name}</summary>
           <p className="quiet">{says}</p>
         </details>
         {verdict !== "valid" && why !== "" && <span className="quiet">{why}</span>}

@@ -78,7 +78,7 @@ function Summary(): ReactNode {
   if (withheld) return null;
   return ofHistory.map((check) => (
     <span key={check.name} className="table-verdict">
-      {check.name}: <CheckMark check={check} />
+      {check.label ?? check.name}: <CheckMark check={check} />
     </span>
   ));
 }

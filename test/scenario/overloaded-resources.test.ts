@@ -1,0 +1,104 @@
+import { describe, expect, it } from "vitest";
+import { steadyLatencies } from "../../src/experiments/index.ts";
+import { createRun, type Run } from "../../src/scenario/index.ts";
+import { open } from "./open.ts";
+
+interface Model {
+  readonly services: string;
+  readonly client?: string;
+  readonly network?: string;
+}
+
+function run({ services, client, network = "" }: Model, rate: string, faults = ""): Run {
+  const simulation = createRun(
+    open(`lightcone: 1
+title: Test
+services: { ${services} }
+clients: { users: { calls: s, rate: ${rate}, arrivals: constant, ${client ?? `${WRITES}, policy: {}`} } }
+network: { latency: 1ms, ${network} }
+faults: [${faults}]
+checks: []
+run: { until: 20s }`),
+  );
+  simulation.advance();
+  return simulation;
+}
+
+const WRITES = "mix: { read: 0, write: 100 }";
+const API = "api: { slots: 1000, work: 1ms }";
+const LINK: Model = { services: "s: { slots: 1000, work: 1ms }", network: "bandwidth: 10kB/s" };
+const ASYNC = "program: primary-backup, nodes: 2, options: { mode: async }";
+
+/** None of these can handle more than 100 requests per second. */
+const MODELS: readonly (readonly [name: string, model: Model, backlog: string])[] = [
+  [
+    "the CPU of a store",
+    { services: "s: { program: single-node, nodes: 1, cpu: 10ms }" },
+    "the CPU backlog of s1",
+  ],
+  [
+    "the CPU of a cache",
+    {
+      services: `s: { program: cache, cpu: 10ms, calls: api }, ${API}`,
+      client: "mix: { read: 100 }, policy: {}",
+    },
+    "the CPU backlog of s1",
+  ],
+  [
+    "the CPU of a balancer",
+    { services: `s: { program: balancer, cpu: 5ms, calls: api }, ${API}` },
+    "the CPU backlog of s1",
+  ],
+  ["the CPU of a backup", { services: `s: { ${ASYNC}, cpu: { s2: 10ms } }` }, "the CPU backlog of s2"],
+  ["the link of a client", LINK, "the network backlog of users1"],
+  [
+    "a replication link",
+    { services: `s: { ${ASYNC} }`, network: "links: [{ between: [s1, s2], bandwidth: 12kB/s }]" },
+    "the network backlog of s1",
+  ],
+  [
+    "a disk without group commit",
+    { services: "s: { program: abd, nodes: 1, disk: { sync: 10ms } }" },
+    "the disk backlog of s1",
+  ],
+  [
+    "the bulkhead of a client",
+    {
+      services: "s: { slots: 100, work: 8ms }",
+      client: `${WRITES}, policy: { room: { calls: 1, queue: 100000 } }`,
+    },
+    'the number of write requests of "users" in flight',
+  ],
+];
+
+describe.each(MODELS)("%s", (_, model, backlog) => {
+  it("leads the summary and prevents a steady state when overloaded", async () => {
+    const simulation = run(model, "110/s");
+    const { title, detail } = simulation.result().summary;
+    expect(title).toBe("Backlog is still growing at the end");
+    expect(detail).toContain(`${backlog} grew`);
+    expect(JSON.stringify(await steadyLatencies(simulation, 0.95, (pilot) => pilot.advance()))).toContain(
+      "the system is overloaded",
+    );
+  });
+
+  it("does not recover from a lasting overload", () => {
+    const { recovery } = run(model, "30/s", "{ at: 4s, load: users, to: 110/s }").result();
+    expect(recovery?.kind).toBe("not-recovered");
+  });
+
+  it("is not reported below its capacity", () => {
+    expect(run(model, "30/s").result().summary.status).toBe("ok");
+  });
+});
+
+it("reports the work that exceeds the capacity", () => {
+  // Each second, 110 messages that take 10 ms to send leave 100 ms of work.
+  const { detail } = run(LINK, "110/s").result().summary;
+  expect(Number(/to ([\d.]+) s of work at 20 s/.exec(detail)![1])).toBeCloseTo(2, 1);
+});
+
+it("does not mistake a service time that is longer than the run for a backlog", () => {
+  const { summary } = run({ services: "s: { slots: 100000, work: exponential(60s) }" }, "110/s").result();
+  expect(JSON.stringify(summary)).not.toContain("Backlog");
+});
