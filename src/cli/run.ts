@@ -266,6 +266,11 @@ function describeResult(
     result.skippedChecks?.includes(check) === true ? "– not checked" : checkMark(check),
   );
   const width = marks.reduce((most, mark) => Math.max(most, mark.length), 0);
+  const settings = abridge(
+    untriggered,
+    ({ setting, evidence }) => `${setting} (${evidence})`,
+    ({ evidence }) => evidence,
+  );
   return [
     title,
     ...formatSummary(result.summary),
@@ -277,11 +282,7 @@ function describeResult(
     ...(result.discarded === undefined
       ? []
       : [`  discarded    ${thousands(result.discarded)} acknowledged updates, overwritten since or not`]),
-    ...(untriggered.length === 0
-      ? []
-      : [
-          `  untriggered  ${untriggered.map(({ setting, evidence }) => `${setting} (${evidence})`).join(", ")}`,
-        ]),
+    ...(settings.length === 0 ? [] : [`  untriggered  ${settings.map((text) => text.trim()).join(", ")}`]),
     ...(result.budget === undefined ? [] : [`  stopped      ${stoppedText(result.budget)}`]),
     ...section(
       "Faults without effect",

@@ -44,6 +44,19 @@ it("abridges long lists of warnings and faults without effect, except in JSON", 
   expect([all["warnings"]!.length, all["missedFaults"]!.length]).toEqual([50, 50]);
 });
 
+it("abridges a long list of untriggered settings, except in JSON", async () => {
+  const groups = Array.from(
+    { length: 30 },
+    (_, index) => `g${index}x: { calls: s, rate: 50/s, policy: { timeout: 9s } }`,
+  );
+  const file = write("groups.yaml", SOURCE.replace(/clients: .*/, `clients: { ${groups.join(", ")} }`));
+  const examples = [0, 1, 2].map((index) => `clients.g${index}x.policy.timeout (never expired)`);
+  expect((await run("run", file)).out).toContain(
+    `  untriggered  ${examples.join(", ")}, … and 27 more for the same reason (30 in total)\n`,
+  );
+  expect(JSON.parse((await run("run", file, "--json")).out)).toHaveProperty("untriggered.length", 30);
+});
+
 it.each([
   "sweep --seeds 2 --vary services.s.work=1ms,2ms",
   "cheapest --runs 100 --keep metric(answered)>1 --cost services.s.room",
