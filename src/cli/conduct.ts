@@ -4,10 +4,10 @@ import { formatWarnings } from "./abridge.ts";
 import { Ending, type Ended } from "./ending.ts";
 import type { ExitCode } from "./exit-code.ts";
 import { EXIT, exitCodeOf, worse } from "./exit-code.ts";
-import { takeRows, type KnownRows } from "./known-rows.ts";
 import { tell } from "./print.ts";
 import { Progress } from "./progress.ts";
 import type { Executor } from "./executor.ts";
+import type { RowsReader } from "./rows-file.ts";
 import { runJobs } from "./run-jobs.ts";
 import { startThreads } from "./threads.ts";
 
@@ -29,7 +29,7 @@ export interface Means {
   readonly executor?: Executor | undefined;
   readonly forMs?: number | undefined;
   /** The rows of the first runs, from an earlier time: these are not computed again. */
-  readonly known?: KnownRows | undefined;
+  readonly known?: RowsReader | undefined;
   /** Is given each row that is computed, in the order of the runs. */
   readonly onRows?: ((rows: readonly SweepRow[]) => void) | undefined;
 }
@@ -54,7 +54,7 @@ export async function conduct(
       jobs.length > 0 && errors === undefined && ending.why === undefined;
       jobs = experiment.next()
     ) {
-      const rows = takeRows(known, jobs.length);
+      const rows = known?.take(jobs) ?? [];
       for (const { verdict } of rows) code = worse(code, exitCodeOf(verdict));
       const first = rows.length;
       const between = (from: number, until: number): typeof jobs => jobs.slice(first + from, first + until);
@@ -73,6 +73,7 @@ export async function conduct(
       experiment.take(rows);
       identical.take(rows);
     }
+    if (errors === undefined && ending.why === undefined) known?.expectEnd();
   } finally {
     progress.end();
     ending.forget();

@@ -5,19 +5,18 @@ import type { Command } from "commander";
 import { dataOf, decodeDocument } from "../scenario/index.ts";
 import { readInput, scenarioPath } from "./files.ts";
 import { historyPathsIn } from "./history-files.ts";
-import { partialOf } from "./target.ts";
 
 /** The options that name an output file, in any command. */
 const OUTPUT_OPTIONS = ["out", "report", "svg", "trace"];
 
-/** @throws CommanderError if an output file, or its temporary file, is an input of `command`. */
+/** @throws CommanderError if an output file is an input of `command`. */
 export function refuseOverwrite(command: Command): void {
   for (const option of OUTPUT_OPTIONS) {
     const output = command.getOptionValue(option) as string | undefined;
     if (output === undefined) continue;
-    const written = [output, partialOf(output)].map(fileId).filter((id) => id !== undefined);
-    if (written.length === 0) continue;
-    const input = inputsOf(command).find((file) => written.some((id) => id === fileId(file)));
+    const written = fileId(output);
+    if (written === undefined) continue;
+    const input = inputsOf(command).find((file) => fileId(file) === written);
     if (input !== undefined)
       command.error(`error: --${option} ${output} would overwrite the input ${input}; choose another file`);
   }

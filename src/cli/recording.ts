@@ -2,7 +2,6 @@ import { existsSync, renameSync, rmSync } from "node:fs";
 import { counted, err, ok, type InputError, type Result } from "../base/index.ts";
 import { ROWS_PER_BATCH, type SweepRow } from "../experiments/index.ts";
 import { ENDED_TEXT, Ending } from "./ending.ts";
-import type { KnownRows } from "./known-rows.ts";
 import { markPartial, refusePartial, unmarkPartial } from "./partial-result.ts";
 import type { ReadySweep } from "./ready-sweep.ts";
 import { isCutInHeader, isWrittenToEnd, RowsReader, RowsWriter } from "./rows-file.ts";
@@ -29,9 +28,8 @@ export class Recording {
 
   /** `resume`: to go on where an earlier sweep ended, if one did. */
   static open(out: string, head: RowsHead, resume: boolean): Result<Recording, readonly InputError[]> {
-    const target = Target.open("--out", out);
-    if (!target.ok) return err([target.error]);
-    target.value.abandon();
+    const problem = Target.check("--out", out);
+    if (problem !== undefined) return err([problem]);
     const file = fileOf(out);
     if (resume && existsSync(file) && isCutInHeader(file)) rmSync(file);
     if (!existsSync(file)) return ok(new Recording(out, head));
@@ -39,12 +37,14 @@ export class Recording {
     const before = RowsReader.open(file);
     if (!before.ok) return err([before.error]);
     const differences = differencesOf(before.value.head, head);
+    const { number } = before.value.head.shard;
+    if (number !== head.shard.number) differences.push(`shard ${number} instead of ${head.shard.number}`);
     if (differences.length > 0) return err([foreign(file, differences)]);
     return ok(new Recording(out, head, before.value));
   }
 
   /** The rows of the earlier sweep. */
-  get known(): KnownRows | undefined {
+  get known(): RowsReader | undefined {
     return this.#before;
   }
 
@@ -95,8 +95,9 @@ export class Recording {
     return `${out} has the rows of the ${counted(this.runs, "run")} that finished.`;
   }
 
-  /** Nothing of them is needed any more. */
+  /** Removes the recorded rows. Files that this sweep has neither written nor resumed belong to another one, and stay. */
   remove(): void {
+    if (this.#writer === undefined && this.#before === undefined) return;
     rmSync(fileOf(this.#out), { force: true });
     unmarkPartial(this.#out);
   }

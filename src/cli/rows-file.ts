@@ -11,7 +11,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { err, ok, type InputError, type Result } from "../base/index.ts";
-import type { SweepRow } from "../experiments/index.ts";
+import type { SweepJob, SweepRow } from "../experiments/index.ts";
 import { fileProblem } from "./files.ts";
 import { OutsideError } from "./outside-error.ts";
 import type { RowsHead } from "./rows-head.ts";
@@ -29,6 +29,9 @@ import { wholeLines, type Line } from "./whole-lines.ts";
  */
 const BEGINNING = '{"lightcone":"rows",';
 const END = "]}";
+
+/** A row that is unreadable or out of place. */
+export class DamagedRowsError extends OutsideError {}
 
 /** Reads the rows of a shard, or of an interrupted sweep. */
 export class RowsReader {
@@ -81,15 +84,77 @@ export class RowsReader {
     return this.#isComplete;
   }
 
-  /** The next row; undefined after the last whole one. */
+  /**
+   * Returns the next row; undefined after the last whole one.
+   *
+   * @throws DamagedRowsError if the line is not a row, or if its index is not the next one of the shard.
+   */
   next(): SweepRow | undefined {
     const line = this.#lines.next().value;
-    this.#isComplete = line?.text === END;
-    if (this.#isComplete) this.#lines.return(undefined);
-    if (line === undefined || this.#isComplete) return undefined;
-    this.#rows++;
+    if (line === undefined) return undefined;
+    if (line.text === END) {
+      this.#isComplete = true;
+      this.#lines.return(undefined);
+      return undefined;
+    }
+    const { number, of } = this.head.shard;
+    const index = this.#rows++ * of + number - 1;
     this.#wholeBytes = line.endByte;
-    return JSON.parse(line.text.replace(/^,/, "")) as SweepRow;
+    const row = parseRow(line.text);
+    if (row === undefined) throw this.#damaged("this line is not a row of a sweep");
+    if (row.index !== index)
+      throw this.#damaged(`expected the row with index ${index}, but found index ${row.index}`);
+    return row;
+  }
+
+  /**
+   * Returns the rows of the next jobs, or fewer at the end of the file.
+   *
+   * @throws DamagedRowsError if a row is not that of its job.
+   */
+  take(jobs: readonly SweepJob[]): SweepRow[] {
+    const rows: SweepRow[] = [];
+    for (const job of jobs) {
+      const row = this.next();
+      if (row === undefined) break;
+      if (formatRun(row) !== formatRun(job))
+        throw this.#damaged(`expected the run with ${formatRun(job)}, but found ${formatRun(row)}`);
+      rows.push(row);
+    }
+    return rows;
+  }
+
+  /** Reads the end of the file, after the row of the last job. @throws DamagedRowsError if another row follows. */
+  expectEnd(): void {
+    if (this.next() !== undefined) throw this.#damaged("this row follows the last run of the sweep");
+  }
+
+  /** Returns an error at the line that was read last. */
+  #damaged(problem: string): DamagedRowsError {
+    this.#lines.return(undefined);
+    return new DamagedRowsError({
+      file: this.file,
+      line: this.#rows + 1,
+      column: 1,
+      problem: `the file is damaged: ${problem}`,
+      accepted: ["the file as `lightcone sweep` wrote it; otherwise, delete it and repeat that command"],
+    });
+  }
+}
+
+/** Formats the values and the seed of a run, such as `loss=0.1 seed=1`. */
+export function formatRun({ set, seed }: Pick<SweepJob, "set" | "seed">): string {
+  return [...set.map((pair) => pair.join("=")), `seed=${seed}`].join(" ");
+}
+
+/** Returns undefined if the line is not JSON or lacks a part that every row has. */
+function parseRow(line: string): SweepRow | undefined {
+  try {
+    const row = JSON.parse(line.replace(/^,/, "")) as SweepRow;
+    const parts: unknown[] = [row.index, row.seed, row.metrics, row.verdicts, row.claims, row.verdict];
+    return row.set.every(Array.isArray) && !parts.includes(undefined) ? row : undefined;
+  } catch {
+    return undefined;
   }
 }
 

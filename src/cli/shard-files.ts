@@ -1,9 +1,9 @@
 import { assert, counted, err, ok, type InputError, type Result } from "../base/index.ts";
-import { countCombinations, runsOfShard } from "../experiments/index.ts";
+import { ShardRuns } from "../experiments/index.ts";
 import { ENGINE } from "../scenario/index.ts";
 import type { KnownRows } from "./known-rows.ts";
 import { thousands } from "./print.ts";
-import { RowsReader } from "./rows-file.ts";
+import { DamagedRowsError, formatRun, RowsReader } from "./rows-file.ts";
 import { differencesOf, type RowsHead } from "./rows-head.ts";
 
 /** Missing shards that are named, at most. */
@@ -20,7 +20,7 @@ export class ShardFiles {
     this.#files = readers.map(({ file }) => file);
   }
 
-  /** Reads all files once: an error names each that is missing, not finished, of another sweep, or contradicted by another. */
+  /** Reads all files once: an error names each that is missing, not finished, damaged, of another sweep, or contradicted by another. */
   static open(files: readonly string[]): Result<ShardFiles, readonly InputError[]> {
     const opened = files.map((file) => RowsReader.open(file));
     const readers = opened.flatMap((one) => (one.ok ? [one.value] : []));
@@ -32,7 +32,14 @@ export class ShardFiles {
     const groups = Array.from({ length: of }, (_, index) =>
       readers.filter(({ head }) => head.shard.number === index + 1),
     );
-    const wrong = [...findMissing(groups), ...groups.flatMap(findWrongRow)];
+    const wrong = findMissing(groups);
+    for (const group of groups)
+      try {
+        wrong.push(...findWrongRow(group));
+      } catch (error) {
+        if (!(error instanceof DamagedRowsError)) throw error;
+        wrong.push(error.problem);
+      }
     if (wrong.length > 0) return err(wrong);
     return ok(new ShardFiles(groups.map(([first]) => first!)));
   }
@@ -77,16 +84,20 @@ function findWrongRow(readers: readonly RowsReader[]): InputError[] {
   const [first, ...others] = readers;
   if (first === undefined) return [];
   const { shard, question } = first.head;
-  const all = runsOfShard(countCombinations(question.vary) * question.seeds, shard);
-  for (let row = first.next(); row !== undefined; row = first.next()) {
-    const text = JSON.stringify(row);
-    const other = others.find((reader) => JSON.stringify(reader.next() ?? row) !== text);
-    if (other !== undefined) {
-      const run = [...row.set.map((pair) => pair.join("=")), `seed=${row.seed}`].join(" ");
-      return [problemOf(other, `this and ${first.file} have different results of the run with ${run}`)];
+  const runs = new ShardRuns(question.vary, question.seeds, shard);
+  const all = runs.progress.expected;
+  for (let jobs = runs.next(); jobs.length > 0; jobs = runs.next())
+    for (const job of jobs) {
+      const [row, ...copies] = readers.map((reader) => reader.take([job])[0]);
+      const other = others.find(
+        (_, index) => row !== undefined && JSON.stringify(copies[index] ?? row) !== JSON.stringify(row),
+      );
+      if (other !== undefined)
+        return [
+          problemOf(other, `this and ${first.file} have different results of the run with ${formatRun(job)}`),
+        ];
     }
-  }
-  for (const reader of others) while (reader.next() !== undefined);
+  for (const reader of readers) reader.expectEnd();
   return readers
     .filter(({ isComplete, rows }) => !isComplete || rows !== all)
     .map((reader) =>

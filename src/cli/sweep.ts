@@ -21,6 +21,7 @@ import { Recording } from "./recording.ts";
 import { connectPool } from "./redis/pool.ts";
 import { redisOption } from "./redis/redis-option.ts";
 import { reportSweep } from "./report-sweep.ts";
+import { DamagedRowsError } from "./rows-file.ts";
 import { headOf } from "./rows-head.ts";
 import { RowSink } from "./row-sink.ts";
 import { parseSetting, settingsOption } from "./settings.ts";
@@ -100,10 +101,15 @@ async function sweep(name: string, flags: SweepFlags): Promise<ExitCode> {
   const executor =
     redis === undefined ? undefined : await withEnding((ending) => connectPool(redis, ending), leftMs());
   if (executor?.ok === false) return printInputErrors([executor.error], json);
-  return carryOut(prepared.value, options, recording?.value, {
-    executor: executor?.value,
-    forMs: leftMs(),
-  });
+  try {
+    return await carryOut(prepared.value, options, recording?.value, {
+      executor: executor?.value,
+      forMs: leftMs(),
+    });
+  } catch (error) {
+    if (!(error instanceof DamagedRowsError)) throw error;
+    return printInputErrors([error.problem], json);
+  }
 }
 
 async function carryOut(

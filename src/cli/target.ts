@@ -15,7 +15,8 @@ import { OutsideError } from "./outside-error.ts";
 
 /**
  * A file to be written. Its text goes to `NAME.partial` beside it, which takes the file's name once it is complete. When the
- * process ends before, by a signal or by an error, that file is removed.
+ * process ends before, by a signal or by an error, that file is removed. An existing `NAME.partial` may belong to a running
+ * command, so it is left alone, and `NAME.2.partial`, `NAME.3.partial` and so on are tried instead.
  */
 export class Target {
   /** The option that named the file, and its name as it was given. */
@@ -100,9 +101,20 @@ export class Target {
     if (found !== undefined) accessSync(this.#name, constants.W_OK);
     // A link stays a link, and a device a device: only a regular file is replaced.
     this.#file = found === undefined ? this.#name : realpathSync(this.#name);
-    const partial = found?.isFile() === false ? undefined : partialOf(this.#file);
-    this.#out = openSync(partial ?? this.#file, "w");
-    this.#partial = partial;
+    if (found?.isFile() === false) this.#out = openSync(this.#file, "w");
+    else this.#createPartial();
+  }
+
+  #createPartial(): void {
+    for (let number = 1; this.#partial === undefined; number++) {
+      const partial = `${this.#file}${number === 1 ? "" : `.${number}`}.partial`;
+      try {
+        this.#out = openSync(partial, "wx");
+        this.#partial = partial;
+      } catch (error) {
+        if ((error as NodeJS.ErrnoException).code !== "EEXIST") throw error;
+      }
+    }
   }
 
   #try(work: () => void): void {
@@ -121,11 +133,6 @@ export class Target {
     if (this.#partial !== undefined) rmSync(this.#partial, { force: true });
     this.#partial = undefined;
   };
-}
-
-/** Returns the temporary file that holds the content of `file` until it is complete. */
-export function partialOf(file: string): string {
-  return `${file}.partial`;
 }
 
 /** `name`: as it was given; none for stdout. */

@@ -52,7 +52,7 @@ export * from "./rare/rare-search.ts";
 export * from "./rare/watched-level.ts";
 export * from "./remedies.ts";
 export * from "./replication.ts";
-export { runsOfShard, ShardRuns, type Shard } from "./shard.ts";
+export { ShardRuns, type Shard } from "./shard.ts";
 export * from "./sensitivity.ts";
 export * from "./sensitivity-text.ts";
 export * from "./statistics/batch-means.ts";

@@ -51,6 +51,6 @@ export class ShardRuns implements Experiment {
 }
 
 /** The number of runs that a shard has of `all`. */
-export function runsOfShard(all: number, { number, of }: Shard): number {
+function runsOfShard(all: number, { number, of }: Shard): number {
   return Math.ceil((all - number + 1) / of);
 }

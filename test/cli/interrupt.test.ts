@@ -129,7 +129,7 @@ it.each(["SIGTERM", "SIGHUP"])(
     expect(runAfter(script, ...args)).toMatchObject({ code: null, signal });
     expect(readFileSync(join(path(), file), "utf8")).toBe("earlier trace");
     expect(runAlone(...args).code).toBe(0);
-    expect(files().filter((name) => name.startsWith(signal))).toEqual([file]);
+    expect(files().filter((name) => name.startsWith(signal))).toEqual([file, `${file}.partial`]);
   },
 );
 

@@ -4,6 +4,7 @@ import { beforeAll, describe, expect, it } from "vitest";
 import { RowsReader, RowsWriter } from "../../src/cli/rows-file.ts";
 import { ShardFiles } from "../../src/cli/shard-files.ts";
 import { takeRows } from "../../src/cli/known-rows.ts";
+import { Target } from "../../src/cli/target.ts";
 import { small } from "./documents.ts";
 import { workplace, type Answer } from "./command.ts";
 
@@ -26,7 +27,25 @@ beforeAll(async () => {
 /** The summary without the time that it took, which `merge` does not know. */
 const withoutTime = (text: string): string => text.replace(/,"wallMs":\d+/, "");
 
+/** Edits of the lines of a file with a header and at least 7 rows, and the number of the first wrong line. */
+const DAMAGES: [name: string, edit: (lines: string[]) => string[], line: number][] = [
+  ["a missing row", (lines) => lines.toSpliced(3, 1), 4],
+  ["a duplicate row", (lines) => lines.with(3, lines[2]!), 4],
+  ["reordered rows", (lines) => lines.with(2, lines[3]!).with(3, lines[2]!), 3],
+  ["a row with another seed", (lines) => lines.with(3, lines[3]!.replace('"seed":"', '"seed":"9')), 4],
+  ["a row with another value", (lines) => lines.with(3, lines[3]!.replace('"0"]', '"0.5"]')), 4],
+  ["a truncated row", (lines) => lines.with(3, lines[3]!.slice(0, 30)), 4],
+  ["a line that is not a row", (lines) => lines.with(3, ",null"), 4],
+];
+
 describe("the parts of a sweep", () => {
+  it.each(DAMAGES)("are refused with %s", async (_, edit, line) => {
+    write("damaged.json", edit(read("part-1.json").split("\n")).join("\n"));
+    const { code, out, err } = await run("merge", "damaged.json", ...parts.slice(1), "--rows");
+    expect([code, out]).toEqual([3, ""]);
+    expect(err).toContain(`damaged.json:${line}:1: the file is damaged`);
+  });
+
   it("give the table and the summary of one process", async () => {
     const merged = await run("merge", ...parts.toReversed(), "--out", "merged.csv", "--json");
     expect(merged).toEqual({ ...whole, out: withoutTime(whole.out) });
@@ -98,6 +117,35 @@ describe("a sweep with --resume", () => {
       expect(files()).not.toContain("cut.csv.resume");
     },
   );
+
+  it.each<(typeof DAMAGES)[number]>([
+    ...DAMAGES,
+    ["an extra row", (lines) => lines.toSpliced(22, 0, lines[21]!.replace(":20,", ":21,")), 23],
+  ])("refuses a file with %s, and leaves it unchanged", async (_, edit, line) => {
+    leave("whole.resume", 1);
+    const text = edit(read("whole.resume").split("\n")).join("\n");
+    write("bad.csv.resume", text);
+    const { code, err } = await run("sweep", "small.yaml", ...question, "--out", "bad.csv", "--resume");
+    expect([code, read("bad.csv.resume"), files().includes("bad.csv")]).toEqual([3, text, false]);
+    expect(err).toContain(`bad.csv.resume:${line}:1: the file is damaged`);
+  });
+
+  it("refuses the rows of another shard", async () => {
+    write("second.json.resume", read("part-1.json"));
+    const flags = ["--shard", "2/3", "--out", "second.json", "--resume"];
+    expect((await run("sweep", "small.yaml", ...question, ...flags)).err).toContain("shard 1 instead of 2");
+  });
+
+  it("leaves the files of a running sweep alone when it is refused", async () => {
+    leave("busy.csv.resume", 0.5);
+    const table = Target.open("--out", join(path(), "busy.csv"));
+    if (!table.ok) throw new Error(table.error.problem);
+    table.value.write("rows");
+    expect((await run("sweep", "small.yaml", ...question, "--out", "busy.csv")).code).toBe(3);
+    table.value.finish();
+    expect(read("busy.csv")).toBe("rows");
+    expect(files().filter((name) => name.startsWith("busy"))).toEqual(["busy.csv", "busy.csv.resume"]);
+  });
 
   it("keeps what fitted on the disk when that is full", () => {
     const plant = `import fs from "node:fs";

@@ -20,7 +20,8 @@ it("merge keeps its input under any name", async () => {
   for (const out of ["part.json", "./part.json", "link.json"])
     await expectRefusal("part.json", "merge", "part.json", "--out", out);
   const temporary = write("table.json.partial", read("part.json"));
-  await expectRefusal(temporary, "merge", temporary, "--out", "table.json");
+  expect(await run("merge", temporary, "--out", "table.json")).toMatchObject({ code: 0 });
+  expect(read(temporary)).toBe(read("part.json"));
   expect(await run("merge", "part.json", "--out", write("old.json", "[]"))).toMatchObject({ code: 0 });
 });
 

@@ -6,8 +6,18 @@ import type { SweepRow } from "../../src/experiments/index.ts";
 import { workplace } from "./command.ts";
 
 const { path } = workplace();
-const head = {} as RowsHead;
-const row = { index: 0 } as SweepRow;
+const head = { shard: { number: 1, of: 1 } } as RowsHead;
+const row: SweepRow = {
+  index: 0,
+  set: [],
+  seed: "1",
+  fingerprint: "",
+  events: 0,
+  metrics: {},
+  verdicts: {},
+  claims: {},
+  verdict: "valid",
+};
 const SHARED = "another sweep writes to this file at the same time";
 
 it("refuses a file that another sweep has begun", () => {
