@@ -10,6 +10,9 @@ import type { Discards } from "./metrics/recovery-evidence.ts";
 import type { CheckVerdict } from "./scenario.ts";
 import type { StalledDeliveries } from "./stalled-deliveries.ts";
 
+/** The number of systems that one finding names. */
+const MAX_LISTED_SYSTEMS = 5;
+
 /** One finding about a run. Plain data. */
 export interface Conclusion {
   /** How the simulated system did. Unlike the run's `verdict`, it is `failed` also when the scenario expects the failure. */
@@ -274,7 +277,10 @@ function concludeUnconfirmed({ discards = [], lostUpdates }: RunFacts): Conclusi
   return {
     status: "unknown",
     title: `${counted(total, "delivery", "deliveries")} unconfirmed`,
-    detail: `${senders.map(({ name }) => `"${name}"`).join(", ")} stopped waiting or crashed before a successful response, so acknowledged work may be lost`,
+    detail: `${formatSystems(
+      senders.map(({ name }) => `"${name}"`),
+      ", ",
+    )} stopped waiting or crashed before a successful response, so acknowledged work may be lost`,
   };
 }
 
@@ -312,7 +318,10 @@ function concludeRefusals({ discards = [] }: RunFacts): Conclusion | undefined {
   const full = discards.filter(({ refused }) => refused > 0);
   if (full.length === 0) return undefined;
   const total = full.reduce((sum, { refused }) => sum + refused, 0);
-  const detail = `no room in ${full.map(({ name }) => `"${name}"`).join(", ")}; every attempt counts, even if a retry succeeded`;
+  const detail = `no room in ${formatSystems(
+    full.map(({ name }) => `"${name}"`),
+    ", ",
+  )}; every attempt counts, even if a retry succeeded`;
   return { status: "degraded", title: `${counted(total, "send")} refused`, detail };
 }
 
@@ -327,8 +336,20 @@ function concludeCounts(
   if (counts.length === 0) return undefined;
   const most = counts.reduce((max, [count]) => Math.max(max, count), 0);
   const title = `${isLowerBound || counts.length > 1 ? "At least " : ""}${counted(most, noun)} ${fate}`;
-  const detail = counts.map(([count, where]) => `${count} ${where}`).join("; ");
+  // An abridged list must include the count that the title states.
+  if (counts.length > MAX_LISTED_SYSTEMS) counts.sort(([a], [b]) => b - a);
+  const detail = formatSystems(
+    counts.map(([count, where]) => `${count} ${where}`),
+    "; ",
+  );
   return { status: "degraded", title, detail };
+}
+
+/** Joins one entry per system, and replaces the end of a long list with a count. */
+function formatSystems(entries: readonly string[], separator: string): string {
+  const omitted = entries.length - MAX_LISTED_SYSTEMS;
+  const rest = omitted > 0 ? [`and ${counted(omitted, "other system")}`] : [];
+  return [...entries.slice(0, MAX_LISTED_SYSTEMS), ...rest].join(separator);
 }
 
 function concludeRequests(facts: RunFacts): Conclusion | undefined {

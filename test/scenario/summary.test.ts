@@ -393,3 +393,20 @@ run: { until: 10s }`;
     expect(titles(text)[0]).toBe("Backlog is still growing at the end");
   });
 });
+
+it("names at most five systems in a finding, including the one with the largest count", () => {
+  const discards = Array.from({ length: 300 }, (_, index) => ({
+    name: `q${index}`,
+    discarded: index + 1,
+    refused: 1,
+    unflushed: 0,
+    unconfirmed: 1,
+    consumerGroups: 1,
+  }));
+  const summary = summarize({ discards });
+  const details = [summary, ...summary.others].map(({ detail }) => detail);
+  expect(details.filter((detail) => detail.includes("and 295 other systems"))).toHaveLength(3);
+  expect(details).toContainEqual(
+    expect.stringMatching(/^300 dropped, lost or dead-lettered by "q299"; 299 /),
+  );
+});
