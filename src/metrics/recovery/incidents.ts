@@ -31,8 +31,8 @@ export interface TimedRecovery {
 /** Returns the incidents of a run that has `earlierStages` and is normal from `lastNormalUs` on, in time order. */
 export function findIncidents(evidence: RecoveryEvidence, lastNormalUs: number): Incident[] {
   const incidents: Incident[] = [];
-  // Faults that end by `settledUs` belong to earlier incidents. The system was last seen degraded at `degradedUs`.
-  let [settledUs, degradedUs] = [-1, 0];
+  // Faults that end by `settledUs` belong to earlier incidents.
+  let settledUs = -1;
   for (const stage of [...evidence.earlierStages!, evidence]) {
     const openEndsUs = (): number[] => stage.intervals.map(({ toUs }) => toUs).filter((us) => us > settledUs);
     const finish = (normalUs: number, endedUs: number): void => {
@@ -43,49 +43,70 @@ export function findIncidents(evidence: RecoveryEvidence, lastNormalUs: number):
     for (let us; (us = normalDuringFault(stage, Math.min(...openEndsUs()))) !== undefined;) finish(us, us);
 
     const normalUs = stage === evidence ? lastNormalUs : normalBeforeFault(stage);
-    if (normalUs === undefined) {
-      if (isObservable(withoutCaught(stage)) && normalSince(stage) === undefined)
-        degradedUs = stage.endUs + 1;
-      continue;
-    }
+    if (normalUs === undefined) continue;
     const earlierEndsUs = normalUs === stage.faultEndUs ? openEndsUs().filter((us) => us < normalUs) : [];
     // A mild degradation shows only in an observation that begins with it.
     const harmEndsUs = earlierEndsUs.flatMap((fromUs) => {
       const us = endOfHarm(stage, fromUs);
       return us > fromUs ? [us] : [];
     });
-    finish(Math.max(Math.min(normalUs, ...earlierEndsUs), degradedUs, ...harmEndsUs), normalUs);
+    finish(Math.max(Math.min(normalUs, ...earlierEndsUs), ...harmEndsUs), normalUs);
   }
   return incidents;
 }
 
 /**
- * Returns the recoveries of an incident, counting only some of its faults. A recovery time starts when none of them is in force for
- * long enough to observe the system. A later fault does not restart it unless the system was normal in between.
+ * Returns the recoveries of an incident, counting only some of its faults. A recovery time starts when none of them is in force. A later
+ * fault does not restart it unless the system was normal in between.
+ *
+ * @param withoutFaultsFrom - Returns the signals of a control run that lacks the faults from a given time on, if it finishes.
+ * @param observeFrom - Returns when the system is normal according to the rest of the run after a given time, if that is conclusive.
  */
 export function timeRecoveries(
   { stage, normalUs }: Incident,
   faults: readonly FaultInterval[],
+  withoutFaultsFrom: (us: number) => RecoveryEvidence | undefined,
+  observeFrom: (us: number) => number | undefined,
 ): TimedRecovery[] {
   const recoveries: TimedRecovery[] = [];
-  let origin: FaultInterval | undefined;
-  let last: FaultInterval | undefined;
-  const finish = (us: number): void => {
-    origin ??= last!;
-    recoveries.push({ origin, recoveryTimeUs: Math.max(0, us - origin.toUs) });
-    origin = undefined;
+  const outages = mergeOverlapping(faults);
+  // Returns when the system became normal between an outage and the next one, if it did.
+  const normalAfter = (index: number, isOrigin: boolean): number | undefined => {
+    const [faultEndUs, nextUs] = [outages[index]!.toUs, outages[index + 1]?.fromUs];
+    if (nextUs === undefined) return normalUs;
+    const gap = withoutCaught({ ...stage, faultEndUs, endUs: nextUs - 1 });
+    if (isObservable(gap)) return firstNormalUs(gap);
+    // The gap is too short to tell, but a control run is identical up to its end and can be observed for longer.
+    const control = isOrigin ? withoutFaultsFrom(nextUs) : undefined;
+    const us = control && normalSince({ ...control, faultEndUs });
+    return us !== undefined && us <= nextUs ? us : undefined;
   };
-  for (const fault of faults) {
-    const gap = last && withoutCaught({ ...stage, faultEndUs: last.toUs, endUs: fault.fromUs - 1 });
-    if (gap !== undefined && isObservable(gap)) {
-      const us = firstNormalUs(gap);
-      if (us === undefined) origin ??= last;
-      else finish(us);
+  for (let index = 0; index < outages.length;) {
+    const origin = outages[index]!;
+    let us = normalAfter(index++, true);
+    const following = index;
+    while (us === undefined) us = normalAfter(index++, false);
+    // Observations of different spans can disagree about a mild fault. The one that starts at the origin decides, as with `from`.
+    const observedUs = observeFrom(origin.toUs);
+    const limitUs = outages[index]?.fromUs ?? (normalUs >= stage.faultEndUs ? stage.endUs : Infinity);
+    if (observedUs !== undefined && observedUs <= limitUs) {
+      us = observedUs;
+      while (index > following && outages[index - 1]!.toUs > us) index--;
     }
-    if (last === undefined || fault.toUs > last.toUs) last = fault;
+    recoveries.push({ origin, recoveryTimeUs: Math.max(0, us - origin.toUs) });
   }
-  if (last !== undefined) finish(normalUs);
   return recoveries;
+}
+
+/** Joins faults that overlap or touch. The result names the end of the last one. */
+function mergeOverlapping(faults: readonly FaultInterval[]): FaultInterval[] {
+  const outages: FaultInterval[] = [];
+  for (const fault of faults) {
+    const last = outages.at(-1);
+    if (last === undefined || fault.fromUs > last.toUs) outages.push(fault);
+    else if (fault.toUs > last.toUs) outages[outages.length - 1] = { ...fault, fromUs: last.fromUs };
+  }
+  return outages;
 }
 
 /** Returns when a stage that ends at the start of another fault became normal; undefined if it did not. */

@@ -1,5 +1,6 @@
 /** Measures the recovery time of a run with several faults. Control runs decide which of the faults it can count from. */
 import {
+  analyzeRecovery,
   findIncidents,
   findSilence,
   findStragglers,
@@ -26,16 +27,27 @@ const CONTROL_MARGIN_US = 2_000_000;
  * Replaces the time since the last fault with the longest recovery time of the run. Returns a `Stop` if a control run does not finish.
  *
  * @param recovery - The verdict of `analyzeRecovery` for `evidence`.
+ * @param isFromLookahead - Whether its time comes from a continuation of the run instead.
  */
 export function withLongestRecovery(
   run: CheckedRun,
   evidence: RecoveryEvidence,
   recovery: Recovered,
+  isFromLookahead = false,
 ): Recovered | Stop {
   if (recovery.isWithoutEffect) return recovery;
   if (evidence.earlierStages === undefined) return { ...recovery, coversLastFaultOnly: true };
   const lastUs = recovery.faultEndUs + recovery.recoveryTimeUs;
   const incidents = findIncidents(evidence, lastUs);
+  const observeFrom = ({ stage }: Incident, faultEndUs: number): number | undefined => {
+    if (faultEndUs === evidence.faultEndUs) return lastUs;
+    // A lasting change after the incident would relax the limits for it.
+    const hasSameLimits =
+      stage.hasLastingFault === evidence.hasLastingFault && stage.isLoadChanged === evidence.isLoadChanged;
+    if (isFromLookahead || !hasSameLimits) return undefined;
+    const since = analyzeRecovery({ ...evidence, faultEndUs });
+    return since.kind === "recovered" ? faultEndUs + since.recoveryTimeUs : undefined;
+  };
   let longest: TimedRecovery | undefined;
   let tested = 0;
   for (const incident of incidents.toReversed().sort((a, b) => maxTimeUs(b) - maxTimeUs(a))) {
@@ -44,8 +56,17 @@ export function withLongestRecovery(
     if (tested > MAX_TESTED_FAULTS) return { ...recovery, coversLastFaultOnly: true };
     const causes = findCauses(run, evidence, incident);
     if ("advice" in causes) return causes;
-    for (const one of timeRecoveries(incident, causes))
-      if (one.recoveryTimeUs > (longest?.recoveryTimeUs ?? 0)) longest = one;
+    let stop: Stop | undefined;
+    const withoutFaultsFrom = (us: number): RecoveryEvidence | undefined => {
+      const later = evidence.intervals.filter(({ fromUs }) => fromUs >= us);
+      const control = stop ?? evidenceWithout(run, controlWindow(evidence, incident, us), later);
+      if (!("advice" in control)) return control;
+      stop = control;
+      return undefined;
+    };
+    const recoveries = timeRecoveries(incident, causes, withoutFaultsFrom, (us) => observeFrom(incident, us));
+    if (stop !== undefined) return stop;
+    for (const one of recoveries) if (one.recoveryTimeUs > (longest?.recoveryTimeUs ?? 0)) longest = one;
   }
   const timed: Recovered =
     longest === undefined
@@ -78,15 +99,17 @@ function maxTimeUs({ faults, normalUs }: Incident): number {
  */
 function findCauses(
   run: CheckedRun,
-  { intervals, endUs }: RecoveryEvidence,
-  { stage, faults, normalUs }: Incident,
+  evidence: RecoveryEvidence,
+  incident: Incident,
 ): readonly FaultInterval[] | Stop {
+  const { intervals } = evidence;
+  const { stage, faults, normalUs } = incident;
   // A control run would double the cost of the most common kind of scenario.
   if (intervals.length === 1 && !faults[0]!.isReconfiguration) return faults;
   const fromUs = faults[0]!.fromUs;
   const toUs = Math.max(normalUs, ...faults.map((one) => one.toUs));
   const later = intervals.filter((one) => one.fromUs > toUs);
-  const window = { ...stage, endUs: Math.min(endUs, toUs + CONTROL_MARGIN_US + usualDurationUs(stage)) };
+  const window = controlWindow(evidence, incident, toUs);
   const without = (excluded: readonly FaultInterval[]) =>
     evidenceWithout(run, window, [...excluded, ...later]);
   const isMilder = (control: RecoveryEvidence): boolean =>
@@ -116,6 +139,11 @@ function findCauses(
   if ("advice" in sufficient || sufficient.length > 0) return sufficient;
   const necessary = select((group) => group, isMilder);
   return "advice" in necessary || necessary.length > 0 ? necessary : faults;
+}
+
+/** Returns the time span of a control run that must show the state of an incident at `toUs`. */
+function controlWindow({ endUs }: RecoveryEvidence, { stage }: Incident, toUs: number): RecoveryEvidence {
+  return { ...stage, endUs: Math.min(endUs, toUs + CONTROL_MARGIN_US + usualDurationUs(stage)) };
 }
 
 function groupRepetitions(faults: readonly FaultInterval[]): FaultInterval[][] {

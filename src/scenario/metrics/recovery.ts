@@ -72,7 +72,7 @@ export const recoveryMetrics: readonly Metric[] = [
     ...common,
     name: "recovery-time",
     unit: "ms",
-    says: `Time from the end of a fault until the system has recovered; with several faults, the longest such time. A reconfiguration or load change counts as a fault. Of several faults in one incident, those that are harmless on their own are ignored, and the others count as one if they overlap or are at most 1 s apart. A later fault does not restart the time unless the system was normal before it. ${CRITERIA}. None if it does not recover, if the run is inconclusive, or if it has too many faults.`,
+    says: `Time from the end of a fault until the system has recovered; with several faults, the longest such time. A reconfiguration or load change counts as a fault. Of several faults in one incident, those that are harmless on their own are ignored, and the others count as one if they overlap. A later fault does not restart the time unless the system was normal before it. ${CRITERIA}. None if it does not recover, if the run is inconclusive, or if it has too many faults.`,
     compute(view) {
       const recovery = recoveryOfView(view);
       return recovery?.kind === "recovered" && !recovery.coversLastFaultOnly
@@ -234,7 +234,12 @@ function withRecoveryTime(run: Analysis, evidence: RecoveryEvidence, verdict: Re
   const now = withLongestRecovery(run, evidence, recovery);
   if ("advice" in now) return unchecked(evidence, verdict, now);
   if (lookahead === undefined) return now;
-  const later = withLongestRecovery(run, evidence, { ...recovery, recoveryTimeUs: lookahead.recoveryTimeUs });
+  const later = withLongestRecovery(
+    run,
+    evidence,
+    { ...recovery, recoveryTimeUs: lookahead.recoveryTimeUs },
+    true,
+  );
   if ("advice" in later) return unchecked(evidence, verdict, later);
   const { recoveryTimeUs } = later;
   return recoveryTimeUs === now.recoveryTimeUs

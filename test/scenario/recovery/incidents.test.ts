@@ -182,3 +182,73 @@ it("does not count a disturbance of another cause from a change without an effec
     /^Recovered after/,
   );
 });
+
+function timesOf(faults: string, workMs: number) {
+  const text = `lightcone: 1\ntitle: T\nservices: { s: { work: ${workMs}ms } }\nclients: { ${CLIENTS} }\nfaults: [${faults}]\nchecks: []\nmetrics: [recovery-time, recovery-time from 8s]\nrun: { until: 40s }`;
+  const { metrics, recovery } = resultOf(open(text));
+  expect(recovery).toMatchObject({ kind: "recovered", faultEndUs: 8e6 });
+  // A time span with a second incident has no value.
+  expect([metrics["recovery-time"], null]).toContain(metrics["recovery-time from 8s"]);
+  return metrics["recovery-time"]!;
+}
+
+it.each(
+  [16, 20].flatMap((workMs) =>
+    [400, 900, 1300].flatMap((everyMs) => [20, 700].map((gapMs) => [workMs, everyMs, gapMs] as const)),
+  ),
+)(
+  "does not recover sooner with more or longer pauses: %i ms of work, every %i ms, after a gap of %i ms",
+  (workMs, everyMs, gapMs) => {
+    const train = (count: number, forMs: number): string[] =>
+      Array.from(
+        { length: count },
+        (_, i) => `{ at: ${8000 + gapMs + i * everyMs}ms, pause: s, for: ${forMs}ms }`,
+      );
+    const timesMs = [train(0, 0), train(1, 30), train(8, 30), train(8, 70), train(8, 120)].map((pauses) =>
+      timesOf([PAUSE, ...pauses].join(), workMs),
+    );
+    const utilization = (30 * workMs) / 1000;
+    expect(Math.abs(timesMs[0]! - (3000 * utilization) / (1 - utilization))).toBeLessThan(300);
+    expect(timesMs).toEqual(timesMs.toSorted((a, b) => a - b));
+  },
+);
+
+it.each([
+  [10, 30],
+  [8, 50],
+  [8, 150],
+])(
+  "gives the same time as `from` for %i ms of work and pauses of %i ms during the drain",
+  (workMs, forMs) => {
+    const train = `{ at: 12500ms, every: 900ms, until: 24s, pause: s, for: ${forMs}ms }`;
+    const text = `lightcone: 1\ntitle: T\nservices: { s: { work: ${workMs}ms } }\nclients: { ${CLIENTS.replace("30/s", "80/s")} }\nfaults: [{ at: 10s, pause: s, for: 2s }, ${train}]\nchecks: []\nmetrics: [recovery-time, recovery-time from 12s]\nrun: { until: 60s }`;
+    const { metrics } = resultOf(open(text));
+    // The 160 requests of the first pause drain at the spare capacity at best.
+    expect(metrics["recovery-time"]).toBeGreaterThan(160_000 / (1000 / workMs - 80));
+    expect(metrics["recovery-time"]).toBe(metrics["recovery-time from 12s"]);
+  },
+);
+
+it("does not count a later outage if the system is normal in the short gap before it", () => {
+  const faults = "{ at: 5s, crash: s, for: 1s }, { at: 6300ms, crash: s, for: 5s }";
+  const clients = "p: { calls: s, rate: 30/s, arrivals: constant, policy: { timeout: 100ms } }";
+  expect(verdictOf(SERVICE, clients, faults, 25)).toMatch(/^Recovered immediately/);
+});
+
+it.each([
+  [12, /^Recovered after 4\.\d s: counted from 8 s /],
+  [13, /^Recovered after the last fault/],
+])("tests at most 12 distinct faults of an incident: %i", (count, verdict) => {
+  const harmless = Array.from(
+    { length: count - 1 },
+    (_, i) => `{ at: ${8100 + 200 * i}ms, slow-node: s, factor: ${1 + (i + 1) / 1024}, for: 100ms }`,
+  );
+  expect(verdictOf(SERVICE, CLIENTS, [PAUSE, ...harmless].join(), 20)).toMatch(verdict);
+});
+
+it("ignores an incident that is the same without its fault", () => {
+  // The batch leaves a backlog of 80 requests, with or without the faults.
+  const clients = `${CLIENTS}, batch: { calls: s, rate: 100/s, from: 10s, until: 11s, arrivals: constant, policy: {} }`;
+  const faults = `{ at: 9s, ${SLOW}, for: 100ms }, { at: 9500ms, ${SLOW}, for: 2s }`;
+  expect(verdictOf(SERVICE, clients, faults, 30)).toMatch(/^Recovered immediately/);
+});
