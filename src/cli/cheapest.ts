@@ -59,30 +59,35 @@ const MOST_SETTINGS = 100_000;
 export function addCheapest(program: Command, exit: (code: ExitCode) => void): void {
   program
     .command("cheapest")
-    .description("find the cheapest combination of values that keeps an objective in nearly all runs")
+    .description(
+      "find the cheapest combination of values that meets an objective in a given fraction of runs",
+    )
     .argument("<file>", "a scenario or run file, or a name from `lightcone list`")
     .addOption(
       new Option(
         "--vary <name=a,b,c>",
-        "values of a parameter or document path, also linear(1..9, 9); may be repeated",
+        "values to try for a parameter or scenario path: a list or linear(1..9, 9); repeatable",
       )
         .argParser<Variations>((text, before) => [...(before ?? []), parseVariation(text)])
         .makeOptionMandatory(),
     )
     .requiredOption(
       "--keep <condition>",
-      'the objective: an expression as in claims, "metric(latency p99) < 50ms", or a metric that is 1 or 0',
+      'the objective: a claim expression, such as "metric(latency p99) < 50ms", or a boolean metric',
     )
-    .requiredOption("--cost <formula>", "what is to be small: `replicas`, `3*replicas + slots`, or a metric")
+    .requiredOption(
+      "--cost <formula>",
+      "the cost to minimize: a formula, such as `3*replicas + slots`, or a metric",
+    )
     .addOption(settingsOption())
     .addOption(
-      new Option("--share <percent>", "runs in which it has to hold")
+      new Option("--share <percent>", "fraction of runs that must meet the objective")
         .argParser(parseShare)
         .default(0.95, "95%"),
     )
     .addOption(confidenceOption())
-    .option("--runs <n>", "runs of one combination at most", wholeNumber(MOST_RUNS), 1_000)
-    .option("--time <duration>", "wall time at most; what is known by then is told")
+    .option("--runs <n>", "maximum number of runs per combination", wholeNumber(MOST_RUNS), 1_000)
+    .option("--time <duration>", "wall time limit; prints the partial result when it is reached")
     .addOption(workersOption())
     .option("--json", "print one JSON object")
     .action(async (file: string, options: CheapestOptions) => exit(await cheapest(file, options)));

@@ -1,3 +1,4 @@
+import { percentile } from "../../base/index.ts";
 import type { Operation, Value } from "../../history/index.ts";
 import { describeQueue } from "./describe-queue.ts";
 import { ElementColumns } from "./element-columns.ts";
@@ -136,8 +137,6 @@ function toStory(
 }
 
 function quantiles(values: readonly number[]): number[] {
-  const sorted = Float64Array.from(values).sort();
-  return [0, 0.5, 0.95, 0.99, 1].map(
-    (part) => sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * part))]!,
-  );
+  const sorted = values.toSorted((a, b) => a - b);
+  return [0, 0.5, 0.95, 0.99, 1].map((fraction) => percentile(sorted, fraction));
 }

@@ -66,7 +66,7 @@ function judgeCommitted(name: string, judge: Judge): LevelResult {
   return judgeFinding(judge, "read-atomic") ?? judgeAtomic(name, judge);
 }
 
-/** A violation of PL-2 is the plainest reason for all levels that imply it. */
+/** Checks for G1c (circular information flow), which PL-2 forbids. Stronger levels report it in preference to their own anomalies. */
 function judgeCircular(judge: Judge): LevelResult {
   return judgeOnce(judge, "G1c", () => judgeCycles(judge, KIND.ww | KIND.wr));
 }

@@ -1,4 +1,4 @@
-import { createMoments } from "../../base/index.ts";
+import { mean } from "../../base/index.ts";
 import type { Estimate } from "../statistics/estimate.ts";
 import { difference } from "../statistics/mean.ts";
 import { shareInterval } from "../statistics/share.ts";
@@ -75,7 +75,7 @@ export function varianceIndices(
   const byGroup = new SimultaneousIntervals(confidence, groups.length);
   const byPair = new SimultaneousIntervals(confidence, pairs.length);
   const isResolved = variances.every((variance) => byGroup.mean(variance).low > 0);
-  const explained = groups.reduce((sum, i) => sum + (detected[i] ? Math.max(0, meanOf(totals[i]!)) : 0), 0);
+  const explained = groups.reduce((sum, i) => sum + (detected[i] ? Math.max(0, mean(totals[i]!)) : 0), 0);
   // An effect that is confined to this fraction of the space can be missed by every block.
   const unseen = shareInterval(0, blocks.length, confidence)!.high;
   const index = (terms: readonly number[], i: number, j = i): Estimate => {
@@ -86,7 +86,7 @@ export function varianceIndices(
         low: Math.min(1 - unseen, clamp(ratio.low)),
         high: Math.max(unseen, clamp(ratio.high)),
       };
-    const value = detected[i] && detected[j] && explained > 0 ? clamp(meanOf(terms) / explained) : 0;
+    const value = detected[i] && detected[j] && explained > 0 ? clamp(mean(terms) / explained) : 0;
     return { value, low: 0, high: 1 };
   };
   const firstOrder = (i: number): number[] =>
@@ -111,12 +111,8 @@ export function varianceIndices(
     total: groups.map((i) => index(totals[i]!, i)),
     pairs: pairs.map(({ one, other }) => ({ one, other, share: index(secondOrder(one, other), one, other) })),
     isResolved,
-    noise: Math.sqrt(meanOf(noises.map((one) => one * one)) / 2),
+    noise: Math.sqrt(mean(noises.map((one) => one * one)) / 2),
   };
-}
-
-function meanOf(values: readonly number[]): number {
-  return createMoments(values).mean;
 }
 
 function clamp(fraction: number): number {

@@ -103,7 +103,7 @@ export interface SystemEvidence {
   readonly isAsync: boolean;
   /** Whether it does so for writes only, as a write-behind cache does. */
   readonly defersWrites: boolean;
-  /** Whether its backlog, if it has any, is work that it has already acknowledged. That of an outbox is, too. */
+  /** Whether its backlog consists of work that it has already acknowledged, such as the unpublished messages of an outbox. */
   readonly holdsAcknowledged: boolean;
   /** With several consumer groups, a message counts once for each. Default: 1. */
   readonly consumerGroups?: number;

@@ -308,7 +308,7 @@ function settingChanges(steps: readonly Step[], faults: readonly Disturbance[]):
     if (index >= 0) for (const undone of stack.splice(index)) undone.undo = step;
     const before = stack.length === 0 ? step.initial : stack.at(-1)!.step.value;
     if (step.value === before && index >= 0) continue;
-    // A step that keeps the value undoes itself.
+    // A step that does not change the value is an excursion of zero length, so no later step has to undo it.
     const excursion = { step, before, ...(step.value === before && { undo: step }) };
     if (excursion.undo === undefined) stack.push(excursion);
     (byCause.get(step.cause) ?? byCause.set(step.cause, []).get(step.cause)!).push(excursion);

@@ -1,3 +1,4 @@
+import { percentile } from "../../base/index.ts";
 import type { FaultSpan } from "../run/fault-spans.ts";
 import type { Operation } from "../run/operations.ts";
 
@@ -77,12 +78,7 @@ function latencyOf(operations: readonly Operation[]): Latency | undefined {
     .map(({ invokeUs, completeUs }) => completeUs - invokeUs)
     .sort((a, b) => a - b);
   if (waits.length === 0) return undefined;
-  return { count: waits.length, p50Us: quantile(waits, 0.5), p99Us: quantile(waits, 0.99) };
-}
-
-/** The smallest of the sorted values that at least a share of all do not exceed. */
-function quantile(sorted: readonly number[], share: number): number {
-  return sorted[Math.max(0, Math.ceil(share * sorted.length) - 1)]!;
+  return { count: waits.length, p50Us: percentile(waits, 0.5), p99Us: percentile(waits, 0.99) };
 }
 
 function countAnswered(answers: readonly boolean[]): Answered {
