@@ -171,9 +171,11 @@ function wrongValue(path: Path, accepted: readonly string[], data: unknown): Pro
       found: name,
     };
   }
+  const hint =
+    path[0] === "faults" && path.at(-1) === "slow" ? ': use "slow-node" for a node, or name a link' : "";
   return {
     path,
-    problem: `unknown ${thingAt(path)} "${name}"`,
+    problem: `unknown ${thingAt(path)} "${name}"${hint}`,
     found: name,
     accepted,
     names: accepted,

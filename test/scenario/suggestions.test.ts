@@ -69,3 +69,8 @@ it.each([
   const errors = errorsOf(SOURCE.replace("services: {", `services: { front: { ${settings} },`));
   expect(errors.find(({ found }) => found === "algorithm")?.nearest).toBe(nearest);
 });
+
+it("suggests slow-node when slow names a node", () => {
+  const parsed = parseScenario(SOURCE.replace("crash: shop", "slow: shop1, factor: 2"), "test.yaml");
+  expect(parsed.ok ? "" : parsed.error[0]!.problem).toContain('use "slow-node"');
+});
