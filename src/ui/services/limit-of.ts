@@ -49,6 +49,13 @@ export function limitOf(load: RunLoad, system: string): Limit | undefined {
   return limits.toSorted((a, b) => a.perSecond - b.perSecond)[0];
 }
 
+/** Whether the limit of a system applies at a row. It does not while a service on the way is unevenly loaded. */
+export function limitApplies(load: RunLoad, system: string, row: number): boolean {
+  return !calledBy(load.groups, system).some(
+    ({ name, kind }) => kind === "service" && load.isUnevenlyLoaded(name, row),
+  );
+}
+
 /**
  * Returns the estimates in ascending order. Retries and redeliveries inflate the number of calls per request, so samples with them
  * are used only if there are no others. An `upstream` system that queues or rejects requests deflates it, so those samples are not used.

@@ -9,7 +9,7 @@ import { useSide } from "../state/sides.ts";
 import { useIsHidden } from "../state/view-store.ts";
 import { BreakingPointButton } from "./breaking-point-button.tsx";
 import type { CallGroup } from "./call-graph.ts";
-import { limitOf } from "./limit-of.ts";
+import { limitApplies, limitOf } from "./limit-of.ts";
 import { scaleTop } from "./scale-top.ts";
 import type { RunLoad } from "./run-load.ts";
 
@@ -78,7 +78,7 @@ export function LoadDial({ load, clients, row }: Props): ReactNode {
       />
       <p className="load-scale" aria-hidden="true">
         <span>0</span>
-        {mark !== undefined && (
+        {mark !== undefined && limitApplies(load, clients.calls[0]!, row) && (
           <>
             <i style={{ left: markAt }} />
             <span className="load-mark" style={{ left: `clamp(60px, ${markAt}, 100% - 60px)` }}>

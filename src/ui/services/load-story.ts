@@ -3,9 +3,9 @@ import { countText } from "../format/time.ts";
 import { isInstant, type FaultSpan } from "../run/fault-spans.ts";
 import type { RunData } from "../run/run-data.ts";
 import { alertText } from "./alerts.ts";
-import { BIN_US } from "./latencies.ts";
+import { formatCovered } from "./latencies.ts";
 import { MEAN_US, type RunLoad } from "./run-load.ts";
-import { clientsOf } from "./service-point.ts";
+import { servicePoint } from "./service-point.ts";
 
 /** One turn for the worse or the better in the life of a service. */
 export interface Turn {
@@ -130,7 +130,7 @@ function loadTurns(load: RunLoad, service: string, from: number, to: number): re
   ];
 }
 
-/** Returns the median latency of all clients of a service at a row and before the last faults; undefined if no request succeeded. */
+/** Returns the median latency of all clients of a service, with its coverage, at a row and before the last faults; undefined if no request succeeded. */
 export function answerTimes(
   load: RunLoad,
   data: RunData,
@@ -139,11 +139,12 @@ export function answerTimes(
   missedIds?: readonly number[],
 ): { readonly now: string; readonly before: string | undefined } | undefined {
   const [first] = lastFaults(load, data, service, load.timeAt(row), missedIds);
-  const took = (untilUs: number): string | undefined => {
-    const bin = Math.floor(untilUs / BIN_US);
-    const us = load.latencyQuantile(clientsOf(load, service), 0.5, bin - MEAN_US / BIN_US, bin);
-    return us === undefined ? undefined : formatTime(us);
+  const medianAt = (at: number): string | undefined => {
+    const { p50, coverage } = servicePoint(load, service, at, MEAN_US);
+    return p50 === undefined || coverage === undefined
+      ? undefined
+      : `${formatTime(p50)} (${formatCovered(coverage)})`;
   };
-  const now = took(load.timeAt(row));
-  return now === undefined ? undefined : { now, before: first && took(first.startUs) };
+  const now = medianAt(row);
+  return now === undefined ? undefined : { now, before: first && medianAt(load.rowAt(first.startUs)) };
 }

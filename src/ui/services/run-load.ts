@@ -1,4 +1,4 @@
-import { countLeading } from "../../base/index.ts";
+import { countLeading, mean } from "../../base/index.ts";
 import { strictestObjective } from "../../metrics/index.ts";
 import type { RunInfo } from "../../session/index.ts";
 import { quantile } from "../run/link-records.ts";
@@ -23,6 +23,9 @@ const MIN_COMPLETIONS_PER_SLOT = 10;
 /** Utilization from which a capacity estimate is a measured throughput rather than an extrapolation. */
 const SATURATED = 0.9;
 
+/** A replica whose demand exceeds the mean by up to this fraction still counts as evenly loaded. */
+const MAX_IMBALANCE = 0.1;
+
 /** What a service did at a moment: a second, as the mean of the last seconds, and how full it was. */
 export interface ServiceLoad {
   /** Requests sent to it, also while it is paused, down or unreachable. */
@@ -46,7 +49,7 @@ export interface ServiceLoad {
   readonly inside: number;
   /** Time that a request spends inside, the mean of the last seconds, µs; undefined while more come than go, or go than come. */
   readonly staysUs: number | undefined;
-  /** Requests per second that its running replicas can complete at the current speed; undefined if none runs or the run does not tell. */
+  /** Requests per second that its running replicas can complete at the current speed; undefined if none runs, they are unevenly loaded, or the run does not tell. */
   readonly capacity: number | undefined;
 }
 
@@ -77,6 +80,8 @@ export class RunLoad {
   readonly #info: RunInfo;
   readonly #data: RunData;
   readonly #series = new Map<string, GroupSeries>();
+  /** The column of the samples, by measure and node. */
+  readonly #columns = new Map<string, Map<number, number>>();
   readonly #latencies = new Map<string, Latencies>();
   /** By service, queue or stream and row, the most that waited up to then. */
   readonly #longest = new Map<string, number[]>();
@@ -89,6 +94,8 @@ export class RunLoad {
     this.groups = callGraphOf(info);
     this.#info = info;
     this.#data = data;
+    for (const [column, { name, node }] of info.measures.entries())
+      this.#columns.set(name, (this.#columns.get(name) ?? new Map<number, number>()).set(node, column));
     for (const { name, kind, nodes } of this.groups) {
       this.#series.set(name, new GroupSeries(info.measures, nodes));
       if (kind === "clients") this.#latencies.set(name, new Latencies(nodes));
@@ -240,9 +247,9 @@ export class RunLoad {
   /** The mean of a level over the last seconds before a row. */
   meanOf(group: string, measure: string, row: number): number {
     const from = Math.max(0, this.rowAt(this.timeAt(row) - MEAN_US) + 1);
-    let sum = 0;
-    for (let at = from; at <= row; at++) sum += this.#series.get(group)?.at(measure, at) ?? 0;
-    return row < from ? 0 : sum / (row - from + 1);
+    let total = 0;
+    for (let at = from; at <= row; at++) total += this.#series.get(group)?.at(measure, at) ?? 0;
+    return row < from ? 0 : total / (row - from + 1);
   }
 
   /** The longest queue up to a row. */
@@ -255,13 +262,14 @@ export class RunLoad {
     return this.#mostLoad.get(group) ?? 0;
   }
 
-  /** The nodes' own level of a measure at a row, in the order of their ids. */
+  /** The nodes' own level of a measure at a row, in the order of `nodes`. */
   levels(measure: string, nodes: readonly number[], row: number): readonly number[] {
-    const { measures } = this.#info;
     const { values } = this.#data.samples ?? NO_SAMPLES;
-    return measures.flatMap(({ node, name }, column) =>
-      name === measure && nodes.includes(node) ? [values[row * measures.length + column] ?? 0] : [],
-    );
+    const columns = this.#columns.get(measure);
+    return nodes.flatMap((node) => {
+      const column = columns?.get(node);
+      return column === undefined ? [] : (values[row * this.#info.measures.length + column] ?? 0);
+    });
   }
 
   /** Whether a node is up, paused or down at a row. */
@@ -283,6 +291,50 @@ export class RunLoad {
   }
 
   /**
+   * Whether a replica of a service gets more work per slot than the others, in the last seconds before a row or over the period
+   * between the faults around it. Unless the split adapts, that replica saturates before the service reaches its total capacity.
+   */
+  isUnevenlyLoaded(group: string, row: number): boolean {
+    const { nodes } = this.groups.find(({ name }) => name === group)!;
+    if (nodes.length === 1) return false;
+    const timeUs = this.timeAt(row);
+    let [fromUs, toUs] = [0, Infinity];
+    for (const { startUs, endUs = Infinity } of this.#data.faults.spans)
+      for (const edgeUs of [startUs, endUs])
+        if (edgeUs <= timeUs) fromUs = Math.max(fromUs, edgeUs);
+        else toUs = Math.min(toUs, edgeUs);
+    const [from, to] = [this.rowAt(fromUs), this.rowAt(toUs)];
+    const running = nodes.filter((node) => this.statusOf(node, row) === "up");
+    // Requests to stopped replicas do not load the others.
+    const offered = sum(this.#growth("offered", running, from, to));
+    return (
+      offered < (1 - MAX_IMBALANCE) * this.series(group).between("offered", from, to) ||
+      this.#isUneven(running, from, to) ||
+      this.#isUneven(running, this.rowAt(timeUs - MEAN_US), row)
+    );
+  }
+
+  /** The growth of each node's own total between two rows. */
+  #growth(measure: string, nodes: readonly number[], from: number, to: number): number[] {
+    const before = this.levels(measure, nodes, from);
+    return this.levels(measure, nodes, to).map((value, index) => value - before[index]!);
+  }
+
+  /** Compares the demand of replicas between two rows: requests offered × mean time in a slot ÷ slots. */
+  #isUneven(nodes: readonly number[], from: number, to: number): boolean {
+    const growth = (measure: string): number[] => this.#growth(measure, nodes, from, to);
+    const [offered, failed, slotUs] = [growth("offered"), growth("failed"), growth("time in slots")];
+    const done = growth("served").map((served, index) => served + failed[index]!);
+    const demands = this.levels("slots", nodes, Math.floor((from + to) / 2)).flatMap((slots, index) =>
+      slots === 0 ? [] : (offered[index]! * slotUs[index]!) / Math.max(1, done[index]!) / slots,
+    );
+    // The standard error of a replica's demand relative to the mean, for a random split and exponential service times.
+    const error = Math.sqrt((2 * (demands.length - 1)) / Math.max(1, sum(done)));
+    const limit = mean(demands) * (1 + Math.max(MAX_IMBALANCE, 3 * error));
+    return demands.some((demand) => demand > limit);
+  }
+
+  /**
    * Estimates capacity from completions per unit of slot time. Requests in progress at the edges of the window distort that ratio,
    * so the window doubles until they are negligible. The estimate is discarded if the last `meanUs` contradict it.
    * Replicas that are paused now are left out, and so is the time that the others spent paused.
@@ -301,7 +353,7 @@ export class RunLoad {
         series.at(measure, atRow) ?? 0,
       );
     const [slots, busyAtEnd] = [at("slots", row), at("busy", row)];
-    if (slots === 0) return undefined;
+    if (slots === 0 || this.isUnevenlyLoaded(group, row)) return undefined;
     const windowOf = (spanUs: number): { from: number; done: number; busy: number; slotSeconds: number } => {
       const from = this.rowAt(this.timeAt(row) - spanUs);
       const growth = (measure: string): number => at(measure, row) - at(measure, from);
@@ -363,6 +415,10 @@ export class RunLoad {
       longest.push(Math.max(longest[row - 1] ?? 0, this.#series.get(name)!.at("queued", row) ?? 0));
     }
   }
+}
+
+function sum(values: readonly number[]): number {
+  return values.reduce((total, value) => total + value, 0);
 }
 
 const NO_SAMPLES = new Samples();

@@ -11,7 +11,7 @@ import {
   type Exchange,
 } from "../../../src/ui/services/exchange.ts";
 import { groupFacts } from "../../../src/ui/services/group-facts.ts";
-import { limitOf } from "../../../src/ui/services/limit-of.ts";
+import { limitApplies, limitOf } from "../../../src/ui/services/limit-of.ts";
 import { answerTimes, loadStory } from "../../../src/ui/services/load-story.ts";
 import { loadOf, type RunLoad } from "../../../src/ui/services/run-load.ts";
 
@@ -186,7 +186,7 @@ test("computes percentiles over the requests of all client groups", async () => 
   );
   // Nine of ten requests take 3 ms. The others are slow.
   expect(valuesAt(slow, 9e6).get("latency")![0]).toMatch(/^3 ms, [12]03 ms$/);
-  expect(answerTimes(slow.load, slow.data, "s", slow.load.rowAt(9e6))?.now).toBe("3 ms");
+  expect(answerTimes(slow.load, slow.data, "s", slow.load.rowAt(9e6))?.now).toBe("3 ms (100% of ended)");
 });
 
 test("leaves redeliveries out of the load limit", async () => {
@@ -293,6 +293,35 @@ test.each(["room: 2", "limit: { rate: 200/s }"])(
     expect(limitOf(load, "s")).toBeUndefined();
   },
 );
+
+const PAIR = "s: { replicas: 2, slots: 1, work: constant(10ms) }";
+
+// With an even split, the slow replica saturates at 2 × 50 per second, although the two can complete 150 together.
+test.each([40, 120, 300])("shows no capacity for replicas of unequal speed at %d/s", async (rate) => {
+  const { load } = await run(
+    "{ at: 4s, slow-node: s1, factor: 2 }",
+    PAIR,
+    steady("p", `rate: ${rate}/s`),
+    "20s",
+  );
+  expect(load.service("s", load.rowAt(3.5e6)).capacity).toBeCloseTo(200, -1);
+  expect(limitApplies(load, "s", load.rowAt(3.5e6))).toBe(true);
+  for (let timeUs = 4e6; timeUs < 20e6; timeUs += 500_000) {
+    expect(load.service("s", load.rowAt(timeUs)).capacity).toBeUndefined();
+    expect(limitApplies(load, "s", load.rowAt(timeUs))).toBe(false);
+  }
+});
+
+test.each([
+  ["weights", "", "weights: { w1: 3 }"],
+  ["a hot key", "", "rule: hash"],
+  ["a crashed replica that still gets requests", "{ at: 0s, crash: w1 }", "rule: round-robin"],
+])("shows no capacity with %s", async (_what, fault, routing) => {
+  const services = `s: { program: balancer, calls: w, ${routing} }, w: { replicas: 2, work: 10ms }`;
+  const { load } = await run(fault, services, steady("p", "rate: 80/s, keys: 1"));
+  expect(load.service("w", load.rowAt(9e6)).capacity).toBeUndefined();
+  expect(limitOf(load, "s")).toBeUndefined();
+});
 
 test("does not show a capacity that a dependency cannot sustain", async () => {
   const { load } = await run("", "s: { slots: 100, work: 1ms, calls: db }, db: { work: 5ms }");

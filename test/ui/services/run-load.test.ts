@@ -125,22 +125,25 @@ test("capacity from before a slowdown is not shown after it", () => {
 
 test("paused replicas have no capacity", () => {
   const data = new RunData(info);
-  // The first replica is paused at 4 s and the second at 6 s. Their slots stay busy, but they complete nothing.
+  // The first replica is paused at 4 s and the second at 6 s. Their slots stay busy, but they get and complete nothing.
   const lastRows = [39, 59];
   data.samples!.append(
     samplesOf(info, 80, (node, name, row) =>
-      value(node, name, name === "served" ? Math.min(row, lastRows[node]!) : row),
+      value(node, name, name === "served" || name === "offered" ? Math.min(row, lastRows[node]!) : row),
     ),
   );
-  for (const [node, row] of lastRows.entries())
+  for (const [node, row] of lastRows.entries()) {
+    const startUs = (row + 1) * 100_000;
+    data.faults.spans.push({ id: node, event: node, startUs, text: "pause", kind: "pause", nodes: [node] });
     data.nodes.add({
       kind: "status",
       text: "paused",
       node,
       event: node,
-      timeUs: (row + 1) * 100_000,
+      timeUs: startUs,
       value: 0,
     });
+  }
   const load = new RunLoad(info, data);
   load.extend();
   // Each replica has 10 slots, and a request takes 100 ms.
