@@ -3,6 +3,7 @@ export { appendFault } from "./append-fault.ts";
 export type { CheckResult } from "./checks.ts";
 export { copiesOf, copiesWith } from "./copies.ts";
 export { describeChecks } from "./describe-checks.ts";
+export { hasOtherSettings } from "./claims/check-claims.ts";
 export type { Claim, ClaimResult } from "./claims/claim.ts";
 export { columnsOf, type Column } from "./columns.ts";
 export { compile } from "./compile.ts";

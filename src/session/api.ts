@@ -165,6 +165,8 @@ export interface RunInfo {
   readonly isLessonDetached?: boolean;
   /** `predict` was written for this branch rather than inherited from the scenario that was opened. */
   readonly hasOwnQuestion?: boolean;
+  /** The settings or the seed differ from those that `predict` was written for, so its answer may not hold in this run. */
+  readonly isQuestionForOtherSettings?: boolean;
   /** What the lesson says of runs with other settings, by parameter or path. */
   readonly claimsElsewhere: readonly {
     readonly say: string;

@@ -1,4 +1,5 @@
-import type { Scenario } from "../scenario/index.ts";
+import { hasOtherSettings, type Scenario } from "../scenario/index.ts";
+import type { Branch } from "./branch.ts";
 
 /** Whether `after` is a different scenario rather than an edit of `before`: both its title and its systems differ. */
 export function isReplacement(before: Scenario, after: Scenario): boolean {
@@ -17,6 +18,18 @@ export function hasOwnQuestion(before: Scenario, after: Scenario): boolean {
   if (predict === undefined) return false;
   return (
     isLessonDetached(before, after) || JSON.stringify(predict) !== JSON.stringify(before.document.predict)
+  );
+}
+
+/** Whether a branch differs in its settings or seed from the run for which its question was written. */
+export function isQuestionForOtherSettings(branch: Branch, all: ReadonlyMap<number, Branch>): boolean {
+  let first = branch;
+  while (first.parent !== undefined && !hasOwnQuestion(all.get(first.parent)!.scenario, first.scenario))
+    first = all.get(first.parent)!;
+  const { original, written } = first.scenario;
+  return (
+    branch.seed !== first.seed ||
+    hasOtherSettings(branch.scenario.written, first.parent === undefined ? original : written)
   );
 }
 

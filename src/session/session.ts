@@ -39,6 +39,7 @@ import type { Equal } from "./divergence.ts";
 import { snapshotOf } from "./exports/facts.ts";
 import type { ExportedFile, ExportFormat } from "./exports/index.ts";
 import { frameOf } from "./frame.ts";
+import { isQuestionForOtherSettings } from "./replaced-scenario.ts";
 import { fileNameOf, runInfo } from "./run-info.ts";
 import type { Timeline } from "./timeline.ts";
 import { openSource, saveTree, type Opened } from "./saved.ts";
@@ -320,6 +321,7 @@ function infoOf(open: Open, branch: Branch, keepFrom = branch.id): RunInfo {
   const { branches, source, notice } = open;
   return runInfo(branch, branches.timelineOf(branch).frontier, {
     main: branches.main,
+    isQuestionForOtherSettings: isQuestionForOtherSettings(branch, branches.all),
     file: source.file,
     engine: ENGINE,
     branches: branches.infos(),

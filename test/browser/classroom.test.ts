@@ -37,6 +37,29 @@ browserTest(
   },
 );
 
+browserTest("a prediction is not graded or stored after a parameter change", async ({ visit }) => {
+  const text = `lightcone: 1
+title: Backlog
+services: { db: { work: 10ms } }
+clients: { users: { calls: db, rate: 80/s } }
+run: { until: 2s }
+params: { rate: { path: clients.users.rate, choices: [80/s, 150/s], label: load } }
+predict: { ask: "Is the queue stable?", choices: [Stable, Unstable], answer: 1, why: "The load is below capacity." }`;
+  const { page, problems } = await visit(await documentAddress("backlog.yaml", text));
+  await opened(page);
+  await page.getByRole("radio", { name: "150/s" }).click();
+  await page.getByRole("radio", { name: "150/s", checked: true }).waitFor();
+  await page.getByRole("radio", { name: "Unstable" }).check();
+  await page.getByRole("button", { name: "Commit and watch" }).click();
+  const answer = page.getByRole("region", { name: "Your prediction" });
+  await answer.getByText("Not graded").waitFor();
+  expect(await answer.textContent()).not.toMatch(/\(right\)|below capacity/);
+  await answer.getByRole("link", { name: "Your answers" }).click();
+  await page.getByRole("heading", { name: "Your answers" }).waitFor();
+  expect(await page.getByText("Is the queue stable?").count()).toBe(0);
+  expect(problems).toEqual([]);
+});
+
 browserTest("a teacher ticks what a class may do, and gets a link", async ({ visit }) => {
   const { page, problems } = await visit("#/run/replication/one-copy?path=start-here");
   await opened(page);

@@ -76,7 +76,20 @@ function isForOtherSettings(
   if (original === data || !Array.isArray(claims)) return false;
   if (!(claims as (Partial<Claim> | null)[]).some((one) => one?.say === say && one.expect === expect))
     return false;
-  const own = new Set(settings.map(([name]) => JSON.stringify(findSetting(yaml, name))));
+  return hasOtherSettings(
+    data,
+    original,
+    settings.map(([name]) => findSetting(yaml, name)),
+  );
+}
+
+/** Whether the model or the duration differs between the data of two documents, other than at the `ignored` paths. */
+export function hasOtherSettings(
+  data: unknown,
+  original: unknown,
+  ignored: readonly unknown[] = [],
+): boolean {
+  const own = new Set(ignored.map((path) => JSON.stringify(path)));
   const differs = (path: readonly (string | number)[]): boolean => {
     const values = [data, original].map((root) => valueAtPath(root, path));
     const [now, before] = values.map((value) => JSON.stringify(value));

@@ -4,6 +4,7 @@ import type { CheckView, Judgement } from "../../session/index.ts";
 import { metricText } from "../format/metric.ts";
 import { commitPrediction, isWithheld, useLesson } from "../lesson/lesson-store.ts";
 import { CheckMark } from "../parts/check-mark.tsx";
+import { VerdictMark } from "../parts/verdict-mark.tsx";
 import { useCompared, useRun } from "../state/run-store.ts";
 import { differingRows } from "./differing-nodes.ts";
 import { createUniqueKeys } from "../parts/unique-keys.ts";
@@ -95,14 +96,24 @@ function Verdicts({ a, b }: Both): ReactNode {
           return (
             <tr key={name} className={left?.verdict === right?.verdict ? "" : "differs"}>
               <th scope="row">{name}</th>
-              <td>{left === undefined ? "…" : <CheckMark check={left} />}</td>
-              <td>{right === undefined ? "…" : <CheckMark check={right} />}</td>
+              <td>
+                <CheckCell check={left} />
+              </td>
+              <td>
+                <CheckCell check={right} />
+              </td>
             </tr>
           );
         })}
       </tbody>
     </table>
   );
+}
+
+function CheckCell({ check }: { readonly check: CheckView | undefined }): ReactNode {
+  if (check === undefined) return "…";
+  const { verdict, label } = check;
+  return label === undefined ? <CheckMark check={check} /> : <VerdictMark verdict={verdict} word={label} />;
 }
 
 function Numbers({ a, b }: Both): ReactNode {

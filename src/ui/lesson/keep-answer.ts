@@ -14,10 +14,14 @@ export async function keepAnswer(choice: number | "skipped", reason: string, les
   store?.keepAnswer({ ...asked, choice: choice + 1, reason });
 }
 
-/** Identifies a gallery question by its lesson. Any other question is stored with the answer. */
+/**
+ * Identifies a gallery question by its lesson. Any other question is stored with the answer. Returns undefined if the question was
+ * written for other settings, because every stored answer is graded.
+ */
 function openQuestion(): Pick<GivenAnswer, "lesson" | "question"> | undefined {
   const { entry } = openingNow();
   const { info } = runNow();
+  if (info?.isQuestionForOtherSettings === true) return undefined;
   if (entry !== undefined && info?.hasOwnQuestion !== true) return { lesson: entry.name };
   const { predict } = useLesson.getState();
   if (predict === undefined || info === undefined) return undefined;

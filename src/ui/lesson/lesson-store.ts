@@ -11,6 +11,8 @@ interface LessonState {
   /** Index of the committed choice, `skipped`, or undefined as long as the question stands. */
   readonly answer: number | "skipped" | undefined;
   readonly reason: string;
+  /** The answer is about a run with other settings than the question's. Undoing the change does not make it gradable. */
+  readonly isUngraded: boolean;
   /** One line over the stage, which is shown alone until the question is answered or passed over. */
   readonly opening: string | undefined;
   /** Its author works on it. */
@@ -27,6 +29,7 @@ const none: LessonState = {
   predict: undefined,
   answer: undefined,
   reason: "",
+  isUngraded: false,
   opening: undefined,
   isWriting: false,
   isImpatient: false,
@@ -91,7 +94,8 @@ export function beginLesson(
 
 /** The reader committed to a choice, or would rather not choose: the run may pass the question. */
 export function commitPrediction(answer: number | "skipped", reason: string): void {
-  useLesson.setState({ answer, reason, opening: undefined });
+  const isUngraded = runNow().info?.isQuestionForOtherSettings === true;
+  useLesson.setState({ answer, reason, isUngraded, opening: undefined });
   setGate(Infinity);
 }
 

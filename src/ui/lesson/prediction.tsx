@@ -3,6 +3,7 @@ import { momentText } from "../format/time.ts";
 import { CloseIcon, DoneIcon } from "../parts/icons.tsx";
 import { usePlayhead } from "../state/playhead-store.ts";
 import { play } from "../state/player.ts";
+import { useRun } from "../state/run-store.ts";
 import type { Prediction } from "../gallery/scenarios.ts";
 import { WAITS } from "../transport/play-or-ask.ts";
 import { keepAnswer } from "./keep-answer.ts";
@@ -100,7 +101,10 @@ function Answer({ predict, answer }: AnswerProps): ReactNode {
   const reason = useLesson((state) => state.reason);
   const seenUs = usePlayhead((state) => state.seenUs);
   const isRevealed = useLesson((state) => isExplained(state, seenUs));
-  const right = isRevealed ? predict.answer - 1 : -1;
+  const isChanged = useRun((state) => state.info?.isQuestionForOtherSettings === true);
+  const isUngraded = useLesson((state) => state.isUngraded && answer !== "skipped") || isChanged;
+  const isGraded = isRevealed && !isUngraded;
+  const right = isGraded ? predict.answer - 1 : -1;
   const uniqueKey = createUniqueKeys();
   return (
     <section className="predict" aria-label="Your prediction">
@@ -109,7 +113,7 @@ function Answer({ predict, answer }: AnswerProps): ReactNode {
         {predict.choices.map((text, index) => (
           <li key={uniqueKey(text)} className={index === answer ? "chosen" : ""}>
             <span className="choice-mark">
-              {index === right ? <DoneIcon /> : isRevealed && index === answer && <CloseIcon />}
+              {index === right ? <DoneIcon /> : isGraded && index === answer && <CloseIcon />}
             </span>
             <span>
               {text}
@@ -121,9 +125,10 @@ function Answer({ predict, answer }: AnswerProps): ReactNode {
           </li>
         ))}
       </ul>
+      {isUngraded && <p className="quiet">Not graded: this question was written for other settings.</p>}
       {isRevealed ? (
         <>
-          {predict.why !== undefined && <p className="read">{predict.why}</p>}
+          {isGraded && predict.why !== undefined && <p className="read">{predict.why}</p>}
           <a className="textual second" href="#/answers">
             Your answers
           </a>

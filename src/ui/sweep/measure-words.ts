@@ -15,7 +15,7 @@ export function isShare({ kind, name }: Measure, units: Units): boolean {
 export function measureTitle(measure: Measure, units: Units): string {
   const { kind, name } = measure;
   if (kind === "check") return `${name}: runs in which it holds, %`;
-  if (kind === "claim") return `“${name.replace(/\.$/, "")}”: runs in which it is true, %`;
+  if (kind === "claim") return `“${name.replace(/\.$/, "")}”: runs that meet its condition, %`;
   if (isShare(measure, units)) return `${name}: share of runs, %`;
   const unit = units[name] ?? "";
   return unit === "" ? `Mean ${name}` : `Mean ${name}, ${unit}`;

@@ -52,7 +52,7 @@ export function RunTable(props: Props): ReactNode {
         <span className="quiet">
           {countText(shown.length)} of {countText(all.length)},{" "}
           {measure.kind === "claim"
-            ? "false first"
+            ? "not met first"
             : measure.kind === "check"
               ? "violated first"
               : `${(isOfAll ? ["“yes”", "“no”"] : ["highest", "lowest"])[Number(isMoreBetter(measure))]!} first`}
@@ -74,7 +74,7 @@ export function RunTable(props: Props): ReactNode {
                 fingerprint
               </th>
               <th scope="col" className={isOfAll ? "" : "number"}>
-                {measure.kind === "claim" ? "claim" : measure.name}
+                {measure.kind === "claim" ? "condition" : measure.name}
               </th>
               {!isOfAll && (
                 <th scope="col">
@@ -155,8 +155,8 @@ function RunValue({
   if (measure.kind === "claim") {
     const verdict = row.claims[measure.name] as CheckResult["verdict"] | undefined;
     if (verdict === undefined) return "–";
-    // A sentence is true or false.
-    const word = { valid: "true", invalid: "false" }[verdict as string];
+    // A sweep varies the settings that the claim's sentence was written for, so it tests only the condition.
+    const word = { valid: "met", invalid: "not met" }[verdict as string];
     return <VerdictMark verdict={verdict} {...(word === undefined ? {} : { word })} />;
   }
   if (value === null) return "no value";

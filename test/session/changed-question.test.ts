@@ -1,0 +1,38 @@
+import { expect, it } from "vitest";
+import { createSession, type Change, type SessionApi } from "../../src/session/index.ts";
+import { edited } from "./small-run.ts";
+
+const TEXT = `lightcone: 1
+title: Test
+services: { db: { work: 10ms } }
+clients: { users: { calls: db, rate: 80/s } }
+run: { until: 1s }
+predict: { ask: "Is the queue stable?", choices: [Stable, Unstable], answer: 1 }
+`;
+const MORE_LOAD = { do: "set", path: "clients.users.rate", value: "200/s" } as const;
+
+async function open(): Promise<SessionApi> {
+  const session = createSession(() => performance.now());
+  await session.open({ file: "test.yaml", text: TEXT });
+  return session;
+}
+
+it.each<[string, Change, boolean]>([
+  ["a setting", MORE_LOAD, true],
+  ["an edit of the model", { do: "text", text: TEXT.replace("10ms", "20ms") }, true],
+  ["an injected fault", { do: "inject", atUs: 500_000, yaml: "{ crash: db1 }" }, true],
+  ["another seed", { do: "seed", seed: "2" }, true],
+  ["another title", { do: "set", path: "title", value: "Other" }, false],
+])("reports whether %s invalidates the answer to the question", async (_what, change, expected) => {
+  const session = await open();
+  expect((await edited(session, change)).isQuestionForOtherSettings).toBe(expected);
+  expect((await session.undo()).isQuestionForOtherSettings).toBe(false);
+});
+
+it("ties a new question to the settings under which it was written", async () => {
+  const session = await open();
+  await edited(session, MORE_LOAD);
+  const asked = await edited(session, { do: "set", path: "predict.answer", value: "2" });
+  expect(asked.isQuestionForOtherSettings).toBe(false);
+  expect((await edited(session, { ...MORE_LOAD, value: "80/s" })).isQuestionForOtherSettings).toBe(true);
+});
