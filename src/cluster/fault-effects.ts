@@ -6,7 +6,7 @@ import { scheduleFaultEnd, type FaultPayload } from "./fault-schedule.ts";
 import { ask, execute, invoke } from "./lifecycle.ts";
 import { addOutage, endOutages, type Outage } from "./outages.ts";
 import { affectMessages } from "./message-faults.ts";
-import { endsOf, isEmpty, linksAcross, linksBetween, type LinkSet } from "./link-set.ts";
+import { endsOf, hasLink, isEmpty, linksAcross, linksBetween, type LinkSet } from "./link-set.ts";
 import type { Condition } from "./network.ts";
 import type { Node } from "./node.ts";
 import type { FaultNote } from "./recorder.ts";
@@ -34,14 +34,10 @@ export function applyFault(cluster: Cluster, payload: FaultPayload): void {
   const id = ++cluster.conditionCount;
   const reason = UNUSED_REASONS[fault.do];
   if (reason !== undefined) cluster.recorder.unusedFaults.set(id, reason);
-  const { undoing = [], words, nodes, groups, missed } = startFault(cluster, fault, id);
-  const found = missed ?? words;
-  const details = {
-    ...(groups === undefined ? {} : { groups }),
-    ...(missed === undefined ? {} : { missed }),
-  };
+  const { undoing = [], words, ...details } = startFault(cluster, fault, id);
+  const found = details.missed ?? words;
   const text = found === undefined ? payload.text : `${payload.text} [${found}]`;
-  cluster.recorder.noteFault({ fault, nodes, ...details }, text, id);
+  cluster.recorder.noteFault({ fault, ...details }, text, id);
   if ("forUs" in fault && fault.forUs !== undefined && undoing.length > 0) {
     scheduleFaultEnd(cluster, fault.forUs, { text: `end of ${payload.text}`, effects: undoing, id });
   }
@@ -155,10 +151,16 @@ const NOTHING_PENDING = "there is nothing that waits for it";
 function sendCommand(cluster: Cluster, { nodes, request, about }: Extract<Fault, { do: "ask" }>): Impact {
   const targets = about.length === 0 ? [undefined] : idsOf(resolveNodes(cluster, about));
   if (targets.length === 0) return { nodes: [], missed: whyNobody(cluster, about) };
-  return onNodes(cluster, nodes, (node) => {
-    const reasons = targets.map((target) => ask(cluster, node, request, target));
+  const commands: [node: number, about?: number][] = [];
+  const impact = onNodes(cluster, nodes, (node) => {
+    const reasons = targets.map((target) => {
+      const reason = ask(cluster, node, request, target);
+      if (reason === undefined) commands.push(target === undefined ? [node.id] : [node.id, target]);
+      return reason;
+    });
     return reasons.includes(undefined) ? undefined : reasons[0];
   });
+  return { ...impact, commands };
 }
 
 type LinkFault = Extract<
@@ -179,6 +181,11 @@ function layCondition(cluster: Cluster, fault: LinkFault, id: number): Impact {
     return { undoing, nodes: [], missed };
   }
   const nodes = endsOf(links);
+  if (fault.do === "slow") {
+    // All senders of a `slow` fault have the same receivers.
+    const senders = nodes.filter((node) => links[node] !== undefined);
+    return { undoing, nodes, senders, receivers: nodes.filter((node) => hasLink(links, senders[0]!, node)) };
+  }
   if (groups === undefined) return { undoing, nodes };
   const words = groups.map((group) => group.map((node) => cluster.nameOf(node)).join(" ")).join(" | ");
   const isNamed = fault.do === "partition" && wordsOf(fault.groups) === words;

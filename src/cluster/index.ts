@@ -47,5 +47,6 @@ export {
 export { resolveNodes } from "./select-nodes.ts";
 export { stateBytes } from "./state-size.ts";
 export * from "./sync-queue.ts";
+export { isUnitFactor } from "./outages.ts";
 export { whyMissed } from "./unused-faults.ts";
 export { readWorkClock } from "./work-clock.ts";

@@ -30,11 +30,30 @@ export function addOutage(cluster: Cluster, node: Node, outage: Outage): boolean
   if (outage.kind === "paused" && node.status === "down") return false;
   if (outage.kind === "load" && (node.status === "down" || node.program.onLoad === undefined)) return false;
   if (outage.kind === "drift" && outage.ppm !== node.clock.driftPpm) node.unreadClockFaults.push(outage.id);
+  const wasNormal = hasNormalSpeed(node, outage.kind);
   node.outages.push(outage);
+  // Like a `heal`, a fault that cancels another one has an effect, although it slows nothing down.
+  if (!wasNormal && hasNormalSpeed(node, outage.kind)) cluster.recorder.unusedFaults.delete(outage.id);
   if (outage.kind === "down") crash(cluster, node);
   else if (outage.kind === "paused") pause(cluster, node);
   else apply(cluster, node, outage.kind);
   return true;
+}
+
+/** Whether a product of factors is 1, apart from rounding errors. */
+export function isUnitFactor(factor: number): boolean {
+  return Math.abs(factor - 1) < 1e-9;
+}
+
+/** Whether the outages of one kind together leave the speed of a node's clock, processor or disk unchanged. */
+function hasNormalSpeed(node: Node, kind: Outage["kind"]): boolean {
+  if (kind === "drift") return driftOf(node) === (node.spec.driftPpm ?? 0);
+  return isUnitFactor(
+    node.outages.reduce(
+      (product, one) => (one.kind === kind && "factor" in one ? product * one.factor : product),
+      1,
+    ),
+  );
 }
 
 /** Takes away the holds for which `isOver` holds; the node is as those that remain have it. */

@@ -62,6 +62,11 @@ export interface FaultNote {
   readonly nodes: readonly NodeId[];
   /** The sides of a partition. */
   readonly groups?: readonly (readonly NodeId[])[];
+  /** The ends of the links of a `slow` fault. */
+  readonly senders?: readonly NodeId[];
+  readonly receivers?: readonly NodeId[];
+  /** The admin commands of an `ask` that had an effect: the node that executed each, and the node that it was about. */
+  readonly commands?: readonly (readonly [node: NodeId, about?: NodeId])[];
   /** Why it had no effect: no node, link or message was there for it. */
   readonly missed?: string;
 }

@@ -239,7 +239,7 @@ function checkGoodput(stream: Stream, group: ClientGroupEvidence, evidence: Reco
   ) {
     return {
       state: "unclear",
-      description: `${symptom}, and ${failedBefore}, before the fault too`,
+      description: `${symptom} (${failedBefore})`,
       advice,
     };
   }

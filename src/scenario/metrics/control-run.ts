@@ -14,13 +14,13 @@ import {
   type FaultInterval,
   type RecoveryEvidence,
 } from "../../metrics/index.ts";
+import { withoutDisturbances } from "./disturbances.ts";
 import { runExtra, type ExtraRunOptions, type Stop } from "./extra-run.ts";
 import {
   clientGroups,
   groupNames,
   sampledSystems,
   withOnlyLoadChanges,
-  withoutDisturbances,
   withoutFaults,
 } from "./recovery-evidence.ts";
 

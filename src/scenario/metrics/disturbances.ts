@@ -2,7 +2,7 @@
  * Derives the faults, reconfigurations and load changes of a run from their effects, so that the spelling of a schedule does not
  * matter: `for` or an explicit undo, and a `rate` curve or `load` faults.
  */
-import { countLeading, valuesOf } from "../../base/index.ts";
+import { valuesOf } from "../../base/index.ts";
 import {
   EventKind,
   whyMissed,
@@ -11,25 +11,31 @@ import {
   type FaultPayload,
   type Node,
   type Note,
+  type PlannedFault,
 } from "../../cluster/index.ts";
 import type { ClientOptions } from "../../workloads/index.ts";
+import { faultPeriods, isRepair, type FaultPeriod, type Target } from "./fault-periods.ts";
 
 /** Entries of `faults` that steer a run without disturbing the system. */
 export const HARMLESS: ReadonlySet<Fault["do"]> = new Set(["reseed", "operation", "deliver", "fire", "sync"]);
-/** Entries of `faults` that end other faults. */
-const REPAIRS: ReadonlySet<Fault["do"]> = new Set(["restart", "resume", "heal"]);
 /** The kinds of notes that show when a fault ends. A continuation must keep them. */
 export const FAULT_END_NOTES: ReadonlySet<string> = new Set(["fault-end", "status"]);
 /** The time that must lie between a change of the load and the first fault for the two to be separate, µs. */
 export const MIN_BASELINE_US = 2_000_000;
 
-/** A fault, a reconfiguration or a change of the load. */
+/** A fault, a reconfiguration or a change of the load. An entry of `faults` whose targets are repaired at different times is several. */
 export interface Disturbance {
   /** Identifies a fault; undefined for a `rate` curve. */
   readonly id?: number | undefined;
   /** The JSON of its fault, which repetitions share; undefined for a `rate` curve. */
   readonly key: string | undefined;
   readonly kind: Fault["do"];
+  /** Undefined for a `rate` curve. */
+  readonly fault?: Fault;
+  /** For a part of an entry of `faults`, or an entry that another one cancels: the faults that produce only this disturbance. */
+  readonly plan?: readonly PlannedFault[];
+  /** The nodes that its admin command is about. */
+  readonly about?: readonly number[];
   /** The nodes to which it applies; empty if it names none. */
   readonly nodes: readonly number[];
   readonly fromUs: number;
@@ -43,8 +49,8 @@ export interface Disturbance {
 
 /** Returns the disturbances that start by `toUs`. */
 export function disturbancesOf(cluster: Cluster, toUs: number): Disturbance[] {
-  return allDisturbances(cluster)
-    .filter(({ id, fromUs }) => (id === undefined ? fromUs < toUs : fromUs <= toUs))
+  return derive(cluster)
+    .all.filter(({ id, fromUs }) => (id === undefined ? fromUs < toUs : fromUs <= toUs))
     .sort((a, b) => a.fromUs - b.fromUs)
     .map((one) =>
       // Until it is undone, a reconfiguration or a load reduction is a lasting change.
@@ -54,13 +60,44 @@ export function disturbancesOf(cluster: Cluster, toUs: number): Disturbance[] {
     );
 }
 
-/** The disturbances of runs, with the number of executed and pending events at the time. Each subgraph and stage reads them. */
-const derived = new WeakMap<Cluster, { events: number; pending: number; all: readonly Disturbance[] }>();
+/** Returns the spec of a run without some disturbances. The `rate` curves lose all their ramps from the first excluded one on. */
+export function withoutDisturbances(
+  cluster: Cluster,
+  excluded: readonly Pick<Disturbance, "fromUs" | "key">[],
+): Cluster["spec"] {
+  const { spec, nodes } = cluster;
+  const { all, replaced } = derive(cluster);
+  const entries = new Set(excluded.map(({ fromUs, key }) => `${fromUs} ${key}`));
+  const rampUs = excluded.reduce(
+    (us, one) => (one.key === undefined ? Math.min(us, one.fromUs) : us),
+    Infinity,
+  );
+  const isKept = ({ atUs, fault }: PlannedFault): boolean => {
+    const entry = `${atUs} ${JSON.stringify(fault)}`;
+    return !entries.has(entry) && !replaced.has(entry);
+  };
+  const parts = all.flatMap(({ fromUs, key, plan = [] }) => (entries.has(`${fromUs} ${key}`) ? [] : plan));
+  return {
+    ...spec,
+    faults: [...spec.faults.filter(isKept), ...parts],
+    drawnFaults: spec.drawnFaults?.filter(isKept) ?? [],
+    nodes: nodes.map((node) => withoutRamps(node, rampUs)),
+  };
+}
 
-function allDisturbances(cluster: Cluster): readonly Disturbance[] {
+interface Derived {
+  readonly all: readonly Disturbance[];
+  /** The time and JSON of the entries of `faults` that the `plan` of some disturbances replaces. */
+  readonly replaced: ReadonlySet<string>;
+}
+
+/** The disturbances of runs, with the number of executed and pending events at the time. Each subgraph and stage reads them. */
+const derived = new WeakMap<Cluster, Derived & { events: number; pending: number }>();
+
+function derive(cluster: Cluster): Derived {
   const [events, pending] = [cluster.events, cluster.kernel.queue.count];
   const known = derived.get(cluster);
-  if (known?.events === events && known.pending === pending) return known.all;
+  if (known?.events === events && known.pending === pending) return known;
   const notes = valuesOf(cluster.notes);
   // A fault that is healed early ends twice, and the first end counts.
   const endsUs = new Map(
@@ -75,37 +112,47 @@ function allDisturbances(cluster: Cluster): readonly Disturbance[] {
     ({ fault }) => fault !== undefined && fault.missed === undefined && !HARMLESS.has(fault.fault.do),
   );
   const isSetting = ({ fault }: Note): boolean => fault!.fault.do === "load" || fault!.fault.do === "change";
-  const faults = faultsOf(
-    cluster,
-    started.filter((note) => !isSetting(note)),
-    endsUs,
-  );
+  const faultNotes = started.filter((note) => !isSetting(note) && !isRepair(note.fault!.fault, cluster));
+  const faults = faultPeriods(cluster, notes, faultNotes, endsUs)
+    .map((period) => fromPeriod(period, cluster))
+    .sort((a, b) => a.fromUs - b.fromUs);
   const steps = [...loadSteps(cluster, started, endsUs), ...changeSteps(cluster, started)];
-  const keys = new Map(
-    started.filter(isSetting).map(({ value, fault }) => [value, JSON.stringify(fault!.fault)]),
+  const settings = new Map(started.filter(isSetting).map((note) => [note.value, note]));
+  const changes = settingChanges(steps, faults).flatMap((excursions) =>
+    fromExcursions(excursions, settings.get(excursions[0]!.step.id ?? -1), cluster),
   );
-  const changes = settingChanges(steps, faults).map((one) => ({ ...one, key: keys.get(one.id ?? -1) }));
-  const all = [...faults, ...changes];
-  derived.set(cluster, { events, pending, all });
-  return all;
+  const whole = new Set(faults.filter(({ plan }) => plan === undefined).map(({ id }) => id));
+  const replaced = [
+    ...faultNotes.filter(({ value }) => !whole.has(value)),
+    ...changes.filter(({ plan }) => plan !== undefined).map(({ id }) => settings.get(id!)!),
+  ].map(({ timeUs, fault }) => `${timeUs} ${JSON.stringify(fault!.fault)}`);
+  const result = { events, pending, all: [...faults, ...changes], replaced: new Set(replaced) };
+  derived.set(cluster, result);
+  return result;
 }
 
 /** Returns the faults and fault ends that lie after the end of the run, in time order. */
 export function scheduledFaults({
   kernel: { queue },
-}: Cluster): { timeUs: number; text: string; id: number; kind: Fault["do"] | undefined }[] {
+}: Cluster): { timeUs: number; text: string; id: number; fault: Fault | undefined }[] {
   return queue
     .waiting((slot) => queue.kind[slot] === EventKind.fault)
     .map((slot) => {
       const { text, id, planned } = queue.payload[slot] as FaultPayload;
-      return { timeUs: queue.time[slot]!, text, id, kind: planned?.fault.do };
+      return { timeUs: queue.time[slot]!, text, id, fault: planned?.fault };
     });
 }
 
-/** Returns the kind of fault that can end a lasting disturbance. */
-export function undoKindOf({ kind }: Disturbance): Fault["do"] {
-  if (kind === "load" || kind === "change") return kind;
-  return kind === "crash" ? "restart" : kind === "pause" ? "resume" : "heal";
+/** Whether a later fault is of a kind and direction that can end a lasting disturbance. */
+export function canUndo(later: Fault, { kind, fault }: Disturbance, cluster: Cluster): boolean {
+  if (kind === "load" || kind === "change") return later.do === kind;
+  if (kind === "crash" || kind === "pause") return later.do === (kind === "crash" ? "restart" : "resume");
+  if (kind === "ask") return later.do === kind && isRepair(later, cluster);
+  if (fault!.do === "clock-step") return later.do === "clock-step" && later.byUs * fault.byUs < 0;
+  if (later.do !== kind) return later.do === "heal";
+  return "factor" in later && "factor" in fault!
+    ? (later.factor - 1) * (fault.factor - 1) < 0
+    : kind === "clock-drift";
 }
 
 export function loadOf({ isReplica, spec }: Node): ClientOptions["load"] {
@@ -145,55 +192,54 @@ export function withoutRamps(node: Node, fromUs: number): Node["spec"] {
   return { ...node.spec, options: { ...(node.spec.options as ClientOptions), load: { ...load, rate } } };
 }
 
-/** Returns the faults other than `load` and `change`. A repair that ends one is part of that fault. */
-function faultsOf(
-  cluster: Cluster,
-  notes: readonly Note[],
-  endsUs: ReadonlyMap<number, number>,
-): Disturbance[] {
-  const upTimesUs = cluster.nodes.map((): number[] => []);
-  for (const { kind, text, node, timeUs } of valuesOf(cluster.notes))
-    if (kind === "status" && text === "up") upTimesUs[node]!.push(timeUs);
-  const active = new Set(
-    [...cluster.network.conditions, ...cluster.nodes.flatMap(({ outages }) => outages)].map(({ id }) => id),
-  );
-  const faults = notes.map((note): Disturbance => {
-    const { fault, nodes, groups } = note.fault!;
-    const isOutage = fault.do === "crash" || fault.do === "pause";
-    const endUs = Math.min(
-      endsUs.get(note.value) ?? Infinity,
-      isOutage ? allUpUs(nodes, upTimesUs, note.timeUs) : Infinity,
-    );
-    return {
-      id: note.value,
-      key: JSON.stringify(fault),
-      kind: fault.do,
-      // The last side of an isolation is every other replica.
-      nodes: fault.do === "isolate" ? (groups?.slice(0, -1).flat() ?? nodes) : nodes,
-      hadEffect: hadEffect(note, cluster),
-      fromUs: note.timeUs,
-      // A disk stall ends without a note of its own.
-      toUs: endUs < Infinity ? endUs : note.timeUs + (fault.do === "disk-stall" ? fault.forUs : 0),
-      isLasting: endUs === Infinity && active.has(note.value),
-    };
-  });
-  const repairedUs = new Set(faults.filter(({ fromUs, toUs }) => toUs > fromUs).map(({ toUs }) => toUs));
-  return faults.filter(({ kind, fromUs }) => !REPAIRS.has(kind) || !repairedUs.has(fromUs));
+function fromPeriod(period: FaultPeriod, cluster: Cluster): Disturbance {
+  const { note, fault, targets, fromUs, toUs, isWholeEntry } = period;
+  const { nodes, groups } = note.fault!;
+  const plan = isWholeEntry ? undefined : planOf(period, cluster);
+  const ids = (part: readonly (number | undefined)[]): number[] =>
+    Array.from(new Set(part))
+      .filter((id) => id !== undefined)
+      .sort((a, b) => a - b);
+  const affected = ids(fault.do === "ask" ? targets.map(([node]) => node) : targets.flat());
+  return {
+    id: note.value,
+    key: JSON.stringify(plan?.map((one) => one.fault) ?? fault),
+    kind: fault.do,
+    fault,
+    ...(plan && { plan }),
+    ...(fault.do === "ask" && { about: ids(targets.map(([, about]) => about)) }),
+    // The last side of an isolation is every other replica.
+    nodes: fault.do === "isolate" ? groups!.slice(0, -1).flat() : targets.length > 0 ? affected : nodes,
+    hadEffect: hadEffect(note, cluster),
+    fromUs,
+    toUs: toUs < Infinity ? toUs : fromUs,
+    isLasting: toUs === Infinity,
+  };
 }
 
-/** Returns the time by which all the nodes have come up after `fromUs`; Infinity if one has not. */
-function allUpUs(
-  nodes: readonly number[],
-  upTimesUs: readonly (readonly number[])[],
-  fromUs: number,
-): number {
-  return nodes.reduce((lastUs, node) => {
-    const timesUs = upTimesUs[node]!;
-    return Math.max(
-      lastUs,
-      timesUs[countLeading(timesUs.length, (index) => timesUs[index]! <= fromUs)] ?? Infinity,
-    );
-  }, fromUs);
+/** Returns faults that produce one period. An admin command ends through the entry that undoes it. */
+function planOf({ fault, targets, fromUs, toUs }: FaultPeriod, cluster: Cluster): PlannedFault[] {
+  const { forUs: _, ...lasting } = { forUs: undefined, ...fault };
+  const timed = (toUs < Infinity ? { ...lasting, forUs: toUs - fromUs } : lasting) as Fault;
+  const names = (part: readonly Target[], index: 0 | 1): string[] =>
+    part.flatMap((target) => (target[index] === undefined ? [] : cluster.nameOf(target[index])));
+  if (fault.do === "ask" || fault.do === "slow")
+    return Array.from(new Set(targets.map(([node]) => node)), (node) => {
+      const own = [cluster.nameOf(node)];
+      const others = names(
+        targets.filter((target) => target[0] === node),
+        1,
+      );
+      const part =
+        fault.do === "ask" ? { ...fault, nodes: own, about: others } : { ...timed, from: own, to: others };
+      return { atUs: fromUs, fault: part };
+    });
+  const nodes = names(targets, 0);
+  if (fault.do !== "clock-step") return [{ atUs: fromUs, fault: { ...timed, nodes } as Fault }];
+  return [
+    { atUs: fromUs, fault: { ...fault, nodes } },
+    { atUs: toUs, fault: { ...fault, nodes, byUs: -fault.byUs } },
+  ].filter(({ atUs }) => atUs < Infinity);
 }
 
 function hadEffect(note: Note, cluster: Cluster): boolean {
@@ -296,8 +342,8 @@ interface Excursion {
   undo?: Step;
 }
 
-/** Pairs the steps of each setting, which must be in time order, with those that undo them. */
-function settingChanges(steps: readonly Step[], faults: readonly Disturbance[]): Omit<Disturbance, "key">[] {
+/** Pairs the steps of each setting, which must be in time order, with those that undo them. Returns the pairs of each cause. */
+function settingChanges(steps: readonly Step[], faults: readonly Disturbance[]): Excursion[][] {
   const firstFaultUs = faults.find((one) => one.hadEffect)?.fromUs ?? Infinity;
   const open = new Map<string, Excursion[]>();
   const byCause = new Map<string, Excursion[]>();
@@ -313,7 +359,7 @@ function settingChanges(steps: readonly Step[], faults: readonly Disturbance[]):
     if (excursion.undo === undefined) stack.push(excursion);
     (byCause.get(step.cause) ?? byCause.set(step.cause, []).get(step.cause)!).push(excursion);
   }
-  return Array.from(byCause.values(), toDisturbance);
+  return Array.from(byCause.values());
 }
 
 /** Whether a step restores the value from before an excursion, or moves a rate past it. */
@@ -327,6 +373,37 @@ function isUndoneBy({ value, fromUs, id }: Step, { step, before }: Excursion, fi
 
 function isRise({ step, before }: Excursion): boolean {
   return typeof step.value === "number" && step.value > (before as number);
+}
+
+/** Returns a disturbance for each set of nodes on which the excursions of one cause end together. */
+function fromExcursions(
+  excursions: readonly Excursion[],
+  note: Note | undefined,
+  cluster: Cluster,
+): Disturbance[] {
+  const fault = note?.fault!.fault;
+  const byNode = groupBy(excursions, ({ step }) => `${step.node}`);
+  const parts = groupBy(byNode, (own) => {
+    const { toUs, isLasting, hadEffect: isEffective } = toDisturbance(own);
+    return `${toUs} ${isLasting} ${isEffective}`;
+  });
+  return parts.map((part) => {
+    const one = { ...toDisturbance(part.flat()), ...(fault && { fault }) };
+    if (parts.length === 1 || one.fromUs !== note?.timeUs) return { ...one, key: JSON.stringify(fault) };
+    const nodes = one.nodes.map((id) => cluster.nameOf(id));
+    const rate = fault!.do === "load" && { perUs: (part[0]![0]!.step.value as number) * nodes.length };
+    const own = { ...fault!, nodes, ...rate } as Fault;
+    return { ...one, key: JSON.stringify([own]), plan: [{ atUs: one.fromUs, fault: own }] };
+  });
+}
+
+function groupBy<T>(items: readonly T[], keyOf: (item: T) => string): T[][] {
+  const groups = new Map<string, T[]>();
+  for (const item of items) {
+    const key = keyOf(item);
+    (groups.get(key) ?? groups.set(key, []).get(key)!).push(item);
+  }
+  return Array.from(groups.values());
 }
 
 function toDisturbance(excursions: readonly Excursion[]): Omit<Disturbance, "key"> {

@@ -11,11 +11,11 @@ import {
   type RequestSeries,
 } from "../../metrics/index.ts";
 import { createControl } from "./control-run.ts";
-import { disturbancesOf, type Disturbance } from "./disturbances.ts";
+import { disturbancesOf, withoutDisturbances, type Disturbance } from "./disturbances.ts";
 import { runExtra, type Stop } from "./extra-run.ts";
 import { rightCensored, type Metric, type RunView } from "./metric.ts";
 import { countOverdue, describeUndecided } from "./overdue.ts";
-import { clientGroups, withoutDisturbances } from "./recovery-evidence.ts";
+import { clientGroups } from "./recovery-evidence.ts";
 
 const MONTH_US = 30 * 86_400e6;
 

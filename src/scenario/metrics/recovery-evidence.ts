@@ -3,6 +3,7 @@ import { countLeading, formatDuration, formatTime, valuesOf } from "../../base/i
 import { CALLER_TIMERS } from "../../calls/index.ts";
 import {
   describeFault,
+  isUnitFactor,
   EventKind,
   measureNode,
   readWorkClock,
@@ -37,13 +38,13 @@ import {
 } from "../../metrics/index.ts";
 import type { ClientOptions, ClientState } from "../../workloads/index.ts";
 import {
+  canUndo,
   disturbancesOf,
   HARMLESS,
   loadOf,
   MIN_BASELINE_US,
   rampsOf,
   scheduledFaults,
-  undoKindOf,
   withoutRamps,
   type Disturbance,
 } from "./disturbances.ts";
@@ -136,6 +137,7 @@ function collectEvidence(
   const warmUps = all.filter((one) => applies(one) && !counted.has(one));
   const samples = valuesOf(cluster.samples.taken).filter(({ timeUs }) => timeUs <= toUs);
   const elsewhere = new Set(faults.filter((one) => !applies(one)).map(({ id }) => id));
+  for (const { id } of faults.filter(applies)) elsewhere.delete(id);
   const next =
     toUs === cluster.spec.untilUs ? scheduledFaults(cluster).find(({ id }) => !elsewhere.has(id)) : undefined;
   const delayed =
@@ -217,8 +219,8 @@ export function scheduledUndo(continuation: Cluster, { names, endUs }: RecoveryE
   const lasting = disturbancesOf(continuation, endUs).filter(
     (one) => one.isLasting && one.hadEffect && appliesTo(one, continuation, names),
   );
-  const undo = scheduledFaults(continuation).find(({ kind }) =>
-    lasting.some((one) => undoKindOf(one) === kind),
+  const undo = scheduledFaults(continuation).find(
+    ({ fault }) => fault !== undefined && lasting.some((one) => canUndo(fault, one, continuation)),
   );
   return undo && describeScheduled(undo);
 }
@@ -229,14 +231,25 @@ function describeScheduled({ text, timeUs }: { text: string; timeUs: number }): 
 
 /** The name of the event has no parameters, so that it does not depend on the spelling of the schedule. */
 function toInterval(
-  { fromUs, toUs, key, kind, nodes, isLasting }: Disturbance,
+  { fromUs, toUs, key, kind, fault, nodes, about = [], isLasting }: Disturbance,
   cluster: Cluster,
 ): FaultInterval {
-  const targets = nodes.map((id) => cluster.nodes[id]!);
-  const names = new Set(targets.map(({ name, spec }) => (targets.length > 1 ? (spec.group ?? name) : name)));
-  const event = `"${[kind, ...names].join(" ")}"`;
+  const request = fault?.do === "ask" ? ["to", fault.request] : [];
+  const subjects = about.length > 0 ? [`(${namesOf(about, cluster).join(" ")})`] : [];
+  const event = `"${[kind, ...namesOf(nodes, cluster), ...request, ...subjects].join(" ")}"`;
   const endEvent = isLasting || toUs === fromUs ? event : `the end of ${event}`;
   return { fromUs, toUs, key, endEvent, isReconfiguration: kind === "change" };
+}
+
+/** Returns the names of some nodes, or the name of their group if they are all of its several nodes. */
+function namesOf(ids: readonly number[], { nodes }: Cluster): string[] {
+  const named = new Set(ids);
+  const partial = new Set(nodes.filter(({ id }) => !named.has(id)).map(({ spec }) => spec.group));
+  const names = ids.map((id) => {
+    const { name, spec } = nodes[id]!;
+    return ids.length > 1 && !partial.has(spec.group) ? (spec.group ?? name) : name;
+  });
+  return Array.from(new Set(names));
 }
 
 /** A load that settles well before the first fault is a warm-up, and the baseline follows it. */
@@ -265,19 +278,6 @@ export function withoutFaults({ spec, nodes }: Cluster, fromUs: number): Cluster
   return {
     ...keepingFaults(spec, ({ atUs }) => atUs < fromUs),
     nodes: nodes.map((node) => withoutRamps(node, fromUs)),
-  };
-}
-
-/** Returns the spec of a run without some disturbances. The `rate` curves lose all their ramps from the first excluded one on. */
-export function withoutDisturbances(
-  { spec, nodes }: Cluster,
-  excluded: readonly Pick<Disturbance, "fromUs" | "key">[],
-): Cluster["spec"] {
-  const entries = new Set(excluded.map(({ fromUs, key }) => `${fromUs} ${key}`));
-  const rampUs = earliest(excluded.filter(({ key }) => key === undefined));
-  return {
-    ...keepingFaults(spec, ({ atUs, fault }) => !entries.has(`${atUs} ${JSON.stringify(fault)}`)),
-    nodes: nodes.map((node) => withoutRamps(node, rampUs)),
   };
 }
 
@@ -391,8 +391,10 @@ export function clientGroups(
     name,
     closedLoopClients: closedLoopClients.get(name) ?? 0,
     stoppedClients: impairedIn(name).filter(({ status }) => status !== "up").length,
-    slowedClient: impairedIn(name).find(({ outages }) =>
-      outages.some(({ kind, id }) => kind === "cost" && !cluster.recorder.unusedFaults.has(id)),
+    slowedClient: impairedIn(name).find(
+      ({ outages, costFactor, costUs, spec }) =>
+        (!isUnitFactor(costFactor) || costUs > (spec.costUs ?? 0)) &&
+        outages.some(({ kind, id }) => kind === "cost" && !cluster.recorder.unusedFaults.has(id)),
     )?.name,
     isSending: sending.has(name),
     stoppedUs: stoppedUs(name, operations),

@@ -52,6 +52,7 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
     if (state.waiting > 0) admit(state, ctx);
   },
   requests: ["drain", "ready"],
+  undoRequests: { drain: "ready" },
   commandTargets: "many",
   onAsk(state, request, about, ctx) {
     const reason = drain(state, about, request === "drain", ctx);

@@ -1,7 +1,9 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
+import { Cluster } from "../../../src/cluster/index.ts";
 import { formatRecovery } from "../../../src/metrics/index.ts";
 import { createRun } from "../../../src/scenario/index.ts";
+import { disturbancesOf, withoutDisturbances } from "../../../src/scenario/metrics/disturbances.ts";
 import { open } from "../open.ts";
 import { verdictOf } from "./verdict.ts";
 
@@ -31,7 +33,10 @@ function spellings(from: number, to: number, server: string): Record<string, Spe
     crash: pair(`crash: ${server}`, `restart: ${server}`),
     pause: pair(`pause: ${server}`, `resume: ${server}`),
     cut: pair("cut: [p, s]", "heal: partitions"),
-    slowdown: pair(`slow-node: ${server}, factor: 3`, "heal: all"),
+    slowdown: [
+      ...pair(`slow-node: ${server}, factor: 4`, "heal: all"),
+      pair(`slow-node: ${server}, factor: 4`, `slow-node: ${server}, factor: 0.25`)[1]!,
+    ],
     burst: load("80/s"),
     reduction: load("6/s"),
     repetition: [
@@ -164,4 +169,175 @@ it.each([
   expect(cutShort(`{ at: 5s, ${fault} }, { at: 50s, ${undo} }`)).toBe(expected);
   // The lookahead ends at 200 s.
   expect(cutShort(`{ at: 5s, ${fault} }, { at: 500s, ${undo} }`)).toMatch(/is scheduled for 500s\. Increase/);
+});
+
+/** Runs a scenario in which every kind of fault applies. Its times are in units of 100 ms. */
+function runWith(faults: readonly string[]) {
+  const entries = faults.map((one) => `{ at: ${one.replace(" ", "00ms, ")} }`);
+  const run = createRun(
+    open(`lightcone: 1
+title: T
+services:
+  db: { program: raft, nodes: 3 }
+  c: { program: cache, calls: lb }
+  lb: { program: balancer, calls: s }
+  s: { replicas: 3, work: 1ms }
+clients:
+  p: { calls: lb, rate: 20/s }
+  q: { calls: c, rate: 20/s }
+  r: { calls: db, rate: 20/s }
+faults: [${entries.join(", ")}]
+checks: []
+run: { until: 1s }`),
+    { record: "least" },
+  );
+  run.advance();
+  return run;
+}
+
+/** Returns when faults are in force on each node, such as "db1 1-3", or "db1 1-" if the fault is lasting. */
+function periodsOf(cluster: Cluster): string[] {
+  return disturbancesOf(cluster, Infinity)
+    .flatMap(({ nodes, about = [], fromUs, toUs, isLasting }) =>
+      (about.length > 0 ? about : nodes).map(
+        (id) => `${cluster.nameOf(id)} ${fromUs / 1e5}-${isLasting ? "" : toUs / 1e5}`,
+      ),
+    )
+    .sort();
+}
+
+const periods = (...faults: string[]): string[] => periodsOf(runWith(faults).cluster);
+
+/** A fault and its undo, in which `X` stands for the targets, and the prefix of the targets' names. */
+const UNDOS = [
+  ["crash: X", "restart: X", "db"],
+  ["pause: X", "resume: X", "db"],
+  ["slow-node: X, factor: 200", "slow-node: X, factor: 0.005", "s"],
+  ["slow-node: X, factor: 0.5", "slow-node: X, factor: 2", "s"],
+  ["disk-slow: X, factor: 10", "disk-slow: X, factor: 0.1", "db"],
+  ["clock-drift: X, by: 10%", "clock-drift: X, by: 0%", "db"],
+  ["clock-step: X, by: 5s", "clock-step: X, by: -5s", "db"],
+  ["ask: lb1, to: drain, about: X", "ask: lb1, to: ready, about: X", "s"],
+  ["change: X, to: { work: 2ms }", "change: X, to: { work: 1ms }", "s"],
+];
+
+it.each(UNDOS)("tracks each target of %s until %s", (fault, undo, prefix) => {
+  const [a, b] = [`${prefix}1`, `${prefix}2`];
+  const on = (time: number, entry: string, targets: string) => `${time} ${entry.replace("X", targets)}`;
+  const both = `[${a}, ${b}]`;
+  for (const start of [[on(1, fault, both)], [on(1, fault, a), on(1, fault, b)]]) {
+    expect(periods(...start)).toEqual([`${a} 1-`, `${b} 1-`]);
+    expect(periods(...start, on(3, undo, both))).toEqual([`${a} 1-3`, `${b} 1-3`]);
+    expect(periods(...start, on(3, undo, a), on(5, undo, b))).toEqual([`${a} 1-3`, `${b} 1-5`]);
+    const { cluster } = runWith([...start, on(3, undo, a)]);
+    expect(periodsOf(cluster)).toEqual([`${a} 1-3`, `${b} 1-`]);
+    // A control run can leave out either target.
+    const controls = disturbancesOf(cluster, Infinity).map((excluded) => {
+      const control = Cluster.create(withoutDisturbances(cluster, [excluded]), cluster.kernel.seed, "off");
+      control.run(1e6);
+      return periodsOf(control).join();
+    });
+    expect(controls.sort()).toEqual([`${a} 1-3`, `${b} 1-`]);
+  }
+});
+
+it.each([
+  "isolate: db1",
+  "partition: [[db1], [db2, db3]]",
+  "cut: [db1, db2]",
+  "slow: [db1, db2], factor: 2",
+  "lossy: [db1, db2], probability: 0.5",
+  "duplicate: [db1, db2], probability: 0.5",
+  "reorder: [db1, db2], probability: 0.5",
+  "clock-drift: db1, by: 10%",
+  "disk-slow: db1, add: 1ms",
+  "disk-lose: db1",
+  "slow-node: db1, add: 1ms",
+])("keeps %s in force until its `for` or a `heal`", (fault) => {
+  const lasting = periods(`1 ${fault}`);
+  expect(lasting).toContain("db1 1-");
+  const ended = lasting.map((one) => `${one}3`);
+  expect(periods(`1 ${fault}, for: 200ms`)).toEqual(ended);
+  expect(periods(`1 ${fault}`, "3 heal: all")).toEqual(ended);
+});
+
+it.each([
+  ["a disk stall ends by itself", ["1 disk-stall: db1, for: 200ms"], ["db1 1-3"]],
+  ["a purge acts once", ["9 ask: c1, to: purge"], ["c1 9-9"]],
+  ["a restart in the same instant ends a crash", ["1 crash: s1", "1 restart: s1"], ["s1 1-1"]],
+  [
+    "a crash ends a drain",
+    ["1 ask: lb1, to: drain, about: s1", "3 crash: lb1, for: 100ms"],
+    ["lb1 3-4", "s1 1-3"],
+  ],
+  ["a heal does not end a drain", ["1 ask: lb1, to: drain, about: s1", "3 heal: all"], ["s1 1-"]],
+  [
+    "a slowdown returns after a temporary inverse",
+    ["1 slow-node: s1, factor: 4", "3 slow-node: s1, factor: 0.25, for: 200ms"],
+    ["s1 1-3", "s1 5-"],
+  ],
+  [
+    "an inverse that outlasts a slowdown is a speedup",
+    ["1 slow-node: s1, factor: 4, for: 400ms", "3 slow-node: s1, factor: 0.25"],
+    ["s1 1-3", "s1 5-"],
+  ],
+  [
+    "a slowdown is undone in steps",
+    ["1 slow-node: s1, factor: 4", "3 slow-node: s1, factor: 0.5", "5 slow-node: s1, factor: 0.5"],
+    ["s1 1-3", "s1 3-5"],
+  ],
+  [
+    "an inverse factor leaves an added delay",
+    ["1 slow-node: s1, factor: 4, add: 1ms", "3 slow-node: s1, factor: 0.25"],
+    ["s1 1-3", "s1 3-"],
+  ],
+  [
+    "a heal ends a slowdown and its inverse",
+    ["1 slow-node: s1, factor: 4", "3 slow-node: s1, factor: 0.25", "5 heal: all"],
+    ["s1 1-3"],
+  ],
+  [
+    "one of two links is restored",
+    ["1 slow: [db1, [db2, db3]], factor: 4", "3 slow: [db1, db2], factor: 0.25"],
+    ["db1 1-", "db1 1-3", "db2 1-3", "db3 1-"],
+  ],
+  [
+    "the load of one of two groups is restored",
+    ["1 load: [p, q], to: 80/s", "3 load: p, to: 20/s"],
+    ["p1 1-3", "q1 1-"],
+  ],
+])("derives the state if %s", (_, faults, expected) => {
+  expect(periods(...faults)).toEqual(expected);
+});
+
+it("does not report the inverse of a slowdown as without effect", () => {
+  const faults = ["1 slow-node: s, factor: 200", "9 slow-node: s, factor: 0.005"];
+  expect(runWith(faults).result().missedFaults).toEqual([]);
+});
+
+it("counts from the restart that restores a majority", () => {
+  const after = (crash: string): string =>
+    verdictOf(
+      "db: { program: raft, nodes: 3 }",
+      "p: { calls: db, rate: 20/s }",
+      `${crash}, { at: 8s, restart: db1 }`,
+      16,
+    );
+  const list = after("{ at: 4s, crash: [db1, db2] }");
+  expect(list).toMatch(/^Recovered after \d+ ms: counted from 8 s \(the end of "crash db1"\)/);
+  expect(list).toBe(after("{ at: 4s, crash: db1 }, { at: 4s, crash: db2 }"));
+});
+
+it("names the request and the nodes of the fault from which it counts", () => {
+  const ask = (at: number, request: string) => `{ at: ${at}s, ask: lb1, to: ${request}, about: [s1, s2] }`;
+  const faults = `${ask(5, "drain")}, ${ask(10, "ready")}, { at: 30s, pause: s3, for: 200ms }`;
+  const services = "lb: { program: balancer, calls: s }, s: { replicas: 3, slots: 1, work: 40ms }";
+  expect(
+    verdictOf(
+      services,
+      "p: { calls: lb, arrivals: constant, rate: 35/s, policy: { timeout: 10s } }",
+      faults,
+      40,
+    ),
+  ).toContain('counted from 10 s (the end of "ask lb1 to drain (s1 s2)")');
 });

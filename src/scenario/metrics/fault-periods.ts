@@ -1,0 +1,203 @@
+/**
+ * Derives when faults are in force from the state that they leave on each node, link and backend. One entry of `faults` has several
+ * periods if its targets are repaired at different times, and none if it only undoes another entry.
+ */
+import { countLeading } from "../../base/index.ts";
+import { isUnitFactor, type Cluster, type Fault, type Note } from "../../cluster/index.ts";
+
+/** A node, the sender and receiver of a link, or a node and the subject of its admin command. */
+export type Target = readonly [node: number, other?: number];
+
+/** A time span in which a fault is in force on some targets. */
+export interface FaultPeriod {
+  readonly note: Note;
+  /** The fault of the note, or what remains of an earlier slowdown that it reduces. */
+  readonly fault: Fault;
+  /** Empty if the fault can only begin and end as a whole. */
+  readonly targets: readonly Target[];
+  readonly fromUs: number;
+  /** Infinity if it never ends. */
+  readonly toUs: number;
+  /** Whether it covers the whole entry of `faults`, and no other entry changes its value. */
+  readonly isWholeEntry: boolean;
+}
+
+/** One entry of `faults` on one target. */
+interface Hold {
+  readonly note: Note;
+  readonly fault: Fault;
+  readonly target: Target | undefined;
+  /** When its `for`, a repair or a restart removes it; Infinity if none does. */
+  readonly endUs: number;
+}
+
+/** Whether a fault only ends other faults. */
+export function isRepair(fault: Fault, { nodes }: Cluster): boolean {
+  if (fault.do !== "ask") return fault.do === "restart" || fault.do === "resume" || fault.do === "heal";
+  return nodes.some(({ program }) => Object.values(program.undoRequests ?? {}).includes(fault.request));
+}
+
+/**
+ * Returns the periods of some faults other than `load`, `change` and repairs, in the order of their notes.
+ *
+ * @param notes - All notes of the run.
+ * @param endsUs - When the `for` of a fault or a `heal` ends it, by its id.
+ */
+export function faultPeriods(
+  cluster: Cluster,
+  notes: readonly Note[],
+  faults: readonly Note[],
+  endsUs: ReadonlyMap<number, number>,
+): FaultPeriod[] {
+  const endOf = findEnds(cluster, notes);
+  // Without a speedup, no slowdown is undone on only some of its links, so the many links of a large cluster need no state.
+  const tracksLinks = faults.some(({ fault: note }) => note!.fault.do === "slow" && note!.fault.factor < 1);
+  const states = new Map<string, Hold[]>();
+  const periods = new Map<Note, Map<string, FaultPeriod & { targets: Target[] }>>();
+  const counts = new Map<Note, number>();
+  for (const note of faults) {
+    const { fault } = note.fault!;
+    const targets = targetsOf(note, tracksLinks);
+    periods.set(note, new Map());
+    counts.set(note, targets.length);
+    for (const target of targets.length > 0 ? targets : [undefined]) {
+      const endUs = Math.min(endsUs.get(note.value) ?? Infinity, endOf(note, target));
+      const key = target === undefined ? `${note.value}` : `${fault.do} ${target.join()}`;
+      (states.get(key) ?? states.set(key, []).get(key)!).push({ note, fault, target, endUs });
+    }
+  }
+  for (const holds of states.values())
+    replay(holds, cluster, ({ note, fault, target, endUs }, fromUs, toUs) => {
+      const isWholeEntry = fault === note.fault!.fault && fromUs === note.timeUs && toUs === endUs;
+      const key = `${fromUs} ${toUs} ${isWholeEntry} ${valueOf(fault)}`;
+      const known = periods.get(note)!;
+      if (!known.has(key)) known.set(key, { note, fault, targets: [], fromUs, toUs, isWholeEntry });
+      if (target !== undefined) known.get(key)!.targets.push(target);
+    });
+  return Array.from(periods.values())
+    .flatMap((known) => Array.from(known.values()))
+    .map((one) => (one.targets.length === counts.get(one.note) ? one : { ...one, isWholeEntry: false }));
+}
+
+function targetsOf({ fault: note }: Note, tracksLinks: boolean): readonly Target[] {
+  const { fault, nodes, commands, senders, receivers } = note!;
+  if (fault.do === "ask") return commands!;
+  if (fault.do === "slow" && tracksLinks)
+    return senders!.flatMap((from) => receivers!.filter((to) => to !== from).map((to): Target => [from, to]));
+  return "nodes" in fault && fault.do !== "isolate" ? nodes.map((node) => [node]) : [];
+}
+
+/** Returns a function that tells when a fault ends on a target, apart from its `for` and `heal`. */
+function findEnds(
+  { nodes }: Cluster,
+  notes: readonly Note[],
+): (note: Note, target: Target | undefined) => number {
+  // The indexes of the notes of each event. Times would not order the events of one instant.
+  const events = new Map<string, number[]>();
+  const indexes = new Map<Note, number>();
+  notes.forEach((note, index) => {
+    const add = (event: string): unknown =>
+      (events.get(event) ?? events.set(event, []).get(event)!).push(index);
+    if (note.kind === "status") add(`${note.text} ${note.node}`);
+    if (note.fault === undefined) return;
+    indexes.set(note, index);
+    const { fault, commands = [] } = note.fault;
+    if (fault.do === "ask") for (const command of commands) add(`ask ${fault.request} ${command.join()}`);
+  });
+  return (note, target) => {
+    const nextUs = (event: string): number => {
+      const all = events.get(event) ?? [];
+      const index = all[countLeading(all.length, (at) => all[at]! < indexes.get(note)!)];
+      return index === undefined ? Infinity : notes[index]!.timeUs;
+    };
+    const { fault } = note.fault!;
+    if (fault.do === "crash" || fault.do === "pause") return nextUs(`up ${target![0]}`);
+    if (fault.do === "disk-stall") return note.timeUs + fault.forUs;
+    if (fault.do === "drop-message" || fault.do === "delay-message") return note.timeUs;
+    if (fault.do !== "ask") return Infinity;
+    const undo = nodes[target![0]]!.program.undoRequests?.[fault.request];
+    return undo === undefined
+      ? note.timeUs
+      : Math.min(nextUs(`ask ${undo} ${target!.join()}`), nextUs(`down ${target![0]}`));
+  };
+}
+
+/** Reports each time span in which a hold is part of the state of its target. All holds are of one kind and on one target. */
+function replay(
+  holds: readonly Hold[],
+  cluster: Cluster,
+  report: (hold: Hold, fromUs: number, toUs: number) => void,
+): void {
+  const events = holds
+    .flatMap((hold) => [
+      { hold, timeUs: hold.note.timeUs, isEnd: false },
+      ...(hold.endUs < Infinity ? [{ hold, timeUs: hold.endUs, isEnd: true }] : []),
+    ])
+    .sort((a, b) => a.timeUs - b.timeUs);
+  const applied = new Set<Hold>();
+  const open = new Map<Note, { hold: Hold; fromUs: number }>();
+  const add = (state: readonly Hold[], hold: Hold): readonly Hold[] => combine(state, hold, cluster);
+  let state: readonly Hold[] = [];
+  for (const { hold, timeUs, isEnd } of events) {
+    if (isEnd) applied.delete(hold);
+    else applied.add(hold);
+    state = isEnd ? Array.from(applied).reduce(add, []) : add(state, hold);
+    const current = new Map(state.map((one) => [one.note, one.fault]));
+    for (const [note, { hold: held, fromUs }] of open) {
+      const fault = current.get(note);
+      if (fault === held.fault || (fault !== undefined && valueOf(fault) === valueOf(held.fault))) continue;
+      open.delete(note);
+      // A fault and its inverse that end together do not leave either in force.
+      if (fromUs < timeUs || fromUs === note.timeUs) report(held, fromUs, timeUs);
+    }
+    for (const one of state) if (!open.has(one.note)) open.set(one.note, { hold: one, fromUs: timeUs });
+  }
+  for (const { hold, fromUs } of open.values()) report(hold, fromUs, Infinity);
+}
+
+function valueOf(fault: Fault): string {
+  return "factor" in fault ? `${fault.factor} ${delayOf(fault)}` : "";
+}
+
+type Slowdown = Extract<Fault, { factor: number }>;
+
+function delayOf(fault: Slowdown): number {
+  return fault.do === "slow-node" ? fault.costUs : fault.addUs;
+}
+
+/** Returns the state of a target after one more hold. Factors multiply, clock steps add up, and the latest drift applies. */
+function combine(state: readonly Hold[], hold: Hold, cluster: Cluster): readonly Hold[] {
+  const { fault, target } = hold;
+  if (state.length === 0) return [hold];
+  if ("factor" in fault) return combineSlowdowns(state, hold, fault);
+  if (fault.do === "clock-drift") {
+    if (fault.ppm === (cluster.nodes[target![0]]!.spec.driftPpm ?? 0)) return [];
+    const index = state.findIndex((one) => (one.fault as typeof fault).ppm === fault.ppm);
+    if (index >= 0 && index < state.length - 1) return state.slice(0, index + 1);
+  }
+  if (fault.do === "clock-step") {
+    let sumUs = fault.byUs;
+    for (let index = state.length - 1; index >= 0; index--) {
+      const { byUs } = state[index]!.fault as typeof fault;
+      sumUs += byUs;
+      if (sumUs === 0) return state.slice(0, index);
+      if (byUs === -fault.byUs) return state.toSpliced(index, 1);
+    }
+  }
+  return [...state, hold];
+}
+
+/** A factor cancels its inverse. Any other factor below 1 replaces the latest slowdown with the product of the two. */
+function combineSlowdowns(state: readonly Hold[], hold: Hold, fault: Slowdown): readonly Hold[] {
+  const factors = state.map((one) => (one.fault as Slowdown).factor);
+  const inverse = factors.findLastIndex((one) => one !== 1 && isUnitFactor(one * fault.factor));
+  const index = inverse < 0 && fault.factor < 1 ? factors.findLastIndex((one) => one > 1) : inverse;
+  if (index < 0) return [...state, hold];
+  const others = state.toSpliced(index, 1);
+  const factor = inverse < 0 ? factors[index]! * fault.factor : 1;
+  const delayUs = delayOf(state[index]!.fault as Slowdown) + delayOf(fault);
+  if (factor === 1 && delayUs === 0) return others;
+  const rest: Slowdown =
+    fault.do === "slow-node" ? { ...fault, factor, costUs: delayUs } : { ...fault, factor, addUs: delayUs };
+  return combineSlowdowns(others, { ...hold, fault: rest }, rest);
+}
