@@ -10,18 +10,22 @@ services:
   writers: { replicas: 2, slots: 1, work: constant(10ms), calls: store }
   store: { program: single-node, nodes: 1 }
 clients:
-  sensors: { calls: incoming, nodes: 20, think: 50ms, until: 20s, mix: { read: 0, write: 100 }, keys: 20, timeout: 60s, deadline: 60s }
+  sensors: { calls: incoming, nodes: 20, think: 200ms, until: 30s, mix: { read: 0, write: 100 }, keys: 20, timeout: 60s, deadline: 60s }
 network: { latency: 1ms }
 faults:
   - { at: 8s, change: writers, to: { work: constant(200ms) } }
   - { at: 14s, change: writers, to: { work: constant(10ms) } }
-run: { until: 26s }
+run: { until: 32s }
 checks: [delivered]
 metrics: [throughput from 4s to 8s, throughput from 10s to 14s, longest queue of parsed, longest queue of incoming, updates lost]
 claims:
   - { say: "No queue is longer than 50.", expect: "metric(longest queue) <= 50" }
-  - { say: "While the last stage is slow, ten measurements a second come in instead of 140.", expect: "metric(throughput, from=10s, to=14s) <= 10/s" }
-  - { say: "Before, it is 140.", expect: "metric(throughput, from=4s, to=8s) > 140/s" }
+  - { say: "While the last stage is slow, ten measurements a second come in instead of about 100.", expect: "metric(throughput, from=10s, to=14s) <= 10/s" }
+  - { say: "Before the slowdown, about 100 measurements per second arrive.", expect: "metric(throughput, from=4s, to=8s) > 95/s" }
+  - { say: "Before the slowdown, neither queue is half full.", expect: "metric(longest queue, from=0s, to=8s) < 25" }
+  - { say: "The second queue fills within a second.", expect: "metric(longest queue, node=parsed, from=8s, to=9s) == 50" }
+  - { say: "The first queue fills within two seconds.", expect: "metric(longest queue, node=incoming, from=8s, to=10s) == 50" }
+  - { say: "A second after the slowdown ends, throughput is back to normal.", expect: "metric(throughput, from=15s, to=16s) > 90/s" }
   - { say: "Nothing is lost.", expect: "metric(updates lost) == 0" }
 lesson: ./backpressure.md
 next: messages/poison-message
