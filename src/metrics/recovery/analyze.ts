@@ -25,6 +25,7 @@ import type { Recovery, Silence } from "./recovery.ts";
 import {
   checkClientBacklog,
   checkClientGroup,
+  checkPooledLatency,
   endOfSteadyHarm,
   findSlowdown,
   isBetweenFailures,
@@ -332,6 +333,7 @@ function checkSignals(evidence: RecoveryEvidence): Finding[] {
     owners.flatMap((owner) => [check(owner)].flat().map((finding) => ({ ...finding, owner: owner.name })));
   const findings = [
     ...checkEach(groups, (group) => checkClientGroup(group, evidence)),
+    checkPooledLatency(evidence),
     ...checkEach(systems, (system) => checkSystem(system, requestsPerUs, evidence)),
   ];
   // A resource that is overloaded usually shows in the backlog of a system, too.

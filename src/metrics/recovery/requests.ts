@@ -102,6 +102,67 @@ export function checkClientGroup(group: ClientGroupEvidence, evidence: RecoveryE
     : [...findings, ...checkAll((stream) => checkTailLatency(stream, evidence))];
 }
 
+/**
+ * Checks the mean latency of the client groups and operations whose baselines are too small to judge alone, as one stream. Those
+ * without any baseline are left out, because they may always be slow.
+ */
+export function checkPooledLatency(evidence: RecoveryEvidence): Finding {
+  const members = evidence.groups.flatMap((group) =>
+    Array.from(group.operations, ([operation, series]) => ({
+      group,
+      operation,
+      ...toStream("", series, evidence),
+    })).filter(({ baseline }) => baseline.succeeded > 0 && baseline.succeeded < MIN_REQUESTS),
+  );
+  if (members.length < 2) return { state: "normal" };
+  const names = Array.from(new Set(members.map(({ group }) => group.name)));
+  const pool = toStream(
+    names.length > 1
+      ? `the infrequent requests of ${names.length} client groups`
+      : `${members.map(({ operation }) => operation).join(" and ")} requests${names[0] === "" ? "" : ` of "${names[0]!}"`}`,
+    {
+      byStart: mergeBins(members.map(({ bins }) => bins)),
+      byEnd: mergeBins(members.map(({ completed }) => completed)),
+      byDuration: new Map(),
+    },
+    evidence,
+  );
+  if (pool.baseline.succeeded < MIN_REQUESTS) return { state: "normal" };
+  // The pooled mean also rises if the slower members send a larger share of the requests than they did in the baseline.
+  let [count, expectedUs] = [0, 0];
+  for (const { bins, completed, baseline } of members) {
+    const recent = sumBins(completed, pool.baselineFromUs, pool.baselineToUs);
+    const { succeeded } = sumBins(bins, evidence.faultEndUs, Infinity);
+    count += succeeded;
+    expectedUs += succeeded * meanLatency(recent.succeeded > 0 ? recent : baseline);
+  }
+  return checkLatency(pool, evidence, Math.max(meanLatency(pool.baseline), expectedUs / Math.max(1, count)));
+}
+
+/** Returns the bins of several series added together. */
+function mergeBins(parts: readonly RequestBins[]): RequestBins {
+  const timesUs = Array.from(new Set(parts.flatMap((part) => part.timesUs))).sort((a, b) => a - b);
+  const rows = new Map(timesUs.map((us, row) => [us, row]));
+  const merge = (column: keyof RequestBins, combine = (a: number, b: number): number => a + b): number[] => {
+    const values = timesUs.map(() => 0);
+    for (const part of parts)
+      for (const [from, us] of part.timesUs.entries()) {
+        const row = rows.get(us)!;
+        values[row] = combine(values[row]!, part[column][from]!);
+      }
+    return values;
+  };
+  return {
+    timesUs,
+    requests: merge("requests"),
+    succeeded: merge("succeeded"),
+    failed: merge("failed"),
+    latencyUs: merge("latencyUs"),
+    latencySquares: merge("latencySquares"),
+    lastEndUs: merge("lastEndUs", Math.max),
+  };
+}
+
 function streamsOf({ name, operations }: ClientGroupEvidence, evidence: RecoveryEvidence): Stream[] {
   const owner = name === "" ? "" : ` of "${name}"`;
   return Array.from(operations, ([operation, series]) =>
@@ -429,15 +490,18 @@ function longestLullUs(stream: Stream, outages: readonly Outage[]): number {
   return longestUs;
 }
 
-function checkLatency(stream: Stream, evidence: RecoveryEvidence): Finding {
+function checkLatency(
+  stream: Stream,
+  evidence: RecoveryEvidence,
+  normalUs = meanLatency(stream.baseline),
+): Finding {
   const { label, bins, baseline } = stream;
   const { faultEndUs, endUs, isLasting, hasLastingFault, isLoadChanged } = evidence;
   // A different load has a different normal latency. The backlogs show whether it is stable.
   if (baseline.succeeded < (hasLastingFault ? 1 : MIN_REQUESTS) || (isLoadChanged && !hasLastingFault))
     return { state: "normal" };
-  const before = meanLatency(baseline);
   const deviationUs = assumedDeviation(baseline);
-  const limitUs = MAX_LATENCY_FACTOR * (before + (2 * deviationUs) / Math.sqrt(baseline.succeeded));
+  const limitUs = MAX_LATENCY_FACTOR * (normalUs + (2 * deviationUs) / Math.sqrt(baseline.succeeded));
   if (hasLastingFault && endsSlow(bins, limitUs, evidence))
     return {
       state: "unclear",
