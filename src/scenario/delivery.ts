@@ -61,6 +61,7 @@ export function deliveriesOf(
         stores.set(first, { fronts: new Set(), applied: appliedUpdates(members, notes, restarted) });
       stores.get(first)!.fronts.add(front);
     }
+  if (stores.size === 0) return [];
   const [frontOf, nameOf] = [frontsOf(cluster), operationNames(cluster)];
   const pendingByStore = pendingUpdates(restarted, operations);
   return Array.from(stores).flatMap(([store, { fronts: own, applied }]) => {

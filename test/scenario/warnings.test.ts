@@ -123,3 +123,25 @@ clients: { p: { calls: s, rate: 10/s, mix: { read: 1, write: 1 }, policy: { time
 run: { until: 3s }`);
   expect(warningsOf(scenario)).toEqual([expect.stringContaining("before 1005ms: no writes will succeed")]);
 });
+
+it("bounds the latency of a long chain of calls", () => {
+  const services = Object.fromEntries(
+    Array.from({ length: 1000 }, (_, index) => [
+      `s${index}x`,
+      { work: "1ms", ...(index < 999 && { calls: `s${index + 1}x` }) },
+    ]),
+  );
+  const clients = { p: { calls: "s0x", rate: "1/s", policy: { timeout: "1s" } } };
+  const document = {
+    lightcone: 1,
+    title: "T",
+    services,
+    clients,
+    network: { latency: "1ms" },
+    run: { until: "9s" },
+  };
+  // Each service adds a round trip of 2 ms and 1 ms of work.
+  expect(warningsOf(open(JSON.stringify(document)))).toContainEqual(
+    expect.stringContaining("no answer can come before 3s"),
+  );
+});

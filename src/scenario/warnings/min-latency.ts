@@ -28,19 +28,30 @@ export function minLatencies(topology: Topology): (system: System, kind: Request
   ]);
   const roundTripUs = 2 * latencies.reduce((min, latency) => Math.min(min, leastUs(latency)), Infinity);
   const known = { reads: new Map<System, number>(), writes: new Map<System, number>() };
-  const ofSystem = (system: System, kind: RequestKind): number => {
+  /** Returns the bound of a system, given the bounds of the systems that it calls. */
+  const ofSystem = (system: System, kind: RequestKind, ofCallee: (callee: System) => number): number => {
     if (system.program.name !== "service" && system.program.name !== "balancer") return roundTripUs;
-    if (known[kind].has(system)) return known[kind].get(system)!;
     const ofCall = ({ to, share = 1, only = kind }: Call): number =>
-      share < 1 || only !== kind ? 0 : ofSystem(topology.systemNamed(to), kind);
+      share < 1 || only !== kind ? 0 : ofCallee(topology.systemNamed(to));
     const ofReplica = ({ work, calls = [] }: Working): number => {
       const steps = typeof calls === "string" ? [[{ to: calls }]] : calls;
       const workUs = work === undefined || topology.isChanged(system, "work") ? 0 : leastUs(work);
       return steps.reduce((sum, step) => sum + Math.max(...step.map(ofCall)), workUs);
     };
-    const us = roundTripUs + Math.min(...(topology.optionsOf(system) as readonly Working[]).map(ofReplica));
-    known[kind].set(system, us);
-    return us;
+    return roundTripUs + Math.min(...(topology.optionsOf(system) as readonly Working[]).map(ofReplica));
   };
-  return ofSystem;
+  return (root, kind) => {
+    const bounds = known[kind];
+    // A chain of calls can be deeper than the call stack. A system is evaluated again once its callees are known.
+    const pending = [root];
+    while (!bounds.has(root)) {
+      const [system, depth] = [pending.at(-1)!, pending.length];
+      const us = ofSystem(system, kind, (callee) => {
+        if (!bounds.has(callee)) pending.push(callee);
+        return bounds.get(callee) ?? 0;
+      });
+      if (pending.length === depth) bounds.set(pending.pop()!, us);
+    }
+    return bounds.get(root)!;
+  };
 }
