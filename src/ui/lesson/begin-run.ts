@@ -5,7 +5,6 @@ import { play, resetPlayhead, setPace, setSpeed, settle } from "../state/player.
 import { select, type Selection } from "../state/selection-store.ts";
 import { setView } from "../state/view-store.ts";
 import { prefersReducedMotion } from "../theme/theme-store.ts";
-import { keepAnswer } from "./keep-answer.ts";
 import { askedAtUs, commitPrediction, useLesson } from "./lesson-store.ts";
 
 type View = GalleryHead["view"];
@@ -60,7 +59,11 @@ function openingLine(view: View): string | undefined {
 /** Ends the opening with an answer, or without one: lesson and panels come, and the run goes on at its usual pace. */
 export function endOpening(answer: number | "skipped", selection: Selection): void {
   commitPrediction(answer, "");
-  void keepAnswer(answer, "");
+  // The opening has already requested the lesson panel, which includes this module.
+  void import("./keep-answer.ts").then(
+    ({ keepAnswer }) => keepAnswer(answer, ""),
+    () => undefined,
+  );
   setAskedSpeed(undefined);
   select(selection);
   play();
