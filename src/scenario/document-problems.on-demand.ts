@@ -15,6 +15,8 @@ export const unknownKey: typeof whole.unknownKey = (path, data) =>
 
 export const missing: typeof whole.missing = (path) => words?.missing(path) ?? unsaid(path);
 
+export const findMeant: typeof whole.findMeant = (...args) => words?.findMeant(...args);
+
 export const loadDocumentProblems: typeof whole.loadDocumentProblems = async () => {
   if (words !== undefined) return false;
   words = await import("./document-problems.ts");

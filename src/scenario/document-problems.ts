@@ -6,6 +6,9 @@ import { programs } from "./programs.ts";
 import type { Problem } from "./problem.ts";
 import { valueAtPath, type Path } from "./place-of-path.ts";
 
+// Suggestions are needed only for an invalid scenario, so the web app loads them with this module.
+export { findMeant };
+
 type Issue = z.core.$ZodIssue;
 
 /** A schema's issues with the data at `prefix`, in this project's words. */

@@ -7,12 +7,12 @@ import { withValues } from "./edit-value.ts";
 import { schemasAt } from "./json-schema.ts";
 import { recordFaultLines } from "./missed-faults.ts";
 import { parsePath, valueAtPath } from "./place-of-path.ts";
-import { toInputErrors, type Problem } from "./problem.ts";
+import { MOST_ERRORS, toInputErrors, type Problem } from "./problem.ts";
 import { expandRegions } from "./regions.ts";
 import type { Param, Scenario } from "./scenario.ts";
 import { applySettings, type Setting, type SettingText } from "./settings.ts";
 import { withLineEndsOf } from "./yaml-edit.ts";
-import { MOST_ERRORS, readYaml, type DocumentData, type YamlText } from "./yaml-text.ts";
+import { readYaml, type DocumentData, type YamlText } from "./yaml-text.ts";
 
 export interface ParseOptions {
   /** Applied to the document before it is checked, in order. */

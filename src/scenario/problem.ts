@@ -138,3 +138,6 @@ function shorten(accepted: readonly string[]): readonly string[] {
   if (accepted.length <= MOST_ACCEPTED) return accepted;
   return [...accepted.slice(0, MOST_ACCEPTED), `… ${accepted.length - MOST_ACCEPTED} more`];
 }
+
+/** Maximum number of errors reported for one scenario. */
+export const MOST_ERRORS = 20;

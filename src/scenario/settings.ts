@@ -1,7 +1,7 @@
 import { isAlias, isCollection, isNode, visit, type Document } from "yaml";
 import { nearestName, type InputError } from "../base/index.ts";
 import { keysAt, knownPaths, schemasAt } from "./json-schema.ts";
-import { findMeant } from "./other-words.ts";
+import { findMeant } from "./document-problems.ts";
 import { formatPath, hasPath, parsePath, valueAtPath, withValueAt, type Path } from "./place-of-path.ts";
 import { readValue } from "./setting-value.ts";
 import type { DocumentData, YamlText } from "./yaml-text.ts";

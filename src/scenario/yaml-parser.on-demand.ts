@@ -6,6 +6,8 @@ let parser: typeof whole | undefined;
 export const parseDocument = ((...args: Parameters<typeof whole.parseDocument>) =>
   parser!.parseDocument(...args)) as typeof whole.parseDocument;
 
+export const parseYaml: typeof whole.parseYaml = (text, file) => parser!.parseYaml(text, file);
+
 export const hasYamlParser: typeof whole.hasYamlParser = () => parser !== undefined;
 
 export const loadYamlParser: typeof whole.loadYamlParser = async () => {

@@ -1,5 +1,5 @@
 import { err, formatDuration, nearestName, ok, parseDuration, type Result } from "../../base/index.ts";
-import { findMeant } from "../other-words.ts";
+import { findMeant } from "../document-problems.ts";
 import type { TextProblem } from "../problem.ts";
 import { stepAt } from "../../cluster/index.ts";
 import { FRACTION_METRICS } from "./known-metrics.ts";
