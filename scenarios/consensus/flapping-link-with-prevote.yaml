@@ -8,10 +8,10 @@ cluster:
   program: raft
   options: { electionTimeout: 150ms..300ms, heartbeat: 50ms, initialLeader: n1, preVote: true, checkQuorum: true }
 network: { latency: "lognormal(3ms, 0.3)" }
-workload: { clients: 3, rate: 30/s, keys: 1, until: 9s }
+workload: { clients: 3, rate: 30/s, keys: 1, until: 11s }
 faults:
   - { at: 1s, cut: [[n1, n2, n3, n4], n5], for: 600ms, every: 1s, until: 8s }
-run: { until: 10s }
+run: { until: 12s }
 seed: 11
 params:
   preVote: { path: cluster.options.preVote, choices: [false, true], label: PreVote }
@@ -22,5 +22,7 @@ claims:
   - { say: "n5 asks, no node agrees, and the term stays the same.", expect: "metric(max-term) == 1" }
   - { say: "The first leader leads to the end.", expect: "leader() == n1 and metric(elections) == 0" }
   - { say: "Every answer is linearizable.", expect: "check(linearizable) == valid" }
+  - { say: "The p99 latency is about 20 ms.", expect: "metric(latency p99) > 18ms and metric(latency p99) < 22ms" }
+  - { say: "Without PreVote, n5 forces nearly 30 elections.", with: { preVote: false }, expect: "metric(elections) > 25 and metric(elections) < 30" }
 lesson: ./flapping-link-with-prevote.md
 next: consensus/killed-or-silent

@@ -8,10 +8,10 @@ cluster:
   program: raft
   options: { electionTimeout: 150ms..300ms, heartbeat: 50ms, initialLeader: n1, preVote: false, checkQuorum: false }
 network: { latency: "lognormal(3ms, 0.3)" }
-workload: { clients: 3, rate: 30/s, keys: 1, until: 9s }
+workload: { clients: 3, rate: 30/s, keys: 1, until: 11s }
 faults:
   - { at: 1s, cut: [[n1, n2, n3, n4], n5], for: 600ms, every: 1s, until: 8s }
-run: { until: 10s }
+run: { until: 12s }
 seed: 11
 params:
   preVote: { path: cluster.options.preVote, choices: [false, true], label: PreVote }
@@ -22,5 +22,7 @@ claims:
   - { say: "n5's elections force the term above 7.", expect: "metric(max-term) > 7" }
   - { say: "Healthy leaders are deposed: there are at least five elections.", expect: "metric(elections) >= 5" }
   - { say: "Safety does not suffer.", expect: "check(linearizable) == valid" }
+  - { say: "There are 20 elections between 1 s and 8 s, and the p99 latency is about 300 ms.", expect: "metric(elections, from=1s, to=8s) == 20 and metric(latency p99) > 280ms and metric(latency p99) < 320ms" }
+  - { say: "The cluster recovers after the last cut.", expect: "metric(comes-back) == 1" }
 lesson: ./flapping-link.md
 next: consensus/flapping-link-with-prevote

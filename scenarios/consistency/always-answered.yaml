@@ -16,14 +16,14 @@ workload:
   target: random
   session: token
   timeout: 200ms
-  until: 18s
+  until: 21s
 nemesis:
   kinds: [crash, partition, pause, isolate, cut, slow, lossy]
   every: exponential(700ms)
   for: exponential(700ms)
   from: 1s
-  quiet: 3s
-run: { until: 20s }
+  quiet: 6s
+run: { until: 23s }
 seed: 1
 params:
   dependencies: { path: cluster.options.dependencies, choices: [true, false], label: wait for dependencies }

@@ -9,7 +9,7 @@ services:
   events: { program: queue, calls: warehouse }
   warehouse: { program: single-node, nodes: 1, options: { idempotency: 1min } }
 clients:
-  people: { calls: shop, nodes: 4, rate: 40/s, until: 8s, mix: { read: 0, write: 100 }, keys: 20, policy: { timeout: 1s } }
+  people: { calls: shop, nodes: 4, rate: 40/s, until: 20s, mix: { read: 0, write: 100 }, keys: 20, policy: { timeout: 1s } }
 network: { latency: 10ms }
 faults:
   - { at: 3s, crash: shop1, for: 1s }
@@ -24,6 +24,7 @@ claims:
   - { say: "Despite three crashes, no stored order is lost.", expect: "metric(updates lost) == 0" }
   - { say: "Each is carried out once.", expect: "metric(updates doubled) == 0" }
   - { say: "They come in the order in which they were written.", expect: "metric(updates reordered) == 0" }
+  - { say: "The shop recovers, and the database publishes its backlog.", expect: "metric(comes-back) == 1" }
   - { say: "A warehouse that does not remember carries some out twice.", with: { remembers: 1ms }, expect: "metric(updates doubled of warehouse) > 0" }
 lesson: ./outbox.md
 next: messages/a-view-that-lags

@@ -8,7 +8,7 @@ services:
   workers: { replicas: 2, slots: 1, work: 20ms, calls: bank }
   bank: { program: single-node, nodes: 1, options: { idempotency: 1ms } }
 clients:
-  customers: { calls: payments, nodes: 3, rate: 40/s, until: 8s, mix: { read: 0, write: 100 }, keys: 10 }
+  customers: { calls: payments, nodes: 3, rate: 40/s, until: 12s, mix: { read: 0, write: 100 }, keys: 10 }
 network: { latency: 3ms }
 faults:
   - { at: 4s, pause: workers1, for: 3s }
@@ -20,6 +20,7 @@ metrics: [updates lost, updates doubled]
 claims:
   - { say: "No payment is lost.", expect: "metric(updates lost) == 0" }
   - { say: "One customer pays twice.", expect: "metric(updates doubled) == 1" }
+  - { say: "The workers catch up within a second after the pause.", expect: "metric(recovery-time) < 1s" }
   - { say: "If the bank remembers payments for a minute, nobody does.", with: { remembers: 1min }, expect: "metric(updates doubled) == 0" }
   - { say: "Half a second is not enough.", with: { remembers: 500ms }, expect: "metric(updates doubled) == 1" }
 lesson: ./paid-twice.md

@@ -6,7 +6,7 @@ also: [transactional outbox, dual write, change data capture, cdc, event]
 services:
   shop: { replicas: 2, slots: 20, work: 1ms, calls: [database, events] }
   database: { program: single-node, nodes: 1 }
-  events: { program: queue, calls: warehouse }
+  events: { program: queue, calls: warehouse, prefetch: 20 }
   warehouse: { program: single-node, nodes: 1 }
 clients:
   people: { calls: shop, nodes: 4, rate: 300/s, until: 8s, mix: { read: 0, write: 100 }, keys: 20, policy: { timeout: 1s } }
@@ -19,5 +19,7 @@ metrics: [updates lost of warehouse, updates lost of database]
 claims:
   - { say: "Six orders are in the database and never reach the warehouse.", expect: "metric(updates lost of warehouse) == 6" }
   - { say: "The database has lost nothing.", expect: "metric(updates lost of database) == 0" }
+  - { say: "The queue keeps up, and the shop recovers: only the six orders are missing.", expect: "metric(longest queue) < 10 and metric(comes-back) == 1" }
+  - { say: "With the two calls swapped, six orders reach the warehouse and are not in the database.", with: { services.shop.calls: [events, database] }, expect: "metric(updates lost of database) == 6 and metric(updates lost of warehouse) == 0" }
 lesson: ./write-then-publish.md
 next: messages/outbox

@@ -16,13 +16,15 @@ network: { latency: 500us }
 faults:
   - { at: 10s, pause: shop, for: 6s }
   - { at: 44s, pause: shop, for: 10s }
-run: { until: 58s }
+run: { until: 100s }
 params:
   counts: { path: clients.page.policy.breaker.countsRefused, choices: [true, false], label: the breaker counts what it refused }
   on: { path: clients.page.policy.retry.on, choices: ["[timeout, error, breaker]", "[timeout, error]"], label: asked again after }
 metrics: [attempts from 10s to 16s, attempts from 44s to 54s]
 claims:
   - { say: "In the second outage some 700 requests are sent to a shop that does not answer.", expect: "metric(attempts, from=44s, to=54s) > 600" }
+  - { say: "The breaker stays closed for six seconds of that outage.", expect: "metric(attempts, from=49s, to=50s) > 0 and metric(attempts, from=50s, to=54s) == 0" }
+  - { say: "The page recovers when the breaker closes again.", expect: "metric(comes-back) == 1" }
   - { say: "A breaker that counts only what it let through lets fewer than 50 out.", with: { counts: false }, expect: "metric(attempts, from=44s, to=54s) < 50" }
   - { say: "If the page does not retry calls that the breaker rejected, fewer than 300 are sent.", with: { on: [timeout, error] }, expect: "metric(attempts, from=44s, to=54s) < 300" }
 lesson: ./a-breaker-that-retries-have-blinded.md

@@ -9,7 +9,9 @@ clients:
   fans:
     calls: tickets
     nodes: 20
-    rate: [[0s, 0/s], [1s, 0/s], [1s, 4000/s], [1100ms, 4000/s], [1100ms, 0/s]]
+    rate: 4000/s
+    from: 1s
+    until: 1100ms
     mix: { read: 100 }
     policy: { retry: { attempts: 20, wait: 1s, factor: 1, jitter: 100% } }
 network: { latency: 500us }

@@ -8,12 +8,13 @@ services:
 clients:
   robot: { calls: api, nodes: [bot], rate: [[0s, 5/s], [1800ms, 5/s], [1800ms, 1000/s], [2500ms, 1000/s], [2500ms, 5/s]], mix: { read: 100 }, policy: {} }
 network: { latency: 500us }
-run: { until: 5s }
+run: { until: 6s }
 params:
   by: { path: services.api.limit.by, choices: [window, sliding, log, bucket], label: the limit counts by }
 metrics: [requests served from 1800ms to 2500ms, requests throttled from 1800ms to 2500ms]
 claims:
   - { say: "Within 700 ms nearly two hundred requests pass.", expect: "metric(requests served, from=1800ms, to=2500ms) > 190" }
+  - { say: "Requests pass again within a second after the burst.", expect: "metric(recovery-time) < 1s" }
   - { say: "With a log of every request at most a hundred pass in any second.", with: { by: log }, expect: "metric(requests served, from=1800ms, to=2500ms) <= 100" }
   - { say: "An estimate from the last window halves the excess, without the log.", with: { by: sliding }, expect: "metric(requests served, from=1800ms, to=2500ms) < 160" }
   - { say: "A bucket of a hundred tokens lets its hundred pass, and what has been filled up meanwhile.", with: { by: bucket }, expect: "metric(requests served, from=1800ms, to=2500ms) > 160 and metric(requests served, from=1800ms, to=2500ms) < 175" }

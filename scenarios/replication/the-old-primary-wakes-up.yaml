@@ -32,7 +32,7 @@ workload:
 faults:
   - { at: 2s, pause: n1, for: 4s }
   - { at: 2s, isolate: n1, for: 14s }
-run: { until: 18s }
+run: { until: 19s }
 seed: 1
 params:
   fencing: { path: cluster.options.fencing, choices: [false, true] }

@@ -21,7 +21,7 @@ workload:
 faults:
   - { at: 2s, pause: n3, for: 1s }
   - { at: 3.5s, pause: n2, for: 1s }
-run: { until: 5s }
+run: { until: 7s }
 seed: 2
 params:
   mode: { path: cluster.options.mode, choices: [async, semi-sync, sync], label: replication }
