@@ -19,5 +19,6 @@ claims:
   - { say: "With single flight it is made six times.", with: { singleFlight: true }, expect: "metric(cache fetches) == 6" }
   - { say: "Some people still wait for half a second.", with: { singleFlight: true }, expect: "metric(latency max, from=5s) > 500ms" }
   - { say: "With stale-while-revalidate, no request waits once the cache is filled.", with: { stale: 5s }, expect: "metric(latency max, from=5s) < 5ms" }
+  - { say: "If only two pages can be made at once, no request succeeds after 30 s.", with: { services.pages.slots: 2 }, expect: "metric(operations ok, from=30s) == 0" }
 lesson: ./stampede.md
 next: caches/flushed-cache

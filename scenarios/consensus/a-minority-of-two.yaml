@@ -33,5 +33,6 @@ claims:
   - { say: "Every answer is linearizable.", expect: "check(linearizable) == valid" }
   - { say: "Some operations got no answer. This is the price.", expect: "metric(operations info) + metric(operations fail) > 0" }
   - { say: "The majority's side goes on answering: more than 30 operations succeed in three seconds.", expect: "metric(operations ok, from=3s, to=6s) > 30" }
+  - { say: "With local reads, every read is answered, and some are stale.", with: { reads: local }, expect: "metric(reads ok) == metric(reads) and metric(stale-reads) > 0" }
 lesson: ./a-minority-of-two.md
 next: consensus/flapping-link

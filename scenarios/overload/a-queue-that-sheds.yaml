@@ -21,7 +21,7 @@ claims:
   - { say: "2. CoDel with its usual interval refuses too few for a long time.", with: { shed: codel }, expect: "metric(throughput, from=5s, to=19s) < 300/s" }
   - { say: "3. CoDel with a shorter interval does as well as the time-out.", with: { shed: { by: codel, interval: 20ms } }, expect: "metric(throughput, from=5s, to=19s) > 380/s" }
   - { say: "4. Room for 20 requests: the same.", with: { room: 20 }, expect: "metric(throughput, from=5s, to=19s) > 380/s" }
-  - { say: "5. A room that adapts finds nearly as much by itself.", with: { room: { by: gradient, start: 10, least: 4 } }, expect: "metric(throughput, from=5s, to=19s) > 380/s" }
+  - { say: "5. An adaptive limit that starts at 10 serves nearly as many.", with: { room: { by: gradient, start: 10, least: 4 } }, expect: "metric(throughput, from=5s, to=19s) > 380/s" }
   - { say: "6. A rate limit below what the service can do wastes the rest.", with: { limit: 300/s }, expect: "metric(throughput, from=5s, to=19s) < 305/s" }
   - { say: "7. A rate limit equal to the capacity does not help: the first burst fills the queue, which does not drain.", with: { limit: 400/s }, expect: "metric(throughput, from=5s, to=19s) < 1/s" }
 lesson: ./a-queue-that-sheds.md

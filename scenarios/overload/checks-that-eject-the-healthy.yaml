@@ -1,7 +1,7 @@
 lightcone: 1
 title: Health checks that eject the healthy
 concept: overload
-summary: One of four servers stands still for five seconds. The balancer takes out the others as well, one after another, and never has all of them again.
+summary: One of four servers stands still for five seconds. The balancer takes out the others as well, one after another, and keeps ejecting them after the pause.
 also: [health check, cascading failure, metastable failure, panic threshold, load balancer]
 services:
   gateway: { program: balancer, calls: shop, rule: random, checks: { every: 1s, timeout: 300ms, down: 2, up: 2 } }
@@ -18,7 +18,8 @@ params:
 metrics: [comes-back, recovery-time, operations ok from 25s to 44s, operations from 25s to 44s]
 claims:
   - { say: "Nobody asks twice, and yet the shop does not come back.", expect: "metric(comes-back) == 0" }
+  - { say: "At 14.3 s the balancer ejects two more servers.", expect: "count(health, from=14.2s, to=14.4s) == 2" }
   - { say: "A balancer that waits three seconds for an answer leaves the healthy alone.", with: { patience: 3s }, expect: "metric(comes-back) == 1" }
-  - { say: "At 280 requests a second, three servers are enough, and the shop recovers.", with: { load: 280/s }, expect: "metric(comes-back) == 1" }
+  - { say: "At 280 requests a second, three servers are enough, and the shop recovers.", with: { load: 280/s }, expect: "count(health) == 2 and metric(comes-back) == 1" }
 lesson: ./checks-that-eject-the-healthy.md
 next: overload/healthy-and-unasked
