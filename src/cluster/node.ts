@@ -38,6 +38,8 @@ export interface NodeSpec {
   readonly group?: string;
   /** Of a client: the group whose replicas it asks; all replicas unless given. */
   readonly calls?: string;
+  /** Of a client: equal for client groups with similar workloads, which the recovery analysis pools. */
+  readonly workloadId?: number;
   /** Its disk; the cluster's usual one unless given. */
   readonly disk?: DiskSpec;
   readonly clockOffsetUs?: number;

@@ -31,6 +31,7 @@ export {
   formatSystem,
   findStandingBacklog,
 } from "./recovery/backlogs.ts";
+export { formatOwner } from "./recovery/evidence.ts";
 export type {
   ClientGroupEvidence,
   FaultInterval,
@@ -42,6 +43,7 @@ export type {
 export { findIncidents, timeRecoveries, type Incident, type TimedRecovery } from "./recovery/incidents.ts";
 export { formatRecovery, TOO_MANY_FAULTS, type Recovery } from "./recovery/recovery.ts";
 export {
+  mergeSeries,
   REQUEST_BIN_US,
   sumBins,
   truncateSeries,

@@ -147,6 +147,54 @@ export function truncateSeries({ byStart, byEnd, byDuration }: RequestSeries, to
   return { byStart: truncate(byStart), byEnd: truncate(byEnd), byDuration };
 }
 
+/** Returns the requests of several series as one. */
+export function mergeSeries(parts: readonly RequestSeries[]): RequestSeries {
+  const keys = new Set(parts.flatMap(({ byDuration }) => Array.from(byDuration.keys())));
+  return {
+    byStart: mergeBins(parts.map(({ byStart }) => byStart)),
+    byEnd: mergeBins(parts.map(({ byEnd }) => byEnd)),
+    byDuration: new Map(
+      Array.from(keys, (key) => [
+        key,
+        mergeDurations(parts.flatMap((part) => part.byDuration.get(key) ?? [])),
+      ]),
+    ),
+  };
+}
+
+function mergeDurations(parts: readonly DurationBins[]): DurationBins {
+  const timesUs = parts.flatMap((part) => part.timesUs);
+  const order = Array.from(timesUs.keys()).sort((a, b) => timesUs[a]! - timesUs[b]!);
+  const merge = (column: keyof DurationBins): number[] => {
+    const values = parts.flatMap((part) => part[column]);
+    return order.map((row) => values[row]!);
+  };
+  return { timesUs: merge("timesUs"), requests: merge("requests"), totalUs: merge("totalUs") };
+}
+
+function mergeBins(parts: readonly RequestBins[]): RequestBins {
+  const timesUs = Array.from(new Set(parts.flatMap((part) => part.timesUs))).sort((a, b) => a - b);
+  const rows = new Map(timesUs.map((us, row) => [us, row]));
+  const merge = (column: keyof RequestBins, combine = (a: number, b: number): number => a + b): number[] => {
+    const values = timesUs.map(() => 0);
+    for (const part of parts)
+      for (const [from, us] of part.timesUs.entries()) {
+        const row = rows.get(us)!;
+        values[row] = combine(values[row]!, part[column][from]!);
+      }
+    return values;
+  };
+  return {
+    timesUs,
+    requests: merge("requests"),
+    succeeded: merge("succeeded"),
+    failed: merge("failed"),
+    latencyUs: merge("latencyUs"),
+    latencySquares: merge("latencySquares"),
+    lastEndUs: merge("lastEndUs", Math.max),
+  };
+}
+
 function createBins(): RequestBins {
   return {
     timesUs: [],

@@ -5,7 +5,15 @@ import { networkOf } from "./network-of.ts";
 import { withPlannedOrder } from "./planned-order.ts";
 import { planOf, strikingFaults } from "./plan.ts";
 import type { Scenario } from "./scenario.ts";
-import { callersOf, clientGroupsOf, idsOf, systemsOf, type ClusterSettings, type System } from "./systems.ts";
+import {
+  callersOf,
+  clientGroupsOf,
+  idsOf,
+  systemsOf,
+  type ClusterSettings,
+  type ClientGroup,
+  type System,
+} from "./systems.ts";
 import { programs } from "./programs.ts";
 import { workloadOf } from "./workload-of.ts";
 
@@ -66,6 +74,7 @@ function clientSpecs(systems: readonly System[], { document, replicas, untilUs }
   const total = groups.reduce((sum, { clients }) => sum + clients.length, 0);
   let before = 0;
   const callerCounts = new Map<System, number>();
+  const workloadIds = new Map<string, number>();
   return groups.flatMap((group) => {
     const system = systems.find((one) => callersOf(one, [group]).length > 0)!;
     const others = { before, count: total - group.clients.length };
@@ -85,16 +94,34 @@ function clientSpecs(systems: readonly System[], { document, replicas, untilUs }
         : { directory: [...idsOf(directory, replicas).values()] }),
     };
     const clients = workloadOf(group.workload).build(group.workload, surroundings);
+    const key = workloadKey(group);
+    const workloadId = workloadIds.get(key) ?? workloadIds.size;
+    workloadIds.set(key, workloadId);
     return clients.map(({ name, program, options }): NodeSpec => ({
       name,
       kind: "client",
       program,
       options,
-      ...(group.name === undefined ? {} : { group: group.name, calls: system.name! }),
+      ...(group.name === undefined ? {} : { group: group.name, calls: system.name!, workloadId }),
       ...clockOf(system.settings, name),
       ...(typeof system.settings.cpu === "number" ? {} : cpuOf(system.settings, name)),
     }));
   });
+}
+
+/** Client groups with rates up to this one, 10 per second, are too small to be distinguished by their rates. */
+const MAX_SMALL_RATE_PER_US = 1e-5;
+
+/** Identifies the workload of a client group, apart from its number of clients and the exact value of a small rate. */
+function workloadKey({ kind, calls, directory, workload }: ClientGroup): string {
+  const { rate } = workload as { rate?: unknown };
+  const isSmall = typeof rate === "number" && rate > 0 && rate <= MAX_SMALL_RATE_PER_US;
+  return JSON.stringify([
+    kind,
+    calls,
+    directory,
+    { ...workload, clients: 0, rate: isSmall ? "small" : rate },
+  ]);
 }
 
 /** It keeps no data and has no leader. */

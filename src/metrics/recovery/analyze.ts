@@ -20,7 +20,13 @@ import {
   type Advice,
 } from "./advice.ts";
 import { checkDraining, checkSystem, checkWaits } from "./backlogs.ts";
-import type { ClientGroupEvidence, Finding, Outage, RecoveryEvidence } from "./evidence.ts";
+import {
+  formatOwner,
+  type ClientGroupEvidence,
+  type Finding,
+  type Outage,
+  type RecoveryEvidence,
+} from "./evidence.ts";
 import type { Recovery, Silence } from "./recovery.ts";
 import {
   checkClientBacklog,
@@ -106,13 +112,10 @@ export function unconfirmedSurges(evidence: RecoveryEvidence): ClientGroupEviden
 }
 
 /** Returns the verdict for a client group that stopped before the run showed a recovery. */
-export function stoppedTooEarly(
-  { name, stoppedUs }: ClientGroupEvidence,
-  evidence: RecoveryEvidence,
-): Recovery {
+export function stoppedTooEarly(group: ClientGroupEvidence, evidence: RecoveryEvidence): Recovery {
   return inconclusive(
     evidence,
-    `the clients${name === "" ? "" : ` of "${name}"`} stopped at ${formatTime(stoppedUs)}, before a recovery could be confirmed`,
+    `the clients${formatOwner(group)} stopped at ${formatTime(group.stoppedUs)}, before a recovery could be confirmed`,
     KEEP_SENDING,
   );
 }
@@ -226,10 +229,7 @@ export function truncate(evidence: RecoveryEvidence, endUs: number): RecoveryEvi
   return {
     ...evidence,
     endUs,
-    groups: groups.map((group) => ({
-      ...group,
-      operations: new Map(Array.from(group.operations, ([f, series]) => [f, truncateSeries(series, endUs)])),
-    })),
+    groups: groups.map((group) => truncateGroup(group, endUs)),
     sampleTimesUs: sampleTimesUs.slice(0, rows),
     pendingEvents: pendingEvents.slice(0, rows),
     systems: systems.map((system) => ({
@@ -243,6 +243,15 @@ export function truncate(evidence: RecoveryEvidence, endUs: number): RecoveryEvi
       dropped: system.dropped.slice(0, rows),
       waits: system.waits.map(({ label, waitsUs }) => ({ label, waitsUs: waitsUs.slice(0, rows) })),
     })),
+  };
+}
+
+function truncateGroup(group: ClientGroupEvidence, endUs: number): ClientGroupEvidence {
+  const { operations, pool } = group;
+  return {
+    ...group,
+    operations: new Map(Array.from(operations, ([f, series]) => [f, truncateSeries(series, endUs)])),
+    ...(pool && { pool: { ...pool, members: pool.members.map((one) => truncateGroup(one, endUs)) } }),
   };
 }
 

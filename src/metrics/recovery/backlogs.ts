@@ -3,7 +3,13 @@ import { countLeading, formatNumber, formatTime, mean, standardDeviation } from 
 import { stepAt } from "../../cluster/index.ts";
 import { inFlightAt, REQUEST_BIN_US, sumBins, type RequestBins } from "../request-log.ts";
 import { changeScenario, LATER_FAULT, RUN_LONGER } from "./advice.ts";
-import type { ClientGroupEvidence, Finding, RecoveryEvidence, SystemEvidence } from "./evidence.ts";
+import {
+  formatOwner,
+  type ClientGroupEvidence,
+  type Finding,
+  type RecoveryEvidence,
+  type SystemEvidence,
+} from "./evidence.ts";
 import {
   AFTERMATH_US,
   blockBounds,
@@ -213,8 +219,8 @@ export function findGrowingInFlight(
   sampleTimesUs: readonly number[],
   endUs: number,
 ): string | undefined {
-  for (const { name, operations } of groups)
-    for (const [operation, series] of operations) {
+  for (const group of groups)
+    for (const [operation, series] of group.operations) {
       const level = levelOfRun(inFlightAt(series, sampleTimesUs), sampleTimesUs, endUs);
       if (!keepsGrowing(level, MIN_REPORTED_BACKLOG)) continue;
       const { byStart } = series;
@@ -224,7 +230,7 @@ export function findGrowingInFlight(
       );
       const expected = first * Math.max(1, (2 * later!) / Math.max(1, earlier!) - 1);
       if (last > expected + 4 * Math.sqrt(expected) && hasServedFirst(byStart, last, endUs))
-        return growing(formatInFlight(name, operation), level).description;
+        return growing(formatInFlight(group, operation), level).description;
     }
   return undefined;
 }
@@ -242,8 +248,8 @@ function hasServedFirst(byStart: RequestBins, inFlight: number, endUs: number): 
 }
 
 /** Names the number of requests in flight of a client group and operation. */
-export function formatInFlight(group: string, operation: string): string {
-  return `the number of ${operation} requests${group === "" ? "" : ` of "${group}"`} in flight`;
+export function formatInFlight(group: ClientGroupEvidence, operation: string): string {
+  return `the number of ${operation} requests${formatOwner(group)} in flight`;
 }
 
 /**

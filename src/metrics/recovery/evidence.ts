@@ -1,3 +1,4 @@
+import { counted } from "../../base/index.ts";
 import type { RequestSeries } from "../request-log.ts";
 import type { Advice } from "./advice.ts";
 
@@ -82,8 +83,12 @@ export interface Outage {
   readonly isOptional: boolean;
 }
 
+/** A client group, or a pool of similar groups. */
 export interface ClientGroupEvidence {
+  /** For a pool, the name of its first group. */
   readonly name: string;
+  /** Given for a pool: the number of its groups, and those that have sent a request. */
+  readonly pool?: { readonly size: number; readonly members: readonly ClientGroupEvidence[] };
   /** The number of clients if each waits for its response before it sends the next request; otherwise 0. */
   readonly closedLoopClients: number;
   /** The number of its clients that are paused at the end, and the name of one that a fault slows down. */
@@ -94,6 +99,12 @@ export interface ClientGroupEvidence {
   /** When its load ended; Infinity if it has load left or never had any. */
   readonly stoppedUs: number;
   readonly operations: ReadonlyMap<string, RequestSeries>;
+}
+
+/** Returns the suffix that attributes requests or clients to their group, such as ` of "users"`. */
+export function formatOwner({ name, pool }: ClientGroupEvidence): string {
+  if (name === "") return "";
+  return ` of "${name}"${pool === undefined ? "" : ` and ${counted(pool.size - 1, "similar group")}`}`;
 }
 
 /** The measures of a system by `Measure.role`, summed over its replicas, at each sample. */

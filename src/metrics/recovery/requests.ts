@@ -3,6 +3,7 @@ import { countLeading, formatNumber, formatPercent, formatTime, mean } from "../
 import {
   inFlightAt,
   latencySamples,
+  mergeSeries,
   REQUEST_BIN_US,
   sumBins,
   type RequestBins,
@@ -11,7 +12,7 @@ import {
 } from "../request-log.ts";
 import { changeScenario, LATER_FAULT, OWN_OBJECTIVE, RUN_WITHOUT_FAULT } from "./advice.ts";
 import { checkGrowth, formatInFlight } from "./backlogs.ts";
-import type { ClientGroupEvidence, Finding, RecoveryEvidence } from "./evidence.ts";
+import { formatOwner, type ClientGroupEvidence, type Finding, type RecoveryEvidence } from "./evidence.ts";
 import type { Stragglers } from "./recovery.ts";
 import { checkTail, endOfSlowTail } from "./tail-latency.ts";
 import {
@@ -76,7 +77,7 @@ interface Stream {
 
 /** Returns the findings for all operations of a client group. */
 export function checkClientGroup(group: ClientGroupEvidence, evidence: RecoveryEvidence): Finding[] {
-  const owner = group.name === "" ? "" : ` of "${group.name}"`;
+  const owner = formatOwner(group);
   const streams = streamsOf(group, evidence);
   const checkAll = (check: (stream: Stream) => Finding): Finding[] =>
     describeTogether(streams.map(check), Array.from(group.operations.keys()), `requests${owner}`);
@@ -96,10 +97,36 @@ export function checkClientGroup(group: ClientGroupEvidence, evidence: RecoveryE
       : []),
     ...(isOutageOver ? checkAll((stream) => checkResidualFailures(stream, evidence)) : []),
   ];
+  if (!findings.some(({ state }) => state === "degraded")) {
+    const normalUs = maximum(goodput.map(({ normalFromUs = Infinity }) => normalFromUs));
+    findings.push(...(group.pool?.members ?? []).flatMap((one) => checkMember(one, normalUs, evidence)));
+  }
   // The tail adds information only if nothing else is wrong.
   return findings.some(({ state }) => state !== "normal")
     ? findings
     : [...findings, ...checkAll((stream) => checkTailLatency(stream, evidence))];
+}
+
+/**
+ * Returns the decisive findings of one group of a pool, which sticky routing can single out: lasting harm, and an outage that outlasts
+ * that of the pool, which ends at `poolNormalUs`. Among many groups, weaker findings occur by chance.
+ */
+function checkMember(
+  group: ClientGroupEvidence,
+  poolNormalUs: number,
+  evidence: RecoveryEvidence,
+): Finding[] {
+  const streams = streamsOf(group, evidence);
+  const isDegraded = ({ state }: Finding): boolean => state === "degraded";
+  const goodput = streams.flatMap((stream) => {
+    const finding = checkGoodput(stream, group, evidence);
+    const { known, failed } = outcomesIn(stream, poolNormalUs, finding.normalFromUs ?? 0);
+    return isDegraded(finding) || failed >= Math.max(MIN_REQUESTS, known / 2) ? finding : [];
+  });
+  const latency = streams
+    .filter(({ baseline }) => baseline.succeeded >= MIN_REQUESTS)
+    .map((stream) => checkLatency(stream, evidence));
+  return [...goodput, ...[...latency, checkBlockedClients(group, streams, evidence)].filter(isDegraded)];
 }
 
 /**
@@ -111,20 +138,17 @@ export function checkPooledLatency(evidence: RecoveryEvidence): Finding {
     Array.from(group.operations, ([operation, series]) => ({
       group,
       operation,
+      series,
       ...toStream("", series, evidence),
     })).filter(({ baseline }) => baseline.succeeded > 0 && baseline.succeeded < MIN_REQUESTS),
   );
   if (members.length < 2) return { state: "normal" };
-  const names = Array.from(new Set(members.map(({ group }) => group.name)));
+  const groups = Array.from(new Set(members.map(({ group }) => group)));
   const pool = toStream(
-    names.length > 1
-      ? `the infrequent requests of ${names.length} client groups`
-      : `${members.map(({ operation }) => operation).join(" and ")} requests${names[0] === "" ? "" : ` of "${names[0]!}"`}`,
-    {
-      byStart: mergeBins(members.map(({ bins }) => bins)),
-      byEnd: mergeBins(members.map(({ completed }) => completed)),
-      byDuration: new Map(),
-    },
+    groups.length > 1
+      ? `the infrequent requests of ${groups.reduce((sum, one) => sum + (one.pool?.size ?? 1), 0)} client groups`
+      : `${members.map(({ operation }) => operation).join(" and ")} requests${formatOwner(groups[0]!)}`,
+    mergeSeries(members.map(({ series }) => series)),
     evidence,
   );
   if (pool.baseline.succeeded < MIN_REQUESTS) return { state: "normal" };
@@ -139,34 +163,10 @@ export function checkPooledLatency(evidence: RecoveryEvidence): Finding {
   return checkLatency(pool, evidence, Math.max(meanLatency(pool.baseline), expectedUs / Math.max(1, count)));
 }
 
-/** Returns the bins of several series added together. */
-function mergeBins(parts: readonly RequestBins[]): RequestBins {
-  const timesUs = Array.from(new Set(parts.flatMap((part) => part.timesUs))).sort((a, b) => a - b);
-  const rows = new Map(timesUs.map((us, row) => [us, row]));
-  const merge = (column: keyof RequestBins, combine = (a: number, b: number): number => a + b): number[] => {
-    const values = timesUs.map(() => 0);
-    for (const part of parts)
-      for (const [from, us] of part.timesUs.entries()) {
-        const row = rows.get(us)!;
-        values[row] = combine(values[row]!, part[column][from]!);
-      }
-    return values;
-  };
-  return {
-    timesUs,
-    requests: merge("requests"),
-    succeeded: merge("succeeded"),
-    failed: merge("failed"),
-    latencyUs: merge("latencyUs"),
-    latencySquares: merge("latencySquares"),
-    lastEndUs: merge("lastEndUs", Math.max),
-  };
-}
-
-function streamsOf({ name, operations }: ClientGroupEvidence, evidence: RecoveryEvidence): Stream[] {
-  const owner = name === "" ? "" : ` of "${name}"`;
+function streamsOf(group: ClientGroupEvidence, evidence: RecoveryEvidence): Stream[] {
+  const { operations } = group;
   return Array.from(operations, ([operation, series]) =>
-    toStream(`${operations.size > 1 ? `${operation} ` : ""}requests${owner}`, series, evidence),
+    toStream(`${operations.size > 1 ? `${operation} ` : ""}requests${formatOwner(group)}`, series, evidence),
   );
 }
 
@@ -783,12 +783,9 @@ export function isBetweenFailures(
 }
 
 /** The requests in flight at the clients are a backlog that includes every queue on their way, whether or not it is measured. */
-export function checkClientBacklog(
-  { name, operations }: ClientGroupEvidence,
-  evidence: RecoveryEvidence,
-): Finding[] {
-  return Array.from(operations, ([operation, series]) =>
-    checkGrowth(formatInFlight(name, operation), inFlightAt(series, evidence.sampleTimesUs), evidence),
+export function checkClientBacklog(group: ClientGroupEvidence, evidence: RecoveryEvidence): Finding[] {
+  return Array.from(group.operations, ([operation, series]) =>
+    checkGrowth(formatInFlight(group, operation), inFlightAt(series, evidence.sampleTimesUs), evidence),
   );
 }
 
@@ -905,12 +902,13 @@ export function findHarm(
   control: readonly ClientGroupEvidence[],
 ): string | undefined {
   const fromUs = (faultEndUs + endUs) / 2;
-  for (const { name, operations, closedLoopClients } of groups)
-    for (const [operation, series] of operations) {
-      const other = control.find((group) => group.name === name)?.operations.get(operation);
+  const controlByName = new Map(control.map((group) => [group.name, group]));
+  for (const group of groups)
+    for (const [operation, series] of group.operations) {
+      const other = controlByName.get(group.name)?.operations.get(operation);
       if (other === undefined) continue;
       const [found, normal] = [sumBins(series.byStart, fromUs, endUs), sumBins(other.byStart, fromUs, endUs)];
-      const label = `${operation} requests${name === "" ? "" : ` of "${name}"`}`;
+      const label = `${operation} requests${formatOwner(group)}`;
       if (
         normal.succeeded > 0 &&
         meanLatency(found) > MAX_LATENCY_FACTOR * (meanLatency(normal) + 2 * latencyError(normal)) &&
@@ -918,7 +916,7 @@ export function findHarm(
       )
         return `the mean latency of ${label} ${formatSpan(fromUs, endUs)} is ${formatTime(meanLatency(found))}, against ${formatTime(meanLatency(normal))} without the faults`;
       if (
-        closedLoopClients > 0 &&
+        group.closedLoopClients > 0 &&
         found.succeeded + 2 * Math.sqrt(normal.succeeded) < MIN_CLOSED_LOOP_GOODPUT * normal.succeeded
       )
         return `${found.succeeded} of the ${label} ${formatSpan(fromUs, endUs)} succeed, against ${normal.succeeded} without the faults`;
@@ -936,10 +934,11 @@ export function findHarm(
 
 /** A closed-loop client that waits for a response sends nothing, so its missing goodput does not show as failures. */
 function checkBlockedClients(
-  { name, closedLoopClients, stoppedClients }: ClientGroupEvidence,
+  group: ClientGroupEvidence,
   streams: readonly Stream[],
   { faultEndUs, endUs }: RecoveryEvidence,
 ): Finding {
+  const { closedLoopClients, stoppedClients } = group;
   const blockedSince = (timeUs: number): number =>
     streams.reduce(
       (sum, { bins, overdueBeforeUs }) => sum + countInFlight(bins, 0, Math.min(timeUs, overdueBeforeUs)),
@@ -968,7 +967,7 @@ function checkBlockedClients(
         : endUs - Math.min(...streams.map(({ overdueBeforeUs }) => overdueBeforeUs));
     return { state: "normal", normalFromUs: unblockedUs > faultEndUs + overdueUs ? unblockedUs : faultEndUs };
   }
-  const description = `${blockedSince(endUs)} of ${closedLoopClients} clients${name === "" ? "" : ` of "${name}"`} are blocked waiting for a response`;
+  const description = `${blockedSince(endUs)} of ${closedLoopClients} clients${formatOwner(group)} are blocked waiting for a response`;
   return { state: blockedSince((faultEndUs + endUs) / 2) > tolerated ? "degraded" : "unclear", description };
 }
 

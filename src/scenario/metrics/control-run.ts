@@ -5,6 +5,7 @@ import {
   analyzeRecovery,
   findGrowingBacklog,
   findHarm,
+  formatOwner,
   formatSpan,
   isNormal,
   RunMetrics,
@@ -14,6 +15,7 @@ import {
   type FaultInterval,
   type RecoveryEvidence,
 } from "../../metrics/index.ts";
+import { poolGroups } from "./client-pools.ts";
 import { withoutDisturbances } from "./disturbances.ts";
 import { runExtra, type ExtraRunOptions, type Stop } from "./extra-run.ts";
 import {
@@ -156,7 +158,7 @@ function signalsOf(control: Cluster, run: CheckedRun, evidence: RecoveryEvidence
   return (
     runExtra("control run", control, run.options, endUs) ?? {
       ...evidence,
-      groups: clientGroups(control, endUs, names),
+      groups: poolGroups(run.cluster, clientGroups(control, endUs, names)),
       systems: sampledSystems(control, names),
       pendingEvents: valuesOf(control.samples.taken).map(({ pendingEvents }) => pendingEvents),
       earlierStages: [],
@@ -179,7 +181,7 @@ export function harmComparedWithControl(
   const control = controlOf(run, `only load changes to ${endUs}`, withOnlyLoadChanges(run.cluster));
   return (
     runExtra("control run", control, run.options, endUs) ??
-    findHarm(evidence, clientGroups(control, endUs, evidence.names))
+    findHarm(evidence, poolGroups(run.cluster, clientGroups(control, endUs, evidence.names)))
   );
 }
 
@@ -257,9 +259,10 @@ function symptomsOf(evidence: RecoveryEvidence): Symptoms {
     (owner: string) =>
     (name: string, signal: Symptom["signal"], value: number, noise = 0): unknown =>
       symptoms.set(`${name} ${owner}`, { signal, owner, value, noise });
-  for (const { name, operations, closedLoopClients } of groups)
-    for (const [operation, { byStart }] of operations) {
-      const add = adder(`${operation} requests${name === "" ? "" : ` of "${name}"`}`);
+  for (const group of groups)
+    for (const [operation, { byStart }] of group.operations) {
+      const { closedLoopClients } = group;
+      const add = adder(`${operation} requests${formatOwner(group)}`);
       const { requests, succeeded, failed, latencyUs } = sumBins(byStart, fromUs, Infinity);
       add("failures", "failures", (requests - succeeded) / Math.max(1, requests), FAILURE_NOISE);
       add("errors", "errors", failed / Math.max(1, succeeded + failed));

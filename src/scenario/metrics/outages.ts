@@ -51,7 +51,11 @@ export function findOutages(
     };
   };
   const [reads, writes] = [searchFor("reads"), searchFor("writes")];
-  const sent = new Map(groups.map((group) => [group.name, Array.from(group.operations.keys())]));
+  const sent = new Map(
+    groups.flatMap((group) =>
+      [group, ...(group.pool?.members ?? [])].map(({ name }) => [name, Array.from(group.operations.keys())]),
+    ),
+  );
   const possible = new Map(Array.from(sent, ([name, operations]) => [name, new Set(operations)]));
   for (const node of nodes.filter(({ isReplica }) => !isReplica))
     possible.set(nameOf(node), new Set([...(possible.get(nameOf(node)) ?? []), ...possibleOperations(node)]));

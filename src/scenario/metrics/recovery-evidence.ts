@@ -21,6 +21,7 @@ import {
   findGrowingBacklog,
   findGrowingInFlight,
   findLargeBacklog,
+  formatOwner,
   formatSpan,
   KEEP_SENDING,
   MIN_REPORTED_BACKLOG,
@@ -37,6 +38,7 @@ import {
   type SystemEvidence,
 } from "../../metrics/index.ts";
 import type { ClientOptions, ClientState } from "../../workloads/index.ts";
+import { poolGroups } from "./client-pools.ts";
 import {
   canUndo,
   disturbancesOf,
@@ -119,7 +121,8 @@ function collectEvidence(
   toUs: number,
 ): { evidence: RecoveryEvidence; disturbances: Disturbance[] } | undefined {
   if (cluster.nodes.every((node) => loadOf(node) === undefined)) return undefined;
-  const groups = clientGroups(cluster, toUs, names);
+  const unpooled = clientGroups(cluster, toUs, names);
+  const groups = poolGroups(cluster, unpooled);
   const noted = disturbancesOf(cluster, toUs);
   const faults = noted.filter(({ id }) => id !== undefined);
   // Faults without an effect do not move the baseline or the observation of the others.
@@ -171,7 +174,7 @@ function collectEvidence(
     pendingEvents: samples.map(({ pendingEvents }) => pendingEvents),
     pendingAction:
       next === undefined
-        ? (pendingReaction(cluster, faultEndUs, names) ?? endingLoad(cluster, names, groups, faultEndUs))
+        ? (pendingReaction(cluster, faultEndUs, names) ?? endingLoad(cluster, names, unpooled, faultEndUs))
         : describeScheduled(next),
     mask:
       delayed !== undefined
@@ -310,13 +313,13 @@ export function unconfirmedRequests({
   faultStartUs,
   faultEndUs,
 }: RecoveryEvidence): string | undefined {
-  for (const { name, operations } of groups.filter((group) => group.isSending))
-    for (const [operation, { byStart }] of operations)
+  for (const group of groups.filter((one) => one.isSending))
+    for (const [operation, { byStart }] of group.operations)
       if (
         sumBins(byStart, 0, faultStartUs).succeeded > 0 &&
         sumBins(byStart, faultEndUs, Infinity).succeeded === 0
       )
-        return `no ${operation} request${name === "" ? "" : ` of "${name}"`} has succeeded since the last fault`;
+        return `no ${operation} request${formatOwner(group)} has succeeded since the last fault`;
   return undefined;
 }
 
@@ -425,7 +428,8 @@ export function growingBacklog(cluster: Cluster, names?: ReadonlySet<string>): s
 
 /** Describes requests in flight that pile up in the second half of a finished run, wherever they wait; undefined if they do not. */
 export function growingInFlight(cluster: Cluster): string | undefined {
-  return findGrowingInFlight(clientGroups(cluster, Infinity), sampleTimes(cluster), cluster.spec.untilUs);
+  const groups = poolGroups(cluster, clientGroups(cluster, Infinity));
+  return findGrowingInFlight(groups, sampleTimes(cluster), cluster.spec.untilUs);
 }
 
 /** Describes a large backlog at the end of a finished run; undefined if there is none. */
@@ -533,6 +537,11 @@ function systems(
   >();
   const ids = new Set<number>();
   for (const { id, isReplica, spec, program } of nodesIn(nodes, names)) {
+    // Most clients have no signal of their own, and a run can have thousands of client groups.
+    const hasSignal = Object.values(program.measures ?? {}).some(
+      ({ role, canChange }) => role !== undefined && canChange?.(spec.options) !== false,
+    );
+    if (!isReplica && !hasSignal && !waits.has(id)) continue;
     ids.add(id);
     const name = nameOf({ isReplica, spec });
     const isAsync = program.answersFirst === true;
@@ -784,7 +793,7 @@ export function spentReserve(cluster: Cluster, fromUs = 0, names?: ReadonlySet<s
 
 /** Returns the greatest mean latency of any operation and client group, over the successful requests that started after `fromUs`. */
 function usualLatencyUs(cluster: Cluster, fromUs: number, names?: ReadonlySet<string>): number {
-  return clientGroups(cluster, Infinity, names)
+  return poolGroups(cluster, clientGroups(cluster, Infinity, names))
     .flatMap(({ operations }) => Array.from(operations.values()))
     .map(({ byStart }) => sumBins(byStart, fromUs, Infinity))
     .reduce((maxUs, { latencyUs, succeeded }) => Math.max(maxUs, latencyUs / Math.max(1, succeeded)), 0);
@@ -891,13 +900,13 @@ function maskOf(
   if (outage === undefined) return undefined;
   const down = `${outage.system === "" ? "every node" : `"${outage.system}"`} is still down or paused`;
   if (reached.every(({ isOptional }) => isOptional)) {
-    const { name, operations } = groups.find((group) => outages.get(group.name) === outage) ?? {};
-    const totals = Array.from(operations?.values() ?? [], ({ byStart }) =>
+    const group = groups.find(({ name }) => outages.get(name) === outage);
+    const totals = Array.from(group?.operations.values() ?? [], ({ byStart }) =>
       sumBins(byStart, faultEndUs, Infinity),
     );
     const failed = totals.reduce((sum, one) => sum + one.failed, 0);
     const completed = totals.reduce((sum, one) => sum + one.succeeded, failed);
-    const failures = `, and ${failed} of the ${completed} completed requests${name ? ` of "${name}"` : ""} ${formatSpan(faultEndUs, endUs)} failed`;
+    const failures = `, and ${failed} of the ${completed} completed requests${group ? formatOwner(group) : ""} ${formatSpan(faultEndUs, endUs)} failed`;
     return { description: completed === 0 ? down : down + failures, advice: OWN_OBJECTIVE };
   }
   const isHiddenForever =

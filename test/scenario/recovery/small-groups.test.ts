@@ -18,6 +18,44 @@ it("finds a slow warm-up when the load is split into small groups", () => {
   expect(seconds, verdict).toBeLessThan(9);
 });
 
+it.each([
+  ["a dead replica", "{ at: 10s, crash: s1 }", /^No recovery.*failed$/],
+  ["a slow replica", "{ at: 10s, slow-node: s1, factor: 8 }", /^No recovery/],
+  ["a harmless change", "{ at: 10s, change: s, to: { slots: 19 } }", /^Keeping up/],
+  ["a short outage", "{ at: 10s, crash: s, for: 1s }", /^Recovered/],
+])("gives one group and 40 groups of one client the same verdict for %s", (_name, fault, expected) => {
+  const services =
+    "lb: { program: balancer, calls: s, rule: round-robin }, s: { replicas: 5, slots: 20, work: 20ms }";
+  const settings = "calls: lb, mix: { read: 1 }, policy: { timeout: 500ms }";
+  const many = Array.from({ length: 40 }, (_, index) => `g${index}x: { ${settings}, rate: 0.5/s }`);
+  const [whole, split] = [`p: { ${settings}, nodes: 40, rate: 20/s }`, many.join(", ")].map((clients) =>
+    verdictOf(services, clients, fault, 40),
+  ) as [string, string];
+  expect(whole).toMatch(expected);
+  expect(split).toMatch(expected);
+  expect(Math.abs(recoverySeconds(whole) - recoverySeconds(split))).toBeLessThanOrEqual(0.5);
+});
+
+function recoverySeconds(verdict: string): number {
+  const [, value = 0, unit] = /^Recovered after ([\d.]+) (m?s)/.exec(verdict) ?? [];
+  return Number(value) / (unit === "ms" ? 1000 : 1);
+}
+
+it("does not pool a group that a fault singles out", () => {
+  expect(verdictOf("s: { work: 1ms }", groups(40), "{ at: 10s, cut: [g7x, s] }", 150)).toMatch(
+    /^No recovery.*100% of the requests of "g7x" from/,
+  );
+});
+
+it("finds the one group of a pool whose server stays slow", () => {
+  // One client in 20 takes 82 ms instead of 12 ms, so the mean of the pool rises only to 15.5 ms.
+  const settings = "calls: s, rate: 1/s, arrivals: constant, mix: { read: 1 }, target: sticky";
+  const clients = Array.from({ length: 20 }, (_, index) => `g${index}x: { ${settings} }`).join(", ");
+  expect(
+    verdictOf("s: { replicas: 20, work: 10ms }", clients, "{ at: 12s, slow-node: s8, factor: 8 }", 30),
+  ).toMatch(/^No recovery.*mean latency of requests of "g\d+x" from .* is 82 ms/);
+});
+
 it("pools the infrequent operations of one group", () => {
   const clients = "p: { calls: s, rate: 1.5/s, arrivals: constant, mix: { read: 1, write: 1 } }";
   expect(verdictOf(warmingUp(3000), clients, CRASH, 40)).toMatch(
