@@ -136,8 +136,12 @@ async function run(name: string, options: RunOptions, ending: Ending): Promise<E
     }),
   }));
   const { wallMs, outcome } = await complete(simulation, limits.shouldStop, ending);
+  // An analysis that `--time` cuts short need not affect any check or claim.
+  let isCutShort = false;
+  const shouldStop = (): boolean => (isCutShort ||= limits.shouldStop());
   const result =
-    (await evaluate(simulation, { ...limits, countsDiscarded: true }, ending)) ?? evaluatePrefix(simulation);
+    (await evaluate(simulation, { ...limits, shouldStop, countsDiscarded: true }, ending)) ??
+    evaluatePrefix(simulation);
   const unwritten =
     options.trace === undefined ? undefined : await writeTrace(options.trace, simulation, outcome, ending);
   if (unwritten !== undefined) return printInputErrors([unwritten], json);
@@ -160,7 +164,7 @@ async function run(name: string, options: RunOptions, ending: Ending): Promise<E
   const isInconclusive = Object.values(steady ?? {}).some(({ kind }) => kind === "inconclusive");
   return worse(
     exitCodeOf(result.verdict),
-    isInconclusive || ending.why !== undefined ? EXIT.unknown : EXIT.valid,
+    isInconclusive || isCutShort || ending.why !== undefined ? EXIT.unknown : EXIT.valid,
   );
 }
 

@@ -139,6 +139,23 @@ claims: [{ say: "It is no longer linearizable", expect: "violated(linearizable)"
     expect(JSON.parse(verified.out)).toMatchObject({ same: null, budget: "wall time" });
   });
 
+  it("exits with code 2 if --time stops only the recovery analysis", async () => {
+    // The run has a few events. Its lookahead has many millions.
+    write(
+      "late-load.yaml",
+      `lightcone: 1
+title: T
+services: { s: { slots: 1000, work: 1ms } }
+clients: { p: { calls: s, rate: 10/s }, q: { calls: s, rate: 100000/s, from: 31s } }
+faults: [{ at: 10s, change: s, to: { slots: 999 } }]
+run: { until: 30s }
+`,
+    );
+    const { code, out } = await run("run", "late-load.yaml", "--time", "1s");
+    expect(out).toMatch(/the lookahead was interrupted/);
+    expect(code).toBe(2);
+  });
+
   it("writes a trace line by line, and for Perfetto", async () => {
     await run("run", "small.yaml", "--trace", "t.ndjson");
     await run("run", "small.yaml", "--trace", "t.json");
