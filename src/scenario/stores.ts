@@ -146,11 +146,16 @@ function systemsBehind(
   isEnd: (members: readonly Node[]) => boolean,
   follows: (call: SystemCall) => boolean = () => true,
 ): readonly (readonly Node[])[] {
+  const replicas = new Map<string | undefined, Node[]>();
+  for (const node of membersOf(undefined, nodes)) {
+    if (!replicas.has(node.spec.group)) replicas.set(node.spec.group, []);
+    replicas.get(node.spec.group)!.push(node);
+  }
   const found = new Map<string | undefined, readonly Node[]>([[group, membersOf(group, nodes)]]);
   for (const [name, members] of found) {
     if (members[0] === undefined || (name !== group && isEnd(members))) continue;
     for (const { system } of callsOf(members[0]).filter(follows))
-      if (!found.has(system)) found.set(system, membersOf(system, nodes));
+      if (!found.has(system)) found.set(system, replicas.get(system) ?? []);
   }
   found.delete(group);
   return Array.from(found.values());
