@@ -187,7 +187,7 @@ export function harmComparedWithControl(
 
 /** Returns the run of a spec with the seed of another run, and creates it on first use. */
 function controlOf({ cluster, copies }: CheckedRun, key: string, spec: Cluster["spec"]): Cluster {
-  if (!copies.has(key)) copies.set(key, createControl(cluster, spec));
+  if (!copies.has(key)) copies.set(key, createControl(cluster, { ...spec, sampling: "recovery" }));
   return copies.get(key)!;
 }
 
