@@ -205,8 +205,9 @@ export function firstRecoveryTime(evidence: RecoveryEvidence, toUs: number): num
 
 /** Whether the system is healthy for a while in the last quarter of the observation. */
 function isIntermittent(evidence: RecoveryEvidence): boolean {
-  // These signals count only while they grow, which a short window may not show.
+  // A short window may not show that a signal keeps growing.
   const trends = [
+    ...checkSignals(evidence),
     ...evidence.systems.flatMap((system) => checkWaits(system, evidence)),
     ...evidence.groups.flatMap((group) => checkClientBacklog(group, evidence)),
   ];

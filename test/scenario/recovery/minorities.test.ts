@@ -58,6 +58,16 @@ it("does not count it as recovery that one client of 50 stays cut off", () => {
   );
 });
 
+it("does not call the growing backlog of one replica intermittent", () => {
+  // Each replica receives 1 request per second, and the slow one completes a third of them.
+  const services =
+    "lb: { program: balancer, calls: s, rule: round-robin }, s: { replicas: 120, slots: 1, work: 500ms }";
+  const people = "p: { calls: lb, rate: 120/s, mix: { read: 1 }, policy: { timeout: 5s } }";
+  expect(verdictOf(services, people, "{ at: 5s, change: s70, to: { work: 3s } }", 25)).toMatch(
+    /^No recovery.*the backlog of "s" grew by 0\.[67]/,
+  );
+});
+
 it("ignores the requests at a paused consumer whose partitions have moved", () => {
   const services =
     "q: { program: stream, partitions: 10, groups: { g: { calls: w } } }, w: { replicas: 10, work: 5ms }";
