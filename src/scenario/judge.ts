@@ -199,7 +199,8 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
     discards,
     duplicates: deliveries.map(({ system, doubled }) => [doubled.length, `in "${system}"`]),
     stoppedEarly: done ? undefined : `at ${untilUs / 1e6} s of ${cluster.spec.untilUs / 1e6} s`,
-    isAboutChecks: document.services === undefined || document.checks !== undefined,
+    isAboutChecks:
+      document.concept !== "overload" && (document.services === undefined || document.checks !== undefined),
   });
   const metrics = scenario.metrics.map(
     (metric, index) => [metric.text, costs ? costs[index]!.value : computeMetric(metric, view)] as const,

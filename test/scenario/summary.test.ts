@@ -410,3 +410,15 @@ it("names at most five systems in a finding, including the one with the largest 
     expect.stringMatching(/^300 dropped, lost or dead-lettered by "q299"; 299 /),
   );
 });
+
+it("leads with the recovery rather than a passed check if the concept is overload", () => {
+  const text = `cluster: { nodes: 1, program: single-node, cpu: 2ms }
+workload: { clients: 5, rate: 100/s, mix: { read: 100 } }
+faults: [{ at: 2s, pause: n1, for: 100ms }]
+checks: [linearizable]
+run: { until: 6s }`;
+  expect(run(text).summary.title).toBe("Linearizable");
+  const { summary } = run(`concept: overload\n${text}`);
+  expect(summary.title).toMatch(/^Recovered/);
+  expect(summary.others.map(({ title }) => title)).toContain("Linearizable");
+});
