@@ -1,6 +1,7 @@
 import { csvLine } from "../base/index.ts";
 import {
   columnsOf,
+  isSelfCheck,
   findMetric,
   parseQuantity,
   settingQuantities,
@@ -92,6 +93,8 @@ export function tableColumns({ parameters, quantities, withCoverage, results }: 
         ];
   });
   const resultColumns = results.flatMap(({ kind, name }) => {
+    // The columns are fixed before the first run. A failed self-check of the simulator makes `verdict` invalid.
+    if (kind === "check" && isSelfCheck(name)) return [];
     if (kind !== "metric")
       return [
         column(kind, name, "text", (row) => (kind === "check" ? row.verdicts : row.claims)[name] ?? null),

@@ -175,7 +175,7 @@ const STATUSES: Readonly<Record<CheckVerdict, Conclusion["status"]>> = {
 };
 
 /** Returns what a passed delivery check shows. Its name would suggest that everything has been delivered. */
-export function labelOfCheck({ name, verdict }: CheckResult): string | undefined {
+export function labelOfCheck({ name, verdict }: Pick<CheckResult, "name" | "verdict">): string | undefined {
   return verdict === "valid" && Object.hasOwn(DELIVERY_CHECKS, name) ? PHRASES.get(name)![0] : undefined;
 }
 

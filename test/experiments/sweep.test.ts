@@ -86,3 +86,13 @@ it("takes the points of a sample one by one, combined with whatever else varies"
   const points = combinationsOf(vary).map((set) => set.map(([, value]) => value).join(""));
   expect(points.toSorted()).toEqual(["1x4", "1y4", "2x5", "2y5", "3x6", "3y6"]);
 });
+
+it("has no column for a self-check of the simulator", () => {
+  const scenario = parseScenario(
+    "lightcone: 1\ntitle: T\nservices: { s: { work: 1ms } }\nclients: { c: { calls: s, rate: 5/s } }\nrun: { until: 1s }",
+    "service.yaml",
+  );
+  const columns = sweepColumns([], scenario.ok ? [scenario.value] : []);
+  expect(columns.results).toContainEqual({ kind: "check", name: "service/littles-law" });
+  expect(csvHeader(columns)).not.toContain("littles-law");
+});

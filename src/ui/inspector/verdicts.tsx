@@ -1,4 +1,5 @@
 import { Suspense, type ReactNode } from "react";
+import { counted } from "../../base/index.ts";
 import { formatCoverage } from "../../metrics/index.ts";
 import type { CheckView, Conclusion, Judgement } from "../../session/index.ts";
 import { isEmbedded } from "../embed/is-embedded.ts";
@@ -103,20 +104,27 @@ function Judged({ judgement }: { readonly judgement: Judgement }): ReactNode {
         <Claims claims={judgement.claims} />
       </Suspense>
       <Operations operations={judgement.operations} />
-      {judgement.untriggered !== undefined && (
-        <div className="untriggered">
-          Not triggered in this run:
-          <ul>
-            {judgement.untriggered.map(({ setting, evidence }) => (
-              <li key={setting}>
-                <code>{setting}</code>: {evidence}
-              </li>
-            ))}
-          </ul>
-        </div>
-      )}
+      {judgement.untriggered !== undefined && <Untriggered settings={judgement.untriggered} />}
       {judgement.metrics.length > 0 && <Metrics {...judgement} />}
     </>
+  );
+}
+
+/** A longer list of untriggered settings starts collapsed. */
+const MAX_EXPANDED_SETTINGS = 5;
+
+function Untriggered({ settings }: { readonly settings: NonNullable<Judgement["untriggered"]> }): ReactNode {
+  return (
+    <details className="untriggered" open={settings.length <= MAX_EXPANDED_SETTINGS}>
+      <summary>Not triggered in this run: {counted(settings.length, "setting")}</summary>
+      <ul>
+        {settings.map(({ setting, evidence }) => (
+          <li key={setting}>
+            <code>{setting}</code>: {evidence}
+          </li>
+        ))}
+      </ul>
+    </details>
   );
 }
 

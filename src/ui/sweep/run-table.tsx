@@ -4,7 +4,7 @@ import { formatCoverage } from "../../metrics/index.ts";
 import { countText, secondsText } from "../format/time.ts";
 import { CheckMark } from "../parts/check-mark.tsx";
 import { VerdictMark } from "../parts/verdict-mark.tsx";
-import type { CheckResult } from "../../scenario/index.ts";
+import { labelOfCheck, type CheckResult } from "../../scenario/index.ts";
 import { isMoreBetter, worstFirst, type Measure } from "./measure.ts";
 import { isShare, setText, valueText } from "./measure-words.ts";
 import type { SweepRuns } from "./sweep-runs.ts";
@@ -139,8 +139,12 @@ export function RunTable(props: Props): ReactNode {
 function CheckVerdict({ row, name }: { readonly row: SweepRow; readonly name: string }): ReactNode {
   const verdict = row.verdicts[name] as CheckResult["verdict"] | undefined;
   if (verdict === undefined) return "–";
-  return (
-    <CheckMark check={{ verdict: row.budget !== undefined && verdict === "valid" ? "unknown" : verdict }} />
+  const check = { name, verdict: row.budget !== undefined && verdict === "valid" ? "unknown" : verdict };
+  const label = labelOfCheck(check);
+  return label === undefined ? (
+    <CheckMark check={check} />
+  ) : (
+    <VerdictMark verdict={check.verdict} word={label} />
   );
 }
 
