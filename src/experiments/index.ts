@@ -79,3 +79,4 @@ export * from "./sweep.ts";
 export * from "./with-metrics.ts";
 export * from "./explore/exploration.ts";
 export { countOrders } from "./explore/orders.ts";
+export { labelOfCheck } from "../scenario/index.ts";

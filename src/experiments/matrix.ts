@@ -21,6 +21,8 @@ export interface MatrixCell {
   readonly answered: number;
   readonly answeredDuring: number;
   readonly latencyP99Ms: number | null;
+  /** The fraction of the run's requests that `latencyP99Ms` covers. */
+  readonly latencyCoverage: number;
   /** The median of writes: how long a store waits for others before it answers. */
   readonly writeP50Ms: number | null;
   /** Acknowledged writes that are certainly lost at the end; null when that cannot be decided. */
@@ -40,7 +42,8 @@ export function runCell(store: MatrixStore, fault: MatrixFault, seed = "1"): Mat
 }
 
 function describeRun(run: Run): Omit<MatrixCell, "store" | "fault" | "text" | "seed"> {
-  const { fingerprint, engine, checks, metrics } = run.result();
+  const { fingerprint, engine, checks, metrics, coverage } = run.result();
+  const { covered, requests } = coverage["latency p99"]!;
   const verdicts = Object.fromEntries(
     checks.filter(({ name }) => isLevel(name)).map(({ name, verdict }) => [name, verdict]),
   );
@@ -55,6 +58,7 @@ function describeRun(run: Run): Omit<MatrixCell, "store" | "fault" | "text" | "s
     answered: shareAnswered(operations),
     answeredDuring: shareAnswered(during),
     latencyP99Ms: metrics["latency p99"] ?? null,
+    latencyCoverage: covered / Math.max(1, requests),
     writeP50Ms: metrics["write latency p50"] ?? null,
     lost: metrics["lost-updates"] ?? null,
     momentUs: violationUs(run, checks) ?? fromUs,

@@ -45,7 +45,7 @@ export function ChartTable({ charts, bins, shown }: Props): ReactNode {
 
 /** A chart's title in a word. */
 const HEADS: Readonly<Record<string, string>> = {
-  latency: "latency",
+  latency: "latency of all completed:",
   completions: "completed",
   messages: "sent",
   "on-their-way": "on their way:",

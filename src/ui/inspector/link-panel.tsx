@@ -1,6 +1,6 @@
 import { useMemo, type ReactNode } from "react";
 import { useShallow } from "zustand/react/shallow";
-import { formatTime } from "../../base/index.ts";
+import { counted, formatTime } from "../../base/index.ts";
 import type { LinkFrame } from "../../session/index.ts";
 import { countText, secondsText } from "../format/time.ts";
 import { eventWords } from "../run/event-words.ts";
@@ -105,8 +105,9 @@ function Traffic({ from, to, onWay }: Ends & { readonly onWay: number }): ReactN
   records.link.extend(data.columns);
   const { arrived, dropped, last } = records.link.countsUntil(event);
   const delays = records.link.delaysUntil(event, data.columns);
+  const sent = arrived + dropped + onWay + queued;
   const facts: Fact[] = [
-    { label: "sent", value: countText(arrived + dropped + onWay + queued) },
+    { label: "sent", value: countText(sent) },
     { label: "arrived", value: countText(arrived) },
     { label: "dropped", value: countText(dropped) },
     { label: "on their way", value: countText(onWay) },
@@ -114,7 +115,7 @@ function Traffic({ from, to, onWay }: Ends & { readonly onWay: number }): ReactN
   if (queued > 0) facts.push({ label: "queued at the receiver", value: countText(queued) });
   if (delays.length > 0)
     facts.push({
-      label: `delay of the last ${countText(delays.length)}`,
+      label: `delay of the last ${counted(delays.length, "arrival")}, of ${countText(sent)} sent`,
       value: delayText(delays),
       isLong: true,
     });

@@ -1,5 +1,6 @@
 import { counted, formatPercent, formatTime } from "../../base/index.ts";
 import { useMemo, type ReactNode } from "react";
+import { countText } from "../format/time.ts";
 import { useRun } from "../state/run-store.ts";
 import { useKnownLevels } from "./use-levels.ts";
 import { measureCost, type Answered, type Latency } from "./cost.ts";
@@ -27,7 +28,7 @@ export function CostFacts(): ReactNode {
       <table className="cost">
         <thead>
           <tr>
-            <th scope="col">waited for</th>
+            <th scope="col">answered</th>
             <th scope="col" className="number">
               p50
             </th>
@@ -57,7 +58,11 @@ export function CostFacts(): ReactNode {
 function Row({ name, latency }: { readonly name: string; readonly latency: Latency | undefined }): ReactNode {
   return (
     <tr>
-      <th scope="row">{latency === undefined ? `${name}s` : counted(latency.count, name)}</th>
+      <th scope="row">
+        {latency === undefined
+          ? `${name}s`
+          : `${countText(latency.count)} of ${counted(latency.invoked, name)}`}
+      </th>
       <td className="number">{latency === undefined ? "none" : formatTime(latency.p50Us)}</td>
       <td className="number">{latency === undefined ? "none" : formatTime(latency.p99Us)}</td>
     </tr>

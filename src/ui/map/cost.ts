@@ -1,10 +1,10 @@
 import { percentile } from "../../base/index.ts";
 import type { FaultSpan } from "../run/fault-spans.ts";
-import type { Operation } from "../run/operations.ts";
+import { isAnswered, type Operation } from "../run/operations.ts";
 
 /** Latency and availability that a run's clients saw. */
 export interface Cost {
-  /** Undefined where no such operation ended ok. */
+  /** Undefined where no such operation was answered. */
   readonly reads: Latency | undefined;
   readonly writes: Latency | undefined;
   /** Of all that were invoked. */
@@ -14,7 +14,9 @@ export interface Cost {
 }
 
 export interface Latency {
+  /** The operations that were answered, which the percentiles cover. */
   readonly count: number;
+  readonly invoked: number;
   readonly p50Us: number;
   readonly p99Us: number;
 }
@@ -62,10 +64,6 @@ export function partedStretches(spans: readonly FaultSpan[]): readonly Stretch[]
 /** Kinds of faults that partition nodes. */
 const PARTING: readonly string[] = ["partition", "isolate", "cut"];
 
-function isAnswered({ outcome, f, error }: Operation): boolean {
-  return outcome === "ok" || (outcome === "fail" && f === "cas" && error === undefined);
-}
-
 /** A transaction reads when it writes nothing. */
 function isRead({ f, input }: Operation): boolean {
   if (f !== "txn") return f === "read";
@@ -74,11 +72,16 @@ function isRead({ f, input }: Operation): boolean {
 
 function latencyOf(operations: readonly Operation[]): Latency | undefined {
   const waits = operations
-    .filter(({ outcome }) => outcome === "ok")
+    .filter(isAnswered)
     .map(({ invokeUs, completeUs }) => completeUs - invokeUs)
     .sort((a, b) => a - b);
   if (waits.length === 0) return undefined;
-  return { count: waits.length, p50Us: percentile(waits, 0.5), p99Us: percentile(waits, 0.99) };
+  return {
+    count: waits.length,
+    invoked: operations.length,
+    p50Us: percentile(waits, 0.5),
+    p99Us: percentile(waits, 0.99),
+  };
 }
 
 function countAnswered(answers: readonly boolean[]): Answered {

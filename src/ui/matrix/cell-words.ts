@@ -24,7 +24,9 @@ export function cellWords(cell: MatrixCell): CellWords {
     shortOf(cell.strongest) ?? (titles.length > 1 ? `${first} + ${titles.length - 1}` : first);
   const answered = `${formatPercent(cell.answeredDuring, 0, Math.floor)} answered`;
   const p99 =
-    cell.latencyP99Ms === null ? "no answer" : `p99 ${metricText(Math.round(cell.latencyP99Ms), "ms")}`;
+    cell.latencyP99Ms === null
+      ? "no answer"
+      : `p99 ${metricText(Math.round(cell.latencyP99Ms), "ms")} for ${formatPercent(cell.latencyCoverage, 0, Math.floor)}`;
   const lost = cell.lost === null ? "losses unknown" : `${cell.lost} lost`;
   const models = titles.length === 0 ? first : titles.join(", ");
   return {

@@ -160,9 +160,8 @@ function Cell({ cell, of }: { readonly cell: MatrixCell | undefined; readonly of
       <span className="visually-hidden">{of}: </span>
       <b>{words.strongest}</b>
       <span>{words.answered}</span>
-      <span>
-        {words.p99}, <span className={cell.lost === 0 ? undefined : "matrix-lost"}>{words.lost}</span>
-      </span>
+      <span>{words.p99}</span>
+      <span className={cell.lost === 0 ? undefined : "matrix-lost"}>{words.lost}</span>
     </button>
   );
 }
@@ -194,9 +193,9 @@ function Reading(): ReactNode {
       <p>
         <b>Each cell</b> names the strongest model that the history of its run satisfied (“+ 1”: and another
         that neither implies nor is implied by it), the share of operations begun during the fault that were
-        answered, the 99th percentile of latency, and how many acknowledged writes are certainly gone at the
-        end. A run that kept a model is no proof that the store always does; a run that broke it is proof that
-        it does not.
+        answered, the 99th percentile of latency with the fraction of the run’s requests that it covers, and
+        how many acknowledged writes are certainly gone at the end. A run that kept a model is no proof that
+        the store always does; a run that broke it is proof that it does not.
       </p>
       <p>
         <b>CAP</b> is read off the two columns with a partition: where a store stayed linearizable it did not

@@ -154,3 +154,8 @@ function valueText(value: unknown): string {
   if (value === null || value === undefined) return "";
   return typeof value === "string" ? value : JSON.stringify(value);
 }
+
+/** Returns whether an operation got a valid response, as the metrics count it: `ok`, or a compare-and-set that found another value. */
+export function isAnswered({ outcome, f, error }: Operation): boolean {
+  return outcome === "ok" || (outcome === "fail" && f === "cas" && error === undefined);
+}

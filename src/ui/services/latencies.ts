@@ -1,4 +1,5 @@
 import { toPercent } from "../../base/index.ts";
+import { isSuccess } from "../../metrics/index.ts";
 import type { RunData } from "../run/run-data.ts";
 
 /** Width of a bin, µs: that of the engine's samples. */
@@ -13,19 +14,30 @@ export function formatCovered(fraction: number): string {
 export class Latencies {
   readonly #tookUs: number[][] = [];
   readonly #clients: ReadonlySet<number>;
+  /** The start of each unfinished update, by id. Its reads and compare-and-sets are one request, as in the metrics. */
+  readonly #updateStartsUs = new Map<number, number>();
   #ended = 0;
 
   constructor(clients: readonly number[]) {
     this.#clients = new Set(clients);
   }
 
-  extend({ operations, moments }: RunData): void {
+  extend({ operations, moments, history }: RunData): void {
     const ended = moments.count("operation");
     for (; this.#ended < ended; this.#ended++) {
-      const { node, invokeUs, completeUs, outcome } =
+      const { node, invokeUs, completeUs, completeEntry } =
         operations.all[moments.valueAt("operation", this.#ended)]!;
-      if (outcome !== "ok" || !this.#clients.has(node)) continue;
-      (this.#tookUs[Math.floor(completeUs / BIN_US)] ??= []).push(completeUs - invokeUs);
+      if (!this.#clients.has(node)) continue;
+      const completion = history[completeEntry]!;
+      const { update } = completion;
+      const startUs = (update && this.#updateStartsUs.get(update.id)) ?? invokeUs;
+      if (update?.position === "inner") {
+        this.#updateStartsUs.set(update.id, startUs);
+        continue;
+      }
+      if (update !== undefined) this.#updateStartsUs.delete(update.id);
+      if (isSuccess(completion))
+        (this.#tookUs[Math.floor(completeUs / BIN_US)] ??= []).push(completeUs - startUs);
     }
   }
 

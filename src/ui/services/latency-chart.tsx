@@ -1,6 +1,6 @@
 import { useMemo, type ReactNode } from "react";
 import { formatTime, percentile } from "../../base/index.ts";
-import type { Operation } from "../run/operations.ts";
+import { isAnswered, type Operation } from "../run/operations.ts";
 import { runNow, useRun } from "../state/run-store.ts";
 import { select } from "../state/selection-store.ts";
 import { BinSlider, useKnownBins } from "./bin-slider.tsx";
@@ -51,10 +51,9 @@ export function LatencyChart({ load, group: { name: service } }: Props): ReactNo
         const row = height === undefined ? undefined : rowAt(height, low, high);
         selectOne(ids, bin * bins.widthUs, (bin + 1) * bins.widthUs, (operation) => {
           if (row === undefined) return true;
-          const isAnswered = operation.outcome === "ok";
           return row > high
-            ? !isAnswered
-            : isAnswered && rowOf(operation.completeUs - operation.invokeUs) === row;
+            ? !isAnswered(operation)
+            : isAnswered(operation) && rowOf(operation.completeUs - operation.invokeUs) === row;
         });
       }}
     >

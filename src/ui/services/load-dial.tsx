@@ -4,12 +4,12 @@ import { edit } from "../engine/run-controller.ts";
 import { countText, formatMean, secondsText } from "../format/time.ts";
 import { announce } from "../parts/announcer.tsx";
 import { playheadNow } from "../state/playhead-store.ts";
-import { runNow, useRun } from "../state/run-store.ts";
+import { runNow } from "../state/run-store.ts";
 import { useSide } from "../state/sides.ts";
 import { useIsHidden } from "../state/view-store.ts";
 import { BreakingPointButton } from "./breaking-point-button.tsx";
 import type { CallGroup } from "./call-graph.ts";
-import { limitApplies, limitOf } from "./limit-of.ts";
+import { limitApplies, limitOf, type Limit } from "./limit-of.ts";
 import { scaleTop } from "./scale-top.ts";
 import type { RunLoad } from "./run-load.ts";
 
@@ -34,17 +34,25 @@ export function LoadDial({ load, clients, row }: Props): ReactNode {
   const now = justTurned(clients.name, load.timeAt(row)) ?? load.clients(clients.name, row).load;
   const [turned, setTurned] = useState<number>();
   const quiet = useRef(0);
-  useRun((state) => state.done);
   const { sampledUs } = load;
-  const limit = useMemo(
-    () => (sampledUs > 0 && clients.calls[0] !== undefined ? limitOf(load, clients.calls[0]) : undefined),
+  const limits = useMemo(
+    () => ({ of: [load, clients, sampledUs], known: new Map<string, Limit | undefined>() }),
     [load, clients, sampledUs],
-  );
+  ).known;
+  const limitAt = (at: number): Limit | undefined => {
+    const key = `${load.periodAt(load.timeAt(at))[0]} ${load.configurationAt(at)}`;
+    if (!limits.has(key) && clients.calls[0] !== undefined)
+      limits.set(key, limitOf(load, clients.calls[0], at));
+    return limits.get(key);
+  };
   const hasRate = runNow().info?.nodes[clients.nodes[0]!]?.hasRate === true;
   if (!hasRate || !isPage) return null;
   const most = load.mostLoad(clients.name);
-  const mark = limit !== undefined && limit.perSecond <= FAR * most ? limit : undefined;
-  const top = scaleTop(Math.max(2 * most, BEYOND * (mark?.perSecond ?? 0)));
+  // The scale follows the limit at the start, so that it does not change under the pointer.
+  const initial = limitAt(-1)?.perSecond ?? 0;
+  const top = scaleTop(Math.max(2 * most, initial <= FAR * most ? BEYOND * initial : 0));
+  const limit = limitAt(row);
+  const mark = limit !== undefined && limit.perSecond <= top ? limit : undefined;
   const markAt = `${((mark?.perSecond ?? 0) / top) * 100}%`;
   const shown = turned ?? now;
   const letGo = (): void => {
@@ -82,7 +90,7 @@ export function LoadDial({ load, clients, row }: Props): ReactNode {
           <>
             <i style={{ left: markAt }} />
             <span className="load-mark" style={{ left: `clamp(60px, ${markAt}, 100% - 60px)` }}>
-              {mark.service} full at {formatMean(mark.perSecond)}
+              {mark.service} full at ≈ {formatMean(mark.perSecond)}
             </span>
           </>
         )}

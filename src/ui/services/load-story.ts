@@ -125,7 +125,7 @@ function loadTurns(load: RunLoad, service: string, from: number, to: number): re
     ),
     ...turn(
       since((at) => growth("refused", at) > 0),
-      (at) => `${countText(level("waiting", at))} wait: no room for more`,
+      (at) => `${countText(level("waiting", at))} wait: a full queue rejects requests`,
     ),
   ];
 }

@@ -20,6 +20,9 @@ const UNSTEADY = 0.2;
 /** Completions per busy slot that a capacity estimate needs. Partly completed requests then shift it by at most a tenth. */
 const MIN_COMPLETIONS_PER_SLOT = 10;
 
+/** Samples near a row that must agree with the capacity estimate of their period, within three standard errors. */
+const COMPARED_SAMPLES = 30;
+
 /** Utilization from which a capacity estimate is a measured throughput rather than an extrapolation. */
 const SATURATED = 0.9;
 
@@ -221,8 +224,8 @@ export class RunLoad {
   }
 
   /** Like `ServiceLoad.capacity`, but assuming that the systems that it calls keep their current latency at any load. */
-  slotCapacity(group: string, row: number): number | undefined {
-    return this.#capacity(group, row, MEAN_US, true);
+  slotCapacity(group: string, row: number, meanUs: number): number | undefined {
+    return this.#capacity(group, row, meanUs, true);
   }
 
   #callsOthers(group: string): boolean {
@@ -298,11 +301,7 @@ export class RunLoad {
     const { nodes } = this.groups.find(({ name }) => name === group)!;
     if (nodes.length === 1) return false;
     const timeUs = this.timeAt(row);
-    let [fromUs, toUs] = [0, Infinity];
-    for (const { startUs, endUs = Infinity } of this.#data.faults.spans)
-      for (const edgeUs of [startUs, endUs])
-        if (edgeUs <= timeUs) fromUs = Math.max(fromUs, edgeUs);
-        else toUs = Math.min(toUs, edgeUs);
+    const [fromUs, toUs] = this.periodAt(timeUs);
     const [from, to] = [this.rowAt(fromUs), this.rowAt(toUs)];
     const running = nodes.filter((node) => this.statusOf(node, row) === "up");
     // Requests to stopped replicas do not load the others.
@@ -312,6 +311,27 @@ export class RunLoad {
       this.#isUneven(running, from, to) ||
       this.#isUneven(running, this.rowAt(timeUs - MEAN_US), row)
     );
+  }
+
+  /** Returns the period around a time in which no fault starts or ends, µs. */
+  periodAt(timeUs: number): readonly [fromUs: number, toUs: number] {
+    let [fromUs, toUs] = [0, Infinity];
+    for (const { startUs, endUs = Infinity } of this.#data.faults.spans)
+      for (const edgeUs of [startUs, endUs])
+        if (edgeUs <= timeUs) fromUs = Math.max(fromUs, edgeUs);
+        else toUs = Math.min(toUs, edgeUs);
+    return [fromUs, toUs];
+  }
+
+  /** Returns a key that is equal at two rows if the same faults and reconfigurations apply and the services have the same slots. */
+  configurationAt(row: number): string {
+    const timeUs = this.timeAt(row);
+    const faults = this.#data.faults.spans.filter(
+      ({ kind, startUs, endUs = Infinity }) =>
+        kind !== "load" && startUs <= timeUs && (timeUs < endUs || (kind === "change" && endUs === startUs)),
+    );
+    const slots = this.groups.map(({ name }) => this.series(name).at("slots", Math.max(0, row)));
+    return `${faults.map(({ id }) => id).join()} ${slots.join()}`;
   }
 
   /** The growth of each node's own total between two rows. */
@@ -341,17 +361,12 @@ export class RunLoad {
    * A service with a bottleneck other than its slots has an estimate only while they are saturated, as has any service unless `extrapolates`.
    */
   #capacity(group: string, row: number, meanUs: number, extrapolates: boolean): number | undefined {
-    const series = this.#series.get(group);
-    if (series === undefined) return undefined;
+    if (!this.#series.has(group)) return undefined;
     const { nodes } = this.groups.find(({ name }) => name === group)!;
     const paused = nodes.filter((node) => this.statusOf(node, row) === "paused");
     if (paused.length === nodes.length) return undefined;
     const running = nodes.filter((node) => !paused.includes(node));
-    const at = (measure: string, atRow: number): number =>
-      (paused.length === 0 ? [] : this.levels(measure, paused, atRow)).reduce(
-        (rest, value) => rest - value,
-        series.at(measure, atRow) ?? 0,
-      );
+    const at = this.#totalsWithout(group, paused);
     const [slots, busyAtEnd] = [at("slots", row), at("busy", row)];
     if (slots === 0 || this.isUnevenlyLoaded(group, row)) return undefined;
     const windowOf = (spanUs: number): { from: number; done: number; busy: number; slotSeconds: number } => {
@@ -371,6 +386,8 @@ export class RunLoad {
       recent.slotSeconds < (SATURATED * slots * meanUs) / 1e6
     )
       return undefined;
+    const overPeriod = this.periodCapacity(group, row);
+    if (overPeriod !== undefined) return overPeriod;
     const min = (recent.done - recent.busy) / recent.slotSeconds;
     const max = (recent.done + busyAtEnd) / recent.slotSeconds;
     for (let spanUs = meanUs; ; spanUs *= 2) {
@@ -381,6 +398,47 @@ export class RunLoad {
       }
       if (from < 0) return undefined;
     }
+  }
+
+  /**
+   * Returns the capacity of a service over the period between the faults around a row. It has far less sampling error than the last
+   * seconds alone.
+   *
+   * @returns Undefined if the service's speed depends on its load, the period has too few completions, or the samples near the row differ
+   * from it, as with another mix of requests.
+   */
+  periodCapacity(group: string, row: number): number | undefined {
+    const { nodes } = this.groups.find(({ name }) => name === group)!;
+    if (this.#callsOthers(group) || this.hasOtherBottleneck(nodes)) return undefined;
+    const at = this.#totalsWithout(
+      group,
+      nodes.filter((node) => this.statusOf(node, row) === "paused"),
+    );
+    const [fromUs, toUs] = this.periodAt(this.timeAt(row));
+    const [from, to] = [fromUs === 0 ? -1 : this.rowAt(fromUs - 1) + 1, this.rowAt(toUs - 1)];
+    const done = (first: number, last: number): number =>
+      at("served", last) + at("failed", last) - at("served", first) - at("failed", first);
+    const slotUs = (first: number, last: number): number =>
+      at("time in slots", last) - at("time in slots", first);
+    if (done(from, to) < MIN_COMPLETIONS_PER_SLOT * Math.max(1, at("busy", from), at("busy", to)))
+      return undefined;
+    const meanUs = slotUs(from, to) / done(from, to);
+    const start = Math.max(from, row - COMPARED_SAMPLES);
+    const residuals = Array.from(
+      { length: Math.min(COMPARED_SAMPLES, to - start) },
+      (_, index) =>
+        slotUs(start + index, start + index + 1) - meanUs * done(start + index, start + index + 1),
+    );
+    return meanUs > 0 && Math.abs(sum(residuals)) <= 3 * Math.hypot(...residuals)
+      ? (at("slots", Math.max(0, row)) * 1e6) / meanUs
+      : undefined;
+  }
+
+  /** Returns a function that sums a measure over the nodes of a group other than `excluded`. */
+  #totalsWithout(group: string, excluded: readonly number[]): (measure: string, row: number) => number {
+    const series = this.series(group);
+    return (measure, row) =>
+      (series.at(measure, row) ?? 0) - (excluded.length === 0 ? 0 : sum(this.levels(measure, excluded, row)));
   }
 
   /**

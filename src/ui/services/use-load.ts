@@ -19,5 +19,7 @@ export function useLoad(): LoadNow | undefined {
   usePlayhead(rowNow);
   // The run may come to the playhead, too.
   useRun(rowNow);
+  // Capacity estimates also use the samples after the playhead.
+  useRun((state) => state.done);
   return load === undefined ? undefined : { load, row: rowNow() };
 }

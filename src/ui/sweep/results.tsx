@@ -1,10 +1,16 @@
 import { useCallback, type ReactNode } from "react";
 import { counted } from "../../base/index.ts";
-import { isPassingSelfCheck, type PreparedSweep, type Variations } from "../../experiments/index.ts";
+import {
+  isPassingSelfCheck,
+  type CellSummary,
+  type PreparedSweep,
+  type Variations,
+} from "../../experiments/index.ts";
+import { formatCoverage } from "../../metrics/index.ts";
 import { countText } from "../format/time.ts";
 import { Curve } from "./curve.tsx";
 import { HeatMaps } from "./heat-maps.tsx";
-import { isPartial, tellCell, worstCell } from "./measure.ts";
+import { isPartial, tellCell, worstCell, type Measure } from "./measure.ts";
 import { MeasureChoice } from "./measure-choice.tsx";
 import { isShare, measureTitle, setText, shortPaths, toldText } from "./measure-words.ts";
 import { RunTable } from "./run-table.tsx";
@@ -63,6 +69,9 @@ export function Results({ document, vary, runs, prepared, isStill, address, onLo
           out, which can bias the results. Raise <code>run.budget</code>.
         </p>
       )}
+      {[measure, ...(against === undefined ? [] : [against])].map((shown) => (
+        <LowestCoverage key={shown.name} {...{ runs, summaries }} measure={shown} />
+      ))}
       {censored > 0 && (
         <p className="sweep-warning">
           <b>Warning:</b> In {counted(censored, "combination")}, {measure.name} may be far off: it leaves out
@@ -109,6 +118,29 @@ export function Results({ document, vary, runs, prepared, isStill, address, onLo
         source={prepared.source}
       />
     </>
+  );
+}
+
+/** Charts have no space for the coverage of each value, so the lowest one is shown above them. */
+function LowestCoverage({
+  runs,
+  summaries,
+  measure,
+}: Pick<Props, "runs"> & {
+  readonly summaries: readonly CellSummary[];
+  readonly measure: Measure;
+}): ReactNode {
+  const coverages = summaries.map((summary) => tellCell(summary, measure).coverage);
+  const fractions = coverages.map((one) =>
+    one === undefined || one.requests === 0 ? Infinity : one.covered / one.requests,
+  );
+  const lowest = fractions.reduce((best, fraction, cell) => (fraction < fractions[best]! ? cell : best), 0);
+  if (summaries.length < 2 || fractions[lowest] === Infinity) return null;
+  return (
+    <p className="quiet">
+      Lowest coverage: with {setText(runs.points[lowest]!)}, {measure.name}{" "}
+      {formatCoverage(coverages[lowest])}.
+    </p>
   );
 }
 

@@ -1,10 +1,10 @@
 import { useState, type ReactNode } from "react";
-import { observedValue, type PreparedSweep, type SweepRow } from "../../experiments/index.ts";
+import { labelOfCheck, observedValue, type PreparedSweep, type SweepRow } from "../../experiments/index.ts";
 import { formatCoverage } from "../../metrics/index.ts";
 import { countText, secondsText } from "../format/time.ts";
 import { CheckMark } from "../parts/check-mark.tsx";
 import { VerdictMark } from "../parts/verdict-mark.tsx";
-import { labelOfCheck, type CheckResult } from "../../scenario/index.ts";
+import type { CheckResult } from "../../scenario/index.ts";
 import { isMoreBetter, worstFirst, type Measure } from "./measure.ts";
 import { isShare, setText, valueText } from "./measure-words.ts";
 import type { SweepRuns } from "./sweep-runs.ts";

@@ -30,8 +30,8 @@ test("latencies are those of answered operations, reads and writes apart", () =>
   const hundred = Array.from({ length: 100 }, (_, index) => operation(0, (index + 1) * 10));
   const writes = [operation(0, 500, { f: "write" }), operation(0, 9_000, { f: "write", outcome: "info" })];
   const cost = measureCost([...hundred.reverse(), ...writes], []);
-  expect(cost.reads).toEqual({ count: 100, p50Us: 500, p99Us: 990 });
-  expect(cost.writes).toEqual({ count: 1, p50Us: 500, p99Us: 500 });
+  expect(cost.reads).toEqual({ count: 100, invoked: 100, p50Us: 500, p99Us: 990 });
+  expect(cost.writes).toEqual({ count: 1, invoked: 2, p50Us: 500, p99Us: 500 });
 });
 
 test("a transaction that writes nothing is a read", () => {

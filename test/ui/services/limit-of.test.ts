@@ -34,14 +34,14 @@ test("the limit is that of the service on the way that is full first, whatever a
   data.samples!.append(samplesOf(info, 100, value));
   const load = new RunLoad(info, data);
   load.extend();
-  const { service, perSecond } = limitOf(load, "site")!;
+  const { service, perSecond } = limitOf(load, "site", 0)!;
   expect(service).toBe("stock");
   expect(perSecond).toBeCloseTo(125);
   // 200 calls a second, each for ten requests to the site.
-  expect(limitOf(load, "reviews")!.perSecond).toBeCloseTo(200);
+  expect(limitOf(load, "reviews", 0)!.perSecond).toBeCloseTo(200);
   expect(load.service("stock", 60).capacity).toBeGreaterThan(300);
 });
 
 test("a run without samples has no limit yet", () => {
-  expect(limitOf(new RunLoad(info, new RunData(info)), "site")).toBeUndefined();
+  expect(limitOf(new RunLoad(info, new RunData(info)), "site", 0)).toBeUndefined();
 });

@@ -11,7 +11,7 @@ import {
   type Exchange,
 } from "../../../src/ui/services/exchange.ts";
 import { groupFacts } from "../../../src/ui/services/group-facts.ts";
-import { limitApplies, limitOf } from "../../../src/ui/services/limit-of.ts";
+import { limitApplies, limitOf, type Limit } from "../../../src/ui/services/limit-of.ts";
 import { answerTimes, loadStory } from "../../../src/ui/services/load-story.ts";
 import { loadOf, type RunLoad } from "../../../src/ui/services/run-load.ts";
 
@@ -56,6 +56,10 @@ run: { until: ${until} }`;
 function valuesAt({ load }: Run, timeUs: number): ReadonlyMap<string, readonly string[]> {
   const service = load.groups.find(({ name }) => name === "s")!;
   return chartOf(load, service, 10e6, false).valuesAt(load.rowAt(timeUs));
+}
+
+function limitAt(load: RunLoad, timeUs: number): Limit | undefined {
+  return limitOf(load, "s", load.rowAt(timeUs));
 }
 
 const PAUSE = "{ at: 4s, pause: s1, for: 4s }";
@@ -195,7 +199,7 @@ test("leaves redeliveries out of the load limit", async () => {
   const poison = "script: [{ at: 3s, client: p1, cas: [k1, 999, 1] }]";
   const { load } = await run("", services, steady("p", `rate: 20/s, mix: { write: 100 }, ${poison}`));
   // One slot is held for 5 ms of work and a 2 ms round trip.
-  expect(limitOf(load, "s")!.perSecond).toBeCloseTo(1_000 / 7, -1);
+  expect(limitAt(load, 9e6)!.perSecond).toBeCloseTo(1_000 / 7, -1);
 });
 
 test("keeps released requests in the queue at the event that ends a pause", async () => {
@@ -282,7 +286,7 @@ test.each([
 ])("does not extrapolate capacity from idle slots with %s", async (services) => {
   const { load } = await run("", services);
   expect(load.service("s", load.rowAt(9e6)).capacity).toBeUndefined();
-  expect(limitOf(load, "s")).toBeUndefined();
+  expect(limitAt(load, 9e6)).toBeUndefined();
 });
 
 test.each(["room: 2", "limit: { rate: 200/s }"])(
@@ -290,9 +294,59 @@ test.each(["room: 2", "limit: { rate: 200/s }"])(
   async (to) => {
     const { load } = await run(`{ at: 1s, change: s, to: { ${to} } }`, "s: { slots: 100, work: 10ms }");
     expect(load.service("s", load.rowAt(9e6)).capacity).toBeUndefined();
-    expect(limitOf(load, "s")).toBeUndefined();
+    expect(limitAt(load, 9e6)).toBeUndefined();
   },
 );
+
+test.each([
+  ["slow-node: s1, factor: 4, for: 3s", 50, 200],
+  ["change: s, to: { slots: 6 }", 600, 600],
+  ["change: s, to: { work: constant(40ms) }", 50, 50],
+  ["pause: s1, for: 3s", undefined, 200],
+  ["crash: s1, for: 3s", undefined, 200],
+])("shows the load limit that applies at the playhead with %s", async (fault, during, after) => {
+  const services = "s: { slots: 2, work: constant(10ms) }";
+  const { load } = await run(`{ at: 4s, ${fault} }`, services, steady("p", "rate: 30/s"));
+  for (const [timeUs, expected] of [
+    [3.9e6, 200],
+    [4.2e6, during],
+    [6.9e6, during],
+    [7.2e6, after],
+  ] as const)
+    for (const actual of [limitAt(load, timeUs)?.perSecond, load.service("s", load.rowAt(timeUs)).capacity])
+      if (expected === undefined) expect(actual).toBeUndefined();
+      else expect(actual! / expected).toBeCloseTo(1, 1);
+});
+
+test("shows one capacity for random service times, in the label and on the slider", async () => {
+  const { load } = await run("", "s: { work: exponential(10ms) }", steady("p", "rate: 50/s"), "60s");
+  const limit = limitAt(load, 0)!.perSecond;
+  // 3,000 requests give a standard error of 1.8%.
+  expect(limit).toBeCloseTo(100, -1);
+  for (let timeUs = 1e6; timeUs <= 60e6; timeUs += 1e6)
+    expect(load.service("s", load.rowAt(timeUs)).capacity).toBeCloseTo(limit, 9);
+});
+
+test("shows the same capacity in the label and on the slider after a change of load", async () => {
+  const { load } = await run(
+    "{ at: 4s, load: p, to: 80/s }",
+    "s: { work: exponential(10ms) }",
+    steady("p", "rate: 50/s"),
+  );
+  for (const timeUs of [2e6, 8e6])
+    expect(limitAt(load, timeUs)!.perSecond).toBeCloseTo(load.service("s", load.rowAt(timeUs)).capacity!, 9);
+});
+
+test.each([
+  // One round trip through the service takes 9 ms. An update is a read and a compare-and-set.
+  ["write: 50, cas: 50", "9 ms"],
+  ["update: 100", "18 ms"],
+])("computes percentiles over requests, as the metrics do, with %s", async (mix, median) => {
+  const services = "s: { work: constant(5ms), calls: db }, db: { program: single-node, nodes: 1 }";
+  const { load, data } = await run("", services, steady("p", `rate: 20/s, keys: 1, mix: { ${mix} }`));
+  expect(answerTimes(load, data, "s", load.rowAt(9e6))?.now).toBe(`${median} (100% of ended)`);
+  expect(load.latencies("p").between(60, 90)).toHaveLength(60);
+});
 
 const PAIR = "s: { replicas: 2, slots: 1, work: constant(10ms) }";
 
@@ -320,13 +374,13 @@ test.each([
   const services = `s: { program: balancer, calls: w, ${routing} }, w: { replicas: 2, work: 10ms }`;
   const { load } = await run(fault, services, steady("p", "rate: 80/s, keys: 1"));
   expect(load.service("w", load.rowAt(9e6)).capacity).toBeUndefined();
-  expect(limitOf(load, "s")).toBeUndefined();
+  expect(limitAt(load, 9e6)).toBeUndefined();
 });
 
 test("does not show a capacity that a dependency cannot sustain", async () => {
   const { load } = await run("", "s: { slots: 100, work: 1ms, calls: db }, db: { work: 5ms }");
   expect(load.service("s", load.rowAt(9e6)).capacity).toBeUndefined();
-  expect(limitOf(load, "s")?.perSecond).toBeCloseTo(1 / 0.005, -1);
+  expect(limitAt(load, 9e6)?.perSecond).toBeCloseTo(1 / 0.005, -1);
 });
 
 test("charts a final partial bin at its own rate", async () => {
@@ -345,11 +399,11 @@ test("shows the capacity of shared cores once the slots are saturated", async ()
 
 test("does not count a growing queue as capacity of its consumer", async () => {
   const services = "s: { program: queue, calls: w }, w: { work: 20ms }";
-  const limitAt = async (rate: number): Promise<number | undefined> =>
-    limitOf((await run("", services, steady("p", `rate: ${rate}/s, mix: { write: 100 }`))).load, "s")
+  const limitWith = async (rate: number): Promise<number | undefined> =>
+    limitAt((await run("", services, steady("p", `rate: ${rate}/s, mix: { write: 100 }`))).load, 9e6)
       ?.perSecond;
-  expect(await limitAt(20)).toBeCloseTo(50, -1);
-  expect(await limitAt(80)).toBeUndefined();
+  expect(await limitWith(20)).toBeCloseTo(50, -1);
+  expect(await limitWith(80)).toBeUndefined();
 });
 
 test("does not attribute another service's calls to the clients", async () => {
@@ -360,7 +414,7 @@ test("does not attribute another service's calls to the clients", async () => {
   );
   expect(exchangeAt(shared, 9e6)).toMatchObject({ again: 0, sent: 20, late: 0 });
   expect(valuesAt(shared, 9e6).get("answered")).toEqual(["170", ""]);
-  expect(limitOf(shared.load, "s")).toBeUndefined();
+  expect(limitAt(shared.load, 9e6)).toBeUndefined();
 });
 
 test("does not call responses late that are still in the network", async () => {

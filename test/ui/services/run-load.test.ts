@@ -84,7 +84,11 @@ test("times to an answer are those of the answers that arrive in a span", () => 
     const invokeUs = 2_000_000 + index * 10_000;
     return [
       { ...entry, type: "invoke" as const, timeUs: invokeUs },
-      { ...entry, type: index % 4 === 0 ? ("fail" as const) : ("ok" as const), timeUs: invokeUs + 50_000 },
+      {
+        ...entry,
+        ...(index % 4 === 0 ? { type: "fail" as const, error: "timeout" } : { type: "ok" as const }),
+        timeUs: invokeUs + 50_000,
+      },
     ];
   }).flat();
   data.append({ columns: data.columns.slice(0, 0), notes: [], history: entries, violations: [] });
