@@ -51,7 +51,9 @@ function send(state: QueueState, place: number, consumer: number, ctx: Context):
   ctx.send<ClientRequest>(state.consumers[consumer]!.node, request);
   ctx.setTimer("lease", state.options.lease, delivery);
   if (!ctx.hasRoles(state.options.calls)) ctx.setTimer("probe", CHECK_US, delivery);
-  if (isForgotten) acknowledge(state, place, ctx);
+  if (!isForgotten) return;
+  state.awaited.set(id, message.sentUs);
+  acknowledge(state, place, ctx);
 }
 
 function acknowledge(state: QueueState, place: number, ctx: Context): void {
@@ -116,6 +118,7 @@ export function onLeaseOver(state: QueueState, place: number, ctx: Context): voi
   }
   if (!delivery.isOverdue) state.overdue++;
   delivery.isOverdue = true;
+  state.awaited.delete(delivery.id);
   state.consumers[consumer]!.slowDeliveries.delete(place);
   ctx.setTimer("lease", FURTHER_LEASES * state.options.lease, place);
   expire(state, delivery, ctx);

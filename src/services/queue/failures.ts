@@ -10,7 +10,8 @@ export function endDelivery(state: QueueState, place: number, ctx: Context): voi
   if (state.deliveries.at[place]!.isOverdue) state.overdue--;
   ctx.cancelTimer("lease", place);
   ctx.cancelTimer("probe", place);
-  const { consumer, isOrphaned } = takeOut(state.deliveries, place);
+  const { id, consumer, isOrphaned } = takeOut(state.deliveries, place);
+  state.awaited.delete(id);
   state.consumers[consumer]!.slowDeliveries.delete(place);
   if (!isOrphaned) releaseSlots(state, consumer, 1);
 }

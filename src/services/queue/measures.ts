@@ -77,10 +77,8 @@ export const queueMeasures = {
   unacknowledged: {
     ...level(
       "delivered messages that have had no response and whose lease has not expired",
-      ({ options, held, waiting, deliveries, overdue }) =>
-        options.acknowledges === "before"
-          ? deliveries.at.length - deliveries.free.length - overdue
-          : held.size - waiting,
+      ({ options, held, waiting, awaited }) =>
+        options.acknowledges === "before" ? awaited.size : held.size - waiting,
     ),
     role: "in-flight",
   },
@@ -99,8 +97,8 @@ export const queueMeasures = {
   "unacknowledged age": {
     ...level(
       "time for which the oldest message, waiting or delivered, has been due, µs",
-      ({ held, options }, nowUs) =>
-        Math.max(0, nowUs - (held.values().next().value ?? nowUs) - options.delay),
+      ({ held, awaited, options }, nowUs) =>
+        Math.max(ageOfFirst(held, nowUs) - options.delay, ageOfFirst(awaited, nowUs)),
     ),
     role: "lag",
   },
@@ -110,4 +108,8 @@ const all: readonly Measured[] = Object.values(queueMeasures);
 
 export function measureQueue(state: QueueState, nowUs: number): readonly number[] {
   return all.map(({ of }) => of(state, nowUs));
+}
+
+function ageOfFirst(timesUs: ReadonlyMap<number, number>, nowUs: number): number {
+  return nowUs - (timesUs.values().next().value ?? nowUs);
 }

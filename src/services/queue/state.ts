@@ -20,6 +20,8 @@ export interface QueueState extends SyncedSteps<Sender> {
   readonly byAge: { readonly id: number; readonly place: number }[];
   /** When each message was stored, by id, oldest first. It includes those that are out. */
   readonly held: Map<number, number>;
+  /** With `acknowledges: before`: when each delivery was sent, by id, oldest first, until it ends or its lease expires. */
+  readonly awaited: Map<number, number>;
   /** The waiting messages whose first delivery is not due yet. */
   delayed: number;
   readonly deliveries: Places<Delivery>;
@@ -155,6 +157,7 @@ export function createQueueState(written: WrittenQueue, ctx: Context): QueueStat
     waiting: 0,
     byAge: [],
     held: new Map(),
+    awaited: new Map(),
     delayed: 0,
     deliveries: createPlaces(),
     overdue: 0,

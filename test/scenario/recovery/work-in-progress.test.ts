@@ -86,3 +86,20 @@ it("does not recover if the consumers stay down after the load has ended", () =>
     /^No recovery within 50 s: "s" is down or paused; a message in "q" has been pending for 5[0-5] s/,
   );
 });
+
+it.each(["lease: 10s, prefetch: 1000", "lease: 20s, prefetch: 5"])(
+  "waits for the leases of a crashed consumer with either kind of acknowledgment: %s",
+  (settings) => {
+    const [before, after] = ["before", "after"].map((when) =>
+      verdictOf(
+        `q: { program: queue, calls: w, acknowledges: ${when}, ${settings} }, w: { work: 5ms, replicas: 2 }`,
+        "p: { calls: q, rate: 20/s, mix: { write: 1 } }",
+        "{ at: 10s, crash: w1 }",
+        60,
+      ),
+    );
+    // The last delivery to w1 is sent within the first lease, or when the prefetch limit is reached.
+    expect(before).toMatch(/^Caught up after (19\.[5-9]|20\.[0-9]) s/);
+    expect(before).toBe(after);
+  },
+);
