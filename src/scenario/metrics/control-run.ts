@@ -191,9 +191,13 @@ function controlOf({ cluster, copies }: CheckedRun, key: string, spec: Cluster["
   return copies.get(key)!;
 }
 
-/** Returns a new run of a spec with the seed of another run. It keeps only counts and samples. */
-export function createControl({ kernel }: Cluster, spec: Cluster["spec"]): Cluster {
-  const recording = { notes: new Set<string>(), observer: new RunMetrics(0, [], groupNames(spec.nodes)) };
+/** Returns a new run of a spec with the seed of another run. It keeps only counts, samples and the given kinds of notes. */
+export function createControl(
+  { kernel }: Cluster,
+  spec: Cluster["spec"],
+  notes: ReadonlySet<string> = new Set(),
+): Cluster {
+  const recording = { notes, observer: new RunMetrics(0, [], groupNames(spec.nodes)) };
   return Cluster.create(spec, kernel.seed, "off", { recording });
 }
 

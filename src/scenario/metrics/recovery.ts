@@ -15,15 +15,17 @@ import {
   type ClientGroupEvidence,
   type Recovery,
   type RecoveryEvidence,
+  type RunMetrics,
 } from "../../metrics/index.ts";
 import {
   compareWithControl,
+  createControl,
   harmComparedWithControl,
   isOverloadedBy,
   type CheckedRun,
   type Comparison,
 } from "./control-run.ts";
-import { disturbancesOf } from "./disturbances.ts";
+import { disturbancesOf, FAULT_END_NOTES, loadOf } from "./disturbances.ts";
 import { runExtra, type Stop } from "./extra-run.ts";
 import { copyOf } from "./follow-up.ts";
 import { rightCensored, type Bounds, type Metric, type RunView } from "./metric.ts";
@@ -53,10 +55,14 @@ const common = {
   whyUnknown(view: RunView): string | undefined {
     const recovery = recoveryOfView(view);
     const { cluster, part: { toUs = Infinity } = {} } = view;
-    if (recovery === undefined)
-      return toUs < Infinity && disturbancesOf(cluster, view.untilUs).length === 0
-        ? `no fault or load change starts before ${formatTime(toUs)}`
-        : undefined;
+    if (recovery === undefined) {
+      if (cluster.nodes.every((node) => loadOf(node) === undefined))
+        return "no client has a rate or a think time";
+      if (disturbancesOf(cluster, view.untilUs).length > 0) return undefined;
+      return toUs < Infinity
+        ? `no fault or load change starts before ${formatTime(view.untilUs)}`
+        : "the run has no fault or load change";
+    }
     if (recovery.kind !== "inconclusive") return undefined;
     if (toUs > cluster.spec.untilUs) return recovery.reason;
     // A longer run does not extend a time span that has its own end.
@@ -139,12 +145,26 @@ export function recoveryOfView(view: RunView): Recovery | undefined {
   const known = verdicts.get(whole) ?? new Map<string, Recovery | undefined>();
   verdicts.set(whole, known);
   const span = `${fromUs ?? ""} ${untilUs}`;
-  if (!known.has(span))
-    known.set(
-      span,
-      fromUs === undefined ? analyze(whole, undefined, untilUs) : analyzeFrom(whole, fromUs, untilUs),
-    );
+  if (!known.has(span)) known.set(span, analyzeSpan(whole, fromUs, untilUs));
   return known.get(span);
+}
+
+/** Timers, outages and requests in flight are known only at the end of a run, so a time span that ends earlier has a run of its own. */
+function analyzeSpan(whole: RunView, fromUs: number | undefined, toUs: number): Recovery | undefined {
+  let view = whole;
+  if (toUs < whole.untilUs) {
+    const cluster = createControl(whole.cluster, { ...whole.cluster.spec, untilUs: toUs }, FAULT_END_NOTES);
+    const stop = runExtra(`run to ${formatDuration(toUs)}`, cluster, whole.extraRuns, toUs);
+    if (stop !== undefined)
+      return {
+        kind: "inconclusive",
+        faultEndUs: toUs,
+        reason: `${stop.reason}. ${stop.advice}`,
+        needsLongerRun: false,
+      };
+    view = { ...whole, cluster, untilUs: toUs, counted: cluster.observer as RunMetrics };
+  }
+  return fromUs === undefined ? analyze(view, undefined, toUs) : analyzeFrom(view, fromUs, toUs);
 }
 
 /** Returns the verdict of a time span with `from`, with a recovery time that counts from there. */

@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { createRun } from "../../../src/scenario/index.ts";
 import { open, resultOf } from "../open.ts";
 import { verdictOf } from "./verdict.ts";
 
@@ -90,4 +91,34 @@ it("names no unrelated timer next to a growing backlog", () => {
   );
   expect(JSON.stringify(summary)).toContain("Backlog is still growing");
   expect(JSON.stringify(summary)).not.toContain("timer");
+});
+
+it.each([
+  ["{ at: 5s, pause: s, for: 2s }, { at: 25s, crash: s }", 20],
+  ["{ at: 5s, crash: s }, { at: 25s, restart: s }", 20],
+  ["{ at: 5s, change: s, to: { work: 11ms } }, { at: 25s, pause: s }", 20],
+  ["{ at: 5s, crash: s }", 12],
+])("gives a metric with `to` the value of a run that stops there: %s", (faults, seconds) => {
+  const valuesOf = (suffix: string, until: number): unknown[] => {
+    const scenario = open(
+      `lightcone: 1\ntitle: T\nservices: { s: { work: 10ms } }\nclients: { p: { calls: s, rate: 20/s, policy: { timeout: 1s } } }
+faults: [${faults}]\nchecks: []\nmetrics: [comes-back${suffix}, recovery-time${suffix}]\nrun: { until: 30s }`,
+    );
+    const run = createRun(scenario, { untilUs: until * 1e6 });
+    run.advance();
+    return Object.values(run.result().metrics);
+  };
+  expect(valuesOf(` to ${seconds}s`, 30)).toEqual(valuesOf("", seconds));
+});
+
+it.each([
+  ["rate: 20/s", "[]", "the run has no fault or load change"],
+  ["script: [read x]", "[{ at: 1ms, pause: s, for: 1ms }]", "no client has a rate or a think time"],
+])("explains why a run with { %s } and the faults %s has no recovery metrics", (load, faults, reason) => {
+  const { whyUnknown } = resultOf(
+    open(
+      `lightcone: 1\ntitle: T\nservices: { s: {} }\nclients: { p: { calls: s, ${load} } }\nfaults: ${faults}\nmetrics: [comes-back, recovery-time]\nrun: { until: 2s }`,
+    ),
+  );
+  expect(whyUnknown).toEqual({ "comes-back": reason, "recovery-time": reason });
 });
