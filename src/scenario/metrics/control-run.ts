@@ -11,6 +11,7 @@ import {
   RunMetrics,
   sumBins,
   truncate,
+  usualDurationUs,
   type ClientGroupEvidence,
   type FaultInterval,
   type RecoveryEvidence,
@@ -35,6 +36,9 @@ const FAILURE_NOISE = 0.01;
 const MAX_FAILURE_DIFFERENCE = 0.1;
 /** Clients that fail more often than this without the faults are not healthy there. */
 const MAX_HEALTHY_FAILURES = 0.1;
+
+/** How long a control run continues after the time that it must show, in addition to the duration of a request, µs. */
+export const CONTROL_MARGIN_US = 2_000_000;
 
 /** A finished run, with the additional runs that its subgraphs share. */
 export interface CheckedRun {
@@ -151,6 +155,27 @@ export function evidenceWithout(
   const signals = signalsOf(control, run, evidence);
   const sampleTimesUs = valuesOf(control.samples.taken).map(({ timeUs }) => timeUs);
   return "advice" in signals ? signals : { ...signals, sampleTimesUs };
+}
+
+/**
+ * Whether a signal is ever clearly worse than in a control run that lacks some of the faults. Returns a `Stop` if that run does not
+ * finish. It ends shortly after `first` if it differs by then.
+ */
+export function isWorseThanWithout(
+  run: CheckedRun,
+  evidence: RecoveryEvidence,
+  excluded: readonly FaultInterval[],
+  first: FaultInterval,
+): boolean | Stop {
+  const control = createControl(run.cluster, withoutDisturbances(run.cluster, excluded));
+  const marginUs = CONTROL_MARGIN_US + usualDurationUs(evidence);
+  for (const toUs of [first.toUs + WINDOW_US, evidence.endUs]) {
+    const endUs = Math.min(evidence.endUs, toUs + marginUs);
+    const signals = signalsOf(control, run, { ...evidence, endUs });
+    if ("advice" in signals) return signals;
+    if (isEverWorse(evidence, signals, first.fromUs, Math.min(toUs, endUs))) return true;
+  }
+  return false;
 }
 
 function signalsOf(control: Cluster, run: CheckedRun, evidence: RecoveryEvidence): RecoveryEvidence | Stop {

@@ -58,24 +58,29 @@ const MAX_STAGES = 100;
 /**
  * Returns the evidence of a subgraph for the time span from `fromUs` to `toUs`, or undefined if the run has no fault or no client with a rate or a
  * think time. If given, `fromUs` replaces the end of the last fault.
+ *
+ * @param ignored - The keys of disturbances that are treated as if they had not occurred.
  */
 export function recoveryEvidence(
   cluster: Cluster,
   names: ReadonlySet<string>,
   fromUs: number | undefined,
   toUs: number,
+  ignored?: ReadonlySet<Disturbance["key"]>,
 ): RecoveryEvidence | undefined {
-  const collected = collectEvidence(cluster, names, fromUs, toUs);
+  const evidenceBefore = (us: number) =>
+    collectEvidence(cluster, names, undefined, us - 1, ignored)?.evidence;
+  const collected = collectEvidence(cluster, names, fromUs, toUs, ignored);
   if (collected === undefined) return undefined;
   const { evidence, disturbances } = collected;
-  const baseline = laterBaseline(cluster, evidence, disturbances);
+  const baseline = laterBaseline(cluster, evidence, disturbances, evidenceBefore);
   const firstUs = earliest(disturbances);
   const stageEndsUs = Array.from(new Set(disturbances.flatMap((one) => [one.fromUs, one.held?.toUs ?? 0])))
     .filter((us) => fromUs === undefined && us > firstUs && us <= toUs)
     .sort((a, b) => a - b);
   if (stageEndsUs.length >= MAX_STAGES) return { ...evidence, ...baseline, earlierStages: undefined };
   const earlierStages = stageEndsUs
-    .flatMap((us) => collectEvidence(cluster, names, undefined, us - 1)?.evidence ?? [])
+    .flatMap((us) => evidenceBefore(us) ?? [])
     .map((one) =>
       baseline !== undefined && one.endUs >= baseline.faultStartUs ? { ...one, ...baseline } : one,
     );
@@ -87,6 +92,7 @@ function laterBaseline(
   cluster: Cluster,
   { baselineStartUs, faultStartUs, faultEndUs, names }: RecoveryEvidence,
   disturbances: readonly Disturbance[],
+  evidenceBefore: (us: number) => RecoveryEvidence | undefined,
 ): Pick<RecoveryEvidence, "baselineStartUs" | "faultStartUs"> | undefined {
   const minUs = Math.max(MIN_BASELINE_US, faultStartUs - baselineStartUs);
   let [longestUs, endUs, quietUs] = [minUs, 0, faultStartUs];
@@ -96,7 +102,7 @@ function laterBaseline(
     if (isLasting) break;
     quietUs = Math.max(quietUs, toUs);
   }
-  const before = endUs === 0 ? undefined : collectEvidence(cluster, names, undefined, endUs - 1)?.evidence;
+  const before = endUs === 0 ? undefined : evidenceBefore(endUs);
   const normalUs = before && normalSince(before);
   if (normalUs === undefined || endUs - normalUs <= minUs) return undefined;
   return {
@@ -119,11 +125,12 @@ function collectEvidence(
   names: ReadonlySet<string>,
   fromUs: number | undefined,
   toUs: number,
+  ignored: ReadonlySet<Disturbance["key"]> | undefined,
 ): { evidence: RecoveryEvidence; disturbances: Disturbance[] } | undefined {
   if (cluster.nodes.every((node) => loadOf(node) === undefined)) return undefined;
   const unpooled = clientGroups(cluster, toUs, names);
   const groups = poolGroups(cluster, unpooled);
-  const noted = disturbancesOf(cluster, toUs);
+  const noted = disturbancesOf(cluster, toUs).filter(({ key }) => ignored?.has(key) !== true);
   const faults = noted.filter(({ id }) => id !== undefined);
   // Faults without an effect do not move the baseline or the observation of the others.
   const effective = noted.filter((one) => one.hadEffect);

@@ -13,15 +13,42 @@ import {
   type RecoveryEvidence,
   type TimedRecovery,
 } from "../../metrics/index.ts";
-import { evidenceWithout, isEverWorse, type CheckedRun } from "./control-run.ts";
+import {
+  CONTROL_MARGIN_US,
+  evidenceWithout,
+  isEverWorse,
+  isWorseThanWithout,
+  type CheckedRun,
+} from "./control-run.ts";
 import type { Stop } from "./extra-run.ts";
+import { recoveryEvidence } from "./recovery-evidence.ts";
 
 type Recovered = Extract<Recovery, { kind: "recovered" }>;
 
 /** A run has no recovery time if more distinct faults than this need a control run. */
 const MAX_TESTED_FAULTS = 12;
-/** How long a control run continues after its incident, µs. */
-const CONTROL_MARGIN_US = 2_000_000;
+
+/**
+ * Returns the evidence of a run that has recovered, without the faults that make no signal clearly worse than it is without them.
+ * Such a fault would otherwise shorten the baseline, relax the limits, or decide where an incident ends. Returns a `Stop` if a control
+ * run does not finish.
+ */
+export function withoutHarmlessFaults(run: CheckedRun, evidence: RecoveryEvidence): RecoveryEvidence | Stop {
+  const { names, intervals, endUs } = evidence;
+  const groups = groupRepetitions(intervals);
+  if (groups.length < 2 || groups.length > MAX_TESTED_FAULTS) return evidence;
+  // Faults are removed cumulatively, because of two redundant ones only one is harmless.
+  const harmless: FaultInterval[][] = [];
+  for (const group of groups.toReversed()) {
+    const isHarmful = isWorseThanWithout(run, evidence, [...harmless.flat(), ...group], group[0]!);
+    if (typeof isHarmful === "object") return isHarmful;
+    if (!isHarmful) harmless.push(group);
+  }
+  const keys = new Set(harmless.map(([first]) => first!.key));
+  return keys.size === 0 || keys.size === groups.length
+    ? evidence
+    : recoveryEvidence(run.cluster, names, undefined, endUs, keys)!;
+}
 
 /**
  * Replaces the time since the last fault with the longest recovery time of the run. Returns a `Stop` if a control run does not finish.

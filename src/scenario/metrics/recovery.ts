@@ -41,7 +41,7 @@ import {
   scheduledUndo,
   unconfirmedRequests,
 } from "./recovery-evidence.ts";
-import { withLongestRecovery } from "./recovery-time.ts";
+import { withLongestRecovery, withoutHarmlessFaults } from "./recovery-time.ts";
 
 const CRITERIA =
   "A system has recovered when, for every client group and operation, goodput is at least 95% of the rate of new requests and mean " +
@@ -251,9 +251,23 @@ function normalUsOf({ faultEndUs, recoveryTimeUs }: Extract<Recovery, { kind: "r
 function withRecoveryTime(run: Analysis, evidence: RecoveryEvidence, verdict: Recovery): Recovery {
   if (verdict.kind !== "recovered") return verdict;
   const { lookahead, ...recovery } = verdict;
-  const now = withLongestRecovery(run, evidence, recovery);
+  const harmful =
+    lookahead === undefined && !verdict.isWithoutEffect ? withoutHarmlessFaults(run, evidence) : evidence;
+  if ("advice" in harmful) return unchecked(evidence, verdict, harmful);
+  const signals = harmful === evidence ? undefined : analyzeRecovery(harmful);
+  const now =
+    signals?.kind === "recovered"
+      ? withLongestRecovery(run, harmful, {
+          ...recovery,
+          faultEndUs: signals.faultEndUs,
+          recoveryTimeUs: signals.recoveryTimeUs,
+          ...(signals.resolutionUs !== undefined && { resolutionUs: signals.resolutionUs }),
+        })
+      : withLongestRecovery(run, evidence, recovery);
   if ("advice" in now) return unchecked(evidence, verdict, now);
-  if (lookahead === undefined) return now;
+  // Without a recovery time, no fault stands out, so the verdict refers to the last one.
+  if (lookahead === undefined)
+    return now.recoveryTimeUs === 0 ? { ...now, faultEndUs: verdict.faultEndUs } : now;
   const later = withLongestRecovery(
     run,
     evidence,

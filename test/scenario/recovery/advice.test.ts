@@ -113,7 +113,11 @@ faults: [${faults}]\nchecks: []\nmetrics: [comes-back${suffix}, recovery-time${s
 
 it.each([
   ["rate: 20/s", "[]", "the run has no fault or load change"],
-  ["script: [read x]", "[{ at: 1ms, pause: s, for: 1ms }]", "no client has a rate or a think time"],
+  [
+    "script: [{ at: 1ms, read: x }]",
+    "[{ at: 1ms, pause: s, for: 1ms }]",
+    "no client has a rate or a think time",
+  ],
 ])("explains why a run with { %s } and the faults %s has no recovery metrics", (load, faults, reason) => {
   const { whyUnknown } = resultOf(
     open(

@@ -7,6 +7,7 @@ const SERVICE = "s: { work: 20ms }";
 const CLIENTS = "p: { calls: s, rate: 30/s, arrivals: constant, policy: {} }";
 const PAUSE = "{ at: 5s, pause: s, for: 3s }";
 const SLOW = "slow-node: s, factor: 1.001";
+const TINY = "slow-node: s, factor: 1.0001";
 
 function resultWith(faults: string, seconds: number, rest = "", services = SERVICE, clients = CLIENTS) {
   return resultOf(
@@ -44,6 +45,21 @@ it("counts from the first fault if a second one prolongs the recovery", () => {
   );
 });
 
+it.each([
+  ["bridges the last gap", `{ at: 11100ms, ${TINY}, for: 5100ms }`],
+  ["bridges both gaps", `{ at: 8s, ${TINY}, for: 10s }`],
+  ["starts in the baseline and never ends", `{ at: 500ms, ${TINY} }`],
+  ["starts 150 times", `{ at: 15s, every: 100ms, until: 30s, ${TINY}, for: 10ms }`],
+])("gives the same recovery time with a harmless fault that %s", (_, harmless) => {
+  const outages =
+    "{ at: 6600ms, slow-node: s, factor: 3, for: 2400ms }, { at: 9500ms, load: p, to: 80/s, for: 2500ms }, { at: 17300ms, slow-node: s, factor: 3, for: 1400ms }";
+  const [without, added] = [outages, `${outages}, ${harmless}`].map(
+    (faults) => resultWith(faults, 40).metrics["recovery-time"],
+  );
+  expect(without).toBeGreaterThan(7000);
+  expect(added).toBe(without);
+});
+
 it("counts from the end of overlapping outages", () => {
   expect(verdictOf(SERVICE, CLIENTS, `${PAUSE}, { at: 6s, pause: s, for: 5s }`, 40)).toMatch(
     /^Recovered after (8\.[89]|9) s: counted from 11 s /,
@@ -68,7 +84,7 @@ it("finds a long recovery in the middle of many faults", () => {
 
 it("gives no recovery time for too many faults", () => {
   const { metrics, claims, summary } = resultWith(
-    `${PAUSE}, { at: 15s, every: 100ms, until: 30s, ${SLOW}, for: 10ms }`,
+    `${PAUSE}, { at: 15s, every: 100ms, until: 30s, pause: s, for: 30ms }`,
     40,
     'claims: [{ say: C, expect: "metric(recovery-time) < 1s" }]',
   );
