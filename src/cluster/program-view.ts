@@ -76,10 +76,11 @@ export interface Measure {
    * - `in-flight`: a level of accepted work. Only its trend matters, because requests that were lost can stay in it forever.
    * - `warmth`: a level whose growth takes load off other systems, such as the entries of a cache.
    * - `burst`: a level of a finite allowance in use. While it grows, a healthy state will not last.
+   * - `position`: how far a replica has applied its store's updates, from 1. Its distance from the most advanced replica is a backlog.
    * - `completed`: a total of finished work.
    * - `dropped`: a total of work that was turned away or discarded.
    */
-  readonly role?: "backlog" | "lag" | "in-flight" | "warmth" | "burst" | "completed" | "dropped";
+  readonly role?: "backlog" | "lag" | "in-flight" | "warmth" | "burst" | "position" | "completed" | "dropped";
   /**
    * How a run's summary counts the measure of a queue, a stream or a cache, if at all.
    * - `discarded`: accepted messages that will not be processed. Each message counts at most once.

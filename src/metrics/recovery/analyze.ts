@@ -19,7 +19,7 @@ import {
   RUN_WITHOUT_FAULT,
   type Advice,
 } from "./advice.ts";
-import { checkDraining, checkSystem, checkWaits } from "./backlogs.ts";
+import { checkDraining, checkSystem, checkWaits, findReplicationLag } from "./backlogs.ts";
 import {
   formatOwner,
   type ClientGroupEvidence,
@@ -80,7 +80,7 @@ export function analyzeRecovery(evidence: RecoveryEvidence): Recovery {
   if (evidence.isWithoutEffect) return { ...recovery, recoveryTimeUs: 0, isWithoutEffect: true };
   const { repeatingFault, hasLastingFault } = evidence;
   const slowdown = hasLastingFault
-    ? findSlowdown(evidence, recovery.faultEndUs + recovery.recoveryTimeUs)
+    ? (findSlowdown(evidence, recovery.faultEndUs + recovery.recoveryTimeUs) ?? findReplicationLag(evidence))
     : undefined;
   return {
     ...recovery,
@@ -346,8 +346,9 @@ function checkSignals(evidence: RecoveryEvidence): Finding[] {
     checkPooledLatency(evidence),
     ...checkEach(systems, (system) => checkSystem(system, requestsPerUs, evidence)),
   ];
-  // A resource that is overloaded usually shows in the backlog of a system, too.
-  if (!findings.some(({ state }) => state === "growing"))
+  // A resource that is overloaded usually shows in the backlog of a system, too. A replication backlog does not name its cause.
+  const stores = new Set(systems.filter(({ isReplicated }) => isReplicated).map(({ name }) => name));
+  if (!findings.some(({ state, owner }) => state === "growing" && !stores.has(owner!)))
     findings.push(...checkEach(systems, (system) => checkWaits(system, evidence)));
   // The backlog at the clients includes the others, so it adds information only if nothing else is wrong.
   if (!findings.some(isAbnormal))

@@ -111,9 +111,12 @@ export function checkSystem(
     turnsOver && !hasTrend(level) && (isKnownBounded || isStationary(level) || isStationary(lag))
       ? { ...level, normal: Math.max(level.normal, 2 * mean(level.late) + 1 + slack) }
       : level;
+  // Updates travel to a replica in parallel, so a constant delay holds a Poisson count of them.
+  const isReplicating =
+    system.isReplicated === true && system.completed.at(-1)! > system.completed.at(-waiting.late.length)!;
   const backlog = checkBacklog(
-    `the backlog of ${name}`,
-    isDropping ? waiting : rebase(waiting),
+    formatBacklog(system),
+    isDropping ? waiting : rebase(waiting, isReplicating && isUnqueued(waiting)),
     isDropping,
     evidence,
   );
@@ -143,6 +146,21 @@ export function formatSystem({
 }: Pick<SystemEvidence, "name" | "consumerGroups">): string {
   if (name === "") return "the service";
   return consumerGroups > 1 ? `"${name}" (summed over ${consumerGroups} consumer groups)` : `"${name}"`;
+}
+
+function formatBacklog(system: Pick<SystemEvidence, "name" | "consumerGroups" | "isReplicated">): string {
+  if (system.isReplicated !== true) return `the backlog of ${formatSystem(system)}`;
+  return `the replication backlog${system.name === "" ? "" : ` of ${formatSystem(system)}`}`;
+}
+
+/** Describes a replication backlog that has settled above its normal level under a lasting fault. Clients that write do not notice it. */
+export function findReplicationLag(evidence: RecoveryEvidence): string | undefined {
+  for (const system of evidence.systems.filter(({ isReplicated }) => isReplicated)) {
+    const level = toLevel(system.backlog, 0, evidence);
+    if (mean(level.late) > Math.max(level.normal, level.baselineMax))
+      return `${formatBacklog(system)} has ${compareMeans(level)}`;
+  }
+  return undefined;
 }
 
 /** Checks a level that may stay above its baseline without harm, and that matters only while it falls. */
@@ -193,11 +211,10 @@ export function findGrowingBacklog(
   sampleTimesUs: readonly number[],
   endUs: number,
 ): string | undefined {
-  for (const system of systems) {
+  for (const system of systems.filter(({ isReplicated }) => !isReplicated)) {
     const { backlog, lag = [], defersWrites = false } = system;
     const level = levelOfRun(backlog, sampleTimesUs, endUs);
-    if (keepsGrowing(level, MIN_REPORTED_BACKLOG))
-      return growing(`the backlog of ${formatSystem(system)}`, level).description;
+    if (keepsGrowing(level, MIN_REPORTED_BACKLOG)) return growing(formatBacklog(system), level).description;
     // The number of keys bounds the backlog of a write-behind cache, so only its lag can grow.
     const lagLevel = levelOfRun(defersWrites ? lag : [], sampleTimesUs, endUs);
     if (isStalled(lagLevel)) return describeLag({ ...system, defersWrites }, lagLevel);
@@ -205,6 +222,11 @@ export function findGrowingBacklog(
   for (const { label, waitsUs } of systems.flatMap(({ waits = [] }) => waits)) {
     const level = levelOfRun(waitsUs, sampleTimesUs, endUs);
     if (keepsGrowing(level, MIN_REPORTED_WAIT_US)) return describeWait(label, level);
+  }
+  // An overloaded resource is the more specific finding.
+  for (const system of systems.filter(({ isReplicated }) => isReplicated)) {
+    const level = levelOfRun(system.backlog, sampleTimesUs, endUs);
+    if (keepsGrowing(level, MIN_REPORTED_BACKLOG)) return growing(formatBacklog(system), level).description;
   }
   return undefined;
 }
@@ -270,10 +292,7 @@ export function findLargeBacklog(
       return backlog.slice(from).every((length) => length > Math.max(MIN_REPORTED_BACKLOG, work));
     })
     .sort((one, other) => other.backlog.at(-1)! - one.backlog.at(-1)!);
-  return (
-    largest &&
-    `the backlog of ${formatSystem(largest)} is ${largest.backlog.at(-1)!} at ${formatTime(lastUs)}`
-  );
+  return largest && `${formatBacklog(largest)} is ${largest.backlog.at(-1)!} at ${formatTime(lastUs)}`;
 }
 
 /** Describes a backlog that is rarely empty in the second half of the observation, and well above its baseline; undefined if there is none. */
@@ -285,7 +304,7 @@ export function findStandingBacklog(evidence: RecoveryEvidence): string | undefi
   });
   return (
     standing &&
-    `the backlog of ${formatSystem(standing)} is empty in less than a quarter of the samples ${formatSpan((evidence.faultEndUs + evidence.endUs) / 2, evidence.endUs)}`
+    `${formatBacklog(standing)} is empty in less than a quarter of the samples ${formatSpan((evidence.faultEndUs + evidence.endUs) / 2, evidence.endUs)}`
   );
 }
 
@@ -453,7 +472,8 @@ function checkBacklog(label: string, level: Level, isDropping: boolean, evidence
     blocks.length > 0 && splitIntoBlocks(late).every((block) => block.some((value) => value <= normal));
   if (settled < after.length && (isMostlyNormal || isRecurrent))
     return { state: "normal", normalFromUs: timeOfIndex(settled, evidence) };
-  const description = `${label} is ${after.at(-1)!} at ${formatTime(level.lastSampleUs)}, with ${describeMean(level)}`;
+  const last = `${label} is ${after.at(-1)!} at ${formatTime(level.lastSampleUs)}`;
+  const description = `${last}, with ${describeMean(level)}`;
   if (blocks.length === 0)
     return {
       state: "improving",
@@ -473,11 +493,10 @@ function checkBacklog(label: string, level: Level, isDropping: boolean, evidence
   }
   if (canDrain) return wandering(label, level);
   const isStuck = (isDropping || isMeanReverting(level)) && blocks.every((value) => value > normal);
-  const baseline = formatNumber(Math.round(level.baselineMean));
   return isStuck
     ? {
         state: "degraded",
-        description: `${description} against ${baseline} ${formatSpan(...level.baselineUs)}`,
+        description: `${last}, with ${compareMeans(level)}`,
       }
     : { ...wandering(label, level), state: "unclear" };
 }
@@ -511,6 +530,10 @@ function isMeanReverting({ blocks, late }: Level): boolean {
 
 function describeMean({ late, lateFromUs, lastSampleUs }: Level): string {
   return `a mean of ${formatNumber(Math.round(mean(late)))} ${formatSpan(lateFromUs, lastSampleUs)}`;
+}
+
+function compareMeans(level: Level): string {
+  return `${describeMean(level)} against ${formatNumber(Math.round(level.baselineMean))} ${formatSpan(...level.baselineUs)}`;
 }
 
 function wandering(label: string, level: Level): Finding {

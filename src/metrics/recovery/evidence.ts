@@ -116,6 +116,8 @@ export interface SystemEvidence {
   readonly defersWrites: boolean;
   /** Whether its backlog consists of work that it has already acknowledged, such as the unpublished messages of an outbox. */
   readonly holdsAcknowledged: boolean;
+  /** Given if its backlog consists of the updates that its slowest replica has not applied. */
+  readonly isReplicated?: true;
   /** With several consumer groups, a message counts once for each. Default: 1. */
   readonly consumerGroups?: number;
   readonly backlog: readonly number[];

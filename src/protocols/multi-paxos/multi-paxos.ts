@@ -1,4 +1,5 @@
 import type { Context, Durable, NodeId, Program } from "../../cluster/index.ts";
+import { replicaMeasures } from "../replicated-log/measures.ts";
 import { onAccept, onPrepare } from "./acceptor.ts";
 import { describe, describeMessage, roleOf } from "./describe.ts";
 import { invariants } from "./invariants.ts";
@@ -47,6 +48,8 @@ export const multiPaxos: Program<PaxosState, AnyMessage, PaxosOptions> = {
   termWord: "ballot",
   needsMajority: () => true,
   contents: ({ machine }) => machine.store,
+  measures: replicaMeasures,
+  measure: ({ log }) => [log.length + 1],
   // A command may be chosen and acknowledged before this node learns of it.
   owes: ({ accepted, ahead }) =>
     [...Array.from(accepted.values(), ({ command }) => command), ...ahead.values()].filter(

@@ -1,5 +1,6 @@
 import type { Context, NodeId, Program } from "../../cluster/index.ts";
 import { commandsOf, flush, onFlushed } from "../replicated-log/log.ts";
+import { replicaMeasures } from "../replicated-log/measures.ts";
 import { acknowledge, skipCountdowns } from "./acknowledge.ts";
 import { onAppendReply } from "./append-reply.ts";
 import { onAppend } from "./append.ts";
@@ -60,6 +61,8 @@ export const primaryBackup: Program<PrimaryBackupState, AnyMessage, PrimaryBacku
   describeMessage,
   describeCell,
   contents: ({ machine }) => machine.store,
+  measures: replicaMeasures,
+  measure: ({ acknowledged }) => [acknowledged + 1],
   commands: ({ log }) => commandsOf(log),
   roleOf,
   termWord: "epoch",

@@ -1,5 +1,6 @@
 import { valuesOf } from "../../base/index.ts";
 import type { Context, NodeId, Program } from "../../cluster/index.ts";
+import { replicaMeasures } from "../replicated-log/measures.ts";
 import { onAppendEntriesReply } from "./append-entries-reply.ts";
 import { onAppendEntries } from "./append-entries.ts";
 import { canonical } from "./canonical.ts";
@@ -49,6 +50,8 @@ export const raft: Program<RaftState, AnyMessage, RaftOptions> = {
   describeMessage,
   describeCell,
   contents: ({ machine }) => machine.store,
+  measures: replicaMeasures,
+  measure: ({ lastApplied }) => [lastApplied + 1],
   commands: ({ log }) => valuesOf(log.entries).map(({ command }) => command),
   canonical,
   roleOf: ({ role, currentTerm }) => ({ role, term: currentTerm }),

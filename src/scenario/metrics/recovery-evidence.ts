@@ -525,7 +525,7 @@ function abandonedReplicas(cluster: Cluster): Map<number, number> {
 }
 
 function systems(
-  { nodes, samples }: Cluster,
+  { nodes, samples, network }: Cluster,
   taken: readonly Sample[],
   abandoned?: ReadonlyMap<number, number>,
   names?: ReadonlySet<string>,
@@ -570,12 +570,19 @@ function systems(
       });
     byName.get(name)!.waits.push(...(waits.get(id) ?? []));
   }
+  const positions = new Map<string, Positions[]>();
   samples.columns.forEach(({ node, name }, column) => {
     if (!ids.has(node)) return;
     const { isReplica, program, spec } = nodes[node]!;
     const role = program.measures?.[name]?.role;
     if (role === undefined) return;
-    const sums = byName.get(nameOf({ isReplica, spec }))![role === "in-flight" ? "inFlight" : role];
+    const system = nameOf({ isReplica, spec });
+    if (role === "position") {
+      const replica = { node: nodes[node]!, values: rows.map((values) => values[column]!) };
+      (positions.get(system) ?? positions.set(system, []).get(system)!).push(replica);
+      return;
+    }
+    const sums = byName.get(system)![role === "in-flight" ? "inFlight" : role];
     const pausedRow =
       (role === "backlog" || role === "in-flight" ? abandoned?.get(node) : undefined) ?? rows.length;
     // A paused replica that still receives requests has not been abandoned by its callers.
@@ -587,7 +594,41 @@ function systems(
           (sums[row] = role === "lag" ? Math.max(sums[row]!, values[column]!) : sums[row]! + values[column]!),
       );
   });
-  return Array.from(byName.values());
+  return Array.from(byName.values(), (system) => {
+    const replicas = positions.get(system.name);
+    return replicas === undefined ? system : { ...system, ...replicationOf(replicas, network) };
+  });
+}
+
+/** The `position` of a replica at each sample; 0 while it is down. */
+interface Positions {
+  readonly node: Node;
+  readonly values: readonly number[];
+}
+
+/**
+ * Returns how many updates the slowest replica of a store lacks, and how many it has applied. A replica that ends the run down, paused
+ * or cut off from the most advanced one is left out: the store is meant to work without it.
+ */
+function replicationOf(
+  replicas: readonly Positions[],
+  network: Cluster["network"],
+): Pick<SystemEvidence, "isReplicated" | "backlog" | "completed"> {
+  const [first, ...others] = replicas
+    .filter(({ node }) => node.status === "up")
+    .sort((a, b) => b.values.at(-1)! - a.values.at(-1)!);
+  const isConnected = ({ node: { id } }: Positions): boolean =>
+    !network.isCutOff(first!.node.id, id) && !network.isCutOff(id, first!.node.id);
+  const counted = first === undefined ? [] : [first, ...others.filter(isConnected)];
+  const ranges = replicas[0]!.values.map((_, row) => {
+    const up = counted.map(({ values }) => values[row]!).filter((position) => position > 0);
+    return up.length === 0 ? [1, 1] : [Math.min(...up), Math.max(...up)];
+  });
+  return {
+    isReplicated: true,
+    backlog: ranges.map(([slowest, fastest]) => fastest! - slowest!),
+    completed: ranges.map(([slowest]) => slowest! - 1),
+  };
 }
 
 type Waits = SystemEvidence["waits"][number][];

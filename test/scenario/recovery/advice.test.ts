@@ -114,7 +114,7 @@ faults: [${faults}]\nchecks: []\nmetrics: [comes-back${suffix}, recovery-time${s
 it.each([
   ["rate: 20/s", "[]", "the run has no fault or load change"],
   [
-    "script: [{ at: 1ms, read: x }]",
+    "script: [{ at: 1ms, client: p1, read: x }]",
     "[{ at: 1ms, pause: s, for: 1ms }]",
     "no client has a rate or a think time",
   ],
