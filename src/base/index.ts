@@ -43,7 +43,6 @@ export * from "./heap.ts";
 export * from "./histogram.ts";
 export * from "./input-error.ts";
 export { grown, IntList } from "./int-list.ts";
-export * from "./instant-faults.ts";
 export * from "./leading-role.ts";
 export * from "./nearest-name.ts";
 export * from "./percent.ts";

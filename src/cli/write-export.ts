@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { basename } from "node:path";
 import { pendingMessages } from "../cluster/index.ts";
 import { ENGINE, type Advance, type Run } from "../scenario/index.ts";
-import type { ExportFacts } from "../session/index.ts";
+import { faultSpansOf, type ExportFacts } from "../session/index.ts";
 import { pollSignals, type Ending } from "./ending.ts";
 import { PREFIX_EVENTS, replayPrefix } from "./interrupted-run.ts";
 import { markPartial, refusePartial, unmarkPartial } from "./partial-result.ts";
@@ -22,6 +22,7 @@ export function factsOf({ cluster, scenario: opened, seed }: Run, outcome: Advan
     cluster,
     trace: cluster.kernel.trace,
     pending: pendingMessages(cluster),
+    faults: faultSpansOf(cluster, cluster.kernel.trace),
     scenario,
     seed,
     engine: ENGINE,

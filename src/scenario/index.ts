@@ -41,6 +41,7 @@ export {
   pendingReaction,
   spentReserve,
 } from "./metrics/recovery-evidence.ts";
+export { disturbancesOf } from "./metrics/disturbances.ts";
 export { findMetric, metrics } from "./metrics/registry.ts";
 export { missedFaults, type MissedFault } from "./missed-faults.ts";
 export { parseScenario, type ParseOptions } from "./parse-scenario.ts";

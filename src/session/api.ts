@@ -279,6 +279,8 @@ export interface Progress {
   readonly notes: readonly Note[];
   readonly history: readonly RecordedEntry[];
   readonly violations: readonly ViolationInfo[];
+  /** All faults so far; it replaces the earlier list. Always given once a run with faults has stopped, and usually before. */
+  readonly faults?: readonly FaultSpan[];
   /** Once a traced run has stopped: the messages that have no record because they were neither handled nor dropped. */
   readonly pending?: readonly Pick<PendingMessage, "from" | "to" | "tag" | "cause" | "dueUs">[];
   readonly computedUs: number;
@@ -288,6 +290,23 @@ export interface Progress {
   readonly budget?: string;
   /** 16 hexadecimal digits once the run is done. */
   readonly fingerprint?: string;
+}
+
+/** The time for which a fault is in force. It has no end while it still is, and ends at its start if it has no duration. */
+export interface FaultSpan {
+  readonly id: number;
+  readonly event: number;
+  readonly startUs: number;
+  readonly endUs?: number;
+  readonly endEvent?: number;
+  /** `partition n1 n2 | n3 n4 n5` */
+  readonly text: string;
+  /** Its first word: `partition`, `crash`, `heal`, … */
+  readonly kind: string;
+  /** The nodes that it affects. */
+  readonly nodes: readonly number[];
+  /** The sides of a partition. */
+  readonly groups?: readonly (readonly number[])[];
 }
 
 /** Samples in order of time. A node that is down has zeros. */

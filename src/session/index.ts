@@ -1,4 +1,5 @@
 export * from "./api.ts";
+export { faultSpansOf } from "./fault-spans.ts";
 export { editedFileName, runName } from "./run-name.ts";
 export { scenarioOf } from "./scenario-of.ts";
 export { storyOf } from "./story.ts";

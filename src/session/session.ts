@@ -36,8 +36,8 @@ import type {
 import type { Branch } from "./branch.ts";
 import type { Changing, Keeping } from "./branches.ts";
 import type { Equal } from "./divergence.ts";
-import { snapshotOf } from "./exports/facts.ts";
-import type { ExportedFile, ExportFormat } from "./exports/index.ts";
+import { snapshotOf, type ExportFacts } from "./exports/facts.ts";
+import type * as FaultSpans from "./fault-spans.ts";
 import { frameOf } from "./frame.ts";
 import { isQuestionForOtherSettings } from "./replaced-scenario.ts";
 import { fileNameOf, runInfo } from "./run-info.ts";
@@ -76,11 +76,14 @@ export function createSession(nowMs: () => number, keeping: Keeping = {}): Sessi
   /** Calls are answered in their order, also while a document waits for what it names. */
   let before: Promise<unknown> = Promise.resolve();
   const answer = <T>(compute: () => T): Promise<Awaited<T>> => before.then(compute) as Promise<Awaited<T>>;
-  const answerRead = <T>(read: () => MaybeLater<Read<T>>): Promise<Read<T>> => {
-    const answered = before.then(() => readWithRest(read));
+  /** Like `answer`, but later calls wait until it has finished. */
+  const answerAlone = <T>(compute: () => Promise<T>): Promise<T> => {
+    const answered = before.then(compute);
     before = answered.catch(() => undefined);
     return answered;
   };
+  const answerRead = <T>(read: () => MaybeLater<Read<T>>): Promise<Read<T>> =>
+    answerAlone(() => readWithRest(read));
   return {
     async prepare() {
       // Whoever needs it asks for it again.
@@ -95,7 +98,7 @@ export function createSession(nowMs: () => number, keeping: Keeping = {}): Sessi
     restore: (saved) =>
       answerRead(async () => begin((await withParser(import("./open-saved.ts"))).openSaved(saved, keeping))),
     save: () => answer(() => saveTree(current())),
-    advance: (wallMs, branch) => answer(() => advance(current(), shownBranch(branch), wallMs, nowMs)),
+    advance: (wallMs, branch) => answerAlone(() => advance(current(), shownBranch(branch), wallMs, nowMs)),
     frame: ({ event, hash, branch }) =>
       answer(() => frameAt(current(), shownBranch(branch), event, hash === true)),
     event: (index, branch) => answer(() => detailOf(current(), shownBranch(branch), index)),
@@ -121,7 +124,11 @@ export function createSession(nowMs: () => number, keeping: Keeping = {}): Sessi
       });
       return parsed.ok ? [] : parsed.error;
     },
-    exportRun: (format, branch) => answer(() => exported(current(), shownBranch(branch), format)),
+    async exportRun(format, branch) {
+      const facts = await answerAlone(() => factsOf(current(), shownBranch(branch)));
+      const { exportRun } = await withParser(import("./exports/export-run.ts"));
+      return exportRun(format, facts);
+    },
   };
 }
 
@@ -147,7 +154,10 @@ function branchOf({ branches }: Open, id: number | undefined): Branch {
   return branch;
 }
 
-function advance(open: Open, branch: Branch, wallMs: number, nowMs: () => number): Progress {
+/** Loaded when a run reaches its first fault. */
+let faultSpans: typeof FaultSpans | undefined;
+
+async function advance(open: Open, branch: Branch, wallMs: number, nowMs: () => number): Promise<Progress> {
   const endMs = nowMs() + Math.min(wallMs, 200);
   const timeline = open.branches.timelineOf(branch);
   const { scenario } = branch;
@@ -163,7 +173,16 @@ function advance(open: Open, branch: Branch, wallMs: number, nowMs: () => number
     done = timeline.advance(Math.min(slice, Math.max(1, scenario.budget.events - timeline.events)));
     if (!done) exceeded = findExceeded(scenario, timeline.frontier);
   }
-  return progress(branch, done, exceeded);
+  const result = progress(branch, done, exceeded);
+  if (timeline.frontier.conditionCount === 0) return result;
+  const hasStopped = done || exceeded !== undefined;
+  if (faultSpans === undefined) {
+    const loading = import("./fault-spans.ts").then((module) => (faultSpans = module));
+    // Only the last answer waits for the module. It also reports a failure to load it.
+    await (hasStopped ? loading : void loading.catch(() => undefined));
+  }
+  const faults = faultSpans?.updatedSpans(timeline, branch.sent, hasStopped);
+  return faults === undefined ? result : { ...result, faults };
 }
 
 function progress(branch: Branch, done: boolean, budget: string | undefined): Progress {
@@ -376,14 +395,16 @@ async function judgementOf(open: Open, branch: Branch, nowMs: () => number): Pro
   };
 }
 
-/** The run as it stands now. The writers of the formats are loaded when the first is wanted. */
-async function exported(open: Open, branch: Branch, format: ExportFormat): Promise<ExportedFile> {
+/** Returns a snapshot of the run for an export. */
+async function factsOf(open: Open, branch: Branch): Promise<ExportFacts> {
+  const { faultSpansOf } = await import("./fault-spans.ts");
   const { frontier, trace } = open.branches.timelineOf(branch);
   const { scenario, seed, fingerprint } = branch;
-  const facts = snapshotOf({
+  return snapshotOf({
     cluster: frontier,
     trace,
     pending: pendingMessages(frontier),
+    faults: faultSpansOf(frontier, trace),
     scenario,
     fileName: fileNameOf(branch, open.source.file, open.branches.infos()),
     seed,
@@ -391,6 +412,4 @@ async function exported(open: Open, branch: Branch, format: ExportFormat): Promi
     saved: saveTree(open, branch),
     ...(fingerprint === undefined ? {} : { fingerprint }),
   });
-  const { exportRun } = await withParser(import("./exports/export-run.ts"));
-  return exportRun(format, facts);
 }

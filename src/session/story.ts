@@ -5,6 +5,7 @@ import { NO_CAUSE, type Trace } from "../kernel/index.ts";
 import { copiesOf, copiesWith } from "../scenario/index.ts";
 import type { CheckView, StoryLine } from "./api.ts";
 import { lastingFaults } from "./exports/fault-spans.ts";
+import { faultSpansOf } from "./fault-spans.ts";
 import { shortText } from "./short-text.ts";
 
 /** The run that a violation was found in: what was recorded of it, and any of its states. */
@@ -80,8 +81,8 @@ function updatesOf(key: string | undefined, { history }: Cluster): Call[] {
 }
 
 function faultsBetween({ cluster, trace }: ToldRun, from: number, to: number): StoryLine[] {
-  const lasting = lastingFaults({ cluster, trace }).filter(
-    (span) => span.event <= to && span.endEvent >= from,
+  const lasting = lastingFaults({ cluster, trace, faults: faultSpansOf(cluster, trace) }).filter(
+    (span) => span.event <= to && span.endEvent >= from && !LASTING_EFFECT.test(span.text),
   );
   const moments = valuesOf(cluster.notes).filter(
     ({ kind, text, event }) => kind === "fault" && event <= to && LASTING_EFFECT.test(text),

@@ -4,7 +4,7 @@ import { expect } from "vitest";
 import { pendingMessages } from "../../src/cluster/index.ts";
 import { createRun, ENGINE, parseScenario } from "../../src/scenario/index.ts";
 import { readTraceFile } from "../../src/session/exports/index.ts";
-import { exportParts } from "../../src/session/index.ts";
+import { exportParts, faultSpansOf } from "../../src/session/index.ts";
 import { newPage, browserTest, screenshot } from "./browser.ts";
 import { computed, openFaults, opened, openShare, scrubTo, until, landing } from "./lab-steps.ts";
 
@@ -41,6 +41,7 @@ browserTest("what the page exports is what Node exports of the same run", async 
     cluster,
     trace: cluster.kernel.trace,
     pending: pendingMessages(cluster),
+    faults: faultSpansOf(cluster, cluster.kernel.trace),
     scenario,
     seed,
     engine: ENGINE,

@@ -2,7 +2,7 @@ import { forkList } from "../../base/index.ts";
 import type { Cluster, PendingMessage } from "../../cluster/index.ts";
 import { NO_NODE, type Trace } from "../../kernel/index.ts";
 import type { Scenario } from "../../scenario/index.ts";
-import type { SavedRun } from "../api.ts";
+import type { FaultSpan, SavedRun } from "../api.ts";
 
 /** The facts of a cluster that an export has besides the trace. */
 type ExportedCluster = Pick<
@@ -18,6 +18,7 @@ export interface ExportFacts {
   readonly trace: Trace;
   /** Messages that were sent but have no record in `trace` yet. */
   readonly pending: readonly PendingMessage[];
+  readonly faults: readonly FaultSpan[];
   readonly scenario: Scenario;
   /** The name of the run's files, before the seed: for an edited run it has the branch. The scenario's when left out. */
   readonly fileName?: string;

@@ -2,7 +2,7 @@ import { countLeading } from "../../base/index.ts";
 import type { Progress, RunInfo, ViolationInfo } from "../../session/index.ts";
 import { Columns } from "./columns.ts";
 import { EventClasses } from "./event-classes.ts";
-import { FaultSpans } from "./fault-spans.ts";
+import type { FaultSpans } from "./fault-spans.ts";
 import { FlightIndex } from "./flight-index.ts";
 import { isMessage, NO_CAUSE } from "./kinds.ts";
 import { LaneIndex } from "./lane-index.ts";
@@ -14,7 +14,7 @@ import { Samples } from "./samples.ts";
 import { TakenOut } from "./taken-out.ts";
 
 /** Content of one answer of the engine. */
-export type Known = Pick<Progress, "columns" | "notes" | "history" | "violations" | "pending">;
+export type Known = Pick<Progress, "columns" | "notes" | "history" | "violations" | "faults" | "pending">;
 
 /** Records that are taken over at once: a few milliseconds of work. */
 const PORTION = 20_000;
@@ -33,7 +33,7 @@ export class RunData {
   readonly classes: EventClasses;
   readonly flights = new FlightIndex();
   readonly nodes: NodeHistory;
-  readonly faults: FaultSpans;
+  readonly faults: FaultSpans = { spans: [], texts: new Map() };
   readonly takenOut = new TakenOut();
   readonly operations = new Operations();
   readonly moments: Moments;
@@ -63,7 +63,6 @@ export class RunData {
       names.length,
       info.nodes.map((node) => node.termWord),
     );
-    this.faults = new FaultSpans();
     this.samples = info.measures.length > 0 ? new Samples() : undefined;
     this.moments = new Moments(
       (node) => names[node] ?? "",
@@ -87,12 +86,16 @@ export class RunData {
     for (const note of progress.notes) {
       this.#notes.push(note);
       this.nodes.add(note);
-      this.faults.add(note);
+      if (note.kind === "fault" || note.kind === "fault-end") this.faults.texts.set(note.event, note.text);
       this.takenOut.add(note);
       this.moments.addNote(note);
       if (note.kind === "stamp") this.stamps.set(note.event, note.text.replace(/^.* is stamped /, ""));
     }
-    this.faults.extend(this.columns);
+    if (progress.faults !== undefined)
+      this.faults.spans = progress.faults.map((span) => ({
+        ...span,
+        text: span.text.replace(/ for \S+(?= \[|$)/, ""),
+      }));
     for (const entry of progress.history) {
       this.#history.push(entry);
       const completed = this.operations.add(entry);
@@ -120,6 +123,11 @@ export class RunData {
         notes: this.#notes.slice(firstNote, noted),
         history: this.#history.slice(firstEntry, entered),
         violations: [],
+        faults: this.faults.spans
+          .filter(({ event }) => event < end)
+          .map(({ endUs, endEvent = end, ...span }) =>
+            endEvent < end ? { ...span, endUs: endUs!, endEvent } : span,
+          ),
       };
     }
   }

@@ -100,11 +100,11 @@ it.each([
   ["{ at: 5s, crash: s }", 12],
 ])("gives a metric with `to` the value of a run that stops there: %s", (faults, seconds) => {
   const valuesOf = (suffix: string, until: number): unknown[] => {
-    const scenario = open(
+    const opened = open(
       `lightcone: 1\ntitle: T\nservices: { s: { work: 10ms } }\nclients: { p: { calls: s, rate: 20/s, policy: { timeout: 1s } } }
 faults: [${faults}]\nchecks: []\nmetrics: [comes-back${suffix}, recovery-time${suffix}]\nrun: { until: 30s }`,
     );
-    const run = createRun(scenario, { untilUs: until * 1e6 });
+    const run = createRun(opened, { untilUs: until * 1e6 });
     run.advance();
     return Object.values(run.result().metrics);
   };

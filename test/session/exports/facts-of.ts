@@ -1,6 +1,7 @@
 import { pendingMessages } from "../../../src/cluster/index.ts";
 import { createRun, ENGINE, parseScenario } from "../../../src/scenario/index.ts";
 import { exportParts, type ExportFacts, type ExportFormat } from "../../../src/session/exports/index.ts";
+import { faultSpansOf } from "../../../src/session/index.ts";
 
 /** Loss, a crash and a partition, in four seconds. */
 export const smallScenario = `lightcone: 1
@@ -28,6 +29,7 @@ export function factsOf(seed = "7", document = smallScenario): ExportFacts {
     cluster,
     trace: cluster.kernel.trace,
     pending: pendingMessages(cluster),
+    faults: faultSpansOf(cluster, cluster.kernel.trace),
     scenario: parsed.value,
     seed,
     engine: ENGINE,

@@ -64,6 +64,29 @@ const progress: Progress = {
       node: 3,
     },
   ],
+  faults: [
+    {
+      id: 1,
+      event: 2,
+      startUs: 20,
+      endUs: 60,
+      endEvent: 6,
+      text: "partition",
+      kind: "partition",
+      nodes: [0, 1, 2],
+      groups: [[0], [1, 2]],
+    },
+    {
+      id: 2,
+      event: 3,
+      startUs: 30,
+      endUs: 50,
+      endEvent: 5,
+      text: "crash n3 for 20us",
+      kind: "crash",
+      nodes: [2],
+    },
+  ],
   violations: [{ invariant: "p/safe", event: 6, timeUs: 60, node: 0, message: "two leaders" }],
   computedUs: 70,
   events: 8,
@@ -83,50 +106,6 @@ test("roles and status hold from their event on", () => {
   expect([2, 3, 4, 5].map((event) => nodes.at(2, event).status)).toEqual(["up", "down", "down", "up"]);
 });
 
-test("faults of one moment are over when they have struck", () => {
-  const link = { from: ["n1"], to: ["n2"], sentUs: 20 };
-  const faults: FaultNote[] = [
-    { fault: { do: "drop-message", ...link }, nodes: [0, 1] },
-    { fault: { do: "crash", nodes: ["leader"] }, nodes: [], missed: "nobody leads" },
-    { fault: { do: "operation", nodes: ["c1"], f: "write", key: "x", value: 7 }, nodes: [3] },
-    { fault: { do: "pause", nodes: ["n2"] }, nodes: [1] },
-  ];
-  const data = new RunData(info);
-  data.append({ ...progress, notes: faults.map((one, event) => strike(event, one.fault.do, one)) });
-  expect(data.faults.spans.map(({ endUs, nodes }) => [endUs, nodes])).toEqual([
-    [0, [0, 1]],
-    [10, []],
-    [20, [3]],
-    [undefined, [1]],
-  ]);
-});
-
-test("a disk that stalls goes on when its time is over, though nothing notes that", () => {
-  const data = new RunData(info);
-  const stalled: FaultNote = { fault: { do: "disk-stall", nodes: ["leader"], forUs: 35 }, nodes: [0] };
-  const stall = strike(2, "disk-stall leader for 35us [n1]", stalled);
-  const inForce = (event: number): string[] => faultsAt(data.faults, event).map(({ kind }) => kind);
-  data.append({
-    ...progress,
-    columns: chunkOf([0, 10, 20].map((timeUs) => ({ timeUs, node: 0 }))),
-    notes: [stall],
-  });
-  expect(inForce(2)).toEqual(["disk-stall"]);
-  expect(data.faults.spans[0]?.endUs).toBeUndefined();
-  data.append({
-    ...progress,
-    columns: chunkOf(
-      [30, 55, 80].map((timeUs) => ({ timeUs, node: 0 })),
-      3,
-    ),
-    notes: [],
-    history: [],
-    violations: [],
-  });
-  expect(data.faults.spans[0]).toMatchObject({ endUs: 55, endEvent: 4 });
-  expect([3, 4].map(inForce)).toEqual([["disk-stall"], []]);
-});
-
 test("faults last until they end or their node is up again", () => {
   const { faults } = filled();
   expect(partitionsAt(faults, 1)).toEqual([]);
@@ -134,16 +113,6 @@ test("faults last until they end or their node is up again", () => {
   expect(partitionsAt(faults, 6)).toEqual([]);
   expect(faultsAt(faults, 4).map((span) => span.kind)).toEqual(["partition", "crash"]);
   expect(faultsAt(faults, 5).map((span) => span.kind)).toEqual(["partition"]);
-});
-
-test("a fault of several nodes lasts until the last of them is up, whatever the nodes are called", () => {
-  const { faults } = new RunData(infoOf(["a", "lead", "er"]));
-  const crash: FaultNote = { fault: { do: "crash", nodes: ["leader", "a"] }, nodes: [1, 0] };
-  faults.add(strike(1, "crash leader a [lead a]", crash));
-  faults.add(note(3, 0, "status", "up"));
-  expect(faultsAt(faults, 3).map(({ nodes }) => nodes)).toEqual([[1, 0]]);
-  faults.add(note(4, 1, "status", "up"));
-  expect(faultsAt(faults, 4)).toEqual([]);
 });
 
 test("an operation's outcome is known when the playhead has reached it", () => {

@@ -20,15 +20,7 @@ function value(_: number, name: string, row: number): number {
 test("a story tells what lasts after the last fault, in order of time", () => {
   const data = new RunData(info);
   data.samples!.append(samplesOf(info, 60, value));
-  data.faults.add({
-    kind: "fault",
-    event: 0,
-    timeUs: 500_000,
-    node: 0,
-    text: "slow n1 for 2s",
-    value: 0,
-    fault: { fault: { do: "slow" }, nodes: [0] },
-  } as never);
+  data.faults.spans = [{ id: 0, event: 0, startUs: 500_000, text: "slow n1", kind: "slow", nodes: [0] }];
   const load = new RunLoad(info, data);
   load.extend();
   const story = (row: number): string[] =>

@@ -138,7 +138,10 @@ test("paused replicas have no capacity", () => {
   );
   for (const [node, row] of lastRows.entries()) {
     const startUs = (row + 1) * 100_000;
-    data.faults.spans.push({ id: node, event: node, startUs, text: "pause", kind: "pause", nodes: [node] });
+    data.faults.spans = [
+      ...data.faults.spans,
+      { id: node, event: node, startUs, text: "pause", kind: "pause", nodes: [node] },
+    ];
     data.nodes.add({
       kind: "status",
       text: "paused",

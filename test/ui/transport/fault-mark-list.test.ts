@@ -1,15 +1,20 @@
 import { expect, test } from "vitest";
-import type { FaultInfo } from "../../../src/session/index.ts";
-import { FaultSpans } from "../../../src/ui/run/fault-spans.ts";
+import type { FaultInfo, FaultSpan } from "../../../src/session/index.ts";
 import { faultMarks, stackBars } from "../../../src/ui/transport/fault-mark-list.ts";
 
-const spans = new FaultSpans();
-const crash = { fault: { do: "crash", nodes: ["leader"] }, nodes: [0] } as const;
-const pause = { fault: { do: "pause", nodes: ["n2"] }, nodes: [1] } as const;
-const strike = { kind: "fault", node: -1 };
-spans.add({ ...strike, event: 10, timeUs: 1_000, text: "crash leader [n1]", value: 1, fault: crash });
-spans.add({ ...strike, event: 20, timeUs: 2_000, text: "pause n2", value: 2, fault: pause });
-spans.add({ kind: "status", event: 30, timeUs: 5_000, node: 1, text: "up", value: 0 });
+const spans: FaultSpan[] = [
+  { id: 1, event: 10, startUs: 1_000, text: "crash leader [n1]", kind: "crash", nodes: [0] },
+  {
+    id: 2,
+    event: 20,
+    startUs: 2_000,
+    endUs: 5_000,
+    endEvent: 30,
+    text: "pause n2",
+    kind: "pause",
+    nodes: [1],
+  },
+];
 
 const fault = (atUs: number, text: string, entry?: number, muted = false): FaultInfo => ({
   atUs,
@@ -26,7 +31,7 @@ test("a fault that struck lasts as the run says, one ahead and a muted one are p
     fault(2_000, "pause n2", 2),
     fault(9_000, "heal all", 3),
   ];
-  const marks = faultMarks(plan, spans.spans, 6_000);
+  const marks = faultMarks(plan, spans, 6_000);
   expect(marks.map(({ fromUs, toUs, isInstant }) => [fromUs, toUs, isInstant])).toEqual([
     [1_000, 6_000, false],
     [2_000, 2_000, true],
@@ -43,23 +48,16 @@ test("an entry that strikes again and again can be taken hold of once, a nemesis
 });
 
 test("what the run knows and the plan does not is shown too", () => {
-  expect(faultMarks([], spans.spans, 6_000).map(({ text }) => text)).toEqual(["crash leader", "pause n2"]);
+  expect(faultMarks([], spans, 6_000).map(({ text }) => text)).toEqual(["crash leader", "pause n2"]);
 });
 
 test("a load is a bar when it has an end, and a point when it stays", () => {
-  const loads = new FaultSpans();
-  const load = { do: "load", nodes: ["people"], perUs: 1e-4, overUs: 0 } as const;
-  const begun = { ...strike, text: "load people to 100/s" };
-  loads.add({
-    ...begun,
-    event: 1,
-    timeUs: 10,
-    value: 1,
-    fault: { fault: { ...load, forUs: 20 }, nodes: [0] },
-  });
-  loads.add({ ...begun, event: 3, timeUs: 30, value: 1, kind: "fault-end" });
-  loads.add({ ...begun, event: 5, timeUs: 50, value: 2, fault: { fault: load, nodes: [0] } });
-  const marks = faultMarks([], loads.spans, 100);
+  const load = { text: "load people to 100/s", kind: "load", nodes: [0] };
+  const loads = [
+    { ...load, id: 1, event: 1, startUs: 10, endUs: 30, endEvent: 3 },
+    { ...load, id: 2, event: 5, startUs: 50, endUs: 50, endEvent: 5 },
+  ];
+  const marks = faultMarks([], loads, 100);
   expect(marks.map(({ fromUs, toUs, isInstant }) => [fromUs, toUs, isInstant])).toEqual([
     [10, 30, false],
     [50, 50, true],
@@ -67,7 +65,7 @@ test("a load is a bar when it has an end, and a point when it stays", () => {
 });
 
 test("bars that overlap stand in rows of their own", () => {
-  const marks = faultMarks([], spans.spans, 6_000);
+  const marks = faultMarks([], spans, 6_000);
   expect([...stackBars(marks).values()]).toEqual([0, 1]);
 });
 

@@ -1,0 +1,70 @@
+/** The time spans of a run's faults, for the timeline, the exports and the stories. They are those of the recovery analysis. */
+import { valuesOf } from "../base/index.ts";
+import type { Cluster, Note } from "../cluster/index.ts";
+import type { Trace } from "../kernel/index.ts";
+import { disturbancesOf } from "../scenario/index.ts";
+import type { FaultSpan } from "./api.ts";
+import type { Branch } from "./branch.ts";
+import type { Timeline } from "./timeline.ts";
+
+/** Unless they are undone, these set a new state instead of starting a span. */
+const SETTINGS: readonly string[] = ["load", "change", "clock-step"];
+
+/**
+ * Returns a span for each fault so far, in the order of their start. A fault on several targets lasts until the last one is repaired.
+ *
+ * @param recordOf - Returns the record of `trace` that an event belongs to.
+ */
+export function faultSpansOf(
+  cluster: Cluster,
+  trace: Trace,
+  recordOf = (event: number) => event,
+): FaultSpan[] {
+  const endsUs = new Map<number | undefined, number>();
+  for (const { id, kind, toUs, isLasting } of disturbancesOf(cluster, Infinity))
+    if (!isLasting || !SETTINGS.includes(kind))
+      endsUs.set(id, Math.max(endsUs.get(id) ?? 0, isLasting ? Infinity : toUs));
+  const starts: Note[] = [];
+  // The last event at each time that can end a fault, and the event of each fault's own end.
+  const events = new Map<string, number>();
+  for (const note of valuesOf(cluster.notes)) {
+    const { kind, timeUs, value, event } = note;
+    if (kind === "fault") starts.push(note);
+    if (kind === "fault-end") events.set(`${timeUs} ${value}`, event);
+    if (kind === "fault" || kind === "fault-end" || kind === "status") events.set(`${timeUs}`, event);
+  }
+  return starts.map(({ event, timeUs: startUs, text, value: id, fault: details }) => {
+    const { fault, nodes, groups } = details!;
+    const span = {
+      id,
+      event: recordOf(event),
+      startUs,
+      text,
+      kind: fault.do,
+      nodes,
+      ...(groups && { groups }),
+    };
+    const endUs = endsUs.get(id) ?? startUs;
+    if (endUs > cluster.nowUs) return span;
+    const end = endUs === startUs ? event : (events.get(`${endUs} ${id}`) ?? events.get(`${endUs}`));
+    // No event ends a disk stall or a ramp.
+    return { ...span, endUs, endEvent: end === undefined ? trace.firstAfter(endUs - 1) : recordOf(end) };
+  });
+}
+
+/** The spans take a pass over the notes. Beyond this many notes, they are updated only when the notes have grown by a tenth. */
+const CHEAP_NOTES = 20_000;
+const notesAtUpdate = new WeakMap<Branch["sent"], number>();
+
+/** Returns the spans for the next answer about a branch, or undefined if the earlier ones must do. */
+export function updatedSpans(
+  timeline: Timeline,
+  sent: Branch["sent"],
+  hasStopped: boolean,
+): FaultSpan[] | undefined {
+  const { frontier, trace } = timeline;
+  const notes = frontier.notes.length;
+  if (!hasStopped && notes > CHEAP_NOTES && notes < 1.1 * (notesAtUpdate.get(sent) ?? 0)) return undefined;
+  notesAtUpdate.set(sent, notes);
+  return faultSpansOf(frontier, trace, (event) => timeline.recordOf(event));
+}
