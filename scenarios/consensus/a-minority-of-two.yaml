@@ -13,7 +13,7 @@ workload:
   rate: 30/s
   mix: { read: 70, write: 30 }
   keys: 1
-  until: 8s
+  until: 9s
   timeout: 400ms
   deadline: 1200ms
   overrides: { c1: { target: n1 } }
