@@ -12,7 +12,15 @@ export function reactionsOf({ layers, options: { policy } }: Caller): Reaction[]
   const reactions = limitReactions(layers?.limit === undefined ? [] : [layers.limit], policy?.limit);
   if (layers?.breaker === undefined) return reactions;
   const outageUs = policy!.breaker!.openForUs[0]!;
-  return [...reactions, { name: "the opening of a circuit breaker", count: layers.breaker.trips, outageUs }];
+  return [
+    ...reactions,
+    {
+      name: "the opening of a circuit breaker",
+      count: layers.breaker.trips,
+      outageUs,
+      hasNoCause: layers.breaker.failedUs === 0,
+    },
+  ];
 }
 
 /** Returns the reaction of rate limits that block their callers. */
@@ -58,9 +66,14 @@ export function limitCooldowns(
   if (all.some(({ blockedUntilUs }) => blockedUntilUs > nowUs))
     cooldowns.push({ name: "rate limit block", durationUs: policy.blockUs });
   if (all.some((limit) => isWindowFull(limit, policy)))
-    cooldowns.push({ name: "rate limit window", durationUs: policy.perUs });
+    cooldowns.push({ name: "rate limit window", durationUs: policy.perUs, isPeriodic: true });
   const maxBorrowed = 1 + Math.min(MAX_BORROWED_REQUESTS, policy.calls / 10);
   if (policy.by !== "bucket" && all.some((limit) => borrowedRequests(limit, policy, nowUs) > maxBorrowed))
-    cooldowns.push({ name: "partly used rate limit window", durationUs: policy.perUs, isLatent: true });
+    cooldowns.push({
+      name: "partly used rate limit window",
+      durationUs: policy.perUs,
+      isPeriodic: true,
+      isLatent: true,
+    });
   return cooldowns;
 }

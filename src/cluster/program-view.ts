@@ -108,6 +108,8 @@ export interface Cooldown {
   readonly durationUs: number;
   /** True if it delays the effect of a fault instead of the recovery, as a delivery delay does. It rules out "recovered" only. */
   readonly isLatent?: true;
+  /** True if it starts over when it ends, so that a steady overload alternates between successes and failures. */
+  readonly isPeriodic?: true;
 }
 
 /** Progress toward a reaction, such as an ejection or a failover. While it advances, the node's behavior is not final. */
@@ -172,4 +174,6 @@ export interface Reaction {
   readonly count: number;
   /** For a reaction that rejects requests: for how long it does so each time, µs. */
   readonly outageUs?: number;
+  /** True if nothing has counted toward it, such as a failed call toward opening a circuit breaker. */
+  readonly hasNoCause?: boolean;
 }

@@ -1,6 +1,13 @@
 /** Finds events that a scenario declares but that a run is too short to represent. */
 import { counted, formatDuration, pow, valuesOf } from "../base/index.ts";
-import { measureNode, type Distribution, type Fault, type NodeId } from "../cluster/index.ts";
+import {
+  measureNode,
+  type Distribution,
+  type Fault,
+  type Node,
+  type NodeId,
+  type Reaction,
+} from "../cluster/index.ts";
 import { meanUs } from "../kernel/index.ts";
 import { clientGroupsOf, programs, systemsOf, type CycleOptions, type Run } from "../scenario/index.ts";
 import { drawsNeeded, MIN_OCCURRENCES, type Estimand } from "./unsampled-tail.ts";
@@ -93,9 +100,9 @@ export function findRareBranch(
  */
 export function findRareReaction({ cluster }: Run): string | undefined {
   const counts = new Map<string, number>();
-  for (const { name, program, state } of cluster.nodes)
-    for (const reaction of state === undefined ? [] : (program.reactions?.(state) ?? [])) {
-      const key = `${reaction.name} at ${name}`;
+  for (const node of cluster.nodes)
+    for (const reaction of reactionsAt(node)) {
+      const key = `${reaction.name} at ${node.name}`;
       counts.set(key, (counts.get(key) ?? 0) + reaction.count);
     }
   const servingUs = valuesOf(cluster.history).find(({ type }) => type === "ok")?.timeUs ?? Infinity;
@@ -117,13 +124,19 @@ export function findRareReaction({ cluster }: Run): string | undefined {
 /**
  * Describes a reaction that never occurred, but that could still reject more than `maxFraction` of the requests. By the rule of three,
  * an event that did not occur in a run is expected at most 3 times per run, with 95% confidence.
+ *
+ * @param stressed - A run under stress. A reaction that has no cause in either run is out of reach.
  */
-export function findUnseenOutage({ cluster }: Run, maxFraction: number): string | undefined {
+export function findUnseenOutage({ cluster }: Run, stressed: Run, maxFraction: number): string | undefined {
   const { untilUs } = cluster.spec;
-  for (const { name, program, state } of cluster.nodes) {
-    const reactions = state === undefined ? [] : (program.reactions?.(state) ?? []);
-    const unseen = reactions.find(
-      ({ count, outageUs = 0 }) => count === 0 && 3 * outageUs > maxFraction * untilUs,
+  for (const node of cluster.nodes) {
+    const { name } = node;
+    const underStress = reactionsAt(stressed.cluster.nodes[node.id]!);
+    const unseen = reactionsAt(node).find(
+      ({ count, outageUs = 0, hasNoCause }, index) =>
+        count === 0 &&
+        3 * outageUs > maxFraction * untilUs &&
+        !(hasNoCause && underStress[index]?.hasNoCause),
     );
     if (unseen !== undefined)
       return `${unseen.name} at ${name} did not occur in ${formatDuration(untilUs)}, but each one would reject requests for ${formatDuration(unseen.outageUs!)}. Remove that setting to measure the state without it`;
@@ -153,6 +166,10 @@ export function findRareFeedback(run: Run, longer: Run): string | undefined {
     rare &&
     `${rare[0]} occurs ${counted(rare[1], "time")} if the run continues from ${formatDuration(fromUs)} to ${formatDuration(toUs)}; ${MIN_OCCURRENCES} occurrences are needed`
   );
+}
+
+function reactionsAt({ program, state }: Node): readonly Reaction[] {
+  return state === undefined ? [] : (program.reactions?.(state) ?? []);
 }
 
 function sampleOf({ scenario, cluster }: Run, estimand: Estimand, spanUs: number): Sample {

@@ -1,4 +1,4 @@
-import { addValue, createMoments, formatDuration, toPercent, valuesOf } from "../base/index.ts";
+import { addValue, createMoments, formatDuration, formatTime, toPercent, valuesOf } from "../base/index.ts";
 import { isAnswer, toOperations } from "../history/index.ts";
 import {
   clientGroupsOf,
@@ -23,6 +23,7 @@ import { findHeavyTail, findLateLoad, findScheduledChange, findTemporaryLoad } f
 import { seriesMean } from "./statistics/batch-means.ts";
 import type { Estimate } from "./statistics/estimate.ts";
 import { steadyMean, type SteadyMean } from "./statistics/steady-mean.ts";
+import { createStressRun, type StressRun } from "./stress-run.ts";
 
 /** The steady-state mean latency of one client group in ms, or the reason why the run does not give one. */
 export type SteadyLatency =
@@ -74,7 +75,7 @@ const TOO_RARE = "the run is too short to sample a rare event";
 /**
  * Estimates the steady-state mean latency of each client group from a finished run that recorded its history. Idle groups are left out.
  *
- * @param execute - Advances the pilot run, and then a continuation of the run, to its end. The pilot is the same scenario with another seed; see `steadyMean`.
+ * @param execute - Advances the pilot run, a continuation of the run and a stress run, each to its end. The pilot is the same scenario with another seed; see `steadyMean`.
  *   It is only created if the main run can give an estimate.
  */
 export async function steadyLatencies(
@@ -107,10 +108,21 @@ export async function steadyLatencies(
     : undefined;
   if (longer !== undefined) await execute(longer);
   const later = longer && laterRequests(longer.cluster, untilUs);
+  const isAtRisk =
+    caveat !== undefined ||
+    cluster.nodes.some(({ program, state }) => state !== undefined && program.isAdaptive?.(state) === true);
+  const stress =
+    isAtRisk && longer !== undefined && isDone(longer.cluster) ? createStressRun(run, longer) : undefined;
+  if (stress !== undefined) await execute(stress.run);
   const confirm = (index: number, name = ""): SteadyLatency => {
     const mean = wide[index]!;
     if (mean.kind !== "found") return mean;
-    const change = findLaterChange(mean, name, later!) ?? findLateLoad(scenario, untilUs);
+    const shift = findLaterChange(mean, name, later!);
+    const endUs = later!.endUs < 1e6 ? later!.endUs : Math.floor(later!.endUs / 1e6) * 1e6;
+    const change =
+      shift === undefined
+        ? findLateLoad(scenario, untilUs)
+        : `if the run continues to ${formatDuration(endUs)}, ${shift}`;
     if (change !== undefined) return inconclusive(`the current state will not last: ${change}`);
     if (!isDone(longer!.cluster))
       return inconclusive(
@@ -119,8 +131,10 @@ export async function steadyLatencies(
     const rare =
       findRareReaction(longer!) ??
       findRareFeedback(run, longer!) ??
-      findUnseenOutage(longer!, 1 - MIN_SUCCESS_RATIO);
-    return rare === undefined ? at(index, confidence) : inconclusive(`${TOO_RARE}: ${rare}`);
+      findUnseenOutage(longer!, stress?.run ?? longer!, 1 - MIN_SUCCESS_RATIO);
+    if (rare !== undefined) return inconclusive(`${TOO_RARE}: ${rare}`);
+    const collapse = stress && findCollapse(mean, name, stress);
+    return collapse === undefined ? at(index, confidence) : inconclusive(collapse);
   };
   return Object.fromEntries(groups.map(({ name }, index) => [name ?? "clients", confirm(index, name)]));
 }
@@ -134,25 +148,40 @@ function describeMetastability({ scenario, cluster }: Run): string | undefined {
   return `The interval describes only the regime observed during the first ${formatDuration(cluster.spec.untilUs)}. A burst of load can sustain itself through ${listed}, so the system may collapse later; \`lightcone rare\` estimates how soon.`;
 }
 
-/** Describes how the requests of a group fare differently after the end of the run, whatever the cause; undefined if they do not. */
+/** Describes how a group fails to return to its estimated state in a stress run; undefined if it returns. */
+function findCollapse(
+  mean: Extract<SteadyMean, { kind: "found" }>,
+  group: string,
+  { run: { cluster }, stallUs, settledUs }: StressRun,
+): string | undefined {
+  const stalls = `a run in which the servers repeatedly stall for ${formatTime(stallUs)}`;
+  if (!isDone(cluster))
+    return `the estimate is unconfirmed because ${stalls} stopped early. ${RAISE_BUDGET}, or allow more time`;
+  const change = findLaterChange(mean, group, laterRequests(cluster, settledUs));
+  return (
+    change &&
+    `the current state may be only metastable: in ${stalls}, ${change}, long after the last stall. \`lightcone rare\` estimates the time until a collapse`
+  );
+}
+
+/** Describes how the later requests of a group fare differently from the estimate, whatever the cause; undefined if they do not. */
 function findLaterChange(
   { low, high, values }: Extract<SteadyMean, { kind: "found" }>,
   group: string,
-  { endUs, groups }: ReturnType<typeof laterRequests>,
+  { groups }: ReturnType<typeof laterRequests>,
 ): string | undefined {
   const sum = (column: "requests" | "succeeded" | "latencyUs"): number =>
     (groups.get(group) ?? []).reduce((all, totals) => all + totals[column], 0);
   const [requests, succeeded] = [sum("requests"), sum("succeeded")];
-  const continued = `if the run continues to ${formatDuration(endUs < 1e6 ? endUs : Math.floor(endUs / 1e6) * 1e6)}`;
   const tolerated = (1 - MIN_SUCCESS_RATIO) * requests;
   if (requests - succeeded > tolerated + 3 * Math.sqrt(tolerated))
-    return `${continued}, ${toPercent(1 - succeeded / requests, 1)}% of the later requests fail or are still in flight`;
+    return `${toPercent(1 - succeeded / requests, 1)}% of the later requests fail or are still in flight`;
   if (succeeded === 0) return undefined;
   const [now, then] = [(low + high) / 2, sum("latencyUs") / succeeded / 1000];
   // Both means have an error, and the width is twice the margin of error.
   const margin = Math.max((high - low) * Math.sqrt(1 + values / succeeded), MIN_SHIFT * now);
   return Math.abs(then - now) > margin
-    ? `${continued}, the mean latency changes from ${Number(now.toPrecision(3))} ms to ${Number(then.toPrecision(3))} ms`
+    ? `the mean latency changes from ${Number(now.toPrecision(3))} ms to ${Number(then.toPrecision(3))} ms`
     : undefined;
 }
 

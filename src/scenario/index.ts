@@ -39,6 +39,7 @@ export {
   growingInFlight,
   hasLoadEnded,
   pendingReaction,
+  sampledSystems,
   spentReserve,
 } from "./metrics/recovery-evidence.ts";
 export { disturbancesOf } from "./metrics/disturbances.ts";
@@ -49,6 +50,7 @@ export { parsePath, valueAtPath, withValueAt } from "./place-of-path.ts";
 export { plannedFaults, type MarkedFault } from "./planned-faults.ts";
 export {
   createRun,
+  createRunWithFaults,
   extendRun,
   WALL_TIME,
   type Advance,

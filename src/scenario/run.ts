@@ -1,5 +1,5 @@
 import { recordOf } from "../base/index.ts";
-import { Cluster, type Checkpoint, type ClusterSpec } from "../cluster/index.ts";
+import { Cluster, type Checkpoint, type PlannedFault, type ClusterSpec } from "../cluster/index.ts";
 import type { EntryType } from "../history/index.ts";
 import { Trace, type TraceLevel } from "../kernel/index.ts";
 import type { Coverage, Recovery } from "../metrics/index.ts";
@@ -140,6 +140,17 @@ export function createRun(scenario: Scenario, options: RunOptions = {}): Run {
 /** Returns a copy of a finished run that recorded its history, which can advance until `untilUs` within the scenario's budget. */
 export function extendRun({ scenario, seed, cluster }: Run, untilUs: number): Run {
   return new ScenarioRun(scenario, seed, copyOf({ cluster, untilUs: cluster.spec.untilUs }, untilUs), false);
+}
+
+/** Returns a new run of the same scenario and length with additional faults. It records its history. */
+export function createRunWithFaults(
+  { scenario, cluster }: Run,
+  seed: string,
+  faults: readonly PlannedFault[],
+): Run {
+  const spec = compileUntil(scenario, seed, cluster.spec.untilUs);
+  const disturbed = { ...spec, sampling: cluster.spec.sampling, faults: [...spec.faults, ...faults] };
+  return new ScenarioRun(scenario, seed, Cluster.create(disturbed, seed, "off"), false);
 }
 
 function keepsHistory(scenario: Scenario, record: RunOptions["record"]): boolean {

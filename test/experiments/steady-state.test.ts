@@ -286,6 +286,24 @@ it("covers the mean when cold starts are frequent", async () => {
   expect(mean.kind === "found" && [mean.low < exact, mean.high > exact]).toEqual([true, true]);
 });
 
+it("covers the mean if no call through a circuit breaker can fail", async () => {
+  const mean = await estimate({
+    service: "slots: 100",
+    client: "rate: 500/s, policy: { breaker: { opens: 5, openFor: 30s } }",
+    run: "until: 25s",
+  });
+  // With 100 slots no request waits, so the latency is the service time.
+  expect(mean.kind === "found" && [mean.low < 10, mean.high > 10]).toEqual([true, true]);
+});
+
+it("is inconclusive if a retry storm is within reach, although no request times out", async () => {
+  const mean = await estimate({
+    client: "rate: 60/s, policy: { timeout: 290ms, retry: { attempts: 4, wait: 1ms } }",
+    run: "until: 300s",
+  });
+  expect(mean.kind === "inconclusive" && mean.reason).toContain("may be only metastable");
+});
+
 it("is inconclusive if a circuit breaker opens only a few times", async () => {
   const mean = await estimate({
     service: "slots: 100",
@@ -301,7 +319,7 @@ it.each<[string, Variation]>([
   ],
   [
     "the opening of a circuit breaker at users1 did not occur in 100s",
-    { client: "rate: 500/s, policy: { breaker: { opens: 5, openFor: 1s } }" },
+    { client: "rate: 500/s, policy: { timeout: 110ms, breaker: { opens: 5, openFor: 1s } }" },
   ],
   // The continuation has 37,500 requests, and e^-8.5 of them time out: about 8.
   [
