@@ -213,12 +213,13 @@ function isIntermittent(evidence: RecoveryEvidence): boolean {
   ];
   if (trends.some(({ state }) => state === "growing")) return false;
   const stepUs = (evidence.endUs - evidence.faultEndUs) / 64;
+  const spanUs = Math.max(MIN_OBSERVATION_US, Math.min(evidence.cycleUs ?? 0, 32 * stepUs));
   return Array.from({ length: 16 }, (_, index) => evidence.endUs - index * stepUs).some((toUs) => {
-    const window = analyzeSignals({ ...truncate(evidence, toUs), faultEndUs: toUs - MIN_OBSERVATION_US });
+    const window = analyzeSignals({ ...truncate(evidence, toUs), faultEndUs: toUs - spanUs });
     return (
       window.kind === "recovered" &&
       window.recoveryTimeUs === 0 &&
-      !isBetweenFailures(evidence, toUs - MIN_OBSERVATION_US, toUs)
+      !isBetweenFailures(evidence, toUs - spanUs, toUs)
     );
   });
 }

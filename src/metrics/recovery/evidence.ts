@@ -41,6 +41,8 @@ export interface RecoveryEvidence extends LastingEffects {
   readonly pendingEvents: readonly number[];
   /** Describes a timer, cooldown or scheduled fault that can still change the outcome after the end of the run. */
   readonly pendingAction: string | undefined;
+  /** The longest rate limit window that is overdrawn at the end, µs. A shorter healthy period may be only a part of its cycle. */
+  readonly cycleUs?: number;
   /** Describes cached data, a reserve or a delay that can still hide the effect of a fault. */
   readonly mask:
     | { readonly description: string; readonly advice?: Advice; readonly isStoppedClient?: true }

@@ -179,6 +179,9 @@ function collectEvidence(
     sampleTimesUs: samples.map(({ timeUs }) => timeUs),
     systems: systems(cluster, samples, next === undefined ? abandonedReplicas(cluster) : undefined, names),
     pendingEvents: samples.map(({ pendingEvents }) => pendingEvents),
+    cycleUs: nodesIn(cluster.nodes, names)
+      .flatMap((node) => cooldownsAt(node, cluster.spec.untilUs))
+      .reduce((maxUs, { isPeriodic, durationUs }) => (isPeriodic ? Math.max(maxUs, durationUs) : maxUs), 0),
     pendingAction:
       next === undefined
         ? (pendingReaction(cluster, faultEndUs, names) ?? endingLoad(cluster, names, unpooled, faultEndUs))

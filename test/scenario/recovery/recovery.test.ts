@@ -393,6 +393,16 @@ it.each(["bucket, burst: 2000", "window", "sliding", "log"])(
   },
 );
 
+it.each([200, 300])(
+  "does not take the start of a rate limit window for a recovery in a run of %i s",
+  (seconds) => {
+    // 1,500 requests per minute exceed the quota of 1,000, so the last third of every window fails.
+    const service = "s: { work: 1ms, limit: { rate: 1000/min, by: window } }";
+    const parts = [service, reads("rate: 12/s, policy: {}"), "{ at: 10s, load: p, to: 25/s }"] as const;
+    expect(recoveryOf(...parts, `run: { until: ${seconds}s }`).kind).toBe("not-recovered");
+  },
+);
+
 it("does not count the messages of a delay queue that are not due", () => {
   const services = "q: { program: queue, calls: s, delay: 10s }, s: { work: 1ms }";
   expect(timeOf(recoveryOf(services, writes("rate: 50/s"), PAUSE))).toBe(0);
