@@ -359,6 +359,7 @@ describe.each(["full", "metrics"])("a service that is slower than the run, recor
 it.each([
   ["write-behind cache", "program: cache, calls: w, writes: behind"],
   ["queue", "program: queue, calls: w"],
+  ["queue with a large prefetch", "program: queue, calls: w, prefetch: 1000"],
 ])("warns of the backlog of a %s, which clients do not wait for", (_, front) => {
   const services = `${front} }, w: { work: 50ms, slots: 1`;
   const clients = "rate: 50/s, keys: 100000, arrivals: constant, policy: {}";

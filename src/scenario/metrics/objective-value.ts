@@ -184,10 +184,15 @@ export function findTransient(
   run: RunView,
 ): string | undefined {
   if (!canChange(request) || value === Infinity) return undefined;
+  const { measured, unmeasured } = findBacklog(request, run);
+  // A growing backlog explains slow deliveries of a queue, and the follow-up has shown that it does not affect the metric.
+  const suspects = run.cluster.nodes.filter(
+    ({ program }) => unmeasured === undefined || program.answersFirst !== true,
+  );
   return (
-    findBacklog(request, run).measured ??
+    measured ??
     followUp(run, request).trend ??
-    spentReserve(run.cluster) ??
+    spentReserve(run.cluster, 0, new Set(suspects.map(({ spec }) => spec.group ?? ""))) ??
     // The contents of a cache matter to clients only if they look up entries.
     (CLIENT_METRIC.test(request.name) && !hasCacheMisses(run) ? undefined : fillingCache(run.cluster))
   );
