@@ -77,8 +77,6 @@ export interface Usage {
   readonly calleeReplicas: number;
   /** The most requests that its callers have in flight at one node; Infinity if no bound is known. */
   readonly maxInFlight: number;
-  /** The most distinct keys that its requests can name; Infinity if no bound is known. */
-  readonly maxKeys: number;
   /** One of its nodes may restart. */
   readonly restarts: boolean;
   /** Its nodes may differ in their options. */

@@ -25,7 +25,7 @@ const EXCEPTIONS: Record<string, readonly string[]> = {
 };
 
 /** These define the scenario's structure or select a bundle of other options. */
-const SKIPPED = /\.(calls|program|kind|like|bug|nodes|replicas|script|overrides|nodeOptions|directory)$/;
+const SKIPPED = /\.(calls|program|kind|like|nodes|replicas|script|overrides|nodeOptions|directory)$/;
 
 const CLIENTS = { calls: "s", rate: "100/s", keys: 8 };
 const PRODUCERS = { ...CLIENTS, mix: { write: 1 } };

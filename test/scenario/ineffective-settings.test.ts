@@ -372,7 +372,7 @@ const CASES: readonly (readonly [setting: string, scenario: string, ...enablers:
 ];
 
 /** Whether these act depends on timing, so a run reports them instead of a warning. */
-const REPORTED_BY_RUN = /policy\.(deadline|retry\.)|\.(queue=lifo|room=2|patience=2ms)/;
+const REPORTED_BY_RUN = /policy\.(deadline|retry\.)|\.(evicts=fifo|queue=lifo|room=2|patience=2ms)/;
 
 function settingOf(text: string): SettingText {
   return [text.slice(0, text.indexOf("=")), text.slice(text.indexOf("=") + 1)];
@@ -659,6 +659,20 @@ it("runs a Spanner node without peers identically for every `inquiry`", () => {
       ).fingerprint,
   );
   expect(short).toBe(long);
+});
+
+it("warns if a stream leaves some slots unused", () => {
+  const warnings = (slots: number): readonly string[] =>
+    warningsOf(
+      open(
+        scenarioText(
+          `s: { program: stream, partitions: 3, groups: { g: { calls: b, inFlight: 2 } } }, b: { slots: ${slots} }`,
+          "mix: { write: 1 }",
+        ),
+      ),
+    );
+  expect(warnings(6)).toEqual([]);
+  expect(warnings(7)).toEqual([expect.stringMatching(/^`services.b.slots` is 7, .* at most 6 /)]);
 });
 
 it("warns if `prefetch` leaves some slots unused", () => {

@@ -26,6 +26,47 @@ const [FAST, SLOW] = ["work: 1ms", "work: 50ms"];
 
 describe("untriggered settings", () => {
   it.each([
+    ["services.s.slots", "slots: 4", ""],
+    ["services.s.cores", "slots: 4, cores: 2", ""],
+    ["services.s.connections", "program: balancer, calls: w, connections: 1", "w"],
+  ])("include %s only if requests never overlap", (setting, options, backend) => {
+    const services = (work: string): string =>
+      backend === "" ? `s: { ${options}, ${work} }` : `s: { ${options} }, w: { ${work} }`;
+    expect(run(services(FAST))).toContain(setting);
+    expect(run(services(SLOW))).not.toContain(setting);
+  });
+
+  it("include `back: front` if only the oldest message is requeued", () => {
+    const queue = (back: string): string =>
+      `s: { program: queue, calls: w, back: ${back} }, w: { ${FAST}, limit: 20/s }`;
+    expect(run(queue("front"))).toContain("services.s.back");
+    expect(run(queue("end"))).not.toContain("services.s.back");
+  });
+
+  it("include a breaker's percentage only if no call succeeds", () => {
+    const policy = "{ timeout: 5ms, breaker: { opens: 30%, openFor: 50ms } }";
+    expect(run("s: { work: 10s }", policy)).toContain("clients.p.policy.breaker.opens");
+    expect(run(`s: { ${FAST}, limit: 10/s }`, policy)).not.toContain("clients.p.policy.breaker.opens");
+  });
+
+  it("include `countsRefused` only if the breaker decides the same without it", () => {
+    const policy = (keeps: string): string =>
+      `{ breaker: { countsRefused: true, openFor: 500ms, keeps: ${keeps} } }`;
+    const service = `s: { ${FAST}, limit: { rate: 5/s, burst: 1 } }`;
+    expect(run(service, policy("nothing"))).toContain("clients.p.policy.breaker.countsRefused");
+    expect(run(service, policy("all"))).not.toContain("clients.p.policy.breaker.countsRefused");
+  });
+
+  it("include a bug only if it changes no decision", () => {
+    const store = "s: { program: raft, options: { bug: skip-log-check } }";
+    expect(run(store, "{ timeout: 50ms }", "", "write")).toContain("services.s.options.bug");
+    const isolation = "{ at: 500ms, isolate: follower, for: 1s }";
+    expect(
+      run(store.replace("bug:", "preVote: false, bug:"), "{ timeout: 50ms }", isolation, "write"),
+    ).not.toContain("services.s.options.bug");
+  });
+
+  it.each([
     ["back", "end"],
     ["late", "refused"],
     ["expiries", "1"],
@@ -59,7 +100,6 @@ describe("untriggered settings", () => {
     ["lease", "lease: 30ms", "queue"],
     ["perKey", "perKey: true", "queue"],
     ["prefetch", "prefetch: 4", "queue"],
-    ["cores", "slots: 4, cores: 2", ""],
   ])("include %s only without overload (%s %s)", (key, setting, program) => {
     const services = (work: string): string =>
       program === ""
@@ -72,7 +112,6 @@ describe("untriggered settings", () => {
   it.each([
     ["limit", "balancer, calls: w, limit: 500/s", "balancer, calls: w, limit: 10/s"],
     ["timeout", "balancer, calls: w, timeout: 1s", "balancer, calls: w, timeout: 500us"],
-    ["connections", "balancer, calls: w, connections: 9", "balancer, calls: w, connections: 1"],
     [
       "contention",
       "service, calls: w, work: 0, contention: { at: 1 }",

@@ -24,6 +24,8 @@ export interface Layers {
   readonly triggered: Partial<Record<Trigger, boolean>>;
   readonly budget: Budget;
   readonly breaker: Breaker | undefined;
+  /** The same breaker without `countsRefused`, which shows whether that setting changes a decision. */
+  readonly control: { readonly breaker: Breaker; readonly policy: BreakerPolicy } | undefined;
   readonly limit: Limit | undefined;
   readonly throttle: TimeSlots | undefined;
   /** In the room, and in its queue. */
@@ -80,6 +82,9 @@ export function createLayers(policy: CallPolicy, nowUs: number): Layers {
     triggered: {},
     budget: { tokens: budget?.tokens ?? 0 },
     breaker: breaker && createBreaker(breaker, nowUs),
+    control: breaker?.countsRefused
+      ? { breaker: createBreaker(breaker, nowUs), policy: { ...breaker, countsRefused: false } }
+      : undefined,
     limit: limit && createLimit(limit, nowUs),
     throttle: throttle && createTimeSlots(throttle, nowUs),
     inside: 0,
@@ -119,6 +124,10 @@ export function enter(
       observeOpenDuration(layers, policy.breaker!, nowUs);
       pass.ticket = askBreaker(layers.breaker!, policy.breaker!, nowUs);
       observeTrials(layers);
+      const { control, triggered } = layers;
+      if (control !== undefined)
+        triggered["breaker.countsRefused"] ||=
+          askBreaker(control.breaker, control.policy, nowUs) !== pass.ticket;
       if (pass.ticket !== 0) continue;
     } else if (gate === "limit") {
       if (passLimit(layers.limit!, policy.limit!, nowUs)) continue;
@@ -140,9 +149,10 @@ export function leave(
   if (pass.ticket !== 0) {
     const isOwn = result === "room" || result === "limit" || result === "throttle" || result === "breaker";
     if (isOwn) layers.triggered["breaker.countsFull"] = true;
-    if (result === "unused" || (isOwn && !policy.breaker!.countsFull))
+    if (result === "unused" || (isOwn && !policy.breaker!.countsFull)) {
       returnTicket(layers.breaker!, pass.ticket);
-    else reportResult(layers, policy.breaker!, pass.ticket, result === "ok", nowUs);
+      if (layers.control !== undefined) returnTicket(layers.control.breaker, pass.ticket);
+    } else reportResult(layers, policy.breaker!, pass.ticket, result === "ok", nowUs);
     pass.ticket = 0;
   }
   if (pass.standing === "inside") layers.inside--;
@@ -158,7 +168,7 @@ function reportResult(
   isGood: boolean,
   nowUs: number,
 ): void {
-  const { triggered } = layers;
+  const { triggered, control } = layers;
   const breaker = layers.breaker!;
   const { state, era } = breaker;
   const mayLeaveOpen = state === "open" && isDue(breaker, policy, nowUs);
@@ -174,7 +184,10 @@ function reportResult(
   // `of` also decides whether a number of failures must be consecutive, and whether `countsRefused` applies.
   if (slides || !policy.isShare || policy.countsRefused) triggered["breaker.of"] = true;
   observeOpenDuration(layers, policy, nowUs);
+  // If every call fails, every percentage opens the breaker at the same call.
+  triggered["breaker.opens"] ||= isGood || !policy.isShare || policy.countsRefused;
   tellBreaker(breaker, policy, ticket, isGood, nowUs);
+  if (control !== undefined) tellBreaker(control.breaker, control.policy, ticket, isGood, nowUs);
   if (breaker.era === era) return;
   observeTrials(layers);
   if (breaker.state === "open") {

@@ -32,6 +32,8 @@ const EVIDENCE = {
   "hedge.after": "never expired",
   "hedge.attempts": "no third copy sent",
   "hedge.atFailure": "no attempt failed before the last copy",
+  "breaker.opens": "no call succeeded, so every percentage acts alike",
+  "breaker.countsRefused": "changed no decision",
   "breaker.of": NO_EVICTION,
   "breaker.slots": NO_EVICTION,
   "breaker.movedBy": NO_EVICTION,

@@ -1,8 +1,9 @@
 import type { Context } from "../../cluster/index.ts";
 import { entryAt } from "../replicated-log/log.ts";
 import { toResponse } from "../state-machines/sessions.ts";
+import { triggersBug } from "../bug.ts";
 import { headOf } from "./configuration.ts";
-import { answersAsTail, holdsLease } from "./lease.ts";
+import { answersAsTail } from "./lease.ts";
 import type { ServerState } from "./state.ts";
 
 /**
@@ -24,8 +25,9 @@ export function answerClients(state: ServerState, ctx: Context): void {
 /** Known-bad: the head answers although no other server has the update. */
 function answersEarly(state: ServerState): boolean {
   return (
-    state.options.bug === "answer-before-tail" &&
+    state.acknowledged < state.applied &&
     headOf(state.configuration) === state.self &&
-    holdsLease(state)
+    state.leaseBeat > 0 &&
+    triggersBug(state, "answer-before-tail")
   );
 }

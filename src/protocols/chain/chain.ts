@@ -1,5 +1,6 @@
 import type { Context, NodeId, Program } from "../../cluster/index.ts";
 import { commandsOf, flush, onFlushed } from "../replicated-log/log.ts";
+import { untriggeredBug } from "../bug.ts";
 import { roleIn } from "./configuration.ts";
 import { describe, describeCell, describeMessage } from "./describe.ts";
 import { invariants } from "./invariants/index.ts";
@@ -55,6 +56,7 @@ export const chain: Program<ChainState, AnyMessage, ChainOptions> = {
   tokens: ({ reads }) => (reads === "any" ? "ignored" : "needless"),
   invariants,
   untriggeredOptions: (state, neverFired) => ({
+    bug: untriggeredBug(state.kind === "master" ? {} : state.observed),
     failureTimeout: neverFired("silent", "lease"),
     reads:
       (state.kind === "master" || state.observed.hasNonTailRead !== true) &&

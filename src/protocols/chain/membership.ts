@@ -1,5 +1,6 @@
 import type { Context } from "../../cluster/index.ts";
 import { lastIndex, writeCell } from "../replicated-log/log.ts";
+import { triggersBug } from "../bug.ts";
 import { answerClients } from "./answers.ts";
 import { roleIn, sinceOf, type Configuration } from "./configuration.ts";
 import type { ChainIs, Heartbeat } from "./messages.ts";
@@ -67,7 +68,7 @@ export function onLeaseEnd(state: ServerState, beat: number): void {
 function adopt(state: ServerState, configuration: Configuration, ctx: Context): void {
   const since = sinceOf(configuration, state.self);
   if (since !== sinceOf(state.configuration, state.self)) {
-    state.isCurrent = state.options.bug === "join-without-history";
+    state.isCurrent = triggersBug(state, "join-without-history");
     state.goal = -1;
     state.currentSync = 0;
     state.leaseBeat = 0;

@@ -2,6 +2,7 @@ import type { NodeId } from "../../cluster/index.ts";
 import type { CopyProgress } from "../replicated-log/copying.ts";
 import type { DurableLog } from "../replicated-log/log.ts";
 import type { SessionStore } from "../state-machines/sessions.ts";
+import type { BugEvidence } from "../bug.ts";
 import type { Configuration } from "./configuration.ts";
 import type { ChainOptions } from "./options.ts";
 
@@ -27,7 +28,7 @@ export interface ServerState {
   readonly self: NodeId;
   readonly master: NodeId;
   /** For `untriggeredOptions` only. */
-  readonly observed: { hasNonTailRead?: true };
+  readonly observed: BugEvidence & { hasNonTailRead?: true };
   configuration: Configuration;
   /** It has all that was acknowledged before it came; on disk, with the configuration. */
   isCurrent: boolean;

@@ -1,6 +1,7 @@
 import { createAppendList, pushTo, valuesOf, type AppendList } from "../../base/index.ts";
 import type { Context, Durable, NodeId } from "../../cluster/index.ts";
 import { entryOf, includes, type VectorClock } from "../timestamps/vector.ts";
+import { triggersBug } from "../bug.ts";
 import { clockReport } from "./clock-limit.ts";
 import { contentOf, hearOf, noteLoser, observeWriter, typeOf } from "./contents.ts";
 import type { Summary, Update, Updates } from "./messages.ts";
@@ -86,7 +87,9 @@ function isKnown({ byOperation }: MultiLeaderState, { origin, count }: Update): 
 
 function isDue(state: MultiLeaderState, { origin, count, after }: Update): boolean {
   if (count !== (state.byOperation.logs[origin]?.length ?? 0) + 1) return false;
-  return !typeOf(state).isCausal || includes(deliveredOf(state), after);
+  return (
+    includes(deliveredOf(state), after) || triggersBug(state, "no-causal-order") || !typeOf(state).isCausal
+  );
 }
 
 function deliver(state: MultiLeaderState, update: Update, ctx: Context): void {

@@ -1,5 +1,7 @@
 import { isSame } from "../../base/index.ts";
 import type { Context, Value } from "../../cluster/index.ts";
+import { triggersBug } from "../bug.ts";
+import { compareHybrid } from "../timestamps/hybrid.ts";
 import { dataTypeOf } from "./bugs.ts";
 import { hear } from "./clock.ts";
 import type { DataType } from "./data-type.ts";
@@ -27,8 +29,9 @@ export function valuesOfKeys(state: MultiLeaderState): ReadonlyMap<string, Value
 export function observeWriter(state: MultiLeaderState, key: string, incoming: unknown): void {
   const { stampOf } = typeOf(state);
   const [held, other] = [stampOf?.(contentOf(state, key)), stampOf?.(incoming)];
-  if (held !== undefined && other !== undefined && held.node !== other.node)
-    state.observed.hasSeveralWriters = true;
+  if (held === undefined || other === undefined) return;
+  if (held.node !== other.node) state.observed.hasSeveralWriters = true;
+  if (compareHybrid(held, other) === 0) triggersBug(state, "tie-by-arrival");
 }
 
 /** Notes the assignment that loses by its stamp; types without stamps lose none. */

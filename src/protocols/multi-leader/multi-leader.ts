@@ -1,3 +1,4 @@
+import { untriggeredBug } from "../bug.ts";
 import type { DataName } from "./data-types.ts";
 import type { Context, NodeId, Program } from "../../cluster/index.ts";
 import { onSummary, onUpdates, sendSummary } from "./by-operation.ts";
@@ -57,12 +58,13 @@ export const multiLeader: Program<MultiLeaderState, AnyMessage, MultiLeaderOptio
   readsWallClock: ({ data, clock }) => data === "lww-register" && clock !== "lamport",
   usesTimeOfDay: ({ data, clock }) => data === "lww-register" && clock !== "lamport",
   keepsLatestWrite: ({ data }) => data === "lww-register",
-  untriggeredOptions: ({ observed }, _neverFired, _nowUs, hasClockSteppedBack) => ({
+  untriggeredOptions: ({ observed, options }, _neverFired, _nowUs, hasClockSteppedBack) => ({
     // Every clock orders the writes of one replica in the same way, unless its wall clock goes backward.
     clock:
       observed.hasSeveralWriters !== true &&
       !hasClockSteppedBack &&
       "no writes of different replicas compared",
+    bug: ["tie-by-arrival", "no-causal-order"].includes(options.bug) && untriggeredBug(observed),
     maxSkew: observed.hasRedirected !== true && "no write redirected",
   }),
   ineffectiveOptions: ({ data, bug }, { replicas }) => {

@@ -1,6 +1,7 @@
 import type { AppendList, PersistentMap } from "../../base/index.ts";
 import type { NodeId, Value } from "../../cluster/index.ts";
 import type { HybridStamp } from "../timestamps/hybrid.ts";
+import type { BugEvidence } from "../bug.ts";
 import type { AnyMessage, Update } from "./messages.ts";
 import type { MultiLeaderOptions } from "./options.ts";
 
@@ -9,7 +10,7 @@ export interface MultiLeaderState {
   readonly options: MultiLeaderOptions;
   readonly self: NodeId;
   /** For `untriggeredOptions` only. */
-  readonly observed: { hasSeveralWriters?: true; hasRedirected?: true };
+  readonly observed: BugEvidence & { hasSeveralWriters?: true; hasRedirected?: true };
   /** The content of each key, in the form of its data type; contents are never changed, only replaced. */
   readonly contents: PersistentMap<string, unknown>;
   /** The newest request of each session that was carried out, and its answer. */

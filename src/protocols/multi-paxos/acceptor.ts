@@ -1,4 +1,5 @@
 import type { Context, NodeId } from "../../cluster/index.ts";
+import { triggersBug } from "../bug.ts";
 import { isLower, type Ballot } from "./ballot.ts";
 import type { Accept, AcceptReply, Nack, Prepare } from "./messages.ts";
 import { stepDown } from "./proposer.ts";
@@ -23,7 +24,7 @@ export function onPrepare(
 /** Phase 2b: vote, unless something higher was promised (P1a). */
 export function onAccept(state: PaxosState, from: NodeId, message: Accept, ctx: Context): void {
   const { ballot, slot, command } = message;
-  if (isLower(ballot, state.promised) && state.options.bug !== "accept-anything") {
+  if (isLower(ballot, state.promised) && !triggersBug(state, "accept-anything")) {
     refuse(state, from, ballot, ctx);
     return;
   }

@@ -1,5 +1,6 @@
 import type { Context, Durable, NodeId, Program } from "../../cluster/index.ts";
 import { replicaMeasures } from "../replicated-log/measures.ts";
+import { untriggeredBug } from "../bug.ts";
 import { onAccept, onPrepare } from "./acceptor.ts";
 import { describe, describeMessage, roleOf } from "./describe.ts";
 import { invariants } from "./invariants.ts";
@@ -66,7 +67,10 @@ export const multiPaxos: Program<PaxosState, AnyMessage, PaxosOptions> = {
     "A node that missed what was chosen learns of it with the next heartbeat, or with the next command where anyone proposes.",
   ],
   readsWallClock: () => false,
-  untriggeredOptions: (_, neverFired) => ({ resend: neverFired(RESEND) }),
+  untriggeredOptions: ({ observed }, neverFired) => ({
+    resend: neverFired(RESEND),
+    bug: untriggeredBug(observed),
+  }),
   ineffectiveOptions: ({ proposers, bug }, { replicas, restarts }) => {
     const isAlone = replicas === 1 && "the system has only one node";
     const hasNoLeader = proposers === "anyone" && "it applies only to `proposers: distinguished`";

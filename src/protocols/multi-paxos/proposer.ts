@@ -1,4 +1,5 @@
 import { type ClientRequest, type Context, type NodeId } from "../../cluster/index.ts";
+import { triggersBug } from "../bug.ts";
 import { isLower, isSameBallot } from "./ballot.ts";
 import { roleOf } from "./describe.ts";
 import { learn } from "./learner.ts";
@@ -101,9 +102,9 @@ function isProposed({ proposals }: PaxosState, request: ClientRequest): boolean 
 }
 
 /** The last slot for which a promise has reported a vote. */
-function lastReported({ reported, options, pending }: PaxosState): number {
-  if (options.bug === "ignore-accepted" && pending.length > 0) return 0;
-  return Array.from(reported.keys()).reduce((most, slot) => Math.max(most, slot), 0);
+function lastReported(state: PaxosState): number {
+  const last = Array.from(state.reported.keys()).reduce((most, slot) => Math.max(most, slot), 0);
+  return last > 0 && state.pending.length > 0 && triggersBug(state, "ignore-accepted") ? 0 : last;
 }
 
 /** One command, in the next free slot. The node's own acceptor votes as the others do: not if it has promised more since. */

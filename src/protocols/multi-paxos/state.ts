@@ -1,6 +1,7 @@
 import type { AppendList } from "../../base/index.ts";
 import type { ClientRequest, NodeId } from "../../cluster/index.ts";
 import type { SessionStore } from "../state-machines/sessions.ts";
+import type { BugEvidence } from "../bug.ts";
 import type { Ballot } from "./ballot.ts";
 import type { Accepted, Command, PaxosMessage } from "./messages.ts";
 import type { PaxosOptions } from "./options.ts";
@@ -8,6 +9,7 @@ import type { PaxosOptions } from "./options.ts";
 /** A node is proposer, acceptor and learner at once (§2.5). Plain data. */
 export interface PaxosState {
   readonly options: PaxosOptions;
+  readonly observed: BugEvidence;
 
   // The acceptor; on the disk.
   promised: Ballot;

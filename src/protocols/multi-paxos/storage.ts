@@ -1,6 +1,7 @@
 import { createAppendList, pushTo, valuesOf } from "../../base/index.ts";
 import type { Context, Durable, NodeId } from "../../cluster/index.ts";
 import { createSessionStore, executeOnce } from "../state-machines/sessions.ts";
+import { triggersBug } from "../bug.ts";
 import { isLower, NO_BALLOT, type Ballot } from "./ballot.ts";
 import type { Accepted, Command, PaxosMessage, Promise } from "./messages.ts";
 import type { PaxosOptions } from "./options.ts";
@@ -19,6 +20,7 @@ type StoredVote = Accepted & { readonly slot: number };
 export function createState(options: PaxosOptions): PaxosState {
   return {
     options,
+    observed: {},
     promised: NO_BALLOT,
     accepted: new Map(),
     log: createAppendList(),
@@ -57,12 +59,12 @@ export function readState({ cells, files }: Durable, options: PaxosOptions): Pax
 
 export function writePromise(state: PaxosState, ballot: Ballot, ctx: Context): void {
   state.promised = ballot;
-  if (state.options.bug !== "forget-promise") ctx.disk.write(PROMISE_CELL, ballot);
+  if (!triggersBug(state, "forget-promise")) ctx.disk.write(PROMISE_CELL, ballot);
 }
 
 export function writeVote(state: PaxosState, slot: number, accepted: Accepted, ctx: Context): void {
   state.accepted.set(slot, accepted);
-  if (state.options.bug !== "forget-promise") ctx.disk.append(VOTES_FILE, { slot, ...accepted });
+  if (!triggersBug(state, "forget-promise")) ctx.disk.append(VOTES_FILE, { slot, ...accepted });
 }
 
 export function writeChosen(state: PaxosState, command: Command, ctx: Context): void {

@@ -1,6 +1,7 @@
 import type { Context, Countdown } from "../../cluster/index.ts";
 import { entryAt, epochAt, lastIndex } from "../replicated-log/log.ts";
 import { executeOnce, toResponse } from "../state-machines/sessions.ts";
+import { triggersBug } from "../bug.ts";
 import type { PrimaryBackupOptions } from "./options.ts";
 import type { PrimaryBackupState, Progress } from "./state.ts";
 
@@ -49,8 +50,8 @@ function backedUpTo(state: PrimaryBackupState, ctx: Context): number {
   return backed[needed - 1]!;
 }
 
-function backedUp({ options }: PrimaryBackupState, { match, next }: Progress): number {
-  return options.bug === "ack-before-backup" ? next - 1 : match;
+function backedUp(state: PrimaryBackupState, { match, next }: Progress): number {
+  return next - 1 !== match && triggersBug(state, "ack-before-backup") ? next - 1 : match;
 }
 
 /** A silent backup is not waited for until it answers again, if the options say so. */

@@ -1,6 +1,7 @@
 import type { Context, NodeId } from "../../cluster/index.ts";
 import { fallBackOf, fits, replay, store } from "../replicated-log/copying.ts";
 import { lastIndex, sendDurably } from "../replicated-log/log.ts";
+import { triggersBug } from "../bug.ts";
 import { carryOut } from "./acknowledge.ts";
 import type { Append, AppendReply } from "./messages.ts";
 import { adoptEpoch, becomeBackup } from "./roles.ts";
@@ -32,8 +33,8 @@ export function onAppend(state: PrimaryBackupState, from: NodeId, message: Appen
  * Fencing: whoever has promised a later epoch, or heard of one, obeys no earlier one. Without it a backup obeys whom it
  * hears, and only a primary stands against an earlier one.
  */
-function obeysEarlier({ options, role }: PrimaryBackupState): boolean {
-  return (!options.fencing || options.bug === "ignore-epoch") && role === "backup";
+function obeysEarlier(state: PrimaryBackupState): boolean {
+  return state.role === "backup" && (!state.options.fencing || triggersBug(state, "ignore-epoch"));
 }
 
 function obey(state: PrimaryBackupState, from: NodeId, { epoch }: Append, ctx: Context): void {

@@ -1,6 +1,7 @@
 import type { Context, NodeId, Program } from "../../cluster/index.ts";
 import { commandsOf, flush, onFlushed } from "../replicated-log/log.ts";
 import { replicaMeasures } from "../replicated-log/measures.ts";
+import { untriggeredBug } from "../bug.ts";
 import { acknowledge, skipCountdowns } from "./acknowledge.ts";
 import { onAppendReply } from "./append-reply.ts";
 import { onAppend } from "./append.ts";
@@ -86,6 +87,7 @@ export const primaryBackup: Program<PrimaryBackupState, AnyMessage, PrimaryBacku
     const { mode, failover, unreachable } = state.options;
     const { hasSkipped, hasBackupRead, hasLogEntry, hasPrimaryRead, hasTakeover } = state.observed;
     return {
+      bug: untriggeredBug(state.observed),
       acks: hasLogEntry !== true && "no log entry to acknowledge",
       fencing:
         hasTakeover !== true &&

@@ -2,6 +2,7 @@ import type { ClientRequest, NodeId } from "../../cluster/index.ts";
 import type { CopyProgress } from "../replicated-log/copying.ts";
 import type { DurableLog } from "../replicated-log/log.ts";
 import type { SessionStore } from "../state-machines/sessions.ts";
+import type { BugEvidence } from "../bug.ts";
 import type { PrimaryBackupOptions } from "./options.ts";
 
 /** No node: the primary while none is known. */
@@ -12,7 +13,7 @@ export interface PrimaryBackupState {
   readonly options: PrimaryBackupOptions;
   readonly self: NodeId;
   /** For `untriggeredOptions` only. */
-  readonly observed: {
+  readonly observed: BugEvidence & {
     hasLogEntry?: boolean;
     hasPrimaryRead?: boolean;
     hasTakeover?: boolean;

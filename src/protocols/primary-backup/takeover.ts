@@ -1,5 +1,6 @@
 import type { Context, NodeId } from "../../cluster/index.ts";
 import { epochAt, lastIndex, sendDurably } from "../replicated-log/log.ts";
+import { triggersBug } from "../bug.ts";
 import type { Takeover, TakeoverReply } from "./messages.ts";
 import { adoptEpoch, becomeBackup, becomePrimary, noteRole } from "./roles.ts";
 import { majorityOf, NOBODY, nextOwnEpoch, ownerOf, type PrimaryBackupState } from "./state.ts";
@@ -32,7 +33,10 @@ export function startTakeover(state: PrimaryBackupState, ctx: Context): void {
 
 /** Promises, once that is on disk; a node whose log has more does not, and goes on as before. */
 export function onTakeover(state: PrimaryBackupState, from: NodeId, message: Takeover, ctx: Context): void {
-  if (message.epoch < state.epoch || hasMore(state, message)) {
+  if (
+    message.epoch < state.epoch ||
+    (hasMore(state, message) && !triggersBug(state, "shorter-log-takes-over"))
+  ) {
     ctx.send<TakeoverReply>(from, { kind: "TakeoverReply", epoch: state.epoch, granted: false });
     return;
   }
@@ -49,8 +53,7 @@ export function onTakeover(state: PrimaryBackupState, from: NodeId, message: Tak
 }
 
 /** This log ends in a later epoch, or in the same one and is longer. */
-function hasMore({ log, options }: PrimaryBackupState, other: Takeover): boolean {
-  if (options.bug === "shorter-log-takes-over") return false;
+function hasMore({ log }: PrimaryBackupState, other: Takeover): boolean {
   const last = lastIndex(log);
   const epoch = epochAt(log, last);
   return epoch > other.lastEpoch || (epoch === other.lastEpoch && last > other.lastIndex);

@@ -1,4 +1,5 @@
 import type { Context, NodeId, Program } from "../../cluster/index.ts";
+import { untriggeredBug } from "../bug.ts";
 import { onAntiEntropyTimer, onDigests, onLeaves } from "./anti-entropy.ts";
 import { contents } from "./contents.ts";
 import { describe, describeCell } from "./describe.ts";
@@ -60,7 +61,10 @@ export const quorum: Program<QuorumState, AnyMessage, QuorumOptions> = {
   keepsLatestWrite: ({ conflicts }) => conflicts === "lww",
   readsWallClock: ({ versions }) => versions !== "lamport",
   usesTimeOfDay: ({ versions }) => versions !== "lamport",
-  untriggeredOptions: (_, neverFired) => ({ timeout: neverFired(OPERATION_TIMER) }),
+  untriggeredOptions: ({ observed }, neverFired) => ({
+    timeout: neverFired(OPERATION_TIMER),
+    bug: untriggeredBug(observed),
+  }),
   ineffectiveOptions: (
     { placement, hintedHandoff, sloppy, n },
     { replicas, hasDeletes, hasReads, hasWrites },

@@ -38,6 +38,7 @@ function createState(
   const { copies, hints } = readCells(cells, ctx);
   return {
     options,
+    observed: {},
     self: ctx.self,
     placement: createPlacement(options, ctx.replicas, (node) => ctx.nameOf(node)),
     incarnation,

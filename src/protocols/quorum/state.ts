@@ -1,5 +1,6 @@
 import type { DenseMap, PersistentMap } from "../../base/index.ts";
 import type { NodeId, SyncQueue, Value } from "../../cluster/index.ts";
+import type { BugEvidence } from "../bug.ts";
 import type { Copy } from "./copies.ts";
 import type { MerkleTree } from "./merkle-tree.ts";
 import type { WriteReply, HandoffReply } from "./messages.ts";
@@ -9,6 +10,7 @@ import type { Placement } from "./placement.ts";
 /** One node: replica of some keys, coordinator of whatever clients ask of it. Plain data. */
 export interface QuorumState {
   readonly options: QuorumOptions;
+  readonly observed: BugEvidence;
   readonly self: NodeId;
   readonly placement: Placement;
   /** The number of restarts: durable before it coordinates a write again. */

@@ -1,5 +1,6 @@
 import { PersistentMap } from "../../base/index.ts";
 import { coveringSync, syncNext, type Context, type NodeId } from "../../cluster/index.ts";
+import { triggersBug } from "../bug.ts";
 import { mergeWith, newestOf, type Copy, type Version } from "./copies.ts";
 import type { HandoffReply, WriteReply } from "./messages.ts";
 import { noteConflict } from "./notes.ts";
@@ -25,8 +26,9 @@ export function createStorage(): Storage {
 export function keepCopy(state: QuorumState, key: string, copy: Copy, ctx: Context, isRepair = false): void {
   const { copies, options } = state;
   const held = copies.get(key);
-  const isByArrival = options.bug === "newest-by-arrival" && copy.seen.length === 0;
-  const merged = isByArrival ? copy : mergeWith(held, copy, options.conflicts === "siblings")!;
+  const newest = mergeWith(held, copy, options.conflicts === "siblings")!;
+  const isByArrival = newest !== copy && copy.seen.length === 0 && triggersBug(state, "newest-by-arrival");
+  const merged = isByArrival ? copy : newest;
   observe(state, copy);
   if (held !== undefined && options.conflicts === "lww")
     noteLoser(held, copy, merged, { key, isRepair }, ctx);
@@ -124,8 +126,9 @@ export function syncWrites({ storage }: QuorumState, ctx: Context): void {
 }
 
 /** Everything written so far is on the disk. */
-export function isDurable({ storage, options }: QuorumState): boolean {
-  return options.bug === "ack-before-write" || (!storage.isDirty && storage.issued === storage.completed);
+export function isDurable(state: QuorumState): boolean {
+  const { isDirty, issued, completed } = state.storage;
+  return (!isDirty && issued === completed) || triggersBug(state, "ack-before-write");
 }
 
 /** Acknowledges when everything written so far is on the disk. */

@@ -1,4 +1,5 @@
 import type { Context, NodeId } from "../../cluster/index.ts";
+import { triggersBug } from "../bug.ts";
 import { advanceCommitIndex } from "./commit.ts";
 import { firstIndexOfTerm, lastIndex, termAt } from "./log.ts";
 import type { AppendEntriesReply } from "./messages.ts";
@@ -41,7 +42,8 @@ function onAccepted(
   message: AppendEntriesReply,
   ctx: Context,
 ): void {
-  const isTooHigh = state.options.bug === "match-index-too-high";
+  const isTooHigh =
+    progress.nextIndex - 1 !== message.matchIndex && triggersBug(state, "match-index-too-high");
   const matchIndex = isTooHigh ? progress.nextIndex - 1 : message.matchIndex;
   progress.isProbing = false;
   progress.isWaiting = false;

@@ -1,4 +1,5 @@
 import { coveringSync, type Context, type NodeId } from "../../cluster/index.ts";
+import { triggersBug } from "../bug.ts";
 import { commitUpTo } from "./commit.ts";
 import { firstIndexOfTerm, lastIndex, termAt } from "./log.ts";
 import type { AppendEntries, AppendEntriesReply } from "./messages.ts";
@@ -59,7 +60,7 @@ function storeEntries(state: RaftState, { prevLogIndex, entries }: AppendEntries
     writeEntry(state, entry, ctx);
   }
   const next = prevLogIndex + entries.length + 1;
-  if (state.options.bug === "cut-by-late-append" && next <= lastIndex(state.log)) writeCut(state, next, ctx);
+  if (next <= lastIndex(state.log) && triggersBug(state, "cut-by-late-append")) writeCut(state, next, ctx);
 }
 
 /**
@@ -75,7 +76,7 @@ function acknowledge(
   const { storage } = state;
   let sync = storage.voteSync;
   let durable = matchIndex;
-  if (matchIndex > storage.durableIndex && state.options.bug !== "ack-before-sync") {
+  if (matchIndex > storage.durableIndex && !triggersBug(state, "ack-before-sync")) {
     if (message.entries.length > 0) sync = coveringSync(storage);
     else durable = storage.durableIndex;
   }

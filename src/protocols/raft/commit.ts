@@ -1,4 +1,5 @@
 import type { Context } from "../../cluster/index.ts";
+import { triggersBug } from "../bug.ts";
 import { majorityOf, votersOf } from "./configuration.ts";
 import { executeOnce, toResponse } from "../state-machines/sessions.ts";
 import { entryAt, termAt, type Entry } from "./log.ts";
@@ -14,11 +15,12 @@ export function countOwnDisk(state: RaftState, ctx: Context): void {
  * one that is on a majority can still be overwritten (Figure 8). True when commitIndex has moved.
  */
 export function advanceCommitIndex(state: RaftState, ctx: Context): boolean {
-  const index =
-    state.options.bug === "commit-most-frequent" ? mostFrequentMatch(state, ctx) : majorityMatch(state, ctx);
+  const majority = majorityMatch(state, ctx);
+  const index = state.options.bug === "commit-most-frequent" ? mostFrequentMatch(state, ctx) : majority;
+  if (index !== majority) state.observed.hasTriggeredBug = true;
   if (index <= state.commitIndex) return false;
   const isCurrent = termAt(state.log, index) === state.currentTerm;
-  if (!isCurrent && state.options.bug !== "commit-old-term") return false;
+  if (!isCurrent && !triggersBug(state, "commit-old-term")) return false;
   if (ctx.traced) ctx.note("commit", `commits ${index}`, index);
   commitUpTo(state, index, ctx);
   return true;

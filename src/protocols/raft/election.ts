@@ -1,4 +1,5 @@
 import type { Context, NodeId } from "../../cluster/index.ts";
+import { triggersBug } from "../bug.ts";
 import { majorityOf, otherVotersOf } from "./configuration.ts";
 import { hearsLeader, isSticky } from "./leader-contact.ts";
 import { becomeLeader } from "./leadership.ts";
@@ -59,8 +60,9 @@ export function onRequestVote(state: RaftState, from: NodeId, message: RequestVo
 /** One vote a term, first come first served (§5.2), and none for a log that is not up-to-date (§5.4.1). */
 function canVoteFor(state: RaftState, candidate: NodeId, message: RequestVote): boolean {
   if (state.votedFor !== NOBODY && state.votedFor !== candidate) return false;
-  if (state.options.bug === "skip-log-check") return true;
-  return isUpToDate(state.log, message.lastLogTerm, message.lastLogIndex);
+  return (
+    isUpToDate(state.log, message.lastLogTerm, message.lastLogIndex) || triggersBug(state, "skip-log-check")
+  );
 }
 
 export function onRequestVoteReply(

@@ -1,6 +1,7 @@
 import { valuesOf } from "../../base/index.ts";
 import type { Context, NodeId, Program } from "../../cluster/index.ts";
 import { replicaMeasures } from "../replicated-log/measures.ts";
+import { untriggeredBug } from "../bug.ts";
 import { onAppendEntriesReply } from "./append-entries-reply.ts";
 import { onAppendEntries } from "./append-entries.ts";
 import { canonical } from "./canonical.ts";
@@ -75,6 +76,7 @@ export const raft: Program<RaftState, AnyMessage, RaftOptions> = {
   usesTimeOfDay: ({ tickUs }) => tickUs !== undefined,
   untriggeredOptions: ({ observed }) => ({
     maxBatch: observed.hasLimitedBatch !== true && "no batch limited",
+    bug: untriggeredBug(observed),
   }),
   ineffectiveOptions: ({ reads, bug }, { hasConnections, hasReads, replicas, restarts }) => {
     const isAlone = replicas === 1 && "the system has only one node";

@@ -1,6 +1,7 @@
 import { createAppendList, pushTo, type AppendList } from "../../base/index.ts";
 import type { Context, Durable } from "../../cluster/index.ts";
 import { createSessionStore } from "../state-machines/sessions.ts";
+import { triggersBug } from "../bug.ts";
 import { isSticky, NEVER_US } from "./leader-contact.ts";
 import { becomeLeader } from "./leadership.ts";
 import { createLog, lastIndex, type Entry } from "./log.ts";
@@ -41,7 +42,7 @@ export function start(options: RaftOptions, ctx: Context): RaftState {
 /** After a crash a node is a follower with what its disk kept; the rest it learns again. */
 export function restart(durable: Durable, ctx: Context, options: RaftOptions): RaftState {
   const state = createState(options, durable, ctx);
-  if (options.bug === "forget-vote-on-restart") state.votedFor = NOBODY;
+  if (state.votedFor !== NOBODY && triggersBug(state, "forget-vote-on-restart")) state.votedFor = NOBODY;
   // It may have promised a leaseholder silence just before the crash (thesis §6.4.1).
   if (isSticky(state)) state.heardLeaderUs = ctx.intervalStart();
   noteRole(state, ctx);

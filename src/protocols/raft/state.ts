@@ -1,5 +1,6 @@
 import type { ClientRequest, Distribution, NodeId, SyncQueue } from "../../cluster/index.ts";
 import type { SessionStore } from "../state-machines/sessions.ts";
+import type { BugEvidence } from "../bug.ts";
 import type { Log } from "./log.ts";
 import type { RaftMessage } from "./messages.ts";
 import type { RaftOptions } from "./options.ts";
@@ -14,7 +15,7 @@ export interface RaftState {
   readonly options: RaftOptions;
   readonly self: NodeId;
   /** For `untriggeredOptions` only. */
-  readonly observed: { hasLimitedBatch?: true };
+  readonly observed: BugEvidence & { hasLimitedBatch?: true };
   /** When this process ticks, on its clock, µs: 0 ≤ tickPhaseUs < tickUs. There only with the option `tick`. */
   readonly tickPhaseUs?: number;
   role: RaftRole;

@@ -1,5 +1,6 @@
 import type { Context, NodeId } from "../../cluster/index.ts";
 import { committedValue } from "../multi-version/versions.ts";
+import { triggersBug } from "../bug.ts";
 import type { Read } from "./messages.ts";
 import type { BlockedRead, SpannerState } from "./state.ts";
 import { tell } from "./tell.ts";
@@ -33,11 +34,11 @@ export function serveReads(state: SpannerState, ctx: Context): void {
 }
 
 /** §4.2.4: only a prepared transaction that writes one of the keys can change what is read. */
-function isBlocked({ shard, options }: SpannerState, { timestamp, keys }: BlockedRead): boolean {
-  if (options.bug === "read-past-prepared") return false;
-  for (const part of shard.parts.values()) {
+function isBlocked(state: SpannerState, { timestamp, keys }: BlockedRead): boolean {
+  for (const part of state.shard.parts.values()) {
     const isPrepared = part.timestamp > 0 && part.timestamp <= timestamp;
-    if (isPrepared && part.writes.some(([key]) => keys.includes(key))) return true;
+    if (isPrepared && part.writes.some(([key]) => keys.includes(key)))
+      return !triggersBug(state, "read-past-prepared");
   }
   return false;
 }

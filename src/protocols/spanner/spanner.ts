@@ -1,5 +1,6 @@
 import type { Context, Durable, Invariant, NodeId, Program } from "../../cluster/index.ts";
 import { newestValues } from "../multi-version/versions.ts";
+import { untriggeredBug } from "../bug.ts";
 import { onLockReply, onRequest, onWounded } from "./coordinate.ts";
 import { describe, describeMessage } from "./describe.ts";
 import { onePreparedWriter } from "./invariants/one-prepared-writer.ts";
@@ -70,7 +71,8 @@ export const spanner: Program<SpannerState, AnyMessage, SpannerOptions> = {
     "Versions older than 10 s are dropped, the log is never cut, and client sessions never expire.",
   ],
   usesTimeOfDay: () => true,
-  untriggeredOptions: (_, neverFired) => ({
+  untriggeredOptions: ({ observed }, neverFired) => ({
+    bug: untriggeredBug(observed),
     timeout: neverFired("give-up", "lease"),
     inquiry: neverFired("inquiry"),
   }),

@@ -3,6 +3,7 @@ import type { Context, Durable } from "../../cluster/index.ts";
 import { acquire, createLockTable } from "../locks/lock-table.ts";
 import { remember } from "../multi-version/ended-requests.ts";
 import { stepsOf } from "../multi-version/requests.ts";
+import { triggersBug } from "../bug.ts";
 import { LOG_FILE, type LogRecord } from "./log.ts";
 import type { SpannerOptions } from "./options.ts";
 import { apply } from "./shard-outcome.ts";
@@ -15,6 +16,7 @@ export function start(options: SpannerOptions, ctx: Context): SpannerState {
   ctx.note("role", "shard", 0);
   return {
     options,
+    observed: {},
     self: ctx.self,
     index: ctx.index,
     replicas: ctx.replicas,
@@ -69,7 +71,7 @@ function replay(state: SpannerState, record: LogRecord): void {
   const { shard } = state;
   switch (record.do) {
     case "prepare": {
-      if (state.options.bug === "forget-prepared") return;
+      if (triggersBug(state, "forget-prepared")) return;
       const { reads, writes, timestamp } = record;
       const part = createPart(state, record.id);
       shard.parts.set(record.id, Object.assign(part, { phase: "prepared", reads, writes, timestamp }));

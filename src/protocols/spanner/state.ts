@@ -2,6 +2,7 @@ import type { ClientRequest, MicroOperation, NodeId, Value } from "../../cluster
 import type { LockMode, LockTable } from "../locks/lock-table.ts";
 import type { EndedRequests } from "../multi-version/ended-requests.ts";
 import type { Versions } from "../multi-version/versions.ts";
+import type { BugEvidence } from "../bug.ts";
 import type { LogState } from "./log.ts";
 import type { SpannerMessage, Write } from "./messages.ts";
 import type { SpannerOptions } from "./options.ts";
@@ -9,6 +10,7 @@ import type { SpannerOptions } from "./options.ts";
 /** One node: leader of its shard, coordinator of the transactions that clients bring to it. Plain data. */
 export interface SpannerState {
   readonly options: SpannerOptions;
+  readonly observed: BugEvidence;
   readonly self: NodeId;
   /** Position of this node in `replicas`. */
   readonly index: number;

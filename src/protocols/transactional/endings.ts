@@ -1,6 +1,7 @@
 import { followSync, takeSynced, type Context } from "../../cluster/index.ts";
 import { release, type Grant } from "../locks/lock-table.ts";
 import { remember, respond, type Ending } from "../multi-version/ended-requests.ts";
+import { triggersBug } from "../bug.ts";
 import { conflictOf } from "./isolation.ts";
 import { answerOf } from "../multi-version/requests.ts";
 import type { EndingRecord, Transaction, TransactionalState } from "./state.ts";
@@ -28,7 +29,7 @@ export function commit(state: TransactionalState, transaction: Transaction, ctx:
   const { session, id } = request;
   const value = answerOf(request, results);
   write(state, transaction, { session, id, value, writes: Array.from(writes) }, ctx);
-  if (state.options.bug === "ack-before-sync") answer(state, transaction, ctx);
+  if (triggersBug(state, "ack-before-sync")) answer(state, transaction, ctx);
   return [];
 }
 

@@ -1,6 +1,7 @@
 import type { MicroOperation, Value } from "../../cluster/index.ts";
 import type { LockMode } from "../locks/lock-table.ts";
 import { committedValue, newestTimestamp } from "../multi-version/versions.ts";
+import { triggersBug } from "../bug.ts";
 import type { Transaction, TransactionalState } from "./state.ts";
 
 /**
@@ -32,19 +33,21 @@ export function valueSeen(state: TransactionalState, transaction: Transaction, k
   const { isolation, bug } = state.options;
   if (isolation === "read-uncommitted" || bug === "dirty-read") {
     const dirty = uncommittedValue(state, key);
-    if (dirty !== undefined) return dirty;
+    if (dirty !== undefined && (isolation === "read-uncommitted" || triggersBug(state, "dirty-read")))
+      return dirty;
   }
-  const hasSnapshot = isolation === "snapshot-isolation" && bug !== "moving-snapshot";
+  const isOutdated =
+    isolation === "snapshot-isolation" && newestTimestamp(state.versions, key) > transaction.snapshot;
+  const hasSnapshot = isOutdated && !triggersBug(state, "moving-snapshot");
   return committedValue(state.versions, key, hasSnapshot ? transaction.snapshot : Infinity);
 }
 
 /** Why a transaction that has done all its steps must not commit; undefined when it may. */
 export function conflictOf(state: TransactionalState, transaction: Transaction): string | undefined {
-  const { isolation, bug } = state.options;
-  if (isolation !== "snapshot-isolation" || bug === "no-write-conflict-check") return undefined;
+  if (state.options.isolation !== "snapshot-isolation") return undefined;
   for (const key of transaction.writes.keys()) {
     if (newestTimestamp(state.versions, key) > transaction.snapshot || isBeingCommitted(state, key))
-      return key;
+      return triggersBug(state, "no-write-conflict-check") ? undefined : key;
   }
   return undefined;
 }

@@ -2,6 +2,7 @@ import type { ClientRequest, MicroOperation, NodeId, SyncedSteps, Value } from "
 import type { LockTable } from "../locks/lock-table.ts";
 import type { EndedRequests, Ending } from "../multi-version/ended-requests.ts";
 import type { Versions } from "../multi-version/versions.ts";
+import type { BugEvidence } from "../bug.ts";
 import type { TransactionalOptions } from "./options.ts";
 
 /**
@@ -10,6 +11,7 @@ import type { TransactionalOptions } from "./options.ts";
  */
 export interface TransactionalState extends SyncedSteps<number> {
   readonly options: TransactionalOptions;
+  readonly observed: BugEvidence;
   readonly isPrimary: boolean;
   readonly versions: Versions;
   /** The timestamp of the newest commit: commits are numbered from 1 in their order. */

@@ -10,6 +10,7 @@ import {
   type Program,
 } from "../../cluster/index.ts";
 import { createLockTable } from "../locks/lock-table.ts";
+import { untriggeredBug } from "../bug.ts";
 import { onRequest } from "./begin.ts";
 import { FORWARD, type Forward } from "../multi-version/forward.ts";
 import { describeClientMessage } from "../multi-version/requests.ts";
@@ -61,7 +62,13 @@ export const transactional: Program<TransactionalState, AnyMessage, Transactiona
     "The log of endings is never cut, and client sessions never expire.",
   ],
   readsWallClock: () => false,
-  untriggeredOptions: ({ hasOverlap }) => ({ isolation: !hasOverlap && "no two transactions overlapped" }),
+  untriggeredOptions: ({ hasOverlap, options, observed }) => {
+    const noOverlap = !hasOverlap && "no two transactions overlapped";
+    return {
+      isolation: noOverlap,
+      bug: options.bug === "no-read-locks" ? noOverlap : untriggeredBug(observed),
+    };
+  },
   ineffectiveOptions: ({ isolation, bug }) => {
     const level = {
       "no-read-locks": "serializable",
@@ -89,6 +96,7 @@ function start(
   const isPrimary = ctx.self === primary;
   const state: TransactionalState = {
     options,
+    observed: {},
     isPrimary,
     versions: new PersistentMap(),
     clock: 0,

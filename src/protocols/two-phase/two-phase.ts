@@ -55,7 +55,8 @@ export const twoPhase: Program<TwoPhaseState, TwoPhaseMessage, TwoPhaseOptions> 
       : [["phase", phase]],
   }),
   invariants: [consistency],
-  untriggeredOptions: (_, neverFired) => ({
+  untriggeredOptions: ({ options }, neverFired) => ({
+    bug: options.bug === "abort-alone" && neverFired("patience") && "`patience` never expired",
     patience: neverFired("patience"),
     timeout: neverFired("timeout"),
   }),

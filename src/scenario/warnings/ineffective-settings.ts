@@ -274,7 +274,6 @@ function usageOf(system: System, flows: readonly Flow[], topology: Topology, add
     replicas: system.replicas.length,
     calleeReplicas: callees.size === 1 ? Array.from(callees)[0]!.replicas.length : 0,
     maxInFlight: addsFaults ? Infinity : maxInFlight(system, topology),
-    maxKeys: addsFaults ? Infinity : maxKeys(flows, topology),
     restarts:
       addsFaults ||
       scenario.document.nemesis !== undefined ||
@@ -307,16 +306,6 @@ function usageOf(system: System, flows: readonly Flow[], topology: Topology, add
       !flows.some(({ carries }) => carries.has("cancellation")) &&
       "no cancellation arrives; that requires `cancels: true` and a timeout or hedge in the `policy` of the direct caller, because only balancers pass cancellations on",
   };
-}
-
-/** Returns an upper bound on the number of distinct keys in the requests. Scripted and injected operations can name any key. */
-function maxKeys(flows: readonly Flow[], topology: Topology): number {
-  if (topology.faults.some((fault) => "operation" in fault)) return Infinity;
-  return Array.from(new Set(flows.map(({ group }) => group))).reduce((total, group) => {
-    const { keys = Infinity, script = [] } = settingsOf(group);
-    if (group.kind !== "key-value" || script.length > 0) return Infinity;
-    return total + (typeof keys === "number" ? keys : keys.length);
-  }, 0);
 }
 
 /** Warns if a system distinguishes tenants, but some clients have lost their identity on the way to it. */
@@ -363,7 +352,7 @@ function unusableSlots(system: System, topology: Topology, warnings: readonly st
     const slots = valueAtPath(written, [...parent, "slots"]);
     const name = `\`${formatPath([...parent, "slots"])}\``;
     return typeof slots === "number" && slots > limit && !warnings.some((text) => text.startsWith(name))
-      ? `${name} is ${slots}, but \`${formatPath([...from.optionsAt, concurrency.option!])}\` allows at most ${counted(limit, "request")} in flight per node unless one times out.`
+      ? `${name} is ${slots}, but \`${formatPath(optionPath(from.optionsAt, concurrency.option!))}\` allows at most ${counted(limit, "request")} in flight per node unless one times out.`
       : [];
   });
 }

@@ -59,6 +59,7 @@ export function onWorkDone(state: BalancerState, place: number, ctx: Context): v
 /** To the node that the rule gives, or into the queue for it. */
 function forward(state: BalancerState, place: number, ctx: Context): void {
   const pending = state.pending[place]!;
+  if (avoidsFullBackend(state)) state.triggered.connections = true;
   const server = chooseFor(state, pending, ctx);
   if (server === "none") {
     giveUp(state, place, "refused", ctx);
@@ -71,12 +72,25 @@ function forward(state: BalancerState, place: number, ctx: Context): void {
   }
 }
 
+/** Whether the connection limit removes a backend from the rule's choice. Hash rules wait for their backend instead. */
+function avoidsFullBackend(state: BalancerState): boolean {
+  const {
+    options: { connections, rule },
+    servers,
+    triggered,
+  } = state;
+  if (connections === undefined || triggered.connections || rule === "hash" || rule === "consistent-hash")
+    return false;
+  return servers.alive.some((server) => isFull(state, server));
+}
+
 function waitFor(state: BalancerState, place: number, queue: number, ctx: Context): void {
   const pending = state.pending[place]!;
   pending.id = ++state.sent;
   pending.server = -1;
   pending.waits = "connection";
   state.waiting++;
+  state.triggered.connections = true;
   enqueue(state.queues[queue]!, { place, id: pending.id });
   ctx.setTimer("timeout", state.options.connections!.wait, place);
 }
@@ -118,7 +132,6 @@ function sendTo(state: BalancerState, place: number, server: number, ctx: Contex
   pending.server = server;
   pending.id = id;
   if (pending.client !== undefined) state.servers.all[server]!.inFlight++;
-  if (isFull(state, server)) state.triggered.connections = true;
   const session = sessionAt(ctx.self, 0, place);
   const request = createRequest(session, pending.id, attempt, pending.request);
   if (pending.retries > 0 || isResent === true) request.isResent = true;
@@ -171,8 +184,11 @@ function followRedirect(state: BalancerState, place: number, { leader }: ClientR
   const pending = state.pending[place]!;
   const { all } = state.servers;
   const server = all.findIndex(({ node }) => node === leader);
-  if (server < 0 || server === pending.server || isFull(state, server) || pending.redirects === all.length)
+  if (server < 0 || server === pending.server || pending.redirects === all.length) return false;
+  if (isFull(state, server)) {
+    state.triggered.connections = true;
     return false;
+  }
   pending.redirects++;
   all[pending.server]!.inFlight--;
   sendTo(state, place, server, ctx, pending.id);

@@ -11,7 +11,7 @@ import { createServers, type Servers } from "./servers.ts";
 /** By the path of a setting: what was measured if it is missing from `BalancerState.triggered`. */
 export const EVIDENCE = {
   timeout: "never expired",
-  connections: "no backend reached the limit",
+  connections: "delayed or diverted no request",
   "connections.wait": "never expired",
   "retries.wait": "no retry on the same backend",
   "retries.onlyIdempotent": "prevented no retry",

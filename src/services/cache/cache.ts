@@ -100,7 +100,6 @@ export const cache: Program<CacheState, ClientRequest | ClientReply, CacheOption
   ],
   forwards: ["tenant", "priority"],
   untriggeredOptions({
-    options,
     expired,
     refreshed,
     evicted,
@@ -120,8 +119,7 @@ export const cache: Program<CacheState, ClientRequest | ClientReply, CacheOption
       refresh: refreshed.ttl + refreshed.absent === 0 && "no entry refreshed",
       renews: !hasRenewedHit && "no hit on an entry older than its TTL",
       entries: evicted === 0 && "no eviction",
-      // This policy draws random numbers at every access.
-      evicts: evicted === 0 && options.evicts !== "redis-lfu" && "no eviction",
+      evicts: evicted === 0 && "no eviction",
       stale: stale === 0 && "no stale response",
       singleFlight: joined === 0 && "no read joined a fetch",
       leases: joined === 0 && !hasLeaseConflict && "no fetch shared or invalidated",

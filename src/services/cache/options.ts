@@ -6,7 +6,6 @@ import {
   probability,
   wholeNumber,
   type Distribution,
-  NEVER_APPLIES,
   type Ineffective,
   type OptionProblem,
   type SystemCall,
@@ -135,8 +134,8 @@ export function cacheProblems(options: CacheOptions): readonly OptionProblem[] {
 }
 
 export function ineffectiveCacheOptions(
-  { writes, leases, entries }: CacheOptions,
-  { hasReads, hasWrites, maxKeys }: Usage,
+  { writes, leases }: CacheOptions,
+  { hasReads, hasWrites }: Usage,
 ): Ineffective {
   const noReads = !hasReads && "no reads arrive";
   const noWrites = !hasWrites && "no writes arrive";
@@ -144,8 +143,6 @@ export function ineffectiveCacheOptions(
   return {
     ...Object.fromEntries(["ttl", "absent", "leases"].map((option) => [option, noReads])),
     entries: staysEmpty,
-    evicts:
-      staysEmpty || (maxKeys <= entries && `${NEVER_APPLIES}all keys fit in \`entries\`, so none is evicted`),
     singleFlight: noReads || (leases && "`leases` already coalesces fetches"),
     writes: noWrites || staysEmpty,
     delay: (writes !== "behind" && "it applies only to `writes: behind`") || noWrites,

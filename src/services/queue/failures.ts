@@ -44,6 +44,13 @@ export function putBackOrBury(
     bury(state, place, ctx);
     return;
   }
-  state.triggered[`back.${why}`] ||= sizeOf(state.messages) > 1;
+  state.triggered[`back.${why}`] ||=
+    sizeOf(state.messages) > 1 && (back[why] !== "front" || !isFirst(state, place));
   putBack(state, place, back[why], ctx);
+}
+
+/** Whether a message is the oldest one in a queue that no redelivery has reordered. */
+function isFirst({ held, messages, triggered }: QueueState, place: number): boolean {
+  const mayBeReordered = triggered["back.rejected"] === true || triggered["back.expired"] === true;
+  return !mayBeReordered && held.keys().next().value === messages.at[place]!.id;
 }

@@ -116,6 +116,7 @@ export function takeReady(state: QueueState, ctx: Context): number | undefined {
     if (where === "done") discardDone(state);
     else if (ctx.monotonicTime() - storedUs > options.ttl) drop(state, place, "ttl", ctx);
     else {
+      state.triggered.order ||= ready.length > 1;
       popFromHeap(ready, orderOf(state));
       stopWaiting(state, place, "out", ctx);
       return place;
@@ -222,6 +223,8 @@ export function restore(
 ): void {
   for (const cell of Object.keys(durable.cells)) if (cell.startsWith(CELL)) ctx.disk.write(cell, null);
   const messages = messagesOnDisk(durable);
+  if (messages.some(({ id }, index) => index > 0 && id < messages[index - 1]!.id))
+    state.triggered.order = state.triggered["back.rejected"] = state.triggered["back.expired"] = true;
   // A redelivery can change the order of the queue, but `held` is ordered by age.
   for (const { id, storedUs } of messages.toSorted((one, other) => one.id - other.id))
     state.held.set(id, storedUs);

@@ -137,8 +137,10 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, WrittenQueu
     const noOverflow =
       options.overflow !== "wait" && refused === 0 && triggered.room !== true && "no overflow";
     const noRedelivery = triggered.redelivery !== true && "no unexpired message requeued";
-    const noRejected = triggered["back.rejected"] !== true;
-    const noExpired = triggered["back.expired"] !== true;
+    // An overflow may drop a message by its position.
+    const noChoice = triggered.order !== true && triggered.room !== true;
+    const noRejected = noChoice || triggered["back.rejected"] !== true;
+    const noExpired = noChoice || triggered["back.expired"] !== true;
     return {
       ttl: triggered.ttl !== true && "no message expired",
       room: noOverflow,
@@ -146,9 +148,9 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, WrittenQueu
       deduplicates: deduplicated === 0 && "no duplicate dropped",
       lease: neverFired("lease") && "no lease expired",
       pause: noRedelivery,
-      back: noRedelivery || (noRejected && noExpired && "no message requeued while another was stored"),
-      "back.rejected": noRejected && "no rejected message requeued while another was stored",
-      "back.expired": noExpired && "no unanswered message requeued while another was stored",
+      back: noRedelivery || (noRejected && noExpired && "changed no delivery order"),
+      "back.rejected": noRejected && "changed no delivery order",
+      "back.expired": noExpired && "changed no delivery order",
       prefetch: triggered.prefetch !== true && "no message was ready while another was in flight",
       deliveries: triggered.deliveries !== true && "no message reached the limit",
       expiries: triggered.expiries !== true && "no message reached the limit",

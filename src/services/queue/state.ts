@@ -50,6 +50,7 @@ export interface QueueState extends SyncedSteps<Sender> {
   readonly triggered: Partial<
     Record<
       | "perKey"
+      | "order"
       | "ttl"
       | "room"
       | "redelivery"

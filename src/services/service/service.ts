@@ -140,12 +140,13 @@ function untriggeredOptions(state: ServiceState): Ineffective {
   });
   const noWork = !hadWork && "no request had any work";
   return {
+    slots: options.slots > 1 && !state.hadOverlap && "never two requests at once",
     room: refused === 0 && "no request rejected",
     limit: throttled === 0 && "no request throttled",
     shed: shed === 0 && (waited === 0 || options.shed?.newestFirst !== true) && "no request shed",
     patience: shed + expired === 0 && "no queue timeout",
     queue: !state.hadBacklog && "no two requests waited for a slot at once",
-    cores: noWork || (!state.hadSharedCore && "never more requests in service than cores"),
+    cores: (!state.hadSharedCore && "never more requests in service than cores") || noWork,
     contention: noWork,
     warmUp: !state.hadWarmUpWork && "no request had any work during a warm-up",
     ...Object.fromEntries(policies),

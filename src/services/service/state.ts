@@ -58,6 +58,8 @@ export interface ServiceState {
   served: number;
   /** Requests that found no free slot. */
   waited: number;
+  /** True once it has held two requests at the same time. */
+  hadOverlap: boolean;
   /** True once two requests have waited at the same time, so that their order matters. */
   hadBacklog: boolean;
   /** True once a service time above 0 was drawn. */
@@ -111,6 +113,7 @@ export function createService(options: ServiceOptions, ctx: Context): ServiceSta
     failed: 0,
     served: 0,
     waited: 0,
+    hadOverlap: false,
     hadBacklog: false,
     hadWork: false,
     hadSharedCore: false,

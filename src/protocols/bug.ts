@@ -1,0 +1,18 @@
+/** Tracks whether a protocol's `bug` option has changed a decision, for the report of untriggered settings. */
+
+export interface BugEvidence {
+  hasTriggeredBug?: true;
+}
+
+/** Returns whether `bug` is enabled, and if so records that it acted. Call it only where the bug departs from the correct behavior. */
+export function triggersBug<Bug extends string>(
+  { options, observed }: { readonly options: { readonly bug: Bug }; readonly observed: BugEvidence },
+  bug: NoInfer<Bug>,
+): boolean {
+  return options.bug === bug && (observed.hasTriggeredBug = true);
+}
+
+/** Returns the entry for `bug` in `Program.untriggeredOptions`. */
+export function untriggeredBug({ hasTriggeredBug }: BugEvidence): string | false {
+  return !hasTriggeredBug && "changed no decision";
+}
