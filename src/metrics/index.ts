@@ -55,6 +55,7 @@ export { isSuccess, RunMetrics, type Part, type Tally } from "./run-metrics.ts";
 export type { Bin, Series } from "./run-series.ts";
 export {
   countInFlight,
+  endOfRetries,
   findHarm,
   findStragglers,
   hasHangingRequest,

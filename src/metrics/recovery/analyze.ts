@@ -32,6 +32,7 @@ import {
   checkClientBacklog,
   checkClientGroup,
   checkPooledLatency,
+  endOfRetries,
   endOfSteadyHarm,
   findSlowdown,
   isBetweenFailures,
@@ -190,7 +191,10 @@ export function firstRecoveryTime(evidence: RecoveryEvidence, toUs: number): num
   const { faultEndUs } = evidence;
   if (faultEndUs + MIN_OBSERVATION_US >= toUs) return undefined;
   const harmEndUs = endOfSteadyHarm(evidence);
-  for (let spanUs = MIN_OBSERVATION_US; faultEndUs + spanUs < toUs; spanUs *= 1.5) {
+  // The time between two waves of retries is not a healthy period, and the last quarter of a part must be free of them.
+  const retriesUs = endOfRetries(evidence, toUs) - faultEndUs;
+  const minSpanUs = Math.max(MIN_OBSERVATION_US, retriesUs + Math.max(MIN_HEALTHY_US, retriesUs / 3));
+  for (let spanUs = minSpanUs; faultEndUs + spanUs < toUs; spanUs *= 1.5) {
     if (faultEndUs + spanUs < harmEndUs) continue;
     const early = analyzeSignals(truncate(evidence, faultEndUs + spanUs));
     if (

@@ -752,6 +752,21 @@ export function findStragglers(evidence: RecoveryEvidence, normalUs: number): St
     : undefined;
 }
 
+/**
+ * Returns the last time up to about `toUs` at which requests from before the end of the fault succeeded long after it, as they do
+ * after a backoff, µs; 0 if too few did so to disturb the system.
+ */
+export function endOfRetries(evidence: RecoveryEvidence, toUs: number): number {
+  const { groups, faultEndUs } = evidence;
+  const fromUs = faultEndUs + MIN_STRAGGLER_US + usualDurationUs(evidence);
+  const late = groups
+    .flatMap(({ operations }) => Array.from(operations.values()))
+    .flatMap((series) => latencySamples(series, fromUs, toUs + MIN_OVERDUE_US))
+    .filter(({ endUs, latencyUs }) => endUs - latencyUs <= faultEndUs);
+  const count = late.reduce((sum, { requests }) => sum + requests, 0);
+  return count < MIN_REQUESTS ? 0 : maximum(late.map(({ endUs }) => endUs));
+}
+
 /** Whether a request that started before the second half of the observation has not completed. */
 export function hasHangingRequest({ groups, faultEndUs, endUs }: RecoveryEvidence): boolean {
   return groups.some(({ operations }) =>

@@ -4,6 +4,7 @@ import {
   analyzeRecovery,
   blockedByOutage,
   countInFlight,
+  endOfRetries,
   findGrowingBacklog,
   findStandingBacklog,
   hasHangingRequest,
@@ -413,6 +414,7 @@ function mayChange({ kind }: Recovery, evidence: RecoveryEvidence, cluster: Clus
       laterRateChange(cluster, evidence) !== undefined ||
       stuckCalls(cluster, evidence) !== undefined ||
       hasHangingRequest(evidence) ||
+      isLate(endOfRetries(evidence, evidence.endUs), evidence) ||
       failsMore(evidence, 0, evidence.faultStartUs, MAX_HEALTHY_FAILURES) ||
       systems.some(({ backlog }) => backlog.at(-1)! >= SUSPICIOUS_BACKLOG)
     );
@@ -426,6 +428,11 @@ function mayChange({ kind }: Recovery, evidence: RecoveryEvidence, cluster: Clus
     laterRateChange(cluster, evidence) !== undefined ||
     nodes.some(({ program, state }) => state !== undefined && program.isAdaptive?.(state) === true)
   );
+}
+
+/** Whether a time is in or after the last quarter of the observation, whose peaks can be taken for random ones. */
+function isLate(timeUs: number, { faultEndUs, endUs }: RecoveryEvidence): boolean {
+  return timeUs > endUs - (endUs - faultEndUs) / 4;
 }
 
 /** Describes calls that have held capacity for the whole second half of the observation, such as those that a crash lost. */
@@ -608,6 +615,15 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
       );
     if (countdown !== undefined) return stillCounting(initial, recovery, latest, countdown);
     const [nowUs, laterUs] = [recovery.recoveryTimeUs, later.recoveryTimeUs];
+    // Waves of retries look like random peaks until they have ended.
+    const retriesUs = endOfRetries(latest, latest.endUs);
+    const isConfirmed = Math.abs(laterUs - nowUs) <= RECOVERY_TIME_SLACK_US && !isLate(retriesUs, latest);
+    if (isLate(retriesUs, initial) && !isConfirmed)
+      return inconclusive(
+        initial,
+        `if the run continues to ${formatDuration(latest.endUs)}, requests from before ${formatTime(latest.faultEndUs)} still complete at ${formatTime(retriesUs)}`,
+        { text: "Increase run.until", needsLongerRun: true },
+      );
     const isComparable =
       later.faultEndUs === recovery.faultEndUs && later.resolutionUs === recovery.resolutionUs;
     if (isComparable && Math.max(nowUs, laterUs) > 2 * Math.min(nowUs, laterUs) + RECOVERY_TIME_SLACK_US)
