@@ -15,11 +15,8 @@ export {
   blockedByOutage,
   findSilence,
   inconclusive,
-  isNormal,
   normalSince,
-  stoppedTooEarly,
   truncate,
-  unconfirmedSurges,
 } from "./recovery/analyze.ts";
 export {
   findDrainingBurst,

@@ -7,8 +7,8 @@ import type { Call } from "./claims/expression.ts";
 import { partOfRequest, usesTally } from "./metrics/compute-metric.ts";
 import { requiresHistory, type MetricRequest } from "./metrics/metric-request.ts";
 import { metricsAskedFor } from "./metrics-asked-for.ts";
-import { groupNames } from "./metrics/recovery-evidence.ts";
 import { findMetric } from "./metrics/registry.ts";
+import { groupNames } from "./metrics/request-log.ts";
 import type { Scenario } from "./scenario.ts";
 
 /** Notes that metrics, questions about roles, and reports of faults are answered from; there are few of them. */

@@ -76,7 +76,7 @@ export function analyzeRecovery(evidence: RecoveryEvidence): Recovery {
       changeScenario("End that fault to judge the system"),
     );
   if (recovery.kind !== "recovered") return recovery;
-  const stopped = evidence.groups.find((group) => !isSurge(group, evidence) && stopsEarly(group, evidence));
+  const stopped = evidence.groups.find((group) => stopsEarly(group, evidence));
   if (stopped !== undefined) return stoppedTooEarly(stopped, evidence);
   if (evidence.isWithoutEffect) return { ...recovery, recoveryTimeUs: 0, isWithoutEffect: true };
   const { repeatingFault, hasLastingFault } = evidence;
@@ -100,30 +100,13 @@ function stopsEarly({ stoppedUs }: ClientGroupEvidence, evidence: RecoveryEviden
   );
 }
 
-/** Whether a client group started only after the first fault, on top of a load that remains. */
-function isSurge(group: ClientGroupEvidence, { groups, faultStartUs }: RecoveryEvidence): boolean {
-  const isEstablished = ({ operations }: ClientGroupEvidence): boolean =>
-    Array.from(operations.values()).some(({ byStart }) => byStart.timesUs[0]! < faultStartUs);
-  return !isEstablished(group) && groups.some((other) => other.isSending && isEstablished(other));
-}
-
-/** Returns the surges that stopped before the run showed a recovery. Only a control run can tell whether they or the fault were the cause. */
-export function unconfirmedSurges(evidence: RecoveryEvidence): ClientGroupEvidence[] {
-  return evidence.groups.filter((group) => isSurge(group, evidence) && stopsEarly(group, evidence));
-}
-
 /** Returns the verdict for a client group that stopped before the run showed a recovery. */
-export function stoppedTooEarly(group: ClientGroupEvidence, evidence: RecoveryEvidence): Recovery {
+function stoppedTooEarly(group: ClientGroupEvidence, evidence: RecoveryEvidence): Recovery {
   return inconclusive(
     evidence,
     `the clients${formatOwner(group)} stopped at ${formatTime(group.stoppedUs)}, before a recovery could be confirmed`,
     KEEP_SENDING,
   );
-}
-
-/** Whether all signals are normal at the end, for however short a time. */
-export function isNormal(evidence: RecoveryEvidence): boolean {
-  return !checkSignals(evidence).some(isAbnormal);
 }
 
 /**

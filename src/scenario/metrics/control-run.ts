@@ -7,25 +7,18 @@ import {
   findHarm,
   formatOwner,
   formatSpan,
-  isNormal,
   RunMetrics,
   sumBins,
   truncate,
   usualDurationUs,
-  type ClientGroupEvidence,
   type FaultInterval,
   type RecoveryEvidence,
 } from "../../metrics/index.ts";
 import { poolGroups } from "./client-pools.ts";
 import { withoutDisturbances } from "./disturbances.ts";
 import { runExtra, type ExtraRunOptions, type Stop } from "./extra-run.ts";
-import {
-  clientGroups,
-  groupNames,
-  sampledSystems,
-  withOnlyLoadChanges,
-  withoutFaults,
-} from "./recovery-evidence.ts";
+import { clientGroups, sampledSystems, withOnlyLoadChanges, withoutFaults } from "./recovery-evidence.ts";
+import { groupNames } from "./request-log.ts";
 
 /** A symptom up to this multiple of that in the control run is not attributed to the faults. */
 const MAX_FACTOR = 1.5;
@@ -116,26 +109,6 @@ function growthOf(evidence: RecoveryEvidence, name: string, endUs = evidence.end
   const systems = evidence.systems.filter((system) => system.name === name);
   const part = truncate({ ...evidence, groups: [], systems }, endUs);
   return findGrowingBacklog(part.systems, part.sampleTimesUs, endUs);
-}
-
-/**
- * Whether a surge overloads the system without the faults, too, and fails about as many requests by the time it stops. Returns a
- * `Stop` if the control run does not finish.
- */
-export function isOverloadedBy(
-  { stoppedUs }: ClientGroupEvidence,
-  run: CheckedRun,
-  evidence: RecoveryEvidence,
-): boolean | Stop {
-  const control = controlEvidence(run, evidence);
-  if ("advice" in control) return control;
-  const [found, without] = [evidence, control].map((one) => symptomsOf(truncate(one, stoppedUs)));
-  return (
-    !isNormal({ ...truncate(control, stoppedUs), faultEndUs: control.faultStartUs }) &&
-    Array.from(found!).every(
-      ([key, symptom]) => symptom.signal !== "failures" || !isWorse(symptom, without!.get(key)),
-    )
-  );
 }
 
 /** Returns the evidence with the signals of the control run, or a `Stop` if it does not finish. */

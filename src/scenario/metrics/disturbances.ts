@@ -1,8 +1,8 @@
 /**
  * Derives the faults, reconfigurations and load changes of a run from their effects, so that the spelling of a schedule does not
- * matter: `for` or an explicit undo, and a `rate` curve or `load` faults.
+ * matter: `for` or an explicit undo, and a `rate` curve, `load` faults or a client group with `from` and `until`.
  */
-import { valuesOf } from "../../base/index.ts";
+import { rateAt, valuesOf } from "../../base/index.ts";
 import {
   EventKind,
   whyMissed,
@@ -13,8 +13,11 @@ import {
   type Note,
   type PlannedFault,
 } from "../../cluster/index.ts";
-import type { ClientOptions } from "../../workloads/index.ts";
+import { REQUEST_BIN_US } from "../../metrics/index.ts";
+import type { ClientOptions, ClientState } from "../../workloads/index.ts";
 import { faultPeriods, isRepair, type FaultPeriod, type Target } from "./fault-periods.ts";
+import { findSubgraphs, isIn } from "./outages.ts";
+import { requestLog } from "./request-log.ts";
 
 /** Entries of `faults` that steer a run without disturbing the system. */
 export const HARMLESS: ReadonlySet<Fault["do"]> = new Set(["reseed", "operation", "deliver", "fire", "sync"]);
@@ -25,7 +28,7 @@ export const MIN_BASELINE_US = 2_000_000;
 
 /** A fault, a reconfiguration or a change of the load. An entry of `faults` whose targets are repaired at different times is several. */
 export interface Disturbance {
-  /** Identifies a fault; undefined for a `rate` curve. */
+  /** Identifies a fault; undefined for a `rate` curve or a surge. */
   readonly id?: number | undefined;
   /** The JSON of its fault, which repetitions share; undefined for a `rate` curve. */
   readonly key: string | undefined;
@@ -60,12 +63,12 @@ export function disturbancesOf(cluster: Cluster, toUs: number): Disturbance[] {
     );
 }
 
-/** Returns the spec of a run without some disturbances. The `rate` curves lose all their ramps from the first excluded one on. */
+/** Returns the spec of a run without some disturbances. The clients lose all their ramps and surges from the first excluded one on. */
 export function withoutDisturbances(
   cluster: Cluster,
   excluded: readonly Pick<Disturbance, "fromUs" | "key">[],
 ): Cluster["spec"] {
-  const { spec, nodes } = cluster;
+  const { spec } = cluster;
   const { all, replaced } = derive(cluster);
   const entries = new Set(excluded.map(({ fromUs, key }) => `${fromUs} ${key}`));
   const rampUs = excluded.reduce(
@@ -81,12 +84,29 @@ export function withoutDisturbances(
     ...spec,
     faults: [...spec.faults.filter(isKept), ...parts],
     drawnFaults: spec.drawnFaults?.filter(isKept) ?? [],
-    nodes: nodes.map((node) => withoutRamps(node, rampUs)),
+    nodes: withoutRateChanges(cluster, rampUs),
   };
+}
+
+/** Returns the specs of the nodes without the ramps and surges that start at or after `fromUs`. */
+export function withoutRateChanges(cluster: Cluster, fromUs: number): Cluster["spec"]["nodes"] {
+  const silent = new Set(derive(cluster).surges.flatMap((one) => (one.fromUs >= fromUs ? one.nodes : [])));
+  return cluster.nodes.map((node) =>
+    silent.has(node.id)
+      ? { ...node.spec, options: { ...(node.spec.options as ClientOptions), limit: 0 } }
+      : withoutRamps(node, fromUs),
+  );
+}
+
+/** Returns the client groups that count as a load change, because they start and stop on top of other load. */
+export function surgesOf(cluster: Cluster): readonly Disturbance[] {
+  return derive(cluster).surges;
 }
 
 interface Derived {
   readonly all: readonly Disturbance[];
+  /** Those of them that are a whole client group. */
+  readonly surges: readonly Disturbance[];
   /** The time and JSON of the entries of `faults` that the `plan` of some disturbances replaces. */
   readonly replaced: ReadonlySet<string>;
 }
@@ -118,15 +138,30 @@ function derive(cluster: Cluster): Derived {
     .sort((a, b) => a.fromUs - b.fromUs);
   const steps = [...loadSteps(cluster, started, endsUs), ...changeSteps(cluster, started)];
   const settings = new Map(started.filter(isSetting).map((note) => [note.value, note]));
-  const changes = settingChanges(steps, faults).flatMap((excursions) =>
-    fromExcursions(excursions, settings.get(excursions[0]!.step.id ?? -1), cluster),
+  const firstFaultUs = faults.find((one) => one.hadEffect)?.fromUs ?? Infinity;
+  const isOnTop = overBackground(cluster, steps);
+  // A burst that is all the load of its system is the workload: there is no normal state to return to.
+  const changes = settingChanges(steps, firstFaultUs).flatMap((excursions) =>
+    fromExcursions(excursions, settings.get(excursions[0]!.step.id ?? -1), cluster).filter(
+      (one) =>
+        one.isLasting || one.kind !== "load" || excursions.some(({ before }) => before !== 0) || isOnTop(one),
+    ),
+  );
+  const surges = loadWindows(cluster).filter(
+    (one) => !isWarmUp(one.fromUs, one.toUs, firstFaultUs) && isOnTop(one),
   );
   const whole = new Set(faults.filter(({ plan }) => plan === undefined).map(({ id }) => id));
   const replaced = [
     ...faultNotes.filter(({ value }) => !whole.has(value)),
     ...changes.filter(({ plan }) => plan !== undefined).map(({ id }) => settings.get(id!)!),
   ].map(({ timeUs, fault }) => `${timeUs} ${JSON.stringify(fault!.fault)}`);
-  const result = { events, pending, all: [...faults, ...changes], replaced: new Set(replaced) };
+  const result = {
+    events,
+    pending,
+    all: [...faults, ...changes, ...surges],
+    surges,
+    replaced: new Set(replaced),
+  };
   derived.set(cluster, result);
   return result;
 }
@@ -181,7 +216,7 @@ export function rampsOf(node: Node): Ramp[] {
 }
 
 /** Returns the spec of a node whose `rate` curve lacks the ramps that start at or after `fromUs`. */
-export function withoutRamps(node: Node, fromUs: number): Node["spec"] {
+function withoutRamps(node: Node, fromUs: number): Node["spec"] {
   const ramps = rampsOf(node);
   const count = ramps.findIndex((ramp) => ramp.fromUs >= fromUs);
   if (count < 0) return node.spec;
@@ -190,6 +225,53 @@ export function withoutRamps(node: Node, fromUs: number): Node["spec"] {
   const last = load.rate!.findIndex((point) => point[0] >= toUs && point[1] === perUs);
   const rate = load.rate!.slice(0, last + 1);
   return { ...node.spec, options: { ...(node.spec.options as ClientOptions), load: { ...load, rate } } };
+}
+
+/** Returns a load change for each client group that starts after the run does, and stops. */
+function loadWindows(cluster: Cluster): Disturbance[] {
+  const late = cluster.nodes.filter((node) => (loadOf(node)?.fromUs ?? 0) > 0);
+  return groupBy(late, ({ spec }) => spec.group ?? "").flatMap((group) => {
+    const { fromUs } = loadOf(group[0]!)!;
+    const toUs = group.reduce((us, node) => Math.max(us, loadEndUs(node, cluster)), 0);
+    if (toUs <= fromUs || toUs === Infinity) return [];
+    const nodes = group.map(({ id }) => id);
+    return { key: undefined, kind: "load", nodes, fromUs, toUs, isLasting: false, hadEffect: true };
+  });
+}
+
+/** Returns the `until` of a client, or the end of its group's requests if it has used up its own, µs. */
+function loadEndUs(node: Node, cluster: Cluster): number {
+  const { untilUs = Infinity } = loadOf(node)!;
+  if ((node.state as ClientState | undefined)?.drawn !== (node.spec.options as ClientOptions).limit)
+    return untilUs;
+  const series =
+    requestLog(cluster)
+      .get(node.spec.group ?? "")
+      ?.values() ?? [];
+  const lastUs = Math.max(0, ...Array.from(series, ({ byStart }) => byStart.timesUs.at(-1) ?? 0));
+  return Math.min(untilUs, lastUs + REQUEST_BIN_US);
+}
+
+/** Returns a test of whether a burst adds to the load of a client of the same subgraph that starts before it and outlasts it. */
+function overBackground(cluster: Cluster, steps: readonly Step[]): (burst: Disturbance) => boolean {
+  const { nodes } = cluster;
+  const lastRates = new Map(steps.map(({ node, value }) => [node, value]));
+  let subgraphs: Set<string>[] | undefined;
+  return ({ nodes: [first], fromUs, toUs }) => {
+    const names = (subgraphs ??= findSubgraphs(nodes)).find((one) => isIn(nodes[first!]!, one));
+    return nodes.some((node) => {
+      const load = loadOf(node);
+      if (load === undefined || load.fromUs >= fromUs || loadEndUs(node, cluster) <= toUs) return false;
+      const { rate } = load;
+      const isActive = rate === undefined || lastRates.get(node.id) !== 0 || rateAt(rate, fromUs - 1) > 0;
+      return isActive && isIn(node, names);
+    });
+  };
+}
+
+/** Whether a load was established well before the first fault, and ends only after that fault has begun. */
+function isWarmUp(establishedUs: number, endUs: number, firstFaultUs: number): boolean {
+  return establishedUs + MIN_BASELINE_US <= firstFaultUs && firstFaultUs <= endUs;
 }
 
 function fromPeriod(period: FaultPeriod, cluster: Cluster): Disturbance {
@@ -343,8 +425,7 @@ interface Excursion {
 }
 
 /** Pairs the steps of each setting, which must be in time order, with those that undo them. Returns the pairs of each cause. */
-function settingChanges(steps: readonly Step[], faults: readonly Disturbance[]): Excursion[][] {
-  const firstFaultUs = faults.find((one) => one.hadEffect)?.fromUs ?? Infinity;
+function settingChanges(steps: readonly Step[], firstFaultUs: number): Excursion[][] {
   const open = new Map<string, Excursion[]>();
   const byCause = new Map<string, Excursion[]>();
   for (const step of steps) {
@@ -367,8 +448,9 @@ function isUndoneBy({ value, fromUs, id }: Step, { step, before }: Excursion, fi
   if (typeof value !== "number") return value === before;
   if (!isRise({ step, before })) return value >= (before as number);
   // Shedding load after a fault does not turn the warm-up before that fault into a burst.
-  const isWarmUp = step.toUs + MIN_BASELINE_US <= firstFaultUs && firstFaultUs <= fromUs;
-  return isWarmUp ? value === before && (value > 0 || id === step.id) : value <= (before as number);
+  return isWarmUp(step.toUs, fromUs, firstFaultUs)
+    ? value === before && (value > 0 || id === step.id)
+    : value <= (before as number);
 }
 
 function isRise({ step, before }: Excursion): boolean {

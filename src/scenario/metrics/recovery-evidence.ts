@@ -27,14 +27,12 @@ import {
   MIN_REPORTED_BACKLOG,
   normalSince,
   OWN_OBJECTIVE,
-  RunMetrics,
   sumBins,
   truncateSeries,
   type ClientGroupEvidence,
   type FaultInterval,
   type LastingEffects,
   type RecoveryEvidence,
-  type RequestLog,
   type SystemEvidence,
 } from "../../metrics/index.ts";
 import type { ClientOptions, ClientState } from "../../workloads/index.ts";
@@ -47,10 +45,12 @@ import {
   MIN_BASELINE_US,
   rampsOf,
   scheduledFaults,
-  withoutRamps,
+  surgesOf,
+  withoutRateChanges,
   type Disturbance,
 } from "./disturbances.ts";
 import { findOutages, isIn, nodesIn, UNGROUPED_CLIENTS } from "./outages.ts";
+import { requestLog } from "./request-log.ts";
 
 /** Each stage between two faults takes a pass over the run, so a run with more has no recovery time. */
 const MAX_STAGES = 100;
@@ -286,11 +286,11 @@ function lastingEffects(disturbances: readonly Disturbance[]): LastingEffects {
   };
 }
 
-/** Returns the spec of a run without the faults and the ramps of `rate` curves that start at or after `fromUs`. */
-export function withoutFaults({ spec, nodes }: Cluster, fromUs: number): Cluster["spec"] {
+/** Returns the spec of a run without the faults, ramps and surges that start at or after `fromUs`. */
+export function withoutFaults(cluster: Cluster, fromUs: number): Cluster["spec"] {
   return {
-    ...keepingFaults(spec, ({ atUs }) => atUs < fromUs),
-    nodes: nodes.map((node) => withoutRamps(node, fromUs)),
+    ...keepingFaults(cluster.spec, ({ atUs }) => atUs < fromUs),
+    nodes: withoutRateChanges(cluster, fromUs),
   };
 }
 
@@ -310,11 +310,6 @@ function earliest(disturbances: readonly Pick<Disturbance, "fromUs">[]): number 
 
 function latest(disturbances: readonly Disturbance[]): number {
   return disturbances.reduce((us, { toUs }) => Math.max(us, toUs), 0);
-}
-
-/** Returns the client group of each node, as `RunMetrics` takes them. */
-export function groupNames(nodes: Cluster["spec"]["nodes"]): string[] {
-  return nodes.map(({ group }) => group ?? "");
 }
 
 /** Describes requests that succeeded before the first fault and not since the last one, although their clients have not finished. */
@@ -383,10 +378,14 @@ export function clientGroups(
       .filter((node) => isSending(node, toUs) && !hasRateEnded(node, toUs, cluster))
       .map(({ spec }) => spec.group ?? ""),
   );
+  // The end of a surge is the end of a load change, from which the system has to recover.
+  const surging = new Set(surgesOf(cluster).flatMap((one) => one.nodes));
   const loadEndsUs = new Map(
     nodes.flatMap((node) => {
       const load = loadOf(node);
-      return load === undefined ? [] : [[node.spec.group ?? "", load.untilUs ?? Infinity] as const];
+      return load === undefined || surging.has(node.id)
+        ? []
+        : [[node.spec.group ?? "", load.untilUs ?? Infinity] as const];
     }),
   );
   const stoppedUs = (name: string, operations: ClientGroupEvidence["operations"]): number => {
@@ -413,21 +412,6 @@ export function clientGroups(
     stoppedUs: stoppedUs(name, operations),
     operations: new Map(Array.from(operations, ([f, series]) => [f, truncateSeries(series, beforeUs)])),
   }));
-}
-
-/** The logs of runs that keep their history, with the number of events at the time. Each subgraph reads the log several times. */
-const logs = new WeakMap<Cluster, { events: number; log: RequestLog }>();
-
-/** A run that keeps its history gets the same log as one that only counts, by counting the history afterward. */
-function requestLog(cluster: Cluster): RequestLog {
-  const { observer, history, spec, events } = cluster;
-  if (observer instanceof RunMetrics) return observer.log;
-  const known = logs.get(cluster);
-  if (known?.events === events) return known.log;
-  const metrics = new RunMetrics(0, [], groupNames(spec.nodes));
-  for (const entry of valuesOf(history)) metrics.onEntry(entry.timeUs, entry.node, entry);
-  logs.set(cluster, { events, log: metrics.log });
-  return metrics.log;
 }
 
 /** Describes a backlog that grows steadily in the second half of a finished run, in any system or in the named ones; undefined if there is none. */

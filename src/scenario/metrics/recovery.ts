@@ -9,10 +9,8 @@ import {
   findStandingBacklog,
   hasHangingRequest,
   inconclusive,
-  stoppedTooEarly,
   sumBins,
   TOO_MANY_FAULTS,
-  unconfirmedSurges,
   type ClientGroupEvidence,
   type Recovery,
   type RecoveryEvidence,
@@ -22,7 +20,6 @@ import {
   compareWithControl,
   createControl,
   harmComparedWithControl,
-  isOverloadedBy,
   type CheckedRun,
   type Comparison,
 } from "./control-run.ts";
@@ -294,11 +291,6 @@ function checkVerdict(run: Analysis, evidence: RecoveryEvidence, signals: Recove
     if ("advice" in control) return unchecked(evidence, signals, control);
     if (control.isAsDegraded) return notCausedByFault(evidence, signals.reason, control);
     controlSymptom = control.symptom;
-  }
-  for (const surge of signals.kind === "recovered" ? unconfirmedSurges(evidence) : []) {
-    const isCause = isOverloadedBy(surge, run, evidence);
-    if (isCause !== true)
-      return isCause === false ? stoppedTooEarly(surge, evidence) : unchecked(evidence, signals, isCause);
   }
   // For a plateau, the lookahead only improves the advice. That is not worth its cost in the many runs of an experiment, unless
   // the load has ended: only the lookahead can then tell whether more time helps.

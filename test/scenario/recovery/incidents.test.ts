@@ -194,8 +194,8 @@ it.each([`{ at: 19s, ${SLOW}, for: 3s }`, `{ at: 10s, every: 700ms, until: 30s, 
 
 it("does not count a disturbance of another cause from a change without an effect", () => {
   const clients = `${CLIENTS}, batch: { calls: s, rate: 60/s, from: 10s, until: 11s, arrivals: constant, policy: {} }`;
-  expect(verdictOf(SERVICE, clients, "{ at: 10s, change: s, to: { room: 9000 } }", 30)).not.toMatch(
-    /^Recovered after/,
+  expect(verdictOf(SERVICE, clients, "{ at: 10s, change: s, to: { room: 9000 } }", 30)).toMatch(
+    /^Recovered after (1.9|2) s: counted from 11 s \(the end of "load batch1"\)/,
   );
 });
 
@@ -263,8 +263,9 @@ it.each([
 });
 
 it("ignores an incident that is the same without its fault", () => {
-  // The batch leaves a backlog of 80 requests, with or without the faults.
-  const clients = `${CLIENTS}, batch: { calls: s, rate: 100/s, from: 10s, until: 11s, arrivals: constant, policy: {} }`;
+  // The script leaves a backlog of 80 requests, with or without the faults.
+  const script = Array.from({ length: 80 }, (_, index) => `{ at: 10s, client: batch${index + 1}, read: k }`);
+  const clients = `${CLIENTS}, batch: { calls: s, nodes: 80, rate: 0/s, script: [${script.join(", ")}], policy: {} }`;
   const faults = `{ at: 9s, ${SLOW}, for: 100ms }, { at: 9500ms, ${SLOW}, for: 2s }`;
   expect(verdictOf(SERVICE, clients, faults, 30)).toMatch(/^Recovered immediately/);
 });

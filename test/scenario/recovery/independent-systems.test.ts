@@ -23,10 +23,14 @@ it("accepts clients that stop after the recovery", () => {
   expect(verdictOf(SERVICE, clients, PAUSE, 40)).toMatch(/^Recovered after/);
 });
 
-it("is inconclusive if clients that start during the fault stop in a retry storm", () => {
-  const clients = `r: { calls: s, rate: 2/s }, ${STORM.replace("until:", "from: 11s, until:")}`;
+it.each([
+  "rate: 25/s, from: 11s, until: 22s",
+  "rate: [[0s, 0/s], [11s, 0/s], [11.000001s, 25/s], [21.999999s, 25/s], [22s, 0/s]]",
+])("counts the whole retry storm of a surge that starts during the fault: %s", (load) => {
+  const clients = `r: { calls: s, rate: 2/s }, ${STORM.replace("rate: 25/s, until: 22s", load)}`;
+  // About 275 requests with 5 attempts each take 27 s of the service's time, and the other clients add to that.
   expect(verdictOf(SERVICE, clients, "{ at: 10s, pause: s1, for: 4s }", 100)).toMatch(
-    /^Recovery inconclusive: the clients of "p" stopped at 22 s/,
+    /^Recovered after (2[7-9]|3\d)(\.\d)? s: counted from 14 s \(the end of "pause s1"\)/,
   );
 });
 

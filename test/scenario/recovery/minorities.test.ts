@@ -99,7 +99,7 @@ it("has no recovery time if no fault had an effect", () => {
   const text = `lightcone: 1
 title: T
 services: { s: { work: 10ms } }
-clients: { p: { calls: s, rate: 20/s, policy: {} }, q: { calls: s, rate: 400/s, from: 9s, until: 10s, policy: {} } }
+clients: { p: { calls: s, rate: 20/s, policy: {} }, q: { calls: s, rate: 400/s, until: 3s, policy: {} } }
 faults: [{ at: 10.5s, disk-stall: s1, for: 100ms }]
 run: { until: 40s }`;
   const run = createRun(open(text), { record: "least", analyzesRecovery: true });

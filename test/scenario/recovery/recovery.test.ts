@@ -705,12 +705,11 @@ describe.each(["full", "metrics"])("the lookahead, recording %s", (record) => {
 
 it("does not overlook a wave of retries long after the fault", () => {
   const clients = reads("rate: 60/s, timeout: 15s, deadline: 60s");
-  expect(
+  const time = timeOf(
     recoveryOf("s: { work: 10ms }", clients, "{ at: 10s, crash: s, for: 8s }", "run: { until: 100s }"),
-  ).toMatchObject({
-    kind: "inconclusive",
-    reason: expect.stringContaining("degraded again") as string,
-  });
+  );
+  // The lost requests return from 25 s to 33 s. They leave a backlog of about 160, which drains in 4 s.
+  expect(Math.abs(18 + time - 37)).toBeLessThan(2);
 });
 
 it("reports the decline of a backlog that is huge compared with its decline", () => {

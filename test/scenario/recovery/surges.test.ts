@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { open, resultOf } from "../open.ts";
 import { verdictOf } from "./verdict.ts";
 
 // The service holds 25 requests and completes 250 per second. A burst brings 400 in 100 ms.
@@ -7,7 +8,7 @@ const retry = (factor: number): string =>
   `{ retry: { attempts: 20, wait: 1s, factor: ${factor}, jitter: 100% } }`;
 
 function group(name: string, load: string, policy: string): string {
-  return `${name}: { calls: s, nodes: 20, arrivals: constant, mix: { read: 1 }, ${load}, policy: ${policy} }`;
+  return `${name}: { calls: s, nodes: 20, arrivals: constant, mix: { write: 1 }, ${load}, policy: ${policy} }`;
 }
 
 function curve(seconds: number, base: number): string {
@@ -22,7 +23,9 @@ function curve(seconds: number, base: number): string {
 }
 
 function recoverySeconds(verdict: string): number {
-  return Number(/^Recovered after ([\d.]+) s/.exec(verdict)?.[1]);
+  if (verdict.startsWith("Recovered immediately")) return 0;
+  const [, value, unit] = /^Recovered after ([\d.]+) (m?s)/.exec(verdict) ?? [];
+  return Number(value) / (unit === "ms" ? 1000 : 1);
 }
 
 it.each([1, 10])("counts the waves of retries after a burst at %i s toward its recovery time", (seconds) => {
@@ -43,3 +46,46 @@ it.each([
     );
   },
 );
+
+/** Returns the clients and faults of each spelling of a burst at 10 s, on top of 5 requests per second. */
+function spellings(policy: string): [clients: string, faults: string][] {
+  const second = (load: string): string => `${group("p", "rate: 5/s", policy)}, ${group("q", load, policy)}`;
+  return [
+    [group("p", curve(10, 5), policy), ""],
+    [group("p", "rate: 5/s", policy), "{ at: 10s, load: p, to: 4005/s, for: 100ms }"],
+    [second(curve(10, 0)), ""],
+    [second("rate: 4000/s, from: 10s, until: 10100ms"), ""],
+    [second("rate: 4000/s, from: 10s, operations: 20"), ""],
+  ];
+}
+
+it.each([
+  ["retries", TICKETS, retry(1), 6, 8.5],
+  ["rejections", TICKETS, "{}", 0, 0.2],
+  // The 375 requests that are left at the end of the burst drain at 245 per second.
+  ["a backlog", "s: { slots: 5, work: 20ms }", "{}", 1.4, 1.7],
+  ["a queue", "s: { program: queue, calls: w, prefetch: 20 }, w: { slots: 5, work: 20ms }", "{}", 1.4, 1.7],
+])("measures the recovery from every spelling of a surge with %s", (_, services, policy, min, max) => {
+  for (const [clients, faults] of spellings(policy)) {
+    const time = recoverySeconds(verdictOf(services, clients, faults, 30));
+    expect(time, clients).toBeGreaterThanOrEqual(min);
+    expect(time, clients).toBeLessThanOrEqual(max);
+  }
+});
+
+it("finds the retry storm that a second client group triggers", () => {
+  const policy = "{ timeout: 500ms, retry: { attempts: 4 } }";
+  const clients = `${group("p", "rate: 60/s", policy)}, ${group("q", "rate: 400/s, from: 10s, until: 11s", policy)}`;
+  expect(verdictOf("s: { work: 10ms }", clients, "", 30)).toMatch(/^No recovery within 19 s/);
+});
+
+it.each([
+  [curve(1, 0), ""],
+  ["rate: 4000/s, from: 1s, until: 1100ms", ""],
+  ["rate: [[0s, 0/s]]", "{ at: 1s, load: p, to: 4000/s, for: 100ms }"],
+])("gives no verdict for a burst without background traffic: %s", (load, faults) => {
+  const text = `lightcone: 1\ntitle: T\nservices: { ${TICKETS} }\nclients: { ${group("p", load, retry(1))} }\nfaults: [${faults}]\nmetrics: [operations ok]\nrun: { until: 20s }`;
+  const { recovery, metrics } = resultOf(open(text));
+  expect(metrics["operations ok"]).toBeGreaterThan(390);
+  expect(recovery).toBeUndefined();
+});
