@@ -18,6 +18,11 @@ export interface ProgramView<S = unknown, M extends Message = Message> {
    * `saveAccounting`; without it, all are 0.
    */
   measureDown?(accounting: unknown, nowUs: number): readonly number[];
+  /**
+   * For a store in which every replica applies every update: what this one has applied, as one log for each origin that orders
+   * updates. Undefined if the node keeps no such log. It is called at every sample.
+   */
+  appliedLogs?(state: S): readonly AppliedLog[] | undefined;
   /** The cooldowns in effect at `nowUs`, which is `workUs` on the work clock. A run that is short compared with one of them cannot show that a system stays down. */
   cooldowns?(state: S, nowUs: number, workUs: number): readonly Cooldown[];
   /** How often the process has begun each reaction that writes no note, such as a cold start. */
@@ -76,11 +81,10 @@ export interface Measure {
    * - `in-flight`: a level of accepted work. Only its trend matters, because requests that were lost can stay in it forever.
    * - `warmth`: a level whose growth takes load off other systems, such as the entries of a cache.
    * - `burst`: a level of a finite allowance in use. While it grows, a healthy state will not last.
-   * - `position`: how far a replica has applied its store's updates, from 1. Its distance from the most advanced replica is a backlog.
    * - `completed`: a total of finished work.
    * - `dropped`: a total of work that was turned away or discarded.
    */
-  readonly role?: "backlog" | "lag" | "in-flight" | "warmth" | "burst" | "position" | "completed" | "dropped";
+  readonly role?: "backlog" | "lag" | "in-flight" | "warmth" | "burst" | "completed" | "dropped";
   /**
    * How a run's summary counts the measure of a queue, a stream or a cache, if at all.
    * - `discarded`: accepted messages that will not be processed. Each message counts at most once.
@@ -98,6 +102,13 @@ export interface Measure {
   readonly whilePaused?: "requests" | "time" | "arrivals" | "retries";
   /** False if it is always 0 with these options of the node, so that the recovery analysis need not sample it. */
   readonly canChange?: (options: unknown) => boolean;
+}
+
+/** The updates of one origin that a replica has applied, in order. */
+export interface AppliedLog {
+  readonly length: number;
+  /** Required if logs can diverge. Two logs that give the same value for an index, from 0, are equal up to that index. */
+  readonly versionAt?: (index: number) => unknown;
 }
 
 /** A state in which a node restricts traffic and that ends without a timer, such as an open circuit breaker. */

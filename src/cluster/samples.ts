@@ -4,6 +4,7 @@ import type { Network } from "./network.ts";
 import type { Node } from "./node.ts";
 import type { ClientRequest, Message, NodeId, ReceiverTime } from "./program.ts";
 import type { Measure } from "./program-view.ts";
+import { groupReplicas, measureProgress, type ReplicaProgress } from "./replication-progress.ts";
 
 /** The numbers of all nodes at one time. */
 export interface Sample {
@@ -16,6 +17,8 @@ export interface Sample {
   readonly pendingEvents: number;
   /** The resources that have at least `MIN_WAIT_US` of work ahead of them. */
   readonly waits: readonly ResourceWait[];
+  /** For each replicated store, the progress of its replicas. */
+  readonly stores: readonly (readonly ReplicaProgress[])[];
 }
 
 /** The time that a resource of a node needs for the work that it has been given. Of a node's outgoing links, the busiest one counts. */
@@ -56,6 +59,8 @@ export interface SampleColumn {
  */
 export class Samples {
   readonly columns: readonly SampleColumn[];
+  /** The replicas of each entry of `Sample.stores`. */
+  readonly stores: readonly (readonly NodeId[])[];
   /** Time of the next sample, µs; Infinity in a run with neither measures nor clients. */
   nextUs: number;
   #taken: AppendList<Sample> = createAppendList();
@@ -101,6 +106,7 @@ export class Samples {
       .map(({ id }) => id);
     for (const node of this.#delayed) columns.push({ node, name: "delayed" });
     this.columns = columns;
+    this.stores = groupReplicas(nodes);
     this.nextUs = isMeasured || nodes.some(({ isReplica }) => !isReplica) ? FIRST_STEP_US : Infinity;
   }
 
@@ -129,6 +135,7 @@ export class Samples {
       before: this.#before ?? values,
       pendingEvents,
       waits,
+      stores: this.stores.map((ids) => measureProgress(nodes, ids)),
     });
     this.#before = undefined;
     this.nextUs += stepAt(this.nextUs);

@@ -36,7 +36,7 @@ export function judgeConvergence(
   const apart = findApart(cluster, copies);
   if (apart !== undefined) return { verdict: "unknown", why: `${difference}, but ${apart}` };
   const quietUs = untilUs - lastChangeUs(cluster, lastUpdateUs);
-  const since = `${formatDuration(quietUs)} after the last update or fault`;
+  const since = `${quietUs === 0 ? "0s" : formatDuration(quietUs)} after the last update or fault`;
   if (quietUs < SETTLE_US) return { verdict: "unknown", why: `${difference}, but the run ends ${since}` };
   return isLasting({ cluster, untilUs, ...(counted && { counted }) }, difference, among)
     ? { verdict: "invalid", why: `${difference}, ${since}` }

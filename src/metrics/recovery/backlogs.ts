@@ -120,7 +120,14 @@ export function checkSystem(
     isDropping,
     evidence,
   );
-  const levels = [backlog];
+  const { laggingReplicas = [] } = system;
+  const isLeftBehind =
+    (backlog.state === "growing" || backlog.state === "degraded") && laggingReplicas.length > 0;
+  const levels = [
+    isLeftBehind
+      ? { ...backlog, description: `${backlog.description!}, leaving ${laggingReplicas.join(", ")} behind` }
+      : backlog,
+  ];
   if (system.isAsync) {
     const delivered = toLevel(system.inFlight, slack, evidence);
     levels.push(checkUnacknowledged(name, rebase(delivered, isUnqueued(delivered)), evidence));

@@ -118,8 +118,10 @@ export interface SystemEvidence {
   readonly defersWrites: boolean;
   /** Whether its backlog consists of work that it has already acknowledged, such as the unpublished messages of an outbox. */
   readonly holdsAcknowledged: boolean;
-  /** Given if its backlog consists of the updates that its slowest replica has not applied. */
+  /** Given if its backlog consists of the updates that the replica furthest behind has not applied. */
   readonly isReplicated?: true;
+  /** The replicas that lack more than half of that backlog in the last sample. */
+  readonly laggingReplicas?: readonly string[];
   /** With several consumer groups, a message counts once for each. Default: 1. */
   readonly consumerGroups?: number;
   readonly backlog: readonly number[];

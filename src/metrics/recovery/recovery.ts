@@ -50,6 +50,8 @@ export type Recovery =
       readonly slowdown?: string;
       /** Given under a lasting fault or reconfiguration: the asynchronous systems. They keep up, but may deliver more slowly than before. */
       readonly asyncSystems?: readonly string[];
+      /** Given if the signals do not cover all replicas of a store: a clause for each such store. */
+      readonly unmeasuredReplication?: readonly string[];
       /** Given if a continuation of the run to `endUs` has a clearly different recovery time, µs. */
       readonly lookahead?: { readonly endUs: number; readonly recoveryTimeUs: number };
     }
@@ -107,6 +109,7 @@ export function formatRecovery(recovery: Recovery): { readonly title: string; re
     silence,
     stragglers,
     repeatingFault,
+    unmeasuredReplication = [],
   } = recovery;
   const notes = repeatingFault === undefined ? [] : [repeatingFault];
   const persistence = hasLastingFault
@@ -118,12 +121,13 @@ export function formatRecovery(recovery: Recovery): { readonly title: string; re
     return {
       title:
         asyncSystems === undefined ? "Recovered after the last fault" : "Keeping up after the last fault",
-      reason: [...notes, ...persistence, TOO_MANY_FAULTS].join("; "),
+      reason: [...notes, ...persistence, ...unmeasuredReplication, TOO_MANY_FAULTS].join("; "),
     };
   notes.push(
     // The longest recovery time is 0 only if all are, so no fault stands out.
     ...(recoveryTimeUs === 0 && lookahead === undefined ? [] : origin),
     ...persistence,
+    ...unmeasuredReplication,
     ...(stragglers === undefined ? [] : [describeStragglers(stragglers)]),
     ...(silence === undefined
       ? []

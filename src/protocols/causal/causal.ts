@@ -1,6 +1,5 @@
 import { PersistentMap, valuesOf } from "../../base/index.ts";
 import type { Context, Durable, NodeId, Program } from "../../cluster/index.ts";
-import { replicaMeasures } from "../replicated-log/measures.ts";
 import { describe, describeMessage } from "./describe.ts";
 import { causalOrder } from "./invariants/causal-order.ts";
 import { sameWrite } from "./invariants/same-write.ts";
@@ -59,8 +58,7 @@ export const causal: Program<CausalState, CausalMessage, CausalOptions> = {
   describeMessage,
   sizeBytes,
   contents: ({ store }) => new Map(Array.from(store, ([key, { value }]) => [key, value])),
-  measures: replicaMeasures,
-  measure: ({ visible }) => [visible.reduce((sum, count) => sum + count, 1)],
+  appliedLogs: ({ visible }) => visible.map((length) => ({ length })),
   notes: ["discard", "held", "session-waits"],
   moments: ["held", "session-waits"],
   tokens: () => "kept",

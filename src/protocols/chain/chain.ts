@@ -1,5 +1,5 @@
 import type { Context, NodeId, Program } from "../../cluster/index.ts";
-import { commandsOf, flush, onFlushed } from "../replicated-log/log.ts";
+import { appliedLog, commandsOf, flush, onFlushed } from "../replicated-log/log.ts";
 import { untriggeredBug } from "../bug.ts";
 import { roleIn } from "./configuration.ts";
 import { describe, describeCell, describeMessage } from "./describe.ts";
@@ -41,6 +41,7 @@ export const chain: Program<ChainState, AnyMessage, ChainOptions> = {
   describe,
   describeMessage,
   describeCell,
+  appliedLogs: (state) => (state.kind === "master" ? undefined : [appliedLog(state.log, state.applied)]),
   contents: (state) => (state.kind === "master" ? undefined : state.machine.store),
   commands: (state) => (state.kind === "master" ? undefined : commandsOf(state.log)),
   roleOf: (state) =>

@@ -43,6 +43,8 @@ export const multiLeader: Program<MultiLeaderState, AnyMessage, MultiLeaderOptio
   describeMessage,
   describeCell,
   contents: valuesOfKeys,
+  appliedLogs: ({ options, byOperation }) =>
+    options.replication === "operation" ? byOperation.logs : undefined,
   notes: ["discard", "conflict", "held", "clock-limit"],
   moments: ["conflict", "held", "clock-limit"],
   sizeBytes,

@@ -1,5 +1,4 @@
 import type { Context, Durable, NodeId, Program } from "../../cluster/index.ts";
-import { replicaMeasures } from "../replicated-log/measures.ts";
 import { untriggeredBug } from "../bug.ts";
 import { onAccept, onPrepare } from "./acceptor.ts";
 import { describe, describeMessage, roleOf } from "./describe.ts";
@@ -49,8 +48,7 @@ export const multiPaxos: Program<PaxosState, AnyMessage, PaxosOptions> = {
   termWord: "ballot",
   needsMajority: () => true,
   contents: ({ machine }) => machine.store,
-  measures: replicaMeasures,
-  measure: ({ log }) => [log.length + 1],
+  appliedLogs: ({ log }) => [{ length: log.length }],
   // A command may be chosen and acknowledged before this node learns of it.
   owes: ({ accepted, ahead }) =>
     [...Array.from(accepted.values(), ({ command }) => command), ...ahead.values()].filter(

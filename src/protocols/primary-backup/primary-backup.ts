@@ -1,6 +1,5 @@
 import type { Context, NodeId, Program } from "../../cluster/index.ts";
-import { commandsOf, flush, onFlushed } from "../replicated-log/log.ts";
-import { replicaMeasures } from "../replicated-log/measures.ts";
+import { appliedLog, commandsOf, flush, onFlushed } from "../replicated-log/log.ts";
 import { untriggeredBug } from "../bug.ts";
 import { acknowledge, skipCountdowns } from "./acknowledge.ts";
 import { onAppendReply } from "./append-reply.ts";
@@ -62,8 +61,7 @@ export const primaryBackup: Program<PrimaryBackupState, AnyMessage, PrimaryBacku
   describeMessage,
   describeCell,
   contents: ({ machine }) => machine.store,
-  measures: replicaMeasures,
-  measure: ({ acknowledged }) => [acknowledged + 1],
+  appliedLogs: ({ log, acknowledged }) => [appliedLog(log, acknowledged)],
   commands: ({ log }) => commandsOf(log),
   roleOf,
   termWord: "epoch",

@@ -1,6 +1,5 @@
 import { valuesOf } from "../../base/index.ts";
 import type { Context, NodeId, Program } from "../../cluster/index.ts";
-import { replicaMeasures } from "../replicated-log/measures.ts";
 import { untriggeredBug } from "../bug.ts";
 import { onAppendEntriesReply } from "./append-entries-reply.ts";
 import { onAppendEntries } from "./append-entries.ts";
@@ -51,8 +50,7 @@ export const raft: Program<RaftState, AnyMessage, RaftOptions> = {
   describeMessage,
   describeCell,
   contents: ({ machine }) => machine.store,
-  measures: replicaMeasures,
-  measure: ({ lastApplied }) => [lastApplied + 1],
+  appliedLogs: ({ lastApplied }) => [{ length: lastApplied }],
   commands: ({ log }) => valuesOf(log.entries).map(({ command }) => command),
   canonical,
   roleOf: ({ role, currentTerm }) => ({ role, term: currentTerm }),

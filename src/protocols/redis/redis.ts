@@ -7,11 +7,10 @@ import {
   type NodeNames,
   type Program,
 } from "../../cluster/index.ts";
-import { valuesOf } from "../../base/index.ts";
+import { valueAt, valuesOf } from "../../base/index.ts";
 import { describeClientMessage } from "../replicated-log/describe-client-message.ts";
 import { keyRows } from "../replicated-log/describe-log.ts";
 import { readKey, refusalOf, type Outcome } from "../state-machines/key-value.ts";
-import { replicaMeasures } from "../replicated-log/measures.ts";
 import { REDIS_MESSAGES, type InfoReply, type Pong, type RedisMessage } from "./messages.ts";
 import type { RedisOptions } from "./options.ts";
 import {
@@ -52,8 +51,7 @@ export const redis: Program<RedisState, RedisMessage, RedisOptions> = {
   describe,
   describeMessage,
   contents: ({ data }) => data,
-  measures: replicaMeasures,
-  measure: ({ log }) => [log.length + 1],
+  appliedLogs: ({ log }) => [{ length: log.length, versionAt: (index) => valueAt(log, index) }],
   commands: ({ log }) => valuesOf(log),
   roleOf: (state) => ({ role: isPrimary(state) ? "primary" : "replica", term: state.epoch }),
   termWord: "configuration",

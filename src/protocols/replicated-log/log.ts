@@ -10,6 +10,7 @@ import {
 import {
   coveringSync,
   syncNext,
+  type AppliedLog,
   type ClientRequest,
   type Context,
   type Durable,
@@ -148,4 +149,9 @@ export function onFlushed(log: DurableLog, sync: number, ctx: Context): void {
     for (const { to, message } of ready) ctx.send(to, message);
   }
   flush(log, ctx);
+}
+
+/** Returns the first `length` entries for `Program.appliedLogs`. Logs with the same epoch at an index are equal up to it. */
+export function appliedLog(log: DurableLog, length: number): AppliedLog {
+  return { length, versionAt: (index) => epochAt(log, index + 1) };
 }

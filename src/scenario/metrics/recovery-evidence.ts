@@ -36,6 +36,7 @@ import {
   type SystemEvidence,
 } from "../../metrics/index.ts";
 import type { ClientOptions, ClientState } from "../../workloads/index.ts";
+import { copiesOf, copiesWith } from "../copies.ts";
 import { poolGroups } from "./client-pools.ts";
 import {
   canUndo,
@@ -512,7 +513,7 @@ function abandonedReplicas(cluster: Cluster): Map<number, number> {
 }
 
 function systems(
-  { nodes, samples, network }: Cluster,
+  { nodes, samples }: Cluster,
   taken: readonly Sample[],
   abandoned?: ReadonlyMap<number, number>,
   names?: ReadonlySet<string>,
@@ -557,19 +558,12 @@ function systems(
       });
     byName.get(name)!.waits.push(...(waits.get(id) ?? []));
   }
-  const positions = new Map<string, Positions[]>();
   samples.columns.forEach(({ node, name }, column) => {
     if (!ids.has(node)) return;
     const { isReplica, program, spec } = nodes[node]!;
     const role = program.measures?.[name]?.role;
     if (role === undefined) return;
-    const system = nameOf({ isReplica, spec });
-    if (role === "position") {
-      const replica = { node: nodes[node]!, values: rows.map((values) => values[column]!) };
-      (positions.get(system) ?? positions.set(system, []).get(system)!).push(replica);
-      return;
-    }
-    const sums = byName.get(system)![role === "in-flight" ? "inFlight" : role];
+    const sums = byName.get(nameOf({ isReplica, spec }))![role === "in-flight" ? "inFlight" : role];
     const pausedRow =
       (role === "backlog" || role === "in-flight" ? abandoned?.get(node) : undefined) ?? rows.length;
     // A paused replica that still receives requests has not been abandoned by its callers.
@@ -581,41 +575,59 @@ function systems(
           (sums[row] = role === "lag" ? Math.max(sums[row]!, values[column]!) : sums[row]! + values[column]!),
       );
   });
+  const stores = new Map(samples.stores.map(([id], store) => [nameOf(nodes[id!]!), store]));
   return Array.from(byName.values(), (system) => {
-    const replicas = positions.get(system.name);
-    return replicas === undefined ? system : { ...system, ...replicationOf(replicas, network) };
+    const store = stores.get(system.name);
+    return store === undefined ? system : { ...system, ...replicationOf(nodes, taken, store) };
   });
-}
-
-/** The `position` of a replica at each sample; 0 while it is down. */
-interface Positions {
-  readonly node: Node;
-  readonly values: readonly number[];
 }
 
 /**
- * Returns how many updates the slowest replica of a store lacks, and how many it has applied. A replica that ends the run down, paused
- * or cut off from the most advanced one is left out: the store is meant to work without it.
+ * Returns how many updates the replica that is furthest behind lacks, and the fewest that one has applied. A replica that ends the run
+ * down or paused is left out, because it serves no requests. One that runs counts whatever keeps the updates from it.
  */
 function replicationOf(
-  replicas: readonly Positions[],
-  network: Cluster["network"],
-): Pick<SystemEvidence, "isReplicated" | "backlog" | "completed"> {
-  const [first, ...others] = replicas
-    .filter(({ node }) => node.status === "up")
-    .sort((a, b) => b.values.at(-1)! - a.values.at(-1)!);
-  const isConnected = ({ node: { id } }: Positions): boolean =>
-    !network.isCutOff(first!.node.id, id) && !network.isCutOff(id, first!.node.id);
-  const counted = first === undefined ? [] : [first, ...others.filter(isConnected)];
-  const ranges = replicas[0]!.values.map((_, row) => {
-    const up = counted.map(({ values }) => values[row]!).filter((position) => position > 0);
-    return up.length === 0 ? [1, 1] : [Math.min(...up), Math.max(...up)];
-  });
+  nodes: readonly Node[],
+  taken: readonly Sample[],
+  store: number,
+): Pick<SystemEvidence, "isReplicated" | "backlog" | "completed" | "laggingReplicas"> | undefined {
+  const rows = taken.map(({ stores }) => stores[store]!.filter(({ node }) => nodes[node]!.status === "up"));
+  if (rows.every(({ length }) => length === 0)) return undefined;
+  const backlog = rows.map((row) => Math.max(0, ...row.map(({ missing }) => missing)));
+  const lagging = rows.at(-1)!.filter(({ missing }) => missing > backlog.at(-1)! / 2);
   return {
     isReplicated: true,
-    backlog: ranges.map(([slowest, fastest]) => fastest! - slowest!),
-    completed: ranges.map(([slowest]) => slowest! - 1),
+    backlog,
+    completed: rows.map((row) => (row.length === 0 ? 0 : Math.min(...row.map(({ applied }) => applied)))),
+    laggingReplicas: lagging.map(({ node }) => nodes[node]!.name),
   };
+}
+
+/** Describes the replicas whose progress no signal covers, so that a recovery does not imply that they have caught up. */
+export function unmeasuredReplication(cluster: Cluster): string[] {
+  const stores = new Map<string, Node[]>();
+  for (const node of cluster.nodes) {
+    const { group = "" } = node.spec;
+    if (node.program.contents !== undefined)
+      (stores.get(group) ?? stores.set(group, []).get(group)!).push(node);
+  }
+  return Array.from(stores).flatMap(([name, replicas]) => {
+    if (replicas.length < 2) return [];
+    if (
+      replicas.some(({ program, state }) => state !== undefined && program.appliedLogs?.(state) !== undefined)
+    ) {
+      const stopped = replicas.filter(({ status }) => status !== "up").map((node) => node.name);
+      return stopped.length === 0
+        ? []
+        : `${stopped.join(", ")} ${stopped.length === 1 ? "remains" : "remain"} down or paused`;
+    }
+    // The nodes of a store may be shards, or only forward requests.
+    const copies = copiesOf(cluster, new Set(replicas.map(({ id }) => id)));
+    const isShared = (key: string): boolean => copiesWith(copies, key).length > 1;
+    return copies.some(({ contents }) => Array.from(contents.keys()).some(isShared))
+      ? `the replication lag${name === "" ? "" : ` of "${name}"`} is not measured`
+      : [];
+  });
 }
 
 type Waits = SystemEvidence["waits"][number][];

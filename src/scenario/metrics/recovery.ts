@@ -38,6 +38,7 @@ import {
   runningCountdown,
   scheduledUndo,
   unconfirmedRequests,
+  unmeasuredReplication,
 } from "./recovery-evidence.ts";
 import { withLongestRecovery, withoutHarmlessFaults } from "./recovery-time.ts";
 
@@ -229,6 +230,7 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
     return undecided.find(({ needsLongerRun }) => needsLongerRun) ?? undecided[0];
   const asyncSystems = recovered.flatMap((verdict) => verdict.asyncSystems ?? []);
   const slowdown = recovered.find((verdict) => verdict.slowdown !== undefined)?.slowdown;
+  const unmeasured = unmeasuredReplication(cluster);
   const longest = recovered.reduce((a, b) => (b.recoveryTimeUs > a.recoveryTimeUs ? b : a));
   const lastRecoveryUs = Math.max(...recovered.map((one) => one.lastRecoveryUs ?? normalUsOf(one)));
   return {
@@ -238,6 +240,7 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
     ...(lastRecoveryUs > normalUsOf(longest) && { lastRecoveryUs }),
     ...(recovered.some((verdict) => verdict.coversLastFaultOnly) && { coversLastFaultOnly: true }),
     ...(asyncSystems.length > 0 && { asyncSystems }),
+    ...(unmeasured.length > 0 && { unmeasuredReplication: unmeasured }),
   };
 }
 

@@ -1,4 +1,7 @@
 import { expect, it } from "vitest";
+import { valuesOf } from "../../../src/base/index.ts";
+import { createRun } from "../../../src/scenario/index.ts";
+import { open } from "../open.ts";
 import { verdictOf } from "./verdict.ts";
 
 const ASYNC = "primary-backup, options: { mode: async, failover: manual }";
@@ -26,6 +29,81 @@ it.each([ASYNC, "redis"])("reports the steady replication backlog of %s behind a
   );
 });
 
-it.each(["crash", "pause", "isolate"])("tolerates a replica that stays out after %s", (kind) => {
-  expect(verdictWith(ASYNC, `${kind}: db3`)).toBe("Keeping up: the fault or change persists");
+it.each(["crash", "pause"])("tolerates a replica that stays out after %s, and names it", (kind) => {
+  expect(verdictWith(ASYNC, `${kind}: db3`)).toBe(
+    "Keeping up: the fault or change persists; db3 remains down or paused",
+  );
+});
+
+it("gives the same verdict for all faults that keep the updates from a running replica", () => {
+  const expected = verdictWith(ASYNC, "lossy: [db1, db3], probability: 100%");
+  expect(expected).toMatch(/, leaving db3 behind$/);
+  for (const fault of ["cut: [db1, db3]", "isolate: db3"]) expect(verdictWith(ASYNC, fault)).toBe(expected);
+});
+
+it.each(["causal", "multi-leader, options: { replication: operation }"])(
+  "detects that all replicas of %s fall behind equally",
+  (program) => {
+    // Each replica misses the 10 writes per second of each of the other two, for 12 s.
+    expect(
+      verdictOf(
+        `db: { nodes: 3, program: ${program} }`,
+        [1, 2, 3]
+          .map(
+            (n) => `p${n}: { calls: db, target: db${n}, rate: 10/s, arrivals: constant, mix: { write: 1 } }`,
+          )
+          .join(", "),
+        "{ at: 3s, partition: [[db1], [db2], [db3]] }",
+        15,
+      ),
+    ).toMatch(
+      /^No recovery .* grew by 20 per second after 9 s, to 2(3[89]|4[012]) at 15 s, leaving db1, db2, db3 behind$/,
+    );
+  },
+);
+
+it.each(["quorum", "abd", "multi-leader, options: { replication: state }"])(
+  "says that the replication lag of %s is not measured",
+  (program) => {
+    expect(verdictWith(program, "pause: db3, for: 1s")).toMatch(
+      /^Recovered .*: the replication lag of "db" is not measured$/,
+    );
+  },
+);
+
+it.each(["single-node", "quorum, options: { n: 1, r: 1, w: 1 }"])(
+  "does not mention replication for %s",
+  (program) => {
+    expect(verdictWith(program, "pause: db, for: 1s")).toMatch(/^Recovered [^:]*: $/);
+  },
+);
+
+// The clients reach both sides of the partition, so the logs of the asynchronous stores diverge after the failover.
+it.each([
+  ["primary-backup, options: { mode: async }", 1, ""],
+  ["redis", 0, ", s: { program: sentinel, nodes: 3, options: { watches: db, downAfter: 500ms } }"],
+  ["raft", 1, ""],
+  ["multi-paxos", 0, ""],
+  ["chain", 0, ""],
+  ["causal", 0, ""],
+])("counts the writes that each replica of %s lacks", (program, noOps, monitors) => {
+  // The first node of a chain is its master, which keeps no data.
+  const sides = program === "chain" ? "[db3], [db1, db2" : "[db1], [db2, db3";
+  const run = createRun(
+    open(`lightcone: 1\ntitle: T\nservices: { db: { nodes: 3, program: ${program} }${monitors} }
+clients:
+  p: { calls: db, target: db1, rate: 20/s, keys: 1000000, mix: { write: 1 }, policy: { timeout: 200ms } }
+  q: { calls: db, nodes: 3, target: db2, from: 4s, rate: 30/s, keys: 1000000, mix: { write: 1 }, policy: { timeout: 200ms } }
+faults: [{ at: 1s, partition: [${sides}${monitors === "" ? "" : ", s1, s2, s3"}]] }]\nchecks: []\nrun: { until: 6s }`),
+  );
+  run.advance();
+  const { nodes, samples } = run.cluster;
+  const replicas = valuesOf(samples.taken).at(-1)!.stores[0]!;
+  // Each write has its own key. A new leader may also append an entry without a command.
+  const keys = replicas.map(({ node }) =>
+    Array.from(nodes[node]!.program.contents!(nodes[node]!.state)!.keys()),
+  );
+  const lacking = keys.map(({ length }) => new Set(keys.flat()).size - length);
+  expect(Math.max(...lacking)).toBeGreaterThan(20);
+  expect(replicas.map(({ missing }) => missing)).toEqual(lacking.with(0, lacking[0]! + noOps));
 });
