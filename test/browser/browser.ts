@@ -106,6 +106,8 @@ export const browserTest = vitestTest.extend<Fixtures>({
       await page.emulateMedia({ reducedMotion: "reduce", colorScheme: look.colorScheme ?? "light" });
       problems.length = 0;
       await page.evaluate((hash) => void (location.hash = hash), path);
+      // The previous page has controls too, such as a file input, which a test must not find.
+      await page.getByRole("heading", { name: ELSEWHERE }).waitFor({ state: "detached" });
       return shared.opened;
     });
     // A failed test may leave the page in any state, which must not fail the next test.
