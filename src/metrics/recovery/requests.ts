@@ -190,9 +190,18 @@ function describeTogether(findings: Finding[], operations: readonly string[], gr
 }
 
 /** A lasting fault may have slowed down requests that have no baseline, and nothing shows by how much. */
-function checkBaseline({ label, bins, baseline }: Stream, evidence: RecoveryEvidence): Finding {
+function checkBaseline(stream: Stream, evidence: RecoveryEvidence): Finding {
+  const { label, bins, baseline } = stream;
   const isUsed = sumBins(bins, evidence.faultEndUs, Infinity).succeeded > 0;
   if (baseline.succeeded > 0 || !isUsed || !evidence.hasLastingFault) return { state: "normal" };
+  if (baseline.failed > 0)
+    return {
+      state: "unclear",
+      description: `the ${label} have no baseline: all of ${describeBaseline(stream)} failed`,
+      advice: changeScenario(
+        'Remove the cause of these failures; a later fault helps only if they end on their own. To test an overload, start below the capacity and add a "load" fault',
+      ),
+    };
   return {
     state: "unclear",
     description: `the ${label} have no baseline`,
