@@ -612,7 +612,7 @@ function draining(label: string, level: Level): Finding {
 }
 
 /** Returns the t statistic of the drift, treating the block means as a random walk. It is 0 for a constant level. */
-function driftScore({ blocks }: Level): number {
+function driftScore({ blocks }: Pick<Level, "blocks">): number {
   const steps = differences(blocks);
   const drift = mean(steps);
   return drift === 0 ? 0 : drift / standardError(steps);
@@ -630,11 +630,17 @@ function toLevel(values: readonly number[], slack: number, evidence: Timing): Le
   const tail = half.slice(-Math.max(MIN_BASELINE_SAMPLES, Math.ceil(half.length / 4)));
   const recent = mean(half) > 4 * mean(tail) + 5 ? tail : half;
   const whole = values.slice(first, end);
-  const isRising = [recent, whole].some((some) => decline(some.toReversed(), 2) > mean(some) / 4 + 5);
+  // The baseline can begin during an overload, for example after a ramp. Its growth is then small compared with its level.
+  const wasGrowing = whole[0]! >= MIN_REPORTED_BACKLOG && driftScore({ blocks: whole }) > 2;
+  const isRising =
+    wasGrowing || [recent, whole].some((some) => decline(some.toReversed(), 2) > mean(some) / 4 + 5);
   // A level that was already growing before the fault was not normal then, so only its start is a baseline.
+  const start = wasGrowing ? 0 : first!;
   const baseline =
-    isRising && recent.length >= MIN_BASELINE_SAMPLES ? whole.slice(0, MIN_BASELINE_SAMPLES) : recent;
-  const baselineRow = baseline === recent ? end! - recent.length : first!;
+    isRising && recent.length >= MIN_BASELINE_SAMPLES
+      ? values.slice(start, start + MIN_BASELINE_SAMPLES)
+      : recent;
+  const baselineRow = baseline === recent ? end! - recent.length : start;
   const timeOf = (row: number): number => evidence.sampleTimesUs[row] ?? 0;
   const late = values.slice(indexAt((faultEndUs + endUs) / 2, evidence));
   return {
