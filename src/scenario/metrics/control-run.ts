@@ -133,12 +133,15 @@ export function evidenceWithout(
 /**
  * Whether a signal is ever clearly worse than in a control run that lacks some of the faults. Returns a `Stop` if that run does not
  * finish. It ends shortly after `first` if it differs by then.
+ *
+ * @param countsImprovement - Whether a signal that is clearly better counts, too.
  */
-export function isWorseThanWithout(
+export function differsFromControl(
   run: CheckedRun,
   evidence: RecoveryEvidence,
   excluded: readonly FaultInterval[],
   first: FaultInterval,
+  countsImprovement: boolean,
 ): boolean | Stop {
   const control = createControl(run.cluster, withoutDisturbances(run.cluster, excluded));
   const marginUs = CONTROL_MARGIN_US + usualDurationUs(evidence);
@@ -146,7 +149,9 @@ export function isWorseThanWithout(
     const endUs = Math.min(evidence.endUs, toUs + marginUs);
     const signals = signalsOf(control, run, { ...evidence, endUs });
     if ("advice" in signals) return signals;
-    if (isEverWorse(evidence, signals, first.fromUs, Math.min(toUs, endUs))) return true;
+    const span = [first.fromUs, Math.min(toUs, endUs)] as const;
+    if (isEverWorse(evidence, signals, ...span)) return true;
+    if (countsImprovement && isEverWorse(signals, evidence, ...span)) return true;
   }
   return false;
 }

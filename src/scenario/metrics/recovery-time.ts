@@ -15,9 +15,9 @@ import {
 } from "../../metrics/index.ts";
 import {
   CONTROL_MARGIN_US,
+  differsFromControl,
   evidenceWithout,
   isEverWorse,
-  isWorseThanWithout,
   type CheckedRun,
 } from "./control-run.ts";
 import type { Stop } from "./extra-run.ts";
@@ -30,8 +30,8 @@ const MAX_TESTED_FAULTS = 12;
 
 /**
  * Returns the evidence of a run that has recovered, without the faults that make no signal clearly worse than it is without them.
- * Such a fault would otherwise shorten the baseline, relax the limits, or decide where an incident ends. Returns a `Stop` if a control
- * run does not finish.
+ * Such a fault would otherwise shorten the baseline, relax the limits, or decide where an incident ends. A mitigation of a degraded
+ * system is kept, because it may be the only fault of its incident. Returns a `Stop` if a control run does not finish.
  */
 export function withoutHarmlessFaults(run: CheckedRun, evidence: RecoveryEvidence): RecoveryEvidence | Stop {
   const { names, intervals, endUs } = evidence;
@@ -40,9 +40,12 @@ export function withoutHarmlessFaults(run: CheckedRun, evidence: RecoveryEvidenc
   // Faults are removed cumulatively, because of two redundant ones only one is harmless.
   const harmless: FaultInterval[][] = [];
   for (const group of groups.toReversed()) {
-    const isHarmful = isWorseThanWithout(run, evidence, [...harmless.flat(), ...group], group[0]!);
-    if (typeof isHarmful === "object") return isHarmful;
-    if (!isHarmful) harmless.push(group);
+    const first = group[0]!;
+    const stage = evidence.earlierStages?.find((one) => one.endUs > first.toUs) ?? evidence;
+    const mayMitigate = isDegradedAfter(stage, [first]);
+    const matters = differsFromControl(run, evidence, [...harmless.flat(), ...group], first, mayMitigate);
+    if (typeof matters === "object") return matters;
+    if (!matters) harmless.push(group);
   }
   const keys = new Set(harmless.map(([first]) => first!.key));
   return keys.size === 0 || keys.size === groups.length
@@ -122,7 +125,8 @@ function maxTimeUs({ faults, normalUs }: Incident): number {
 
 /**
  * Returns the faults of an incident that its recovery time can count from: those that degrade the system on their own, or else those
- * without which the incident is milder. Repetitions of a fault are tested together.
+ * without which the incident is milder. If it also occurs without its faults, those that mitigate it count, too. Repetitions of a
+ * fault are tested together.
  */
 function findCauses(
   run: CheckedRun,
@@ -144,7 +148,10 @@ function findCauses(
 
   const none = without(faults);
   if ("advice" in none) return none;
-  if (!isMilder(none)) return [];
+  const isWorse = (control: RecoveryEvidence): boolean => isEverWorse(control, stage, fromUs, toUs);
+  const isCaused = isMilder(none);
+  const isMitigated = isWorse(none) && isDegradedAfter(none, faults);
+  if (!isCaused && !isMitigated) return [];
   const groups = groupRepetitions(faults);
   if (groups.length === 1) return faults;
   const select = (
@@ -161,10 +168,12 @@ function findCauses(
   };
   const sufficient = select(
     (group) => faults.filter(({ key }) => key !== group[0]!.key),
-    (alone, group) => isDegradedAfter(alone, group) && isEverWorse(alone, none, fromUs, toUs),
+    (alone, group) =>
+      (isCaused && isDegradedAfter(alone, group) && isEverWorse(alone, none, fromUs, toUs)) ||
+      (isMitigated && isEverWorse(none, alone, fromUs, toUs)),
   );
   if ("advice" in sufficient || sufficient.length > 0) return sufficient;
-  const necessary = select((group) => group, isMilder);
+  const necessary = select((group) => group, isCaused ? isMilder : isWorse);
   return "advice" in necessary || necessary.length > 0 ? necessary : faults;
 }
 

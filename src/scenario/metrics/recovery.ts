@@ -266,6 +266,15 @@ function withRecoveryTime(run: Analysis, evidence: RecoveryEvidence, verdict: Re
         })
       : withLongestRecovery(run, evidence, recovery);
   if ("advice" in now) return unchecked(evidence, verdict, now);
+  if (now.recoveryTimeUs === 0 && (now.lastRecoveryUs ?? 0) > verdict.faultEndUs && !now.coversLastFaultOnly)
+    return inconclusive(
+      evidence,
+      `a signal is outside its limits until ${formatTime(now.lastRecoveryUs!)}, but the control runs do not attribute that to a fault`,
+      {
+        text: "If it is a random peak, use another seed. Otherwise, remove its cause",
+        needsLongerRun: false,
+      },
+    );
   // Without a recovery time, no fault stands out, so the verdict refers to the last one.
   if (lookahead === undefined)
     return now.recoveryTimeUs === 0 ? { ...now, faultEndUs: verdict.faultEndUs } : now;

@@ -262,10 +262,12 @@ it.each([
   expect(verdictOf(SERVICE, CLIENTS, [PAUSE, ...harmless].join(), 20)).toMatch(verdict);
 });
 
-it("ignores an incident that is the same without its fault", () => {
+it("gives no recovery time for an incident that is the same without its faults", () => {
   // The script leaves a backlog of 80 requests, with or without the faults.
   const script = Array.from({ length: 80 }, (_, index) => `{ at: 10s, client: batch${index + 1}, read: k }`);
   const clients = `${CLIENTS}, batch: { calls: s, nodes: 80, rate: 0/s, script: [${script.join(", ")}], policy: {} }`;
   const faults = `{ at: 9s, ${SLOW}, for: 100ms }, { at: 9500ms, ${SLOW}, for: 2s }`;
-  expect(verdictOf(SERVICE, clients, faults, 30)).toMatch(/^Recovered immediately/);
+  expect(verdictOf(SERVICE, clients, faults, 30)).toMatch(
+    /^Recovery inconclusive: a signal is outside its limits until 1(3\.[89]|4(\.1)?) s/,
+  );
 });
