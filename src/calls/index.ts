@@ -25,7 +25,7 @@ export * from "./time-parts.ts";
 export type { Target } from "./target.ts";
 export * from "./directory.ts";
 export { callPolicy, guarded, loadPolicies } from "./policies.ts";
-export type { CallPolicy } from "./policy/call-policy.ts";
+export { hasTimeout, type CallPolicy } from "./policy/call-policy.ts";
 export type { Layers } from "./policy/layers.ts";
 export {
   borrowedRequests,

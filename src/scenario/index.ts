@@ -27,7 +27,7 @@ export { meetingsOf } from "./meetings.ts";
 export type { Metric, Unit } from "./metrics/metric.ts";
 export { knownMetric, metricNames } from "./metrics/metric-names.ts";
 export { isYesOrNo, maxOfMetric, unitOfMetric } from "./metrics/metric-request.ts";
-export { policyPresets } from "../calls/index.ts";
+export { hasTimeout, policyPresets, type CallPolicy } from "../calls/index.ts";
 export { RandomStreams, type RandomStream } from "../kernel/index.ts";
 export { loadRest } from "./load-rest.ts";
 export { RAISE_BUDGET } from "./metrics/extra-run.ts";

@@ -66,3 +66,8 @@ export type Layer = (typeof LAYERS)[number];
 
 /** A layer that can refuse. */
 export type Gate = Extract<Layer, "throttle" | "breaker" | "limit" | "room">;
+
+/** Whether the policy limits the duration of an attempt or of the whole call. */
+export function hasTimeout({ timeoutUs, deadlineUs }: CallPolicy): boolean {
+  return timeoutUs < Infinity || deadlineUs < Infinity;
+}

@@ -98,6 +98,8 @@ export interface ClientGroupEvidence {
   readonly slowedClient: string | undefined;
   /** Whether a client has load left at the end. */
   readonly isSending: boolean;
+  /** Whether a client has a timeout or a deadline at the start or at the end. */
+  readonly hasTimeout: boolean;
   /** When its load ended; Infinity if it has load left or never had any. */
   readonly stoppedUs: number;
   readonly operations: ReadonlyMap<string, RequestSeries>;

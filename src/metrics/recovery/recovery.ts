@@ -14,6 +14,8 @@ export interface Stragglers {
   readonly inFlight: number;
   /** When the last of them completed, or else the end of the run, µs. */
   readonly untilUs: number;
+  /** Given if the clients of all those still in flight have no timeout. */
+  readonly hasNoTimeout?: true;
 }
 
 /**
@@ -148,9 +150,9 @@ export function formatRecovery(recovery: Recovery): { readonly title: string; re
   return { title: `${asyncSystems === undefined ? "Recovered" : "Caught up"} ${time}`, reason };
 }
 
-function describeStragglers({ atUs, requests, inFlight, untilUs }: Stragglers): string {
+function describeStragglers({ atUs, requests, inFlight, untilUs, hasNoTimeout }: Stragglers): string {
   const subject = `${counted(requests, "request")} in flight at ${formatTime(atUs)}`;
   return inFlight === 0
     ? `the ${subject} took until ${formatTime(untilUs)} to complete`
-    : `${inFlight} of the ${subject} had not completed by ${formatTime(untilUs)}`;
+    : `new requests succeed, but ${inFlight === requests ? "" : `${inFlight} of `}the ${subject} had not completed by ${formatTime(untilUs)}${hasNoTimeout ? ` and ${inFlight === 1 ? "has" : "have"} no timeout` : ""}`;
 }

@@ -269,12 +269,12 @@ function checkGoodput(stream: Stream, group: ClientGroupEvidence, evidence: Reco
   const isProven = before <= MAX_BASELINE_FAILURES || (last?.toUs ?? 0) <= (faultEndUs + endUs) / 2;
   const isOver =
     last === undefined ? !exceeds(late, tolerated, 2) : hasEnded(stream, outages, tolerated, evidence);
+  const isIdle = sumBins(stream.bins, (faultEndUs + endUs) / 2, Infinity).requests === 0;
   const stopped = {
     state: "unclear",
-    description: `the last ${label} ${countInFlight(stream.bins, 0, Infinity) === 0 ? "failed" : "failed or are still in flight"}, and none followed`,
+    description: `the last ${label} ${describeUnsuccessful(stream.bins)}, and none followed`,
     advice: KEEP_SENDING,
   } as const;
-  const isIdle = sumBins(stream.bins, (faultEndUs + endUs) / 2, Infinity).requests === 0;
   if (isIdle && endsFailingUnderLastingFault(stream, tolerated, background, evidence))
     // A longer run brings more requests, unless the clients have finished or are blocked.
     return group.isSending && countInFlight(stream.bins, 0, Infinity) === 0
@@ -294,9 +294,15 @@ function checkGoodput(stream: Stream, group: ClientGroupEvidence, evidence: Reco
     const description = `${symptom}, against a limit of ${formatPercent(tolerated, 1)}`;
     return { state: "unclear", description, advice: OWN_OBJECTIVE };
   }
+  if (late.known === 0 && !isIdle)
+    return {
+      state: "unclear",
+      description: `none of the ${label} ${formatSpan((faultEndUs + endUs) / 2, endUs)} has completed`,
+      ...(!group.isSending && { advice: KEEP_SENDING }),
+    };
   // Otherwise, clients that have finished leave the verdict to those that are still sending.
   if (late.known === 0)
-    return isIdle && isAnyClientSending(evidence) ? { state: "normal", normalFromUs: last!.toUs } : stopped;
+    return isAnyClientSending(evidence) ? { state: "normal", normalFromUs: last!.toUs } : stopped;
   const rate = late.failed / late.known;
   const failedBefore = `${formatPercent(before, 1)} failed among ${describeBaseline(stream)}`;
   const advice = changeScenario("Remove the cause of these failures to get a healthy baseline");
@@ -315,7 +321,8 @@ function checkGoodput(stream: Stream, group: ClientGroupEvidence, evidence: Reco
   }
   const description = before > MAX_BASELINE_FAILURES ? `${symptom} (${failedBefore})` : symptom;
   const rates = failureRates(stream, (faultEndUs + endUs) / 2, endUs);
-  if (decline(rates, 2) > 0.02) return { state: "improving", description };
+  if (decline(rates, 2) > 0.02 && hasFewerFailures(stream, (faultEndUs + endUs) / 2, endUs))
+    return { state: "improving", description };
   const isTotal = late.failed === late.known && late.known >= MIN_REQUESTS / 2;
   const isPersistent =
     (rates.length >= 3 && mean(rates) - 3 * standardError(rates) > tolerated) ||
@@ -346,6 +353,25 @@ function checkGoodput(stream: Stream, group: ClientGroupEvidence, evidence: Reco
   const caveat =
     late.known < MIN_REQUESTS / 2 ? `, but a sample of ${late.known} is too small to decide` : "";
   return { state: "unclear", description: description + caveat };
+}
+
+function describeUnsuccessful(bins: RequestBins): string {
+  if (countInFlight(bins, 0, Infinity) === 0) return "failed";
+  return `${sumBins(bins, 0, Infinity).failed === 0 ? "" : "failed or "}are still in flight`;
+}
+
+/**
+ * Whether the failure rate falls from the first half of a time span to the second by more than three binomial standard errors. The
+ * rates of a few blocks can be close together by chance, so their spread alone can understate the noise.
+ */
+function hasFewerFailures(stream: Stream, fromUs: number, toUs: number): boolean {
+  const middleUs = (fromUs + toUs) / 2;
+  const [early, late] = [outcomesIn(stream, fromUs, middleUs), outcomesIn(stream, middleUs, toUs)];
+  // Without outcomes in one half, a decline cannot be ruled out.
+  if (early.known === 0 || late.known === 0) return true;
+  const rate = (early.failed + late.failed) / (early.known + late.known);
+  const error = Math.sqrt(rate * (1 - rate) * (1 / early.known + 1 / late.known));
+  return early.failed / early.known - late.failed / late.known > 3 * error;
 }
 
 /** Returns the failure rates of the blocks of a time span that have requests. */
@@ -748,16 +774,19 @@ export function countInFlight(byStart: RequestBins, fromUs: number, toUs: number
 export function findStragglers(evidence: RecoveryEvidence, normalUs: number): Stragglers | undefined {
   const atUs = nextBinUs(normalUs);
   let [requests, inFlight, lastEndUs] = [0, 0, 0];
-  for (const { operations } of evidence.groups)
+  let canTimeOut = false;
+  for (const { operations, hasTimeout } of evidence.groups)
     for (const { byStart, byEnd } of operations.values()) {
       requests += sumBins(byStart, 0, atUs).requests - sumBins(byEnd, 0, atUs).requests;
-      inFlight += countInFlight(byStart, 0, atUs);
+      const remaining = countInFlight(byStart, 0, atUs);
+      inFlight += remaining;
+      canTimeOut ||= hasTimeout && remaining > 0;
       for (let row = 0; byStart.timesUs[row]! < atUs; row++)
         lastEndUs = Math.max(lastEndUs, byStart.lastEndUs[row]!);
     }
   const untilUs = inFlight > 0 ? evidence.endUs : lastEndUs;
   return untilUs - atUs > MIN_STRAGGLER_US + usualDurationUs(evidence)
-    ? { atUs, requests, inFlight, untilUs }
+    ? { atUs, requests, inFlight, untilUs, ...(inFlight > 0 && !canTimeOut && { hasNoTimeout: true }) }
     : undefined;
 }
 

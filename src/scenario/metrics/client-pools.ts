@@ -49,6 +49,7 @@ function toPool(names: readonly string[], members: readonly ClientGroupEvidence[
     stoppedClients: members.reduce((sum, one) => sum + one.stoppedClients, 0),
     slowedClient: members.find((one) => one.slowedClient !== undefined)?.slowedClient,
     isSending: members.some((one) => one.isSending),
+    hasTimeout: members.some((one) => one.hasTimeout),
     stoppedUs: members.reduce((lastUs, one) => Math.max(lastUs, one.stoppedUs), 0),
     operations: new Map(Array.from(byOperation, ([operation, parts]) => [operation, mergeSeries(parts)])),
   };

@@ -45,7 +45,7 @@ export interface Comparison {
   readonly isAsDegraded: boolean;
   /** A lasting symptom of the control run, as a clause. If it is as degraded: its failure rate, if that is high. */
   readonly symptom?: string | undefined;
-  /** If it is as degraded: describes a backlog of the control run that grows with the faults, too. */
+  /** If it is as degraded: describes a backlog of the run with the faults that grows in the control run, too. */
   readonly overload?: string | undefined;
   /** Whether that backlog was already growing in the control run when the last fault ended. */
   readonly isAlwaysOverloaded?: boolean;
@@ -87,7 +87,7 @@ export function compareWithControl(run: CheckedRun, evidence: RecoveryEvidence):
     return {
       isAsDegraded: true,
       ...(name !== undefined && {
-        overload: growthOf(control, name),
+        overload: growthOf(evidence, name),
         isAlwaysOverloaded: growthOf(control, name, evidence.faultEndUs) !== undefined,
       }),
       symptom:

@@ -1,6 +1,6 @@
 /** Collects what the recovery analysis needs from a finished run: its faults, requests, backlogs and pending timers. */
 import { countLeading, formatDuration, formatTime, valuesOf } from "../../base/index.ts";
-import { CALLER_TIMERS } from "../../calls/index.ts";
+import { CALLER_TIMERS, hasTimeout, type CallPolicy } from "../../calls/index.ts";
 import {
   describeFault,
   isUnitFactor,
@@ -381,6 +381,11 @@ export function clientGroups(
   );
   // The end of a surge is the end of a load change, from which the system has to recover.
   const surging = new Set(surgesOf(cluster).flatMap((one) => one.nodes));
+  const timed = new Set(
+    nodes
+      .filter((node) => loadOf(node) === undefined || canTimeOut(node))
+      .map(({ spec }) => spec.group ?? ""),
+  );
   const loadEndsUs = new Map(
     nodes.flatMap((node) => {
       const load = loadOf(node);
@@ -410,9 +415,18 @@ export function clientGroups(
         outages.some(({ kind, id }) => kind === "cost" && !cluster.recorder.unusedFaults.has(id)),
     )?.name,
     isSending: sending.has(name),
+    hasTimeout: timed.has(name),
     stoppedUs: stoppedUs(name, operations),
     operations: new Map(Array.from(operations, ([f, series]) => [f, truncateSeries(series, beforeUs)])),
   }));
+}
+
+/** Whether a client has a timeout in its initial or its current options. One without a policy always does. */
+function canTimeOut({ spec, state }: Node): boolean {
+  return [spec, state ?? spec].some((holder) => {
+    const { policy } = (holder as { options: { policy?: CallPolicy } }).options;
+    return policy === undefined || hasTimeout(policy);
+  });
 }
 
 /** Describes a backlog that grows steadily in the second half of a finished run, in any system or in the named ones; undefined if there is none. */

@@ -110,13 +110,18 @@ export function withLongestRecovery(
   const normalUs = timed.faultEndUs + timed.recoveryTimeUs;
   const normalTimesUs = [normalUs, ...incidents.map((one) => one.normalUs)];
   const silence = normalTimesUs.map((us) => findSilence(evidence, us)).find((one) => one !== undefined);
-  const stragglers = normalTimesUs.map((us) => findStragglers(evidence, us)).find((one) => one !== undefined);
+  const stragglers = worstStragglers(normalTimesUs.map((us) => findStragglers(evidence, us)));
   return {
     ...timed,
     ...(lastUs > normalUs && { lastRecoveryUs: lastUs }),
     ...(silence && { silence }),
     ...(stragglers && { stragglers }),
   };
+}
+
+/** Returns the first stragglers that are still in flight at the end, or else the first ones. */
+export function worstStragglers(all: readonly Recovered["stragglers"][]): Recovered["stragglers"] {
+  return all.find((one) => one !== undefined && one.inFlight > 0) ?? all.find((one) => one !== undefined);
 }
 
 function maxTimeUs({ faults, normalUs }: Incident): number {

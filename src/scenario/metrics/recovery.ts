@@ -40,7 +40,7 @@ import {
   unconfirmedRequests,
   unmeasuredReplication,
 } from "./recovery-evidence.ts";
-import { withLongestRecovery, withoutHarmlessFaults } from "./recovery-time.ts";
+import { withLongestRecovery, withoutHarmlessFaults, worstStragglers } from "./recovery-time.ts";
 
 const CRITERIA =
   "A system has recovered when, for every client group and operation, goodput is at least 95% of the rate of new requests and mean " +
@@ -232,10 +232,12 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
   const slowdown = recovered.find((verdict) => verdict.slowdown !== undefined)?.slowdown;
   const unmeasured = unmeasuredReplication(cluster);
   const longest = recovered.reduce((a, b) => (b.recoveryTimeUs > a.recoveryTimeUs ? b : a));
+  const stragglers = worstStragglers([longest, ...recovered].map((one) => one.stragglers));
   const lastRecoveryUs = Math.max(...recovered.map((one) => one.lastRecoveryUs ?? normalUsOf(one)));
   return {
     ...(slowdown !== undefined && { slowdown }),
     ...longest,
+    ...(stragglers && { stragglers }),
     ...(recovered.some((verdict) => verdict.hasLastingFault) && { hasLastingFault: true }),
     ...(lastRecoveryUs > normalUsOf(longest) && { lastRecoveryUs }),
     ...(recovered.some((verdict) => verdict.coversLastFaultOnly) && { coversLastFaultOnly: true }),
@@ -380,7 +382,11 @@ function stillCounting(
 
 function notCausedByFault(evidence: RecoveryEvidence, reason: string, control: Comparison): Recovery {
   const { symptom, overload, isAlwaysOverloaded = false } = control;
-  const detail = symptom ?? (overload && `the system does not keep up with the load, and ${overload}`);
+  // An overload explains what the clients see, so it replaces their symptoms.
+  const finding =
+    overload === undefined
+      ? `${reason}, but much the same happens without the fault${symptom === undefined ? "" : `: ${symptom}`}`
+      : `the system does not keep up with the load: ${overload}, and also grows without the fault${symptom === undefined ? "" : `; ${symptom}`}`;
   const advice =
     overload !== undefined
       ? "Remove the overload to get a healthy baseline"
@@ -388,11 +394,7 @@ function notCausedByFault(evidence: RecoveryEvidence, reason: string, control: C
         ? "Remove that cause to get a healthy baseline"
         : "If that is normal behavior, such as cache entries that expire, start the first fault after the system has reached its steady state. Otherwise, remove its cause";
   return {
-    ...inconclusive(
-      evidence,
-      `${reason}, but much the same happens without the fault${detail === undefined ? "" : `: ${detail}`}`,
-      { text: advice, needsLongerRun: false },
-    ),
+    ...inconclusive(evidence, finding, { text: advice, needsLongerRun: false }),
     ...(isAlwaysOverloaded &&
       evidence.isDisturbed && { overloadedForUs: evidence.endUs - evidence.faultEndUs }),
   };

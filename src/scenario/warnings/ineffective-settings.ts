@@ -1,5 +1,5 @@
 import { counted, formatDuration, isSame } from "../../base/index.ts";
-import { retryWaitUs, type CallPolicy } from "../../calls/index.ts";
+import { hasTimeout, retryWaitUs, type CallPolicy } from "../../calls/index.ts";
 import { NEVER_APPLIES, type Ineffective, type Usage } from "../../cluster/index.ts";
 import { optionsIn } from "../check-nodes.ts";
 import type { FaultEntry } from "../fault-schema.ts";
@@ -9,7 +9,6 @@ import type { ClientGroup, System } from "../systems.ts";
 import { maxInFlight } from "./max-in-flight.ts";
 import { findOverridden } from "./overridden-links.ts";
 import {
-  hasTimeout,
   mergedTenants,
   priorityOf,
   tenantOf,

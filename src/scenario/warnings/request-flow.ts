@@ -1,4 +1,4 @@
-import type { CallPolicy } from "../../calls/index.ts";
+import { hasTimeout } from "../../calls/index.ts";
 import type { ContextField } from "../../cluster/index.ts";
 import type { ClientGroup, System } from "../systems.ts";
 import { isSystem, settingsOf, type Edge, type RequestKind, type Topology } from "./topology.ts";
@@ -53,10 +53,6 @@ function contextOn(
       ? (["cancellation"] as const)
       : []),
   ];
-}
-
-export function hasTimeout({ timeoutUs, deadlineUs }: CallPolicy): boolean {
-  return timeoutUs < Infinity || deadlineUs < Infinity;
 }
 
 /** Explains why no system acts on a field of the requests that are sent to `first`; false if one does. */

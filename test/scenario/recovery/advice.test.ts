@@ -61,7 +61,7 @@ it.each([
   // The 250 requests of the outage time out after 1 s and wait for 25 s, so those of its last second are not sent again by 40 s.
   [
     40,
-    /^Recovered immediately: (49|5[01]) of the 25[01] requests in flight at 15 s had not completed by 40 s$/,
+    /^Recovered immediately: new requests succeed, but (49|5[01]) of the 25[01] requests in flight at 15 s had not completed by 40 s$/,
   ],
   [50, /^Recovered immediately: the 25[01] requests in flight at 15 s took until 41 s to complete$/],
 ])("reports requests that are in a backoff after the recovery, in a run of %i s", (seconds, verdict) => {

@@ -8,7 +8,7 @@ it("does not blame an overload on a fault that has nothing to do with it", () =>
   const services = "s: { work: 10ms, slots: 1 }, t: { work: 10ms }";
   const clients = `p: { ${steady(20)} }, q: { ${steady(150)}, from: 6s }, z: { calls: t, rate: 5/s }`;
   expect(verdictOf(services, clients, "{ at: 5s, pause: t1, for: 1s }", 20)).toMatch(
-    /^Recovery inconclusive.*the same happens without the fault/,
+    /^Recovery inconclusive.*the backlog of "s" .* also grows without the fault/,
   );
 });
 
@@ -39,7 +39,7 @@ it("does not blame a fault that only lengthens the queue of an overloaded servic
   const policy = "policy: { timeout: 1s }";
   const clients = `p: { ${steady(10)}, ${policy} }, q: { ${steady(110)}, from: 9s, ${policy} }`;
   expect(verdictOf("s: { work: 10ms }", clients, "{ at: 10s, pause: s, for: 5s }", 30)).toMatch(
-    /^Recovery inconclusive.*without the fault: 100% .* failed without it, and 100% with it/,
+    /^Recovery inconclusive.*without the fault; 100% .* failed without it, and 100% with it/,
   );
 });
 
