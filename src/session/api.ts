@@ -228,6 +228,8 @@ export interface NodeInfo {
   readonly hasRate?: true;
   /** Of a client: the share of its operations that must be answered, where it names one. */
   readonly objective?: number;
+  /** Of a client: it has no timeout or deadline, from the start or after a `change`. */
+  readonly hasNoTimeout?: true;
   /** It matters to its system that one side of a partition is a majority. */
   readonly needsMajority?: true;
   /** Its CPU, or a limit other than its slots, may bound its throughput. */

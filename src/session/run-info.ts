@@ -4,8 +4,10 @@ import {
   calledReplicas,
   callsBetween,
   clientGroupsOf,
+  hasTimeout,
   historyModelOf,
   plannedFaults,
+  type CallPolicy,
   type MarkedFault,
 } from "../scenario/index.ts";
 import type { BranchInfo, FaultInfo, NodeInfo, RunInfo, TagInfo } from "./api.ts";
@@ -123,6 +125,11 @@ function nodeInfo(
       variants.some((other) => program.hasOtherBottleneck?.({ ...(options as object), ...one, ...other })),
     );
   const { objective } = (kind === "client" ? options : {}) as { objective?: number };
+  const hasNoTimeout =
+    kind === "client" &&
+    ([options, ...changes] as { policy?: CallPolicy }[]).some(
+      ({ policy }) => policy !== undefined && !hasTimeout(policy),
+    );
   return {
     name,
     kind,
@@ -132,6 +139,7 @@ function nodeInfo(
     ...(clients === undefined ? {} : { workload: clients.kind }),
     ...(clients !== undefined && "rate" in clients.workload ? { hasRate: true } : {}),
     ...(objective === undefined ? {} : { objective }),
+    ...(hasNoTimeout ? { hasNoTimeout: true } : {}),
     ...(program.needsMajority?.(options) === true ? { needsMajority: true } : {}),
     ...(hasOtherBottleneck ? { hasOtherBottleneck: true } : {}),
     ...(termWord === undefined ? {} : { termWord }),

@@ -81,7 +81,7 @@ browserTest("charts are read and followed by keyboard, a store can be opened", a
   for (let count = 0; count < 20; count++) await page.keyboard.press("PageUp");
   await page.keyboard.press("PageDown");
   expect(await latencies.getAttribute("aria-valuetext")).toMatch(
-    / s: p50 .+, p99 .+, \d+% of ended, \d+ without an answer$/,
+    / s: p50 .+, p99 .+, \d+% of completed, \d+ without an answer$/,
   );
   await page.keyboard.press("Enter");
   await inspector(page).getByRole("list", { name: "Attempts" }).getByRole("button").first().waitFor();

@@ -32,12 +32,13 @@ export function chartOf(load: RunLoad, group: CallGroup, untilUs: number, isCoun
     return binned(load, untilUs, (row, us) => queueLoad(load, group, row, us), queueRowsOf);
   if (group.kind === "stream")
     return binned(load, untilUs, (row, us) => streamLoad(load, group, row, us), streamRowsOf);
-  const hasClients = clientsOf(load, group.name).length > 0;
+  const clients = clientsOf(load, group.name);
+  const hasTimeout = clients.every((one) => load.hasTimeout(one));
   return binned(
     load,
     untilUs,
     (row, us) => servicePoint(load, group.name, row, us),
-    (points) => loadRowsOf(points, hasClients, isCounted),
+    (points) => loadRowsOf(points, { hasClients: clients.length > 0, hasTimeout, isCounted }),
   );
 }
 

@@ -3,7 +3,7 @@ import { countText, formatMean } from "../format/time.ts";
 import { LETTER, shortName } from "../parts/short-name.ts";
 import { GroupButton } from "./group-button.tsx";
 import { loopPaths, type Flow, type LoopPaths, type LoopWidths } from "./loop-paths.ts";
-import { formatSent, rejectionCause, roundAttempts, type Exchange } from "./exchange.ts";
+import { formatAnswered, formatSent, rejectionCause, roundAttempts, type Exchange } from "./exchange.ts";
 import type { Box, LoopPlace } from "./stage-places.ts";
 
 interface Props {
@@ -95,11 +95,7 @@ function Words({ place: { box }, target, flows, paths, textSize: size }: WordsPr
         </text>
       )}
       <text x={box.x0} y={under}>
-        {inTime > 0 && (
-          <tspan className="good-words">
-            {formatMean(inTime)} {isWide ? "answered in time" : "answered"}
-          </tspan>
-        )}
+        {inTime > 0 && <tspan className="good-words">{formatAnswered(flows, isWide)}</tspan>}
         {errors > 0 && (
           <tspan dx={inTime > 0 ? size : 0}>
             {formatMean(errors)} {isWide ? "unsuccessful" : "errors"}
@@ -144,7 +140,7 @@ function Clients({ place, flows, paths, textSize: size }: Omit<WordsProps, "targ
   const letters = Math.max(CENTRED_LETTERS, (paths.inside.x1 - left) / (size * LETTER));
   const { again } = roundAttempts(flows);
   const hasWords = again > 0 && room > size * LETTER * 14;
-  const says = `${formatMean(flows.first)} requests a second, ${formatMean(flows.inTime)} answered in time`;
+  const says = `${formatMean(flows.first)} requests a second, ${formatAnswered(flows)}`;
   return (
     <GroupButton
       group={place.clients}

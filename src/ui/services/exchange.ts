@@ -1,4 +1,4 @@
-import { countText } from "../format/time.ts";
+import { countText, formatMean } from "../format/time.ts";
 import type { CallGroup } from "./call-graph.ts";
 import type { RunLoad } from "./run-load.ts";
 
@@ -16,8 +16,14 @@ export interface Exchange {
   /** Successful responses that arrived after their request had ended, as counted by clients with a policy. */
   readonly late: number;
   readonly inTime: number;
+  readonly hasTimeout: boolean;
   /** Operations that end without an answer. */
   readonly errors: number;
+}
+
+/** Formats the rate of successful requests. */
+export function formatAnswered({ inTime, hasTimeout }: Exchange, isWide = true): string {
+  return `${formatMean(inTime)} answered${isWide && hasTimeout ? " in time" : ""}`;
 }
 
 /** Says why a service rejects requests. */
@@ -65,7 +71,13 @@ export function formatSent(exchange: Exchange, isWide: boolean): string | undefi
 export function exchangeOf(load: RunLoad, clients: CallGroup, row: number): Exchange {
   const target = clients.calls[0]!;
   const own = load.clients(clients.name, row);
-  const known = { first: own.begun, inTime: own.ok, errors: own.failed, late: own.late };
+  const known = {
+    first: own.begun,
+    inTime: own.ok,
+    errors: own.failed,
+    late: own.late,
+    hasTimeout: load.hasTimeout(clients),
+  };
   const callers = load.callersOf(target);
   const isService = load.groups.find(({ name }) => name === target)?.kind === "service";
   if (!isService || callers.some(({ kind }) => kind !== "clients"))

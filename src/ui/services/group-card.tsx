@@ -5,7 +5,7 @@ import { useRun } from "../state/run-store.ts";
 import type { CallGroup } from "./call-graph.ts";
 import { LINE, type Card } from "./card-places.ts";
 import { ClientBars } from "./client-bars.tsx";
-import { exchangeOf } from "./exchange.ts";
+import { exchangeOf, formatAnswered } from "./exchange.ts";
 import { GroupButton } from "./group-button.tsx";
 import { NodeRow } from "./node-row.tsx";
 import { OPEN, OpenButton } from "./open-button.tsx";
@@ -122,11 +122,12 @@ function serversOf(groups: readonly CallGroup[], balancer: string): readonly num
   return groups.flatMap(({ name, nodes }) => (behind.has(name) ? nodes : []));
 }
 
-function clientWords({ first, again, inTime, errors }: ReturnType<typeof exchangeOf>): readonly Wordings[] {
+function clientWords(flows: ReturnType<typeof exchangeOf>): readonly Wordings[] {
+  const { first, again, inTime, errors } = flows;
   const [new_, ok, repeated, failed] = [first, inTime, again, errors].map(formatMean);
   return [
     [`${new_} new a second`, `${new_} new`],
-    [`${ok} answered in time`, `${ok} answered`, `${ok} ok`],
+    [formatAnswered(flows), formatAnswered(flows, false), `${ok} ok`],
     again === 0 ? [] : [`${repeated} ask again`, `${repeated} again`],
     errors === 0 ? [] : [`${failed} unsuccessful`, `${failed} errors`],
   ];

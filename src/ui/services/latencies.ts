@@ -7,7 +7,7 @@ export const BIN_US = 100_000;
 
 /** Formats the fraction of completed requests that a percentile covers. It is rounded down, so 100% means all of them. */
 export function formatCovered(fraction: number): string {
-  return `${toPercent(fraction, 0, Math.floor)}% of ended`;
+  return `${toPercent(fraction, 0, Math.floor)}% of completed`;
 }
 
 /** Times to an answer of a group of clients, by the bin in which the answer came. */

@@ -122,7 +122,7 @@ function Labels({ row, bins, shown, x, base, height }: CurvesProps): ReactNode {
     return (
       <text
         key={uniqueKey(label)}
-        className={isBefore ? "t2 end" : "t2 halo"}
+        className={isBefore ? "t2 end" : "halo"}
         x={isBefore ? at - 6 : from + 2}
         y={isBefore ? level + 4 : level - 4}
       >

@@ -32,8 +32,7 @@ export interface LoadRow {
 /** The rows of charts that a service has something for. A run that only counts has no single answers: of their times there is a mean. */
 export function loadRowsOf(
   points: readonly ServicePoint[],
-  hasClients: boolean,
-  isCounted: boolean,
+  { hasClients, hasTimeout, isCounted }: Record<"hasClients" | "hasTimeout" | "isCounted", boolean>,
 ): readonly LoadRow[] {
   const of = <Name extends keyof ServicePoint>(name: Name): ServicePoint[Name][] =>
     points.map((point) => point[name]);
@@ -75,7 +74,7 @@ export function loadRowsOf(
       ],
       says: (bin) =>
         hasClients && inTime[bin] !== undefined
-          ? [`${rate(inTime, bin)} in time`, `${rate(done, bin)} done`]
+          ? [`${rate(inTime, bin)} ${hasTimeout ? "in time" : "answered"}`, `${rate(done, bin)} done`]
           : [rate(done, bin), ""],
     },
     {

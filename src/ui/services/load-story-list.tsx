@@ -43,13 +43,9 @@ export function LoadStory({ load, service, row }: Props): ReactNode {
       <h3>
         <span>{title}</span>
       </h3>
-      {times !== undefined && (
-        <p>
-          median latency {times.now}
-          {times.before !== undefined && times.before !== times.now && (
-            <span className="second">, {times.before} before</span>
-          )}
-        </p>
+      {times !== undefined && <p>median latency {times.now}</p>}
+      {times?.before !== undefined && times.before !== times.now && (
+        <p className="second">before the fault: {times.before}</p>
       )}
       {times === undefined && staysUs !== undefined && (
         <p>

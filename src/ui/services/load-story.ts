@@ -1,5 +1,5 @@
 import { faultWords, formatTime } from "../../base/index.ts";
-import { countText } from "../format/time.ts";
+import { countText, secondsText } from "../format/time.ts";
 import { isInstant, type FaultSpan } from "../run/fault-spans.ts";
 import type { RunData } from "../run/run-data.ts";
 import { alertText } from "./alerts.ts";
@@ -130,7 +130,7 @@ function loadTurns(load: RunLoad, service: string, from: number, to: number): re
   ];
 }
 
-/** Returns the median latency of all clients of a service, with its coverage, at a row and before the last faults; undefined if no request succeeded. */
+/** Returns the median latency of all clients of a service, with its time span and coverage, at a row and before the last faults; undefined if no request succeeded. */
 export function answerTimes(
   load: RunLoad,
   data: RunData,
@@ -141,9 +141,11 @@ export function answerTimes(
   const [first] = lastFaults(load, data, service, load.timeAt(row), missedIds);
   const medianAt = (at: number): string | undefined => {
     const { p50, coverage } = servicePoint(load, service, at, MEAN_US);
+    const endUs = load.timeAt(at);
+    const span = `from ${secondsText(load.timeAt(load.rowAt(endUs - MEAN_US)), 1)} s to ${secondsText(endUs, 1)} s`;
     return p50 === undefined || coverage === undefined
       ? undefined
-      : `${formatTime(p50)} (${formatCovered(coverage)})`;
+      : `${formatTime(p50)} ${span} (covers ${formatCovered(coverage)} requests)`;
   };
   const now = medianAt(row);
   return now === undefined ? undefined : { now, before: first && medianAt(load.rowAt(first.startUs)) };

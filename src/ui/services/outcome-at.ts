@@ -14,7 +14,7 @@ export function outcomeAt(
   if (recovery.kind === "recovered") {
     if (timeUs < (recovery.lastRecoveryUs ?? recovery.faultEndUs + recovery.recoveryTimeUs)) return undefined;
     if (recovery.isWithoutEffect) return "unknown";
-    // The summary marks a recovery between the repetitions of a harmful fault as degraded.
+    // The summary marks a recovery as degraded if a harmful fault repeats or earlier requests never complete.
     const { title } = formatRecovery(recovery);
     const conclusion = [summary, ...summary.others].find((one) => one.title === title);
     return conclusion?.status === "degraded" ? "inapplicable" : "valid";

@@ -43,7 +43,7 @@ export function PlotFrame({ bins, untilUs, shown, pointed, onPoint, children }: 
   const isPhone = useIsPhone();
   const textSize = useTheme((state) => (state.isProjector ? 20 : 12));
   const left = isPhone ? 4 : textSize * 8.5;
-  const right = Math.max(left + 1, width - textSize * (isPhone ? 8.6 : 9.5));
+  const right = Math.max(left + 1, width - textSize * (isPhone ? 10.2 : 10.5));
   const top = textSize * 2;
   const bottom = height - textSize * 1.5;
   const x = scaleLinear([0, Math.max(1, untilUs)], [left, right]).clamp(true);

@@ -182,6 +182,11 @@ export class RunLoad {
     return strictestObjective(nodes.map((node) => this.#info.nodes[node]!.objective));
   }
 
+  /** Whether all clients of a group have a timeout. Without one, a response of any age counts, so it is not "in time". */
+  hasTimeout({ nodes }: CallGroup): boolean {
+    return nodes.every((node) => this.#info.nodes[node]!.hasNoTimeout !== true);
+  }
+
   /** A total's growth a second over the last seconds before a row; undefined where it is not measured. */
   rate(group: string, measure: string, row: number, meanUs = MEAN_US): number | undefined {
     const series = this.#series.get(group);

@@ -5,6 +5,7 @@ import { RunData } from "../../../src/ui/run/run-data.ts";
 import { chartOf } from "../../../src/ui/services/chart-of.ts";
 import {
   exchangeOf,
+  formatAnswered,
   formatSent,
   rejectionCause,
   roundAttempts,
@@ -93,7 +94,7 @@ test("shows no spike when a node resumes, and the requests that wait for it", as
 test("shows the fraction of completed requests that the percentiles cover", async () => {
   const outage = await run("{ at: 1s, crash: s1, for: 4s }");
   // Requests that start from 1 s to 3 s fail from 4 s to 6 s. Those from 3 s to 7 s succeed from 5 s to 7 s.
-  expect(valuesAt(outage, 7e6).get("latency")![1]).toMatch(/^6[67]% of ended$/);
+  expect(valuesAt(outage, 7e6).get("latency")![1]).toMatch(/^6[67]% of completed$/);
 });
 
 test("applies consistency models only to a system that stores data", async () => {
@@ -190,7 +191,9 @@ test("computes percentiles over the requests of all client groups", async () => 
   );
   // Nine of ten requests take 3 ms. The others are slow.
   expect(valuesAt(slow, 9e6).get("latency")![0]).toMatch(/^3 ms, [12]03 ms$/);
-  expect(answerTimes(slow.load, slow.data, "s", slow.load.rowAt(9e6))?.now).toBe("3 ms (100% of ended)");
+  expect(answerTimes(slow.load, slow.data, "s", slow.load.rowAt(9e6))?.now).toBe(
+    "3 ms from 6.0 s to 9.0 s (covers 100% of completed requests)",
+  );
 });
 
 test("leaves redeliveries out of the load limit", async () => {
@@ -249,7 +252,7 @@ test("shows what an open circuit breaker holds back", async () => {
 });
 
 test("uses the singular for one other attempt", () => {
-  const rest = { refused: 0, overflowed: 0, late: 0, inTime: 0, errors: 0 };
+  const rest = { refused: 0, overflowed: 0, late: 0, inTime: 0, hasTimeout: true, errors: 0 };
   expect(formatSent({ first: 10, again: 5, sent: 16, ...rest }, true)).toBe("16 sent (1 other attempt)");
 });
 
@@ -344,7 +347,9 @@ test.each([
 ])("computes percentiles over requests, as the metrics do, with %s", async (mix, median) => {
   const services = "s: { work: constant(5ms), calls: db }, db: { program: single-node, nodes: 1 }";
   const { load, data } = await run("", services, steady("p", `rate: 20/s, keys: 1, mix: { ${mix} }`));
-  expect(answerTimes(load, data, "s", load.rowAt(9e6))?.now).toBe(`${median} (100% of ended)`);
+  expect(answerTimes(load, data, "s", load.rowAt(9e6))?.now).toBe(
+    `${median} from 6.0 s to 9.0 s (covers 100% of completed requests)`,
+  );
   expect(load.latencies("p").between(60, 90)).toHaveLength(60);
 });
 
@@ -457,4 +462,24 @@ test("shows that a circuit breaker is no longer open after its open duration", a
   };
   expect(await stateAt(7e6)).toBe("open");
   expect(await stateAt(9e6)).toMatch(/^half-open/);
+});
+
+test.each([
+  ["policy: {}", "100 answered", "100 answered"],
+  ["policy: { timeout: 1s }", "100 answered in time", "100 in time"],
+  ["policy: { deadline: 1s }", "100 answered in time", "100 in time"],
+  ["", "100 answered in time", "100 in time"],
+])("calls responses timely only if the clients have a timeout (%s)", async (policy, stage, chart) => {
+  const healthy = await run("", undefined, `p: { calls: s, rate: 100/s, arrivals: constant, ${policy} }`);
+  const { load } = healthy;
+  expect(formatAnswered(exchangeOf(load, load.groups.at(-1)!, load.rowAt(9e6)))).toBe(stage);
+  expect(valuesAt(healthy, 9e6).get("answered")![0]).toBe(chart);
+});
+
+test.each([
+  ["{}", false],
+  ["{ timeout: 2s }", true],
+])("considers the timeout of a changed policy (%s)", async (policy, hasTimeout) => {
+  const { load } = await run(`{ at: 1s, change: p, to: { policy: ${policy} } }`, undefined, undefined, "2s");
+  expect(load.hasTimeout(load.groups.at(-1)!)).toBe(hasTimeout);
 });
