@@ -210,12 +210,14 @@ export class Network {
     return (link.blocked ? Math.max(lostUs, resendUs) : lostUs) + wireUs + travelUs;
   }
 
-  /** Whether a partition or a cut separates two nodes now. Unlike `isBlocked`, it does not count as traffic that met the fault. */
+  /** Whether a partition, a cut or total loss separates two nodes now. Unlike `isBlocked`, it does not count as traffic that met the fault. */
   isCutOff(from: NodeId, to: NodeId): boolean {
     return (
       from !== to &&
       this.conditions.some(
-        ({ kind, links }) => (kind === "partition" || kind === "cut") && hasLink(links, from, to),
+        ({ kind, links, probability }) =>
+          (kind === "partition" || kind === "cut" || (kind === "lossy" && probability === 1)) &&
+          hasLink(links, from, to),
       )
     );
   }

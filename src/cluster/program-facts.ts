@@ -12,6 +12,8 @@ export interface ProgramFacts<O = unknown> {
   readonly commandTargets?: "one" | "many";
   /** True when a part of the replicas can do what another cannot because it is a majority of them; never unless given. */
   needsMajority?(options: O): boolean;
+  /** True if a majority commits every update, so that the store stays correct and available without a minority. */
+  readonly usesConsensus?: true;
   /** True if something other than its slots may limit its throughput, so that idle slots do not imply spare capacity. */
   hasOtherBottleneck?(options: O): boolean;
   /** Operations of clients that it always answers with `unsupported`; none when left out. */

@@ -47,6 +47,7 @@ export const multiPaxos: Program<PaxosState, AnyMessage, PaxosOptions> = {
   roleOf,
   termWord: "ballot",
   needsMajority: () => true,
+  usesConsensus: true,
   contents: ({ machine }) => machine.store,
   appliedLogs: ({ log }) => [{ length: log.length }],
   // A command may be chosen and acknowledged before this node learns of it.

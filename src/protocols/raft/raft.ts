@@ -55,6 +55,7 @@ export const raft: Program<RaftState, AnyMessage, RaftOptions> = {
   canonical,
   roleOf: ({ role, currentTerm }) => ({ role, term: currentTerm }),
   needsMajority: () => true,
+  usesConsensus: true,
   sizeBytes,
   tokens: ({ reads }) => (reads === "local" ? "ignored" : "needless"),
   roles: ["follower", "pre-candidate", "candidate", "leader"],

@@ -527,7 +527,7 @@ function abandonedReplicas(cluster: Cluster): Map<number, number> {
 }
 
 function systems(
-  { nodes, samples }: Cluster,
+  { nodes, samples, network }: Cluster,
   taken: readonly Sample[],
   abandoned?: ReadonlyMap<number, number>,
   names?: ReadonlySet<string>,
@@ -592,20 +592,23 @@ function systems(
   const stores = new Map(samples.stores.map(([id], store) => [nameOf(nodes[id!]!), store]));
   return Array.from(byName.values(), (system) => {
     const store = stores.get(system.name);
-    return store === undefined ? system : { ...system, ...replicationOf(nodes, taken, store) };
+    return store === undefined ? system : { ...system, ...replicationOf({ nodes, network }, taken, store) };
   });
 }
 
 /**
  * Returns how many updates the replica that is furthest behind lacks, and the fewest that one has applied. A replica that ends the run
- * down or paused is left out, because it serves no requests. One that runs counts whatever keeps the updates from it.
+ * down or paused is left out, because it serves no requests, and so is a `cutOffMinority`.
  */
 function replicationOf(
-  nodes: readonly Node[],
+  { nodes, network }: Pick<Cluster, "nodes" | "network">,
   taken: readonly Sample[],
   store: number,
 ): Pick<SystemEvidence, "isReplicated" | "backlog" | "completed" | "laggingReplicas"> | undefined {
-  const rows = taken.map(({ stores }) => stores[store]!.filter(({ node }) => nodes[node]!.status === "up"));
+  const minority = new Set(cutOffMinority({ nodes, network }, taken.at(-1)?.stores[store] ?? []));
+  const rows = taken.map(({ stores }) =>
+    stores[store]!.filter(({ node }) => nodes[node]!.status === "up" && !minority.has(node)),
+  );
   if (rows.every(({ length }) => length === 0)) return undefined;
   const backlog = rows.map((row) => Math.max(0, ...row.map(({ missing }) => missing)));
   const lagging = rows.at(-1)!.filter(({ missing }) => missing > backlog.at(-1)! / 2);
@@ -617,6 +620,24 @@ function replicationOf(
   };
 }
 
+/**
+ * Returns the running replicas that lack updates and are cut off from the most advanced one, if their store uses consensus
+ * and they are a minority. Such a store is designed to work without them.
+ */
+function cutOffMinority(
+  { nodes, network }: Pick<Cluster, "nodes" | "network">,
+  replicas: Sample["stores"][number],
+): number[] {
+  const running = replicas.filter(({ node }) => nodes[node]!.status === "up");
+  const [first] = running.toSorted((a, b) => b.applied - a.applied);
+  if (first === undefined || nodes[first.node]!.program.usesConsensus !== true) return [];
+  const cutOff = running.filter(
+    ({ node, missing }) =>
+      missing > 0 && (network.isCutOff(first.node, node) || network.isCutOff(node, first.node)),
+  );
+  return cutOff.length * 2 < running.length ? cutOff.map(({ node }) => node) : [];
+}
+
 /** Describes the replicas whose progress no signal covers, so that a recovery does not imply that they have caught up. */
 export function unmeasuredReplication(cluster: Cluster): string[] {
   const stores = new Map<string, Node[]>();
@@ -625,16 +646,23 @@ export function unmeasuredReplication(cluster: Cluster): string[] {
     if (node.program.contents !== undefined)
       (stores.get(group) ?? stores.set(group, []).get(group)!).push(node);
   }
+  const progress = valuesOf(cluster.samples.taken).at(-1)?.stores ?? [];
+  const minority = new Set(progress.flatMap((replicas) => cutOffMinority(cluster, replicas)));
   return Array.from(stores).flatMap(([name, replicas]) => {
     if (replicas.length < 2) return [];
     if (
       replicas.some(({ program, state }) => state !== undefined && program.appliedLogs?.(state) !== undefined)
-    ) {
-      const stopped = replicas.filter(({ status }) => status !== "up").map((node) => node.name);
-      return stopped.length === 0
-        ? []
-        : `${stopped.join(", ")} ${stopped.length === 1 ? "remains" : "remain"} down or paused`;
-    }
+    )
+      return [
+        ...describeRemaining(
+          replicas.filter(({ status }) => status !== "up"),
+          "down or paused",
+        ),
+        ...describeRemaining(
+          replicas.filter(({ id }) => minority.has(id)),
+          "cut off and behind",
+        ),
+      ];
     // The nodes of a store may be shards, or only forward requests.
     const copies = copiesOf(cluster, new Set(replicas.map(({ id }) => id)));
     const isShared = (key: string): boolean => copiesWith(copies, key).length > 1;
@@ -642,6 +670,11 @@ export function unmeasuredReplication(cluster: Cluster): string[] {
       ? `the replication lag${name === "" ? "" : ` of "${name}"`} is not measured`
       : [];
   });
+}
+
+function describeRemaining(replicas: readonly Node[], state: string): string[] {
+  const names = replicas.map(({ name }) => name).join(", ");
+  return replicas.length === 0 ? [] : [`${names} ${replicas.length === 1 ? "remains" : "remain"} ${state}`];
 }
 
 type Waits = SystemEvidence["waits"][number][];

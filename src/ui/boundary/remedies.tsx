@@ -23,7 +23,7 @@ export function RemedyList({ tried }: { readonly tried: Tried }): ReactNode {
       <p className="second">
         {times.size === 1 && `Each starts at ${momentText(list[0]!.atUs)} of the same run. `}
         Recovery time counts from the end of the last fault; a remedy does not restart it. Green are the
-        requests of each moment that are answered in time; the dotted line is what is asked.
+        requests of each moment that succeed; the dotted line is what is asked.
         {alone !== undefined &&
           ` Left alone, ${countText(alone.errors)} of ${countText(alone.asked)} requests end in an error, after ${countText(alone.retries)} retries.`}
       </p>

@@ -90,8 +90,7 @@ it.each([
   ],
   [
     store("raft", 3, "heartbeat: 1s, electionTimeout: 10min..11min, initialLeader: d1"),
-    // Writes would leave d2 behind, which is a signal.
-    "p: { calls: d, rate: 3/s, mix: { read: 1 }, policy: { timeout: 1s } }",
+    clients("d", 3),
     "{ at: 5s, cut: [d1, d2] }",
   ],
 ])("is inconclusive while the fault keeps a timeout from being reset (%#)", (services, load, faults) => {

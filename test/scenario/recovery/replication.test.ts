@@ -41,6 +41,21 @@ it("gives the same verdict for all faults that keep the updates from a running r
   for (const fault of ["cut: [db1, db3]", "isolate: db3"]) expect(verdictWith(ASYNC, fault)).toBe(expected);
 });
 
+it.each([
+  "isolate: db3",
+  "partition: [[db1, db2], [db3]]",
+  "lossy: { from: [db1, db2], to: db3 }, probability: 100%",
+])("tolerates a minority of raft that stays behind after %s, and names it", (fault) => {
+  expect(
+    verdictOf(
+      "db: { nodes: 3, program: raft, options: { initialLeader: db1, preVote: true } }",
+      "p: { calls: db, target: db1, rate: 20/s, mix: { write: 1 }, policy: { timeout: 1s } }",
+      `{ at: 3s, ${fault} }`,
+      10,
+    ),
+  ).toBe("Keeping up: the fault or change persists; db3 remains cut off and behind");
+});
+
 it.each(["causal", "multi-leader, options: { replication: operation }"])(
   "detects that all replicas of %s fall behind equally",
   (program) => {
