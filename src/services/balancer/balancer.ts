@@ -92,7 +92,10 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
       role: "backlog",
       whilePaused: "requests",
     },
-    "in flight": { kind: "level", says: "requests under way at nodes" },
+    "in flight": {
+      kind: "level",
+      says: "requests in flight at nodes, or waiting to be retried at the same node",
+    },
     alive: { kind: "level", says: "nodes that get requests" },
     "burst in use": {
       kind: "level",

@@ -1,6 +1,5 @@
 import type { Context } from "../../cluster/index.ts";
 import { choose, type Choice } from "./choose.ts";
-import type { Retries } from "./options.ts";
 import type { Pending } from "./pending.ts";
 import { shardOf, type Shard } from "./shards.ts";
 import type { BalancerState } from "./state.ts";
@@ -9,19 +8,17 @@ import type { BalancerState } from "./state.ts";
 export function chooseFor(state: BalancerState, pending: Pending, ctx: Context): Choice {
   const { servers, options } = state;
   const { key } = pending.request;
-  if (retriesSameNode(pending, options.retries)) return pending.failedAt.at(-1)!;
   const shard = shardFor(state, pending, ctx);
   if (shard === undefined && pending.failedAt.length === 0) return choose(servers, options, key, ctx);
   const turns = shard ?? servers;
   const some = { ...servers, alive: candidatesFor(state, pending, ctx), turn: turns.turn };
+  // As in HAProxy's redispatch, a retry goes back to the node at which it just failed only if no other can take it.
+  const avoided = options.rule === "hash" ? undefined : pending.failedAt.at(-1);
+  if (avoided !== undefined && some.alive.some((server) => server !== avoided && !isFull(state, server)))
+    some.alive = some.alive.filter((server) => server !== avoided);
   const chosen = choose(some, options, key, ctx);
   turns.turn = some.turn;
   return chosen;
-}
-
-/** True if the current attempt is a retry that must go to the node at which the previous one failed. */
-export function retriesSameNode({ retries }: Pending, { to, most }: Retries): boolean {
-  return retries > 0 && (to === "same" || (to === "same-then-rule" && retries < most));
 }
 
 /** Nodes that may get a request: those of its tenant, and where each is asked once, those at which it has not failed. */
@@ -29,6 +26,10 @@ export function candidatesFor(state: BalancerState, pending: Pending, ctx: Conte
   const own = shardFor(state, pending, ctx)?.places;
   const except = state.options.retries.to === "another" ? pending.failedAt : [];
   return state.servers.alive.filter((place) => own?.includes(place) !== false && !except.includes(place));
+}
+
+export function isFull({ servers, options: { connections } }: BalancerState, server: number): boolean {
+  return connections !== undefined && servers.all[server]!.inFlight >= connections.most;
 }
 
 function shardFor(

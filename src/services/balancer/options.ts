@@ -82,9 +82,11 @@ const retries = z
     to: z
       .enum(["rule", "another", "same", "same-then-rule"])
       .describe(
-        "rule: wherever the rule sends them. another: the same, but to no node twice. same: to the same node. same-then-rule: to the same node, and the last one by the rule. rule unless given",
+        "rule: by the rule, which avoids the node that just failed if another is available (`hash` does not). another: by the rule, but to no node twice. same: to the same node. same-then-rule: to the same node, and the last one by the rule. rule unless given",
       ),
-    wait: duration.describe("wait before the same node is asked again; none unless given"),
+    wait: duration.describe(
+      "delay before a retry at the same node, during which the request counts as in flight there; default: none",
+    ),
     on: failures.describe(
       "failures that are tried again. Answers: refused, throttled, error. None: unreachable, where no process took the request, disconnected and timeout. refused, unreachable, disconnected and timeout unless given",
     ),

@@ -11,7 +11,7 @@ export interface Pending {
   readonly arrivedUs: number;
   /** The number under which the node knows it, or under which it waits; another each time. */
   id: number;
-  /** The place of the node that works on it; -1 while it has none. */
+  /** The index of the node that it was sent to, or at which it waits to be retried; -1 while it has none. */
   server: number;
   retries: number;
   redirects: number;
@@ -67,8 +67,7 @@ export function removePending(state: BalancerState, place: number, ctx: Context)
   state.free.push(place);
   if (pending.client !== undefined) state.places?.delete(attemptNumber(pending.request));
   if (pending.waits === "connection") state.waiting--;
-  else if (pending.client !== undefined && pending.server >= 0 && pending.waits === undefined)
-    state.servers.all[pending.server]!.inFlight--;
+  else if (pending.client !== undefined && pending.server >= 0) state.servers.all[pending.server]!.inFlight--;
   ctx.cancelTimer("timeout", place);
   return pending;
 }

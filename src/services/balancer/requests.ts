@@ -13,7 +13,7 @@ import { addAnswer, createRequest, isSuccess, placeOf, sessionAt, TIME_PART } fr
 import { answer } from "../answer.ts";
 import { attemptNumber } from "../attempt-number.ts";
 import { checkRate } from "../rate-limit.ts";
-import { candidatesFor, chooseFor, retriesSameNode } from "./candidates.ts";
+import { candidatesFor, chooseFor, isFull } from "./candidates.ts";
 import { onChecked, onFailure } from "./health.ts";
 import type { Failure } from "./options.ts";
 import { addPending, removePending, tellTime } from "./pending.ts";
@@ -93,10 +93,6 @@ function waitFor(state: BalancerState, place: number, queue: number, ctx: Contex
   state.triggered.connections = true;
   enqueue(state.queues[queue]!, { place, id: pending.id });
   ctx.setTimer("timeout", state.options.connections!.wait, place);
-}
-
-function isFull({ servers, options: { connections } }: BalancerState, server: number): boolean {
-  return connections !== undefined && servers.all[server]!.inFlight >= connections.most;
 }
 
 /** Sends those that wait for a connection, as far as there is one. To be called after whatever may have freed one. */
@@ -229,7 +225,8 @@ export function onTimeout(state: BalancerState, place: number, ctx: Context): vo
   } else {
     pending.waits = undefined;
     tellTime(pending, TIME_PART.backoff, ctx);
-    forward(state, place, ctx);
+    state.servers.all[pending.server]!.inFlight--;
+    sendTo(state, place, pending.server, ctx);
   }
 }
 
@@ -265,15 +262,16 @@ function retry(state: BalancerState, place: number, failure: Failure, ctx: Conte
   pending.retries++;
   state.retried++;
   tellTime(pending, TIME_PART["earlier attempts"], ctx);
-  state.servers.all[pending.server]!.inFlight--;
   ctx.cancelTimer("timeout", place);
-  pending.server = -1;
-  if (retriesSameNode(pending, state.options.retries)) {
+  if (to === "same" || (to === "same-then-rule" && pending.retries < most)) {
+    // As in HAProxy, the request keeps counting against its node. Otherwise, a dead node would always be the least loaded.
     pending.id = ++state.sent;
     pending.waits = "retry";
     state.triggered["retries.wait"] = true;
     ctx.setTimer("timeout", wait, place);
   } else {
+    state.servers.all[pending.server]!.inFlight--;
+    pending.server = -1;
     forward(state, place, ctx);
   }
   return true;

@@ -18,7 +18,7 @@ export interface Servers {
 export interface Server {
   readonly node: NodeId;
   readonly weight: number;
-  /** Requests under way. */
+  /** Requests in flight, including those that wait to be retried at this node. */
   inFlight: number;
   /** Health checks that said the same in a row: above 0 passed, below 0 failed. */
   streak: number;

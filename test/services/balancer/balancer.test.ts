@@ -127,14 +127,14 @@ describe("a retry that waits for a connection", () => {
     ]);
   });
 
-  it("stays with its node if `retries.to` is `same`", () => {
-    // a fails at s1, which serves c by the time of the retry. s2 is free first, at 4.1 s.
+  it("keeps its connection if `retries.to` is `same`", () => {
+    // a fails at s1 and is retried there at 2.5 s. c arrives in between, and has to wait for s2 until 4.1 s.
     const nodes = "s1: { work: 10s }, s2: { work: 3s }";
     const crash = "{ at: 1500ms, crash: s1, for: 100ms }";
     expect(answers("retries: { most: 1, to: same, wait: 1s }", nodes, [1000, 1100, 2000], crash)).toEqual([
       ["b", 4100],
-      ["c", 12_000],
-      ["a", 22_000],
+      ["c", 7100],
+      ["a", 12_500],
     ]);
   });
 });

@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
+import { RULES } from "../../../src/services/balancer/options.ts";
 import { BALANCER_PRESETS } from "../../../src/services/balancer/presets.ts";
 import { balancerOptions, completeOptions } from "../../../src/services/balancer/schema.ts";
 import { answersOf, runOf, WITH_CONNECTIONS } from "../answers-of.ts";
@@ -96,6 +97,46 @@ describe("haproxy", () => {
       ["d", 6003, "refused"],
       ["c", 7000],
     ]);
+  });
+});
+
+describe("dead servers without health checks", () => {
+  const redispatch = "retries: { to: rule }";
+
+  // Each percentage was measured over about 1,200 requests: Poisson arrivals at 40/s, and three servers that respond in 200 ms.
+  it.each<readonly [string, string, number]>([
+    ["haproxy, rule: round-robin", "s3", 66.7],
+    ["haproxy, rule: least-connections", "s3", 95],
+    ["haproxy, rule: random", "s3", 63.6],
+    ["haproxy, rule: two-choices", "s3", 85],
+    ["haproxy, rule: hash", "s3", 65.9],
+    ["haproxy, rule: least-connections, retries: 0", "s3", 20.5],
+    ["haproxy, rule: round-robin, connections: 10", "s3", 91.8],
+    ["haproxy, rule: two-choices, connections: 10", "s3", 92.4],
+    ["haproxy, rule: hash, connections: 10", "s3", 65.9],
+    ["haproxy, rule: hash, retries: { to: same-then-rule }", "s3", 65.3],
+    ["haproxy, rule: consistent-hash, retries: { to: same-then-rule }", "s3", 100],
+    [`haproxy, rule: least-connections, ${redispatch}`, "s3", 100],
+    [`haproxy, rule: random, ${redispatch}`, "s3", 100],
+    [`haproxy, rule: two-choices, ${redispatch}`, "s3", 100],
+    [`haproxy, rule: round-robin, ${redispatch}`, "s3", 100],
+    [`haproxy, rule: least-connections, connections: 4, ${redispatch}`, "s3", 79.3],
+    ["haproxy, rule: least-connections", "s2, s3", 84.3],
+    [`haproxy, rule: least-connections, ${redispatch}`, "s2, s3", 13.1],
+    [`haproxy, rule: random, ${redispatch}`, "s2, s3", 90.7],
+    [`haproxy, rule: two-choices, ${redispatch}`, "s2, s3", 59.2],
+    ...RULES.map((rule) => [`nginx, rule: ${rule}`, "s3", 100] as const),
+  ])("like: %s with %s dead serves %d percent", (front, dead, measured) => {
+    const run = runOf(
+      `front: { program: balancer, calls: s, like: ${front} }\ns: { replicas: 3, slots: 100, work: 200ms }`,
+      "people: { calls: front, rate: 40/s, keys: 10000, mix: { read: 100 }, policy: { timeout: 50s } }",
+      `faults: [{ at: 1s, crash: [${dead}] }]\nmetrics: [answered from 6s to 36s]\n${WITH_CONNECTIONS}`,
+      "45s",
+    );
+    const [answered] = Object.values(run.result().metrics) as number[];
+    // Three standard errors of the difference between two samples of this size.
+    const tolerance = 3 * Math.sqrt((2 * measured * (100 - measured)) / 1_200);
+    expect(Math.abs(100 * answered! - measured), `${answered}`).toBeLessThanOrEqual(tolerance);
   });
 });
 
