@@ -406,7 +406,8 @@ function checkInFlight(label: string, values: readonly number[], evidence: Recov
   if (!isFarAboveBaseline(level)) return { state: "normal" };
   if (isGrowing(level)) return growing(label, level);
   if (driftScore(level) < -3) return draining(label, level);
-  return mayDrain(level, false, evidence)
+  // Without a queue, the level follows the rate and the latency, and has nothing to drain.
+  return !isUnqueued(level) && mayDrain(level, false, evidence)
     ? { ...wandering(label, level), isHint: true }
     : { state: "normal" };
 }

@@ -58,6 +58,9 @@ const MIN_EXCESS_FAILURES = 4;
 /** Background failures at rate b add random excursions to the sum. The same odds need 7b / (2 × 0.05) more failures. */
 const NOISE_PER_BACKGROUND = 70;
 
+/** Requests in flight may change a quoted failure rate by this fraction of its value. */
+const MAX_CENSORING_BIAS = 0.02;
+
 const KEEP_SENDING = changeScenario("Keep the clients sending after the fault, or raise their rate");
 
 /** The requests of one client group and operation, with what was normal for them before the fault. */
@@ -399,11 +402,37 @@ function isSteadilyElevated(rates: readonly number[], limit: number): boolean {
  */
 function describeFailures(stream: Stream, fromUs: number, endUs: number): string {
   const { label, bins, overdueBeforeUs } = stream;
-  const { succeeded, failed } = sumBins(bins, fromUs, Infinity);
-  if (countInFlight(bins, fromUs, overdueBeforeUs) <= failed)
-    return `${formatPercent(failed / Math.max(1, succeeded + failed), 1)} of the ${label} ${formatSpan(fromUs, endUs)} failed`;
+  if (countInFlight(bins, fromUs, overdueBeforeUs) <= sumBins(bins, fromUs, Infinity).failed)
+    return describeFailureRate(stream, fromUs, endUs);
   const old = sumBins(bins, fromUs, overdueBeforeUs);
   return `${formatPercent(1 - old.succeeded / old.requests, 1)} of the ${label} ${formatSpan(fromUs, nextBinUs(overdueBeforeUs))} ${old.failed > 0 ? "failed or " : ""}are overdue`;
+}
+
+/**
+ * States the fraction of the completed requests from `fromUs` on that failed. Among the latest requests, only the fast outcomes are
+ * known. If that biases the fraction, the span ends before the oldest request in flight. If less than half of it would remain, the
+ * description counts the requests in flight instead.
+ */
+function describeFailureRate({ label, bins }: Stream, fromUs: number, endUs: number): string {
+  const rateUntil = (toUs: number): number => {
+    const { succeeded, failed } = sumBins(bins, fromUs, toUs);
+    return failed / Math.max(1, succeeded + failed);
+  };
+  const describe = (rate: number, toUs: number): string =>
+    `${formatPercent(rate, 1)} of the ${label} ${formatSpan(fromUs, toUs)} failed`;
+  const rate = rateUntil(Infinity);
+  const { requests, succeeded, failed } = sumBins(bins, fromUs, Infinity);
+  const inFlight = requests - succeeded - failed;
+  if (inFlight <= MAX_CENSORING_BIAS * Math.min(succeeded, failed)) return describe(rate, endUs);
+  const settledUs = bins.timesUs.find(
+    (us, row) => us >= fromUs && bins.succeeded[row]! + bins.failed[row]! < bins.requests[row]!,
+  )!;
+  if (sumBins(bins, fromUs, settledUs).requests < requests / 2)
+    return `${describe(rate, endUs)}, not counting ${inFlight} in flight`;
+  const settledRate = rateUntil(settledUs);
+  return Math.abs(settledRate - rate) > MAX_CENSORING_BIAS * rate
+    ? describe(settledRate, settledUs)
+    : describe(rate, endUs);
 }
 
 function describeBaseline({ baselineFromUs, baselineToUs }: Stream): string {
@@ -742,13 +771,14 @@ export function endOfSteadyHarm(evidence: RecoveryEvidence): number {
 }
 
 /** Steady failures that began with a fault are damage, such as a few dead keys or clients, even below the tolerated rate. */
-function checkResidualFailures({ label, bins, completed }: Stream, evidence: RecoveryEvidence): Finding {
+function checkResidualFailures(stream: Stream, evidence: RecoveryEvidence): Finding {
+  const { bins, completed } = stream;
   const { faultStartUs, faultEndUs, endUs, isLasting, isLoadChanged } = evidence;
   const bounds = blockBounds((faultEndUs + endUs) / 2, endUs);
   const failingBlocks = bounds
     .slice(1)
     .filter((toUs, index) => sumBins(bins, bounds[index]!, toUs).failed > 0);
-  const { succeeded, failed, requests } = sumBins(bins, bounds[0]!, endUs);
+  const { failed, requests } = sumBins(bins, bounds[0]!, endUs);
   // A lasting fault may fail as many requests as it may slow down.
   const isTolerated =
     isLasting && (isLoadChanged || !exceeds({ failed, known: requests }, MAX_LASTING_FAILURES, 2));
@@ -759,7 +789,7 @@ function checkResidualFailures({ label, bins, completed }: Stream, evidence: Rec
     return { state: "normal" };
   return {
     state: "unclear",
-    description: `${formatPercent(failed / (succeeded + failed), 1)} of the ${label} ${formatSpan(bounds[0]!, endUs)} failed, and none failed before the fault`,
+    description: `${describeFailureRate(stream, bounds[0]!, endUs)}, and none failed before the fault`,
     advice: isLasting ? OWN_OBJECTIVE : RUN_WITHOUT_FAULT,
   };
 }

@@ -251,7 +251,13 @@ function toInterval(
   const request = fault?.do === "ask" ? ["to", fault.request] : [];
   const subjects = about.length > 0 ? [`(${namesOf(about, cluster).join(" ")})`] : [];
   const event = `"${[kind, ...namesOf(nodes, cluster), ...request, ...subjects].join(" ")}"`;
-  const endEvent = isLasting || toUs === fromUs ? event : `the end of ${event}`;
+  // A node that is `down` from the start is implemented as a crash at time 0.
+  const endEvent =
+    kind === "crash" && fromUs === 0
+      ? `${namesOf(nodes, cluster).join(" ")} ${isLasting ? "down from the start" : "started"}`
+      : isLasting || toUs === fromUs
+        ? event
+        : `the end of ${event}`;
   return { fromUs, toUs, key, endEvent, isReconfiguration: kind === "change" };
 }
 

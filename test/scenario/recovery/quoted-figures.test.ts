@@ -79,3 +79,26 @@ it("does not predict the end of a lag that falls while one partition grows", () 
     ),
   ).toMatch(/fell by \S+ per second after 25 s, to \d+ at 40 s\. Increase run.until$/);
 });
+
+it("leaves the latest requests out of a failure rate if failures are slower than successes", () => {
+  // Every third request goes to the dead server, and fails after three retries that are 1 s apart.
+  expect(
+    verdictOf(
+      "lb: { program: balancer, calls: app, timeout: 50ms, retries: { most: 3, to: same, wait: 1s } }, app: { replicas: 3, work: 0 }",
+      "p: { calls: lb, rate: 50/s, mix: { read: 100 }, policy: { timeout: 10s } }",
+      "{ at: 5s, crash: app3 }",
+      30,
+    ),
+  ).toMatch(/^No recovery.*: 33\.\d% of the requests of "p" from 17.5 s to 2[67][.\d]* s failed$/);
+});
+
+it("describes the start of nodes that are down from the start without naming a crash", () => {
+  expect(
+    verdictOf(
+      "s: { replicas: 2, down: [s2], work: 20ms }, lb: { program: balancer, calls: s, checks: {} }",
+      "p: { calls: lb, rate: 20/s, mix: { read: 100 }, policy: { timeout: 1s } }",
+      "{ at: 20s, load: p, to: 60/s }, { at: 30s, restart: s2 }",
+      70,
+    ),
+  ).toMatch(/counted from 30 s \(s2 started\)/);
+});

@@ -235,3 +235,16 @@ it.each([
     verdict,
   );
 });
+
+it("does not expect the requests in flight at a service without a queue to drain", () => {
+  // The queue of the database holds 5 s of work, so no fetch completes in time. The event budget leaves out the lookahead.
+  const verdict = verdictOf(
+    "web: { replicas: 4, slots: 200, work: 2ms, calls: mc }, mc: { program: cache, calls: db, entries: 5000 }, db: { slots: 8, work: 20ms, room: 2000 }",
+    "users: { calls: web, rate: 200/s, keys: 2000, mix: { read: 100 }, policy: { timeout: 1s, retry: { attempts: 3 } } }",
+    "{ at: 15s, load: users, to: 1000/s, over: 5s }, { at: 40s, ask: mc, to: purge }",
+    80,
+    1_000_000,
+  );
+  expect(verdict).toMatch(/failed; the backlog of "db" is 199\d at 80 s/);
+  expect(verdict).not.toContain('requests in "web"');
+});
