@@ -230,7 +230,9 @@ function parseCall(name: string, args: readonly string[], depth: number): Parsed
   const parser = Object.hasOwn(PARSERS, name) ? PARSERS[name] : undefined;
   if (parser !== undefined) return parser(args, depth);
   const place = { file: "", line: 0, column: 0 };
-  const { problem, nearest } = unknownName(place, "distribution", name, Object.keys(PARSERS));
+  const names = Object.keys(PARSERS);
+  const completion = names.find((known) => known.startsWith(name.toLowerCase()));
+  const { problem, nearest = completion } = unknownName(place, "distribution", name, names);
   return refuse(nearest === undefined ? problem : `${problem}; did you mean "${nearest}"?`);
 }
 

@@ -77,6 +77,12 @@ export function unknownKey(path: Path, data: unknown): Problem {
   if (changesSystem(map, data)) {
     // Hints into `policy` would mislead: only clients can change theirs.
     const settings = accepted.filter((name) => name !== "policy");
+    if (key === "replicas" || key === "nodes")
+      return {
+        ...unknown,
+        problem: `"${key}" cannot be changed while a system runs: list spare nodes in "down" and add them with "restart", or remove nodes with "crash"`,
+        accepted: settings,
+      };
     if (programsWith(key).length > 0)
       return { ...unknown, problem: `"${key}" cannot be changed while a system runs`, accepted: settings };
     return {
@@ -160,7 +166,9 @@ const NOUNS: Readonly<Record<string, string>> = {
 
 function wrongType(path: Path, expected: string, data: unknown): Problem {
   const noun = NOUNS[expected] ?? expected;
-  return { path, problem: `${noun} is expected here`, ...foundAt(data, path), accepted: [noun] };
+  const keys = expected === "object" ? keysAt(path, data) : [];
+  const accepted = keys.length === 0 ? noun : `${noun} with keys from { ${keys.join(", ")} }`;
+  return { path, problem: `${noun} is expected here`, ...foundAt(data, path), accepted: [accepted] };
 }
 
 function wrongValue(path: Path, accepted: readonly string[], data: unknown): Problem {
@@ -234,9 +242,12 @@ function custom(issue: Extract<Issue, { code: "custom" }>, path: Path, data: unk
     return { ...missing(path), ...(accepted === undefined ? {} : { accepted }) };
   }
   const isKey = issue.message.startsWith("unknown key");
+  const isPurge =
+    isKey && path.length === 3 && path[0] === "faults" && /^(flush|purge)$/.test(String(path[2]));
   return {
     path,
     ...(isKey ? { atKey: true } : {}),
+    ...(isPurge ? { elsewhere: () => 'to empty a cache, use "ask" with "to: purge"' } : {}),
     problem:
       isCutOff(found) || (isKey && isTail(String(path.at(-1))))
         ? `${issue.message}: ${CUT_OFF}`

@@ -129,6 +129,7 @@ describe("distributions", () => {
     ["5", "the duration 5 has no unit"],
     ["5 parsecs", '"5 parsecs" is not a duration'],
     ["lognorml(5ms, 0.4)", 'did you mean "lognormal"?'],
+    ["exp(50ms)", 'did you mean "exponential"?'],
     ["lognormal(5ms)", "a duration and a number expected"],
     ["uniform(5ms, 1ms)", "runs backwards"],
     ["exponential(-1ms)", "negative"],
