@@ -1,3 +1,4 @@
+import type { CallPolicy } from "../calls/index.ts";
 import type { ClusterSpec, NodeSpec } from "../cluster/index.ts";
 import { checksAskedFor } from "./claims/checks-asked-for.ts";
 import { samplingOf } from "./metrics-asked-for.ts";
@@ -74,6 +75,7 @@ function clientSpecs(systems: readonly System[], { document, replicas, untilUs }
   const total = groups.reduce((sum, { clients }) => sum + clients.length, 0);
   let before = 0;
   const callerCounts = new Map<System, number>();
+  const roundLimits = timeLimitRounding(groups);
   const workloadIds = new Map<string, number>();
   return groups.flatMap((group) => {
     const system = systems.find((one) => callersOf(one, [group]).length > 0)!;
@@ -94,7 +96,7 @@ function clientSpecs(systems: readonly System[], { document, replicas, untilUs }
         : { directory: [...idsOf(directory, replicas).values()] }),
     };
     const clients = workloadOf(group.workload).build(group.workload, surroundings);
-    const key = workloadKey(group);
+    const key = workloadKey(group, roundLimits);
     const workloadId = workloadIds.get(key) ?? workloadIds.size;
     workloadIds.set(key, workloadId);
     return clients.map(({ name, program, options }): NodeSpec => ({
@@ -112,15 +114,40 @@ function clientSpecs(systems: readonly System[], { document, replicas, untilUs }
 /** Client groups with rates up to this one, 10 per second, are too small to be distinguished by their rates. */
 const MAX_SMALL_RATE_PER_US = 1e-5;
 
-/** Identifies the workload of a client group, apart from its number of clients and the exact value of a small rate. */
-function workloadKey({ kind, calls, directory, workload }: ClientGroup): string {
-  const { rate } = workload as { rate?: unknown };
+/** Timeouts and deadlines up to this multiple of a lower one do not distinguish client groups. */
+const MAX_SIMILAR_LIMIT_RATIO = 1.01;
+
+/** Returns a function that rounds the timeout and deadline of a policy down to the lowest similar value among the groups. */
+function timeLimitRounding(groups: readonly ClientGroup[]): (policy: CallPolicy) => object {
+  const limitsUs = groups.flatMap(({ workload }) => {
+    const { policy } = workload as { policy?: CallPolicy };
+    return [policy?.timeoutUs, policy?.deadlineUs].filter((limitUs) => limitUs !== undefined);
+  });
+  const rounded = new Map<number | undefined, number>();
+  let lowestUs = 0;
+  for (const limitUs of limitsUs.sort((a, b) => a - b)) {
+    if (limitUs > lowestUs * MAX_SIMILAR_LIMIT_RATIO) lowestUs = limitUs;
+    rounded.set(limitUs, lowestUs);
+  }
+  return (policy) => ({
+    ...policy,
+    timeoutUs: rounded.get(policy.timeoutUs),
+    deadlineUs: rounded.get(policy.deadlineUs),
+  });
+}
+
+/** Identifies the workload of a client group, apart from its number of clients and the exact values of a small rate and of time limits. */
+function workloadKey(
+  { kind, calls, directory, workload }: ClientGroup,
+  roundLimits: (policy: CallPolicy) => object,
+): string {
+  const { rate, policy } = workload as { rate?: unknown; policy?: CallPolicy };
   const isSmall = typeof rate === "number" && rate > 0 && rate <= MAX_SMALL_RATE_PER_US;
   return JSON.stringify([
     kind,
     calls,
     directory,
-    { ...workload, clients: 0, rate: isSmall ? "small" : rate },
+    { ...workload, clients: 0, rate: isSmall ? "small" : rate, policy: policy && roundLimits(policy) },
   ]);
 }
 

@@ -41,6 +41,37 @@ function recoverySeconds(verdict: string): number {
   return Number(value) / (unit === "ms" ? 1000 : 1);
 }
 
+it.each([
+  ["timeouts 1 µs apart", "timeout", 1, /^No recovery.*"g0x" and 39 similar groups/],
+  ["deadlines 1 µs apart", "deadline", 1, /^No recovery.*"g0x" and 39 similar groups/],
+  // Each value is within 1% of the previous one, but only two at a time are within 1% of the lowest.
+  ["timeouts 4 ms apart", "timeout", 4000, /"g\d+x" and 1 similar group\b/],
+])("pools groups with %s only within one percent", (_name, key, stepUs, expected) => {
+  const clients = Array.from(
+    { length: 40 },
+    (_, index) =>
+      `g${index}x: { calls: s, rate: 0.5/s, mix: { read: 1 }, policy: { ${key}: ${500_000 + index * stepUs}us } }`,
+  );
+  expect(verdictOf("s: { work: 1ms }", clients.join(", "), "{ at: 10s, crash: s }", 30)).toMatch(expected);
+});
+
+it("reports no success if the new latency exceeds the timeout of one group of a pool", () => {
+  // The latency rises from 52 ms to 102 ms, including 2 ms on the network.
+  const clients = Array.from(
+    { length: 40 },
+    (_, index) =>
+      `g${index}x: { calls: s, rate: 0.5/s, mix: { read: 1 }, policy: { timeout: ${index === 7 ? 101_900 : 102_100}us } }`,
+  );
+  expect(
+    verdictOf(
+      "s: { slots: 100, work: 50ms }",
+      clients.join(", "),
+      "{ at: 10s, change: s, to: { work: 100ms } }",
+      40,
+    ),
+  ).toMatch(/^(No recovery|Recovery inconclusive)/);
+});
+
 it("does not pool a group that a fault singles out", () => {
   expect(verdictOf("s: { work: 1ms }", groups(40), "{ at: 10s, cut: [g7x, s] }", 150)).toMatch(
     /^No recovery.*100% of the requests of "g7x" from/,
