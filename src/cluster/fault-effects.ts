@@ -173,13 +173,7 @@ function layCondition(cluster: Cluster, fault: LinkFault, id: number): Impact {
   cluster.network.lay(condition);
   const undoing: readonly Effect[] = [{ do: "lift", condition: id }];
   const { groups, links } = condition;
-  if (isEmpty(links)) {
-    const isAlone = fault.do === "isolate" && resolveNodes(cluster, fault.nodes).length > 0;
-    const missed = isAlone
-      ? "there is no other replica, and `isolate` does not cut a node off from its clients"
-      : whyNobody(cluster, selectorsOf(fault));
-    return { undoing, nodes: [], missed };
-  }
+  if (isEmpty(links)) return { undoing, nodes: [], missed: whyNoLink(cluster, fault) };
   const nodes = endsOf(links);
   if (fault.do === "slow") {
     // All senders of a `slow` fault have the same receivers.
@@ -190,6 +184,15 @@ function layCondition(cluster: Cluster, fault: LinkFault, id: number): Impact {
   const words = groups.map((group) => group.map((node) => cluster.nameOf(node)).join(" ")).join(" | ");
   const isNamed = fault.do === "partition" && wordsOf(fault.groups) === words;
   return { undoing, nodes, groups, words: isNamed ? undefined : words };
+}
+
+function whyNoLink(cluster: Cluster, fault: LinkFault): string {
+  if (fault.do === "isolate" && resolveNodes(cluster, fault.nodes).length > 0)
+    return "there is no other replica, and `isolate` does not cut a node off from its clients";
+  const selectors = selectorsOf(fault);
+  return selectors.includes("all") && resolveNodes(cluster, ["all"]).length === 1
+    ? "there is only one replica, and `all` does not include clients"
+    : whyNobody(cluster, selectors);
 }
 
 function wordsOf(groups: Extract<Fault, { do: "partition" }>["groups"]): string {

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { isSame, valuesOf } from "../../src/base/index.ts";
-import { createRun } from "../../src/scenario/index.ts";
+import { createRun, warningsOf } from "../../src/scenario/index.ts";
 import { open, resultOf } from "./open.ts";
 
 const SOURCE = `lightcone: 1
@@ -40,6 +40,20 @@ it("what a node that is down cannot do is told with its line", () => {
   expect(missed(down, "{ at: 2s, ask: n2, to: transfer-leadership }")).toEqual([
     [7, "ask n2 to transfer-leadership", "n2 is down", 1],
   ]);
+});
+
+it("explains that a link fault on `all` does not reach clients", () => {
+  const scenario = (link: string) =>
+    open(
+      `lightcone: 1\ntitle: T\nservices: { s: {} }\nclients: { p: { calls: s, rate: 10/s } }\nfaults: [{ at: 1s, lossy: ${link}, probability: 15% }]\nmetrics: [comes-back]\nrun: { until: 2s }`,
+    );
+  const hint: unknown = expect.stringContaining("`all` does not include clients");
+  expect(warningsOf(scenario("all"))).toContainEqual(hint);
+  expect(resultOf(scenario("all"))).toMatchObject({
+    missedFaults: [{ why: hint }],
+    whyUnknown: { "comes-back": "no fault or load change took effect" },
+  });
+  expect(resultOf(scenario("[p, all]")).missedFaults).toEqual([]);
 });
 
 it("reports a heal that finds only a crashed node", () => {

@@ -1,4 +1,4 @@
-import { formatDuration, formatTime } from "../../base/index.ts";
+import { formatDuration, formatTime, valuesOf } from "../../base/index.ts";
 import type { Cluster } from "../../cluster/index.ts";
 import {
   analyzeRecovery,
@@ -58,8 +58,15 @@ const common = {
       if (cluster.nodes.every((node) => loadOf(node) === undefined))
         return "no client has a rate or a think time";
       if (disturbancesOf(cluster, view.untilUs).length > 0) return undefined;
+      const before = toUs < Infinity ? ` before ${formatTime(view.untilUs)}` : "";
+      if (
+        valuesOf(cluster.notes).some(
+          ({ fault, timeUs }) => fault?.missed !== undefined && timeUs <= view.untilUs,
+        )
+      )
+        return `no fault or load change took effect${before}`;
       return toUs < Infinity
-        ? `no fault or load change starts before ${formatTime(view.untilUs)}`
+        ? `no fault or load change starts${before}`
         : "the run has no fault or load change";
     }
     if (recovery.kind !== "inconclusive") return undefined;

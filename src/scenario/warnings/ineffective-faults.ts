@@ -64,7 +64,11 @@ function whyInapplicable(fault: FaultEntry, topology: Topology): string | false 
   const link = Object.values(fault).find(
     (value): value is { from: string[]; to: string[] } => typeof value === "object" && "from" in value,
   );
-  return link !== undefined && idle(link.from, link.to);
+  if (link === undefined) return false;
+  const reason = idle(link.from, link.to);
+  return reason !== false && [...link.from, ...link.to].includes("all")
+    ? `${reason}; in a fault, \`all\` does not include clients`
+    : reason;
 }
 
 function whyNoClock(owner: Owner): string | false {
