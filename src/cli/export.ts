@@ -1,12 +1,12 @@
 import type { Command } from "commander";
 import { unknownName, type InputError } from "../base/index.ts";
 import { createRun } from "../scenario/index.ts";
-import { EXPORT_FORMATS, exportParts } from "../session/index.ts";
+import { EXPORT_FORMATS, exportParts, jepsenOmission } from "../session/index.ts";
 import { withEnding, type Ending } from "./ending.ts";
 import { EXIT, type ExitCode } from "./exit-code.ts";
 import { addRunFlags, openRun, type RunFlags } from "./open-run.ts";
 import { printInputErrors, tell } from "./print.ts";
-import { complete } from "./run.ts";
+import { complete, stoppedText } from "./run.ts";
 import { warnOfOther } from "./saved-fingerprint.ts";
 import { Target } from "./target.ts";
 import { factsOf, writeExport } from "./write-export.ts";
@@ -42,14 +42,19 @@ async function exportFile(name: string, options: ExportOptions, ending: Ending):
     const facts = factsOf(run, outcome);
     await writeExport(target?.value, (some) => exportParts(format, some), { run, outcome }, ending);
     if (saved !== undefined && facts.fingerprint !== undefined) warnOfOther(saved, facts.fingerprint);
-    if (outcome === "done" && ending.why === undefined) return EXIT.valid;
+    if (ending.why !== undefined) {
+      tell("Interrupted: the export is incomplete.", true);
+      return EXIT.unknown;
+    }
+    const omission = format === "jepsen" ? jepsenOmission(run.cluster) : undefined;
+    if (omission !== undefined) tell(`Warning: ${omission}`, true);
+    if (run.budget === undefined) return EXIT.valid;
+    tell(`The export is incomplete: ${stoppedText(run.budget)}.`, true);
+    return EXIT.unknown;
   } catch (error) {
     target?.value.abandon();
     throw error;
   }
-  const why = ending.why === undefined ? "The budget ran out (run.budget or --time)" : "Interrupted";
-  tell(`${why}: the export is incomplete.`, true);
-  return EXIT.unknown;
 }
 
 function unknownFormat(found: string): InputError {

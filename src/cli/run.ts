@@ -139,14 +139,14 @@ async function run(name: string, options: RunOptions, ending: Ending): Promise<E
   // An analysis that `--time` cuts short need not affect any check or claim.
   let isCutShort = false;
   const shouldStop = (): boolean => (isCutShort ||= limits.shouldStop());
-  const result =
-    (await evaluate(simulation, { ...limits, shouldStop, countsDiscarded: true }, ending)) ??
-    evaluatePrefix(simulation);
+  const evaluated = await evaluate(simulation, { ...limits, shouldStop, countsDiscarded: true }, ending);
+  const result = evaluated ?? evaluatePrefix(simulation);
+  const coversWholeRun = outcome === "done" && evaluated !== undefined;
   const unwritten =
     options.trace === undefined ? undefined : await writeTrace(options.trace, simulation, outcome, ending);
   if (unwritten !== undefined) return printInputErrors([unwritten], json);
   for (const line of formatWarnings(warnings)) tell(line, true);
-  const untriggered = outcome === "done" ? untriggeredSettings(scenario, simulation.cluster, warnings) : [];
+  const untriggered = coversWholeRun ? untriggeredSettings(scenario, simulation.cluster, warnings) : [];
   const confidence = options.confidence ?? CONFIDENCE;
   const steady =
     options.steady === true
@@ -160,7 +160,7 @@ async function run(name: string, options: RunOptions, ending: Ending): Promise<E
     const settled = steady === undefined ? [] : describeSteady(steady, confidence);
     tell([describeResult(scenario, result, untriggered, wallMs, causes), ...settled].join("\n"), false);
   }
-  if (saved !== undefined && outcome === "done") warnOfOther(saved, result.fingerprint);
+  if (saved !== undefined && coversWholeRun) warnOfOther(saved, result.fingerprint);
   const isInconclusive = Object.values(steady ?? {}).some(({ kind }) => kind === "inconclusive");
   return worse(
     exitCodeOf(result.verdict),
@@ -320,7 +320,8 @@ function describeResult(
   ].join("\n");
 }
 
-function stoppedText(budget: string): string {
+/** Says which budget or signal stopped a run. */
+export function stoppedText(budget: string): string {
   if (budget === INTERRUPTED) return ENDED_TEXT.interrupted;
   if (budget === STANDSTILL)
     return `virtual time stands still: ${budget}. Something that repeats itself needs a delay above 0`;

@@ -105,6 +105,8 @@ export interface Run {
   readonly scenario: Scenario;
   readonly seed: string;
   readonly cluster: Cluster;
+  /** The budget that ran out, such as `20000000 events`. */
+  readonly budget: string | undefined;
   advance(limits?: AdvanceLimits): Advance;
   /** Over what was computed so far. `countsDiscarded` is true by default, except with `record: "least"`. */
   result(options?: JudgeOptions): RunResult;
@@ -195,6 +197,10 @@ class ScenarioRun implements Run {
     this.scenario = scenario;
     this.seed = seed;
     this.cluster = cluster;
+  }
+
+  get budget(): string | undefined {
+    return this.#budget;
   }
 
   advance(limits: AdvanceLimits = {}): Advance {

@@ -8,6 +8,7 @@ export { ENGINE, type Conclusion, type Summary } from "../scenario/index.ts";
 export {
   EXPORT_FORMATS,
   exportParts,
+  jepsenOmission,
   joinedParts,
   isRunFile,
   readRunFile,

@@ -77,6 +77,18 @@ describe("lightcone export", () => {
     },
   );
 
+  it("warns that a Jepsen history omits the calls to a service", async () => {
+    const script = "[{ at: 1ms, client: p1, read: x }, { at: 500ms, client: p1, read: x }]";
+    write(
+      "service.yaml",
+      `lightcone: 1\ntitle: T\nservices: { s: {} }\nclients: { p: { calls: s, script: ${script} } }\nrun: { until: 1s }`,
+    );
+    const { code, out, err } = await run("export", "service.yaml", "--to", "jepsen");
+    expect(code).toBe(0);
+    for (const text of [out, err]) expect(text).toContain("has 0 operations and omits 2 calls");
+    expect((await run("export", write("store.yaml", small), "--to", "jepsen")).err).toBe("");
+  });
+
   it("says of a trace that it did not write what it is", async () => {
     write("foreign.json", '{"traceEvents":[]}');
     const { code, err } = await run("run", "foreign.json");
@@ -104,7 +116,7 @@ describe("lightcone export", () => {
     write("budget.yaml", small.replace("until: 2s", "until: 2s, budget: { events: 300 }"));
     const { code, out, err } = await run("export", "budget.yaml", "--to", "csv");
     expect(code).toBe(2);
-    expect(err).toContain("budget");
+    expect(err).toContain("the budget of 300 events ran out (run.budget)");
     expect(out.match(/^\d+,/gm)).toHaveLength(300);
   });
 });

@@ -61,6 +61,19 @@ it.each(["SIGINT", "SIGTERM", "SIGHUP"])("run keeps its metrics after %s", (sign
   expect(result.metrics["latency p99"]).toBeGreaterThan(1);
 });
 
+it("run lists no untriggered settings when its result covers only the first events", () => {
+  const interruptEvaluation = `
+    import { Script } from "node:vm";
+    const original = Script.prototype.runInContext;
+    Script.prototype.runInContext = function (...args) {
+      if (!/at (async )?evaluate /.test(new Error().stack)) return original.apply(this, args);
+      throw Object.assign(new Error(), { code: "ERR_SCRIPT_EXECUTION_INTERRUPTED" });
+    };`;
+  const settings = ["--set", "run.until=3s", "--set", "clients.users.policy.timeout=1h"];
+  const { out } = runAfter(interruptEvaluation, "run", "endless.yaml", ...settings, "--json");
+  expect(JSON.parse(out)).toMatchObject({ events: 5000, untriggered: [] });
+});
+
 it.each(["SIGINT", "SIGTERM"])("verify reports the events that it has compared at %s", (signal) => {
   const { code, out } = runAfter(signalAfterUpdates(2, signal), "verify", "endless.yaml", "--json");
   expect([code, JSON.parse(out)]).toMatchObject([2, { same: null, budget: "interrupted" }]);

@@ -4,3 +4,4 @@ export * from "./format.ts";
 export { isRunFile, readRunFile } from "./read-run-file.ts";
 export { readTraceFile } from "./read-trace-file.ts";
 export { savedRunShape } from "./saved-run-shape.ts";
+export { jepsenOmission } from "./jepsen.ts";

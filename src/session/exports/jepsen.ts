@@ -1,5 +1,5 @@
-import { valuesOf } from "../../base/index.ts";
-import type { Note, RecordedEntry } from "../../cluster/index.ts";
+import { counted, valuesOf } from "../../base/index.ts";
+import type { NodeId, Note, RecordedEntry } from "../../cluster/index.ts";
 import { microOperationsOf, TRANSACTION, writeEdn, type Value } from "../../history/index.ts";
 import { clientsOfStores, hasNoStore, keyNames } from "../../scenario/index.ts";
 import { carriedLine } from "./carried-run.ts";
@@ -17,8 +17,10 @@ export function* jepsenLines(facts: ExportFacts): Generator<string> {
   const { cluster, seed, engine, scenario } = facts;
   yield `; ${`${scenario.title}; seed ${seed}; ${engine}`.replaceAll(/\s+/g, " ")}\n`;
   yield `; ${carriedLine(facts)}\n`;
+  const omission = jepsenOmission(cluster);
+  if (omission !== undefined) yield `; ${omission}\n`;
   const faults = valuesOf(cluster.notes).filter(({ kind }) => kind === "fault" || kind === "fault-end");
-  const clients = hasNoStore(cluster) ? new Set() : clientsOfStores(cluster);
+  const clients = exportedClients(cluster);
   const keyOf = keyNames(cluster);
   const entries = valuesOf(cluster.history)
     .filter(({ node }) => clients.has(node))
@@ -30,6 +32,19 @@ export function* jepsenLines(facts: ExportFacts): Generator<string> {
     yield writeEdn([isKeyed ? asPair(entry) : entry]);
   }
   while (next < faults.length) yield nemesisLines(faults[next++]!);
+}
+
+/** Returns a sentence about the operations that the Jepsen history omits, or undefined if it has all of them. */
+export function jepsenOmission(cluster: ExportFacts["cluster"]): string | undefined {
+  const clients = exportedClients(cluster);
+  const invoked = valuesOf(cluster.history).filter(({ type }) => type === "invoke");
+  const kept = invoked.filter(({ node }) => clients.has(node)).length;
+  if (kept === invoked.length) return undefined;
+  return `The history has ${counted(kept, "operation")} and omits ${counted(invoked.length - kept, "call")} to systems without a store.`;
+}
+
+function exportedClients(cluster: ExportFacts["cluster"]): ReadonlySet<NodeId> {
+  return hasNoStore(cluster) ? new Set() : clientsOfStores(cluster);
 }
 
 /** Renames the key of an entry, or the keys of its micro-operations. */
