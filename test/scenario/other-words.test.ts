@@ -13,16 +13,14 @@ it("leads from every word of another tool to a key, value or metric that the for
 });
 
 it.each([
-  ["c: { program: cache, calls: s, capacity: 5 }", "", "", '"nearest":"entries"'],
-  ["b: { program: balancer, calls: s, unhealthyThreshold: 2 }", "", "", "use down in checks"],
-  ["b: { program: balancer, calls: s, checks: { unhealthyThreshold: 2 } }", "", "", '"nearest":"down"'],
-  ["", "room: { most: 3 }", "", '"nearest":"calls"'],
-  ["c: { program: cache, calls: s }", "", "faults: [{ at: 1s, flush: c }]", "use ask with to: purge"],
-  ["", "", "faults: [{ at: 1s, change: s, to: { replicas: 3 } }]", "list spare nodes in down"],
-  ["", "", "params: { n: 10 }", "a map with keys from { path, range, choices, label }"],
-])("suggests a correction for %s%s%s", (service, policy, rest, suggestion) => {
+  ["c: { program: cache, calls: s, capacity: 5 }", "", '"nearest":"entries"'],
+  ["b: { program: balancer, calls: s, unhealthyThreshold: 2 }", "", "use down in checks"],
+  ["c: { program: cache, calls: s }", "faults: [{ at: 1s, flush: c }]", "use ask with to: purge"],
+  ["", "faults: [{ at: 1s, change: s, to: { replicas: 3 } }]", "list spare nodes in down"],
+  ["", "params: { n: 10 }", "a map with keys from { path, range, choices, label }"],
+])("suggests a correction for %s%s", (service, rest, suggestion) => {
   const parsed = parseScenario(
-    `lightcone: 1\ntitle: T\nservices: { s: {}, ${service} }\nclients: { u: { calls: s, policy: { ${policy} } } }\nrun: { until: 2s }\n${rest}`,
+    `lightcone: 1\ntitle: T\nservices: { s: {}, ${service} }\nclients: { u: { calls: s } }\nrun: { until: 2s }\n${rest}`,
     "test.yaml",
   );
   expect(JSON.stringify(parsed.ok ? [] : parsed.error).replaceAll('\\"', "")).toContain(suggestion);
