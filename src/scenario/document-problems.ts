@@ -210,16 +210,21 @@ function wrongUnion(issue: Extract<Issue, { code: "invalid_union" }>, path: Path
     const known = (options ?? constants(at, data)).filter((option) => option !== undefined);
     return [wrongValue(at, known.map(String), data)];
   }
-  const forms = issue.errors.map((issues) => ({
-    issues,
-    depth: issues.reduce((most, { path: at }) => Math.max(most, at.length), 0),
-  }));
+  const forms = issue.errors.map((issues) => ({ issues, depth: depthOf(issues) }));
   const best = forms.reduce((a, b) => (b.depth > a.depth ? b : a));
   const problems = toProblems(best.issues, path, data);
   if (best.depth > 0) return problems;
   const others = forms.flatMap(({ issues }) => toProblems(issues, path, data));
   const accepted = Array.from(new Set(others.flatMap((problem) => problem.accepted ?? [])));
   return [{ ...problems[0]!, accepted }];
+}
+
+/** Returns the length of the longest path of some issues, including those of nested unions. */
+function depthOf(issues: readonly Issue[]): number {
+  return issues.reduce((most, issue) => {
+    const nested = issue.code === "invalid_union" ? depthOf(issue.errors.flat()) : 0;
+    return Math.max(most, issue.path.length + nested);
+  }, 0);
 }
 
 function constants(path: Path, data: unknown): readonly string[] {

@@ -230,6 +230,11 @@ const malformed: readonly (readonly [
     ],
   ],
   [
+    "a link with one end",
+    `${HEAD}faults:\n  - { at: 1ms, lossy: { from: n1 }, probability: 0.5 }\n`,
+    ['6:16 "to" is missing'],
+  ],
+  [
     "operations by hand",
     `${HEAD}workload: { clients: 2, think: 10ms }\nfaults:\n  - { at: 1ms, operation: c3, do: { read: x } }\n  - { at: 1ms, operation: n1, do: { rite: [x, 1] } }\n  - { at: 1ms, operation: c1 }\n  - { at: 1ms, operation: c1, do: { write: x } }\n  - { at: 1ms, operation: c1, do: { read: x } }\n`,
     [
