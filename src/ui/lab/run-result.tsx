@@ -18,7 +18,9 @@ export function RunResult({ side, isLink = false }: Props): ReactNode {
   const isHidden = useLesson(isWithheld);
   if (isHidden || judgement === undefined) return null;
   const { summary } = judgement;
-  const problems = summary.others.filter(({ status }) => status !== "ok").length;
+  const problems = summary.others.filter(({ status }) => status !== "ok");
+  // Good news must not hide the most important problem.
+  const caveat = summary.status === "ok" ? problems.shift() : undefined;
   const tooltip = [summary, ...summary.others]
     .map(({ title, detail }) => (detail === "" ? title : `${title}: ${detail}`))
     .join("\n");
@@ -27,7 +29,8 @@ export function RunResult({ side, isLink = false }: Props): ReactNode {
       <span className="visually-hidden">Result: </span>
       {side !== undefined && <b>{side} </b>}
       <ResultMark conclusion={summary} />
-      {problems > 0 && <span className="second">+{problems} more</span>}
+      {caveat !== undefined && <ResultMark conclusion={caveat} />}
+      {problems.length > 0 && <span className="second">+{problems.length} more</span>}
     </>
   );
   return isLink ? (

@@ -1,5 +1,6 @@
 import type { ReactNode } from "react";
 import { countLeading } from "../../base/index.ts";
+import type { Firing } from "../../metrics/index.ts";
 import { pause, seek } from "../state/player.ts";
 import { usePlayhead } from "../state/playhead-store.ts";
 import { useRun } from "../state/run-store.ts";
@@ -29,10 +30,11 @@ export function AlertMarks({ x, rows, isPhone, taken, onPress }: Props): ReactNo
     countLeading(firings.length, (index) => firings[index]!.fromUs <= seenUs),
   );
   const size = useTheme((state) => state.isProjector) ? 20 : 12;
+  const widthOf = (firing: Firing): number => textWidth(alertText(firing), size);
   const labels = placeLabels(
     firings.slice(0, count),
-    ({ fromUs }) => x(fromUs),
-    (firing) => textWidth(alertText(firing), size),
+    (firing) => Math.min(x(firing.fromUs), x.range[1] - widthOf(firing)),
+    widthOf,
     taken,
   );
   const uniqueKey = createUniqueKeys();
@@ -48,8 +50,8 @@ export function AlertMarks({ x, rows, isPhone, taken, onPress }: Props): ReactNo
       }
     >
       <title>{alertText(item)}</title>
-      <circle cx={at} cy={rows.line} r="9" fill="transparent" />
-      <path className="alert-mark" d={`M${at} ${rows.line - 6}l6 10h-12z`} />
+      <circle cx={x(item.fromUs)} cy={rows.line} r="9" fill="transparent" />
+      <path className="alert-mark" d={`M${x(item.fromUs)} ${rows.line - 6}l6 10h-12z`} />
       {isShown && !isPhone && (
         <text className="tf" x={at - 4} y={rows.words}>
           {alertText(item)}

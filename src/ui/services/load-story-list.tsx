@@ -45,7 +45,7 @@ export function LoadStory({ load, service, row }: Props): ReactNode {
       </h3>
       {times !== undefined && <p>median latency {times.now}</p>}
       {times?.before !== undefined && times.before !== times.now && (
-        <p className="second">before the fault: {times.before}</p>
+        <p className="second">before the first fault: {times.before}</p>
       )}
       {times === undefined && staysUs !== undefined && (
         <p>

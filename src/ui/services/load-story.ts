@@ -130,7 +130,7 @@ function loadTurns(load: RunLoad, service: string, from: number, to: number): re
   ];
 }
 
-/** Returns the median latency of all clients of a service, with its time span and coverage, at a row and before the last faults; undefined if no request succeeded. */
+/** Returns the median latency of all clients of a service, with its time span and coverage, at a row and before the first fault; undefined if no request succeeded. */
 export function answerTimes(
   load: RunLoad,
   data: RunData,
@@ -138,7 +138,10 @@ export function answerTimes(
   row: number,
   missedIds?: readonly number[],
 ): { readonly now: string; readonly before: string | undefined } | undefined {
-  const [first] = lastFaults(load, data, service, load.timeAt(row), missedIds);
+  // The time before a later fault may lie in the outage that an earlier one caused.
+  const first = data.faults.spans.find(
+    ({ id, startUs }) => startUs <= load.timeAt(row) && !missedIds?.includes(id),
+  );
   const medianAt = (at: number): string | undefined => {
     const { p50, coverage } = servicePoint(load, service, at, MEAN_US);
     const endUs = load.timeAt(at);
