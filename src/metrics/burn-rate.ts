@@ -1,4 +1,4 @@
-import { countLeading } from "../base/index.ts";
+import { countLeading, rateAt, type RateCurve } from "../base/index.ts";
 
 /** How fast an error budget is used: 1 uses it up exactly at the end of its period. */
 export interface BurnAlert {
@@ -35,6 +35,65 @@ export interface Answers {
   readonly bad: readonly number[];
 }
 
+/** The configured load of one client. Times are in µs. */
+export interface ClientLoadPlan {
+  readonly fromUs: number;
+  readonly untilUs: number | undefined;
+  /** Undefined if the configuration does not determine the request rate, as in a closed loop. */
+  readonly rate: RateCurve | undefined;
+}
+
+/** Returns the request rate per µs that a group had before the run, as known at the sample with the index `at`. */
+export type PriorRate = (answers: Answers, at: number) => number;
+
+/** A load change that follows the start of a group within this time does not end its baseline, µs. */
+const MIN_BASELINE_US = 2_000_000;
+
+/**
+ * Returns the request rate of a client group before the run. Surges and outages during the run must not affect it, so it is the
+ * initial configured rate, or else the rate measured up to the first fault or load change. A group that starts late has
+ * earlier traffic only if it is active when the first fault occurs, or if there is no fault and it never stops.
+ *
+ * @param group - The clients of the group.
+ * @param all - The clients of all groups.
+ * @param firstFaultUs - Infinity if there is no fault.
+ */
+export function priorRateOf(
+  group: readonly ClientLoadPlan[],
+  all: readonly ClientLoadPlan[],
+  firstFaultUs: number,
+): PriorRate {
+  const { fromUs = 0, untilUs = Infinity } = group[0] ?? {};
+  if (fromUs > 0 && (fromUs >= firstFaultUs || untilUs < firstFaultUs)) return () => 0;
+  if (group.every(({ rate }) => rate !== undefined)) {
+    const perUs = group.reduce((sum, { rate }) => sum + initialRate(rate!, fromUs, firstFaultUs), 0);
+    return () => perUs;
+  }
+  const endUs = all
+    .flatMap(changeTimesUs)
+    .filter((us) => us >= fromUs + MIN_BASELINE_US)
+    .reduce((a, b) => Math.min(a, b), Math.min(firstFaultUs, untilUs));
+  return ({ timesUs, good, bad }, at) => {
+    const last = countLeading(at + 1, (index) => timesUs[index]! <= endUs) - 1;
+    // Without a sample before the fault, only the run as a whole is left.
+    const row = last >= 0 && timesUs[last]! > fromUs ? last : at;
+    return row >= 0 && timesUs[row]! > fromUs ? (good[row]! + bad[row]!) / (timesUs[row]! - fromUs) : 0;
+  };
+}
+
+/** A ramp from zero is a warm-up, and counts with the rate that it reaches before the first fault. */
+function initialRate(curve: RateCurve, fromUs: number, firstFaultUs: number): number {
+  if (rateAt(curve, fromUs) > 0) return rateAt(curve, fromUs);
+  const [warmUs, perUs] = curve.find(([us, rate]) => us >= fromUs && rate > 0) ?? [0, 0];
+  return warmUs < firstFaultUs ? perUs : rateAt(curve, firstFaultUs - 1);
+}
+
+/** Returns the times at which the load of a client starts, stops or begins to change. */
+function changeTimesUs({ fromUs, untilUs = Infinity, rate = [] }: ClientLoadPlan): number[] {
+  const ramps = rate.filter(([, perUs], index) => perUs !== (rate[index + 1]?.[1] ?? perUs));
+  return [fromUs, untilUs, ...ramps.map(([us]) => us)];
+}
+
 /** A time for which an alert is on; `toUs` is Infinity as long as it is. */
 export interface Firing {
   readonly alert: BurnAlert;
@@ -43,26 +102,28 @@ export interface Firing {
 }
 
 /** The alerts of an objective, 0.999 for 99.9%, in order of time. */
-export function firingsOf(answers: Answers, objective: number): readonly Firing[] {
-  const watch = new BurnWatch(answers, objective);
+export function firingsOf(answers: Answers, objective: number, priorRate: PriorRate): readonly Firing[] {
+  const watch = new BurnWatch(answers, objective, priorRate);
   watch.extend();
   return watch.firings;
 }
 
 /**
  * The alerts of an objective over answers that grow in place: each time costs a few searches. A run is shorter than the windows:
- * before it, there were as many requests a second as since its beginning, and all were answered.
+ * before it, requests arrived at the prior rate, and all succeeded.
  */
 export class BurnWatch {
   /** In order of time. */
   readonly firings: Firing[] = [];
   readonly #answers: Answers;
   readonly #objective: number;
+  readonly #priorRate: PriorRate;
   /** Of alerts that are on, the place in `firings`. */
   readonly #on = new Map<BurnAlert, number>();
   #seen = 0;
 
-  constructor(answers: Answers, objective: number) {
+  constructor(answers: Answers, objective: number, priorRate: PriorRate) {
+    this.#priorRate = priorRate;
     this.#answers = answers;
     this.#objective = objective;
   }
@@ -76,8 +137,9 @@ export class BurnWatch {
   #look(alert: BurnAlert, at: number): void {
     const timeUs = this.#answers.timesUs[at]!;
     const limit = alert.burnRate * (1 - this.#objective);
+    const priorPerUs = this.#priorRate(this.#answers, at);
     const isOn = [alert.longUs, alert.shortUs].every(
-      (spanUs) => failedShare(this.#answers, at, spanUs) >= limit,
+      (spanUs) => failedShare(this.#answers, at, spanUs, priorPerUs) >= limit,
     );
     const place = this.#on.get(alert);
     if (isOn && place === undefined) {
@@ -91,12 +153,17 @@ export class BurnWatch {
 }
 
 /** Of the requests in the `spanUs` before the time with the index `at`. */
-function failedShare({ timesUs, good, bad }: Answers, at: number, spanUs: number): number {
+function failedShare(
+  { timesUs, good, bad }: Answers,
+  at: number,
+  spanUs: number,
+  priorPerUs: number,
+): number {
   const timeUs = timesUs[at]!;
   const begin = timeUs <= spanUs ? -1 : countLeading(at, (index) => timesUs[index]! <= timeUs - spanUs) - 1;
   const [goodBefore, badBefore] = begin < 0 ? [0, 0] : [good[begin]!, bad[begin]!];
   const failed = bad[at]! - badBefore;
   const all = good[at]! - goodBefore + failed;
-  const earlier = (Math.max(0, spanUs - timeUs) * (good[at]! + bad[at]!)) / timeUs;
+  const earlier = Math.max(0, spanUs - timeUs) * priorPerUs;
   return all === 0 ? 0 : failed / (all + earlier);
 }

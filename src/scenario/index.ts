@@ -43,6 +43,7 @@ export {
   spentReserve,
 } from "./metrics/recovery-evidence.ts";
 export { disturbancesOf } from "./metrics/disturbances.ts";
+export { loadPlanOf } from "./metrics/objective-metrics.ts";
 export { findMetric, metrics } from "./metrics/registry.ts";
 export { missedFaults, type MissedFault } from "./missed-faults.ts";
 export { parseScenario, type ParseOptions } from "./parse-scenario.ts";
@@ -67,6 +68,7 @@ export {
   isCensored,
   type Coverage,
   type Recovery,
+  type ClientLoadPlan,
 } from "../metrics/index.ts";
 export { successesOverTime, type SuccessesOverTime } from "./metrics/requests.ts";
 export { replayCommand, RunBug } from "./run-bug.ts";

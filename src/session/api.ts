@@ -1,4 +1,4 @@
-import type { Coverage, Recovery, Summary } from "../scenario/index.ts";
+import type { ClientLoadPlan, Coverage, Recovery, Summary } from "../scenario/index.ts";
 import type { InputError, Result } from "../base/index.ts";
 import type { PendingMessage, Note, PartitionView, RecordedEntry } from "../cluster/index.ts";
 import type { Value } from "../history/index.ts";
@@ -228,6 +228,8 @@ export interface NodeInfo {
   readonly hasRate?: true;
   /** Of a client: the share of its operations that must be answered, where it names one. */
   readonly objective?: number;
+  /** Of a client: its configured load. */
+  readonly load?: ClientLoadPlan;
   /** Of a client: it has no timeout or deadline, from the start or after a `change`. */
   readonly hasNoTimeout?: true;
   /** It matters to its system that one side of a partition is a majority. */

@@ -6,6 +6,7 @@ import {
   clientGroupsOf,
   hasTimeout,
   historyModelOf,
+  loadPlanOf,
   plannedFaults,
   type CallPolicy,
   type MarkedFault,
@@ -111,10 +112,11 @@ function changesByNode(
 type ClientGroup = ReturnType<typeof clientGroupsOf>[number];
 
 function nodeInfo(
-  { name, spec, program, costUs }: Cluster["nodes"][number],
+  node: Cluster["nodes"][number],
   clients: ClientGroup | undefined,
   changes: readonly object[],
 ): NodeInfo {
+  const { name, spec, program, costUs } = node;
   const { kind, group, calls, options } = spec;
   const { termWord } = program;
   // A bottleneck can take two changes: one of `room`, and one of `slots`.
@@ -139,6 +141,7 @@ function nodeInfo(
     ...(clients === undefined ? {} : { workload: clients.kind }),
     ...(clients !== undefined && "rate" in clients.workload ? { hasRate: true } : {}),
     ...(objective === undefined ? {} : { objective }),
+    ...(kind === "client" ? { load: loadPlanOf(node) } : {}),
     ...(hasNoTimeout ? { hasNoTimeout: true } : {}),
     ...(program.needsMajority?.(options) === true ? { needsMajority: true } : {}),
     ...(hasOtherBottleneck ? { hasOtherBottleneck: true } : {}),

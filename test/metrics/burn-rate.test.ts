@@ -9,7 +9,7 @@ function answers(seconds: number, share: number, [from, to]: readonly [number, n
 }
 
 it("alerts fire when a burn rate is reached over both windows, and end with the shorter one", () => {
-  const firings = firingsOf(answers(900, 1, [60, 200]), 0.999);
+  const firings = firingsOf(answers(900, 1, [60, 200]), 0.999, () => 100e-6);
   expect(firings.map(({ alert, fromUs, toUs }) => [alert.name, fromUs / 1e6, toUs / 1e6])).toEqual([
     ["1h", 112, 496],
     ["6h", 190, Infinity],
@@ -17,5 +17,5 @@ it("alerts fire when a burn rate is reached over both windows, and end with the 
 });
 
 it("an objective that is kept fires nothing", () => {
-  expect(firingsOf(answers(900, 0.0005, [0, 900]), 0.999)).toEqual([]);
+  expect(firingsOf(answers(900, 0.0005, [0, 900]), 0.999, () => 100e-6)).toEqual([]);
 });

@@ -4,14 +4,17 @@ import {
   BURN_ALERTS,
   firingsOf,
   isCensored,
+  priorRateOf,
   strictestObjective,
   sumBins,
   type Answers,
+  type ClientLoadPlan,
   type Coverage,
+  type PriorRate,
   type RequestSeries,
 } from "../../metrics/index.ts";
 import { createControl } from "./control-run.ts";
-import { disturbancesOf, withoutDisturbances, type Disturbance } from "./disturbances.ts";
+import { disturbancesOf, loadOf, withoutDisturbances, type Disturbance } from "./disturbances.ts";
 import { runExtra, type Stop } from "./extra-run.ts";
 import { rightCensored, type Metric, type RunView } from "./metric.ts";
 import { countOverdue, describeUndecided } from "./overdue.ts";
@@ -20,6 +23,8 @@ import { clientGroups } from "./recovery-evidence.ts";
 const MONTH_US = 30 * 86_400e6;
 
 const SAYS = "Each client group is judged against its own `objective` (default: 99.9%)";
+
+const BEFORE = "Before the run, requests arrived at the initial rate of the group, and all succeeded";
 
 /** A client group that has sent requests. */
 interface Group {
@@ -31,7 +36,7 @@ interface Group {
 export const objectiveMetrics: readonly Metric[] = [
   {
     ...ofClients("error-budget", ""),
-    says: `The share of a month's error budget that the run has used up, at its mean rate of requests. ${SAYS}, and the worst group counts. None if requests that are overdue or piling up at the end could more than double it.`,
+    says: `The share of a month's error budget that the run has used up. ${BEFORE}. ${SAYS}, and the worst group counts. None if requests that are overdue or piling up at the end could more than double it.`,
     coverage(view) {
       const { requests, covered, inFlight } = countRequests(groupsOf(view.cluster));
       return { requests, covered, inFlight };
@@ -41,14 +46,14 @@ export const objectiveMetrics: readonly Metric[] = [
       if (whyBudgetIsUnknown(view) !== undefined) return null;
       const budgets = groupsOf(view.cluster).flatMap((group) => {
         const { covered, failed } = countRequests([group]);
-        return covered === 0 ? [] : [errorBudgetAt(1 - failed / covered, group.objective, view)];
+        return covered === 0 ? [] : [errorBudgetAt(1 - failed / covered, group, view, covered)];
       });
       return budgets.length === 0 ? null : Math.max(...budgets);
     },
   },
   ...BURN_ALERTS.map(({ name, burnRate }): Metric => ({
     ...ofClients(`time-to-detect ${name}`, "ms"),
-    says: `Time from the start of the fault that triggers the alert on a burn rate of ${burnRate} over ${name} until it fires. Of several faults, this is the first with which the alert fires, within twice that time, in a control run without the later ones. ${SAYS}, and the first alert counts. Before the run there were as many requests a second, all answered. The alert is evaluated every 100 ms, and less often after ten minutes. None if it does not fire, or is already firing at the fault.`,
+    says: `Time from the start of the fault that triggers the alert on a burn rate of ${burnRate} over ${name} until it fires. Of several faults, this is the first with which the alert fires, within twice that time, in a control run without the later ones. ${SAYS}, and the first alert counts. ${BEFORE}. The alert is evaluated every 100 ms, and less often after ten minutes. None if it does not fire, or is already firing at the fault.`,
     compute(view) {
       const delayUs = detectionDelayUs(name, view);
       return typeof delayUs !== "number" || delayUs < 0 ? null : delayUs / 1000;
@@ -90,7 +95,7 @@ function findDelayUs(alertName: string, view: RunView): number | Stop | undefine
   if (faults.length === 0) return undefined;
   const firstUs = faults[0]!.fromUs;
   const firingUs = (run: Cluster, group: Group): number =>
-    firingsOf(answersOf(run, group), group.objective).find(
+    firingsOf(answersOf(run, group), group.objective, priorRateIn(run, group)).find(
       ({ alert, toUs }) => alert.name === alertName && toUs > firstUs,
     )?.fromUs ?? Infinity;
   const [first] = groupsOf(cluster)
@@ -167,9 +172,29 @@ function ofClients<U extends Metric["unit"]>(name: string, unit: U) {
   return { name, unit, hasWindow: false, isSampled: true } as const;
 }
 
-/** Returns the fraction of a month's error budget that a run with this availability uses up. */
-export function errorBudgetAt(availability: number, objective: number, view: RunView): number {
-  return ((1 - availability) * view.untilUs) / (MONTH_US * (1 - objective));
+/** Returns the fraction of a month's error budget that a group uses up if its `requests` have this availability. The month ends with the run. */
+export function errorBudgetAt(
+  availability: number,
+  group: Group,
+  { cluster, untilUs }: RunView,
+  requests = countRequests([group]).requests,
+): number {
+  const answers = answersOf(cluster, group);
+  const earlier = priorRateIn(cluster, group)(answers, answers.timesUs.length - 1) * (MONTH_US - untilUs);
+  const perMonth = untilUs < MONTH_US ? earlier + requests : (requests * MONTH_US) / untilUs;
+  return ((1 - availability) * requests) / (perMonth * (1 - group.objective));
+}
+
+function priorRateIn(cluster: Cluster, { nodes }: Group): PriorRate {
+  const firstFaultUs = valuesOf(cluster.notes).find(({ fault }) => fault !== undefined)?.timeUs ?? Infinity;
+  return priorRateOf(nodes.map(loadPlanOf), cluster.nodes.map(loadPlanOf), firstFaultUs);
+}
+
+/** Returns the configured load of a node. */
+export function loadPlanOf(node: Node): ClientLoadPlan {
+  const { fromUs = 0, untilUs, rate, mix } = loadOf(node) ?? {};
+  // An update, or a step of a workload with its own sequence, may consist of several requests.
+  return { fromUs, untilUs, rate: mix === undefined || (mix["update"] ?? 0) > 0 ? undefined : rate };
 }
 
 /** Answers of a client group, at the times of the samples. */

@@ -83,20 +83,20 @@ function worstErrorBudget(bounded: readonly MetricRequest[], run: RunView): Obje
   const groups = groupsOf(run.cluster);
   if (all.value === null || groups.length === 0) return { ...all, value: null };
   const { max: discards } = countDiscarded({ name: AVAILABILITY }, run);
-  const budgets = groups.map(({ nodes, objective }) => {
-    const request = { name: AVAILABILITY, of: nodes.map(({ name }) => name) };
+  const budgets = groups.map((group) => {
+    const request = { name: AVAILABILITY, of: group.nodes.map(({ name }) => name) };
     // The discarded messages may all belong to this group, or none of them.
     const [worst, best] = [discards, 0].map((count) =>
       groups.length === 1 ? all : valueOfRequests(request, bounded, run, count),
     );
     return {
-      worst: errorBudgetAt(worst!.value ?? 1, objective, run),
-      best: errorBudgetAt(best!.bestCase ?? best!.value ?? 1, objective, run),
+      worst: errorBudgetAt(worst!.value ?? 1, group, run),
+      best: errorBudgetAt(best!.bestCase ?? best!.value ?? 1, group, run),
     };
   });
   // Some group is no more available than all of them together.
-  const loosest = Math.min(...groups.map(({ objective }) => objective));
-  const atLeast = errorBudgetAt(all.bestCase ?? all.value, loosest, run);
+  const overall = all.bestCase ?? all.value;
+  const atLeast = Math.min(...groups.map((group) => errorBudgetAt(overall, group, run)));
   const value = Math.max(...budgets.map(({ worst }) => worst));
   const bestCase = Math.min(value, Math.max(atLeast, ...budgets.map(({ best }) => best)));
   return { ...all, value, ...((bestCase < value || all.bestCase !== undefined) && { bestCase }) };

@@ -1,4 +1,10 @@
-import { BurnWatch, type Answers, type Firing } from "../../metrics/index.ts";
+import {
+  BurnWatch,
+  priorRateOf,
+  type Answers,
+  type ClientLoadPlan,
+  type Firing,
+} from "../../metrics/index.ts";
 import type { Samples } from "../run/samples.ts";
 import type { GroupSeries } from "./group-series.ts";
 
@@ -16,11 +22,22 @@ export class Alerts {
     answers: Record<keyof Answers, number[]>;
     watch: BurnWatch;
   }[];
+  /** Infinity if there has been no fault. */
+  readonly firstFaultUs: number;
 
-  constructor(clients: readonly { series: GroupSeries; objective: number }[]) {
-    this.#groups = clients.map(({ series, objective }) => {
+  constructor(
+    clients: readonly { series: GroupSeries; objective: number; loads: readonly ClientLoadPlan[] }[],
+    firstFaultUs: number,
+  ) {
+    this.firstFaultUs = firstFaultUs;
+    const all = clients.flatMap(({ loads }) => loads);
+    this.#groups = clients.map(({ series, objective, loads }) => {
       const answers = { timesUs: [], good: [], bad: [] };
-      return { series, answers, watch: new BurnWatch(answers, objective) };
+      return {
+        series,
+        answers,
+        watch: new BurnWatch(answers, objective, priorRateOf(loads, all, firstFaultUs)),
+      };
     });
   }
 

@@ -79,7 +79,7 @@ export interface ClientLoad {
  */
 export class RunLoad {
   readonly groups: readonly CallGroup[];
-  readonly alerts: Alerts;
+  alerts: Alerts;
   readonly #info: RunInfo;
   readonly #data: RunData;
   readonly #series = new Map<string, GroupSeries>();
@@ -104,9 +104,18 @@ export class RunLoad {
       if (kind === "clients") this.#latencies.set(name, new Latencies(nodes));
       if (kind === "service" || kind === "queue" || kind === "stream") this.#longest.set(name, []);
     }
+    this.alerts = this.#createAlerts(Infinity);
+  }
+
+  #createAlerts(firstFaultUs: number): Alerts {
     const clients = this.groups.filter(({ kind }) => kind === "clients");
-    this.alerts = new Alerts(
-      clients.map((group) => ({ series: this.series(group.name), objective: this.objectiveOf(group) })),
+    return new Alerts(
+      clients.map((group) => ({
+        series: this.series(group.name),
+        objective: this.objectiveOf(group),
+        loads: group.nodes.flatMap((node) => this.#info.nodes[node]!.load ?? []),
+      })),
+      firstFaultUs,
     );
   }
 
@@ -116,6 +125,9 @@ export class RunLoad {
     if (samples === undefined) return;
     for (const series of this.#series.values()) series.extend(samples);
     for (const latencies of this.#latencies.values()) latencies.extend(this.#data);
+    // The traffic assumed before the run depends on the time of the first fault.
+    const firstFaultUs = this.#data.faults.spans[0]?.startUs ?? Infinity;
+    if (firstFaultUs !== this.alerts.firstFaultUs) this.alerts = this.#createAlerts(firstFaultUs);
     this.alerts.extend(samples);
     for (; this.#rows < samples.length; this.#rows++) this.#addRow(this.#rows);
   }

@@ -10,7 +10,7 @@ it.each([
 ])("reports the worst group, including the default: 99%% and {%s }", (other, allowed) => {
   const clients = `p: { ${FAILING}, objective: 99% }\nq: { ${FAILING}${other} }`;
   const [budget] = metricsOf(["error-budget"], "s: { slots: 9, work: 5ms }", clients, "", "1050ms");
-  expect(budget).toBeCloseTo(1.05 / MONTH_S / allowed, 12);
+  expect(budget).toBeCloseTo(1 / (MONTH_S - 0.05) / allowed, 12);
 });
 
 it.each(["0/s", "10/s"])("ignores the objective of a group without failures: %s", (rate) => {
@@ -24,7 +24,7 @@ it.each(["0/s", "10/s"])("ignores the objective of a group without failures: %s"
     faults,
     "2050ms",
   );
-  expect(budget).toBeCloseTo(2.05 / MONTH_S / 0.01, 12);
+  expect(budget).toBeCloseTo(2 / (MONTH_S - 0.05) / 0.01, 12);
   expect(time).toBeNull();
 });
 
@@ -59,6 +59,27 @@ it.each([
   const [ms] = metricsOf(["time-to-detect 1h"], "s: { work: 5ms }", clients, `faults: [${faults}]`, "20s");
   // 14.4 × 0.01% of an hour is 5.2 s of failures.
   expect(Math.abs(ms! - 5184)).toBeLessThan(250);
+});
+
+// The alert needs 14.4 × 0.01% of an hour's requests to fail: 259 at 50/s. `failures` is their rate from 10 s on.
+it.each([
+  ["a surge", "rate: 50/s", ", { at: 10s, load: p, to: 150/s }", 50, 150],
+  ["a load drop", "rate: 50/s", ", { at: 10s, load: p, to: 20/s }", 50, 20],
+  ["a surge in a curve", "rate: [[0s, 50/s], [10s, 50/s], [10s, 150/s]]", "", 50, 150],
+  ["a warm-up ramp", "rate: [[0s, 0/s], [8s, 50/s]]", "", 50, 50],
+  ["a late start", "rate: 50/s, from: 8s", "", 50, 50],
+  ["a start with the outage", "rate: 50/s, from: 10s", "", 0, 50],
+  ["a stall of a closed loop", "nodes: 1, think: 15ms", "", 50, 1000 / 65],
+])("assumes the normal traffic before the run, despite %s", (_, load, more, prior, failures) => {
+  const arrivals = load.startsWith("rate") ? ", arrivals: constant" : "";
+  const clients = `p: { calls: s, ${load}${arrivals}, mix: { read: 100 }, objective: 99.99%, policy: { timeout: 50ms } }`;
+  const names = ["time-to-detect 1h", "error-budget", "operations fail", "operations ok"];
+  const faults = `faults: [{ at: 10s, pause: s }${more}]`;
+  const [ms, budget, failed, ok] = metricsOf(names, "s: { slots: 9, work: 5ms }", clients, faults, "30s");
+  const expectedMs = (1000 * 0.00144 * 3600 * prior) / failures;
+  // A timeout, a sampling interval, and 1% for the requests that a warm-up lacks.
+  expect(Math.abs(ms! - expectedMs)).toBeLessThan(150 + 0.01 * expectedMs);
+  expect(budget! / (failed! / (0.0001 * (prior * (MONTH_S - 30) + failed! + ok!)))).toBeCloseTo(1, 2);
 });
 
 it("has no time to detect if the alert is already firing at the fault", () => {

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import { firingsOf } from "../../../src/metrics/index.ts";
+import { firingsOf, priorRateOf } from "../../../src/metrics/index.ts";
 import { RunData } from "../../../src/ui/run/run-data.ts";
 import { loadStory } from "../../../src/ui/services/load-story.ts";
 import { RunLoad } from "../../../src/ui/services/run-load.ts";
-import { loadInfo, samplesOf } from "./load-infos.ts";
+import { CLOSED_LOOP, loadInfo, samplesOf } from "./load-infos.ts";
 
 const info = loadInfo([
   { name: "shop", kind: "service" },
@@ -33,7 +33,11 @@ test("alerts from samples that come in portions are those of the whole run, and 
   }
   const bad = Array.from(slow, (_, row) => 2 * failed(row));
   const good = bad.map((count, row) => row * 200 - count);
-  const whole = firingsOf({ timesUs: Array.from(slow), good, bad }, 0.999);
+  const whole = firingsOf(
+    { timesUs: Array.from(slow), good, bad },
+    0.999,
+    priorRateOf([CLOSED_LOOP], [], Infinity),
+  );
   expect(load.alerts.firings).toEqual(whole);
   expect(whole.map(({ alert }) => alert.name)).toEqual(["1h", "6h", "3d", "1h", "6h"]);
   expect(loadStory(load, data, "shop", 100).map(({ text }) => text)).toContain("alert: 14.4× over 1 h");

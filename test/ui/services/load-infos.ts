@@ -34,6 +34,8 @@ const CLIENT_MEASURES: typeof MEASURES = [
   kind: "total",
 }));
 
+export const CLOSED_LOOP = { fromUs: 0, untilUs: undefined, rate: undefined };
+
 export interface TestGroup {
   readonly name: string;
   readonly kind: CallGroup["kind"];
@@ -47,7 +49,12 @@ export function loadInfo(groups: readonly TestGroup[], change: Partial<RunInfo> 
     Array.from({ length: count }, (_, index): NodeInfo => {
       const common = { name: `${name}${index + 1}`, program: kind, group: name };
       return kind === "clients"
-        ? { ...common, kind: "client", ...(calls[0] === undefined ? {} : { calls: calls[0] }) }
+        ? {
+            ...common,
+            kind: "client",
+            load: CLOSED_LOOP,
+            ...(calls[0] === undefined ? {} : { calls: calls[0] }),
+          }
         : { ...common, kind: "replica" };
     }),
   );

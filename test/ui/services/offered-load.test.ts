@@ -483,3 +483,20 @@ test.each([
   const { load } = await run(`{ at: 1s, change: p, to: { policy: ${policy} } }`, undefined, undefined, "2s");
   expect(load.hasTimeout(load.groups.at(-1)!)).toBe(hasTimeout);
 });
+
+test("takes the baseline latency from before the first of two outages", async () => {
+  const { load, data } = await run(
+    "{ at: 3s, crash: s1, for: 1s }, { at: 11s, crash: s1, for: 1s }",
+    undefined,
+    undefined,
+    "20s",
+  );
+  expect(answerTimes(load, data, "s", load.rowAt(19e6))?.before).toContain("from 0.0 s to 3.0 s");
+});
+
+test("does not count a surge as traffic before the run", async () => {
+  const clients = "p: { calls: s, rate: 10/s, arrivals: constant, policy: { timeout: 50ms } }";
+  const { load } = await run("{ at: 2s, pause: s1 }, { at: 2s, load: p, to: 100/s }", undefined, clients);
+  // 1.44% of an hour at 10/s, plus the surge itself, is 525 requests, which fail within 5.3 s.
+  expect(Math.abs(load.alerts.firings[0]!.fromUs - 7.3e6)).toBeLessThan(150_000);
+});
