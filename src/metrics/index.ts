@@ -41,7 +41,7 @@ export type {
   SystemEvidence,
 } from "./recovery/evidence.ts";
 export { findIncidents, timeRecoveries, type Incident, type TimedRecovery } from "./recovery/incidents.ts";
-export { formatRecovery, TOO_MANY_FAULTS, type Recovery } from "./recovery/recovery.ts";
+export { formatRecovery, TOO_MANY_FAULTS, WITHOUT_REPETITIONS, type Recovery } from "./recovery/recovery.ts";
 export {
   mergeSeries,
   REQUEST_BIN_US,

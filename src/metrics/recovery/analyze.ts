@@ -79,10 +79,10 @@ export function analyzeRecovery(evidence: RecoveryEvidence): Recovery {
   const stopped = evidence.groups.find((group) => stopsEarly(group, evidence));
   if (stopped !== undefined) return stoppedTooEarly(stopped, evidence);
   if (evidence.isWithoutEffect) return { ...recovery, recoveryTimeUs: 0, isWithoutEffect: true };
-  const { repeatingFault, hasLastingFault } = evidence;
-  const slowdown = hasLastingFault
-    ? (findSlowdown(evidence, recovery.faultEndUs + recovery.recoveryTimeUs) ?? findReplicationLag(evidence))
-    : undefined;
+  const { repeatingFault, isLasting, hasLastingFault } = evidence;
+  const slowdown =
+    (isLasting ? findSlowdown(evidence, recovery.faultEndUs + recovery.recoveryTimeUs) : undefined) ??
+    (hasLastingFault ? findReplicationLag(evidence) : undefined);
   return {
     ...recovery,
     ...(repeatingFault && { repeatingFault: repeatingFault.description }),
@@ -268,14 +268,25 @@ function analyzeSignals(evidence: RecoveryEvidence): Recovery {
       ? inState("draining", "improving")
       : inState("draining", "improving", "wandering");
   const [symptom] = [...degraded, ...abnormal];
-  if (hopeful !== undefined && symptom!.advice === undefined && !isBlocked)
+  if (hopeful !== undefined && symptom!.advice === undefined && !isBlocked) {
+    // A level can fall because its work moves to another one, so it does not stand for a growing signal or for its system's backlog.
+    const isOfSystem = evidence.systems.some(({ name }) => name === hopeful.owner);
+    const main =
+      hopeful.isHint === true
+        ? symptom!
+        : (inState("growing")[0] ??
+          abnormal.find(({ owner }) => isOfSystem && owner === hopeful.owner) ??
+          hopeful);
+    const isContrast =
+      !main.description!.includes(", but ") && (hopeful.isHint === true || main.state !== hopeful.state);
     return undecided(
       evidence,
       hopeful,
-      hopeful.isHint === true
-        ? `${symptom!.description!}, ${symptom!.description!.includes(", but ") ? "and" : "but"} ${hopeful.description!}`
-        : hopeful.description!,
+      main === hopeful
+        ? hopeful.description!
+        : `${main.description!}, ${isContrast ? "but" : "and"} ${hopeful.description!}`,
     );
+  }
   if (degraded.length === 0)
     return symptom!.advice === undefined
       ? undecided(evidence, symptom!, symptom!.description!)

@@ -29,8 +29,10 @@ export interface RecoveryEvidence extends LastingEffects {
   readonly isWithoutEffect: boolean;
   /** Whether a fault that has had no effect so far is still in force at the end. */
   readonly hasUnusedFault: boolean;
-  /** A fault with an effect whose `every` continues after the end of the run. It is endless if it has no `until`. */
-  readonly repeatingFault?: { readonly description: string; readonly isEndless: boolean } | undefined;
+  /** A fault with an effect whose `every` continues after the end of the run. It is endless if it has no `until`, and cumulative if a repetition is still in force. */
+  readonly repeatingFault?:
+    | { readonly description: string; readonly isEndless: boolean; readonly isCumulative: boolean }
+    | undefined;
   readonly endUs: number;
   /** Whether a longer run would have new requests. */
   readonly hasLoadLeft: boolean;
@@ -70,6 +72,8 @@ export interface LastingEffects {
   /** Whether a fault or a reconfiguration is among these, and whether a changed load is. */
   readonly hasLastingFault: boolean;
   readonly isLoadChanged: boolean;
+  /** Whether one of the load changes is an increase, which can explain a higher latency. */
+  readonly isLoadRaised: boolean;
   /** When the first lasting fault or reconfiguration began; Infinity if there is none. */
   readonly lastingFromUs: number;
 }

@@ -149,6 +149,12 @@ function firstNormalUs(before: RecoveryEvidence): number | undefined {
  * change that begins the stage, or during its ramp. Latencies are compared as if the load were unchanged, so that they count.
  */
 function endOfHarm(stage: RecoveryEvidence, fromUs: number): number {
-  const since = { ...stage, faultEndUs: fromUs, isLasting: stage.hasLastingFault, isLoadChanged: false };
+  const since = {
+    ...stage,
+    faultEndUs: fromUs,
+    isLasting: stage.hasLastingFault,
+    isLoadChanged: false,
+    isLoadRaised: false,
+  };
   return Math.min(stage.faultEndUs, normalSince(since) ?? Infinity);
 }

@@ -48,14 +48,18 @@ export type Recovery =
       readonly repeatingFault?: string;
       /** Given if a fault or reconfiguration is still in force at the end. */
       readonly hasLastingFault?: true;
-      /** Given if the mean latency then stays clearly above its baseline, although within the limit: a clause with both values. */
+      /** Given if the mean latency stays clearly above its baseline under a lasting fault or load change: a clause with both values. */
       readonly slowdown?: string;
       /** Given under a lasting fault or reconfiguration: the asynchronous systems. They keep up, but may deliver more slowly than before. */
       readonly asyncSystems?: readonly string[];
       /** Given if the signals do not cover all replicas of a store: a clause for each such store. */
       readonly unmeasuredReplication?: readonly string[];
-      /** Given if a continuation of the run to `endUs` has a clearly different recovery time, µs. */
-      readonly lookahead?: { readonly endUs: number; readonly recoveryTimeUs: number };
+      /** Given if a continuation of the run to `endUs` has a clearly different recovery time, µs. It omits the later repetitions of any fault with `every`. */
+      readonly lookahead?: {
+        readonly endUs: number;
+        readonly recoveryTimeUs: number;
+        readonly omitsRepetitions?: true;
+      };
     }
   | {
       readonly kind: "not-recovered";
@@ -83,6 +87,9 @@ export type Recovery =
 /** Why a verdict with `coversLastFaultOnly` has no recovery time. */
 export const TOO_MANY_FAULTS =
   'the run has too many faults or changes to measure the longest recovery time. Use "recovery-time" with "from" and "to" to select one incident';
+
+/** Qualifies a statement about a continuation of a run in which a fault with `every` would keep repeating. */
+export const WITHOUT_REPETITIONS = " with no further fault repetitions";
 
 /** Formats a recovery as a short title, such as "No recovery within 20 s", and a reason, which is empty if the system recovered from its only fault. */
 export function formatRecovery(recovery: Recovery): { readonly title: string; readonly reason: string } {
@@ -118,7 +125,9 @@ export function formatRecovery(recovery: Recovery): { readonly title: string; re
     ? [
         `${faults > 1 ? "a" : "the"} fault or change persists${slowdown === undefined ? "" : `, and ${slowdown}`}`,
       ]
-    : [];
+    : slowdown === undefined
+      ? []
+      : [`the load change persists, and ${slowdown}`];
   if (coversLastFaultOnly)
     return {
       title:
@@ -139,7 +148,7 @@ export function formatRecovery(recovery: Recovery): { readonly title: string; re
     ...(lookahead === undefined
       ? []
       : [
-          `the recovery time is uncertain: the signals give ${formatTime(lookahead.recoveryTimeUs)} if the run continues to ${formatTime(lookahead.endUs)}`,
+          `the recovery time is uncertain: the signals give ${formatTime(lookahead.recoveryTimeUs)} if the run continues to ${formatTime(lookahead.endUs)}${lookahead.omitsRepetitions ? WITHOUT_REPETITIONS : ""}`,
         ]),
     ...(resolutionUs === undefined ? [] : [`backlogs are sampled every ${formatTime(resolutionUs)}`]),
   );

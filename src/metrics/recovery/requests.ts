@@ -560,9 +560,9 @@ function checkLatency(
   normalUs = meanLatency(stream.baseline),
 ): Finding {
   const { label, bins, baseline } = stream;
-  const { faultEndUs, endUs, isLasting, hasLastingFault, isLoadChanged } = evidence;
-  // A different load has a different normal latency. The backlogs show whether it is stable.
-  if (baseline.succeeded < (hasLastingFault ? 1 : MIN_REQUESTS) || (isLoadChanged && !hasLastingFault))
+  const { faultEndUs, endUs, isLasting, hasLastingFault, isLoadRaised } = evidence;
+  // A higher load has a higher normal latency. The backlogs show whether it is stable.
+  if (baseline.succeeded < (hasLastingFault ? 1 : MIN_REQUESTS) || (isLoadRaised && !hasLastingFault))
     return { state: "normal" };
   const deviationUs = assumedDeviation(baseline);
   const limitUs = MAX_LATENCY_FACTOR * (normalUs + (2 * deviationUs) / Math.sqrt(baseline.succeeded));
@@ -607,8 +607,7 @@ function checkLatency(
   };
   const [early, late] = [rateOf(evidence.baselineStartUs, evidence.faultStartUs), rateOf(bounds[0]!, endUs)];
   // The load change may concern other clients, so the increase must exceed two standard errors of Poisson arrivals.
-  const isLoadHigher =
-    isLoadChanged && late.rate - early.rate > 2 * Math.sqrt(early.variance + late.variance);
+  const isLoadHigher = isLoadRaised && late.rate - early.rate > 2 * Math.sqrt(early.variance + late.variance);
   const isPersistent =
     blocks.length >= 3 &&
     blocks.every((us) => us > (isLasting && !isLoadHigher ? 1 : MAX_LATENCY_FACTOR) * limitUs);
@@ -663,9 +662,9 @@ function endsSlow(
 }
 
 function checkTailLatency(stream: Stream, evidence: RecoveryEvidence): Finding {
-  const { faultStartUs, faultEndUs, endUs, isLoadChanged, lastingFromUs } = evidence;
-  // A different load has a different normal tail. Under a lasting fault, the control run provides it.
-  if (isLoadChanged) return { state: "normal" };
+  const { faultStartUs, faultEndUs, endUs, isLoadRaised, lastingFromUs } = evidence;
+  // A higher load has a longer normal tail. Under a lasting fault, the control run provides it.
+  if (isLoadRaised) return { state: "normal" };
   const baseline = latencySamples(stream, stream.baselineFromUs, faultStartUs - REQUEST_BIN_US);
   const check = (fromUs: number, toUs: number): Finding =>
     checkTail(
@@ -882,12 +881,12 @@ function checkClientTime(
   streams: readonly Stream[],
   evidence: RecoveryEvidence,
 ): Finding {
-  const { baselineStartUs, faultStartUs, faultEndUs, endUs, hasLastingFault, isLoadChanged } = evidence;
+  const { baselineStartUs, faultStartUs, faultEndUs, endUs, hasLastingFault, isLoadRaised } = evidence;
   const lostFraction = (fromUs: number, toUs: number, completedByUs = Infinity): number =>
     streams.reduce((sum, stream) => {
       const { baseline } = stream;
       const slowUs =
-        baseline.succeeded < MIN_REQUESTS || (isLoadChanged && !hasLastingFault)
+        baseline.succeeded < MIN_REQUESTS || (isLoadRaised && !hasLastingFault)
           ? Infinity
           : MAX_LATENCY_FACTOR * (meanLatency(baseline) + 2 * latencyDeviation(baseline));
       return sum + lostTimeUs(stream, slowUs, fromUs, toUs, completedByUs);

@@ -45,6 +45,8 @@ export interface Disturbance {
   /** When it ends, which may be after the run; if it never ends, when it has taken full effect. */
   readonly toUs: number;
   readonly isLasting: boolean;
+  /** For a lasting load change: whether it raises the rate of a client. */
+  readonly raisesLoad?: boolean;
   /** For a reconfiguration or a load reduction that is undone: when it has taken full effect, and when the undo begins. */
   readonly held?: { readonly fromUs: number; readonly toUs: number };
   readonly hadEffect: boolean;
@@ -492,7 +494,8 @@ function toDisturbance(excursions: readonly Excursion[]): Omit<Disturbance, "key
   const { id, kind, fromUs, toUs } = excursions[0]!.step;
   const nodes = Array.from(new Set(excursions.map(({ step }) => step.node)));
   const common = { id, kind, nodes, fromUs, hadEffect: excursions.some(({ step, undo }) => undo !== step) };
-  if (excursions.some(({ undo }) => undo === undefined)) return { ...common, toUs, isLasting: true };
+  if (excursions.some(({ undo }) => undo === undefined))
+    return { ...common, toUs, isLasting: true, raisesLoad: excursions.some(isRise) };
   const last = excursions.map(({ undo }) => undo!).reduce((a, b) => (b.toUs > a.toUs ? b : a));
   const ended = { ...common, toUs: last.toUs, isLasting: false };
   return excursions.some(isRise)

@@ -8,6 +8,7 @@ import {
   formatSystem,
   RunMetrics,
   sumBins,
+  WITHOUT_REPETITIONS,
   type ClientGroupEvidence,
   type RequestTotals,
   type SystemEvidence,
@@ -133,6 +134,7 @@ function follow(run: RunView, reachesEnd: boolean, of: readonly string[] | undef
   const trend =
     burst ??
     inContinuation(
+      cluster,
       drainingBurst(cluster) ??
         // Calls that stay in flight for longer than the run's duration indicate a leak, unless queueing explains the long waits.
         (later === undefined ? hangingCalls(cluster, untilUs, cluster.nowUs - untilUs) : undefined) ??
@@ -147,15 +149,18 @@ function follow(run: RunView, reachesEnd: boolean, of: readonly string[] | undef
     endUs,
     groupsAtEnd,
     groups,
-    backlog: inContinuation(later) ?? (isAffected ? backlog : undefined),
+    backlog: inContinuation(cluster, later) ?? (isAffected ? backlog : undefined),
     isAffected,
     trend,
   };
 }
 
 /** Marks a finding whose times may lie past the end of the run. */
-function inContinuation(finding: string | undefined): string | undefined {
-  return finding && `${finding} (measured by continuing the run past its end)`;
+function inContinuation(cluster: Cluster, finding: string | undefined): string | undefined {
+  return (
+    finding &&
+    `${finding} (measured by continuing the run past its end${omitsRepetitions(cluster) ? WITHOUT_REPETITIONS : ""})`
+  );
 }
 
 /** Returns the view of a run's requests with their outcomes in a continuation of it. */
@@ -240,6 +245,16 @@ export function copyOf(
   const spec = { ...cluster.spec, untilUs: endUs };
   const recording = counted && { notes: FAULT_END_NOTES, observer: counted.forRequestsUntil(untilUs) };
   return Cluster.restore(spec, cluster.kernel.seed, cluster.checkpoint(), new Trace("off"), recording);
+}
+
+/** Whether a copy of a run lacks faults that a longer run has: those with `every` are planned only up to `run.until`. */
+export function omitsRepetitions({ spec }: Cluster): boolean {
+  return spec.faults.some(({ series }) => series !== undefined);
+}
+
+/** Formats the end of a continuation, and says if it differs from a run of that length. */
+export function formatHorizon(cluster: Cluster, endUs: number): string {
+  return `${formatDuration(endUs)}${omitsRepetitions(cluster) ? WITHOUT_REPETITIONS : ""}`;
 }
 
 /** Whether a level ends above the usual fluctuation around its mean, so that it may be growing too slowly for the run to show it. */

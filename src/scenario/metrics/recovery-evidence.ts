@@ -198,19 +198,54 @@ function collectEvidence(
   return { evidence, disturbances };
 }
 
-/** Describes the first of the disturbances that would keep repeating in a longer run. */
+/** Describes a disturbance that would keep repeating in a longer run, preferably a lasting one. */
 function repeatingFault(
-  { spec }: Cluster,
+  { spec, notes }: Cluster,
   disturbances: readonly Disturbance[],
 ): RecoveryEvidence["repeatingFault"] {
-  const starts = new Set(disturbances.map(({ kind, fromUs }) => `${kind} ${fromUs}`));
-  const { fault, series } =
-    spec.faults.find((one) => one.series !== undefined && starts.has(`${one.fault.do} ${one.atUs}`)) ?? {};
+  const find = (among: readonly Disturbance[]): PlannedFault | undefined => {
+    const entries = new Set(among.map(({ id }) => id));
+    const starts = new Set(
+      valuesOf(notes).flatMap(({ fault, value, timeUs }) =>
+        fault !== undefined && entries.has(value) ? `${timeUs} ${JSON.stringify(fault.fault)}` : [],
+      ),
+    );
+    return spec.faults.find(
+      (one) => one.series !== undefined && starts.has(`${one.atUs} ${JSON.stringify(one.fault)}`),
+    );
+  };
+  if (spec.faults.every(({ series }) => series === undefined)) return undefined;
+  const lasting = find(disturbances.filter(({ isLasting }) => isLasting));
+  const planned = lasting ?? find(disturbances);
   return (
-    series && {
-      description: `"${describeFault(fault!)}" keeps repeating every ${formatTime(series.everyUs)}`,
-      isEndless: series.isEndless,
+    planned && {
+      description: describeSeries(planned),
+      isEndless: planned.series!.isEndless,
+      isCumulative: lasting !== undefined,
     }
+  );
+}
+
+/** Describes an entry of `faults` whose repetitions after the end of the run can undo a lasting fault of the evidence. */
+export function repeatingUndo(cluster: Cluster, evidence: RecoveryEvidence): string | undefined {
+  const lasting = lastingIn(cluster, evidence);
+  const undo = cluster.spec.faults.find(
+    ({ fault, series }) =>
+      series !== undefined &&
+      lasting.some(
+        (one) => canUndo(fault, one, cluster) && JSON.stringify(fault) !== JSON.stringify(one.fault),
+      ),
+  );
+  return undo && describeSeries(undo);
+}
+
+function describeSeries({ fault, series }: PlannedFault): string {
+  return `"${describeFault(fault)}" keeps repeating every ${formatTime(series!.everyUs)}`;
+}
+
+function lastingIn(cluster: Cluster, { names, endUs }: RecoveryEvidence): Disturbance[] {
+  return disturbancesOf(cluster, endUs).filter(
+    (one) => one.isLasting && one.hadEffect && appliesTo(one, cluster, names),
   );
 }
 
@@ -229,10 +264,8 @@ export function faultEndIn(continuation: Cluster, { names, startsUs }: RecoveryE
 }
 
 /** Describes an entry of `faults` after the end of a continuation that can undo a lasting fault of the evidence. */
-export function scheduledUndo(continuation: Cluster, { names, endUs }: RecoveryEvidence): string | undefined {
-  const lasting = disturbancesOf(continuation, endUs).filter(
-    (one) => one.isLasting && one.hadEffect && appliesTo(one, continuation, names),
-  );
+export function scheduledUndo(continuation: Cluster, evidence: RecoveryEvidence): string | undefined {
+  const lasting = lastingIn(continuation, evidence);
   const undo = scheduledFaults(continuation).find(
     ({ fault }) => fault !== undefined && lasting.some((one) => canUndo(fault, one, continuation)),
   );
@@ -289,6 +322,7 @@ function lastingEffects(disturbances: readonly Disturbance[]): LastingEffects {
     isLasting: lasting.length > 0,
     hasLastingFault: lastingFromUs < Infinity,
     isLoadChanged: lasting.some(({ kind }) => kind === "load"),
+    isLoadRaised: lasting.some(({ raisesLoad }) => raisesLoad),
     lastingFromUs,
   };
 }

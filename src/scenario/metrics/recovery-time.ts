@@ -73,7 +73,9 @@ export function withLongestRecovery(
     if (faultEndUs === evidence.faultEndUs) return lastUs;
     // A lasting change after the incident would relax the limits for it.
     const hasSameLimits =
-      stage.hasLastingFault === evidence.hasLastingFault && stage.isLoadChanged === evidence.isLoadChanged;
+      stage.hasLastingFault === evidence.hasLastingFault &&
+      stage.isLoadChanged === evidence.isLoadChanged &&
+      stage.isLoadRaised === evidence.isLoadRaised;
     if (isFromLookahead || !hasSameLimits) return undefined;
     const since = analyzeRecovery({ ...evidence, faultEndUs });
     return since.kind === "recovered" ? faultEndUs + since.recoveryTimeUs : undefined;
@@ -194,7 +196,7 @@ function groupRepetitions(faults: readonly FaultInterval[]): FaultInterval[][] {
 /** Whether a signal is not normal after the start of the first of some faults, or after the end of the first or the last. */
 function isDegradedAfter(evidence: RecoveryEvidence, faults: readonly FaultInterval[]): boolean {
   // The limits for a lasting fault or load change would hide a temporary degradation.
-  const limits = { isLasting: false, hasLastingFault: false, isLoadChanged: false };
+  const limits = { isLasting: false, hasLastingFault: false, isLoadChanged: false, isLoadRaised: false };
   return [faults[0]!.fromUs, faults[0]!.toUs, Math.max(...faults.map(({ toUs }) => toUs))].some(
     (faultEndUs) => normalSince({ ...evidence, ...limits, faultEndUs }) !== faultEndUs,
   );

@@ -11,6 +11,7 @@ import {
   inconclusive,
   sumBins,
   TOO_MANY_FAULTS,
+  WITHOUT_REPETITIONS,
   type ClientGroupEvidence,
   type Recovery,
   type RecoveryEvidence,
@@ -25,7 +26,7 @@ import {
 } from "./control-run.ts";
 import { disturbancesOf, FAULT_END_NOTES, loadOf } from "./disturbances.ts";
 import { runExtra, type Stop } from "./extra-run.ts";
-import { copyOf } from "./follow-up.ts";
+import { copyOf, formatHorizon, omitsRepetitions } from "./follow-up.ts";
 import { rightCensored, type Bounds, type Metric, type RunView } from "./metric.ts";
 import { findSubgraphs, nodesIn } from "./outages.ts";
 import {
@@ -35,6 +36,7 @@ import {
   MAY_BE_UNRELATED,
   pendingTimer,
   recoveryEvidence,
+  repeatingUndo,
   runningCountdown,
   scheduledUndo,
   unconfirmedRequests,
@@ -136,7 +138,7 @@ function boundsOfTime({
     reason:
       lookahead === undefined
         ? `but backlogs are sampled every ${formatTime(resolutionUs!)}`
-        : `but the signals give another time if the run continues to ${formatTime(lookahead.endUs)}`,
+        : `but the signals give another time if the run continues to ${formatTime(lookahead.endUs)}${lookahead.omitsRepetitions ? WITHOUT_REPETITIONS : ""}`,
   };
 }
 
@@ -304,6 +306,21 @@ function withRecoveryTime(run: Analysis, evidence: RecoveryEvidence, verdict: Re
 function checkVerdict(run: Analysis, evidence: RecoveryEvidence, signals: Recovery): Recovery {
   const { cluster } = run;
   const canContinue = evidence.endUs === cluster.spec.untilUs;
+  // The lookahead omits further repetitions, so it cannot confirm a verdict that they can reverse.
+  if (
+    signals.kind === "recovered" &&
+    !signals.isWithoutEffect &&
+    evidence.repeatingFault?.isCumulative === true
+  )
+    return inconclusive(
+      evidence,
+      `all signals are within their limits so far${signals.slowdown === undefined ? "" : ` (${signals.slowdown})`}, but further repetitions of a lasting fault can add to its effect`,
+    );
+  const undo = signals.kind !== "recovered" && canContinue ? repeatingUndo(cluster, evidence) : undefined;
+  if (undo !== undefined)
+    return signals.kind === "not-recovered"
+      ? inconclusive(evidence, `${signals.reason}, but ${undo}`)
+      : signals;
   if (signals.kind === "inconclusive" && evidence.pendingAction !== undefined && canContinue)
     return awaitPendingAction(run, evidence, signals);
   let controlSymptom: string | undefined;
@@ -337,7 +354,8 @@ function awaitPendingAction(run: Analysis, evidence: RecoveryEvidence, signals: 
     const control = compareWithControl(run, settled);
     if ("advice" in control) return signals;
     if (control.isAsDegraded) return notCausedByFault(evidence, presumed.reason, control);
-    if (countdown !== undefined) return stillCounting(evidence, presumed, latest, countdown);
+    if (countdown !== undefined)
+      return stillCounting(evidence, presumed, formatHorizon(cluster, latest.endUs), countdown);
     return withControlSymptom(presumed, control.symptom);
   }
   if (later.kind !== "inconclusive") return signals;
@@ -345,7 +363,7 @@ function awaitPendingAction(run: Analysis, evidence: RecoveryEvidence, signals: 
   if (isStillPending)
     return inconclusive(
       evidence,
-      `${presumed.reason}; the system is still degraded if the run continues to ${formatDuration(latest.endUs)}, but ${latest.pendingAction!}`,
+      `${presumed.reason}; the system is still degraded if the run continues to ${formatHorizon(cluster, latest.endUs)}, but ${latest.pendingAction!}`,
       {
         text: "Increase run.until",
         needsLongerRun: true,
@@ -357,7 +375,7 @@ function awaitPendingAction(run: Analysis, evidence: RecoveryEvidence, signals: 
     : {
         ...later,
         faultEndUs: evidence.faultEndUs,
-        reason: `${presumed.reason}; if the run continues to ${formatDuration(latest.endUs)}, ${later.reason}`,
+        reason: `${presumed.reason}; if the run continues to ${formatHorizon(cluster, latest.endUs)}, ${later.reason}`,
       };
 }
 
@@ -380,11 +398,11 @@ function unchecked(evidence: RecoveryEvidence, recovery: Recovery, { reason, adv
 function stillCounting(
   evidence: RecoveryEvidence,
   recovery: Recovery,
-  { endUs }: RecoveryEvidence,
+  horizon: string,
   countdown: string,
 ): Recovery {
   const now = recovery.kind === "not-recovered" ? recovery.reason : "all signals are normal";
-  return inconclusive(evidence, `${now}, but if the run continues to ${formatDuration(endUs)}, ${countdown}`);
+  return inconclusive(evidence, `${now}, but if the run continues to ${horizon}, ${countdown}`);
 }
 
 function notCausedByFault(evidence: RecoveryEvidence, reason: string, control: Comparison): Recovery {
@@ -618,7 +636,7 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
     if (harm !== undefined)
       return inconclusive(
         initial,
-        `in a run of ${formatDuration(latest.endUs)}, ${harm}, but the baseline ${latest.isLoadChanged ? "has a different load" : "does not confirm this"}`,
+        `in a run of ${formatHorizon(cluster, latest.endUs)}, ${harm}, but the baseline ${latest.isLoadChanged ? "has a different load" : "does not confirm this"}`,
         {
           text: latest.isLoadChanged
             ? "Change the load well before the first fault, or keep it constant"
@@ -626,7 +644,8 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
           needsLongerRun: false,
         },
       );
-    if (countdown !== undefined) return stillCounting(initial, recovery, latest, countdown);
+    if (countdown !== undefined)
+      return stillCounting(initial, recovery, formatHorizon(cluster, latest.endUs), countdown);
     const [nowUs, laterUs] = [recovery.recoveryTimeUs, later.recoveryTimeUs];
     // Waves of retries look like random peaks until they have ended.
     const retriesUs = endOfRetries(latest, latest.endUs);
@@ -634,13 +653,20 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
     if (isLate(retriesUs, initial) && !isConfirmed)
       return inconclusive(
         initial,
-        `if the run continues to ${formatDuration(latest.endUs)}, requests from before ${formatTime(latest.faultEndUs)} still complete at ${formatTime(retriesUs)}`,
+        `if the run continues to ${formatHorizon(cluster, latest.endUs)}, requests from before ${formatTime(latest.faultEndUs)} still complete at ${formatTime(retriesUs)}`,
         { text: "Increase run.until", needsLongerRun: true },
       );
     const isComparable =
       later.faultEndUs === recovery.faultEndUs && later.resolutionUs === recovery.resolutionUs;
     if (isComparable && Math.max(nowUs, laterUs) > 2 * Math.min(nowUs, laterUs) + RECOVERY_TIME_SLACK_US)
-      return { ...recovery, lookahead: { endUs: latest.endUs, recoveryTimeUs: laterUs } };
+      return {
+        ...recovery,
+        lookahead: {
+          endUs: latest.endUs,
+          recoveryTimeUs: laterUs,
+          ...(omitsRepetitions(cluster) && { omitsRepetitions: true }),
+        },
+      };
   }
   const blocked = new Set(recovery.kind === "not-recovered" ? blockedByOutage(initial) : []);
   // Clients that fail until their load ends leave nothing to observe, which is no sign of recovery.
@@ -652,7 +678,7 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
   if (recovery.kind === "not-recovered" && later.kind === "not-recovered" && unreached !== undefined)
     return inconclusive(initial, `${recovery.reason}, but ${unreached}`);
   if (countdown !== undefined && recovery.kind === "not-recovered" && later.kind === "not-recovered")
-    return stillCounting(initial, recovery, latest, countdown);
+    return stillCounting(initial, recovery, formatHorizon(cluster, latest.endUs), countdown);
   if (later === recovery || (later.kind === recovery.kind && later.kind !== "inconclusive")) return recovery;
   const now =
     recovery.kind === "inconclusive"
@@ -660,7 +686,7 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
       : recovery.kind === "not-recovered"
         ? recovery.reason
         : "all signals are normal";
-  const horizon = formatDuration(latest.endUs);
+  const horizon = formatHorizon(cluster, latest.endUs);
   if (later.kind === "not-recovered") {
     const control = compareWithControl({ ...run, cluster }, latest);
     if ("isAsDegraded" in control && control.isAsDegraded)

@@ -73,7 +73,9 @@ run: { until: 30s }`),
   run.advance();
   const { title, reason } = formatRecovery(run.result().recovery!);
   expect(title).toMatch(/^Recovered after/);
-  expect(reason).toMatch(/^the recovery time is uncertain: the signals give 0 ?\S* if the run continues to /);
+  expect(reason).toMatch(
+    /^the load change persists, and the mean latency [^;]*; the recovery time is uncertain: the signals give 0 ?\S* if the run continues to /,
+  );
 });
 
 it("counts the failures since the fault if none is recent, and quotes no verdict of the lookahead", () => {
