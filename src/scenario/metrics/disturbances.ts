@@ -16,6 +16,7 @@ import {
 import { REQUEST_BIN_US } from "../../metrics/index.ts";
 import type { ClientOptions, ClientState } from "../../workloads/index.ts";
 import { faultPeriods, isRepair, type FaultPeriod, type Target } from "./fault-periods.ts";
+import { loadOf } from "./load-plan.ts";
 import { findSubgraphs, isIn } from "./outages.ts";
 import { requestLog } from "./request-log.ts";
 
@@ -190,10 +191,6 @@ export function canUndo(later: Fault, { kind, fault }: Disturbance, cluster: Clu
   return "factor" in later && "factor" in fault!
     ? (later.factor - 1) * (fault.factor - 1) < 0
     : kind === "clock-drift";
-}
-
-export function loadOf({ isReplica, spec }: Node): ClientOptions["load"] {
-  return isReplica ? undefined : (spec.options as ClientOptions | undefined)?.load;
 }
 
 /** A time span in which a rate moves to `perUs`. */

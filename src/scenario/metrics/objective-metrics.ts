@@ -8,14 +8,14 @@ import {
   strictestObjective,
   sumBins,
   type Answers,
-  type ClientLoadPlan,
   type Coverage,
   type PriorRate,
   type RequestSeries,
 } from "../../metrics/index.ts";
 import { createControl } from "./control-run.ts";
-import { disturbancesOf, loadOf, withoutDisturbances, type Disturbance } from "./disturbances.ts";
+import { disturbancesOf, withoutDisturbances, type Disturbance } from "./disturbances.ts";
 import { runExtra, type Stop } from "./extra-run.ts";
+import { loadPlanOf } from "./load-plan.ts";
 import { rightCensored, type Metric, type RunView } from "./metric.ts";
 import { countOverdue, describeUndecided } from "./overdue.ts";
 import { clientGroups } from "./recovery-evidence.ts";
@@ -188,13 +188,6 @@ export function errorBudgetAt(
 function priorRateIn(cluster: Cluster, { nodes }: Group): PriorRate {
   const firstFaultUs = valuesOf(cluster.notes).find(({ fault }) => fault !== undefined)?.timeUs ?? Infinity;
   return priorRateOf(nodes.map(loadPlanOf), cluster.nodes.map(loadPlanOf), firstFaultUs);
-}
-
-/** Returns the configured load of a node. */
-export function loadPlanOf(node: Node): ClientLoadPlan {
-  const { fromUs = 0, untilUs, rate, mix } = loadOf(node) ?? {};
-  // An update, or a step of a workload with its own sequence, may consist of several requests.
-  return { fromUs, untilUs, rate: mix === undefined || (mix["update"] ?? 0) > 0 ? undefined : rate };
 }
 
 /** Answers of a client group, at the times of the samples. */

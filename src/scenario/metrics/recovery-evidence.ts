@@ -42,7 +42,6 @@ import {
   canUndo,
   disturbancesOf,
   HARMLESS,
-  loadOf,
   MIN_BASELINE_US,
   rampsOf,
   scheduledFaults,
@@ -50,6 +49,7 @@ import {
   withoutRateChanges,
   type Disturbance,
 } from "./disturbances.ts";
+import { loadOf } from "./load-plan.ts";
 import { findOutages, isIn, nodesIn, UNGROUPED_CLIENTS } from "./outages.ts";
 import { requestLog } from "./request-log.ts";
 

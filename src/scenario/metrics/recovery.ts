@@ -24,7 +24,8 @@ import {
   type CheckedRun,
   type Comparison,
 } from "./control-run.ts";
-import { disturbancesOf, FAULT_END_NOTES, loadOf } from "./disturbances.ts";
+import { disturbancesOf, FAULT_END_NOTES } from "./disturbances.ts";
+import { loadOf } from "./load-plan.ts";
 import { runExtra, type Stop } from "./extra-run.ts";
 import { copyOf, formatHorizon, omitsRepetitions } from "./follow-up.ts";
 import { rightCensored, type Bounds, type Metric, type RunView } from "./metric.ts";
