@@ -19,7 +19,13 @@ import {
   RUN_WITHOUT_FAULT,
   type Advice,
 } from "./advice.ts";
-import { checkDraining, checkSystem, checkWaits, findReplicationLag } from "./backlogs.ts";
+import {
+  checkDraining,
+  checkSystem,
+  checkWaits,
+  endOfEarlierBacklog,
+  findReplicationLag,
+} from "./backlogs.ts";
 import {
   formatOwner,
   type ClientGroupEvidence,
@@ -173,7 +179,7 @@ function findNewIncident(
 export function firstRecoveryTime(evidence: RecoveryEvidence, toUs: number): number | undefined {
   const { faultEndUs } = evidence;
   if (faultEndUs + MIN_OBSERVATION_US >= toUs) return undefined;
-  const harmEndUs = endOfSteadyHarm(evidence);
+  const harmEndUs = Math.max(endOfSteadyHarm(evidence), endOfEarlierBacklog(evidence) + MIN_HEALTHY_US);
   // The time between two waves of retries is not a healthy period, and the last quarter of a part must be free of them.
   const retriesUs = endOfRetries(evidence, toUs) - faultEndUs;
   const minSpanUs = Math.max(MIN_OBSERVATION_US, retriesUs + Math.max(MIN_HEALTHY_US, retriesUs / 3));

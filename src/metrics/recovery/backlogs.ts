@@ -5,6 +5,7 @@ import { inFlightAt, REQUEST_BIN_US, sumBins, type RequestBins } from "../reques
 import { changeScenario, LATER_FAULT, RUN_LONGER } from "./advice.ts";
 import {
   formatOwner,
+  unchangedUntilUs,
   type ClientGroupEvidence,
   type Finding,
   type RecoveryEvidence,
@@ -50,6 +51,8 @@ const LASTING_SLACK_US = 100_000;
 const MAX_BASELINE_LOSS = 0.1;
 /** Work that is overdue for less than this does not delay the recovery, µs. */
 const MIN_LAG_US = 500_000;
+/** Two levels of a backlog that differ by no more than this count as the same. */
+const MIN_EXCESS = 5;
 /** A baseline with fewer samples does not show what is normal. */
 const MIN_BASELINE_SAMPLES = 10;
 
@@ -104,7 +107,7 @@ export function checkSystem(
   const dropped = toLevel(drops, 0, evidence);
   const isDropping = [dropped.blocks.slice(0, 3), dropped.blocks.slice(-3)].every((rates) => mean(rates) > 0);
   const lag = toLevel(system.lag, 0, evidence);
-  const waiting = toLevel(system.backlog, slack, evidence);
+  const waiting = toBacklogLevel(system.backlog, slack, evidence);
   // By Little's law, a system that has become slower holds more work. If it keeps up, that level is the new baseline.
   const turnsOver = evidence.isLasting && isTurningOver(lag);
   const rebase = (level: Level, isKnownBounded = false): Level =>
@@ -128,8 +131,9 @@ export function checkSystem(
       ? { ...backlog, description: `${backlog.description!}, leaving ${laggingReplicas.join(", ")} behind` }
       : backlog,
   ];
+  if (backlog.state === "normal") levels.push(checkLargeBacklog(system, waiting, evidence));
   if (system.isAsync) {
-    const delivered = toLevel(system.inFlight, slack, evidence);
+    const delivered = toBacklogLevel(system.inFlight, slack, evidence);
     levels.push(checkUnacknowledged(name, rebase(delivered, isUnqueued(delivered)), evidence));
   } else if (backlog.state === "normal") {
     // The requests in flight at a service include the backlog, so they add information only if the backlog is normal.
@@ -176,10 +180,12 @@ export function checkDraining(label: string, values: readonly number[], evidence
   return isFarAboveBaseline(level) && driftScore(level) < -3 ? draining(label, level) : { state: "normal" };
 }
 
-/** Checks a level that may stay above its baseline without harm, and that matters only while it grows. */
-export function checkGrowth(label: string, values: readonly number[], evidence: RecoveryEvidence): Finding {
+/** Checks a level that may stay above its baseline without harm, and that matters only while it grows, or is long and drains. */
+export function checkTrend(label: string, values: readonly number[], evidence: RecoveryEvidence): Finding {
   const level = toLevel(values, 0, evidence);
-  return isGrowing(level) ? growing(label, level) : { state: "normal" };
+  if (isGrowing(level)) return growing(label, level);
+  const isLong = level.after.at(-1)! >= MIN_REPORTED_BACKLOG;
+  return isLong && isDraining(level) ? draining(label, level) : { state: "normal" };
 }
 
 /** Checks the waits for the CPUs, disks and links of a system. No client notices those of asynchronous replication. */
@@ -300,6 +306,20 @@ export function findLargeBacklog(
     })
     .sort((one, other) => other.backlog.at(-1)! - one.backlog.at(-1)!);
   return largest && `${formatBacklog(largest)} is ${largest.backlog.at(-1)!} at ${formatTime(lastUs)}`;
+}
+
+/** A large backlog is normal only if it was steady before the fault and has a bound. Otherwise, it may be the rest of an earlier one. */
+function checkLargeBacklog(system: SystemEvidence, level: Level, evidence: RecoveryEvidence): Finding {
+  const description = findLargeBacklog([system], evidence.sampleTimesUs);
+  if (description === undefined) return { state: "normal" };
+  if (level.baselineState === "rising")
+    return {
+      state: "unclear",
+      description: `${description}, and it had already risen before the fault`,
+      advice: changeScenario("Remove the cause of this backlog to get a healthy baseline"),
+    };
+  const isBounded = isMeanReverting(level) || evidence.groups.some((group) => group.closedLoopClients > 0);
+  return isBounded ? { state: "normal" } : wandering(formatBacklog(system), level);
 }
 
 /** Describes a backlog that is rarely empty in the second half of the observation, and well above its baseline; undefined if there is none. */
@@ -619,6 +639,37 @@ function driftScore({ blocks }: Pick<Level, "blocks">): number {
   return drift === 0 ? 0 : drift / standardError(steps);
 }
 
+/**
+ * Summarizes a backlog whose baseline may contain an earlier overload. A baseline far above the level at which the backlog later
+ * settles is not normal, so that level replaces it. A backlog that is still draining may settle at zero.
+ */
+function toBacklogLevel(values: readonly number[], slack: number, evidence: RecoveryEvidence): Level {
+  const level = toLevel(values, slack, evidence);
+  if (level.baselineMean <= MIN_EXCESS) return level;
+  const endUs = unchangedUntilUs(evidence);
+  const { late, blocks } = toLevel(values.slice(0, indexAt(endUs + 1, evidence)), 0, { ...evidence, endUs });
+  if (blocks.length === 0) return level;
+  const settled = isDraining({ blocks }) ? [0] : late.slice(Math.floor(late.length / 2));
+  return level.baselineMean > Math.max(4 * mean(settled) + MIN_EXCESS, maximum(settled))
+    ? { ...level, normal: 2 * mean(settled) + 1 + slack }
+    : level;
+}
+
+/** Returns until when a backlog from before the fault remains, µs; 0 if there is none. A part of the run can be too short to show this. */
+export function endOfEarlierBacklog(evidence: RecoveryEvidence): number {
+  const endsUs = evidence.systems.map(({ backlog }) => {
+    const { after, normal, baselineMean } = toBacklogLevel(backlog, 0, evidence);
+    if (normal > 2 * baselineMean) return 0;
+    const index = after.findIndex((length) => length <= normal);
+    return index < 0 ? Infinity : timeOfIndex(index, evidence);
+  });
+  return maximum(endsUs);
+}
+
+function isDraining({ blocks }: Pick<Level, "blocks">): boolean {
+  return driftScore({ blocks }) < -3 && blocks[0]! > blocks.at(-1)! + MIN_EXCESS;
+}
+
 function toLevel(values: readonly number[], slack: number, evidence: Timing): Level {
   const { faultStartUs, faultEndUs, endUs } = evidence;
   const [first, middle, end] = [
@@ -629,7 +680,7 @@ function toLevel(values: readonly number[], slack: number, evidence: Timing): Le
   const half = values.slice(middle, end);
   // An earlier backlog may still have been draining.
   const tail = half.slice(-Math.max(MIN_BASELINE_SAMPLES, Math.ceil(half.length / 4)));
-  const recent = mean(half) > 4 * mean(tail) + 5 ? tail : half;
+  const recent = mean(half) > 4 * mean(tail) + MIN_EXCESS ? tail : half;
   const whole = values.slice(first, end);
   // The baseline can begin during an overload, for example after a ramp. Its growth is then small compared with its level.
   const wasGrowing = whole[0]! >= MIN_REPORTED_BACKLOG && driftScore({ blocks: whole }) > 2;

@@ -115,6 +115,13 @@ export function formatOwner({ name, pool }: ClientGroupEvidence): string {
   return ` of "${name}"${pool === undefined ? "" : ` and ${counted(pool.size - 1, "similar group")}`}`;
 }
 
+/** Returns until when the conditions after the fault stay the same: no client group stops and no further fault starts, µs. */
+export function unchangedUntilUs({ groups, startsUs, faultEndUs, endUs }: RecoveryEvidence): number {
+  return [...groups.map(({ stoppedUs }) => stoppedUs), ...startsUs]
+    .filter((us) => us > faultEndUs)
+    .reduce((first, us) => Math.min(first, us), endUs);
+}
+
 /** The measures of a system by `Measure.role`, summed over its replicas, at each sample. */
 export interface SystemEvidence {
   readonly name: string;

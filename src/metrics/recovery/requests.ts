@@ -11,8 +11,14 @@ import {
   type RequestTotals,
 } from "../request-log.ts";
 import { changeScenario, LATER_FAULT, OWN_OBJECTIVE, RUN_WITHOUT_FAULT } from "./advice.ts";
-import { checkGrowth, formatInFlight } from "./backlogs.ts";
-import { formatOwner, type ClientGroupEvidence, type Finding, type RecoveryEvidence } from "./evidence.ts";
+import { checkTrend, formatInFlight } from "./backlogs.ts";
+import {
+  formatOwner,
+  unchangedUntilUs,
+  type ClientGroupEvidence,
+  type Finding,
+  type RecoveryEvidence,
+} from "./evidence.ts";
 import type { Stragglers } from "./recovery.ts";
 import { checkTail, endOfSlowTail } from "./tail-latency.ts";
 import {
@@ -559,13 +565,12 @@ function checkLatency(
   evidence: RecoveryEvidence,
   normalUs = meanLatency(stream.baseline),
 ): Finding {
-  const { label, bins, baseline } = stream;
+  const { label, bins } = stream;
   const { faultEndUs, endUs, isLasting, hasLastingFault, isLoadRaised } = evidence;
   // A higher load has a higher normal latency. The backlogs show whether it is stable.
-  if (baseline.succeeded < (hasLastingFault ? 1 : MIN_REQUESTS) || (isLoadRaised && !hasLastingFault))
-    return { state: "normal" };
-  const deviationUs = assumedDeviation(baseline);
-  const limitUs = MAX_LATENCY_FACTOR * (normalUs + (2 * deviationUs) / Math.sqrt(baseline.succeeded));
+  if (isLoadRaised && !hasLastingFault) return { state: "normal" };
+  const limitUs = latencyLimitUs(stream, normalUs, evidence);
+  if (limitUs === undefined) return { state: "normal" };
   if (hasLastingFault && endsSlow(bins, limitUs, evidence))
     return {
       state: "unclear",
@@ -612,6 +617,26 @@ function checkLatency(
     blocks.length >= 3 &&
     blocks.every((us) => us > (isLasting && !isLoadHigher ? 1 : MAX_LATENCY_FACTOR) * limitUs);
   return { state: isPersistent ? "degraded" : "unclear", description };
+}
+
+/**
+ * Returns the highest normal mean latency, µs; undefined if the baseline is too small. A baseline far above the level at which the
+ * latency later settles contains a backlog, so that level replaces it.
+ */
+function latencyLimitUs(stream: Stream, normalUs: number, evidence: RecoveryEvidence): number | undefined {
+  const { bins, baseline, baselineFromUs, baselineToUs } = stream;
+  const limitOf = (totals: RequestTotals, meanUs = meanLatency(totals)): number =>
+    MAX_LATENCY_FACTOR * (meanUs + (2 * assumedDeviation(totals)) / Math.sqrt(totals.succeeded));
+  const toUs = unchangedUntilUs(evidence);
+  const settled = sumBins(bins, toUs - (toUs - evidence.faultEndUs) / 4, toUs);
+  // If many of these requests are in flight, only the fast ones are known.
+  const isSettled = settled.succeeded >= Math.max(MIN_REQUESTS, MIN_GOODPUT * settled.requests);
+  const isInflated = (meanUs: number): boolean => isSettled && meanUs > limitOf(settled) + MIN_OVERDUE_US;
+  if (baseline.succeeded >= (evidence.hasLastingFault ? 1 : MIN_REQUESTS))
+    return isInflated(normalUs) ? limitOf(settled) : limitOf(baseline, normalUs);
+  // A backlog can also keep the requests of the baseline from completing in it.
+  const started = sumBins(bins, baselineFromUs, baselineToUs);
+  return started.succeeded >= MIN_REQUESTS && isInflated(meanLatency(started)) ? limitOf(settled) : undefined;
 }
 
 function describeLatency(stream: Stream, fromUs: number, toUs: number): string {
@@ -867,7 +892,7 @@ export function isBetweenFailures(
 /** The requests in flight at the clients are a backlog that includes every queue on their way, whether or not it is measured. */
 export function checkClientBacklog(group: ClientGroupEvidence, evidence: RecoveryEvidence): Finding[] {
   return Array.from(group.operations, ([operation, series]) =>
-    checkGrowth(formatInFlight(group, operation), inFlightAt(series, evidence.sampleTimesUs), evidence),
+    checkTrend(formatInFlight(group, operation), inFlightAt(series, evidence.sampleTimesUs), evidence),
   );
 }
 

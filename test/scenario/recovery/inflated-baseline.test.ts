@@ -1,0 +1,85 @@
+import { expect, it } from "vitest";
+import { verdictOf } from "./verdict.ts";
+
+const SERVICE = "s: { slots: 1, work: 10ms }";
+const PAUSE = "{ at: 10s, pause: s1, for: 2s }";
+
+function group(name: string, load: string): string {
+  return `${name}: { calls: s, mix: { write: 1 }, ${load}, policy: { timeout: 1h } }`;
+}
+
+function withBurst(load: string, burstRate: number): string {
+  return `${group("c", load)}, ${group("burst", `rate: ${burstRate}/s, until: 2s`)}`;
+}
+
+/** Expects a recovery within 25% of the time that a fluid model gives: the backlog divided by the spare capacity. */
+function expectDrainTime(verdict: string, backlog: number, sparePerSecond: number): void {
+  const seconds = Number(/^Recovered after ([\d.]+) s/.exec(verdict)?.[1]);
+  expect(Math.abs(seconds / (backlog / sparePerSecond) - 1), verdict).toBeLessThan(0.25);
+}
+
+it.each(["rate: 50/s", "rate: 50/s, until: 60s"])(
+  "waits for the backlog of an earlier burst, with %s",
+  (load) => {
+    // By 12 s, 2,600 requests have arrived and 1,000 are done.
+    expectDrainTime(verdictOf(SERVICE, withBurst(load, 1000), PAUSE, 70), 1600, 50);
+  },
+);
+
+it.each([20, 35])("is inconclusive while that backlog is draining at %d s", (seconds) => {
+  expect(verdictOf(SERVICE, withBurst("rate: 50/s", 1000), PAUSE, seconds)).toMatch(
+    /^Recovery inconclusive: the backlog of "s" fell by/,
+  );
+});
+
+it("does not take the start of a slow drain for a healthy period", () => {
+  // By 12 s, 56 requests have arrived and 20 are done. The drain takes 24 s on average, with a wide spread.
+  expect(verdictOf("s: { slots: 1, work: 500ms }", withBurst("rate: 0.5/s", 25), PAUSE, 120)).toMatch(
+    /^Recovered after [1-4]\d(\.\d)? s/,
+  );
+});
+
+it("waits for an earlier backlog that only the latency shows", () => {
+  const store = "s: { program: single-node, nodes: 1, cpu: 10ms }";
+  // By 12 s, 1,360 requests have arrived and 1,000 are done.
+  expectDrainTime(verdictOf(store, withBurst("rate: 30/s", 500), PAUSE, 40), 360, 70);
+});
+
+it("waits for the backlog of a cold start after the load drops", () => {
+  const service = "s: { slots: 2, work: 10ms, start: 3s }";
+  // The 1,200 requests of the first 3 s are served from then on.
+  expectDrainTime(
+    verdictOf(service, group("c", "rate: 400/s"), "{ at: 3s, load: c, to: 1/s }", 30),
+    1200,
+    199,
+  );
+});
+
+it.each([
+  ["a growing backlog", "", 2, 200],
+  ["a full queue", ", room: 300", 8, 300],
+])("waits for %s to drain after a capacity increase", (_, room, at, backlog) => {
+  const change = `{ at: ${at}s, change: s, to: { slots: 3 } }`;
+  expectDrainTime(
+    verdictOf(`s: { slots: 1, work: 10ms${room} }`, group("c", "rate: 200/s"), change, 20),
+    backlog,
+    100,
+  );
+});
+
+it("does not report a recovery while cold starts keep rebuilding a large backlog", () => {
+  expect(
+    verdictOf(
+      "s: { slots: 1, work: 10ms, start: 10s }",
+      group("c", "rate: 80/s"),
+      "{ at: 12s, pause: s1, for: 2s }",
+      120,
+    ),
+  ).toMatch(/^Recovery inconclusive: the backlog of "s" is \d+ at 120 s/);
+});
+
+it("keeps the standing backlog of closed-loop clients as their baseline, even if they stop later", () => {
+  expect(verdictOf(SERVICE, group("c", "nodes: 200, think: 100ms, until: 30s"), PAUSE, 50)).toMatch(
+    /^Recovered immediately/,
+  );
+});
