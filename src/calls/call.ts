@@ -43,7 +43,7 @@ export interface Call extends Operation, Omit<Manner, "node"> {
   pooledUs: number;
   /** The attempts before the newest one, oldest first. They may still get a response. */
   earlier: Sent[] | undefined;
-  /** Of the response. */
+  /** The timing data that the response carried. */
   timing: Pick<ClientResponse, "spent" | "queuedUs" | "cpuUs"> | undefined;
   /** See `ClientResponse.isStateless`. */
   isStateless: boolean;

@@ -1,3 +1,4 @@
+import { counted } from "../base/index.ts";
 import { FORMAT_TITLES } from "../history/index.ts";
 import type { ReadingReport } from "../judge/index.ts";
 import { thousands } from "./print.ts";
@@ -6,13 +7,9 @@ import { thousands } from "./print.ts";
 export function describeReading(report: ReadingReport): string[] {
   const { format, model, operations, ok, fail, unknown, processes, keys, notes } = report;
   const on = keys > 1 ? ` on ${thousands(keys)} keys` : "";
-  const size = `${plural(operations, "operation")} of ${plural(processes, "process", "processes")}${on}`;
+  const size = `${counted(operations, "operation")} of ${counted(processes, "process", "processes")}${on}`;
   return [
     `  read: ${size} (${thousands(ok)} ok, ${thousands(fail)} failed, ${thousands(unknown)} unknown) from ${FORMAT_TITLES[format]}, as ${model}`,
     ...notes.map((note) => `  note: ${note}`),
   ];
-}
-
-function plural(count: number, one: string, many = `${one}s`): string {
-  return `${thousands(count)} ${count === 1 ? one : many}`;
 }

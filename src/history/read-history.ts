@@ -276,7 +276,7 @@ function withKeys(
 
 /** The error for `independent: true` with a file that names its keys in another way. */
 export function keysAlreadyNamed(file: string): InputError {
-  const problem = `${file} names its keys itself, so its values are not read as [key value] pairs`;
+  const problem = `${file} already has keys, so its values are not read as [key value] pairs`;
   return { file: "--independent", line: 0, column: 0, problem };
 }
 

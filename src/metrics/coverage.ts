@@ -21,14 +21,16 @@ export function formatCoverage(coverage: Coverage | undefined): string {
   return `covers ${percent}% of ${requests} ${requests === 1 ? "request" : "requests"}${inFlight === 0 ? "" : `; ${inFlight} in flight`}`;
 }
 
-/** A healthy run also ends with a few requests in flight, so a smaller fraction is not reported. */
-const MAX_CENSORED_FRACTION = 0.05;
+/** A healthy run also ends with a few requests in flight, so a fraction up to this is not reported. */
+export const MAX_NORMAL_IN_FLIGHT = 0.05;
+/** A younger request in flight is never overdue, µs. */
+export const MIN_OVERDUE_US = 500_000;
 
 /** Returns true if requests were overdue, or so many were still in flight that a value computed from the others may be far off. */
 export function isCensored(coverage: Coverage | undefined): boolean {
   if (coverage === undefined) return false;
   // One overdue request can block a closed-loop client, which then sends no more, so their fraction says nothing.
-  return coverage.overdue !== undefined || coverage.inFlight > MAX_CENSORED_FRACTION * coverage.requests;
+  return coverage.overdue !== undefined || coverage.inFlight > MAX_NORMAL_IN_FLIGHT * coverage.requests;
 }
 
 /** Returns the warning for a value whose coverage is censored (see `isCensored`); empty for any other. */

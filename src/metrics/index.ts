@@ -9,7 +9,14 @@ export {
   type Answers,
   type Firing,
 } from "./burn-rate.ts";
-export { formatCensoring, formatCoverage, isCensored, type Coverage } from "./coverage.ts";
+export {
+  formatCensoring,
+  formatCoverage,
+  isCensored,
+  MAX_NORMAL_IN_FLIGHT,
+  MIN_OVERDUE_US,
+  type Coverage,
+} from "./coverage.ts";
 export { createCounts, sumCounts, type CountsByKind, type OperationCounts } from "./operation-counts.ts";
 export { flowOf, nodeCountsOf, type Flow, type NodeCounts } from "./read-series.ts";
 export { KEEP_SENDING, OWN_OBJECTIVE } from "./recovery/advice.ts";

@@ -144,7 +144,7 @@ function unfold(
 function repeatedKey(key: Scalar, file: string, lines: LineCounter): InputError {
   const { line, col } = lines.linePos(key.range?.[0] ?? 0);
   const name = String(key.value);
-  return { file, line, column: col, problem: `the key "${name}" stands here a second time`, found: name };
+  return { file, line, column: col, problem: `duplicate key "${name}"`, found: name };
 }
 
 function toPlain(node: unknown, unfolding: Unfolding, depth: number): unknown {

@@ -1,7 +1,7 @@
 /** States the result of a run in words. The command line, the web app and the library all show these sentences. */
 import { counted, formatTime, toPercent } from "../base/index.ts";
 import { formatLevelVerdict } from "../checkers/index.ts";
-import { formatRecovery, type Recovery } from "../metrics/index.ts";
+import { formatRecovery, MAX_NORMAL_IN_FLIGHT, type Recovery } from "../metrics/index.ts";
 import type { CheckResult } from "./checks.ts";
 import type { ClaimResult } from "./claims/claim.ts";
 import { DELIVERY_CHECKS } from "./delivery-checks.ts";
@@ -72,8 +72,6 @@ interface RunFacts {
 /** Availability below these fractions is `degraded` and `failed`. */
 const MIN_OK_AVAILABILITY = 0.99;
 const MIN_DEGRADED_AVAILABILITY = 0.5;
-/** Up to this fraction of requests in flight at the end is normal. More is a backlog, which counts against the run. */
-const MAX_NORMAL_IN_FLIGHT = 0.05;
 
 /**
  * Returns the main result of a run. Bad news comes first: a violated check, lost data, no recovery, an outage, an unfinished run. Claims

@@ -82,7 +82,7 @@ describe("an option that cannot take effect", () => {
     ["not an initial value for the model counter", byKey("read"), "counter", initial("x=one")],
     ["not an initial value for the model bank", BALANCES[0]!, "bank", initial("lots")],
     ["staleness is defined for registers", byKey("read"), "counter", { staleBy: { versions: 1 } }],
-    ["names its keys itself", byKey("read"), "register", { independent: true }],
+    ["already has keys", byKey("read"), "register", { independent: true }],
     ["requires a clock", byKey("read"), "register", { timeUs: 1000 }],
   ])("is an error: %s", (message, history, model, options) => {
     expect(() => check(history, model, undefined, options)).toThrow(message);

@@ -41,7 +41,7 @@ const malformed: readonly (readonly [
     ["1:1 the document is larger than 1000 kB"],
   ],
   ["a tab", "lightcone: 1\ncluster:\n\tnodes: 3\n", ["3:1 a tab cannot indent; use spaces"]],
-  ["a key twice", `${HEAD}title: again\n`, ['5:1 the key "title" stands here a second time']],
+  ["a key twice", `${HEAD}title: again\n`, ['5:1 duplicate key "title"']],
   [
     "two documents",
     `${HEAD}---\n${HEAD}`,

@@ -143,7 +143,10 @@ export function failureShare({ last, lastBad, slots }: Breaker, policy: BreakerP
 /** Shorter runs of consecutive failures come and go by chance. */
 const MIN_FAILURE_RUN = 10;
 
-/** Returns the failures that a closed breaker lacks to open, or the calls if its failure rate suffices; 0 if neither is building up. */
+/**
+ * Returns how many more failures would open a closed breaker. If it has enough failures but fewer calls than its minimum, returns
+ * the number of missing calls. Returns 0 if the breaker is not closed or is not approaching either threshold.
+ */
 export function remainingUntilOpen(
   { state, row, last, lastBad, slots }: Breaker,
   policy: BreakerPolicy,

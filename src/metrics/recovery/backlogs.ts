@@ -382,7 +382,7 @@ function isUnqueued({ late }: Level): boolean {
   return standardDeviation(late) <= Math.sqrt(2 * mean(late));
 }
 
-/** A few keys or messages are a short backlog however long they wait, so only the lag shows that they have stalled. */
+/** Checks the age of the oldest message or key. This detects stalled work that is too little to show in the backlog size. */
 function checkLag(
   system: SystemEvidence,
   lag: Level,

@@ -1,5 +1,6 @@
 /** Checks the signals that clients see: the success rate and the latency of each client group and operation. */
 import { countLeading, formatNumber, formatPercent, formatTime, mean } from "../../base/index.ts";
+import { MIN_OVERDUE_US } from "../coverage.ts";
 import {
   inFlightAt,
   latencySamples,
@@ -49,15 +50,13 @@ const ELEVATED_FACTOR = 1.5;
 const MIN_REQUESTS = 10;
 /** Fewer slow requests than this can be a coincidence, whatever their latency. */
 const MIN_SLOW_REQUESTS = 3;
-/** A request in flight is never considered overdue before this age, µs. */
-const MIN_OVERDUE_US = 500_000;
 /** Requests that outlast a recovery by this much more than their usual duration are reported, µs. */
 const MIN_STRAGGLER_US = 2_000_000;
 /** Fewer hanging requests than this do not show a leak. */
 const MIN_HANGING = 3;
 /** A baseline without failures is a coincidence, with a probability of 5% or more, if fewer than this many are expected in it. */
 const MIN_EXPECTED_FAILURES = 3;
-/** Failures that amount to less than this much traffic are noise, unless they directly follow the fault, µs. */
+/** An outage needs as many excess failures as there are requests in this time, unless it directly follows the fault, µs. */
 const MIN_OUTAGE_US = 500_000;
 /** An outage needs this many failures above the tolerated rate, which is a likelihood ratio of about 1000 to 1. */
 const MIN_EXCESS_FAILURES = 4;

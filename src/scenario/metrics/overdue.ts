@@ -1,12 +1,10 @@
 /** Finds requests in flight at the end of a run that may never complete, and that a metric of completed requests leaves out. */
 import { counted } from "../../base/index.ts";
-import { countInFlight, REQUEST_BIN_US, type RequestSeries } from "../../metrics/index.ts";
+import { countInFlight, MIN_OVERDUE_US, REQUEST_BIN_US, type RequestSeries } from "../../metrics/index.ts";
 import type { RunView } from "./metric.ts";
 import { clientGroups } from "./recovery-evidence.ts";
 import { STATISTICS } from "./summary-statistics.ts";
 
-/** A younger request is never overdue, µs. */
-export const MIN_OVERDUE_US = 500_000;
 /** Fraction of requests that a mean or another statistic that is not a percentile may leave out. */
 const MAX_UNSERVED = 0.01;
 

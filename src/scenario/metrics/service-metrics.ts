@@ -1,7 +1,7 @@
 import { countLeading, valueAt, valuesOf } from "../../base/index.ts";
 import { measureNode, type Node, type NodeId } from "../../cluster/index.ts";
+import { MIN_OVERDUE_US } from "../../metrics/index.ts";
 import { rightCensored, type Bounds, type Metric, type RunView } from "./metric.ts";
-import { MIN_OVERDUE_US } from "./overdue.ts";
 
 /** Numbers of services, from their samples: exact wherever one was taken, and at the run's end. */
 export const serviceMetrics: readonly Metric[] = [

@@ -59,6 +59,11 @@ describe.each(["full", "metrics"])("with record: %s", (record) => {
     expect(formatCoverage(covered)).toBe("covers 85% of 200 requests; 30 in flight");
   });
 
+  it("reports 100% coverage only if every request is covered", () => {
+    expect(formatCoverage({ requests: 10_000, covered: 9999, inFlight: 0 })).toMatch(/^covers 99\.9% /);
+    expect(formatCoverage({ requests: 10_000, covered: 10_000, inFlight: 0 })).toMatch(/^covers 100% /);
+  });
+
   it("shows that a latency leaves out failed requests, also in a claim", () => {
     const claim = 'claims: [{ say: S, expect: "metric(latency max) < 1s" }]';
     const { metrics, coverage, claims } = run(
