@@ -145,3 +145,25 @@ it("bounds the latency of a long chain of calls", () => {
     expect.stringContaining("no answer can come before 3s"),
   );
 });
+
+it.each([
+  ["1s", "room: 4", "services.api.room"],
+  ["1s", "limit: { rate: 100/s, burst: 4 }", "services.api.limit"],
+  ["1s", "policy: { room: { calls: 4 } }", "services.api.policy.room"],
+  ["1s", "policy: { room: { calls: 2, queue: 3 } }", undefined],
+  ["1s", "", undefined],
+  ["exponential(1s)", "room: 4", undefined],
+  ["5ms", "room: 4", undefined],
+])(
+  "warns about clients in lockstep only if a limit rejects their burst: think %s, %s",
+  (think, limit, path) => {
+    const text = `lightcone: 1
+title: T
+services: { api: { replicas: 2, slots: 2, work: 10ms, calls: db, ${limit} }, db: { work: 1ms } }
+clients: { u: { calls: api, nodes: 10, think: ${think} } }
+run: { until: 5s }`;
+    expect(warningsOf(open(text)).filter((warning) => warning.includes("lockstep"))).toEqual(
+      path === undefined ? [] : [expect.stringContaining(`can exceed \`${path}\``)],
+    );
+  },
+);

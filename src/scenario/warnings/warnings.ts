@@ -1,4 +1,6 @@
 import { counted, formatDuration, parseExactDuration } from "../../base/index.ts";
+import type { CallPolicy } from "../../calls/index.ts";
+import type { Distribution } from "../../cluster/index.ts";
 import { cyclesOf } from "../cycles.ts";
 import { formatPath, type Path } from "../place-of-path.ts";
 import { programs } from "../programs.ts";
@@ -34,6 +36,7 @@ export function warningsOf(
       ...refusals(group, topology),
       ...shortTimeouts(group, topology, minLatency),
       ...idlePartitions(group, topology),
+      ...synchronizedClients(group, topology, minLatency),
     ]),
     ...topology.systems.flatMap((system) => [
       ...remarksOnCalls(system, topology, minLatency),
@@ -146,6 +149,50 @@ function idlePartitions(group: ClientGroup, topology: Topology): string[] {
   return [
     `With ${counted(count, "key")} in \`${group.path.join(".")}.keys\`, ${partitions - count} of the ${partitions} partitions of "${system.name}" or more get no message.`,
   ];
+}
+
+/**
+ * Warns about closed-loop clients that start in lockstep, if their burst is larger than a limit that rejects requests. A queue spreads
+ * a burst out, but the clients that a limit rejects together return together.
+ */
+function synchronizedClients(group: ClientGroup, topology: Topology, minLatency: MinLatency): string[] {
+  const think = settingsOf(group).think as Distribution | undefined;
+  const count = group.clients.length;
+  if (think?.kind !== "constant" || count < 2) return [];
+  const callee = topology.systemNamed(group.calls);
+  // Clients that spend most of their time waiting for responses are concurrent however they start.
+  if (topology.kindsOf(group).every((kind) => think.us <= minLatency(callee, kind))) return [];
+  const reached = new Set([callee]);
+  for (const system of reached)
+    for (const { from, to } of topology.edges)
+      if (from === system && system.program.answersFirst !== true) reached.add(to);
+  const exceeded = Array.from(reached)
+    .flatMap((system) => burstLimits(system, topology))
+    .find(({ requests }) => requests < count);
+  if (exceeded === undefined) return [];
+  const time = formatDuration(think.us);
+  return [
+    `\`${formatPath([...group.path, "think"])}\` is constant, so all ${count} clients send their first request at the same instant and can stay in lockstep. Such bursts can exceed \`${formatPath(exceeded.path)}\` even at a low mean load. For independent clients, use \`think: exponential(${time})\`.`,
+  ];
+}
+
+/** Returns the settings of a system that reject simultaneous requests, with the number that all its replicas admit together. */
+function burstLimits(system: System, topology: Topology): { path: Path; requests: number }[] {
+  const { room, limit } = system.settings.options as { readonly room?: unknown } & Pick<CallPolicy, "limit">;
+  const burstOf = (rate: CallPolicy["limit"]) => (rate?.by === "bucket" ? rate.burst : rate?.calls);
+  const limits: (readonly [Path, unknown])[] = [
+    [[...system.optionsAt, "room"], system.program.answersFirst === true ? undefined : room],
+    [[...system.optionsAt, "limit"], burstOf(limit)],
+    ...topology.edges
+      .filter(({ from }) => from === system && system.program.answersFirst !== true)
+      .flatMap(({ policy, policyAt }): (readonly [Path, unknown])[] => [
+        [[...policyAt, "room"], policy?.room && policy.room.calls + policy.room.queue],
+        [[...policyAt, "limit"], burstOf(policy?.limit)],
+      ]),
+  ];
+  return limits.flatMap(([path, requests]) =>
+    typeof requests === "number" ? { path, requests: requests * system.replicas.length } : [],
+  );
 }
 
 /** Warns about clients that give up before a response can arrive. */
