@@ -8,7 +8,7 @@ import {
   parseRate,
   type Result,
 } from "../base/index.ts";
-import { unwrapMetric } from "../scenario/index.ts";
+import { knownMetric, unwrapMetric } from "../scenario/index.ts";
 import type { Cost } from "./cheapest.ts";
 
 const TERM = /^(?:(\d+(?:\.\d+)?)\s*\*\s*)?(.+)$/;
@@ -47,6 +47,9 @@ export function readCost(text: string, varied: readonly string[]): Result<Cost, 
       `cannot read "${text.trim()}". A cost is one metric, or a sum of parameters that vary, each with an optional ` +
         `nonnegative weight in front, such as "3*${varied[0] ?? "replicas"}"; subtraction and division are not supported`,
     );
+  const paths = varied.filter((path) => path.endsWith(`.${unknown.name}`));
+  if (paths.length > 0 && knownMetric(unknown.name) === undefined)
+    return err(`"${unknown.name}" requires its full path; did you mean ${paths.join(" or ")}?`);
   if (terms.length === 1 && unknown.weight === 1)
     return ok({ kind: "metric", metric: unwrapMetric(text).trim() });
   const near = nearestName(unknown.name, varied);

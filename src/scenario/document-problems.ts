@@ -9,6 +9,8 @@ import { valueAtPath, type Path } from "./place-of-path.ts";
 // Suggestions are needed only for an invalid scenario, so the web app loads them with this module.
 export { findMeant };
 
+const RESIZE = 'list spare nodes in "down" and add them with "restart", or remove nodes with "crash"';
+
 type Issue = z.core.$ZodIssue;
 
 /** A schema's issues with the data at `prefix`, in this project's words. */
@@ -80,7 +82,7 @@ export function unknownKey(path: Path, data: unknown): Problem {
     if (key === "replicas" || key === "nodes")
       return {
         ...unknown,
-        problem: `"${key}" cannot be changed while a system runs: list spare nodes in "down" and add them with "restart", or remove nodes with "crash"`,
+        problem: `"${key}" cannot be changed while a system runs: ${RESIZE}`,
         accepted: settings,
       };
     if (programsWith(key).length > 0)
@@ -233,6 +235,15 @@ function constants(path: Path, data: unknown): readonly string[] {
 
 const CUT_OFF = "a comma ends a value inside of braces, so put the whole in quotes";
 
+const PURGE = 'to empty a cache, use "ask" with "to: purge"';
+
+/** How to write the actions that are not kinds of faults. */
+const FAULT_HINTS: ReadonlyMap<string, string> = new Map([
+  ["flush", PURGE],
+  ["purge", PURGE],
+  ["scale", RESIZE],
+]);
+
 function custom(issue: Extract<Issue, { code: "custom" }>, path: Path, data: unknown): Problem {
   const { found, accepted, names } = (issue.params ?? {}) as {
     found?: string;
@@ -247,12 +258,12 @@ function custom(issue: Extract<Issue, { code: "custom" }>, path: Path, data: unk
     return { ...missing(path), ...(accepted === undefined ? {} : { accepted }) };
   }
   const isKey = issue.message.startsWith("unknown key");
-  const isPurge =
-    isKey && path.length === 3 && path[0] === "faults" && /^(flush|purge)$/.test(String(path[2]));
+  const hint =
+    isKey && path.length === 3 && path[0] === "faults" ? FAULT_HINTS.get(String(path[2])) : undefined;
   return {
     path,
     ...(isKey ? { atKey: true } : {}),
-    ...(isPurge ? { elsewhere: () => 'to empty a cache, use "ask" with "to: purge"' } : {}),
+    ...(hint === undefined ? {} : { elsewhere: () => hint }),
     problem:
       isCutOff(found) || (isKey && isTail(String(path.at(-1))))
         ? `${issue.message}: ${CUT_OFF}`

@@ -142,6 +142,10 @@ it.each(["-1*work", "-work", "work*2", "1/work", "slots - work", "slots-work"])(
 );
 
 it("reads costs", () => {
+  expect(readCost("slots", ["services.s.slots"])).toEqual({
+    ok: false,
+    error: '"slots" requires its full path; did you mean services.s.slots?',
+  });
   expect(readCost("2*replica", ["replicas"])).toEqual({
     ok: false,
     error: '"replica" does not vary; did you mean replicas?',

@@ -17,6 +17,10 @@ it.each([
   ["b: { program: balancer, calls: s, unhealthyThreshold: 2 }", "", "use down in checks"],
   ["c: { program: cache, calls: s }", "faults: [{ at: 1s, flush: c }]", "use ask with to: purge"],
   ["", "faults: [{ at: 1s, change: s, to: { replicas: 3 } }]", "list spare nodes in down"],
+  ["k: { program: kafka }", "", '"nearest":"stream"'],
+  ["c: { program: memcached, calls: s }", "", '"nearest":"cache"'],
+  ["db: { latency: 5ms }", "", '"nearest":"work"'],
+  ["", "faults: [{ at: 1s, scale: s, to: 3 }]", "list spare nodes in down"],
   ["", "params: { n: 10 }", "a map with keys from { path, range, choices, label }"],
 ])("suggests a correction for %s%s", (service, rest, suggestion) => {
   const parsed = parseScenario(
