@@ -59,7 +59,7 @@ function withoutEcho(text: string): string {
 /** `500ms` → `500 ms`, `1500ms` → `1.5 s`; not the end of a name. */
 function withUnits(text: string): string {
   return text.replace(
-    /(^|[\s+-])(\d+(?:\.\d+)?)(us|ms|s|min|h)(?=\s|$)/g,
+    /(^|[\s+-])(\d+(?:\.\d+)?)(us|ms|s|min|h)(?=[\s,]|$)/g,
     (_, before: string, count: string, unit: string) =>
       unit === "ms" && Number(count) >= 1000
         ? `${before}${Number(count) / 1000} s`

@@ -1,5 +1,6 @@
 import { formatDuration } from "../base/index.ts";
 import { TRANSACTION, transactionText, valueText, type Value } from "../history/index.ts";
+import type { Distribution } from "../kernel/index.ts";
 
 /**
  * A selection of nodes: names, or words that are resolved when the fault begins. `leader` is the node that is up,
@@ -156,7 +157,7 @@ function describeAction(fault: Fault): string {
     case "ask":
       return `ask ${words(fault.nodes)} to ${fault.request}${fault.about.length > 0 ? ` (${words(fault.about)})` : ""}`;
     case "change":
-      return `change ${words(fault.nodes)}: ${Object.keys(fault.settings).join(", ")}`;
+      return `change ${words(fault.nodes)}: ${Object.entries(fault.settings).map(describeSetting).join(", ")}`;
     case "load": {
       const over = fault.overUs === 0 ? "" : ` over ${formatDuration(fault.overUs)}`;
       return `load ${words(fault.nodes)} to ${rounded(fault.perUs * 1e6, 1000)}/s${over}`;
@@ -177,6 +178,19 @@ function describeAction(fault: Fault): string {
     default:
       return `${fault.do} ${words(fault.nodes)}`;
   }
+}
+
+/** `slots 8`, `work 40ms`, `limit 100/s`. A policy is too long for a label, and so are the parameters of most distributions. */
+function describeSetting([name, value]: readonly [string, unknown]): string {
+  if (typeof value === "number" || typeof value === "string") return `${name} ${value}`;
+  const setting = value as Distribution | { readonly kind?: undefined; calls?: number; perUs?: number };
+  if (setting.kind === "constant") return `${name} ${formatDuration(setting.us)}`;
+  if (setting.kind === "exponential") return `${name} exponential(${formatDuration(setting.meanUs)})`;
+  if (setting.kind === "uniform")
+    return `${name} ${formatDuration(setting.lowUs)}..${formatDuration(setting.highUs)}`;
+  if (setting.kind !== undefined) return `${name} ${setting.kind}(…)`;
+  const { calls, perUs } = setting;
+  return perUs === undefined ? name : `${name} ${calls!}/${perUs === 1e6 ? "s" : formatDuration(perUs)}`;
 }
 
 /** `read x`, `write x 7`, `delete x`, `cas x 7 to 9`, `insert x "a" at 0`, `r x, append y 7`. */

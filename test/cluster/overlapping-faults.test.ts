@@ -78,6 +78,13 @@ describe("links", () => {
     expect(Math.abs(affected - 7500)).toBeLessThan(130);
   });
 
+  it("describes a reconfiguration with its values", () => {
+    const settings = { slots: 8, work: { kind: "constant", us: 40_000 }, limit: { calls: 100, perUs: 1e6 } };
+    expect(describeFault({ do: "change", nodes: ["s"], settings })).toBe(
+      "change s: slots 8, work 40ms, limit 100/s",
+    );
+  });
+
   it("does not describe a small probability as 0%", () => {
     expect(describeFault({ do: "lossy", from: ["a"], to: ["b"], probability: 1e-4 })).toBe(
       "lossy a to b 0.01%",
