@@ -13,7 +13,7 @@ import type { Claim, ClaimResult } from "./claims/claim.ts";
 import { checksAskedFor } from "./claims/checks-asked-for.ts";
 import { judgeClaim } from "./claims/judge-claim.ts";
 import { describeShortRun } from "./cycles.ts";
-import { computeCoverage, computeMetric, whyUnknown } from "./metrics/compute-metric.ts";
+import { computeCoverage, computeMetric, whyMissing } from "./metrics/compute-metric.ts";
 import { DELIVERY_CHECKS } from "./delivery-checks.ts";
 import { countUndelivered, deliveriesOf, isUpdate } from "./delivery.ts";
 import { discarded } from "./metrics/discarded.ts";
@@ -207,7 +207,7 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
   );
   const reasons = scenario.metrics.flatMap((metric, index) => {
     if (!done || costs !== undefined || metrics[index]![1] !== null) return [];
-    const reason = counted !== undefined && requiresHistory(metric) ? NO_HISTORY : whyUnknown(metric, view);
+    const reason = counted !== undefined && requiresHistory(metric) ? NO_HISTORY : whyMissing(metric, view);
     return reason === undefined ? [] : [[metric.text, reason] as const];
   });
   return {

@@ -76,3 +76,8 @@ type NamedNodes = readonly { readonly name: string }[];
 function idsOf(names: readonly string[], nodes: NamedNodes): ReadonlySet<NodeId> {
   return new Set(Array.from(nodes.keys()).filter((id) => names.includes(nodes[id]!.name)));
 }
+
+/** Returns why a metric has no value, whether or not the run decides it; undefined if the metric gives no reason. */
+export function whyMissing(request: MetricRequest, run: RunView): string | undefined {
+  return whyUnknown(request, run) ?? findMetric(request.name)!.whyNone?.(viewOf(request, run));
+}

@@ -37,6 +37,8 @@ export interface Metric {
   quantile?(fraction: number, view: RunView, tally?: Tally): number;
   /** Why the run does not decide a metric, if it does not. A claim about the metric is then unknown. */
   whyUnknown?(view: RunView, tally?: Tally): string | undefined;
+  /** Explains a missing value that is a result, so that claims can still be decided. It applies if there is no `whyUnknown`. */
+  whyNone?(view: RunView): string | undefined;
   /**
    * Bounds the true value if the end of the observation censors it; undefined if `value` is exact, or null with nothing known.
    * A comparison in a claim is unknown unless it has the same result for all values within the bounds.

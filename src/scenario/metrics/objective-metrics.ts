@@ -72,6 +72,12 @@ export const objectiveMetrics: readonly Metric[] = [
       if (typeof delayUs === "object") return `${delayUs.reason}. ${delayUs.advice}`;
       return delayUs < 0 ? "the alert was already firing before the first fault" : undefined;
     },
+    whyNone(view) {
+      if (view.cluster.samples.nextUs === Infinity) return undefined;
+      return faultsOf(view).length === 0
+        ? "no fault took effect"
+        : `the alert on a burn rate of ${burnRate} over ${name} did not fire between the first fault and the end of the run`;
+    },
   })),
 ];
 
