@@ -87,12 +87,12 @@ export interface Measure {
   readonly role?: "backlog" | "lag" | "in-flight" | "warmth" | "burst" | "completed" | "dropped";
   /**
    * How a run's summary counts the measure of a queue, a stream or a cache, if at all.
-   * - `discarded`: accepted messages that will not be processed. Each message counts at most once.
+   * - `dropped`, `lost`, `dead-lettered`: accepted messages that will not be processed. Each message counts in at most one of them.
    * - `refused`: sends that were rejected. The sender knows, and may try again.
    * - `unflushed`: acknowledged writes that a crash removed before they were sent on.
    * - `unconfirmed`: deliveries that got no response and whose message is no longer held. They may or may not have been processed.
    */
-  readonly fate?: "discarded" | "refused" | "unflushed" | "unconfirmed";
+  readonly fate?: "dropped" | "lost" | "dead-lettered" | "refused" | "unflushed" | "unconfirmed";
   /**
    * What `measureNode` adds for requests that wait for the paused node, which its program has not seen yet.
    * - `requests`: their number, to a level.

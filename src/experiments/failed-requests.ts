@@ -14,6 +14,8 @@ export interface RequestCounts {
 interface Loss {
   readonly system: string;
   readonly kind: "message" | "write";
+  /** What happened to them, such as "dropped". */
+  readonly fates: readonly string[];
   readonly count: number;
   readonly isLowerBound: boolean;
 }
@@ -28,10 +30,11 @@ export function addRequests(
 ): RequestCounts {
   const { succeeded = 0, failed = 0 } = requests ?? {};
   const losses = new Map(counts?.losses?.map((loss) => [loss.system, loss]));
-  for (const { name, discarded, unflushed, consumerGroups } of discards)
+  for (const { name, discarded, fates, unflushed, consumerGroups } of discards)
     losses.set(name, {
       system: name,
       kind: unflushed > 0 ? "write" : "message",
+      fates: Array.from(new Set([...(losses.get(name)?.fates ?? []), ...Object.keys(fates)])).sort(),
       count: (losses.get(name)?.count ?? 0) + discarded + unflushed,
       // A cache counts only the latest write of each key.
       isLowerBound: unflushed > 0 || consumerGroups > 1,
@@ -58,7 +61,7 @@ export function formatFailedRequests(setting: string, counts: RequestCounts | un
   return findings.length === 0 ? undefined : `With ${setting}, ${findings.join(", and ")}.`;
 }
 
-function formatLoss({ system, kind, count, isLowerBound }: Loss): string {
-  const verb = kind === "write" ? "lost" : "discarded, lost or dead-lettered";
+function formatLoss({ system, kind, fates, count, isLowerBound }: Loss): string {
+  const verb = kind === "write" ? "lost" : fates.join(" or ");
   return `"${system}" ${verb} ${isLowerBound ? "at least " : ""}${counted(count, kind)}`;
 }

@@ -62,6 +62,7 @@ export { isSuccess, RunMetrics, type Part, type Tally } from "./run-metrics.ts";
 export type { Bin, Series } from "./run-series.ts";
 export {
   countInFlight,
+  describeImpact,
   endOfRetries,
   findHarm,
   findStragglers,

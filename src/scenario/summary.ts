@@ -140,12 +140,6 @@ export function summarizeRun(facts: RunFacts): Summary {
       detail: requests.detail,
       others: others.filter((one) => one !== requests),
     };
-  // "Immediately" is about the time after the fault, and must not suggest that the fault was harmless.
-  const isImmediate = facts.recovery?.kind === "recovered" && facts.recovery.recoveryTimeUs === 0;
-  if (main === recovery && isImmediate && requests !== undefined && requests.status !== "ok") {
-    const scope = `this covers only the time from ${formatTime(facts.recovery.faultEndUs)} on; in the whole run, ${requests.title}`;
-    return { ...main, detail: main.detail === "" ? scope : `${main.detail}; ${scope}`, others };
-  }
   return { ...main, others };
 }
 
@@ -227,18 +221,27 @@ function concludeChecks(all: readonly CheckResult[]): Conclusion | undefined {
 
 function concludeRecovery(recovery: Recovery, requests: Conclusion | undefined): Conclusion {
   const { title, reason } = formatRecovery(recovery);
+  const detail = [reason, formatImpact(recovery)].filter((text) => text !== "").join("; ");
   if (recovery.kind === "recovered" && recovery.isWithoutEffect)
     return { status: "unknown", title, detail: reason };
   if (recovery.kind === "recovered" && (recovery.stragglers?.inFlight ?? 0) > 0)
-    return { status: "degraded", title, detail: reason };
+    return { status: "degraded", title, detail };
   if (recovery.kind === "recovered" && recovery.repeatingFault !== undefined) {
     const isHarmful = recovery.recoveryTimeUs > 0 || (requests?.status ?? "ok") !== "ok";
-    if (isHarmful) return { status: "degraded", title, detail: reason };
+    if (isHarmful) return { status: "degraded", title, detail };
   }
   const status = ({ recovered: "ok", "not-recovered": "failed", inconclusive: "unknown" } as const)[
     recovery.kind
   ];
-  return { status, title, detail: reason };
+  return { status, title, detail };
+}
+
+/** A recovery time is about the time after the fault, and must not suggest that the fault was harmless. */
+function formatImpact(recovery: Recovery): string {
+  if (recovery.kind !== "recovered" || recovery.impact === undefined) return "";
+  return recovery.recoveryTimeUs === 0
+    ? `this covers only the time from ${formatTime(recovery.faultEndUs)} on; ${recovery.impact}`
+    : recovery.impact;
 }
 
 function concludeLoss({ lostUpdates: count = 0, lossKind = "updates" }: RunFacts): Conclusion | undefined {
@@ -304,14 +307,14 @@ function concludeBacklog({ largeBacklog, undelivered = 0, stalled = [] }: RunFac
 }
 
 function concludeDiscards({ discards = [] }: RunFacts): Conclusion | undefined {
-  const counts = discards.map(({ name, discarded, consumerGroups }): SystemCount => [
-    discarded,
-    consumerGroups > 1
-      ? `in "${name}", for the worst of its ${consumerGroups} consumer groups`
-      : `dropped, lost or dead-lettered by "${name}"`,
-  ]);
+  const words = Array.from(new Set(discards.flatMap(({ fates }) => Object.keys(fates))));
+  const counts = discards.map(({ name, discarded, fates, consumerGroups }): SystemCount => {
+    const parts = Object.entries(fates).map(([fate, count]) => `${count} ${fate}`);
+    const scope = consumerGroups > 1 ? `, for the worst of its ${consumerGroups} consumer groups` : "";
+    return [discarded, `in "${name}"${scope}${words.length > 1 ? ` (${parts.join(", ")})` : ""}`];
+  });
   const isLowerBound = discards.some(({ discarded, consumerGroups }) => discarded > 0 && consumerGroups > 1);
-  return concludeCounts(counts, "message", "discarded", isLowerBound);
+  return concludeCounts(counts, "message", words.join(" or "), isLowerBound);
 }
 
 function concludeRefusals({ discards = [] }: RunFacts): Conclusion | undefined {

@@ -42,7 +42,7 @@ describe("the answer of a search", () => {
     "counts the messages that a queue with %s discards",
     (queue) => {
       const [, lost, requests] =
-        /With 40ms, "q" discarded, lost or dead-lettered ([\d,]+) messages in runs that completed ([\d,]+) requests/
+        /With 40ms, "q" dropped ([\d,]+) messages in runs that completed ([\d,]+) requests/
           .exec(answerFor("40ms", queue))!
           .map((text) => Number(text.replaceAll(",", "")));
       // The consumer takes 25 of the 100 messages per second.
@@ -51,7 +51,7 @@ describe("the answer of a search", () => {
   );
 
   it("does not mention a queue that keeps its messages", () => {
-    expect(answerFor("5ms", "room: 1, overflow: drop-newest")).toMatch(/^The cheapest(?!.*discarded)/);
+    expect(answerFor("5ms", "room: 1, overflow: drop-newest")).toMatch(/^The cheapest(?!.*dropped)/);
   });
 
   it("does not mention failures if there are none", () => {

@@ -266,7 +266,7 @@ it("counts discarded messages as misses of a maximum, unless the condition allow
   const withAge = (rest: string) => evaluate(`metric(oldest message) < 1s${rest}`, services, STEADY);
   const { evidence } = withAge("");
   expect(evidence).not.toContain("unbounded");
-  expect(Math.abs(Number(/"s" discarded (\d+) messages/.exec(evidence!)![1]) - 490)).toBeLessThan(15);
+  expect(Math.abs(Number(/"s" dropped (\d+) messages/.exec(evidence!)![1]) - 490)).toBeLessThan(15);
   expect(withAge(" and metric(answered) > 0.4").held).toBe(true);
   expect(withAge(" and metric(answered) > 0.6").held).toBe(false);
   expect(withAge(" and metric(answered of users) > 0.4").held).toBe(false);

@@ -117,6 +117,19 @@ run: { until: 40s }`);
   });
 });
 
+it.each([
+  ["faults: [{ at: 2s, crash: s, for: 1s }]", /^the alert on a burn rate of 14\.4 over 1h did not fire/],
+  ["", /^no fault took effect$/],
+])("explains a missing time to detect with %j", (faults, reason) => {
+  const { whyUnknown } = run(`
+services: { s: { work: 1ms } }
+clients: { c: { calls: s, rate: 10/s, policy: { timeout: 100ms } } }
+${faults}
+metrics: [time-to-detect 1h]
+run: { until: 8s }`);
+  expect(whyUnknown?.["time-to-detect 1h"]).toMatch(reason);
+});
+
 it("says that an immediate recovery does not cover the failures during a burst", () => {
   const { summary } = run(`
 services: { api: { slots: 100, work: 1ms, limit: { rate: 100/s, by: bucket } } }
@@ -124,6 +137,6 @@ clients: { robot: { calls: api, rate: [[0s, 5/s], [2s, 5/s], [2s, 1000/s], [3s, 
 run: { until: 8s }`);
   expect(summary.title).toBe("Recovered immediately");
   expect(summary.detail).toMatch(
-    /^this covers only the time from 3 s on; in the whole run, 2\d(\.\d)?% of requests succeeded$/,
+    /^this covers only the time from 3 s on; of the \d+ requests from 2 s to 3 s, [78]\d\d failed or timed out$/,
   );
 });

@@ -317,7 +317,22 @@ run: { until: 35s }`;
   it("includes a message once, however many consumer groups lose it", () => {
     // All but the last 2 s of the 20 s pause expire: 18 s at 10 messages per second.
     const pause = "faults: [{ at: 5s, pause: [u, v, w], for: 20s }]";
-    expect(titles(`${stream("retention: 2s,", "5ms")}\n${pause}`)[0]).toBe("At least 180 messages discarded");
+    expect(titles(`${stream("retention: 2s,", "5ms")}\n${pause}`)[0]).toBe("At least 180 messages lost");
+  });
+
+  it.each([
+    ["", "10 messages dead-lettered", '10 in "q"'],
+    [
+      "room: 4, overflow: drop-newest,",
+      "10 messages dropped or dead-lettered",
+      '10 in "q" (5 dropped, 5 dead-lettered)',
+    ],
+  ])("names the fate of the messages of a queue with %j", (settings, title, detail) => {
+    // Every delivery fails after 200 ms. All 10 messages arrive during the first one, and `room` counts only those that wait.
+    const text = `services: { q: { program: queue, calls: w, ${settings} prefetch: 1, deliveries: 1 }, w: { calls: db, policy: { timeout: 200ms } }, db: { work: 1h } }
+clients: { c: { calls: q, rate: 100/s, arrivals: constant, operations: 10, mix: { write: 1 } } }
+run: { until: 20s }`;
+    expect(findings(text)).toContainEqual(expect.objectContaining({ title, detail }));
   });
 
   it("says that the backlog of a stream is a sum over its groups", () => {
@@ -398,6 +413,7 @@ it("names at most five systems in a finding, including the one with the largest 
   const discards = Array.from({ length: 300 }, (_, index) => ({
     name: `q${index}`,
     discarded: index + 1,
+    fates: { dropped: index + 1 },
     refused: 1,
     unflushed: 0,
     unconfirmed: 1,
@@ -406,9 +422,7 @@ it("names at most five systems in a finding, including the one with the largest 
   const summary = summarize({ discards });
   const details = [summary, ...summary.others].map(({ detail }) => detail);
   expect(details.filter((detail) => detail.includes("and 295 other systems"))).toHaveLength(3);
-  expect(details).toContainEqual(
-    expect.stringMatching(/^300 dropped, lost or dead-lettered by "q299"; 299 /),
-  );
+  expect(details).toContainEqual(expect.stringMatching(/^300 in "q299"; 299 /));
 });
 
 it("leads with the recovery rather than a passed check if the concept is overload", () => {

@@ -293,18 +293,21 @@ function analyzeSignals(evidence: RecoveryEvidence): Recovery {
         : `${main.description!}, ${isContrast ? "but" : "and"} ${hopeful.description!}`,
     );
   }
-  if (degraded.length === 0)
+  if (degraded.length === 0) {
+    const reason = [...describeOutage(evidence.outages.get(symptom!.owner!)), symptom!.description!].join(
+      "; ",
+    );
     return symptom!.advice === undefined
-      ? undecided(evidence, symptom!, symptom!.description!)
-      : inconclusive(evidence, symptom!.description!, symptom!.advice);
+      ? undecided(evidence, symptom!, reason)
+      : inconclusive(evidence, reason, symptom!.advice);
+  }
   if (observedUs < MIN_OBSERVATION_US) return inconclusive(evidence, tooShort);
   const symptoms = Array.from(
     new Set([(blamed?.finding ?? degraded[0]!).description!, degraded.at(-1)!.description!]),
   );
+  const cause = describeOutage(blamed?.outage);
   if (!isBlocked && pendingAction !== undefined)
-    return inconclusive(evidence, `${symptoms[0]!}, but ${pendingAction}`);
-  const down = blamed?.outage.system;
-  const cause = down === undefined ? [] : [`${down === "" ? "every node" : `"${down}"`} is down or paused`];
+    return inconclusive(evidence, `${[...cause, symptoms[0]!].join("; ")}, but ${pendingAction}`);
   return {
     kind: "not-recovered",
     faultEndUs,
@@ -312,6 +315,11 @@ function analyzeSignals(evidence: RecoveryEvidence): Recovery {
     faults: evidence.faults,
     reason: [...cause, ...symptoms].join("; "),
   };
+}
+
+function describeOutage(outage: Outage | undefined): string[] {
+  if (outage === undefined) return [];
+  return [`${outage.system === "" ? "every node" : `"${outage.system}"`} is down or paused`];
 }
 
 /** Returns the client groups and systems that are degraded and that require a system that is down. */

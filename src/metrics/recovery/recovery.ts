@@ -30,6 +30,8 @@ export type Recovery =
       readonly recoveryTimeUs: number;
       /** Names the event at `faultEndUs`, such as `the end of "pause s1"`. Omitted if the time is 0 or counts from a given `from`. */
       readonly origin?: string;
+      /** Given if requests failed or were unusually slow between the start of the first fault and the last recovery: a clause with the numbers. */
+      readonly impact?: string;
       /** Given if a later fault has a shorter recovery time: the virtual time of the last recovery, µs. */
       readonly lastRecoveryUs?: number;
       /** Given if the run has too many faults to examine each. An earlier one may then have a longer recovery time. */
@@ -91,19 +93,16 @@ export const TOO_MANY_FAULTS =
 /** Qualifies a statement about a continuation of a run in which a fault with `every` would keep repeating. */
 export const WITHOUT_REPETITIONS = " with no further fault repetitions";
 
-/** Formats a recovery as a short title, such as "No recovery within 20 s", and a reason, which is empty if the system recovered from its only fault. */
+/** Formats a recovery as a short title, such as "No recovery within 20 s", and a reason, which can be empty if the system recovered immediately. */
 export function formatRecovery(recovery: Recovery): { readonly title: string; readonly reason: string } {
   if (recovery.kind === "inconclusive") return { title: "Recovery inconclusive", reason: recovery.reason };
   const { faultEndUs, faults } = recovery;
   const event = "origin" in recovery ? ` (${recovery.origin})` : "";
-  const origin =
-    faults > 1
-      ? [`counted from ${formatTime(faultEndUs)}${event} in a run with ${faults} faults or changes`]
-      : [];
+  const origin = `counted from ${formatTime(faultEndUs)}${event}${faults > 1 ? ` in a run with ${faults} faults or changes` : ""}`;
   if (recovery.kind === "not-recovered")
     return {
       title: `No recovery within ${formatTime(recovery.withinUs)}`,
-      reason: [recovery.reason, ...origin].join("; "),
+      reason: [recovery.reason, ...(faults > 1 ? [origin] : [])].join("; "),
     };
   if (recovery.isWithoutEffect)
     return { title: "No fault had an effect", reason: "the run does not test recovery" };
@@ -136,7 +135,7 @@ export function formatRecovery(recovery: Recovery): { readonly title: string; re
     };
   notes.push(
     // The longest recovery time is 0 only if all are, so no fault stands out.
-    ...(recoveryTimeUs === 0 && lookahead === undefined ? [] : origin),
+    ...(recoveryTimeUs === 0 && lookahead === undefined ? [] : [origin]),
     ...persistence,
     ...unmeasuredReplication,
     ...(stragglers === undefined ? [] : [describeStragglers(stragglers)]),

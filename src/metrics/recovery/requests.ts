@@ -87,8 +87,17 @@ interface Stream {
 export function checkClientGroup(group: ClientGroupEvidence, evidence: RecoveryEvidence): Finding[] {
   const owner = formatOwner(group);
   const streams = streamsOf(group, evidence);
+  let merged: Stream | undefined;
   const checkAll = (check: (stream: Stream) => Finding): Finding[] =>
-    describeTogether(streams.map(check), Array.from(group.operations.keys()), `requests${owner}`);
+    describeTogether(streams.map(check), Array.from(group.operations.keys()), `requests${owner}`, () =>
+      check(
+        (merged ??= toStream(
+          `requests${owner}`,
+          mergeSeries(Array.from(group.operations.values())),
+          evidence,
+        )),
+      ),
+    );
   const goodput = checkAll((stream) => checkGoodput(stream, group, evidence));
   const isOutageOver = goodput.every(
     ({ normalFromUs = Infinity }) => normalFromUs <= (evidence.faultEndUs + evidence.endUs) / 2,
@@ -180,20 +189,30 @@ function streamsOf(group: ClientGroupEvidence, evidence: RecoveryEvidence): Stre
 
 /**
  * Gives the abnormal findings of one check, one per operation, a common description, because a verdict quotes only one of them. It
- * names no operation if all have the same description. Otherwise, it states each symptom once, with the numbers of one operation.
+ * names no operation if all have the same symptom, and has the numbers of all their requests, which `checkMerged` checks. Otherwise, it
+ * states each symptom once, with the numbers of one operation.
  */
-function describeTogether(findings: Finding[], operations: readonly string[], groupLabel: string): Finding[] {
+function describeTogether(
+  findings: Finding[],
+  operations: readonly string[],
+  groupLabel: string,
+  checkMerged: () => Finding,
+): Finding[] {
   if (findings.filter(({ state }) => state !== "normal").length < 2) return findings;
   const general = findings.map(({ description }, index) =>
     description?.replace(`${operations[index]!} ${groupLabel}`, () => groupLabel),
   );
-  const symptoms = general.map((text) => text?.replaceAll(/\d[\d.]*( [µm]?s\b)?/g, ""));
+  const symptomOf = (text: string | undefined) => text?.replaceAll(/\d[\d.]*( [µm]?s\b)?/g, "");
+  const symptoms = general.map(symptomOf);
+  const overall = symptoms.every((one) => one === symptoms[0]) ? checkMerged().description : undefined;
   const clauses = symptoms.flatMap((symptom, index) => {
     if (symptom === undefined || symptoms.indexOf(symptom) < index) return [];
     const others = operations.filter((_, other) => other > index && symptoms[other] === symptom);
     return `${findings[index]!.description!}${others.length === 0 ? "" : `, with the same symptom for ${others.join(" and ")} requests`}`;
   });
-  const description = general.every((text) => text === general[0]) ? general[0]! : clauses.join(", and ");
+  const common = general.every((text) => text === general[0]) ? general[0] : undefined;
+  const description =
+    (symptomOf(overall) === symptoms[0] ? overall : undefined) ?? common ?? clauses.join(", and ");
   return findings.map((finding) => (finding.state === "normal" ? finding : { ...finding, description }));
 }
 
@@ -821,6 +840,44 @@ function checkResidualFailures(stream: Stream, evidence: RecoveryEvidence): Find
 export function countInFlight(byStart: RequestBins, fromUs: number, toUs: number): number {
   const { requests, succeeded, failed } = sumBins(byStart, fromUs, toUs);
   return requests - succeeded - failed;
+}
+
+/**
+ * Describes the requests that started between two times and failed or took unusually long, with the shortest time span that contains
+ * them all; undefined if there are none.
+ */
+export function describeImpact(
+  groups: readonly ClientGroupEvidence[],
+  startUs: number,
+  normalUs: number,
+): string | undefined {
+  const series = groups.flatMap(({ operations }) =>
+    Array.from(operations.values(), ({ byStart }) => byStart),
+  );
+  let [fromUs, toUs, slowestUs] = [Infinity, 0, 0];
+  for (const { timesUs, lastEndUs, failed } of series) {
+    let usualUs = 0;
+    for (let row = 0; timesUs[row]! < normalUs; row++) {
+      const [binUs, binEndUs, endUs] = [timesUs[row]!, timesUs[row]! + REQUEST_BIN_US, lastEndUs[row]!];
+      if (binEndUs <= startUs) {
+        if (endUs <= startUs) usualUs = Math.max(usualUs, endUs - binUs);
+        continue;
+      }
+      // Start times are known only to within a bin, so the duration is a lower bound.
+      const isSlow = endUs - binEndUs > Math.max(MIN_OVERDUE_US, MAX_LATENCY_FACTOR * usualUs);
+      if (isSlow) slowestUs = Math.max(slowestUs, endUs - binEndUs);
+      if (isSlow || failed[row]! > 0) [fromUs, toUs] = [Math.min(fromUs, binUs), Math.max(toUs, binEndUs)];
+    }
+  }
+  if (fromUs === Infinity) return undefined;
+  const totals = series.map((bins) => sumBins(bins, fromUs, toUs));
+  const count = (column: keyof RequestTotals): number => totals.reduce((sum, one) => sum + one[column], 0);
+  const stepUs = slowestUs < 100_000_000 ? REQUEST_BIN_US : 1_000_000;
+  const symptoms = [
+    ...(count("failed") === 0 ? [] : [`${count("failed")} failed or timed out`]),
+    ...(slowestUs === 0 ? [] : [`the slowest took at least ${formatTime(slowestUs - (slowestUs % stepUs))}`]),
+  ];
+  return `of the ${count("requests")} ${count("requests") === 1 ? "request" : "requests"} ${formatSpan(fromUs, toUs)}, ${symptoms.join(" and ")}`;
 }
 
 /** Returns the requests in flight at `normalUs`, if some remain so for much longer. The signals cover only later requests. */

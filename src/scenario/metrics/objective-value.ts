@@ -246,10 +246,12 @@ function describeDiscards(
     ({ name, of, fromUs, toUs }) =>
       name === AVAILABILITY && of === undefined && fromUs === request.fromUs && toUs === request.toUs,
   );
-  const counts = discardsOf(cluster).flatMap(({ name, discarded, refused, consumerGroups }) => [
+  const counts = discardsOf(cluster).flatMap(({ name, discarded, fates, refused, consumerGroups }) => [
     ...(discarded === 0
       ? []
-      : [`"${name}" discarded ${consumerGroups > 1 ? "at least " : ""}${counted(discarded, "message")}`]),
+      : [
+          `"${name}" ${Object.keys(fates).join(" or ")} ${consumerGroups > 1 ? "at least " : ""}${counted(discarded, "message")}`,
+        ]),
     ...(refused === 0 ? [] : [`"${name}" refused ${counted(refused, "send")}`]),
   ]);
   if (allowsDiscards || counts.length === 0) return undefined;

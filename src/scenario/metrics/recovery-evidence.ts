@@ -511,6 +511,8 @@ export interface Discards {
   readonly name: string;
   /** With several consumer groups, the count of the group that lost the most: a lower bound on the distinct messages. */
   readonly discarded: number;
+  /** The parts of `discarded` that are not 0. */
+  readonly fates: Readonly<Partial<Record<"dropped" | "lost" | "dead-lettered", number>>>;
   readonly refused: number;
   readonly unflushed: number;
   readonly unconfirmed: number;
@@ -534,11 +536,18 @@ export function discardsOf({ nodes, nowUs }: Cluster): Discards[] {
       name,
       consumerGroups,
     };
+    const fates = { ...byName.get(name)?.fates };
     const values = measureNode(node, nowUs);
     Object.values(program.measures ?? {}).forEach(({ fate }, index) => {
-      if (fate !== undefined) counts[fate] += values[index]!;
+      const count = values[index]!;
+      if (fate === undefined || count === 0) return;
+      if (fate === "refused" || fate === "unflushed" || fate === "unconfirmed") counts[fate] += count;
+      else {
+        counts.discarded += count;
+        fates[fate] = (fates[fate] ?? 0) + count;
+      }
     });
-    byName.set(name, counts);
+    byName.set(name, { ...counts, fates });
   }
   return Array.from(byName.values());
 }

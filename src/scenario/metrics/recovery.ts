@@ -4,6 +4,7 @@ import {
   analyzeRecovery,
   blockedByOutage,
   countInFlight,
+  describeImpact,
   endOfRetries,
   findGrowingBacklog,
   findStandingBacklog,
@@ -244,7 +245,15 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
   const longest = recovered.reduce((a, b) => (b.recoveryTimeUs > a.recoveryTimeUs ? b : a));
   const stragglers = worstStragglers([longest, ...recovered].map((one) => one.stragglers));
   const lastRecoveryUs = Math.max(...recovered.map((one) => one.lastRecoveryUs ?? normalUsOf(one)));
+  const impact = describeImpact(
+    subgraphs.flatMap(({ groups }) => groups),
+    subgraphs
+      .flatMap(({ intervals }) => intervals)
+      .reduce((us, one) => Math.min(us, one.fromUs), lastRecoveryUs),
+    lastRecoveryUs,
+  );
   return {
+    ...(impact !== undefined && { impact }),
     ...(slowdown !== undefined && { slowdown }),
     ...longest,
     ...(stragglers && { stragglers }),

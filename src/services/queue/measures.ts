@@ -35,7 +35,7 @@ export const queueMeasures = {
   dropped: {
     ...total("messages dropped: no room, or too old", ({ counts }) => counts.dropped),
     role: "dropped",
-    fate: "discarded",
+    fate: "dropped",
   },
   lost: {
     ...total(
@@ -43,7 +43,7 @@ export const queueMeasures = {
       ({ counts }) => counts.lost,
     ),
     role: "dropped",
-    fate: "discarded",
+    fate: "lost",
   },
   unconfirmed: {
     ...level(
@@ -89,7 +89,7 @@ export const queueMeasures = {
   "dead letters": {
     ...level("messages that were dead-lettered", ({ dead }) => dead.length),
     role: "dropped",
-    fate: "discarded",
+    fate: "dead-lettered",
   },
   age: level("age of the oldest waiting message, µs", ({ byAge: [oldest], messages }, nowUs) =>
     oldest === undefined ? 0 : nowUs - messages.at[oldest.place]!.storedUs,

@@ -46,7 +46,7 @@ export const streamMeasures = {
   "most lost": {
     kind: "total",
     says: "of these, the ones of the group that lost the most",
-    fate: "discarded",
+    fate: "lost",
     of: ({ groups }, firsts) => Math.max(0, ...groups.map((group) => countLost(group, firsts))),
   },
   unconfirmed: {

@@ -54,9 +54,7 @@ it("states a symptom of several operations once", () => {
       "{ at: 5s, change: s, to: { work: 30ms } }",
       15,
     ),
-  ).toMatch(
-    /: the mean latency of \w+ requests of "p" from 10 s to 15 s is [^,]+, up from [^,]+, with the same symptom for \w+ and \w+ requests$/,
-  );
+  ).toMatch(/: the mean latency of requests of "p" from 10 s to 15 s is [^,]+, up from [^,]+$/);
 });
 
 it("calls a recovery time uncertain if the lookahead has a different one", () => {
@@ -74,7 +72,7 @@ run: { until: 30s }`),
   const { title, reason } = formatRecovery(run.result().recovery!);
   expect(title).toMatch(/^Recovered after/);
   expect(reason).toMatch(
-    /^the load change persists, and the mean latency [^;]*; the recovery time is uncertain: the signals give 0 ?\S* if the run continues to /,
+    /^counted from 10 s \("load p1"\); the load change persists, and the mean latency [^;]*; the recovery time is uncertain: the signals give 0 ?\S* if the run continues to /,
   );
 });
 
@@ -249,4 +247,39 @@ it("does not expect the requests in flight at a service without a queue to drain
   );
   expect(verdict).toMatch(/failed; the backlog of "db" is 199\d at 80 s/);
   expect(verdict).not.toContain('requests in "web"');
+});
+
+it("names a down dependency that only a few requests need", () => {
+  expect(
+    verdictOf(
+      "api: { slots: 100, work: 1ms, calls: [{ to: pay, share: 3% }], policy: { timeout: 50ms } }, pay: { work: 1ms }",
+      "p: { calls: api, rate: 100/s, mix: { read: 1 } }",
+      "{ at: 5s, crash: pay }",
+      25,
+    ),
+  ).toMatch(/^Recovery inconclusive: "pay" is down or paused; [\d.]+% of the requests of "p" /);
+});
+
+it.each([
+  // The request at the start of the pause waits for all 3 s of it.
+  ["pause", /; of the \d+ requests from 5 s to [78](\.\d)? s, the slowest took at least 2\.9 s$/],
+  // All requests of the 3 s are lost, and time out after 5 s.
+  [
+    "crash",
+    /; of the 150 requests from 5 s to 8 s, 150 failed or timed out and the slowest took at least 4\.9 s$/,
+  ],
+])("states the origin of the recovery time and the impact of a %s", (kind, impact) => {
+  const run = createRun(
+    open(`lightcone: 1
+title: T
+network: { latency: 1ms }
+services: { s: { slots: 4, work: 10ms } }
+clients: { p: { calls: s, rate: 50/s, arrivals: constant, mix: { read: 1 }, policy: { timeout: 5s } } }
+faults: [{ at: 5s, ${kind}: s, for: 3s }]
+run: { until: 25s }`),
+  );
+  run.advance();
+  const { detail } = run.result().summary;
+  expect(detail).toContain(kind === "pause" ? 'counted from 8 s (the end of "pause s1")' : "from 8 s on");
+  expect(detail).toMatch(impact);
 });

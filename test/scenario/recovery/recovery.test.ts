@@ -536,7 +536,7 @@ it("leads with the messages that a queue discarded before it recovered", () => {
   );
   expect(summary).toMatchObject({
     status: "degraded",
-    title: `${metrics["messages dropped"]} messages discarded`,
+    title: `${metrics["messages dropped"]} messages dropped`,
   });
   expect(summary.others[0]!.title).toMatch(/^Recovered/);
 });
