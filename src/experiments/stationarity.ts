@@ -14,7 +14,7 @@ interface LoadSchedule {
 
 /**
  * Returns why a scenario is not stationary (a fault, a nemesis, a script or a load curve), or undefined if it schedules no change.
- * A permanent fault at time 0 is part of the configuration, not a change.
+ * A permanent fault at time 0 is part of the configuration, not a change, unless it repeats.
  *
  * @param groups - The client groups to consider; all by default.
  */
@@ -26,7 +26,12 @@ export function findScheduledChange(
   const change = [...faults, ...drawnFaults].find(isChange);
   if (change !== undefined)
     return `the fault "${describeFault(change.fault)}" at ${formatDuration(change.atUs)} changes the system during the run`;
-  // The plan above has only the faults that one seed draws before the end of the run.
+  // The plan above has only the faults that one seed draws before the end of the run, and a longer run has more of them.
+  const repeating = scenario.document.faults.findIndex(({ every, muted }) => every !== undefined && !muted);
+  if (repeating >= 0) {
+    const everyUs = scenario.document.faults[repeating]!.every!;
+    return `\`faults[${repeating}]\` is scheduled every ${formatDuration(everyUs)}`;
+  }
   if (scenario.document.nemesis !== undefined) return "the nemesis injects faults at random times";
   for (const { name = "workload", workload } of groups) {
     const step = (workload as LoadSchedule).script?.find(({ at }) => at > 0);

@@ -6,6 +6,7 @@ import {
   runJobs,
   type SweepRow,
 } from "../../src/experiments/index.ts";
+import { findScheduledChange } from "../../src/experiments/stationarity.ts";
 import { findFeedback, parseScenario, warningsOf, type Scenario } from "../../src/scenario/index.ts";
 
 const PAUSES = "pauses: { every: 30s, for: 5s }";
@@ -76,4 +77,13 @@ it.each([
   ]);
   // The service is up for 5 of 6 seconds instead of 1.
   expect(difference!["answered"]!.value).toEqual(isCensored ? undefined : expect.closeTo(4 / 6, 0.7));
+});
+
+it.each([
+  ["at: 0s", undefined],
+  ["at: 0s, every: 9s", "`faults[0]` is scheduled every 9s"],
+  ["at: 0s, every: 9s, muted: true", undefined],
+])("a permanent fault with { %s } in a run of 5s is a scheduled change: %s", (when, change) => {
+  const faults = `faults: [{ ${when}, change: s, to: { slots: 2 } }]`;
+  expect(findScheduledChange(parse(document("", "5s", undefined, faults)))).toBe(change);
 });
