@@ -17,8 +17,7 @@ const EXCEPTIONS: Record<string, readonly string[]> = {
   ...Object.fromEntries(workloads.slice(1).map(({ name }) => [`${name} clients`, ["objective"]])),
   service: ["slots", "holds"],
   stream: ["retention"],
-  // Also, `durable: true` is the default.
-  queue: ["acknowledges", "durable"],
+  queue: ["acknowledges"],
   // These change the timestamps in every message, although no decision differs.
   clocks: ["clock"],
   quorum: ["versions"],

@@ -23,6 +23,8 @@ ${rest}`) as { clients: { p: object } };
 
 const TIMEOUT = "policy: { timeout: 20ms }";
 const CANCELS = "policy: { timeout: 20ms, cancels: true }";
+const READS = "mix: { read: 1 }";
+const SET = "kind: set, elements: 1";
 const RESTART = "faults=[{ at: 100ms, crash: s, for: 50ms }]";
 
 /** A setting, a scenario in which it has no effect, and optionally a further setting with which it has one. */
@@ -60,6 +62,64 @@ const CASES: readonly (readonly [setting: string, scenario: string, ...enablers:
     RESTART,
     "services.s.nodeOptions={ s1: { uncertainty: 4ms } }",
     "services.s.clocks={ s1: { offset: -100ms }, s2: { offset: -100ms }, s3: { offset: -100ms } }",
+  ],
+  ...[
+    ["transactional", "isolation=read-committed", "kind: transactions"],
+    ["spanner", "uncertainty=50ms"],
+    ["spanner", "commitWait=false"],
+    ["causal", "dependencies=false"],
+  ].map(
+    ([program, option, kind = "kind: key-value"]) =>
+      [
+        `services.s.options.${option}`,
+        scenarioText(
+          store(program!),
+          `${READS}, keys: 1, ${kind}`,
+          "network: { latency: exponential(20ms) }",
+        ),
+        "clients.p.mix={ read: 1, write: 1 }",
+      ] as const,
+  ),
+  ["services.s.options.conflicts=arrival", scenarioText(store("causal"), READS)],
+  [
+    "services.s.options.isolation=read-committed",
+    scenarioText(store("transactional"), "kind: transactions, keys: 1, mix: { write: 1 }"),
+    "clients.p.mix={ read: 1, write: 1 }",
+  ],
+  [
+    "services.s.options.bug=merge-by-sum",
+    scenarioText(store("multi-leader", "data: pn-counter"), "kind: counter, mix: { read: 1, add: 1 }"),
+    "services.s.options.replication=state",
+  ],
+  [
+    "services.s.options.bug=remove-by-value",
+    scenarioText(
+      store("multi-leader", "data: or-set, replication: state"),
+      `${SET}, mix: { add: 1, remove: 1 }`,
+    ),
+  ],
+  [
+    "services.s.options.bug=remove-by-value",
+    scenarioText(store("multi-leader", "data: or-set"), `${SET}, mix: { read: 1, add: 1 }`),
+  ],
+  ...["delay=9ms", "durable=false", "acknowledges=before"].map(
+    (option) =>
+      [`services.s.${option}`, scenarioText(`s: { program: queue, calls: b }, ${BACKEND}`, READS)] as const,
+  ),
+  [
+    "services.s.durable=true",
+    scenarioText(`s: { program: stream, groups: { g: { calls: b } } }, ${BACKEND}`, READS),
+    "clients.p.mix={ write: 1 }",
+  ],
+  ["services.s.shed=codel", scenarioText("s: { slots: 1, room: 3, work: 50ms }"), "services.s.room=4"],
+  [
+    "clients.p.policy.breaker.tries=3",
+    scenarioText(
+      "s: { slots: 99, work: exponential(30ms) }",
+      "rate: null, think: 1ms, policy: { timeout: 20ms, breaker: { opens: 2, openFor: 10ms } }",
+    ).replace('"rate":null,', ""),
+    "clients.p.policy.breaker.triesFail=50%",
+    "clients.p.policy.hedge={ after: 2ms }",
   ],
   ["services.s.queue=priority", scenarioText("s: {}")],
   ["services.s.queue=fair", scenarioText("s: {}", "nodes: 1"), "clients.p.nodes=5"],
@@ -689,4 +749,64 @@ it("warns if `prefetch` leaves some slots unused", () => {
   expect(warnings(6)).toEqual([
     expect.stringMatching(/^`services.b.slots` is 6, but `services.s.prefetch` .* 5 /),
   ]);
+});
+
+it("warns about `retryAfter` only if no rate limit is behind the call", () => {
+  const warnings = (limit: string): readonly string[] =>
+    warningsOf(
+      open(
+        scenarioText(
+          `s: { program: balancer, calls: b }, b: { replicas: 2, ${limit} }`,
+          "policy: { retry: { retryAfter: { upTo: 5ms } } }",
+        ),
+      ),
+    );
+  expect(warnings("")).toEqual([
+    expect.stringMatching(/^`clients.p.policy.retry.retryAfter.upTo` has no effect/),
+  ]);
+  expect(warnings("limit: 5/s")).toEqual([]);
+});
+
+const THROTTLED = scenarioText("s: { limit: { rate: 10/s, burst: 1 } }", "policy: { retry: { wait: 1ms } }");
+const SHEDDING = scenarioText("s: { slots: 1, work: 15ms, shed: { by: timeout, interval: 30ms } }");
+
+it.each<[setting: string, scenario: string, isReported: boolean]>([
+  ["clients.p.policy.retry.retryAfter.upTo=1s", THROTTLED, true],
+  ["clients.p.policy.retry.retryAfter.upTo=5ms", THROTTLED, false],
+  ["clients.p.policy.retry.retryAfter.over=1s", THROTTLED, true],
+  ["clients.p.policy.retry.retryAfter.over=5ms", THROTTLED, false],
+  ...[true, false].map((isLate): [string, string, boolean] => [
+    "clients.p.policy.breaker.atLeast=3",
+    scenarioText(
+      "s: { slots: 9, work: 1ms }",
+      "policy: { timeout: 20ms, breaker: { of: 20 } }",
+      `faults: [{ at: ${isLate ? "300ms" : "0s"}, crash: s }]`,
+    ).replace("600ms", "1s"),
+    isLate,
+  ]),
+  ["services.s.shed.target=20ms", SHEDDING, false],
+  ["services.s.shed.newestFirst=true", SHEDDING, false],
+  ["services.s.options.bug=minority-quorum", scenarioText(store("abd"), "mix: { cas: 1 }"), true],
+  ["services.s.options.bug=minority-quorum", scenarioText(store("abd")), false],
+  ...[true, false].map((aborts): [string, string, boolean] => [
+    "services.s.options.bug=tell-before-sync",
+    `{ lightcone: 1, title: T, services: { ${store("two-phase", aborts ? "timeout: 5ms" : "")} }, run: { until: 1s } }`,
+    aborts,
+  ]),
+  [
+    "services.s.leases=true",
+    scenarioText(
+      `s: { program: cache, calls: b }, ${BACKEND}`,
+      "keys: 1, mix: { write: 1 }, script: [{ at: 0s, client: p1, read: k }]",
+    ),
+    true,
+  ],
+])("lists %s as untriggered only if it leaves the run unchanged (%#)", (text, source, isReported) => {
+  const setting = settingOf(text);
+  const scenario = open(source, [setting]);
+  const run = createRun(scenario);
+  run.advance();
+  const listed = untriggeredSettings(scenario, run.cluster, []).map((one) => one.setting);
+  expect(listed.includes(setting[0])).toBe(isReported);
+  expect(run.result().fingerprint === resultOf(open(source)).fingerprint).toBe(isReported);
 });

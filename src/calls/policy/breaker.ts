@@ -39,6 +39,8 @@ export interface BreakerPolicy extends Window {
   readonly goodCloses: boolean;
 }
 
+export const DEFAULT_MIN_CALLS = 10;
+
 export interface Breaker {
   state: "closed" | "open" | "half-open";
   /** Changes of state so far, and one: a call's ticket tells before which of them it began. */
@@ -60,6 +62,8 @@ export interface Breaker {
   lastAt: number;
   lastBad: number;
   readonly slots: TimeSlots;
+  /** The failures have reached the threshold with fewer calls than `atLeast`, or than the default that it replaces. */
+  hadFewCalls: boolean;
 }
 
 export function createBreaker(policy: BreakerPolicy, nowUs: number): Breaker {
@@ -78,6 +82,7 @@ export function createBreaker(policy: BreakerPolicy, nowUs: number): Breaker {
     lastAt: 0,
     lastBad: 0,
     slots: createTimeSlots(policy, nowUs),
+    hadFewCalls: false,
   };
 }
 
@@ -219,12 +224,18 @@ function count(breaker: Breaker, policy: BreakerPolicy, isGood: boolean, nowUs: 
   }
   if (policy.of === "calls") {
     countLast(breaker, policy.size, !isGood);
-    return isTooBad(policy, breaker.lastBad, breaker.last.length);
+    return shouldOpen(breaker, policy, breaker.lastBad, breaker.last.length);
   }
   const { slots } = breaker;
   turnTo(slots, policy, nowUs);
   addTo(slots, policy.countsRefused ? 0 : 1, isGood ? 0 : 1);
-  return isTooBad(policy, slots.sumMarked, slots.sumAll);
+  return shouldOpen(breaker, policy, slots.sumMarked, slots.sumAll);
+}
+
+function shouldOpen(breaker: Breaker, policy: BreakerPolicy, bad: number, calls: number): boolean {
+  if (!isTooBad(policy, bad, calls)) return false;
+  breaker.hadFewCalls ||= calls < Math.max(policy.atLeast, DEFAULT_MIN_CALLS);
+  return calls >= policy.atLeast;
 }
 
 function countLast(breaker: Breaker, size: number, isBad: boolean): void {
@@ -235,8 +246,7 @@ function countLast(breaker: Breaker, size: number, isBad: boolean): void {
   breaker.lastAt = lastAt + 1 === size ? 0 : lastAt + 1;
 }
 
-function isTooBad({ opens, isShare, reached, atLeast }: BreakerPolicy, bad: number, calls: number): boolean {
-  if (calls < atLeast) return false;
+function isTooBad({ opens, isShare, reached }: BreakerPolicy, bad: number, calls: number): boolean {
   if (!isShare) return bad >= opens;
   return reached ? bad / calls >= opens : bad / calls > opens;
 }

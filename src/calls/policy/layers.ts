@@ -123,7 +123,7 @@ export function enter(
     } else if (gate === "breaker") {
       observeOpenDuration(layers, policy.breaker!, nowUs);
       pass.ticket = askBreaker(layers.breaker!, policy.breaker!, nowUs);
-      observeTrials(layers);
+      observeTrials(layers, policy.breaker!);
       const { control, triggered } = layers;
       if (control !== undefined)
         triggered["breaker.countsRefused"] ||=
@@ -188,8 +188,9 @@ function reportResult(
   triggered["breaker.opens"] ||= isGood || !policy.isShare || policy.countsRefused;
   tellBreaker(breaker, policy, ticket, isGood, nowUs);
   if (control !== undefined) tellBreaker(control.breaker, control.policy, ticket, isGood, nowUs);
+  triggered["breaker.atLeast"] ||= breaker.hadFewCalls;
   if (breaker.era === era) return;
-  observeTrials(layers);
+  observeTrials(layers, policy);
   if (breaker.state === "open") {
     triggered["breaker.atSuccess"] ||= isGood;
     // With `triesFail`, the window is already empty.
@@ -211,7 +212,10 @@ function observeOpenDuration(
     isDue(breaker!, { openForUs, since: "failure" }, nowUs);
 }
 
-function observeTrials({ breaker, triggered }: Layers): void {
+function observeTrials({ breaker, triggered }: Layers, { tries, triesFail }: BreakerPolicy): void {
   // The first era is closed, and the second is open.
-  if (breaker!.era > 2) triggered["breaker.tries"] = triggered["breaker.triesFail"] = true;
+  if (breaker!.era <= 2) return;
+  triggered["breaker.triesFail"] = true;
+  // Without `triesFail` the first result decides, so further trial calls must overlap with it.
+  triggered["breaker.tries"] ||= tries <= 1 || triesFail > 0 || breaker!.tried > 1;
 }

@@ -28,7 +28,7 @@ export function planRetry(
   const extra = drawFor(call.jitter, options.ordinal, call.id, 3 * call.rounds + 2);
   const ownUs = retryWaitUs(retry, call.rounds, wasThrottled, call.waitedUs, spread, extra);
   if (wasThrottled) triggered["retry.throttledWait"] = triggered["budget.throttled"] = true;
-  if (retryAfterUs !== undefined) triggered["retry.retryAfter"] = true;
+  if (retryAfterUs !== undefined) observeRetryAfter(layers, retry, ownUs, retryAfterUs);
   const waitUs = retryAfterUs === undefined ? ownUs : obeyRetryAfter(retry.retryAfter, ownUs, retryAfterUs);
   if (waitUs >= 0 && budget !== undefined) {
     // `retry` is also the default of `throttled`.
@@ -52,4 +52,18 @@ export function planRetry(
   call.waits++;
   call.hops = 0;
   return waitUs;
+}
+
+/** Records which caps would change the wait on their own. */
+function observeRetryAfter(
+  { triggered }: Layers,
+  { retryAfter }: RetryPolicy,
+  ownUs: number,
+  askedUs: number,
+): void {
+  const { upToUs, overUs, beyond } = retryAfter;
+  triggered["retry.retryAfter"] = true;
+  triggered["retry.retryAfter.upTo"] ||= askedUs > upToUs && (askedUs > ownUs || beyond === "give-up");
+  triggered["retry.retryAfter.over"] ||= askedUs > ownUs + overUs;
+  triggered["retry.retryAfter.beyond"] ||= askedUs > Math.min(upToUs, ownUs + overUs);
 }

@@ -1,5 +1,5 @@
 import { formatDuration } from "../../base/index.ts";
-import type { BreakerPolicy } from "./breaker.ts";
+import { DEFAULT_MIN_CALLS, type BreakerPolicy } from "./breaker.ts";
 import type { BudgetPolicy } from "./budget.ts";
 import {
   LAYERS,
@@ -131,7 +131,7 @@ function completeBreaker(written: Written<"breaker">): BreakerPolicy {
     opens,
     isShare,
     reached: written.reached ?? false,
-    atLeast: isShare ? (written.atLeast ?? 10) : 0,
+    atLeast: isShare ? (written.atLeast ?? DEFAULT_MIN_CALLS) : 0,
     atSuccess: written.atSuccess ?? false,
     countsRefused: written.countsRefused ?? false,
     countsFull: written.countsFull ?? false,

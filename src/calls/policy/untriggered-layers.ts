@@ -3,7 +3,6 @@ import type { Layers } from "./layers.ts";
 
 const NO_THROTTLED_RETRY = "no retry after `throttled`";
 const NO_EVICTION = "no result left the window";
-const NO_TRIAL = "the breaker never left the open state";
 
 /** By the path of a setting: what was measured if it is missing from `Layers.triggered`. */
 const EVIDENCE = {
@@ -23,6 +22,9 @@ const EVIDENCE = {
   "retry.compounds": "changed no backoff",
   "retry.onlySafe": "prevented no retry",
   "retry.retryAfter": "no retryable response had Retry-After",
+  "retry.retryAfter.upTo": "capped no Retry-After",
+  "retry.retryAfter.over": "capped no Retry-After",
+  "retry.retryAfter.beyond": "no Retry-After exceeded a cap",
   "budget.retry": "applied to no retry",
   "budget.failure": "no attempt failed before the deadline",
   "budget.success": "applied to no success while tokens were missing",
@@ -41,8 +43,9 @@ const EVIDENCE = {
   "breaker.atSuccess": "never opened after a success",
   "breaker.countsFull": "no call rejected inside the breaker",
   "breaker.since": "changed no transition from the open state",
-  "breaker.tries": NO_TRIAL,
-  "breaker.triesFail": NO_TRIAL,
+  "breaker.atLeast": "never kept the breaker closed",
+  "breaker.tries": "no second trial call",
+  "breaker.triesFail": "the breaker never left the open state",
   "breaker.whenAsked": "no result arrived between the end of `openFor` and the next call",
   "breaker.keeps": "the breaker never closed again",
   "breaker.late": "no late result, except while the breaker was open",

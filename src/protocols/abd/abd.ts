@@ -1,5 +1,6 @@
 import { PersistentMap } from "../../base/index.ts";
 import type { Context, Durable, NodeId, Program } from "../../cluster/index.ts";
+import { untriggeredBug } from "../bug.ts";
 import { onOwnCopy, onQueryReply, onRequest, onResend, onUpdateReply, RESEND } from "./coordinator.ts";
 import { describe, describeCell, describeMessage } from "./describe.ts";
 import { invariants } from "./invariants.ts";
@@ -37,7 +38,11 @@ export const abd: Program<AbdState, AnyMessage, AbdOptions> = {
   notes: [],
   refuses: ["cas"],
   invariants,
-  untriggeredOptions: (_, neverFired) => ({ resend: neverFired(RESEND), giveUp: neverFired(RESEND) }),
+  untriggeredOptions: ({ observed }, neverFired) => ({
+    resend: neverFired(RESEND),
+    giveUp: neverFired(RESEND),
+    bug: untriggeredBug(observed),
+  }),
   ineffectiveOptions: ({ bug }, { replicas, hasReads }) => {
     const isAlone = replicas === 1 && "the system has only one node";
     return { resend: isAlone, bug: bug === "no-write-back" ? !hasReads && "no client reads" : isAlone };
@@ -53,6 +58,7 @@ export const abd: Program<AbdState, AnyMessage, AbdOptions> = {
 function createState(options: AbdOptions): AbdState {
   return {
     options,
+    observed: {},
     copies: new PersistentMap(),
     calls: new Map(),
     lastCall: 0,

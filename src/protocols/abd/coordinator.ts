@@ -1,4 +1,5 @@
 import type { ClientRequest, ClientResponse, Context, NodeId } from "../../cluster/index.ts";
+import { triggersBug } from "../bug.ts";
 import { refusalOf } from "../state-machines/key-value.ts";
 import type { Query, QueryReply, Update, UpdateReply } from "./messages.ts";
 import { adopt, awaitSync, copyOf, SESSION_CELL } from "./replica.ts";
@@ -63,7 +64,7 @@ export function onQueryReply(state: AbdState, from: NodeId, reply: QueryReply, c
 /** A majority has said what it holds: one of them knows whatever was written or read before. */
 function onQueried(state: AbdState, number: number, call: Call, ctx: Context): void {
   const { f, value } = call.request;
-  if (f === "read" && state.options.bug === "no-write-back") {
+  if (f === "read" && triggersBug(state, "no-write-back")) {
     finish(state, number, call, ctx);
     return;
   }
@@ -106,8 +107,8 @@ function finish(state: AbdState, number: number, call: Call, ctx: Context): void
 
 function hasQuorum(state: AbdState, call: Call, ctx: Context): boolean {
   const majority = Math.floor(ctx.replicas.length / 2) + 1;
-  const wanted = state.options.bug === "minority-quorum" ? Math.max(1, majority - 1) : majority;
-  return call.answered.length >= wanted;
+  const { length } = call.answered;
+  return length >= majority || (length === majority - 1 && triggersBug(state, "minority-quorum"));
 }
 
 /** Asks the nodes that have not answered this phase. */

@@ -1,4 +1,5 @@
 import type { Context, NodeId } from "../../cluster/index.ts";
+import { triggersBug } from "../bug.ts";
 import type { Query, QueryReply, Update, UpdateReply } from "./messages.ts";
 import type { AbdState } from "./state.ts";
 import { isNewer, NEVER, type Version } from "./version.ts";
@@ -17,7 +18,7 @@ export function onQuery(state: AbdState, from: NodeId, { call, key }: Query, ctx
 
 export function onUpdate(state: AbdState, from: NodeId, message: Update, ctx: Context): void {
   adopt(state, message.key, message.version, ctx);
-  if (state.options.bug === "acknowledge-before-sync") answer(from, message.call, ctx);
+  if (triggersBug(state, "acknowledge-before-sync")) answer(from, message.call, ctx);
   else awaitSync(state, message.call, from, ctx);
 }
 

@@ -1,11 +1,13 @@
 import type { PersistentMap } from "../../base/index.ts";
 import type { ClientRequest, ClientResponse, NodeId } from "../../cluster/index.ts";
+import type { BugEvidence } from "../bug.ts";
 import type { AbdOptions } from "./options.ts";
 import type { Version } from "./version.ts";
 
 /** A node: it keeps a copy of every key, and coordinates the operations that clients bring to it. Plain data. */
 export interface AbdState {
   readonly options: AbdOptions;
+  readonly observed: BugEvidence;
   readonly copies: PersistentMap<string, Version>;
   /** Operations that this node coordinates, by number. */
   readonly calls: Map<number, Call>;

@@ -25,24 +25,31 @@ export const causal: Program<CausalState, CausalMessage, CausalOptions> = {
   messages: MESSAGES,
   timers: ["digest", "patience"],
   readsWallClock: () => false,
-  ineffectiveOptions: (_, { hasSessionTokens, replicas }) => {
+  ineffectiveOptions: (_, { hasSessionTokens, hasWrites, replicas }) => {
     const isAlone = replicas === 1 && "the system has only one node";
+    const noWrites = !hasWrites && "no client writes";
     return {
-      dependencies: isAlone,
+      dependencies: isAlone || noWrites,
       // Sessions with tokens stamp their own writes, so these can be concurrent at one node.
-      conflicts: !hasSessionTokens && isAlone,
+      conflicts: (!hasSessionTokens && isAlone) || noWrites,
       interval: isAlone,
-      batch: isAlone,
+      batch: isAlone || noWrites,
       patience: isAlone || (!hasSessionTokens && "it requires clients with `session: token`"),
     };
   },
-  untriggeredOptions: ({ observed: { hasEarlyWrite, hasConflict, hasFullBatch } }, neverFired) => ({
+  untriggeredOptions: (
+    { observed: { hasEarlyWrite, hasConflict, hasSessionWrite, hasFullBatch } },
+    neverFired,
+  ) => ({
     patience: neverFired("patience"),
     // Without dependencies, a write is applied twice, which changes the outcome of conflicts.
     dependencies:
       hasEarlyWrite !== true && hasConflict !== true && "no write arrived before its dependencies",
+    // With `conflicts: arrival`, a write from a session is dropped if a later one of that session has overtaken it.
     conflicts:
-      hasEarlyWrite !== true && hasConflict !== true && "no write arrived after a newer one of its key",
+      !(hasEarlyWrite && hasSessionWrite) &&
+      hasConflict !== true &&
+      "no write arrived after a newer one of its key",
     batch: hasFullBatch !== true && "no repair message was full",
   }),
   keepsLatestWrite: ({ conflicts }) => conflicts === "lww",

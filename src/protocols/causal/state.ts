@@ -12,6 +12,8 @@ export interface CausalState {
     /** A write arrived before one that it depends on, or a read came while a received write was not yet durable. */
     hasEarlyWrite?: true;
     hasConflict?: true;
+    /** A write from a session with a token was applied. */
+    hasSessionWrite?: true;
     hasFullBatch?: true;
   };
   /** Position of this replica in `replicas`. */

@@ -44,6 +44,7 @@ export function apply(state: CausalState, write: Write, ctx?: Context): void {
   const { key, value, stamp } = write;
   const held = state.store.get(key);
   if (held !== undefined && compareLamport(held.stamp, stamp) > 0) state.observed.hasConflict = true;
+  if (stamp.node >= state.logs.length) state.observed.hasSessionWrite = true;
   const isOver =
     state.options.conflicts === "lww"
       ? held !== undefined && compareLamport(held.stamp, stamp) >= 0

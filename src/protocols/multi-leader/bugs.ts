@@ -13,6 +13,13 @@ export const BUGS = ["none", "merge-by-sum", "remove-by-value", "tie-by-arrival"
 
 export type Bug = (typeof BUGS)[number];
 
+/** The bugs that are in code that only one kind of replication runs. A local removal always covers every addition that is present. */
+export const REQUIRED_REPLICATION: Readonly<Partial<Record<Bug, "state" | "operation">>> = {
+  "merge-by-sum": "state",
+  "remove-by-value": "operation",
+  "no-causal-order": "operation",
+};
+
 /** The data type, with its mistake if it has one. */
 export function dataTypeOf(data: DataName, bug: Bug): DataType {
   const type: DataType = DATA_TYPES[data];

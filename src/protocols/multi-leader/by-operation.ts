@@ -1,7 +1,8 @@
-import { createAppendList, pushTo, valuesOf, type AppendList } from "../../base/index.ts";
+import { createAppendList, isSame, pushTo, valuesOf, type AppendList } from "../../base/index.ts";
 import type { Context, Durable, NodeId } from "../../cluster/index.ts";
 import { entryOf, includes, type VectorClock } from "../timestamps/vector.ts";
 import { triggersBug } from "../bug.ts";
+import { DATA_TYPES } from "./data-types.ts";
 import { clockReport } from "./clock-limit.ts";
 import { contentOf, hearOf, noteLoser, observeWriter, typeOf } from "./contents.ts";
 import type { Summary, Update, Updates } from "./messages.ts";
@@ -106,6 +107,10 @@ function take(state: MultiLeaderState, update: Update): void {
   const { origin, key, effect, session, id, answer } = update;
   while (byOperation.logs.length <= origin) byOperation.logs.push(createAppendList());
   pushTo(byOperation.logs[origin]!, update);
-  contents.set(key, typeOf(state).effect(contentOf(state, key), effect));
+  const held = contentOf(state, key);
+  const content = typeOf(state).effect(held, effect);
+  if (state.options.bug === "remove-by-value" && !isSame(content, DATA_TYPES["or-set"].effect(held, effect)))
+    triggersBug(state, "remove-by-value");
+  contents.set(key, content);
   if (id > (sessions.get(session)?.id ?? 0)) sessions.set(session, { id, value: answer });
 }

@@ -1,5 +1,6 @@
 import { isSame } from "../../base/index.ts";
 import type { Context, Durable, NodeId } from "../../cluster/index.ts";
+import { triggersBug } from "../bug.ts";
 import { contentOf, hearOf, noteLoser, observeWriter, typeOf } from "./contents.ts";
 import type { Contents, ContentsReply } from "./messages.ts";
 import type { Answered, MultiLeaderState } from "./state.ts";
@@ -48,6 +49,7 @@ export function onContents(state: MultiLeaderState, from: NodeId, message: Conte
     const held = contentOf(state, key);
     observeWriter(state, key, other);
     const merged = typeOf(state).merge(held, other);
+    triggersBug(state, "merge-by-sum");
     if (isSame(merged, held)) {
       noteLoser(state, key, other, ctx);
       continue;

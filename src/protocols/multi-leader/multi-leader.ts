@@ -1,4 +1,5 @@
 import { untriggeredBug } from "../bug.ts";
+import { REQUIRED_REPLICATION } from "./bugs.ts";
 import type { DataName } from "./data-types.ts";
 import type { Context, NodeId, Program } from "../../cluster/index.ts";
 import { onSummary, onUpdates, sendSummary } from "./by-operation.ts";
@@ -60,24 +61,30 @@ export const multiLeader: Program<MultiLeaderState, AnyMessage, MultiLeaderOptio
   readsWallClock: ({ data, clock }) => data === "lww-register" && clock !== "lamport",
   usesTimeOfDay: ({ data, clock }) => data === "lww-register" && clock !== "lamport",
   keepsLatestWrite: ({ data }) => data === "lww-register",
-  untriggeredOptions: ({ observed, options }, _neverFired, _nowUs, hasClockSteppedBack) => ({
+  untriggeredOptions: ({ observed }, _neverFired, _nowUs, hasClockSteppedBack) => ({
     // Every clock orders the writes of one replica in the same way, unless its wall clock goes backward.
     clock:
       observed.hasSeveralWriters !== true &&
       !hasClockSteppedBack &&
       "no writes of different replicas compared",
-    bug: ["tie-by-arrival", "no-causal-order"].includes(options.bug) && untriggeredBug(observed),
+    bug: untriggeredBug(observed),
     maxSkew: observed.hasRedirected !== true && "no write redirected",
   }),
-  ineffectiveOptions: ({ data, bug }, { replicas }) => {
+  ineffectiveOptions: ({ data, bug, replication }, { replicas, hasWrites, hasDeletes }) => {
     const isAlone = replicas === 1 && "the system has only one node";
+    const noWrites = !hasWrites && "no client writes";
+    const required = REQUIRED_REPLICATION[bug] ?? replication;
     return {
-      clock: data !== "lww-register" && "it applies only to `data: lww-register`",
+      clock: (data !== "lww-register" && "it applies only to `data: lww-register`") || noWrites,
       replication: isAlone,
       maxSkew: isAlone,
       interval: isAlone,
-      // Two writes at one node can have the same timestamp.
-      bug: bug !== "tie-by-arrival" && isAlone,
+      bug:
+        // Two writes at one node can have the same timestamp.
+        (bug !== "tie-by-arrival" && isAlone) ||
+        (required !== replication && `it applies only to \`replication: ${required}\``) ||
+        noWrites ||
+        (bug === "remove-by-value" && !hasDeletes && "no client removes an element"),
     };
   },
 };

@@ -78,17 +78,21 @@ export const spanner: Program<SpannerState, AnyMessage, SpannerOptions> = {
   }),
   ineffectiveOptions: (
     { bug, commitWait },
-    { replicas, restarts, hasReads, hasNodeOptions, hasClockBehind },
+    { replicas, restarts, hasReads, hasWrites, hasNodeOptions, hasClockBehind },
   ) => {
     const isAlone = replicas === 1 && "the system has only one node";
+    const noWrites = !hasWrites && "no client writes";
     return {
       // A restarted shard promises a timestamp that depends on the uncertainty. A new shard starts at timestamp 0, which is not shifted.
       uncertainty:
-        !(commitWait || restarts || hasNodeOptions || hasClockBehind) &&
-        "with `commitWait: false` and no restarts, it shifts all timestamps equally",
+        noWrites ||
+        (!(commitWait || restarts || hasNodeOptions || hasClockBehind) &&
+          "with `commitWait: false` and no restarts, it shifts all timestamps equally"),
+      commitWait: noWrites,
       placement: isAlone,
-      inquiry: isAlone,
+      inquiry: isAlone || noWrites,
       bug:
+        noWrites ||
         (bug === "forget-prepared" && !restarts && "no node restarts") ||
         (bug === "read-past-prepared" && !hasReads && "no client reads"),
     };

@@ -69,14 +69,24 @@ export const transactional: Program<TransactionalState, AnyMessage, Transactiona
       bug: options.bug === "no-read-locks" ? noOverlap : untriggeredBug(observed),
     };
   },
-  ineffectiveOptions: ({ isolation, bug }) => {
+  ineffectiveOptions: ({ isolation, bug }, { hasReads, hasWrites }) => {
+    const noWrites = !hasWrites && "no client writes";
+    const noReads = !hasReads && "no client reads";
     const level = {
       "no-read-locks": "serializable",
       "moving-snapshot": "snapshot-isolation",
       "no-write-conflict-check": "snapshot-isolation",
     }[bug as string];
     return {
-      bug: level !== undefined && level !== isolation && `it applies only to \`isolation: ${level}\``,
+      isolation:
+        noWrites ||
+        (isolation.startsWith("read-") &&
+          noReads &&
+          "no client reads, and writes are locked as with `serializable`"),
+      bug:
+        (level !== undefined && level !== isolation && `it applies only to \`isolation: ${level}\``) ||
+        (bug !== "ack-before-sync" && noWrites) ||
+        (bug === "no-read-locks" && noReads),
     };
   },
 };

@@ -56,7 +56,9 @@ export const twoPhase: Program<TwoPhaseState, TwoPhaseMessage, TwoPhaseOptions> 
   }),
   invariants: [consistency],
   untriggeredOptions: ({ options }, neverFired) => ({
-    bug: options.bug === "abort-alone" && neverFired("patience") && "`patience` never expired",
+    bug:
+      (options.bug === "abort-alone" && neverFired("patience") && "`patience` never expired") ||
+      (options.bug === "tell-before-sync" && neverFired("decide") && "no decision to commit"),
     patience: neverFired("patience"),
     timeout: neverFired("timeout"),
   }),

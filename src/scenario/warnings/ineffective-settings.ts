@@ -6,7 +6,7 @@ import type { FaultEntry } from "../fault-schema.ts";
 import { formatPath, valueAtPath, type Path } from "../place-of-path.ts";
 import { programs } from "../programs.ts";
 import type { ClientGroup, System } from "../systems.ts";
-import { maxInFlight } from "./max-in-flight.ts";
+import { isSequential, maxInFlight } from "./max-in-flight.ts";
 import { findOverridden } from "./overridden-links.ts";
 import {
   mergedTenants,
@@ -83,7 +83,8 @@ export function describeReason(reason: string): string {
 /** True for a value that is absent or switches its feature off, so that no effect is expected. */
 export function isNeutral(option: string, value: unknown): boolean {
   // These are true by default.
-  if (value === false) return !/^(holds|dependencies|fencing|(.*\.)?atFailure)$/.test(option);
+  if (value === false)
+    return !/^(holds|dependencies|fencing|commitWait|durable|(.*\.)?atFailure)$/.test(option);
   if (value === 0) return option !== "priority";
   return value === undefined || (typeof value === "string" && /^(0+(\.0*)?[a-z%]*|none)$/.test(value));
 }
@@ -289,7 +290,9 @@ function usageOf(system: System, flows: readonly Flow[], topology: Topology, add
     hasConnections: linksOf(topology).some(([, link]) => link.connections !== undefined),
     hasReads: isExplored || flows.some(({ kind }) => kind === "reads"),
     hasWrites: isExplored || flows.some(({ kind }) => kind === "writes"),
-    hasDeletes: flows.some(({ group }) => topology.operationsOf(group).has("delete")),
+    hasDeletes:
+      isExplored ||
+      flows.some(({ group }) => ["delete", "remove"].some((f) => topology.operationsOf(group).has(f))),
     hasSessionTokens: flows.some(({ group }) => {
       const { session, overrides } = settingsOf(group);
       return (
@@ -532,6 +535,10 @@ function ofLayers(policy: CallPolicy): Ineffective {
       !noRetries &&
       Math.min(retry!.retryAfter.upToUs, retry!.retryAfter.overUs) === Infinity &&
       "it requires `retryAfter.upTo` or `retryAfter.over`",
+    "retry.retryAfter.over":
+      !noRetries &&
+      retry!.retryAfter.overUs >= retry!.retryAfter.upToUs &&
+      `${NEVER_APPLIES}\`retryAfter.upTo\` is always reached first`,
     order: isDefaultOrder && "with these layers, it is equivalent to the default order",
     budget: noRetries,
     grows: timeoutUs === Infinity && "there is no `timeout`",
@@ -559,11 +566,13 @@ function ofLayers(policy: CallPolicy): Ineffective {
 
 /** @param incoming - The requests on whose behalf the calls are made; none for clients. */
 function ofContext(
-  { from, to }: Edge,
+  edge: Edge,
   policy: CallPolicy,
   incoming: readonly Flow[],
   topology: Topology,
 ): Ineffective {
+  const { from, to } = edge;
+  const { breaker } = policy;
   const lacks = (field: "deadline" | "cancellation"): string => {
     const isDropped = isSystem(from) && incoming.some(({ carries }) => carries.has(field));
     return `this policy has no \`timeout\` or \`deadline\`${isDropped ? `, and a ${from.program.name} does not pass on its caller's ${field}` : ""}`;
@@ -576,10 +585,35 @@ function ofContext(
   const ignored = whyIgnored(to, "cancellation", topology);
   const givesUp = hasTimeout(policy) || inheritsDeadline || policy.hedge !== undefined;
   return {
+    ...(hasRetries(policy) &&
+      !reachesRateLimit(to, topology) &&
+      Object.fromEntries(
+        ["upTo", "over", "beyond"].map((key) => [
+          `retry.retryAfter.${key}`,
+          "only a rate `limit` sends Retry-After, and these calls reach none",
+        ]),
+      )),
+    "breaker.tries":
+      breaker !== undefined &&
+      breaker.tries > 1 &&
+      breaker.triesFail === 0 &&
+      isSequential({ ...edge, policy }, topology) &&
+      `${NEVER_APPLIES}each client has one call in flight, and without \`triesFail\` the first result decides`,
     cancels: givesUp ? ignored && NEVER_APPLIES + ignored : lacks("cancellation"),
     propagates:
       !inheritsDeadline && (hasTimeout(policy) ? whyIgnored(to, "deadline", topology) : lacks("deadline")),
   };
+}
+
+function reachesRateLimit(first: System, topology: Topology): boolean {
+  const reached = new Set([first]);
+  for (const system of reached) {
+    const options = topology.optionsOf(system) as readonly { readonly limit?: unknown }[];
+    const isSelectable = topology.isChanged(system, "limit") || topology.hasParameter(system, "limit");
+    if (isSelectable || options.some(({ limit }) => limit !== undefined)) return true;
+    for (const { from, to } of topology.edges) if (from === system) reached.add(to);
+  }
+  return false;
 }
 
 type Link = Partial<Topology["scenario"]["document"]["network"]["clients"] & object>;

@@ -32,6 +32,12 @@ export function maxInFlight(system: System, topology: Topology): number {
   return incoming.every(isSafe) ? limit : Infinity;
 }
 
+/** True for closed-loop clients, each of which has at most one attempt in flight. */
+export function isSequential(edge: Edge, { faults }: Topology): boolean {
+  const addsLoad = faults.some((fault) => "load" in fault || "operation" in fault);
+  return !isSystem(edge.from) && !addsLoad && concurrencyOf(edge).limit < Infinity;
+}
+
 function concurrencyOf({ from, concurrency, policy }: Edge): NonNullable<Edge["concurrency"]> {
   const unbounded = { limit: Infinity, timeoutUs: Infinity };
   if (isSystem(from))

@@ -105,6 +105,7 @@ export const cache: Program<CacheState, ClientRequest | ClientReply, CacheOption
     evicted,
     stale,
     joined,
+    voided,
     hasLeaseConflict,
     hasRenewedHit,
     downstream,
@@ -122,7 +123,7 @@ export const cache: Program<CacheState, ClientRequest | ClientReply, CacheOption
       evicts: evicted === 0 && "no eviction",
       stale: stale === 0 && "no stale response",
       singleFlight: joined === 0 && "no read joined a fetch",
-      leases: joined === 0 && !hasLeaseConflict && "no fetch shared or invalidated",
+      leases: joined + voided === 0 && !hasLeaseConflict && "no fetch shared and no value discarded",
       ...(layers && guarded.untriggered("policy", [layers])),
     };
   },

@@ -24,7 +24,7 @@ export interface CacheState {
   readonly tasks: Places<Task>;
   /** By key: the tasks that fetch it and whose answer is as new as any; others may join the last one. */
   readonly fetches: Map<string, number[]>;
-  /** With leases: a write has invalidated a fetch or overlapped another write. */
+  /** With leases: a write has invalidated a fetch that could be reused, or an update has overlapped another write. */
   hasLeaseConflict: boolean;
   /** With `renews`: a read was served from an entry that would otherwise have expired or been refreshed. */
   hasRenewedHit: boolean;

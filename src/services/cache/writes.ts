@@ -26,8 +26,9 @@ export function onWritten(state: CacheState, asker: Asker, ended: EndedCall, ctx
   const isUnchanged = type === "fail" && error === undefined;
   const isSole = !state.options.leases || endWriting(state, key);
   if (!isUnchanged && state.options.writes !== "around") {
-    if (type === "ok" && state.options.writes === "update" && isSole)
-      keep(state, key, writtenBy(request), ctx);
+    const updates = type === "ok" && state.options.writes === "update";
+    state.hasLeaseConflict ||= updates && !isSole;
+    if (updates && isSole) keep(state, key, writtenBy(request), ctx);
     else forget(state, key);
   }
   const time = ownTime(asker);
@@ -53,7 +54,9 @@ function beginWriting({ writing }: CacheState, key: string): void {
 function endWriting(state: CacheState, key: string): boolean {
   const { writing } = state;
   const under = writing.get(key)!;
-  state.hasLeaseConflict ||= under.areSeveral || state.fetches.has(key);
+  // Other options would have reused the fetch. If it is merely not stored, `voided` counts it when it succeeds.
+  const { singleFlight, stale, refresh } = state.options;
+  state.hasLeaseConflict ||= state.fetches.has(key) && (singleFlight || stale > 0 || refresh !== undefined);
   voidFetches(state, key);
   under.count--;
   if (under.count === 0) writing.delete(key);

@@ -25,7 +25,7 @@ import {
 } from "./deliveries.ts";
 import { measureQueue, queueMeasures } from "./measures.ts";
 import { drop, onDue, restore } from "./messages.ts";
-import type { WrittenQueue } from "./options.ts";
+import { queueOptions, type WrittenQueue } from "./options.ts";
 import { createQueueState, type QueueState } from "./state.ts";
 import { restoreWindow } from "./window.ts";
 
@@ -158,9 +158,12 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, WrittenQueu
       perKey: triggered.perKey !== true && "no message waited for its key",
     };
   },
-  ineffectiveOptions: ({ order }, { priorityProblem }) => ({
-    order: order === "priority" && priorityProblem,
-  }),
+  ineffectiveOptions: ({ order }, { hasWrites, priorityProblem }) =>
+    hasWrites
+      ? { order: order === "priority" && priorityProblem }
+      : Object.fromEntries(
+          Object.keys(queueOptions.shape).map((option) => [option, option !== "calls" && "no writes arrive"]),
+        ),
 };
 
 /** The sync for acknowledgements, beside those that senders wait for. */

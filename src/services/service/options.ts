@@ -169,7 +169,7 @@ export function serviceHonors({ queue, limit, weights, cancels }: ServiceOptions
 }
 
 export function ineffectiveServiceOptions(options: ServiceOptions, usage: Usage): Ineffective {
-  const { slots, room, queue, cores = 0, start, limit, weights, holds } = options;
+  const { slots, room, queue, cores = 0, start, limit, weights, holds, shed } = options;
   const calls = options.calls.flat();
   const bounded = `its callers keep at most ${counted(usage.maxInFlight, "request")} in flight per node unless one times out`;
   const neverQueues =
@@ -191,7 +191,12 @@ export function ineffectiveServiceOptions(options: ServiceOptions, usage: Usage)
       (queue === "fair" && usage.tenantProblem) ||
       (queue === "priority" && usage.priorityProblem),
     patience: neverQueues,
-    shed: neverQueues,
+    shed:
+      neverQueues ||
+      (shed?.by === "codel" &&
+        typeof room === "number" &&
+        room - slots <= 2 &&
+        "CoDel sheds only if at least 3 requests wait, and `room` leaves space for fewer"),
     "room.timeout": typeof room === "object" && room.by !== "aimd" && "it applies only to `by: aimd`",
     cores: cores >= slots && "each of the `slots` already has a core",
     warmUp:

@@ -83,6 +83,7 @@ export function onRequest(state: ServiceState, client: NodeId, request: ClientRe
   if (!hasPatience(options)) return;
   const patienceUs = options.patience === undefined ? Infinity : ctx.drawUs(options.patience);
   job.maxWaitUs = longestWaitUs(options.shed, state.queue.emptyUs, nowUs);
+  state.hadShortWait ||= job.maxWaitUs === options.shed?.targetUs;
   ctx.setTimer("patience", Math.min(patienceUs, job.maxWaitUs), place);
 }
 
@@ -273,6 +274,7 @@ function takeOne(state: ServiceState, nowUs: number, ctx: Context): void {
   const { shed } = options;
   const isNewestNext =
     shed?.newestFirst === true && options.queue === "fifo" && isStanding(shed, queue.emptyUs, nowUs);
+  state.hadNewestFirst ||= isNewestNext && queue.length > 1;
   const order = isNewestNext ? "lifo" : options.queue;
   for (let place = takeNext(queue, order, jobs); place !== undefined; place = takeNext(queue, order, jobs)) {
     const job = jobs.at[place]!;

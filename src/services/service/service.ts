@@ -127,7 +127,7 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
 };
 
 function untriggeredOptions(state: ServiceState): Ineffective {
-  const { options, refused, throttled, shed, expired, waited, hadWork, downstream, callerOf } = state;
+  const { options, refused, throttled, shed, expired, hadWork, downstream, callerOf } = state;
   const calls = options.calls.flat();
   const paths = calls.map(({ policy, at }) =>
     policy === undefined ? "policy" : ["calls", ...at.slice(0, -1), "policy"].join("."),
@@ -143,7 +143,10 @@ function untriggeredOptions(state: ServiceState): Ineffective {
     slots: options.slots > 1 && !state.hadOverlap && "never two requests at once",
     room: refused === 0 && "no request rejected",
     limit: throttled === 0 && "no request throttled",
-    shed: shed === 0 && (waited === 0 || options.shed?.newestFirst !== true) && "no request shed",
+    shed: shed === 0 && !state.hadNewestFirst && "no request shed",
+    "shed.target":
+      options.shed?.by === "timeout" && !state.hadShortWait && "no request joined a standing queue",
+    "shed.newestFirst": !state.hadNewestFirst && "no request overtook another",
     patience: shed + expired === 0 && "no queue timeout",
     queue: !state.hadBacklog && "no two requests waited for a slot at once",
     cores: (!state.hadSharedCore && "never more requests in service than cores") || noWork,

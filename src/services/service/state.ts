@@ -62,6 +62,10 @@ export interface ServiceState {
   hadOverlap: boolean;
   /** True once two requests have waited at the same time, so that their order matters. */
   hadBacklog: boolean;
+  /** A request has joined a standing queue, and so could wait only for `shed.target`. */
+  hadShortWait: boolean;
+  /** `shed.newestFirst` has let a request overtake another. */
+  hadNewestFirst: boolean;
   /** True once a service time above 0 was drawn. */
   hadWork: boolean;
   /** More requests than `cores` were in service at the same time. */
@@ -115,6 +119,8 @@ export function createService(options: ServiceOptions, ctx: Context): ServiceSta
     waited: 0,
     hadOverlap: false,
     hadBacklog: false,
+    hadShortWait: false,
+    hadNewestFirst: false,
     hadWork: false,
     hadSharedCore: false,
     hadWarmUpWork: false,

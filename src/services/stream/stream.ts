@@ -1,5 +1,6 @@
 import {
   CLIENT_MESSAGES,
+  NEVER_APPLIES,
   type ClientReply,
   type ClientRequest,
   type Context,
@@ -104,13 +105,25 @@ export const stream: Program<StreamState, ClientRequest | ClientReply, StreamOpt
       ),
     ),
   }),
-  ineffectiveOptions: ({ groups }, { calleeReplicas }) =>
-    Object.fromEntries(
-      Object.keys(groups).map((name) => [
-        `groups.${name}.assignor`,
-        calleeReplicas === 1 && "the group has only one consumer",
-      ]),
-    ),
+  ineffectiveOptions: ({ groups }, { calleeReplicas, hasWrites }) => {
+    const noWrites = !hasWrites && "no writes arrive";
+    // Heartbeats and rebalances also occur without messages.
+    const ofGroup = {
+      assignor: calleeReplicas === 1 && "the group has only one consumer",
+      // A rebalance commits the offsets even if they have not moved.
+      commit: noWrites && NEVER_APPLIES + noWrites,
+      ...Object.fromEntries(["interval", "maxPoll", "inFlight", "retry"].map((key) => [key, noWrites])),
+    };
+    return {
+      retention: noWrites,
+      durable: noWrites,
+      ...Object.fromEntries(
+        Object.keys(groups).flatMap((name) =>
+          Object.entries(ofGroup).map(([key, reason]) => [`groups.${name}.${key}`, reason]),
+        ),
+      ),
+    };
+  },
 };
 
 /** All consumers are taken to be there, until they do not answer. */
