@@ -1,8 +1,10 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
+import { createRun, type Run } from "../../../src/scenario/index.ts";
 import { RULES } from "../../../src/services/balancer/options.ts";
 import { BALANCER_PRESETS } from "../../../src/services/balancer/presets.ts";
 import { balancerOptions, completeOptions } from "../../../src/services/balancer/schema.ts";
+import { open } from "../../scenario/open.ts";
 import { answersOf, runOf, WITH_CONNECTIONS } from "../answers-of.ts";
 import { problemsOf } from "../problems-of.ts";
 
@@ -133,11 +135,37 @@ describe("dead servers without health checks", () => {
       `faults: [{ at: 1s, crash: [${dead}] }]\nmetrics: [answered from 6s to 36s]\n${WITH_CONNECTIONS}`,
       "45s",
     );
+    expectServed(run, measured);
+  });
+
+  // The dead servers dropped connection attempts, and `timeout connect` set the time to fail. In the model, that time is one round trip.
+  it.each([
+    [5, 89.7],
+    [20, 88.2],
+  ])("round-robin with two dead servers that take %d ms to fail serves %d percent", (failureMs, measured) => {
+    const run = createRun(
+      open(`lightcone: 1
+title: Concurrent retries
+network: { latency: ${failureMs * 500}us, connections: {} }
+services:
+  front: { program: balancer, calls: s, like: haproxy, rule: round-robin, ${redispatch} }
+  s: { replicas: 3, slots: 100, work: 200ms }
+clients:
+  people: { calls: front, rate: 40/s, mix: { read: 100 }, policy: { timeout: 50s } }
+faults: [{ at: 1s, crash: [s2, s3] }]
+metrics: [answered from 6s to 36s]
+run: { until: 45s }`),
+    );
+    run.advance();
+    expectServed(run, measured);
+  });
+
+  function expectServed(run: Run, measured: number): void {
     const [answered] = Object.values(run.result().metrics) as number[];
     // Three standard errors of the difference between two samples of this size.
     const tolerance = 3 * Math.sqrt((2 * measured * (100 - measured)) / 1_200);
     expect(Math.abs(100 * answered! - measured), `${answered}`).toBeLessThanOrEqual(tolerance);
-  });
+  }
 });
 
 describe("a server whose every answer is an error", () => {
