@@ -40,6 +40,7 @@ import {
   checkPooledLatency,
   endOfRetries,
   endOfSteadyHarm,
+  findDegradedMembers,
   findSlowdown,
   isBetweenFailures,
   requestRate,
@@ -207,12 +208,15 @@ function isIntermittent(evidence: RecoveryEvidence): boolean {
   if (trends.some(({ state }) => state === "growing")) return false;
   const stepUs = (evidence.endUs - evidence.faultEndUs) / 64;
   const spanUs = Math.max(MIN_OBSERVATION_US, Math.min(evidence.cycleUs ?? 0, 32 * stepUs));
+  // A window has too few requests to find the degraded group of a pool again, so that group must look healthy on its own.
+  const groups = evidence.groups.flatMap((group) => [group, ...findDegradedMembers(group, evidence)]);
+  const separated = { ...evidence, groups };
   return Array.from({ length: 16 }, (_, index) => evidence.endUs - index * stepUs).some((toUs) => {
-    const window = analyzeSignals({ ...truncate(evidence, toUs), faultEndUs: toUs - spanUs });
+    const window = analyzeSignals({ ...truncate(separated, toUs), faultEndUs: toUs - spanUs });
     return (
       window.kind === "recovered" &&
       window.recoveryTimeUs === 0 &&
-      !isBetweenFailures(evidence, toUs - spanUs, toUs)
+      !isBetweenFailures(separated, toUs - spanUs, toUs)
     );
   });
 }

@@ -137,13 +137,42 @@ function checkMember(
   const isDegraded = ({ state }: Finding): boolean => state === "degraded";
   const goodput = streams.flatMap((stream) => {
     const finding = checkGoodput(stream, group, evidence);
-    const { known, failed } = outcomesIn(stream, poolNormalUs, finding.normalFromUs ?? 0);
+    const { known, failed } = outcomesIn(stream, poolNormalUs, finding.normalFromUs ?? Infinity);
     return isDegraded(finding) || failed >= Math.max(MIN_REQUESTS, known / 2) ? finding : [];
   });
   const latency = streams
     .filter(({ baseline }) => baseline.succeeded >= MIN_REQUESTS)
     .map((stream) => checkLatency(stream, evidence));
   return [...goodput, ...[...latency, checkBlockedClients(group, streams, evidence)].filter(isDegraded)];
+}
+
+/** Returns the groups of a pool that are degraded, and that are so by more than the state of the whole pool explains. */
+export function findDegradedMembers(
+  group: ClientGroupEvidence,
+  evidence: RecoveryEvidence,
+): ClientGroupEvidence[] {
+  if (group.pool === undefined) return [];
+  const lateOutcomes = (stream: Stream): Outcomes =>
+    outcomesIn(stream, (evidence.faultEndUs + evidence.endUs) / 2, Infinity);
+  const pooled = new Map(
+    Array.from(group.operations, ([operation, series]) => {
+      const stream = toStream("", series, evidence);
+      const { failed, known } = lateOutcomes(stream);
+      const isSlow = checkLatency(stream, evidence).state !== "normal";
+      return [operation, { failureRate: failed / Math.max(1, known), isSlow }];
+    }),
+  );
+  return group.pool.members.filter((member) =>
+    Array.from(member.operations).some(([operation, series]) => {
+      const stream = toStream("", series, evidence);
+      const { failureRate, isSlow } = pooled.get(operation)!;
+      return (
+        (exceeds(lateOutcomes(stream), failureRate, 4) &&
+          checkGoodput(stream, member, evidence).state === "degraded") ||
+        (!isSlow && checkLatency(stream, evidence).state === "degraded")
+      );
+    }),
+  );
 }
 
 /**

@@ -55,22 +55,29 @@ it.each([
   expect(verdictOf("s: { work: 1ms }", clients.join(", "), "{ at: 10s, crash: s }", 30)).toMatch(expected);
 });
 
-it("reports no success if the new latency exceeds the timeout of one group of a pool", () => {
-  // The latency rises from 52 ms to 102 ms, including 2 ms on the network.
-  const clients = Array.from(
-    { length: 40 },
-    (_, index) =>
-      `g${index}x: { calls: s, rate: 0.5/s, mix: { read: 1 }, policy: { timeout: ${index === 7 ? 101_900 : 102_100}us } }`,
-  );
-  expect(
-    verdictOf(
-      "s: { slots: 100, work: 50ms }",
-      clients.join(", "),
-      "{ at: 10s, change: s, to: { work: 100ms } }",
-      40,
-    ),
-  ).toMatch(/^(No recovery|Recovery inconclusive)/);
-});
+it.each([
+  [10, "read: 1", 0.5],
+  [40, "read: 1", 0.5],
+  [40, "read: 1, write: 1", 1],
+])(
+  "reports no recovery if the new latency exceeds the timeout of one of %d groups with %s",
+  (count, mix, rate) => {
+    // The latency rises from 52 ms to 102 ms, including 2 ms on the network.
+    const clients = Array.from(
+      { length: count },
+      (_, index) =>
+        `g${index}x: { calls: s, rate: ${rate}/s, mix: { ${mix} }, policy: { timeout: ${index === 7 ? 101_900 : 102_100}us } }`,
+    );
+    expect(
+      verdictOf(
+        "s: { slots: 100, work: 50ms }",
+        clients.join(", "),
+        "{ at: 10s, change: s, to: { work: 100ms } }",
+        40,
+      ),
+    ).toMatch(/^No recovery.*100% of the (\w+ )?requests of "g7x" from/);
+  },
+);
 
 it("does not pool a group that a fault singles out", () => {
   expect(verdictOf("s: { work: 1ms }", groups(40), "{ at: 10s, cut: [g7x, s] }", 150)).toMatch(
