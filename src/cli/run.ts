@@ -26,7 +26,7 @@ import { abridge, formatWarnings } from "./abridge.ts";
 import { causesOf } from "./causes.ts";
 import { ENDED_TEXT, withEnding, type Ending } from "./ending.ts";
 import { EXIT, exitCodeOf, worse, type ExitCode } from "./exit-code.ts";
-import { replayPrefix } from "./interrupted-run.ts";
+import { replayPrefix, sliceEndUs } from "./interrupted-run.ts";
 import { digits } from "./interval-text.ts";
 import { asMetricErrors, metricOption } from "./metric-option.ts";
 import {
@@ -220,9 +220,12 @@ export async function complete(
   const progress = new RunProgress(simulation.scenario.budget.events);
   const startMs = performance.now();
   let outcome: Advance = "running";
-  for (let maxEvents = SLICE; outcome === "running" && ending.why === undefined; maxEvents += SLICE) {
-    outcome = simulation.advance({ maxEvents, shouldStop });
-    progress.update(simulation.cluster);
+  const { cluster } = simulation;
+  while (outcome === "running" && ending.why === undefined) {
+    const { events } = cluster;
+    const maxEvents = events - (events % SLICE) + SLICE;
+    outcome = simulation.advance({ maxEvents, untilUs: sliceEndUs(cluster), shouldStop });
+    if (cluster.events > events) progress.update(cluster);
     await setImmediate();
   }
   progress.end();

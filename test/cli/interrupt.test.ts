@@ -53,6 +53,15 @@ function signalAfterUpdates(count: number, signal: string): string {
     };`;
 }
 
+/** A script that aborts every evaluation of the whole run, so that the result falls back to a prefix. */
+const INTERRUPT_EVALUATION = `
+    import { Script } from "node:vm";
+    const runInContext = Script.prototype.runInContext;
+    Script.prototype.runInContext = function (...args) {
+      if (!/at (async )?evaluate /.test(new Error().stack)) return runInContext.apply(this, args);
+      throw Object.assign(new Error(), { code: "ERR_SCRIPT_EXECUTION_INTERRUPTED" });
+    };`;
+
 it.each(["SIGINT", "SIGTERM", "SIGHUP"])("run keeps its metrics after %s", (signal) => {
   const { code, out } = runAfter(signalDuringRun(signal), "run", "endless.yaml", "--json");
   expect(code).toBe(2);
@@ -62,16 +71,21 @@ it.each(["SIGINT", "SIGTERM", "SIGHUP"])("run keeps its metrics after %s", (sign
 });
 
 it("run lists no untriggered settings when its result covers only the first events", () => {
-  const interruptEvaluation = `
-    import { Script } from "node:vm";
-    const original = Script.prototype.runInContext;
-    Script.prototype.runInContext = function (...args) {
-      if (!/at (async )?evaluate /.test(new Error().stack)) return original.apply(this, args);
-      throw Object.assign(new Error(), { code: "ERR_SCRIPT_EXECUTION_INTERRUPTED" });
-    };`;
   const settings = ["--set", "run.until=3s", "--set", "clients.users.policy.timeout=1h"];
-  const { out } = runAfter(interruptEvaluation, "run", "endless.yaml", ...settings, "--json");
+  const { out } = runAfter(INTERRUPT_EVALUATION, "run", "endless.yaml", ...settings, "--json");
   expect(JSON.parse(out)).toMatchObject({ events: 5000, untriggered: [] });
+});
+
+it.each([
+  ["stops", signalDuringRun()],
+  ["ends its replay", signalDuringRun() + INTERRUPT_EVALUATION],
+])("run %s after few samples if its many clients are mostly idle", (_name, script) => {
+  // Every 100 ms, a sample measures 500 clients. The first 4,000 events span several minutes.
+  const settings = ["--set", "clients.users.nodes=500", "--set", "clients.users.rate=2/s"];
+  const { out } = runAfter(script, "run", "endless.yaml", ...settings, "--json");
+  const result = JSON.parse(out) as { virtualTimeUs: number };
+  expect(result).toMatchObject({ budget: "interrupted" });
+  expect(result.virtualTimeUs).toBeLessThan(10_000_000);
 });
 
 it.each(["SIGINT", "SIGTERM"])("verify reports the events that it has compared at %s", (signal) => {
