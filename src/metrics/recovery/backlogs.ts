@@ -106,7 +106,7 @@ export function checkSystem(
   );
   const dropped = toLevel(drops, 0, evidence);
   const isDropping = [dropped.blocks.slice(0, 3), dropped.blocks.slice(-3)].every((rates) => mean(rates) > 0);
-  const lag = toLevel(system.lag, 0, evidence);
+  const lag = toBacklogLevel(system.lag, 0, evidence, MIN_LAG_US);
   const waiting = toBacklogLevel(system.backlog, slack, evidence);
   // By Little's law, a system that has become slower holds more work. If it keeps up, that level is the new baseline.
   const turnsOver = evidence.isLasting && isTurningOver(lag);
@@ -640,18 +640,23 @@ function driftScore({ blocks }: Pick<Level, "blocks">): number {
 }
 
 /**
- * Summarizes a backlog whose baseline may contain an earlier overload. A baseline far above the level at which the backlog later
+ * Summarizes a backlog or a lag whose baseline may contain an earlier overload. A baseline far above the level at which the backlog later
  * settles is not normal, so that level replaces it. A backlog that is still draining may settle at zero.
  */
-function toBacklogLevel(values: readonly number[], slack: number, evidence: RecoveryEvidence): Level {
+function toBacklogLevel(
+  values: readonly number[],
+  slack: number,
+  evidence: RecoveryEvidence,
+  minExcess = MIN_EXCESS,
+): Level {
   const level = toLevel(values, slack, evidence);
-  if (level.baselineMean <= MIN_EXCESS) return level;
+  if (level.baselineMean <= minExcess) return level;
   const endUs = unchangedUntilUs(evidence);
   const { late, blocks } = toLevel(values.slice(0, indexAt(endUs + 1, evidence)), 0, { ...evidence, endUs });
   if (blocks.length === 0) return level;
   const settled = isDraining({ blocks }) ? [0] : late.slice(Math.floor(late.length / 2));
-  return level.baselineMean > Math.max(4 * mean(settled) + MIN_EXCESS, maximum(settled))
-    ? { ...level, normal: 2 * mean(settled) + 1 + slack }
+  return level.baselineMean > Math.max(4 * mean(settled) + minExcess, maximum(settled))
+    ? { ...level, normal: 2 * mean(settled) + 1 + slack, baselineMax: maximum(settled) }
     : level;
 }
 

@@ -63,6 +63,8 @@ export interface FaultInterval {
   /** Names the event at `toUs`, such as `the end of "pause s1"`. */
   readonly endEvent: string;
   readonly isReconfiguration: boolean;
+  /** For a reconfiguration or a load reduction that is undone: its interval if it were not. */
+  readonly withoutUndo?: FaultInterval | undefined;
 }
 
 /** What is still in effect at the end of the run. */
@@ -72,7 +74,7 @@ export interface LastingEffects {
   /** Whether a fault or a reconfiguration is among these, and whether a changed load is. */
   readonly hasLastingFault: boolean;
   readonly isLoadChanged: boolean;
-  /** Whether one of the load changes is an increase, which can explain a higher latency. */
+  /** Whether the load changes add up to an increase for some client, which can explain a higher latency. */
   readonly isLoadRaised: boolean;
   /** When the first lasting fault or reconfiguration began; Infinity if there is none. */
   readonly lastingFromUs: number;

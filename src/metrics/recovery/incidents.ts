@@ -36,7 +36,12 @@ export function findIncidents(evidence: RecoveryEvidence, lastNormalUs: number):
   for (const stage of [...evidence.earlierStages!, evidence]) {
     const openEndsUs = (): number[] => stage.intervals.map(({ toUs }) => toUs).filter((us) => us > settledUs);
     const finish = (normalUs: number, endedUs: number): void => {
-      const faults = evidence.intervals.filter(({ toUs }) => toUs > settledUs && toUs <= endedUs);
+      const faults = stage.intervals
+        .filter(({ toUs }) => toUs > settledUs && toUs <= endedUs)
+        // Only the undo of a change is left if the change itself belongs to an earlier incident.
+        .map((one) =>
+          (one.withoutUndo?.toUs ?? Infinity) > settledUs ? one : { ...one, withoutUndo: undefined },
+        );
       if (faults.length > 0) incidents.push({ stage, normalUs, faults });
       settledUs = Math.max(settledUs, endedUs);
     };

@@ -612,12 +612,15 @@ function checkLatency(
   evidence: RecoveryEvidence,
   normalUs = meanLatency(stream.baseline),
 ): Finding {
-  const { label, bins } = stream;
+  const { label, bins, baseline } = stream;
   const { faultEndUs, endUs, isLasting, hasLastingFault, isLoadRaised } = evidence;
-  // A higher load has a higher normal latency. The backlogs show whether it is stable.
-  if (isLoadRaised && !hasLastingFault) return { state: "normal" };
-  const limitUs = latencyLimitUs(stream, normalUs, evidence);
-  if (limitUs === undefined) return { state: "normal" };
+  const settledUs = settledLimitUs(bins, evidence);
+  const backloggedUs = settledUs + MIN_OVERDUE_US;
+  // A higher load has a higher normal latency, and the backlogs show whether it is stable. Without a baseline, only a drain counts.
+  if ((isLoadRaised && !hasLastingFault) || baseline.succeeded < (hasLastingFault ? 1 : MIN_REQUESTS))
+    return { state: "normal", normalFromUs: endOfSlowRequests(bins, faultEndUs, endUs, backloggedUs) };
+  // A baseline far above the level at which the latency later settles contains a backlog.
+  const limitUs = normalUs > backloggedUs ? settledUs : limitOf(baseline, normalUs);
   if (hasLastingFault && endsSlow(bins, limitUs, evidence))
     return {
       state: "unclear",
@@ -666,24 +669,18 @@ function checkLatency(
   return { state: isPersistent ? "degraded" : "unclear", description };
 }
 
-/**
- * Returns the highest normal mean latency, µs; undefined if the baseline is too small. A baseline far above the level at which the
- * latency later settles contains a backlog, so that level replaces it.
- */
-function latencyLimitUs(stream: Stream, normalUs: number, evidence: RecoveryEvidence): number | undefined {
-  const { bins, baseline, baselineFromUs, baselineToUs } = stream;
-  const limitOf = (totals: RequestTotals, meanUs = meanLatency(totals)): number =>
-    MAX_LATENCY_FACTOR * (meanUs + (2 * assumedDeviation(totals)) / Math.sqrt(totals.succeeded));
+/** Returns the latency limit with the last quarter of the observation as the baseline, µs; Infinity if too few of its requests succeeded. */
+function settledLimitUs(bins: RequestBins, evidence: RecoveryEvidence): number {
   const toUs = unchangedUntilUs(evidence);
   const settled = sumBins(bins, toUs - (toUs - evidence.faultEndUs) / 4, toUs);
   // If many of these requests are in flight, only the fast ones are known.
-  const isSettled = settled.succeeded >= Math.max(MIN_REQUESTS, MIN_GOODPUT * settled.requests);
-  const isInflated = (meanUs: number): boolean => isSettled && meanUs > limitOf(settled) + MIN_OVERDUE_US;
-  if (baseline.succeeded >= (evidence.hasLastingFault ? 1 : MIN_REQUESTS))
-    return isInflated(normalUs) ? limitOf(settled) : limitOf(baseline, normalUs);
-  // A backlog can also keep the requests of the baseline from completing in it.
-  const started = sumBins(bins, baselineFromUs, baselineToUs);
-  return started.succeeded >= MIN_REQUESTS && isInflated(meanLatency(started)) ? limitOf(settled) : undefined;
+  return settled.succeeded >= Math.max(MIN_REQUESTS, MIN_GOODPUT * settled.requests)
+    ? limitOf(settled)
+    : Infinity;
+}
+
+function limitOf(totals: RequestTotals, meanUs = meanLatency(totals)): number {
+  return MAX_LATENCY_FACTOR * (meanUs + (2 * assumedDeviation(totals)) / Math.sqrt(totals.succeeded));
 }
 
 function describeLatency(stream: Stream, fromUs: number, toUs: number): string {
@@ -769,6 +766,7 @@ function endOfSlowRequests(
   toUs: number,
   limitUs: number,
 ): number {
+  if (limitUs === Infinity) return fromUs;
   let [sum, largest, endUs] = [0, 0, fromUs];
   for (let row = countLeading(timesUs.length, (at) => timesUs[at]! < fromUs); timesUs[row]! < toUs; row++) {
     sum += latencyUs[row]! - limitUs * succeeded[row]!;

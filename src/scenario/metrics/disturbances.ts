@@ -46,8 +46,8 @@ export interface Disturbance {
   /** When it ends, which may be after the run; if it never ends, when it has taken full effect. */
   readonly toUs: number;
   readonly isLasting: boolean;
-  /** For a lasting load change: whether it raises the rate of a client. */
-  readonly raisesLoad?: boolean;
+  /** For a load change: what it adds to the rate of each client. A reduction is negative. Omitted for a whole client group. */
+  readonly addedRates?: readonly { readonly node: number; readonly perUs: number }[];
   /** For a reconfiguration or a load reduction that is undone: when it has taken full effect, and when the undo begins. */
   readonly held?: { readonly fromUs: number; readonly toUs: number };
   readonly hadEffect: boolean;
@@ -59,11 +59,13 @@ export function disturbancesOf(cluster: Cluster, toUs: number): Disturbance[] {
     .all.filter(({ id, fromUs }) => (id === undefined ? fromUs < toUs : fromUs <= toUs))
     .sort((a, b) => a.fromUs - b.fromUs)
     .map((one) =>
-      // Until it is undone, a reconfiguration or a load reduction is a lasting change.
-      one.held !== undefined && toUs < Math.min(one.held.toUs, cluster.spec.untilUs)
-        ? { ...one, toUs: one.held.fromUs, isLasting: true }
-        : one,
+      one.held !== undefined && toUs < Math.min(one.held.toUs, cluster.spec.untilUs) ? beforeUndo(one) : one,
     );
+}
+
+/** Until it is undone, a reconfiguration or a load reduction is a lasting change. */
+export function beforeUndo(one: Disturbance): Disturbance {
+  return { ...one, toUs: one.held!.fromUs, isLasting: true };
 }
 
 /** Returns the spec of a run without some disturbances. The clients lose all their ramps and surges from the first excluded one on. */
@@ -72,7 +74,7 @@ export function withoutDisturbances(
   excluded: readonly Pick<Disturbance, "fromUs" | "key">[],
 ): Cluster["spec"] {
   const { spec } = cluster;
-  const { all, replaced } = derive(cluster);
+  const { all, surges, replaced } = derive(cluster);
   const entries = new Set(excluded.map(({ fromUs, key }) => `${fromUs} ${key}`));
   const rampUs = excluded.reduce(
     (us, one) => (one.key === undefined ? Math.min(us, one.fromUs) : us),
@@ -87,13 +89,17 @@ export function withoutDisturbances(
     ...spec,
     faults: [...spec.faults.filter(isKept), ...parts],
     drawnFaults: spec.drawnFaults?.filter(isKept) ?? [],
-    nodes: withoutRateChanges(cluster, rampUs),
+    nodes: withoutRateChanges(cluster, rampUs, surges),
   };
 }
 
-/** Returns the specs of the nodes without the ramps and surges that start at or after `fromUs`. */
-export function withoutRateChanges(cluster: Cluster, fromUs: number): Cluster["spec"]["nodes"] {
-  const silent = new Set(derive(cluster).surges.flatMap((one) => (one.fromUs >= fromUs ? one.nodes : [])));
+/** Returns the specs of the nodes without those of the ramps and `surges` that start at or after `fromUs`. */
+export function withoutRateChanges(
+  cluster: Cluster,
+  fromUs: number,
+  surges: readonly Disturbance[],
+): Cluster["spec"]["nodes"] {
+  const silent = new Set(surges.flatMap((one) => (one.fromUs >= fromUs ? one.nodes : [])));
   return cluster.nodes.map((node) =>
     silent.has(node.id)
       ? { ...node.spec, options: { ...(node.spec.options as ClientOptions), limit: 0 } }
@@ -101,7 +107,7 @@ export function withoutRateChanges(cluster: Cluster, fromUs: number): Cluster["s
   );
 }
 
-/** Returns the client groups that count as a load change, because they start and stop on top of other load. */
+/** Returns the client groups that count as a load change, because they start on top of other load. */
 export function surgesOf(cluster: Cluster): readonly Disturbance[] {
   return derive(cluster).surges;
 }
@@ -151,7 +157,9 @@ function derive(cluster: Cluster): Derived {
     ),
   );
   const surges = loadWindows(cluster).filter(
-    (one) => !isWarmUp(one.fromUs, one.toUs, firstFaultUs) && isOnTop(one),
+    (one) =>
+      (one.isLasting ? one.fromUs >= firstFaultUs : !isWarmUp(one.fromUs, one.toUs, firstFaultUs)) &&
+      isOnTop(one),
   );
   const whole = new Set(faults.filter(({ plan }) => plan === undefined).map(({ id }) => id));
   const replaced = [
@@ -226,15 +234,17 @@ function withoutRamps(node: Node, fromUs: number): Node["spec"] {
   return { ...node.spec, options: { ...(node.spec.options as ClientOptions), load: { ...load, rate } } };
 }
 
-/** Returns a load change for each client group that starts after the run does, and stops. */
+/** Returns a load change for each client group that starts after the run does. It is lasting if the group never stops. */
 function loadWindows(cluster: Cluster): Disturbance[] {
   const late = cluster.nodes.filter((node) => (loadOf(node)?.fromUs ?? 0) > 0);
   return groupBy(late, ({ spec }) => spec.group ?? "").flatMap((group) => {
     const { fromUs } = loadOf(group[0]!)!;
     const toUs = group.reduce((us, node) => Math.max(us, loadEndUs(node, cluster)), 0);
-    if (toUs <= fromUs || toUs === Infinity) return [];
+    if (toUs <= fromUs) return [];
     const nodes = group.map(({ id }) => id);
-    return { key: undefined, kind: "load", nodes, fromUs, toUs, isLasting: false, hadEffect: true };
+    const isLasting = toUs === Infinity;
+    const common = { key: undefined, kind: "load", nodes, fromUs, isLasting, hadEffect: true } as const;
+    return { ...common, toUs: isLasting ? fromUs : toUs };
   });
 }
 
@@ -490,9 +500,18 @@ function groupBy<T>(items: readonly T[], keyOf: (item: T) => string): T[][] {
 function toDisturbance(excursions: readonly Excursion[]): Omit<Disturbance, "key"> {
   const { id, kind, fromUs, toUs } = excursions[0]!.step;
   const nodes = Array.from(new Set(excursions.map(({ step }) => step.node)));
-  const common = { id, kind, nodes, fromUs, hadEffect: excursions.some(({ step, undo }) => undo !== step) };
-  if (excursions.some(({ undo }) => undo === undefined))
-    return { ...common, toUs, isLasting: true, raisesLoad: excursions.some(isRise) };
+  const addedRates = excursions.flatMap(({ step: { node, value }, before }) =>
+    typeof value === "number" ? { node, perUs: value - (before as number) } : [],
+  );
+  const common = {
+    id,
+    kind,
+    nodes,
+    fromUs,
+    addedRates,
+    hadEffect: excursions.some(({ step, undo }) => undo !== step),
+  };
+  if (excursions.some(({ undo }) => undo === undefined)) return { ...common, toUs, isLasting: true };
   const last = excursions.map(({ undo }) => undo!).reduce((a, b) => (b.toUs > a.toUs ? b : a));
   const ended = { ...common, toUs: last.toUs, isLasting: false };
   return excursions.some(isRise)

@@ -39,6 +39,7 @@ import type { ClientOptions, ClientState } from "../../workloads/index.ts";
 import { copiesOf, copiesWith } from "../copies.ts";
 import { poolGroups } from "./client-pools.ts";
 import {
+  beforeUndo,
   canUndo,
   disturbancesOf,
   HARMLESS,
@@ -170,7 +171,7 @@ function collectEvidence(
     startsUs: faults.filter((one) => counted.has(one)).map((one) => one.fromUs),
     isWithoutEffect: noted.length > 0 && effective.length === 0,
     hasUnusedFault: noted.some((one) => !one.hadEffect && (one.isLasting || one.toUs > toUs) && applies(one)),
-    repeatingFault: toUs < cluster.spec.untilUs ? undefined : repeatingFault(cluster, disturbances),
+    repeatingFault: toUs < cluster.spec.untilUs ? undefined : repeatingFault(cluster, faults.filter(applies)),
     endUs: toUs,
     hasLoadLeft: nodesIn(cluster.nodes, names).some(
       (node) => isSending(node, toUs) && !hasRateEnded(node, toUs, cluster),
@@ -277,10 +278,8 @@ function describeScheduled({ text, timeUs }: { text: string; timeUs: number }): 
 }
 
 /** The name of the event has no parameters, so that it does not depend on the spelling of the schedule. */
-function toInterval(
-  { fromUs, toUs, key, kind, fault, nodes, about = [], isLasting }: Disturbance,
-  cluster: Cluster,
-): FaultInterval {
+function toInterval(one: Disturbance, cluster: Cluster): FaultInterval {
+  const { fromUs, toUs, key, kind, fault, nodes, about = [], isLasting, held } = one;
   const request = fault?.do === "ask" ? ["to", fault.request] : [];
   const subjects = about.length > 0 ? [`(${namesOf(about, cluster).join(" ")})`] : [];
   const event = `"${[kind, ...namesOf(nodes, cluster), ...request, ...subjects].join(" ")}"`;
@@ -291,7 +290,8 @@ function toInterval(
       : isLasting || toUs === fromUs
         ? event
         : `the end of ${event}`;
-  return { fromUs, toUs, key, endEvent, isReconfiguration: kind === "change" };
+  const withoutUndo = held && !isLasting && { withoutUndo: toInterval(beforeUndo(one), cluster) };
+  return { fromUs, toUs, key, endEvent, isReconfiguration: kind === "change", ...withoutUndo };
 }
 
 /** Returns the names of some nodes, or the name of their group if they are all of its several nodes. */
@@ -318,20 +318,29 @@ function withoutWarmUps(all: readonly Disturbance[]): Disturbance[] {
 function lastingEffects(disturbances: readonly Disturbance[]): LastingEffects {
   const lasting = disturbances.filter(({ isLasting }) => isLasting);
   const lastingFromUs = earliest(lasting.filter(({ kind }) => kind !== "load"));
+  const addedPerUs = new Map<number, number>();
+  for (const { node, perUs } of lasting.flatMap(({ addedRates = [] }) => addedRates))
+    addedPerUs.set(node, (addedPerUs.get(node) ?? 0) + perUs);
   return {
     isLasting: lasting.length > 0,
     hasLastingFault: lastingFromUs < Infinity,
     isLoadChanged: lasting.some(({ kind }) => kind === "load"),
-    isLoadRaised: lasting.some(({ raisesLoad }) => raisesLoad),
+    isLoadRaised: lasting.some(
+      ({ kind, nodes }) => kind === "load" && nodes.some((id) => (addedPerUs.get(id) ?? Infinity) > 0),
+    ),
     lastingFromUs,
   };
 }
 
-/** Returns the spec of a run without the faults, ramps and surges that start at or after `fromUs`. */
+/** Returns the spec of a run without the faults, ramps and surges that start at or after `fromUs`. Groups that never stop remain. */
 export function withoutFaults(cluster: Cluster, fromUs: number): Cluster["spec"] {
   return {
     ...keepingFaults(cluster.spec, ({ atUs }) => atUs < fromUs),
-    nodes: withoutRateChanges(cluster, fromUs),
+    nodes: withoutRateChanges(
+      cluster,
+      fromUs,
+      surgesOf(cluster).filter(({ isLasting }) => !isLasting),
+    ),
   };
 }
 

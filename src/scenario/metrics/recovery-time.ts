@@ -127,7 +127,7 @@ export function worstStragglers(all: readonly Recovered["stragglers"][]): Recove
 }
 
 function maxTimeUs({ faults, normalUs }: Incident): number {
-  return normalUs - Math.min(...faults.map(({ toUs }) => toUs));
+  return normalUs - Math.min(...faults.map((one) => (one.withoutUndo ?? one).toUs));
 }
 
 /**
@@ -143,7 +143,7 @@ function findCauses(
   const { intervals } = evidence;
   const { stage, faults, normalUs } = incident;
   // A control run would double the cost of the most common kind of scenario.
-  if (intervals.length === 1 && !faults[0]!.isReconfiguration) return faults;
+  if (intervals.length === 1 && !faults[0]!.isReconfiguration && !faults[0]!.withoutUndo) return faults;
   const fromUs = faults[0]!.fromUs;
   const toUs = Math.max(normalUs, ...faults.map((one) => one.toUs));
   const later = intervals.filter((one) => one.fromUs > toUs);
@@ -160,7 +160,12 @@ function findCauses(
   const isMitigated = isWorse(none) && isDegradedAfter(none, faults);
   if (!isCaused && !isMitigated) return [];
   const groups = groupRepetitions(faults);
-  if (groups.length === 1) return faults;
+  // A mitigation counts from its start, even if it is undone later. So does a dip in the load that is tested together with a surge.
+  const timed = new Set(faults.filter((one) => one.withoutUndo === undefined).map(({ key }) => key));
+  const origins = faults.map((one) =>
+    !isCaused || (!one.isReconfiguration && timed.has(one.key)) ? (one.withoutUndo ?? one) : one,
+  );
+  if (groups.length === 1) return origins;
   const select = (
     excluded: (group: FaultInterval[]) => FaultInterval[],
     isCause: (control: RecoveryEvidence, group: FaultInterval[]) => boolean,
@@ -171,7 +176,7 @@ function findCauses(
       if ("advice" in control) return control;
       if (isCause(control, group)) causes.add(group[0]!.key);
     }
-    return faults.filter(({ key }) => causes.has(key));
+    return origins.filter(({ key }) => causes.has(key));
   };
   const sufficient = select(
     (group) => faults.filter(({ key }) => key !== group[0]!.key),
@@ -181,7 +186,7 @@ function findCauses(
   );
   if ("advice" in sufficient || sufficient.length > 0) return sufficient;
   const necessary = select((group) => group, isCaused ? isMilder : isWorse);
-  return "advice" in necessary || necessary.length > 0 ? necessary : faults;
+  return "advice" in necessary || necessary.length > 0 ? necessary : origins;
 }
 
 /** Returns the time span of a control run that must show the state of an incident at `toUs`. */

@@ -1,0 +1,102 @@
+import { expect, it } from "vitest";
+import { verdictOf } from "./verdict.ts";
+
+// Both complete 50 requests per second. The store reports no backlog, so only the latency shows it.
+const SERVICE = "s: { work: 20ms }";
+const STORE = "s: { program: single-node, nodes: 1, cpu: 20ms }";
+const PAUSE = "{ at: 10s, pause: s1, for: 10s }";
+
+function group(name: string, load: string, callee = "s"): string {
+  return `${name}: { calls: ${callee}, arrivals: constant, mix: { write: 1 }, ${load}, policy: { timeout: 1h } }`;
+}
+
+/** Expects a recovery time within 15% of that of a fluid model. */
+function expectSeconds(verdict: string, expected: number): void {
+  const seconds = Number(/^Recovered after ([\d.]+) s/.exec(verdict)?.[1]);
+  expect(Math.abs(seconds / expected - 1), verdict).toBeLessThan(0.15);
+}
+
+const SCALE_UP = "{ at: 10s, change: s, to: { slots: 2 } }";
+
+it.each([
+  ["more slots outlast the drain", `${SCALE_UP}, { at: 30s, change: s, to: { slots: 1 } }`, 750 / 75],
+  ["more slots end during the drain", `${SCALE_UP}, { at: 15s, change: s, to: { slots: 1 } }`, 5 + 375 / 25],
+  ["a lower load outlasts the drain", "{ at: 10s, load: c, to: 5/s, for: 25s }", 750 / 45],
+  ["a lower load ends during the drain", "{ at: 10s, load: c, to: 5/s, for: 10s }", 10 + 300 / 25],
+])("counts from the start of a temporary mitigation: %s", (_, faults, seconds) => {
+  // By 10 s, 1,250 requests have arrived and 500 are done.
+  const groups = `${group("c", "rate: 25/s")}, ${group("burst", "rate: 500/s, until: 2s")}`;
+  expectSeconds(verdictOf(SERVICE, groups, faults, 50), seconds);
+});
+
+it.each([
+  ["rate: 20/s", "{ at: 8s, load: c, to: 5/s, for: 18s }, { at: 10s, load: c, to: 90/s, for: 8s }"],
+  [
+    "rate: 20/s",
+    "{ at: 10s, load: c, to: 90/s }, { at: 18s, load: c, to: 5/s }, { at: 26s, load: c, to: 20/s }",
+  ],
+  [
+    "rate: [[0s, 20/s], [10s, 20/s], [10.1s, 90/s], [18s, 90/s], [18.1s, 5/s], [26s, 5/s], [26.1s, 20/s]]",
+    "",
+  ],
+])("counts from the end of a surge, not of the dip that follows it: %s %s", (rate, faults) => {
+  expectSeconds(verdictOf(SERVICE, group("c", rate), faults, 50), 320 / 45);
+});
+
+it("ends the recovery before the mitigation ends if all requests of the baseline failed", () => {
+  const groups = `${group("c", "rate: 25/s")}, ${group("d", "rate: 50/s, until: 14s")}`.replaceAll(
+    "1h",
+    "2s",
+  );
+  // The backlog of 350 requests drains at 45 per second.
+  expectSeconds(verdictOf(SERVICE, groups, "{ at: 14s, load: c, to: 5/s, for: 24s }", 60), 350 / 45);
+});
+
+it.each([
+  ["a higher load", group("c", "rate: 20/s"), `${PAUSE}, { at: 15s, load: c, to: 24/s }`, 220 / 26],
+  [
+    "a client group without a baseline",
+    `${group("c", "rate: 0.2/s")}, ${group("d", "rate: 25/s, from: 11s")}`,
+    PAUSE,
+    227 / 24.8,
+  ],
+])("waits for a backlog that only the latency shows, under %s", (_, groups, faults, seconds) => {
+  expectSeconds(verdictOf(STORE, groups, faults, 50), seconds);
+});
+
+it("does not excuse a higher latency if the load falls and then partly rises", () => {
+  // Each request that finds the service idle for long enough waits for a cold start.
+  expect(
+    verdictOf(
+      "s: { slots: 10, work: 10ms, start: 3s }",
+      group("c", "rate: 200/s"),
+      "{ at: 40s, load: c, to: 0.5/s }, { at: 42s, load: c, to: 1/s }",
+      100,
+    ),
+  ).toMatch(/^No recovery .*the mean latency/);
+});
+
+it("does not attribute the queueing under a later client group to a short pause", () => {
+  const groups = `${group("c", "rate: 10/s")}, ${group("d", "rate: 70/s, from: 14s")}`.replaceAll(
+    "arrivals: constant, ",
+    "",
+  );
+  // The 10 requests of the pause drain at 90 per second.
+  expect(verdictOf("s: { work: 10ms }", groups, "{ at: 10s, pause: s1, for: 1s }", 50)).toMatch(
+    /^Recovered after [12]00 ms: .*the load change persists/,
+  );
+});
+
+it("waits for a lease although an earlier backlog has inflated the lag", () => {
+  const groups = `${group("c", "rate: 15/s", "q")}, ${group("burst", "rate: 200/s, until: 2s", "q")}`;
+  const services = `q: { program: queue, calls: s, prefetch: 5, lease: 15s }, ${SERVICE}`;
+  expectSeconds(verdictOf(services, groups, "{ at: 11s, crash: s1, for: 100ms }", 60), 15);
+});
+
+it("names a repeating fault that has had no effect yet", () => {
+  const groups = `${group("c", "rate: 20/s")}, ${group("d", "rate: 5/s, from: 60s")}`;
+  const faults = "{ at: 5s, cut: [d1, s1], for: 2s, every: 10s }, { at: 10s, pause: s1, for: 1s }";
+  expect(verdictOf(SERVICE, groups, faults, 30)).toMatch(
+    /^Recovered .*"cut d1 to s1 for 2s" keeps repeating/,
+  );
+});
