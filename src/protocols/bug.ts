@@ -14,5 +14,5 @@ export function triggersBug<Bug extends string>(
 
 /** Returns the entry for `bug` in `Program.untriggeredOptions`. */
 export function untriggeredBug({ hasTriggeredBug }: BugEvidence): string | false {
-  return !hasTriggeredBug && "changed no decision";
+  return !hasTriggeredBug && "same decisions as without the bug";
 }

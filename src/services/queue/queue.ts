@@ -141,6 +141,7 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, WrittenQueu
     const noChoice = triggered.order !== true && triggered.room !== true;
     const noRejected = noChoice || triggered["back.rejected"] !== true;
     const noExpired = noChoice || triggered["back.expired"] !== true;
+    const sameOrder = "same delivery order as the default, `place`";
     return {
       ttl: triggered.ttl !== true && "no message expired",
       room: noOverflow,
@@ -148,9 +149,9 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, WrittenQueu
       deduplicates: deduplicated === 0 && "no duplicate dropped",
       lease: neverFired("lease") && "no lease expired",
       pause: noRedelivery,
-      back: noRedelivery || (noRejected && noExpired && "changed no delivery order"),
-      "back.rejected": noRejected && "changed no delivery order",
-      "back.expired": noExpired && "changed no delivery order",
+      back: noRedelivery || (noRejected && noExpired && sameOrder),
+      "back.rejected": noRejected && sameOrder,
+      "back.expired": noExpired && sameOrder,
       prefetch: triggered.prefetch !== true && "no message was ready while another was in flight",
       deliveries: triggered.deliveries !== true && "no message reached the limit",
       expiries: triggered.expiries !== true && "no message reached the limit",
