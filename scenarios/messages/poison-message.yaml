@@ -21,5 +21,6 @@ claims:
   - { say: "After five deliveries the message is put aside.", with: { deliveries: 5 }, expect: "metric(longest queue) < 10" }
   - { say: "Then no other message waits longer than a tenth of a second.", with: { deliveries: 5 }, expect: "metric(oldest message) < 100ms" }
   - { say: "At the end of the queue the bad message does less harm.", with: { back: end }, expect: "metric(longest queue) < 10" }
+  - { say: "But it is still in the queue at the end, 12 s after it arrived.", with: { back: end }, expect: "metric(oldest message) > 11.9s" }
 lesson: ./poison-message.md
 next: messages/the-order-that-a-retry-breaks

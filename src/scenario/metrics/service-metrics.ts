@@ -124,7 +124,7 @@ export const serviceMetrics: readonly Metric[] = [
     "oldest message",
     "age",
     "ms",
-    "The greatest age of a message that waited in a queue, measured from when it was stored. It includes messages that wait for their `delay`, for a redelivery or behind their key. Unlike ApproximateAgeOfOldestMessage in SQS, it excludes messages that are delivered or prefetched but not acknowledged. For a stream it equals `message age max`.",
+    "The greatest age of a message in a queue, from when it was stored until it was acknowledged, dropped or dead-lettered. It includes messages that wait for their `delay`, for a redelivery or behind their key, and those that are delivered or prefetched but not acknowledged. For a stream it equals `message age max`.",
   ),
   timeUntil("busy", "so many slots are in use"),
   timeUntil("waiting", "so many requests wait for a slot, the CPU or the end of a pause", "queued"),

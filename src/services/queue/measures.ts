@@ -91,8 +91,8 @@ export const queueMeasures = {
     role: "dropped",
     fate: "dead-lettered",
   },
-  age: level("age of the oldest waiting message, µs", ({ byAge: [oldest], messages }, nowUs) =>
-    oldest === undefined ? 0 : nowUs - messages.at[oldest.place]!.storedUs,
+  age: level("age of the oldest message that is waiting or unacknowledged, µs", ({ held }, nowUs) =>
+    ageOfFirst(held, nowUs),
   ),
   "unacknowledged age": {
     ...level(

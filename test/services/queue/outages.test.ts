@@ -188,7 +188,7 @@ run: { until: 12s }`,
   });
 });
 
-it("oldest message covers waiting messages and excludes prefetched ones", () => {
+it("oldest message covers unacknowledged messages, whether or not they are prefetched", () => {
   const oldestMs = (prefetch: number): number | null | undefined =>
     metricsOf(
       `services: { q: { program: queue, calls: w, prefetch: ${prefetch} }, w: { work: 1ms } }
@@ -197,9 +197,8 @@ faults: [{ at: 500ms, pause: w, for: 4500ms }]
 run: { until: 10s }`,
       ["oldest message"],
     )[0];
-  // The second message waits from 2 s to 5 s, unless the consumer prefetches it.
-  expect(Math.round(oldestMs(1)! / 1000)).toBe(3);
-  expect(oldestMs(2)).toBe(0);
+  // The first message is unacknowledged from 1 s to 5 s.
+  expect([1, 2].map((prefetch) => Math.round(oldestMs(prefetch)! / 1000))).toEqual([4, 4]);
 });
 
 it("needs a bounded number of events per message, however long its delivery takes", () => {

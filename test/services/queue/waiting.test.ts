@@ -85,18 +85,15 @@ it("measures the same backlog as a scan of all messages, for any combination of 
       );
       const node = cluster.nodeNamed("q1")!;
       const state = node.state as QueueState;
-      const ages = state.messages.at.flatMap((message) =>
-        message === undefined || message.where === "out" || message.where === "done"
-          ? []
-          : [cluster.nowUs - message.storedUs],
-      );
+      const held = state.messages.at.flatMap((one) => (one === undefined || one.where === "done" ? [] : one));
+      const ages = held.flatMap(({ where, storedUs }) => (where === "out" ? [] : cluster.nowUs - storedUs));
       const values = measureNode(node, cluster.nowUs);
       expect(
         Object.fromEntries(Object.keys(node.program.measures!).map((name, index) => [name, values[index]])),
       ).toMatchObject({
         waiting: ages.length,
         due: ages.filter((ageUs) => ageUs >= state.options.delay).length,
-        age: Math.max(0, ...ages),
+        age: Math.max(0, ...held.map(({ storedUs }) => cluster.nowUs - storedUs)),
       });
     }),
     { numRuns: 40, seed: 1 },
@@ -124,10 +121,10 @@ run: { until: 10s }`,
 describe("a full queue", () => {
   it.each(["perKey: true", "delay: 20s"])("drops its oldest message with drop-oldest and %s", (options) => {
     const [dropped, ageMs] = metricsOf(
-      `services: { q: { program: queue, calls: w, room: 1, overflow: drop-oldest, ${options} }, w: { work: 60s } }
+      `services: { q: { program: queue, calls: w, room: 1, overflow: drop-oldest, ${options} }, w: { work: 7s } }
 ${writes([1000, "x"], [2000, "x"], [7000, "x"])}
 run: { until: 10s }`,
-      ["messages dropped from 3s", "oldest message from 8s"],
+      ["messages dropped from 3s", "oldest message from 9s"],
     );
     expect(dropped).toBe(1);
     expect(ageMs! / 1000).toBeCloseTo(3, 1);
