@@ -51,6 +51,8 @@ export class RunData {
   longestFlightUs = 0;
   /** Median flight time of messages: the scale of everything that is drawn over time. */
   usualFlightUs = 5_000;
+  /** The nodes that form a system on their own, so that their role is not the result of an election. */
+  readonly #soleReplicas: ReadonlySet<number>;
   #measured = 0;
   readonly #sample: number[] = [];
   #isSampling = true;
@@ -64,6 +66,10 @@ export class RunData {
       info.nodes.map((node) => node.termWord),
     );
     this.samples = info.measures.length > 0 ? new Samples() : undefined;
+    const soleBySystem = new Map<string | undefined, number>();
+    for (const [node, { kind, group }] of info.nodes.entries())
+      if (kind === "replica") soleBySystem.set(group, soleBySystem.has(group) ? -1 : node);
+    this.#soleReplicas = new Set(soleBySystem.values());
     this.moments = new Moments(
       (node) => names[node] ?? "",
       (index) => this.operations.all[index],
@@ -88,7 +94,7 @@ export class RunData {
       this.nodes.add(note);
       if (note.kind === "fault" || note.kind === "fault-end") this.faults.texts.set(note.event, note.text);
       this.takenOut.add(note);
-      this.moments.addNote(note);
+      if (note.kind !== "role" || !this.#soleReplicas.has(note.node)) this.moments.addNote(note);
       if (note.kind === "stamp") this.stamps.set(note.event, note.text.replace(/^.* is stamped /, ""));
     }
     if (progress.faults !== undefined)

@@ -30,6 +30,7 @@ export function systemAt(
   const leader = group.find((_, index) => leads(phases[index]));
   const hasRoles = group.some((node) => data.nodes.phases(node).some(({ role }) => isLeadingRole(role)));
   const down = phases.filter((phase) => phase?.status === "down").length;
+  if (group.length === 1) return { phases, leader, down, says: phases[0]?.status ?? "" };
   const lacks = hasRoles ? "no leader" : down > 0 ? `${down} of ${phases.length} down` : "";
   return { phases, leader, down, says: leader === undefined ? lacks : `${names[leader]?.name} leads` };
 }

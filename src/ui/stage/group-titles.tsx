@@ -56,7 +56,7 @@ export function GroupTitles(props: Props): ReactNode {
           : [`${count}, ${verdict}`, ...(verdict === NO_MAJORITY ? [verdict] : []), count]
         : leaders.length > 1
           ? [`${listed(leaders.map((node) => marks[node]!))} lead`, `${leaders.length} leaders`]
-          : layout.hasLabels
+          : layout.hasLabels || (group.nodes.length === 1 && leaders.length === 1)
             ? []
             : leaders.length === 1
               ? [`${marks[leaders[0]!]} leads`]

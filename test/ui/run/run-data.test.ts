@@ -178,3 +178,12 @@ test("a client is several processes once it calls while another call of its wait
   operations.add({ type: "invoke", process: 2, node: 3, ...call });
   expect([3, 4].map((node) => operations.hasSeveral(node))).toEqual([true, false]);
 });
+
+test.each([
+  ["n2", 1],
+  ["c2", 0],
+])("counts a leader as elected only if its system has other replicas: n1 with %s", (other, leaders) => {
+  const data = new RunData(infoOf(["n1", other, "c3", "c1"]));
+  data.append(progress);
+  expect(data.moments.count("leader")).toBe(leaders);
+});
