@@ -23,3 +23,4 @@ claims:
   - { say: "Another library's breaker gives the shop up for ten seconds, not thirty.", with: { clients.page.policy: { like: cockatiel-sampling, room: 10 } }, expect: "metric(operations ok, from=21s, to=40s) > 60" }
 lesson: ./a-breaker-opens-on-a-healthy-service.md
 next: overload/a-breaker-that-retries-have-blinded
+view: { selected: web, from: 8s }

@@ -11,7 +11,7 @@ network: { latency: 0 }
 run: { until: 200s, record: metrics }
 params:
   load: { path: clients.customers.rate, range: [10/s, 120/s], label: customers }
-metrics: [utilization, latency mean, latency queue, latency work, latency p99]
+metrics: [latency mean, utilization, latency queue, latency work, latency p99]
 claims:
   - { say: "At half of what it can do, the mean time is twice the work itself.", expect: "metric(latency mean) > 18ms and metric(latency mean) < 22ms" }
   - { say: "At 80 per cent it is five times the work.", with: { load: 80/s }, expect: "metric(latency mean) > 42ms and metric(latency mean) < 58ms" }

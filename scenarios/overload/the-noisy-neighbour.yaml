@@ -24,3 +24,4 @@ claims:
   - { say: "A limit for each customer protects both.", with: { limit: { rate: 120/s, per: tenant } }, expect: "metric(operations fail of small) == 0 and metric(operations ok of big, from=12s, to=20s) > 900" }
 lesson: ./the-noisy-neighbour.md
 next: overload/twice-the-limit
+view: { from: 8s }

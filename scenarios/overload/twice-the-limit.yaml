@@ -20,3 +20,4 @@ claims:
   - { say: "A bucket of a hundred tokens lets its hundred pass, and what has been filled up meanwhile.", with: { by: bucket }, expect: "metric(requests served, from=1800ms, to=2500ms) > 160 and metric(requests served, from=1800ms, to=2500ms) < 175" }
 lesson: ./twice-the-limit.md
 next: overload/checks-that-eject-the-healthy
+view: { from: 1.5s, speed: 0.25 }

@@ -424,7 +424,7 @@ function notCausedByFault(evidence: RecoveryEvidence, reason: string, control: C
       : `the system does not keep up with the load: ${overload}, and also grows without the fault${symptom === undefined ? "" : `; ${symptom}`}`;
   const advice =
     overload !== undefined
-      ? "Remove the overload to get a healthy baseline"
+      ? "Remove the overload to test recovery or compare goodput and latency if the overload is intended"
       : symptom !== undefined
         ? "Remove that cause to get a healthy baseline"
         : "If that is normal behavior, such as cache entries that expire, start the first fault after the system has reached its steady state. Otherwise, remove its cause";
