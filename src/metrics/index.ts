@@ -23,6 +23,7 @@ export { KEEP_SENDING, OWN_OBJECTIVE } from "./recovery/advice.ts";
 export {
   analyzeRecovery,
   blockedByOutage,
+  findSignalNormalAt,
   findSilence,
   inconclusive,
   normalSince,

@@ -373,6 +373,11 @@ function checkSignals(evidence: RecoveryEvidence): Finding[] {
   return findings;
 }
 
+/** Names a signal that returns to normal exactly at `normalUs`, if there is one. A backlog takes precedence over the latency that it causes. */
+export function findSignalNormalAt(evidence: RecoveryEvidence, normalUs: number): string | undefined {
+  return checkSignals(evidence).findLast(({ normalFromUs }) => normalFromUs === normalUs)?.signal;
+}
+
 function lastNormalFrom(findings: readonly Finding[], evidence: RecoveryEvidence): number {
   return endOfBlocking(
     evidence,

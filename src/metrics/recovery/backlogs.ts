@@ -401,9 +401,10 @@ function checkLag(
       lagUs > normalUs &&
       timeOfIndex(index, evidence) - lagUs < (lagUs > peakUs ? faultEndUs + AFTERMATH_US : affectedUs),
   );
+  const signal = `the age of the pending work of ${formatSystem({ name: system.name })}`;
   return last >= 0 && last === lag.after.length - 1
     ? { state: "improving", description: describeLag(system, lag) }
-    : { state: "normal", normalFromUs: timeOfIndex(last + 1, evidence) };
+    : { state: "normal", normalFromUs: timeOfIndex(last + 1, evidence), signal };
 }
 
 /** Whether a lag grows, and the same work has been overdue for the last quarter of the observation. */
@@ -499,7 +500,7 @@ function checkBacklog(label: string, level: Level, isDropping: boolean, evidence
   const isRecurrent =
     blocks.length > 0 && splitIntoBlocks(late).every((block) => block.some((value) => value <= normal));
   if (settled < after.length && (isMostlyNormal || isRecurrent))
-    return { state: "normal", normalFromUs: timeOfIndex(settled, evidence) };
+    return { state: "normal", normalFromUs: timeOfIndex(settled, evidence), signal: label };
   const last = `${label} is ${after.at(-1)!} at ${formatTime(level.lastSampleUs)}`;
   const description = `${last}, with ${describeMean(level)}`;
   if (blocks.length === 0)
@@ -591,7 +592,12 @@ function checkLoss(
     };
   if (mean(blocks.slice(-BLOCKS / 2)) <= tolerated) {
     const last = tolerated === 0 ? after.findLastIndex((count) => count > 0) + 1 : 0;
-    return { state: "normal", normalFromUs: timeOfIndex(Math.min(last, after.length - 1), evidence) };
+    const normalFromUs = timeOfIndex(Math.min(last, after.length - 1), evidence);
+    return {
+      state: "normal",
+      normalFromUs,
+      signal: `the rate at which ${name} discards or refuses messages`,
+    };
   }
   return mean(blocks) - 3 * standardError(blocks) > tolerated
     ? { state: "degraded", description: `${name} keeps discarding messages or refusing them` }

@@ -165,6 +165,8 @@ export interface Finding {
    */
   readonly state: "normal" | "degraded" | "growing" | "wandering" | "improving" | "draining" | "unclear";
   readonly normalFromUs?: number;
+  /** Names a signal that has `normalFromUs`, such as `the backlog of "api"`. */
+  readonly signal?: string;
   /** The client group or system that has the signal. */
   readonly owner?: string;
   /** True for a signal that can rule out "not recovered" but that does not rule out "recovered". */

@@ -30,6 +30,8 @@ export type Recovery =
       readonly recoveryTimeUs: number;
       /** Names the event at `faultEndUs`, such as `the end of "pause s1"`. Omitted if the time is 0 or counts from a given `from`. */
       readonly origin?: string;
+      /** The signal that determines the recovery time, such as `the backlog of "api"`. Omitted if the time is 0 or no signal matches it. */
+      readonly lastSignal?: string;
       /** Given if requests failed or were unusually slow between the start of the first fault and the last recovery: a clause with the numbers. */
       readonly impact?: string;
       /** Given if a later fault has a shorter recovery time: the virtual time of the last recovery, µs. */
@@ -108,6 +110,7 @@ export function formatRecovery(recovery: Recovery): { readonly title: string; re
     return { title: "No fault had an effect", reason: "the run does not test recovery" };
   const {
     recoveryTimeUs,
+    lastSignal,
     resolutionUs,
     hasLastingFault,
     slowdown,
@@ -136,6 +139,7 @@ export function formatRecovery(recovery: Recovery): { readonly title: string; re
   notes.push(
     // The longest recovery time is 0 only if all are, so no fault stands out.
     ...(recoveryTimeUs === 0 && lookahead === undefined ? [] : [origin]),
+    ...(lastSignal === undefined ? [] : [`${lastSignal} returned to normal last`]),
     ...persistence,
     ...unmeasuredReplication,
     ...(stragglers === undefined ? [] : [describeStragglers(stragglers)]),

@@ -346,7 +346,7 @@ function checkGoodput(stream: Stream, group: ClientGroupEvidence, evidence: Reco
       !exceeds(since, (background + tolerated) / 2, 0) ||
       !exceeds(since, background, 3)
     )
-      return { state: "normal", normalFromUs };
+      return { state: "normal", normalFromUs, signal: `the goodput of the ${label}` };
     const description = `${symptom}, against a limit of ${formatPercent(tolerated, 1)}`;
     return { state: "unclear", description, advice: OWN_OBJECTIVE };
   }
@@ -645,7 +645,7 @@ function checkLatency(
   const recent = since.slice(Math.floor(since.length / 2));
   const hasSettled = settled < batches.length || normalFromUs < endUs - (endUs - faultEndUs) / 4;
   if (hasSettled && 4 * recent.filter((us) => us <= limitUs).length >= recent.length)
-    return { state: "normal", normalFromUs };
+    return { state: "normal", normalFromUs, signal: `the latency of the ${label}` };
   const bounds = blockBounds((faultEndUs + endUs) / 2, endUs);
   const blocks = bounds
     .slice(1)
@@ -749,7 +749,8 @@ function checkTailLatency(stream: Stream, evidence: RecoveryEvidence): Finding {
     : check((faultEndUs + endUs) / 2, endUs);
   if (finding.state === "normal") {
     const normalFromUs = endOfSlowTail(latencySamples(stream, faultEndUs, endUs), faultEndUs, baseline);
-    return normalFromUs > faultEndUs ? { state: "normal", normalFromUs } : finding;
+    const signal = `the tail latency of the ${stream.label}`;
+    return normalFromUs > faultEndUs ? { state: "normal", normalFromUs, signal } : finding;
   }
   return hasStoppedUnderFault
     ? { state: "unclear", description: `${finding.description!}, and none followed`, advice: KEEP_SENDING }

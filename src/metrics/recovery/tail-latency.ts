@@ -128,7 +128,7 @@ function checkPercentile(
   const { normalUs, slow, fraction, fractions } = excess;
   const lastUs = maximum(slow.map(({ endUs }) => endUs));
   if (fraction * countOf(samples.filter(({ endUs }) => endUs > lastUs)) >= MIN_MISSING_SLOW)
-    return { state: "normal", normalFromUs: lastUs };
+    return { state: "normal", normalFromUs: lastUs, signal: `the tail latency of the ${label}` };
   const description = `${formatPercent(fraction, 1)} of the ${label} that succeeded ${formatSpan(fromUs, toUs)} are slow: the p${percent} latency is about ${formatTime(tailLatencyUs(samples, tail))}, ${compare(formatTime(normalUs))}`;
   return { state: decline(fractions, 2) > fraction / 10 ? "unclear" : "degraded", description };
 }

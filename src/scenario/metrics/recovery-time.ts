@@ -2,6 +2,7 @@
 import {
   analyzeRecovery,
   findIncidents,
+  findSignalNormalAt,
   findSilence,
   findStragglers,
   normalSince,
@@ -80,7 +81,7 @@ export function withLongestRecovery(
     const since = analyzeRecovery({ ...evidence, faultEndUs });
     return since.kind === "recovered" ? faultEndUs + since.recoveryTimeUs : undefined;
   };
-  let longest: TimedRecovery | undefined;
+  let longest: (TimedRecovery & Pick<Incident, "stage">) | undefined;
   let tested = 0;
   for (const incident of incidents.toReversed().sort((a, b) => maxTimeUs(b) - maxTimeUs(a))) {
     if (maxTimeUs(incident) <= (longest?.recoveryTimeUs ?? 0)) break;
@@ -98,7 +99,8 @@ export function withLongestRecovery(
     };
     const recoveries = timeRecoveries(incident, causes, withoutFaultsFrom, (us) => observeFrom(incident, us));
     if (stop !== undefined) return stop;
-    for (const one of recoveries) if (one.recoveryTimeUs > (longest?.recoveryTimeUs ?? 0)) longest = one;
+    for (const one of recoveries)
+      if (one.recoveryTimeUs > (longest?.recoveryTimeUs ?? 0)) longest = { ...one, stage: incident.stage };
   }
   const timed: Recovered =
     longest === undefined
@@ -113,8 +115,16 @@ export function withLongestRecovery(
   const normalTimesUs = [normalUs, ...incidents.map((one) => one.normalUs)];
   const silence = normalTimesUs.map((us) => findSilence(evidence, us)).find((one) => one !== undefined);
   const stragglers = worstStragglers(normalTimesUs.map((us) => findStragglers(evidence, us)));
+  // The time comes from the stage of its incident or from the whole run.
+  const signalIn = (observed: RecoveryEvidence): string | undefined =>
+    findSignalNormalAt({ ...observed, faultEndUs: timed.faultEndUs }, normalUs);
+  const lastSignal =
+    timed.recoveryTimeUs > 0 && !isFromLookahead
+      ? ((longest && signalIn(longest.stage)) ?? signalIn(evidence))
+      : undefined;
   return {
     ...timed,
+    ...(lastSignal !== undefined && { lastSignal }),
     ...(lastUs > normalUs && { lastRecoveryUs: lastUs }),
     ...(silence && { silence }),
     ...(stragglers && { stragglers }),

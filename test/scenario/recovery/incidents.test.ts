@@ -271,3 +271,20 @@ it("gives no recovery time for an incident that is the same without its faults",
     /^Recovery inconclusive: a signal is outside its limits until 1(3\.[89]|4(\.1)?) s/,
   );
 });
+
+it.each([
+  // Clients of a queue do not notice a slow consumer.
+  ['the backlog of "s"', "s: { program: queue, calls: w }, w: { work: 20ms }", "pause: w, for: 3s", "{}"],
+  // The service has no backlog while the breaker stays open.
+  [
+    'the goodput of the requests of "p"',
+    SERVICE,
+    "crash: s, for: 1s",
+    "{ timeout: 100ms, breaker: { opens: 3, openFor: 5s } }",
+  ],
+])("names %s as the signal that returns to normal last", (signal, services, fault, policy) => {
+  const clients = `p: { calls: s, rate: 30/s, arrivals: constant, mix: { write: 1 }, policy: ${policy} }`;
+  const { recovery, summary } = resultWith(`{ at: 5s, ${fault} }`, 25, "", services, clients);
+  expect(recovery).toMatchObject({ lastSignal: signal });
+  expect(summary.detail).toContain(`; ${signal} returned to normal last`);
+});

@@ -76,7 +76,11 @@ it.each(SYSTEMS)("counts from the rollback of a change, as from the end of a slo
   const server = system.includes("w:") ? "w" : "s";
   const change = (at: string, work: string) => `{ at: ${at}, change: ${server}, to: { work: ${work} } }`;
   const seconds = (faults: string): number =>
-    Number(/^Recovered after ([\d.]+) s: counted from [^;]+$/.exec(verdict(system, [faults]))?.[1]);
+    Number(
+      /^Recovered after ([\d.]+) s: counted from [^;]+; [^;]+ returned to normal last$/.exec(
+        verdict(system, [faults]),
+      )?.[1],
+    );
   const slowdown = seconds(`{ at: 10s, slow-node: ${server}, factor: 3, for: 10s }`);
   // Only the two requests in service differ: a change does not apply to them.
   expect(Math.abs(seconds(`${change("10s", "120ms")}, ${change("20s", "40ms")}`) - slowdown)).toBeLessThan(
