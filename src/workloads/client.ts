@@ -153,15 +153,17 @@ export function createClient(
     countdowns: countdownsOf,
     isAdaptive: isAdaptiveCaller,
     spentReserve: spentReserveOf,
-    untriggeredOptions: ({ layers, hasBackedOff }, neverFired) =>
-      layers === undefined
+    untriggeredOptions: ({ layers, hasBackedOff, drawn, options }, neverFired) => ({
+      operations: drawn < options.limit && "never reached",
+      ...(layers === undefined
         ? {
             timeout: neverFired("timeout"),
             // No timer expires at the deadline of a call that is backing off.
             deadline: !hasBackedOff && neverFired("timeout"),
             backoff: !hasBackedOff && "no call backed off",
           }
-        : guarded.untriggered("policy", [layers]),
+        : guarded.untriggered("policy", [layers])),
+    }),
     outstanding(state) {
       const { load, policy } = state.options;
       return load?.isClosedLoop === true || policy?.room !== undefined ? outstandingOf(state) : [];

@@ -15,7 +15,7 @@ const EXCEPTIONS: Record<string, readonly string[]> = {
   // These change what is measured: the error budget, utilization, and the numbers of acknowledged and retained messages.
   clients: ["objective"],
   ...Object.fromEntries(workloads.slice(1).map(({ name }) => [`${name} clients`, ["objective"]])),
-  service: ["slots", "holds"],
+  service: ["slots"],
   stream: ["retention"],
   queue: ["acknowledges"],
   // These change the timestamps in every message, although no decision differs.

@@ -30,6 +30,29 @@ const RESTART = "faults=[{ at: 100ms, crash: s, for: 50ms }]";
 /** A setting, a scenario in which it has no effect, and optionally a further setting with which it has one. */
 const CASES: readonly (readonly [setting: string, scenario: string, ...enablers: string[]])[] = [
   ["services.s.warmUp={ for: 1s }", scenarioText("s: {}"), RESTART],
+  ["services.s.warmUp={ for: 1s, from: 100% }", scenarioText("s: { start: 1ms }")],
+  [
+    "services.s.weights={ a: 5 }",
+    scenarioText("s: { slots: 4, cores: 1 }", "tenant: a"),
+    "clients.q={ calls: s, rate: 50/s }",
+  ],
+  [
+    "services.s.partitions=4",
+    scenarioText(`s: { program: stream, groups: { g: { calls: b } } }, ${BACKEND}`, READS),
+    "clients.p.mix={ write: 1 }",
+  ],
+  [
+    "services.s.options.publishes={ to: b, every: 1s }",
+    scenarioText(`${store("single-node", "publishes: { to: b }")}, ${BACKEND}`, READS),
+    "clients.p.mix={ write: 1 }",
+  ],
+  [
+    "services.s.drawsSame=true",
+    scenarioText(
+      `s: { program: balancer, calls: b, rule: two-choices, connections: { most: 1 } }, b: { replicas: 3, work: 15ms }`,
+    ),
+    "services.s.connections.most=9",
+  ],
   ["services.s.cancels=true", scenarioText("s: {}", TIMEOUT), "clients.p.policy.cancels=true"],
   ["services.b.cancels=true", scenarioText(`s: { slots: 99, calls: b }, ${BACKEND}`, CANCELS)],
   ["services.s.cores=4", scenarioText("s: { slots: 4, work: 50ms }"), "services.s.slots=8"],
@@ -767,10 +790,54 @@ it("warns about `retryAfter` only if no rate limit is behind the call", () => {
   expect(warnings("limit: 5/s")).toEqual([]);
 });
 
+it("does not list an `until` that the run passes after its last event", () => {
+  const scenario = open(
+    scenarioText("s: { work: 1ms }", "nodes: 1, rate: 4/s, arrivals: constant, until: 590ms"),
+  );
+  const run = createRun(scenario);
+  run.advance();
+  expect(untriggeredSettings(scenario, run.cluster, [])).toEqual([]);
+});
+
 const THROTTLED = scenarioText("s: { limit: { rate: 10/s, burst: 1 } }", "policy: { retry: { wait: 1ms } }");
 const SHEDDING = scenarioText("s: { slots: 1, work: 15ms, shed: { by: timeout, interval: 30ms } }");
+const ADAPTIVE = scenarioText("s: { work: 15ms, room: { by: aimd, start: 2, least: 1, timeout: 40ms } }");
+const consumed = (work: string, stream = "program: stream, groups: { g: { calls: b } }"): string =>
+  scenarioText(
+    `s: { ${stream} }, b: { slots: 9, work: ${work} }`,
+    "nodes: 1, mix: { write: 1 }, arrivals: constant",
+  );
+const BLOCKING = consumed("30ms", "program: queue, calls: b, overflow: wait, room: 999");
+const failing = (backend: string): string =>
+  scenarioText(
+    `s: { program: balancer, calls: b, timeout: 20ms, retries: { most: 2 } }, b: { slots: 99, ${backend} }`,
+    "nodes: 1, rate: 20/s, arrivals: constant",
+    "faults: [{ at: 0s, crash: b1 }]",
+  );
 
 it.each<[setting: string, scenario: string, isReported: boolean]>([
+  ["services.s.room.most=150", ADAPTIVE, true],
+  ["services.s.room.most=2", ADAPTIVE, false],
+  ["services.s.room.least=2", ADAPTIVE.replace("15ms", "50ms"), false],
+  ["services.s.room.timeout=1ms", ADAPTIVE, false],
+  ["services.s.holds=false", scenarioText(`s: { room: 1, calls: b }, ${BACKEND}`), true],
+  ["services.s.holds=false", scenarioText(`s: { room: 2, calls: b }, ${BACKEND}`), false],
+  ["services.s.groups.g.inFlight=5", consumed("1ms").replace("100/s", "20/s"), true],
+  ["services.s.groups.g.inFlight=5", consumed("30ms"), false],
+  ["services.s.groups.g.interval=1s", consumed("1ms"), true],
+  ["services.s.groups.g.interval=50ms", consumed("1ms"), false],
+  ["services.s.room=500", BLOCKING, true],
+  ["services.s.room=2", BLOCKING, false],
+  ["services.s.retries.most=5", failing("replicas: 2, work: 1ms"), true],
+  ["services.s.retries.most=5", failing("replicas: 2, work: 30ms"), false],
+  ["clients.p.operations=999", scenarioText("s: {}"), true],
+  ["clients.p.operations=3", scenarioText("s: {}"), false],
+  ["clients.p.until=1s", scenarioText("s: {}"), true],
+  [
+    "clients.p.until=550ms",
+    scenarioText("s: { work: 1ms }", "nodes: 1, rate: 7/s, arrivals: constant"),
+    false,
+  ],
   ["clients.p.policy.retry.retryAfter.upTo=1s", THROTTLED, true],
   ["clients.p.policy.retry.retryAfter.upTo=5ms", THROTTLED, false],
   ["clients.p.policy.retry.retryAfter.over=1s", THROTTLED, true],

@@ -8,6 +8,7 @@ import {
 } from "../../calls/index.ts";
 import {
   CLIENT_MESSAGES,
+  NEVER_APPLIES,
   type ClientReply,
   type ClientRequest,
   type Context,
@@ -139,9 +140,13 @@ export const singleNode: Program<SingleNodeState, ClientRequest | ClientReply, S
     const idempotency = repeats?.hasDeduplicated !== true && "no duplicate dropped";
     return { publishes: isSpare, idempotency, replay: isSpare, snapshots: isSpare };
   },
-  ineffectiveOptions: (_, { restarts }) => {
+  ineffectiveOptions: (_, { restarts, hasWrites }) => {
     const staysUp = !restarts && "the node never restarts";
-    return { replay: staysUp, snapshots: staysUp };
+    return {
+      publishes: !hasWrites && `${NEVER_APPLIES}no writes arrive`,
+      replay: staysUp,
+      snapshots: staysUp,
+    };
   },
 };
 

@@ -25,9 +25,10 @@ export function untriggeredSettings(
 ): UntriggeredSetting[] {
   const topology = new Topology(scenario);
   const byNode = new Map(cluster.nodes.map((node) => [node.name, findingsOf(node, cluster)]));
-  for (const { calls, clients } of topology.groups) {
-    const session = whyNeedlessTokens(topology.systemNamed(calls), topology);
-    for (const name of clients) byNode.set(name, { ...byNode.get(name), session });
+  for (const group of topology.groups) {
+    const session = whyNeedlessTokens(topology.systemNamed(group.calls), topology);
+    const until = (settingsOf(group).until ?? 0) > scenario.untilUs && "the run ended first";
+    for (const name of group.clients) byNode.set(name, { ...byNode.get(name), session, until });
   }
   for (const name of callersOfExpiredDeadlines(topology, byNode).flatMap(namesOf)) {
     const findings = byNode.get(name);

@@ -46,6 +46,7 @@ export function onFailure(
   if (server.outUntilUs > 0 || servers.all.length === 1) return;
   const nowUs = ctx.monotonicTime();
   server.failures.push(nowUs);
+  if (nowUs - server.failures[0]! > ejects.of) triggered["ejects.of"] = true;
   while (server.failures.length > ejects.failures || nowUs - server.failures[0]! > ejects.of)
     server.failures.shift();
   if (server.failures.length < ejects.failures) return;

@@ -252,7 +252,10 @@ function retry(state: BalancerState, place: number, failure: Failure, ctx: Conte
   const pending = state.pending[place]!;
   const { most, to, wait, on, onlyIdempotent } = state.options.retries;
   const { f } = pending.request;
-  if (pending.retries >= most || !on.includes(failure)) return false;
+  if (!on.includes(failure)) return false;
+  // With `same-then-rule`, `most` also decides where the first retry goes.
+  if (pending.retries > 0 || most === 1 || to === "same-then-rule") state.triggered["retries.most"] = true;
+  if (pending.retries >= most) return false;
   if (onlyIdempotent && pending.isUncertain && f !== "read" && f !== "write") {
     state.triggered["retries.onlyIdempotent"] = true;
     return false;

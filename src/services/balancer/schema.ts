@@ -153,7 +153,10 @@ export function ineffectiveBalancerOptions(written: WrittenBalancer, usage: Usag
   const common = shares.length < usage.calleeReplicas ? 1 : shares[0];
   const areEqual =
     shares.length > 0 && shares.every((share) => share === common) && "all nodes have the same weight";
-  const drawsNone = (rule !== "two-choices" && "it applies only to `rule: two-choices`") || hasNoChoice;
+  const drawsNone =
+    (rule !== "two-choices" && "it applies only to `rule: two-choices`") ||
+    hasNoChoice ||
+    (connections?.most === 1 && `${NEVER_APPLIES}with \`connections.most: 1\`, only idle nodes are drawn`);
   const retriesNone = retries.most === 0 && "`retries.most` is 0";
   const neverOccur = (on: readonly Failure[]): string | false =>
     !usage.hasConnections &&

@@ -13,12 +13,14 @@ export const EVIDENCE = {
   timeout: "never expired",
   connections: "delayed or diverted no request",
   "connections.wait": "never expired",
+  "retries.most": "no request needed a second retry",
   "retries.wait": "no retry on the same backend",
   "retries.onlyIdempotent": "prevented no retry",
   checks: "no backend marked down",
   "checks.timeout": "never expired",
   "checks.up": "no backend passed a check while it was down",
   ejects: "no backend ejected",
+  "ejects.of": "no failure left the window",
   slowStart: "no backend returned",
 } as const;
 

@@ -30,6 +30,7 @@ function take(state: QueueState, sender: Sender, ctx: Context): void {
     drop(state, state.byAge[0]!.place, "room", ctx);
     storeNew(state, sender, ctx);
   } else if (overflow === "wait") {
+    state.triggered.backpressure = true;
     enqueue(state.blocked, sender);
   } else if (overflow === "refuse") {
     state.counts.refused++;

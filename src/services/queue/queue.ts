@@ -133,9 +133,9 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, WrittenQueu
   usesDisk: ({ durable = true }) => durable,
   honors: ({ order }) => (order === "priority" ? ["priority"] : []),
   forwards: ["tenant", "priority"],
-  untriggeredOptions({ options, triggered, counts: { refused, deduplicated } }, neverFired) {
+  untriggeredOptions({ triggered, counts: { refused, deduplicated } }, neverFired) {
     const noOverflow =
-      options.overflow !== "wait" && refused === 0 && triggered.room !== true && "no overflow";
+      refused === 0 && triggered.backpressure !== true && triggered.room !== true && "no overflow";
     const noRedelivery = triggered.redelivery !== true && "no unexpired message requeued";
     // An overflow may drop a message by its position.
     const noChoice = triggered.order !== true && triggered.room !== true;

@@ -53,6 +53,7 @@ export interface QueueState extends SyncedSteps<Sender> {
       | "order"
       | "ttl"
       | "room"
+      | "backpressure"
       | "redelivery"
       | "deliveries"
       | "expiries"

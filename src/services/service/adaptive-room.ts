@@ -23,6 +23,8 @@ export interface RoomNow {
   /** Mean time inside over the last requests, µs, each counting less than the next; and their number as far as it matters. */
   usualUs: number;
   seen: number;
+  /** The settings that have affected `size`. */
+  readonly triggered: Partial<Record<"least" | "most" | "timeout", true>>;
 }
 
 const rule = z.enum(["aimd", "gradient"]);
@@ -58,7 +60,7 @@ const FIRST = 10;
 const LAST = 600;
 
 export function createRoom({ start }: AdaptiveRoom): RoomNow {
-  return { size: start, usualUs: 0, seen: 0 };
+  return { size: start, usualUs: 0, seen: 0, triggered: {} };
 }
 
 /** A request has left after `spentUs`; it was one of `inside`. */
@@ -73,6 +75,9 @@ export function adaptRoom(
     policy.by === "aimd"
       ? sizeByTimeout(room, policy, spentUs, inside, hasFailed)
       : sizeByGradient(room, Math.max(1, spentUs), inside);
+  if (size < policy.least) room.triggered.least = true;
+  if (size > policy.most) room.triggered.most = true;
+  if (spentUs > policy.timeoutUs) room.triggered.timeout = true;
   room.size = Math.max(policy.least, Math.min(policy.most, size));
 }
 

@@ -169,7 +169,7 @@ export function serviceHonors({ queue, limit, weights, cancels }: ServiceOptions
 }
 
 export function ineffectiveServiceOptions(options: ServiceOptions, usage: Usage): Ineffective {
-  const { slots, room, queue, cores = 0, start, limit, weights, holds, shed } = options;
+  const { slots, room, queue, cores = 0, start, limit, weights, holds, shed, warmUp, pauses } = options;
   const calls = options.calls.flat();
   const bounded = `its callers keep at most ${counted(usage.maxInFlight, "request")} in flight per node unless one times out`;
   const neverQueues =
@@ -200,7 +200,9 @@ export function ineffectiveServiceOptions(options: ServiceOptions, usage: Usage)
     "room.timeout": typeof room === "object" && room.by !== "aimd" && "it applies only to `by: aimd`",
     cores: cores >= slots && "each of the `slots` already has a core",
     warmUp:
-      !usage.restarts && start === undefined && "no node of this service restarts or has a cold `start`",
+      (!usage.restarts && start === undefined && "no node of this service restarts or has a cold `start`") ||
+      (warmUp?.from === 1 && "with `from: 100%`, the service starts at full speed"),
+    pauses: pauses?.for.kind === "constant" && pauses.for.us === 0 && `${NEVER_APPLIES}\`for\` is 0`,
     cancels: usage.cancellationProblem,
     holds: !holds && calls.length === 0 && "the service makes no calls",
     policy: calls.every(({ policy }) => policy !== undefined) && "no call of this service uses it",
@@ -209,7 +211,7 @@ export function ineffectiveServiceOptions(options: ServiceOptions, usage: Usage)
     ...Object.fromEntries(
       Object.keys(weights).map((tenant) => [
         `weights.${tenant}`,
-        !usage.tenants.has(tenant) && `no request with \`tenant: ${tenant}\` arrives`,
+        usage.tenants.has(tenant) ? usage.tenantProblem : `no request with \`tenant: ${tenant}\` arrives`,
       ]),
     ),
     ...(Object.fromEntries(unused.filter(([, reason]) => reason !== false)) as Ineffective),

@@ -71,6 +71,7 @@ export function onRequest(state: ServiceState, client: NodeId, request: ClientRe
   const place = putIn(state.jobs, job);
   if (options.cancels) state.places.set(attemptNumber(request), place);
   if (occupancy.present > 0) state.hadOverlap = true;
+  if (occupancy.present >= options.slots) state.hadExcess = true;
   changeOccupancy(occupancy, 1, nowUs);
   state.arrivalsInsideUs = (state.arrivalsInsideUs + nowUs) | 0;
   if (state.inUse.present < options.slots) {

@@ -126,8 +126,8 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
   ineffectiveOptions: ineffectiveServiceOptions,
 };
 
-function untriggeredOptions(state: ServiceState): Ineffective {
-  const { options, refused, throttled, shed, expired, hadWork, downstream, callerOf } = state;
+function untriggeredOptions(state: ServiceState, neverFired: (timer: string) => string | false): Ineffective {
+  const { options, room, refused, throttled, shed, expired, hadWork, downstream, callerOf } = state;
   const calls = options.calls.flat();
   const paths = calls.map(({ policy, at }) =>
     policy === undefined ? "policy" : ["calls", ...at.slice(0, -1), "policy"].join("."),
@@ -142,6 +142,11 @@ function untriggeredOptions(state: ServiceState): Ineffective {
   return {
     slots: options.slots > 1 && !state.hadOverlap && "never two requests at once",
     room: refused === 0 && "no request rejected",
+    "room.least": room !== undefined && !room.triggered.least && "stopped no decrease",
+    "room.most": room !== undefined && !room.triggered.most && "stopped no increase",
+    "room.timeout": room !== undefined && !room.triggered.timeout && "no request exceeded it",
+    holds: !options.holds && !state.hadExcess && "never more requests than slots",
+    pauses: neverFired("pause") && "no pause began",
     limit: throttled === 0 && "no request throttled",
     shed: shed === 0 && !state.hadNewestFirst && "no request shed",
     "shed.target":

@@ -60,6 +60,8 @@ export interface ServiceState {
   waited: number;
   /** True once it has held two requests at the same time. */
   hadOverlap: boolean;
+  /** True once it has held more requests than `slots`. */
+  hadExcess: boolean;
   /** True once two requests have waited at the same time, so that their order matters. */
   hadBacklog: boolean;
   /** A request has joined a standing queue, and so could wait only for `shed.target`. */
@@ -118,6 +120,7 @@ export function createService(options: ServiceOptions, ctx: Context): ServiceSta
     served: 0,
     waited: 0,
     hadOverlap: false,
+    hadExcess: false,
     hadBacklog: false,
     hadShortWait: false,
     hadNewestFirst: false,

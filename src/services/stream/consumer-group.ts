@@ -50,6 +50,8 @@ export interface ConsumerGroup {
   /** Deliveries that exceeded `maxPoll`, and those that failed and are retried. */
   overdue: number;
   retried: number;
+  /** True once two messages of one partition were in flight at the same time. */
+  hadOverlap: boolean;
 }
 
 export interface Member {
@@ -110,6 +112,7 @@ export function createGroup(
     rebalances: 0,
     overdue: 0,
     retried: 0,
+    hadOverlap: false,
   };
 }
 

@@ -34,6 +34,7 @@ export function deliver(state: StreamState, group: ConsumerGroup, partition: num
       isLate: false,
     });
     underWay.push(place);
+    if (underWay.length > 1) group.hadOverlap = true;
     if (group.options.commit === "before") commit(state, group, partition, offset + 1, ctx);
     send(state, group, place, ctx);
   }

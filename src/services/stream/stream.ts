@@ -89,14 +89,16 @@ export const stream: Program<StreamState, ClientRequest | ClientReply, StreamOpt
     "A stream's disk keeps how far consumers are, which Kafka's consumers know themselves; what they work on when the stream dies comes again.",
     "A rebalance takes a fixed time, in which consumers finish what they have.",
   ],
-  untriggeredOptions: (state, _, nowUs) => ({
+  untriggeredOptions: (state, neverFired, nowUs) => ({
     retention: retainedOffsets(state, nowUs).every((first) => first === 0) && "no message removed",
     ...Object.fromEntries(
-      state.groups.flatMap(({ name, options, owner, rebalances, overdue, retried }) =>
+      state.groups.flatMap(({ name, options, owner, rebalances, overdue, retried, hadOverlap }) =>
         Object.entries({
           // A short session also makes heartbeats more frequent.
           session: rebalances === 0 && options.session >= 3 * HEARTBEAT_US && "no consumer left the group",
           assignor: rebalances === 0 && owner.length === 1 && "one partition and no rebalance",
+          interval: neverFired("commit"),
+          inFlight: options.inFlight > 1 && !hadOverlap && "never two messages of a partition in flight",
           maxPoll: overdue === 0 && "never expired",
           retry: retried === 0 && "no failed delivery",
           rebalance: rebalances === 0 && "no rebalance",
@@ -107,14 +109,15 @@ export const stream: Program<StreamState, ClientRequest | ClientReply, StreamOpt
   }),
   ineffectiveOptions: ({ groups }, { calleeReplicas, hasWrites }) => {
     const noWrites = !hasWrites && "no writes arrive";
-    // Heartbeats and rebalances also occur without messages.
+    // Heartbeats and rebalances also occur without messages. A rebalance moves partitions and commits their offsets.
+    const onlyRebalances = noWrites && NEVER_APPLIES + noWrites;
     const ofGroup = {
-      assignor: calleeReplicas === 1 && "the group has only one consumer",
-      // A rebalance commits the offsets even if they have not moved.
-      commit: noWrites && NEVER_APPLIES + noWrites,
+      assignor: (calleeReplicas === 1 && "the group has only one consumer") || onlyRebalances,
+      commit: onlyRebalances,
       ...Object.fromEntries(["interval", "maxPoll", "inFlight", "retry"].map((key) => [key, noWrites])),
     };
     return {
+      partitions: onlyRebalances,
       retention: noWrites,
       durable: noWrites,
       ...Object.fromEntries(
