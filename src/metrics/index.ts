@@ -24,6 +24,7 @@ export {
   analyzeRecovery,
   blockedByOutage,
   findSignalNormalAt,
+  describeOnset,
   findSilence,
   inconclusive,
   normalSince,

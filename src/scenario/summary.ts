@@ -87,6 +87,7 @@ export function summarizeRun(facts: RunFacts): Summary {
       : { status: "unknown", title: "Stopped early", detail: facts.stoppedEarly };
   const backlog = concludeBacklog(facts);
   const unconfirmed = concludeUnconfirmed(facts);
+  const duplicates = concludeCounts(facts.duplicates ?? [], "update", "applied more than once");
   const having = (status: Conclusion["status"], one: Conclusion | undefined): Conclusion | undefined =>
     one?.status === status ? one : undefined;
   const isHealthy = requests === undefined || requests.status === "ok" || recovery?.status === "ok";
@@ -112,11 +113,15 @@ export function summarizeRun(facts: RunFacts): Summary {
     isHealthy && (recovery?.status ?? "ok") === "ok" ? backlog : undefined,
     isHealthy ? unconfirmed : undefined,
     checksLead ? checks : undefined,
+    // No recovery signal covers duplicates, and a lasting fault can keep causing them.
+    recovery?.status === "ok" && facts.recovery?.kind === "recovered" && facts.recovery.hasLastingFault
+      ? duplicates
+      : undefined,
     recovery,
     requests?.status === "ok" ? undefined : requests,
     recovery === undefined || recovery.status === "degraded" ? backlog : undefined,
     unconfirmed,
-    concludeCounts(facts.duplicates ?? [], "update", "applied more than once"),
+    duplicates,
     requests,
     concludeRefusals(facts),
     checks,

@@ -62,6 +62,8 @@ const MIN_SAMPLES = 2 * BLOCKS;
 const CAUGHT_US = 2 * REQUEST_BIN_US;
 /** The number of faults within a time span that are examined one by one. */
 const MAX_LATER_FAULTS = 16;
+/** A reason lists at most this many faults. */
+const MAX_NAMED_FAULTS = 3;
 
 /**
  * Returns the recovery verdict for a subgraph of a finished run, with a recovery time that counts from the last fault. The cost is
@@ -127,6 +129,31 @@ export function normalSince(before: RecoveryEvidence): number | undefined {
   return findings.some(isAbnormal) ? undefined : lastNormalFrom(findings, evidence);
 }
 
+/**
+ * Describes since when the client groups or systems that have not recovered are degraded, if they already were before the last fault.
+ * It names the faults since the system was last normal, which need not be the cause.
+ */
+export function describeOnset(evidence: RecoveryEvidence): string | undefined {
+  const degradedOwners = (stage: RecoveryEvidence): Finding["owner"][] =>
+    checkSignals(stage)
+      .filter(({ state }) => state === "degraded" || state === "growing")
+      .map(({ owner }) => owner);
+  const stages = (evidence.earlierStages ?? []).filter(isObservable);
+  if (stages.length === 0) return undefined;
+  const owners = new Set(degradedOwners(evidence));
+  const normal = stages.findLastIndex((stage) => normalSince(stage) !== undefined);
+  const first = stages
+    .slice(normal + 1)
+    .find((stage) => degradedOwners(truncate(stage, stage.endUs - CAUGHT_US)).some((one) => owners.has(one)));
+  if (first === undefined) return undefined;
+  const events = first.intervals
+    .filter(({ toUs }) => toUs > (stages[normal]?.endUs ?? -1))
+    .map(({ endEvent, toUs }) => `${endEvent} at ${formatTime(toUs)}`);
+  const after =
+    events.length > 0 && events.length <= MAX_NAMED_FAULTS ? `, after ${events.join(" and ")}` : "";
+  return `the system was already degraded before ${formatTime(first.endUs + 1)}${after}`;
+}
+
 /** Whether the time between a fault and the next one is long enough to tell if the system is normal. */
 export function isObservable({ faultEndUs, endUs }: RecoveryEvidence): boolean {
   return endUs - CAUGHT_US - faultEndUs >= BLOCKS * REQUEST_BIN_US;
@@ -144,9 +171,10 @@ function analyzeAfterFault(evidence: RecoveryEvidence): Recovery {
   // Only a time span with `from` has faults that start during the observation.
   const laterStartsUs = startsUs.filter((us) => us > faultEndUs && us < lastUs);
   const incident = findNewIncident(evidence, laterStartsUs);
-  const firstUs = incident?.recoveryTimeUs ?? firstRecoveryTime(evidence, lastUs);
+  const symptoms = recovery.kind === "not-recovered" ? checkSignals(evidence) : [];
+  const firstUs = incident?.recoveryTimeUs ?? firstRecoveryTime(evidence, lastUs, symptoms);
   const startUs = incident?.startUs ?? laterStartsUs.at(-1);
-  if (firstUs === undefined || (recovery.kind === "not-recovered" && !isIntermittent(evidence)))
+  if (firstUs === undefined || (recovery.kind === "not-recovered" && !isIntermittent(evidence, symptoms)))
     return recovery;
   const relapse =
     recovery.kind === "recovered"
@@ -176,8 +204,16 @@ function findNewIncident(
   return undefined;
 }
 
-/** Returns the recovery time according to the shortest part of the run before `toUs` that ends in a healthy period, if any. */
-export function firstRecoveryTime(evidence: RecoveryEvidence, toUs: number): number | undefined {
+/**
+ * Returns the recovery time according to the shortest part of the run before `toUs` that ends in a healthy period, if any.
+ *
+ * @param symptoms - The findings of the whole observation, if the system has not recovered.
+ */
+export function firstRecoveryTime(
+  evidence: RecoveryEvidence,
+  toUs: number,
+  symptoms: readonly Finding[] = [],
+): number | undefined {
   const { faultEndUs } = evidence;
   if (faultEndUs + MIN_OBSERVATION_US >= toUs) return undefined;
   const harmEndUs = Math.max(endOfSteadyHarm(evidence), endOfEarlierBacklog(evidence) + MIN_HEALTHY_US);
@@ -190,18 +226,31 @@ export function firstRecoveryTime(evidence: RecoveryEvidence, toUs: number): num
     if (
       early.kind === "recovered" &&
       spanUs - early.recoveryTimeUs >= Math.max(MIN_HEALTHY_US, spanUs / 2) &&
-      !isBetweenFailures(evidence, faultEndUs + early.recoveryTimeUs, faultEndUs + spanUs)
+      isRespite(evidence, symptoms, faultEndUs + early.recoveryTimeUs, faultEndUs + spanUs)
     )
       return early.recoveryTimeUs;
   }
   return undefined;
 }
 
+/** Whether a time span that passes the checks is evidence of health, and does not merely lack the requests to show the symptoms. */
+function isRespite(
+  evidence: RecoveryEvidence,
+  symptoms: readonly Finding[],
+  fromUs: number,
+  toUs: number,
+): boolean {
+  return (
+    !isBetweenFailures(evidence, fromUs, toUs) &&
+    symptoms.every(({ isBetterIn }) => isBetterIn?.(fromUs, toUs) ?? true)
+  );
+}
+
 /** Whether the system is healthy for a while in the last quarter of the observation. */
-function isIntermittent(evidence: RecoveryEvidence): boolean {
+function isIntermittent(evidence: RecoveryEvidence, symptoms: readonly Finding[]): boolean {
   // A short window may not show that a signal keeps growing.
   const trends = [
-    ...checkSignals(evidence),
+    ...symptoms,
     ...evidence.systems.flatMap((system) => checkWaits(system, evidence)),
     ...evidence.groups.flatMap((group) => checkClientBacklog(group, evidence)),
   ];
@@ -216,7 +265,7 @@ function isIntermittent(evidence: RecoveryEvidence): boolean {
     return (
       window.kind === "recovered" &&
       window.recoveryTimeUs === 0 &&
-      !isBetweenFailures(separated, toUs - spanUs, toUs)
+      isRespite(separated, symptoms, toUs - spanUs, toUs)
     );
   });
 }

@@ -18,6 +18,7 @@ import {
   decline,
   differences,
   formatSpan,
+  isClearlyFewer,
   maximum,
   settlingIndex,
   standardError,
@@ -143,7 +144,7 @@ export function checkSystem(
   return [
     ...levels,
     ...(isDegraded ? [] : [checkLag(system, lag, turnsOver, evidence)]),
-    ...(system.isAsync ? [checkLoss(name, dropped, requestsPerUs, evidence)] : []),
+    ...(system.isAsync ? [checkLoss(system, dropped, requestsPerUs, evidence)] : []),
     checkWarming(name, system.warmth, evidence),
     checkBurst(name, system.burst, evidence),
     checkResumed(name, system.completed, evidence),
@@ -577,17 +578,24 @@ function wandering(label: string, level: Level): Finding {
 
 /** A queue that discards messages keeps its backlog short and its clients content, but it has not recovered. */
 function checkLoss(
-  name: string,
-  { after, blocks, baselineMean }: Level,
+  system: SystemEvidence,
+  { after, blocks, baselineMean, lateFromUs }: Level,
   requestsPerUs: number,
   evidence: RecoveryEvidence,
 ): Finding {
+  const name = formatSystem(system);
+  const countIn = (totals: readonly number[], fromUs: number, toUs: number): number =>
+    (totals[indexAt(toUs + 1, evidence) - 1] ?? 0) - (totals[indexAt(fromUs, evidence) - 1] ?? 0);
+  const fates = Array.from(system.droppedByFate ?? [])
+    .flatMap(([fate, totals]) => (countIn(totals, lateFromUs, evidence.endUs) > 0 ? fate : []))
+    .join(" or ");
+  const fate = fates === "" ? "discarded" : fates;
   const tolerated = 2 * baselineMean;
   const wasLosing = baselineMean > MAX_BASELINE_LOSS * requestsPerUs * REQUEST_BIN_US;
   if (wasLosing && mean(blocks) > baselineMean / 2 && mean(blocks) <= tolerated)
     return {
       state: "unclear",
-      description: `${name} discards or refuses messages, as it did before the fault`,
+      description: `messages of ${name} are ${fate}, and it also failed to deliver messages before the fault`,
       advice: changeScenario("Remove the cause of this loss to get a healthy baseline"),
     };
   if (mean(blocks.slice(-BLOCKS / 2)) <= tolerated) {
@@ -599,9 +607,11 @@ function checkLoss(
       signal: `the rate at which ${name} discards or refuses messages`,
     };
   }
+  const isBetterIn = (fromUs: number, toUs: number): boolean =>
+    isClearlyFewer(countIn(system.dropped, fromUs, toUs), (mean(blocks) * (toUs - fromUs)) / REQUEST_BIN_US);
   return mean(blocks) - 3 * standardError(blocks) > tolerated
-    ? { state: "degraded", description: `${name} keeps discarding messages or refusing them` }
-    : { state: "unclear", description: `${name} has recently discarded or refused messages` };
+    ? { state: "degraded", description: `messages of ${name} keep being ${fate}`, isBetterIn }
+    : { state: "unclear", description: `messages of ${name} have recently been ${fate}` };
 }
 
 function isGrowing(level: Level): boolean {

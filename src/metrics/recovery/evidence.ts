@@ -148,6 +148,8 @@ export interface SystemEvidence {
   /** These two are cumulative. */
   readonly completed: readonly number[];
   readonly dropped: readonly number[];
+  /** For an asynchronous system: the parts of `dropped` by `Measure.fate`. They are not truncated with the other samples. */
+  readonly droppedByFate?: ReadonlyMap<string, readonly number[]>;
   /** The work ahead of each CPU, disk or link that may be overloaded, µs. The label names the node and the resource. */
   readonly waits: readonly { readonly label: string; readonly waitsUs: readonly number[] }[];
 }
@@ -173,6 +175,11 @@ export interface Finding {
   readonly isHint?: true;
   /** A clause that describes the signal; required unless the state is `normal`. */
   readonly description?: string;
+  /**
+   * For a degraded signal: whether it is clearly better in a time span. A short span has too few requests to show a degradation, so
+   * it can pass the checks by chance.
+   */
+  readonly isBetterIn?: (fromUs: number, toUs: number) => boolean;
   /** What would decide an unclear signal, if that is known. */
   readonly advice?: Advice;
 }

@@ -28,6 +28,7 @@ import {
   BLOCKS,
   decline,
   formatSpan,
+  isClearlyFewer,
   maximum,
   nextBinUs,
   settlingIndex,
@@ -405,7 +406,11 @@ function checkGoodput(stream: Stream, group: ClientGroupEvidence, evidence: Reco
     };
   const isRecent =
     last.toUs >= Math.min(endUs - Math.max((endUs - faultEndUs) / BLOCKS, lullUs), stream.overdueBeforeUs);
-  if ((isTotal || isPersistent) && isRecent) return { state: "degraded", description };
+  const isBetterIn = (fromUs: number, toUs: number): boolean => {
+    const { known, failed } = outcomesIn(stream, fromUs, toUs);
+    return isClearlyFewer(failed, rate * known);
+  };
+  if ((isTotal || isPersistent) && isRecent) return { state: "degraded", description, isBetterIn };
   const caveat =
     late.known < MIN_REQUESTS / 2 ? `, but a sample of ${late.known} is too small to decide` : "";
   return { state: "unclear", description: description + caveat };
@@ -666,7 +671,12 @@ function checkLatency(
   const isPersistent =
     blocks.length >= 3 &&
     blocks.every((us) => us > (isLasting && !isLoadHigher ? 1 : MAX_LATENCY_FACTOR) * limitUs);
-  return { state: isPersistent ? "degraded" : "unclear", description };
+  // The sum of exponential latencies, in units of their mean, has the variance of a Poisson count.
+  const isBetterIn = (fromUs: number, toUs: number): boolean => {
+    const { succeeded, latencyUs } = sumBins(bins, fromUs, toUs);
+    return isClearlyFewer(latencyUs / mean(blocks), succeeded);
+  };
+  return isPersistent ? { state: "degraded", description, isBetterIn } : { state: "unclear", description };
 }
 
 /** Returns the latency limit with the last quarter of the observation as the baseline, µs; Infinity if too few of its requests succeeded. */
@@ -1048,7 +1058,7 @@ function lostTimeUs(
 
 /** Closed-loop clients slow down with the system, so their goodput is compared with its baseline. */
 function checkClosedLoopRate(
-  { operations }: ClientGroupEvidence,
+  { operations, closedLoopClients: clients, isSending }: ClientGroupEvidence,
   owner: string,
   evidence: RecoveryEvidence,
 ): Finding {
@@ -1060,28 +1070,45 @@ function checkClosedLoopRate(
     );
   const count = successes(baselineStartUs, faultStartUs);
   const before = (count * 1e6) / (faultStartUs - baselineStartUs);
-  const bounds = blockBounds((faultEndUs + endUs) / 2, endUs);
-  const rates = bounds
-    .slice(1)
-    .map((toUs, index) => (successes(bounds[index]!, toUs) * 1e6) / (toUs - bounds[index]!));
-  // Clients that have finished, or that are blocked, are not slow.
-  const isLow =
-    rates.every((rate) => rate > 0) &&
-    mean(rates) + 3 * standardError(rates) < MIN_CLOSED_LOOP_GOODPUT * before;
+  const lateFromUs = (faultEndUs + endUs) / 2;
+  // The blocks consist of whole bins, so that a constant rate gives equal counts.
+  const blockUs = Math.max(1, Math.floor((endUs - lateFromUs) / BLOCKS / REQUEST_BIN_US)) * REQUEST_BIN_US;
+  const lastUs = endUs - (endUs % REQUEST_BIN_US);
+  const bounds = blockBounds(lastUs - BLOCKS * blockUs, lastUs);
+  const counts = bounds.slice(1).map((toUs, index) => successes(bounds[index]!, toUs));
+  const limit = (MIN_CLOSED_LOOP_GOODPUT * before * blockUs) / 1e6;
+  // Clients in lockstep complete their requests together. That moves up to one request per client to the next block, which adds
+  // variance to the counts but cancels out in their mean.
+  const error = standardError(counts);
+  const lockstepVariance = (clients * clients) / 4 / (BLOCKS - 1);
+  const margin = Math.min(
+    3 * error,
+    3 * Math.sqrt(Math.max(0, error * error - lockstepVariance)) + clients / BLOCKS,
+  );
+  // Clients that have finished, or that are blocked, are not slow. A block can also be empty because it is shorter than a request.
+  const isActive =
+    counts.every((one) => one > 0) ||
+    (isSending &&
+      maximum(counts) <= clients &&
+      Math.min(maximum(counts.slice(0, BLOCKS / 2)), maximum(counts.slice(BLOCKS / 2))) > 0);
+  const isLow = isActive && mean(counts) + margin < limit;
   // The count of a short baseline is uncertain by two standard deviations of a Poisson count.
   const isShort = count < 5 * MIN_REQUESTS;
-  if (!isLow || (isShort && mean(rates) >= MIN_CLOSED_LOOP_GOODPUT * before * (1 - 2 / Math.sqrt(count))))
-    return { state: "normal" };
+  if (!isLow || (isShort && mean(counts) >= limit * (1 - 2 / Math.sqrt(count)))) return { state: "normal" };
   const goodput = (fromUs: number, toUs: number): string =>
     `${formatNumber((successes(fromUs, toUs) * 1e6) / (toUs - nextBinUs(fromUs)))} per second ${formatSpan(fromUs, toUs)}`;
-  const description = `the goodput${owner} is ${goodput(bounds[0]!, endUs)}, against ${goodput(baselineStartUs, nextBinUs(faultStartUs))}`;
+  const description = `the goodput${owner} is ${goodput(lateFromUs, endUs)}, against ${goodput(baselineStartUs, nextBinUs(faultStartUs))}`;
   if (isShort)
     return {
       state: "unclear",
       description: `${description}, which is a short baseline`,
       advice: LATER_FAULT,
     };
-  return { state: rates.at(-1)! < MIN_CLOSED_LOOP_GOODPUT * before ? "degraded" : "unclear", description };
+  if (counts.at(-1)! >= limit && counts.at(-1)! > maximum(counts.slice(0, -1)))
+    return { state: "unclear", description };
+  const isBetterIn = (fromUs: number, toUs: number): boolean =>
+    isClearlyFewer((mean(counts) * (toUs - fromUs)) / blockUs + clients, successes(fromUs, toUs));
+  return { state: "degraded", description, isBetterIn };
 }
 
 /**

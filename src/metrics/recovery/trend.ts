@@ -23,6 +23,11 @@ export function standardError(values: readonly number[]): number {
   return standardDeviation(values) / Math.sqrt(Math.max(1, values.length));
 }
 
+/** Whether a count is below its expected value by more than three standard deviations of a Poisson count. */
+export function isClearlyFewer(count: number, expected: number): boolean {
+  return count < expected - 3 * Math.sqrt(expected);
+}
+
 /** Returns the largest value, or 0 for an empty list. The values must not be negative. */
 export function maximum(values: readonly number[]): number {
   return values.reduce((largest, value) => Math.max(largest, value), 0);

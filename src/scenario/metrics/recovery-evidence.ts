@@ -600,6 +600,7 @@ function systems(
     SystemEvidence &
       Record<"backlog" | "lag" | "inFlight" | "warmth" | "burst" | "completed" | "dropped", number[]> & {
         waits: Waits;
+        droppedByFate: Map<string, number[]>;
       }
   >();
   const ids = new Set<number>();
@@ -626,6 +627,7 @@ function systems(
         burst: zeros(),
         completed: zeros(),
         dropped: zeros(),
+        droppedByFate: new Map(),
         waits: [],
       });
     byName.get(name)!.waits.push(...(waits.get(id) ?? []));
@@ -633,9 +635,17 @@ function systems(
   samples.columns.forEach(({ node, name }, column) => {
     if (!ids.has(node)) return;
     const { isReplica, program, spec } = nodes[node]!;
-    const role = program.measures?.[name]?.role;
+    const { role, fate = "lost" } = program.measures?.[name] ?? {};
     if (role === undefined) return;
-    const sums = byName.get(nameOf({ isReplica, spec }))![role === "in-flight" ? "inFlight" : role];
+    const system = byName.get(nameOf({ isReplica, spec }))!;
+    if (role === "dropped" && system.isAsync) {
+      const others = system.droppedByFate.get(fate);
+      system.droppedByFate.set(
+        fate,
+        rows.map((values, row) => values[column]! + (others?.[row] ?? 0)),
+      );
+    }
+    const sums = system[role === "in-flight" ? "inFlight" : role];
     const pausedRow =
       (role === "backlog" || role === "in-flight" ? abandoned?.get(node) : undefined) ?? rows.length;
     // A paused replica that still receives requests has not been abandoned by its callers.

@@ -5,6 +5,7 @@ import {
   blockedByOutage,
   countInFlight,
   describeImpact,
+  describeOnset,
   endOfRetries,
   findGrowingBacklog,
   findStandingBacklog,
@@ -232,7 +233,10 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
     // A subgraph without a fault has nothing to recover from. If it stays degraded, the control run reports that.
     if (!evidence.isDisturbed && subgraphs[0]!.isDisturbed && signals.kind !== "not-recovered") continue;
     const verdict = withRecoveryTime(run, evidence, checkVerdict(run, evidence, signals));
-    if (verdict.kind === "not-recovered") return verdict;
+    if (verdict.kind === "not-recovered") {
+      const onset = describeOnset(evidence);
+      return onset === undefined ? verdict : { ...verdict, reason: `${verdict.reason}; ${onset}` };
+    }
     results.push(verdict);
   }
   const undecided = results.filter((verdict) => verdict.kind === "inconclusive");
@@ -712,12 +716,14 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
   const runLonger = { text: "Increase run.until", needsLongerRun: true };
   if (later.kind === "not-recovered")
     return inconclusive(initial, `${continued}, ${later.reason}`, runLonger);
-  if (later.kind === "recovered")
-    return inconclusive(
-      initial,
-      `${continued}, the signals are within their limits from ${formatTime(normalUsOf(later))} until then`,
-      runLonger,
-    );
+  if (later.kind === "recovered") {
+    // A longer observation can accept a level that this one does not, so a time within this run would contradict its symptom.
+    const outcome =
+      normalUsOf(later) >= initial.endUs
+        ? `within their limits from ${formatTime(normalUsOf(later))} until then`
+        : `${latest.isLasting ? "normal or at a new steady level" : "within their limits"} by then`;
+    return inconclusive(initial, `${continued}, the signals are ${outcome}`, runLonger);
+  }
   // The reason of the continuation ends in its own advice.
   if (later.plateau === undefined)
     return {

@@ -209,7 +209,7 @@ describe("not recovered", () => {
       "q: { program: queue, calls: s, acknowledges: before }, s: { work: 1ms, calls: t, policy: { timeout: 10ms } }, t: { work: 1ms }",
       writes("rate: 20/s"),
       "{ at: 5s, crash: t }",
-      /"q" keeps discarding messages/,
+      /messages of "q" keep being lost$/,
     ],
     [
       "a retry storm",
@@ -244,7 +244,7 @@ describe("not recovered", () => {
       "q: { program: queue, calls: s, room: 10, overflow: drop-oldest }, s: { work: 10ms }",
       writes("rate: 50/s"),
       "{ at: 5s, change: s, to: { work: 100ms } }",
-      /"q" keeps discarding messages/,
+      /messages of "q" keep being dropped$/,
     ],
     [
       "closed-loop clients that wait forever",
@@ -515,7 +515,7 @@ it("states the origin if a load change follows the fault", () => {
   const faults = "{ at: 5s, crash: s }, { at: 10s, load: p, to: 0/s, for: 5s }";
   expect(formatRecovery(recoveryOf("s: { work: 1ms }", clients, faults))).toEqual({
     title: "No recovery within 25 s",
-    reason: expect.stringMatching(/; counted from 15 s in a run with 2 faults or changes$/),
+    reason: expect.stringMatching(/; observed from 15 s in a run with 2 faults or changes$/),
   });
 });
 
