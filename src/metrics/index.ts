@@ -36,7 +36,9 @@ export {
   findGrowingBacklog,
   findGrowingInFlight,
   findLargeBacklog,
+  MIN_LAG_US,
   MIN_REPORTED_BACKLOG,
+  MIN_REPORTED_WAIT_US,
   formatSystem,
   findStandingBacklog,
 } from "./recovery/backlogs.ts";

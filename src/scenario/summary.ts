@@ -231,6 +231,8 @@ function concludeRecovery(recovery: Recovery, requests: Conclusion | undefined):
     return { status: "unknown", title, detail: reason };
   if (recovery.kind === "recovered" && (recovery.stragglers?.inFlight ?? 0) > 0)
     return { status: "degraded", title, detail };
+  if (recovery.kind === "recovered" && recovery.hasLastingFault && recovery.saturation !== undefined)
+    return { status: "degraded", title, detail };
   if (recovery.kind === "recovered" && recovery.repeatingFault !== undefined) {
     const isHarmful = recovery.recoveryTimeUs > 0 || (requests?.status ?? "ok") !== "ok";
     if (isHarmful) return { status: "degraded", title, detail };

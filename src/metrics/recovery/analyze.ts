@@ -21,10 +21,12 @@ import {
 } from "./advice.ts";
 import {
   checkDraining,
+  checkDrains,
   checkSystem,
   checkWaits,
   endOfEarlierBacklog,
   findReplicationLag,
+  findSaturation,
 } from "./backlogs.ts";
 import {
   formatOwner,
@@ -92,8 +94,10 @@ export function analyzeRecovery(evidence: RecoveryEvidence): Recovery {
   const slowdown =
     (isLasting ? findSlowdown(evidence, recovery.faultEndUs + recovery.recoveryTimeUs) : undefined) ??
     (hasLastingFault ? findReplicationLag(evidence) : undefined);
+  const saturation = findSaturation(evidence);
   return {
     ...recovery,
+    ...(saturation !== undefined && { saturation }),
     ...(repeatingFault && { repeatingFault: repeatingFault.description }),
     ...(hasLastingFault && { hasLastingFault }),
     ...(slowdown !== undefined && { slowdown }),
@@ -289,7 +293,7 @@ export function truncate(evidence: RecoveryEvidence, endUs: number): RecoveryEvi
       burst: system.burst.slice(0, rows),
       completed: system.completed.slice(0, rows),
       dropped: system.dropped.slice(0, rows),
-      waits: system.waits.map(({ label, waitsUs }) => ({ label, waitsUs: waitsUs.slice(0, rows) })),
+      waits: system.waits.map((one) => ({ ...one, waitsUs: one.waitsUs.slice(0, rows) })),
     })),
   };
 }
@@ -418,7 +422,10 @@ function checkSignals(evidence: RecoveryEvidence): Finding[] {
     findings.push(...checkEach(systems, (system) => checkWaits(system, evidence)));
   // The backlog at the clients includes the others, so it adds information only if nothing else is wrong.
   if (!findings.some(isAbnormal))
-    findings.push(...checkEach(groups, (group) => checkClientBacklog(group, evidence)));
+    findings.push(
+      ...checkEach(groups, (group) => checkClientBacklog(group, evidence)),
+      ...checkEach(systems, (system) => checkDrains(system, evidence)),
+    );
   return findings;
 }
 

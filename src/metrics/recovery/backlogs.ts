@@ -39,7 +39,7 @@ const SMALL_BOUND = 100;
 /** Without a baseline, a shorter backlog is not reported: a busy queue reaches this length by chance. */
 export const MIN_REPORTED_BACKLOG = 50;
 /** A shorter wait for a CPU, a disk or a link is not reported, µs. */
-const MIN_REPORTED_WAIT_US = 100_000;
+export const MIN_REPORTED_WAIT_US = 100_000;
 /** At the end of a run, a backlog that amounts to less work than this is ordinary queueing, µs. */
 const MIN_REMAINING_US = 1_000_000;
 
@@ -51,7 +51,7 @@ const LASTING_SLACK_US = 100_000;
 /** A system that dropped messages at more than this fraction of the request rate before the fault has no healthy baseline. */
 const MAX_BASELINE_LOSS = 0.1;
 /** Work that is overdue for less than this does not delay the recovery, µs. */
-const MIN_LAG_US = 500_000;
+export const MIN_LAG_US = 500_000;
 /** Two levels of a backlog that differ by no more than this count as the same. */
 const MIN_EXCESS = 5;
 /** A baseline with fewer samples does not show what is normal. */
@@ -191,12 +191,57 @@ export function checkTrend(label: string, values: readonly number[], evidence: R
 
 /** Checks the waits for the CPUs, disks and links of a system. No client notices those of asynchronous replication. */
 export function checkWaits({ waits }: SystemEvidence, evidence: RecoveryEvidence): Finding[] {
-  return waits.flatMap(({ label, waitsUs }) => {
+  return waits.flatMap(({ label, waitsUs, mayGrow }) => {
     const level = toLevel(waitsUs, 0, evidence);
-    return keepsGrowing(level, MIN_REPORTED_WAIT_US)
+    return mayGrow && keepsGrowing(level, MIN_REPORTED_WAIT_US)
       ? { state: growing(label, level).state, description: describeWait(label, level) }
       : [];
   });
+}
+
+/** Times the work that the CPUs, disks and links of a system hold after the fault. Few or no new requests may show it. */
+export function checkDrains({ waits }: SystemEvidence, evidence: RecoveryEvidence): Finding[] {
+  return waits.map(({ label, waitsUs }) => {
+    const level = toBacklogLevel(waitsUs, 0, evidence, MIN_LAG_US);
+    const { after, baselineMax, lateFromUs, lastSampleUs } = level;
+    const steadyUs = evidence.isLasting && !hasTrend(level) ? Math.min(...level.blocks) : 0;
+    const normalUs = Math.max(MIN_REPORTED_WAIT_US, level.normal, 2 * steadyUs);
+    if (maximum(after) <= Math.max(MIN_LAG_US, normalUs, baselineMax)) return { state: "normal" };
+    const reference = { normal: normalUs, baselineMax, aftermath: countAftermath(evidence) };
+    const settled = settlingIndex(after, reference, evidence.isLasting);
+    if (settled < after.length) return { state: "normal", normalFromUs: timeOfIndex(settled, evidence) };
+    if (!isDraining(level)) return { state: "normal" };
+    return {
+      state: "draining",
+      description: `${label} fell after ${formatTime(lateFromUs)}, to ${formatTime(after.at(-1)!)} of work at ${formatTime(lastSampleUs)}`,
+    };
+  });
+}
+
+/**
+ * Describes a backlog that closed-loop clients sustain in the second half of the observation; undefined if there is none. Such clients
+ * slow down with the system, so it is stable even at its capacity.
+ */
+export function findSaturation(evidence: RecoveryEvidence): string | undefined {
+  const { groups, systems } = evidence;
+  if (!groups.some(({ closedLoopClients }) => closedLoopClients > 0)) return undefined;
+  for (const system of systems) {
+    const { backlog, waits, isAsync, defersWrites, holdsAcknowledged, isReplicated } = system;
+    const level = toLevel(backlog, 0, evidence);
+    const isSynchronous = !(isAsync || defersWrites || holdsAcknowledged || isReplicated);
+    if (isSynchronous && level.blocks.length > 0 && !level.late.includes(0))
+      return `${formatBacklog(system)} is nonempty in every sample, with ${describeMean(level)}`;
+    for (const { label, waitsUs } of waits) {
+      // Clients that are served in batches let the wait reach zero between two of them.
+      const { late, lateFromUs, lastSampleUs } = toLevel(waitsUs, 0, evidence);
+      if (
+        mean(late) >= MIN_REPORTED_WAIT_US &&
+        late.filter((us) => us > 0).length > MAX_WAITING_FRACTION * late.length
+      )
+        return `${label} has a mean of ${formatTime(mean(late))} of work ${formatSpan(lateFromUs, lastSampleUs)}`;
+    }
+  }
+  return undefined;
 }
 
 function describeWait(label: string, level: Level): string {
@@ -233,9 +278,9 @@ export function findGrowingBacklog(
     const lagLevel = levelOfRun(defersWrites ? lag : [], sampleTimesUs, endUs);
     if (isStalled(lagLevel)) return describeLag({ ...system, defersWrites }, lagLevel);
   }
-  for (const { label, waitsUs } of systems.flatMap(({ waits = [] }) => waits)) {
+  for (const { label, waitsUs, mayGrow } of systems.flatMap(({ waits = [] }) => waits)) {
     const level = levelOfRun(waitsUs, sampleTimesUs, endUs);
-    if (keepsGrowing(level, MIN_REPORTED_WAIT_US)) return describeWait(label, level);
+    if (mayGrow && keepsGrowing(level, MIN_REPORTED_WAIT_US)) return describeWait(label, level);
   }
   // An overloaded resource is the more specific finding.
   for (const system of systems.filter(({ isReplicated }) => isReplicated)) {
@@ -482,8 +527,7 @@ function checkBacklog(label: string, level: Level, isDropping: boolean, evidence
   if (after.length === 0) return { state: "normal" };
   if (isGrowing(level)) return growing(label, level);
   const minFraction = evidence.isLasting ? MIN_NORMAL_FRACTION_IF_LASTING : MIN_NORMAL_FRACTION;
-  const { faultEndUs } = evidence;
-  const aftermath = indexAt(faultEndUs + AFTERMATH_US, evidence) - indexAt(faultEndUs, evidence);
+  const aftermath = countAftermath(evidence);
   const baselineMax = level.baselineState === "short" ? undefined : level.baselineMax;
   // In a time span without a fault or a baseline, only its second half shows which lengths are ordinary.
   const ordinary =
@@ -684,7 +728,11 @@ export function endOfEarlierBacklog(evidence: RecoveryEvidence): number {
     const index = after.findIndex((length) => length <= normal);
     return index < 0 ? Infinity : timeOfIndex(index, evidence);
   });
-  return maximum(endsUs);
+  const drains = evidence.systems.flatMap((system) => checkDrains(system, evidence));
+  return maximum([
+    ...endsUs,
+    ...drains.map(({ state, normalFromUs = 0 }) => (state === "normal" ? normalFromUs : Infinity)),
+  ]);
 }
 
 function isDraining({ blocks }: Pick<Level, "blocks">): boolean {
@@ -744,6 +792,11 @@ function blockMeans(values: readonly number[], late: readonly number[], evidence
 function splitIntoBlocks(values: readonly number[]): number[][] {
   const bound = (block: number): number => Math.floor((values.length * block) / BLOCKS);
   return Array.from({ length: BLOCKS }, (_, block) => values.slice(bound(block), bound(block + 1)));
+}
+
+/** Returns the number of samples within `AFTERMATH_US` after the fault. */
+function countAftermath(evidence: Timing): number {
+  return indexAt(evidence.faultEndUs + AFTERMATH_US, evidence) - indexAt(evidence.faultEndUs, evidence);
 }
 
 /** Returns the index of the first sample at or after a time. */

@@ -151,7 +151,12 @@ export interface SystemEvidence {
   /** For an asynchronous system: the parts of `dropped` by `Measure.fate`. They are not truncated with the other samples. */
   readonly droppedByFate?: ReadonlyMap<string, readonly number[]>;
   /** The work ahead of each CPU, disk or link that may be overloaded, µs. The label names the node and the resource. */
-  readonly waits: readonly { readonly label: string; readonly waitsUs: readonly number[] }[];
+  readonly waits: readonly {
+    readonly label: string;
+    readonly waitsUs: readonly number[];
+    /** Whether it is busy at the end of the run, with more than the few slow items of ordinary queueing. */
+    readonly mayGrow: boolean;
+  }[];
 }
 
 /** What one signal shows, such as the failure rate of a client group or the length of a queue. */

@@ -54,6 +54,8 @@ export type Recovery =
       readonly hasLastingFault?: true;
       /** Given if the mean latency stays clearly above its baseline under a lasting fault or load change: a clause with both values. */
       readonly slowdown?: string;
+      /** Given if there are closed-loop clients and a standing backlog: a clause with its mean. */
+      readonly saturation?: string;
       /** Given under a lasting fault or reconfiguration: the asynchronous systems. They keep up, but may deliver more slowly than before. */
       readonly asyncSystems?: readonly string[];
       /** Given if the signals do not cover all replicas of a store: a clause for each such store. */
@@ -114,6 +116,7 @@ export function formatRecovery(recovery: Recovery): { readonly title: string; re
     resolutionUs,
     hasLastingFault,
     slowdown,
+    saturation,
     asyncSystems,
     lookahead,
     coversLastFaultOnly,
@@ -130,6 +133,7 @@ export function formatRecovery(recovery: Recovery): { readonly title: string; re
     : slowdown === undefined
       ? []
       : [`the load change persists, and ${slowdown}`];
+  if (saturation !== undefined) persistence.push(saturation);
   if (coversLastFaultOnly)
     return {
       title:
@@ -157,8 +161,8 @@ export function formatRecovery(recovery: Recovery): { readonly title: string; re
   );
   const time = `${resolutionUs === undefined ? "after" : "within"} ${formatTime(recoveryTimeUs)}`;
   const reason = notes.join("; ");
-  if (recoveryTimeUs === 0)
-    return { title: hasLastingFault ? "Keeping up" : "Recovered immediately", reason };
+  const steady = saturation === undefined ? "Keeping up" : "Stable but saturated";
+  if (recoveryTimeUs === 0) return { title: hasLastingFault ? steady : "Recovered immediately", reason };
   return { title: `${asyncSystems === undefined ? "Recovered" : "Caught up"} ${time}`, reason };
 }
 

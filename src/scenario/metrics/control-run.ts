@@ -7,6 +7,7 @@ import {
   findHarm,
   formatOwner,
   formatSpan,
+  MIN_LAG_US,
   RunMetrics,
   sumBins,
   truncate,
@@ -249,11 +250,18 @@ export function isEverWorse(
     hasWorseRequests ||
     found.systems.some((system) => {
       const other = control.systems.find(({ name }) => name === system.name);
-      return (["backlog", "lag", "inFlight", "dropped"] as const).some((signal) => {
-        const at = (values: readonly number[] = [], row: number): number =>
-          (values[row] ?? 0) - (signal === "dropped" ? (values[rows[0]!] ?? 0) : 0);
-        return rows.some((row) => exceeds(at(system[signal], row), at(other?.[signal], row), 1));
+      const hasLongerWait = system.waits.some(({ label, waitsUs }) => {
+        const otherUs = other?.waits.find((one) => one.label === label)?.waitsUs;
+        return rows.some((row) => exceeds(waitsUs[row] ?? 0, otherUs?.[row] ?? 0, MIN_LAG_US));
       });
+      return (
+        hasLongerWait ||
+        (["backlog", "lag", "inFlight", "dropped"] as const).some((signal) => {
+          const at = (values: readonly number[] = [], row: number): number =>
+            (values[row] ?? 0) - (signal === "dropped" ? (values[rows[0]!] ?? 0) : 0);
+          return rows.some((row) => exceeds(at(system[signal], row), at(other?.[signal], row), 1));
+        })
+      );
     })
   );
 }

@@ -7,6 +7,7 @@ import {
   EventKind,
   measureNode,
   readWorkClock,
+  stepAt,
   type Cluster,
   type Cooldown,
   type Countdown,
@@ -25,6 +26,7 @@ import {
   formatSpan,
   KEEP_SENDING,
   MIN_REPORTED_BACKLOG,
+  MIN_REPORTED_WAIT_US,
   normalSince,
   OWN_OBJECTIVE,
   sumBins,
@@ -74,10 +76,11 @@ export function recoveryEvidence(
     collectEvidence(cluster, names, undefined, us - 1, ignored)?.evidence;
   const collected = collectEvidence(cluster, names, fromUs, toUs, ignored);
   if (collected === undefined) return undefined;
-  const { evidence, disturbances } = collected;
+  const { evidence, disturbances, relief } = collected;
+  const staged = [...relief, ...disturbances];
   const baseline = laterBaseline(cluster, evidence, disturbances, evidenceBefore);
-  const firstUs = earliest(disturbances);
-  const stageEndsUs = Array.from(new Set(disturbances.flatMap((one) => [one.fromUs, one.held?.toUs ?? 0])))
+  const firstUs = earliest(staged);
+  const stageEndsUs = Array.from(new Set(staged.flatMap((one) => [one.fromUs, one.held?.toUs ?? 0])))
     .filter((us) => fromUs === undefined && us > firstUs && us <= toUs)
     .sort((a, b) => a - b);
   if (stageEndsUs.length >= MAX_STAGES) return { ...evidence, ...baseline, earlierStages: undefined };
@@ -121,18 +124,23 @@ function settledLoadUs({ nodes }: Cluster, names: ReadonlySet<string>, faultStar
     .reduce((last, us) => (us + MIN_BASELINE_US <= faultStartUs ? Math.max(last, us) : last), 0);
 }
 
-/** Returns the evidence with the time before the first fault as the baseline, and the disturbances that it covers. */
+/**
+ * Returns the evidence with the time before the first fault as the baseline, and the disturbances that it covers. The `relief` is a
+ * warm-up that lowers a rate. It can end an overload, so it has a recovery time, although the baseline follows it.
+ */
 function collectEvidence(
   cluster: Cluster,
   names: ReadonlySet<string>,
   fromUs: number | undefined,
   toUs: number,
   ignored: ReadonlySet<Disturbance["key"]> | undefined,
-): { evidence: RecoveryEvidence; disturbances: Disturbance[] } | undefined {
+): { evidence: RecoveryEvidence; disturbances: Disturbance[]; relief: Disturbance[] } | undefined {
   if (cluster.nodes.every((node) => loadOf(node) === undefined)) return undefined;
   const unpooled = clientGroups(cluster, toUs, names);
   const groups = poolGroups(cluster, unpooled);
-  const noted = disturbancesOf(cluster, toUs).filter(({ key }) => ignored?.has(key) !== true);
+  const started = disturbancesOf(cluster, toUs);
+  const isIgnored = ({ key }: Disturbance): boolean => ignored?.has(key) === true;
+  const noted = started.filter((one) => !isIgnored(one));
   const faults = noted.filter(({ id }) => id !== undefined);
   // Faults without an effect do not move the baseline or the observation of the others.
   const effective = noted.filter((one) => one.hadEffect);
@@ -147,6 +155,14 @@ function collectEvidence(
   const effects = lastingEffects(disturbances);
   const counted = new Set(disturbances);
   const warmUps = all.filter((one) => applies(one) && !counted.has(one));
+  const lowersRate = warmUps.some(({ addedRates = [] }) => addedRates.some(({ perUs }) => perUs < 0));
+  const relief = lowersRate && fromUs === undefined ? warmUps : [];
+  // Even a harmless warm-up changes what is normal.
+  const own = started.filter((one) => one.hadEffect && applies(one));
+  const afterWarmUp = new Set(withoutWarmUps(own));
+  const harmlessWarmUps = own.filter(
+    (one) => isIgnored(one) && !afterWarmUp.has(one) && one.toUs < faultStartUs,
+  );
   const samples = valuesOf(cluster.samples.taken).filter(({ timeUs }) => timeUs <= toUs);
   const elsewhere = new Set(faults.filter((one) => !applies(one)).map(({ id }) => id));
   for (const { id } of faults.filter(applies)) elsewhere.delete(id);
@@ -162,12 +178,15 @@ function collectEvidence(
     names,
     // A time span asks about the whole scenario, whatever its faults.
     isDisturbed: fromUs !== undefined || noted.some(applies),
-    baselineStartUs: Math.max(settledLoadUs(cluster, names, faultStartUs), latest(warmUps)),
+    baselineStartUs: Math.max(
+      settledLoadUs(cluster, names, faultStartUs),
+      latest([...warmUps, ...harmlessWarmUps]),
+    ),
     faultStartUs,
     faultEndUs,
     earlierStages: [],
-    intervals: fromUs === undefined ? timed.map((one) => toInterval(one, cluster)) : [],
-    faults: everywhere.size,
+    intervals: fromUs === undefined ? [...relief, ...timed].map((one) => toInterval(one, cluster)) : [],
+    faults: new Set([...everywhere, ...relief]).size,
     startsUs: faults.filter((one) => counted.has(one)).map((one) => one.fromUs),
     isWithoutEffect: noted.length > 0 && effective.length === 0,
     hasUnusedFault: noted.some((one) => !one.hadEffect && (one.isLasting || one.toUs > toUs) && applies(one)),
@@ -196,7 +215,7 @@ function collectEvidence(
           : undefined,
     outages: next === undefined ? findOutages(cluster.nodes, names, groups) : new Map(),
   };
-  return { evidence, disturbances };
+  return { evidence, disturbances, relief };
 }
 
 /** Describes a disturbance that would keep repeating in a longer run, preferably a lasting one. */
@@ -747,24 +766,39 @@ function describeRemaining(replicas: readonly Node[], state: string): string[] {
 
 type Waits = SystemEvidence["waits"][number][];
 
-/** Returns the waits over time for the resources that are busy in the last sample. */
+/** Returns the waits over time for the resources that are busy in the last sample, or that had a long wait before. */
 function waitsByNode(taken: readonly Sample[], nodes: readonly Node[]): Map<number, Waits> {
   const byNode = new Map<number, Waits>();
   // The waiting work consists of pending events. A few slow ones are ordinary queueing.
   const last = taken.at(-1);
-  if (!taken.some(({ pendingEvents }) => last!.pendingEvents - pendingEvents >= MIN_REPORTED_BACKLOG))
-    return byNode;
+  const hasMany = taken.some(
+    ({ pendingEvents }) => last!.pendingEvents - pendingEvents >= MIN_REPORTED_BACKLOG,
+  );
+  const busy = new Set(hasMany ? last!.waits : []);
+  const long = taken.flatMap(({ waits }) => waits.filter(({ waitUs }) => waitUs >= MIN_REPORTED_WAIT_US));
   const series = new Map<string, number[]>();
-  for (const { node, resource } of last!.waits) {
+  for (const wait of [...busy, ...long]) {
+    const { node, resource } = wait;
+    if (series.has(`${node} ${resource}`)) continue;
     const waitsUs = taken.map(() => 0);
     series.set(`${node} ${resource}`, waitsUs);
     const label = `the ${resource} backlog of ${nodes[node]!.name}`;
-    byNode.set(node, [...(byNode.get(node) ?? []), { label, waitsUs }]);
+    byNode.set(node, [...(byNode.get(node) ?? []), { label, waitsUs, mayGrow: busy.has(wait) }]);
   }
   taken.forEach(({ waits }, row) => {
     for (const { node, resource, waitUs } of waits)
       series.get(`${node} ${resource}`)?.fill(waitUs, row, row + 1);
   });
+  // A pause takes the work off a CPU. If a long wait vanishes at once and returns as long as it was, it has remained in between.
+  for (const waitsUs of series.values()) {
+    let busyRow = 0;
+    waitsUs.forEach((waitUs, row) => {
+      if (waitUs === 0) return;
+      const leftUs = waitsUs[busyRow]! - 2 * stepAt(taken[row]!.timeUs);
+      if (leftUs > 0 && waitUs >= leftUs) waitsUs.fill(waitsUs[busyRow]!, busyRow, row);
+      busyRow = row;
+    });
+  }
   return byNode;
 }
 

@@ -245,6 +245,7 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
     return undecided.find(({ needsLongerRun }) => needsLongerRun) ?? undecided[0];
   const asyncSystems = recovered.flatMap((verdict) => verdict.asyncSystems ?? []);
   const slowdown = recovered.find((verdict) => verdict.slowdown !== undefined)?.slowdown;
+  const saturation = recovered.find((verdict) => verdict.saturation !== undefined)?.saturation;
   const unmeasured = unmeasuredReplication(cluster);
   const longest = recovered.reduce((a, b) => (b.recoveryTimeUs > a.recoveryTimeUs ? b : a));
   const stragglers = worstStragglers([longest, ...recovered].map((one) => one.stragglers));
@@ -259,6 +260,7 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
   return {
     ...(impact !== undefined && { impact }),
     ...(slowdown !== undefined && { slowdown }),
+    ...(saturation !== undefined && { saturation }),
     ...longest,
     ...(stragglers && { stragglers }),
     ...(recovered.some((verdict) => verdict.hasLastingFault) && { hasLastingFault: true }),

@@ -14,7 +14,7 @@ export function outcomeAt(
   if (recovery.kind === "recovered") {
     if (timeUs < (recovery.lastRecoveryUs ?? recovery.faultEndUs + recovery.recoveryTimeUs)) return undefined;
     if (recovery.isWithoutEffect) return "unknown";
-    // The summary marks a recovery as degraded if a harmful fault repeats or earlier requests never complete.
+    // The summary marks a recovery as degraded if a harmful fault repeats, earlier requests never complete, or a system stays saturated.
     const { title } = formatRecovery(recovery);
     const conclusion = [summary, ...summary.others].find((one) => one.title === title);
     return conclusion?.status === "degraded" ? "inapplicable" : "valid";

@@ -1,7 +1,7 @@
-import { expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { verdictOf } from "./verdict.ts";
 
-// Both complete 50 requests per second. The store reports no backlog, so only the latency shows it.
+// Both complete 50 requests per second. The store reports no backlog, so only the latency and the work ahead of its CPU show it.
 const SERVICE = "s: { work: 20ms }";
 const STORE = "s: { program: single-node, nodes: 1, cpu: 20ms }";
 const PAUSE = "{ at: 10s, pause: s1, for: 10s }";
@@ -16,6 +16,8 @@ function expectSeconds(verdict: string, expected: number): void {
   expect(Math.abs(seconds / expected - 1), verdict).toBeLessThan(0.15);
 }
 
+// By 10 s, 1,250 requests have arrived and 500 are done.
+const BURST = `${group("c", "rate: 25/s")}, ${group("burst", "rate: 500/s, until: 2s")}`;
 const SCALE_UP = "{ at: 10s, change: s, to: { slots: 2 } }";
 
 it.each([
@@ -24,9 +26,7 @@ it.each([
   ["a lower load outlasts the drain", "{ at: 10s, load: c, to: 5/s, for: 25s }", 750 / 45],
   ["a lower load ends during the drain", "{ at: 10s, load: c, to: 5/s, for: 10s }", 10 + 300 / 25],
 ])("counts from the start of a temporary mitigation: %s", (_, faults, seconds) => {
-  // By 10 s, 1,250 requests have arrived and 500 are done.
-  const groups = `${group("c", "rate: 25/s")}, ${group("burst", "rate: 500/s, until: 2s")}`;
-  expectSeconds(verdictOf(SERVICE, groups, faults, 50), seconds);
+  expectSeconds(verdictOf(SERVICE, BURST, faults, 50), seconds);
 });
 
 it.each([
@@ -100,3 +100,58 @@ it("names a repeating fault that has had no effect yet", () => {
     /^Recovered .*"cut d1 to s1 for 2s" keeps repeating/,
   );
 });
+
+it.each([
+  ["1/s, for: 25s", 750 / 49],
+  ["0/s, for: 25s", 750 / 50],
+  ["1/s, for: 17s", 750 / 49],
+])("times the drain of a store that few requests show: %s", (load, seconds) => {
+  expectSeconds(verdictOf(STORE, BURST, `{ at: 10s, load: c, to: ${load} }`, 50), seconds);
+});
+
+it("times the drain of a store after a pause, although no request starts during it", () => {
+  const faults = `${PAUSE}, { at: 19s, load: c, to: 0/s, for: 20s }`;
+  expectSeconds(verdictOf(STORE, group("c", "rate: 40/s"), faults, 50), 360 / 50);
+});
+
+describe.each([SERVICE, STORE])("a lasting load reduction on %s", (service) => {
+  const reduction = "{ at: 10s, load: c, to: 10/s }";
+  const pause = (seconds: number): string => `{ at: ${seconds}s, pause: s1, for: 1s }`;
+
+  it.each([
+    ["alone", "100/s", reduction, 500 / 40],
+    ["before a later fault", "100/s", `${reduction}, ${pause(35)}`, 500 / 40],
+    ["with a fault during the drain", "100/s", `${reduction}, ${pause(15)}`, 550 / 40],
+    ["on a curve", "[[0s, 100/s], [10s, 100/s], [10s, 10/s]]", pause(35), 500 / 40],
+    // The time counts from the rise, which is the cause.
+    ["after a rise", "8/s", `{ at: 5s, load: c, to: 100/s }, ${reduction}, ${pause(35)}`, 5 + 250 / 40],
+  ])("has its drain timed %s", (_, rate, faults, seconds) => {
+    expectSeconds(verdictOf(service, group("c", `rate: ${rate}`), faults, 50), seconds);
+  });
+});
+
+it("keeps the baseline after a harmless load reduction", () => {
+  const faults = "{ at: 10s, load: c, to: 10/s }, { at: 20s, pause: s1, for: 5s }";
+  const verdict = verdictOf(SERVICE, group("c", "rate: 40/s"), faults, 40);
+  expectSeconds(verdict, 50 / 40);
+  expect(verdict).toContain("counted from 25 s");
+});
+
+it.each([
+  // Two slots complete 100 requests per second, so about 10 of the 100 clients think and 2 are in service.
+  [SERVICE, "100ms", SCALE_UP, /^Stable but saturated: .*the backlog of "s" is nonempty .* a mean of 8[78] /],
+  [SERVICE, "3s", SCALE_UP, /^Keeping up: the fault or change persists$/],
+  // The store serves the 100 clients in batches of 1 s, so half of that remains on average.
+  [
+    STORE,
+    "100ms",
+    "{ at: 10s, slow-node: s1, factor: 0.5 }",
+    /^Stable but saturated: .*the CPU backlog of s1 has a mean of [45]\d\d ms/,
+  ],
+])(
+  "reports whether closed-loop clients still saturate %s with a think time of %s",
+  (service, think, fault, expected) => {
+    const clients = `c: { calls: s, mix: { write: 1 }, nodes: 100, think: ${think}, policy: { timeout: 1h } }`;
+    expect(verdictOf(service, clients, fault, 30)).toMatch(expected);
+  },
+);
