@@ -209,7 +209,8 @@ export function checkDrains({ waits }: SystemEvidence, evidence: RecoveryEvidenc
     if (maximum(after) <= Math.max(MIN_LAG_US, normalUs, baselineMax)) return { state: "normal" };
     const reference = { normal: normalUs, baselineMax, aftermath: countAftermath(evidence) };
     const settled = settlingIndex(after, reference, evidence.isLasting);
-    if (settled < after.length) return { state: "normal", normalFromUs: timeOfIndex(settled, evidence) };
+    if (settled < after.length)
+      return { state: "normal", normalFromUs: timeOfIndex(settled, evidence), signal: label };
     if (!isDraining(level)) return { state: "normal" };
     return {
       state: "draining",
