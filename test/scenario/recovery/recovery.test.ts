@@ -477,7 +477,7 @@ it.each([
     "q: { program: queue, calls: s, room: 10, overflow: drop-newest }, s: { work: 10ms }",
     writes("rate: 200/s"),
     PAUSE,
-    /as it did before the fault/,
+    /also failed to deliver messages before the fault/,
   ],
   [
     "a failure rate just below the limit",
