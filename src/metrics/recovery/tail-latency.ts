@@ -1,8 +1,18 @@
 /** Compares the tail of the latency with a reference. A minority of slow clients or replicas barely moves the mean. */
-import { formatPercent, formatTime, mean } from "../../base/index.ts";
-import { REQUEST_BIN_US, type LatencySample } from "../request-log.ts";
+import { countLeading, formatPercent, formatTime, mean } from "../../base/index.ts";
+import type { LatencySample } from "../request-log.ts";
 import type { Finding } from "./evidence.ts";
-import { AFTERMATH_US, BLOCKS, decline, formatSpan, maximum, standardError } from "./trend.ts";
+import {
+  AFTERMATH_US,
+  blockBounds,
+  BLOCKS,
+  decline,
+  differences,
+  formatSpan,
+  maximum,
+  nextBinUs,
+  standardError,
+} from "./trend.ts";
 
 /** The percentiles that are compared. The lower one detects a smaller slowdown of more requests. */
 const PERCENTILES = [99, 95];
@@ -16,6 +26,8 @@ const MIN_MISSING_SLOW = 7;
 const MIN_SLOW_REQUESTS = 10;
 /** A reference without slow requests is a coincidence, with a probability of 5% or more, if fewer than this many are expected in it. */
 const MIN_EXPECTED_SLOW = 3;
+/** An excess must show in this many blocks. Toward the end of a decay, chance decides whether a block has one. */
+const MIN_EXCESS_BLOCKS = 0.75 * BLOCKS;
 
 /** Latencies by completion time, and the time span in which they completed. */
 interface Observation {
@@ -44,36 +56,61 @@ export function checkTail(
 }
 
 /**
- * Returns when the last request of a steady excess in the tail started, µs; `fromUs` if there is none. The end of the excess is the
- * maximum of a cumulative sum from `fromUs` on, so healthy time after it does not move it.
+ * Returns when the last request of an excess in the tail started, µs; `fromUs` if there is none. The cumulative sum of the slow
+ * requests beyond the normal fraction peaks where their fraction falls to the normal one, so healthy time after that does not move
+ * the end. Of its successive peaks, the last one that ends a sustained excess counts.
  */
 export function endOfSlowTail(
   samples: readonly LatencySample[],
   fromUs: number,
   reference: readonly LatencySample[],
 ): number {
-  if (countOf(reference) < MIN_REFERENCE_REQUESTS) return fromUs;
+  const referenceCount = countOf(reference);
+  if (referenceCount < MIN_REFERENCE_REQUESTS) return fromUs;
   const endsUs = PERCENTILES.map((percent) => {
-    const tail = (100 - percent) / 100;
-    const { slowUs, maxFraction } = tailLimit(reference, tail);
+    const { slowUs, maxFraction } = tailLimit(reference, (100 - percent) / 100);
     if (countOf(samples.filter(({ latencyUs }) => latencyUs > slowUs)) < MIN_SLOW_REQUESTS) return fromUs;
     const byStart = samples
-      .map(({ endUs, latencyUs, requests }) => ({ endUs: endUs - latencyUs, latencyUs, requests }))
-      .filter(({ endUs }) => endUs >= fromUs)
-      .sort((a, b) => a.endUs - b.endUs);
-    let [sum, largest, toUs] = [0, 0, fromUs];
-    for (const { endUs, latencyUs, requests } of byStart) {
+      .map(({ endUs, latencyUs, requests }) => ({ startUs: endUs - latencyUs, latencyUs, requests }))
+      .filter(({ startUs }) => startUs >= fromUs)
+      .sort((a, b) => a.startUs - b.startUs);
+    const sums = [0];
+    const peaksUs: number[] = [];
+    let [count, slow, largest] = [0, 0, 0];
+    for (const { startUs, latencyUs, requests } of byStart) {
       // An excess that begins later is a relapse.
-      if (largest === 0 && endUs > fromUs + AFTERMATH_US) break;
-      sum += requests * (Number(latencyUs > slowUs) - maxFraction);
-      if (sum > largest) [largest, toUs] = [sum, endUs];
+      if (largest === 0 && startUs > fromUs + AFTERMATH_US) break;
+      count += requests;
+      if (latencyUs > slowUs) slow += requests;
+      const sum = slow - maxFraction * count;
+      sums.push(sum);
+      if (sum <= largest) continue;
+      largest = sum;
+      if (isSignificant(slow, count, referenceCount)) peaksUs.push(startUs);
     }
-    const during = { samples: byStart.filter(({ endUs }) => endUs <= toUs), fromUs, toUs };
-    return toUs - fromUs > AFTERMATH_US && findSteadyExcess(tail, during, reference) !== undefined
-      ? Math.ceil(toUs / REQUEST_BIN_US) * REQUEST_BIN_US
-      : fromUs;
+    const sumAt = (us: number): number =>
+      sums[countLeading(byStart.length, (row) => byStart[row]!.startUs <= us)]!;
+    const endUs = peaksUs.findLast((toUs) => isSustained(differences(blockBounds(fromUs, toUs).map(sumAt))));
+    return endUs === undefined ? fromUs : nextBinUs(endUs);
   });
   return maximum(endsUs);
+}
+
+/**
+ * Whether an excess, given for each block, is steady or decays, unlike that of separate busy periods. Only the increases from one block
+ * to the next estimate its standard error, because a decline is no noise.
+ */
+function isSustained(excesses: readonly number[]): boolean {
+  const variance = mean(differences(excesses).map((step) => (step > 0 ? step * step : 0)));
+  return (
+    excesses.filter((excess) => excess > 0).length >= MIN_EXCESS_BLOCKS &&
+    mean(excesses) > 3 * Math.sqrt(variance / BLOCKS)
+  );
+}
+
+/** Whether there are too many slow requests for a coincidence, and the reference is large enough to have shown them. */
+function isSignificant(slow: number, count: number, referenceCount: number): boolean {
+  return slow >= MIN_SLOW_REQUESTS && (slow / count) * referenceCount >= MIN_EXPECTED_SLOW;
 }
 
 /**
@@ -101,8 +138,7 @@ function findSteadyExcess(
   const { normalUs, slowUs, maxFraction } = tailLimit(reference, tail);
   const slow = samples.filter(({ latencyUs }) => latencyUs > slowUs);
   const fraction = countOf(slow) / countOf(samples);
-  if (countOf(slow) < MIN_SLOW_REQUESTS || fraction * countOf(reference) < MIN_EXPECTED_SLOW)
-    return undefined;
+  if (!isSignificant(countOf(slow), countOf(samples), countOf(reference))) return undefined;
   const inBlock = (some: readonly LatencySample[], block: number): number =>
     countOf(some.filter(({ endUs }) => Math.floor((BLOCKS * (endUs - fromUs)) / (toUs - fromUs)) === block));
   const fractions = Array.from(

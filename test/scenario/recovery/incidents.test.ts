@@ -231,7 +231,6 @@ it.each(
 
 it.each([
   [10, 30],
-  [8, 50],
   [8, 150],
 ])(
   "gives the same time as `from` for %i ms of work and pauses of %i ms during the drain",
@@ -244,6 +243,13 @@ it.each([
     expect(metrics["recovery-time"]).toBe(metrics["recovery-time from 12s"]);
   },
 );
+
+it("counts short pauses that keep the tail slow after a drain as separate incidents", () => {
+  // The 160 requests drain in about 5 s. Until 24 s, each pause then delays 5% of the requests by several times their 8 ms.
+  const train = "{ at: 12500ms, every: 900ms, until: 24s, pause: s, for: 50ms }";
+  const text = `lightcone: 1\ntitle: T\nservices: { s: { work: 8ms } }\nclients: { ${CLIENTS.replace("30/s", "80/s")} }\nfaults: [{ at: 10s, pause: s, for: 2s }, ${train}]\nchecks: []\nmetrics: [recovery-time, recovery-time from 12s]\nrun: { until: 60s }`;
+  expect(resultOf(open(text)).metrics).toEqual({ "recovery-time": 5100, "recovery-time from 12s": null });
+});
 
 it("does not count a later outage if the system is normal in the short gap before it", () => {
   const faults = "{ at: 5s, crash: s, for: 1s }, { at: 6300ms, crash: s, for: 5s }";

@@ -1,0 +1,52 @@
+import { expect, it } from "vitest";
+import { mean } from "../../../src/base/index.ts";
+import { createRun } from "../../../src/scenario/index.ts";
+import { open } from "../open.ts";
+
+function recoverySeconds(
+  services: string,
+  load: string,
+  fault: string,
+  seconds: number,
+  seed: number,
+): number {
+  const text = `lightcone: 1\ntitle: T\nservices: { ${services} }\nclients: { u: { calls: s, mix: { read: 1 }, ${load} } }\nfaults: [${fault}]\nchecks: []\nrun: { until: ${seconds}s }`;
+  const run = createRun(open(text), { record: "least", analyzesRecovery: true, seed: `${seed}` });
+  run.advance();
+  const recovery = run.result().recovery!;
+  return recovery.kind === "recovered" ? recovery.recoveryTimeUs / 1e6 : NaN;
+}
+
+/** After the purge, a request misses with probability exp(-t / decay), so the p99 is a miss until decay × ln 100. */
+function afterPurge(rate: number, decay: number, observedDecays: number, seed: number): number {
+  return recoverySeconds(
+    "s: { program: cache, calls: d }, d: { slots: 100, work: 50ms }",
+    `rate: ${rate}/s, keys: ${rate * decay}`,
+    `{ at: ${12 * decay}s, ask: s, to: purge }`,
+    (12 + observedDecays) * decay,
+    seed,
+  );
+}
+
+it.each([
+  [50, 6],
+  [100, 3],
+  [300, 1],
+])("ends a decaying tail when the p99 is a hit again: %i/s, time constant %i s", (rate, decay) => {
+  const errors = [1, 2, 3, 4, 5, 6].map((seed) => afterPurge(rate, decay, 9, seed) / decay - Math.log(100));
+  // Only 3 of the 300 keys are still missing then, so a single run is uncertain by about 0.6 time constants.
+  expect(Math.max(...errors.map(Math.abs))).toBeLessThan(1.5);
+  expect(Math.abs(mean(errors))).toBeLessThan(0.5);
+});
+
+it("gives a decaying tail the same end in a longer run", () => {
+  expect(afterPurge(50, 6, 40, 1)).toBe(afterPurge(50, 6, 8, 1));
+});
+
+it("does not join the busy periods of a queue at 90% utilization into a slow tail", () => {
+  // With this seed, the baseline is calm, and most of the 33 s after the pause have a busy period.
+  const load = "rate: 45/s, keys: 50, policy: { timeout: 1h }";
+  expect(
+    recoverySeconds("s: { work: exponential(20ms) }", load, "{ at: 10s, pause: s, for: 100ms }", 50, 7),
+  ).toBe(0);
+});
