@@ -26,6 +26,8 @@ export const HARMLESS: ReadonlySet<Fault["do"]> = new Set(["reseed", "operation"
 export const FAULT_END_NOTES: ReadonlySet<string> = new Set(["fault-end", "status"]);
 /** The time that must lie between a change of the load and the first fault for the two to be separate, µs. */
 export const MIN_BASELINE_US = 2_000_000;
+/** A rise of the load that starts within this fraction of the time before the first fault sets the normal load. */
+const EARLY_FRACTION = 1 / 4;
 
 /** A fault, a reconfiguration or a change of the load. An entry of `faults` whose targets are repaired at different times is several. */
 export interface Disturbance {
@@ -84,10 +86,17 @@ export function withoutDisturbances(
     const entry = `${atUs} ${JSON.stringify(fault)}`;
     return !entries.has(entry) && !replaced.has(entry);
   };
+  // The end of a `load` that belongs to the warm-up is a disturbance of its own.
+  const withoutEnd = (planned: PlannedFault): PlannedFault => {
+    const { atUs, fault } = planned;
+    if (fault.do !== "load" || fault.forUs === undefined) return planned;
+    const { forUs, ...lasting } = fault;
+    return entries.has(`${atUs + forUs} ${JSON.stringify(fault)}`) ? { ...planned, fault: lasting } : planned;
+  };
   const parts = all.flatMap(({ fromUs, key, plan = [] }) => (entries.has(`${fromUs} ${key}`) ? [] : plan));
   return {
     ...spec,
-    faults: [...spec.faults.filter(isKept), ...parts],
+    faults: [...spec.faults.filter(isKept).map(withoutEnd), ...parts],
     drawnFaults: spec.drawnFaults?.filter(isKept) ?? [],
     nodes: withoutRateChanges(cluster, rampUs, surges),
   };
@@ -437,10 +446,14 @@ interface Excursion {
 function settingChanges(steps: readonly Step[], firstFaultUs: number): Excursion[][] {
   const open = new Map<string, Excursion[]>();
   const byCause = new Map<string, Excursion[]>();
+  const firstStepUs = steps.reduce(
+    (us, { fromUs }) => (fromUs < MIN_BASELINE_US ? us : Math.min(us, fromUs)),
+    Infinity,
+  );
   for (const step of steps) {
     const key = `${step.node} ${step.setting}`;
     const stack = open.get(key) ?? open.set(key, []).get(key)!;
-    const index = stack.findIndex((excursion) => isUndoneBy(step, excursion, firstFaultUs));
+    const index = stack.findIndex((excursion) => isUndoneBy(step, excursion, firstFaultUs, firstStepUs));
     if (index >= 0) for (const undone of stack.splice(index)) undone.undo = step;
     const before = stack.length === 0 ? step.initial : stack.at(-1)!.step.value;
     if (step.value === before && index >= 0) continue;
@@ -452,14 +465,32 @@ function settingChanges(steps: readonly Step[], firstFaultUs: number): Excursion
   return Array.from(byCause.values());
 }
 
-/** Whether a step restores the value from before an excursion, or moves a rate past it. */
-function isUndoneBy({ value, fromUs, id }: Step, { step, before }: Excursion, firstFaultUs: number): boolean {
-  if (typeof value !== "number") return value === before;
+/**
+ * Whether a step ends an excursion. A new value of a setting does, and so does any drop after a rise of a rate. What remains is a new
+ * excursion, so a value close to the earlier one gives the same times as that value itself.
+ *
+ * @param firstStepUs - When the first step after the initial load starts.
+ */
+function isUndoneBy(
+  { value, fromUs, toUs, id }: Step,
+  { step, before }: Excursion,
+  firstFaultUs: number,
+  firstStepUs: number,
+): boolean {
+  if (typeof value !== "number") return value !== step.value;
   if (!isRise({ step, before })) return value >= (before as number);
-  // Shedding load after a fault does not turn the warm-up before that fault into a burst.
-  return isWarmUp(step.toUs, fromUs, firstFaultUs)
-    ? value === before && (value > 0 || id === step.id)
-    : value <= (before as number);
+  const isInitial = step.fromUs < MIN_BASELINE_US;
+  // Shedding load after a fault does not turn the warm-up before that fault into a burst. The exceptions are a late rise that is
+  // reversed exactly, as by its `for`, and clients that send nothing else.
+  const isEarly = isInitial || step.fromUs <= EARLY_FRACTION * firstFaultUs;
+  if (
+    isWarmUp(step.toUs, fromUs, firstFaultUs) ||
+    (isInitial && isWarmUp(step.toUs, fromUs - 1, firstStepUs))
+  )
+    return value === before && (value > 0 ? !isEarly : id === step.id);
+  // A warm-up can overshoot.
+  const mayBeWarmUp = isInitial || (firstFaultUs < Infinity && toUs + MIN_BASELINE_US <= firstFaultUs);
+  return mayBeWarmUp ? value <= (before as number) : value < (step.value as number);
 }
 
 function isRise({ step, before }: Excursion): boolean {

@@ -155,3 +155,49 @@ it.each([
     expect(verdictOf(service, clients, fault, 30)).toMatch(expected);
   },
 );
+
+const RAMP = "rate: [[0s, 10/s], [4s, 40/s]]";
+const OUTAGE = "{ at: 10s, pause: s1, for: 5s }";
+
+it.each([
+  ["a ramp", RAMP, OUTAGE],
+  ["an early load change", "rate: 10/s", `{ at: 2s, load: c, to: 40/s }, ${OUTAGE}`],
+  ["a ramp and a surge", RAMP, "{ at: 10s, load: c, to: 90/s, for: 5s }"],
+  [
+    "a ramp and a change",
+    RAMP,
+    "{ at: 10s, change: s, to: { work: 100ms } }, { at: 15s, change: s, to: { work: 20ms } }",
+  ],
+])("does not count from a drop to the rate before the warm-up: %s", (_, load, faults) => {
+  for (const rate of [9, 10, 11]) {
+    const verdict = verdictOf(
+      SERVICE,
+      group("c", load),
+      `${faults}, { at: 20s, load: c, to: ${rate}/s }`,
+      45,
+    );
+    expect(verdict).toContain("counted from 15 s");
+    // The backlog of 200 requests, or 150 after the change, falls by 10 per second until the drop.
+    expectSeconds(verdict, 5 + (faults.includes("change") ? 100 : 150) / (50 - rate));
+  }
+});
+
+it("does not count from the end of a warm-up that has a `for`", () => {
+  const faults = `{ at: 2s, load: c, to: 40/s, for: 18s }, ${OUTAGE}`;
+  expectSeconds(verdictOf(SERVICE, group("c", "rate: 10/s"), faults, 45), 5 + 150 / 40);
+});
+
+it.each([19, 20, 21])(
+  "counts from the end of a surge or a change that returns to %i instead of 20",
+  (value) => {
+    const after = (faults: string): string => verdictOf(SERVICE, group("c", "rate: 20/s"), faults, 50);
+    expectSeconds(
+      after(`{ at: 10s, load: c, to: 70/s }, { at: 20s, load: c, to: ${value}/s }`),
+      200 / (50 - value),
+    );
+    expectSeconds(
+      after(`{ at: 10s, change: s, to: { work: 100ms } }, { at: 20s, change: s, to: { work: ${value}ms } }`),
+      100 / (1000 / value - 20),
+    );
+  },
+);
