@@ -31,6 +31,7 @@ import {
 import {
   formatOwner,
   type ClientGroupEvidence,
+  type FaultInterval,
   type Finding,
   type Outage,
   type RecoveryEvidence,
@@ -150,8 +151,11 @@ export function describeOnset(evidence: RecoveryEvidence): string | undefined {
     .slice(normal + 1)
     .find((stage) => degradedOwners(truncate(stage, stage.endUs - CAUGHT_US)).some((one) => owners.has(one)));
   if (first === undefined) return undefined;
+  // A change that replaces an earlier one also ends it, which is a single event.
+  const isReplaced = ({ toUs, withoutUndo }: FaultInterval): boolean =>
+    first.intervals.some((next) => next.toUs === toUs && next.endEvent === withoutUndo?.endEvent);
   const events = first.intervals
-    .filter(({ toUs }) => toUs > (stages[normal]?.endUs ?? -1))
+    .filter((one) => one.toUs > (stages[normal]?.endUs ?? -1) && !isReplaced(one))
     .map(({ endEvent, toUs }) => `${endEvent} at ${formatTime(toUs)}`);
   const after =
     events.length > 0 && events.length <= MAX_NAMED_FAULTS ? `, after ${events.join(" and ")}` : "";
