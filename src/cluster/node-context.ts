@@ -68,6 +68,12 @@ export class NodeContext implements Context {
     return first !== undefined && this.#cluster.nodes[first]!.program.cancels === true;
   }
 
+  isStoppedSpare(id: NodeId): boolean {
+    const { spec, status } = this.#cluster.nodes[id]!;
+    // At time 0, all nodes are initialized before the spares crash.
+    return spec.isSpare === true && (status === "down" || this.#cluster.nowUs === 0);
+  }
+
   nameOf(id: NodeId): string {
     return this.#cluster.nameOf(id);
   }

@@ -40,6 +40,8 @@ export interface NodeSpec {
   readonly calls?: string;
   /** Of a client: equal for client groups with similar workloads, which the recovery analysis pools. */
   readonly workloadId?: number;
+  /** True for a replica that is down from the start. The fault plan crashes it at time 0. */
+  readonly isSpare?: true;
   /** Its disk; the cluster's usual one unless given. */
   readonly disk?: DiskSpec;
   readonly clockOffsetUs?: number;

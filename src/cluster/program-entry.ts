@@ -28,6 +28,8 @@ export interface SystemCall {
   readonly share?: number | undefined;
   /** The relative share of each of its nodes, by name, if they differ. Default for a node: 1. */
   readonly weights?: Readonly<Record<string, number>> | undefined;
+  /** How a balancer selects among its nodes: from those that pass health checks, from fixed shards, or from all. */
+  readonly membership?: "checked" | "sharded" | "static";
   /** A caller has at most `limit` requests in flight at each of its nodes, not counting those older than `timeoutUs`. `option` sets the limit. */
   readonly concurrency?:
     | { readonly limit: number; readonly timeoutUs: number; readonly option?: string }

@@ -171,6 +171,8 @@ export interface Context {
   hasRoles(group: string): boolean;
   /** True for a group whose program takes `Cancel`. */
   cancels(group: string): boolean;
+  /** True for a spare that is not running, which a service registry would not list. Only for building a member list at startup. */
+  isStoppedSpare(id: NodeId): boolean;
   /** For people: notes, and options that name a node. */
   nameOf(id: NodeId): string;
   /** True when somebody looks at this run: notes that only explain are worth their cost. Never decides anything. */

@@ -10,6 +10,7 @@ import {
   callersOf,
   clientGroupsOf,
   idsOf,
+  sparesOf,
   systemsOf,
   type ClusterSettings,
   type ClientGroup,
@@ -56,6 +57,7 @@ function toDisk({ sync, flush }: ClusterSettings["disk"]): ClusterSpec["disk"] {
 
 function replicaSpecs(systems: readonly System[], { replicaOptions }: Scenario): NodeSpec[] {
   let id = 0;
+  const spares = new Set(systems.flatMap(sparesOf));
   return systems.flatMap(({ name: group, program, settings, replicas }) =>
     replicas.map((name): NodeSpec => ({
       name,
@@ -63,6 +65,7 @@ function replicaSpecs(systems: readonly System[], { replicaOptions }: Scenario):
       program,
       options: replicaOptions[id++],
       ...(group === undefined ? {} : { group, disk: toDisk(settings.disk) }),
+      ...(spares.has(name) && { isSpare: true }),
       ...clockOf(settings, name),
       ...cpuOf(settings, name),
     })),

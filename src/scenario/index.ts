@@ -42,7 +42,7 @@ export {
   sampledSystems,
   spentReserve,
 } from "./metrics/recovery-evidence.ts";
-export { disturbancesOf } from "./metrics/disturbances.ts";
+export { disturbancesOf, sparePeriodsOf } from "./metrics/disturbances.ts";
 export { loadPlanOf } from "./metrics/load-plan.ts";
 export { findMetric, metrics } from "./metrics/registry.ts";
 export { missedFaults, type MissedFault } from "./missed-faults.ts";

@@ -3,7 +3,7 @@ import { RandomStreams } from "../kernel/index.ts";
 import { planFaults, type PlannedEntry } from "./fault-plan.ts";
 import { planNemesis } from "./nemesis.ts";
 import type { Scenario } from "./scenario.ts";
-import { systemsOf } from "./systems.ts";
+import { sparesOf, systemsOf } from "./systems.ts";
 
 /** Everything that is to happen to a cluster, known before the start. */
 export interface Plan {
@@ -20,9 +20,7 @@ export function planOf({ document, replicas, untilUs }: Scenario, seed: string):
   const { faults, nemesis } = document;
   // Most runs of a sweep draw nothing here, and are short.
   const streams = faults.length === 0 && nemesis === undefined ? undefined : new RandomStreams(seed);
-  const nodes = systemsOf(document).flatMap(({ settings: { down }, replicas: own }) =>
-    typeof down === "number" ? own.slice(own.length - down) : down,
-  );
+  const nodes = systemsOf(document).flatMap(sparesOf);
   return {
     initial: nodes.length === 0 ? [] : [{ atUs: 0, fault: { do: "crash", nodes } }],
     entries: faults.length === 0 ? [] : planFaults(faults, untilUs, streams!.get("fault-times")),

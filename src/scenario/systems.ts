@@ -57,6 +57,11 @@ function findSystems({ cluster, services = {} }: Described): readonly System[] {
   ];
 }
 
+/** Returns the names of the replicas that are down from the start. */
+export function sparesOf({ replicas, settings: { down } }: System): readonly string[] {
+  return typeof down === "number" ? replicas.slice(replicas.length - down) : down;
+}
+
 export function clientGroupsOf({ workload, clients = {} }: Described): readonly ClientGroup[] {
   const short = workload === undefined ? [] : [toClientGroup(undefined, ["workload"], workload)];
   const groups = Object.keys(clients).map((name) => {

@@ -2,13 +2,13 @@
 import { valuesOf } from "../base/index.ts";
 import type { Cluster, Note } from "../cluster/index.ts";
 import type { Trace } from "../kernel/index.ts";
-import { disturbancesOf } from "../scenario/index.ts";
+import { disturbancesOf, sparePeriodsOf } from "../scenario/index.ts";
 import type { FaultSpan } from "./api.ts";
 import type { Branch } from "./branch.ts";
 import type { Timeline } from "./timeline.ts";
 
 /** Unless they are undone, these set a new state instead of starting a span. */
-const SETTINGS: readonly string[] = ["load", "change", "clock-step"];
+const SETTINGS: readonly string[] = ["load", "change", "clock-step", "restart"];
 
 /**
  * Returns a span for each fault so far, in the order of their start. A fault on several targets lasts until the last one is repaired.
@@ -24,6 +24,8 @@ export function faultSpansOf(
   for (const { id, kind, toUs, isLasting } of disturbancesOf(cluster, Infinity))
     if (!isLasting || !SETTINGS.includes(kind))
       endsUs.set(id, Math.max(endsUs.get(id) ?? 0, isLasting ? Infinity : toUs));
+  for (const { note, toUs } of sparePeriodsOf(cluster))
+    endsUs.set(note.value, Math.max(endsUs.get(note.value) ?? 0, toUs));
   const starts: Note[] = [];
   // The last event at each time that can end a fault, and the event of each fault's own end.
   const events = new Map<string, number>();

@@ -67,6 +67,11 @@ export class RecordingContext implements Context {
     return this.#programOf(group)?.cancels === true;
   }
 
+  /** Exploration ignores `down`. */
+  isStoppedSpare(): boolean {
+    return false;
+  }
+
   nameOf(id: NodeId): string {
     return this.#surroundings.nameOf(id);
   }

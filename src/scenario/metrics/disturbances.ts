@@ -121,8 +121,14 @@ export function surgesOf(cluster: Cluster): readonly Disturbance[] {
   return derive(cluster).surges;
 }
 
+/** Returns the time spans from time 0 until the spares start. */
+export function sparePeriodsOf(cluster: Cluster): readonly FaultPeriod[] {
+  return derive(cluster).sparePeriods;
+}
+
 interface Derived {
   readonly all: readonly Disturbance[];
+  readonly sparePeriods: readonly FaultPeriod[];
   /** Those of them that are a whole client group. */
   readonly surges: readonly Disturbance[];
   /** The time and JSON of the entries of `faults` that the `plan` of some disturbances replaces. */
@@ -150,7 +156,11 @@ function derive(cluster: Cluster): Derived {
     ({ fault }) => fault !== undefined && fault.missed === undefined && !HARMLESS.has(fault.fault.do),
   );
   const isSetting = ({ fault }: Note): boolean => fault!.fault.do === "load" || fault!.fault.do === "change";
-  const faultNotes = started.filter((note) => !isSetting(note) && !isRepair(note.fault!.fault, cluster));
+  const spares = started.find((note) => stopsSpares(note, cluster));
+  const sparePeriods = spares === undefined ? [] : faultPeriods(cluster, notes, [spares], endsUs);
+  const faultNotes = started.filter(
+    (note) => note !== spares && !isSetting(note) && !isRepair(note.fault!.fault, cluster),
+  );
   const faults = faultPeriods(cluster, notes, faultNotes, endsUs)
     .map((period) => fromPeriod(period, cluster))
     .sort((a, b) => a.fromUs - b.fromUs);
@@ -178,12 +188,40 @@ function derive(cluster: Cluster): Derived {
   const result = {
     events,
     pending,
-    all: [...faults, ...changes, ...surges],
+    all: [...faults, ...changes, ...surges, ...spareStarts(sparePeriods, notes, faults)],
+    sparePeriods,
     surges,
     replaced: new Set(replaced),
   };
   derived.set(cluster, result);
   return result;
+}
+
+/** Whether a note is the crash at time 0 that implements `down`. It is the initial state of the run, not a fault. */
+export function stopsSpares({ fault, timeUs }: Note, { nodes }: Cluster): boolean {
+  return timeUs === 0 && fault?.fault.do === "crash" && fault.nodes.every((id) => nodes[id]!.spec.isSpare);
+}
+
+/** Returns a lasting reconfiguration for each `restart` that starts spares, unless it also ends one of the `faults`. */
+function spareStarts(
+  periods: readonly FaultPeriod[],
+  notes: readonly Note[],
+  faults: readonly Disturbance[],
+): Disturbance[] {
+  return periods.flatMap(({ targets, toUs }) => {
+    const nodes = targets.map(([node]) => node);
+    const restarts = notes.filter(({ fault, timeUs }) => timeUs === toUs && fault?.fault.do === "restart");
+    return restarts.flatMap(({ fault: note, value: id }): Disturbance[] => {
+      const { fault, nodes: named } = note!;
+      const own = nodes.filter((node) => named.includes(node));
+      const endsCrash = faults.some(
+        (one) => one.kind === "crash" && one.toUs === toUs && !one.isLasting && one.nodes.some((node) => named.includes(node)),
+      );
+      if (toUs === 0 || own.length === 0 || endsCrash) return [];
+      const key = JSON.stringify(fault);
+      return [{ id, key, kind: "restart", fault, nodes: own, fromUs: toUs, toUs, isLasting: true, hadEffect: true }];
+    });
+  });
 }
 
 /** Returns the faults and fault ends that lie after the end of the run, in time order. */
@@ -202,6 +240,7 @@ export function scheduledFaults({
 export function canUndo(later: Fault, { kind, fault }: Disturbance, cluster: Cluster): boolean {
   if (kind === "load" || kind === "change") return later.do === kind;
   if (kind === "crash" || kind === "pause") return later.do === (kind === "crash" ? "restart" : "resume");
+  if (kind === "restart") return later.do === "crash";
   if (kind === "ask") return later.do === kind && isRepair(later, cluster);
   if (fault!.do === "clock-step") return later.do === "clock-step" && later.byUs * fault.byUs < 0;
   if (later.do !== kind) return later.do === "heal";

@@ -302,15 +302,14 @@ function toInterval(one: Disturbance, cluster: Cluster): FaultInterval {
   const request = fault?.do === "ask" ? ["to", fault.request] : [];
   const subjects = about.length > 0 ? [`(${namesOf(about, cluster).join(" ")})`] : [];
   const event = `"${[kind, ...namesOf(nodes, cluster), ...request, ...subjects].join(" ")}"`;
-  // A node that is `down` from the start is implemented as a crash at time 0.
   const endEvent =
-    kind === "crash" && fromUs === 0
-      ? `${namesOf(nodes, cluster).join(" ")} ${isLasting ? "down from the start" : "started"}`
+    kind === "restart"
+      ? `${namesOf(nodes, cluster).join(" ")} started`
       : isLasting || toUs === fromUs
         ? event
         : `the end of ${event}`;
   const withoutUndo = held && !isLasting && { withoutUndo: toInterval(beforeUndo(one), cluster) };
-  return { fromUs, toUs, key, endEvent, isReconfiguration: kind === "change", ...withoutUndo };
+  return { fromUs, toUs, key, endEvent, isReconfiguration: isReconfiguration(one), ...withoutUndo };
 }
 
 /** Returns the names of some nodes, or the name of their group if they are all of its several nodes. */
@@ -324,13 +323,22 @@ function namesOf(ids: readonly number[], { nodes }: Cluster): string[] {
   return Array.from(new Set(names));
 }
 
-/** A load that settles well before the first fault is a warm-up, and the baseline follows it. */
+function isReconfiguration({ kind }: Disturbance): boolean {
+  return kind === "change" || kind === "restart";
+}
+
+/**
+ * A load that settles well before the first fault is a warm-up, and the baseline follows it. So is the start of a spare, if that leaves
+ * a longer baseline.
+ */
 function withoutWarmUps(all: readonly Disturbance[]): Disturbance[] {
-  const firstUs = earliest(all.filter(({ kind, isLasting }) => kind !== "load" || !isLasting));
+  const otherUs = earliest(all.filter(({ kind, isLasting }) => kind !== "restart" && (kind !== "load" || !isLasting)));
+  const lateStarts = all.filter(({ kind, fromUs }) => kind === "restart" && (otherUs === Infinity || 2 * fromUs > otherUs));
+  const firstUs = Math.min(otherUs, earliest(lateStarts));
   // A reconfiguration can be the response to a surge, so only a load that changes from the start is a warm-up for it.
-  const isFirstReconfiguration = all.some(({ kind, fromUs }) => kind === "change" && fromUs === firstUs);
-  const isWarmUp = ({ fromUs, toUs }: Disturbance): boolean =>
-    firstUs < Infinity && toUs + MIN_BASELINE_US <= firstUs && (fromUs === 0 || !isFirstReconfiguration);
+  const isFirstReconfiguration = all.some((one) => isReconfiguration(one) && one.fromUs === firstUs);
+  const isWarmUp = ({ kind, fromUs, toUs }: Disturbance): boolean =>
+    firstUs < Infinity && toUs + MIN_BASELINE_US <= firstUs && (fromUs === 0 || kind === "restart" || !isFirstReconfiguration);
   return all.filter((one) => !isWarmUp(one));
 }
 

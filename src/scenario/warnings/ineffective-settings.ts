@@ -5,7 +5,7 @@ import { optionsIn } from "../check-nodes.ts";
 import type { FaultEntry } from "../fault-schema.ts";
 import { formatPath, valueAtPath, type Path } from "../place-of-path.ts";
 import { programs } from "../programs.ts";
-import type { ClientGroup, System } from "../systems.ts";
+import { sparesOf, type ClientGroup, type System } from "../systems.ts";
 import { isSequential, maxInFlight } from "./max-in-flight.ts";
 import { findOverridden } from "./overridden-links.ts";
 import {
@@ -142,10 +142,9 @@ function ofSystem(
 }
 
 /** The settings of nodes that are down from the start, in a system in which no node restarts. */
-function ofStoppedNodes({ replicas, settings: { down } }: System): Ineffective {
-  const names = typeof down === "number" ? replicas.slice(replicas.length - down) : down;
+function ofStoppedNodes(system: System): Ineffective {
   return Object.fromEntries(
-    names.flatMap((name) =>
+    sparesOf(system).flatMap((name) =>
       ["nodeOptions", "cpu"].map((key) => [`${key}.${name}`, "the node is `down` and never restarts"]),
     ),
   );

@@ -5,12 +5,12 @@ import { cyclesOf } from "../cycles.ts";
 import { formatPath, type Path } from "../place-of-path.ts";
 import { programs } from "../programs.ts";
 import type { Scenario } from "../scenario.ts";
-import type { ClientGroup, System } from "../systems.ts";
+import { sparesOf, type ClientGroup, type System } from "../systems.ts";
 import { ineffectiveFaults } from "./ineffective-faults.ts";
 import { ineffectiveSettings } from "./ineffective-settings.ts";
 import { minLatencies } from "./min-latency.ts";
 import { reachedSystems, refusedBy } from "./reached-systems.ts";
-import { isService, settingsOf, Topology } from "./topology.ts";
+import { isService, isSystem, settingsOf, Topology } from "./topology.ts";
 
 type MinLatency = ReturnType<typeof minLatencies>;
 
@@ -43,6 +43,7 @@ export function warningsOf(
       ...shortLives(system, topology, minLatency),
       ...balancedStore(system, topology),
       ...repeatedCas(system, topology),
+      ...listedSpares(system, topology),
     ]),
     ...ineffectiveSettings(topology, addsFaults),
     ...ineffectiveFaults(topology),
@@ -103,6 +104,33 @@ function balancedStore({ name, program, settings }: System, topology: Topology):
   return [
     `The balancer "${name}" does not remember which node of "${calls}" ${role}, so requests that it sends to other nodes take a detour or fail.`,
   ];
+}
+
+/** Warns about callers whose static member list includes spares. Queues, streams and health checks discover the running replicas. */
+function listedSpares(system: System, topology: Topology): string[] {
+  const spares = sparesOf(system);
+  // The members of a store are part of its configuration, and a system without a running replica is simply down.
+  if (!isService(system) || spares.length === 0 || spares.length === system.replicas.length) return [];
+  const warning = (caller: string | undefined, effect: string, advice: string): string =>
+    `\`${formatPath([...system.path, "down"])}\`: "${caller ?? "workload"}" ${effect} the replicas of "${system.name ?? "cluster"}" that are not running. ${advice}`;
+  return topology.edges.flatMap(({ from, to }) => {
+    if (to !== system || (isSystem(from) && from.program.answersFirst === true)) return [];
+    const isStatic = "has a static member list, so it can send requests to";
+    const useBalancer = "To avoid this, call them through a balancer with `checks`.";
+    if (!isSystem(from)) {
+      const { target = "" } = from.workload as { readonly target?: string };
+      const isPinned = system.replicas.includes(target) && !spares.includes(target);
+      return isPinned ? [] : warning(from.name, isStatic, useBalancer);
+    }
+    const { program, options } = from.settings;
+    const { membership, weights } = programs[program]!.calls(options).find((call) => call.system === system.name)!;
+    if (membership === "checked" || spares.every((name) => weights?.[name] === 0)) return [];
+    if (membership === undefined) return warning(from.name, isStatic, useBalancer);
+    if (membership === "sharded")
+      return warning(from.name, "has static shards, which can include", "Such a shard has less capacity.");
+    const mayDrain = topology.faults.some((fault) => "ask" in fault && topology.ownersOf(fault.ask).includes(from));
+    return mayDrain ? [] : warning(from.name, isStatic, "To avoid this, add `checks` to the balancer.");
+  });
 }
 
 /** Warns about a system that sends the same compare-and-set to a store more than once. */

@@ -93,12 +93,14 @@ function completeEjection(written: NonNullable<WrittenBalancer["ejects"]>): Ejec
   };
 }
 
-export function balancerCalls({ calls, weights, shards }: WrittenBalancer): readonly SystemCall[] {
+export function balancerCalls(written: WrittenBalancer): readonly SystemCall[] {
+  const { calls, weights, shards, checks } = completeOptions(written);
+  const membership = shards !== undefined ? "sharded" : checks === undefined ? "static" : "checked";
   const problems = (nodes: readonly string[]): readonly OptionProblem[] => [
     ...problemsOfWeights(weights, nodes),
     ...problemsOfShards(shards, calls, nodes),
   ];
-  return [{ at: ["calls"], system: calls, weights, problems }];
+  return [{ at: ["calls"], system: calls, weights, membership, problems }];
 }
 
 /** A queue for connections is common to all tenants, so one of them would keep the others waiting. */

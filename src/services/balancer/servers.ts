@@ -42,6 +42,7 @@ export function createServers(
   nodes: readonly NodeId[],
   names: readonly string[],
   { weights, rule }: BalancerOptions,
+  isDown: (node: NodeId) => boolean,
 ): Servers {
   const all = nodes.map((node, place): Server => {
     const name = names[place]!;
@@ -50,7 +51,7 @@ export function createServers(
       weight: Object.hasOwn(weights, name) ? weights[name]! : 1,
       inFlight: 0,
       streak: 0,
-      isDown: false,
+      isDown: isDown(node),
       isDraining: false,
       outUntilUs: 0,
       failures: [],

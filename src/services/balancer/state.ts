@@ -70,6 +70,8 @@ export function createBalancer(written: WrittenBalancer, ctx: Context): Balancer
       nodes,
       nodes.map((node) => ctx.nameOf(node)),
       options,
+      // Without health checks, nothing would add a spare once it has started.
+      (node) => options.checks !== undefined && ctx.isStoppedSpare(node),
     ),
     pending: [],
     free: [],

@@ -15,9 +15,13 @@ export function isAboutConsumer({ id }: ClientReply): boolean {
   return id === CHECK_ID;
 }
 
-/** Asks all consumers once, so that a restart can be told from slowness later. */
-export function checkAll({ consumers }: QueueState, ctx: Context): void {
-  consumers.forEach((_, index) => ask(consumers, index, ctx));
+/** Sends each consumer a heartbeat, to distinguish a restart from slowness later. A spare gets no messages until it responds. */
+export function checkAll(state: QueueState, ctx: Context): void {
+  state.consumers.forEach((consumer, index) => {
+    consumer.isSilent = ctx.isStoppedSpare(consumer.node);
+    if (consumer.isSilent) doubt(state, index, ctx);
+    else ask(state.consumers, index, ctx);
+  });
 }
 
 function ask(consumers: QueueState["consumers"], index: number, ctx: Context): void {

@@ -90,7 +90,7 @@ export function createGroup(
     name,
     index,
     options,
-    members: ctx.resolve(options.calls).map((node) => createMember(node, startOf(node))),
+    members: ctx.resolve(options.calls).map((node) => createMember(node, startOf(node), ctx)),
     committed,
     done,
     next: done.slice(),
@@ -117,10 +117,10 @@ export function createGroup(
 }
 
 /** With the start of its process, where that is known; null for one that was out of the group. */
-function createMember(node: NodeId, startedUs: number | null | undefined): Member {
+function createMember(node: NodeId, startedUs: number | null | undefined, ctx: Context): Member {
   return {
     node,
-    isIn: startedUs !== null,
+    isIn: startedUs === undefined ? !ctx.isStoppedSpare(node) : startedUs !== null,
     isOverdue: false,
     mustCommit: false,
     startedUs: startedUs ?? undefined,

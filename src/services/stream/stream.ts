@@ -129,7 +129,7 @@ export const stream: Program<StreamState, ClientRequest | ClientReply, StreamOpt
   },
 };
 
-/** All consumers are taken to be there, until they do not answer. */
+/** Consumers other than spares are members until their session expires. A spare joins when it responds to a heartbeat. */
 function start(state: StreamState, ctx: Context): StreamState {
   for (const group of state.groups) {
     sharePartitions(group);

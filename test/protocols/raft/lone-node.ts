@@ -116,6 +116,7 @@ export class LoneNode {
       peers: replicas.slice(1),
       resolve: () => [],
       hasRoles: () => false,
+      isStoppedSpare: () => false,
       cancels: () => false,
       traced: true,
       keepsPast: true,

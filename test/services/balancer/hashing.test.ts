@@ -14,6 +14,7 @@ function ringOf(nodes: number, name: string): Servers {
     all,
     all.map((place) => `${name}${place}`),
     options,
+    () => false,
   );
 }
 
