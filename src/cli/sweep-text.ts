@@ -5,7 +5,7 @@ import {
   type MeanDifference,
   type ShareOfRuns,
 } from "../experiments/index.ts";
-import { isYesOrNo, unitOfMetric } from "../scenario/index.ts";
+import { DEADLINE_ADVICE, isYesOrNo, unitOfMetric } from "../scenario/index.ts";
 import type { SweepQuestion } from "./check-sweep.ts";
 import type { Conducted } from "./conduct.ts";
 import { ENDED_TEXT } from "./ending.ts";
@@ -91,7 +91,7 @@ function describeCensoring(cells: readonly CellResult[]): string[] {
       (max, { coverage }) => Math.max(max, coverage!.inFlight / coverage!.requests),
       0,
     );
-    return `  censored   "${name}" may be far off in ${counted(censored.length, "combination")}: it leaves out up to ${formatPercent(fraction)} of the requests, which were still in flight at the end. Use a client timeout that is much shorter than the run.`;
+    return `  censored   "${name}" may be far off in ${counted(censored.length, "combination")}: it leaves out up to ${formatPercent(fraction)} of the requests, which were still in flight at the end. ${DEADLINE_ADVICE}.`;
   });
 }
 

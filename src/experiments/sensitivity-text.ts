@@ -1,4 +1,4 @@
-import { formatCoverage } from "../scenario/index.ts";
+import { DEADLINE_ADVICE, formatCoverage } from "../scenario/index.ts";
 import type { Factor } from "./design/factor.ts";
 import type { Effect, MetricSensitivity, SensitivityResult } from "./sensitivity.ts";
 import type { Estimate } from "./statistics/estimate.ts";
@@ -91,7 +91,7 @@ export function sensitivityNotes(
   if (missing > 0) notes.push(`${missing} of ${runs} runs gave no value and are left out.`);
   if (censored !== undefined)
     notes.push(
-      `${censored} of ${runs} runs are censored and left out: too many of their requests were still in flight at the end. Use a client timeout that is much shorter than the run.`,
+      `${censored} of ${runs} runs are censored and left out: too many of their requests were still in flight at the end. ${DEADLINE_ADVICE}.`,
     );
   for (const [index, { decidesExclusion, levels }] of effects.entries()) {
     if (!decidesExclusion) continue;

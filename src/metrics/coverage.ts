@@ -33,9 +33,13 @@ export function isCensored(coverage: Coverage | undefined): boolean {
   return coverage.overdue !== undefined || coverage.inFlight > MAX_NORMAL_IN_FLIGHT * coverage.requests;
 }
 
+/** How to limit the requests in flight at the end. A `timeout` does not, because it ends only one attempt. */
+export const DEADLINE_ADVICE =
+  "Give the clients a `deadline` (in their `policy`, if they have one) that is much shorter than the run";
+
 /** Returns the warning for a value whose coverage is censored (see `isCensored`); empty for any other. */
 export function formatCensoring(coverage: Coverage | undefined): string {
   return isCensored(coverage)
-    ? "censored: the value may be far off, because it leaves out the requests in flight. Use a client timeout that is much shorter than the run"
+    ? `censored: the value may be far off, because it leaves out the requests in flight. ${DEADLINE_ADVICE}`
     : "";
 }

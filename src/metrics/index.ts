@@ -10,6 +10,7 @@ export {
   type Firing,
 } from "./burn-rate.ts";
 export {
+  DEADLINE_ADVICE,
   formatCensoring,
   formatCoverage,
   isCensored,

@@ -11,6 +11,12 @@ export { findMeant };
 
 const RESIZE = 'list spare nodes in "down" and add them with "restart", or remove nodes with "crash"';
 
+/** Alternatives to features of other tools that are neither a setting nor a fault here. */
+const FEATURE_HINTS: ReadonlyMap<string, string> = new Map([
+  ["autoscale", `there is no autoscaler, so ${RESIZE}`],
+  ["errorRate", 'there is no such setting, but a "lossy" fault drops a fraction of the messages'],
+]);
+
 type Issue = z.core.$ZodIssue;
 
 /** A schema's issues with the data at `prefix`, in this project's words. */
@@ -76,6 +82,7 @@ export function unknownKey(path: Path, data: unknown): Problem {
       ...unknown,
       problem: `${problem}: to end a "change", add a second one with the original values`,
     };
+  if (FEATURE_HINTS.has(key)) return { ...unknown, elsewhere: () => FEATURE_HINTS.get(key) };
   if (changesSystem(map, data)) {
     // Hints into `policy` would mislead: only clients can change theirs.
     const settings = accepted.filter((name) => name !== "policy");
@@ -242,6 +249,7 @@ const FAULT_HINTS: ReadonlyMap<string, string> = new Map([
   ["flush", PURGE],
   ["purge", PURGE],
   ["scale", RESIZE],
+  ...FEATURE_HINTS,
 ]);
 
 function custom(issue: Extract<Issue, { code: "custom" }>, path: Path, data: unknown): Problem {

@@ -133,7 +133,9 @@ const commonCluster = {
   down: z
     .union([wholeNumber(0), names])
     .prefault(0)
-    .describe("spares: replicas that are down until a `restart` starts them. The number, counted from the last; or their names"),
+    .describe(
+      "spares: replicas that are down until a `restart` starts them. The number, counted from the last; or their names",
+    ),
   disk: z
     .strictObject({
       sync: distribution.prefault("0").describe("latency of a sync"),

@@ -63,6 +63,7 @@ export {
 export { unwrapMetric } from "./claims/parse-expression.ts";
 export { delayClaim, isOpenEnded, limitsCount } from "./claims/delay-claim.ts";
 export {
+  DEADLINE_ADVICE,
   formatCensoring,
   formatCoverage,
   isCensored,

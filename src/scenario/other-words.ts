@@ -15,6 +15,7 @@ export const OTHER_WORDS: Readonly<Record<string, readonly string[]>> = {
   ratelimit: ["limit"],
   ratelimiter: ["limit"],
   hedging: ["hedge"],
+  timeout: ["policy.timeout"],
   pertrytimeout: ["timeout"],
   requesttimeout: ["timeout"],
   // Systems
@@ -59,10 +60,12 @@ export const OTHER_WORDS: Readonly<Record<string, readonly string[]>> = {
   maxqueuelength: ["room", "longest queue"],
   capacity: ["room", "entries"],
   backlog: ["room", "longest queue"],
+  maxconnections: ["connections", "room", "policy.room"],
   dependson: ["calls"],
   downstream: ["calls"],
   upstream: ["calls"],
   // Caches and queues
+  maxitems: ["entries", "room"],
   maxsize: ["entries"],
   size: ["entries"],
   eviction: ["evicts"],
@@ -92,6 +95,7 @@ export const OTHER_WORDS: Readonly<Record<string, readonly string[]>> = {
   qps: ["rate", "throughput"],
   throughput: ["rate"],
   users: ["nodes", "clients"],
+  distribution: ["popularity", "work", "latency"],
   thinktime: ["think"],
   get: ["read"],
   set: ["write"],

@@ -68,7 +68,11 @@ describe("a spare that starts later", () => {
   });
 
   it.each([STREAM, QUEUE, BALANCER])("takes over the load behind %s", (front) => {
-    const { metrics, verdict } = observe(front, SPARES, "{ at: 1s, restart: [w3, w4] }, { at: 8s, crash: [w1, w2] }");
+    const { metrics, verdict } = observe(
+      front,
+      SPARES,
+      "{ at: 1s, restart: [w3, w4] }, { at: 8s, crash: [w1, w2] }",
+    );
     expect(metrics["utilization"]).toBeGreaterThan(0.2);
     expect(verdict!.title).toMatch(/^(Recovered|Caught up)/);
   });

@@ -21,6 +21,13 @@ it.each([
   ["c: { program: memcached, calls: s }", "", '"nearest":"cache"'],
   ["db: { latency: 5ms }", "", '"nearest":"work"'],
   ["", "faults: [{ at: 1s, scale: s, to: 3 }]", "list spare nodes in down"],
+  ["", "faults: [{ at: 1s, autoscale: s }]", "list spare nodes in down"],
+  ["a: { autoscale: { max: 5 } }", "", "list spare nodes in down"],
+  ["a: { errorRate: 1% }", "", "a lossy fault"],
+  ["a: { calls: s, timeout: 1s }", "", "use timeout in policy"],
+  ["a: { distribution: exponential(1ms) }", "", '"nearest":"work"'],
+  ["c: { program: cache, calls: s, maxItems: 5 }", "", '"nearest":"entries"'],
+  ["b: { program: balancer, calls: s, maxConnections: 5 }", "", '"nearest":"connections"'],
   ["", "params: { n: 10 }", "a map with keys from { path, range, choices, label }"],
 ])("suggests a correction for %s%s", (service, rest, suggestion) => {
   const parsed = parseScenario(

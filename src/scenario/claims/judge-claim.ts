@@ -45,7 +45,7 @@ function describeBestCase(best: string, expression: Claim["expression"], { view 
     .some(({ min, max }) => min < max);
   return mayOverlap
     ? `several systems may have discarded messages of the same request, so at best ${best}. Limit the discards of each system instead`
-    : `if the remaining requests complete, at best ${best}. Use a longer run.until, or a client timeout`;
+    : `if the remaining requests complete, at best ${best}. Use a longer run.until, or a client \`deadline\``;
 }
 
 function joinDistinct(found: readonly string[]): string {

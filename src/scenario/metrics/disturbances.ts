@@ -215,11 +215,17 @@ function spareStarts(
       const { fault, nodes: named } = note!;
       const own = nodes.filter((node) => named.includes(node));
       const endsCrash = faults.some(
-        (one) => one.kind === "crash" && one.toUs === toUs && !one.isLasting && one.nodes.some((node) => named.includes(node)),
+        (one) =>
+          one.kind === "crash" &&
+          one.toUs === toUs &&
+          !one.isLasting &&
+          one.nodes.some((node) => named.includes(node)),
       );
       if (toUs === 0 || own.length === 0 || endsCrash) return [];
       const key = JSON.stringify(fault);
-      return [{ id, key, kind: "restart", fault, nodes: own, fromUs: toUs, toUs, isLasting: true, hadEffect: true }];
+      return [
+        { id, key, kind: "restart", fault, nodes: own, fromUs: toUs, toUs, isLasting: true, hadEffect: true },
+      ];
     });
   });
 }

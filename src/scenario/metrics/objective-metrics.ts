@@ -13,7 +13,7 @@ import {
   type RequestSeries,
 } from "../../metrics/index.ts";
 import { createControl } from "./control-run.ts";
-import { disturbancesOf, withoutDisturbances, type Disturbance, stopsSpares } from "./disturbances.ts";
+import { disturbancesOf, stopsSpares, withoutDisturbances, type Disturbance } from "./disturbances.ts";
 import { runExtra, type Stop } from "./extra-run.ts";
 import { loadPlanOf } from "./load-plan.ts";
 import { rightCensored, type Metric, type RunView } from "./metric.ts";
@@ -192,7 +192,9 @@ export function errorBudgetAt(
 }
 
 function priorRateIn(cluster: Cluster, { nodes }: Group): PriorRate {
-  const firstFaultUs = valuesOf(cluster.notes).find((note) => note.fault !== undefined && !stopsSpares(note, cluster))?.timeUs ?? Infinity;
+  const firstFaultUs =
+    valuesOf(cluster.notes).find((note) => note.fault !== undefined && !stopsSpares(note, cluster))?.timeUs ??
+    Infinity;
   return priorRateOf(nodes.map(loadPlanOf), cluster.nodes.map(loadPlanOf), firstFaultUs);
 }
 

@@ -7,6 +7,7 @@ import {
 } from "../../base/index.ts";
 import { isAnswer, type Operation } from "../../history/index.ts";
 import {
+  DEADLINE_ADVICE,
   isCensored,
   sumCounts,
   type Coverage,
@@ -243,7 +244,7 @@ function inFlightBounds(valueMs: number, highMs: number): Bounds | undefined {
   return {
     low: valueMs,
     high: highMs,
-    reason: `but the requests in flight at the end can raise it ${limit}. Use a client timeout that is much shorter than the run`,
+    reason: `but the requests in flight at the end can raise it ${limit}. ${DEADLINE_ADVICE}`,
   };
 }
 

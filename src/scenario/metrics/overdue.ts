@@ -1,6 +1,12 @@
 /** Finds requests in flight at the end of a run that may never complete, and that a metric of completed requests leaves out. */
 import { counted } from "../../base/index.ts";
-import { countInFlight, MIN_OVERDUE_US, REQUEST_BIN_US, type RequestSeries } from "../../metrics/index.ts";
+import {
+  countInFlight,
+  DEADLINE_ADVICE,
+  MIN_OVERDUE_US,
+  REQUEST_BIN_US,
+  type RequestSeries,
+} from "../../metrics/index.ts";
 import type { RunView } from "./metric.ts";
 import { clientGroups } from "./recovery-evidence.ts";
 import { STATISTICS } from "./summary-statistics.ts";
@@ -56,7 +62,7 @@ function seriesOf({ cluster, clients }: RunView, f: string | undefined): Request
 /** Explains that requests in flight leave a metric open; undefined unless they could more than double the failures. */
 export function describeUndecided(undecided: number, failed: number): string | undefined {
   return undecided > failed
-    ? `${counted(undecided, "request")} in flight at the end may still succeed or fail. Use a client timeout that is much shorter than the run`
+    ? `${counted(undecided, "request")} in flight at the end may still succeed or fail. ${DEADLINE_ADVICE}`
     : undefined;
 }
 

@@ -332,13 +332,19 @@ function isReconfiguration({ kind }: Disturbance): boolean {
  * a longer baseline.
  */
 function withoutWarmUps(all: readonly Disturbance[]): Disturbance[] {
-  const otherUs = earliest(all.filter(({ kind, isLasting }) => kind !== "restart" && (kind !== "load" || !isLasting)));
-  const lateStarts = all.filter(({ kind, fromUs }) => kind === "restart" && (otherUs === Infinity || 2 * fromUs > otherUs));
+  const otherUs = earliest(
+    all.filter(({ kind, isLasting }) => kind !== "restart" && (kind !== "load" || !isLasting)),
+  );
+  const lateStarts = all.filter(
+    ({ kind, fromUs }) => kind === "restart" && (otherUs === Infinity || 2 * fromUs > otherUs),
+  );
   const firstUs = Math.min(otherUs, earliest(lateStarts));
   // A reconfiguration can be the response to a surge, so only a load that changes from the start is a warm-up for it.
   const isFirstReconfiguration = all.some((one) => isReconfiguration(one) && one.fromUs === firstUs);
   const isWarmUp = ({ kind, fromUs, toUs }: Disturbance): boolean =>
-    firstUs < Infinity && toUs + MIN_BASELINE_US <= firstUs && (fromUs === 0 || kind === "restart" || !isFirstReconfiguration);
+    firstUs < Infinity &&
+    toUs + MIN_BASELINE_US <= firstUs &&
+    (fromUs === 0 || kind === "restart" || !isFirstReconfiguration);
   return all.filter((one) => !isWarmUp(one));
 }
 

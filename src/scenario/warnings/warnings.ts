@@ -123,12 +123,16 @@ function listedSpares(system: System, topology: Topology): string[] {
       return isPinned ? [] : warning(from.name, isStatic, useBalancer);
     }
     const { program, options } = from.settings;
-    const { membership, weights } = programs[program]!.calls(options).find((call) => call.system === system.name)!;
+    const { membership, weights } = programs[program]!.calls(options).find(
+      (call) => call.system === system.name,
+    )!;
     if (membership === "checked" || spares.every((name) => weights?.[name] === 0)) return [];
     if (membership === undefined) return warning(from.name, isStatic, useBalancer);
     if (membership === "sharded")
       return warning(from.name, "has static shards, which can include", "Such a shard has less capacity.");
-    const mayDrain = topology.faults.some((fault) => "ask" in fault && topology.ownersOf(fault.ask).includes(from));
+    const mayDrain = topology.faults.some(
+      (fault) => "ask" in fault && topology.ownersOf(fault.ask).includes(from),
+    );
     return mayDrain ? [] : warning(from.name, isStatic, "To avoid this, add `checks` to the balancer.");
   });
 }
