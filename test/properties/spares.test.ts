@@ -24,7 +24,7 @@ const METRICS = [
 function scenarioOf(front: string, workers: string, faults = "", calls = "front") {
   return open(`lightcone: 1
 title: T
-services: { front: { ${front} }, w: { ${workers}, work: 20ms } }
+services: { ${front && `front: { ${front} },`} w: { ${workers}, work: 20ms } }
 clients: { p: { calls: ${calls}, rate: 30/s, keys: 100, mix: { write: 1 }, policy: { timeout: 1s } } }
 network: { latency: 1ms }
 faults: [${faults}]
@@ -55,7 +55,7 @@ describe("a spare that never starts", () => {
     [`${BALANCER}, shards: 2`, "front", '"front" has static shards'],
     ["calls: w", "front", '"front" has a static member list'],
     ["program: cache, calls: w", "front", '"front" has a static member list'],
-    ["work: 1ms", "w", '"p" has a static member list'],
+    ["", "w", '"p" has a static member list'],
   ])("causes a warning with %s and clients of %s", (front, calls, warning) => {
     expect(warningsOf(scenarioOf(front, SPARES, "", calls)).join()).toContain(warning);
   });

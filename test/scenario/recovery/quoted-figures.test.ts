@@ -97,7 +97,7 @@ it("describes the start of nodes that are down from the start without naming a c
     verdictOf(
       "s: { replicas: 2, down: [s2], work: 20ms }, lb: { program: balancer, calls: s, checks: {} }",
       "p: { calls: lb, rate: 20/s, mix: { read: 100 }, policy: { timeout: 1s } }",
-      "{ at: 20s, load: p, to: 60/s }, { at: 30s, restart: s2 }",
+      "{ at: 30s, restart: s2 }",
       70,
     ),
   ).toMatch(/counted from 30 s \(s2 started\)/);
