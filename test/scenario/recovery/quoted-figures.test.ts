@@ -96,7 +96,7 @@ it("describes the start of nodes that are down from the start without naming a c
   expect(
     verdictOf(
       "s: { replicas: 2, down: [s2], work: 20ms }, lb: { program: balancer, calls: s, checks: {} }",
-      "p: { calls: lb, rate: 20/s, mix: { read: 100 }, policy: { timeout: 1s } }",
+      "p: { calls: lb, rate: 60/s, mix: { read: 100 }, policy: { timeout: 1s } }",
       "{ at: 30s, restart: s2 }",
       70,
     ),
