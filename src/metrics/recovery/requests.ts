@@ -21,7 +21,7 @@ import {
   type RecoveryEvidence,
 } from "./evidence.ts";
 import type { Stragglers } from "./recovery.ts";
-import { checkTail, endOfSlowTail } from "./tail-latency.ts";
+import { checkEndOfTail, checkTail } from "./tail-latency.ts";
 import {
   AFTERMATH_US,
   blockBounds,
@@ -454,6 +454,11 @@ function isSteadilyElevated(rates: readonly number[], limit: number): boolean {
   );
 }
 
+/** Formats a failure rate without rounding a few failures to 0%. */
+function formatFailureRate(rate: number): string {
+  return rate > 0 && rate < 0.001 ? "less than 0.1%" : formatPercent(rate, 1);
+}
+
 /**
  * States the fraction of failed requests from `fromUs` on, as the metric `answered` counts it. If more are overdue than have failed,
  * it counts those too, and leaves out the requests that are too young to be overdue.
@@ -463,7 +468,7 @@ function describeFailures(stream: Stream, fromUs: number, endUs: number): string
   if (countInFlight(bins, fromUs, overdueBeforeUs) <= sumBins(bins, fromUs, Infinity).failed)
     return describeFailureRate(stream, fromUs, endUs);
   const old = sumBins(bins, fromUs, overdueBeforeUs);
-  return `${formatPercent(1 - old.succeeded / old.requests, 1)} of the ${label} ${formatSpan(fromUs, nextBinUs(overdueBeforeUs))} ${old.failed > 0 ? "failed or " : ""}are overdue`;
+  return `${formatFailureRate(1 - old.succeeded / old.requests)} of the ${label} ${formatSpan(fromUs, nextBinUs(overdueBeforeUs))} ${old.failed > 0 ? "failed or " : ""}are overdue`;
 }
 
 /**
@@ -477,7 +482,7 @@ function describeFailureRate({ label, bins }: Stream, fromUs: number, endUs: num
     return failed / Math.max(1, succeeded + failed);
   };
   const describe = (rate: number, toUs: number): string =>
-    `${formatPercent(rate, 1)} of the ${label} ${formatSpan(fromUs, toUs)} failed`;
+    `${formatFailureRate(rate)} of the ${label} ${formatSpan(fromUs, toUs)} failed`;
   const rate = rateUntil(Infinity);
   const { requests, succeeded, failed } = sumBins(bins, fromUs, Infinity);
   const inFlight = requests - succeeded - failed;
@@ -745,22 +750,28 @@ function checkTailLatency(stream: Stream, evidence: RecoveryEvidence): Finding {
   // A higher load has a longer normal tail. Under a lasting fault, the control run provides it.
   if (isLoadRaised) return { state: "normal" };
   const baseline = latencySamples(stream, stream.baselineFromUs, faultStartUs - REQUEST_BIN_US);
+  const compare = (normal: string): string => `up from ${normal} for ${describeBaseline(stream)}`;
+  const observe = (fromUs: number, toUs: number) => ({
+    samples: latencySamples(stream, fromUs, toUs),
+    fromUs,
+    toUs,
+  });
   const check = (fromUs: number, toUs: number): Finding =>
-    checkTail(
-      stream.label,
-      { samples: latencySamples(stream, fromUs, toUs), fromUs, toUs },
-      baseline,
-      (normal) => `up from ${normal} for ${describeBaseline(stream)}`,
-    );
+    checkTail(stream.label, observe(fromUs, toUs), baseline, compare);
   const lastUs = stream.bins.timesUs.at(-1) ?? 0;
   const hasStoppedUnderFault = lastUs < (faultEndUs + endUs) / 2 && lastUs > lastingFromUs;
   const finding = hasStoppedUnderFault
     ? check((lastingFromUs + lastUs) / 2, lastUs)
     : check((faultEndUs + endUs) / 2, endUs);
   if (finding.state === "normal") {
-    const normalFromUs = endOfSlowTail(latencySamples(stream, faultEndUs, endUs), faultEndUs, baseline);
-    const signal = `the tail latency of the ${stream.label}`;
-    return normalFromUs > faultEndUs ? { state: "normal", normalFromUs, signal } : finding;
+    const initial = checkEndOfTail(
+      stream.label,
+      observe(faultEndUs, endUs),
+      baseline,
+      compare,
+      evidence.isLasting,
+    );
+    return initial.state === "normal" && initial.normalFromUs === undefined ? finding : initial;
   }
   return hasStoppedUnderFault
     ? { state: "unclear", description: `${finding.description!}, and none followed`, advice: KEEP_SENDING }

@@ -22,6 +22,8 @@ const MAX_TAIL_FACTOR = 3;
 const MIN_REFERENCE_REQUESTS = 20;
 /** Slow requests have ended if this many more were expected since the last one, which are odds of about 1000 to 1. */
 const MIN_MISSING_SLOW = 7;
+/** Slow requests come in busy periods. They have ended only after this multiple of the longest lull between those. */
+const LULL_FACTOR = 2;
 /** Fewer slow requests than this can be a coincidence. */
 const MIN_SLOW_REQUESTS = 10;
 /** A reference without slow requests is a coincidence, with a probability of 5% or more, if fewer than this many are expected in it. */
@@ -52,48 +54,73 @@ export function checkTail(
   const findings = PERCENTILES.map((percent) =>
     checkPercentile(percent, label, observed, reference, compare),
   );
-  return findings.find(({ state }) => state !== "normal") ?? findings[0]!;
+  const inState = (wanted: Finding["state"]): Finding | undefined =>
+    findings.find(({ state }) => state === wanted);
+  return inState("degraded") ?? inState("unclear") ?? findings[0]!;
 }
 
 /**
- * Returns when the last request of an excess in the tail started, µs; `fromUs` if there is none. The cumulative sum of the slow
- * requests beyond the normal fraction peaks where their fraction falls to the normal one, so healthy time after that does not move
- * the end. Of its successive peaks, the last one that ends a sustained excess counts.
+ * Checks when an excess in the tail that begins with the observation ends.
+ *
+ * @param compare - See `checkTail`.
+ * @param isLasting - Whether the cause persists. If the time since the end is then no more than a lull, the whole observation decides.
  */
-export function endOfSlowTail(
-  samples: readonly LatencySample[],
-  fromUs: number,
+export function checkEndOfTail(
+  label: string,
+  observed: Observation,
   reference: readonly LatencySample[],
-): number {
+  compare: (normal: string) => string,
+  isLasting: boolean,
+): Finding {
+  if (countOf(reference) < MIN_REFERENCE_REQUESTS) return { state: "normal" };
+  const [last] = PERCENTILES.flatMap((percent) => findInitialExcess(percent, observed, reference) ?? []).sort(
+    (a, b) => b.endUs - a.endUs,
+  );
+  if (last === undefined) return { state: "normal" };
+  const { percent, endUs, lullUs } = last;
+  if (!isLasting || observed.toUs - endUs > LULL_FACTOR * lullUs) return endedAt(endUs, label);
+  const whole = checkTail(label, observed, reference, compare);
+  if (whole.state !== "normal") return whole;
+  const toUs = Math.min(endUs, observed.toUs);
+  const during = { ...observed, samples: observed.samples.filter((one) => one.endUs <= toUs), toUs };
+  return { state: "unclear", description: describeTail(percent, label, during, reference, compare) };
+}
+
+/**
+ * Returns when the last request of an excess that begins with the observation started, and the longest lull within the excess, µs.
+ * The cumulative sum of the slow requests beyond the normal fraction peaks where their fraction falls to the normal one, so healthy
+ * time after that does not move the end. Of its successive peaks, the last one that ends a sustained excess counts.
+ */
+function findInitialExcess(
+  percent: number,
+  { samples, fromUs }: Observation,
+  reference: readonly LatencySample[],
+): { percent: number; endUs: number; lullUs: number } | undefined {
   const referenceCount = countOf(reference);
-  if (referenceCount < MIN_REFERENCE_REQUESTS) return fromUs;
-  const endsUs = PERCENTILES.map((percent) => {
-    const { slowUs, maxFraction } = tailLimit(reference, (100 - percent) / 100);
-    if (countOf(samples.filter(({ latencyUs }) => latencyUs > slowUs)) < MIN_SLOW_REQUESTS) return fromUs;
-    const byStart = samples
-      .map(({ endUs, latencyUs, requests }) => ({ startUs: endUs - latencyUs, latencyUs, requests }))
-      .filter(({ startUs }) => startUs >= fromUs)
-      .sort((a, b) => a.startUs - b.startUs);
-    const sums = [0];
-    const peaksUs: number[] = [];
-    let [count, slow, largest] = [0, 0, 0];
-    for (const { startUs, latencyUs, requests } of byStart) {
-      // An excess that begins later is a relapse.
-      if (largest === 0 && startUs > fromUs + AFTERMATH_US) break;
-      count += requests;
-      if (latencyUs > slowUs) slow += requests;
-      const sum = slow - maxFraction * count;
-      sums.push(sum);
-      if (sum <= largest) continue;
-      largest = sum;
-      if (isSignificant(slow, count, referenceCount)) peaksUs.push(startUs);
-    }
-    const sumAt = (us: number): number =>
-      sums[countLeading(byStart.length, (row) => byStart[row]!.startUs <= us)]!;
-    const endUs = peaksUs.findLast((toUs) => isSustained(differences(blockBounds(fromUs, toUs).map(sumAt))));
-    return endUs === undefined ? fromUs : nextBinUs(endUs);
-  });
-  return maximum(endsUs);
+  const { slowUs, maxFraction } = tailLimit(reference, (100 - percent) / 100);
+  if (countOf(samples.filter(({ latencyUs }) => latencyUs > slowUs)) < MIN_SLOW_REQUESTS) return undefined;
+  const byStart = samples
+    .map(({ endUs, latencyUs, requests }) => ({ startUs: endUs - latencyUs, latencyUs, requests }))
+    .filter(({ startUs }) => startUs >= fromUs)
+    .sort((a, b) => a.startUs - b.startUs);
+  const sums = [0];
+  const peaks: { atUs: number; lullUs: number }[] = [];
+  let [count, slow, largest, peakUs, lullUs] = [0, 0, 0, fromUs, 0];
+  for (const { startUs, latencyUs, requests } of byStart) {
+    // An excess that begins later is a relapse.
+    if (largest === 0 && startUs > fromUs + AFTERMATH_US) break;
+    count += requests;
+    if (latencyUs > slowUs) slow += requests;
+    const sum = slow - maxFraction * count;
+    sums.push(sum);
+    if (sum <= largest) continue;
+    [largest, peakUs, lullUs] = [sum, startUs, Math.max(lullUs, startUs - peakUs)];
+    if (isSignificant(slow, count, referenceCount)) peaks.push({ atUs: startUs, lullUs });
+  }
+  const sumAt = (us: number): number =>
+    sums[countLeading(byStart.length, (row) => byStart[row]!.startUs <= us)]!;
+  const peak = peaks.findLast(({ atUs }) => isSustained(differences(blockBounds(fromUs, atUs).map(sumAt))));
+  return peak && { percent, endUs: nextBinUs(peak.atUs), lullUs: peak.lullUs };
 }
 
 /**
@@ -134,8 +161,8 @@ function findSteadyExcess(
   tail: number,
   { samples, fromUs, toUs }: Observation,
   reference: readonly LatencySample[],
-): { normalUs: number; slow: LatencySample[]; fraction: number; fractions: number[] } | undefined {
-  const { normalUs, slowUs, maxFraction } = tailLimit(reference, tail);
+): { slow: LatencySample[]; fraction: number; fractions: number[] } | undefined {
+  const { slowUs, maxFraction } = tailLimit(reference, tail);
   const slow = samples.filter(({ latencyUs }) => latencyUs > slowUs);
   const fraction = countOf(slow) / countOf(samples);
   if (!isSignificant(countOf(slow), countOf(samples), countOf(reference))) return undefined;
@@ -146,7 +173,7 @@ function findSteadyExcess(
     (_, block) => inBlock(slow, block) / Math.max(1, inBlock(samples, block)),
   );
   return mean(fractions) - 3 * standardError(fractions) > maxFraction
-    ? { normalUs, slow, fraction, fractions }
+    ? { slow, fraction, fractions }
     : undefined;
 }
 
@@ -161,12 +188,33 @@ function checkPercentile(
   const excess = findSteadyExcess(tail, observed, reference);
   if (excess === undefined) return { state: "normal" };
   const { samples, fromUs, toUs } = observed;
-  const { normalUs, slow, fraction, fractions } = excess;
-  const lastUs = maximum(slow.map(({ endUs }) => endUs));
-  if (fraction * countOf(samples.filter(({ endUs }) => endUs > lastUs)) >= MIN_MISSING_SLOW)
-    return { state: "normal", normalFromUs: lastUs, signal: `the tail latency of the ${label}` };
-  const description = `${formatPercent(fraction, 1)} of the ${label} that succeeded ${formatSpan(fromUs, toUs)} are slow: the p${percent} latency is about ${formatTime(tailLatencyUs(samples, tail))}, ${compare(formatTime(normalUs))}`;
+  const { slow, fraction, fractions } = excess;
+  const endsUs = slow.map(({ endUs }) => endUs).sort((a, b) => a - b);
+  const lastUs = endsUs.at(-1)!;
+  if (
+    toUs - lastUs > LULL_FACTOR * maximum(differences([fromUs, ...endsUs])) &&
+    fraction * countOf(samples.filter(({ endUs }) => endUs > lastUs)) >= MIN_MISSING_SLOW
+  )
+    return endedAt(lastUs, label);
+  const description = describeTail(percent, label, observed, reference, compare);
   return { state: decline(fractions, 2) > fraction / 10 ? "unclear" : "degraded", description };
+}
+
+function endedAt(normalFromUs: number, label: string): Finding {
+  return { state: "normal", normalFromUs, signal: `the tail latency of the ${label}` };
+}
+
+function describeTail(
+  percent: number,
+  label: string,
+  { samples, fromUs, toUs }: Observation,
+  reference: readonly LatencySample[],
+  compare: (normal: string) => string,
+): string {
+  const tail = (100 - percent) / 100;
+  const { normalUs, slowUs } = tailLimit(reference, tail);
+  const fraction = countOf(samples.filter(({ latencyUs }) => latencyUs > slowUs)) / countOf(samples);
+  return `${formatPercent(fraction, 1)} of the ${label} that succeeded ${formatSpan(fromUs, toUs)} are slow: the p${percent} latency is about ${formatTime(tailLatencyUs(samples, tail))}, ${compare(formatTime(normalUs))}`;
 }
 
 /** Returns the latency that a fraction of the requests exceeds, µs; 0 without samples. */

@@ -1,19 +1,18 @@
 import { expect, it } from "vitest";
 import { mean } from "../../../src/base/index.ts";
+import type { Recovery } from "../../../src/metrics/index.ts";
 import { createRun } from "../../../src/scenario/index.ts";
 import { open } from "../open.ts";
 
-function recoverySeconds(
-  services: string,
-  load: string,
-  fault: string,
-  seconds: number,
-  seed: number,
-): number {
+function recoveryOf(services: string, load: string, fault: string, seconds: number, seed: number): Recovery {
   const text = `lightcone: 1\ntitle: T\nservices: { ${services} }\nclients: { u: { calls: s, mix: { read: 1 }, ${load} } }\nfaults: [${fault}]\nchecks: []\nrun: { until: ${seconds}s }`;
   const run = createRun(open(text), { record: "least", analyzesRecovery: true, seed: `${seed}` });
   run.advance();
-  const recovery = run.result().recovery!;
+  return run.result().recovery!;
+}
+
+function recoverySeconds(...scenario: Parameters<typeof recoveryOf>): number {
+  const recovery = recoveryOf(...scenario);
   return recovery.kind === "recovered" ? recovery.recoveryTimeUs / 1e6 : NaN;
 }
 
@@ -50,3 +49,23 @@ it("does not join the busy periods of a queue at 90% utilization into a slow tai
     recoverySeconds("s: { work: exponential(20ms) }", load, "{ at: 10s, pause: s, for: 100ms }", 50, 7),
   ).toBe(0);
 });
+
+it.each([
+  [2.15, 1],
+  [2.15, 2],
+  [2.3, 3],
+  [2.5, 1],
+])(
+  "does not take a lull for the end of a slow tail under a lasting slowdown by %f, seed %i",
+  (factor, seed) => {
+    // The system is stationary after the fault, and its p99 is 4 to 7 times the baseline.
+    const recovery = recoveryOf(
+      "s: { program: balancer, calls: d }, d: { replicas: 3, slots: 100, cores: 2, work: 10ms }",
+      "rate: 200/s, policy: { timeout: 2s }",
+      `{ at: 20s, slow-node: d, factor: ${factor} }`,
+      100,
+      seed,
+    );
+    expect(recovery).toMatchObject({ kind: "not-recovered", reason: expect.stringContaining("p99 latency") });
+  },
+);
