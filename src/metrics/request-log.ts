@@ -195,7 +195,7 @@ function mergeBins(parts: readonly RequestBins[]): RequestBins {
   };
 }
 
-function createBins(): RequestBins {
+export function createBins(): RequestBins {
   return {
     timesUs: [],
     requests: [],

@@ -36,6 +36,7 @@ import {
   type Outage,
   type RecoveryEvidence,
 } from "./evidence.ts";
+import { checkLoss } from "./message-loss.ts";
 import type { Recovery, Silence } from "./recovery.ts";
 import {
   checkClientBacklog,
@@ -227,7 +228,12 @@ export function firstRecoveryTime(
   const harmEndUs = Math.max(endOfSteadyHarm(evidence), endOfEarlierBacklog(evidence) + MIN_HEALTHY_US);
   // The time between two waves of retries is not a healthy period, and the last quarter of a part must be free of them.
   const retriesUs = endOfRetries(evidence, toUs) - faultEndUs;
-  const minSpanUs = Math.max(MIN_OBSERVATION_US, retriesUs + Math.max(MIN_HEALTHY_US, retriesUs / 3));
+  const minSpanUs = Math.max(
+    MIN_OBSERVATION_US,
+    retriesUs + Math.max(MIN_HEALTHY_US, retriesUs / 3),
+    // The time before delayed messages are due is not one either.
+    2 * (evidence.delayUs ?? 0),
+  );
   for (let spanUs = minSpanUs; faultEndUs + spanUs < toUs; spanUs *= 1.5) {
     if (faultEndUs + spanUs < harmEndUs) continue;
     const early = analyzeSignals(truncate(evidence, faultEndUs + spanUs));
@@ -418,7 +424,10 @@ function checkSignals(evidence: RecoveryEvidence): Finding[] {
   const findings = [
     ...checkEach(groups, (group) => checkClientGroup(group, evidence)),
     checkPooledLatency(evidence),
-    ...checkEach(systems, (system) => checkSystem(system, requestsPerUs, evidence)),
+    ...checkEach(systems, (system) => [
+      ...checkSystem(system, requestsPerUs, evidence),
+      ...(system.isAsync ? [checkLoss(system, evidence)] : []),
+    ]),
   ];
   // A resource that is overloaded usually shows in the backlog of a system, too. A replication backlog does not name its cause.
   const stores = new Set(systems.filter(({ isReplicated }) => isReplicated).map(({ name }) => name));

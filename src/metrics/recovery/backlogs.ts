@@ -1,4 +1,4 @@
-/** Checks the signals that clients may not see: the backlogs of services, queues and streams, and the messages that they discard. */
+/** Checks the signals that clients may not see: the backlogs of services, queues and streams. */
 import { countLeading, formatNumber, formatTime, mean, standardDeviation } from "../../base/index.ts";
 import { stepAt } from "../../cluster/index.ts";
 import { inFlightAt, REQUEST_BIN_US, sumBins, type RequestBins } from "../request-log.ts";
@@ -18,7 +18,6 @@ import {
   decline,
   differences,
   formatSpan,
-  isClearlyFewer,
   maximum,
   settlingIndex,
   standardError,
@@ -48,8 +47,6 @@ const MAX_WAITING_FRACTION = 0.75;
 
 /** Under a lasting fault, a backlog may settle this much higher than before, in µs of client traffic. */
 const LASTING_SLACK_US = 100_000;
-/** A system that dropped messages at more than this fraction of the request rate before the fault has no healthy baseline. */
-const MAX_BASELINE_LOSS = 0.1;
 /** Work that is overdue for less than this does not delay the recovery, µs. */
 export const MIN_LAG_US = 500_000;
 /** Two levels of a backlog that differ by no more than this count as the same. */
@@ -100,12 +97,7 @@ export function checkSystem(
 ): Finding[] {
   const name = formatSystem(system);
   const slack = evidence.isLasting ? requestsPerUs * LASTING_SLACK_US : 0;
-  // Drops per 100 ms, whatever the sampling interval.
-  const stepsUs = differences([0, ...evidence.sampleTimesUs]);
-  const drops = differences([0, ...system.dropped]).map(
-    (count, row) => Math.max(0, count) * (REQUEST_BIN_US / stepsUs[row]!),
-  );
-  const dropped = toLevel(drops, 0, evidence);
+  const dropped = toDropLevel(system, evidence);
   const isDropping = [dropped.blocks.slice(0, 3), dropped.blocks.slice(-3)].every((rates) => mean(rates) > 0);
   const lag = toBacklogLevel(system.lag, 0, evidence, MIN_LAG_US);
   const waiting = toBacklogLevel(system.backlog, slack, evidence);
@@ -144,7 +136,6 @@ export function checkSystem(
   return [
     ...levels,
     ...(isDegraded ? [] : [checkLag(system, lag, turnsOver, evidence)]),
-    ...(system.isAsync ? [checkLoss(system, dropped, requestsPerUs, evidence)] : []),
     checkWarming(name, system.warmth, evidence),
     checkBurst(name, system.burst, evidence),
     checkResumed(name, system.completed, evidence),
@@ -621,42 +612,13 @@ function wandering(label: string, level: Level): Finding {
   return { state: "wandering", description: `${label} is ${last} at ${formatTime(lastSampleUs)}, ${detail}` };
 }
 
-/** A queue that discards messages keeps its backlog short and its clients content, but it has not recovered. */
-function checkLoss(
-  system: SystemEvidence,
-  { after, blocks, baselineMean, lateFromUs }: Level,
-  requestsPerUs: number,
-  evidence: RecoveryEvidence,
-): Finding {
-  const name = formatSystem(system);
-  const countIn = (totals: readonly number[], fromUs: number, toUs: number): number =>
-    (totals[indexAt(toUs + 1, evidence) - 1] ?? 0) - (totals[indexAt(fromUs, evidence) - 1] ?? 0);
-  const fates = Array.from(system.droppedByFate ?? [])
-    .flatMap(([fate, totals]) => (countIn(totals, lateFromUs, evidence.endUs) > 0 ? fate : []))
-    .join(" or ");
-  const fate = fates === "" ? "discarded" : fates;
-  const tolerated = 2 * baselineMean;
-  const wasLosing = baselineMean > MAX_BASELINE_LOSS * requestsPerUs * REQUEST_BIN_US;
-  if (wasLosing && mean(blocks) > baselineMean / 2 && mean(blocks) <= tolerated)
-    return {
-      state: "unclear",
-      description: `messages of ${name} are ${fate}, and it also failed to deliver messages before the fault`,
-      advice: changeScenario("Remove the cause of this loss to get a healthy baseline"),
-    };
-  if (mean(blocks.slice(-BLOCKS / 2)) <= tolerated) {
-    const last = tolerated === 0 ? after.findLastIndex((count) => count > 0) + 1 : 0;
-    const normalFromUs = timeOfIndex(Math.min(last, after.length - 1), evidence);
-    return {
-      state: "normal",
-      normalFromUs,
-      signal: `the rate at which ${name} discards or refuses messages`,
-    };
-  }
-  const isBetterIn = (fromUs: number, toUs: number): boolean =>
-    isClearlyFewer(countIn(system.dropped, fromUs, toUs), (mean(blocks) * (toUs - fromUs)) / REQUEST_BIN_US);
-  return mean(blocks) - 3 * standardError(blocks) > tolerated
-    ? { state: "degraded", description: `messages of ${name} keep being ${fate}`, isBetterIn }
-    : { state: "unclear", description: `messages of ${name} have recently been ${fate}` };
+/** Returns the level of the messages or requests that a system discards per 100 ms, whatever the sampling interval. */
+export function toDropLevel({ dropped }: SystemEvidence, evidence: RecoveryEvidence): Level {
+  const stepsUs = differences([0, ...evidence.sampleTimesUs]);
+  const drops = differences([0, ...dropped]).map(
+    (count, row) => Math.max(0, count) * (REQUEST_BIN_US / stepsUs[row]!),
+  );
+  return toLevel(drops, 0, evidence);
 }
 
 function isGrowing(level: Level): boolean {
@@ -801,12 +763,12 @@ function countAftermath(evidence: Timing): number {
 }
 
 /** Returns the index of the first sample at or after a time. */
-function indexAt(timeUs: number, { sampleTimesUs }: Timing): number {
+export function indexAt(timeUs: number, { sampleTimesUs }: Timing): number {
   return countLeading(sampleTimesUs.length, (index) => sampleTimesUs[index]! < timeUs);
 }
 
 /** Returns the time of a sample, counted from the first one after the fault, which stands for the end of the fault. */
-function timeOfIndex(index: number, evidence: RecoveryEvidence): number {
+export function timeOfIndex(index: number, evidence: RecoveryEvidence): number {
   const { sampleTimesUs, faultEndUs } = evidence;
   return index <= 0 ? faultEndUs : sampleTimesUs[indexAt(faultEndUs, evidence) + index]!;
 }

@@ -45,6 +45,8 @@ export interface RecoveryEvidence extends LastingEffects {
   readonly pendingAction: string | undefined;
   /** The longest rate limit window that is overdrawn at the end, µs. A shorter healthy period may be only a part of its cycle. */
   readonly cycleUs?: number;
+  /** The time that the effect of a fault takes to pass through the delivery delays, µs. */
+  readonly delayUs?: number;
   /** Describes cached data, a reserve or a delay that can still hide the effect of a fault. */
   readonly mask:
     | { readonly description: string; readonly advice?: Advice; readonly isStoppedClient?: true }

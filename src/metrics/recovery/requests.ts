@@ -229,7 +229,12 @@ function describeTogether(
   checkMerged: () => Finding,
 ): Finding[] {
   if (findings.filter(({ state }) => state !== "normal").length < 2) return findings;
-  const general = findings.map(({ description }, index) =>
+  // A small sample of one operation does not matter if another one decides.
+  const isDecided = findings.some(({ state }) => state === "degraded");
+  const descriptions = findings.map(({ description }) =>
+    isDecided ? description?.replace(/, but a sample of \d+ is too small to decide$/, "") : description,
+  );
+  const general = descriptions.map((description, index) =>
     description?.replace(`${operations[index]!} ${groupLabel}`, () => groupLabel),
   );
   const symptomOf = (text: string | undefined) => text?.replaceAll(/\d[\d.]*( [µm]?s\b)?/g, "");
@@ -238,7 +243,7 @@ function describeTogether(
   const clauses = symptoms.flatMap((symptom, index) => {
     if (symptom === undefined || symptoms.indexOf(symptom) < index) return [];
     const others = operations.filter((_, other) => other > index && symptoms[other] === symptom);
-    return `${findings[index]!.description!}${others.length === 0 ? "" : `, with the same symptom for ${others.join(" and ")} requests`}`;
+    return `${descriptions[index]!}${others.length === 0 ? "" : `, with the same symptom for ${others.join(" and ")} requests`}`;
   });
   const common = general.every((text) => text === general[0]) ? general[0] : undefined;
   const description =
@@ -312,7 +317,23 @@ function overdueAgeUs(totals: RequestTotals, deviationUs = latencyDeviation(tota
   return MAX_LATENCY_FACTOR * meanLatency(totals) + 4 * deviationUs;
 }
 
-function checkGoodput(stream: Stream, group: ClientGroupEvidence, evidence: RecoveryEvidence): Finding {
+/** Applies the goodput rule to outcomes that are not requests of clients. Also returns the time span of their baseline, µs. */
+export function checkOutcomes(
+  bins: RequestBins,
+  evidence: RecoveryEvidence,
+): { finding: Finding; baselineUs: readonly [number, number] } {
+  const stream = toStream("", { byStart: bins, byEnd: bins, byDuration: new Map() }, evidence);
+  return {
+    finding: checkGoodput(stream, { isSending: evidence.hasLoadLeft }, evidence),
+    baselineUs: [stream.baselineFromUs, stream.baselineToUs],
+  };
+}
+
+function checkGoodput(
+  stream: Stream,
+  group: Pick<ClientGroupEvidence, "isSending">,
+  evidence: RecoveryEvidence,
+): Finding {
   const { faultEndUs, endUs } = evidence;
   const { label, baseline } = stream;
   const before = baseline.requests < MIN_REQUESTS ? 0 : baseline.failed / baseline.requests;

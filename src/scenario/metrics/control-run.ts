@@ -50,6 +50,8 @@ export interface Comparison {
   readonly overload?: string | undefined;
   /** Whether that backlog was already growing in the control run when the last fault ended. */
   readonly isAlwaysOverloaded?: boolean;
+  /** Whether it was also never empty there after the start of the run. If it was, something later set it off, such as a pause. */
+  readonly isOverloadedFromStart?: boolean;
 }
 
 /** Compares a subgraph that has not recovered with its control run. Returns a `Stop` if the control run does not finish. */
@@ -85,11 +87,14 @@ export function compareWithControl(run: CheckedRun, evidence: RecoveryEvidence):
       (one) => Math.min(errors(without, one), errors(found, one)) > MAX_HEALTHY_FAILURES,
     );
     const rate = (symptoms: Symptoms): string => formatPercent(errors(symptoms, owner!), 1);
+    const isAlwaysOverloaded =
+      name !== undefined && growthOf(control, name, evidence.faultEndUs) !== undefined;
     return {
       isAsDegraded: true,
       ...(name !== undefined && {
         overload: growthOf(evidence, name),
-        isAlwaysOverloaded: growthOf(control, name, evidence.faultEndUs) !== undefined,
+        isAlwaysOverloaded,
+        isOverloadedFromStart: isAlwaysOverloaded && isNeverEmpty(control, name),
       }),
       symptom:
         owner &&
@@ -110,6 +115,14 @@ function growthOf(evidence: RecoveryEvidence, name: string, endUs = evidence.end
   const systems = evidence.systems.filter((system) => system.name === name);
   const part = truncate({ ...evidence, groups: [], systems }, endUs);
   return findGrowingBacklog(part.systems, part.sampleTimesUs, endUs);
+}
+
+/** Whether work waits in a system or at one of its resources in every sample, except in the first tenth of the time before the fault. */
+function isNeverEmpty({ systems, sampleTimesUs, faultStartUs }: RecoveryEvidence, name: string): boolean {
+  const { backlog, waits } = systems.find((system) => system.name === name)!;
+  return [backlog, ...waits.map(({ waitsUs }) => waitsUs)].some(
+    (level) => (sampleTimesUs[level.lastIndexOf(0)] ?? 0) <= faultStartUs / 10,
+  );
 }
 
 /** Returns the evidence with the signals of the control run, or a `Stop` if it does not finish. */

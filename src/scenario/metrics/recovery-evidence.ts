@@ -203,6 +203,7 @@ function collectEvidence(
     cycleUs: nodesIn(cluster.nodes, names)
       .flatMap((node) => cooldownsAt(node, cluster.spec.untilUs))
       .reduce((maxUs, { isPeriodic, durationUs }) => (isPeriodic ? Math.max(maxUs, durationUs) : maxUs), 0),
+    delayUs: totalDelayUs(latentCooldowns(cluster, names).filter(({ node }) => node.program.answersFirst)),
     pendingAction:
       next === undefined
         ? (pendingReaction(cluster, faultEndUs, names) ?? endingLoad(cluster, names, unpooled, faultEndUs))
@@ -301,10 +302,15 @@ function toInterval(one: Disturbance, cluster: Cluster): FaultInterval {
   const { fromUs, toUs, key, kind, fault, nodes, about = [], isLasting, held } = one;
   const request = fault?.do === "ask" ? ["to", fault.request] : [];
   const subjects = about.length > 0 ? [`(${namesOf(about, cluster).join(" ")})`] : [];
-  const event = `"${[kind, ...namesOf(nodes, cluster), ...request, ...subjects].join(" ")}"`;
+  const names = namesOf(nodes, cluster);
+  // A `rate` curve or a client group with `from` changes the load without a `load` fault.
+  const event =
+    kind === "load"
+      ? `the load change of ${names.join(" ")}`
+      : `"${[kind, ...names, ...request, ...subjects].join(" ")}"`;
   const endEvent =
     kind === "restart"
-      ? `${namesOf(nodes, cluster).join(" ")} started`
+      ? `${names.join(" ")} started`
       : isLasting || toUs === fromUs
         ? event
         : `the end of ${event}`;
@@ -1027,21 +1033,29 @@ export function hangingCalls(
 
 /** Describes the longest latent cooldown, if the effect of a fault may not pass through all of them in the first half of the observation. */
 function latentCooldown(
-  { nodes, spec }: Cluster,
+  cluster: Cluster,
   names: ReadonlySet<string>,
   observedUs: number,
 ): string | undefined {
-  const latent = nodesIn(nodes, names)
+  const latent = latentCooldowns(cluster, names);
+  const longest = latent.at(-1);
+  return longest === undefined || totalDelayUs(latent) <= observedUs / 2
+    ? undefined
+    : `${describeCooldown(longest.node, longest)}, so the run may not show the full effect of the fault`;
+}
+
+/** Returns the latent cooldowns at the end of a run, the shortest first. */
+function latentCooldowns({ nodes, spec }: Cluster, names: ReadonlySet<string>) {
+  return nodesIn(nodes, names)
     .flatMap((node) => cooldownsAt(node, spec.untilUs).map((cooldown) => ({ node, ...cooldown })))
     .filter(({ isLatent }) => isLatent)
     .sort((a, b) => a.durationUs - b.durationUs);
-  // The delays of systems in series add up. Those of the replicas of one system do not.
+}
+
+/** The delays of systems in series add up. Those of the replicas of one system do not. */
+function totalDelayUs(latent: ReturnType<typeof latentCooldowns>): number {
   const bySystem = new Map(latent.map(({ node, durationUs }) => [node.spec.group, durationUs]));
-  const totalUs = Array.from(bySystem.values()).reduce((sum, us) => sum + us, 0);
-  const longest = latent.at(-1);
-  return longest === undefined || totalUs <= observedUs / 2
-    ? undefined
-    : `${describeCooldown(longest.node, longest)}, so the run may not show the full effect of the fault`;
+  return Array.from(bySystem.values()).reduce((sum, us) => sum + us, 0);
 }
 
 /** Describes cached data that has not been fetched again in the second half of the observation, and that will expire. */

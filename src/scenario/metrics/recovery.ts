@@ -421,21 +421,28 @@ function stillCounting(
   return inconclusive(evidence, `${now}, but if the run continues to ${horizon}, ${countdown}`);
 }
 
-function notCausedByFault(evidence: RecoveryEvidence, reason: string, control: Comparison): Recovery {
-  const { symptom, overload, isAlwaysOverloaded = false } = control;
-  // An overload explains what the clients see, so it replaces their symptoms.
+/** @param context - Introduces the finding if it comes from the lookahead. */
+function notCausedByFault(
+  evidence: RecoveryEvidence,
+  reason: string,
+  control: Comparison,
+  context = "",
+): Recovery {
+  const { symptom, overload, isAlwaysOverloaded = false, isOverloadedFromStart = false } = control;
+  // A growing backlog explains what the clients see, so it replaces their symptoms.
   const finding =
     overload === undefined
       ? `${reason}, but much the same happens without the fault${symptom === undefined ? "" : `: ${symptom}`}`
-      : `the system does not keep up with the load: ${overload}, and also grows without the fault${symptom === undefined ? "" : `; ${symptom}`}`;
-  const advice =
-    overload !== undefined
-      ? "Remove the overload to test recovery or compare goodput and latency if the overload is intended"
+      : `${isOverloadedFromStart ? "the system does not keep up with the load: " : ""}${overload}, and also grows without the fault${symptom === undefined ? "" : `; ${symptom}`}`;
+  const advice = isOverloadedFromStart
+    ? "Remove the overload to test recovery or compare goodput and latency if the overload is intended"
+    : overload !== undefined
+      ? "Remove the cause of this growth to test recovery"
       : symptom !== undefined
         ? "Remove that cause to get a healthy baseline"
         : "If that is normal behavior, such as cache entries that expire, start the first fault after the system has reached its steady state. Otherwise, remove its cause";
   return {
-    ...inconclusive(evidence, finding, { text: advice, needsLongerRun: false }),
+    ...inconclusive(evidence, context + finding, { text: advice, needsLongerRun: false }),
     ...(isAlwaysOverloaded &&
       evidence.isDisturbed && { overloadedForUs: evidence.endUs - evidence.faultEndUs }),
   };
@@ -621,13 +628,14 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
     if (undo !== undefined) return inconclusive(initial, `all signals are normal, but ${undo}`);
   }
   if (stop !== undefined && later.kind === recovery.kind) return unchecked(initial, recovery, stop);
+  const horizon = formatHorizon(cluster, latest.endUs);
   // A lookahead that was cut short leaves longer runs untried.
   const isCutShort = latest.endUs < LOOKAHEAD_FACTORS.at(-1)! * initial.endUs;
   if (recovery.kind === "recovered" && later.kind === "recovered") {
     // Silence is no evidence of health, unless a load change explains it.
     const unconfirmed = latest.isLoadChanged ? undefined : unconfirmedRequests(latest);
     if (unconfirmed !== undefined && (isCutShort || latest.hasUnusedFault || latest.hasLastingFault))
-      return inconclusive(initial, unconfirmed);
+      return inconclusive(initial, `${unconfirmed}, even if the run continues to ${horizon}`);
     // A reaction to the fault that outlasts the lookahead, such as a wave of retries in its backoff, is as untested as before.
     // So is a timeout that the fault keeps from being reset. Only timers from the start of the run are unrelated.
     const timer = pendingTimer(
@@ -642,17 +650,21 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
     const stuck = stuckCalls(cluster, latest);
     const standing = stuck && findStandingBacklog(latest);
     if (standing !== undefined)
-      return inconclusive(initial, `${stuck!}, and the rest may not cover the load: ${standing}`, {
-        text: `Give these calls a timeout${isCutShort ? ", or increase run.until" : ""}`,
-        needsLongerRun: isCutShort,
-      });
+      return inconclusive(
+        initial,
+        `if the run continues to ${horizon}, ${stuck!}, and the rest may not cover the load: ${standing}`,
+        {
+          text: `Give these calls a timeout${isCutShort ? ", or increase run.until" : ""}`,
+          needsLongerRun: isCutShort,
+        },
+      );
     const isDamaged = latest.hasLastingFault || latest.hasUnusedFault || stuck !== undefined;
     const harm = isDamaged ? harmComparedWithControl({ ...run, cluster }, latest) : undefined;
     if (typeof harm === "object") return unchecked(initial, recovery, harm);
     if (harm !== undefined)
       return inconclusive(
         initial,
-        `in a run of ${formatHorizon(cluster, latest.endUs)}, ${harm}, but the baseline ${latest.isLoadChanged ? "has a different load" : "does not confirm this"}`,
+        `in a run of ${horizon}, ${harm}, but the baseline ${latest.isLoadChanged ? "has a different load" : "does not confirm this"}`,
         {
           text: latest.isLoadChanged
             ? "Change the load well before the first fault, or keep it constant"
@@ -660,8 +672,7 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
           needsLongerRun: false,
         },
       );
-    if (countdown !== undefined)
-      return stillCounting(initial, recovery, formatHorizon(cluster, latest.endUs), countdown);
+    if (countdown !== undefined) return stillCounting(initial, recovery, horizon, countdown);
     const [nowUs, laterUs] = [recovery.recoveryTimeUs, later.recoveryTimeUs];
     // Waves of retries look like random peaks until they have ended.
     const retriesUs = endOfRetries(latest, latest.endUs);
@@ -669,7 +680,7 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
     if (isLate(retriesUs, initial) && !isConfirmed)
       return inconclusive(
         initial,
-        `if the run continues to ${formatHorizon(cluster, latest.endUs)}, requests from before ${formatTime(latest.faultEndUs)} still complete at ${formatTime(retriesUs)}`,
+        `if the run continues to ${horizon}, requests from before ${formatTime(latest.faultEndUs)} still complete at ${formatTime(retriesUs)}`,
         { text: "Increase run.until", needsLongerRun: true },
       );
     const isComparable =
@@ -694,7 +705,7 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
   if (recovery.kind === "not-recovered" && later.kind === "not-recovered" && unreached !== undefined)
     return inconclusive(initial, `${recovery.reason}, but ${unreached}`);
   if (countdown !== undefined && recovery.kind === "not-recovered" && later.kind === "not-recovered")
-    return stillCounting(initial, recovery, formatHorizon(cluster, latest.endUs), countdown);
+    return stillCounting(initial, recovery, horizon, countdown);
   if (later === recovery || (later.kind === recovery.kind && later.kind !== "inconclusive")) return recovery;
   const now =
     recovery.kind === "inconclusive"
@@ -702,11 +713,15 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
       : recovery.kind === "not-recovered"
         ? recovery.reason
         : "all signals are normal";
-  const horizon = formatHorizon(cluster, latest.endUs);
   if (later.kind === "not-recovered") {
     const control = compareWithControl({ ...run, cluster }, latest);
     if ("isAsDegraded" in control && control.isAsDegraded)
-      return notCausedByFault(initial, `if the run continues to ${horizon}, ${later.reason}`, control);
+      return notCausedByFault(
+        initial,
+        later.reason,
+        control,
+        `${recovery.kind === "recovered" ? `${now}; ` : ""}if the run continues to ${horizon}, `,
+      );
   }
   const isReversal = recovery.kind !== "inconclusive" || later.kind === "recovered";
   const hasContrast = [now, later.kind === "recovered" ? "" : later.reason].some((text) =>

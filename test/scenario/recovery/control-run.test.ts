@@ -87,3 +87,25 @@ it("advises a later fault if cache entries begin to expire after the baseline", 
   expect(verdict(11)).toMatch(/without the fault\. .* after the system has reached its steady state/);
   expect(verdict(60)).toMatch(/^Recovered/);
 });
+
+it.each([
+  [
+    8,
+    /^Recovery inconclusive: all signals are normal; if the run continues to \d+s, the backlog of "s" grew/,
+  ],
+  [60, /: the backlog of "s" grew/],
+])(
+  "does not diagnose an overload if a later pause sets off a retry storm (run of %d s)",
+  (seconds, start) => {
+    // The utilization is 50%.
+    const verdict = verdictOf(
+      "s: { work: 20ms, pauses: { every: 30s, for: 3s } }",
+      `p: { ${steady(25)}, policy: { timeout: 300ms, retry: { attempts: 4, wait: 10ms } } }`,
+      "{ at: 2s, change: s, to: { work: 21ms } }",
+      seconds,
+    );
+    expect(verdict).toMatch(start);
+    expect(verdict).toMatch(/also grows without the fault.*Remove the cause of this growth/);
+    expect(verdict).not.toMatch(/keep up|overload/);
+  },
+);

@@ -76,3 +76,14 @@ it("is inconclusive while a cache hides a load change", () => {
     /^Recovery inconclusive: the write-behind timer of k1/,
   );
 });
+
+it("counts a delivery delay toward the recovery from a surge", () => {
+  // From 35 s on, 400 messages are due, and 10 more per second after 36 s. At 100 per second, they take until 39.3 s.
+  const verdict = verdictOf(
+    "q: { program: queue, calls: w, prefetch: 2, delay: 10s }, w: { work: 10ms }",
+    clients("q", 10),
+    "{ at: 25s, load: p, to: 400/s, for: 1s }",
+    70,
+  );
+  expect(verdict).toMatch(/^Recovered after 13(\.\d)? s/);
+});

@@ -195,7 +195,7 @@ it.each([`{ at: 19s, ${SLOW}, for: 3s }`, `{ at: 10s, every: 700ms, until: 30s, 
 it("does not count a disturbance of another cause from a change without an effect", () => {
   const clients = `${CLIENTS}, batch: { calls: s, rate: 60/s, from: 10s, until: 11s, arrivals: constant, policy: {} }`;
   expect(verdictOf(SERVICE, clients, "{ at: 10s, change: s, to: { room: 9000 } }", 30)).toMatch(
-    /^Recovered after (1.9|2) s: counted from 11 s \(the end of "load batch1"\)/,
+    /^Recovered after (1.9|2) s: counted from 11 s \(the end of the load change of batch1\)/,
   );
 });
 

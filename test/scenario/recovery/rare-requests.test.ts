@@ -34,3 +34,15 @@ it("does not blame a collapse on a fault without an effect", () => {
   );
   expect(verdict).toMatch(/^Recovery inconclusive.*no fault had an effect/);
 });
+
+it("does not call the sample of one operation too small if another one decides", () => {
+  const verdict = verdictOf(
+    "s: { work: 10ms }",
+    "p: { calls: s, rate: 1/s, policy: { timeout: 1s } }, cron: { calls: s, rate: 1/min, arrivals: constant, policy: { timeout: 1s } }",
+    "{ at: 130s, cut: [cron1, s1] }",
+    800,
+  );
+  expect(verdict).toMatch(
+    /^No recovery within 670 s: 100% of the requests of "cron" from 465 s to 800 s failed$/,
+  );
+});

@@ -477,7 +477,7 @@ it.each([
     "q: { program: queue, calls: s, room: 10, overflow: drop-newest }, s: { work: 10ms }",
     writes("rate: 200/s"),
     PAUSE,
-    /also failed to deliver messages before the fault/,
+    /5[89]\S*% of the messages .* were dropped, against a loss of 5[89]\S*% .* healthy baseline/,
   ],
   [
     "a failure rate just below the limit",

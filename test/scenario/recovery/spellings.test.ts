@@ -116,9 +116,9 @@ it.each([
 ])("does not blame a burst on a curve for an overload after %s", (_, warmUp, start) => {
   // The capacity is 50 requests per second.
   const curve = verdict(SYSTEMS[0]!, ["", `[${start}, [10s, 60/s], [10s, 61/s], [12s, 61/s], [12s, 60/s]]`]);
-  expect(curve).toMatch(
-    /^Recovery inconclusive: the system does not keep up .* also grows without the fault/,
-  );
+  expect(curve).toMatch(/^Recovery inconclusive: .*the backlog of "s" grew .* also grows without the fault/);
+  // During a warm-up, the system keeps up.
+  expect(curve.includes("the system does not keep up")).toBe(warmUp === "");
   const burst = `${warmUp}{ at: 10s, load: p, to: 61/s, for: 2s }`;
   expect(curve).toBe(verdict(SYSTEMS[0]!, [burst, warmUp === "" ? "60/s" : "30/s"]));
 });

@@ -1,0 +1,33 @@
+import { expect, it } from "vitest";
+import { verdictOf } from "./verdict.ts";
+
+/** The consumer takes one message per `work` plus a round trip of 2 ms, and the queue drops the rest of the 100 per second. */
+function verdictWith(work: string, fault: string): string {
+  return verdictOf(
+    `q: { program: queue, calls: w, prefetch: 1, room: 5, overflow: drop-newest }, w: { work: ${work} }`,
+    "p: { calls: q, rate: 100/s, arrivals: constant, mix: { write: 1 }, keys: 100 }",
+    fault,
+    24,
+  );
+}
+
+const changeTo = (work: string): string => `{ at: 10s, change: w, to: { work: ${work} } }`;
+
+it("does not recover if the loss rises by more than 5 points, although it does not double", () => {
+  // 1 - 10 / 10.9 is 8.3%, and 1 - 10 / 11.9 is 16%.
+  expect(verdictWith("8900us", changeTo("9900us"))).toMatch(
+    /^No recovery within 14 s: (15|16)\S*% of the messages that left "q" from 17 s to 24 s were dropped, against a loss of 8\S*% from 5 s to 10 s$/,
+  );
+});
+
+it("keeps up if a loss from before the change rises by about one point", () => {
+  expect(verdictWith("8400us", changeTo("8500us"))).toMatch(/^Keeping up/);
+});
+
+it("does not tolerate a small loss if the baseline has none", () => {
+  expect(verdictWith("5ms", changeTo("8300us"))).toMatch(/^No recovery.*messages of "q" keep being dropped$/);
+});
+
+it("recovers from a pause if the loss returns to its baseline", () => {
+  expect(verdictWith("8400us", "{ at: 10s, pause: w, for: 1s }")).toMatch(/^Recovered/);
+});
