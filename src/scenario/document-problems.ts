@@ -69,7 +69,7 @@ function toProblem(issue: Issue, path: Path, data: unknown): Problem[] {
 export function unknownKey(path: Path, data: unknown): Problem {
   const key = String(path.at(-1));
   const map = path.slice(0, -1);
-  const accepted = keysAt(map, data);
+  const accepted = changedIn("clients", map, data) === undefined ? keysAt(map, data) : ["policy"];
   const problem = `unknown key "${key}"${isTail(key) ? `: ${CUT_OFF}` : ""}`;
   const unknown = { path, atKey: true, problem, found: key, accepted };
   if (
@@ -83,16 +83,20 @@ export function unknownKey(path: Path, data: unknown): Problem {
       problem: `${problem}: to end a "change", add a second one with the original values`,
     };
   if (FEATURE_HINTS.has(key)) return { ...unknown, elsewhere: () => FEATURE_HINTS.get(key) };
-  if (changesSystem(map, data)) {
-    // Hints into `policy` would mislead: only clients can change theirs.
-    const settings = accepted.filter((name) => name !== "policy");
+  const changed = changedIn("services", map, data)?.map(
+    (name) => valueAtPath(data, ["services", name, "program"]) ?? "service",
+  );
+  if (changed !== undefined) {
+    const settings = accepted.filter((setting) =>
+      changed.every((name) => programs[name as string]?.program.changes?.includes(setting)),
+    );
     if (key === "replicas" || key === "nodes")
       return {
         ...unknown,
         problem: `"${key}" cannot be changed while a system runs: ${RESIZE}`,
         accepted: settings,
       };
-    if (programsWith(key).length > 0)
+    if (programsWith(key).some((name) => changed.includes(name)))
       return { ...unknown, problem: `"${key}" cannot be changed while a system runs`, accepted: settings };
     return {
       ...unknown,
@@ -109,17 +113,19 @@ export function unknownKey(path: Path, data: unknown): Problem {
     : { ...unknown, nearest: meant };
 }
 
-/** True if `map` is the `to` of a `change` fault that names only systems or their nodes. */
-function changesSystem(map: Path, data: unknown): boolean {
-  if (map.length !== 3 || map[0] !== "faults" || map[2] !== "to") return false;
-  const systems = Object.keys(valueAtPath(data, ["services"]) ?? {});
-  return [valueAtPath(data, [...map.slice(0, 2), "change"])]
+/** If `map` is the `to` of a `change` fault that names only entries of `section` or their nodes, returns these entries. */
+function changedIn(section: "services" | "clients", map: Path, data: unknown): string[] | undefined {
+  if (map.length !== 3 || map[0] !== "faults" || map[2] !== "to") return undefined;
+  const known = Object.keys(valueAtPath(data, [section]) ?? {});
+  const names = [valueAtPath(data, [...map.slice(0, 2), "change"])]
     .flat()
-    .every(
+    .map(String)
+    .map(
       (word) =>
-        typeof word === "string" &&
-        systems.some((name) => word.startsWith(name) && /^\d*$/.test(word.slice(name.length))),
+        known.find((name) => name === word) ??
+        known.find((name) => word.startsWith(name) && /^\d+$/.test(word.slice(name.length))),
     );
+  return names.every((name) => name !== undefined) ? names : undefined;
 }
 
 function programsWith(option: string): string[] {
@@ -221,9 +227,17 @@ function wrongUnion(issue: Extract<Issue, { code: "invalid_union" }>, path: Path
   }
   const forms = issue.errors.map((issues) => ({ issues, depth: depthOf(issues) }));
   const best = forms.reduce((a, b) => (b.depth > a.depth ? b : a));
-  const problems = toProblems(best.issues, path, data);
+  const examples = schemasAt(path, data).flatMap((form) => (form.type === "array" && form.examples) || []);
+  // An example shows the shape of a nested list better than the error at one of its levels.
+  const explain = (one: Issue): Problem[] =>
+    toProblems([one], path, data).map((problem) =>
+      examples.length === 0 || one.code === "custom"
+        ? problem
+        : { ...problem, accepted: examples.map(String) },
+    );
+  const problems = best.issues.flatMap(explain);
   if (best.depth > 0) return problems;
-  const others = forms.flatMap(({ issues }) => toProblems(issues, path, data));
+  const others = forms.flatMap(({ issues }) => issues.flatMap(explain));
   const accepted = Array.from(new Set(others.flatMap((problem) => problem.accepted ?? [])));
   return [{ ...problems[0]!, accepted }];
 }
@@ -241,6 +255,8 @@ function constants(path: Path, data: unknown): readonly string[] {
 }
 
 const CUT_OFF = "a comma ends a value inside of braces, so put the whole in quotes";
+
+const POPULARITY = 'the distribution belongs in "popularity", as in { keys: 1000, popularity: zipf(1) }';
 
 const PURGE = 'to empty a cache, use "ask" with "to: purge"';
 
@@ -266,8 +282,13 @@ function custom(issue: Extract<Issue, { code: "custom" }>, path: Path, data: unk
     return { ...missing(path), ...(accepted === undefined ? {} : { accepted }) };
   }
   const isKey = issue.message.startsWith("unknown key");
+  const isPopularity = path.at(-1) === "keys" && /^"(zipf|uniform)/i.test(found ?? "");
   const hint =
-    isKey && path.length === 3 && path[0] === "faults" ? FAULT_HINTS.get(String(path[2])) : undefined;
+    isKey && path.length === 3 && path[0] === "faults"
+      ? FAULT_HINTS.get(String(path[2]))
+      : isPopularity
+        ? POPULARITY
+        : undefined;
   return {
     path,
     ...(isKey ? { atKey: true } : {}),

@@ -15,7 +15,7 @@ export const OTHER_WORDS: Readonly<Record<string, readonly string[]>> = {
   ratelimit: ["limit"],
   ratelimiter: ["limit"],
   hedging: ["hedge"],
-  timeout: ["policy.timeout"],
+  timeout: ["lease", "policy.timeout"],
   pertrytimeout: ["timeout"],
   requesttimeout: ["timeout"],
   // Systems
@@ -62,6 +62,9 @@ export const OTHER_WORDS: Readonly<Record<string, readonly string[]>> = {
   backlog: ["room", "longest queue"],
   maxconnections: ["connections", "room", "policy.room"],
   dependson: ["calls"],
+  backend: ["calls"],
+  backends: ["calls"],
+  origin: ["calls"],
   downstream: ["calls"],
   upstream: ["calls"],
   // Caches and queues

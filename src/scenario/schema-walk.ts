@@ -80,16 +80,15 @@ function alternatives(schema: JsonSchema, data: unknown): readonly JsonSchema[] 
   if (forms === undefined) return [schema];
   const flat = forms.flatMap((form) => alternatives(form, data));
   if (typeof data !== "object" || data === null || Array.isArray(data)) return flat;
-  const fitting = flat.filter((form) => fits(form, data as Record<string, unknown>));
-  return fitting.length > 0 ? fitting : flat;
+  const selected = flat.filter((form) => isSelected(form, data as Record<string, unknown>));
+  const complete = selected.filter(({ required = [] }) => required.every((key) => Object.hasOwn(data, key)));
+  return [complete, selected].find((some) => some.length > 0) ?? flat;
 }
 
-function fits({ properties = {}, required = [] }: JsonSchema, data: Record<string, unknown>): boolean {
-  return (
-    required.every((key) => Object.hasOwn(data, key)) &&
-    Object.keys(data).every((key) => {
-      const expected = Object.hasOwn(properties, key) ? properties[key]!.const : undefined;
-      return expected === undefined || expected === data[key];
-    })
+/** Whether the data has the form's discriminator, such as its `program`. Other required keys may still be missing. */
+function isSelected({ properties = {}, required = [] }: JsonSchema, data: Record<string, unknown>): boolean {
+  return Object.entries(properties).every(
+    ([key, { const: expected }]) =>
+      expected === undefined || (Object.hasOwn(data, key) ? data[key] === expected : !required.includes(key)),
   );
 }

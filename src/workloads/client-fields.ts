@@ -57,7 +57,8 @@ export const clientFields = {
       z
         .array(z.tuple([duration, rate]))
         .min(1)
-        .refine(isRising, "the times of a load must rise"),
+        .refine(isRising, "the times of a load must rise")
+        .meta({ forms: ["[[0s, 100/s], [60s, 500/s]]"] }),
     ])
     .optional()
     .describe(

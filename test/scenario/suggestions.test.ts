@@ -74,3 +74,41 @@ it("suggests slow-node when slow names a node", () => {
   const parsed = parseScenario(SOURCE.replace("crash: shop", "slow: shop1, factor: 2"), "test.yaml");
   expect(parsed.ok ? "" : parsed.error[0]!.problem).toContain('use "slow-node"');
 });
+
+it.each([
+  ["program: cache, capacity: 9", "entries", "ttl", "rule"],
+  ["program: cache, backend: shop", "calls", "ttl", "lease"],
+  ["program: queue, timeout: 1s", "lease", "prefetch", "evicts"],
+])(
+  "uses only the keys of the program in { %s }, which lacks a required key",
+  (settings, nearest, own, other) => {
+    const errors = errorsOf(SOURCE.replace("services: {", `services: { front: { ${settings} },`));
+    const error = errors.find(({ problem }) => problem.startsWith("unknown key"))!;
+    expect(error.nearest).toBe(nearest);
+    expect(error.accepted).toContain(own);
+    expect(error.accepted).not.toContain(other);
+  },
+);
+
+it.each([
+  ["lb", ["work", "limit"]],
+  ["[lb1, c]", ["work"]],
+  ["p", ["policy"]],
+])("lists the settings that a change of %s accepts", (target, accepted) => {
+  const source = SOURCE.replace("crash: shop", `change: ${target}, to: { timeout: 5ms }`).replace(
+    "services: {",
+    "services: { lb: { program: balancer, calls: c }, c: { program: cache, calls: shop },",
+  );
+  expect(errorsOf(source).map((error) => error.accepted)).toEqual([accepted]);
+});
+
+it("points from a distribution in `keys` to `popularity`", () => {
+  expect(errorsOf(SOURCE.replace("1/s", "1/s, keys: zipf(1000)"))[0]!.problem).toContain('"popularity"');
+});
+
+it.each(["ramp", "{ 0s: 1/s }", "[1/s]", "[{ at: 0s, rate: 1/s }]", "[[0s]]"])(
+  "shows the shape of a rate curve for %s",
+  (rate) => {
+    expect(errorsOf(SOURCE.replace("1/s", rate))[0]!.accepted).toContain("[[0s, 100/s], [60s, 500/s]]");
+  },
+);
