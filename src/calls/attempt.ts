@@ -51,6 +51,7 @@ export function tellAnswered(call: Call, response: ClientResponse, nowUs: number
 /** No node is known that would take the call now: it is repeated after a while. Gives the call if there are no repeats. */
 export function backOff(caller: Caller, place: number, call: Call, route: Route): EndedCall | undefined {
   const { retry, backoffUs } = caller.options;
+  caller.hasNeededRetry = true;
   if (!retry) return giveUp(caller, place, call, "no-leader", route);
   const factor = Math.min(16, 1 << Math.min(call.waits, 4));
   caller.hasBackedOff = true;

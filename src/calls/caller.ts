@@ -63,6 +63,8 @@ export interface Caller {
   late: number;
   /** A call or an update has waited for `backoffUs`. */
   hasBackedOff: boolean;
+  /** `CallerOptions.retry` has decided whether to repeat a call or an update. */
+  hasNeededRetry: boolean;
   /** Sessions used so far, each a process in a history; the k-th has number index + k · callers. */
   processes: number;
   /** Places of sessions that may be used again, last one first. */
@@ -105,6 +107,7 @@ export function createCaller(options: CallerOptions, replicas: Route["replicas"]
     timely: 0,
     late: 0,
     hasBackedOff: false,
+    hasNeededRetry: false,
     processes: 0,
     idle: [],
     calls: new DenseMap(),
@@ -231,6 +234,7 @@ export function onCallTimer(
     call.node = caller.hint ?? nextNode(caller, route, call);
   } else {
     forgetNode(caller, route, call.node);
+    caller.hasNeededRetry ||= !isLate;
     if (!caller.options.retry || isLate) return giveUp(caller, place, call, "timed-out", route);
     call.node = nextNode(caller, route, call);
     call.hops = 0;
@@ -254,6 +258,7 @@ export function onDisconnect(caller: Caller, node: NodeId, route: Route): readon
     // A call that backs off has no time-out: it waits for nobody's answer.
     if (call.node !== node || !route.ctx.cancelTimer("timeout", place)) continue;
     const next = nextNode(caller, route, call);
+    caller.hasNeededRetry = true;
     if (!caller.options.retry) {
       ended.push(giveUp(caller, place, call, "disconnected", route));
     } else if (next === node || call.hops + 1 >= route.replicas.length) {

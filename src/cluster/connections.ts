@@ -99,6 +99,7 @@ function isDisconnected(cluster: Cluster, table: ConnectionTable, packet: Popped
   if (packet.tag === cluster.tags.ofReason("silent")) {
     if (isStillAnswered(cluster, connection, packet)) return false;
     connection.isReset = true;
+    cluster.network.hasClosedSilent = true;
   } else if (hasToWait(cluster, connection, packet)) return false;
   table.close(connection, packet.node);
   return true;
@@ -143,6 +144,7 @@ function hasToWait(cluster: Cluster, connection: Connection, packet: Popped): bo
     }
     const { resendUs } = cluster.network.connectionOf(from, to)!;
     end.resendUs = nowUs + resendAfterUs(resendUs, end.resends++);
+    cluster.network.hasRetransmitted = true;
   }
   putBack(cluster, packet, end.resendUs);
   return true;

@@ -70,6 +70,8 @@ export const DropReason = { none: 0, loss: 1, cut: 2, overflow: 3, fault: 4, cra
 export interface NetworkCheckpoint {
   readonly conditions: readonly Condition[];
   readonly unusedConditions: readonly number[];
+  readonly hasRetransmitted: boolean;
+  readonly hasClosedSilent: boolean;
   readonly busyUntilUs: readonly (readonly [pair: number, us: number])[];
   readonly lastArrivalUs: readonly (readonly [pair: number, us: number])[];
 }
@@ -137,6 +139,10 @@ export class Network {
   readonly #delayAt: Int32Array = NO_OFFSETS;
   /** Raised whenever conditions change. */
   #version = 0;
+  /** True once a connection has sent a packet again. */
+  hasRetransmitted = false;
+  /** True once a process has closed a connection because its peer was silent. */
+  hasClosedSilent = false;
   readonly #busyUntilUs = new Map<number, number>();
   readonly #lastArrivalUs = new Map<number, number>();
 
@@ -162,6 +168,8 @@ export class Network {
     this.#version++;
     // Clearing a Map makes another table, also for one that is empty.
     if (this.unusedConditions.size > 0) this.unusedConditions.clear();
+    this.hasRetransmitted = false;
+    this.hasClosedSilent = false;
     if (this.#busyUntilUs.size > 0) this.#busyUntilUs.clear();
     if (this.#lastArrivalUs.size > 0) this.#lastArrivalUs.clear();
   }
@@ -207,6 +215,7 @@ export class Network {
     const lostUs = link.loss > 0 ? lossDelayUs(resendUs, link.loss, chance()) : 0;
     const wireUs = this.#getOntoWire(spec, from * this.#names.length + to, nowUs, sizeBytes);
     const travelUs = this.#travel(link, spec.latencyOf?.[kind] ?? spec.latency, chance);
+    if (link.blocked || lostUs > 0) this.hasRetransmitted = true;
     return (link.blocked ? Math.max(lostUs, resendUs) : lostUs) + wireUs + travelUs;
   }
 
@@ -254,6 +263,8 @@ export class Network {
     return {
       conditions: this.conditions.slice(),
       unusedConditions: Array.from(this.unusedConditions),
+      hasRetransmitted: this.hasRetransmitted,
+      hasClosedSilent: this.hasClosedSilent,
       busyUntilUs: Array.from(this.#busyUntilUs),
       lastArrivalUs: Array.from(this.#lastArrivalUs),
     };
@@ -263,6 +274,8 @@ export class Network {
     this.conditions = checkpoint.conditions.slice();
     this.unusedConditions = new Set(checkpoint.unusedConditions);
     this.#version++;
+    this.hasRetransmitted = checkpoint.hasRetransmitted;
+    this.hasClosedSilent = checkpoint.hasClosedSilent;
     for (const [pair, us] of checkpoint.busyUntilUs) this.#busyUntilUs.set(pair, us);
     for (const [pair, us] of checkpoint.lastArrivalUs) this.#lastArrivalUs.set(pair, us);
   }

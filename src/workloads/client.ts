@@ -153,7 +153,7 @@ export function createClient(
     countdowns: countdownsOf,
     isAdaptive: isAdaptiveCaller,
     spentReserve: spentReserveOf,
-    untriggeredOptions: ({ layers, hasBackedOff, drawn, options }, neverFired) => ({
+    untriggeredOptions: ({ layers, hasBackedOff, hasNeededRetry, drawn, options }, neverFired) => ({
       operations: drawn < options.limit && "never reached",
       ...(layers === undefined
         ? {
@@ -161,6 +161,7 @@ export function createClient(
             // No timer expires at the deadline of a call that is backing off.
             deadline: !hasBackedOff && neverFired("timeout"),
             backoff: !hasBackedOff && "no call backed off",
+            retry: !hasNeededRetry && "no call could have been retried",
           }
         : guarded.untriggered("policy", [layers])),
     }),
@@ -205,6 +206,7 @@ class Client {
       drawn: 0,
       written: 0,
       hasBackedOff: false,
+      hasNeededRetry: false,
       processes,
       idle,
       calls,
@@ -374,6 +376,7 @@ class Client {
     const hasRead = type === "ok" && call.f === "read";
     const isConflict = type === "fail" && isAnswer(ended);
     if (isConflict) update.conflicts++;
+    state.hasNeededRetry ||= isConflict;
     const waitUs = isConflict ? waitAfterConflict(state.options, update, call.id) : -1;
     entry.update = { id: update.id, position: hasRead || waitUs >= 0 ? "inner" : "last" };
     if (isAnswer(ended)) addCall(update.time, call, nowUs);

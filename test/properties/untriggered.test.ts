@@ -22,7 +22,7 @@ const LOOSE: readonly (readonly [RegExp, ...unknown[]])[] = [
   // Any jitter uses the same random draws.
   [/jitter$/, "0.001%"],
   [/breaker\.of$/, NEVER],
-  [/retry$/, { attempts: 1 }],
+  [/retry$/, { attempts: 1 }, undefined],
   [/retries$/, 0],
   [/budget$/, { tokens: 1_000_000 }],
   [/breaker$/, { opens: 1_000_000 }, { opens: 1_000 }],

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { createRun, untriggeredSettings } from "../../src/scenario/index.ts";
+import { isSame, valuesOf } from "../../src/base/index.ts";
+import { createRun, parseScenario, untriggeredSettings } from "../../src/scenario/index.ts";
 import { open } from "./open.ts";
 
 /** Runs clients that call `s` every 10 ms, and returns the untriggered settings. */
@@ -321,5 +322,58 @@ run: { until: 2s }`);
       `s: { program: cache, calls: w, renews: true, ttl: ${ttl} }, w: { ${FAST} }`;
     expect(run(cache("3s"))).toContain("services.s.renews");
     expect(run(cache("1s"))).not.toContain("services.s.renews");
+  });
+});
+
+describe("settings that act only after a failure", () => {
+  function runWith(set: [string, string][]) {
+    const parsed = parseScenario(
+      `lightcone: 1
+title: T
+services: { lb: { program: balancer, calls: s }, s: { replicas: 2, work: 1ms } }
+clients: { p: { calls: lb, rate: 50/s, mix: { read: 1 } } }
+run: { until: 2s }`,
+      "t.yaml",
+      { set },
+    );
+    if (!parsed.ok) throw new Error(parsed.error[0]!.problem);
+    const simulation = createRun(parsed.value);
+    simulation.advance();
+    return {
+      history: valuesOf(simulation.cluster.history).map(({ type, timeUs }) => [type, timeUs]),
+      untriggered: untriggeredSettings(parsed.value, simulation.cluster, []).map(({ setting }) => setting),
+    };
+  }
+
+  it.each([
+    ["network.connections.silence", "100ms", "pause: s1"],
+    ["network.connections.retransmission", "10ms", "isolate: s1"],
+    ["clients.p.retry", "false", "pause: lb"],
+    ["services.lb.like", "nginx", "crash: s1"],
+  ])("include %s only while it leaves the history unchanged", (setting, value, fault) => {
+    for (const faults of ["[]", `[{ at: 500ms, for: 1s, ${fault} }]`]) {
+      const common: [string, string][] = [
+        ["network.connections", "{}"],
+        ["faults", faults],
+      ];
+      const { history, untriggered } = runWith([...common, [setting, value]]);
+      expect(untriggered.includes(setting)).toBe(faults === "[]");
+      expect(isSame(history, runWith(common).history)).toBe(faults === "[]");
+    }
+  });
+
+  it.each([
+    // All calls fail, so the breaker opens at the 20th call instead of the preset's 100th.
+    ["atLeast", "cockatiel-count", "atLeast: 20"],
+    // The preset closes without trial calls.
+    ["tries", "brakes", "atLeast: 1, openFor: 50ms, tries: 3"],
+  ])("leave out a breaker's `%s` that replaces the value of %s", (key, like, breaker) => {
+    const policy = `{ like: ${like}, timeout: 5ms, breaker: { ${breaker} } }`;
+    expect(run("s: { work: 10s }", policy)).not.toContain(`clients.p.policy.breaker.${key}`);
+  });
+
+  it("include `atLeast` if neither it nor the preset's value kept the breaker closed", () => {
+    const policy = "{ like: opossum, timeout: 5ms, breaker: { atLeast: 1 } }";
+    expect(run("s: { work: 10s }", policy)).toContain("clients.p.policy.breaker.atLeast");
   });
 });

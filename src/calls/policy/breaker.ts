@@ -37,9 +37,9 @@ export interface BreakerPolicy extends Window {
   readonly late: "decides" | "counts" | "good-counts";
   /** A late success closes an open breaker. */
   readonly goodCloses: boolean;
+  /** The values that would apply if the scenario did not set them: those of its presets, or the defaults. No decision uses them. */
+  readonly inherited: { readonly atLeast: number; readonly tries: number };
 }
-
-export const DEFAULT_MIN_CALLS = 10;
 
 export interface Breaker {
   state: "closed" | "open" | "half-open";
@@ -62,7 +62,7 @@ export interface Breaker {
   lastAt: number;
   lastBad: number;
   readonly slots: TimeSlots;
-  /** The failures have reached the threshold with fewer calls than `atLeast`, or than the default that it replaces. */
+  /** The failures have reached the threshold with fewer calls than `atLeast`, or than the value that it replaces. */
   hadFewCalls: boolean;
 }
 
@@ -234,7 +234,7 @@ function count(breaker: Breaker, policy: BreakerPolicy, isGood: boolean, nowUs: 
 
 function shouldOpen(breaker: Breaker, policy: BreakerPolicy, bad: number, calls: number): boolean {
   if (!isTooBad(policy, bad, calls)) return false;
-  breaker.hadFewCalls ||= calls < Math.max(policy.atLeast, DEFAULT_MIN_CALLS);
+  breaker.hadFewCalls ||= calls < Math.max(policy.atLeast, policy.inherited.atLeast);
   return calls >= policy.atLeast;
 }
 

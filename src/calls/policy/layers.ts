@@ -212,10 +212,10 @@ function observeOpenDuration(
     isDue(breaker!, { openForUs, since: "failure" }, nowUs);
 }
 
-function observeTrials({ breaker, triggered }: Layers, { tries, triesFail }: BreakerPolicy): void {
+function observeTrials({ breaker, triggered }: Layers, { tries, triesFail, inherited }: BreakerPolicy): void {
   // The first era is closed, and the second is open.
   if (breaker!.era <= 2) return;
   triggered["breaker.triesFail"] = true;
   // Without `triesFail` the first result decides, so further trial calls must overlap with it.
-  triggered["breaker.tries"] ||= tries <= 1 || triesFail > 0 || breaker!.tried > 1;
+  triggered["breaker.tries"] ||= tries <= 1 || inherited.tries === 0 || triesFail > 0 || breaker!.tried > 1;
 }

@@ -1,5 +1,5 @@
 import { formatDuration } from "../../base/index.ts";
-import { DEFAULT_MIN_CALLS, type BreakerPolicy } from "./breaker.ts";
+import type { BreakerPolicy } from "./breaker.ts";
 import type { BudgetPolicy } from "./budget.ts";
 import {
   LAYERS,
@@ -16,8 +16,12 @@ import type { ThrottlePolicy } from "./throttle.ts";
 
 type Written<K extends keyof WrittenPolicy> = NonNullable<WrittenPolicy[K]>;
 
-/** The complete policy: what neither the document nor its presets say is filled in. */
-export function completePolicy(written: WrittenPolicy): CallPolicy {
+/**
+ * The complete policy: what neither the document nor its presets say is filled in.
+ *
+ * @param preset - The settings of the presets alone; `written` already includes them.
+ */
+export function completePolicy(written: WrittenPolicy, preset: WrittenPolicy = {}): CallPolicy {
   const {
     timeout,
     grows,
@@ -46,7 +50,7 @@ export function completePolicy(written: WrittenPolicy): CallPolicy {
     budget: budget && completeBudget(budget),
     hedge: hedge && completeHedge(hedge),
     throttle: throttle && completeThrottle(throttle),
-    breaker: breaker && completeBreaker(breaker),
+    breaker: breaker && completeBreaker(breaker, preset.breaker),
     limit: limit && completeLimit(limit),
     room: room && completeRoom(room),
     outside: gates.filter(isOutside),
@@ -117,7 +121,8 @@ const completeThrottle = ({ factor, of }: Written<"throttle">): ThrottlePolicy =
   movedBy: "clock",
 });
 
-function completeBreaker(written: Written<"breaker">): BreakerPolicy {
+function completeBreaker(written: Written<"breaker">, preset: WrittenPolicy["breaker"]): BreakerPolicy {
+  const inherited = { atLeast: preset?.atLeast ?? 10, tries: preset?.tries ?? 1 };
   const { opens, isShare } = written.opens ?? { opens: 0.5, isShare: true };
   const { of, slots = 10, openFor = 30_000_000 } = written;
   const size = of !== undefined && "calls" in of ? of.calls : 0;
@@ -131,18 +136,19 @@ function completeBreaker(written: Written<"breaker">): BreakerPolicy {
     opens,
     isShare,
     reached: written.reached ?? false,
-    atLeast: isShare ? (written.atLeast ?? DEFAULT_MIN_CALLS) : 0,
+    atLeast: isShare ? (written.atLeast ?? inherited.atLeast) : 0,
     atSuccess: written.atSuccess ?? false,
     countsRefused: written.countsRefused ?? false,
     countsFull: written.countsFull ?? false,
     openForUs: typeof openFor === "number" ? [openFor] : openFor,
     since: written.since ?? "opening",
-    tries: written.tries ?? 1,
+    tries: written.tries ?? inherited.tries,
     triesFail: written.triesFail ?? 0,
     whenAsked: written.whenAsked ?? false,
     keeps: written.keeps ?? "nothing",
     late: written.late ?? "decides",
     goodCloses: written.goodCloses ?? false,
+    inherited,
   };
 }
 

@@ -21,12 +21,12 @@ export const callPolicy = writtenPolicy.transform((own, context): CallPolicy => 
   });
   const known = presets.filter((preset) => "policy" in preset);
   // Of several the later ones count.
-  const all = [...known.map(({ policy }) => writtenPolicy.parse(policy)), own].reduce<WrittenPolicy>(
-    override,
-    {},
-  );
+  const inherited = known
+    .map(({ policy }) => writtenPolicy.parse(policy))
+    .reduce<WrittenPolicy>(override, {});
+  const all = override(inherited, own);
   const contradictions = context.issues.length > 0 ? [] : contradictionsOf(own, all);
   for (const { path, problem } of contradictions)
     context.addIssue({ code: "custom", message: problem, path: [...path] });
-  return completePolicy(all);
+  return completePolicy(all, inherited);
 });

@@ -84,7 +84,7 @@ export function describeReason(reason: string): string {
 export function isNeutral(option: string, value: unknown): boolean {
   // These are true by default.
   if (value === false)
-    return !/^(holds|dependencies|fencing|commitWait|durable|(.*\.)?atFailure)$/.test(option);
+    return !/^(holds|dependencies|fencing|commitWait|durable|retry|(.*\.)?atFailure)$/.test(option);
   if (value === 0) return option !== "priority";
   return value === undefined || (typeof value === "string" && /^(0+(\.0*)?[a-z%]*|none)$/.test(value));
 }
@@ -595,6 +595,7 @@ function ofContext(
     "breaker.tries":
       breaker !== undefined &&
       breaker.tries > 1 &&
+      breaker.inherited.tries > 0 &&
       breaker.triesFail === 0 &&
       isSequential({ ...edge, policy }, topology) &&
       `${NEVER_APPLIES}each client has one call in flight, and without \`triesFail\` the first result decides`,
@@ -617,7 +618,7 @@ function reachesRateLimit(first: System, topology: Topology): boolean {
 
 type Link = Partial<Topology["scenario"]["document"]["network"]["clients"] & object>;
 
-function linksOf({ scenario }: Topology): readonly (readonly [Path, Link])[] {
+export function linksOf({ scenario }: Topology): readonly (readonly [Path, Link])[] {
   const { network } = scenario.document;
   return [
     [["network"], network],

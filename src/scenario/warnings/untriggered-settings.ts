@@ -3,7 +3,7 @@ import { untriggeredOptions, type Cluster, type Ineffective, type Node } from ".
 import { formatPath, valueAtPath, type Path } from "../place-of-path.ts";
 import type { Scenario } from "../scenario.ts";
 import type { System } from "../systems.ts";
-import { isNeutral, optionPath, tokenReceiver } from "./ineffective-settings.ts";
+import { isNeutral, linksOf, optionPath, tokenReceiver } from "./ineffective-settings.ts";
 import { isService, isSystem, settingsOf, Topology, type Owner } from "./topology.ts";
 
 export interface UntriggeredSetting {
@@ -61,6 +61,7 @@ export function untriggeredSettings(
         ? commonTo(topology.ownersOf(fault.change).flatMap(namesOf), ["faults", index, "to"])
         : [],
     ),
+    ...ofConnections(topology, cluster),
   ];
   const warned = new Set(warnings.map((warning) => /^`([^`]+)`/.exec(warning)?.[1]));
   const named = new Set([...warned, ...settings.map(({ setting }) => setting)]);
@@ -68,6 +69,21 @@ export function untriggeredSettings(
     ({ setting }) =>
       !warned.has(setting) &&
       !Array.from(setting.matchAll(/\./g)).some(({ index }) => named.has(setting.slice(0, index))),
+  );
+}
+
+/** The network does not record on which link a timer expired, so one that did counts for all links. */
+function ofConnections(topology: Topology, { network }: Cluster): UntriggeredSetting[] {
+  const findings = Object.entries({
+    silence: !network.hasClosedSilent && "never expired",
+    retransmission: !network.hasRetransmitted && "no message retransmitted",
+  });
+  return linksOf(topology).flatMap(([link]) =>
+    findings.flatMap(([key, evidence]) => {
+      const path = [...link, "connections", key];
+      const isSet = valueAtPath(topology.scenario.written, path) !== undefined;
+      return isSet && evidence !== false ? { setting: formatPath(path), evidence } : [];
+    }),
   );
 }
 

@@ -124,7 +124,13 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
   hasOtherBottleneck: ({ limit }) => limit !== undefined,
   honors: ({ shards, limit }) => (shards !== undefined || limit?.per === "tenant" ? ["tenant"] : []),
   forwards: ["tenant", "priority", "deadline", "cancellation"],
-  untriggeredOptions: ({ throttled, retried, triggered }) => ({
+  untriggeredOptions: ({ options, throttled, retried, hadFailure, triggered }) => ({
+    // Apart from `drawsSame`, presets differ from the defaults only in how they handle failures and waits for a connection.
+    like:
+      !hadFailure &&
+      !triggered.connections &&
+      !(options.rule === "two-choices" && options.drawsSame) &&
+      "no attempt failed",
     limit: throttled === 0 && "no request throttled",
     retries: retried === 0 && "no retry",
     ...Object.fromEntries(Object.entries(EVIDENCE).map(([key, text]) => [key, !(key in triggered) && text])),

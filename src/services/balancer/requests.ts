@@ -249,6 +249,7 @@ const ERRORS: Readonly<Partial<Record<Failure, string>>> = { unreachable: "refus
 
 /** Sends a request again that failed at its node; false when it is not to be. */
 function retry(state: BalancerState, place: number, failure: Failure, ctx: Context): boolean {
+  state.hadFailure = true;
   const pending = state.pending[place]!;
   const { most, to, wait, on, onlyIdempotent } = state.options.retries;
   const { f } = pending.request;

@@ -48,6 +48,8 @@ export interface BalancerState {
   retried: number;
   /** The settings that may have acted, where no counter shows it. */
   readonly triggered: Partial<Record<keyof typeof EVIDENCE, true>>;
+  /** True once an attempt of a request has failed at a backend. */
+  hadFailure: boolean;
   failed: number;
   answered: number;
   /** Successful responses that it was waiting for, and those to attempts that it had given up. */
@@ -86,6 +88,7 @@ export function createBalancer(written: WrittenBalancer, ctx: Context): Balancer
     throttled: 0,
     retried: 0,
     triggered: {},
+    hadFailure: false,
     failed: 0,
     answered: 0,
     timely: 0,
