@@ -3,6 +3,7 @@ import {
   combinationAt,
   countCombinations,
   factorValue,
+  metricsSetting,
   readFactor,
   readValues,
 } from "../experiments/index.ts";
@@ -38,13 +39,17 @@ export function addWarnings(program: Command): void {
     const varied: string[] = [];
     command.on("option:vary", (text: string) => varied.push(text));
     command.hook("preAction", async () => {
-      const { set = [], repeat } = command.opts<{ set?: Settings; repeat?: unknown }>();
+      const {
+        set = [],
+        repeat,
+        metric = [],
+      } = command.opts<{ set?: Settings; repeat?: unknown; metric?: string[] }>();
       const file = command.args[0]!;
       // A single run prints its own warnings.
       if (command.name() === "run" && repeat === undefined) return;
       const warnings = await startUp(() => {
         const variants = variantsOf(varied).map((variant) => [...set, ...variant]);
-        return commonWarnings(file, variants, {
+        return commonWarnings(file, variants, metric, {
           addsFaults: FAULT_SEARCHES.includes(command.name()),
           isEndless: command.name() === "rare",
         });
@@ -75,13 +80,17 @@ function variantsOf(varied: readonly string[]): Settings[] {
 function commonWarnings(
   name: string,
   variants: readonly Settings[],
+  metrics: readonly string[],
   options: WarningOptions,
 ): readonly string[] {
   const source = readScenarioText(name);
   if (!source.ok) return [];
   let common: readonly string[] | undefined;
   for (const set of variants) {
-    const scenario = parseScenario(source.value.text, source.value.file, { set });
+    const parse = (all: Settings) => parseScenario(source.value.text, source.value.file, { set: all });
+    const plain = parse(set);
+    const scenario =
+      plain.ok && metrics.length > 0 ? parse([...set, metricsSetting(plain.value, metrics)]) : plain;
     if (!scenario.ok) continue;
     const own = warningsOf(scenario.value, options);
     const shapes = new Set(own.map(withoutNumbers));

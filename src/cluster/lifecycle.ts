@@ -7,7 +7,7 @@ import type { Operation } from "./fault.ts";
 import { DropReason } from "./network.ts";
 import { untriggeredOptions, type Node } from "./node.ts";
 import type { Load, NodeId } from "./program.ts";
-import { releaseRequests, saveTotals } from "./samples.ts";
+import { discountPause, releaseRequests, saveTotals } from "./samples.ts";
 import { flushInterval } from "./syncs.ts";
 import { disarm, updateWorkClock } from "./timers.ts";
 import { markUsed } from "./unused-faults.ts";
@@ -78,6 +78,7 @@ export function pause(cluster: Cluster, node: Node): void {
 /** The CPU continues where it stopped. The events that became due during the pause follow, in order. */
 export function resume(cluster: Cluster, node: Node): void {
   if (node.status !== "paused") return;
+  discountPause(node, cluster.nowUs);
   node.status = "up";
   cluster.recorder.note(node.id, "status", "up", 0);
   releaseRequests(node, cluster.nowUs);

@@ -100,6 +100,8 @@ export interface Measure {
    * - `arrivals`, `retries`: each request, or each retry, to a total when it arrives. It does not count again after the pause.
    */
   readonly whilePaused?: "requests" | "time" | "arrivals" | "retries";
+  /** True for a total of time that does not grow while the node is paused, such as CPU time. */
+  readonly stopsWhilePaused?: true;
   /** False if it is always 0 with these options of the node, so that the recovery analysis need not sample it. */
   readonly canChange?: (options: unknown) => boolean;
 }

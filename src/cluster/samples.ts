@@ -210,8 +210,7 @@ export function measureNode(node: Node, nowUs: number): readonly number[] {
   const { program, state, pastTotals, accounting } = node;
   if (state === undefined && accounting === undefined)
     return pastTotals ?? Object.keys(program.measures ?? {}).map(() => 0);
-  const own =
-    state === undefined ? program.measureDown!(accounting, nowUs) : (program.measure?.(state, nowUs) ?? []);
+  const own = state === undefined ? program.measureDown!(accounting, nowUs) : measureProcess(node, nowUs);
   const measured = pastTotals === undefined ? own : own.map((value, index) => value + pastTotals[index]!);
   if (node.held === undefined) return measured;
   const added = {
@@ -223,6 +222,28 @@ export function measureNode(node: Node, nowUs: number): readonly number[] {
   };
   return Object.values(program.measures ?? {}).map(
     ({ whilePaused }, index) => measured[index]! + added[whilePaused ?? "none"],
+  );
+}
+
+function measureProcess({ program, state, status, workClock }: Node, nowUs: number): readonly number[] {
+  const values = program.measure?.(state, nowUs) ?? [];
+  if (status !== "paused" || !hasStoppingTotals(program)) return values;
+  const atPause = program.measure!(state, workClock.sinceUs);
+  return Object.values(program.measures!).map(
+    ({ stopsWhilePaused }, index) => (stopsWhilePaused ? atPause : values)[index]!,
+  );
+}
+
+function hasStoppingTotals({ measures = {} }: Node["program"]): boolean {
+  return Object.values(measures).some(({ stopsWhilePaused }) => stopsWhilePaused);
+}
+
+/** Takes a pause that ends now out of the totals with `stopsWhilePaused`. The node must still be paused. */
+export function discountPause(node: Node, nowUs: number): void {
+  if (node.state === undefined || !hasStoppingTotals(node.program)) return;
+  const [stopped, running] = [measureProcess(node, nowUs), node.program.measure!(node.state, nowUs)];
+  addToTotals(node, ({ stopsWhilePaused }, index) =>
+    stopsWhilePaused ? stopped[index]! - running[index]! : 0,
   );
 }
 

@@ -161,7 +161,7 @@ function measuresOutOfRange({ samples, nodes }: Cluster): string[] {
           "arrived",
           `not conserved: ${program.name}: ${name} has completed more requests than arrived by ${timeUs} µs`,
         );
-      if (sum(["time in slots"]) > sum(["time of slots"]) + 1e-6)
+      if (["slots", "cores"].some((kind) => sum([`time in ${kind}`]) > sum([`time of ${kind}`]) + 1e-6))
         failures.set(
           "busy",
           `out of range: ${program.name} busy time: ${name} exceeds concurrency × elapsed time at ${timeUs} µs`,

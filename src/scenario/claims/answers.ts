@@ -2,7 +2,13 @@ import { formatDuration, isLeadingRole, valuesOf } from "../../base/index.ts";
 import { valueText, type Operation } from "../../history/index.ts";
 import { NO_HISTORY, type CheckResult } from "../checks.ts";
 import { formatCoverage } from "../../metrics/index.ts";
-import { computeBounds, computeCoverage, computeMetric, whyUnknown } from "../metrics/compute-metric.ts";
+import {
+  computeBounds,
+  computeCoverage,
+  computeMetric,
+  computeNote,
+  whyUnknown,
+} from "../metrics/compute-metric.ts";
 import { partOf, type RunView } from "../metrics/metric.ts";
 import { requiresHistory, type MetricRequest } from "../metrics/metric-request.ts";
 import { findTransient, objectiveValue } from "../metrics/objective-value.ts";
@@ -78,10 +84,13 @@ export const answers: Readonly<Record<QuestionName, (call: Call, run: JudgedRun)
       return objective.bestCase === null
         ? { value: null, interval: MISSING }
         : { value: inClaimUnits(metric!, objective.bestCase) };
-    const { value, note = formatCoverage(objective?.coverage ?? computeCoverage(metric!, view)) } =
-      objective ?? {
-        value: computeMetric(metric!, view),
-      };
+    const {
+      value,
+      note = computeNote(metric!, view) ??
+        formatCoverage(objective?.coverage ?? computeCoverage(metric!, view)),
+    } = objective ?? {
+      value: computeMetric(metric!, view),
+    };
     const answer = {
       value: value === null ? null : inClaimUnits(metric!, value),
       ...(note === "" ? {} : { note }),

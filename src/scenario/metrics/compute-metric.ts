@@ -19,6 +19,11 @@ export function computeCoverage(request: MetricRequest, run: RunView): Coverage 
   return findMetric(request.name)!.coverage?.(viewOf(request, run), tallyOf(request, run));
 }
 
+/** Returns the `Metric.note` of a request; undefined for a metric that never has one. */
+export function computeNote(request: MetricRequest, run: RunView): string | undefined {
+  return findMetric(request.name)!.note?.(viewOf(request, run));
+}
+
 /** Returns a quantile, in ms, of the requests that a latency metric covers. */
 export function computeQuantile(request: MetricRequest, fraction: number, run: RunView): number {
   return findMetric(request.name)!.quantile!(fraction, viewOf(request, run), tallyOf(request, run));

@@ -1,4 +1,4 @@
-import { countLeading, valueAt, valuesOf } from "../../base/index.ts";
+import { countLeading, formatPercent, valueAt, valuesOf } from "../../base/index.ts";
 import { measureNode, type Node, type NodeId } from "../../cluster/index.ts";
 import { MIN_OVERDUE_US } from "../../metrics/index.ts";
 import { rightCensored, type Bounds, type Metric, type RunView } from "./metric.ts";
@@ -85,18 +85,29 @@ export const serviceMetrics: readonly Metric[] = [
   {
     ...sampled(
       "utilization",
-      "The mean fraction of slots in use, while their replicas were not down. The slots of a paused replica stay as they were. It is weighted by slot time, so a service with many slots can hide a saturated one with few.",
+      "The mean fraction of slots in use, while their replicas were not down. The slots of a paused replica stay as they were. It is weighted by slot time, so a service with many slots can hide a saturated one with few. It ignores `cores`; see `cpu utilization`.",
     ),
     isFraction: true,
-    compute(view) {
-      const inUse = growth(view, "time in slots");
-      const there = growth(view, "time of slots");
-      return inUse === null || there === null || there === 0 ? null : inUse / there;
-    },
+    compute: (view) => fractionInUse(view, "slots"),
+    note: describeBusierCores,
     whyUnknown: (view) =>
       growth(view, "time of slots") === null
         ? 'it measures the slots of services, and none of these nodes has slots; "longest queue" shows the requests that wait for a CPU'
         : undefined,
+  },
+  {
+    ...sampled(
+      "cpu utilization",
+      "The mean fraction of the `cores` of services in use, while their replicas were not down. A request uses a core for its `work`, including the time that `slow-node` with a `factor`, `contention`, `warmUp`, `start` and `pauses` add to it, but not while it waits for a call. A paused replica uses none. Without `cores`, each slot has a core. It is weighted by core time. CPU time per event is not measured: the metric is unknown for nodes with `cpu`, and leaves out the `add` of `slow-node`.",
+    ),
+    isFraction: true,
+    compute: (view) => (hasEventCost(view) ? null : fractionInUse(view, "cores")),
+    whyUnknown: (view) =>
+      growth(view, "time of cores") === null
+        ? "it measures the cores of services, and none of these nodes has cores"
+        : hasEventCost(view)
+          ? "it measures the `work` of services, but these nodes also spend `cpu` time on each event"
+          : undefined,
   },
   {
     ...sampled(
@@ -129,6 +140,31 @@ export const serviceMetrics: readonly Metric[] = [
   timeUntil("busy", "so many slots are in use"),
   timeUntil("waiting", "so many requests wait for a slot, the CPU or the end of a pause", "queued"),
 ];
+
+function fractionInUse(view: RunView, resource: "slots" | "cores", counted = view.replicas): number | null {
+  const available = growth(view, `time of ${resource}`, counted);
+  return available === null || available === 0
+    ? null
+    : growth(view, `time in ${resource}`, counted)! / available;
+}
+
+function hasEventCost({ cluster, replicas }: RunView): boolean {
+  return cluster.nodes.some(
+    ({ id, isReplica, spec }) => isReplica && replicas?.has(id) !== false && spec.costUs !== undefined,
+  );
+}
+
+/** Names the services whose cores were busier than their slots, so that `utilization` understates their load. */
+function describeBusierCores(view: RunView): string {
+  const notes = callingTiers(view).flatMap((tier) => {
+    const ids = new Set(Array.from(tier).filter((id) => view.replicas?.has(id) !== false));
+    const cores = fractionInUse(view, "cores", ids);
+    if (cores === null || cores <= fractionInUse(view, "slots", ids)!) return [];
+    const { spec, name } = view.cluster.nodes[Array.from(ids)[0]!]!;
+    return `the cores of "${spec.group ?? name}" are ${formatPercent(cores)} busy`;
+  });
+  return notes.length === 0 ? "" : `slots only; ${notes.join(", ")}: see "cpu utilization"`;
+}
 
 function cacheHits(view: RunView): number | null {
   const fresh = growth(view, "hits");

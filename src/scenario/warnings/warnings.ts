@@ -44,6 +44,7 @@ export function warningsOf(
       ...balancedStore(system, topology),
       ...repeatedCas(system, topology),
       ...listedSpares(system, topology),
+      ...ignoredCores(system, topology),
     ]),
     ...ineffectiveSettings(topology, addsFaults),
     ...ineffectiveFaults(topology),
@@ -135,6 +136,22 @@ function listedSpares(system: System, topology: Topology): string[] {
     );
     return mayDrain ? [] : warning(from.name, isStatic, "To avoid this, add `checks` to the balancer.");
   });
+}
+
+/** Warns if `utilization` is reported for a service whose cores can saturate while slots are free. Claims have `Metric.note`. */
+function ignoredCores(system: System, topology: Topology): string[] {
+  const isReported = topology.scenario.metrics.some(
+    ({ name, of }) => name === "utilization" && (of?.some((node) => system.replicas.includes(node)) ?? true),
+  );
+  if (!isReported) return [];
+  const changed = topology.faults.flatMap((fault) =>
+    "change" in fault && topology.ownersOf(fault.change).includes(system) ? (fault.to.slots ?? []) : [],
+  );
+  const options = topology.optionsOf(system) as readonly { slots?: number; cores?: number }[];
+  if (options.every(({ slots = 0, cores = Infinity }) => cores >= Math.max(slots, ...changed))) return [];
+  return [
+    `The metric "utilization" counts slots, but "${system.name ?? "cluster"}" has fewer \`cores\` than \`slots\`, so its CPU can be saturated while slots are free. See "cpu utilization".`,
+  ];
 }
 
 /** Warns about a system that sends the same compare-and-set to a store more than once. */

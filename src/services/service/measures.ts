@@ -98,6 +98,13 @@ export const serviceMeasures = {
   "time in slots": total("time for which slots were in use, µs", ({ inUse }, nowUs) =>
     areaUntil(inUse, nowUs),
   ),
+  "time of cores": total("available core time, µs", ({ options: { cores }, capacity }, nowUs) =>
+    cores === undefined ? areaUntil(capacity, nowUs) : cores * (nowUs - capacity.startUs),
+  ),
+  "time in cores": {
+    ...total("core time in use, µs", ({ busyCores }, nowUs) => areaUntil(busyCores, nowUs)),
+    stopsWhilePaused: true,
+  },
 } satisfies Readonly<Record<string, Measured>>;
 
 const all: readonly Measured[] = Object.values(serviceMeasures);

@@ -122,6 +122,7 @@ export function onCancel(state: ServiceState, message: Cancel, ctx: Context): vo
     if (hasPatience(state.options)) ctx.cancelTimer("patience", place);
   } else {
     stopWork(state, place, ctx);
+    changeRunning(state, -1, nowUs);
     takeOut(state.jobs, place);
     freeSlot(state, nowUs, ctx);
   }
@@ -133,6 +134,7 @@ export function onWorkDone(state: ServiceState, place: number, ctx: Context): vo
   const { arrivedUs } = job;
   const time = job.time!;
   const nowUs = ctx.monotonicTime();
+  changeRunning(state, -1, nowUs);
   time[TIME_PART.work] = nowUs - arrivedUs - time[TIME_PART.queue]!;
   if (!state.options.holds && state.options.calls.length > 0) freeSlot(state, nowUs, ctx);
   nextStep(state, place, job, nowUs, ctx);
@@ -172,7 +174,18 @@ function begin(state: ServiceState, place: number, job: Job, nowUs: number, ctx:
   changeOccupancy(state.inUse, 1, nowUs);
   recordValue(state.wait, waitedUs);
   job.time = createTimeParts(waitedUs);
+  changeRunning(state, 1, nowUs);
   beginWork(state, place, job, ctx);
+}
+
+function changeRunning(state: ServiceState, by: 1 | -1, nowUs: number): void {
+  const { busyCores, options } = state;
+  state.running += by;
+  changeOccupancy(
+    busyCores,
+    Math.min(state.running, options.cores ?? state.running) - busyCores.present,
+    nowUs,
+  );
 }
 
 function nextStep(state: ServiceState, place: number, job: Job, nowUs: number, ctx: Context): void {

@@ -25,6 +25,10 @@ export interface ServiceState {
   readonly inUse: Occupancy;
   /** Slots that there are, over time. After a reduction, a busy slot remains until its request is done. */
   readonly capacity: Occupancy;
+  /** The number of requests whose own service time has begun and not ended. */
+  running: number;
+  /** Cores in use, over time: one for each running request, up to `cores`. */
+  readonly busyCores: Occupancy;
   /** Set once requests in service can affect each other's speed. Until then, each has its own `work` timer. */
   progress: Progress | undefined;
   /** When the process started, on the work clock, µs; −Infinity if it is warm from the beginning. */
@@ -98,6 +102,8 @@ export function createService(options: ServiceOptions, ctx: Context): ServiceSta
     queue: createQueue(options.weights),
     inUse: createOccupancy(ctx.monotonicTime()),
     capacity: { ...createOccupancy(ctx.monotonicTime()), present: options.slots },
+    running: 0,
+    busyCores: createOccupancy(ctx.monotonicTime()),
     progress: hasSharedWork(options) ? createProgress(options, ctx) : undefined,
     startedUs: -Infinity,
     coldStartUs: 0,
