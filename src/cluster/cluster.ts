@@ -19,6 +19,7 @@ import { EventKind } from "./event-kind.ts";
 import type { PlannedFault } from "./fault.ts";
 import { FAULT_SEQUENCES, planFaults, replanFaults, scheduleFault } from "./fault-schedule.ts";
 import { Groups } from "./groups.ts";
+import type { TrackedLevel } from "./levels.ts";
 import { restart } from "./lifecycle.ts";
 import { Monitors, type Violation } from "./monitors.ts";
 import { hasConnections, Network, type NetworkCheckpoint, type NetworkSpec } from "./network.ts";
@@ -47,6 +48,8 @@ export interface ClusterSpec {
   readonly untilUs: number;
   /** Changes neither the run nor its fingerprint. */
   readonly sampling?: Sampling | undefined;
+  /** Applies if `sampling` is `all`, and does not change the run either. */
+  readonly trackedLevels?: readonly TrackedLevel[];
 }
 
 /** Everything needed to go on from a moment; immutable. Its size follows the state, never the past. */
@@ -109,7 +112,7 @@ export class Cluster {
     this.#groups = like === undefined ? new Groups(spec.nodes) : like.#groups;
     this.nodes = this.#createNodes(drawing);
     this.contexts = this.nodes.map(({ context }) => context);
-    this.samples = new Samples(this.nodes, spec.sampling);
+    this.samples = new Samples(this.nodes, spec.sampling, spec.trackedLevels);
     this.network = drawing?.network ?? new Network(spec.network, kernel.streams, namesOf(spec));
     this.monitors = new Monitors(spec, this.#names, like?.monitors);
     this.isWatched = this.monitors.count > 0;
@@ -225,6 +228,7 @@ export class Cluster {
     const { kernel, samples } = this;
     while (kernel.events < maxEvents) {
       if (next(this, Math.min(limitUs, samples.horizonUs))) {
+        samples.levels?.afterEvent(this.nowUs);
         if (kernel.events >= this.#standstill.nextLook) this.#standstill.look(kernel.events, this.nowUs);
         continue;
       }

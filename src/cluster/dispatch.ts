@@ -35,6 +35,7 @@ export function next(cluster: Cluster, untilUs: number): boolean {
   const cause = queue.cause[slot]!;
   const payload = queue.payload[slot];
   queue.release(slot);
+  cluster.samples.levels?.beforeEvent(kind === EventKind.fault ? undefined : nodeId, queue.nowUs);
   if (kind === EventKind.fault) {
     cluster.kernel.record(kind, nodeId, peer, tag, cause, payload);
     applyFault(cluster, payload as FaultPayload);

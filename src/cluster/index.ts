@@ -50,3 +50,4 @@ export * from "./sync-queue.ts";
 export { isUnitFactor } from "./outages.ts";
 export { whyMissed } from "./unused-faults.ts";
 export { readWorkClock } from "./work-clock.ts";
+export type { TrackedLevel } from "./levels.ts";

@@ -102,6 +102,8 @@ export interface Measure {
   readonly whilePaused?: "requests" | "time" | "arrivals" | "retries";
   /** True for a total of time that does not grow while the node is paused, such as CPU time. */
   readonly stopsWhilePaused?: true;
+  /** Its entry in `Program.measure`, computed alone. It makes a level cheaper to track at every event. */
+  of?(state: unknown, nowUs: number): number;
   /** False if it is always 0 with these options of the node, so that the recovery analysis need not sample it. */
   readonly canChange?: (options: unknown) => boolean;
 }

@@ -1,5 +1,6 @@
 import { createAppendList, forkList, pushTo, type AppendList } from "../base/index.ts";
 import { EventKind, kindOf, PROCESSED } from "./event-kind.ts";
+import { LevelTracker, type SavedLevels, type TrackedLevel } from "./levels.ts";
 import type { Network } from "./network.ts";
 import type { Node } from "./node.ts";
 import type { ClientRequest, Message, NodeId, ReceiverTime } from "./program.ts";
@@ -61,6 +62,8 @@ export class Samples {
   readonly columns: readonly SampleColumn[];
   /** The replicas of each entry of `Sample.stores`. */
   readonly stores: readonly (readonly NodeId[])[];
+  /** Undefined if no level is tracked. */
+  readonly levels: LevelTracker | undefined;
   /** Time of the next sample, µs; Infinity in a run with neither measures nor clients. */
   nextUs: number;
   #taken: AppendList<Sample> = createAppendList();
@@ -78,7 +81,7 @@ export class Samples {
   #page = NO_PAGE;
   #rows = ROWS_A_PAGE;
 
-  constructor(nodes: readonly Node[], sampling?: Sampling) {
+  constructor(nodes: readonly Node[], sampling?: Sampling, tracked: readonly TrackedLevel[] = []) {
     const isMeasured = sampling === "all" || (sampling === undefined && hasServices(nodes));
     const columns: SampleColumn[] = [];
     const waitingColumns = new Map<NodeId, number>();
@@ -106,6 +109,12 @@ export class Samples {
       .map(({ id }) => id);
     for (const node of this.#delayed) columns.push({ node, name: "delayed" });
     this.columns = columns;
+    const probes = (sampling === "all" ? tracked : []).flatMap((level) =>
+      columns
+        .filter(({ name }) => name === level.measure)
+        .map(({ node, name }) => ({ ...level, node: nodes[node]!, read: levelReader(nodes[node]!, name) })),
+    );
+    this.levels = probes.length === 0 ? undefined : new LevelTracker(probes, nodes.length);
     this.stores = groupReplicas(nodes);
     this.nextUs = isMeasured || nodes.some(({ isReplica }) => !isReplica) ? FIRST_STEP_US : Infinity;
   }
@@ -122,11 +131,13 @@ export class Samples {
 
   /** Measures all nodes before the events at `nextUs`. Needed only if there are any. */
   takeBefore(nodes: readonly Node[]): void {
+    this.levels?.closeInterval(this.nextUs);
     this.#before = this.#measure(nodes);
   }
 
   /** Measures all nodes after the events at `nextUs`. */
   take(nodes: readonly Node[], pendingEvents: number, network: Network): void {
+    if (this.#before === undefined) this.levels?.closeInterval(this.nextUs);
     const values = this.#measure(nodes);
     const waits = measureWaits(nodes, network, this.nextUs);
     pushTo(this.#taken, {
@@ -180,10 +191,16 @@ export class Samples {
   }
 
   checkpoint(): SavedSamples {
-    return { taken: forkList(this.#taken), nextUs: this.nextUs, before: this.#before };
+    return {
+      taken: forkList(this.#taken),
+      nextUs: this.nextUs,
+      before: this.#before,
+      levels: this.levels?.checkpoint(),
+    };
   }
 
-  restore({ taken, nextUs, before }: SavedSamples): void {
+  restore({ taken, nextUs, before, levels }: SavedSamples): void {
+    this.levels?.restore(levels!);
     this.#before = before;
     this.#taken = forkList(taken);
     this.nextUs = nextUs;
@@ -245,6 +262,21 @@ export function discountPause(node: Node, nowUs: number): void {
   addToTotals(node, ({ stopsWhilePaused }, index) =>
     stopsWhilePaused ? stopped[index]! - running[index]! : 0,
   );
+}
+
+/** Returns a function that reads one level of a node as a sample would, without computing its other measures. */
+function levelReader(node: Node, name: string): (nowUs: number) => number {
+  const { measures = {} } = node.program;
+  if (name === "queued") {
+    const waiting = "waiting" in measures ? levelReader(node, "waiting") : () => node.held?.count ?? 0;
+    return (nowUs) => waiting(nowUs) + cpuQueueLength(node);
+  }
+  const measure = measures[name]!;
+  const index = Object.keys(measures).indexOf(name);
+  return (nowUs) =>
+    node.state === undefined || measure.of === undefined
+      ? measureNode(node, nowUs)[index]!
+      : measure.of(node.state, nowUs) + (measure.whilePaused === "requests" ? (node.held?.count ?? 0) : 0);
 }
 
 /** Heartbeats never queue, and a retransmission adds no work, so they are not load. */
@@ -357,6 +389,7 @@ export interface SavedSamples {
   readonly taken: AppendList<Sample>;
   readonly nextUs: number;
   readonly before: Float64Array | undefined;
+  readonly levels: SavedLevels | undefined;
 }
 
 const NONE: readonly number[] = [];

@@ -1,7 +1,7 @@
 import type { CallPolicy } from "../calls/index.ts";
 import type { ClusterSpec, NodeSpec } from "../cluster/index.ts";
 import { checksAskedFor } from "./claims/checks-asked-for.ts";
-import { samplingOf } from "./metrics-asked-for.ts";
+import { samplingOf, trackedLevelsOf } from "./metrics-asked-for.ts";
 import { networkOf } from "./network-of.ts";
 import { withPlannedOrder } from "./planned-order.ts";
 import { planOf, strikingFaults } from "./plan.ts";
@@ -47,6 +47,7 @@ function withoutPlan(scenario: Scenario): Omit<ClusterSpec, "faults" | "drawnFau
     ),
     untilUs,
     sampling: samplingOf(scenario),
+    trackedLevels: trackedLevelsOf(scenario),
   };
   return document.run.order === "planned" ? withPlannedOrder(spec) : spec;
 }

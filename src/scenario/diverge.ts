@@ -1,5 +1,6 @@
 import { hashValue } from "../base/index.ts";
 import type { PlannedFault } from "../cluster/index.ts";
+import { samplingOf, trackedLevelsOf } from "./metrics-asked-for.ts";
 import { planOf, strikingFaults } from "./plan.ts";
 import type { Scenario } from "./scenario.ts";
 
@@ -29,10 +30,12 @@ export function divergeUs(before: SeededScenario, after: SeededScenario): number
   return Infinity;
 }
 
-/** Everything besides seed and plan that decides a run. Checks belong to it, since they record violations. */
-function surroundingsOf({ scenario: { document, checks } }: SeededScenario): string {
+/** Everything besides seed and plan that decides a run. Checks and measurements belong to it, since checkpoints hold their records. */
+function surroundingsOf({ scenario }: SeededScenario): string {
+  const { document, checks } = scenario;
+  const measured = JSON.stringify([samplingOf(scenario), trackedLevelsOf(scenario)]);
   const { lightcone, cluster, services, network, workload, clients, run } = document;
-  return hashValue([lightcone, cluster, services, network, workload, clients, run, checks]);
+  return hashValue([lightcone, cluster, services, network, workload, clients, run, checks, measured]);
 }
 
 /** All effective faults, in order. */

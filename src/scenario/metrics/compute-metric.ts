@@ -1,7 +1,8 @@
 import { assert } from "../../base/index.ts";
 import type { NodeId } from "../../cluster/index.ts";
 import type { Coverage, Part, Tally } from "../../metrics/index.ts";
-import { partOf, type Bounds, type Level, type RunView } from "./metric.ts";
+import { partOf, type Bounds, type RunView } from "./metric.ts";
+import { rangeOf } from "./metric-names.ts";
 import type { MetricRequest } from "./metric-request.ts";
 import { findMetric } from "./registry.ts";
 
@@ -59,16 +60,11 @@ function tallyOf(request: MetricRequest, { counted, cluster }: RunView): Tally |
 
 export function viewOf(request: MetricRequest, run: RunView): RunView {
   const { name, of, fromUs, toUs, number } = request;
-  const level = levelOf(request);
+  const level = rangeOf(request);
   const view = level === undefined ? run : { ...run, level };
   if ([of, fromUs, toUs, number].every((limit) => limit === undefined)) return view;
   const limit = of === undefined ? {} : { [findMetric(name)!.scope!]: idsOf(of, run.cluster.nodes) };
   return partOf(view, { fromUs, toUs, number, ...limit });
-}
-
-function levelOf({ atLeast, atMost }: MetricRequest): Level | undefined {
-  if (atLeast === undefined && atMost === undefined) return undefined;
-  return { atLeast: atLeast ?? -Infinity, atMost: atMost ?? Infinity };
 }
 
 /** The operations that a request is about. */

@@ -1,5 +1,5 @@
 import { KNOWN_METRICS } from "./known-metrics.ts";
-import type { Scope, Unit } from "./metric.ts";
+import type { Level, Scope, Unit } from "./metric.ts";
 
 /** A metric as documents are read with it: without its computation. */
 interface KnownMetric {
@@ -36,4 +36,26 @@ export const metricNames: readonly string[] = Array.from(byName.keys());
 /** Undefined for an unknown name. */
 export function knownMetric(name: string): KnownMetric | undefined {
   return byName.get(name);
+}
+
+/** The measure behind each metric that is a maximum or a first-crossing time. A run tracks it only if such a metric is requested. */
+export const TRACKED_MEASURES: Readonly<Record<string, string>> = {
+  "dead letters": "dead letters",
+  "longest queue": "queued",
+  "oldest message": "age",
+  "lag max": "lag",
+  "message age max": "age",
+  "time until busy": "busy",
+  "time until waiting": "queued",
+  "time until lag": "lag",
+};
+
+/** Returns the range of levels that a request waits for; undefined unless its metric is a first-crossing time. */
+export function rangeOf({
+  name,
+  atLeast,
+  atMost,
+}: { readonly name: string } & Partial<Level>): Level | undefined {
+  if (!knownMetric(name)!.hasLevel) return undefined;
+  return { atLeast: atLeast ?? (atMost === undefined ? 1 : 0), atMost: atMost ?? Infinity };
 }

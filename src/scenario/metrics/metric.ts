@@ -58,6 +58,11 @@ export interface Metric {
   readonly hasLevel?: true;
 }
 
+/** Returns the common fields of a metric of replicas whose span begins and ends at a sample. */
+export function sampled(name: string, says: string) {
+  return { name, unit: "", says, hasWindow: true, scope: "replicas", isSampled: true } as const;
+}
+
 /** The range of a censored value, both ends included, in the metric's unit. `high` may be Infinity. */
 export interface Bounds {
   readonly low: number;
@@ -100,7 +105,7 @@ export interface RunView {
   readonly replicas?: ReadonlySet<NodeId>;
   /** The same of clients; `operations` are theirs only. */
   readonly clients?: ReadonlySet<NodeId>;
-  /** The level that a time is counted to: 1 or more unless given. */
+  /** The level that a time is counted to; given for a metric with `hasLevel`. */
   readonly level?: Level | undefined;
   /** The run that this is a part of; undefined for a whole run. */
   readonly whole?: RunView;

@@ -1,7 +1,7 @@
-import { countLeading, formatPercent, valueAt, valuesOf } from "../../base/index.ts";
+import { countLeading, formatPercent, valueAt } from "../../base/index.ts";
 import { measureNode, type Node, type NodeId } from "../../cluster/index.ts";
-import { MIN_OVERDUE_US } from "../../metrics/index.ts";
-import { rightCensored, type Bounds, type Metric, type RunView } from "./metric.ts";
+import { highest, timeUntil } from "./level-metrics.ts";
+import { sampled, type Metric, type RunView } from "./metric.ts";
 
 /** Numbers of services, from their samples: exact wherever one was taken, and at the run's end. */
 export const serviceMetrics: readonly Metric[] = [
@@ -124,21 +124,19 @@ export const serviceMetrics: readonly Metric[] = [
     "dropped",
     "Messages that queues dropped for want of room, or because they had waited too long.",
   ),
-  highest("dead letters", "dead letters", "", "The most messages that one queue node had given up and kept."),
+  highest("dead letters", "", "The most messages that one queue node had given up and kept."),
   highest(
     "longest queue",
-    "queued",
     "",
     "The greatest number of requests or messages that waited at one node of any program, including requests that waited for its CPU or for it to resume from a pause. Requests that have started are not included: those that share `cores` or wait for a bulkhead, a cache's fetch, a disk or a lock. Neither are senders that a full queue holds back, or unpublished changes in an outbox.",
   ),
   highest(
     "oldest message",
-    "age",
     "ms",
     "The greatest age of a message in a queue, from when it was stored until it was acknowledged, dropped or dead-lettered. It includes messages that wait for their `delay`, for a redelivery or behind their key, and those that are delivered or prefetched but not acknowledged. For a stream it equals `message age max`.",
   ),
   timeUntil("busy", "so many slots are in use"),
-  timeUntil("waiting", "so many requests wait for a slot, the CPU or the end of a pause", "queued"),
+  timeUntil("waiting", "so many requests wait for a slot, the CPU or the end of a pause"),
 ];
 
 function fractionInUse(view: RunView, resource: "slots" | "cores", counted = view.replicas): number | null {
@@ -169,116 +167,6 @@ function describeBusierCores(view: RunView): string {
 function cacheHits(view: RunView): number | null {
   const fresh = growth(view, "hits");
   return fresh === null ? null : fresh + growth(view, "stale")!;
-}
-
-/** The highest value of a level at any one node, of those sampled: µs are given in ms. */
-export function highest(name: string, measure: string, unit: "" | "ms", says: string): Metric {
-  return {
-    ...sampled(name, ""),
-    unit,
-    says: `${says} What is on the disk of a crashed node still counts. Ten times a second this is looked at, after ten minutes once a second. None if the run ends before the first sample.`,
-    compute(view) {
-      const most = lastSampleUs(view) === 0 ? null : maxSample(view, measure);
-      return most !== null && unit === "ms" ? most / 1000 : most;
-    },
-    ...(unit === "ms" && { bounds: (value, view) => risingAgeBounds(value, view, measure) }),
-  };
-}
-
-function maxSample(
-  { cluster: { samples }, fromUs, untilUs, replicas, part }: RunView,
-  measure: string,
-): number | null {
-  const { columns, taken } = samples;
-  const wanted = columns.flatMap((column, index) =>
-    column.name === measure && replicas?.has(column.node) !== false ? [index] : [],
-  );
-  if (wanted.length === 0) return null;
-  let most = 0;
-  for (let at = countLeading(taken.length, (index) => valueAt(taken, index)!.timeUs < fromUs); ; at++) {
-    const sample = valueAt(taken, at);
-    if (sample === undefined || sample.timeUs > untilUs) return most;
-    const values = sample.timeUs === part?.toUs ? sample.before : sample.values;
-    for (const column of wanted) most = Math.max(most, values[column]!);
-  }
-}
-
-/** An age is still rising if it ends near its maximum and well above its maximum in the first half of the run. */
-const RISING_AGE = { minOfMax: 0.9, minOfFirstHalf: 1.5 };
-
-/** The maximum age of messages has no upper bound if it is still rising when the run ends. An explicit end asks about that span only. */
-function risingAgeBounds(valueMs: number | null, view: RunView, measure: string): Bounds | undefined {
-  if (valueMs === null || view.part?.toUs !== undefined) return undefined;
-  const lastUs = maxSample({ ...view, fromUs: lastSampleUs(view) }, measure)!;
-  const earlyUs = maxSample({ ...view, fromUs: 0, untilUs: view.untilUs / 2 }, measure)!;
-  const minUs = Math.max(
-    MIN_OVERDUE_US,
-    RISING_AGE.minOfMax * valueMs * 1000,
-    RISING_AGE.minOfFirstHalf * earlyUs,
-  );
-  if (lastUs < minUs) return undefined;
-  return {
-    low: valueMs,
-    high: Infinity,
-    reason:
-      "but it is still rising at the end. Use a longer run.until, or limit the metric's time span with to=",
-  };
-}
-
-function lastSampleUs({
-  cluster: {
-    samples: { taken },
-  },
-  untilUs,
-}: RunView): number {
-  const samples = countLeading(taken.length, (index) => valueAt(taken, index)!.timeUs <= untilUs);
-  return samples === 0 ? 0 : valueAt(taken, samples - 1)!.timeUs;
-}
-
-export function timeUntil(name: string, says: string, measure = name): Metric {
-  return {
-    ...sampled(`time until ${name}`, ""),
-    unit: "ms",
-    says:
-      `Time from the start, or from the beginning of the span, until ${says} at some node: \`time until ${name} >= 40\`, or \`<= 5\`; ` +
-      "1 or more unless given. A node that is down never meets an upper limit. Ten times a second this is looked at, after ten minutes once a second. None when it never is so.",
-    hasLevel: true,
-    compute: (view) => firstTimeAt(view, measure),
-    bounds: rightCensored((view) =>
-      maxSample(view, measure) === null ? undefined : lastSampleUs(view) - view.fromUs,
-    ),
-  };
-}
-
-/** From the beginning of the view until a measure first has the level that is asked for, ms. */
-function firstTimeAt(view: RunView, measure: string): number | null {
-  const { cluster, fromUs, untilUs, replicas, level = { atLeast: 1, atMost: Infinity } } = view;
-  const { columns, taken } = cluster.samples;
-  const wanted = columns.flatMap(({ node, name }, column) =>
-    name === measure && replicas?.has(node) !== false ? [column] : [],
-  );
-  // A crash empties a node without finishing its work.
-  const changes =
-    level.atMost === Infinity ? [] : valuesOf(cluster.notes).filter(({ kind }) => kind === "status");
-  const down = new Set<NodeId>();
-  let seen = 0;
-  for (let at = countLeading(taken.length, (index) => valueAt(taken, index)!.timeUs < fromUs); ; at++) {
-    const sample = valueAt(taken, at);
-    if (sample === undefined || sample.timeUs > untilUs || sample.timeUs === view.part?.toUs) return null;
-    const { timeUs, values } = sample;
-    for (; seen < changes.length && changes[seen]!.timeUs <= timeUs; seen++) {
-      const { node, text } = changes[seen]!;
-      if (text === "down") down.add(node);
-      else down.delete(node);
-    }
-    const isMet = (column: number): boolean =>
-      values[column]! >= level.atLeast && values[column]! <= level.atMost && !down.has(columns[column]!.node);
-    if (wanted.some(isMet)) return (timeUs - fromUs) / 1000;
-  }
-}
-
-function sampled(name: string, says: string) {
-  return { name, unit: "", says, hasWindow: true, scope: "replicas", isSampled: true } as const;
 }
 
 export function count(name: string, measure: string, says: string): Metric {

@@ -1,7 +1,8 @@
 import type { ClientReply, ClientRequest, Cluster, Node } from "../../cluster/index.ts";
 import { forEachMessageInFlight } from "../pending-updates.ts";
+import { highest, timeUntil } from "./level-metrics.ts";
 import type { Metric, RunView } from "./metric.ts";
-import { count, highest, measureAt, timeUntil } from "./service-metrics.ts";
+import { count, measureAt } from "./service-metrics.ts";
 
 /** Numbers of queues and streams, from their samples. Where a stream has several groups of consumers, each message counts once for each. */
 export const streamMetrics: readonly Metric[] = [
@@ -19,13 +20,11 @@ export const streamMetrics: readonly Metric[] = [
   count("rebalances", "rebalances", "Times that consumers came into a group or left it."),
   highest(
     "lag max",
-    "lag",
     "",
     "The greatest consumer lag of a group: the retained messages from the first unprocessed one of each partition on. With `inFlight` above 1, this can include processed messages.",
   ),
   highest(
     "message age max",
-    "age",
     "ms",
     "The greatest age of a retained message that a group had not processed. For a queue it equals `oldest message`.",
   ),

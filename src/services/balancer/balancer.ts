@@ -91,6 +91,7 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
       says: "requests that wait for a connection to a node",
       role: "backlog",
       whilePaused: "requests",
+      of: ({ waiting }: BalancerState) => waiting,
     },
     "in flight": {
       kind: "level",

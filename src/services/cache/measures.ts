@@ -1,7 +1,7 @@
 import type { Measure } from "../../cluster/index.ts";
 import { callerOf, type CacheState, type CrashLosses } from "./state.ts";
 
-type Measured = Measure & { of(state: CacheState, nowUs: number): number };
+type Measured = Omit<Measure, "of"> & { of(state: CacheState, nowUs: number): number };
 
 const total = (says: string, of: Measured["of"]): Measured => ({ kind: "total", says, of });
 const level = (says: string, of: Measured["of"]): Measured => ({ kind: "level", says, of });

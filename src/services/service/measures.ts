@@ -4,7 +4,7 @@ import { areaUntil } from "../occupancy.ts";
 import { burstInUse } from "../rate-limit.ts";
 import { roomOf, type ServiceState } from "./state.ts";
 
-type Measured = Measure & { of(state: ServiceState, nowUs: number): number };
+type Measured = Omit<Measure, "of"> & { of(state: ServiceState, nowUs: number): number };
 
 const total = (says: string, of: Measured["of"]): Measured => ({ kind: "total", says, of });
 const level = (says: string, of: Measured["of"]): Measured => ({ kind: "level", says, of });

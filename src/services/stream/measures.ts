@@ -3,18 +3,20 @@ import type { Measure } from "../../cluster/index.ts";
 import { busyIn, type ConsumerGroup } from "./consumer-group.ts";
 import { countFrom, countLost, retainedOffsets, type StreamState } from "./state.ts";
 
-/** `firsts` is the oldest retained offset of each partition. */
-type Measured = Measure & { of(state: StreamState, firsts: readonly number[], nowUs: number): number };
+/** `firsts` is the oldest retained offset of each partition, if the caller has computed it. */
+type Measured = Omit<Measure, "of"> & {
+  of(state: StreamState, nowUs: number, firsts?: readonly number[]): number;
+};
+type Compute = (state: StreamState, firsts: readonly number[], nowUs: number) => number;
 
-const level = (says: string, of: Measured["of"]): Measured => ({ kind: "level", says, of });
-const ofGroups = (
-  says: string,
-  of: (group: ConsumerGroup, firsts: readonly number[]) => number,
-): Measured => ({
-  kind: "total",
+const measured = (kind: Measure["kind"], says: string, compute: Compute): Measured => ({
+  kind,
   says,
-  of: ({ groups }, firsts) => groups.reduce((sum, group) => sum + of(group, firsts), 0),
+  of: (state, nowUs, firsts = retainedOffsets(state, nowUs)) => compute(state, firsts, nowUs),
 });
+const level = (says: string, compute: Compute): Measured => measured("level", says, compute);
+const ofGroups = (says: string, of: (group: ConsumerGroup, firsts: readonly number[]) => number): Measured =>
+  measured("total", says, ({ groups }, firsts) => groups.reduce((sum, group) => sum + of(group, firsts), 0));
 
 /** The numbers of a stream over time, over all its groups. */
 export const streamMeasures = {
@@ -44,10 +46,10 @@ export const streamMeasures = {
     role: "dropped",
   },
   "most lost": {
-    kind: "total",
-    says: "of these, the ones of the group that lost the most",
+    ...measured("total", "of these, the ones of the group that lost the most", ({ groups }, firsts) =>
+      Math.max(0, ...groups.map((group) => countLost(group, firsts))),
+    ),
     fate: "lost",
-    of: ({ groups }, firsts) => Math.max(0, ...groups.map((group) => countLost(group, firsts))),
   },
   unconfirmed: {
     ...level("deliveries with `commit: before` that were given up and have had no response", ({ groups }) =>
@@ -88,7 +90,7 @@ const all: readonly Measured[] = Object.values(streamMeasures);
 
 export function measureStream(state: StreamState, nowUs: number): readonly number[] {
   const firsts = retainedOffsets(state, nowUs);
-  return all.map(({ of }) => of(state, firsts, nowUs));
+  return all.map(({ of }) => of(state, nowUs, firsts));
 }
 
 /** Implements `Program.undelivered` for the group that is furthest behind in time. */

@@ -52,12 +52,12 @@ it("recovery is counted from the fault, not from its remedy", () => {
   }
 });
 
-it("a level is reached when the first sample shows it", () => {
+it("a level is reached at the event that changes it", () => {
   const script =
     "policy: {}, script: [{ at: 0s, client: p1, read: x }, { at: 1s, client: p1, read: x }, { at: 1s, client: p1, read: x }]";
   const asked = ["busy", "waiting", "waiting >= 2", "waiting >= 3", "busy <= 0 from 1s"];
   const times = metricsOf("work: 2s", script, asked.map((one) => `time until ${one}`).join(", "));
-  expect(Object.values(times)).toEqual([100, 1000, 1000, null, 5000]);
+  expect(Object.values(times)).toEqual([0, 1000, 1000, null, 5000]);
 });
 
 /** Metrics of 10 operations, one a second, that a client sends to `front`. */
@@ -140,12 +140,15 @@ it("does not mistake the age of a cache's unwritten keys for consumer lag", () =
   expect(countsOf(services, "mix: { write: 100 }", "lag max, time until lag", faults)).toEqual([null, null]);
 });
 
-it("gives no longest queue for a run that ends before the first sample", () => {
+it("gives the longest queue of a run that ends before the first sample", () => {
   const run = runOf(
     "s: { slots: 1, work: 1s }",
     "p: { calls: s, rate: 1000/s }",
-    "metrics: [longest queue]",
+    "metrics: [longest queue, requests]",
     "90ms",
   );
-  expect(run.result().metrics).toEqual({ "longest queue": null });
+  // All requests but the first are still waiting.
+  const { metrics } = run.result();
+  expect(metrics["requests"]).toBeGreaterThan(50);
+  expect(metrics["longest queue"]).toBe(metrics["requests"]! - 1);
 });

@@ -1,0 +1,94 @@
+// Maxima and first-crossing times of levels, such as queue lengths. They come from `LevelTracker`, so they are exact.
+import { assert, isSame, lastOf, valuesOf } from "../../base/index.ts";
+import type { TrackedLevel } from "../../cluster/index.ts";
+import { MIN_OVERDUE_US } from "../../metrics/index.ts";
+import { TRACKED_MEASURES } from "./metric-names.ts";
+import { rightCensored, sampled, type Bounds, type Metric, type RunView } from "./metric.ts";
+
+/** The maximum of a level at any one node. A level in µs is given in ms. */
+export function highest(name: string, unit: "" | "ms", says: string): Metric {
+  const measure = TRACKED_MEASURES[name]!;
+  return {
+    ...sampled(
+      name,
+      `${says} What is on the disk of a crashed node still counts. It is exact: every event counts.`,
+    ),
+    unit,
+    compute(view) {
+      const max = resultOf(view, measure);
+      return max !== null && unit === "ms" ? max / 1000 : max;
+    },
+    ...(unit === "ms" && { bounds: (value, view) => risingAgeBounds(value, view, measure) }),
+  };
+}
+
+export function timeUntil(level: string, says: string): Metric {
+  const name = `time until ${level}`;
+  const measure = TRACKED_MEASURES[name]!;
+  return {
+    ...sampled(
+      name,
+      `Time from the start, or from the beginning of the span, until ${says} at some node: \`${name} >= 40\`, or \`<= 5\`; ` +
+        "1 or more unless given. It is exact. An upper limit must hold after all events of an instant, and a node that is down never meets it. None when it never is so.",
+    ),
+    unit: "ms",
+    hasLevel: true,
+    compute(view) {
+      const timeUs = resultOf(view, measure) ?? Infinity;
+      return timeUs === Infinity ? null : (timeUs - view.fromUs) / 1000;
+    },
+    bounds: rightCensored((view) =>
+      resultOf(view, measure) === null ? undefined : view.untilUs - view.fromUs,
+    ),
+  };
+}
+
+/**
+ * Returns the maximum of a measure in a view or, if the view has a `level`, the first time at that level in µs (Infinity if there
+ * is none). Returns null if no node has the measure, or if the run has not reached the view's span.
+ */
+function resultOf(view: RunView, measure: string): number | null {
+  const { cluster, fromUs, untilUs, replicas, level, part, whole = view } = view;
+  const isTracked = (one: TrackedLevel): boolean => one.measure === measure && isSame(one.range, level);
+  assert(
+    cluster.spec.trackedLevels?.some(isTracked) === true,
+    "the run was not asked beforehand for a level that a metric needs",
+  );
+  const { levels } = cluster.samples;
+  if (levels === undefined || fromUs > untilUs) return null;
+  const rows = valuesOf(levels.intervals)
+    .filter(({ endUs }) => endUs > fromUs && endUs <= untilUs)
+    .map(({ results }) => results);
+  const reachesEnd = (part?.toUs ?? Infinity) > whole.untilUs;
+  if (reachesEnd && untilUs >= (lastOf(levels.intervals)?.endUs ?? 0)) rows.push(levels.openResults(untilUs));
+  const combine = level === undefined ? Math.max : Math.min;
+  let result: number | null = null;
+  levels.probes.forEach((probe, index) => {
+    if (!isTracked(probe) || replicas?.has(probe.node.id) === false) return;
+    for (const row of rows) result = combine(result ?? row[index]!, row[index]!);
+  });
+  return result;
+}
+
+/** An age is still rising if it ends near its maximum and well above its maximum in the first half of the run. */
+const RISING_AGE = { minOfMax: 0.9, minOfFirstHalf: 1.5 };
+
+/** The maximum age of messages has no upper bound if it is still rising when the run ends. An explicit end asks about that span only. */
+function risingAgeBounds(valueMs: number | null, view: RunView, measure: string): Bounds | undefined {
+  if (valueMs === null || view.part?.toUs !== undefined) return undefined;
+  const openUs = lastOf(view.cluster.samples.levels!.intervals)?.endUs ?? 0;
+  const lastUs = resultOf({ ...view, fromUs: openUs }, measure) ?? 0;
+  const earlyUs = resultOf({ ...view, fromUs: 0, untilUs: view.untilUs / 2 }, measure) ?? 0;
+  const minUs = Math.max(
+    MIN_OVERDUE_US,
+    RISING_AGE.minOfMax * valueMs * 1000,
+    RISING_AGE.minOfFirstHalf * earlyUs,
+  );
+  if (lastUs < minUs) return undefined;
+  return {
+    low: valueMs,
+    high: Infinity,
+    reason:
+      "but it is still rising at the end. Use a longer run.until, or limit the metric's time span with to=",
+  };
+}
