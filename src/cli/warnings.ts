@@ -1,9 +1,11 @@
 import type { Command } from "commander";
 import {
   combinationAt,
+  conditionSettings,
   countCombinations,
   factorValue,
   metricsSetting,
+  readCondition,
   readFactor,
   readValues,
 } from "../experiments/index.ts";
@@ -43,12 +45,23 @@ export function addWarnings(program: Command): void {
         set = [],
         repeat,
         metric = [],
-      } = command.opts<{ set?: Settings; repeat?: unknown; metric?: string[] }>();
+        keep,
+        until,
+      } = command.opts<{
+        set?: Settings;
+        repeat?: unknown;
+        metric?: string[];
+        keep?: string;
+        until?: string;
+      }>();
+      // The metrics in the condition of a search can give a setting its effect.
+      const condition = command.name() === "boundary" ? until : keep;
+      const measured = condition === undefined ? [] : conditionSettings(readCondition(condition));
       const file = command.args[0]!;
       // A single run prints its own warnings.
       if (command.name() === "run" && repeat === undefined) return;
       const warnings = await startUp(() => {
-        const variants = variantsOf(varied).map((variant) => [...set, ...variant]);
+        const variants = variantsOf(varied).map((variant) => [...set, ...variant, ...measured]);
         return commonWarnings(file, variants, metric, {
           addsFaults: FAULT_SEARCHES.includes(command.name()),
           isEndless: command.name() === "rare",

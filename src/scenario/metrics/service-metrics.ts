@@ -93,7 +93,7 @@ export const serviceMetrics: readonly Metric[] = [
     whyUnknown: (view) =>
       growth(view, "time of slots") === null
         ? 'it measures the slots of services, and none of these nodes has slots; "longest queue" shows the requests that wait for a CPU'
-        : undefined,
+        : whyUnavailable(view, "slots"),
   },
   {
     ...sampled(
@@ -107,7 +107,7 @@ export const serviceMetrics: readonly Metric[] = [
         ? "it measures the cores of services, and none of these nodes has cores"
         : hasEventCost(view)
           ? "it measures the `work` of services, but these nodes also spend `cpu` time on each event"
-          : undefined,
+          : whyUnavailable(view, "cores"),
   },
   {
     ...sampled(
@@ -144,6 +144,12 @@ function fractionInUse(view: RunView, resource: "slots" | "cores", counted = vie
   return available === null || available === 0
     ? null
     : growth(view, `time in ${resource}`, counted)! / available;
+}
+
+function whyUnavailable(view: RunView, resource: "slots" | "cores"): string | undefined {
+  return growth(view, `time of ${resource}`) === 0 && view.untilUs > view.fromUs
+    ? "the replicas were down throughout this time span"
+    : undefined;
 }
 
 function hasEventCost({ cluster, replicas }: RunView): boolean {

@@ -3,6 +3,7 @@ import { hasTimeout, retryWaitUs, type CallPolicy } from "../../calls/index.ts";
 import { NEVER_APPLIES, type Ineffective, type Usage } from "../../cluster/index.ts";
 import { optionsIn } from "../check-nodes.ts";
 import type { FaultEntry } from "../fault-schema.ts";
+import { metricsAskedFor } from "../metrics-asked-for.ts";
 import { formatPath, valueAtPath, type Path } from "../place-of-path.ts";
 import { programs } from "../programs.ts";
 import { sparesOf, type ClientGroup, type System } from "../systems.ts";
@@ -103,11 +104,20 @@ function ofSystem(
   // The timers of a node without peers have nothing to do, but each of them still takes CPU time.
   const chargesTimers =
     !isService(system) && system.replicas.length === 1 && mayDelayTimers(system, topology);
+  // Unused capacity changes no run, but it lowers the utilization.
+  const isMeasured = (option: string): boolean =>
+    isService(system) &&
+    metricsAskedFor(topology.scenario).some(({ name }) =>
+      name === "cpu utilization"
+        ? option === "cores" || option === "slots"
+        : name === "utilization" && option === "slots",
+    );
   const commonTo = (all: readonly unknown[]): Ineffective => {
     const [first = {}, ...others] = all.map((options) => program.ineffectiveOptions?.(options, usage) ?? {});
     const common = Object.entries(first).filter(
       ([option]) =>
         others.every((other) => typeof other[option] === "string") &&
+        !isMeasured(option) &&
         (isFixed || !["queue", "patience", "shed", "cores"].includes(option)),
     );
     return Object.fromEntries(

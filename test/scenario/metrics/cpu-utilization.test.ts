@@ -71,3 +71,25 @@ metrics: [utilization of s]
 run: { until: 1s }`);
   expect(warningsOf(scenario).join().includes("cpu utilization")).toBe(isTold);
 });
+
+it.each([
+  ["cores", "cpu utilization", false],
+  ["cores", "utilization", true],
+  ["slots", "utilization", false],
+  ["slots", "cpu utilization", false],
+  ["slots", "answered", true],
+])("says whether unused `%s` have no effect on a claim about %s", (option, metric, isWarned) => {
+  const scenario = open(`lightcone: 1
+title: T
+services: { s: { ${option}: 16, work: 10ms } }
+clients: { p: { calls: s, nodes: 1, think: exponential(10ms) } }
+claims: [{ say: S, expect: "metric(${metric}) < 0.3" }]
+run: { until: 1s }`);
+  expect(warningsOf(scenario).join().includes(`\`services.s.${option}\` has no effect`)).toBe(isWarned);
+});
+
+it("explains that it has no value while all replicas are down", () => {
+  const name = "cpu utilization from 3s to 5s";
+  const { whyUnknown } = resultOf(SERVICE, `metrics: [${name}]\nfaults: [{ at: 2s, crash: s, for: 5s }]`);
+  expect(whyUnknown?.[name]).toContain("were down");
+});
