@@ -1,17 +1,16 @@
 import { err, ok, pushAll, type InputError, type Result } from "../base/index.ts";
+import { applySettings } from "./apply-settings.ts";
 import { checkNames } from "./check-names.ts";
 import type { Sections } from "./readable-sections.ts";
 import { documentFormat, type ScenarioDocument, type SectionName } from "./document-schema.ts";
 import { missing, toProblems, unknownKey } from "./document-problems.ts";
-import { withValues } from "./edit-value.ts";
 import { schemasAt } from "./json-schema.ts";
 import { recordFaultLines } from "./missed-faults.ts";
 import { parsePath, valueAtPath } from "./place-of-path.ts";
 import { MOST_ERRORS, toInputErrors, type Problem } from "./problem.ts";
 import { expandRegions } from "./regions.ts";
 import type { Param, Scenario } from "./scenario.ts";
-import { applySettings, type Setting, type SettingText } from "./settings.ts";
-import { withLineEndsOf } from "./yaml-edit.ts";
+import type { SettingText } from "./settings.ts";
 import { readYaml, type DocumentData, type YamlText } from "./yaml-text.ts";
 
 export interface ParseOptions {
@@ -43,16 +42,12 @@ export function parseScenario(
   if (!read.ok) return read;
   const wrongRoot = checkRoot(read.value);
   if (wrongRoot !== undefined) return err([wrongRoot]);
-  const { settings, errors } = applySettings(read.value, set);
-  if (errors.length > 0) return err(errors.slice(0, MOST_ERRORS));
-  const edited = settings.length === 0 ? ok(read.value) : readEdited(read.value, settings);
-  if (!edited.ok) return edited;
-  const { scenario, problems } = readDocument(
-    { ...edited.value, original: original ?? read.value.data },
-    options,
-  );
+  const applied = applySettings(read.value, set);
+  if (!applied.ok) return applied;
+  const { edited, settings } = applied.value;
+  const { scenario, problems } = readDocument({ ...edited, original: original ?? read.value.data }, options);
   if (scenario === undefined) return err(toInputErrors(problems, read.value, settings).slice(0, MOST_ERRORS));
-  recordFaultLines(scenario, edited.value);
+  recordFaultLines(scenario, edited);
   return ok(scenario);
 }
 
@@ -85,15 +80,6 @@ function checkRoot({ data, file }: YamlText): InputError | undefined {
     found: JSON.stringify(data).slice(0, 60),
     accepted,
   };
-}
-
-/** The document after settings, unfolded anew: what they brought in may alias and nest as well. */
-function readEdited(yaml: YamlText, settings: readonly Setting[]): Result<YamlText, readonly InputError[]> {
-  const spliced = withValues(yaml.text, settings);
-  if (spliced !== undefined) return ok({ ...spliced, file: yaml.file });
-  const text = withLineEndsOf(yaml.text, yaml.document.toString({ lineWidth: 0 }));
-  const again = readYaml(text, yaml.file);
-  return again.ok ? ok({ ...again.value, text }) : again;
 }
 
 /** Reads every section by itself, so that a mistake in one does not hide those in the others. */

@@ -1,10 +1,8 @@
-import { isAlias, isCollection, isNode, visit, type Document } from "yaml";
 import { nearestName, type InputError } from "../base/index.ts";
 import { keysAt, knownPaths, schemasAt } from "./json-schema.ts";
 import { findMeant } from "./document-problems.ts";
-import { formatPath, hasPath, parsePath, valueAtPath, withValueAt, type Path } from "./place-of-path.ts";
-import { readValue } from "./setting-value.ts";
-import type { DocumentData, YamlText } from "./yaml-text.ts";
+import { formatPath, hasPath, parsePath, valueAtPath, type Path } from "./place-of-path.ts";
+import type { DocumentData } from "./yaml-text.ts";
 
 /** `path=value` as given: a parameter's name or a document path, and YAML for the value. */
 export type SettingText = readonly [path: string, value: string];
@@ -13,31 +11,6 @@ export type SettingText = readonly [path: string, value: string];
 export interface Setting {
   readonly path: Path;
   readonly value: string;
-}
-
-/**
- * Applies settings to the document in order, before it is checked, so that what they bring in is checked like
- * the rest. A path must be a parameter, or be in the document, or be one that the format knows.
- */
-export function applySettings(
-  yaml: YamlText,
-  texts: readonly SettingText[],
-): { readonly settings: readonly Setting[]; readonly errors: readonly InputError[] } {
-  const settings: Setting[] = [];
-  const errors: InputError[] = [];
-  let { data } = yaml;
-  for (const [name, value] of texts) {
-    const now = { ...yaml, data };
-    const path = findPath(now, name);
-    const problem = path === undefined ? unknownPath(now, name) : change(yaml.document, path, value);
-    if (path !== undefined && problem === undefined) {
-      settings.push({ path, value });
-      data = withValueAt(data, path, readValue(value));
-    }
-    if (problem !== undefined)
-      errors.push({ file: `--set ${name}=${value}`, line: 0, column: 0, ...problem });
-  }
-  return { settings, errors };
 }
 
 /** What is wrong with a name that stands in the document itself, in place of `--set`. */
@@ -159,33 +132,4 @@ function entryPaths(data: unknown): string[] {
   return faults.flatMap((fault: unknown, index) =>
     isRecord(fault) ? Object.keys(fault).map((key) => `faults[${index}].${key}`) : [],
   );
-}
-
-function change(document: Document, path: Path, text: string): Refusal | undefined {
-  for (let depth = 1; depth < path.length; depth++) {
-    const node = document.getIn(path.slice(0, depth), true);
-    if (node === undefined) break;
-    if (isAlias(node))
-      return { problem: `${formatPath(path.slice(0, depth))} is an alias; set the value that it stands for` };
-    if (!isCollection(node)) document.setIn(path.slice(0, depth), document.createNode({}));
-  }
-  const anchor = usedAnchor(document, document.getIn(path, true));
-  if (anchor !== undefined)
-    return { problem: `other values stand for ${formatPath(path)} as *${anchor}; set it in the document` };
-  document.setIn(path, document.createNode(readValue(text)));
-  return undefined;
-}
-
-/** An anchor on a node or within it that an alias outside of it names: without the node it would name nothing. */
-function usedAnchor(document: Document, node: unknown): string | undefined {
-  if (!isNode(node)) return undefined;
-  const anchors = new Set<string>();
-  visit(node, { Node: (_, { anchor }) => void (anchor !== undefined && anchors.add(anchor)) });
-  let used: string | undefined;
-  if (anchors.size > 0)
-    visit(document, {
-      Node: (_, one) => (one === node ? visit.SKIP : undefined),
-      Alias: (_, { source }) => void (anchors.has(source) && (used = source)),
-    });
-  return used;
 }

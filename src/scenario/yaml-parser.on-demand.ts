@@ -1,3 +1,4 @@
+import { loadApplySettings } from "./apply-settings.ts";
 import type * as whole from "./yaml-parser.ts";
 
 let parser: typeof whole | undefined;
@@ -12,6 +13,6 @@ export const hasYamlParser: typeof whole.hasYamlParser = () => parser !== undefi
 
 export const loadYamlParser: typeof whole.loadYamlParser = async () => {
   if (parser !== undefined) return false;
-  parser = await import("./yaml-parser.ts");
+  [parser] = await Promise.all([import("./yaml-parser.ts"), loadApplySettings()]);
   return true;
 };
