@@ -12,6 +12,8 @@ export interface Publisher {
   /** The highest published request id of each session. A retried request is in the log again, but is not a new change. */
   readonly lastIds: PersistentMap<number, number>;
   isCalling: boolean;
+  /** Whether a call has failed or a round has outlasted its interval since all changes were last published. */
+  isOverdue: boolean;
   /** When this process first sent the next change, µs; undefined if it has not. */
   firstSentUs: number | undefined;
 }
@@ -33,6 +35,7 @@ export function createPublisher(
     published: 0,
     lastIds: new PersistentMap(),
     isCalling: false,
+    isOverdue: durable !== undefined,
     firstSentUs: undefined,
   };
   while (publisher.published < publishedOnDisk(durable)) advance(publisher, log);
@@ -60,7 +63,10 @@ export function publishNext(publisher: Publisher, log: DurableLog, applied: numb
   if (publisher.isCalling) return;
   while (publisher.published < applied && isRetry(publisher, log, publisher.published + 1))
     markPublished(publisher, log, ctx);
-  if (publisher.published >= applied) return;
+  if (publisher.published >= applied) {
+    publisher.isOverdue = false;
+    return;
+  }
   publisher.isCalling = true;
   publisher.firstSentUs ??= ctx.monotonicTime();
   callFor(
@@ -83,6 +89,7 @@ export function onPublished(
   publisher.isCalling = false;
   // A compare-and-set that found another value has been delivered, and has no error.
   if (call.type === "info" || call.error !== undefined) {
+    publisher.isOverdue = true;
     ctx.setTimer("publish", PAUSE_US);
     return;
   }

@@ -89,6 +89,7 @@ export const singleNode: Program<SingleNodeState, ClientRequest | ClientReply, S
       return;
     }
     if (publisher.everyUs !== undefined) ctx.setTimer("publish", publisher.everyUs);
+    publisher.isOverdue ||= publisher.isCalling;
     publishNext(publisher, state.log, state.applied, ctx);
   },
   onDisconnect(state, peer, _reason, ctx) {
@@ -110,12 +111,18 @@ export const singleNode: Program<SingleNodeState, ClientRequest | ClientReply, S
     sinceUs: publisher?.firstSentUs ?? Infinity,
   }),
   measures: {
-    unpublished: { kind: "level", says: "changes that have not been published", role: "backlog" },
+    unpublished: {
+      kind: "level",
+      says: "unpublished changes, unless their round is on time",
+      role: "backlog",
+    },
     timely: { kind: "total", says: "successful responses that it was waiting for", canChange: hasOutbox },
     late: { kind: "total", says: "successful responses that it no longer waited for", canChange: hasOutbox },
   },
   measure: ({ publisher, log }) => [
-    publisher === undefined ? 0 : Math.max(0, log.durable - publisher.published),
+    publisher !== undefined && (publisher.everyUs === undefined || publisher.isOverdue)
+      ? Math.max(0, log.durable - publisher.published)
+      : 0,
     publisher?.downstream[0]!.caller.timely ?? 0,
     publisher?.downstream[0]!.caller.late ?? 0,
   ],

@@ -1087,13 +1087,18 @@ function unexpiredData(
   return undefined;
 }
 
-/** Describes a distant round of deferred writes. They meet a fault, or add to the load, only when they are flushed. */
+/** Describes a distant round of a write-behind cache or an outbox. Its writes meet a fault, or add to the load, only when they are sent. */
 function deferredFlush(cluster: Cluster, names: ReadonlySet<string>, faultEndUs: number): string | undefined {
+  const { untilUs } = cluster.spec;
   return pendingTimer(
     cluster,
     names,
-    (sinceUs, _, { program, spec }) =>
-      sinceUs <= (faultEndUs + cluster.spec.untilUs) / 2 && program.defersWrites?.(spec.options) === true,
+    (sinceUs, _, { program, spec, state }) =>
+      sinceUs <= (faultEndUs + untilUs) / 2 &&
+      (program.defersWrites?.(spec.options) ??
+        (program.answersFirst !== true &&
+          state !== undefined &&
+          (program.undelivered?.(state, untilUs).count ?? 0) > 0)),
   );
 }
 
