@@ -52,7 +52,13 @@ export type {
   RecoveryEvidence,
   SystemEvidence,
 } from "./recovery/evidence.ts";
-export { findIncidents, timeRecoveries, type Incident, type TimedRecovery } from "./recovery/incidents.ts";
+export {
+  findIncidents,
+  mergeOverlapping,
+  timeRecoveries,
+  type Incident,
+  type TimedRecovery,
+} from "./recovery/incidents.ts";
 export { formatRecovery, TOO_MANY_FAULTS, WITHOUT_REPETITIONS, type Recovery } from "./recovery/recovery.ts";
 export {
   mergeSeries,

@@ -104,7 +104,7 @@ export function timeRecoveries(
 }
 
 /** Joins faults that overlap or touch. The result names the end of the last one. */
-function mergeOverlapping(faults: readonly FaultInterval[]): FaultInterval[] {
+export function mergeOverlapping(faults: readonly FaultInterval[]): FaultInterval[] {
   const outages: FaultInterval[] = [];
   for (const fault of faults) {
     const last = outages.at(-1);

@@ -22,7 +22,7 @@ import { clientGroups, sampledSystems, withOnlyLoadChanges, withoutFaults } from
 import { groupNames } from "./request-log.ts";
 
 /** A symptom up to this multiple of that in the control run is not attributed to the faults. */
-const MAX_FACTOR = 1.5;
+export const MAX_FACTOR = 1.5;
 /** Differences in the fraction of failed requests up to this one are noise. */
 const FAILURE_NOISE = 0.01;
 
@@ -136,7 +136,7 @@ function controlEvidence(run: CheckedRun, evidence: RecoveryEvidence): RecoveryE
 export function evidenceWithout(
   run: CheckedRun,
   evidence: RecoveryEvidence,
-  excluded: readonly FaultInterval[],
+  excluded: readonly Pick<FaultInterval, "fromUs" | "key">[],
 ): RecoveryEvidence | Stop {
   const control = createControl(run.cluster, withoutDisturbances(run.cluster, excluded));
   const signals = signalsOf(control, run, evidence);

@@ -5,6 +5,7 @@ import {
   findSignalNormalAt,
   findSilence,
   findStragglers,
+  mergeOverlapping,
   normalSince,
   timeRecoveries,
   usualDurationUs,
@@ -19,8 +20,10 @@ import {
   differsFromControl,
   evidenceWithout,
   isEverWorse,
+  MAX_FACTOR,
   type CheckedRun,
 } from "./control-run.ts";
+import { disturbancesOf } from "./disturbances.ts";
 import type { Stop } from "./extra-run.ts";
 import { recoveryEvidence } from "./recovery-evidence.ts";
 
@@ -28,6 +31,8 @@ type Recovered = Extract<Recovery, { kind: "recovered" }>;
 
 /** A run has no recovery time if more distinct faults than this need a control run. */
 const MAX_TESTED_FAULTS = 12;
+/** Recovery times that differ by at most this are about the same, however short they are, µs. */
+const RECOVERY_NOISE_US = 500_000;
 
 /**
  * Returns the evidence of a run that has recovered, without the faults that make no signal clearly worse than it is without them.
@@ -142,8 +147,8 @@ function maxTimeUs({ faults, normalUs }: Incident): number {
 
 /**
  * Returns the faults of an incident that its recovery time can count from: those that degrade the system on their own, or else those
- * without which the incident is milder. If it also occurs without its faults, those that mitigate it count, too. Repetitions of a
- * fault are tested together.
+ * without which the incident is milder, and those that sustain their outage. If it also occurs without its faults, those that
+ * mitigate it count, too. Repetitions of a fault are tested together.
  */
 function findCauses(
   run: CheckedRun,
@@ -194,9 +199,70 @@ function findCauses(
       (isCaused && isDegradedAfter(alone, group) && isEverWorse(alone, none, fromUs, toUs)) ||
       (isMitigated && isEverWorse(none, alone, fromUs, toUs)),
   );
-  if ("advice" in sufficient || sufficient.length > 0) return sufficient;
-  const necessary = select((group) => group, isCaused ? isMilder : isWorse);
-  return "advice" in necessary || necessary.length > 0 ? necessary : origins;
+  if ("advice" in sufficient) return sufficient;
+  const causes = sufficient.length > 0 ? sufficient : select((group) => group, isCaused ? isMilder : isWorse);
+  if ("advice" in causes) return causes;
+  if (causes.length === 0) return origins;
+  return isCaused
+    ? withSustainingFaults(run, evidence, { ...incident, faults: origins }, causes, later)
+    : causes;
+}
+
+/**
+ * Adds the faults that outlast an outage of `causes` and clearly prolong its recovery, such as a database crash during which a cache
+ * is purged. They are added in the order of their ends, each tested without the later ones, because these could stand in for it.
+ *
+ * @param later - The faults after the incident.
+ */
+function withSustainingFaults(
+  run: CheckedRun,
+  evidence: RecoveryEvidence,
+  incident: Incident,
+  causes: readonly FaultInterval[],
+  later: readonly FaultInterval[],
+): readonly FaultInterval[] | Stop {
+  const { faults, normalUs } = incident;
+  const keys = new Set(causes.map(({ key }) => key));
+  const counted = (): FaultInterval[] => faults.filter(({ key }) => keys.has(key));
+  const pending = groupRepetitions(faults.filter(({ key }) => !keys.has(key))).sort(
+    (a, b) => a.at(-1)!.toUs - b.at(-1)!.toUs,
+  );
+  // A fault that is harmless or has no effect in this run may only be redundant.
+  const omitted = disturbancesOf(run.cluster, evidence.endUs).filter(({ key }) =>
+    evidence.intervals.every((one) => one.key !== key),
+  );
+  const prolongs = (group: readonly FaultInterval[], faultEndUs: number): boolean | Stop => {
+    const excluded = [
+      ...[...omitted, ...later, ...pending.flat()].filter(({ toUs }) => toUs > faultEndUs),
+      ...counted().filter(({ fromUs }) => fromUs > faultEndUs),
+    ];
+    // The second half of an observation must be normal.
+    const window = controlWindow(evidence, incident, normalUs + (normalUs - faultEndUs));
+    const without = evidenceWithout(run, window, [...excluded, ...group]);
+    if ("advice" in without) return without;
+    const recoveryUs = (normalSince({ ...without, faultEndUs }) ?? Infinity) - faultEndUs;
+    const limitUs = faultEndUs + Math.ceil(MAX_FACTOR * recoveryUs) + RECOVERY_NOISE_US;
+    if (limitUs >= normalUs) return false;
+    const added = evidenceWithout(run, window, excluded);
+    if ("advice" in added) return added;
+    return (
+      normalSince({ ...added, faultEndUs: limitUs }) !== limitUs &&
+      isEverWorse(added, without, limitUs, normalUs)
+    );
+  };
+  while (pending.length > 0) {
+    const own = pending.shift()!;
+    const endsUs = mergeOverlapping(counted())
+      .map(({ toUs }) => toUs)
+      .filter((us) => us < normalUs && own.some(({ fromUs, toUs }) => fromUs <= us && us < toUs));
+    // Testing only the first and the last outage bounds the cost of repeating faults.
+    for (const us of endsUs.filter((_, index) => index === 0 || index === endsUs.length - 1)) {
+      const isSustaining = keys.has(own[0]!.key) || prolongs(own, us);
+      if (typeof isSustaining === "object") return isSustaining;
+      if (isSustaining) keys.add(own[0]!.key);
+    }
+  }
+  return counted();
 }
 
 /** Returns the time span of a control run that must show the state of an incident at `toUs`. */

@@ -30,7 +30,7 @@ it.each([
   const clients = `r: { calls: s, rate: 2/s }, ${STORM.replace("rate: 25/s, until: 22s", load)}`;
   // About 275 requests with 5 attempts each take 27 s of the service's time, and the other clients add to that.
   expect(verdictOf(SERVICE, clients, "{ at: 10s, pause: s1, for: 4s }", 100)).toMatch(
-    /^Recovered after (2[7-9]|3\d)(\.\d)? s: counted from 14 s \(the end of "pause s1"\)/,
+    /^Recovered after (2[7-9]|3\d)(\.\d)? s: counted from 22 s \(the end of the load change of p1\)/,
   );
 });
 
