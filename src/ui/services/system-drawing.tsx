@@ -1,4 +1,5 @@
 import type { ReactNode } from "react";
+import { useStaleNote } from "../parts/stale-frame.tsx";
 import { useRun } from "../state/run-store.ts";
 import { cacheLoad, hitRatio } from "./cache-load.ts";
 import { CacheRing } from "./cache-ring.tsx";
@@ -27,13 +28,19 @@ export function SystemDrawing({ load, group, row, box }: Props): ReactNode {
 
 /** A lane for each partition: what the group of consumers that is furthest behind has still to do there. */
 function Lanes({ load, group: { name, nodes }, row, box }: Props): ReactNode {
-  const partitions =
-    useRun((state) => (state.isFrameStale ? undefined : state.frame?.nodes[nodes[0]!]?.partitions)) ?? NONE;
+  const partitions = useRun((state) => state.frame?.nodes[nodes[0]!]?.partitions) ?? NONE;
+  const staleNote = useStaleNote("The lanes");
   const lanes = merged(
     partitions.map(({ end, readers }) => end - Math.min(...readers.map(({ done }) => done))),
   );
   const most = Math.max(load.mostWaiting(name, row) / Math.max(1, lanes.length), ...lanes);
-  return lanes.length > 0 && <QueueRails lanes={lanes} full={scaleTop(most)} isBound={false} box={box} />;
+  if (lanes.length === 0) return null;
+  return (
+    <g className={staleNote === undefined ? undefined : "stale-lanes"}>
+      {staleNote !== undefined && <title>{staleNote}</title>}
+      <QueueRails lanes={lanes} full={scaleTop(most)} isBound={false} box={box} />
+    </g>
+  );
 }
 
 const NONE: readonly never[] = [];
