@@ -11,6 +11,9 @@ export { findMeant };
 
 const RESIZE = 'list spare nodes in "down" and add them with "restart", or remove nodes with "crash"';
 
+const WARM =
+  'a cache starts empty; to fill it first, start "rate" with a ramp, as in [[0s, 10/s], [30s, 500/s]], and put the faults after it';
+
 /** Alternatives to features of other tools that are neither a setting nor a fault here. */
 const FEATURE_HINTS: ReadonlyMap<string, string> = new Map([
   ["autoscale", `there is no autoscaler, so ${RESIZE}`],
@@ -83,6 +86,8 @@ export function unknownKey(path: Path, data: unknown): Problem {
       problem: `${problem}: to end a "change", add a second one with the original values`,
     };
   if (FEATURE_HINTS.has(key)) return { ...unknown, elsewhere: () => FEATURE_HINTS.get(key) };
+  if (/^(warm|pre-?(warm|load|fill))/i.test(key) && valueAtPath(data, [...map, "program"]) === "cache")
+    return { ...unknown, elsewhere: () => WARM };
   const changed = changedIn("services", map, data)?.map(
     (name) => valueAtPath(data, ["services", name, "program"]) ?? "service",
   );
@@ -183,7 +188,15 @@ function wrongType(path: Path, expected: string, data: unknown): Problem {
   const noun = NOUNS[expected] ?? expected;
   const keys = expected === "object" ? keysAt(path, data) : [];
   const accepted = keys.length === 0 ? noun : `${noun} with keys from { ${keys.join(", ")} }`;
-  return { path, problem: `${noun} is expected here`, ...foundAt(data, path), accepted: [accepted] };
+  // The entries of a mix are weights, so percentages keep their meaning as plain numbers.
+  const weight = path.at(-2) === "mix" ? /^([\d.]+) ?%$/.exec(String(valueAtPath(data, path))) : null;
+  return {
+    path,
+    problem: `${noun} is expected here`,
+    ...foundAt(data, path),
+    accepted: [accepted],
+    nearest: weight?.[1],
+  };
 }
 
 function wrongValue(path: Path, accepted: readonly string[], data: unknown): Problem {
@@ -283,6 +296,9 @@ function custom(issue: Extract<Issue, { code: "custom" }>, path: Path, data: unk
   }
   const isKey = issue.message.startsWith("unknown key");
   const isPopularity = path.at(-1) === "keys" && /^"(zipf|uniform)/i.test(found ?? "");
+  const perSecond = /^"([\d.]+) ?(?:[rqt]ps|(?:req|requests|ops)\/s|\/sec)" is not a rate$/i.exec(
+    issue.message,
+  );
   const hint =
     isKey && path.length === 3 && path[0] === "faults"
       ? FAULT_HINTS.get(String(path[2]))
@@ -303,6 +319,7 @@ function custom(issue: Extract<Issue, { code: "custom" }>, path: Path, data: unk
     ...(isKey
       ? { nearest: findMeant(String(path.at(-1)), (known) => accepted?.includes(known) === true) }
       : {}),
+    ...(perSecond === null ? {} : { nearest: `${perSecond[1]}/s` }),
   };
 }
 

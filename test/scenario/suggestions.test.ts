@@ -112,3 +112,23 @@ it.each(["ramp", "{ 0s: 1/s }", "[1/s]", "[{ at: 0s, rate: 1/s }]", "[[0s]]"])(
     expect(errorsOf(SOURCE.replace("1/s", rate))[0]!.accepted).toContain("[[0s, 100/s], [60s, 500/s]]");
   },
 );
+
+it.each([
+  ["1000rps", "1000/s"],
+  ["2.5 QPS", "2.5/s"],
+  ["[[0s, 1/s], [1s, 20req/s]]", "20/s"],
+  ["1/s, mix: { read: 100% }", "100"],
+])("suggests a valid replacement in rate: %s", (text, nearest) => {
+  const source = SOURCE.replace("1/s", text);
+  const errors = errorsOf(source);
+  expect(errors.map((error) => error.nearest)).toEqual([nearest]);
+  expect(errorsOf(source.replace(JSON.parse(errors[0]!.found!) as string, nearest))).toEqual([]);
+});
+
+it.each(["warm", "warmUp", "preload"])("explains how to fill a cache instead of %s", (key) => {
+  const source = SOURCE.replace(
+    "services: {",
+    `services: { c: { program: cache, calls: shop, ${key}: true },`,
+  );
+  expect(errorsOf(source)[0]!.problem).toContain('start "rate" with a ramp');
+});
