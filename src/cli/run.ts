@@ -314,7 +314,10 @@ function describeResult(
     ...section(
       "Metrics",
       Object.entries(result.metrics).map(([name, value]) => {
-        const note = [formatCoverage(result.coverage[name]), result.whyUnknown?.[name] ?? ""]
+        const note = [
+          formatCoverage(result.coverage[name]),
+          result.whyUnknown?.[name] ?? result.metricNotes?.[name] ?? "",
+        ]
           .filter((text) => text !== "")
           .join("; ");
         return `${name.padEnd(24)} ${value === null ? "–" : metricText(name, value)}${note === "" ? "" : ` (${note})`}`;

@@ -51,7 +51,7 @@ const MIN_BASELINE_US = 2_000_000;
 
 /**
  * Returns the request rate of a client group before the run. Surges and outages during the run must not affect it, so it is the
- * initial configured rate, or else the rate measured up to the first fault or load change. A group that starts late has
+ * configured rate after any warm-up, or else the rate measured up to the first fault or load change. A group that starts late has
  * earlier traffic only if it is active when the first fault occurs, or if there is no fault and it never stops.
  *
  * @param group - The clients of the group.
@@ -66,7 +66,7 @@ export function priorRateOf(
   const { fromUs = 0, untilUs = Infinity } = group[0] ?? {};
   if (fromUs > 0 && (fromUs >= firstFaultUs || untilUs < firstFaultUs)) return () => 0;
   if (group.every(({ rate }) => rate !== undefined)) {
-    const perUs = group.reduce((sum, { rate }) => sum + initialRate(rate!, fromUs, firstFaultUs), 0);
+    const perUs = group.reduce((sum, { rate }) => sum + normalRate(rate!, fromUs, firstFaultUs), 0);
     return () => perUs;
   }
   const endUs = all
@@ -81,11 +81,26 @@ export function priorRateOf(
   };
 }
 
-/** A ramp from zero is a warm-up, and counts with the rate that it reaches before the first fault. */
-function initialRate(curve: RateCurve, fromUs: number, firstFaultUs: number): number {
+/**
+ * Returns the rate of a curve after its warm-up: a change that begins with the group and settles before the first fault. A later
+ * change can be a surge, and so can a ramp that does not settle in time or that no fault follows, unless it starts from zero.
+ */
+function normalRate(curve: RateCurve, fromUs: number, firstFaultUs: number): number {
+  const timesUs = [fromUs, ...curve.map(([us]) => us).filter((us) => us > fromUs)];
+  const settledUs = timesUs.find((us) => rateAt(curve, us) > 0 && isSettledAt(curve, us)) ?? Infinity;
+  if (firstFaultUs < Infinity && settledUs + MIN_BASELINE_US <= firstFaultUs) return rateAt(curve, settledUs);
   if (rateAt(curve, fromUs) > 0) return rateAt(curve, fromUs);
   const [warmUs, perUs] = curve.find(([us, rate]) => us >= fromUs && rate > 0) ?? [0, 0];
   return warmUs < firstFaultUs ? perUs : rateAt(curve, firstFaultUs - 1);
+}
+
+/** Returns true if a rate stays constant from `fromUs` for long enough to be a baseline. */
+function isSettledAt(curve: RateCurve, fromUs: number): boolean {
+  const perUs = rateAt(curve, fromUs);
+  const toUs = fromUs + MIN_BASELINE_US;
+  const next = countLeading(curve.length, (index) => curve[index]![0] <= fromUs);
+  const end = countLeading(curve.length, (index) => curve[index]![0] < toUs);
+  return rateAt(curve, toUs - 1) === perUs && curve.slice(next, end).every(([, rate]) => rate === perUs);
 }
 
 /** Returns the times at which the load of a client starts, stops or begins to change. */

@@ -13,7 +13,7 @@ import type { Claim, ClaimResult } from "./claims/claim.ts";
 import { checksAskedFor } from "./claims/checks-asked-for.ts";
 import { judgeClaim } from "./claims/judge-claim.ts";
 import { describeShortRun } from "./cycles.ts";
-import { computeCoverage, computeMetric, whyMissing } from "./metrics/compute-metric.ts";
+import { computeCoverage, computeMetric, computeNote, whyMissing } from "./metrics/compute-metric.ts";
 import { DELIVERY_CHECKS } from "./delivery-checks.ts";
 import { countUndelivered, deliveriesOf, isUpdate } from "./delivery.ts";
 import { discarded } from "./metrics/discarded.ts";
@@ -60,6 +60,8 @@ export interface Judgement {
   readonly verdict: Verdict;
   /** By metric, why a finished run leaves its value null, where the metric gives a reason. Not given in a search. */
   readonly whyUnknown?: Readonly<Record<string, string>>;
+  /** By metric, what qualifies its value, such as an assumption. Not given in a search. */
+  readonly metricNotes?: Readonly<Record<string, string>>;
   /** With `JudgeOptions.isObjective`: by metric, why its value is infinite. */
   readonly whyUnbounded?: Readonly<Record<string, string>>;
   /** With `isObjective`: by metric, the range of a value that the run only bounds. `high` may be Infinity. */
@@ -205,6 +207,11 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
   const metrics = scenario.metrics.map(
     (metric, index) => [metric.text, costs ? costs[index]!.value : computeMetric(metric, view)] as const,
   );
+  const metricNotes = scenario.metrics.flatMap((metric, index) => {
+    if (!done || costs !== undefined || metrics[index]![1] === null) return [];
+    const note = computeNote(metric, view) ?? "";
+    return note === "" ? [] : [[metric.text, note] as const];
+  });
   const reasons = scenario.metrics.flatMap((metric, index) => {
     if (!done || costs !== undefined || metrics[index]![1] !== null) return [];
     const reason = counted !== undefined && requiresHistory(metric) ? NO_HISTORY : whyMissing(metric, view);
@@ -221,6 +228,7 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
     claims,
     metrics,
     ...(reasons.length === 0 ? {} : { whyUnknown: recordOf(reasons) }),
+    ...(metricNotes.length === 0 ? {} : { metricNotes: recordOf(metricNotes) }),
     ...(unbounded.length === 0 ? {} : { whyUnbounded: recordOf(unbounded) }),
     ...(costBounds.length === 0 ? {} : { costBounds: recordOf(costBounds) }),
     ...(options.isObjective === true && { requests }),

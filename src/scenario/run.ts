@@ -84,6 +84,8 @@ export interface RunResult {
   readonly skippedChecks?: readonly CheckResult[];
   /** By metric, why a finished run leaves its value null, where the metric gives a reason. Not given in a search. */
   readonly whyUnknown?: Readonly<Record<string, string>>;
+  /** By metric, what qualifies its value, such as an assumption. */
+  readonly metricNotes?: Readonly<Record<string, string>>;
   /** In a search: by metric, why its value is infinite. */
   readonly whyUnbounded?: Readonly<Record<string, string>>;
   /** In a search: by metric, the range of a value that the run only bounds. `high` may be Infinity. */
@@ -232,6 +234,7 @@ class ScenarioRun implements Run {
       operations: judgement.operations,
       checks: judgement.checks,
       ...(judgement.whyUnknown === undefined ? {} : { whyUnknown: judgement.whyUnknown }),
+      ...(judgement.metricNotes === undefined ? {} : { metricNotes: judgement.metricNotes }),
       ...(judgement.whyUnbounded === undefined ? {} : { whyUnbounded: judgement.whyUnbounded }),
       ...(judgement.costBounds === undefined ? {} : { costBounds: judgement.costBounds }),
       ...(judgement.requests === undefined ? {} : { requests: judgement.requests }),

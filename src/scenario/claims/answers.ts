@@ -86,8 +86,12 @@ export const answers: Readonly<Record<QuestionName, (call: Call, run: JudgedRun)
         : { value: inClaimUnits(metric!, objective.bestCase) };
     const {
       value,
-      note = computeNote(metric!, view) ??
+      note = [
         formatCoverage(objective?.coverage ?? computeCoverage(metric!, view)),
+        computeNote(metric!, view),
+      ]
+        .filter(Boolean)
+        .join("; "),
     } = objective ?? {
       value: computeMetric(metric!, view),
     };

@@ -35,7 +35,7 @@ export interface Metric {
   coverage?(view: RunView, tally?: Tally): Coverage;
   /** Given for a latency: any quantile of the same requests, in ms. At least one of them must have succeeded. */
   quantile?(fraction: number, view: RunView, tally?: Tally): number;
-  /** Qualifies the value in the evidence of a claim or a search condition; empty if there is nothing to add. */
+  /** Qualifies the value in the result of a run and in the evidence of a claim or a search condition; empty if there is nothing to add. */
   note?(view: RunView): string;
   /** Why the run does not decide a metric, if it does not. A claim about the metric is then unknown. */
   whyUnknown?(view: RunView, tally?: Tally): string | undefined;

@@ -24,7 +24,8 @@ const MONTH_US = 30 * 86_400e6;
 
 const SAYS = "Each client group is judged against its own `objective` (default: 99.9%)";
 
-const BEFORE = "Before the run, requests arrived at the initial rate of the group, and all succeeded";
+const BEFORE =
+  "Before the run, requests arrived at the initial rate of the group, or its rate after a warm-up, and all succeeded";
 
 /** A client group that has sent requests. */
 interface Group {
@@ -175,7 +176,17 @@ function whyBudgetIsUnknown(view: RunView): string | undefined {
 }
 
 function ofClients<U extends Metric["unit"]>(name: string, unit: U) {
-  return { name, unit, hasWindow: false, isSampled: true } as const;
+  return { name, unit, hasWindow: false, isSampled: true, note: describePriorRates } as const;
+}
+
+/** States the traffic that is assumed before the run, which scales every metric of an objective. */
+function describePriorRates({ cluster }: RunView): string {
+  const rates = groupsOf(cluster).map((group) => {
+    const rate = `${Number((finalPriorRate(cluster, group) * 1e6).toPrecision(3))}/s`;
+    const name = group.nodes[0]!.spec.group;
+    return name === undefined ? rate : `${rate} from "${name}"`;
+  });
+  return rates.length === 0 ? "" : `assumes ${rates.join(", ")} before the run`;
 }
 
 /** Returns the fraction of a month's error budget that a group uses up if its `requests` have this availability. The month ends with the run. */
@@ -185,10 +196,15 @@ export function errorBudgetAt(
   { cluster, untilUs }: RunView,
   requests = countRequests([group]).requests,
 ): number {
-  const answers = answersOf(cluster, group);
-  const earlier = priorRateIn(cluster, group)(answers, answers.timesUs.length - 1) * (MONTH_US - untilUs);
+  const earlier = finalPriorRate(cluster, group) * (MONTH_US - untilUs);
   const perMonth = untilUs < MONTH_US ? earlier + requests : (requests * MONTH_US) / untilUs;
   return ((1 - availability) * requests) / (perMonth * (1 - group.objective));
+}
+
+/** Returns the request rate per µs of a group before the run, as known at the end of the run. */
+function finalPriorRate(cluster: Cluster, group: Group): number {
+  const answers = answersOf(cluster, group);
+  return priorRateIn(cluster, group)(answers, answers.timesUs.length - 1);
 }
 
 function priorRateIn(cluster: Cluster, { nodes }: Group): PriorRate {

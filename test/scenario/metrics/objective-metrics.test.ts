@@ -67,6 +67,11 @@ it.each([
   ["a load drop", "rate: 50/s", ", { at: 10s, load: p, to: 20/s }", 50, 20],
   ["a surge in a curve", "rate: [[0s, 50/s], [10s, 50/s], [10s, 150/s]]", "", 50, 150],
   ["a warm-up ramp", "rate: [[0s, 0/s], [8s, 50/s]]", "", 50, 50],
+  ["a warm-up from a lower rate", "rate: [[0s, 5/s], [4s, 8/s], [8s, 50/s]]", "", 50, 50],
+  ["a warm-up from zero in two ramps", "rate: [[0s, 0/s], [4s, 8/s], [8s, 50/s]]", "", 50, 50],
+  ["a surge before the fault", "rate: [[0s, 50/s], [4s, 50/s], [5s, 150/s]]", "", 50, 150],
+  ["a surge after a warm-up", "rate: [[0s, 5/s], [2s, 50/s], [5s, 50/s], [5s, 150/s]]", "", 50, 150],
+  ["a ramp that ends with the fault", "rate: [[0s, 50/s], [10s, 150/s]]", "", 50, 150],
   ["a late start", "rate: 50/s, from: 8s", "", 50, 50],
   ["a start with the outage", "rate: 50/s, from: 10s", "", 0, 50],
   ["a stall of a closed loop", "nodes: 1, think: 15ms", "", 50, 1000 / 65],
@@ -80,6 +85,16 @@ it.each([
   // A timeout, a sampling interval, and 1% for the requests that a warm-up lacks.
   expect(Math.abs(ms! - expectedMs)).toBeLessThan(150 + 0.01 * expectedMs);
   expect(budget! / (failed! / (0.0001 * (prior * (MONTH_S - 30) + failed! + ok!)))).toBeCloseTo(1, 2);
+});
+
+it.each([
+  ["faults: [{ at: 5s, crash: s }]", 50],
+  // Without a fault, the ramp is the incident.
+  ["", 5],
+])("states the rate that it assumes before a ramp from 5/s to 50/s: %s", (faults, rate) => {
+  const clients = "p: { calls: s, rate: [[0s, 5/s], [2s, 50/s]], policy: { timeout: 50ms } }";
+  const run = runOf("s: { work: 5ms }", clients, `${faults}\nmetrics: [error-budget]`, "6s");
+  expect(run.result().metricNotes).toEqual({ "error-budget": `assumes ${rate}/s from "p" before the run` });
 });
 
 it("has no time to detect if the alert is already firing at the fault", () => {
