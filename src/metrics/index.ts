@@ -32,11 +32,13 @@ export {
   truncate,
 } from "./recovery/analyze.ts";
 export {
+  endOfEarlierBacklog,
   findDrainingBurst,
   findFillingCache,
   findGrowingBacklog,
   findGrowingInFlight,
   findLargeBacklog,
+  hasBusyQueue,
   MIN_LAG_US,
   MIN_REPORTED_BACKLOG,
   MIN_REPORTED_WAIT_US,

@@ -448,10 +448,9 @@ export function findSignalNormalAt(evidence: RecoveryEvidence, normalUs: number)
 }
 
 function lastNormalFrom(findings: readonly Finding[], evidence: RecoveryEvidence): number {
-  return endOfBlocking(
-    evidence,
-    findings.reduce((latest, finding) => Math.max(latest, finding.normalFromUs ?? 0), evidence.faultEndUs),
-  );
+  const { faultEndUs, matchesControlUs: [fromUs, toUs] = [0, 0] } = evidence;
+  const lastUs = maximum(findings.map(({ normalFromUs = 0 }) => normalFromUs));
+  return endOfBlocking(evidence, Math.max(faultEndUs, lastUs <= toUs ? Math.min(lastUs, fromUs) : lastUs));
 }
 
 function isAbnormal({ state, isHint }: Finding): boolean {

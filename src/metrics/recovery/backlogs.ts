@@ -45,6 +45,9 @@ const MIN_REMAINING_US = 1_000_000;
 /** A single server with Poisson arrivals has requests waiting for this fraction of the time at a utilization of about 90%. */
 const MAX_WAITING_FRACTION = 0.75;
 
+/** It has them for this fraction of the time at 50%, and 50 servers do at about 90%. */
+const MIN_BUSY_FRACTION = 0.25;
+
 /** Under a lasting fault, a backlog may settle this much higher than before, in µs of client traffic. */
 const LASTING_SLACK_US = 100_000;
 /** Work that is overdue for less than this does not delay the recovery, µs. */
@@ -81,6 +84,8 @@ interface Level {
   readonly normal: number;
   readonly baselineMax: number;
   readonly baselineMean: number;
+  /** The last sample before the fault. */
+  readonly beforeFault: number;
   /** Only a steady baseline shows what is normal. */
   readonly baselineState: "short" | "rising" | "steady";
 }
@@ -373,6 +378,15 @@ export function findStandingBacklog(evidence: RecoveryEvidence): string | undefi
   );
 }
 
+/** Whether work often waits in a system in the last quarter of the observation. Its busy periods can then outlast the baseline. */
+export function hasBusyQueue(evidence: RecoveryEvidence): boolean {
+  const { systems, faultEndUs, endUs } = evidence;
+  const row = indexAt(endUs - (endUs - faultEndUs) / 4, evidence);
+  return systems
+    .flatMap(({ backlog, waits }) => [backlog, ...waits.map(({ waitsUs }) => waitsUs)])
+    .some((values) => mean(values.slice(row).map(Math.sign)) > MIN_BUSY_FRACTION);
+}
+
 /** Describes a cache that is still filling in the second half of a run without faults; undefined if there is none. */
 export function findFillingCache(
   systems: readonly SystemEvidence[],
@@ -551,10 +565,15 @@ function checkBacklog(label: string, level: Level, isDropping: boolean, evidence
   if (isFlowing && level.baselineState !== "steady") {
     // An overloaded queue does not empty. One that is flushed periodically does, and rises in between.
     const hasRisen = level.baselineState === "rising";
+    const state = canDrain ? "wandering" : "unclear";
+    const staysHigh = hasRisen && late.every((value) => value > normal);
+    // A queue below its capacity also rises by chance. The earlier rise matters only if it explains much of the backlog.
+    if (staysHigh && level.beforeFault < Math.max(MIN_REPORTED_BACKLOG, mean(late) / 4))
+      return { ...wandering(label, level), state };
     return {
-      state: canDrain ? "wandering" : "unclear",
+      state,
       description: `${description}, and ${hasRisen ? "it had already risen before the fault" : "its baseline is too short"}`,
-      advice: hasRisen && late.every((value) => value > normal) ? LOWER_LOAD : LATER_FAULT,
+      advice: staysHigh ? LOWER_LOAD : LATER_FAULT,
     };
   }
   if (canDrain) return wandering(label, level);
@@ -738,6 +757,7 @@ function toLevel(values: readonly number[], slack: number, evidence: Timing): Le
     normal: 2 * mean(baseline) + 1 + slack,
     baselineMax: maximum(baseline),
     baselineMean: mean(baseline),
+    beforeFault: whole.at(-1) ?? 0,
     baselineState: recent.length < MIN_BASELINE_SAMPLES ? "short" : isRising ? "rising" : "steady",
   };
 }

@@ -47,6 +47,8 @@ export interface RecoveryEvidence extends LastingEffects {
   readonly cycleUs?: number;
   /** The time that the effect of a fault takes to pass through the delivery delays, µs. */
   readonly delayUs?: number;
+  /** A time span in which the signals are those of the control run, so that the faults did not cause a peak in it, µs. */
+  readonly matchesControlUs?: readonly [fromUs: number, toUs: number] | undefined;
   /** Describes cached data, a reserve or a delay that can still hide the effect of a fault. */
   readonly mask:
     | { readonly description: string; readonly advice?: Advice; readonly isStoppedClient?: true }

@@ -1,13 +1,17 @@
 /** Compares a run with a control run: the same scenario and seed without the faults. */
-import { formatPercent, mean, valuesOf } from "../../base/index.ts";
+import { countLeading, formatPercent, mean, valuesOf } from "../../base/index.ts";
 import { Cluster } from "../../cluster/index.ts";
 import {
   analyzeRecovery,
+  endOfEarlierBacklog,
   findGrowingBacklog,
   findHarm,
+  findLargeBacklog,
   formatOwner,
   formatSpan,
+  hasBusyQueue,
   MIN_LAG_US,
+  normalSince,
   RunMetrics,
   sumBins,
   truncate,
@@ -23,6 +27,8 @@ import { groupNames } from "./request-log.ts";
 
 /** A symptom up to this multiple of that in the control run is not attributed to the faults. */
 export const MAX_FACTOR = 1.5;
+/** Two runs match while their signals are within this factor of each other. */
+const MATCH_FACTOR = 1.1;
 /** Differences in the fraction of failed requests up to this one are noise. */
 const FAILURE_NOISE = 0.01;
 
@@ -106,8 +112,43 @@ export function compareWithControl(run: CheckedRun, evidence: RecoveryEvidence):
     symptom:
       recovery.kind === "not-recovered"
         ? recovery.reason
-        : findGrowingBacklog(control.systems, control.sampleTimesUs, control.endUs),
+        : (findGrowingBacklog(control.systems, control.sampleTimesUs, control.endUs) ??
+          findLargeBacklog(control.systems, control.sampleTimesUs)),
   };
+}
+
+/**
+ * Returns the time span in which a run matches its control run although its signals are not yet back at their baselines; undefined if
+ * there is none. Near its capacity, a queue has random busy periods that a short baseline does not show. With common random numbers,
+ * both runs have the same ones once the backlog of the fault has drained. Returns a `Stop` if the control run does not finish.
+ */
+export function findMatchWithControl(
+  run: CheckedRun,
+  evidence: RecoveryEvidence,
+): RecoveryEvidence["matchesControlUs"] | Stop {
+  const { faultEndUs, endUs, isDisturbed, isLasting, isWithoutEffect } = evidence;
+  if (!isDisturbed || isLasting || isWithoutEffect || !hasBusyQueue(evidence)) return undefined;
+  const normalUs = normalSince(evidence) ?? 0;
+  // A backlog from before the fault drains in both runs, but it is not a random one.
+  const startUs = Math.max(faultEndUs, endOfEarlierBacklog(evidence));
+  const windows = Math.floor((normalUs - startUs) / WINDOW_US);
+  if (windows < 1) return undefined;
+  const control = controlEvidence(run, evidence);
+  if ("advice" in control) return control;
+  const toUs = Math.min(endUs, normalUs + CONTROL_MARGIN_US);
+  const differing = countLeading(windows, (index) => {
+    const span = [startUs + index * WINDOW_US, toUs, MATCH_FACTOR] as const;
+    return isEverWorse(evidence, control, ...span) || isEverWorse(control, evidence, ...span);
+  });
+  const fromUs = startUs + differing * WINDOW_US;
+  // A busy period only delays requests. An outage must be reported even if it also occurs without the faults.
+  const hasOutage = evidence.groups.some(({ operations }) =>
+    Array.from(operations.values()).some(({ byStart }) => {
+      const { requests, failed } = sumBins(byStart, fromUs, toUs);
+      return failed > FAILURE_NOISE * requests;
+    }),
+  );
+  return differing < windows && !hasOutage ? [fromUs, toUs] : undefined;
 }
 
 /** Describes the backlog of a system if it grows steadily in the second half of the time up to `endUs`. */
@@ -180,6 +221,7 @@ function signalsOf(control: Cluster, run: CheckedRun, evidence: RecoveryEvidence
       pendingEvents: valuesOf(control.samples.taken).map(({ pendingEvents }) => pendingEvents),
       earlierStages: [],
       startsUs: [],
+      matchesControlUs: undefined,
       mask: undefined,
       outages: new Map(),
     }
@@ -243,8 +285,9 @@ export function isEverWorse(
   control: RecoveryEvidence,
   fromUs: number,
   toUs: number,
+  factor = MAX_FACTOR,
 ): boolean {
-  const exceeds = (value: number, other: number, noise = 0): boolean => value > MAX_FACTOR * other + noise;
+  const exceeds = (value: number, other: number, noise = 0): boolean => value > factor * other + noise;
   const hasWorseRequests = found.groups.some(({ name, operations }) =>
     Array.from(operations).some(([operation, { byStart }]) => {
       const other = control.groups.find((group) => group.name === name)?.operations.get(operation)?.byStart;

@@ -56,7 +56,10 @@ export function withoutHarmlessFaults(run: CheckedRun, evidence: RecoveryEvidenc
   const keys = new Set(harmless.map(([first]) => first!.key));
   return keys.size === 0 || keys.size === groups.length
     ? evidence
-    : recoveryEvidence(run.cluster, names, undefined, endUs, keys)!;
+    : {
+        ...recoveryEvidence(run.cluster, names, undefined, endUs, keys)!,
+        matchesControlUs: evidence.matchesControlUs,
+      };
 }
 
 /**

@@ -22,6 +22,7 @@ import {
 import {
   compareWithControl,
   createControl,
+  findMatchWithControl,
   harmComparedWithControl,
   type CheckedRun,
   type Comparison,
@@ -228,7 +229,15 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
     .flatMap((names) => recoveryEvidence(cluster, names, fromUs, toUs) ?? [])
     .sort((a, b) => Number(b.isDisturbed) - Number(a.isDisturbed));
   const results: Recovery[] = [];
-  for (const evidence of subgraphs) {
+  for (const observed of subgraphs) {
+    const match = findMatchWithControl(run, observed);
+    if (match !== undefined && "advice" in match) {
+      results.push(unchecked(observed, analyzeRecovery(observed), match));
+      continue;
+    }
+    // A time span with `from` also measures a degradation that no fault causes.
+    const isExplicit = fromUs !== undefined && match?.[0] === fromUs;
+    const evidence = isExplicit ? observed : { ...observed, matchesControlUs: match };
     const signals = analyzeRecovery(evidence);
     // A subgraph without a fault has nothing to recover from. If it stays degraded, the control run reports that.
     if (!evidence.isDisturbed && subgraphs[0]!.isDisturbed && signals.kind !== "not-recovered") continue;
@@ -613,13 +622,30 @@ function continueRun(run: Analysis, initial: RecoveryEvidence, recovery: Recover
   return reached;
 }
 
+/** Returns the verdict of a continuation. If it casts doubt on a recovery, peaks that its control run also has do not count. */
+function withoutRandomPeaks(
+  run: Analysis,
+  { cluster, latest, later, stop }: Continuation,
+  recovery: Recovery,
+): Recovery {
+  if (recovery.kind !== "recovered" || later.kind === "not-recovered" || stop !== undefined) return later;
+  if (later.kind === "recovered" && later.recoveryTimeUs <= recovery.recoveryTimeUs + RECOVERY_TIME_SLACK_US)
+    return later;
+  const match = findMatchWithControl({ ...run, cluster }, latest);
+  return match === undefined || "advice" in match
+    ? later
+    : analyzeRecovery({ ...latest, matchesControlUs: match });
+}
+
 /**
  * Checks a verdict against a continuation of the run. Slow processes, such as a leak, a pending wave of retries or a retry budget
  * that is running out, can reverse it without a trace in the signals so far. The verdict becomes inconclusive if they do.
  * An inconclusive verdict stays so, and says whether a longer run helps.
  */
 function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery): Recovery {
-  const { cluster, latest, later, countdown, stop } = continueRun(run, initial, recovery);
+  const continuation = continueRun(run, initial, recovery);
+  const { cluster, latest, countdown, stop } = continuation;
+  const later = withoutRandomPeaks(run, continuation, recovery);
   if (recovery.kind === "recovered" && initial.isLasting && run.fromUs === undefined) {
     // A fault that is undone after the run is not lasting, and the time after its undo says nothing about the time before.
     const faultEndUs = faultEndIn(cluster, initial);

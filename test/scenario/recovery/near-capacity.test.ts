@@ -1,0 +1,84 @@
+import { describe, expect, it } from "vitest";
+import { valuesOf } from "../../../src/base/index.ts";
+import { createRun } from "../../../src/scenario/index.ts";
+import { compareWithControl } from "../../../src/scenario/metrics/control-run.ts";
+import { findSubgraphs } from "../../../src/scenario/metrics/outages.ts";
+import { recoveryEvidence, sampledSystems } from "../../../src/scenario/metrics/recovery-evidence.ts";
+import { open } from "../open.ts";
+
+const FAULT_END_US = 40_000_000;
+
+/** Each system has a capacity of 20 requests per second. */
+const SYSTEMS = {
+  service: "s: { work: exponential(50ms) }",
+  queue: "s: { program: queue, calls: w }, w: { work: exponential(50ms) }",
+  stream:
+    "s: { program: stream, partitions: 2, groups: { g: { calls: w } } }, w: { replicas: 2, work: exponential(100ms) }",
+};
+
+function simulate(system: keyof typeof SYSTEMS, rate: number, seed: number, seconds: number, muted = false) {
+  const text = `lightcone: 1
+title: T
+seed: ${seed}
+services: { ${SYSTEMS[system]} }
+clients: { p: { calls: s, rate: ${rate}/s, keys: 10000, policy: {}, mix: { write: 100 } } }
+faults: [{ at: 30s, slow-node: ${system === "service" ? "s" : "w"}, factor: 10, for: 10s, muted: ${muted} }]
+checks: []
+run: { until: ${seconds}s }`;
+  const run = createRun(open(text), { record: "least", analyzesRecovery: true });
+  run.advance();
+  return run;
+}
+
+describe("a system near its capacity", () => {
+  it.each([
+    ["service", 19, 1, 900],
+    ["stream", 18.4, 1, 650],
+  ] as const)(
+    "has recovered when the backlog of a %s is the same as without the fault",
+    (system, rate, seed, seconds) => {
+      const runs = [false, true].map((muted) => simulate(system, rate, seed, seconds, muted));
+      const [found, normal] = runs.map(
+        ({ cluster }) => sampledSystems(cluster).find(({ name }) => name === "s")!.backlog,
+      );
+      const run = runs[0]!;
+      const row = found!.findLastIndex((length, index) => length !== normal![index]);
+      const mergedAfterUs = valuesOf(run.cluster.samples.taken)[row]!.timeUs - FAULT_END_US;
+      const recovery = run.result().recovery!;
+      expect(recovery.kind).toBe("recovered");
+      // The runs are compared in windows of 1 s, and the last request that differs has yet to complete.
+      const { recoveryTimeUs } = recovery as { recoveryTimeUs: number };
+      expect(Math.abs(recoveryTimeUs - mergedAfterUs)).toBeLessThanOrEqual(2_000_000);
+    },
+  );
+
+  it("needs a longer run, not less load, if the fault has left a backlog at 97% utilization", () => {
+    expect(simulate("queue", 19.4, 3, 200).result().recovery).toMatchObject({
+      kind: "inconclusive",
+      needsLongerRun: true,
+      reason: expect.stringMatching(/Increase run\.until$/) as string,
+    });
+  });
+
+  it("names the large backlog of the control run if its growth is too noisy to measure", () => {
+    // The busiest consumers are about 4% over their capacity.
+    const text = `lightcone: 1
+title: T
+services:
+  kafka: { program: stream, partitions: 8, groups: { relay: { calls: workers } } }
+  workers: { replicas: 3, work: 10ms, calls: db }
+  db: { slots: 4, work: 10ms }
+clients: { web: { calls: kafka, rate: 126/s, keys: 10000, mix: { write: 100 } } }
+faults: [{ at: 30s, slow-node: db, factor: 10, for: 30s }]
+run: { until: 200s }`;
+    const run = createRun(open(text), { record: "least", analyzesRecovery: true });
+    run.advance();
+    // The whole verdict would also need a lookahead of 2000 s.
+    const { cluster } = run;
+    const evidence = recoveryEvidence(cluster, findSubgraphs(cluster.nodes)[0]!, undefined, 200_000_000)!;
+    expect(compareWithControl({ cluster, options: undefined, copies: new Map() }, evidence)).toEqual({
+      isAsDegraded: false,
+      symptom: expect.stringMatching(/^the backlog of "kafka" is \d+ at 200 s$/) as string,
+    });
+  });
+});
