@@ -44,7 +44,7 @@ export {
   type SampleColumn,
   type Samples,
 } from "./samples.ts";
-export { resolveNodes } from "./select-nodes.ts";
+export { isRandom, resolveNodes } from "./select-nodes.ts";
 export { stateBytes } from "./state-size.ts";
 export * from "./sync-queue.ts";
 export { isUnitFactor } from "./outages.ts";

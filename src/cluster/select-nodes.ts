@@ -53,7 +53,8 @@ function resolveTogether(cluster: Cluster, selectors: readonly Selector[]): Node
   ]);
 }
 
-function isRandom(word: string): boolean {
+/** Whether resolving a word of a selector draws a random number. */
+export function isRandom(word: string): boolean {
   return word === "random" || word.endsWith(".random");
 }
 

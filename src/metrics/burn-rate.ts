@@ -41,6 +41,31 @@ export interface ClientLoadPlan {
   readonly untilUs: number | undefined;
   /** Undefined if the configuration does not determine the request rate, as in a closed loop. */
   readonly rate: RateCurve | undefined;
+  /** The start times of the `load` faults that `rate` includes as its warm-up. */
+  readonly warmUpsUs?: readonly number[];
+}
+
+/** Continues the warm-up of a client with a lasting `load` fault. Returns `plan` if the rate has settled by the time of that fault. */
+export function withWarmUp(
+  plan: ClientLoadPlan,
+  atUs: number,
+  overUs: number,
+  perUs: number,
+): ClientLoadPlan {
+  const { fromUs, rate, warmUpsUs = [] } = plan;
+  if (rate !== undefined ? settlingTimeUs(rate, fromUs) + MIN_BASELINE_US <= atUs : atUs > fromUs)
+    return plan;
+  return {
+    ...plan,
+    rate: rate && [...rate.filter(([us]) => us < atUs), [atUs, rateAt(rate, atUs)], [atUs + overUs, perUs]],
+    warmUpsUs: [...warmUpsUs, atUs],
+  };
+}
+
+/** Returns the first of the start times of faults that is not part of the initial state or of a warm-up, µs; Infinity if there is none. */
+export function firstFaultTimeUs(startsUs: readonly number[], all: readonly ClientLoadPlan[]): number {
+  const warmUpsUs = new Set(all.flatMap((plan) => plan.warmUpsUs ?? []));
+  return startsUs.find((us) => us > 0 && !warmUpsUs.has(us)) ?? Infinity;
 }
 
 /** Returns the request rate per µs that a group had before the run, as known at the sample with the index `at`. */
@@ -56,7 +81,7 @@ const MIN_BASELINE_US = 2_000_000;
  *
  * @param group - The clients of the group.
  * @param all - The clients of all groups.
- * @param firstFaultUs - Infinity if there is no fault.
+ * @param firstFaultUs - See `firstFaultTimeUs`.
  */
 export function priorRateOf(
   group: readonly ClientLoadPlan[],
@@ -86,12 +111,17 @@ export function priorRateOf(
  * change can be a surge, and so can a ramp that does not settle in time or that no fault follows, unless it starts from zero.
  */
 function normalRate(curve: RateCurve, fromUs: number, firstFaultUs: number): number {
-  const timesUs = [fromUs, ...curve.map(([us]) => us).filter((us) => us > fromUs)];
-  const settledUs = timesUs.find((us) => rateAt(curve, us) > 0 && isSettledAt(curve, us)) ?? Infinity;
+  const settledUs = settlingTimeUs(curve, fromUs);
   if (firstFaultUs < Infinity && settledUs + MIN_BASELINE_US <= firstFaultUs) return rateAt(curve, settledUs);
   if (rateAt(curve, fromUs) > 0) return rateAt(curve, fromUs);
   const [warmUs, perUs] = curve.find(([us, rate]) => us >= fromUs && rate > 0) ?? [0, 0];
   return warmUs < firstFaultUs ? perUs : rateAt(curve, firstFaultUs - 1);
+}
+
+/** Returns the first time from `fromUs` on at which a nonzero rate has settled, µs; Infinity if there is none. */
+function settlingTimeUs(curve: RateCurve, fromUs: number): number {
+  const timesUs = [fromUs, ...curve.map(([us]) => us).filter((us) => us > fromUs)];
+  return timesUs.find((us) => rateAt(curve, us) > 0 && isSettledAt(curve, us)) ?? Infinity;
 }
 
 /** Returns true if a rate stays constant from `fromUs` for long enough to be a baseline. */

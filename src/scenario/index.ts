@@ -43,7 +43,7 @@ export {
   spentReserve,
 } from "./metrics/recovery-evidence.ts";
 export { disturbancesOf, sparePeriodsOf } from "./metrics/disturbances.ts";
-export { loadPlanOf } from "./metrics/load-plan.ts";
+export { loadPlansOf } from "./metrics/load-plan.ts";
 export { findMetric, metrics } from "./metrics/registry.ts";
 export { missedFaults, type MissedFault } from "./missed-faults.ts";
 export { parseScenario, type ParseOptions } from "./parse-scenario.ts";

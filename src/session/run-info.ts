@@ -6,7 +6,7 @@ import {
   clientGroupsOf,
   hasTimeout,
   historyModelOf,
-  loadPlanOf,
+  loadPlansOf,
   plannedFaults,
   type CallPolicy,
   type MarkedFault,
@@ -49,7 +49,9 @@ export function runInfo(branch: Branch, cluster: Cluster, facts: RunFacts): RunI
     concept: scenario.concept,
     seed,
     untilUs: cluster.spec.untilUs,
-    nodes: cluster.nodes.map((node) => nodeInfo(node, groupOf.get(node.name), changesOf(node))),
+    nodes: cluster.nodes.map((node) =>
+      nodeInfo(node, groupOf.get(node.name), changesOf(node), loadPlansOf(cluster)[node.id]!),
+    ),
     calls: callsBetween(scenario.document),
     // Client measures alone, sampled for a metric, do not make a run one of services.
     measures: (hasServices(cluster.nodes) ? cluster.samples.columns : []).map(({ node, name }) => ({
@@ -115,6 +117,7 @@ function nodeInfo(
   node: Cluster["nodes"][number],
   clients: ClientGroup | undefined,
   changes: readonly object[],
+  load: NonNullable<NodeInfo["load"]>,
 ): NodeInfo {
   const { name, spec, program, costUs } = node;
   const { kind, group, calls, options } = spec;
@@ -141,7 +144,7 @@ function nodeInfo(
     ...(clients === undefined ? {} : { workload: clients.kind }),
     ...(clients !== undefined && "rate" in clients.workload ? { hasRate: true } : {}),
     ...(objective === undefined ? {} : { objective }),
-    ...(kind === "client" ? { load: loadPlanOf(node) } : {}),
+    ...(kind === "client" ? { load } : {}),
     ...(hasNoTimeout ? { hasNoTimeout: true } : {}),
     ...(program.needsMajority?.(options) === true ? { needsMajority: true } : {}),
     ...(hasOtherBottleneck ? { hasOtherBottleneck: true } : {}),

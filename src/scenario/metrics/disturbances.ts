@@ -198,7 +198,7 @@ function derive(cluster: Cluster): Derived {
 }
 
 /** Whether a note is the crash at time 0 that implements `down`. It is the initial state of the run, not a fault. */
-export function stopsSpares({ fault, timeUs }: Note, { nodes }: Cluster): boolean {
+function stopsSpares({ fault, timeUs }: Note, { nodes }: Cluster): boolean {
   return timeUs === 0 && fault?.fault.do === "crash" && fault.nodes.every((id) => nodes[id]!.spec.isSpare);
 }
 

@@ -4,6 +4,7 @@ import {
   BURN_ALERTS,
   firingsOf,
   isCensored,
+  firstFaultTimeUs,
   priorRateOf,
   strictestObjective,
   sumBins,
@@ -13,9 +14,9 @@ import {
   type RequestSeries,
 } from "../../metrics/index.ts";
 import { createControl } from "./control-run.ts";
-import { disturbancesOf, stopsSpares, withoutDisturbances, type Disturbance } from "./disturbances.ts";
+import { disturbancesOf, withoutDisturbances, type Disturbance } from "./disturbances.ts";
 import { runExtra, type Stop } from "./extra-run.ts";
-import { loadPlanOf } from "./load-plan.ts";
+import { loadPlansOf } from "./load-plan.ts";
 import { rightCensored, type Metric, type RunView } from "./metric.ts";
 import { countOverdue, describeUndecided } from "./overdue.ts";
 import { clientGroups } from "./recovery-evidence.ts";
@@ -208,10 +209,15 @@ function finalPriorRate(cluster: Cluster, group: Group): number {
 }
 
 function priorRateIn(cluster: Cluster, { nodes }: Group): PriorRate {
-  const firstFaultUs =
-    valuesOf(cluster.notes).find((note) => note.fault !== undefined && !stopsSpares(note, cluster))?.timeUs ??
-    Infinity;
-  return priorRateOf(nodes.map(loadPlanOf), cluster.nodes.map(loadPlanOf), firstFaultUs);
+  const plans = loadPlansOf(cluster);
+  const startsUs = valuesOf(cluster.notes).flatMap(({ fault, timeUs }) =>
+    fault === undefined ? [] : timeUs,
+  );
+  return priorRateOf(
+    nodes.map(({ id }) => plans[id]!),
+    plans,
+    firstFaultTimeUs(startsUs, plans),
+  );
 }
 
 /** Answers of a client group, at the times of the samples. */

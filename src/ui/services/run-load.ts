@@ -1,5 +1,5 @@
 import { countLeading, mean } from "../../base/index.ts";
-import { strictestObjective } from "../../metrics/index.ts";
+import { firstFaultTimeUs, strictestObjective } from "../../metrics/index.ts";
 import type { RunInfo } from "../../session/index.ts";
 import { quantile } from "../run/link-records.ts";
 import type { NodeStatus } from "../run/node-history.ts";
@@ -126,7 +126,10 @@ export class RunLoad {
     for (const series of this.#series.values()) series.extend(samples);
     for (const latencies of this.#latencies.values()) latencies.extend(this.#data);
     // The traffic assumed before the run depends on the time of the first fault.
-    const firstFaultUs = this.#data.faults.spans[0]?.startUs ?? Infinity;
+    const firstFaultUs = firstFaultTimeUs(
+      this.#data.faults.spans.map(({ startUs }) => startUs),
+      this.#info.nodes.flatMap(({ load }) => load ?? []),
+    );
     if (firstFaultUs !== this.alerts.firstFaultUs) this.alerts = this.#createAlerts(firstFaultUs);
     this.alerts.extend(samples);
     for (; this.#rows < samples.length; this.#rows++) this.#addRow(this.#rows);
