@@ -1,4 +1,5 @@
 import { countLeading, rateAt, type RateCurve } from "../base/index.ts";
+import { MIN_BASELINE_US, settlingTimeUs, type ClientLoadPlan } from "./warm-up.ts";
 
 /** How fast an error budget is used: 1 uses it up exactly at the end of its period. */
 export interface BurnAlert {
@@ -35,44 +36,8 @@ export interface Answers {
   readonly bad: readonly number[];
 }
 
-/** The configured load of one client. Times are in µs. */
-export interface ClientLoadPlan {
-  readonly fromUs: number;
-  readonly untilUs: number | undefined;
-  /** Undefined if the configuration does not determine the request rate, as in a closed loop. */
-  readonly rate: RateCurve | undefined;
-  /** The start times of the `load` faults that `rate` includes as its warm-up. */
-  readonly warmUpsUs?: readonly number[];
-}
-
-/** Continues the warm-up of a client with a lasting `load` fault. Returns `plan` if the rate has settled by the time of that fault. */
-export function withWarmUp(
-  plan: ClientLoadPlan,
-  atUs: number,
-  overUs: number,
-  perUs: number,
-): ClientLoadPlan {
-  const { fromUs, rate, warmUpsUs = [] } = plan;
-  if (rate !== undefined ? settlingTimeUs(rate, fromUs) + MIN_BASELINE_US <= atUs : atUs > fromUs)
-    return plan;
-  return {
-    ...plan,
-    rate: rate && [...rate.filter(([us]) => us < atUs), [atUs, rateAt(rate, atUs)], [atUs + overUs, perUs]],
-    warmUpsUs: [...warmUpsUs, atUs],
-  };
-}
-
-/** Returns the first of the start times of faults that is not part of the initial state or of a warm-up, µs; Infinity if there is none. */
-export function firstFaultTimeUs(startsUs: readonly number[], all: readonly ClientLoadPlan[]): number {
-  const warmUpsUs = new Set(all.flatMap((plan) => plan.warmUpsUs ?? []));
-  return startsUs.find((us) => us > 0 && !warmUpsUs.has(us)) ?? Infinity;
-}
-
 /** Returns the request rate per µs that a group had before the run, as known at the sample with the index `at`. */
 export type PriorRate = (answers: Answers, at: number) => number;
-
-/** A load change that follows the start of a group within this time does not end its baseline, µs. */
-const MIN_BASELINE_US = 2_000_000;
 
 /**
  * Returns the request rate of a client group before the run. Surges and outages during the run must not affect it, so it is the
@@ -116,21 +81,6 @@ function normalRate(curve: RateCurve, fromUs: number, firstFaultUs: number): num
   if (rateAt(curve, fromUs) > 0) return rateAt(curve, fromUs);
   const [warmUs, perUs] = curve.find(([us, rate]) => us >= fromUs && rate > 0) ?? [0, 0];
   return warmUs < firstFaultUs ? perUs : rateAt(curve, firstFaultUs - 1);
-}
-
-/** Returns the first time from `fromUs` on at which a nonzero rate has settled, µs; Infinity if there is none. */
-function settlingTimeUs(curve: RateCurve, fromUs: number): number {
-  const timesUs = [fromUs, ...curve.map(([us]) => us).filter((us) => us > fromUs)];
-  return timesUs.find((us) => rateAt(curve, us) > 0 && isSettledAt(curve, us)) ?? Infinity;
-}
-
-/** Returns true if a rate stays constant from `fromUs` for long enough to be a baseline. */
-function isSettledAt(curve: RateCurve, fromUs: number): boolean {
-  const perUs = rateAt(curve, fromUs);
-  const toUs = fromUs + MIN_BASELINE_US;
-  const next = countLeading(curve.length, (index) => curve[index]![0] <= fromUs);
-  const end = countLeading(curve.length, (index) => curve[index]![0] < toUs);
-  return rateAt(curve, toUs - 1) === perUs && curve.slice(next, end).every(([, rate]) => rate === perUs);
 }
 
 /** Returns the times at which the load of a client starts, stops or begins to change. */

@@ -2,10 +2,7 @@ export {
   BURN_ALERTS,
   BurnWatch,
   firingsOf,
-  firstFaultTimeUs,
   priorRateOf,
-  withWarmUp,
-  type ClientLoadPlan,
   type PriorRate,
   strictestObjective,
   type Answers,
@@ -85,3 +82,4 @@ export {
   usualDurationUs,
 } from "./recovery/requests.ts";
 export { formatSpan } from "./recovery/trend.ts";
+export { firstFaultTimeUs, withWarmUp, type ClientLoadPlan } from "./warm-up.ts";
