@@ -339,7 +339,8 @@ function thing(origin: string): string {
 }
 
 function bound(word: string, limit: number | bigint, origin: string, inclusive: boolean): string {
-  const unit = origin === "array" ? " entries" : origin === "string" ? " characters" : "";
+  const units = limit === 1 ? [" entry", " character"] : [" entries", " characters"];
+  const unit = origin === "array" ? units[0]! : origin === "string" ? units[1]! : "";
   const strict = word === "at least" ? "more than" : "less than";
   return `${inclusive ? word : strict} ${limit}${unit}`;
 }

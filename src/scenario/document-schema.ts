@@ -131,7 +131,7 @@ const commonCluster = {
     .default({})
     .describe("options that differ for one node"),
   down: z
-    .union([wholeNumber(0), names])
+    .union([wholeNumber(0), z.array(name).max(MOST_NODES)])
     .prefault(0)
     .describe(
       "spares: replicas that are down until a `restart` starts them. The number, counted from the last; or their names",

@@ -47,7 +47,7 @@ it.each([
 
 it("warns about pauses only if the first one is after the run", () => {
   expect(warningsOf(parse(document(PAUSES, "5s")))).toEqual([
-    '`services.s.pauses` has no effect within the run: "s" pauses about every 30s, and the run ends at 5s.',
+    '`services.s.pauses` has no effect within the run: "s" pauses about every 30s, and `run.until` is 5s.',
   ]);
   expect(warningsOf(parse(document(PAUSES, "40s")))).toEqual([]);
 });

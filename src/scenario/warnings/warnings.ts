@@ -75,7 +75,7 @@ function missedCycles(scenario: Scenario): string[] {
     .filter(({ periodUs }) => periodUs >= scenario.untilUs)
     .map(
       ({ path, description, mayActEarly }) =>
-        `\`${formatPath(path)}\` ${mayActEarly ? "may have" : "has"} no effect within the run: ${description}, and the run ends at ${formatDuration(scenario.untilUs)}.`,
+        `\`${formatPath(path)}\` ${mayActEarly ? "may have" : "has"} no effect within the run: ${description}, and \`run.until\` is ${formatDuration(scenario.untilUs)}.`,
     );
 }
 

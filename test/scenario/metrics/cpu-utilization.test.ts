@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { warningsOf } from "../../../src/scenario/index.ts";
+import { createRun, warningsOf } from "../../../src/scenario/index.ts";
 import { runOf } from "../../services/answers-of.ts";
 import { open } from "../open.ts";
 
@@ -92,4 +92,12 @@ it("explains that it has no value while all replicas are down", () => {
   const name = "cpu utilization from 3s to 5s";
   const { whyUnknown } = resultOf(SERVICE, `metrics: [${name}]\nfaults: [{ at: 2s, crash: s, for: 5s }]`);
   expect(whyUnknown?.[name]).toContain("were down");
+});
+
+it("explains that a time span has no value if the run stops before it", () => {
+  const name = "cpu utilization from 8s";
+  const text = `lightcone: 1\ntitle: T\nservices: { s: { ${SERVICE}, down: [] } }\nclients: { p: { calls: s, rate: 1/s } }\nmetrics: [${name}]\nrun: { until: 10s }`;
+  const run = createRun(open(text), { untilUs: 5e6 });
+  run.advance();
+  expect(run.result().whyUnknown?.[name]).toBe("the run ended before this time span");
 });
