@@ -36,6 +36,7 @@ export type { Observer, Recording } from "./recording.ts";
 export {
   hasServices,
   isLoad,
+  isProbe,
   isRetry,
   wasHeld,
   measureNode,

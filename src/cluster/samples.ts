@@ -279,16 +279,22 @@ function levelReader(node: Node, name: string): (nowUs: number) => number {
       : measure.of(node.state, nowUs) + (measure.whilePaused === "requests" ? (node.held?.count ?? 0) : 0);
 }
 
-/** Heartbeats never queue, and a retransmission adds no work, so they are not load. */
-export function isLoad(message: Message): message is ClientRequest {
-  if (message.kind !== "Request") return false;
-  const { f, isRetransmission } = message as ClientRequest;
-  return f !== "heartbeat" && isRetransmission !== true;
+/** True for a heartbeat or a balancer's health check: a request about the receiving node rather than its data. */
+export function isProbe({ f }: ClientRequest): boolean {
+  return f === "check" || f === "heartbeat";
 }
 
-/** Returns true for a retry, a hedge or a redelivery, by the caller or by a balancer on the way. */
-export function isRetry({ attempt = 1, isResent }: ClientRequest): boolean {
-  return attempt > 1 || isResent === true;
+/** Probes continue after the traffic has moved away from a node, and a retransmission adds no work, so they are not load. */
+export function isLoad(message: Message): message is ClientRequest {
+  if (message.kind !== "Request") return false;
+  const request = message as ClientRequest;
+  return !isProbe(request) && request.isRetransmission !== true;
+}
+
+/** Returns true for a retry, a hedge or a redelivery, by the caller or by a balancer on the way. Probes do not count. */
+export function isRetry(request: ClientRequest): boolean {
+  const { attempt = 1, isResent } = request;
+  return (attempt > 1 || isResent === true) && !isProbe(request);
 }
 
 /** Counts a request when it is sent, so that the offered load includes what a paused, crashed or unreachable node does not see. */

@@ -5,8 +5,3 @@ import type { ClientRequest } from "../cluster/index.ts";
  * own clock, µs. Another time than before means another process.
  */
 export const HEARTBEAT: Pick<ClientRequest, "f" | "key" | "value"> = { f: "heartbeat", key: "", value: null };
-
-/** True for a heartbeat or a balancer's health check: a request about the receiving node rather than its data. */
-export function isProbe({ f }: ClientRequest): boolean {
-  return f === "check" || f === HEARTBEAT.f;
-}

@@ -8,7 +8,7 @@ export const serviceMetrics: readonly Metric[] = [
   count(
     "requests",
     "arrived",
-    "Requests that arrived at services, balancers, queues and streams, paused or not, including retries and health checks but not heartbeats. A request counts at each node on its way; select one system with `of`. Caches count hits and misses instead. One that waits for the node's `cpu` counts when its turn comes, unless it arrived during a pause.",
+    "Requests that arrived at services, balancers, queues and streams, paused or not, including retries but not health checks or heartbeats. A request counts at each node on its way; select one system with `of`. Caches count hits and misses instead. One that waits for the node's `cpu` counts when its turn comes, unless it arrived during a pause.",
   ),
   count(
     "requests repeated",
@@ -40,7 +40,7 @@ export const serviceMetrics: readonly Metric[] = [
   count(
     "requests served",
     "served",
-    "Requests that services answered with success, whether or not the caller still waited, including health checks and a cas that found another value.",
+    "Requests that services answered with success, whether or not the caller still waited, including a cas that found another value.",
   ),
   {
     ...sampled("cache hits", "Reads that caches served from memory, with a fresh or a stale value."),

@@ -91,7 +91,7 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
       says: "requests that wait for a connection to a node",
       role: "backlog",
       whilePaused: "requests",
-      of: ({ waiting }: BalancerState) => waiting,
+      of: ({ waitingLoad }: BalancerState) => waitingLoad,
     },
     "in flight": {
       kind: "level",
@@ -113,7 +113,7 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
     state.answered,
     state.timely,
     state.late,
-    state.waiting,
+    state.waitingLoad,
     state.servers.all.reduce((sum, { inFlight }) => sum + inFlight, 0),
     state.servers.alive.length,
     burstInUse(state.limiter, state.options.limit, nowUs),

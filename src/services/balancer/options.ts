@@ -134,7 +134,7 @@ export const balancerKnobs = {
     })
     .optional()
     .describe(
-      "active health checks. A check fails if it is refused or unanswered; any other response passes, including `throttled`. A service handles it as a request without downstream calls, and a cache answers it after its `work`",
+      "active health checks. A check fails if it is refused or unanswered; any other response passes, including `throttled`. A service handles it as a request without downstream calls, and a cache answers it after its `work`. Checks count in the `utilization` of a service, but not in request counts, queue lengths or backlogs",
     ),
   ejects: z
     .strictObject({

@@ -1,5 +1,5 @@
 import { createTimeParts, type TimeParts } from "../../calls/index.ts";
-import type { ClientRequest, Context, NodeId } from "../../cluster/index.ts";
+import { isLoad, type ClientRequest, type Context, type NodeId } from "../../cluster/index.ts";
 import { attemptNumber } from "../attempt-number.ts";
 import type { BalancerState } from "./state.ts";
 
@@ -66,8 +66,14 @@ export function removePending(state: BalancerState, place: number, ctx: Context)
   state.pending[place] = undefined;
   state.free.push(place);
   if (pending.client !== undefined) state.places?.delete(attemptNumber(pending.request));
-  if (pending.waits === "connection") state.waiting--;
+  if (pending.waits === "connection") changeWaiting(state, pending, -1);
   else if (pending.client !== undefined && pending.server >= 0) state.servers.all[pending.server]!.inFlight--;
   ctx.cancelTimer("timeout", place);
   return pending;
+}
+
+/** Counts a request that starts or stops waiting for a connection. */
+export function changeWaiting(state: BalancerState, { request }: Pending, by: 1 | -1): void {
+  state.waiting += by;
+  if (isLoad(request)) state.waitingLoad += by;
 }

@@ -16,7 +16,7 @@ import { checkRate } from "../rate-limit.ts";
 import { candidatesFor, chooseFor, isFull } from "./candidates.ts";
 import { onChecked, onFailure } from "./health.ts";
 import type { Failure } from "./options.ts";
-import { addPending, removePending, tellTime } from "./pending.ts";
+import { addPending, changeWaiting, removePending, tellTime } from "./pending.ts";
 import type { BalancerState } from "./state.ts";
 
 export function onRequest(state: BalancerState, client: NodeId, request: ClientRequest, ctx: Context): void {
@@ -89,7 +89,7 @@ function waitFor(state: BalancerState, place: number, queue: number, ctx: Contex
   pending.id = ++state.sent;
   pending.server = -1;
   pending.waits = "connection";
-  state.waiting++;
+  changeWaiting(state, pending, 1);
   state.triggered.connections = true;
   enqueue(state.queues[queue]!, { place, id: pending.id });
   ctx.setTimer("timeout", state.options.connections!.wait, place);
@@ -105,7 +105,7 @@ export function admit(state: BalancerState, ctx: Context): void {
       if (pending?.id === id && pending.waits === "connection") {
         const server = chooseFor(state, pending, ctx);
         if (typeof server !== "number" || isFull(state, server)) break;
-        state.waiting--;
+        changeWaiting(state, pending, -1);
         pending.waits = undefined;
         tellTime(pending, TIME_PART.pool, ctx);
         sendTo(state, place, server, ctx);

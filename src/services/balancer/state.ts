@@ -38,6 +38,8 @@ export interface BalancerState {
    */
   readonly queues: readonly Fifo<Waiter>[];
   waiting: number;
+  /** Those of them that are load, and not the probes of a caller. */
+  waitingLoad: number;
   readonly limiter: RateLimiter;
   readonly shards: Shards;
   /** Numbers given to requests so far. */
@@ -80,6 +82,7 @@ export function createBalancer(written: WrittenBalancer, ctx: Context): Balancer
     places: ctx.cancels(options.calls) ? new Map() : undefined,
     queues: Array.from({ length: nodes.length + 1 }, () => createFifo()),
     waiting: 0,
+    waitingLoad: 0,
     limiter: new Map(),
     shards: new Map(),
     sent: callsBefore(ctx.monotonicTime()),

@@ -13,6 +13,7 @@ import {
 } from "../../calls/index.ts";
 import {
   CLIENT_MESSAGES,
+  isProbe,
   type ClientReply,
   type ClientRequest,
   type Context,
@@ -20,7 +21,6 @@ import {
   type Program,
 } from "../../cluster/index.ts";
 import { answer } from "../answer.ts";
-import { isProbe } from "../heartbeat.ts";
 import { putIn, takeOut } from "../places.ts";
 import { purge } from "./entries.ts";
 import { cacheMeasures, countCrashLosses, measureCache, measureDownCache } from "./measures.ts";

@@ -1,7 +1,6 @@
 import { dequeue, enqueue, fifoLength } from "../../base/index.ts";
-import { followSync, isLoad, isRetry, type Context } from "../../cluster/index.ts";
+import { followSync, isLoad, isProbe, isRetry, type Context } from "../../cluster/index.ts";
 import { answer } from "../answer.ts";
-import { isProbe } from "../heartbeat.ts";
 import { drop, store } from "./messages.ts";
 import type { QueueState, Sender } from "./state.ts";
 import { isKnown, remember } from "./window.ts";

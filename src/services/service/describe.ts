@@ -5,12 +5,14 @@ import type { ServiceState } from "./state.ts";
 export function describeService(state: ServiceState): NodeDescription {
   const { options, queue, sojourn, arrived, repeated, refused, throttled, shed, expired, failed } = state;
   const busy = state.inUse.present;
+  const waiting = queue.length - queue.checks;
   return {
-    brief: queue.length > 0 ? `${busy} busy, ${queue.length} wait` : `${busy} of ${options.slots} busy`,
+    brief: waiting > 0 ? `${busy} busy, ${waiting} wait` : `${busy} of ${options.slots} busy`,
     rows: [
       ["slots in use", `${busy} of ${options.slots}`],
-      ["waiting", String(queue.length)],
+      ["waiting", String(waiting)],
       ["inside", inside(state)],
+      ...(state.checks.inside > 0 ? [["health checks inside", String(state.checks.inside)] as const] : []),
       ["arrived", repeated > 0 ? `${arrived}, ${repeated} of them repeated` : String(arrived)],
       ["refused", String(refused)],
       ...(throttled > 0 ? [["over the rate limit", String(throttled)] as const] : []),

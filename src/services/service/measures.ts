@@ -38,6 +38,7 @@ export const serviceMeasures = {
   },
   failed: total("requests that failed because a call did", ({ failed }) => failed),
   served: { ...total("requests completed without an error", ({ served }) => served), role: "completed" },
+  checked: total("health checks completed", ({ checks }) => checks.served),
   timely: total("successful responses that it was waiting for", ({ downstream }) =>
     downstream.reduce((sum, { caller }) => sum + caller.timely, 0),
   ),
@@ -45,7 +46,7 @@ export const serviceMeasures = {
     downstream.reduce((sum, { caller }) => sum + caller.late, 0),
   ),
   waiting: {
-    ...level("requests that wait for a slot", ({ queue }) => queue.length),
+    ...level("requests that wait for a slot", ({ queue }) => queue.length - queue.checks),
     role: "backlog",
     whilePaused: "requests",
   },
@@ -58,12 +59,10 @@ export const serviceMeasures = {
     whilePaused: "requests",
   },
   "waiting for cpu": {
-    ...level("running requests beyond the number of cores", ({ progress, options }) =>
-      Math.max(
-        0,
-        (progress?.shares ?? []).reduce((sum, { count }) => sum + count, 0) - (options.cores ?? Infinity),
-      ),
-    ),
+    ...level("running requests beyond the number of cores", ({ progress, options, checks }) => {
+      const running = (progress?.shares ?? []).reduce((sum, { count }) => sum + count, 0);
+      return Math.max(0, running - Math.max(options.cores ?? Infinity, checks.inUse.present));
+    }),
     role: "backlog",
   },
   "waiting for pool": {
@@ -97,6 +96,9 @@ export const serviceMeasures = {
   ),
   "time in slots": total("time for which slots were in use, µs", ({ inUse }, nowUs) =>
     areaUntil(inUse, nowUs),
+  ),
+  "time in checks": total("the part of that time that health checks used, µs", ({ checks }, nowUs) =>
+    areaUntil(checks.inUse, nowUs),
   ),
   "time of cores": total("available core time, µs", ({ options: { cores }, capacity }, nowUs) =>
     cores === undefined ? areaUntil(capacity, nowUs) : cores * (nowUs - capacity.startUs),

@@ -8,7 +8,14 @@ import {
   type Answered,
   type Origin,
 } from "../../calls/index.ts";
-import { isRetry, type Cancel, type ClientRequest, type Context, type NodeId } from "../../cluster/index.ts";
+import {
+  isProbe,
+  isRetry,
+  type Cancel,
+  type ClientRequest,
+  type Context,
+  type NodeId,
+} from "../../cluster/index.ts";
 import { attemptNumber } from "../attempt-number.ts";
 import { answer, type Answer } from "../answer.ts";
 import { HEARTBEAT } from "../heartbeat.ts";
@@ -22,7 +29,7 @@ import type { Job } from "./jobs.ts";
 import type { ServiceOptions } from "./options.ts";
 import { isRepeat, reply } from "./repeats.ts";
 import { isStanding, longestWaitUs } from "./shedding.ts";
-import { roomOf, type ServiceState } from "./state.ts";
+import { countsOf, roomInUse, roomOf, type ServiceState } from "./state.ts";
 import { joinQueue, leaveQueue, takeNext } from "./waiting-queue.ts";
 import { beginWork, stopWork } from "./work.ts";
 
@@ -39,19 +46,20 @@ export function onRequest(state: ServiceState, client: NodeId, request: ClientRe
     return;
   }
   if (isRepeat(state, client, request, ctx)) return;
-  state.arrived++;
-  if (isRetry(request)) state.repeated++;
+  const counts = countsOf(state, request);
+  counts.arrived++;
+  if (isRetry(request)) counts.repeated++;
   const nowUs = ctx.monotonicTime();
   if (options.limit !== undefined) {
     const retryAfterUs = checkRate(state.limiter, options.limit, client, request, nowUs);
     if (retryAfterUs !== undefined) {
-      state.throttled++;
+      counts.throttled++;
       reply(state, client, request, { outcome: "fail", error: "throttled", retryAfterUs }, ctx);
       return;
     }
   }
   if (isFull(state)) {
-    state.refused++;
+    counts.refused++;
     reply(state, client, request, REFUSED, ctx);
     return;
   }
@@ -70,15 +78,20 @@ export function onRequest(state: ServiceState, client: NodeId, request: ClientRe
   };
   const place = putIn(state.jobs, job);
   if (options.cancels) state.places.set(attemptNumber(request), place);
-  if (occupancy.present > 0) state.hadOverlap = true;
-  if (occupancy.present >= options.slots) state.hadExcess = true;
-  changeOccupancy(occupancy, 1, nowUs);
-  state.arrivalsInsideUs = (state.arrivalsInsideUs + nowUs) | 0;
+  const inside = roomInUse(state);
+  if (inside > 0) state.hadOverlap = true;
+  if (inside >= options.slots) state.hadExcess = true;
+  if (isProbe(request)) {
+    state.checks.inside++;
+  } else {
+    changeOccupancy(occupancy, 1, nowUs);
+    state.arrivalsInsideUs = (state.arrivalsInsideUs + nowUs) | 0;
+  }
   if (state.inUse.present < options.slots) {
     begin(state, place, job, nowUs, ctx);
     return;
   }
-  state.waited++;
+  counts.waited++;
   if (state.queue.length > 0) state.hadBacklog = true;
   joinQueue(state.queue, options.queue, state.jobs, place);
   if (!hasPatience(options)) return;
@@ -89,7 +102,7 @@ export function onRequest(state: ServiceState, client: NodeId, request: ClientRe
 }
 
 function isFull(state: ServiceState): boolean {
-  return state.occupancy.present >= (roomOf(state) ?? Infinity);
+  return roomInUse(state) >= (roomOf(state) ?? Infinity);
 }
 
 /** Waiting requests have a timer each. */
@@ -102,8 +115,8 @@ export function onPatience(state: ServiceState, place: number, ctx: Context): vo
   const job = state.jobs.at[place]!;
   leaveQueue(state.queue, state.jobs, place);
   const nowUs = ctx.monotonicTime();
-  if (nowUs - job.arrivedUs >= job.maxWaitUs) state.shed++;
-  else state.expired++;
+  if (nowUs - job.arrivedUs >= job.maxWaitUs) countsOf(state, job.request).shed++;
+  else countsOf(state, job.request).expired++;
   depart(state, job, nowUs);
   reply(state, job.client, job.request, REFUSED, ctx);
 }
@@ -114,7 +127,7 @@ export function onCancel(state: ServiceState, message: Cancel, ctx: Context): vo
   if (place === undefined) return;
   const job = state.jobs.at[place]!;
   if (job.request.id !== message.id || job.step >= 0) return;
-  state.expired++;
+  countsOf(state, job.request).expired++;
   const nowUs = ctx.monotonicTime();
   depart(state, job, nowUs);
   if (job.time === undefined) {
@@ -172,7 +185,8 @@ export function onCallEnded(state: ServiceState, { place: tag, call: ended }: An
 function begin(state: ServiceState, place: number, job: Job, nowUs: number, ctx: Context): void {
   const waitedUs = nowUs - job.arrivedUs;
   changeOccupancy(state.inUse, 1, nowUs);
-  recordValue(state.wait, waitedUs);
+  if (isProbe(job.request)) changeOccupancy(state.checks.inUse, 1, nowUs);
+  else recordValue(state.wait, waitedUs);
   job.time = createTimeParts(waitedUs);
   changeRunning(state, 1, nowUs);
   beginWork(state, place, job, ctx);
@@ -190,7 +204,7 @@ function changeRunning(state: ServiceState, by: 1 | -1, nowUs: number): void {
 
 function nextStep(state: ServiceState, place: number, job: Job, nowUs: number, ctx: Context): void {
   // A health check asks for this service alone.
-  const step = job.request.f === "check" ? undefined : state.options.calls[++job.step];
+  const step = isProbe(job.request) ? undefined : state.options.calls[++job.step];
   if (step === undefined || job.results?.hasMismatch === true) {
     finish(state, place, job, resultOf(job), nowUs, ctx);
     return;
@@ -258,12 +272,12 @@ function finish(
 ): void {
   const { room } = state.options;
   if (typeof room === "object")
-    adaptRoom(state.room!, room, nowUs - job.arrivedUs, state.occupancy.present, result.error !== undefined);
+    adaptRoom(state.room!, room, nowUs - job.arrivedUs, roomInUse(state), result.error !== undefined);
   depart(state, job, nowUs);
   reply(state, job.client, job.request, result, ctx, result.error === undefined ? job.time : undefined);
-  if (result.error === undefined) state.served++;
-  else if (result.error === "too-late" && isTooLate(job, nowUs)) state.expired++;
-  else state.failed++;
+  if (result.error === undefined) countsOf(state, job.request).served++;
+  else if (result.error === "too-late" && isTooLate(job, nowUs)) countsOf(state, job.request).expired++;
+  else countsOf(state, job.request).failed++;
   const hadSlot = state.options.holds || state.options.calls.length === 0;
   if (job.unanswered === 0) takeOut(state.jobs, place);
   else job.hasLeft = true;
@@ -300,8 +314,8 @@ function takeOne(state: ServiceState, nowUs: number, ctx: Context): void {
     }
     depart(state, job, nowUs);
     takeOut(jobs, place);
-    if (isLate) state.expired++;
-    else state.shed++;
+    if (isLate) countsOf(state, job.request).expired++;
+    else countsOf(state, job.request).shed++;
     reply(state, job.client, job.request, isLate ? TOO_LATE : REFUSED, ctx);
   }
   if (codel !== undefined) onEmptyQueue(codel);
@@ -312,12 +326,17 @@ function isTooLate({ request: { deadlineUs }, arrivedUs }: Job, nowUs: number): 
   return deadlineUs !== undefined && nowUs - arrivedUs >= deadlineUs;
 }
 
-function depart(state: ServiceState, { arrivedUs, request }: Job, nowUs: number): void {
+function depart(state: ServiceState, { arrivedUs, request, time }: Job, nowUs: number): void {
   if (state.options.cancels) state.places.delete(attemptNumber(request));
-  const pausedUs = request.pausedUs ?? 0;
-  recordValue(state.sojourn, nowUs - arrivedUs + pausedUs);
-  state.pausedUs += pausedUs;
-  changeOccupancy(state.occupancy, -1, nowUs);
-  state.arrivalsInsideUs = (state.arrivalsInsideUs - arrivedUs) | 0;
-  if (state.options.start !== undefined && state.occupancy.present === 0) state.isOff = true;
+  if (isProbe(request)) {
+    state.checks.inside--;
+    if (time !== undefined) changeOccupancy(state.checks.inUse, -1, nowUs);
+  } else {
+    const pausedUs = request.pausedUs ?? 0;
+    recordValue(state.sojourn, nowUs - arrivedUs + pausedUs);
+    state.pausedUs += pausedUs;
+    changeOccupancy(state.occupancy, -1, nowUs);
+    state.arrivalsInsideUs = (state.arrivalsInsideUs - arrivedUs) | 0;
+  }
+  if (state.options.start !== undefined && roomInUse(state) === 0) state.isOff = true;
 }

@@ -127,7 +127,9 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
 };
 
 function untriggeredOptions(state: ServiceState, neverFired: (timer: string) => string | false): Ineffective {
-  const { options, room, refused, throttled, shed, expired, hadWork, downstream, callerOf } = state;
+  const { options, room, checks, hadWork, downstream, callerOf } = state;
+  const [refused, throttled] = [state.refused + checks.refused, state.throttled + checks.throttled];
+  const [shed, expired] = [state.shed + checks.shed, state.expired + checks.expired];
   const calls = options.calls.flat();
   const paths = calls.map(({ policy, at }) =>
     policy === undefined ? "policy" : ["calls", ...at.slice(0, -1), "policy"].join("."),

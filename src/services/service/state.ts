@@ -1,6 +1,6 @@
 import { createHistogram, type Histogram } from "../../base/index.ts";
 import { createDownstream, type Downstream } from "../../calls/index.ts";
-import type { Context } from "../../cluster/index.ts";
+import { isProbe, type ClientRequest, type Context } from "../../cluster/index.ts";
 import { createOccupancy, type Occupancy } from "../occupancy.ts";
 import { createPlaces } from "../places.ts";
 import type { RateLimiter } from "../rate-limit.ts";
@@ -47,6 +47,8 @@ export interface ServiceState {
   readonly downstream: readonly Downstream[];
   /** The index in `downstream`, by the `index` of a call. */
   readonly callerOf: readonly number[];
+  /** Health checks use slots and room like other requests, but they are not load, so they are counted separately. */
+  readonly checks: Counts & { inside: number; readonly inUse: Occupancy };
   /** Requests so far, whatever became of them; those that were repeated among them. */
   arrived: number;
   repeated: number;
@@ -88,6 +90,23 @@ export interface ServiceState {
   arrivalsInsideUs: number;
 }
 
+type Counts = Pick<
+  ServiceState,
+  "arrived" | "repeated" | "refused" | "throttled" | "shed" | "expired" | "failed" | "served" | "waited"
+>;
+
+const NO_COUNTS: Counts = {
+  arrived: 0,
+  repeated: 0,
+  refused: 0,
+  throttled: 0,
+  shed: 0,
+  expired: 0,
+  failed: 0,
+  served: 0,
+  waited: 0,
+};
+
 export function createService(options: ServiceOptions, ctx: Context): ServiceState {
   if (options.pauses !== undefined) ctx.setTimer("pause", ctx.drawUs(options.pauses.every));
   const calls = options.calls.flat();
@@ -116,15 +135,8 @@ export function createService(options: ServiceOptions, ctx: Context): ServiceSta
       createDownstream({ ...calls[names.indexOf(name)]!, index }, options.policy, ctx),
     ),
     callerOf: names.map((name) => distinct.indexOf(name)),
-    arrived: 0,
-    repeated: 0,
-    refused: 0,
-    throttled: 0,
-    shed: 0,
-    expired: 0,
-    failed: 0,
-    served: 0,
-    waited: 0,
+    checks: { ...NO_COUNTS, inside: 0, inUse: createOccupancy(ctx.monotonicTime()) },
+    ...NO_COUNTS,
     hadOverlap: false,
     hadExcess: false,
     hadBacklog: false,
@@ -139,6 +151,16 @@ export function createService(options: ServiceOptions, ctx: Context): ServiceSta
     pausedUs: 0,
     arrivalsInsideUs: 0,
   };
+}
+
+/** Returns the counters that a request belongs to. */
+export function countsOf(state: ServiceState, request: ClientRequest): Counts {
+  return isProbe(request) ? state.checks : state;
+}
+
+/** Returns how much of the room is in use, including health checks. */
+export function roomInUse({ occupancy, checks }: ServiceState): number {
+  return occupancy.present + checks.inside;
 }
 
 /** Requests that may be inside now; undefined where there is no bound. */

@@ -1,4 +1,5 @@
 import { createFifo, dequeue, enqueue, type Fifo } from "../../base/index.ts";
+import { isProbe } from "../../cluster/index.ts";
 import { tenantOf, weightOf, type Weights } from "../tenant.ts";
 import { takeOut } from "../places.ts";
 import type { Job, Jobs } from "./jobs.ts";
@@ -11,6 +12,8 @@ import type { QueueOrder } from "./options.ts";
 export interface WaitingQueue {
   /** Requests that wait; those that have left are not counted. */
   length: number;
+  /** The health checks among them. */
+  checks: number;
   /** The last time at which nobody waited, before the one who joined then. */
   emptyUs: number;
   readonly lanes: Lane[];
@@ -43,6 +46,7 @@ interface Lane {
 export function createQueue(weights: Weights): WaitingQueue {
   return {
     length: 0,
+    checks: 0,
     emptyUs: 0,
     lanes: [],
     laneOf: new Map(),
@@ -59,7 +63,7 @@ export function joinQueue(queue: WaitingQueue, order: QueueOrder, jobs: Jobs, pl
   lane.places.push(place);
   if (order === "fair") takeTurn(queue, job.lane);
   if (queue.length === 0) queue.emptyUs = job.arrivedUs;
-  queue.length++;
+  changeLength(queue, job, 1);
 }
 
 /** Takes the request whose turn it is; undefined when nobody waits. */
@@ -78,7 +82,7 @@ export function takeNext(queue: WaitingQueue, order: QueueOrder, jobs: Jobs): nu
       takeOut(jobs, place);
       continue;
     }
-    queue.length--;
+    changeLength(queue, jobs.at[place]!, -1);
     if (order === "fair") pay(queue, index);
     return place;
   }
@@ -90,7 +94,7 @@ export function leaveQueue(queue: WaitingQueue, jobs: Jobs, place: number): void
   const job = jobs.at[place]!;
   const lane = queue.lanes[job.lane]!;
   job.hasLeft = true;
-  queue.length--;
+  changeLength(queue, job, -1);
   lane.gone++;
   if (lane.gone < 64 || lane.gone * 2 < lane.places.length - lane.head) return;
   // With the newest first, those at the bottom would never be passed.
@@ -116,6 +120,11 @@ export function reorderQueue(queue: WaitingQueue, order: QueueOrder, jobs: Jobs)
   }
   reordered.emptyUs = queue.emptyUs;
   return reordered;
+}
+
+function changeLength(queue: WaitingQueue, { request }: Job, by: 1 | -1): void {
+  queue.length += by;
+  if (isProbe(request)) queue.checks += by;
 }
 
 function takeTurn(queue: WaitingQueue, index: number): void {

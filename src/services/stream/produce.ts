@@ -2,6 +2,7 @@ import { hashText } from "../../base/index.ts";
 import {
   followSync,
   isLoad,
+  isProbe,
   isRetry,
   takeSynced,
   type ClientRequest,
@@ -9,7 +10,6 @@ import {
   type NodeId,
 } from "../../cluster/index.ts";
 import { answer } from "../answer.ts";
-import { isProbe } from "../heartbeat.ts";
 import { deliver } from "./deliveries.ts";
 import { addMessage } from "./partition-log.ts";
 import { syncToken, type StreamState } from "./state.ts";

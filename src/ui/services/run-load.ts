@@ -19,6 +19,8 @@ const UNSTEADY = 0.2;
 
 /** Completions per busy slot that a capacity estimate needs. Partly completed requests then shift it by at most a tenth. */
 const MIN_COMPLETIONS_PER_SLOT = 10;
+/** The measures that count what has used a slot, and so accounts for "time in slots". */
+const COMPLETIONS = ["served", "failed", "checked"];
 
 /** Samples near a row that must agree with the capacity estimate of their period, within three standard errors. */
 const COMPARED_SAMPLES = 30;
@@ -363,8 +365,9 @@ export class RunLoad {
   /** Compares the demand of replicas between two rows: requests offered × mean time in a slot ÷ slots. */
   #isUneven(nodes: readonly number[], from: number, to: number): boolean {
     const growth = (measure: string): number[] => this.#growth(measure, nodes, from, to);
-    const [offered, failed, slotUs] = [growth("offered"), growth("failed"), growth("time in slots")];
-    const done = growth("served").map((served, index) => served + failed[index]!);
+    const [offered, slotUs] = [growth("offered"), growth("time in slots")];
+    const parts = COMPLETIONS.map(growth);
+    const done = nodes.map((_, index) => sum(parts.map((part) => part[index]!)));
     const demands = this.levels("slots", nodes, Math.floor((from + to) / 2)).flatMap((slots, index) =>
       slots === 0 ? [] : (offered[index]! * slotUs[index]!) / Math.max(1, done[index]!) / slots,
     );
@@ -394,7 +397,7 @@ export class RunLoad {
       const growth = (measure: string): number => at(measure, row) - at(measure, from);
       return {
         from,
-        done: growth("served") + growth("failed"),
+        done: sum(COMPLETIONS.map(growth)),
         busy: at("busy", from),
         slotSeconds: (growth("time in slots") - this.#pausedSlotUs(running, from, row)) / 1e6,
       };
@@ -437,7 +440,7 @@ export class RunLoad {
     const [fromUs, toUs] = this.periodAt(this.timeAt(row));
     const [from, to] = [fromUs === 0 ? -1 : this.rowAt(fromUs - 1) + 1, this.rowAt(toUs - 1)];
     const done = (first: number, last: number): number =>
-      at("served", last) + at("failed", last) - at("served", first) - at("failed", first);
+      sum(COMPLETIONS.map((measure) => at(measure, last) - at(measure, first)));
     const slotUs = (first: number, last: number): number =>
       at("time in slots", last) - at("time in slots", first);
     if (done(from, to) < MIN_COMPLETIONS_PER_SLOT * Math.max(1, at("busy", from), at("busy", to)))

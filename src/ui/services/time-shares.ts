@@ -32,7 +32,9 @@ export function insideShares(load: RunLoad, { name, calls }: CallGroup, row: num
   const { staysUs, inside } = load.service(name, row);
   if (staysUs === undefined || inside <= 0) return [];
   const each = staysUs / inside;
-  const slotUs = ((load.rate(name, "time in slots", row) ?? 0) / 1e6) * each;
+  const slotRate =
+    (load.rate(name, "time in slots", row) ?? 0) - (load.rate(name, "time in checks", row) ?? 0);
+  const slotUs = (slotRate / 1e6) * each;
   // Slot time is exact, but queue lengths are sampled. They only divide the remaining time.
   const restUs = staysUs - slotUs;
   const hasFreeCalls =

@@ -1,0 +1,49 @@
+import { describe, expect, it } from "vitest";
+import { open, resultOf } from "../open.ts";
+import { verdictOf } from "./verdict.ts";
+
+const CLIENT = "c: { calls: lb, rate: 10/s, mix: { read: 1 }, policy: { timeout: 1s } }";
+const balanced = (checks: string, service = "slots: 4, work: exponential(10ms)"): string =>
+  `lb: { program: balancer, calls: s, rule: round-robin${checks} }, s: { replicas: 2, ${service} }`;
+
+describe("health checks and recovery", () => {
+  it.each(["{}", "{ every: 1s, timeout: 200ms }"])(
+    "recovers from a permanent pause as from a crash, with checks: %s",
+    (checks) => {
+      const [paused, crashed] = ["pause", "crash"].map((fault) =>
+        verdictOf(balanced(`, checks: ${checks}`), CLIENT, `{ at: 8s, ${fault}: s1 }`, 30),
+      );
+      expect(crashed).toMatch(/^Recovered after/);
+      expect(paused!.split(":")[0]).toBe(crashed!.split(":")[0]);
+    },
+  );
+
+  it("reports the requests that pile up at a paused replica without checks", () => {
+    expect(verdictOf(balanced(""), CLIENT, "{ at: 8s, pause: s1 }", 30)).toMatch(/^No recovery/);
+  });
+
+  it("reports the requests that pile up at the remaining replica", () => {
+    // One replica serves at most 8 of the 10 requests per second.
+    const services = balanced(", checks: {}", "slots: 1, work: 125ms, queue: lifo");
+    expect(verdictOf(services, CLIENT, "{ at: 8s, pause: s1 }", 30)).toMatch(/^No recovery/);
+  });
+
+  it.each(["pause: s1", "slow-node: s1, factor: 1000000"])(
+    "counts only client requests after %s",
+    (fault) => {
+      const { metrics } = resultOf(
+        open(`lightcone: 1
+title: T
+services: { ${balanced(", checks: {}", "slots: 1, work: 10ms")} }
+clients: { ${CLIENT} }
+faults: [{ at: 8s, ${fault} }]
+run: { until: 30s }
+metrics: [requests of lb, requests of s, longest queue of s1 from 18s to 20s, longest queue of s1 from 28s to 30s]`),
+      );
+      const [atBalancer, atService, earlier, later] = Object.values(metrics);
+      expect(atService).toBe(atBalancer);
+      expect(earlier).toBeGreaterThan(0);
+      expect(later).toBe(earlier);
+    },
+  );
+});
