@@ -565,9 +565,12 @@ export function countRequests(
 }
 
 /** Asks for a longer run because of a finding, and marks a plateau if the finding has no trend. */
-function undecided(evidence: RecoveryEvidence, { state }: Finding, reason: string): Recovery {
+function undecided(evidence: RecoveryEvidence, { state, isAsync }: Finding, reason: string): Recovery {
   const isPlateau = (state === "wandering" || state === "unclear") && evidence.pendingAction === undefined;
-  return { ...inconclusive(evidence, reason), ...(isPlateau ? { plateau: reason } : {}) };
+  return {
+    ...inconclusive(evidence, reason),
+    ...(isPlateau ? { plateau: reason, ...(isAsync && { isAsyncPlateau: true }) } : {}),
+  };
 }
 
 /** Returns an inconclusive verdict. `reason` is a clause without a final period. */

@@ -139,12 +139,17 @@ export function checkSystem(
   }
   const isDegraded = levels.some(({ state }) => state === "degraded" || state === "growing");
   return [
-    ...levels,
+    ...(isSynchronous(system) ? levels : levels.map((level): Finding => ({ ...level, isAsync: true }))),
     ...(isDegraded ? [] : [checkLag(system, lag, turnsOver, evidence)]),
     checkWarming(name, system.warmth, evidence),
     checkBurst(name, system.burst, evidence),
     checkResumed(name, system.completed, evidence),
   ];
+}
+
+/** Whether clients wait for the work in the backlog of a system. */
+function isSynchronous({ isAsync, defersWrites, holdsAcknowledged, isReplicated }: SystemEvidence): boolean {
+  return !(isAsync || defersWrites || holdsAcknowledged || isReplicated);
 }
 
 /** Names a system in a sentence about its measures. */
@@ -223,10 +228,9 @@ export function findSaturation(evidence: RecoveryEvidence): string | undefined {
   const { groups, systems } = evidence;
   if (!groups.some(({ closedLoopClients }) => closedLoopClients > 0)) return undefined;
   for (const system of systems) {
-    const { backlog, waits, isAsync, defersWrites, holdsAcknowledged, isReplicated } = system;
+    const { backlog, waits } = system;
     const level = toLevel(backlog, 0, evidence);
-    const isSynchronous = !(isAsync || defersWrites || holdsAcknowledged || isReplicated);
-    if (isSynchronous && level.blocks.length > 0 && !level.late.includes(0))
+    if (isSynchronous(system) && level.blocks.length > 0 && !level.late.includes(0))
       return `${formatBacklog(system)} is nonempty in every sample, with ${describeMean(level)}`;
     for (const { label, waitsUs } of waits) {
       // Clients that are served in batches let the wait reach zero between two of them.

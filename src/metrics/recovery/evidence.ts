@@ -182,6 +182,8 @@ export interface Finding {
   readonly owner?: string;
   /** True for a signal that can rule out "not recovered" but that does not rule out "recovered". */
   readonly isHint?: true;
+  /** True for a backlog of work that clients do not wait for. */
+  readonly isAsync?: true;
   /** A clause that describes the signal; required unless the state is `normal`. */
   readonly description?: string;
   /**

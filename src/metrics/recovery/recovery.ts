@@ -86,6 +86,8 @@ export type Recovery =
       readonly needsLongerRun: boolean;
       /** The symptom, if it has no trend and no reaction is pending, so that a longer run may look the same. */
       readonly plateau?: string;
+      /** True if the plateau is a backlog of work that clients do not wait for. */
+      readonly isAsyncPlateau?: true;
       /** Given if a backlog grows throughout, with and without the faults: the observed time, a lower bound of the recovery time, µs. */
       readonly overloadedForUs?: number;
     };

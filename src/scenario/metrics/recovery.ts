@@ -777,7 +777,11 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
     };
   const outlook = later.plateau === now ? "that is still the case" : later.plateau;
   return inconclusive(initial, `${now}; if the run continues to ${horizon}, ${outlook}`, {
-    text: "A run of that length does not decide it either. State the acceptable latency and availability in a claim instead",
+    text: `A run of that length does not decide it either. ${
+      later.isAsyncPlateau === true
+        ? "Try a much longer run: a claim about latency or availability may not detect this backlog"
+        : "State the acceptable latency and availability in a claim instead"
+    }`,
     needsLongerRun: isCutShort,
   });
 }

@@ -1,0 +1,20 @@
+import { expect, it } from "vitest";
+import { open, resultOf } from "../open.ts";
+
+it("does not suggest a latency claim for an undecided outbox backlog", () => {
+  const { recovery } = resultOf(
+    open(`lightcone: 1
+title: T
+services:
+  db: { program: single-node, nodes: 1, options: { publishes: { to: w, every: 10s } } }
+  w: { slots: 1, work: 5ms }
+clients: { c: { calls: db, rate: 20/s, keys: 100, mix: { write: 100 } } }
+faults: [{ at: 35s, change: w, to: { work: 50ms } }]
+checks: []
+run: { until: 70s }`),
+  );
+  expect(recovery).toMatchObject({
+    kind: "inconclusive",
+    reason: expect.stringMatching(/^the backlog of "db".*Try a much longer run/) as string,
+  });
+});
