@@ -529,9 +529,11 @@ export function growingInFlight(cluster: Cluster): string | undefined {
   return findGrowingInFlight(groups, sampleTimes(cluster), cluster.spec.untilUs);
 }
 
-/** Describes a large backlog at the end of a finished run; undefined if there is none. */
+/** Describes a large backlog at the end of a finished run, apart from `abandonedReplicas`; undefined if there is none. */
 export function largeBacklog(cluster: Cluster): string | undefined {
-  return findLargeBacklog(sampledSystems(cluster), sampleTimes(cluster));
+  const taken = valuesOf(cluster.samples.taken);
+  if (taken.length === 0) return undefined;
+  return findLargeBacklog(systems(cluster, taken, abandonedReplicas(cluster)), sampleTimes(cluster));
 }
 
 /** Describes a rate limit that is using up its burst allowance in the second half of a finished run; undefined if there is none. */

@@ -46,4 +46,18 @@ metrics: [requests of lb, requests of s, longest queue of s1 from 18s to 20s, lo
       expect(later).toBe(earlier);
     },
   );
+
+  it("does not warn about the requests that timed out at a replica that was taken out", () => {
+    const result = resultOf(
+      open(`lightcone: 1
+title: T
+services: { ${balanced(", checks: { every: 5s }")} }
+clients: { ${CLIENT.replace("10/s", "20/s")} }
+faults: [{ at: 8s, pause: s1 }]
+run: { until: 40s }
+metrics: [longest queue of s1]`),
+    );
+    expect(result.metrics["longest queue of s1"]).toBeGreaterThan(50);
+    expect(result.summary.title).toMatch(/^Recovered after/);
+  });
 });
