@@ -175,8 +175,8 @@ function layCondition(cluster: Cluster, fault: LinkFault, id: number): Impact {
   const { groups, links } = condition;
   if (isEmpty(links)) return { undoing, nodes: [], missed: whyNoLink(cluster, fault) };
   const nodes = endsOf(links);
-  if (fault.do === "slow") {
-    // All senders of a `slow` fault have the same receivers.
+  if ("from" in fault) {
+    // All senders have the same receivers.
     const senders = nodes.filter((node) => links[node] !== undefined);
     return { undoing, nodes, senders, receivers: nodes.filter((node) => hasLink(links, senders[0]!, node)) };
   }

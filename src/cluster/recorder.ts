@@ -62,7 +62,7 @@ export interface FaultNote {
   readonly nodes: readonly NodeId[];
   /** The sides of a partition. */
   readonly groups?: readonly (readonly NodeId[])[];
-  /** The ends of the links of a `slow` fault. */
+  /** The ends of the links of a fault with `from` and `to`, such as `cut` or `slow`. */
   readonly senders?: readonly NodeId[];
   readonly receivers?: readonly NodeId[];
   /** The admin commands of an `ask` that had an effect: the node that executed each, and the node that it was about. */

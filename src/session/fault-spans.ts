@@ -1,4 +1,4 @@
-/** The time spans of a run's faults, for the timeline, the exports and the stories. They are those of the recovery analysis. */
+/** The time spans of a run's faults, for the timeline, the exports and the stories. The recovery analysis joins those that overlap on a target. */
 import { valuesOf } from "../base/index.ts";
 import type { Cluster, Note } from "../cluster/index.ts";
 import type { Trace } from "../kernel/index.ts";
@@ -21,11 +21,14 @@ export function faultSpansOf(
   recordOf = (event: number) => event,
 ): FaultSpan[] {
   const endsUs = new Map<number | undefined, number>();
-  for (const { id, kind, toUs, isLasting } of disturbancesOf(cluster, Infinity))
-    if (!isLasting || !SETTINGS.includes(kind))
-      endsUs.set(id, Math.max(endsUs.get(id) ?? 0, isLasting ? Infinity : toUs));
-  for (const { note, toUs } of sparePeriodsOf(cluster))
-    endsUs.set(note.value, Math.max(endsUs.get(note.value) ?? 0, toUs));
+  const extend = (id: number | undefined, us: number): unknown =>
+    endsUs.set(id, Math.max(endsUs.get(id) ?? 0, us));
+  for (const { id, kind, toUs, isLasting, entries } of disturbancesOf(cluster, Infinity)) {
+    if (isLasting && SETTINGS.includes(kind)) continue;
+    if (entries === undefined) extend(id, isLasting ? Infinity : toUs);
+    else for (const { note, endUs } of entries) extend(note.value, endUs);
+  }
+  for (const { note, toUs } of sparePeriodsOf(cluster)) extend(note.value, toUs);
   const starts: Note[] = [];
   // The last event at each time that can end a fault, and the event of each fault's own end.
   const events = new Map<string, number>();

@@ -337,9 +337,9 @@ function checkGoodput(
   const { faultEndUs, endUs } = evidence;
   const { label, baseline } = stream;
   const before = baseline.requests < MIN_REQUESTS ? 0 : baseline.failed / baseline.requests;
-  const beforeError = Math.sqrt((before * (1 - before)) / Math.max(1, baseline.requests));
-  const background = before > MAX_BASELINE_FAILURES ? 0 : before + 2 * beforeError;
-  const tolerated = 1 - MIN_GOODPUT * (1 - background);
+  const highBefore = upperRate(before, baseline.requests);
+  const background = before > MAX_BASELINE_FAILURES ? 0 : highBefore;
+  const tolerated = toleratedRate(background);
   const outages = findOutages(stream, tolerated, background, evidence);
   const late = outcomesIn(stream, (faultEndUs + endUs) / 2, Infinity);
   const last = outages[0];
@@ -359,9 +359,16 @@ function checkGoodput(
       ? { state: "unclear", description: stopped.description }
       : stopped;
   const symptom = describeFailures(stream, late.failed === 0 ? faultEndUs : (faultEndUs + endUs) / 2, endUs);
+  const failedBefore = `${formatPercent(before, 1)} failed among ${describeBaseline(stream)}`;
   if (isOver && isProven) {
     const normalFromUs = last?.toUs ?? faultEndUs;
     const since = outcomesIn(stream, normalFromUs, Infinity);
+    if (before > MAX_BASELINE_FAILURES && dependsOnBackground(stream, normalFromUs, evidence))
+      return {
+        state: "unclear",
+        description: `${describeFailures(stream, faultEndUs, endUs)}, and the baseline does not show how many failures are normal (${failedBefore})`,
+        advice: changeScenario("Start the first fault after that outage has ended, or remove its cause"),
+      };
     // Near the tolerated rate, chance decides whether and when an outage seems to end.
     if (
       !evidence.isLasting ||
@@ -382,15 +389,10 @@ function checkGoodput(
   if (late.known === 0)
     return isAnyClientSending(evidence) ? { state: "normal", normalFromUs: last!.toUs } : stopped;
   const rate = late.failed / late.known;
-  const failedBefore = `${formatPercent(before, 1)} failed among ${describeBaseline(stream)}`;
   const advice = changeScenario("Remove the cause of these failures to get a healthy baseline");
   if (baseline.failed > 0 && sumBins(stream.bins, 0, Infinity).succeeded === 0)
     return { state: "unclear", description: `the ${label} never succeeded, even before the fault`, advice };
-  if (
-    before > MAX_BASELINE_FAILURES &&
-    before < MIN_GOODPUT &&
-    rate <= before + 2 * beforeError + 1 - MIN_GOODPUT
-  ) {
+  if (before > MAX_BASELINE_FAILURES && before < MIN_GOODPUT && rate <= highBefore + 1 - MIN_GOODPUT) {
     return {
       state: "unclear",
       description: `${symptom} (${failedBefore})`,
@@ -435,6 +437,23 @@ function checkGoodput(
   const caveat =
     late.known < MIN_REQUESTS / 2 ? `, but a sample of ${late.known} is too small to decide` : "";
   return { state: "unclear", description: description + caveat };
+}
+
+/** Returns a failure rate plus two binomial standard errors. */
+function upperRate(rate: number, requests: number): number {
+  return rate + 2 * Math.sqrt((rate * (1 - rate)) / Math.max(1, requests));
+}
+
+function toleratedRate(background: number): number {
+  return 1 - MIN_GOODPUT * (1 - background);
+}
+
+/** Whether the last outage would end clearly before `normalFromUs` if the failures since then were the background rate. */
+function dependsOnBackground(stream: Stream, normalFromUs: number, evidence: RecoveryEvidence): boolean {
+  const { failed, known } = outcomesIn(stream, normalFromUs, Infinity);
+  const background = upperRate(failed / Math.max(1, known), known);
+  const [last] = findOutages(stream, toleratedRate(background), background, evidence);
+  return (last?.toUs ?? evidence.faultEndUs) < normalFromUs - MIN_OUTAGE_US;
 }
 
 function describeUnsuccessful(bins: RequestBins): string {

@@ -33,6 +33,8 @@ const EARLY_FRACTION = 1 / 4;
 export interface Disturbance {
   /** Identifies a fault; undefined for a `rate` curve or a surge. */
   readonly id?: number | undefined;
+  /** For a fault other than `load` and `change`: the entries that it stands for, which are several if they overlap. */
+  readonly entries?: FaultPeriod["entries"];
   /** The JSON of its fault, which repetitions share; undefined for a `rate` curve. */
   readonly key: string | undefined;
   readonly kind: Fault["do"];
@@ -338,7 +340,7 @@ function isWarmUp(establishedUs: number, endUs: number, firstFaultUs: number): b
 }
 
 function fromPeriod(period: FaultPeriod, cluster: Cluster): Disturbance {
-  const { note, fault, targets, fromUs, toUs, isWholeEntry } = period;
+  const { note, fault, targets, fromUs, toUs, isWholeEntry, entries } = period;
   const { nodes, groups } = note.fault!;
   const plan = isWholeEntry ? undefined : planOf(period, cluster);
   const ids = (part: readonly (number | undefined)[]): number[] =>
@@ -348,6 +350,7 @@ function fromPeriod(period: FaultPeriod, cluster: Cluster): Disturbance {
   const affected = ids(fault.do === "ask" ? targets.map(([node]) => node) : targets.flat());
   return {
     id: note.value,
+    entries,
     key: JSON.stringify(plan?.map((one) => one.fault) ?? fault),
     kind: fault.do,
     fault,
@@ -355,7 +358,7 @@ function fromPeriod(period: FaultPeriod, cluster: Cluster): Disturbance {
     ...(fault.do === "ask" && { about: ids(targets.map(([, about]) => about)) }),
     // The last side of an isolation is every other replica.
     nodes: fault.do === "isolate" ? groups!.slice(0, -1).flat() : targets.length > 0 ? affected : nodes,
-    hadEffect: hadEffect(note, cluster),
+    hadEffect: entries.some((one) => hadEffect(one.note, cluster)),
     fromUs,
     toUs: toUs < Infinity ? toUs : fromUs,
     isLasting: toUs === Infinity,
@@ -366,6 +369,7 @@ function fromPeriod(period: FaultPeriod, cluster: Cluster): Disturbance {
 function planOf({ fault, targets, fromUs, toUs }: FaultPeriod, cluster: Cluster): PlannedFault[] {
   const { forUs: _, ...lasting } = { forUs: undefined, ...fault };
   const timed = (toUs < Infinity ? { ...lasting, forUs: toUs - fromUs } : lasting) as Fault;
+  if (targets.length === 0) return [{ atUs: fromUs, fault: timed }];
   const names = (part: readonly Target[], index: 0 | 1): string[] =>
     part.flatMap((target) => (target[index] === undefined ? [] : cluster.nameOf(target[index])));
   if (fault.do === "ask" || fault.do === "slow")

@@ -3,7 +3,17 @@
  * periods if its targets are repaired at different times, and none if it only undoes another entry.
  */
 import { countLeading } from "../../base/index.ts";
-import { isUnitFactor, type Cluster, type Fault, type Note } from "../../cluster/index.ts";
+import {
+  eachLink,
+  hasLink,
+  isUnitFactor,
+  linksAcross,
+  linksBetween,
+  type Cluster,
+  type Fault,
+  type LinkSet,
+  type Note,
+} from "../../cluster/index.ts";
 
 /** A node, the sender and receiver of a link, or a node and the subject of its admin command. */
 export type Target = readonly [node: number, other?: number];
@@ -20,6 +30,13 @@ export interface FaultPeriod {
   readonly toUs: number;
   /** Whether it covers the whole entry of `faults`, and no other entry changes its value. */
   readonly isWholeEntry: boolean;
+  /** Its own entry and the overlapping ones that it stands for, each with the time at which it releases a target. */
+  readonly entries: readonly Release[];
+}
+
+interface Release {
+  readonly note: Note;
+  readonly endUs: number;
 }
 
 /** One entry of `faults` on one target. */
@@ -29,6 +46,8 @@ interface Hold {
   readonly target: Target | undefined;
   /** When its `for`, a repair or a restart removes it; Infinity if none does. */
   readonly endUs: number;
+  /** Given if other holds prolong it, or if it stands for them: the original holds. */
+  readonly joined?: readonly Release[];
 }
 
 /** Whether a fault only ends other faults. */
@@ -53,7 +72,7 @@ export function faultPeriods(
   // Without a speedup, no slowdown is undone on only some of its links, so the many links of a large cluster need no state.
   const tracksLinks = faults.some(({ fault: note }) => note!.fault.do === "slow" && note!.fault.factor < 1);
   const states = new Map<string, Hold[]>();
-  const periods = new Map<Note, Map<string, FaultPeriod & { targets: Target[] }>>();
+  const periods = new Map<Note, Map<string, FaultPeriod & { targets: Target[]; entries: Release[] }>>();
   const counts = new Map<Note, number>();
   for (const note of faults) {
     const { fault } = note.fault!;
@@ -62,21 +81,118 @@ export function faultPeriods(
     counts.set(note, targets.length);
     for (const target of targets.length > 0 ? targets : [undefined]) {
       const endUs = Math.min(endsUs.get(note.value) ?? Infinity, endOf(note, target));
-      const key = target === undefined ? `${note.value}` : `${fault.do} ${target.join()}`;
+      const key = `${BLOCKING.has(fault.do) ? "cut" : fault.do} ${target?.join() ?? (isSaturating(fault) ? "" : note.value)}`;
       (states.get(key) ?? states.set(key, []).get(key)!).push({ note, fault, target, endUs });
     }
   }
+  const repairsUs = new Set(
+    notes.flatMap(({ fault, timeUs }) =>
+      fault !== undefined && isRepair(fault.fault, cluster) ? timeUs : [],
+    ),
+  );
   for (const holds of states.values())
-    replay(holds, cluster, ({ note, fault, target, endUs }, fromUs, toUs) => {
-      const isWholeEntry = fault === note.fault!.fault && fromUs === note.timeUs && toUs === endUs;
-      const key = `${fromUs} ${toUs} ${isWholeEntry} ${valueOf(fault)}`;
-      const known = periods.get(note)!;
-      if (!known.has(key)) known.set(key, { note, fault, targets: [], fromUs, toUs, isWholeEntry });
-      if (target !== undefined) known.get(key)!.targets.push(target);
-    });
+    replay(
+      joinOverlapping(holds, repairsUs, cluster),
+      cluster,
+      ({ note, fault, target, endUs, joined }, fromUs, toUs) => {
+        const isWholeEntry =
+          joined === undefined && fault === note.fault!.fault && fromUs === note.timeUs && toUs === endUs;
+        const key = `${fromUs} ${toUs} ${isWholeEntry} ${valueOf(fault)}`;
+        const known = periods.get(note)!;
+        if (!known.has(key))
+          known.set(key, { note, fault, targets: [], fromUs, toUs, isWholeEntry, entries: [] });
+        for (const entry of joined ?? [{ note, endUs: toUs }]) known.get(key)!.entries.push(entry);
+        if (target !== undefined) known.get(key)!.targets.push(target);
+      },
+    );
   return Array.from(periods.values())
     .flatMap((known) => Array.from(known.values()))
     .map((one) => (one.targets.length === counts.get(one.note) ? one : { ...one, isWholeEntry: false }));
+}
+
+const BLOCKING: ReadonlySet<Fault["do"]> = new Set(["cut", "isolate", "partition"]);
+const SATURATING: ReadonlySet<Fault["do"]> = new Set([
+  ...BLOCKING,
+  "crash",
+  "pause",
+  "disk-stall",
+  "disk-lose",
+]);
+
+/** Whether a second such fault adds nothing to the state of a target. Slowdowns and probabilities below 1 compound instead. */
+function isSaturating(fault: Fault): boolean {
+  return SATURATING.has(fault.do) || ("probability" in fault && fault.probability === 1);
+}
+
+/**
+ * Prolongs each saturating hold for as long as others cover its node or all its links, because its own end changes nothing. It absorbs
+ * the holds that start on exactly the same target in that time. All holds are of one kind, in the order of their start.
+ *
+ * @param repairsUs - The times of repairs. A hold that starts at such a time follows the repair, so it prolongs nothing.
+ */
+function joinOverlapping(
+  holds: readonly Hold[],
+  repairsUs: ReadonlySet<number>,
+  { nodes }: Cluster,
+): readonly Hold[] {
+  if (holds.length < 2 || !isSaturating(holds[0]!.fault)) return holds;
+  const covers = (others: readonly Hold[], hold: Hold): boolean => {
+    if (others.length === 0 || hold.target !== undefined) return others.length > 0;
+    const links = linksOf(hold.note, nodes.length);
+    if (links === undefined) return others.some(({ note }) => linksOf(note, nodes.length) === undefined);
+    const held = others.map(({ note }) => linksOf(note, nodes.length) ?? []);
+    for (const [from, to] of eachLink(links)) if (!held.some((one) => hasLink(one, from, to))) return false;
+    return true;
+  };
+  const rank = ({ isEnd, timeUs }: HoldEvent): number => Number(isEnd !== repairsUs.has(timeUs));
+  const applied = new Set<Hold>();
+  const runs: { first: Hold; joined: Hold[]; endUs: number }[] = [];
+  const open = new Set<(typeof runs)[number]>();
+  for (const { hold, timeUs, isEnd } of eventsOf(holds).sort(
+    (a, b) => a.timeUs - b.timeUs || rank(a) - rank(b),
+  )) {
+    if (isEnd) {
+      applied.delete(hold);
+      for (const run of open) {
+        if (applied.has(run.joined.at(-1)!) || covers(Array.from(applied), run.first)) continue;
+        run.endUs = timeUs;
+        open.delete(run);
+      }
+    } else if (hold.endUs === timeUs) runs.push({ first: hold, joined: [hold], endUs: timeUs });
+    else {
+      applied.add(hold);
+      const same = Array.from(open).find(({ first }) => covers([first], hold) && covers([hold], first));
+      if (same !== undefined) same.joined.push(hold);
+      else {
+        runs.push({ first: hold, joined: [hold], endUs: Infinity });
+        open.add(runs.at(-1)!);
+      }
+    }
+  }
+  return runs.map(({ first, joined, endUs }) =>
+    joined.length === 1 && endUs === first.endUs ? first : { ...first, endUs, joined },
+  );
+}
+
+/** Returns the links of a network fault; undefined for a `majority-ring`, whose links are always the same. */
+function linksOf({ fault: note }: Note, count: number): LinkSet | undefined {
+  const { groups, senders, receivers } = note!;
+  return senders === undefined
+    ? groups && linksBetween(groups, count)
+    : linksAcross(senders, receivers!, count);
+}
+
+interface HoldEvent {
+  readonly hold: Hold;
+  readonly timeUs: number;
+  readonly isEnd: boolean;
+}
+
+function eventsOf(holds: readonly Hold[]): HoldEvent[] {
+  return holds.flatMap((hold) => [
+    { hold, timeUs: hold.note.timeUs, isEnd: false },
+    ...(hold.endUs < Infinity ? [{ hold, timeUs: hold.endUs, isEnd: true }] : []),
+  ]);
 }
 
 function targetsOf({ fault: note }: Note, tracksLinks: boolean): readonly Target[] {
@@ -128,12 +244,7 @@ function replay(
   cluster: Cluster,
   report: (hold: Hold, fromUs: number, toUs: number) => void,
 ): void {
-  const events = holds
-    .flatMap((hold) => [
-      { hold, timeUs: hold.note.timeUs, isEnd: false },
-      ...(hold.endUs < Infinity ? [{ hold, timeUs: hold.endUs, isEnd: true }] : []),
-    ])
-    .sort((a, b) => a.timeUs - b.timeUs);
+  const events = eventsOf(holds).sort((a, b) => a.timeUs - b.timeUs);
   const applied = new Set<Hold>();
   const open = new Map<Note, { hold: Hold; fromUs: number }>();
   const add = (state: readonly Hold[], hold: Hold): readonly Hold[] => combine(state, hold, cluster);

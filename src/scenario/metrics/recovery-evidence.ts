@@ -164,8 +164,8 @@ function collectEvidence(
     (one) => isIgnored(one) && !afterWarmUp.has(one) && one.toUs < faultStartUs,
   );
   const samples = valuesOf(cluster.samples.taken).filter(({ timeUs }) => timeUs <= toUs);
-  const elsewhere = new Set(faults.filter((one) => !applies(one)).map(({ id }) => id));
-  for (const { id } of faults.filter(applies)) elsewhere.delete(id);
+  const elsewhere = new Set(faults.filter((one) => !applies(one)).flatMap(idsOf));
+  for (const id of faults.filter(applies).flatMap(idsOf)) elsewhere.delete(id);
   const next =
     toUs === cluster.spec.untilUs ? scheduledFaults(cluster).find(({ id }) => !elsewhere.has(id)) : undefined;
   const delayed =
@@ -219,13 +219,17 @@ function collectEvidence(
   return { evidence, disturbances, relief };
 }
 
+function idsOf({ id, entries }: Disturbance): Disturbance["id"][] {
+  return entries?.map(({ note }) => note.value) ?? [id];
+}
+
 /** Describes a disturbance that would keep repeating in a longer run, preferably a lasting one. */
 function repeatingFault(
   { spec, notes }: Cluster,
   disturbances: readonly Disturbance[],
 ): RecoveryEvidence["repeatingFault"] {
   const find = (among: readonly Disturbance[]): PlannedFault | undefined => {
-    const entries = new Set(among.map(({ id }) => id));
+    const entries = new Set(among.flatMap(idsOf));
     const starts = new Set(
       valuesOf(notes).flatMap(({ fault, value, timeUs }) =>
         fault !== undefined && entries.has(value) ? `${timeUs} ${JSON.stringify(fault.fault)}` : [],
@@ -302,7 +306,7 @@ function toInterval(one: Disturbance, cluster: Cluster): FaultInterval {
   const { fromUs, toUs, key, kind, fault, nodes, about = [], isLasting, held } = one;
   const request = fault?.do === "ask" ? ["to", fault.request] : [];
   const subjects = about.length > 0 ? [`(${namesOf(about, cluster).join(" ")})`] : [];
-  const names = namesOf(nodes, cluster);
+  const names = linkWords(one, cluster) ?? namesOf(nodes, cluster);
   // A `rate` curve or a client group with `from` changes the load without a `load` fault.
   const event =
     kind === "load"
@@ -316,6 +320,27 @@ function toInterval(one: Disturbance, cluster: Cluster): FaultInterval {
         : `the end of ${event}`;
   const withoutUndo = held && !isLasting && { withoutUndo: toInterval(beforeUndo(one), cluster) };
   return { fromUs, toUs, key, endEvent, isReconfiguration: isReconfiguration(one), ...withoutUndo };
+}
+
+/** Returns the direction of a link fault or the sides of a partition; undefined for other faults. */
+function linkWords({ fault, entries, nodes }: Disturbance, cluster: Cluster): string[] | undefined {
+  if (fault === undefined || entries === undefined) return undefined;
+  const { senders, receivers, groups } = entries[0]!.note.fault!;
+  const side = (ids: readonly number[]): string => {
+    // A `slow` fault can end on only some of its links.
+    const affected = new Set(nodes);
+    return namesOf(
+      ids.filter((id) => affected.has(id)),
+      cluster,
+    ).join(" ");
+  };
+  if (fault.do === "partition") return [groups?.map(side).join(" | ") ?? "majority-ring"];
+  if (!("from" in fault)) return undefined;
+  const end = (selector: readonly string[], ids: readonly number[] | undefined): string =>
+    ids === undefined || (selector.join() === "all" && ids.every((id) => nodes.includes(id)))
+      ? selector.join(" ")
+      : side(ids);
+  return [end(fault.from, senders), "to", end(fault.to, receivers)];
 }
 
 /** Returns the names of some nodes, or the name of their group if they are all of its several nodes. */

@@ -83,3 +83,14 @@ it("keeps the standing backlog of closed-loop clients as their baseline, even if
     /^Recovered immediately/,
   );
 });
+
+it("does not time background failures against a baseline that contains an outage", () => {
+  // The store is unavailable for the first 10 s. Without the fault, the client's limit rejects about 3% of the later requests, too.
+  const verdict = verdictOf(
+    "m: { program: balancer, rule: least-connections, ejects: {}, calls: s }, s: { replicas: 2, slots: 2, work: exponential(40ms), calls: db, policy: { timeout: 500ms, throttle: {} } }, db: { program: multi-paxos, nodes: 3 }",
+    "c: { calls: m, keys: 30, mix: { read: 70, write: 30 }, policy: { room: 4, timeout: 2s }, rate: 25/s }",
+    "{ at: 12s, slow-node: s1, factor: 3, for: 4s }",
+    40,
+  );
+  expect(verdict).toMatch(/^Recovery inconclusive: .*68.3% failed among those completed from 6 s to 12 s/);
+});

@@ -1,0 +1,63 @@
+import { expect, it } from "vitest";
+import { Cluster } from "../../../src/cluster/index.ts";
+import { createRun } from "../../../src/scenario/index.ts";
+import { disturbancesOf, withoutDisturbances } from "../../../src/scenario/metrics/disturbances.ts";
+import { open } from "../open.ts";
+import { verdictOf } from "./verdict.ts";
+
+const SERVICES =
+  "m: { program: queue, calls: s, prefetch: 2, lease: 1s }, s: { replicas: 2, slots: 2, work: exponential(40ms), calls: db, policy: { like: aws-sdk, timeout: 400ms } }, db: { program: single-node, nodes: 1 }";
+const CLIENTS = "c: { calls: m, keys: 30, mix: { write: 100 }, policy: {}, rate: 5/s }";
+
+it.each(["cut: [db1, s1]", "isolate: s1", "crash: s1", "pause: s1", "lossy: [db1, s1], probability: 1"])(
+  "judges overlapping faults like a single one: %s",
+  (fault) => {
+    const verdict = (...spans: string[]): string =>
+      verdictOf(SERVICES, CLIENTS, spans.map((span) => `{ ${fault}, ${span} }`).join(", "), 30);
+    expect(verdict("at: 12s, for: 4s", "at: 13s")).toBe(verdict("at: 12s"));
+    expect(verdict("at: 12s, for: 2s", "at: 13s, for: 3s")).toBe(verdict("at: 12s, for: 4s"));
+  },
+);
+
+it.each([
+  ["{ at: 1s, for: 2s, cut: [db1, s1] }, { at: 2s, for: 3s, isolate: s1 }", "1-5 2-5"],
+  ["{ at: 1s, for: 2s, isolate: s1 }, { at: 2s, for: 3s, cut: [db1, s1] }", "1-3 2-5"],
+  ["{ at: 1s, for: 2s, cut: [db1, s1] }, { at: 2s, for: 3s, cut: [s1, db1] }", "1-3 2-5"],
+  [
+    "{ at: 1s, for: 2s, cut: [db1, s] }, { at: 2s, for: 3s, cut: [db1, s1] }, { at: 2s, for: 2s, cut: [db1, s2] }",
+    "1-4 2-5 2-4",
+  ],
+  ["{ at: 1s, for: 2s, crash: s }, { at: 2s, for: 3s, crash: s1 }", "1-5 1-3"],
+  ["{ at: 1s, for: 2s, crash: s1 }, { at: 3s, for: 2s, crash: s1 }", "1-5"],
+  ["{ at: 1s, crash: s1 }, { at: 3s, restart: s1 }, { at: 3s, for: 2s, crash: s1 }", "1-3 3-5"],
+  [
+    "{ at: 1s, for: 2s, lossy: all, probability: 0.1 }, { at: 2s, for: 3s, lossy: all, probability: 0.1 }",
+    "1-3 2-5",
+  ],
+])("ends a fault when one of its targets is released: %s", (faults, expected) => {
+  const run = createRun(
+    open(
+      `lightcone: 1\ntitle: T\nservices: { ${SERVICES} }\nclients: { ${CLIENTS} }\nfaults: [${faults}]\nchecks: []\nrun: { until: 6s }`,
+    ),
+  );
+  run.advance();
+  const spans = (cluster: Cluster): string[] =>
+    disturbancesOf(cluster, Infinity).map(({ fromUs, toUs }) => `${fromUs / 1e6}-${toUs / 1e6}`);
+  expect(spans(run.cluster).join(" ")).toBe(expected);
+  // A control run that excludes nothing has the same faults.
+  const control = Cluster.create(withoutDisturbances(run.cluster, []), run.cluster.kernel.seed, "off");
+  control.run(6e6);
+  expect(spans(control).sort()).toEqual(spans(run.cluster).sort());
+});
+
+it.each([
+  ["cut: [b1, a1]", "cut b1 to a1"],
+  ["cut: [a1, b1]", "cut a1 to b1"],
+  ["lossy: all, probability: 0.5", "lossy all to all"],
+  ["partition: [[a1], [b1]]", "partition a1 | b1"],
+])("names the links of %s", (fault, label) => {
+  const services = "a: { slots: 8, work: 1ms, calls: b }, b: { slots: 8, work: 1ms }";
+  expect(verdictOf(services, "c: { calls: a, rate: 20/s }", `{ at: 10s, ${fault}, for: 3s }`, 30)).toContain(
+    `(the end of "${label}")`,
+  );
+});
