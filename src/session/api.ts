@@ -234,7 +234,7 @@ export interface NodeInfo {
   readonly hasNoTimeout?: true;
   /** It matters to its system that one side of a partition is a majority. */
   readonly needsMajority?: true;
-  /** Its CPU, or a limit other than its slots, may bound its throughput. */
+  /** Its CPU, a caller's limit, or a limit other than its slots may bound its throughput. */
   readonly hasOtherBottleneck?: true;
   /** The program's word for the number of a role; a term unless given. */
   readonly termWord?: string;

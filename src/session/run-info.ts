@@ -42,6 +42,8 @@ export function runInfo(branch: Branch, cluster: Cluster, facts: RunFacts): RunI
   const historyModel =
     clients !== undefined && isOneSystem && storesData ? historyModelOf(clients.workload) : undefined;
   const changesOf = changesByNode(scenario, cluster);
+  const calls = callsBetween(scenario.document);
+  const limited = limitedSystems(cluster, calls, changesOf);
   return {
     ...rest,
     branch: branch.id,
@@ -50,9 +52,9 @@ export function runInfo(branch: Branch, cluster: Cluster, facts: RunFacts): RunI
     seed,
     untilUs: cluster.spec.untilUs,
     nodes: cluster.nodes.map((node) =>
-      nodeInfo(node, groupOf.get(node.name), changesOf(node), loadPlansOf(cluster)[node.id]!),
+      nodeInfo(node, groupOf.get(node.name), changesOf(node), loadPlansOf(cluster)[node.id]!, limited),
     ),
-    calls: callsBetween(scenario.document),
+    calls,
     // Client measures alone, sampled for a metric, do not make a run one of services.
     measures: (hasServices(cluster.nodes) ? cluster.samples.columns : []).map(({ node, name }) => ({
       node,
@@ -111,6 +113,26 @@ function changesByNode(
     );
 }
 
+/** Returns the systems that limit their calls, and all that they call, directly or through others. */
+function limitedSystems(
+  { nodes }: Cluster,
+  calls: RunInfo["calls"],
+  changesOf: ReturnType<typeof changesByNode>,
+): ReadonlySet<string | undefined> {
+  const limited = new Set(
+    nodes
+      .filter((node) =>
+        [{}, ...changesOf(node)].some((change) =>
+          node.program.limitsCalls?.({ ...(node.spec.options as object), ...change }),
+        ),
+      )
+      .map(({ spec }) => spec.group),
+  );
+  // The iteration includes the systems that it adds.
+  for (const name of limited) for (const { from, to } of calls) if (from === name) limited.add(to);
+  return limited;
+}
+
 type ClientGroup = ReturnType<typeof clientGroupsOf>[number];
 
 function nodeInfo(
@@ -118,6 +140,7 @@ function nodeInfo(
   clients: ClientGroup | undefined,
   changes: readonly object[],
   load: NonNullable<NodeInfo["load"]>,
+  limited: ReadonlySet<string | undefined>,
 ): NodeInfo {
   const { name, spec, program, costUs } = node;
   const { kind, group, calls, options } = spec;
@@ -126,6 +149,7 @@ function nodeInfo(
   const variants = [{}, ...changes];
   const hasOtherBottleneck =
     costUs > 0 ||
+    limited.has(group) ||
     variants.some((one) =>
       variants.some((other) => program.hasOtherBottleneck?.({ ...(options as object), ...one, ...other })),
     );

@@ -108,9 +108,9 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
   countdowns: ({ downstream }) => downstream.flatMap(({ caller }) => countdownsOf(caller)),
   spentReserve: ({ downstream }) => downstream.map(({ caller }) => spentReserveOf(caller)).find(Boolean),
   outstanding: ({ downstream }) => downstream.flatMap(({ caller }) => outstandingOf(caller)),
-  hasOtherBottleneck: ({ slots, cores, contention, room, limit, policy, calls }) =>
-    (cores ?? contention ?? limit) !== undefined ||
-    (typeof room === "number" && room < slots) ||
+  hasOtherBottleneck: ({ slots, cores, contention, room, limit }) =>
+    (cores ?? contention ?? limit) !== undefined || (typeof room === "number" && room < slots),
+  limitsCalls: ({ policy, calls }) =>
     calls.flat().some(({ policy: own = policy }) => (own?.room ?? own?.limit) !== undefined),
   measures: serviceMeasures,
   measure: measureService,

@@ -80,6 +80,7 @@ export const stream: Program<StreamState, ClientRequest | ClientReply, StreamOpt
   notes: ["rebalance"],
   moments: ["rebalance"],
   isAdaptive: () => true,
+  limitsCalls: () => true,
   measures: streamMeasures,
   measure: measureStream,
   measureDown: (accounting, nowUs) => measureStream((accounting as StreamAccounting).onDisk, nowUs),

@@ -15,13 +15,6 @@ const EACH_US = 1_000_000;
 /** A system that completes less than this fraction of its requests does not pass its load on. */
 const KEEPS_UP = 0.9;
 
-/** The measure that counts the requests that a system has passed on. A cache passes on all that it needs to. */
-const COMPLETED: Partial<Record<CallGroup["kind"], string>> = {
-  service: "served",
-  queue: "acknowledged",
-  stream: "processed",
-};
-
 /**
  * The limit of a system and of all that it calls, in the configuration at a row. What a service can do counts in requests
  * to the system: one that is called for every tenth of them can do ten times as many.
@@ -85,7 +78,7 @@ interface Measurement {
 }
 
 /**
- * Measures a service in each window. Retries and redeliveries inflate the number of calls per request, so samples with them
+ * Measures a service in each window. Retries inflate the number of calls per request, so samples with them
  * are used only if there are no others. An `upstream` system that queues or rejects requests deflates it, so those samples are not used.
  */
 function measurements(
@@ -101,16 +94,14 @@ function measurements(
     const [offered, asked] = [rate(service, "offered"), rate(system, "offered")];
     const capacity = load.slotCapacity(service, row, meanUs);
     if (capacity === undefined || offered === 0 || asked === 0) continue;
-    const isHeldBack = upstream.some(({ name, kind }) => {
-      const completed = COMPLETED[kind];
-      return completed !== undefined && rate(name, completed) < KEEPS_UP * rate(name, "offered");
-    });
+    // A cache passes on all that it needs to.
+    const isHeldBack = upstream.some(
+      ({ name, kind }) => kind === "service" && rate(name, "served") < KEEPS_UP * rate(name, "offered"),
+    );
     if (isHeldBack) continue;
     const measured = { capacity, callsPerRequest: offered / asked };
     all.push(measured);
-    const isAmplified = load.groups.some(({ name }) =>
-      ["offered retries", "redelivered"].some((measure) => rate(name, measure) > 0),
-    );
+    const isAmplified = load.groups.some(({ name }) => rate(name, "offered retries") > 0);
     if (!isAmplified) calm.push(measured);
   }
   return calm.length > 0 ? calm : all;

@@ -196,15 +196,6 @@ test("computes percentiles over the requests of all client groups", async () => 
   );
 });
 
-test("leaves redeliveries out of the load limit", async () => {
-  const services = `s: { program: queue, calls: w, back: front }, w: { work: 5ms, calls: db },
-    db: { program: single-node, nodes: 1 }`;
-  const poison = "script: [{ at: 3s, client: p1, cas: [k1, 999, 1] }]";
-  const { load } = await run("", services, steady("p", `rate: 20/s, mix: { write: 100 }, ${poison}`));
-  // One slot is held for 5 ms of work and a 2 ms round trip.
-  expect(limitAt(load, 9e6)!.perSecond).toBeCloseTo(1_000 / 7, -1);
-});
-
 test("keeps released requests in the queue at the event that ends a pause", async () => {
   const { data, session } = await run(PAUSE);
   // From 4 s to 8 s: 400 first attempts, 300 second ones and 200 third ones.
@@ -402,13 +393,27 @@ test("shows the capacity of shared cores once the slots are saturated", async ()
   expect(load.service("s", load.rowAt(9e6)).capacity).toBeCloseTo(2 / 0.04, -1);
 });
 
-test("does not count a growing queue as capacity of its consumer", async () => {
-  const services = "s: { program: queue, calls: w }, w: { work: 20ms }";
-  const limitWith = async (rate: number): Promise<number | undefined> =>
-    limitAt((await run("", services, steady("p", `rate: ${rate}/s, mix: { write: 100 }`))).load, 9e6)
-      ?.perSecond;
-  expect(await limitWith(20)).toBeCloseTo(50, -1);
-  expect(await limitWith(80)).toBeUndefined();
+test.each([
+  "s: { program: stream, partitions: 1, groups: { g: { calls: w } } }",
+  "s: { program: queue, calls: w }",
+  "s: { program: queue, calls: b }, b: { program: balancer, calls: w }",
+  "s: { program: balancer, connections: 1, calls: w }",
+  "s: { slots: 100, work: 1ms, calls: w, policy: { room: 1 } }",
+])("does not extrapolate capacity from idle slots behind %s", async (caller) => {
+  // One call at a time allows 1 / 22 ms = 45 per second at most, whereas the slots allow 400.
+  const services = `${caller}, w: { slots: 8, work: 20ms }`;
+  const { load } = await run("", services, steady("p", "rate: 20/s, mix: { write: 100 }"));
+  expect(load.service("w", load.rowAt(9e6)).capacity).toBeUndefined();
+  expect(limitAt(load, 9e6)).toBeUndefined();
+});
+
+test.each([
+  ["s: { program: queue, prefetch: 4, calls: w }", 80],
+  ["s: { program: balancer, calls: w }", 20],
+])("shows the capacity of slots that are the bottleneck behind %s", async (caller, rate) => {
+  const services = `${caller}, w: { work: 20ms }`;
+  const { load } = await run("", services, steady("p", `rate: ${rate}/s, mix: { write: 100 }`));
+  expect(load.service("w", load.rowAt(9e6)).capacity).toBeCloseTo(50, -1);
 });
 
 test("does not attribute another service's calls to the clients", async () => {
