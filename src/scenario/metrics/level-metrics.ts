@@ -49,6 +49,7 @@ export function timeUntil(level: string, says: string): Metric {
  */
 function resultOf(view: RunView, measure: string): number | null {
   const { cluster, fromUs, untilUs, replicas, level, part, whole = view } = view;
+  if (!cluster.samples.columns.some(({ name }) => name === measure)) return null;
   const isTracked = (one: TrackedLevel): boolean => one.measure === measure && isSame(one.range, level);
   assert(
     cluster.spec.trackedLevels?.some(isTracked) === true,
