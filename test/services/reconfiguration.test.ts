@@ -70,7 +70,8 @@ it("each system takes only its own settings from a change of several", () => {
 
 it.each([
   ["timeout: 1s", '"timeout" cannot be changed while a system runs'],
-  ["cores: 2", '"cores" cannot be changed while a system runs'],
+  // A balancer has no such option.
+  ["cores: 2", 'unknown key "cores"'],
   ["slots: 2", '"slots" cannot be changed in s while it runs'],
 ])("a change of a balancer to { %s } is rejected with the true reason", (to, problem) => {
   const parsed = parseScenario(
