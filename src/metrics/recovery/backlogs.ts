@@ -129,6 +129,12 @@ export function checkSystem(
       ? { ...backlog, description: `${backlog.description!}, leaving ${laggingReplicas.join(", ")} behind` }
       : backlog,
   ];
+  if (backlog.state === "degraded" && system.isAsync && !isDropping && mayBeAliased(waiting, lag))
+    levels[0] = {
+      state: "unclear",
+      description: `${backlog.description!}, but it may drain between the samples`,
+      advice: changeScenario("Add randomness to the workload, whose period may match the sampling interval"),
+    };
   if (backlog.state === "normal") levels.push(checkLargeBacklog(system, waiting, evidence));
   if (system.isAsync) {
     const delivered = toBacklogLevel(system.inFlight, slack, evidence);
@@ -145,6 +151,11 @@ export function checkSystem(
     checkBurst(name, system.burst, evidence),
     checkResumed(name, system.completed, evidence),
   ];
+}
+
+/** Whether every sample may show a new batch at the same phase: the backlog is constant, and no work lasts until the next sample. */
+function mayBeAliased({ late }: Level, lag: Level): boolean {
+  return late.every((length) => length === late[0]) && maximum(lag.late) < stepAt(lag.lateFromUs);
 }
 
 /** Whether clients wait for the work in the backlog of a system. */
