@@ -20,6 +20,7 @@ export {
   type Downstream,
 } from "./downstream.ts";
 export { callsBefore, MOST_SYSTEMS, placeOf, sessionAt } from "./sessions.ts";
+export { recordArrival, saturationOf } from "./saturation.ts";
 export { createRequest } from "./request.ts";
 export * from "./time-parts.ts";
 export type { Target } from "./target.ts";

@@ -30,10 +30,8 @@ export interface SystemCall {
   readonly weights?: Readonly<Record<string, number>> | undefined;
   /** How a balancer selects among its nodes: from those that pass health checks, from fixed shards, or from all. */
   readonly membership?: "checked" | "sharded" | "static";
-  /** A caller has at most `limit` requests in flight at each of its nodes, not counting those older than `timeoutUs`. `option` sets the limit. */
-  readonly concurrency?:
-    | { readonly limit: number; readonly timeoutUs: number; readonly option?: string }
-    | undefined;
+  /** Set if an option other than `policy` limits the number of these calls in flight. */
+  readonly concurrency?: { readonly option: string; readonly bound?: InFlightBound | undefined } | undefined;
   /** The position of the call's policy below the options, if it has one. */
   readonly policyAt?: readonly (string | number)[];
   /** The `CallPolicy` at that position, with its defaults. */
@@ -44,6 +42,12 @@ export interface SystemCall {
   readonly problems?: (nodes: readonly string[]) => readonly OptionProblem[];
   /** Remarks on what is valid and hardly meant, given their names and the shortest time in which they can answer, µs. */
   readonly warnings?: (nodes: readonly string[], answerUs: number) => readonly string[];
+}
+
+/** A caller has at most `limit` requests in flight at each node that it calls, not counting those older than `timeoutUs`. */
+export interface InFlightBound {
+  readonly limit: number;
+  readonly timeoutUs: number;
 }
 
 export interface OptionProblem {

@@ -16,8 +16,6 @@ export interface ProgramFacts<O = unknown> {
   readonly usesConsensus?: true;
   /** True if something other than its slots may limit its throughput, so that idle slots do not imply spare capacity. */
   hasOtherBottleneck?(options: O): boolean;
-  /** True if it limits its calls, which may keep slots idle in the systems behind it at any load. */
-  limitsCalls?(options: O): boolean;
   /** Operations of clients that it always answers with `unsupported`; none when left out. */
   readonly refuses?: readonly string[];
   /** Partitions of its data, each key in one of them; with fewer keys some are idle. One unless given. */

@@ -50,6 +50,8 @@ export interface ProgramView<S = unknown, M extends Message = Message> {
     nowUs: number,
     hasClockSteppedBack: boolean,
   ): Readonly<Record<string, string | false>>;
+  /** The saturation of the concurrency limit of each of its calls since the node started, in the order of `ProgramEntry.calls`. */
+  saturation?(state: S): readonly (Saturation | undefined)[];
   /**
    * Counts the acknowledged messages or writes that the node has yet to deliver, and returns since when the oldest has been due, µs
    * (Infinity if none is). It is called at the end of a run.
@@ -191,4 +193,11 @@ export interface Reaction {
   readonly outageUs?: number;
   /** True if nothing has counted toward it, such as a failed call toward opening a circuit breaker. */
   readonly hasNoCause?: boolean;
+}
+
+/** How often a caller's concurrency limit was the bottleneck. */
+export interface Saturation {
+  requests: number;
+  /** The requests that the limit rejected, or that joined a long queue for it. */
+  heldBack: number;
 }

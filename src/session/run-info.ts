@@ -1,5 +1,11 @@
 import { shellWord } from "../base/index.ts";
-import { connectionAssumptions, hasServices, type Cluster, type Program } from "../cluster/index.ts";
+import {
+  connectionAssumptions,
+  hasServices,
+  type Cluster,
+  type Program,
+  type SystemCall,
+} from "../cluster/index.ts";
 import {
   calledReplicas,
   callsBetween,
@@ -8,6 +14,7 @@ import {
   historyModelOf,
   loadPlansOf,
   plannedFaults,
+  programs,
   type CallPolicy,
   type MarkedFault,
 } from "../scenario/index.ts";
@@ -123,7 +130,7 @@ function limitedSystems(
     nodes
       .filter((node) =>
         [{}, ...changesOf(node)].some((change) =>
-          node.program.limitsCalls?.({ ...(node.spec.options as object), ...change }),
+          limitsCalls(node, { ...(node.spec.options as object), ...change }),
         ),
       )
       .map(({ spec }) => spec.group),
@@ -131,6 +138,16 @@ function limitedSystems(
   // The iteration includes the systems that it adds.
   for (const name of limited) for (const { from, to } of calls) if (from === name) limited.add(to);
   return limited;
+}
+
+function limitsCalls({ program, spec }: Cluster["nodes"][number], options: object): boolean {
+  // The options of a client have the `policy` of its only call.
+  const calls: readonly Partial<SystemCall>[] =
+    spec.kind === "client" ? [options] : programs[program.name]!.calls(options);
+  return calls.some(({ concurrency, policy }) => {
+    const { room, limit } = (policy ?? {}) as Partial<CallPolicy>;
+    return (concurrency ?? room ?? limit) !== undefined;
+  });
 }
 
 type ClientGroup = ReturnType<typeof clientGroupsOf>[number];

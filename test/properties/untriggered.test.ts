@@ -32,6 +32,7 @@ const LOOSE: readonly (readonly [RegExp, ...unknown[]])[] = [
   [/ejects$/, { failures: 1_000_000 }],
   [/contention$/, { at: 1_000_000 }],
   [/cores$/, 100_000],
+  [/(?<!breaker)\.slots$/, 1_000],
   [/queue$/, "fifo"],
 ];
 

@@ -377,3 +377,75 @@ run: { until: 2s }`,
     expect(run("s: { work: 10s }", policy)).toContain("clients.p.policy.breaker.atLeast");
   });
 });
+
+describe("slots behind a concurrency limit", () => {
+  const CONSUMER = "slots: 3, work: exponential(20ms)";
+  const stream = (groups: string): string => `s: { program: stream, partitions: 4, groups: { ${groups} } }`;
+
+  function runAt(services: string, rate: number, policy = "{}") {
+    const scenario = open(`lightcone: 1
+title: T
+services: { ${services} }
+clients: { p: { calls: s, nodes: 1, rate: ${rate}/s, keys: 200, mix: { write: 1 }, policy: ${policy} } }
+checks: []
+run: { until: 5s }`);
+    const simulation = createRun(scenario);
+    simulation.advance();
+    const limits = untriggeredSettings(scenario, simulation.cluster, []).flatMap(({ setting, evidence }) => {
+      const limit = /`(.+)` held requests back/.exec(evidence)?.[1];
+      return limit === undefined ? [] : `${setting} ${limit}`;
+    });
+    return { limits, fingerprint: simulation.result().fingerprint };
+  }
+
+  // Each caller keeps two requests in flight per replica, which allows about 90 per second.
+  it.each([
+    ["s.partitions", stream("g: { calls: w }"), 2],
+    [
+      "s.groups.g.inFlight",
+      "s: { program: stream, partitions: 1, groups: { g: { calls: w, inFlight: 2 } } }",
+      1,
+    ],
+    ["s.prefetch", "s: { program: queue, calls: w, prefetch: 2 }", 1],
+    ["s.prefetch", "s: { program: queue, calls: w, prefetch: 2, acknowledges: before, delay: 1s }", 1],
+    ["s.connections", "s: { program: balancer, calls: w, connections: 2 }", 1],
+    ["s.connections", "s: { program: balancer, calls: w, connections: { most: 2, wait: 40ms } }", 1],
+    ["s.policy.room", "s: { slots: 999, work: 0ms, calls: w, policy: { room: 2 } }", 1],
+    [
+      "s.policy.room",
+      "s: { slots: 999, work: 0ms, calls: w, policy: { room: { calls: 2, queue: 999 } } }",
+      1,
+    ],
+    ["s.policy.room", "s: { program: cache, calls: w, policy: { room: 2 } }", 1],
+  ])("name %s only if it is the bottleneck (%#)", (limit, caller, replicas) => {
+    const runWith = (slots: number, rate: number) =>
+      runAt(
+        `${caller}, w: { replicas: ${replicas}, slots: ${slots}, work: exponential(20ms) }`,
+        rate * replicas,
+      );
+    const overloaded = runWith(3, 150);
+    expect(overloaded.limits).toEqual([`services.w.slots services.${limit}`]);
+    expect(runWith(30, 150).fingerprint).toBe(overloaded.fingerprint);
+    expect(runWith(1, 150).limits).toEqual([]);
+    // A bulkhead without a queue rejects 4% of this load (Erlang B).
+    expect(runWith(3, 15).limits).toEqual([]);
+  });
+
+  it("ignore the short queues of a stream at 60% utilization", () => {
+    expect(runAt(`${stream("g: { calls: w }")}, w: { replicas: 2, ${CONSUMER} }`, 110).limits).toEqual([]);
+  });
+
+  it("name the bulkhead of a client", () => {
+    expect(runAt(`s: { ${CONSUMER} }`, 150, "{ room: 2 }").limits).toEqual([
+      "services.s.slots clients.p.policy.room",
+    ]);
+  });
+
+  it.each([
+    ["partitions", stream("a: { calls: v }, b: { calls: w }")],
+    ["policy.room", "s: { slots: 999, work: 0ms, calls: [v, w], policy: { room: 2 } }"],
+  ])("are listed only for the callee whose calls saturate %s", (limit, caller) => {
+    const services = `${caller}, v: { slots: 8, work: 1ms }, w: { slots: 8, work: 50ms }`;
+    expect(runAt(services, 150).limits).toEqual([`services.w.slots services.s.${limit}`]);
+  });
+});

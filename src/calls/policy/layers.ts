@@ -1,4 +1,6 @@
 import { createFifo, enqueue, type Fifo } from "../../base/index.ts";
+import type { Saturation } from "../../cluster/index.ts";
+import { recordArrival } from "../saturation.ts";
 import {
   askBreaker,
   createBreaker,
@@ -31,6 +33,8 @@ export interface Layers {
   /** In the room, and in its queue. */
   inside: number;
   waiting: number;
+  /** Of the bulkhead, without the rejections in `counts`. */
+  readonly saturation: Saturation;
   /** Those that waited once; some have left since. */
   readonly queue: Fifo<Waiter>;
 }
@@ -89,6 +93,7 @@ export function createLayers(policy: CallPolicy, nowUs: number): Layers {
     throttle: throttle && createTimeSlots(throttle, nowUs),
     inside: 0,
     waiting: 0,
+    saturation: { requests: 0, heldBack: 0 },
     queue: createFifo(),
   };
 }
@@ -108,6 +113,7 @@ export function enter(
   for (let at = from; at < gates.length; at++) {
     const gate = gates[at]!;
     if (gate === "room") {
+      recordArrival(layers.saturation, layers.waiting < policy.room!.queue ? layers.waiting : 0);
       if (layers.inside < policy.room!.calls) {
         layers.inside++;
         pass.standing = "inside";

@@ -349,11 +349,12 @@ function disabledNewestFirst(system: System, topology: Topology): string[] {
  */
 function unusableSlots(system: System, topology: Topology, warnings: readonly string[]): string[] {
   const [edge, ...others] = topology.edges.filter(({ to }) => to === system);
-  if (edge?.concurrency?.option === undefined || others.length > 0 || !isSystem(edge.from)) return [];
-  const { from, concurrency } = edge;
+  if (edge?.concurrency?.bound === undefined || others.length > 0 || !isSystem(edge.from)) return [];
+  const { from } = edge;
+  const { bound, option } = edge.concurrency;
   if (topology.optionsOf(from).length > 1) return [];
   const { document, written } = topology.scenario;
-  const limit = concurrency.limit * from.replicas.length;
+  const limit = bound.limit * from.replicas.length;
   const changes = document.faults.flatMap((fault, index) =>
     "change" in fault && !fault.muted && topology.ownersOf(fault.change).includes(system)
       ? [["faults", index, "to"]]
@@ -363,7 +364,7 @@ function unusableSlots(system: System, topology: Topology, warnings: readonly st
     const slots = valueAtPath(written, [...parent, "slots"]);
     const name = `\`${formatPath([...parent, "slots"])}\``;
     return typeof slots === "number" && slots > limit && !warnings.some((text) => text.startsWith(name))
-      ? `${name} is ${slots}, but \`${formatPath(optionPath(from.optionsAt, concurrency.option!))}\` allows at most ${counted(limit, "request")} in flight per node unless one times out.`
+      ? `${name} is ${slots}, but \`${formatPath(optionPath(from.optionsAt, option))}\` allows at most ${counted(limit, "request")} in flight per node unless one times out.`
       : [];
   });
 }

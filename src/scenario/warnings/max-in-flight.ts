@@ -1,4 +1,4 @@
-import type { Distribution } from "../../cluster/index.ts";
+import type { Distribution, InFlightBound } from "../../cluster/index.ts";
 import { meanUs } from "../../kernel/index.ts";
 import type { System } from "../systems.ts";
 import { isSystem, settingsOf, type Edge, type Topology } from "./topology.ts";
@@ -38,12 +38,12 @@ export function isSequential(edge: Edge, { faults }: Topology): boolean {
   return !isSystem(edge.from) && !addsLoad && concurrencyOf(edge).limit < Infinity;
 }
 
-function concurrencyOf({ from, concurrency, policy }: Edge): NonNullable<Edge["concurrency"]> {
+function concurrencyOf({ from, concurrency, policy }: Edge): InFlightBound {
   const unbounded = { limit: Infinity, timeoutUs: Infinity };
-  if (isSystem(from))
-    return concurrency === undefined
-      ? unbounded
-      : { ...concurrency, limit: concurrency.limit * from.replicas.length };
+  if (isSystem(from)) {
+    const { limit, timeoutUs } = concurrency?.bound ?? unbounded;
+    return { limit: limit * from.replicas.length, timeoutUs };
+  }
   const { think, script = [], overrides, timeout, deadline } = settingsOf(from);
   if (think === undefined || policy?.hedge !== undefined || script.length + Object.keys(overrides).length > 0)
     return unbounded;

@@ -1,10 +1,20 @@
 /** Finds the conditional mechanisms that a scenario sets and that never acted in a run. Another seed or load may trigger them. */
-import { untriggeredOptions, type Cluster, type Ineffective, type Node } from "../../cluster/index.ts";
+import {
+  untriggeredOptions,
+  type Cluster,
+  type Ineffective,
+  type Node,
+  type Saturation,
+} from "../../cluster/index.ts";
 import { formatPath, valueAtPath, type Path } from "../place-of-path.ts";
 import type { Scenario } from "../scenario.ts";
 import type { System } from "../systems.ts";
 import { isNeutral, linksOf, optionPath, tokenReceiver } from "./ineffective-settings.ts";
 import { isService, isSystem, settingsOf, Topology, type Owner } from "./topology.ts";
+
+/** A concurrency limit is saturated if it held back at least this many requests, and this fraction of them. */
+const MIN_HELD_BACK = 10;
+const MIN_HELD_BACK_FRACTION = 0.1;
 
 export interface UntriggeredSetting {
   /** Its path in the scenario, such as `services.api.room`. */
@@ -33,6 +43,13 @@ export function untriggeredSettings(
   for (const name of callersOfExpiredDeadlines(topology, byNode).flatMap(namesOf)) {
     const findings = byNode.get(name);
     if (findings !== undefined) byNode.set(name, withoutPropagated(findings));
+  }
+  for (const [{ replicas }, limit] of saturatedLimits(topology, cluster)) {
+    const running = replicas.filter((name) => byNode.get(name) !== undefined);
+    const evidence = running.map((name) => byNode.get(name)!["lastSlot"]);
+    if (!evidence.every((one) => typeof one === "string")) continue;
+    const slots = `${evidence[0]} while \`${formatPath(limit)}\` held requests back`;
+    for (const name of running) byNode.set(name, { ...byNode.get(name), slots });
   }
   const commonTo = (names: readonly string[], parent: Path): UntriggeredSetting[] => {
     const findings = names.map((name) => byNode.get(name)).filter((one) => one !== undefined);
@@ -70,6 +87,31 @@ export function untriggeredSettings(
       !warned.has(setting) &&
       !Array.from(setting.matchAll(/\./g)).some(({ index }) => named.has(setting.slice(0, index))),
   );
+}
+
+/** Returns the concurrency limits that were a bottleneck, each with the system whose calls it limits. */
+function saturatedLimits(topology: Topology, { nodes }: Cluster): (readonly [callee: System, limit: Path])[] {
+  const saturations = new Map(
+    nodes.map(({ name, program, state }) => [name, state === undefined ? [] : program.saturation?.(state)]),
+  );
+  return [...topology.groups, ...topology.systems].flatMap((from) => {
+    // Otherwise the limit may come from another setting than the one that would be named.
+    const isUniform = isSystem(from)
+      ? topology.optionsOf(from).length === 1
+      : !topology.isChanged(from, "policy");
+    if (!isUniform) return [];
+    const edges = topology.edges.filter((edge) => edge.from === from);
+    return edges.flatMap(({ to, concurrency, policyAt }, index) => {
+      const total = (key: keyof Saturation): number =>
+        namesOf(from).reduce((sum, name) => sum + (saturations.get(name)?.[index]?.[key] ?? 0), 0);
+      if (total("heldBack") < Math.max(MIN_HELD_BACK, MIN_HELD_BACK_FRACTION * total("requests"))) return [];
+      const limit =
+        concurrency !== undefined && isSystem(from)
+          ? optionPath(from.optionsAt, concurrency.option)
+          : [...policyAt, "room"];
+      return [[to, limit] as const];
+    });
+  });
 }
 
 /** The network does not record on which link a timer expired, so one that did counts for all links. */

@@ -123,7 +123,7 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
     "A balancer follows the redirect of a store to its leader.",
   ],
   hasOtherBottleneck: ({ limit }) => limit !== undefined,
-  limitsCalls: ({ connections }) => connections !== undefined,
+  saturation: ({ saturation }) => [saturation],
   honors: ({ shards, limit }) => (shards !== undefined || limit?.per === "tenant" ? ["tenant"] : []),
   forwards: ["tenant", "priority", "deadline", "cancellation"],
   untriggeredOptions: ({ options, throttled, retried, hadFailure, triggered }) => ({

@@ -9,7 +9,15 @@ import {
   type DisconnectReason,
   type NodeId,
 } from "../../cluster/index.ts";
-import { addAnswer, createRequest, isSuccess, placeOf, sessionAt, TIME_PART } from "../../calls/index.ts";
+import {
+  addAnswer,
+  createRequest,
+  isSuccess,
+  placeOf,
+  recordArrival,
+  sessionAt,
+  TIME_PART,
+} from "../../calls/index.ts";
 import { answer } from "../answer.ts";
 import { attemptNumber } from "../attempt-number.ts";
 import { checkRate } from "../rate-limit.ts";
@@ -60,6 +68,7 @@ export function onWorkDone(state: BalancerState, place: number, ctx: Context): v
 function forward(state: BalancerState, place: number, ctx: Context): void {
   const pending = state.pending[place]!;
   if (avoidsFullBackend(state)) state.triggered.connections = true;
+  recordArrival(state.saturation, state.waiting);
   const server = chooseFor(state, pending, ctx);
   if (server === "none") {
     giveUp(state, place, "refused", ctx);
@@ -221,6 +230,7 @@ export function onTimeout(state: BalancerState, place: number, ctx: Context): vo
     onUnanswered(state, place, "timeout", ctx);
   } else if (pending.waits === "connection") {
     state.triggered["connections.wait"] = true;
+    state.saturation.heldBack++;
     giveUp(state, place, "refused", ctx);
   } else {
     pending.waits = undefined;

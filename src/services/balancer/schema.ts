@@ -94,13 +94,15 @@ function completeEjection(written: NonNullable<WrittenBalancer["ejects"]>): Ejec
 }
 
 export function balancerCalls(written: WrittenBalancer): readonly SystemCall[] {
-  const { calls, weights, shards, checks } = completeOptions(written);
+  const { calls, weights, shards, checks, connections } = completeOptions(written);
   const membership = shards !== undefined ? "sharded" : checks === undefined ? "static" : "checked";
   const problems = (nodes: readonly string[]): readonly OptionProblem[] => [
     ...problemsOfWeights(weights, nodes),
     ...problemsOfShards(shards, calls, nodes),
   ];
-  return [{ at: ["calls"], system: calls, weights, membership, problems }];
+  // There is no bound, because health checks and canceled requests hold no connection.
+  const concurrency = connections && { option: "connections" };
+  return [{ at: ["calls"], system: calls, weights, membership, concurrency, problems }];
 }
 
 /** A queue for connections is common to all tenants, so one of them would keep the others waiting. */

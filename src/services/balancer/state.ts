@@ -1,6 +1,6 @@
 import { createFifo, type Fifo } from "../../base/index.ts";
 import { callsBefore } from "../../calls/index.ts";
-import type { Context } from "../../cluster/index.ts";
+import type { Context, Saturation } from "../../cluster/index.ts";
 import type { RateLimiter } from "../rate-limit.ts";
 import type { BalancerOptions } from "./options.ts";
 import type { Pending } from "./pending.ts";
@@ -40,6 +40,8 @@ export interface BalancerState {
   waiting: number;
   /** Those of them that are load, and not the probes of a caller. */
   waitingLoad: number;
+  /** Of `connections`. */
+  readonly saturation: Saturation;
   readonly limiter: RateLimiter;
   readonly shards: Shards;
   /** Numbers given to requests so far. */
@@ -83,6 +85,7 @@ export function createBalancer(written: WrittenBalancer, ctx: Context): Balancer
     queues: Array.from({ length: nodes.length + 1 }, () => createFifo()),
     waiting: 0,
     waitingLoad: 0,
+    saturation: { requests: 0, heldBack: 0 },
     limiter: new Map(),
     shards: new Map(),
     sent: callsBefore(ctx.monotonicTime()),

@@ -1,14 +1,15 @@
 import {
   CALLER_TIMERS,
-  guarded,
   cooldownsOf,
   countdownsOf,
-  outstandingOf,
-  reactionsOf,
-  spentReserveOf,
+  guarded,
   onDownstreamAnswer,
   onDownstreamDisconnect,
   onDownstreamTimer,
+  outstandingOf,
+  reactionsOf,
+  saturationOf,
+  spentReserveOf,
   type Answered,
 } from "../../calls/index.ts";
 import {
@@ -99,6 +100,7 @@ export const cache: Program<CacheState, ClientRequest | ClientReply, CacheOption
     "An application and its cache are one node: the way between them takes no time but `work`.",
   ],
   forwards: ["tenant", "priority"],
+  saturation: ({ downstream }) => [saturationOf(downstream[0]!.caller)],
   untriggeredOptions({
     expired,
     refreshed,

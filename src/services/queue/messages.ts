@@ -1,6 +1,7 @@
 import { createFifo, dequeue, enqueue, popFromHeap, pushOnHeap, type Fifo } from "../../base/index.ts";
+import { recordArrival } from "../../calls/index.ts";
 import type { Context, Durable, Operation } from "../../cluster/index.ts";
-import { putIn, takeOut } from "../places.ts";
+import { putIn, sizeOf, takeOut } from "../places.ts";
 import type { BackTo } from "./knobs.ts";
 import type { Message, QueueState } from "./state.ts";
 
@@ -96,7 +97,10 @@ export function drop(state: QueueState, place: number, cause: "ttl" | "room", ct
 function makeReady(state: QueueState, place: number): void {
   const message = state.messages.at[place]!;
   message.where = message.isDelayed ? "later" : "ready";
-  if (!message.isDelayed) pushOnHeap(state.ready, place, orderOf(state));
+  if (message.isDelayed) return;
+  // Without a delivery in flight, messages wait for a consumer to return, and not for `prefetch`.
+  recordArrival(state.saturation, sizeOf(state.deliveries) > 0 ? state.ready.length : 0);
+  pushOnHeap(state.ready, place, orderOf(state));
 }
 
 /** The `delay` of a new message or the `pause` of a failed one is over. */

@@ -126,9 +126,10 @@ export function queueCalls(written: WrittenQueue): readonly SystemCall[] {
       : [
           `A lease of ${formatDuration(lease)} is over before "${calls}" can answer (${formatDuration(answerUs)}): every message goes back to the queue while it is being processed. \`lease: ${formatDuration(10 * answerUs)}\` leaves time for it.`,
         ];
-  const concurrency =
-    acknowledges === "after" ? { limit: prefetch, timeoutUs: lease, option: "prefetch" } : undefined;
-  return [{ at: ["calls"], system: calls, only: "writes", concurrency, warnings }];
+  const bound = acknowledges === "after" ? { limit: prefetch, timeoutUs: lease } : undefined;
+  return [
+    { at: ["calls"], system: calls, only: "writes", concurrency: { option: "prefetch", bound }, warnings },
+  ];
 }
 
 /** Settings for what follows a delivery that has failed. */

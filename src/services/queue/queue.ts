@@ -113,7 +113,7 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, WrittenQueu
       one === undefined || (one.isOverdue && consumers[one.consumer]!.isLost) ? [] : one.sentUs,
     ),
   isAdaptive: () => true,
-  limitsCalls: () => true,
+  saturation: ({ saturation }) => [saturation],
   cooldowns: (state) => [
     ...overdueCooldowns(state),
     ...(state.delayed > 0

@@ -1,5 +1,12 @@
 import { createFifo, type Fifo } from "../../base/index.ts";
-import type { ClientRequest, Context, NodeId, Operation, SyncedSteps } from "../../cluster/index.ts";
+import type {
+  ClientRequest,
+  Context,
+  NodeId,
+  Operation,
+  SyncedSteps,
+  Saturation,
+} from "../../cluster/index.ts";
 import { callsBefore } from "../../calls/index.ts";
 import { createPlaces, type Places } from "../places.ts";
 import { createFreeSlots, type FreeSlots } from "./free-slots.ts";
@@ -46,6 +53,8 @@ export interface QueueState extends SyncedSteps<Sender> {
   /** The last id given to a message or a delivery. Ids increase, also across restarts. */
   sent: number;
   readonly counts: QueueCounts;
+  /** Of `prefetch`. */
+  readonly saturation: Saturation;
   /** The settings that may have acted, where no counter shows it. */
   readonly triggered: Partial<
     Record<
@@ -175,6 +184,7 @@ export function createQueueState(written: WrittenQueue, ctx: Context): QueueStat
     first: 0,
     last: 0,
     sent: callsBefore(ctx.monotonicTime()),
+    saturation: { requests: 0, heldBack: 0 },
     triggered: {},
     counts: {
       arrived: 0,

@@ -185,6 +185,7 @@ export function onCallEnded(state: ServiceState, { place: tag, call: ended }: An
 function begin(state: ServiceState, place: number, job: Job, nowUs: number, ctx: Context): void {
   const waitedUs = nowUs - job.arrivedUs;
   changeOccupancy(state.inUse, 1, nowUs);
+  if (state.inUse.present >= state.options.slots) state.hadAllSlotsInUse = true;
   if (isProbe(job.request)) changeOccupancy(state.checks.inUse, 1, nowUs);
   else recordValue(state.wait, waitedUs);
   job.time = createTimeParts(waitedUs);

@@ -4,14 +4,15 @@ import {
   countdownsOf,
   guarded,
   isAdaptiveCaller,
-  outstandingOf,
-  reactionsOf,
-  spentReserveOf,
   limitCooldowns,
   limitReactions,
   onDownstreamAnswer,
   onDownstreamDisconnect,
   onDownstreamTimer,
+  outstandingOf,
+  reactionsOf,
+  saturationOf,
+  spentReserveOf,
 } from "../../calls/index.ts";
 import {
   CLIENT_MESSAGES,
@@ -110,8 +111,7 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
   outstanding: ({ downstream }) => downstream.flatMap(({ caller }) => outstandingOf(caller)),
   hasOtherBottleneck: ({ slots, cores, contention, room, limit }) =>
     (cores ?? contention ?? limit) !== undefined || (typeof room === "number" && room < slots),
-  limitsCalls: ({ policy, calls }) =>
-    calls.flat().some(({ policy: own = policy }) => (own?.room ?? own?.limit) !== undefined),
+  saturation: ({ callerOf, downstream }) => callerOf.map((index) => saturationOf(downstream[index]!.caller)),
   measures: serviceMeasures,
   measure: measureService,
   invariants: [littlesLaw],
@@ -160,6 +160,8 @@ function untriggeredOptions(state: ServiceState, neverFired: (timer: string) => 
     contention: noWork,
     warmUp: !state.hadWarmUpWork && "no request had any work during a warm-up",
     ...Object.fromEntries(policies),
+    // Not an option: it is reported for `slots` if the limit of a caller is saturated.
+    lastSlot: !state.hadAllSlotsInUse && state.waited + checks.waited === 0 && "never all in use",
     // Not an option: it decides whether the `propagates` of the callers has acted.
     inheritedDeadline:
       expired === 0 &&

@@ -66,6 +66,8 @@ export interface ServiceState {
   waited: number;
   /** True once it has held two requests at the same time. */
   hadOverlap: boolean;
+  /** True once a request has taken the last free slot. */
+  hadAllSlotsInUse: boolean;
   /** True once it has held more requests than `slots`. */
   hadExcess: boolean;
   /** True once two requests have waited at the same time, so that their order matters. */
@@ -138,6 +140,7 @@ export function createService(options: ServiceOptions, ctx: Context): ServiceSta
     checks: { ...NO_COUNTS, inside: 0, inUse: createOccupancy(ctx.monotonicTime()) },
     ...NO_COUNTS,
     hadOverlap: false,
+    hadAllSlotsInUse: false,
     hadExcess: false,
     hadBacklog: false,
     hadShortWait: false,

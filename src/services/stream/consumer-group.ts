@@ -1,5 +1,5 @@
 import { DenseMap } from "../../base/index.ts";
-import type { ClientRequest, Context, NodeId } from "../../cluster/index.ts";
+import type { ClientRequest, Context, NodeId, Saturation } from "../../cluster/index.ts";
 import { createPlaces, type Places } from "../places.ts";
 import type { Kept } from "./kept.ts";
 import type { GroupOptions } from "./options.ts";
@@ -52,6 +52,8 @@ export interface ConsumerGroup {
   retried: number;
   /** True once two messages of one partition were in flight at the same time. */
   hadOverlap: boolean;
+  /** Of `inFlight`, over all partitions. */
+  readonly saturation: Saturation;
 }
 
 export interface Member {
@@ -113,6 +115,7 @@ export function createGroup(
     overdue: 0,
     retried: 0,
     hadOverlap: false,
+    saturation: { requests: 0, heldBack: 0 },
   };
 }
 

@@ -134,8 +134,7 @@ export function streamCalls({ groups, partitions }: StreamOptions): readonly Sys
     programs: ["service"],
     only: "writes",
     concurrency: {
-      limit: partitions * inFlight,
-      timeoutUs: Math.min(maxPoll, session),
+      bound: { limit: partitions * inFlight, timeoutUs: Math.min(maxPoll, session) },
       option: inFlight === 1 ? "partitions" : `groups.${name}.inFlight`,
     },
     warnings: ({ length }, answerUs) => [

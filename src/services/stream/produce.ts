@@ -1,4 +1,5 @@
 import { hashText } from "../../base/index.ts";
+import { recordArrival } from "../../calls/index.ts";
 import {
   followSync,
   isLoad,
@@ -38,7 +39,12 @@ function append(state: StreamState, { session, id, f, key, value }: ClientReques
   newest.set(session, id);
   state.appended++;
   addMessage(logs[partition]!, partition, message, options.retention, ctx);
-  for (const group of groups) deliver(state, group, partition, ctx);
+  for (const group of groups) {
+    const isFull = group.underWay.get(partition)?.length === group.options.inFlight;
+    const waiting = logs[partition]!.messages.length - 1 - group.next[partition]!;
+    recordArrival(group.saturation, isFull ? waiting : 0);
+    deliver(state, group, partition, ctx);
+  }
 }
 
 /** What was written is on disk. */

@@ -80,7 +80,7 @@ export const stream: Program<StreamState, ClientRequest | ClientReply, StreamOpt
   notes: ["rebalance"],
   moments: ["rebalance"],
   isAdaptive: () => true,
-  limitsCalls: () => true,
+  saturation: ({ groups }) => groups.map(({ saturation }) => saturation),
   measures: streamMeasures,
   measure: measureStream,
   measureDown: (accounting, nowUs) => measureStream((accounting as StreamAccounting).onDisk, nowUs),

@@ -399,12 +399,30 @@ test.each([
   "s: { program: queue, calls: b }, b: { program: balancer, calls: w }",
   "s: { program: balancer, connections: 1, calls: w }",
   "s: { slots: 100, work: 1ms, calls: w, policy: { room: 1 } }",
+  "s: { program: cache, calls: w, policy: { room: 1 } }",
 ])("does not extrapolate capacity from idle slots behind %s", async (caller) => {
   // One call at a time allows 1 / 22 ms = 45 per second at most, whereas the slots allow 400.
   const services = `${caller}, w: { slots: 8, work: 20ms }`;
   const { load } = await run("", services, steady("p", "rate: 20/s, mix: { write: 100 }"));
   expect(load.service("w", load.rowAt(9e6)).capacity).toBeUndefined();
   expect(limitAt(load, 9e6)).toBeUndefined();
+});
+
+test("does not extrapolate capacity from idle slots behind the bulkhead of a client", async () => {
+  const clients = "p: { calls: s, nodes: 1, rate: 20/s, policy: { room: 1 } }";
+  const { load } = await run("", "s: { slots: 8, work: 20ms }", clients);
+  expect(load.service("s", load.rowAt(9e6)).capacity).toBeUndefined();
+  expect(limitAt(load, 9e6)).toBeUndefined();
+});
+
+test.each([
+  ["slots: 8, work: 20ms", 400],
+  ["slots: 1, work: 20ms", 50],
+  ["slots: 8, work: 20ms, cores: 2", undefined],
+])("estimates the capacity of { %s } independently of two closed-loop clients", async (service, capacity) => {
+  const { load } = await run("", `s: { ${service} }`, "p: { calls: s, nodes: 2, think: 1ms }");
+  const expected: unknown = capacity && expect.closeTo(capacity, -1);
+  expect(load.service("s", load.rowAt(9e6)).capacity).toEqual(expected);
 });
 
 test.each([
