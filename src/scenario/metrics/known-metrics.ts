@@ -24,7 +24,7 @@ export const KNOWN_METRICS: readonly KnownMetrics[] = [
   ["", false, "replicas", "history", ["updates lost", "updates doubled", "updates reordered"]],
   ["ms", true, undefined, "recovery", ["recovery-time"]],
   ["1 or 0", true, undefined, "recovery", ["comes-back"]],
-  ["", true, "replicas", "samples", ["requests", "requests repeated", "requests waited", "requests expired", "requests refused", "requests throttled", "requests shed", "requests served", "cache hits", "cache misses", "cache fetches", "cache evictions", "hit-ratio", "utilization", "cpu utilization", "inside mean", "messages dropped", "dead letters", "longest queue", "messages processed", "messages redelivered", "messages lost", "rebalances", "lag max"]],
+  ["", true, "replicas", "samples", ["requests", "requests repeated", "requests waited", "requests expired", "requests refused", "requests throttled", "requests shed", "requests served", "ejections", "cache hits", "cache misses", "cache fetches", "cache evictions", "hit-ratio", "utilization", "cpu utilization", "inside mean", "messages dropped", "dead letters", "longest queue", "messages processed", "messages redelivered", "messages lost", "rebalances", "lag max"]],
   ["", true, undefined, "samples", ["attempts", "late answers", "wasted-work"]],
   ["ms", true, "replicas", "samples", ["oldest message", "message age max"]],
   ["ms", true, "replicas", "level", ["time until busy", "time until waiting", "time until lag"]],

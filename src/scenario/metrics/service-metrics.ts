@@ -42,6 +42,11 @@ export const serviceMetrics: readonly Metric[] = [
     "served",
     "Requests that services answered with success, whether or not the caller still waited, including a cas that found another value.",
   ),
+  count(
+    "ejections",
+    "ejections",
+    "Times that a balancer took a backend out of rotation because its health `checks` failed or `ejects` applied. Each balancer replica and each of the two mechanisms counts separately. Draining is not counted.",
+  ),
   {
     ...sampled("cache hits", "Reads that caches served from memory, with a fresh or a stale value."),
     compute: cacheHits,
@@ -65,7 +70,7 @@ export const serviceMetrics: readonly Metric[] = [
   ofAllNodes(
     "late answers",
     "late",
-    "Successful responses that reached a client, service, cache, balancer or outbox that no longer waited for them, as after a timeout or a faster hedge. For queues and streams, see `messages redelivered`.",
+    "Successful responses that reached a client, service, cache, balancer or outbox that no longer waited for them, as after a timeout or a faster hedge. Responses to health checks and heartbeats are not counted. For queues and streams, see `messages redelivered`.",
   ),
   {
     ...ofAllNodes(

@@ -1,6 +1,7 @@
 import { limitCooldowns, limitReactions } from "../../calls/index.ts";
 import {
   CLIENT_MESSAGES,
+  isLoad,
   type Cancel,
   type ClientReply,
   type ClientRequest,
@@ -86,6 +87,7 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
     answered: total("requests that were answered"),
     timely: total("successful responses that it was waiting for"),
     late: total("successful responses that it no longer waited for"),
+    ejections: total("backends taken out by an active or a passive health check"),
     waiting: {
       kind: "level",
       says: "requests that wait for a connection to a node",
@@ -113,8 +115,9 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
     state.answered,
     state.timely,
     state.late,
+    state.ejections,
     state.waitingLoad,
-    state.servers.all.reduce((sum, { inFlight }) => sum + inFlight, 0),
+    state.pending.filter((one) => one !== undefined && one.server >= 0 && isLoad(one.request)).length,
     state.servers.alive.length,
     burstInUse(state.limiter, state.options.limit, nowUs),
   ],
@@ -126,7 +129,7 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
   saturation: ({ saturation }) => [saturation],
   honors: ({ shards, limit }) => (shards !== undefined || limit?.per === "tenant" ? ["tenant"] : []),
   forwards: ["tenant", "priority", "deadline", "cancellation"],
-  untriggeredOptions: ({ options, throttled, retried, hadFailure, triggered }) => ({
+  untriggeredOptions: ({ options, throttled, hadFailure, triggered }) => ({
     // Apart from `drawsSame`, presets differ from the defaults only in how they handle failures and waits for a connection.
     like:
       !hadFailure &&
@@ -134,7 +137,6 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
       !(options.rule === "two-choices" && options.drawsSame) &&
       "no attempt failed",
     limit: throttled === 0 && "no request throttled",
-    retries: retried === 0 && "no retry",
     ...Object.fromEntries(Object.entries(EVIDENCE).map(([key, text]) => [key, !(key in triggered) && text])),
   }),
   ineffectiveOptions: ineffectiveBalancerOptions,

@@ -14,12 +14,8 @@ export function check(
 }
 
 /** A check has ended: so many of a kind in a row take the node out, or bring it back. */
-export function onChecked(
-  { servers, options, triggered }: BalancerState,
-  place: number,
-  isPassed: boolean,
-  ctx: Context,
-): void {
+export function onChecked(state: BalancerState, place: number, isPassed: boolean, ctx: Context): void {
+  const { servers, options, triggered } = state;
   const server = servers.all[place]!;
   const { down, up } = options.checks!;
   server.streak = isPassed ? Math.max(0, server.streak) + 1 : Math.min(0, server.streak) - 1;
@@ -28,18 +24,15 @@ export function onChecked(
   if (!changes) return;
   triggered[server.isDown ? "slowStart" : "checks"] = true;
   server.isDown = !server.isDown;
+  if (server.isDown) state.ejections++;
   server.sinceUs = ctx.monotonicTime();
   refresh(servers);
   ctx.note("health", `${ctx.nameOf(server.node)} ${server.isDown ? "is out" : "is back"}`);
 }
 
 /** A client's request failed at a node. The only node is never ejected: nothing would be gained. */
-export function onFailure(
-  { servers, options, triggered }: BalancerState,
-  place: number,
-  failure: Failure,
-  ctx: Context,
-): void {
+export function onFailure(state: BalancerState, place: number, failure: Failure, ctx: Context): void {
+  const { servers, options, triggered } = state;
   const { ejects } = options;
   const server = servers.all[place]!;
   if (ejects === undefined || !ejects.on.includes(failure)) return;
@@ -51,6 +44,7 @@ export function onFailure(
     server.failures.shift();
   if (server.failures.length < ejects.failures) return;
   triggered.ejects = true;
+  state.ejections++;
   server.failures = [];
   server.outUntilUs = nowUs + ejects.for;
   refresh(servers);

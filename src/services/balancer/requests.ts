@@ -1,6 +1,7 @@
 import { dequeue, enqueue, fifoLength } from "../../base/index.ts";
 import {
   isLoad,
+  isProbe,
   isRetry,
   type Cancel,
   type ClientReply,
@@ -27,6 +28,9 @@ import type { Failure } from "./options.ts";
 import { addPending, changeWaiting, removePending, tellTime } from "./pending.ts";
 import type { BalancerState } from "./state.ts";
 
+/** Probes have their own sessions, so that a late response still shows whether it belongs to a probe or to a request. */
+const SESSIONS = { request: 0, probe: 1 };
+
 export function onRequest(state: BalancerState, client: NodeId, request: ClientRequest, ctx: Context): void {
   if (isLoad(request)) state.arrived++;
   if (isRetry(request)) state.repeated++;
@@ -52,7 +56,7 @@ export function onCancel(state: BalancerState, message: Cancel, ctx: Context): v
   const { node } = state.servers.all[server]!;
   ctx.send<Cancel>(node, {
     ...message,
-    session: sessionAt(ctx.self, 0, place),
+    session: sessionOf(request, place, ctx),
     id,
     attempt: request.attempt ?? 1,
   });
@@ -137,7 +141,7 @@ function sendTo(state: BalancerState, place: number, server: number, ctx: Contex
   pending.server = server;
   pending.id = id;
   if (pending.client !== undefined) state.servers.all[server]!.inFlight++;
-  const session = sessionAt(ctx.self, 0, place);
+  const session = sessionOf(pending.request, place, ctx);
   const request = createRequest(session, pending.id, attempt, pending.request);
   if (pending.retries > 0 || isResent === true) request.isResent = true;
   if (tenant !== undefined) request.tenant = tenant;
@@ -150,14 +154,19 @@ function sendTo(state: BalancerState, place: number, server: number, ctx: Contex
   ctx.setTimer("timeout", pending.client === undefined ? checks!.timeout : timeout, place);
 }
 
+function sessionOf(request: ClientRequest, place: number, ctx: Context): number {
+  return sessionAt(ctx.self, isProbe(request) ? SESSIONS.probe : SESSIONS.request, place);
+}
+
 export function onResponse(state: BalancerState, reply: ClientReply, ctx: Context): void {
-  const place = placeOf(reply.session, ctx.self, 0);
+  const isRequest = Number.isInteger(placeOf(reply.session, ctx.self, SESSIONS.request));
+  const place = placeOf(reply.session, ctx.self, isRequest ? SESSIONS.request : SESSIONS.probe);
   const pending = state.pending[place];
   if (pending === undefined || pending.id !== reply.id) {
-    if (isSuccess(reply)) state.late++;
+    if (isRequest && isSuccess(reply)) state.late++;
     return;
   }
-  if (isSuccess(reply)) state.timely++;
+  if (isRequest && isSuccess(reply)) state.timely++;
   const { client, server } = pending;
   if (client === undefined) {
     removePending(state, place, ctx);
@@ -274,7 +283,8 @@ function retry(state: BalancerState, place: number, failure: Failure, ctx: Conte
   pending.failedAt = [...pending.failedAt, pending.server];
   if (to === "another" && candidatesFor(state, pending, ctx).length === 0) return false;
   pending.retries++;
-  state.retried++;
+  state.triggered.retries = true;
+  if (isLoad(pending.request)) state.retried++;
   tellTime(pending, TIME_PART["earlier attempts"], ctx);
   ctx.cancelTimer("timeout", place);
   if (to === "same" || (to === "same-then-rule" && pending.retries < most)) {

@@ -10,6 +10,7 @@ import { createServers, type Servers } from "./servers.ts";
 
 /** By the path of a setting: what was measured if it is missing from `BalancerState.triggered`. */
 export const EVIDENCE = {
+  retries: "no retry",
   timeout: "never expired",
   connections: "delayed or diverted no request",
   "connections.wait": "never expired",
@@ -59,6 +60,8 @@ export interface BalancerState {
   /** Successful responses that it was waiting for, and those to attempts that it had given up. */
   timely: number;
   late: number;
+  /** Times that a backend was taken out of rotation by an active or a passive health check. */
+  ejections: number;
 }
 
 export interface Waiter {
@@ -99,5 +102,6 @@ export function createBalancer(written: WrittenBalancer, ctx: Context): Balancer
     answered: 0,
     timely: 0,
     late: 0,
+    ejections: 0,
   };
 }

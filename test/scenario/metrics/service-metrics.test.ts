@@ -152,3 +152,20 @@ it("gives the longest queue of a run that ends before the first sample", () => {
   expect(metrics["requests"]).toBeGreaterThan(50);
   expect(metrics["longest queue"]).toBe(metrics["requests"]! - 1);
 });
+
+it.each([
+  [
+    "checks: { every: 100ms, timeout: 50ms }",
+    "{ at: 2s, crash: back1, for: 2s }, { at: 6s, crash: back, for: 2s }",
+    [3, 2],
+  ],
+  ["checks: { every: 100ms }", "{ at: 2s, ask: front1, to: drain, about: back1 }", [0, 0]],
+  // The ejection ends before 6 s, and the next request for that backend causes another one.
+  ["timeout: 50ms, ejects: { failures: 1, for: 4s }", "{ at: 0s, crash: back1, for: 8s }", [2, 1]],
+])("counts ejections with { %s } after %s", (options, faults, expected) => {
+  const services = [
+    `front: { program: balancer, calls: back, ${options} }`,
+    "back: { replicas: 2, work: 1ms }",
+  ];
+  expect(countsOf(services, READS, "ejections, ejections from 5s", `faults: [${faults}]`)).toEqual(expected);
+});
