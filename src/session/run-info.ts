@@ -194,9 +194,9 @@ function nodeInfo(
 }
 
 function tagsOf(cluster: Cluster): TagInfo[] {
-  const programs = Array.from(new Set(cluster.nodes.map((node) => node.program)));
+  const used = Array.from(new Set(cluster.nodes.map((node) => node.program)));
   return cluster.tagNames.map((name) => {
-    const look = programs.map((program) => lookOf(program, name)).find((found) => found !== undefined);
+    const look = used.map((program) => lookOf(program, name)).find((found) => found !== undefined);
     return look ?? { name, family: "timer", reply: false };
   });
 }
@@ -226,13 +226,13 @@ const LONE_MESSAGES = [
 
 /** Assumptions of all models, then those of each program. */
 function assumptionsOf(cluster: Cluster): string[] {
-  const programs = new Set(cluster.nodes.map((node) => node.program));
+  const used = new Set(cluster.nodes.map((node) => node.program));
   return [
     ...(cluster.connections === undefined ? LONE_MESSAGES : connectionAssumptions()),
     "Handling a message takes no processor time unless the scenario or a fault says so.",
     "Disks have no bandwidth or seeks: a write is free, a sync takes its latency.",
     "Nodes fail by stopping, never by lying.",
-    ...Array.from(programs).flatMap((program) => program.assumptions ?? []),
+    ...Array.from(used).flatMap((program) => program.assumptions ?? []),
   ];
 }
 
