@@ -462,10 +462,11 @@ function confirmRecovery(findings: readonly Finding[], evidence: RecoveryEvidenc
   const { faultEndUs, endUs, isLasting, faults, systems, sampleTimesUs } = evidence;
   const normalFromUs = lastNormalFrom(findings, evidence);
   const recoveryTimeUs = normalFromUs - faultEndUs;
-  if (endUs - normalFromUs < Math.max(MIN_STABLE_US, recoveryTimeUs / 4))
+  const confirmedUs = normalFromUs + Math.max(MIN_STABLE_US, recoveryTimeUs / 4);
+  if (endUs < confirmedUs)
     return inconclusive(
       evidence,
-      `the system has been back to normal for only ${formatTime(Math.max(0, endUs - normalFromUs))}`,
+      `the system has been back to normal for only ${formatTime(Math.max(0, endUs - normalFromUs))} and must be observed until at least ${Math.ceil(confirmedUs / 1e6)} s`,
     );
   const stepUs = stepAt(faultEndUs);
   const first = countLeading(sampleTimesUs.length, (row) => sampleTimesUs[row]! <= faultEndUs);

@@ -368,6 +368,26 @@ describe("inconclusive until the run is longer", () => {
     expect(recoveryOf(services, clients, fault, "run: { until: 120s }").kind).toBe("recovered");
   });
 
+  it.each([
+    // The backlog drains after pause × rate / (100 - rate): at 8.5 s, and at 25 s.
+    ["2 s", 20, 2.8, 11],
+    ["a quarter of the recovery time", 75, 5, 29],
+  ])("says how long the run must be to stay normal for %s", (_, rate, pause, needed) => {
+    const clients = reads(`rate: ${rate}/s, arrivals: constant, policy: {}`);
+    const runUntil = (seconds: number): Recovery =>
+      recoveryOf(
+        "s: { work: 10ms }",
+        clients,
+        `{ at: 5s, pause: s, for: ${pause}s }`,
+        `run: { until: ${seconds}s }`,
+      );
+    expect(runUntil(needed - 1)).toHaveProperty(
+      "reason",
+      expect.stringContaining(`until at least ${needed} s.`),
+    );
+    expect(runUntil(needed).kind).toBe("recovered");
+  });
+
   it("makes a claim about recovery unknown instead of false", () => {
     const rest =
       'run: { until: 8s }\nmetrics: [comes-back]\nclaims: [{ say: S, expect: "metric(comes-back) == 1" }]';
