@@ -6,11 +6,16 @@
  * 3. The same among names of several words, by as many of their words: "latncy" means "latency mean", "paxos" "multi-paxos".
  * 4. The first that begins with the same five letters or more: "elections" may mean "elected".
  *
+ * A name with the opposite meaning is never returned: "lifo" is not a misspelling of "fifo".
  * Ties go to the earlier name. Words over 64 characters are not compared.
  */
-export function nearestName(wanted: string, known: readonly string[]): string | undefined {
+export function nearestName(wanted: string, names: readonly string[]): string | undefined {
   if (wanted.length > 64) return undefined;
   const word = wanted.toLowerCase();
+  const opposites = OPPOSITES.flatMap(([a, b]) => [word.replace(a, b), word.replace(b, a)]);
+  const known = names.filter(
+    (name) => name.toLowerCase() === word || !opposites.includes(name.toLowerCase()),
+  );
   return (
     known.find((name) => singular(name.toLowerCase()) === singular(word)) ??
     nearestBy(known, (name) => distanceWithin(word, name)) ??
@@ -18,6 +23,16 @@ export function nearestName(wanted: string, known: readonly string[]): string | 
     known.find((name) => sharesBeginning(word, name.toLowerCase()))
   );
 }
+
+const OPPOSITES = [
+  ["lifo", "fifo"],
+  ["filo", "fifo"],
+  ["mru", "lru"],
+  ["mfu", "lfu"],
+  ["min", "max"],
+  ["most", "least"],
+  ["newest", "oldest"],
+] as const;
 
 function nearestBy(known: readonly string[], distanceTo: (name: string) => number): string | undefined {
   let best: string | undefined;

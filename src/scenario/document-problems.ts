@@ -185,7 +185,8 @@ const NOUNS: Readonly<Record<string, string>> = {
 };
 
 function wrongType(path: Path, expected: string, data: unknown): Problem {
-  const noun = NOUNS[expected] ?? expected;
+  const { title, examples } = schemasAt(path, data).find(({ type }) => type === expected) ?? {};
+  const noun = (examples && title) ?? NOUNS[expected] ?? expected;
   const keys = expected === "object" ? keysAt(path, data) : [];
   const accepted = keys.length === 0 ? noun : `${noun} with keys from { ${keys.join(", ")} }`;
   // The entries of a mix are weights, so percentages keep their meaning as plain numbers.
@@ -194,9 +195,21 @@ function wrongType(path: Path, expected: string, data: unknown): Problem {
     path,
     problem: `${noun} is expected here`,
     ...foundAt(data, path),
-    accepted: [accepted],
-    nearest: weight?.[1],
+    accepted: examples?.map(String) ?? [accepted],
+    nearest: weight?.[1] ?? asCall(path, data),
   };
+}
+
+/** Rewrites a map such as `{ zipf: 1.1 }` as `zipf(1.1)`, if that form is accepted at `path`. */
+function asCall(path: Path, data: unknown): string | undefined {
+  const value = valueAtPath(data, path);
+  const [entry, ...others] = typeof value === "object" && value !== null ? Object.entries(value) : [];
+  if (entry === undefined || others.length > 0) return undefined;
+  const [name, args] = [entry[0], [entry[1] as unknown].flat()];
+  const forms = schemasAt(path, data).flatMap(({ examples = [] }) => examples.map(String));
+  return forms.some((form) => form.startsWith(`${name}(`)) && args.every((arg) => typeof arg !== "object")
+    ? `${name}(${args.join(", ")})`
+    : undefined;
 }
 
 function wrongValue(path: Path, accepted: readonly string[], data: unknown): Problem {
@@ -210,16 +223,21 @@ function wrongValue(path: Path, accepted: readonly string[], data: unknown): Pro
       found: name,
     };
   }
-  const hint =
-    path[0] === "faults" && path.at(-1) === "slow" ? ': use "slow-node" for a node, or name a link' : "";
   return {
     path,
-    problem: `unknown ${thingAt(path)} "${name}"${hint}`,
+    problem: `unknown ${thingAt(path)} "${name}"`,
+    elsewhere: () => valueHint(path, name),
     found: name,
     accepted,
     names: accepted,
     nearest: findMeant(name, (known) => accepted.includes(known)),
   };
+}
+
+function valueHint(path: Path, value: string): string | undefined {
+  if (path.at(-1) === "order" && /^lifo$/i.test(value)) return 'only the "queue" of a service can be lifo';
+  if (path[0] === "faults" && path.at(-1) === "partition") return "list the groups, as in [[n1], [rest]]";
+  return undefined;
 }
 
 /** `program`; an entry of `kinds` is a kind. */
@@ -238,6 +256,8 @@ function wrongUnion(issue: Extract<Issue, { code: "invalid_union" }>, path: Path
     const known = (options ?? constants(at, data)).filter((option) => option !== undefined);
     return [wrongValue(at, known.map(String), data)];
   }
+  const link = wrongLink(path, data);
+  if (link !== undefined) return [link];
   const forms = issue.errors.map((issues) => ({ issues, depth: depthOf(issues) }));
   const best = forms.reduce((a, b) => (b.depth > a.depth ? b : a));
   const examples = schemasAt(path, data).flatMap((form) => (form.type === "array" && form.examples) || []);
@@ -255,6 +275,28 @@ function wrongUnion(issue: Extract<Issue, { code: "invalid_union" }>, path: Path
   return [{ ...problems[0]!, accepted }];
 }
 
+/** Faults of a node that correspond to faults of a link. */
+const NODE_FAULTS: Readonly<Record<string, string>> = { slow: "slow-node", cut: "isolate" };
+
+/** Explains a fault that takes a link and was given something other than two ends. */
+function wrongLink(path: Path, data: unknown): Problem | undefined {
+  if (path.length !== 3 || path[0] !== "faults" || keysAt(path, data).join() !== "from,to") return undefined;
+  const ends = [valueAtPath(data, path)].flat();
+  if (ends.length === 2 || ends.some((end) => typeof end === "object")) return undefined;
+  const fault = String(path[2]);
+  const words = schemasAt(path, data).flatMap((form) => (typeof form.const === "string" ? form.const : []));
+  const node = ends.length === 1 ? String(ends[0]) : undefined;
+  const links = node === undefined ? ["[FROM, TO]"] : [`[${node}, TO]`, `[FROM, ${node}]`];
+  const hint = fault in NODE_FAULTS ? `; for a node, use "${NODE_FAULTS[fault]}"` : "";
+  return {
+    path,
+    problem: `"${fault}" requires a directed link with two ends${hint}`,
+    ...foundAt(data, path),
+    accepted: [...links, "{ from: FROM, to: TO }", ...words],
+    nearest: node === undefined ? undefined : nearestName(node, words),
+  };
+}
+
 /** Returns the length of the longest path of some issues, including those of nested unions. */
 function depthOf(issues: readonly Issue[]): number {
   return issues.reduce((most, issue) => {
@@ -269,7 +311,8 @@ function constants(path: Path, data: unknown): readonly string[] {
 
 const CUT_OFF = "a comma ends a value inside of braces, so put the whole in quotes";
 
-const POPULARITY = 'the distribution belongs in "popularity", as in { keys: 1000, popularity: zipf(1) }';
+const POPULARITY =
+  '"keys" is a count, and the distribution belongs in "popularity", as in { keys: 1000, popularity: zipf(1) }';
 
 const PURGE = 'to empty a cache, use "ask" with "to: purge"';
 
@@ -295,7 +338,7 @@ function custom(issue: Extract<Issue, { code: "custom" }>, path: Path, data: unk
     return { ...missing(path), ...(accepted === undefined ? {} : { accepted }) };
   }
   const isKey = issue.message.startsWith("unknown key");
-  const isPopularity = path.at(-1) === "keys" && /^"(zipf|uniform)/i.test(found ?? "");
+  const isPopularity = path.at(-1) === "keys" && /^(\{|"(zipf|uniform))/i.test(found ?? "");
   const perSecond = /^"([\d.]+) ?(?:[rqt]ps|(?:req|requests|ops)\/s|\/sec)" is not a rate$/i.exec(
     issue.message,
   );
@@ -316,9 +359,9 @@ function custom(issue: Extract<Issue, { code: "custom" }>, path: Path, data: unk
     ...(isKey ? { found: String(path.at(-1)) } : found === undefined ? foundAt(data, path) : { found }),
     ...(accepted === undefined ? {} : { accepted }),
     ...(accepted === undefined || !isKey ? (names === undefined ? {} : { names }) : { names: accepted }),
-    ...(isKey
-      ? { nearest: findMeant(String(path.at(-1)), (known) => accepted?.includes(known) === true) }
-      : {}),
+    nearest: isKey
+      ? findMeant(String(path.at(-1)), (known) => accepted?.includes(known) === true)
+      : asCall(path, data),
     ...(perSecond === null ? {} : { nearest: `${perSecond[1]}/s` }),
   };
 }

@@ -15,6 +15,9 @@ describe("the nearest name", () => {
 
   it.each([
     ["zzzzzz", ["raft", "latency mean"]],
+    ["lifo", ["fifo", "priority"]],
+    ["MRU", ["lru"]],
+    ["maxReplicas", ["minReplicas"]],
     ["of", ["time to leader"]],
     ["x".repeat(65), ["x".repeat(64)]],
   ])("of %s is none where nothing is near", (wanted, known) => {

@@ -167,6 +167,12 @@ function checkLevel(name: string, { text, offset }: Word): TextProblem | undefin
   return /^\d+(\.\d+)?$/.test(text) ? undefined : { problem: `"${text}" is not a number`, offset };
 }
 
+/** Metrics of clients, each with the closest metric of a service. */
+const COUNTERPARTS = [
+  [/^(throughput|answered|operations ok)$/, "requests served"],
+  [/^operations$/, "requests"],
+] as const;
+
 /** The nodes that a metric can be limited to. */
 function checkNodes(name: string, nodes: readonly Word[], names: MetricNames): TextProblem | undefined {
   const { scope } = knownMetric(name)!;
@@ -178,15 +184,24 @@ function checkNodes(name: string, nodes: readonly Word[], names: MetricNames): T
   if (unknown === undefined) return undefined;
   const { text: found, offset } = unknown;
   const other = scope === "clients" ? "replicas" : "clients";
-  const problem = [found, (names.members?.get(found) ?? names.regions?.get(found))?.[0]].some(
-    (node) => node !== undefined && names[other].includes(node),
-  )
-    ? `${name} is counted by ${scope.slice(0, -1)}, and "${found}" is none`
-    : `unknown ${scope.slice(0, -1)} "${found}"`;
   const groups = Array.from(names.members?.keys() ?? []).filter((group) =>
     names.members!.get(group)!.every((node) => names[scope].includes(node)),
   );
-  return { problem, offset, found, accepted: [...names[scope], ...groups] };
+  const accepted = [...names[scope], ...groups];
+  const [member = found] = names.members?.get(found) ?? names.regions?.get(found) ?? [];
+  if (![found, member].some((node) => names[other].includes(node)))
+    return { problem: `unknown ${scope.slice(0, -1)} "${found}"`, offset, found, accepted };
+  const group =
+    names.members?.has(found) !== true
+      ? `region without ${scope}`
+      : scope === "clients"
+        ? "system"
+        : "client group";
+  const kind = names[other].includes(found) ? other.slice(0, -1) : group;
+  const counterpart = COUNTERPARTS.find(([pattern]) => pattern.test(name))?.[1];
+  const hint = counterpart === undefined ? "" : `; for a service, see "${counterpart} of ${found}"`;
+  // The name exists, so `found` is omitted and no similar name is suggested.
+  return { problem: `${name} is measured at ${scope}, but "${found}" is a ${kind}${hint}`, offset, accepted };
 }
 
 /** Resolves the name of a node, system, client group or region. */

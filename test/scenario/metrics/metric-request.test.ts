@@ -24,8 +24,11 @@ describe("a metric as a document asks for it", () => {
     ["latency p98 of c1", '0: unknown metric "latency p98"'],
     ["", '0: unknown metric "": see the list of metrics in docs/scenario-format.md'],
     ["answered of c3", '12: unknown client "c3"'],
-    ["answered of c1 n1", '15: answered is counted by client, and "n1" is none'],
-    ["leaders of c1", '11: leaders is counted by replica, and "c1" is none'],
+    [
+      "answered of c1 n1",
+      '15: answered is measured at clients, but "n1" is a replica; for a service, see "requests served of n1"',
+    ],
+    ["leaders of c1", '11: leaders is measured at replicas, but "c1" is a client'],
     ["messages of n1", "12: messages is counted over all nodes together"],
     ["messages from 2s", "0: messages can only be taken over the whole run"],
     ["answered of", '9: "of" is followed by a node'],
