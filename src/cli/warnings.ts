@@ -9,7 +9,7 @@ import {
   readFactor,
   readValues,
 } from "../experiments/index.ts";
-import { parseScenario, warningsOf, type WarningOptions } from "../scenario/index.ts";
+import { metricWarningsOf, parseScenario, warningsOf, type WarningOptions } from "../scenario/index.ts";
 import { formatWarnings, withoutNumbers } from "./abridge.ts";
 import { startUp } from "./ending.ts";
 import { readScenarioText } from "./open-scenario.ts";
@@ -34,7 +34,8 @@ const MAX_VARIANTS = 64;
 
 /**
  * Makes every experiment command print the scenario's warnings to stderr before it starts. With `--vary`, a warning is printed only
- * if it applies to all variants, because a varied setting may be what gives another one its effect.
+ * if it applies to all variants, because a varied setting may be what gives another one its effect. A warning about a metric
+ * is printed if it applies to any variant.
  */
 export function addWarnings(program: Command): void {
   for (const command of program.commands.filter((one) => COMMANDS.includes(one.name()))) {
@@ -62,7 +63,7 @@ export function addWarnings(program: Command): void {
       if (command.name() === "run" && repeat === undefined) return;
       const warnings = await startUp(() => {
         const variants = variantsOf(varied).map((variant) => [...set, ...variant, ...measured]);
-        return commonWarnings(file, variants, metric, {
+        return warningsOfVariants(file, variants, metric, {
           addsFaults: FAULT_SEARCHES.includes(command.name()),
           isEndless: command.name() === "rare",
         });
@@ -90,7 +91,7 @@ function variantsOf(varied: readonly string[]): Settings[] {
 }
 
 /** Invalid variants are skipped: the command reports them. */
-function commonWarnings(
+function warningsOfVariants(
   name: string,
   variants: readonly Settings[],
   metrics: readonly string[],
@@ -99,16 +100,18 @@ function commonWarnings(
   const source = readScenarioText(name);
   if (!source.ok) return [];
   let common: readonly string[] | undefined;
+  const ofMetrics: string[] = [];
   for (const set of variants) {
     const parse = (all: Settings) => parseScenario(source.value.text, source.value.file, { set: all });
     const plain = parse(set);
     const scenario =
       plain.ok && metrics.length > 0 ? parse([...set, metricsSetting(plain.value, metrics)]) : plain;
     if (!scenario.ok) continue;
+    ofMetrics.push(...metricWarningsOf(scenario.value));
+    if (common?.length === 0) continue;
     const own = warningsOf(scenario.value, options);
     const shapes = new Set(own.map(withoutNumbers));
     common = common?.filter((warning) => shapes.has(withoutNumbers(warning))) ?? own;
-    if (common.length === 0) break;
   }
-  return common ?? [];
+  return Array.from(new Set([...(common ?? []), ...ofMetrics]));
 }

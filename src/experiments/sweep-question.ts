@@ -3,6 +3,7 @@ import {
   ENGINE,
   isYesOrNo,
   metricNames,
+  metricWarningsOf,
   plannedFaults,
   settablePaths,
   unitOfMetric,
@@ -58,6 +59,8 @@ export interface PreparedSweep {
   readonly columns: SweepColumns;
   /** Of each metric. */
   readonly units: Readonly<Record<string, Unit>>;
+  /** Warnings about metrics that can mislead in at least one of the combinations that were read. */
+  readonly warnings: readonly string[];
 }
 
 /** Combinations that cannot be run. */
@@ -106,7 +109,8 @@ export function prepareSweep(
   const units = columns.results
     .filter(({ kind }) => kind === "metric")
     .map(({ name }) => [name, isYesOrNo(name) ? "1 or 0" : unitOfMetric(name)] as const);
-  return ok({ source, columns, units: Object.fromEntries(units) });
+  const warnings = Array.from(new Set(scenarios.flatMap(metricWarningsOf)));
+  return ok({ source, columns, units: Object.fromEntries(units), warnings });
 }
 
 /** The golden section: its multiples spread evenly, in step with no number of values. */

@@ -91,6 +91,7 @@ export { storeFacts } from "./store-facts.ts";
 export { verify, type Verification } from "./verify.ts";
 export { describeShortRun, findClosedLoopBeat, findSlowCycle, type CycleOptions } from "./cycles.ts";
 export { findFeedback } from "./feedback.ts";
+export { metricWarningsOf } from "./warnings/metric-warnings.ts";
 export { untriggeredSettings, type UntriggeredSetting } from "./warnings/untriggered-settings.ts";
 export { warningsOf, type WarningOptions } from "./warnings/warnings.ts";
 export { loadYamlParser } from "./yaml-parser.ts";

@@ -67,3 +67,14 @@ it.each([
     "`services.s.room` changed no run: the 3 values",
   ]);
 });
+
+it.each([
+  ["1,2", 0],
+  ["2,3", 1],
+  ["4,3,2", 1],
+])("a sweep over the slots %s warns %i times that utilization ignores 2 cores", async (slots, times) => {
+  const file = write("cores.yaml", SOURCE.replace("cancels: true", "cores: 2"));
+  const flags = `--seeds 1 --workers 1 --metric utilization --vary services.s.slots=${slots}`;
+  const { err, code } = await run("sweep", file, ...flags.split(" "));
+  expect([code, err.split('"utilization" counts slots').length - 1]).toEqual([0, times]);
+});

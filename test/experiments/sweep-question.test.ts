@@ -23,3 +23,18 @@ it("of many combinations a sample is read, in which every pair of values may mee
   expect(accepted).toHaveLength(3);
   expect(errors[0]!.problem).toContain('no replica "n10"');
 });
+
+it.each([
+  ["utilization", ["1", "2"], 0],
+  ["utilization", ["2", "3", "4"], 1],
+  ["cpu utilization", ["2", "3"], 0],
+])("a sweep of %s with 2 cores and the slots %j has %i warnings", (metric, slots, count) => {
+  const service = `lightcone: 1
+title: T
+services: { s: { work: 1ms, cores: 2 } }
+clients: { p: { calls: s, rate: 10/s } }
+run: { until: 1s }
+metrics: [${metric}]`;
+  const prepared = prepareSweep({ file: "a.yaml", text: service, set: [] }, [["services.s.slots", slots]]);
+  expect(prepared).toHaveProperty("value.warnings.length", count);
+});

@@ -8,6 +8,7 @@ import type { Scenario } from "../scenario.ts";
 import { sparesOf, type ClientGroup, type System } from "../systems.ts";
 import { ineffectiveFaults } from "./ineffective-faults.ts";
 import { ineffectiveSettings } from "./ineffective-settings.ts";
+import { metricWarningsOf } from "./metric-warnings.ts";
 import { minLatencies } from "./min-latency.ts";
 import { reachedSystems, refusedBy } from "./reached-systems.ts";
 import { isService, isSystem, settingsOf, Topology } from "./topology.ts";
@@ -44,8 +45,8 @@ export function warningsOf(
       ...balancedStore(system, topology),
       ...repeatedCas(system, topology),
       ...listedSpares(system, topology),
-      ...ignoredCores(system, topology),
     ]),
+    ...metricWarningsOf(scenario),
     ...ineffectiveSettings(topology, addsFaults),
     ...ineffectiveFaults(topology),
     ...roundedDurations(scenario.written, []),
@@ -136,22 +137,6 @@ function listedSpares(system: System, topology: Topology): string[] {
     );
     return mayDrain ? [] : warning(from.name, isStatic, "To avoid this, add `checks` to the balancer.");
   });
-}
-
-/** Warns if `utilization` is reported for a service whose cores can saturate while slots are free. Claims have `Metric.note`. */
-function ignoredCores(system: System, topology: Topology): string[] {
-  const isReported = topology.scenario.metrics.some(
-    ({ name, of }) => name === "utilization" && (of?.some((node) => system.replicas.includes(node)) ?? true),
-  );
-  if (!isReported) return [];
-  const changed = topology.faults.flatMap((fault) =>
-    "change" in fault && topology.ownersOf(fault.change).includes(system) ? (fault.to.slots ?? []) : [],
-  );
-  const options = topology.optionsOf(system) as readonly { slots?: number; cores?: number }[];
-  if (options.every(({ slots = 0, cores = Infinity }) => cores >= Math.max(slots, ...changed))) return [];
-  return [
-    `The metric "utilization" counts slots, but "${system.name ?? "cluster"}" has fewer \`cores\` than \`slots\`, so its CPU can be saturated while slots are free. See "cpu utilization".`,
-  ];
 }
 
 /** Warns about a system that sends the same compare-and-set to a store more than once. */

@@ -78,12 +78,13 @@ export function Results({ document, vary, runs, prepared, isStill, address, onLo
           many requests that were still in flight at the end.
         </p>
       )}
-      {runs.done === runs.total &&
-        runs.identical.warnings().map((warning) => (
+      {[...prepared.warnings, ...(runs.done === runs.total ? runs.identical.warnings() : [])].map(
+        (warning) => (
           <p key={warning} className="sweep-warning">
             <b>Warning:</b> {warning.replaceAll("`", "")}
           </p>
-        ))}
+        ),
+      )}
       <div className="sweep-pictures">
         {isSample && (
           <Scatters

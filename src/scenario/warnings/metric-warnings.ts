@@ -1,0 +1,26 @@
+import type { Scenario } from "../scenario.ts";
+import type { System } from "../systems.ts";
+import { Topology } from "./topology.ts";
+
+/** Returns the warnings about metrics that can mislead. In an experiment, they apply if any variant has them. */
+export function metricWarningsOf(scenario: Scenario): string[] {
+  if (!scenario.metrics.some(({ name }) => name === "utilization")) return [];
+  const topology = new Topology(scenario);
+  return topology.systems.flatMap((system) => ignoredCores(system, topology));
+}
+
+/** Warns if `utilization` is reported for a service whose cores can saturate while slots are free. Claims have `Metric.note`. */
+function ignoredCores(system: System, topology: Topology): string[] {
+  const isReported = topology.scenario.metrics.some(
+    ({ name, of }) => name === "utilization" && (of?.some((node) => system.replicas.includes(node)) ?? true),
+  );
+  if (!isReported) return [];
+  const changed = topology.faults.flatMap((fault) =>
+    "change" in fault && topology.ownersOf(fault.change).includes(system) ? (fault.to.slots ?? []) : [],
+  );
+  const options = topology.optionsOf(system) as readonly { slots?: number; cores?: number }[];
+  if (options.every(({ slots = 0, cores = Infinity }) => cores >= Math.max(slots, ...changed))) return [];
+  return [
+    `The metric "utilization" counts slots, but "${system.name ?? "cluster"}" has fewer \`cores\` than \`slots\`, so its CPU can be saturated while slots are free. See "cpu utilization".`,
+  ];
+}
