@@ -37,6 +37,37 @@ describe("untriggered settings", () => {
     expect(run(services(SLOW))).not.toContain(setting);
   });
 
+  const LIMITED = `${FAST}, limit: 20/s`;
+
+  it.each([
+    ["like: aws-sdk", FAST, true],
+    ["like: aws-sdk", LIMITED, false],
+    ["like: aws-sdk, limit: 10/s", FAST, true],
+    ["like: [aws-sdk, opossum]", FAST, true],
+    ["like: opossum", LIMITED, false],
+    ["like: ky, timeout: 10ms", SLOW, true],
+    ["like: grpc", FAST, true],
+    ["like: grpc, timeout: 10ms", SLOW, false],
+    // The preset's `retry.on` prevents the retries.
+    ["like: undici, timeout: 10ms, retry: { attempts: 2 }", SLOW, false],
+  ])("include the preset of { %s } in front of { %s }: %s", (policy, service, isListed) => {
+    expect(run(`s: { ${service} }`, `{ ${policy} }`).includes("clients.p.policy.like")).toBe(isListed);
+    const caller = `s: { slots: 1000, calls: [{ to: w, policy: { ${policy} } }] }, w: { ${service} }`;
+    expect(run(caller).includes("services.s.calls[0].policy.like")).toBe(isListed);
+  });
+
+  it.each([
+    ["like: bullmq", FAST, "like"],
+    ["like: bullmq", LIMITED, undefined],
+    ["like: bullmq, deliveries: 1, expiries: 5", LIMITED, "like"],
+    ["like: rabbitmq", LIMITED, undefined],
+    ["like: rabbitmq, back: end, lease: 1s, late: refused", LIMITED, "like"],
+    ["nodeOptions: { s1: { like: bullmq } }", FAST, "nodeOptions.s1.like"],
+  ])("include the preset of a queue with { %s } in front of { %s }: %s", (queue, consumer, setting) => {
+    const listed = run(`s: { program: queue, calls: w, ${queue} }, w: { ${consumer} }`);
+    expect(listed.find((path) => path.endsWith(".like"))).toBe(setting && `services.s.${setting}`);
+  });
+
   it("include `back: front` if only the oldest message is requeued", () => {
     const queue = (back: string): string =>
       `s: { program: queue, calls: w, back: ${back} }, w: { ${FAST}, limit: 20/s }`;

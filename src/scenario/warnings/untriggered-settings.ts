@@ -11,6 +11,7 @@ import type { Scenario } from "../scenario.ts";
 import type { System } from "../systems.ts";
 import { isNeutral, linksOf, optionPath, tokenReceiver } from "./ineffective-settings.ts";
 import { isService, isSystem, settingsOf, Topology, type Owner } from "./topology.ts";
+import { withPresets } from "./untriggered-presets.ts";
 
 /** A concurrency limit is saturated if it held back at least this many requests, and this fraction of them. */
 const MIN_HELD_BACK = 10;
@@ -51,8 +52,13 @@ export function untriggeredSettings(
     const slots = `${evidence[0]} while \`${formatPath(limit)}\` held requests back`;
     for (const name of running) byNode.set(name, { ...byNode.get(name), slots });
   }
+  const optionsByNode = new Map(cluster.nodes.map(({ name, spec }) => [name, spec.options]));
   const commonTo = (names: readonly string[], parent: Path): UntriggeredSetting[] => {
-    const findings = names.map((name) => byNode.get(name)).filter((one) => one !== undefined);
+    const written = valueAtPath(scenario.written, parent);
+    const findings = names.flatMap((name) => {
+      const own = byNode.get(name);
+      return own === undefined ? [] : [withPresets(own, written, optionsByNode.get(name))];
+    });
     return Object.entries(findings[0] ?? {}).flatMap(([option, evidence]) => {
       const path = optionPath(parent, option);
       return evidence !== false &&

@@ -1,0 +1,66 @@
+/** A preset (`like`) is untriggered if all the settings that it supplies are. */
+import { findPreset, override, policyPresets } from "../../calls/index.ts";
+import type { Ineffective } from "../../cluster/index.ts";
+import { valueAtPath } from "../place-of-path.ts";
+import { optionPath } from "./ineffective-settings.ts";
+
+type Settings = Readonly<Record<string, unknown>>;
+
+/**
+ * Adds the findings for the `like` of a node's options and of each of its policies.
+ *
+ * @param written - The options as the scenario has them.
+ * @param parsed - The validated options of the node, where `like` is the settings that it stands for.
+ */
+export function withPresets(findings: Ineffective, written: unknown, parsed: unknown): Ineffective {
+  // Every policy has a finding for `retry`.
+  const policies = Object.keys(findings).flatMap((option) => /^(.*policy\.)retry$/.exec(option)?.[1] ?? []);
+  const presets = ["", ...policies].flatMap((prefix) => {
+    const option = `${prefix}like`;
+    const own = valueAtPath(written, optionPath([], option).slice(0, -1));
+    if (!isGroup(own) || own["like"] === undefined) return [];
+    const preset = prefix === "" ? valueAtPath(parsed, ["like"]) : presetOfPolicy(own);
+    if (!isGroup(preset)) return [];
+    return [[option, untriggeredPreset(preset, own, (setting) => findings[prefix + setting])] as const];
+  });
+  // A program may judge its preset itself.
+  return { ...Object.fromEntries(presets), ...findings };
+}
+
+/** Returns the settings that the `like` of a valid policy stands for. */
+function presetOfPolicy({ like }: Settings): Settings {
+  return [like as string | readonly string[]]
+    .flat()
+    .map((name) => findPreset(policyPresets, name))
+    .reduce<Settings>((all, preset) => ("policy" in preset ? override(all, preset.policy) : all), {});
+}
+
+/**
+ * Returns the evidence that a preset never acted, or false if it may have.
+ *
+ * @param own - The settings that are written next to `like`, which override the preset.
+ * @param findingOf - Returns the finding for a setting, by its dotted path from there.
+ */
+function untriggeredPreset(
+  preset: Settings,
+  own: Settings,
+  findingOf: (setting: string) => Ineffective[string] | undefined,
+): string | false {
+  const supplied = Object.entries(preset).flatMap(([key, value]) => {
+    const written = own[key];
+    if (written === undefined) return key;
+    // In a shared group, the preset may be why the group never acted, as when its `retry.on` rules out a retry.
+    return isGroup(value) && isGroup(written)
+      ? Object.keys(value).flatMap((part) => (part in written ? [] : `${key}.${part}`))
+      : [];
+  });
+  if (supplied.length === 0) return "all its settings are overridden";
+  return (
+    supplied.every((setting) => typeof findingOf(setting) === "string") &&
+    `its ${supplied.map((setting) => `\`${setting}\``).join(", ")} never acted`
+  );
+}
+
+function isGroup(value: unknown): value is Settings {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
+}
