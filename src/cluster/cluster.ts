@@ -232,6 +232,10 @@ export class Cluster {
         if (kernel.events >= this.#standstill.nextLook) this.#standstill.look(kernel.events, this.nowUs);
         continue;
       }
+      if (samples.needsOffGrid && samples.horizonUs < limitUs) {
+        samples.takeOffGrid(this.nodes);
+        continue;
+      }
       if (samples.nextUs > limitUs) return true;
       if (kernel.queue.earliestUs() === samples.nextUs && samples.horizonUs < samples.nextUs)
         samples.takeBefore(this.nodes);

@@ -20,6 +20,14 @@ export interface Sample {
   readonly waits: readonly ResourceWait[];
   /** For each replicated store, the progress of its replicas. */
   readonly stores: readonly (readonly ReplicaProgress[])[];
+  readonly offGrid: OffGridSample;
+}
+
+/** The backlogs at a time since the previous sample. Its phase varies, so that a periodic workload cannot stay in step with it. */
+export interface OffGridSample {
+  /** By entry of `Samples.offGridColumns`. */
+  readonly values: readonly number[];
+  readonly stores: Sample["stores"];
 }
 
 /** The time that a resource of a node needs for the work that it has been given. Of a node's outgoing links, the busiest one counts. */
@@ -60,6 +68,8 @@ export interface SampleColumn {
  */
 export class Samples {
   readonly columns: readonly SampleColumn[];
+  /** The indexes of the columns with the role `backlog` or `in-flight`. */
+  readonly offGridColumns: readonly number[];
   /** The replicas of each entry of `Sample.stores`. */
   readonly stores: readonly (readonly NodeId[])[];
   /** Undefined if no level is tracked. */
@@ -69,6 +79,10 @@ export class Samples {
   #taken: AppendList<Sample> = createAppendList();
   /** `Sample.before` of the next sample, while the events at its time run. */
   #before: Float64Array | undefined;
+  /** `Sample.offGrid` of the next sample, once its time has passed, and that time, µs. */
+  #offGrid: OffGridSample | undefined;
+  #offGridUs: number;
+  readonly #offGridReaders: readonly ((nowUs: number) => number)[];
   /** For each node, the indexes of its sampled measures. */
   readonly #sampled: readonly (readonly number[])[];
   /** The nodes whose offered load is sampled, after the programs' columns. */
@@ -115,8 +129,16 @@ export class Samples {
         .map(({ node, name }) => ({ ...level, node: nodes[node]!, read: levelReader(nodes[node]!, name) })),
     );
     this.levels = probes.length === 0 ? undefined : new LevelTracker(probes, nodes.length);
+    this.offGridColumns = columns.flatMap(({ node, name }, column) => {
+      const role = nodes[node]!.program.measures?.[name]?.role;
+      return role === "backlog" || role === "in-flight" ? column : [];
+    });
+    this.#offGridReaders = this.offGridColumns.map((at) =>
+      levelReader(nodes[columns[at]!.node]!, columns[at]!.name),
+    );
     this.stores = groupReplicas(nodes);
     this.nextUs = isMeasured || nodes.some(({ isReplica }) => !isReplica) ? FIRST_STEP_US : Infinity;
+    this.#offGridUs = offGridTimeUs(this.nextUs);
   }
 
   /** In order of time. */
@@ -126,7 +148,21 @@ export class Samples {
 
   /** The time up to which events may run before the nodes must be measured, µs, inclusive. */
   get horizonUs(): number {
+    if (this.#offGrid === undefined) return this.#offGridUs;
     return this.#before === undefined ? this.nextUs - 1 : this.nextUs;
+  }
+
+  /** Whether `takeOffGrid` is the next measurement. */
+  get needsOffGrid(): boolean {
+    return this.#offGrid === undefined;
+  }
+
+  /** Measures the backlogs after the events at `horizonUs`. */
+  takeOffGrid(nodes: readonly Node[]): void {
+    this.#offGrid = {
+      values: this.#offGridReaders.map((read) => read(this.#offGridUs)),
+      stores: this.stores.map((ids) => measureProgress(nodes, ids)),
+    };
   }
 
   /** Measures all nodes before the events at `nextUs`. Needed only if there are any. */
@@ -147,9 +183,11 @@ export class Samples {
       pendingEvents,
       waits,
       stores: this.stores.map((ids) => measureProgress(nodes, ids)),
+      offGrid: this.#offGrid!,
     });
-    this.#before = undefined;
+    this.#before = this.#offGrid = undefined;
     this.nextUs += stepAt(this.nextUs);
+    this.#offGridUs = offGridTimeUs(this.nextUs);
   }
 
   #measure(nodes: readonly Node[]): Float64Array {
@@ -187,7 +225,7 @@ export class Samples {
 
   /** No more are taken, in a run of which nobody will ask for them. */
   stop(): void {
-    this.nextUs = Infinity;
+    this.nextUs = this.#offGridUs = Infinity;
   }
 
   checkpoint(): SavedSamples {
@@ -195,16 +233,27 @@ export class Samples {
       taken: forkList(this.#taken),
       nextUs: this.nextUs,
       before: this.#before,
+      offGrid: this.#offGrid,
       levels: this.levels?.checkpoint(),
     };
   }
 
-  restore({ taken, nextUs, before, levels }: SavedSamples): void {
+  restore({ taken, nextUs, before, offGrid, levels }: SavedSamples): void {
     this.levels?.restore(levels!);
     this.#before = before;
     this.#taken = forkList(taken);
     this.nextUs = nextUs;
+    this.#offGrid = offGrid;
+    this.#offGridUs = offGridTimeUs(nextUs);
   }
+}
+
+/** Returns the time of `Sample.offGrid` for a sample, µs. Multiples of the golden ratio spread the phases evenly over any few samples. */
+function offGridTimeUs(sampleUs: number): number {
+  if (sampleUs === Infinity) return Infinity;
+  const stepUs = stepAt(sampleUs - 1);
+  const phase = ((sampleUs / stepUs) * GOLDEN_RATIO) % 1;
+  return sampleUs - 1 - Math.floor(phase * (stepUs - 1));
 }
 
 function measureWaits(nodes: readonly Node[], network: Network, nowUs: number): readonly ResourceWait[] {
@@ -395,11 +444,13 @@ export interface SavedSamples {
   readonly taken: AppendList<Sample>;
   readonly nextUs: number;
   readonly before: Float64Array | undefined;
+  readonly offGrid: OffGridSample | undefined;
   readonly levels: SavedLevels | undefined;
 }
 
 const NONE: readonly number[] = [];
 const NO_PAGE = new ArrayBuffer(0);
+const GOLDEN_RATIO = 1.618033988749895;
 const ROWS_A_PAGE = 32;
 const FIRST_STEP_US = 100_000;
 const FIRST_SPAN_US = 600_000_000;

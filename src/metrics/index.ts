@@ -20,6 +20,7 @@ export {
 export { createCounts, sumCounts, type CountsByKind, type OperationCounts } from "./operation-counts.ts";
 export { flowOf, nodeCountsOf, type Flow, type NodeCounts } from "./read-series.ts";
 export { KEEP_SENDING, OWN_OBJECTIVE } from "./recovery/advice.ts";
+export { isAliased } from "./recovery/aliasing.ts";
 export {
   analyzeRecovery,
   blockedByOutage,

@@ -129,12 +129,6 @@ export function checkSystem(
       ? { ...backlog, description: `${backlog.description!}, leaving ${laggingReplicas.join(", ")} behind` }
       : backlog,
   ];
-  if (backlog.state === "degraded" && system.isAsync && !isDropping && mayBeAliased(waiting, lag))
-    levels[0] = {
-      state: "unclear",
-      description: `${backlog.description!}, but it may drain between the samples`,
-      advice: changeScenario("Add randomness to the workload, whose period may match the sampling interval"),
-    };
   if (backlog.state === "normal") levels.push(checkLargeBacklog(system, waiting, evidence));
   if (system.isAsync) {
     const delivered = toBacklogLevel(system.inFlight, slack, evidence);
@@ -151,11 +145,6 @@ export function checkSystem(
     checkBurst(name, system.burst, evidence),
     checkResumed(name, system.completed, evidence),
   ];
-}
-
-/** Whether every sample may show a new batch at the same phase: the backlog is constant, and no work lasts until the next sample. */
-function mayBeAliased({ late }: Level, lag: Level): boolean {
-  return late.every((length) => length === late[0]) && maximum(lag.late) < stepAt(lag.lateFromUs);
 }
 
 /** Whether clients wait for the work in the backlog of a system. */
@@ -566,7 +555,11 @@ function checkBacklog(label: string, level: Level, isDropping: boolean, evidence
   const isRecurrent =
     blocks.length > 0 && splitIntoBlocks(late).every((block) => block.some((value) => value <= normal));
   if (settled < after.length && (isMostlyNormal || isRecurrent))
-    return { state: "normal", normalFromUs: timeOfIndex(settled, evidence), signal: label };
+    return {
+      state: "normal",
+      normalFromUs: timeOfIndex(evidence.isLasting && isRoutine(level, settled) ? 0 : settled, evidence),
+      signal: label,
+    };
   const last = `${label} is ${after.at(-1)!} at ${formatTime(level.lastSampleUs)}`;
   const description = `${last}, with ${describeMean(level)}`;
   if (blocks.length === 0)
@@ -599,6 +592,16 @@ function checkBacklog(label: string, level: Level, isDropping: boolean, evidence
         description: `${last}, with ${compareMeans(level)}`,
       }
     : { ...wandering(label, level), state: "unclear" };
+}
+
+/** Whether the first samples after a fault show an ordinary peak, such as a periodic batch: the baseline has one as high, and it recurs. */
+function isRoutine({ after, late, baselineMax }: Level, samples: number): boolean {
+  const peak = after.slice(0, samples);
+  return (
+    samples <= after.length - late.length &&
+    maximum(peak) <= baselineMax &&
+    late.some((_, from) => peak.every((value, index) => value <= (late[from + index] ?? 0)))
+  );
 }
 
 /** Whether a level without a clear trend can return to its baseline by chance. */

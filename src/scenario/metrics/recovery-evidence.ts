@@ -30,6 +30,7 @@ import {
   normalSince,
   OWN_OBJECTIVE,
   sumBins,
+  isAliased,
   truncateSeries,
   type ClientGroupEvidence,
   type FaultInterval,
@@ -698,6 +699,8 @@ function systems(
       });
     byName.get(name)!.waits.push(...(waits.get(id) ?? []));
   }
+  const offGridSums = new Map<number[], number[]>();
+  const offGridIndexes = new Map(samples.offGridColumns.map((column, index) => [column, index]));
   samples.columns.forEach(({ node, name }, column) => {
     if (!ids.has(node)) return;
     const { isReplica, program, spec } = nodes[node]!;
@@ -716,18 +719,32 @@ function systems(
       (role === "backlog" || role === "in-flight" ? abandoned?.get(node) : undefined) ?? rows.length;
     // A paused replica that still receives requests has not been abandoned by its callers.
     const isFrozen = rows[Math.floor((pausedRow + 3 * rows.length) / 4)]?.[column] === rows.at(-1)?.[column];
-    rows
-      .slice(0, isFrozen ? pausedRow : rows.length)
-      .forEach(
-        (values, row) =>
-          (sums[row] = role === "lag" ? Math.max(sums[row]!, values[column]!) : sums[row]! + values[column]!),
-      );
+    const counted = taken.slice(0, isFrozen ? pausedRow : rows.length);
+    counted.forEach(
+      ({ values }, row) =>
+        (sums[row] = role === "lag" ? Math.max(sums[row]!, values[column]!) : sums[row]! + values[column]!),
+    );
+    const index = offGridIndexes.get(column);
+    if (index === undefined) return;
+    const others = offGridSums.get(sums) ?? offGridSums.set(sums, zeros()).get(sums)!;
+    counted.forEach(({ offGrid }, row) => (others[row]! += offGrid.values[index]!));
   });
+  for (const { backlog, inFlight, isAsync } of byName.values()) {
+    const pairs = [backlog, inFlight].map((sums) => [sums, offGridSums.get(sums) ?? sums] as const);
+    // Work moves from one level to the other, so both must come from the same times. Only an asynchronous system limits both.
+    if (isAliased(...pairs[0]!) || (isAsync && isAliased(...pairs[1]!)))
+      for (const pair of pairs) useOffGrid(...pair);
+  }
   const stores = new Map(samples.stores.map(([id], store) => [nameOf(nodes[id!]!), store]));
   return Array.from(byName.values(), (system) => {
     const store = stores.get(system.name);
     return store === undefined ? system : { ...system, ...replicationOf({ nodes, network }, taken, store) };
   });
+}
+
+/** Replaces regular samples for the whole run, which keeps the baseline comparable. The last one stays, because verdicts quote it with its time. */
+function useOffGrid(regular: number[], offGrid: readonly number[]): void {
+  for (let row = 0; row < regular.length - 1; row++) regular[row] = offGrid[row]!;
 }
 
 /**
@@ -740,11 +757,15 @@ function replicationOf(
   store: number,
 ): Pick<SystemEvidence, "isReplicated" | "backlog" | "completed" | "laggingReplicas"> | undefined {
   const minority = new Set(cutOffMinority({ nodes, network }, taken.at(-1)?.stores[store] ?? []));
-  const rows = taken.map(({ stores }) =>
-    stores[store]!.filter(({ node }) => nodes[node]!.status === "up" && !minority.has(node)),
-  );
+  const replicasIn = ({ stores }: Pick<Sample, "stores">): Sample["stores"][number] =>
+    stores[store]!.filter(({ node }) => nodes[node]!.status === "up" && !minority.has(node));
+  const maxMissing = (row: Sample["stores"][number]): number =>
+    Math.max(0, ...row.map(({ missing }) => missing));
+  const rows = taken.map(replicasIn);
   if (rows.every(({ length }) => length === 0)) return undefined;
-  const backlog = rows.map((row) => Math.max(0, ...row.map(({ missing }) => missing)));
+  const backlog = rows.map(maxMissing);
+  const offGrid = taken.map((sample) => maxMissing(replicasIn(sample.offGrid)));
+  if (isAliased(backlog, offGrid)) useOffGrid(backlog, offGrid);
   const lagging = rows.at(-1)!.filter(({ missing }) => missing > backlog.at(-1)! / 2);
   return {
     isReplicated: true,

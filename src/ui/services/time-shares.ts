@@ -37,13 +37,14 @@ export function insideShares(load: RunLoad, { name, calls }: CallGroup, row: num
   const slotUs = (slotRate / 1e6) * each;
   // Slot time is exact, but queue lengths are sampled. They only divide the remaining time.
   const restUs = staysUs - slotUs;
+  const [sampled, waiting] = [load.meanOf(name, "in flight", row), load.meanOf(name, "waiting", row)];
+  // Samples that miss the exact mean, as with a periodic workload, cannot divide it.
+  const isUnknown = calls.length > 0 && Math.max(sampled / inside, inside / sampled) > MAX_SAMPLING_FACTOR;
   const hasFreeCalls =
-    calls.length > 0 &&
-    load.meanOf(name, "in flight", row) >
-      load.meanOf(name, "waiting", row) + load.meanOf(name, "busy", row) + 1e-9;
-  const queueUs = hasFreeCalls ? Math.min(restUs, load.meanOf(name, "waiting", row) * each) : restUs;
+    !isUnknown && calls.length > 0 && sampled > waiting + load.meanOf(name, "busy", row) + 1e-9;
+  const queueUs = hasFreeCalls ? Math.min(restUs, waiting * each) : restUs;
   return [
-    { name: "queue", us: queueUs },
+    { name: isUnknown ? "queue or calls" : "queue", us: queueUs },
     { name: "in a slot", us: slotUs },
     { name: "calls without a slot", us: restUs - queueUs },
   ].filter(({ us }) => us > LEAST * staysUs);
@@ -51,3 +52,5 @@ export function insideShares(load: RunLoad, { name, calls }: CallGroup, row: num
 
 /** Means of samples are not exact: a smaller share of the whole may be none. */
 const LEAST = 0.02;
+/** Samples represent a level if their mean is within this factor of the exact one. */
+const MAX_SAMPLING_FACTOR = 1.5;

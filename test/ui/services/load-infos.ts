@@ -12,6 +12,7 @@ const MEASURES: readonly Pick<MeasureInfo, "name" | "kind">[] = [
   { name: "served", kind: "total" },
   { name: "waiting", kind: "level" },
   { name: "queued", kind: "level" },
+  { name: "in flight", kind: "level" },
   { name: "busy", kind: "level" },
   { name: "slots", kind: "level" },
   { name: "time in slots", kind: "total" },

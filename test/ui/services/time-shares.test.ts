@@ -31,6 +31,35 @@ test("the time inside a service has parts that add up: 100 leave a second, 30 wa
   ]);
 });
 
+test.each([
+  [0, ["queue or calls", "in a slot"]],
+  [4, ["in a slot", "calls without a slot"]],
+  [20, ["queue or calls", "in a slot"]],
+])(
+  "divides the time outside a slot only if the samples (%i) match the exact mean of 4",
+  (inFlight, names) => {
+    const caller = loadInfo([
+      { name: "shop", kind: "service", calls: ["stock"] },
+      { name: "stock", kind: "service" },
+    ]);
+    const data = new RunData(caller);
+    const totals: Readonly<Record<string, number>> = {
+      arrived: 100,
+      served: 100,
+      "time in slots": 1e6,
+      "time inside": 4e6,
+    };
+    data.samples!.append(
+      samplesOf(caller, 50, (_, name, row) =>
+        name === "in flight" ? inFlight : ((totals[name] ?? 0) * (row + 1)) / 10,
+      ),
+    );
+    const load = new RunLoad(caller, data);
+    load.extend();
+    expect(insideShares(load, load.groups[0]!, 49).map(({ name }) => name)).toEqual(names);
+  },
+);
+
 test("the time to an answer has the parts that clients measure, for them and for the service that they call", () => {
   const data = new RunData(info);
   const totals: Readonly<Record<string, number>> = { ok: 10, "latency queue": 2e6, "latency network": 1e5 };
