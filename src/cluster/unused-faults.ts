@@ -17,11 +17,14 @@ export const UNUSED_REASONS: Readonly<Partial<Record<Fault["do"], string>>> = {
 
 /** Returns why the fault that a note records has had no effect so far; undefined if it has had one, or for other notes. */
 export function whyMissed(
-  { recorder, network }: Cluster,
-  { fault: note, value: id }: Note,
+  { recorder, network, spec }: Cluster,
+  { fault: note, value: id, timeUs }: Note,
 ): string | undefined {
   if (note === undefined || note.missed !== undefined) return note?.missed;
-  if (!network.unusedConditions.has(id)) return recorder.unusedFaults.get(id);
+  const isUnusedCondition = network.unusedConditions.has(id);
+  if (!isUnusedCondition && !recorder.unusedFaults.has(id)) return undefined;
+  if (timeUs === spec.untilUs) return "it starts when the run ends";
+  if (!isUnusedCondition) return recorder.unusedFaults.get(id);
   const { fault } = note;
   if ("probability" in fault && fault.probability === 0) return "the probability is 0";
   const idle = "no message crossed these links";

@@ -162,7 +162,11 @@ export function recoveryOfView(view: RunView): Recovery | undefined {
 }
 
 /** Timers, outages and requests in flight are known only at the end of a run, so a time span that ends earlier has a run of its own. */
-function analyzeSpan(whole: RunView, fromUs: number | undefined, toUs: number): Recovery | undefined {
+function analyzeSpan(whole: RunView, fromUs: number | undefined, endUs: number): Recovery | undefined {
+  // A time span excludes its end, and with it a fault that starts there.
+  const endsAtFault =
+    endUs < whole.untilUs && disturbancesOf(whole.cluster, endUs).some((one) => one.fromUs === endUs);
+  const toUs = endsAtFault ? endUs - 1 : endUs;
   let view = whole;
   if (toUs < whole.untilUs) {
     const cluster = createControl(whole.cluster, { ...whole.cluster.spec, untilUs: toUs }, FAULT_END_NOTES);
@@ -603,8 +607,8 @@ function continueRun(run: Analysis, initial: RecoveryEvidence, recovery: Recover
         run.fromUs,
         stop === undefined ? untilUs : Math.max(cluster.nowUs, reached.latest.endUs),
       )!;
-      // A fault after the end of the run is a new incident.
-      if (latest.startsUs.some((us) => us > initial.endUs)) return reached;
+      // A fault that takes effect after the end of the run is a new incident.
+      if (latest.startsUs.some((us) => us >= initial.endUs && !initial.startsUs.includes(us))) return reached;
       const later = analyzeRecovery(latest);
       const isReversed = later.kind !== recovery.kind && later.kind !== "inconclusive";
       const countdown = runningCountdown(reached.cluster, cluster, initial.names);
