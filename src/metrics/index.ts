@@ -45,6 +45,7 @@ export {
   formatSystem,
   findStandingBacklog,
 } from "./recovery/backlogs.ts";
+export { FAILURE_NOISE, findBusyPeriod, hasFailures } from "./recovery/busy-periods.ts";
 export { formatOwner } from "./recovery/evidence.ts";
 export type {
   ClientGroupEvidence,

@@ -25,6 +25,7 @@ import {
   checkSystem,
   checkWaits,
   endOfEarlierBacklog,
+  endOfRaisedBacklogs,
   findReplicationLag,
   findSaturation,
 } from "./backlogs.ts";
@@ -36,7 +37,7 @@ import {
   type Outage,
   type RecoveryEvidence,
 } from "./evidence.ts";
-import { checkLoss } from "./message-loss.ts";
+import { checkLoss, findLossIncrease } from "./message-loss.ts";
 import type { Recovery, Silence } from "./recovery.ts";
 import {
   checkClientBacklog,
@@ -93,8 +94,9 @@ export function analyzeRecovery(evidence: RecoveryEvidence): Recovery {
   if (stopped !== undefined) return stoppedTooEarly(stopped, evidence);
   if (evidence.isWithoutEffect) return { ...recovery, recoveryTimeUs: 0, isWithoutEffect: true };
   const { repeatingFault, isLasting, hasLastingFault } = evidence;
+  const normalUs = recovery.faultEndUs + recovery.recoveryTimeUs;
   const slowdown =
-    (isLasting ? findSlowdown(evidence, recovery.faultEndUs + recovery.recoveryTimeUs) : undefined) ??
+    (isLasting ? (findLossIncrease(evidence, normalUs) ?? findSlowdown(evidence, normalUs)) : undefined) ??
     (hasLastingFault ? findReplicationLag(evidence) : undefined);
   const saturation = findSaturation(evidence);
   return {
@@ -225,7 +227,11 @@ export function firstRecoveryTime(
 ): number | undefined {
   const { faultEndUs } = evidence;
   if (faultEndUs + MIN_OBSERVATION_US >= toUs) return undefined;
-  const harmEndUs = Math.max(endOfSteadyHarm(evidence), endOfEarlierBacklog(evidence) + MIN_HEALTHY_US);
+  const harmEndUs = Math.max(
+    endOfSteadyHarm(evidence),
+    endOfEarlierBacklog(evidence) + MIN_HEALTHY_US,
+    endOfRaisedBacklogs(evidence),
+  );
   // The time between two waves of retries is not a healthy period, and the last quarter of a part must be free of them.
   const retriesUs = endOfRetries(evidence, toUs) - faultEndUs;
   const minSpanUs = Math.max(

@@ -53,7 +53,7 @@ const LASTING_SLACK_US = 100_000;
 /** Work that is overdue for less than this does not delay the recovery, µs. */
 export const MIN_LAG_US = 500_000;
 /** Two levels of a backlog that differ by no more than this count as the same. */
-const MIN_EXCESS = 5;
+export const MIN_EXCESS = 5;
 /** A baseline with fewer samples does not show what is normal. */
 const MIN_BASELINE_SAMPLES = 10;
 
@@ -82,6 +82,8 @@ interface Level {
   readonly lastSampleUs: number;
   /** Values up to this one are normal. */
   readonly normal: number;
+  /** The same for the lowest mean that the baseline leaves plausible. A short baseline can be a single busy period. */
+  readonly surelyNormal: number;
   readonly baselineMax: number;
   readonly baselineMean: number;
   /** The last sample before the fault. */
@@ -161,7 +163,9 @@ export function formatSystem({
   return consumerGroups > 1 ? `"${name}" (summed over ${consumerGroups} consumer groups)` : `"${name}"`;
 }
 
-function formatBacklog(system: Pick<SystemEvidence, "name" | "consumerGroups" | "isReplicated">): string {
+export function formatBacklog(
+  system: Pick<SystemEvidence, "name" | "consumerGroups" | "isReplicated">,
+): string {
   if (system.isReplicated !== true) return `the backlog of ${formatSystem(system)}`;
   return `the replication backlog${system.name === "" ? "" : ` of ${formatSystem(system)}`}`;
 }
@@ -494,7 +498,7 @@ function checkUnacknowledged(name: string, level: Level, evidence: RecoveryEvide
   const normal = Math.max(level.normal + level.baselineMean, level.baselineMax);
   return checkBacklog(
     `the number of unacknowledged messages of ${name}`,
-    { ...level, normal },
+    { ...level, normal, surelyNormal: normal },
     false,
     evidence,
   );
@@ -554,12 +558,11 @@ function checkBacklog(label: string, level: Level, isDropping: boolean, evidence
   // A stable queue near its capacity is often long, but it returns to its baseline again and again.
   const isRecurrent =
     blocks.length > 0 && splitIntoBlocks(late).every((block) => block.some((value) => value <= normal));
-  if (settled < after.length && (isMostlyNormal || isRecurrent))
-    return {
-      state: "normal",
-      normalFromUs: timeOfIndex(evidence.isLasting && isRoutine(level, settled) ? 0 : settled, evidence),
-      signal: label,
-    };
+  if (settled < after.length && (isMostlyNormal || isRecurrent)) {
+    const drained = evidence.isLasting || baselineMax === undefined ? settled : endOfDrain(level, settled);
+    const index = evidence.isLasting && isRoutine(level, settled) ? 0 : drained;
+    return { state: "normal", normalFromUs: timeOfIndex(index, evidence), signal: label };
+  }
   const last = `${label} is ${after.at(-1)!} at ${formatTime(level.lastSampleUs)}`;
   const description = `${last}, with ${describeMean(level)}`;
   if (blocks.length === 0)
@@ -602,6 +605,28 @@ function isRoutine({ after, late, baselineMax }: Level, samples: number): boolea
     maximum(peak) <= baselineMax &&
     late.some((_, from) => peak.every((value, index) => value <= (late[from + index] ?? 0)))
   );
+}
+
+/** Returns the index at which a backlog that the fault has raised is surely normal or as short as before, given the one at which it is within its limit. */
+function endOfDrain({ after, surelyNormal, beforeFault, baselineMean }: Level, settled: number): number {
+  if (after[0]! <= beforeFault + Math.max(MIN_EXCESS, baselineMean)) return settled;
+  const limit = Math.max(surelyNormal, beforeFault);
+  return (
+    settled +
+    Math.max(
+      0,
+      after.slice(settled).findIndex((value) => value <= limit),
+    )
+  );
+}
+
+/** Returns when the backlogs that a temporary fault has raised first drain, µs. A part of the run can be too short to show this. */
+export function endOfRaisedBacklogs(evidence: RecoveryEvidence): number {
+  const levels = (evidence.isLasting ? [] : evidence.systems).map(({ backlog }) =>
+    toLevel(backlog, 0, evidence),
+  );
+  const indexes = levels.map((level) => (level.baselineState === "short" ? 0 : endOfDrain(level, 0)));
+  return timeOfIndex(maximum(indexes), evidence);
 }
 
 /** Whether a level without a clear trend can return to its baseline by chance. */
@@ -764,6 +789,7 @@ function toLevel(values: readonly number[], slack: number, evidence: Timing): Le
   const baselineRow = baseline === recent ? end! - recent.length : start;
   const timeOf = (row: number): number => evidence.sampleTimesUs[row] ?? 0;
   const late = values.slice(indexAt((faultEndUs + endUs) / 2, evidence));
+  const quarters = splitIntoBlocks(baseline, 4).map(mean);
   return {
     after: values.slice(indexAt(faultEndUs, evidence)),
     late,
@@ -773,6 +799,8 @@ function toLevel(values: readonly number[], slack: number, evidence: Timing): Le
     baselineUs: [timeOf(baselineRow), timeOf(baselineRow + baseline.length - 1)],
     lastSampleUs: evidence.sampleTimesUs.at(-1) ?? endUs,
     normal: 2 * mean(baseline) + 1 + slack,
+    surelyNormal:
+      Math.max(2 * (mean(baseline) - 3 * standardError(quarters)), Math.min(...quarters)) + 1 + slack,
     baselineMax: maximum(baseline),
     baselineMean: mean(baseline),
     beforeFault: whole.at(-1) ?? 0,
@@ -790,9 +818,9 @@ function blockMeans(values: readonly number[], late: readonly number[], evidence
   return (isUneven ? byTime : splitIntoBlocks(late)).map(mean);
 }
 
-function splitIntoBlocks(values: readonly number[]): number[][] {
-  const bound = (block: number): number => Math.floor((values.length * block) / BLOCKS);
-  return Array.from({ length: BLOCKS }, (_, block) => values.slice(bound(block), bound(block + 1)));
+function splitIntoBlocks(values: readonly number[], count = BLOCKS): number[][] {
+  const bound = (block: number): number => Math.floor((values.length * block) / count);
+  return Array.from({ length: count }, (_, block) => values.slice(bound(block), bound(block + 1)));
 }
 
 /** Returns the number of samples within `AFTERMATH_US` after the fault. */

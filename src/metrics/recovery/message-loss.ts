@@ -5,52 +5,105 @@ import { changeScenario, OWN_OBJECTIVE } from "./advice.ts";
 import { formatSystem, indexAt, timeOfIndex, toDropLevel } from "./backlogs.ts";
 import type { Finding, RecoveryEvidence, SystemEvidence } from "./evidence.ts";
 import { checkOutcomes } from "./requests.ts";
-import { BLOCKS, formatSpan, isClearlyFewer, standardError } from "./trend.ts";
+import { blockBounds, BLOCKS, formatSpan, isClearlyFewer, standardError } from "./trend.ts";
 
 const OWN_LOSS_OBJECTIVE = changeScenario("Compare this loss with your own objective");
 
 /** Any steady loss counts if the baseline has none. Otherwise, discarded messages are judged like failed requests. */
 export function checkLoss(system: SystemEvidence, evidence: RecoveryEvidence): Finding {
-  const { after, blocks, baselineMean, lateFromUs } = toDropLevel(system, evidence);
+  const { after, blocks, baselineMean } = toDropLevel(system, evidence);
   const name = formatSystem(system);
-  const countIn = (totals: readonly number[], fromUs: number, toUs: number): number =>
-    (totals[indexAt(toUs + 1, evidence) - 1] ?? 0) - (totals[indexAt(fromUs, evidence) - 1] ?? 0);
-  const fates = Array.from(system.droppedByFate ?? [])
-    .flatMap(([fate, totals]) => (countIn(totals, lateFromUs, evidence.endUs) > 0 ? fate : []))
-    .join(" or ");
-  const fate = fates === "" ? "discarded" : fates;
+  const fate = describeFate(system, evidence);
   const signal = `the rate at which ${name} discards or refuses messages`;
-  if (baselineMean > 0) return { ...checkLossFraction(system, fate, evidence), signal };
+  if (baselineMean > 0) return { ...checkLossFraction(system, evidence), signal };
   if (mean(blocks.slice(-BLOCKS / 2)) === 0) {
     const last = after.findLastIndex((count) => count > 0) + 1;
     return { state: "normal", normalFromUs: timeOfIndex(Math.min(last, after.length - 1), evidence), signal };
   }
   const isBetterIn = (fromUs: number, toUs: number): boolean =>
-    isClearlyFewer(countIn(system.dropped, fromUs, toUs), (mean(blocks) * (toUs - fromUs)) / REQUEST_BIN_US);
+    isClearlyFewer(
+      countIn(system.dropped, fromUs, toUs, evidence),
+      (mean(blocks) * (toUs - fromUs)) / REQUEST_BIN_US,
+    );
   return mean(blocks) > 3 * standardError(blocks)
     ? { state: "degraded", description: `messages of ${name} keep being ${fate}`, isBetterIn }
     : { state: "unclear", description: `messages of ${name} have recently been ${fate}` };
 }
 
-function checkLossFraction(system: SystemEvidence, fate: string, evidence: RecoveryEvidence): Finding {
+function checkLossFraction(system: SystemEvidence, evidence: RecoveryEvidence): Finding {
   const { faultEndUs, endUs } = evidence;
   const bins = toOutcomes(system, evidence);
   const { finding, baselineUs } = checkOutcomes(bins, evidence);
   if (finding.state === "normal") return finding;
-  const fractionIn = (fromUs: number, toUs: number): string => {
-    const { failed, requests } = sumBins(bins, fromUs, toUs);
-    return formatPercent(failed / Math.max(1, requests), 1);
-  };
   const middleUs = (faultEndUs + endUs) / 2;
   const fromUs = sumBins(bins, middleUs, endUs).failed > 0 ? middleUs : faultEndUs;
   return {
     ...finding,
-    description: `${fractionIn(fromUs, endUs)} of the messages that left ${formatSystem(system)} ${formatSpan(fromUs, endUs)} were ${fate}, against a loss of ${fractionIn(...baselineUs)} ${formatSpan(...baselineUs)}`,
+    description: describeLoss(system, bins, [fromUs, endUs], baselineUs, evidence),
     ...(finding.advice === OWN_OBJECTIVE && { advice: OWN_LOSS_OBJECTIVE }),
   };
 }
 
-/** Returns the processed messages as successes and the discarded ones as failures, in the bin that ends at their sample. */
+/** Describes a loss that stays clearly above its baseline after `normalFromUs`, although it is within the tolerance. */
+export function findLossIncrease(evidence: RecoveryEvidence, normalFromUs: number): string | undefined {
+  const { systems, faultEndUs, endUs } = evidence;
+  const lateUs = [Math.max(normalFromUs, (faultEndUs + endUs) / 2), endUs] as const;
+  for (const system of systems.filter(({ isAsync, dropped }) => isAsync && dropped.at(-1)! > 0)) {
+    const bins = toOutcomes(system, evidence);
+    const { baselineUs } = checkOutcomes(bins, evidence);
+    const [before, after] = [sumBins(bins, ...baselineUs), sumBins(bins, ...lateUs)];
+    const pooled = (before.failed + after.failed) / (before.requests + after.requests);
+    const binomial = pooled * (1 - pooled) * (1 / before.requests + 1 / after.requests);
+    // A full queue drops messages in bursts, which vary more than independent losses.
+    const variance = Math.max(binomial, varianceIn(bins, ...baselineUs) + varianceIn(bins, ...lateUs));
+    if (lossIn(bins, ...lateUs) > lossIn(bins, ...baselineUs) + 3 * Math.sqrt(variance))
+      return describeLoss(system, bins, lateUs, baselineUs, evidence);
+  }
+  return undefined;
+}
+
+function lossIn(bins: RequestBins, fromUs: number, toUs: number): number {
+  const { failed, requests } = sumBins(bins, fromUs, toUs);
+  return failed / Math.max(1, requests);
+}
+
+/** Estimates the variance of `lossIn` from batch means. */
+function varianceIn(bins: RequestBins, fromUs: number, toUs: number): number {
+  const boundsUs = blockBounds(fromUs, toUs);
+  const error = standardError(boundsUs.slice(1).map((us, block) => lossIn(bins, boundsUs[block]!, us)));
+  return error * error;
+}
+
+function describeLoss(
+  system: SystemEvidence,
+  bins: RequestBins,
+  spanUs: readonly [number, number],
+  baselineUs: readonly [number, number],
+  evidence: RecoveryEvidence,
+): string {
+  const [now, before] = [spanUs, baselineUs].map((us) => formatPercent(lossIn(bins, ...us), 1));
+  return `${now!} of the messages that left ${formatSystem(system)} ${formatSpan(...spanUs)} were ${describeFate(system, evidence)}, against a loss of ${before!} ${formatSpan(...baselineUs)}`;
+}
+
+/** Names the ways in which a system loses messages in the second half of the observation. */
+function describeFate({ droppedByFate }: SystemEvidence, evidence: RecoveryEvidence): string {
+  const { faultEndUs, endUs } = evidence;
+  const fates = Array.from(droppedByFate ?? []).flatMap(([fate, totals]) =>
+    countIn(totals, (faultEndUs + endUs) / 2, endUs, evidence) > 0 ? fate : [],
+  );
+  return fates.length === 0 ? "discarded" : fates.join(" or ");
+}
+
+function countIn(
+  totals: readonly number[],
+  fromUs: number,
+  toUs: number,
+  evidence: RecoveryEvidence,
+): number {
+  return (totals[indexAt(toUs + 1, evidence) - 1] ?? 0) - (totals[indexAt(fromUs, evidence) - 1] ?? 0);
+}
+
+/** Returns the completed messages as successes and the discarded ones as failures, in the bin that ends at their sample. */
 function toOutcomes(
   { completed, dropped }: SystemEvidence,
   { sampleTimesUs }: RecoveryEvidence,

@@ -52,7 +52,7 @@ export type Recovery =
       readonly repeatingFault?: string;
       /** Given if a fault or reconfiguration is still in force at the end. */
       readonly hasLastingFault?: true;
-      /** Given if the mean latency stays clearly above its baseline under a lasting fault or load change: a clause with both values. */
+      /** Given if a message loss or a mean latency stays clearly above its baseline under a lasting fault or load change: a clause with both values. */
       readonly slowdown?: string;
       /** Given if there are closed-loop clients and a standing backlog: a clause with its mean. */
       readonly saturation?: string;
@@ -60,6 +60,8 @@ export type Recovery =
       readonly asyncSystems?: readonly string[];
       /** Given if the signals do not cover all replicas of a store: a clause for each such store. */
       readonly unmeasuredReplication?: readonly string[];
+      /** Given if a random busy period of a queue can explain a part of the time: the virtual times between which the system recovered, µs. */
+      readonly busyPeriod?: { readonly signal: string; readonly fromUs: number; readonly toUs: number };
       /** Given if a continuation of the run to `endUs` has a clearly different recovery time, µs. It omits the later repetitions of any fault with `every`. */
       readonly lookahead?: {
         readonly endUs: number;
@@ -121,6 +123,7 @@ export function formatRecovery(recovery: Recovery): { readonly title: string; re
     saturation,
     asyncSystems,
     lookahead,
+    busyPeriod,
     coversLastFaultOnly,
     silence,
     stragglers,
@@ -158,6 +161,11 @@ export function formatRecovery(recovery: Recovery): { readonly title: string; re
       ? []
       : [
           `the recovery time is uncertain: the signals give ${formatTime(lookahead.recoveryTimeUs)} if the run continues to ${formatTime(lookahead.endUs)}${lookahead.omitsRepetitions ? WITHOUT_REPETITIONS : ""}`,
+        ]),
+    ...(busyPeriod === undefined
+      ? []
+      : [
+          `the recovery time is uncertain: it is between ${formatTime(busyPeriod.fromUs - faultEndUs)} and ${formatTime(busyPeriod.toUs - faultEndUs)}, because ${busyPeriod.signal} also has random peaks`,
         ]),
     ...(resolutionUs === undefined ? [] : [`backlogs are sampled every ${formatTime(resolutionUs)}`]),
   );

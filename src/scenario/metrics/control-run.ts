@@ -4,12 +4,14 @@ import { Cluster } from "../../cluster/index.ts";
 import {
   analyzeRecovery,
   endOfEarlierBacklog,
+  FAILURE_NOISE,
   findGrowingBacklog,
   findHarm,
   findLargeBacklog,
   formatOwner,
   formatSpan,
   hasBusyQueue,
+  hasFailures,
   MIN_LAG_US,
   normalSince,
   RunMetrics,
@@ -29,8 +31,6 @@ import { groupNames } from "./request-log.ts";
 export const MAX_FACTOR = 1.5;
 /** Two runs match while their signals are within this factor of each other. */
 const MATCH_FACTOR = 1.1;
-/** Differences in the fraction of failed requests up to this one are noise. */
-const FAILURE_NOISE = 0.01;
 
 /** Requests fail about as often in two runs if the fractions differ by at most this. */
 const MAX_FAILURE_DIFFERENCE = 0.1;
@@ -141,14 +141,8 @@ export function findMatchWithControl(
     return isEverWorse(evidence, control, ...span) || isEverWorse(control, evidence, ...span);
   });
   const fromUs = startUs + differing * WINDOW_US;
-  // A busy period only delays requests. An outage must be reported even if it also occurs without the faults.
-  const hasOutage = evidence.groups.some(({ operations }) =>
-    Array.from(operations.values()).some(({ byStart }) => {
-      const { requests, failed } = sumBins(byStart, fromUs, toUs);
-      return failed > FAILURE_NOISE * requests;
-    }),
-  );
-  return differing < windows && !hasOutage ? [fromUs, toUs] : undefined;
+  // An outage must be reported even if it also occurs without the faults.
+  return differing < windows && !hasFailures(evidence, fromUs, toUs) ? [fromUs, toUs] : undefined;
 }
 
 /** Describes the backlog of a system if it grows steadily in the second half of the time up to `endUs`. */

@@ -7,6 +7,7 @@ import {
   describeImpact,
   describeOnset,
   endOfRetries,
+  findBusyPeriod,
   findGrowingBacklog,
   findStandingBacklog,
   hasHangingRequest,
@@ -130,19 +131,24 @@ function degradedForUs(recovery: Recovery | undefined): number | undefined {
 
 /** Returns the range of a recovery time that the verdict calls uncertain or an upper bound. */
 function boundsOfTime({
+  faultEndUs,
+  busyPeriod,
   recoveryTimeUs,
   resolutionUs,
   lookahead,
 }: Extract<Recovery, { kind: "recovered" }>): Bounds | undefined {
-  if (resolutionUs === undefined && lookahead === undefined) return undefined;
+  if (resolutionUs === undefined && lookahead === undefined && busyPeriod === undefined) return undefined;
   const timesUs = [recoveryTimeUs, lookahead?.recoveryTimeUs ?? recoveryTimeUs];
+  if (busyPeriod !== undefined) timesUs.push(busyPeriod.fromUs - faultEndUs, busyPeriod.toUs - faultEndUs);
   return {
     low: Math.max(0, Math.min(...timesUs) - (resolutionUs ?? 0)) / 1000,
     high: Math.max(...timesUs) / 1000,
     reason:
-      lookahead === undefined
-        ? `but backlogs are sampled every ${formatTime(resolutionUs!)}`
-        : `but the signals give another time if the run continues to ${formatTime(lookahead.endUs)}${lookahead.omitsRepetitions ? WITHOUT_REPETITIONS : ""}`,
+      busyPeriod !== undefined
+        ? `but ${busyPeriod.signal} also has random peaks`
+        : lookahead === undefined
+          ? `but backlogs are sampled every ${formatTime(resolutionUs!)}`
+          : `but the signals give another time if the run continues to ${formatTime(lookahead.endUs)}${lookahead.omitsRepetitions ? WITHOUT_REPETITIONS : ""}`,
   };
 }
 
@@ -250,7 +256,8 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
       const onset = describeOnset(evidence);
       return onset === undefined ? verdict : { ...verdict, reason: `${verdict.reason}; ${onset}` };
     }
-    results.push(verdict);
+    const busyPeriod = verdict.kind === "recovered" && findBusyPeriod(evidence, verdict);
+    results.push(busyPeriod ? { ...verdict, busyPeriod } : verdict);
   }
   const undecided = results.filter((verdict) => verdict.kind === "inconclusive");
   const recovered = results.filter((verdict) => verdict.kind === "recovered");

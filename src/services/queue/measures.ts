@@ -17,8 +17,15 @@ export const queueMeasures = {
     whilePaused: "retries",
   },
   acknowledged: total("messages that a consumer has acknowledged", ({ counts }) => counts.acknowledged),
-  processed: {
-    ...total("deliveries that a consumer completed, including late ones", ({ counts }) => counts.processed),
+  processed: total(
+    "deliveries that a consumer completed, including late ones",
+    ({ counts }) => counts.processed,
+  ),
+  finished: {
+    ...total(
+      "messages that were both processed and acknowledged, each counted once",
+      ({ options, counts }) => (options.acknowledges === "before" ? counts.processed : counts.acknowledged),
+    ),
     role: "completed",
   },
   redelivered: total(

@@ -31,3 +31,24 @@ it("does not tolerate a small loss if the baseline has none", () => {
 it("recovers from a pause if the loss returns to its baseline", () => {
   expect(verdictWith("8400us", "{ at: 10s, pause: w, for: 1s }")).toMatch(/^Recovered/);
 });
+
+it("reports a lasting rise of the loss within the tolerance", () => {
+  // 1 - 10 / 10.1 is 1%, and 1 - 10 / 10.35 is 3.4%.
+  const services =
+    "q: { program: queue, calls: w, prefetch: 1, room: 5, overflow: drop-newest }, w: { work: 8100us }";
+  const clients = "p: { calls: q, rate: 100/s, arrivals: constant, mix: { write: 1 }, keys: 100 }";
+  expect(verdictOf(services, clients, "{ at: 30s, change: w, to: { work: 8350us } }", 60)).toMatch(
+    /persists, and 3\.[345]% of the messages that left "q" from 45 s to 60 s were dropped, against a loss of (0\.9|1|1\.1)% /,
+  );
+});
+
+it("counts a message that is processed twice as one success", () => {
+  // Each message outlasts its lease and holds both credits for 27 ms, so 37 of the 100 per second get through.
+  const verdict = verdictOf(
+    "q: { program: queue, calls: w, prefetch: 2, lease: 15ms, room: 5, overflow: drop-newest }, w: { slots: 10, work: 19ms }",
+    "p: { calls: q, rate: 100/s, arrivals: constant, mix: { write: 1 }, keys: 100 }",
+    changeTo("25ms"),
+    24,
+  );
+  expect(verdict).toMatch(/^No recovery within 14 s: 63% of the messages/);
+});

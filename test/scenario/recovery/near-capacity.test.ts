@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { valuesOf } from "../../../src/base/index.ts";
+import { formatRecovery } from "../../../src/metrics/index.ts";
 import { createRun } from "../../../src/scenario/index.ts";
 import { compareWithControl } from "../../../src/scenario/metrics/control-run.ts";
 import { findSubgraphs } from "../../../src/scenario/metrics/outages.ts";
@@ -80,5 +81,54 @@ run: { until: 200s }`;
       isAsDegraded: false,
       symptom: expect.stringMatching(/^the backlog of "kafka" is \d+ at 200 s$/) as string,
     });
+  });
+});
+
+describe("a load change near the capacity", () => {
+  /** Returns the verdict, and when the backlog first has the limit for the mean of an M/M/1 queue, that mean, and zero, µs after the change. */
+  function changeLoad(services: string, rate: number, to: number, seed: number) {
+    const text = `lightcone: 1
+title: T
+seed: ${seed}
+services: { ${services} }
+clients: { p: { calls: s, rate: ${rate}/s, keys: 1000, policy: {}, mix: { write: 100 } } }
+faults: [{ at: 30s, load: p, to: ${to}/s, for: 5s }]
+checks: []
+run: { until: 240s }`;
+    const run = createRun(open(text), { record: "least", analyzesRecovery: true });
+    run.advance();
+    const { backlog } = sampledSystems(run.cluster).find(({ name }) => name === "s")!;
+    const mean = (rate * rate) / (20 * (20 - rate));
+    const [limitUs, meanUs, emptyUs] = [2 * mean + 1, mean, 0].map(
+      (length) =>
+        valuesOf(run.cluster.samples.taken).find(
+          ({ timeUs }, row) => timeUs >= 35e6 && backlog[row]! <= length,
+        )!.timeUs - 35e6,
+    );
+    const recovery = run.result().recovery!;
+    if (recovery.kind !== "recovered") throw new Error(recovery.reason);
+    return { recovery, limitUs: limitUs!, meanUs: meanUs!, emptyUs: emptyUs! };
+  }
+
+  it.each([33, 49])("times the drain if the baseline of seed %i is a busy period", (seed) => {
+    const services = "s: { program: queue, calls: w }, w: { work: exponential(48ms) }";
+    const { recovery, limitUs, emptyUs } = changeLoad(services, 18, 30, seed);
+    expect(recovery.recoveryTimeUs).toBeGreaterThanOrEqual(limitUs);
+    expect(recovery.recoveryTimeUs).toBeLessThanOrEqual(emptyUs);
+  });
+
+  it.each([
+    ["a harmless rise", 18, 18.2, 15],
+    ["a dip", 18, 16, 15],
+    ["a surge", 19, 30, 7],
+  ])("gives a range if a random busy period follows %s", (_, rate, to, seed) => {
+    const { recovery, meanUs, emptyUs } = changeLoad(SYSTEMS.service, rate, to, seed);
+    expect(formatRecovery(recovery).reason).toContain("the recovery time is uncertain: it is between");
+    expect(recovery.busyPeriod!.fromUs - 35e6).toBeLessThanOrEqual(meanUs);
+    expect(recovery.busyPeriod!.toUs - 35e6).toBeGreaterThanOrEqual(emptyUs);
+  });
+
+  it("gives no range for a backlog that the surge clearly caused", () => {
+    expect(changeLoad(SYSTEMS.service, 17, 30, 1).recovery.busyPeriod).toBeUndefined();
   });
 });
