@@ -153,7 +153,7 @@ export function formatScope({ untilUs, extendedToUs }: Scope): string {
 
 /** States how the counts of a search for an expression differ from those of a sweep with the same claim. */
 export const COUNTING_NOTE =
-  "Unlike in a sweep, failed requests count as infinitely slow unless the condition allows them, requests in flight at the end count with their eventual outcome, and a run that ends in a transient is extended or undecided.";
+  "Unlike in a sweep, failed requests count as infinitely slow unless the condition allows them (a mean allows 1%), requests in flight at the end count with their eventual outcome, and a run that ends in a transient is extended or undecided.";
 
 /** Formats the outcomes of long runs, such as "6 of 8 runs of 100s, with 1 undecided". */
 export function formatLongRuns({ held, runs, undecided, untilUs }: LongRunResult): string {
