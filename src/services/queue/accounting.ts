@@ -30,16 +30,19 @@ export function saveAccounting(state: QueueState, durable: Durable): QueueAccoun
   const nameOf = ({ f, key, value }: Operation): string => `${f} ${key} ${valueText(value)}`;
   const unacknowledged = new Set([...unsynced, ...syncing].map(({ request }) => nameOf(request)));
   const held = messages.at.filter((message) => message !== undefined);
-  const gone = held.filter(
-    (one) => one.where !== "done" && !ids.has(one.id) && !unacknowledged.has(nameOf(one)),
-  );
+  const deadLetters = deadLettersOnDisk(durable);
+  // A crash undoes a redrive that is not on disk yet, so its messages are dead letters again.
+  const deadNames = new Set(deadLetters.map(nameOf));
+  const gone = held
+    .filter((one) => one.where !== "done" && !ids.has(one.id) && !unacknowledged.has(nameOf(one)))
+    .filter((one) => !(one.isRedriven && deadNames.has(nameOf(one))));
   // A consumer can still process a message that is out.
   const lost = gone.filter(({ where }) => where !== "out");
   return {
     options,
     undelivered: held.filter(({ deliveries }) => deliveries === 0).map(({ id }) => id),
     storedUs: onDisk.map(({ storedUs }) => storedUs).sort((one, other) => one - other),
-    deadLetters: deadLettersOnDisk(durable).length,
+    deadLetters: deadLetters.length,
     lost: lost.length + (options.durable ? 0 : dead.length),
     unconfirmed: queueMeasures.unconfirmed.of(state, 0) + atMostOnceDeliveries(state).length,
     interrupted: gone.length - lost.length,

@@ -1,5 +1,5 @@
 import type { Context, Durable } from "../../cluster/index.ts";
-import { remove, store, type Stored } from "./messages.ts";
+import { remove, scheduleFlush, store, type Stored } from "./messages.ts";
 import type { QueueState } from "./state.ts";
 
 /** Beginning of the names of the disk's cells, one for each dead letter in turn. */
@@ -15,12 +15,13 @@ export function bury(state: QueueState, place: number, ctx: Context): void {
   remove(state, place, ctx);
 }
 
-/** An operator has dead letters delivered again, as new messages. */
+/** Returns the dead letters to the end of the queue, and resets their age and delivery count. */
 export function redrive(state: QueueState, ctx: Context): void {
   state.dead.forEach((_, index) => {
     if (state.options.durable) ctx.disk.write(CELL + index, null);
   });
-  for (const letter of state.dead.splice(0)) store(state, letter, ctx);
+  for (const letter of state.dead.splice(0)) store(state, { ...letter, isRedriven: true }, ctx);
+  scheduleFlush(state, ctx);
 }
 
 export function deadLettersOnDisk({ cells }: Durable): Stored[] {

@@ -32,7 +32,7 @@ function send(state: QueueState, place: number, consumer: number, ctx: Context):
   const id = ++state.sent;
   const isForgotten = state.options.acknowledges === "before";
   message.deliveries++;
-  if (message.deliveries > 1) state.counts.redelivered++;
+  if (message.deliveries > 1 || message.isRedriven) state.counts.redelivered++;
   message.sentUs = ctx.monotonicTime();
   const delivery = putIn<Delivery>(state.deliveries, {
     message: place,
@@ -46,6 +46,7 @@ function send(state: QueueState, place: number, consumer: number, ctx: Context):
   message.delivery = delivery;
   const attempt = message.deliveries > 1 ? message.deliveries : undefined;
   const request = createRequest(sessionAt(ctx.self, 0, delivery), id, attempt, message);
+  if (message.isRedriven) request.isResent = true;
   if (tenant !== undefined) request.tenant = tenant;
   if (priority !== 5) request.priority = priority;
   ctx.send<ClientRequest>(state.consumers[consumer]!.node, request);

@@ -12,7 +12,7 @@ const LEAST_PAUSE_US = 1_000;
 const FLUSH_US = 1_000_000;
 
 /** The part of a message that lasts. */
-export type Stored = Operation & Pick<Message, "tenant" | "priority">;
+export type Stored = Operation & Pick<Message, "tenant" | "priority"> & { readonly isRedriven?: boolean };
 
 /** Stores a message at the end of the queue. A restored message keeps its id, age and delivery count. */
 export function store(
@@ -32,6 +32,7 @@ export function store(
     value,
     tenant,
     priority,
+    isRedriven: stored.isRedriven === true,
     storedUs,
     position: ++state.last,
     deliveries: restored?.deliveries ?? 0,
@@ -173,7 +174,12 @@ export function removeWaiting(state: QueueState, place: number, ctx: Context): v
 function erase(state: QueueState, place: number, ctx: Context): void {
   if (!state.options.durable) return;
   ctx.disk.write(CELL + place, null);
-  if (state.isFlushing) return;
+  scheduleFlush(state, ctx);
+}
+
+/** Syncs the writes that no sender waits for within `FLUSH_US`. */
+export function scheduleFlush(state: QueueState, ctx: Context): void {
+  if (!state.options.durable || state.isFlushing) return;
   state.isFlushing = true;
   ctx.setTimer("flush", FLUSH_US);
 }

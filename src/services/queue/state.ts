@@ -108,6 +108,8 @@ export interface Message extends Operation {
   readonly id: number;
   readonly tenant: string | undefined;
   readonly priority: number;
+  /** True if it was a dead letter, so that its first delivery is a redelivery. */
+  readonly isRedriven: boolean;
   readonly storedUs: number;
   /** Its place in the order. */
   position: number;

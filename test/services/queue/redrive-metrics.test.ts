@@ -1,0 +1,36 @@
+import { expect, it } from "vitest";
+import { open, resultOf } from "../../scenario/open.ts";
+
+/** The only message is a dead letter at 3 s. It is redriven at 10 s, and due again at 12 s. */
+function metricsWith(fault: string) {
+  return resultOf(
+    open(`lightcone: 1
+title: T
+services: { q: { program: queue, calls: w, lease: 1s, deliveries: 1, delay: 2s }, w: { work: 10ms } }
+clients: { p: { calls: q, rate: 1/s, arrivals: constant, operations: 1, mix: { write: 100 } } }
+faults: [{ at: 0s, pause: w, for: 7s }, { at: 10s, ask: q, to: redrive }, ${fault}]
+metrics: [messages redelivered, requests repeated of w, dead letters from 15s, messages lost]
+run: { until: 20s }`),
+  ).metrics;
+}
+
+it.each(["", "{ at: 11500ms, crash: q, for: 1s }"])(
+  "counts a redriven dead letter as a redelivery %s",
+  (fault) => {
+    expect(metricsWith(fault)).toEqual({
+      "messages redelivered": 1,
+      "requests repeated of w": 1,
+      "dead letters from 15s": 0,
+      "messages lost": 0,
+    });
+  },
+);
+
+it("does not count a message as lost if a crash undoes its redrive", () => {
+  expect(metricsWith("{ at: 10500ms, crash: q, for: 1s }")).toEqual({
+    "messages redelivered": 0,
+    "requests repeated of w": 0,
+    "dead letters from 15s": 1,
+    "messages lost": 0,
+  });
+});
