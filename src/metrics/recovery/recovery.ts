@@ -179,6 +179,6 @@ export function formatRecovery(recovery: Recovery): { readonly title: string; re
 function describeStragglers({ atUs, requests, inFlight, untilUs, hasNoTimeout }: Stragglers): string {
   const subject = `${counted(requests, "request")} in flight at ${formatTime(atUs)}`;
   return inFlight === 0
-    ? `the ${subject} took until ${formatTime(untilUs)} to complete`
+    ? `the ${subject} took until ${formatTime(untilUs)} to succeed or fail`
     : `new requests succeed, but ${inFlight === requests ? "" : `${inFlight} of `}the ${subject} had not completed by ${formatTime(untilUs)}${hasNoTimeout ? ` and ${inFlight === 1 ? "has" : "have"} no timeout` : ""}`;
 }
