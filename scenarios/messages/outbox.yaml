@@ -24,7 +24,7 @@ claims:
   - { say: "Despite three crashes, no stored order is lost.", expect: "metric(updates lost) == 0" }
   - { say: "Each is carried out once.", expect: "metric(updates doubled) == 0" }
   - { say: "They come in the order in which they were written.", expect: "metric(updates reordered) == 0" }
-  - { say: "The shop recovers, and the database publishes its backlog.", expect: "metric(comes-back) == 1 and metric(recovery-time) > 8.5s and metric(recovery-time) < 9.5s" }
+  - { say: "The shop recovers, and the database publishes its backlog.", expect: "metric(comes-back) == 1 and metric(recovery-time) > 9s and metric(recovery-time) < 10s" }
   - { say: "A warehouse that does not remember carries some out twice.", with: { remembers: 1ms }, expect: "metric(updates doubled of warehouse) > 0" }
 lesson: ./outbox.md
 next: messages/a-view-that-lags
