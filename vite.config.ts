@@ -50,7 +50,10 @@ const testProjects: TestProjectConfiguration[] = [
       globalSetup: "test/cli/build-command.ts",
     },
   },
-  { ...engine, test: { ...shared, name: "scenarios", include: ["test/scenarios/**/*.test.ts"] } },
+  {
+    ...engine,
+    test: { ...shared, name: "scenarios", include: ["test/scenarios/**/*.test.ts"], testTimeout: 600_000 },
+  },
   {
     ...engine,
     test: { ...shared, name: "validation", include: ["test/validation/**/*.test.ts"], testTimeout: 600_000 },
