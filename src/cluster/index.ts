@@ -23,7 +23,7 @@ export * from "./fields.ts";
 export type { FaultPayload } from "./fault-schedule.ts";
 export { Groups, replicasByGroup } from "./groups.ts";
 export * from "./keyed-union.ts";
-export { eachLink, linksAcross, linksBetween, type LinkSet } from "./link-set.ts";
+export { eachLink, hasLink, linksAcross, linksBetween, type LinkSet } from "./link-set.ts";
 export { unmetCondition, type Violation } from "./monitors.ts";
 export type { Condition, LinkSpec, NetworkSpec } from "./network.ts";
 export { untriggeredOptions, type Node, type NodeSpec, type NodeStatus } from "./node.ts";

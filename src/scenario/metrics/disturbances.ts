@@ -50,8 +50,6 @@ export interface Disturbance {
   /** When it ends, which may be after the run; if it never ends, when it has taken full effect. */
   readonly toUs: number;
   readonly isLasting: boolean;
-  /** True if it ends while other faults hide it. `toUs` is then the time since which they do. */
-  readonly isEndHidden?: true;
   /** For a load change: what it adds to the rate of each client. A reduction is negative. Omitted for a whole client group. */
   readonly addedRates?: readonly { readonly node: number; readonly perUs: number }[];
   /** For a reconfiguration or a load reduction that is undone: when it has taken full effect, and when the undo begins. */
@@ -342,7 +340,7 @@ function isWarmUp(establishedUs: number, endUs: number, firstFaultUs: number): b
 }
 
 function fromPeriod(period: FaultPeriod, cluster: Cluster): Disturbance {
-  const { note, fault, targets, fromUs, toUs, hiddenFromUs, isWholeEntry, entries } = period;
+  const { note, fault, targets, fromUs, toUs, isWholeEntry, entries } = period;
   const { nodes, groups } = note.fault!;
   const plan = isWholeEntry ? undefined : planOf(period, cluster);
   const ids = (part: readonly (number | undefined)[]): number[] =>
@@ -360,14 +358,10 @@ function fromPeriod(period: FaultPeriod, cluster: Cluster): Disturbance {
     ...(fault.do === "ask" && { about: ids(targets.map(([, about]) => about)) }),
     // The last side of an isolation is every other replica.
     nodes: fault.do === "isolate" ? groups!.slice(0, -1).flat() : targets.length > 0 ? affected : nodes,
-    // A drift that is hidden throughout still leaves an offset.
-    hadEffect:
-      (hiddenFromUs !== fromUs || fault.do === "clock-drift") &&
-      entries.some((one) => hadEffect(one.note, cluster)),
+    hadEffect: entries.some((one) => hadEffect(one.note, cluster)),
     fromUs,
-    toUs: hiddenFromUs ?? (toUs < Infinity ? toUs : fromUs),
+    toUs: toUs < Infinity ? toUs : fromUs,
     isLasting: toUs === Infinity,
-    ...(hiddenFromUs !== undefined && { isEndHidden: true }),
   };
 }
 

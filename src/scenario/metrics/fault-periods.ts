@@ -4,6 +4,8 @@
  */
 import { countLeading } from "../../base/index.ts";
 import {
+  eachLink,
+  hasLink,
   isUnitFactor,
   linksAcross,
   linksBetween,
@@ -26,8 +28,6 @@ export interface FaultPeriod {
   readonly fromUs: number;
   /** Infinity if it never ends. */
   readonly toUs: number;
-  /** Given if it ends while faults of another kind hide it: the time since which they do. */
-  readonly hiddenFromUs?: number;
   /** Whether it covers the whole entry of `faults`, and no other entry changes its value. */
   readonly isWholeEntry: boolean;
   /** Its own entry and the overlapping ones that it stands for, each with the time at which it releases a target. */
@@ -44,7 +44,6 @@ interface Hold {
   readonly note: Note;
   readonly fault: Fault;
   readonly target: Target | undefined;
-  readonly fromUs: number;
   /** When its `for`, a repair or a restart removes it; Infinity if none does. */
   readonly endUs: number;
   /** Given if other holds prolong it, or if it stands for them: the original holds. */
@@ -83,13 +82,7 @@ export function faultPeriods(
     for (const target of targets.length > 0 ? targets : [undefined]) {
       const endUs = Math.min(endsUs.get(note.value) ?? Infinity, endOf(note, target));
       const key = `${BLOCKING.has(fault.do) ? "cut" : fault.do} ${target?.join() ?? (isSaturating(fault) ? "" : note.value)}`;
-      (states.get(key) ?? states.set(key, []).get(key)!).push({
-        note,
-        fault,
-        target,
-        fromUs: note.timeUs,
-        endUs,
-      });
+      (states.get(key) ?? states.set(key, []).get(key)!).push({ note, fault, target, endUs });
     }
   }
   const repairsUs = new Set(
@@ -97,27 +90,24 @@ export function faultPeriods(
       fault !== undefined && isRepair(fault.fault, cluster) ? timeUs : [],
     ),
   );
-  const report = ({ note, fault, target, endUs, joined }: Hold, fromUs: number, toUs: number): void => {
-    const isWholeEntry =
-      joined === undefined && fault === note.fault!.fault && fromUs === note.timeUs && toUs === endUs;
-    const key = `${fromUs} ${toUs} ${isWholeEntry} ${valueOf(fault)}`;
-    const known = periods.get(note)!;
-    if (!known.has(key))
-      known.set(key, { note, fault, targets: [], fromUs, toUs, isWholeEntry, entries: [] });
-    for (const entry of joined ?? [{ note, endUs: toUs }]) known.get(key)!.entries.push(entry);
-    if (target !== undefined) known.get(key)!.targets.push(target);
-  };
   for (const holds of states.values())
-    if (!isSaturating(holds[0]!.fault)) replay(holds, cluster, report);
-    else
-      for (const hold of joinOverlapping(holds, [], repairsUs, cluster))
-        report(hold, hold.fromUs, hold.endUs);
-  return markHiddenEnds(
-    Array.from(periods.values())
-      .flatMap((known) => Array.from(known.values()))
-      .map((one) => (one.targets.length === counts.get(one.note) ? one : { ...one, isWholeEntry: false })),
-    cluster,
-  );
+    replay(
+      joinOverlapping(holds, repairsUs, cluster),
+      cluster,
+      ({ note, fault, target, endUs, joined }, fromUs, toUs) => {
+        const isWholeEntry =
+          joined === undefined && fault === note.fault!.fault && fromUs === note.timeUs && toUs === endUs;
+        const key = `${fromUs} ${toUs} ${isWholeEntry} ${valueOf(fault)}`;
+        const known = periods.get(note)!;
+        if (!known.has(key))
+          known.set(key, { note, fault, targets: [], fromUs, toUs, isWholeEntry, entries: [] });
+        for (const entry of joined ?? [{ note, endUs: toUs }]) known.get(key)!.entries.push(entry);
+        if (target !== undefined) known.get(key)!.targets.push(target);
+      },
+    );
+  return Array.from(periods.values())
+    .flatMap((known) => Array.from(known.values()))
+    .map((one) => (one.targets.length === counts.get(one.note) ? one : { ...one, isWholeEntry: false }));
 }
 
 const BLOCKING: ReadonlySet<Fault["do"]> = new Set(["cut", "isolate", "partition"]);
@@ -134,152 +124,54 @@ function isSaturating(fault: Fault): boolean {
   return SATURATING.has(fault.do) || ("probability" in fault && fault.probability === 1);
 }
 
-/** The kinds of faults that a state of their node or of all their links hides. */
-const HIDDEN_BY: Readonly<Record<"down" | "stopped" | "cut", readonly Fault["do"][]>> = {
-  down: ["pause"],
-  stopped: ["slow-node", "disk-slow", "disk-stall", "disk-lose", "clock-drift", "clock-step"],
-  // A crash does not hide a link fault, because a cut also keeps peers from noticing the crash.
-  cut: ["slow", "lossy", "duplicate", "reorder"],
-};
-
-function statesOf({ do: kind }: Fault): string[] {
-  if (BLOCKING.has(kind)) return ["cut"];
-  return kind === "crash" ? ["down", "stopped"] : kind === "pause" ? ["stopped"] : [];
-}
-
-/** Sets `hiddenFromUs`. With time reversed, the end of a hidden fault is prolonged until the faults that hide it begin. */
-function markHiddenEnds(periods: readonly FaultPeriod[], cluster: Cluster): FaultPeriod[] {
-  const scopes = new Map<string, { holds: Hold[]; ends: Hold[]; owners: FaultPeriod[] }>();
-  const scopesOf = (state: string, { targets }: FaultPeriod) =>
-    (state === "cut" ? [undefined] : targets).map((target) => {
-      const key = `${state} ${target?.join() ?? ""}`;
-      if (!scopes.has(key)) scopes.set(key, { holds: [], ends: [], owners: [] });
-      return { target, ...scopes.get(key)! };
-    });
-  for (const period of periods) {
-    const { note, fault, fromUs, toUs } = period;
-    for (const { target, holds } of statesOf(fault).flatMap((state) => scopesOf(state, period)))
-      holds.push({ note, fault, target, fromUs: -toUs, endUs: -fromUs });
-    const [state] = Object.entries(HIDDEN_BY).find(([, kinds]) => kinds.includes(fault.do)) ?? [];
-    // A repair may still precede an end that lies ahead.
-    if (state === undefined || toUs > cluster.nowUs) continue;
-    for (const { target, ends, owners } of scopesOf(state, period)) {
-      ends.push({ note, fault, target, fromUs: -toUs, endUs: -toUs });
-      owners.push(period);
-    }
-  }
-  const sinceUs = new Map<FaultPeriod, number>();
-  for (const { holds, ends, owners } of scopes.values()) {
-    const prolonged = ends.length > 0 ? joinOverlapping(holds, ends, new Set(), cluster) : [];
-    owners.forEach((period, index) =>
-      sinceUs.set(period, Math.max(sinceUs.get(period) ?? period.fromUs, -prolonged[index]!.endUs)),
-    );
-  }
-  return periods.map((period) => {
-    const hiddenFromUs = sinceUs.get(period) ?? Infinity;
-    return hiddenFromUs < period.toUs ? { ...period, hiddenFromUs } : period;
-  });
-}
-
-/** A hold with those that it absorbs. */
-interface Run {
-  readonly first: Hold;
-  readonly joined: Hold[];
-  endUs: number;
-}
-
 /**
- * Prolongs each hold for as long as others cover its node or all its links, because its own end changes nothing. It absorbs the holds
- * that start on exactly the same target in that time. All holds are saturating, and are on one node or on links.
+ * Prolongs each saturating hold for as long as others cover its node or all its links, because its own end changes nothing. It absorbs
+ * the holds that start on exactly the same target in that time. All holds are of one kind, in the order of their start.
  *
- * @param passive - Holds that are prolonged in the same way, but cover nothing. They come first in the result, in the same order.
  * @param repairsUs - The times of repairs. A hold that starts at such a time follows the repair, so it prolongs nothing.
  */
 function joinOverlapping(
   holds: readonly Hold[],
-  passive: readonly Hold[],
   repairsUs: ReadonlySet<number>,
   { nodes }: Cluster,
 ): readonly Hold[] {
-  if (holds.length === 0 || holds.length + passive.length === 1) return [...passive, ...holds];
-  const applied = new Map<Hold, LinkSet | undefined>();
-  const runs: Run[] = [];
-  // A run is examined only when the first of the holds that cover it ends.
-  const waiting = new Map<Hold, Run[]>();
-  const wait = (run: Run, hold: Hold): unknown =>
-    (waiting.get(hold) ?? waiting.set(hold, []).get(hold)!).push(run);
-  const start = (first: Hold): Run => {
-    const run = { first, joined: [first], endUs: Infinity };
-    runs.push(run);
-    wait(run, first);
-    return run;
+  if (holds.length < 2 || !isSaturating(holds[0]!.fault)) return holds;
+  const covers = (others: readonly Hold[], hold: Hold): boolean => {
+    if (others.length === 0 || hold.target !== undefined) return others.length > 0;
+    const links = linksOf(hold.note, nodes.length);
+    if (links === undefined) return others.some(({ note }) => linksOf(note, nodes.length) === undefined);
+    const held = others.map(({ note }) => linksOf(note, nodes.length) ?? []);
+    for (const [from, to] of eachLink(links)) if (!held.some((one) => hasLink(one, from, to))) return false;
+    return true;
   };
-  const linksIn = ({ note, target }: Hold) =>
-    target === undefined ? linksOf(note, nodes.length) : undefined;
-  const covers = (one: Hold, other: Hold): boolean => findCover([[one, linksIn(one)]], other) !== undefined;
-  // Equal sets of links connect the same nodes.
-  const byNodes = new Map<string, Run[]>();
-  const events = [...eventsOf(holds), ...eventsOf(passive).filter(({ isEnd }) => isEnd)];
   const rank = ({ isEnd, timeUs }: HoldEvent): number => Number(isEnd !== repairsUs.has(timeUs));
-  passive.forEach(start);
-  for (const { hold, timeUs, isEnd } of events.sort((a, b) => a.timeUs - b.timeUs || rank(a) - rank(b))) {
+  const applied = new Set<Hold>();
+  const runs: { first: Hold; joined: Hold[]; endUs: number }[] = [];
+  const open = new Set<(typeof runs)[number]>();
+  for (const { hold, timeUs, isEnd } of eventsOf(holds).sort(
+    (a, b) => a.timeUs - b.timeUs || rank(a) - rank(b),
+  )) {
     if (isEnd) {
       applied.delete(hold);
-      for (const run of waiting.get(hold) ?? []) {
-        const cover = findCover(applied, run.first);
-        if (cover === undefined) run.endUs = timeUs;
-        else wait(run, cover);
+      for (const run of open) {
+        if (applied.has(run.joined.at(-1)!) || covers(Array.from(applied), run.first)) continue;
+        run.endUs = timeUs;
+        open.delete(run);
       }
-      waiting.delete(hold);
     } else if (hold.endUs === timeUs) runs.push({ first: hold, joined: [hold], endUs: timeUs });
     else {
-      applied.set(hold, linksIn(hold));
-      const key = hold.target === undefined ? hold.note.fault!.nodes.join() : "";
-      const open = (byNodes.get(key) ?? []).filter(({ endUs }) => endUs === Infinity);
-      const same = open.find(({ first }) => covers(first, hold) && covers(hold, first));
-      if (same === undefined) open.push(start(hold));
-      else same.joined.push(hold);
-      byNodes.set(key, open);
+      applied.add(hold);
+      const same = Array.from(open).find(({ first }) => covers([first], hold) && covers([hold], first));
+      if (same !== undefined) same.joined.push(hold);
+      else {
+        runs.push({ first: hold, joined: [hold], endUs: Infinity });
+        open.add(runs.at(-1)!);
+      }
     }
   }
   return runs.map(({ first, joined, endUs }) =>
     joined.length === 1 && endUs === first.endUs ? first : { ...first, endUs, joined },
   );
-}
-
-/** The links from each sender to each receiver other than itself. */
-type Block = readonly [senders: readonly number[], receivers: readonly number[]];
-
-/** Returns the first to end of some holds that together cover the node or the links of another one; undefined if they do not. */
-function findCover(
-  others: Iterable<readonly [Hold, LinkSet | undefined]>,
-  { note, target }: Hold,
-): Hold | undefined {
-  let rest = target === undefined ? blocksOf(note) : undefined;
-  let first: Hold | undefined;
-  for (const [other, links] of others) {
-    if (rest === undefined && links === undefined) return other;
-    if (rest === undefined || links === undefined) continue;
-    const reduced = rest.flatMap((block) => subtractLinks(block, links));
-    if (countPairs(reduced) < countPairs(rest) && other.endUs <= (first?.endUs ?? Infinity)) first = other;
-    if (reduced.length === 0) return first;
-    rest = reduced;
-  }
-  return undefined;
-}
-
-/** Senders share their rows in a `LinkSet`, so this is linear in the number of nodes. */
-function subtractLinks([senders, receivers]: Block, links: LinkSet): Block[] {
-  const byRow = new Map<LinkSet[number], number[]>();
-  for (const from of senders)
-    (byRow.get(links[from]) ?? byRow.set(links[from], []).get(links[from])!).push(from);
-  return Array.from(byRow, ([row, own]): Block => [own, receivers.filter((to) => row?.[to] !== 1)]).filter(
-    ([from, to]) => from.length * to.length > (from[0] === to[0] ? 1 : 0),
-  );
-}
-
-function countPairs(blocks: readonly Block[]): number {
-  return blocks.reduce((sum, [senders, receivers]) => sum + senders.length * receivers.length, 0);
 }
 
 /** Returns the links of a network fault; undefined for a `majority-ring`, whose links are always the same. */
@@ -290,13 +182,6 @@ function linksOf({ fault: note }: Note, count: number): LinkSet | undefined {
     : linksAcross(senders, receivers!, count);
 }
 
-/** Returns the same links as `linksOf`. */
-function blocksOf({ fault: note }: Note): Block[] | undefined {
-  const { groups, senders, receivers } = note!;
-  if (senders !== undefined) return [[senders, receivers!]];
-  return groups?.map((group) => [group, groups.filter((other) => other !== group).flat()]);
-}
-
 interface HoldEvent {
   readonly hold: Hold;
   readonly timeUs: number;
@@ -305,7 +190,7 @@ interface HoldEvent {
 
 function eventsOf(holds: readonly Hold[]): HoldEvent[] {
   return holds.flatMap((hold) => [
-    { hold, timeUs: hold.fromUs, isEnd: false },
+    { hold, timeUs: hold.note.timeUs, isEnd: false },
     ...(hold.endUs < Infinity ? [{ hold, timeUs: hold.endUs, isEnd: true }] : []),
   ]);
 }
