@@ -31,6 +31,8 @@ const steps = {
 /** Tests that compute. One process runs them all, which reads and translates the engine once. */
 const computing = ["rooms", "unit", "cli", "scenarios", "validation"];
 
+const MAX_FAILURE_LINES = 8;
+
 const wanted = process.argv.slice(2);
 const unknown = wanted.filter((name) => !(name in steps));
 if (unknown.length > 0) {
@@ -62,6 +64,7 @@ const total = {
   deferred: sum("deferred"),
 };
 printSkips(total.skips);
+printFailures(inOrder.flatMap(({ failures = [] }) => failures));
 console.log("");
 for (const result of inOrder) {
   console.log(
@@ -75,6 +78,16 @@ function printSkips(skips) {
   for (const reason of new Set(skips.map((skip) => skip.reason))) {
     const names = skips.filter((skip) => skip.reason === reason).map(({ name }) => `  ${name}`);
     console.log(`\n── ${names.length} skipped because ${reason}\n${names.join("\n")}`);
+  }
+}
+
+/** Repeats the failures at the end of the output, because CI systems often keep only the last lines of a long log. */
+function printFailures(failures) {
+  if (failures.length === 0) return;
+  console.log(`\n── ${failures.length} failed`);
+  for (const { name, message } of failures) {
+    const lines = message.split("\n").slice(0, MAX_FAILURE_LINES);
+    console.log([`  ${name}`, ...lines.map((line) => `    ${line}`)].join("\n"));
   }
 }
 
@@ -158,19 +171,30 @@ function countTests(files) {
     ({ status, assertionResults }) => status === "failed" && !assertionResults.some(isFailed),
   );
   const notRun = tests.filter(({ status }) => status !== "passed" && status !== "failed");
-  const skips = notRun.flatMap(({ file, ancestorTitles, title, meta }) => {
-    const reason = meta?.skipReason ?? (broken.includes(file) ? "a hook in the file failed" : undefined);
-    const name = [relative(".", file.name), ...ancestorTitles, title].join(" > ");
-    return reason === undefined ? [] : [{ name, reason }];
+  const skips = notRun.flatMap((test) => {
+    const reason =
+      test.meta?.skipReason ?? (broken.includes(test.file) ? "a hook in the file failed" : undefined);
+    return reason === undefined ? [] : [{ name: fullName(test), reason }];
   });
+  const failures = [
+    ...tests
+      .filter(isFailed)
+      .map((test) => ({ name: fullName(test), message: test.failureMessages.join("\n") })),
+    ...broken.map(({ name, message }) => ({ name: relative(".", name), message })),
+  ];
   const ms = files.reduce((elapsed, { startTime, endTime }) => elapsed + endTime - startTime, 0);
   return {
     seconds: (ms / 1000).toFixed(1),
     passed: tests.filter(({ status }) => status === "passed").length,
-    failed: tests.filter(isFailed).length + broken.length,
+    failed: failures.length,
+    failures,
     skips,
     deferred: notRun.length - skips.length,
   };
+}
+
+function fullName({ file, ancestorTitles, title }) {
+  return [relative(".", file.name), ...ancestorTitles, title].join(" > ");
 }
 
 function isFailed(test) {
