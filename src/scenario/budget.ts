@@ -3,8 +3,8 @@ import type { Scenario } from "./scenario.ts";
 
 export type Budget = Scenario["budget"];
 
-/** Events between two looks at a run's budgets, besides that of events. */
-const LOOK_EVERY = 2_000;
+/** The number of events between two budget checks or progress reports. The event budget is enforced exactly. */
+export const LOOK_EVERY = 2_000;
 
 /** Events under way at once that no run has to account for: many nodes, or long latencies, need some. */
 const ALWAYS_ALLOWED = 100_000;

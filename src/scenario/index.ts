@@ -1,4 +1,4 @@
-export { findExceeded, STANDSTILL } from "./budget.ts";
+export { findExceeded, LOOK_EVERY, STANDSTILL } from "./budget.ts";
 export { appendFault } from "./append-fault.ts";
 export type { CheckResult } from "./checks.ts";
 export { copiesOf, copiesWith } from "./copies.ts";

@@ -1,10 +1,57 @@
-/** A file of its own, so that `session` can load it on demand. */
-export {
+/** Evaluates a finished run for the web app. This module is loaded on demand. */
+import { formatDuration, valuesOf } from "../base/index.ts";
+import { whyMissed, type Cluster } from "../cluster/index.ts";
+import {
   describeChecks,
   judge,
   labelOfCheck,
+  LOOK_EVERY,
   missedFaults,
   reportedChecks,
+  unitOfMetric,
   untriggeredSettings,
   warningsOf,
 } from "../scenario/index.ts";
+import type { Judgement } from "./api.ts";
+import type { Branch } from "./branch.ts";
+
+/**
+ * The total number of events in the additional runs behind a verdict, during which the session handles no other call.
+ * A wall-clock limit would make the verdict depend on the speed of the machine.
+ */
+const MAX_EXTRA_EVENTS = 5_000_000;
+
+/** Returns the verdicts, metrics and warnings of a branch that has been simulated up to `frontier`. */
+export function judgeBranch(branch: Branch, frontier: Cluster): Judgement {
+  let extraEvents = 0;
+  const judged = judge(branch.scenario, frontier, {
+    countsDiscarded: true,
+    onProgress: () => void (extraEvents += LOOK_EVERY),
+    shouldStop: () => extraEvents >= MAX_EXTRA_EVENTS,
+  });
+  const metrics = judged.metrics.map(([name, value]) => [name, value, unitOfMetric(name)] as const);
+  const says = new Map(describeChecks());
+  const checks = [...reportedChecks(judged.checks), ...(judged.skippedChecks ?? [])].map((check) => ({
+    ...check,
+    label: labelOfCheck(check),
+    says: says.get(check.name) ?? "",
+  }));
+  const warnings = [
+    ...warningsOf(branch.scenario),
+    ...missedFaults(branch.scenario, branch.seed, frontier).map(
+      ({ text, timeUs, why }) => `"${text}" at ${formatDuration(timeUs)} had no effect: ${why}.`,
+    ),
+  ];
+  const missedFaultIds = valuesOf(frontier.notes)
+    .filter((note) => whyMissed(frontier, note) !== undefined)
+    .map(({ value }) => value);
+  const untriggered = judged.done ? untriggeredSettings(branch.scenario, frontier, warnings) : [];
+  return {
+    ...judged,
+    checks,
+    metrics,
+    ...(warnings.length === 0 ? {} : { warnings }),
+    ...(missedFaultIds.length === 0 ? {} : { missedFaultIds }),
+    ...(untriggered.length === 0 ? {} : { untriggered }),
+  };
+}

@@ -1,22 +1,7 @@
-import {
-  countLeading,
-  formatDuration,
-  type InputError,
-  ok,
-  type Result,
-  valueAt,
-  valuesOf,
-} from "../base/index.ts";
-import { pendingMessages, whyMissed } from "../cluster/index.ts";
+import { countLeading, type InputError, ok, type Result, valueAt, valuesOf } from "../base/index.ts";
+import { pendingMessages } from "../cluster/index.ts";
 import { NO_NODE } from "../kernel/index.ts";
-import {
-  ENGINE,
-  findExceeded,
-  loadRest,
-  loadYamlParser,
-  parseScenario,
-  unitOfMetric,
-} from "../scenario/index.ts";
+import { ENGINE, findExceeded, loadRest, loadYamlParser, parseScenario } from "../scenario/index.ts";
 import type {
   AttemptInfo,
   AttemptsOf,
@@ -54,12 +39,10 @@ interface Open extends Opened {
 const MOST_RECORDS = 40_000;
 /** Events between two looks at the clock. */
 const SLICE = 1_000;
-/** Wall-clock limit of history checks and of the additional runs behind a recovery verdict, during which the session handles no other call. */
-const MAX_CHECK_MS = 10_000;
 
 /**
- * Creates the controller behind the web app. `nowMs` is the wall clock. It paces `advance` and limits the checks behind a
- * verdict, which is inconclusive if they time out. The run itself depends neither on it nor on `keeping`.
+ * Creates the controller behind the web app. `nowMs` is the wall clock. It only paces `advance`: no result depends on it or
+ * on `keeping`.
  */
 export function createSession(nowMs: () => number, keeping: Keeping = {}): SessionApi {
   let open: Open | undefined;
@@ -111,7 +94,7 @@ export function createSession(nowMs: () => number, keeping: Keeping = {}): Sessi
     rename: (branch, name) => answer(() => rename(current(), shownBranch(branch), name)),
     remove: (branch) => answer(() => remove(current(), shownBranch(branch))),
     samples: (from, branch) => answer(() => samplesFrom(current(), shownBranch(branch), from)),
-    judge: (branch) => answer(() => judgementOf(current(), shownBranch(branch), nowMs)),
+    judge: (branch) => answer(() => judgementOf(current(), shownBranch(branch))),
     story: (of, branch) => answer(() => story(current(), shownBranch(branch), of)),
     attempts: (of, branch) => answer(() => attempts(current(), shownBranch(branch), of)),
     follow: (of, branch) => answer(() => followed(current(), shownBranch(branch), of)),
@@ -351,48 +334,10 @@ function infoOf(open: Open, branch: Branch, keepFrom = branch.id): RunInfo {
   });
 }
 
-/** The checkers are loaded when the first run is over: they are not needed before. */
-async function judgementOf(open: Open, branch: Branch, nowMs: () => number): Promise<Judgement> {
-  const {
-    describeChecks,
-    judge,
-    labelOfCheck,
-    missedFaults,
-    reportedChecks,
-    untriggeredSettings,
-    warningsOf,
-  } = await withParser(import("./judge.ts"));
-  const { frontier } = open.branches.timelineOf(branch);
-  const deadlineMs = nowMs() + MAX_CHECK_MS;
-  const judged = judge(branch.scenario, frontier, {
-    countsDiscarded: true,
-    shouldStop: () => nowMs() > deadlineMs,
-  });
-  const metrics = judged.metrics.map(([name, value]) => [name, value, unitOfMetric(name)] as const);
-  const says = new Map(describeChecks());
-  const checks = [...reportedChecks(judged.checks), ...(judged.skippedChecks ?? [])].map((check) => ({
-    ...check,
-    label: labelOfCheck(check),
-    says: says.get(check.name) ?? "",
-  }));
-  const warnings = [
-    ...warningsOf(branch.scenario),
-    ...missedFaults(branch.scenario, branch.seed, frontier).map(
-      ({ text, timeUs, why }) => `"${text}" at ${formatDuration(timeUs)} had no effect: ${why}.`,
-    ),
-  ];
-  const missedFaultIds = valuesOf(frontier.notes)
-    .filter((note) => whyMissed(frontier, note) !== undefined)
-    .map(({ value }) => value);
-  const untriggered = judged.done ? untriggeredSettings(branch.scenario, frontier, warnings) : [];
-  return {
-    ...judged,
-    checks,
-    metrics,
-    ...(warnings.length === 0 ? {} : { warnings }),
-    ...(missedFaultIds.length === 0 ? {} : { missedFaultIds }),
-    ...(untriggered.length === 0 ? {} : { untriggered }),
-  };
+/** The checkers are not needed until the first run has finished, so they are loaded then. */
+async function judgementOf(open: Open, branch: Branch): Promise<Judgement> {
+  const { judgeBranch } = await withParser(import("./judge.ts"));
+  return judgeBranch(branch, open.branches.timelineOf(branch).frontier);
 }
 
 /** Returns a snapshot of the run for an export. */

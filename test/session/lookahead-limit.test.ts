@@ -1,0 +1,31 @@
+import { expect, it } from "vitest";
+import { createSession, type Judgement } from "../../src/session/index.ts";
+import { isThorough } from "../thorough.ts";
+import { finish } from "./small-run.ts";
+
+/** Evaluates a run with a permanent reconfiguration, whose recovery requires a lookahead, while the clock advances a minute per reading. */
+async function judgeSlowly(rate: string): Promise<Judgement> {
+  const text = `lightcone: 1
+title: T
+services: { s: { slots: 1000, work: 5ms } }
+clients: { p: { calls: s, rate: ${rate}, arrivals: constant, mix: { read: 1 }, policy: {} } }
+faults: [{ at: 5s, change: s, to: { work: 10ms } }]
+run: { until: 15s }`;
+  let [nowMs, stepMs] = [0, 0];
+  const session = createSession(() => (nowMs += stepMs));
+  await session.open({ text, file: "t.yaml" });
+  await finish(session);
+  stepMs = 60_000;
+  return session.judge();
+}
+
+it("gives the same verdict on a slow machine", async () => {
+  expect((await judgeSlowly("20/s")).recovery?.kind).toBe("recovered");
+});
+
+it.runIf(isThorough)("stops a lookahead that would block the session for too long", async () => {
+  expect((await judgeSlowly("10000/s")).recovery).toMatchObject({
+    kind: "inconclusive",
+    reason: expect.stringContaining("Use `lightcone run`") as string,
+  });
+});
