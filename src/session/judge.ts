@@ -19,7 +19,7 @@ import type { Branch } from "./branch.ts";
  * The total number of events in the additional runs behind a verdict, during which the session handles no other call.
  * A wall-clock limit would make the verdict depend on the speed of the machine.
  */
-const MAX_EXTRA_EVENTS = 5_000_000;
+const MAX_EXTRA_EVENTS = 10_000_000;
 
 /** Returns the verdicts, metrics and warnings of a branch that has been simulated up to `frontier`. */
 export function judgeBranch(branch: Branch, frontier: Cluster): Judgement {

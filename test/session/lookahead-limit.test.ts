@@ -23,9 +23,13 @@ it("gives the same verdict on a slow machine", async () => {
   expect((await judgeSlowly("20/s")).recovery?.kind).toBe("recovered");
 });
 
-it.runIf(isThorough)("stops a lookahead that would block the session for too long", async () => {
-  expect((await judgeSlowly("10000/s")).recovery).toMatchObject({
-    kind: "inconclusive",
-    reason: expect.stringContaining("Use `lightcone run`") as string,
-  });
-});
+it.runIf(isThorough)(
+  "stops a lookahead that would block the session for too long",
+  { timeout: 600_000 },
+  async () => {
+    expect((await judgeSlowly("20000/s")).recovery).toMatchObject({
+      kind: "inconclusive",
+      reason: expect.stringContaining("Use `lightcone run`") as string,
+    });
+  },
+);
