@@ -7,7 +7,10 @@ import { finish } from "./small-run.ts";
 async function judgeSlowly(rate: string): Promise<Judgement> {
   const text = `lightcone: 1
 title: T
-services: { s: { slots: 1000, work: 5ms } }
+services:
+  s: { slots: 1000, work: 5ms, calls: t }
+  t: { slots: 1000, work: 1ms, calls: u }
+  u: { slots: 1000, work: 1ms }
 clients: { p: { calls: s, rate: ${rate}, arrivals: constant, mix: { read: 1 }, policy: {} } }
 faults: [{ at: 5s, change: s, to: { work: 10ms } }]
 run: { until: 15s }`;
@@ -27,7 +30,7 @@ it.runIf(isThorough)(
   "stops a lookahead that would block the session for too long",
   { timeout: 600_000 },
   async () => {
-    expect((await judgeSlowly("20000/s")).recovery).toMatchObject({
+    expect((await judgeSlowly("8000/s")).recovery).toMatchObject({
       kind: "inconclusive",
       reason: expect.stringContaining("Use `lightcone run`") as string,
     });
