@@ -19,8 +19,8 @@ params:
 metrics: [comes-back, recovery-time, operations ok from 5s]
 claims:
   - { say: "Without deadline propagation, recovery takes more than eight seconds.", expect: "metric(recovery-time) > 8s" }
-  - { say: "If every service propagates the deadline, every request sent from 9.5 s on succeeds, and latency is normal within six seconds after the pause.", with: { site: true, orders: true }, expect: "metric(answered from 9500ms) == 1 and metric(recovery-time) < 6s" }
-  - { say: "The stock drops about 260 expired requests at 10 s, and the first success follows between 10.2 s and 10.5 s.", with: { site: true, orders: true }, expect: "metric(requests expired of stock, from=9.9s, to=10.1s) > 250 and metric(throughput, from=5.1s, to=10.2s) == 0/s and metric(throughput, from=10.2s, to=10.5s) > 0/s" }
+  - { say: "If every service propagates the deadline, every request sent from 9.5 s on succeeds, and latency is normal within four seconds after the pause.", with: { site: true, orders: true }, expect: "metric(answered from 9500ms) == 1 and metric(recovery-time) < 4s" }
+  - { say: "The stock drops about 300 expired requests when it resumes, and requests succeed again within 100 ms.", with: { site: true, orders: true }, expect: "metric(requests expired of stock, from=8.9s, to=9.1s) > 270 and metric(requests expired of stock, from=8.9s, to=9.1s) < 330 and metric(throughput, from=5.1s, to=9s) == 0/s and metric(throughput, from=9s, to=9.1s) > 0/s" }
   - { say: "One service that does not is enough to lose it.", with: { site: true }, expect: "metric(recovery-time) > 8s" }
 lesson: ./deadlines-handed-on.md
 next: overload/the-noisy-neighbour

@@ -81,6 +81,8 @@ export interface Usage {
   readonly maxInFlight: number;
   /** One of its nodes may restart. */
   readonly restarts: boolean;
+  /** Messages may have to wait for the CPU of one of its nodes, or for a pause to end. */
+  readonly mayStall: boolean;
   /** Its nodes may differ in their options. */
   readonly hasNodeOptions: boolean;
   /** One of its clocks has a negative offset or steps backward, so that it may read less than 0. */

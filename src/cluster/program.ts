@@ -242,7 +242,7 @@ export interface Durable {
   readonly files: Readonly<Record<string, AppendList<unknown>>>;
 }
 
-/** Set by the simulator on a request or response: its time from reaching its receiver until it is handled. For measurements only. */
+/** Set by the simulator on a request or response: its time from reaching its receiver until it is handled. Only measurements, queue timeouts and deadlines may use it. */
 export interface ReceiverTime {
   /** The wait for the CPU or for a pause to end, µs. */
   readonly queuedUs?: number;

@@ -480,18 +480,3 @@ run: { until: 5s }`);
     expect(runAt(services, 150).limits).toEqual([`services.w.slots services.s.${limit}`]);
   });
 });
-
-it("explains why a pause does not trigger a queue timeout", () => {
-  const scenario = open(`lightcone: 1
-title: T
-services: { s: { slots: 4, work: 10ms, patience: 100ms } }
-clients: { p: { calls: s, rate: 2/s, arrivals: constant, policy: {} } }
-faults: [{ at: 2s, pause: s, for: 3s }]
-run: { until: 8s }`);
-  const paused = createRun(scenario);
-  paused.advance();
-  expect(untriggeredSettings(scenario, paused.cluster, [])).toContainEqual({
-    setting: "services.s.patience",
-    evidence: "no queue timeout; a request that arrives during a pause waits unread, which does not count",
-  });
-});

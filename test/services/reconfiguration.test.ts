@@ -43,9 +43,13 @@ it("shares the cores among running requests after slots are raised above cores",
 
 it("a paused service applies a change when it resumes", () => {
   const faults = "faults: [{ at: 1100ms, pause: s, for: 1s }, { at: 2s, change: s, to: { slots: 2 } }]";
-  expect(answersOf("s: { work: 1s, patience: 500ms }", burst("ab"), faults)).toEqual([
+  expect(answersOf("s: { work: 1s, patience: 1100ms }", burst("ab"), faults)).toEqual([
     ["a", 3000],
     ["b", 3100],
+  ]);
+  expect(answersOf("s: { work: 1s, patience: 1s }", burst("ab"), faults)).toEqual([
+    ["b", 2100, "refused"],
+    ["a", 3000],
   ]);
 });
 

@@ -283,6 +283,7 @@ function usageOf(system: System, flows: readonly Flow[], topology: Topology, add
     replicas: system.replicas.length,
     calleeReplicas: callees.size === 1 ? Array.from(callees)[0]!.replicas.length : 0,
     maxInFlight: addsFaults ? Infinity : maxInFlight(system, topology),
+    mayStall: addsFaults || mayDelayTimers(system, topology),
     restarts:
       addsFaults ||
       scenario.document.nemesis !== undefined ||

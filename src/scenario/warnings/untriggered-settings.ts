@@ -1,5 +1,4 @@
 /** Finds the conditional mechanisms that a scenario sets and that never acted in a run. Another seed or load may trigger them. */
-import { valuesOf } from "../../base/index.ts";
 import {
   untriggeredOptions,
   type Cluster,
@@ -17,8 +16,6 @@ import { withPresets } from "./untriggered-presets.ts";
 /** A concurrency limit is saturated if it held back at least this many requests, and this fraction of them. */
 const MIN_HELD_BACK = 10;
 const MIN_HELD_BACK_FRACTION = 0.1;
-
-const UNREAD = "a request that arrives during a pause waits unread, which does not count";
 
 export interface UntriggeredSetting {
   /** Its path in the scenario, such as `services.api.room`. */
@@ -55,17 +52,6 @@ export function untriggeredSettings(
     const slots = `${evidence[0]} while \`${formatPath(limit)}\` held requests back`;
     for (const name of running) byNode.set(name, { ...byNode.get(name), slots });
   }
-  const paused = new Set(
-    valuesOf(cluster.notes).flatMap(({ fault }) =>
-      fault?.fault.do === "pause" ? fault.nodes.map((id) => cluster.nodes[id]!.spec.group) : [],
-    ),
-  );
-  for (const { name } of cluster.nodes.filter(({ spec }) => paused.has(spec.group)))
-    for (const option of ["patience", "shed"]) {
-      const evidence = byNode.get(name)?.[option];
-      if (typeof evidence === "string")
-        byNode.set(name, { ...byNode.get(name), [option]: `${evidence}; ${UNREAD}` });
-    }
   const optionsByNode = new Map(cluster.nodes.map(({ name, spec }) => [name, spec.options]));
   const commonTo = (names: readonly string[], parent: Path): UntriggeredSetting[] => {
     const written = valueAtPath(scenario.written, parent);

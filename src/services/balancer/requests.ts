@@ -21,6 +21,7 @@ import {
 } from "../../calls/index.ts";
 import { answer } from "../answer.ts";
 import { attemptNumber } from "../attempt-number.ts";
+import { deadlineOf } from "../deadline.ts";
 import { checkRate } from "../rate-limit.ts";
 import { candidatesFor, chooseFor, isFull } from "./candidates.ts";
 import { onChecked, onFailure } from "./health.ts";
@@ -148,7 +149,7 @@ function sendTo(state: BalancerState, place: number, server: number, ctx: Contex
   if (priority !== undefined) request.priority = priority;
   if (token !== undefined) request.token = token;
   if (deadlineUs !== undefined)
-    request.deadlineUs = Math.max(0, deadlineUs - (ctx.monotonicTime() - pending.arrivedUs));
+    request.deadlineUs = Math.max(0, deadlineOf(pending.request, pending.arrivedUs) - ctx.monotonicTime());
   ctx.send<ClientRequest>(node, request);
   const { timeout, checks } = state.options;
   ctx.setTimer("timeout", pending.client === undefined ? checks!.timeout : timeout, place);

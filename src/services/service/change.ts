@@ -1,5 +1,6 @@
 import type { Context } from "../../cluster/index.ts";
 import { changeOccupancy } from "../occupancy.ts";
+import { remainingWaitUs } from "./jobs.ts";
 import type { ServiceOptions } from "./options.ts";
 import { hasSharedWork } from "./progress.ts";
 import { startWaiting } from "./requests.ts";
@@ -30,8 +31,9 @@ export function onServiceChange(state: ServiceState, to: Partial<ServiceOptions>
   if (to.limit !== undefined) state.limiter.clear();
   if (to.patience !== undefined) {
     for (const place of waitingPlaces(state.queue, jobs)) {
-      const { arrivedUs, maxWaitUs } = jobs.at[place]!;
-      ctx.setTimer("patience", arrivedUs + Math.min(maxWaitUs, ctx.drawUs(to.patience)) - nowUs, place);
+      const job = jobs.at[place]!;
+      job.patienceUs = ctx.drawUs(to.patience);
+      ctx.setTimer("patience", remainingWaitUs(job, nowUs), place);
     }
   }
   startWaiting(state, ctx);

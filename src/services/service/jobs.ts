@@ -6,6 +6,7 @@ import type { Places } from "../places.ts";
 export interface Job {
   readonly client: NodeId;
   readonly request: ClientRequest;
+  /** When the service read the request, µs. It may have waited before; see `waitOf`. */
   readonly arrivedUs: number;
   /** The step of `calls` that it is at; −1 until its own work is done. */
   step: number;
@@ -15,7 +16,9 @@ export interface Job {
   hasLeft: boolean;
   /** Where its time went, from when its work begins. */
   time: TimeParts | undefined;
-  /** Load shedding rejects it if it is still queued this long after its arrival, µs; Infinity: never. */
+  /** The longest wait that `patience` allows, µs; Infinity without a limit. */
+  patienceUs: number;
+  /** The longest wait that load shedding allows, µs; Infinity without a limit. */
   maxWaitUs: number;
   /** When its service time ends, on the work clock, µs; set only where the service can start to share its CPUs later. */
   workEndUs: number;
@@ -38,3 +41,13 @@ export interface CallResults {
 
 /** Requests by place: queues, timers and calls name them so. */
 export type Jobs = Places<Job>;
+
+/** Returns how long a request that has no slot yet has waited: for the CPU, for a pause to end and for a slot, µs. */
+export function waitOf({ request, arrivedUs }: Job, nowUs: number): number {
+  return (request.queuedUs ?? 0) + nowUs - arrivedUs;
+}
+
+/** Returns how much longer a request may wait for a slot, µs. It is negative if the request has waited too long. */
+export function remainingWaitUs(job: Job, nowUs: number): number {
+  return Math.min(job.patienceUs, job.maxWaitUs) - waitOf(job, nowUs);
+}

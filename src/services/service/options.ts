@@ -87,7 +87,11 @@ export const serviceOptions = z.strictObject({
     .describe(
       "rate limit: 100/s. What is over it is answered `throttled`, with the time after which to ask again",
     ),
-  patience: distribution.optional().describe("longest wait in the queue; then the request is refused"),
+  patience: distribution
+    .optional()
+    .describe(
+      "queue timeout: a request is refused if it waits longer for a slot, the `cpu` and the end of a `pause` together",
+    ),
   calls: callList
     .prefault([])
     .describe(
@@ -190,13 +194,14 @@ export function ineffectiveServiceOptions(options: ServiceOptions, usage: Usage)
       neverQueues ||
       (queue === "fair" && usage.tenantProblem) ||
       (queue === "priority" && usage.priorityProblem),
-    patience: neverQueues,
+    patience: !usage.mayStall && neverQueues,
     shed:
-      neverQueues ||
-      (shed?.by === "codel" &&
-        typeof room === "number" &&
-        room - slots <= 2 &&
-        "CoDel sheds only if at least 3 requests wait, and `room` leaves space for fewer"),
+      !usage.mayStall &&
+      (neverQueues ||
+        (shed?.by === "codel" &&
+          typeof room === "number" &&
+          room - slots <= 2 &&
+          "CoDel sheds only if at least 3 requests wait, and `room` leaves space for fewer")),
     "room.timeout": typeof room === "object" && room.by !== "aimd" && "it applies only to `by: aimd`",
     cores: cores >= slots && "each of the `slots` already has a core",
     warmUp:

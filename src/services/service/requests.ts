@@ -18,6 +18,7 @@ import {
 } from "../../cluster/index.ts";
 import { attemptNumber } from "../attempt-number.ts";
 import { answer, type Answer } from "../answer.ts";
+import { deadlineOf } from "../deadline.ts";
 import { HEARTBEAT } from "../heartbeat.ts";
 import { changeOccupancy } from "../occupancy.ts";
 import { putIn, takeOut } from "../places.ts";
@@ -25,7 +26,7 @@ import { checkRate } from "../rate-limit.ts";
 import { adaptRoom } from "./adaptive-room.ts";
 import { isShed, onEmptyQueue } from "./codel.ts";
 import type { CallStep, CallTo } from "./call-list.ts";
-import type { Job } from "./jobs.ts";
+import { remainingWaitUs, waitOf, type Job } from "./jobs.ts";
 import type { ServiceOptions } from "./options.ts";
 import { isRepeat, reply } from "./repeats.ts";
 import { isStanding, longestWaitUs } from "./shedding.ts";
@@ -38,7 +39,10 @@ const REFUSED: Answer = { outcome: "fail", error: "refused" };
 /** For those between this service and the caller, who waits no more. */
 const TOO_LATE: Answer = { outcome: "fail", error: "too-late" };
 
-/** A request arrives: it begins at once, waits, or is refused. */
+/** Why a request is dropped before its work begins: its deadline, `patience` or `shed`. */
+type DropReason = "too-late" | "expired" | "shed";
+
+/** Starts, queues or rejects a request. It may already have waited for the CPU or for a pause to end. */
 export function onRequest(state: ServiceState, client: NodeId, request: ClientRequest, ctx: Context): void {
   const { options, occupancy } = state;
   if (request.f === HEARTBEAT.f) {
@@ -71,11 +75,21 @@ export function onRequest(state: ServiceState, client: NodeId, request: ClientRe
     unanswered: 0,
     hasLeft: false,
     time: undefined,
+    patienceUs: Infinity,
     maxWaitUs: Infinity,
     workEndUs: 0,
     results: undefined,
     lane: 0,
   };
+  const hasSlot = state.inUse.present < options.slots;
+  if (!hasSlot || waitOf(job, nowUs) > 0) limitWait(state, job, nowUs, ctx);
+  if (state.codel !== undefined)
+    state.hasCpuBacklog = (request.queuedUs ?? 0) - (request.pausedUs ?? 0) >= options.shed!.targetUs;
+  const reason = hasSlot ? dropReasonAtSlot(state, job, nowUs) : overdueReason(job, nowUs);
+  if (reason !== undefined) {
+    drop(state, job, reason, ctx);
+    return;
+  }
   const place = putIn(state.jobs, job);
   if (options.cancels) state.places.set(attemptNumber(request), place);
   const inside = roomInUse(state);
@@ -87,18 +101,45 @@ export function onRequest(state: ServiceState, client: NodeId, request: ClientRe
     changeOccupancy(occupancy, 1, nowUs);
     state.arrivalsInsideUs = (state.arrivalsInsideUs + nowUs) | 0;
   }
-  if (state.inUse.present < options.slots) {
+  if (hasSlot) {
     begin(state, place, job, nowUs, ctx);
     return;
   }
   counts.waited++;
   if (state.queue.length > 0) state.hadBacklog = true;
   joinQueue(state.queue, options.queue, state.jobs, place);
-  if (!hasPatience(options)) return;
-  const patienceUs = options.patience === undefined ? Infinity : ctx.drawUs(options.patience);
-  job.maxWaitUs = longestWaitUs(options.shed, state.queue.emptyUs, nowUs);
+  if (hasPatience(options)) ctx.setTimer("patience", remainingWaitUs(job, nowUs), place);
+}
+
+function limitWait(state: ServiceState, job: Job, nowUs: number, ctx: Context): void {
+  const { options, queue } = state;
+  if (options.patience !== undefined) job.patienceUs = ctx.drawUs(options.patience);
+  job.maxWaitUs = longestWaitUs(options.shed, queue.length === 0 ? nowUs : queue.emptyUs, nowUs);
   state.hadShortWait ||= job.maxWaitUs === options.shed?.targetUs;
-  ctx.setTimer("patience", Math.min(patienceUs, job.maxWaitUs), place);
+}
+
+/** Returns the limit that a waiting request has exceeded, if any. */
+function overdueReason(job: Job, nowUs: number): DropReason | undefined {
+  if (isTooLate(job, nowUs)) return "too-late";
+  return remainingWaitUs(job, nowUs) < 0 ? timeoutReason(job) : undefined;
+}
+
+function timeoutReason({ patienceUs, maxWaitUs }: Job): DropReason {
+  return maxWaitUs <= patienceUs ? "shed" : "expired";
+}
+
+/** Decides whether to drop a request that could take a slot now, and updates CoDel. Its `patience` timer may be overdue. */
+function dropReasonAtSlot(state: ServiceState, job: Job, nowUs: number): DropReason | undefined {
+  const { codel, options, queue } = state;
+  const reason = overdueReason(job, nowUs);
+  if (reason !== undefined || codel === undefined) return reason;
+  const behind = state.hasCpuBacklog ? Infinity : queue.length;
+  return isShed(codel, options.shed!, waitOf(job, nowUs), behind, nowUs) ? "shed" : undefined;
+}
+
+function drop(state: ServiceState, { client, request }: Job, reason: DropReason, ctx: Context): void {
+  countsOf(state, request)[reason === "shed" ? "shed" : "expired"]++;
+  reply(state, client, request, reason === "too-late" ? TOO_LATE : REFUSED, ctx);
 }
 
 function isFull(state: ServiceState): boolean {
@@ -114,11 +155,8 @@ function hasPatience({ patience, shed }: ServiceOptions): boolean {
 export function onPatience(state: ServiceState, place: number, ctx: Context): void {
   const job = state.jobs.at[place]!;
   leaveQueue(state.queue, state.jobs, place);
-  const nowUs = ctx.monotonicTime();
-  if (nowUs - job.arrivedUs >= job.maxWaitUs) countsOf(state, job.request).shed++;
-  else countsOf(state, job.request).expired++;
-  depart(state, job, nowUs);
-  reply(state, job.client, job.request, REFUSED, ctx);
+  depart(state, job, ctx.monotonicTime());
+  drop(state, job, timeoutReason(job), ctx);
 }
 
 /** Drops a canceled request that is queued or in service. One that has started its calls runs to completion. */
@@ -257,9 +295,10 @@ function drawCalls(step: CallStep, { f }: ClientRequest, ctx: Context): CallStep
 }
 
 /** What calls take over from a request; undefined where there is nothing. */
-function originOf({ request: { tenant, priority, deadlineUs }, arrivedUs }: Job): Origin | undefined {
+function originOf({ request, arrivedUs }: Job): Origin | undefined {
+  const { tenant, priority, deadlineUs } = request;
   if (tenant === undefined && priority === undefined && deadlineUs === undefined) return undefined;
-  return { tenant, priority, untilUs: deadlineUs === undefined ? Infinity : arrivedUs + deadlineUs };
+  return { tenant, priority, untilUs: deadlineOf(request, arrivedUs) };
 }
 
 /** Answers a request that has a slot, or had one, and lets go of it. */
@@ -308,23 +347,21 @@ function takeOne(state: ServiceState, nowUs: number, ctx: Context): void {
   for (let place = takeNext(queue, order, jobs); place !== undefined; place = takeNext(queue, order, jobs)) {
     const job = jobs.at[place]!;
     if (hasPatience(options)) ctx.cancelTimer("patience", place);
-    const isLate = isTooLate(job, nowUs);
-    if (!isLate && !(codel && isShed(codel, shed!, nowUs - job.arrivedUs, queue.length, nowUs))) {
+    const reason = dropReasonAtSlot(state, job, nowUs);
+    if (reason === undefined) {
       begin(state, place, job, nowUs, ctx);
       return;
     }
     depart(state, job, nowUs);
     takeOut(jobs, place);
-    if (isLate) countsOf(state, job.request).expired++;
-    else countsOf(state, job.request).shed++;
-    reply(state, job.client, job.request, isLate ? TOO_LATE : REFUSED, ctx);
+    drop(state, job, reason, ctx);
   }
-  if (codel !== undefined) onEmptyQueue(codel);
+  if (codel !== undefined && !state.hasCpuBacklog) onEmptyQueue(codel);
 }
 
 /** Its caller said how long it waits, and that time is over. */
-function isTooLate({ request: { deadlineUs }, arrivedUs }: Job, nowUs: number): boolean {
-  return deadlineUs !== undefined && nowUs - arrivedUs >= deadlineUs;
+function isTooLate({ request, arrivedUs }: Job, nowUs: number): boolean {
+  return nowUs >= deadlineOf(request, arrivedUs);
 }
 
 function depart(state: ServiceState, { arrivedUs, request, time }: Job, nowUs: number): void {

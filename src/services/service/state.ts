@@ -42,6 +42,8 @@ export interface ServiceState {
   readonly limiter: RateLimiter;
   /** Given where the options say so. */
   readonly codel: Codel | undefined;
+  /** With CoDel: the latest request waited at least `target` for the CPU, so the queue is assumed to continue there. */
+  hasCpuBacklog: boolean;
   room: RoomNow | undefined;
   /** One for each combination of system and policy. */
   readonly downstream: readonly Downstream[];
@@ -132,6 +134,7 @@ export function createService(options: ServiceOptions, ctx: Context): ServiceSta
     isOff: options.start !== undefined,
     limiter: new Map(),
     codel: options.shed?.by === "codel" ? createCodel() : undefined,
+    hasCpuBacklog: false,
     room: typeof options.room === "object" ? createRoom(options.room) : undefined,
     downstream: distinct.map((name, index) =>
       createDownstream({ ...calls[names.indexOf(name)]!, index }, options.policy, ctx),

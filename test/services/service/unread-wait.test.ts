@@ -1,0 +1,111 @@
+// A request's wait for a paused node or a busy CPU counts toward `patience`, `shed` and its propagated deadline.
+import { describe, expect, it } from "vitest";
+import { warningsOf } from "../../../src/scenario/index.ts";
+import { open } from "../../scenario/open.ts";
+import { answersOf, metricsOf } from "../answers-of.ts";
+
+/** One client for each key, which reads it at the given time, ms. */
+function reads(times: Readonly<Record<string, number>>, policy = "{}"): string {
+  const steps = Object.entries(times).map(([key, ms]) => `{ at: ${ms}ms, client: ${key}, read: ${key} }`);
+  return `p: { calls: s, nodes: [${Object.keys(times).join(", ")}], policy: ${policy}, script: [${steps.join(", ")}] }`;
+}
+
+const PAUSE = "faults: [{ at: 1s, pause: s, for: 5s }]";
+
+describe.each([
+  ["patience: 100ms", "requests expired"],
+  ["shed: timeout", "requests shed"],
+  ["patience: 100ms, shed: { by: timeout, interval: 200ms }", "requests expired"],
+  ["patience: 200ms, shed: timeout", "requests shed"],
+])("after a pause, a service with %s", (limit, metric) => {
+  it("refuses the requests that waited too long, although slots are free", () => {
+    const setup = [
+      `s: { slots: 9, work: 10ms, ${limit} }`,
+      reads({ a: 2000, b: 5899, c: 5901 }),
+      PAUSE,
+    ] as const;
+    expect(answersOf(...setup)).toEqual([
+      ["a", 6000, "refused"],
+      ["b", 6000, "refused"],
+      ["c", 6010],
+    ]);
+    expect(metricsOf([metric, "requests", "latency queue"], ...setup)).toEqual([2, 3, 99]);
+  });
+
+  it("lets a request wait for a slot only for the rest of its time", () => {
+    expect(answersOf(`s: { work: 1s, ${limit} }`, reads({ a: 5950, b: 5970 }), PAUSE)).toEqual([
+      ["b", 6070, "refused"],
+      ["a", 7000],
+    ]);
+  });
+
+  it("does not start a queued request whose timer expired during the pause", () => {
+    const services = `s: { work: 0, calls: db, ${limit} }\ndb: { work: 20ms }`;
+    expect(answersOf(services, reads({ a: 990, b: 995 }), PAUSE)).toEqual([
+      ["a", 6000],
+      ["b", 6000, "refused"],
+    ]);
+  });
+});
+
+it("counts the wait during a pause toward a changed patience", () => {
+  const faults = "faults: [{ at: 1s, pause: s, for: 5s }, { at: 6100ms, change: s, to: { patience: 1s } }]";
+  expect(answersOf("s: { work: 2s }", reads({ a: 5000, b: 5500 }), faults)).toEqual([
+    ["b", 6500, "refused"],
+    ["a", 8000],
+  ]);
+});
+
+describe("a propagated deadline of 1 s", () => {
+  const policy = "{ deadline: 1s, propagates: true }";
+  const counts = ["requests expired of db", "requests served of db"];
+
+  it("expires during a pause of the service", () => {
+    const clients = reads({ a: 2000, b: 4999, c: 5001 }, policy);
+    const metrics = ["requests expired", "requests served"];
+    expect(metricsOf(metrics, "s: { slots: 9, work: 0 }", clients, PAUSE)).toEqual([2, 1]);
+  });
+
+  it.each(["slots: 9, policy: { propagates: true }", "program: balancer"])(
+    "is forwarded without the time that it waited at a paused node with %s",
+    (options) => {
+      // The first request occupies `db` until 6.3 s. The others expire 10 ms before and after that.
+      const services = `s: { work: 0, calls: db, ${options} }\ndb: { work: 300ms }`;
+      expect(metricsOf(counts, services, reads({ a: 5100, b: 5290, c: 5310 }, policy), PAUSE)).toEqual([
+        1, 2,
+      ]);
+    },
+  );
+});
+
+describe("a busy CPU", () => {
+  it.each([
+    ["99ms", 1],
+    ["101ms", 0],
+  ])("with a patience of %s expires %i requests that waited 100 ms for it", (patience, expired) => {
+    const services = `s: { slots: 9, work: 1s, cpu: 110ms, patience: ${patience} }`;
+    expect(metricsOf(["requests expired"], services, reads({ a: 1000, b: 1010 }))).toEqual([expired]);
+  });
+
+  it.each([
+    [400, false],
+    [600, true],
+  ])("that can serve 500 requests per second gets %i: CoDel sheds is %s", (rate, sheds) => {
+    const services = "s: { slots: 1000, work: 0, cpu: 1ms, shed: codel }";
+    const clients = `p: { calls: s, rate: ${rate}/s, arrivals: constant, policy: {} }`;
+    expect(metricsOf(["requests shed"], services, clients, "", "1s")[0]! > 0).toBe(sheds);
+  });
+});
+
+it.each([
+  ["", 1],
+  [PAUSE, 0],
+])("a patience without space for a queue and with the faults %j has %i warnings", (faults, count) => {
+  const scenario = open(`lightcone: 1
+title: T
+services: { s: { slots: 4, room: 4, work: 10ms, patience: 100ms } }
+clients: { p: { calls: s, rate: 10/s } }
+run: { until: 8s }
+${faults}`);
+  expect(warningsOf(scenario).filter((warning) => warning.includes("patience"))).toHaveLength(count);
+});
