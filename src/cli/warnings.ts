@@ -6,6 +6,7 @@ import {
   factorValue,
   metricsSetting,
   readCondition,
+  readCost,
   readFactor,
   readValues,
 } from "../experiments/index.ts";
@@ -47,12 +48,14 @@ export function addWarnings(program: Command): void {
         repeat,
         metric = [],
         keep,
+        cost,
         until,
       } = command.opts<{
         set?: Settings;
         repeat?: unknown;
         metric?: string[];
         keep?: string;
+        cost?: string;
         until?: string;
       }>();
       // The metrics in the condition of a search can give a setting its effect.
@@ -63,7 +66,10 @@ export function addWarnings(program: Command): void {
       if (command.name() === "run" && repeat === undefined) return;
       const warnings = await startUp(() => {
         const variants = variantsOf(varied).map((variant) => [...set, ...variant, ...measured]);
-        return warningsOfVariants(file, variants, metric, {
+        const paths = varied.map((text) => parseVaried(text)[0]);
+        const price = cost === undefined ? undefined : readCost(cost, paths);
+        const metrics = price?.ok && price.value.kind === "metric" ? [price.value.metric] : metric;
+        return warningsOfVariants(file, variants, metrics, {
           addsFaults: FAULT_SEARCHES.includes(command.name()),
           isEndless: command.name() === "rare",
         });

@@ -76,3 +76,24 @@ metrics: [latency mean]
   await screenshot(page, "sensitivity");
   expect(problems).toEqual([]);
 });
+
+browserTest("all three experiment pages warn that utilization ignores cores", async ({ visit }) => {
+  // Only a varied value has more slots than cores.
+  const service = `lightcone: 1
+title: Two cores
+services: { s: { slots: 2, cores: 2, work: 10ms } }
+clients: { p: { calls: s, rate: 10/s, arrivals: constant, mix: { read: 1 }, policy: {} } }
+run: { until: 450ms }
+metrics: [utilization]
+`;
+  const address = (await documentAddress("two-cores.yaml", service)).replace("#/", "#/sweep/");
+  for (const query of [
+    "vary=services.s.slots=2,4&seeds=1",
+    "vary=services.s.slots=2,4&keep=metric(answered)>0.5&cost=utilization&seeds=1",
+    "vary=services.s.slots=2..4&vary=services.s.work=1ms..9ms&matter=true",
+  ]) {
+    const { page, problems } = await visit(`${address}?${query}`);
+    await page.getByText('The metric "utilization" counts slots').waitFor();
+    expect(problems).toEqual([]);
+  }
+});

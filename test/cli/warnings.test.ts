@@ -78,3 +78,11 @@ it.each([
   const { err, code } = await run("sweep", file, ...flags.split(" "));
   expect([code, err.split('"utilization" counts slots').length - 1]).toEqual([0, times]);
 });
+
+it("cheapest warns that utilization ignores cores if it is the cost", async () => {
+  const file = write("cores.yaml", SOURCE.replace("cancels: true", "cores: 2"));
+  const flags =
+    "--runs 100 --workers 1 --keep metric(answered)>1 --cost utilization --vary services.s.slots=2,3";
+  const { err } = await run("cheapest", file, ...flags.split(" "));
+  expect(err).toContain('"utilization" counts slots');
+});

@@ -21,6 +21,7 @@ import { hasNumbers } from "./places.ts";
 import { TradeOff } from "./trade-off.tsx";
 import { toValuesForm } from "./values-form.ts";
 import type { SweptDocument } from "./use-document.ts";
+import { Warnings } from "./warnings.tsx";
 
 interface Props {
   readonly document: SweptDocument;
@@ -78,13 +79,9 @@ export function Results({ document, vary, runs, prepared, isStill, address, onLo
           many requests that were still in flight at the end.
         </p>
       )}
-      {[...prepared.warnings, ...(runs.done === runs.total ? runs.identical.warnings() : [])].map(
-        (warning) => (
-          <p key={warning} className="sweep-warning">
-            <b>Warning:</b> {warning.replaceAll("`", "")}
-          </p>
-        ),
-      )}
+      <Warnings
+        warnings={[...prepared.warnings, ...(runs.done === runs.total ? runs.identical.warnings() : [])]}
+      />
       <div className="sweep-pictures">
         {isSample && (
           <Scatters

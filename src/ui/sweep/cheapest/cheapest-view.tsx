@@ -18,6 +18,7 @@ import type { SweepAddress } from "../sweep-address.ts";
 import { sweepCommand } from "../sweep-command.ts";
 import type { SweptDocument } from "../use-document.ts";
 import { useWork } from "../use-work.ts";
+import { Warnings } from "../warnings.tsx";
 import { WorkProgress } from "../work-progress.tsx";
 import { findCheapest, MOST_OF_ONE, NOTHING_TRIED, type Cheapest } from "./find-cheapest.ts";
 
@@ -57,6 +58,7 @@ export function CheapestView({ document, address, vary, onChange }: Props): Reac
         <CopyButton text={command} what="command" />
       </aside>
       <main>
+        <Warnings warnings={work.found.warnings} />
         {result === undefined ? (
           <p className="sweep-empty">
             All combinations are tried with the same few seeds. Those that surely fail drop out, and the

@@ -26,12 +26,13 @@ export interface CheapestQuestion {
 export interface Cheapest {
   readonly runs: number;
   readonly expected: number;
+  readonly warnings: readonly string[];
   readonly result?: CheapestResult;
   /** By combination: the seed of a run that did not keep the objective, where there is one. */
   readonly failed: ReadonlyMap<string, string>;
 }
 
-export const NOTHING_TRIED: Cheapest = { runs: 0, expected: 1, failed: new Map() };
+export const NOTHING_TRIED: Cheapest = { runs: 0, expected: 1, warnings: [], failed: new Map() };
 
 /** In which share of the runs the objective has to hold, and runs of one combination at most. */
 const SHARE = 0.95;
@@ -58,13 +59,13 @@ export async function findCheapest(
   }));
   const { prepared } = answer!;
   if (!prepared.ok) return inWords(prepared.error.errors);
-  const { source, units } = prepared.value;
+  const { source, units, warnings } = prepared.value;
   if (condition.kind === "metric" && units[condition.text] !== "1 or 0")
     return `"${keep}" is a number and no condition: compare it, as in "metric(${keep}) < 50".`;
   const common = { share: SHARE, confidence: 0.95, mostRuns: MOST_OF_ONE };
   const search = new CheapestSearch({ points, cost: value, condition, ...common });
   const failed = new Map<string, string>();
-  tell({ expected: search.progress.expected });
+  tell({ warnings, expected: search.progress.expected });
   for (let jobs = search.next(); jobs.length > 0; jobs = search.next()) {
     const { runs } = search.progress;
     const rows = await runAll(crew, source, jobs, (done) => tell({ runs: runs + done }));

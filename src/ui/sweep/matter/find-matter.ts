@@ -1,5 +1,6 @@
 import { formatInputError, type InputError } from "../../../base/index.ts";
 import {
+  factorValue,
   readFactor,
   Sensitivity,
   type Factor,
@@ -16,13 +17,14 @@ import { toFactorTexts } from "./factor-text.ts";
 export interface Matter {
   readonly factors: readonly Factor[];
   readonly units: PreparedSweep["units"];
+  readonly warnings: PreparedSweep["warnings"];
   readonly runs: number;
   readonly expected: number;
   /** After the first stage, and after the second. */
   readonly result?: SensitivityResult;
 }
 
-export const NOTHING_YET: Matter = { factors: [], units: {}, runs: 0, expected: 1 };
+export const NOTHING_YET: Matter = { factors: [], units: {}, warnings: [], runs: 0, expected: 1 };
 
 /** Fewer than the command line's: somebody waits for the answer. */
 export const WALKS = 32;
@@ -43,11 +45,19 @@ export async function findMatter(
     if (!factor.ok) return `${name}: ${factor.error}`;
     all.push(factor.value);
   }
+  const extremes = all.map(
+    (factor) =>
+      [
+        factor.path,
+        factor.kind === "list" ? factor.values : [0, 1].map((end) => factorValue(factor, end)),
+      ] as const,
+  );
   const [answer] = await crew.doAll([document], async (api, one) => ({
     settled: await api.settleFactors(one, all),
     prepared: await api.prepareSweep(one, [], asked),
+    varied: await api.prepareSweep(one, extremes, asked),
   }));
-  const { settled, prepared } = answer!;
+  const { settled, prepared, varied } = answer!;
   if (!settled.ok) return inWords(settled.error);
   if (!prepared.ok) return inWords(prepared.error.errors);
   const { source, columns, units } = prepared.value;
@@ -63,7 +73,8 @@ export async function findMatter(
     points: POINTS * effort,
     ...common,
   });
-  tell({ factors, units, expected: search.progress.expected });
+  const { warnings } = varied.ok ? varied.value : prepared.value;
+  tell({ factors, units, warnings, expected: search.progress.expected });
   for (let jobs = search.next(); jobs.length > 0; jobs = search.next()) {
     const { runs } = search.progress;
     search.take(await runAll(crew, source, jobs, (done) => tell({ runs: runs + done })));

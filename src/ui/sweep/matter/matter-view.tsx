@@ -7,6 +7,7 @@ import { RunLength } from "../run-length.tsx";
 import type { SweepAddress } from "../sweep-address.ts";
 import type { SweptDocument } from "../use-document.ts";
 import { useWork } from "../use-work.ts";
+import { Warnings } from "../warnings.tsx";
 import { WorkProgress } from "../work-progress.tsx";
 import { Effects } from "./effects.tsx";
 import { toFactorTexts } from "./factor-text.ts";
@@ -82,6 +83,7 @@ function Analysis({ document, address, onVary, effort, shown, onShow, onMore }: 
         <Command {...{ document, address, effort }} />
       </aside>
       <main>
+        <Warnings warnings={work.found.warnings} />
         {result === undefined || metric === undefined ? (
           <p className="sweep-empty">
             Morris screening changes one setting at a time, from many base points. Sobol indices then divide
