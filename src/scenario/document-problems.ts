@@ -20,6 +20,21 @@ const FEATURE_HINTS: ReadonlyMap<string, string> = new Map([
   ["errorRate", 'there is no such setting, but a "lossy" fault drops a fraction of the messages'],
 ]);
 
+/** Where the settings of Kafka belong that are not keys of a stream itself. */
+const STREAM_HINTS: ReadonlyMap<string, string> = new Map([
+  ["sessionTimeout", 'use "session" in one of the "groups"'],
+  [
+    "acks",
+    'a stream is not replicated; "durable" decides whether it acknowledges a message before it is on disk',
+  ],
+]);
+
+/** Common guesses for the key `to`, each with the fault that it is tried in. */
+const GUESSES_FOR_TO: ReadonlyMap<string, string> = new Map([
+  ["rate", "load"],
+  ["set", "change"],
+]);
+
 type Issue = z.core.$ZodIssue;
 
 /** A schema's issues with the data at `prefix`, in this project's words. */
@@ -85,6 +100,11 @@ export function unknownKey(path: Path, data: unknown): Problem {
       ...unknown,
       problem: `${problem}: to end a "change", add a second one with the original values`,
     };
+  const fault = map.length === 2 && map[0] === "faults" ? GUESSES_FOR_TO.get(key) : undefined;
+  if (fault !== undefined && valueAtPath(data, [...map, fault]) !== undefined)
+    return { ...unknown, nearest: "to" };
+  if (STREAM_HINTS.has(key) && valueAtPath(data, [...map, "program"]) === "stream")
+    return { ...unknown, elsewhere: () => STREAM_HINTS.get(key) };
   if (FEATURE_HINTS.has(key)) return { ...unknown, elsewhere: () => FEATURE_HINTS.get(key) };
   if (/^(warm|pre-?(warm|load|fill))/i.test(key) && valueAtPath(data, [...map, "program"]) === "cache")
     return { ...unknown, elsewhere: () => WARM };
@@ -338,16 +358,13 @@ function custom(issue: Extract<Issue, { code: "custom" }>, path: Path, data: unk
     return { ...missing(path), ...(accepted === undefined ? {} : { accepted }) };
   }
   const isKey = issue.message.startsWith("unknown key");
-  const isPopularity = path.at(-1) === "keys" && /^(\{|"(zipf|uniform))/i.test(found ?? "");
   const perSecond = /^"([\d.]+) ?(?:[rqt]ps|(?:req|requests|ops)\/s|\/sec)" is not a rate$/i.exec(
     issue.message,
   );
   const hint =
     isKey && path.length === 3 && path[0] === "faults"
       ? FAULT_HINTS.get(String(path[2]))
-      : isPopularity
-        ? POPULARITY
-        : undefined;
+      : numberHint(path.at(-1), found ?? "");
   return {
     path,
     ...(isKey ? { atKey: true } : {}),
@@ -364,6 +381,13 @@ function custom(issue: Extract<Issue, { code: "custom" }>, path: Path, data: unk
       : asCall(path, data),
     ...(perSecond === null ? {} : { nearest: `${perSecond[1]}/s` }),
   };
+}
+
+/** Explains a value, given as JSON, that belongs in another key than this numeric one. */
+function numberHint(key: Path[number] | undefined, found: string): string | undefined {
+  if (key === "keys" && /^(\{|"(zipf|uniform))/i.test(found)) return POPULARITY;
+  const mode = key === "acks" ? /^"(async|sync|semi-sync|all)"$/.exec(found)?.[1] : undefined;
+  return mode && `use "mode: ${mode === "all" ? "sync" : mode}" instead of "acks"`;
 }
 
 /** `{ latency: uniform(1ms, 9ms) }`: inside of braces YAML takes the comma for its own. */

@@ -91,6 +91,7 @@ export const OTHER_WORDS: Readonly<Record<string, readonly string[]>> = {
   outbox: ["publishes", "options.publishes"],
   cdc: ["publishes", "options.publishes"],
   idempotencykeys: ["idempotency", "options.idempotency"],
+  sessiontimeout: ["session"],
   consumergroups: ["groups"],
   consumers: ["groups", "calls"],
   // Clients
