@@ -26,8 +26,13 @@ export function onReply(state: StreamState, reply: ClientReply, ctx: Context): v
 }
 
 function onProcessed(state: StreamState, group: ConsumerGroup, place: number, ctx: Context): void {
-  const { partition } = endDelivery(group, place, ctx);
+  const { partition, offset } = group.deliveries.at[place]!;
+  const settled = group.settled[partition]!;
+  endDelivery(group, place, ctx);
   group.processed++;
+  // With `commit: after`, a message can be delivered again until all earlier ones are processed too.
+  if (group.options.commit === "after") group.finished += group.settled[partition]! - settled;
+  else if (offset >= settled) group.finished++;
   if (group.options.commit === "after") commitLater(state, group, partition, ctx);
   deliver(state, group, partition, ctx);
 }

@@ -39,6 +39,8 @@ export interface ConsumerGroup {
   delivered: number;
   redelivered: number;
   processed: number;
+  /** Processed messages, each counted once. */
+  finished: number;
   /** Messages that the group has given up: dropped before it got them, or committed and then not processed. */
   lost: number;
   /**
@@ -109,6 +111,7 @@ export function createGroup(
     delivered: 0,
     redelivered: 0,
     processed: 0,
+    finished: 0,
     lost: 0,
     unconfirmed: new Map(),
     rebalances: 0,

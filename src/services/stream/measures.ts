@@ -34,8 +34,9 @@ export const streamMeasures = {
   },
   delivered: ofGroups("messages sent to consumers, repeated ones too", ({ delivered }) => delivered),
   redelivered: ofGroups("of these, the ones that were repeated", ({ redelivered }) => redelivered),
-  processed: {
-    ...ofGroups("messages that a consumer has processed", ({ processed }) => processed),
+  processed: ofGroups("messages that a consumer has processed", ({ processed }) => processed),
+  finished: {
+    ...ofGroups("processed messages, each counted once per group", ({ finished }) => finished),
     role: "completed",
   },
   lost: {

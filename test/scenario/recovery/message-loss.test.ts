@@ -1,4 +1,7 @@
 import { expect, it } from "vitest";
+import { createRun } from "../../../src/scenario/index.ts";
+import { sampledSystems } from "../../../src/scenario/metrics/recovery-evidence.ts";
+import { open } from "../open.ts";
 import { verdictOf } from "./verdict.ts";
 
 /** The consumer takes one message per `work` plus a round trip of 2 ms, and the queue drops the rest of the 100 per second. */
@@ -51,4 +54,27 @@ it("counts a message that is processed twice as one success", () => {
     24,
   );
   expect(verdict).toMatch(/^No recovery within 14 s: 63% of the messages/);
+});
+
+it.each([
+  ["inFlight: 1", "crash: w1, for: 1s"],
+  ["inFlight: 8", "crash: w1, for: 1s"],
+  ["commit: before", "ask: q, to: replay"],
+])("counts each message of a stream once with %s and %s", (option, fault) => {
+  const run = createRun(
+    open(`lightcone: 1
+title: T
+services:
+  q: { program: stream, partitions: 2, groups: { g: { calls: w, ${option} } } }
+  w: { slots: 8, work: exponential(10ms) }
+clients: { p: { calls: q, rate: 50/s, operations: 200, mix: { write: 1 }, keys: 100 } }
+faults: [{ at: 3s, ${fault} }]
+checks: []
+metrics: [messages processed]
+run: { until: 20s }`),
+  );
+  run.advance();
+  const { completed, dropped } = sampledSystems(run.cluster).find(({ name }) => name === "q")!;
+  expect(run.result().metrics["messages processed"]).toBeGreaterThan(300);
+  expect([completed.at(-1), dropped.at(-1)]).toEqual([200, 0]);
 });
