@@ -932,8 +932,8 @@ export function countInFlight(byStart: RequestBins, fromUs: number, toUs: number
 }
 
 /**
- * Describes the requests that started between two times and failed or took unusually long, with the shortest time span that contains
- * them all; undefined if there are none.
+ * Describes the requests that were in flight between two times and failed or took unusually long, with the shortest span of start times
+ * that contains them all, and counts the failures outside that span; undefined if there are neither.
  */
 export function describeImpact(
   groups: readonly ClientGroupEvidence[],
@@ -945,28 +945,39 @@ export function describeImpact(
   );
   let [fromUs, toUs, slowestUs] = [Infinity, 0, 0];
   for (const { timesUs, lastEndUs, failed } of series) {
-    let usualUs = 0;
+    const usualUs = lastEndUs.reduce(
+      (us, endUs, row) =>
+        endUs <= startUs && timesUs[row]! + REQUEST_BIN_US <= startUs
+          ? Math.max(us, endUs - timesUs[row]!)
+          : us,
+      0,
+    );
     for (let row = 0; timesUs[row]! < normalUs; row++) {
       const [binUs, binEndUs, endUs] = [timesUs[row]!, timesUs[row]! + REQUEST_BIN_US, lastEndUs[row]!];
-      if (binEndUs <= startUs) {
-        if (endUs <= startUs) usualUs = Math.max(usualUs, endUs - binUs);
-        continue;
-      }
+      if (endUs < startUs) continue;
       // Start times are known only to within a bin, so the duration is a lower bound.
       const isSlow = endUs - binEndUs > Math.max(MIN_OVERDUE_US, MAX_LATENCY_FACTOR * usualUs);
       if (isSlow) slowestUs = Math.max(slowestUs, endUs - binEndUs);
       if (isSlow || failed[row]! > 0) [fromUs, toUs] = [Math.min(fromUs, binUs), Math.max(toUs, binEndUs)];
     }
   }
-  if (fromUs === Infinity) return undefined;
-  const totals = series.map((bins) => sumBins(bins, fromUs, toUs));
-  const count = (column: keyof RequestTotals): number => totals.reduce((sum, one) => sum + one[column], 0);
+  const count = (column: keyof RequestTotals, sinceUs = fromUs, untilUs = toUs): number =>
+    series.reduce((sum, bins) => sum + sumBins(bins, sinceUs, untilUs)[column], 0);
+  const [earlier, later] = [
+    count("failed", 0, normalUs) - count("failed"),
+    count("failed", normalUs, Infinity),
+  ];
+  const others = [
+    ...(earlier === 0 ? [] : [`${earlier} before ${formatTime(startUs)}`]),
+    ...(later === 0 ? [] : [`${later} from ${formatTime(normalUs)} on`]),
+  ].join(" and ");
+  if (fromUs === Infinity) return others === "" ? undefined : `failed requests: ${others}`;
   const stepUs = slowestUs < 100_000_000 ? REQUEST_BIN_US : 1_000_000;
   const symptoms = [
     ...(count("failed") === 0 ? [] : [`${count("failed")} failed or timed out`]),
     ...(slowestUs === 0 ? [] : [`the slowest took at least ${formatTime(slowestUs - (slowestUs % stepUs))}`]),
   ];
-  return `of the ${count("requests")} ${count("requests") === 1 ? "request" : "requests"} ${formatSpan(fromUs, toUs)}, ${symptoms.join(" and ")}`;
+  return `of the ${count("requests")} ${count("requests") === 1 ? "request" : "requests"} ${formatSpan(fromUs, toUs)}, ${symptoms.join(" and ")}${others === "" ? "" : `; other failed requests: ${others}`}`;
 }
 
 /** Returns the requests in flight at `normalUs`, if some remain so for much longer. The signals cover only later requests. */

@@ -283,3 +283,29 @@ run: { until: 25s }`),
   expect(detail).toContain(kind === "pause" ? 'counted from 8 s (the end of "pause s1")' : "from 8 s on");
   expect(detail).toMatch(impact);
 });
+
+it.each([
+  // The crash kills the 10 requests per second of the 2 s before it, and the one that starts with it.
+  ["a crash", "connections: {}", /^of the 21 requests from 10 s to 12\.1 s, 21 failed or timed out$/],
+  [
+    "a crash and background failures",
+    "loss: 1%",
+    /^of the \d+ requests from \S+ s to 12\.1 s, \d+ failed or timed out; other failed requests: \d+ before 12 s and \d+ from 12 s on$/,
+  ],
+])("accounts for every failed request of a run with %s", (_, network, expected) => {
+  const run = createRun(
+    open(`lightcone: 1
+title: T
+network: { latency: 1ms, ${network} }
+services: { s: { slots: 100, work: 2s } }
+clients: { p: { calls: s, rate: 10/s, arrivals: constant, mix: { read: 1 }, policy: { timeout: 2400ms } } }
+faults: [{ at: 12s, crash: s, for: 10ms }]
+run: { until: 60s }`),
+  );
+  run.advance();
+  const { recovery, summary } = run.result();
+  const impact = recovery?.kind === "recovered" ? recovery.impact! : "";
+  expect(impact).toMatch(expected);
+  const counts = Array.from(impact.matchAll(/(\d+) (failed|before|from)/g), ([, count]) => Number(count));
+  expect(JSON.stringify(summary)).toContain(`succeeded, ${counts.reduce((a, b) => a + b)} failed`);
+});
