@@ -30,6 +30,7 @@ export function linksBetween(groups: readonly (readonly NodeId[])[], count: numb
 /** The links one by one, by sender and receiver; a node's link to itself is none. */
 export function* eachLink(links: LinkSet): Generator<readonly [from: NodeId, to: NodeId]> {
   for (let from = 0; from < links.length; from++) {
+    if (links[from] === undefined) continue;
     for (let to = 0; to < links.length; to++) if (from !== to && hasLink(links, from, to)) yield [from, to];
   }
 }

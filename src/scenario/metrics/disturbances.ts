@@ -50,6 +50,7 @@ export interface Disturbance {
   /** When it ends, which may be after the run; if it never ends, when it has taken full effect. */
   readonly toUs: number;
   readonly isLasting: boolean;
+  readonly isEndHidden?: FaultPeriod["isEndHidden"];
   /** For a load change: what it adds to the rate of each client. A reduction is negative. Omitted for a whole client group. */
   readonly addedRates?: readonly { readonly node: number; readonly perUs: number }[];
   /** For a reconfiguration or a load reduction that is undone: when it has taken full effect, and when the undo begins. */
@@ -340,9 +341,10 @@ function isWarmUp(establishedUs: number, endUs: number, firstFaultUs: number): b
 }
 
 function fromPeriod(period: FaultPeriod, cluster: Cluster): Disturbance {
-  const { note, fault, targets, fromUs, toUs, isWholeEntry, entries } = period;
+  const { note, fault, targets, fromUs, toUs, isEndHidden, isWholeEntry, entries } = period;
   const { nodes, groups } = note.fault!;
-  const plan = isWholeEntry ? undefined : planOf(period, cluster);
+  const isAlwaysHidden = isEndHidden === true && toUs === fromUs;
+  const plan = isAlwaysHidden ? [] : isWholeEntry ? undefined : planOf(period, cluster);
   const ids = (part: readonly (number | undefined)[]): number[] =>
     Array.from(new Set(part))
       .filter((id) => id !== undefined)
@@ -358,10 +360,11 @@ function fromPeriod(period: FaultPeriod, cluster: Cluster): Disturbance {
     ...(fault.do === "ask" && { about: ids(targets.map(([, about]) => about)) }),
     // The last side of an isolation is every other replica.
     nodes: fault.do === "isolate" ? groups!.slice(0, -1).flat() : targets.length > 0 ? affected : nodes,
-    hadEffect: entries.some((one) => hadEffect(one.note, cluster)),
+    hadEffect: !isAlwaysHidden && entries.some((one) => hadEffect(one.note, cluster)),
     fromUs,
     toUs: toUs < Infinity ? toUs : fromUs,
     isLasting: toUs === Infinity,
+    ...(isEndHidden && { isEndHidden }),
   };
 }
 

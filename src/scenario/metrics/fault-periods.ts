@@ -28,6 +28,8 @@ export interface FaultPeriod {
   readonly fromUs: number;
   /** Infinity if it never ends. */
   readonly toUs: number;
+  /** True if it ends while faults of another kind hide it. `toUs` is then the time since which they do. */
+  readonly isEndHidden?: true;
   /** Whether it covers the whole entry of `faults`, and no other entry changes its value. */
   readonly isWholeEntry: boolean;
   /** Its own entry and the overlapping ones that it stands for, each with the time at which it releases a target. */
@@ -90,24 +92,27 @@ export function faultPeriods(
       fault !== undefined && isRepair(fault.fault, cluster) ? timeUs : [],
     ),
   );
+  const report = ({ note, fault, target, endUs, joined }: Hold, fromUs: number, toUs: number): void => {
+    const isWholeEntry =
+      joined === undefined && fault === note.fault!.fault && fromUs === note.timeUs && toUs === endUs;
+    const key = `${fromUs} ${toUs} ${isWholeEntry} ${valueOf(fault)}`;
+    const known = periods.get(note)!;
+    if (!known.has(key))
+      known.set(key, { note, fault, targets: [], fromUs, toUs, isWholeEntry, entries: [] });
+    for (const entry of joined ?? [{ note, endUs: toUs }]) known.get(key)!.entries.push(entry);
+    if (target !== undefined) known.get(key)!.targets.push(target);
+  };
   for (const holds of states.values())
-    replay(
-      joinOverlapping(holds, repairsUs, cluster),
-      cluster,
-      ({ note, fault, target, endUs, joined }, fromUs, toUs) => {
-        const isWholeEntry =
-          joined === undefined && fault === note.fault!.fault && fromUs === note.timeUs && toUs === endUs;
-        const key = `${fromUs} ${toUs} ${isWholeEntry} ${valueOf(fault)}`;
-        const known = periods.get(note)!;
-        if (!known.has(key))
-          known.set(key, { note, fault, targets: [], fromUs, toUs, isWholeEntry, entries: [] });
-        for (const entry of joined ?? [{ note, endUs: toUs }]) known.get(key)!.entries.push(entry);
-        if (target !== undefined) known.get(key)!.targets.push(target);
-      },
-    );
-  return Array.from(periods.values())
-    .flatMap((known) => Array.from(known.values()))
-    .map((one) => (one.targets.length === counts.get(one.note) ? one : { ...one, isWholeEntry: false }));
+    if (!isSaturating(holds[0]!.fault)) replay(holds, cluster, report);
+    else
+      for (const hold of joinOverlapping(holds, repairsUs, cluster))
+        report(hold, hold.note.timeUs, hold.endUs);
+  return endWhenHidden(
+    Array.from(periods.values())
+      .flatMap((known) => Array.from(known.values()))
+      .map((one) => (one.targets.length === counts.get(one.note) ? one : { ...one, isWholeEntry: false })),
+    cluster,
+  );
 }
 
 const BLOCKING: ReadonlySet<Fault["do"]> = new Set(["cut", "isolate", "partition"]);
@@ -124,6 +129,53 @@ function isSaturating(fault: Fault): boolean {
   return SATURATING.has(fault.do) || ("probability" in fault && fault.probability === 1);
 }
 
+/** The kinds of faults that hide a fault on their nodes or links. */
+const HIDDEN_BY: Partial<Record<Fault["do"], readonly Fault["do"][]>> = Object.fromEntries([
+  ["pause", ["crash"]],
+  ...["slow-node", "disk-slow", "disk-stall"].map((kind) => [kind, ["crash", "pause"]]),
+  ...["slow", "lossy", "duplicate", "reorder"].map((kind) => [kind, ["crash", ...BLOCKING]]),
+  ...Array.from(BLOCKING, (kind) => [kind, ["crash"]]),
+]);
+
+/**
+ * Shortens each period whose end is hidden on all its targets. Control runs get the shortened fault too: the original one would stand in
+ * for the faults that hide it, and make them look harmless.
+ */
+function endWhenHidden(periods: readonly FaultPeriod[], cluster: Cluster): FaultPeriod[] {
+  const linksIn = cachedLinks(cluster);
+  const hides = ({ note, targets }: FaultPeriod, [node, other]: Target): boolean =>
+    targets.length === 0
+      ? hasLink(linksIn(note) ?? [], node, other!)
+      : // With connections, a link fault also keeps peers from noticing a crash.
+        (other === undefined || cluster.connections === undefined) &&
+        targets.some(([id]) => id === node || id === other);
+  const latestFirst = periods.toSorted((a, b) => b.fromUs - a.fromUs);
+  const hidersOf = new Map(
+    Object.entries(HIDDEN_BY).map(([kind, by]) => [
+      kind,
+      latestFirst.filter((one) => by.includes(one.fault.do)),
+    ]),
+  );
+  return periods.map((period) => {
+    const { note, fault, targets, fromUs, toUs } = period;
+    const hiders = hidersOf.get(fault.do)?.filter((one) => one.fromUs < toUs && one.toUs > fromUs) ?? [];
+    // A repair may still precede an end that lies ahead.
+    if (hiders.length === 0 || toUs > cluster.nowUs) return period;
+    let sinceUs: number | undefined;
+    for (const target of targets.length > 0 ? targets : eachLink(linksIn(note) ?? [])) {
+      const us = hiders.reduce(
+        (since, one) => (one.fromUs < since && since <= one.toUs && hides(one, target) ? one.fromUs : since),
+        toUs,
+      );
+      if (us === toUs) return period;
+      sinceUs = Math.max(sinceUs ?? fromUs, us);
+    }
+    return sinceUs === undefined
+      ? period
+      : { ...period, toUs: sinceUs, isEndHidden: true, isWholeEntry: false };
+  });
+}
+
 /**
  * Prolongs each saturating hold for as long as others cover its node or all its links, because its own end changes nothing. It absorbs
  * the holds that start on exactly the same target in that time. All holds are of one kind, in the order of their start.
@@ -133,20 +185,26 @@ function isSaturating(fault: Fault): boolean {
 function joinOverlapping(
   holds: readonly Hold[],
   repairsUs: ReadonlySet<number>,
-  { nodes }: Cluster,
+  cluster: Cluster,
 ): readonly Hold[] {
-  if (holds.length < 2 || !isSaturating(holds[0]!.fault)) return holds;
-  const covers = (others: readonly Hold[], hold: Hold): boolean => {
-    if (others.length === 0 || hold.target !== undefined) return others.length > 0;
-    const links = linksOf(hold.note, nodes.length);
-    if (links === undefined) return others.some(({ note }) => linksOf(note, nodes.length) === undefined);
-    const held = others.map(({ note }) => linksOf(note, nodes.length) ?? []);
-    for (const [from, to] of eachLink(links)) if (!held.some((one) => hasLink(one, from, to))) return false;
-    return true;
+  if (holds.length < 2) return holds;
+  const linksIn = cachedLinks(cluster);
+  // Returns the first to end of some of `others` that together cover a hold; undefined if they do not.
+  const findCover = (others: readonly Hold[], { note, target }: Hold): Hold | undefined => {
+    if (target !== undefined) return others[0];
+    const links = linksIn(note);
+    if (links === undefined) return others.find((one) => linksIn(one.note) === undefined);
+    let first: Hold | undefined;
+    for (const [from, to] of eachLink(links)) {
+      const other = others.find((one) => hasLink(linksIn(one.note) ?? [], from, to));
+      if (other === undefined) return undefined;
+      if (other.endUs <= (first?.endUs ?? Infinity)) first = other;
+    }
+    return first;
   };
   const rank = ({ isEnd, timeUs }: HoldEvent): number => Number(isEnd !== repairsUs.has(timeUs));
   const applied = new Set<Hold>();
-  const runs: { first: Hold; joined: Hold[]; endUs: number }[] = [];
+  const runs: { first: Hold; joined: Hold[]; endUs: number; cover?: Hold | undefined; nodes?: string }[] = [];
   const open = new Set<(typeof runs)[number]>();
   for (const { hold, timeUs, isEnd } of eventsOf(holds).sort(
     (a, b) => a.timeUs - b.timeUs || rank(a) - rank(b),
@@ -154,17 +212,22 @@ function joinOverlapping(
     if (isEnd) {
       applied.delete(hold);
       for (const run of open) {
-        if (applied.has(run.joined.at(-1)!) || covers(Array.from(applied), run.first)) continue;
+        if (run.cover !== hold || (run.cover = findCover(Array.from(applied), run.first)) !== undefined)
+          continue;
         run.endUs = timeUs;
         open.delete(run);
       }
     } else if (hold.endUs === timeUs) runs.push({ first: hold, joined: [hold], endUs: timeUs });
     else {
       applied.add(hold);
-      const same = Array.from(open).find(({ first }) => covers([first], hold) && covers([hold], first));
+      // Equal sets of links connect the same nodes, which are cheaper to compare.
+      const nodes = (hold.target ?? hold.note.fault!.nodes).join();
+      const same = Array.from(open).find(
+        (run) => run.nodes === nodes && findCover([run.first], hold) && findCover([hold], run.first),
+      );
       if (same !== undefined) same.joined.push(hold);
       else {
-        runs.push({ first: hold, joined: [hold], endUs: Infinity });
+        runs.push({ first: hold, joined: [hold], endUs: Infinity, cover: hold, nodes });
         open.add(runs.at(-1)!);
       }
     }
@@ -174,12 +237,18 @@ function joinOverlapping(
   );
 }
 
-/** Returns the links of a network fault; undefined for a `majority-ring`, whose links are always the same. */
-function linksOf({ fault: note }: Note, count: number): LinkSet | undefined {
-  const { groups, senders, receivers } = note!;
-  return senders === undefined
-    ? groups && linksBetween(groups, count)
-    : linksAcross(senders, receivers!, count);
+/** Returns a function that gives the links of a network fault; undefined for a `majority-ring`, whose links are always the same. */
+function cachedLinks({ nodes: { length } }: Cluster): (note: Note) => LinkSet | undefined {
+  const known = new Map<Note, LinkSet | undefined>();
+  return (note) => {
+    const { groups, senders, receivers } = note.fault!;
+    if (!known.has(note))
+      known.set(
+        note,
+        senders ? linksAcross(senders, receivers!, length) : groups && linksBetween(groups, length),
+      );
+    return known.get(note);
+  };
 }
 
 interface HoldEvent {

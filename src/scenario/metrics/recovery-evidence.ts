@@ -318,7 +318,7 @@ function toInterval(one: Disturbance, cluster: Cluster): FaultInterval {
       ? `${names.join(" ")} started`
       : isLasting || toUs === fromUs
         ? event
-        : `the end of ${event}`;
+        : `the end of ${one.isEndHidden ? "the effect of " : ""}${event}`;
   const withoutUndo = held && !isLasting && { withoutUndo: toInterval(beforeUndo(one), cluster) };
   return { fromUs, toUs, key, endEvent, isReconfiguration: isReconfiguration(one), ...withoutUndo };
 }

@@ -20,6 +20,45 @@ it.each(["cut: [db1, s1]", "isolate: s1", "crash: s1", "pause: s1", "lossy: [db1
 );
 
 it.each([
+  ["pause: s", "crash: s"],
+  ["cut: [s, db1]", "crash: s"],
+  ["slow-node: s, factor: 20", "pause: s"],
+  ["lossy: [s, db1], probability: 0.7", "cut: [s, db1]"],
+])("does not count from the end of %s during %s", (hidden, hiding) => {
+  const verdict = (span: string): string =>
+    verdictOf(SERVICES, CLIENTS, `{ ${hidden}, ${span} }, { at: 12s, ${hiding} }`, 30);
+  expect(verdict("at: 10s, for: 6s")).toMatch(/^No recovery within 18 s/);
+  expect(verdict("at: 13s, for: 3s")).toMatch(/^No recovery within 18 s/);
+});
+
+it("does not let a hidden fault stand in for the one that hides it", () => {
+  const verdict = (seconds: number): string =>
+    verdictOf(
+      "s: { work: 10ms }",
+      "c: { calls: s, rate: 20/s, policy: { timeout: 500ms, retry: { attempts: 3, wait: 1s } } }",
+      `{ at: 8s, pause: s, for: ${seconds}s }, { at: 10s, crash: s, for: 4s }`,
+      30,
+    );
+  expect(verdict(6)).toBe(verdict(2));
+});
+
+it.each([
+  ["{ at: 1s, for: 3s, pause: s1 }, { at: 2s, for: 3s, crash: s1 }", "1-2 2-5"],
+  ["{ at: 1s, pause: s1 }, { at: 2s, for: 3s, crash: s1 }", "1-2 2-5"],
+  ["{ at: 1s, for: 3s, slow-node: s, factor: 2 }, { at: 2s, for: 3s, crash: s1 }", "1-4 2-5"],
+  [
+    "{ at: 1s, for: 3s, disk-slow: s, factor: 2 }, { at: 2s, crash: s1 }, { at: 3s, pause: s2 }",
+    "1-3 2-2 3-3",
+  ],
+  [
+    "{ at: 1s, for: 3s, disk-slow: s1, factor: 2 }, { at: 2s, pause: s1 }, { at: 3s, for: 2s, crash: s1 }",
+    "1-2 2-3 3-5",
+  ],
+  ["{ at: 1s, for: 3s, slow-node: s1, factor: 2 }, { at: 2s, for: 1s, crash: s1 }", "1-4 2-3"],
+  ["{ at: 1s, for: 3s, slow: [db1, s1], factor: 2 }, { at: 2s, for: 2s, isolate: s1 }", "1-2 2-4"],
+  ["{ at: 1s, for: 3s, slow: [db1, s], factor: 2 }, { at: 2s, for: 3s, isolate: s1 }", "1-4 2-5"],
+  ["{ at: 1s, for: 3s, cut: [db1, s1] }, { at: 2s, for: 3s, crash: s1 }", "1-2 2-5"],
+  ["{ at: 1s, for: 3s, cut: [db1, s] }, { at: 2s, for: 3s, crash: s1 }", "1-4 2-5"],
   ["{ at: 1s, for: 2s, cut: [db1, s1] }, { at: 2s, for: 3s, isolate: s1 }", "1-5 2-5"],
   ["{ at: 1s, for: 2s, isolate: s1 }, { at: 2s, for: 3s, cut: [db1, s1] }", "1-3 2-5"],
   ["{ at: 1s, for: 2s, cut: [db1, s1] }, { at: 2s, for: 3s, cut: [s1, db1] }", "1-3 2-5"],
