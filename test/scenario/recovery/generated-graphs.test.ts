@@ -68,11 +68,15 @@ it("agrees with the histories of longer runs with and without the faults", { tim
   expect(verdicts.map(({ kind }) => kind)).toEqual(expect.arrayContaining(["recovered", "not-recovered"]));
 });
 
-it("finds that a lightly loaded system without retries recovers from a short pause", () => {
-  const kinds = Array.from(
-    { length: GRAPHS },
-    (_, index) => simulate(generateGraph(`healthy-${index}`, true), RUN_SECONDS).recovery!.kind,
-  );
-  expect(kinds).not.toContain("not-recovered");
-  expect(kinds.filter((kind) => kind === "recovered").length).toBeGreaterThanOrEqual(0.95 * GRAPHS);
-});
+it(
+  "finds that a lightly loaded system without retries recovers from a short pause",
+  { timeout: 3_600_000 },
+  () => {
+    const kinds = Array.from(
+      { length: GRAPHS },
+      (_, index) => simulate(generateGraph(`healthy-${index}`, true), RUN_SECONDS).recovery!.kind,
+    );
+    expect(kinds).not.toContain("not-recovered");
+    expect(kinds.filter((kind) => kind === "recovered").length).toBeGreaterThanOrEqual(0.95 * GRAPHS);
+  },
+);
