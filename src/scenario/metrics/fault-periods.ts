@@ -129,11 +129,14 @@ function isSaturating(fault: Fault): boolean {
   return SATURATING.has(fault.do) || ("probability" in fault && fault.probability === 1);
 }
 
+/** Link faults that delay a message or its copy, which can then arrive after a restart. Only a permanent crash hides them. */
+const DELAYING: ReadonlySet<Fault["do"]> = new Set(["slow", "duplicate", "reorder"]);
+
 /** The kinds of faults that hide a fault on their nodes or links. */
 const HIDDEN_BY: Partial<Record<Fault["do"], readonly Fault["do"][]>> = Object.fromEntries([
   ["pause", ["crash"]],
   ...["slow-node", "disk-slow", "disk-stall"].map((kind) => [kind, ["crash", "pause"]]),
-  ...["slow", "lossy", "duplicate", "reorder"].map((kind) => [kind, ["crash", ...BLOCKING]]),
+  ...["lossy", ...DELAYING].map((kind) => [kind, ["crash", ...BLOCKING]]),
   ...Array.from(BLOCKING, (kind) => [kind, ["crash"]]),
 ]);
 
@@ -153,7 +156,11 @@ function endWhenHidden(periods: readonly FaultPeriod[], cluster: Cluster): Fault
   const hidersOf = new Map(
     Object.entries(HIDDEN_BY).map(([kind, by]) => [
       kind,
-      latestFirst.filter((one) => by.includes(one.fault.do)),
+      latestFirst.filter(
+        ({ fault, toUs }) =>
+          by.includes(fault.do) &&
+          (fault.do !== "crash" || toUs === Infinity || !DELAYING.has(kind as Fault["do"])),
+      ),
     ]),
   );
   return periods.map((period) => {

@@ -171,6 +171,11 @@ function collectEvidence(
     toUs === cluster.spec.untilUs ? scheduledFaults(cluster).find(({ id }) => !elsewhere.has(id)) : undefined;
   const delayed =
     latentCooldown(cluster, names, toUs - faultEndUs) ??
+    // The requests that a slow link has held back add to the load when they arrive.
+    (toUs === cluster.spec.untilUs &&
+    disturbances.some(({ kind, isLasting }) => kind === "slow" && !isLasting)
+      ? delayedMessage(cluster, faultEndUs, names)
+      : undefined) ??
     (effects.isLasting ? unexpiredData(cluster, names, faultEndUs, disturbances) : undefined) ??
     (effects.isLasting || disturbances.some(({ kind }) => kind === "load")
       ? deferredFlush(cluster, names, faultEndUs)
@@ -879,12 +884,7 @@ export function pendingReaction(
   faultEndUs: number,
   names?: ReadonlySet<string>,
 ): string | undefined {
-  const {
-    kernel: { queue },
-    nodes,
-    spec,
-  } = cluster;
-  const observedUs = spec.untilUs - faultEndUs;
+  const observedUs = cluster.spec.untilUs - faultEndUs;
   // Cooldowns come first, because they name a cause. An old timer, such as the TTL of a waiting message, can be a mere symptom.
   const cooldown = pendingCooldown(cluster, observedUs, names);
   if (cooldown !== undefined) return cooldown;
@@ -894,9 +894,24 @@ export function pendingReaction(
     names,
     (sinceUs, name) => sinceUs <= (name === "timeout" ? faultEndUs : faultEndUs + observedUs / 2),
   );
-  if (timer !== undefined) return `${timer} ${MAY_BE_UNRELATED}`;
-  // A message that a fault delayed, or that a connection retransmits. One that waits for a CPU, or for a link whose
-  // backlog is no shorter now, is part of a backlog instead.
+  return timer === undefined ? delayedMessage(cluster, faultEndUs, names) : `${timer} ${MAY_BE_UNRELATED}`;
+}
+
+/**
+ * Describes a message that a fault delayed, or that a connection retransmits. One that waits for a CPU, or for a link whose backlog is
+ * no shorter now, is part of a backlog instead.
+ */
+function delayedMessage(
+  cluster: Cluster,
+  faultEndUs: number,
+  names?: ReadonlySet<string>,
+): string | undefined {
+  const {
+    kernel: { queue },
+    nodes,
+    spec,
+  } = cluster;
+  const observedUs = spec.untilUs - faultEndUs;
   const waits = valuesOf(cluster.samples.taken).at(-1)?.waits ?? [];
   const linkWaitsUs = new Map(
     waits.filter(({ resource }) => resource === "network").map(({ node, waitUs }) => [node, waitUs]),

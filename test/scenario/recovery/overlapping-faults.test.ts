@@ -42,7 +42,22 @@ it("does not let a hidden fault stand in for the one that hides it", () => {
   expect(verdict(6)).toBe(verdict(2));
 });
 
+const ONE_SLOT = [
+  "s: { slots: 1, work: 10ms }",
+  "c: { calls: s, rate: 50/s, policy: { timeout: 1s } }",
+] as const;
+
+it("does not confirm a recovery while delayed requests are still in the network", () => {
+  const verdict = (seconds: number): string =>
+    verdictOf(...ONE_SLOT, `{ at: 10s, for: 10s, slow: [c1, s1], add: ${seconds}s }`, 60);
+  expect(verdict(5)).toMatch(/^Recovered/);
+  expect(verdict(100)).toMatch(/^Recovery inconclusive: a message to s1 does not arrive until 110s/);
+});
+
 it.each([
+  ["{ at: 1s, for: 3s, slow: [db1, s1], add: 2s }, { at: 1s, for: 4s, crash: s1 }", "1-4 1-5"],
+  ["{ at: 1s, for: 3s, slow: [db1, s1], add: 2s }, { at: 2s, crash: s1 }", "1-2 2-2"],
+  ["{ at: 1s, for: 3s, lossy: [db1, s1], probability: 0.5 }, { at: 2s, for: 3s, crash: s1 }", "1-2 2-5"],
   ["{ at: 1s, for: 3s, pause: s1 }, { at: 2s, for: 3s, crash: s1 }", "1-2 2-5"],
   ["{ at: 1s, pause: s1 }, { at: 2s, for: 3s, crash: s1 }", "1-2 2-5"],
   ["{ at: 1s, for: 3s, slow-node: s, factor: 2 }, { at: 2s, for: 3s, crash: s1 }", "1-4 2-5"],
