@@ -96,7 +96,7 @@ export type Recovery =
 
 /** Why a verdict with `coversLastFaultOnly` has no recovery time. */
 export const TOO_MANY_FAULTS =
-  'the run has too many faults or changes to measure the longest recovery time. Use "recovery-time" with "from" and "to" to select one incident';
+  'the run has too many faults or changes to measure the longest recovery time. Use "recovery-time" with "from" at the end of a fault and "to" before the next one';
 
 /** Qualifies a statement about a continuation of a run in which a fault with `every` would keep repeating. */
 export const WITHOUT_REPETITIONS = " with no further fault repetitions";
