@@ -1,7 +1,7 @@
 import type { ClientReply, Context } from "../../cluster/index.ts";
 import { MOST_SYSTEMS, placeOf } from "../../calls/index.ts";
 import { commit, commitLater, keepPosition } from "./commits.ts";
-import { goTo, type ConsumerGroup } from "./consumer-group.ts";
+import { countUnsettled, goTo, settle, type ConsumerGroup } from "./consumer-group.ts";
 import { deliver, endDelivery, send, sendAgain, timerKey, withdraw } from "./deliveries.ts";
 import { comeBack, onHeartbeat, sendHeartbeat } from "./members.ts";
 import type { StreamState } from "./state.ts";
@@ -26,13 +26,9 @@ export function onReply(state: StreamState, reply: ClientReply, ctx: Context): v
 }
 
 function onProcessed(state: StreamState, group: ConsumerGroup, place: number, ctx: Context): void {
-  const { partition, offset } = group.deliveries.at[place]!;
-  const settled = group.settled[partition]!;
-  endDelivery(group, place, ctx);
   group.processed++;
-  // With `commit: after`, a message can be delivered again until all earlier ones are processed too.
-  if (group.options.commit === "after") group.finished += group.settled[partition]! - settled;
-  else if (offset >= settled) group.finished++;
+  if (settle(group, group.deliveries.at[place]!)) group.finished++;
+  const { partition } = endDelivery(group, place, ctx);
   if (group.options.commit === "after") commitLater(state, group, partition, ctx);
   deliver(state, group, partition, ctx);
 }
@@ -44,8 +40,8 @@ function onError(state: StreamState, group: ConsumerGroup, place: number, ctx: C
     ctx.setTimer("retry", group.options.retry, timerKey(group, place));
     return;
   }
+  if (settle(group, group.deliveries.at[place]!)) group.lost++;
   const { partition } = endDelivery(group, place, ctx);
-  group.lost++;
   deliver(state, group, partition, ctx);
 }
 
@@ -75,7 +71,7 @@ export function onPoll(group: ConsumerGroup, place: number, ctx: Context): void 
 export function replay(state: StreamState, group: ConsumerGroup, ctx: Context): void {
   state.logs.forEach(({ first }, partition) => {
     withdraw(group, partition, false, ctx);
-    group.lost += Math.max(0, first - group.settled[partition]!);
+    group.lost += countUnsettled(group, partition, 0, first);
     goTo(group, partition, first);
     group.uncommitted.delete(partition);
     commit(state, group, partition, first, ctx);

@@ -23,6 +23,8 @@ export interface ConsumerGroup {
   readonly next: Float64Array;
   /** The offset before which every message was processed once, or is lost: `done` goes back when a member dies. */
   readonly settled: Float64Array;
+  /** By partition: the offsets from `settled` on that were processed or lost while an earlier message was still in flight. */
+  readonly settledAhead: Map<number, Set<number>>;
   /** The offset before which every message was delivered once. */
   readonly reached: Float64Array;
   /** The member that has the partition; −1 for none. */
@@ -99,6 +101,7 @@ export function createGroup(
     done,
     next: done.slice(),
     settled: done.slice(),
+    settledAhead: new Map(),
     reached: done.slice(),
     owner: new Int32Array(committed.length).fill(-1),
     isStill: new Uint8Array(committed.length),
@@ -141,7 +144,26 @@ export function busyIn({ deliveries, members }: ConsumerGroup): number {
 
 export function setDone(group: ConsumerGroup, partition: number, offset: number): void {
   group.done[partition] = offset;
+  const ahead = group.settledAhead.get(partition);
+  for (let passed = group.settled[partition]!; passed < offset; passed++) ahead?.delete(passed);
   group.settled[partition] = Math.max(group.settled[partition]!, offset);
+}
+
+/** Records that a message was processed or lost. Returns false if it already has an outcome, so that it is counted only once. */
+export function settle({ settled, settledAhead }: ConsumerGroup, { partition, offset }: Delivery): boolean {
+  const ahead = settledAhead.get(partition) ?? new Set();
+  if (offset < settled[partition]! || ahead.has(offset)) return false;
+  settledAhead.set(partition, ahead.add(offset));
+  return true;
+}
+
+/** Counts the messages of a partition with offsets in [from, to) that have no outcome yet. */
+export function countUnsettled(group: ConsumerGroup, partition: number, from: number, to: number): number {
+  const start = Math.max(from, group.settled[partition]!);
+  if (to <= start) return 0;
+  let count = to - start;
+  for (const offset of group.settledAhead.get(partition) ?? []) if (offset >= start && offset < to) count--;
+  return count;
 }
 
 /** The partition goes on from `offset`. Nothing of it is under way. */

@@ -3,7 +3,7 @@ import { createRequest, MOST_SYSTEMS, sessionAt } from "../../calls/index.ts";
 import type { ClientRequest, Context } from "../../cluster/index.ts";
 import { putIn, takeOut } from "../places.ts";
 import { commit } from "./commits.ts";
-import { goTo, setDone, type ConsumerGroup, type Delivery } from "./consumer-group.ts";
+import { countUnsettled, goTo, setDone, type ConsumerGroup, type Delivery } from "./consumer-group.ts";
 import { dropOld } from "./partition-log.ts";
 import type { StreamState } from "./state.ts";
 
@@ -49,7 +49,7 @@ function passOverDropped(state: StreamState, group: ConsumerGroup, partition: nu
   dropOld(log, partition, retention, ctx);
   if (log.first <= group.next[partition]!) return true;
   if (group.underWay.has(partition)) return false;
-  group.lost += Math.max(0, log.first - group.settled[partition]!);
+  group.lost += countUnsettled(group, partition, 0, log.first);
   goTo(group, partition, log.first);
   return true;
 }

@@ -1,7 +1,7 @@
 import { PersistentMap, valueAt, valuesOf, type AppendList } from "../../base/index.ts";
 import { callsBefore } from "../../calls/index.ts";
 import type { ClientRequest, Context, Durable, NodeId, SyncedSteps } from "../../cluster/index.ts";
-import { createGroup, type ConsumerGroup } from "./consumer-group.ts";
+import { countUnsettled, createGroup, type ConsumerGroup } from "./consumer-group.ts";
 import type { StreamOptions } from "./options.ts";
 import { keptOf } from "./kept.ts";
 import { fileOf, firstRetained, openLog, type PartitionLog, type StoredMessage } from "./partition-log.ts";
@@ -57,9 +57,13 @@ export function createStream(
       group.lost = accounting?.[index]!.lost ?? 0;
       for (const [id, member] of accounting?.[index]!.unconfirmed ?? []) group.unconfirmed.set(id, member);
       logs.forEach(({ messages }, partition) => {
-        const { reached, settled } = accounting?.[index] ?? group;
+        const { reached, settled, settledAhead } = accounting?.[index] ?? group;
         group.reached[partition] = Math.min(messages.length, reached[partition]!);
         group.settled[partition] = Math.min(messages.length, settled[partition]!);
+        const ahead = Array.from(settledAhead.get(partition) ?? []).filter(
+          (offset) => offset >= settled[partition]! && offset < messages.length,
+        );
+        if (ahead.length > 0) group.settledAhead.set(partition, new Set(ahead));
       });
       return group;
     }),
@@ -71,7 +75,7 @@ export function createStream(
 }
 
 /** The offsets that keep a restarted stream from counting a first delivery or a loss twice, and the messages lost in the crash. */
-type GroupAccounting = Pick<ConsumerGroup, "reached" | "settled" | "lost" | "unconfirmed">;
+type GroupAccounting = Pick<ConsumerGroup, "reached" | "settled" | "settledAhead" | "lost" | "unconfirmed">;
 
 export interface StreamAccounting {
   readonly groups: readonly GroupAccounting[];
@@ -81,19 +85,22 @@ export interface StreamAccounting {
 
 export function saveAccounting(state: StreamState, durable: Durable, ctx: Context): StreamAccounting {
   const firsts = retainedOffsets(state, ctx.monotonicTime());
-  const groups = state.groups.map(({ reached, settled, next, options, deliveries, unconfirmed }) => ({
-    reached,
-    unconfirmed: new Map([
-      ...unconfirmed,
-      ...(options.commit === "before" ? deliveries.at : []).flatMap((one) =>
-        one === undefined ? [] : [[one.request!.id, -1] as const],
+  const groups = state.groups.map(
+    ({ reached, settled, settledAhead, next, options, deliveries, unconfirmed }) => ({
+      reached,
+      settledAhead,
+      unconfirmed: new Map([
+        ...unconfirmed,
+        ...(options.commit === "before" ? deliveries.at : []).flatMap((one) =>
+          one === undefined ? [] : [[one.request!.id, -1] as const],
+        ),
+      ]),
+      settled: settled.map((offset, partition) =>
+        firsts[partition]! > next[partition]! ? Math.max(offset, firsts[partition]!) : offset,
       ),
-    ]),
-    settled: settled.map((offset, partition) =>
-      firsts[partition]! > next[partition]! ? Math.max(offset, firsts[partition]!) : offset,
-    ),
-    lost: countUnsynced(state, durable, (partition) => Math.max(firsts[partition]!, reached[partition]!)),
-  }));
+      lost: countUnsynced(state, durable, (partition) => Math.max(firsts[partition]!, reached[partition]!)),
+    }),
+  );
   return { groups, onDisk: createStream(state.options, ctx, durable, groups) };
 }
 
@@ -129,10 +136,10 @@ export function countFrom(
 }
 
 /** Counts the messages lost to a group, including expired ones that it has yet to skip. */
-export function countLost({ lost, settled, next }: ConsumerGroup, firsts: readonly number[]): number {
+export function countLost(group: ConsumerGroup, firsts: readonly number[]): number {
   return firsts.reduce(
-    (sum, first, partition) => sum + Math.max(0, first - Math.max(settled[partition]!, next[partition]!)),
-    lost,
+    (sum, first, partition) => sum + countUnsettled(group, partition, group.next[partition]!, first),
+    group.lost,
   );
 }
 

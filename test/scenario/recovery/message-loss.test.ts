@@ -78,3 +78,54 @@ run: { until: 20s }`),
   expect(run.result().metrics["messages processed"]).toBeGreaterThan(300);
   expect([completed.at(-1), dropped.at(-1)]).toEqual([200, 0]);
 });
+
+/** Returns the totals of a stream that receives 200 messages and processes them out of order. */
+function streamTotals(retention: number, group: string, faults: string, seconds: number) {
+  const run = createRun(
+    open(`lightcone: 1
+title: T
+services:
+  q: { program: stream, partitions: 1, retention: { messages: ${retention} }, groups: { g: { calls: w, inFlight: 20, ${group} } } }
+  w: { slots: 20, work: exponential(300ms) }
+clients: { p: { calls: q, rate: 50/s, operations: 200, mix: { write: 1 }, keys: 100 } }
+faults: [${faults}]
+checks: []
+metrics: [messages processed]
+run: { until: ${seconds}s }`),
+  );
+  run.advance();
+  const { completed, dropped } = sampledSystems(run.cluster).find(({ name }) => name === "q")!;
+  const processed = run.result().metrics["messages processed"];
+  return { processed, finished: completed.at(-1)!, lost: dropped.at(-1)! };
+}
+
+it("counts a message of a stream when it is processed, although an earlier one is still in flight", () => {
+  const { processed, finished } = streamTotals(200, "commit: after", "", 2);
+  expect(finished).toBe(processed);
+});
+
+it.each([
+  [20, "commit: after", "crash: w1, for: 1s"],
+  [200, "commit: after", "crash: w1, for: 1s"],
+  [200, "commit: after", "crash: q, for: 1s"],
+  [20, "commit: after", "ask: q, to: replay"],
+  [200, "commit: before", "ask: q, to: replay"],
+])(
+  "counts each message as either finished or lost with a retention of %i, %s and %s",
+  (retention, group, fault) => {
+    const { finished, lost } = streamTotals(retention, group, `{ at: 2s, ${fault} }`, 30);
+    expect(finished + lost).toBe(200);
+  },
+);
+
+it("does not mistake random bursts of loss for an increase", () => {
+  // Only the pauses cause loss, and the change does not affect them.
+  const verdict = verdictOf(
+    "q: { program: queue, calls: w, prefetch: 1, room: 5, overflow: drop-newest }, w: { work: 1ms, pauses: { every: exponential(3s), for: 130ms } }",
+    "p: { calls: q, rate: 100/s, arrivals: constant, mix: { write: 1 }, keys: 100 }",
+    "{ at: 10s, change: w, to: { room: 100 } }",
+    24,
+  );
+  expect(verdict).toMatch(/^Keeping up/);
+  expect(verdict).not.toContain("dropped");
+});
