@@ -185,8 +185,7 @@ function hasToWait(
   const waitUs = Math.max(0, node.busyUntilUs - queue.nowUs);
   const cpuUs = eventCpuUs(node);
   node.busyUntilUs = queue.nowUs + waitUs + cpuUs;
-  // An earlier event may cancel this timer. It has then taken CPU time, although the program never sees it expire.
-  if (kind === EventKind.timer && waitUs > 0) node.untriggered = {};
+  if (kind === EventKind.timer && waitUs > 0) node.hadQueuedTimer = true;
   const timed =
     kindOf(kind) === EventKind.deliver ? addReceiverTime(payload as Message, waitUs, cpuUs) : payload;
   const slot = queue.schedule(node.busyUntilUs, queued | PROCESSED, node.id, peer, tag, extra, cause, timed);

@@ -90,6 +90,8 @@ export interface NodeState {
   untriggered: Ineffective | undefined;
   /** One bit for each of `Program.timers` that has fired in any of its processes. */
   firedTimerMask: number;
+  /** A timer has waited for the CPU. It used CPU time even if an earlier event canceled it before the program saw it. */
+  hadQueuedTimer: boolean;
   /** Settings that it was given since the start: they survive a restart, as a configuration does. */
   changed?: Readonly<Record<string, unknown>> | undefined;
 }
@@ -132,6 +134,7 @@ export class Node implements NodeState {
   accounting: unknown;
   untriggered: Ineffective | undefined;
   firedTimerMask = 0;
+  hadQueuedTimer = false;
   changed: Readonly<Record<string, unknown>> | undefined;
 
   constructor(
@@ -202,6 +205,7 @@ export function saveNode(node: Node): NodeState {
     accounting: node.accounting,
     untriggered: node.untriggered,
     firedTimerMask: node.firedTimerMask,
+    hadQueuedTimer: node.hadQueuedTimer,
     ...(node.changed === undefined ? {} : { changed: node.changed }),
   };
 }
@@ -229,12 +233,13 @@ export function loadNode(node: Node, saved: NodeState): void {
   node.accounting = saved.accounting;
   node.untriggered = saved.untriggered;
   node.firedTimerMask = saved.firedTimerMask;
+  node.hadQueuedTimer = saved.hadQueuedTimer;
   node.changed = saved.changed;
 }
 
 /** Returns the options that none of a node's processes has triggered; undefined if it has not run or its program reports none. */
 export function untriggeredOptions(
-  { program, state, untriggered, firedTimerMask, clock }: Node,
+  { program, state, untriggered, firedTimerMask, hadQueuedTimer, clock }: Node,
   nowUs: number,
 ): Ineffective | undefined {
   const neverFired = (...timers: string[]): string | false =>
@@ -243,8 +248,12 @@ export function untriggeredOptions(
     state === undefined
       ? undefined
       : program.untriggeredOptions?.(state, neverFired, nowUs, clock.hasSteppedBack === true);
-  if (current === undefined || untriggered === undefined) return current ?? untriggered;
+  if (!hadQueuedTimer && (current === undefined || untriggered === undefined)) return current ?? untriggered;
   return Object.fromEntries(
-    Object.entries(current).filter(([key, evidence]) => untriggered[key] === evidence),
+    Object.entries(current ?? untriggered ?? {}).filter(
+      ([key, evidence]) =>
+        (untriggered === undefined || untriggered[key] === evidence) &&
+        (!hadQueuedTimer || program.timerlessOptions?.includes(key) === true),
+    ),
   );
 }

@@ -50,6 +50,8 @@ export interface ProgramView<S = unknown, M extends Message = Message> {
     nowUs: number,
     hasClockSteppedBack: boolean,
   ): Readonly<Record<string, string | false>>;
+  /** The keys of `untriggeredOptions` that do not depend on a timer expiring. Only these are reported once a timer has waited for the CPU. */
+  readonly timerlessOptions?: readonly string[];
   /** The saturation of the concurrency limit of each of its calls since the node started, in the order of `ProgramEntry.calls`. */
   saturation?(state: S): readonly (Saturation | undefined)[];
   /**

@@ -253,6 +253,14 @@ describe("untriggered settings", () => {
     expect(run(services("4ms"))).toEqual([]);
   });
 
+  it.each([
+    ["queue", "queue: lifo"],
+    ["shed.newestFirst", "shed: { by: timeout, newestFirst: true }"],
+  ])("include %s if the backlog is at the CPU, where it cannot reorder requests", (setting, option) => {
+    expect(run(`s: { slots: 1000, work: 0, cpu: 6ms, ${option} }`)).toEqual([`services.s.${setting}`]);
+    expect(run(`s: { work: 20ms, cpu: 3ms, ${option.replace("true", "true, target: 90ms")} }`)).toEqual([]);
+  });
+
   it("leave out retries that follow only conflicts", () => {
     const services = "s: { program: single-node, nodes: 1, disk: { sync: 30ms } }";
     expect(run(services, "{ retry: { attempts: 3 } }", "", "write")).toEqual(["clients.p.policy.retry"]);

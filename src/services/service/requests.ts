@@ -29,7 +29,7 @@ import type { CallStep, CallTo } from "./call-list.ts";
 import { remainingWaitUs, waitOf, type Job } from "./jobs.ts";
 import type { ServiceOptions } from "./options.ts";
 import { isRepeat, reply } from "./repeats.ts";
-import { isStanding, longestWaitUs } from "./shedding.ts";
+import { trackCpuBacklog, type Shedding } from "./shedding.ts";
 import { countsOf, roomInUse, roomOf, type ServiceState } from "./state.ts";
 import { joinQueue, leaveQueue, takeNext } from "./waiting-queue.ts";
 import { beginWork, stopWork } from "./work.ts";
@@ -54,6 +54,7 @@ export function onRequest(state: ServiceState, client: NodeId, request: ClientRe
   counts.arrived++;
   if (isRetry(request)) counts.repeated++;
   const nowUs = ctx.monotonicTime();
+  if (options.shed !== undefined) trackCpuBacklog(state.cpuBacklog, request, nowUs);
   if (options.limit !== undefined) {
     const retryAfterUs = checkRate(state.limiter, options.limit, client, request, nowUs);
     if (retryAfterUs !== undefined) {
@@ -83,8 +84,6 @@ export function onRequest(state: ServiceState, client: NodeId, request: ClientRe
   };
   const hasSlot = state.inUse.present < options.slots;
   if (!hasSlot || waitOf(job, nowUs) > 0) limitWait(state, job, nowUs, ctx);
-  if (state.codel !== undefined)
-    state.hasCpuBacklog = (request.queuedUs ?? 0) - (request.pausedUs ?? 0) >= options.shed!.targetUs;
   const reason = hasSlot ? dropReasonAtSlot(state, job, nowUs) : overdueReason(job, nowUs);
   if (reason !== undefined) {
     drop(state, job, reason, ctx);
@@ -112,10 +111,24 @@ export function onRequest(state: ServiceState, client: NodeId, request: ClientRe
 }
 
 function limitWait(state: ServiceState, job: Job, nowUs: number, ctx: Context): void {
-  const { options, queue } = state;
-  if (options.patience !== undefined) job.patienceUs = ctx.drawUs(options.patience);
-  job.maxWaitUs = longestWaitUs(options.shed, queue.length === 0 ? nowUs : queue.emptyUs, nowUs);
-  state.hadShortWait ||= job.maxWaitUs === options.shed?.targetUs;
+  const { patience, shed } = state.options;
+  if (patience !== undefined) job.patienceUs = ctx.drawUs(patience);
+  if (shed?.by !== "timeout") return;
+  job.maxWaitUs = isStanding(state, shed, nowUs) ? shed.targetUs : shed.intervalUs;
+  state.hadShortWait ||= job.maxWaitUs === shed.targetUs;
+}
+
+/** Whether requests have been waiting for a slot, or for the CPU, for more than an interval without a break. */
+function isStanding(state: ServiceState, { intervalUs }: Shedding, nowUs: number): boolean {
+  const { queue, cpuBacklog } = state;
+  return (
+    (queue.length > 0 && nowUs - queue.emptyUs > intervalUs) ||
+    (hasCpuBacklog(state, nowUs) && nowUs - cpuBacklog.sinceUs > intervalUs)
+  );
+}
+
+function hasCpuBacklog({ cpuBacklog }: ServiceState, nowUs: number): boolean {
+  return nowUs < cpuBacklog.untilUs;
 }
 
 /** Returns the limit that a waiting request has exceeded, if any. */
@@ -133,7 +146,7 @@ function dropReasonAtSlot(state: ServiceState, job: Job, nowUs: number): DropRea
   const { codel, options, queue } = state;
   const reason = overdueReason(job, nowUs);
   if (reason !== undefined || codel === undefined) return reason;
-  const behind = state.hasCpuBacklog ? Infinity : queue.length;
+  const behind = hasCpuBacklog(state, nowUs) ? Infinity : queue.length;
   return isShed(codel, options.shed!, waitOf(job, nowUs), behind, nowUs) ? "shed" : undefined;
 }
 
@@ -341,7 +354,7 @@ function takeOne(state: ServiceState, nowUs: number, ctx: Context): void {
   const { queue, jobs, options, codel } = state;
   const { shed } = options;
   const isNewestNext =
-    shed?.newestFirst === true && options.queue === "fifo" && isStanding(shed, queue.emptyUs, nowUs);
+    shed?.newestFirst === true && options.queue === "fifo" && isStanding(state, shed, nowUs);
   state.hadNewestFirst ||= isNewestNext && queue.length > 1;
   const order = isNewestNext ? "lifo" : options.queue;
   for (let place = takeNext(queue, order, jobs); place !== undefined; place = takeNext(queue, order, jobs)) {
@@ -356,7 +369,7 @@ function takeOne(state: ServiceState, nowUs: number, ctx: Context): void {
     takeOut(jobs, place);
     drop(state, job, reason, ctx);
   }
-  if (codel !== undefined && !state.hasCpuBacklog) onEmptyQueue(codel);
+  if (codel !== undefined && !hasCpuBacklog(state, nowUs)) onEmptyQueue(codel);
 }
 
 /** Its caller said how long it waits, and that time is over. */

@@ -123,6 +123,7 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
   honors: serviceHonors,
   forwards: ["tenant", "priority", "deadline"],
   untriggeredOptions,
+  timerlessOptions: ["queue", "shed.target", "shed.newestFirst"],
   ineffectiveOptions: ineffectiveServiceOptions,
 };
 
@@ -153,7 +154,7 @@ function untriggeredOptions(state: ServiceState, neverFired: (timer: string) => 
     shed: shed === 0 && !state.hadNewestFirst && "no request shed",
     "shed.target":
       options.shed?.by === "timeout" && !state.hadShortWait && "no request joined a standing queue",
-    "shed.newestFirst": !state.hadNewestFirst && "no request overtook another",
+    "shed.newestFirst": !state.hadNewestFirst && "no request overtook another while waiting for a slot",
     patience: shed + expired === 0 && "no queue timeout",
     queue: !state.hadBacklog && "no two requests waited for a slot at once",
     cores: (!state.hadSharedCore && "never more requests in service than cores") || noWork,

@@ -1,12 +1,12 @@
 import * as z from "zod";
-import { duration } from "../../cluster/index.ts";
+import { duration, type ClientRequest } from "../../cluster/index.ts";
 import type { CodelPolicy } from "./codel.ts";
 
 /**
  * Requests that a service turns away so that the others do not wait long.
  *
  * `codel`: see there. `timeout`: a request may wait for `intervalUs`, but only for `targetUs` while the queue is standing: it has not been
- * empty for an interval. With `newestFirst` those who came last are then served first, since the others will hardly be in time.
+ * empty for an interval. With `newestFirst`, the newest request then gets the next slot. Requests that wait for the CPU count as queued.
  *
  * Source of the latter: Maurer 2015, "Fail at scale", ACM Queue 13(8), "Controlled delay" and "Adaptive LIFO".
  */
@@ -44,12 +44,19 @@ export const shedding = z
     return { by, targetUs: target, intervalUs: interval, newestFirst };
   });
 
-/** The longest wait of a request that joins a queue which was empty last at `emptyUs`; Infinity without a bound. */
-export function longestWaitUs(policy: Shedding | undefined, emptyUs: number, nowUs: number): number {
-  if (policy?.by !== "timeout") return Infinity;
-  return isStanding(policy, emptyUs, nowUs) ? policy.targetUs : policy.intervalUs;
+/** The time span in which requests wait for the node's CPU without a break. A service sees only the requests that it has read. */
+export interface CpuBacklog {
+  sinceUs: number;
+  /** An estimate: the backlog is assumed to last for as long again as the latest request waited. */
+  untilUs: number;
 }
 
-export function isStanding({ intervalUs }: Shedding, emptyUs: number, nowUs: number): boolean {
-  return nowUs - emptyUs > intervalUs;
+/** Updates the backlog with a request that the service reads now. A wait for a pause to end is not a backlog. */
+export function trackCpuBacklog(backlog: CpuBacklog, request: ClientRequest, nowUs: number): void {
+  const { queuedUs = 0, pausedUs = 0, cpuUs = 0 } = request;
+  const waitUs = queuedUs - pausedUs;
+  const joinedUs = nowUs - cpuUs - waitUs;
+  if (waitUs === 0) backlog.sinceUs = nowUs;
+  else if (joinedUs > backlog.untilUs) backlog.sinceUs = joinedUs;
+  backlog.untilUs = nowUs + waitUs;
 }

@@ -10,6 +10,7 @@ import type { Jobs } from "./jobs.ts";
 import type { ServiceOptions } from "./options.ts";
 import { createProgress, hasSharedWork, type Progress } from "./progress.ts";
 import type { Taken } from "./repeats.ts";
+import type { CpuBacklog } from "./shedding.ts";
 import { createQueue, type WaitingQueue } from "./waiting-queue.ts";
 
 export interface ServiceState {
@@ -42,8 +43,8 @@ export interface ServiceState {
   readonly limiter: RateLimiter;
   /** Given where the options say so. */
   readonly codel: Codel | undefined;
-  /** With CoDel: the latest request waited at least `target` for the CPU, so the queue is assumed to continue there. */
-  hasCpuBacklog: boolean;
+  /** Load shedding treats it as part of the queue. Not updated without `shed`. */
+  readonly cpuBacklog: CpuBacklog;
   room: RoomNow | undefined;
   /** One for each combination of system and policy. */
   readonly downstream: readonly Downstream[];
@@ -134,7 +135,7 @@ export function createService(options: ServiceOptions, ctx: Context): ServiceSta
     isOff: options.start !== undefined,
     limiter: new Map(),
     codel: options.shed?.by === "codel" ? createCodel() : undefined,
-    hasCpuBacklog: false,
+    cpuBacklog: { sinceUs: 0, untilUs: -Infinity },
     room: typeof options.room === "object" ? createRoom(options.room) : undefined,
     downstream: distinct.map((name, index) =>
       createDownstream({ ...calls[names.indexOf(name)]!, index }, options.policy, ctx),

@@ -95,6 +95,36 @@ describe("a busy CPU", () => {
     const clients = `p: { calls: s, rate: ${rate}/s, arrivals: constant, policy: {} }`;
     expect(metricsOf(["requests shed"], services, clients, "", "1s")[0]! > 0).toBe(sheds);
   });
+
+  it.each([5, 50])(
+    "with a standing backlog sheds the requests that waited longer than a target of %i ms",
+    (target) => {
+      const services = `s: { slots: 1000, work: 0, cpu: 1ms, shed: { by: timeout, target: ${target}ms } }`;
+      const clients = "p: { calls: s, rate: 600/s, arrivals: constant, policy: {} }";
+      const [waitMs] = metricsOf(["latency queue from 500ms"], services, clients, "", "1s");
+      expect(waitMs).toBeGreaterThan(target / 2);
+      expect(waitMs).toBeLessThanOrEqual(target);
+    },
+  );
+
+  it("allows the whole interval in bursts that drain, however many follow each other", () => {
+    const services = "s: { slots: 9, work: 0, cpu: 10ms, shed: timeout }";
+    const clients = reads({ a: 1000, b: 1001, c: 1002, d: 1200, e: 1201, f: 1202 });
+    expect(metricsOf(["requests shed"], services, clients)).toEqual([0]);
+  });
+
+  it("does not make CoDel shed the last requests that wait for a slot after its backlog has drained", () => {
+    const services = "s: { work: 200ms, cpu: 10us, shed: codel }";
+    expect(metricsOf(["requests shed"], services, reads({ a: 1000, b: 1000, c: 1000 }))).toEqual([0]);
+  });
+
+  it.each([
+    ["99ms", 1],
+    ["101ms", 0],
+  ])("that takes 100 ms to read a request with a deadline of %s expires %i", (deadline, expired) => {
+    const clients = reads({ a: 1000 }, `{ deadline: ${deadline}, propagates: true }`);
+    expect(metricsOf(["requests expired"], "s: { work: 0, cpu: 100ms }", clients)).toEqual([expired]);
+  });
 });
 
 it.each([
@@ -108,4 +138,11 @@ clients: { p: { calls: s, rate: 10/s } }
 run: { until: 8s }
 ${faults}`);
   expect(warningsOf(scenario).filter((warning) => warning.includes("patience"))).toHaveLength(count);
+});
+
+it("does not treat the requests that arrived during a pause as a standing queue", () => {
+  const clients = reads({ a: 5850, b: 5920, c: 5950 });
+  expect(metricsOf(["requests shed"], "s: { slots: 9, work: 0, shed: timeout }", clients, PAUSE)).toEqual([
+    1,
+  ]);
 });
