@@ -7,12 +7,14 @@ import type { Note } from "./recorder.ts";
 /** Faults that matter only if the run later does something specific, with the reason to report if it does not. */
 export const UNUSED_REASONS: Readonly<Partial<Record<Fault["do"], string>>> = {
   pause: "the node had nothing to do while it was paused",
-  "clock-step": "the node did not act on its wall clock afterward",
-  "clock-drift": "the node did not act on its wall clock or set a timer on it",
+  "clock-step": "the node did not act on its wall clock afterward, or the step is 0",
+  "clock-drift":
+    "the node did not act on its wall clock or set a timer on it, or the drift changed too little to matter",
   "disk-stall": "the node did not sync its disk during the stall, or an earlier stall outlasted it",
   "disk-slow": "no sync became slower: there was none, or `factor` multiplies a `disk.sync` of 0",
   "disk-lose": "the node did not crash with writes that its disk had failed to keep",
-  "slow-node": "nothing became slower: the node was idle, or `factor` multiplies a `work` and `cpu` of 0",
+  "slow-node":
+    "nothing became slower: the node was idle, paused or down, or `factor` multiplies a `work` and `cpu` of 0",
 };
 
 /** Returns why the fault that a note records has had no effect so far; undefined if it has had one, or for other notes. */

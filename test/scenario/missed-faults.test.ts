@@ -129,3 +129,12 @@ it.each([
   expect(loaded!.missedFaults).toHaveLength(count);
   expect(isSame(loaded!.operations, plain!.operations)).toBe(count === 1);
 });
+
+it.each([
+  ["pause", "paused"],
+  ["crash", "down"],
+])("names a %s as a reason why a slowdown had no effect", (fault, status) => {
+  expect(missed(`{ at: 1s, ${fault}: n1 }`, "{ at: 2s, slow-node: n1, add: 1ms, for: 500ms }")).toEqual([
+    [7, expect.stringContaining("slow-node"), expect.stringContaining(status), 1],
+  ]);
+});
