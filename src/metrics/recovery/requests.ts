@@ -963,15 +963,18 @@ export function describeImpact(
   }
   const count = (column: keyof RequestTotals, sinceUs = fromUs, untilUs = toUs): number =>
     series.reduce((sum, bins) => sum + sumBins(bins, sinceUs, untilUs)[column], 0);
+  const hasSpan = fromUs < Infinity;
+  // Requests that start after the span can have failed before the first fault.
+  const laterUs = hasSpan && count("failed", toUs, normalUs) > 0 ? toUs : nextBinUs(normalUs);
   const [earlier, later] = [
-    count("failed", 0, normalUs) - count("failed"),
-    count("failed", normalUs, Infinity),
+    count("failed", 0, Math.min(fromUs, laterUs)),
+    count("failed", laterUs, Infinity),
   ];
   const others = [
-    ...(earlier === 0 ? [] : [`${earlier} before ${formatTime(startUs)}`]),
-    ...(later === 0 ? [] : [`${later} from ${formatTime(normalUs)} on`]),
+    ...(earlier === 0 ? [] : [`${earlier} before ${(hasSpan ? fromUs : startUs) / 1e6} s`]),
+    ...(later === 0 ? [] : [`${later} from ${laterUs / 1e6} s on`]),
   ].join(" and ");
-  if (fromUs === Infinity) return others === "" ? undefined : `failed requests: ${others}`;
+  if (!hasSpan) return others === "" ? undefined : `failed requests: ${others}`;
   const stepUs = slowestUs < 100_000_000 ? REQUEST_BIN_US : 1_000_000;
   const symptoms = [
     ...(count("failed") === 0 ? [] : [`${count("failed")} failed or timed out`]),

@@ -290,7 +290,7 @@ it.each([
   [
     "a crash and background failures",
     "loss: 1%",
-    /^of the \d+ requests from \S+ s to 12\.1 s, \d+ failed or timed out; other failed requests: \d+ before 12 s and \d+ from 12 s on$/,
+    /^of the \d+ requests from (\S+) s to 12\.1 s, \d+ failed or timed out; other failed requests: \d+ before \1 s and \d+ from 12\.1 s on$/,
   ],
 ])("accounts for every failed request of a run with %s", (_, network, expected) => {
   const run = createRun(
