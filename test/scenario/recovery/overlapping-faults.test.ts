@@ -115,3 +115,18 @@ it.each([
     `(the end of "${label}")`,
   );
 });
+
+it("does not hide a cut behind a crash if it keeps a connected peer from noticing the crash", () => {
+  const run = createRun(
+    open(`lightcone: 1
+title: T
+network: { connections: {} }
+services: { ${SERVICES} }
+clients: { ${CLIENTS} }
+faults: [{ at: 1s, for: 3s, cut: [s1, db1] }, { at: 2s, for: 3s, crash: s1 }]
+checks: []
+run: { until: 6s }`),
+  );
+  run.advance();
+  expect(disturbancesOf(run.cluster, Infinity).map(({ toUs }) => toUs)).toEqual([4e6, 5e6]);
+});
