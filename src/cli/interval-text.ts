@@ -37,8 +37,8 @@ function meanText(mean: MeanOfRuns, unit: string, all: number): readonly string[
       "–",
       "",
       "",
-      `too few operations for it: ${thousands(operations)} a run, where it needs ${thousands(atLeast)}` +
-        (operations === 0 ? "" : `; let the run take ${Math.ceil(atLeast / operations)} times as long`),
+      `too few operations: ${thousands(operations)} per run, but at least ${thousands(atLeast)} are required` +
+        (operations === 0 ? "" : `; make the run ${Math.ceil(atLeast / operations)} times as long`),
     ];
   }
   const constant =

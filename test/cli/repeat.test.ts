@@ -44,7 +44,7 @@ describe("lightcone run --repeat", () => {
     });
     const { out } = await run("run", "small.yaml", "--repeat", "10");
     expect(out).toMatch(
-      /latency p99 +– +too few operations for it: \d+ a run, where it needs 299; let the run take \d+ times/,
+      /latency p99 +– +too few operations: \d+ per run, but at least 299 are required; make the run \d+ times/,
     );
   });
 

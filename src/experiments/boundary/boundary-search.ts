@@ -116,7 +116,7 @@ export class BoundarySearch implements Experiment {
   #scope: Scope = {};
   /** The check that the last runs belong to, if they were long ones. */
   #probe: Probe | undefined;
-  /** The checks beside the threshold; defined once all other runs are done. */
+  /** Long-run checks that confirm the result on each side of the threshold. Undefined until all other runs are done. */
   #probes: readonly Probe[] | undefined;
   readonly #contradictions: BoundaryResult["contradictions"][number][] = [];
 
@@ -216,7 +216,7 @@ export class BoundarySearch implements Experiment {
     if (check === this.#safe?.longRuns) this.#safe.reject();
   }
 
-  /** Returns the check that needs runs next: that of the safe value, then those beside the threshold. */
+  /** Returns the check that needs runs next: that of the safe value, then those on each side of the threshold. */
   #nextProbe(): Probe | undefined {
     const known = this.#known;
     // A metric that is 1 or 0 has no time span to move.

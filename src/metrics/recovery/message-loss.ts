@@ -1,4 +1,7 @@
-/** Checks the messages that a queue or stream discards. That keeps its backlog short and its clients content, but it is no recovery. */
+/**
+ * Compares the message loss of a queue or stream with its baseline. A system that discards messages can have a short backlog and no
+ * failed requests even though it has not recovered.
+ */
 import { formatPercent, mean } from "../../base/index.ts";
 import { createBins, REQUEST_BIN_US, sumBins, type RequestBins } from "../request-log.ts";
 import { changeScenario, OWN_OBJECTIVE } from "./advice.ts";

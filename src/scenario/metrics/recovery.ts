@@ -474,8 +474,9 @@ const SUSPICIOUS_BACKLOG = 20;
 const MAX_HEALTHY_FAILURES = 0.02;
 
 /**
- * Whether a longer run can plausibly reverse a verdict. It cannot if the system is idle, or in a storm that new requests sustain, with no defense.
- * While a node is down or the network is impaired, a failover can end even such a storm.
+ * Returns whether a longer run could reverse a verdict. "Recovered" is final if the system is idle. "Not recovered" is final if new
+ * requests sustain the overload and no adaptive mechanism, such as a circuit breaker, can reduce it. The exception is a stopped node or
+ * an impaired network, where a failover can still end the overload.
  */
 function mayChange({ kind }: Recovery, evidence: RecoveryEvidence, cluster: Cluster): boolean {
   const { systems, isLasting, pendingAction } = evidence;

@@ -90,7 +90,7 @@ export const serviceOptions = z.strictObject({
   patience: distribution
     .optional()
     .describe(
-      "queue timeout: a request is refused if it waits longer for a slot, the `cpu` and the end of a `pause` together",
+      "queue timeout: the maximum total time that a request may wait before it is rejected. It includes waiting for a slot, for the `cpu` and for a `pause` to end",
     ),
   calls: callList
     .prefault([])
