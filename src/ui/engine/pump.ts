@@ -5,12 +5,12 @@ import { settle } from "../state/player.ts";
 import { runNow, useCompared, useRun } from "../state/run-store.ts";
 import { grown, isOver, keepRun, knownOf, runOf, type BranchRun } from "./branch-runs.ts";
 import { frameLoop } from "./frames.ts";
-import { ask } from "./link.ts";
+import { ask, currentTurn, isCurrent } from "./link.ts";
 
 /**
  * Keeps the engine running ahead until the shown run is over, and then the one it is compared with, and asks for frames
  * at the playhead. An answer about a branch is kept with that branch, whether it is still shown or not; what an earlier
- * document's engine still had to say is dropped by `turn`.
+ * document's engine still had to say is dropped by `isCurrent`.
  */
 
 /** Time the engine computes before it looks for other questions, ms. */
@@ -18,7 +18,6 @@ const ADVANCE_MS = 30;
 /** As long as the playhead is further than the engine: somebody waits to see it. */
 const SHORT_ADVANCE_MS = 5;
 
-let turn = 0;
 /** The turn whose pump is under way; −1 for none. */
 let pumping = -1;
 /** Questions under way that open or change a document: nothing is computed, the answer might belong to either run. */
@@ -37,21 +36,6 @@ usePlayhead.subscribe((now, before) => {
   if (now.event !== before.event || now.timeUs !== before.timeUs) followCompared();
 });
 
-/** Another document is open, or none: what was asked before is of no use any more. */
-export function newTurn(): void {
-  turn++;
-}
-
-/** Identifies the open document; `isCurrent` tells later whether it still is open. */
-export function currentTurn(): number {
-  return turn;
-}
-
-/** False once another document was opened, or this one was left. */
-export function isCurrent(mine: number): boolean {
-  return mine === turn;
-}
-
 /** Asks for a change of what is open; nothing is computed meanwhile. Then `pump` again. */
 export async function whileChanging<T>(change: () => Promise<T>): Promise<T> {
   changing++;
@@ -63,8 +47,8 @@ export async function whileChanging<T>(change: () => Promise<T>): Promise<T> {
 }
 
 export async function pump(): Promise<void> {
-  if (pumping === turn || runNow().info === undefined) return;
-  const mine = (pumping = turn);
+  if (isCurrent(pumping) || runNow().info === undefined) return;
+  const mine = (pumping = currentTurn());
   let branch = unfinished();
   while (branch !== undefined && isCurrent(mine)) {
     await compute(branch, mine);

@@ -22,18 +22,18 @@ import { isHidden } from "../state/view-store.ts";
 import { notify } from "../notice/notice-store.ts";
 import { select, selectionNow } from "../state/selection-store.ts";
 import { forgetRuns, keepRun, knownOf, newRun, runOf, takeBeginning, type BranchRun } from "./branch-runs.ts";
-import { ask, onEngineFailure, stopEngine } from "./link.ts";
-import { offerMoreTime } from "./offer-more-time.ts";
 import {
-  askComparedFrame,
-  askFrame,
+  ask,
   currentTurn,
-  inUse,
   isCurrent,
   newTurn,
-  pump,
-  whileChanging,
-} from "./pump.ts";
+  onEngineFailure,
+  send,
+  stopEngine,
+  whileOpening,
+} from "./link.ts";
+import { offerMoreTime } from "./offer-more-time.ts";
+import { askComparedFrame, askFrame, inUse, pump, whileChanging } from "./pump.ts";
 
 /** The page's side of the session: opens documents, edits them, turns from branch to branch, and writes the run stores. */
 
@@ -47,13 +47,13 @@ onEngineFailure((message) => {
 
 /** Opens a document. When it cannot be used the run before it stays, and the errors are in the store. */
 export async function openRun(source: ScenarioSource, atUs = 0): Promise<boolean> {
-  return begin(source, atUs, (api) => api.open(source));
+  return whileOpening(() => begin(source, atUs, (api) => api.open(source)));
 }
 
 /** Opens what was saved, with its branches, and goes to `atUs`. */
 export async function openSaved(saved: SavedRun, atUs = 0): Promise<boolean> {
   const { file, text, seed, set } = saved;
-  return begin({ file, text, seed, set }, atUs, (api) => api.restore(saved));
+  return whileOpening(() => begin({ file, text, seed, set }, atUs, (api) => api.restore(saved)));
 }
 
 /** All that is open, as data; undefined when nothing is. */
@@ -69,7 +69,7 @@ type Opening = (
 async function begin(source: ScenarioSource, atUs: number, opening: Opening): Promise<boolean> {
   if (runNow().phase === "bug") stopEngine();
   if (runNow().info === undefined || runNow().phase === "bug") useRun.setState({ ...emptyRun, source });
-  const opened = await whileChanging(() => ask(opening));
+  const opened = await whileChanging(() => send(opening));
   if (opened === undefined) return false;
   if (opened.ok) {
     newTurn();
@@ -116,7 +116,10 @@ export async function edit(change: Change, showsErrors = true): Promise<readonly
     return [];
   }
   const answer = await whileChanging(() => ask((api) => api.edit(change)));
-  if (answer === undefined) return [];
+  if (answer === undefined) {
+    void pump();
+    return [];
+  }
   const { timeUs } = playheadNow();
   // A fault injected between two microseconds happens at the next one: the playhead stands after it.
   const atUs = change.do === "inject" && change.atUs === Math.ceil(timeUs) ? change.atUs : timeUs;
@@ -156,8 +159,9 @@ export async function removeBranch(branch: number): Promise<void> {
   const compared = useCompared.getState().info?.branch ?? -1;
   // A branch whose parent stands beside it leaves nothing to compare.
   if (gone.has(compared) || (gone.has(info.branch) && compared === parent)) compareWith(undefined);
+  const mine = currentTurn();
   if (gone.has(info.branch)) await showBranch(parent);
-  await goTo((api) => api.remove(branch));
+  if (isCurrent(mine)) await goTo((api) => api.remove(branch));
 }
 
 /** A branch and all that sprang from it; parents come first. */
@@ -189,11 +193,12 @@ export function compareWith(branch: number | undefined): void {
 
 async function beginComparison(branch: number): Promise<void> {
   const info = await whileChanging(() => ask((api) => api.info(branch, runOf(branch) === undefined)));
-  if (info === undefined) return;
-  const run = runOf(branch) ?? newRun(info);
-  keepRun(run, [...inUse(), branch]);
-  useCompared.setState({ ...emptyRun, phase: "ready", info, ...knownOf(run) });
-  askComparedFrame();
+  if (info !== undefined) {
+    const run = runOf(branch) ?? newRun(info);
+    keepRun(run, [...inUse(), branch]);
+    useCompared.setState({ ...emptyRun, phase: "ready", info, ...knownOf(run) });
+    askComparedFrame();
+  }
   void pump();
 }
 
@@ -228,7 +233,7 @@ export function followed(of: FollowOf): Promise<Followed | undefined> {
 
 /** Errors of a document; undefined when the engine could not answer. */
 export function checkText(text: string): Promise<readonly InputError[] | undefined> {
-  return ask((api) => api.check(text));
+  return send((api) => api.check(text));
 }
 
 export function exportRun(format: ExportFormat): Promise<ExportedFile | undefined> {

@@ -13,7 +13,7 @@ import { LessonPanel } from "../lesson/on-demand.tsx";
 import { hasLesson, useLesson } from "../lesson/lesson-store.ts";
 import { Opening } from "../lesson/opening.tsx";
 import { useMapHistory } from "../map/open-map.ts";
-import { ask } from "../engine/link.ts";
+import { send } from "../engine/link.ts";
 import { announce, withdraw } from "../parts/announcer.tsx";
 import { onDemand, soonOnDemand } from "../parts/on-demand.tsx";
 import { useIsNarrow, useIsPhone } from "../parts/use-media.ts";
@@ -134,7 +134,7 @@ const Palette = onDemand(async () => (await loadPalette()).Palette);
  * engine needs for the first edit.
  */
 function loadTheRest(): void {
-  if (runNow().info !== undefined) void ask((api) => api.prepare());
+  if (runNow().info !== undefined) void send((api) => api.prepare());
   void loadViews().catch(() => {});
   prefetchDiagram();
   loadMenus();

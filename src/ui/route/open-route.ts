@@ -1,5 +1,5 @@
 import { isEmbedded } from "../embed/is-embedded.ts";
-import { ask } from "../engine/link.ts";
+import { send } from "../engine/link.ts";
 import { openRun, openSaved, showErrors } from "../engine/run-controller.ts";
 import { readPrediction, type GalleryHead, type Prediction } from "../gallery/scenarios.ts";
 import { announceRun, beginRun } from "../lesson/begin-run.ts";
@@ -25,7 +25,7 @@ import type { LabRoute } from "./route.ts";
  */
 export async function openRoute(route: LabRoute, isLeft: () => boolean): Promise<boolean> {
   // The engine is fetched while the document is, and with it the parser that only the gallery's documents do without.
-  void ask((api) => (route.page === "lab" && route.set === undefined ? Promise.resolve() : api.prepare()));
+  void send((api) => (route.page === "lab" && route.set === undefined ? Promise.resolve() : api.prepare()));
   const found = await openingOf(route);
   if (isLeft()) return false;
   if (!found.ok) {

@@ -24,8 +24,8 @@ export class FakeWorker extends EventTarget {
     this.asked.push(name);
     const method = FakeWorker.methods[name];
     if (method === undefined) return;
-    const value = method(...(argumentList.map((one) => one.value) as never[]));
-    queueMicrotask(() => {
+    const result = method(...(argumentList.map((one) => one.value) as never[]));
+    void Promise.resolve(result).then((value) => {
       if (!this.isTerminated)
         this.dispatchEvent(new MessageEvent("message", { data: { id, type: "RAW", value } }));
     });

@@ -1,6 +1,14 @@
 import { afterAll, beforeEach, expect, test, vi } from "vitest";
 import type { Change } from "../../../src/session/index.ts";
-import { closeRun, edit, eventDetail, openRun } from "../../../src/ui/engine/run-controller.ts";
+import {
+  checkText,
+  closeRun,
+  compareWith,
+  edit,
+  eventDetail,
+  openRun,
+  undo,
+} from "../../../src/ui/engine/run-controller.ts";
 import { useNotices } from "../../../src/ui/notice/notice-store.ts";
 import { seekEvent } from "../../../src/ui/state/player.ts";
 import { useRun } from "../../../src/ui/state/run-store.ts";
@@ -100,4 +108,58 @@ test("an engine that dies settles what was asked, and only opening starts anothe
   expect(FakeWorker.started).toHaveLength(1);
   expect(await openRun(source)).toBe(true);
   expect(useRun.getState().phase).toBe("ready");
+});
+
+/** Shows a computed run, and starts to open another document. The function that it returns delivers the engine's response. */
+async function startReplacing(): Promise<(response: unknown) => Promise<boolean>> {
+  FakeWorker.methods = whole;
+  await openRun(source);
+  await vi.waitFor(() => expect(useRun.getState().judgement).toBeDefined());
+  let respond: (response: unknown) => void;
+  FakeWorker.methods = {
+    ...whole,
+    open: () => new Promise((resolve) => (respond = resolve)),
+    event: (index: number) => ({ index }),
+    check: () => [],
+  };
+  worker().asked.length = 0;
+  const opened = openRun(source);
+  return (response) => {
+    respond(response);
+    return opened;
+  };
+}
+
+test.each([
+  ["event", () => eventDetail(1)],
+  ["edit", () => edit({ do: "inject", atUs: 0, yaml: "crash: n1" })],
+  ["undo", undo],
+  ["info", () => Promise.resolve(compareWith(1))],
+])(
+  "drops an %s request for a document that is being replaced, and computes the new one",
+  async (name, request) => {
+    const respond = await startReplacing();
+    const requested = request();
+    expect(await respond({ ok: true, value: infoOf(["n1"]) })).toBe(true);
+    expect(worker().asked).not.toContain(name);
+    await requested;
+    await vi.waitFor(() => expect(useRun.getState().done).toBe(true));
+    expect(worker().asked).not.toContain(name);
+  },
+);
+
+test("shows a frame of the new document if one of the old document was requested during the replacement", async () => {
+  const respond = await startReplacing();
+  seekEvent(5);
+  expect(worker().asked).toEqual(["open"]);
+  await respond({ ok: true, value: infoOf(["n1"]) });
+  await vi.waitFor(() => expect(useRun.getState().frame).toBeDefined());
+});
+
+test("answers requests for the old document if the new one is rejected", async () => {
+  const respond = await startReplacing();
+  const detail = eventDetail(1);
+  expect(await checkText("")).toEqual([]);
+  expect(await respond({ ok: false, error: [] })).toBe(false);
+  expect(await detail).toEqual({ index: 1 });
 });
