@@ -116,7 +116,7 @@ export async function drawn(page: Page): Promise<void> {
  */
 export async function predict(page: Page): Promise<void> {
   await until("the lesson's panel is fetched", async () => (await page.locator("p.lesson").count()) === 0);
-  const skip = page.getByRole("button", { name: "Read the lesson now" });
+  const skip = page.getByRole("button", { name: /^(Read the lesson now|Skip the question)$/ });
   if ((await skip.count()) > 0) return skip.click();
   const commit = page.getByRole("button", { name: "Commit and watch" });
   if ((await commit.count()) === 0) return;

@@ -23,13 +23,15 @@ export function PredictionForm(): ReactNode {
 
 /** Before its moment a question could only be guessed at. */
 function Announced({ predict }: { readonly predict: Prediction }): ReactNode {
+  const hasText = useLesson((state) => state.status !== "none");
   return (
     <section className="predict" aria-label="A question to come">
       <p className="read">
-        At {momentText(askedAtUs(predict))} the run stops with a question. The lesson follows your answer.
+        At {momentText(askedAtUs(predict))} the run stops with a question.
+        {hasText && " The lesson follows your answer."}
       </p>
       <button type="button" className="textual second" onClick={() => commitPrediction("skipped", "")}>
-        Read the lesson now
+        {hasText ? "Read the lesson now" : "Skip the question"}
       </button>
       <SoFar />
     </section>
