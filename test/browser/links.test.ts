@@ -215,6 +215,29 @@ browserTest(
   },
 );
 
+browserTest("a file is in the address while it plays, and survives a reload", async ({ visit }) => {
+  const { page, problems } = await visit(landing);
+  await opened(page);
+  await page.emulateMedia({ reducedMotion: "no-preference" });
+  const text = `lightcone: 1
+title: Only a question
+services: { db: { work: 10ms } }
+clients: { people: { calls: db, rate: 1/s } }
+run: { until: 1000s }
+predict: { ask: "Does it keep up?", at: 990s, choices: ["yes", "no"], answer: 1 }
+`;
+  const file = { name: "question.yaml", mimeType: "text/yaml", buffer: Buffer.from(text) };
+  await page.locator("input[type=file]").first().setInputFiles(file);
+  await addressHolds(page, "the file", ({ run }) => run.text === text);
+  await page.getByRole("button", { name: "Pause", exact: true }).waitFor();
+  await page.reload();
+  await page.getByRole("heading", { level: 1, name: "Only a question" }).waitFor();
+  const question = page.getByRole("region", { name: "A question to come" });
+  await question.getByRole("button", { name: "Skip the question" }).waitFor();
+  expect(await question.textContent()).not.toContain("lesson");
+  expect(problems).toEqual([]);
+});
+
 browserTest("an edit is in the address at once, also while the run plays", async ({ visit }) => {
   const { page, problems } = await visit(landing);
   await opened(page);

@@ -90,6 +90,8 @@ export function followAddress(): () => void {
     useRun.subscribe((now, before) => now.info !== before.info && onEdit()),
     useCompared.subscribe(onRun),
   ];
+  // The address of a file does not survive a reload, so it cannot wait until playback stops.
+  if (parseRoute(visit.hash, "").page === "file") writeNext(true);
   schedule();
   return () => {
     isEnded = true;
