@@ -22,7 +22,7 @@ const RETURN = new RegExp(
 
 /** When an operation began or ended, as the file has it. */
 export interface Moment extends OtherField {
-  /** Nanoseconds of one unit, where the name tells; else a whole number counts them. */
+  /** Nanoseconds of one unit, where the name tells: by its suffix, or as Porcupine's `Call` and `Return`. */
   readonly unit?: number;
   /** A time of a hybrid clock: only which is later counts. */
   readonly isHybrid?: true;
@@ -43,7 +43,7 @@ export function findMoments(fields: ReadonlyMap<string, OtherField>): { call?: M
 
 function findMoment(fields: ReadonlyMap<string, OtherField>, own: string, names: RegExp): Moment | undefined {
   const exact = fields.get(own);
-  if (exact !== undefined && isTime(exact)) return exact;
+  if (exact !== undefined && isTime(exact)) return { ...exact, unit: 1 };
   for (const [name, written] of fields) {
     const match = names.exec(name);
     if (match === null) continue;

@@ -21,7 +21,7 @@ const NEVER = 0x7fffffffffffffffn;
 
 /**
  * The times of operations in nanoseconds. Times since 1970 are too large for a number, so they are counted from the first call of the
- * file. `isUnitless`: some have a fraction, as seconds have, so they give an order and no durations.
+ * file. `isUnitless`: some have no known unit, or a fraction as seconds have, so they give an order and no durations.
  */
 export function readTimes(fields: readonly TimeFields[]): { times: Times[]; isUnitless: boolean } {
   const isLarge = fields.some(({ call }) => typeof call?.value === "string" && /^\d+$/.test(call.value));
@@ -33,7 +33,7 @@ export function readTimes(fields: readonly TimeFields[]): { times: Times[]; isUn
     if (date !== undefined) return date * 1000;
     if (typeof field.value === "number" && (field.unit ?? 1) > 1) return field.value * field.unit!;
     if (isLarge || typeof field.value !== "number") return Number(toInteger(field) - base);
-    isUnitless ||= !Number.isInteger(field.value);
+    isUnitless ||= field.unit === undefined || !Number.isInteger(field.value);
     return field.value;
   };
   const times = fields.map(({ offset, call, end }) => {

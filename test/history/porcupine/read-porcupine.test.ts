@@ -72,6 +72,19 @@ describe("porcupine's operations", () => {
     expect(!untold.ok && untold.error[0]!.problem).toMatch(/does not tell what was asked/);
   });
 
+  it.each([
+    ["start", "end", undefined],
+    ["sts", "cts", undefined],
+    ["Call", "Return", 0.003],
+    ["call_ns", "return_ns", 0.003],
+    ["start_ms", "end_ms", 3000],
+  ])("have a duration between %s and %s only if the unit is known", (start, end, durationUs) => {
+    const { entries } = recordingOf(
+      JSON.stringify({ op: "write", key: "x", value: 1, [start]: 0, [end]: 3 }),
+    );
+    expect(entries.at(-1)!.timeUs).toBe(durationUs);
+  });
+
   it("may tell all in one object, with a beginning and an end in other units", () => {
     const text = [
       { client: "a", op: "write", key: "x", value: 1, start: 0.5, end: 1.5 },
