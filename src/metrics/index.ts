@@ -25,6 +25,7 @@ export {
   analyzeRecovery,
   blockedByOutage,
   findSignalNormalAt,
+  degradedOwners,
   describeOnset,
   findSilence,
   inconclusive,
