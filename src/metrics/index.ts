@@ -25,7 +25,6 @@ export {
   analyzeRecovery,
   blockedByOutage,
   findSignalNormalAt,
-  degradedOwners,
   describeOnset,
   findSilence,
   inconclusive,

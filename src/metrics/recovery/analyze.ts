@@ -142,6 +142,10 @@ export function normalSince(before: RecoveryEvidence): number | undefined {
  * It names the faults since the system was last normal, which need not be the cause.
  */
 export function describeOnset(evidence: RecoveryEvidence): string | undefined {
+  const degradedOwners = (stage: RecoveryEvidence): Finding["owner"][] =>
+    checkSignals(stage)
+      .filter(({ state }) => state === "degraded" || state === "growing")
+      .map(({ owner }) => owner);
   const stages = (evidence.earlierStages ?? []).filter(isObservable);
   if (stages.length === 0) return undefined;
   const owners = new Set(degradedOwners(evidence));
@@ -159,13 +163,6 @@ export function describeOnset(evidence: RecoveryEvidence): string | undefined {
   const after =
     events.length > 0 && events.length <= MAX_NAMED_FAULTS ? `, after ${events.join(" and ")}` : "";
   return `the system was already degraded before ${formatTime(first.endUs + 1)}${after}`;
-}
-
-/** Returns the client groups and systems that have a degraded signal. */
-export function degradedOwners(evidence: RecoveryEvidence): Finding["owner"][] {
-  return checkSignals(evidence)
-    .filter(({ state }) => state === "degraded" || state === "growing")
-    .map(({ owner }) => owner);
 }
 
 /** Whether the time between a fault and the next one is long enough to tell if the system is normal. */

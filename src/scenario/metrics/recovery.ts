@@ -48,7 +48,6 @@ import {
   unmeasuredReplication,
 } from "./recovery-evidence.ts";
 import { withLongestRecovery, withoutHarmlessFaults, worstStragglers } from "./recovery-time.ts";
-import { describeRetryLoad } from "./retry-load.ts";
 
 const CRITERIA =
   "A system has recovered when, for every client group and operation, goodput is at least 95% of the rate of new requests and mean " +
@@ -254,8 +253,8 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
     if (!evidence.isDisturbed && subgraphs[0]!.isDisturbed && signals.kind !== "not-recovered") continue;
     const verdict = withRecoveryTime(run, evidence, checkVerdict(run, evidence, signals));
     if (verdict.kind === "not-recovered") {
-      const clauses = [verdict.reason, describeRetryLoad(cluster, evidence), describeOnset(evidence)];
-      return { ...verdict, reason: clauses.filter((clause) => clause !== undefined).join("; ") };
+      const onset = describeOnset(evidence);
+      return onset === undefined ? verdict : { ...verdict, reason: `${verdict.reason}; ${onset}` };
     }
     const busyPeriod = verdict.kind === "recovered" && findBusyPeriod(evidence, verdict);
     results.push(busyPeriod ? { ...verdict, busyPeriod } : verdict);
