@@ -31,8 +31,8 @@ claims:
     expect: metric(lag max, from=30s, to=31s) > 900 and metric(lag max, from=30s, to=31s) < 1100
   - say: A minute and a half later it is about six thousand.
     expect: metric(lag max, from=118s, to=120s) > 5500 and metric(lag max, from=118s, to=120s) < 6500
-  - say: In the last minute the workers process more than 6,000 orders, and only about 3,000 of them count.
-    expect: metric(requests served of workers, from=60s) > 6000 and metric(messages processed, from=60s) > 2700 and metric(messages processed, from=60s) < 3300
+  - say: In the last minute the workers process more than 6,000 orders, but the group's position advances by only about 2,000 (new orders minus the growth of the lag).
+    expect: metric(requests served of workers, from=60s) > 6000 and metric(operations ok, from=60s) - metric(lag max, from=119.9s) + metric(lag max, from=59.9s, to=60s) > 1800 and metric(operations ok, from=60s) - metric(lag max, from=119.9s) + metric(lag max, from=59.9s, to=60s) < 2200
   - say: Orders are billed again more than 2,000 times.
     expect: metric(updates doubled) > 2000
   - say: With thirty seconds in place of two no worker leaves. They do some 135 orders a second, and are done within half a minute.
