@@ -22,11 +22,13 @@ export function Markdown({ text, codeToTry }: Props): ReactNode {
 
 /** Terms that the text being rendered has explained already; all of it is rendered in one go. */
 let known = new Set<Term>();
+let lesson = "";
 let toTry: Props["codeToTry"];
 let isToTry = false;
 
 function elementsOf(text: string, codeToTry: Props["codeToTry"]): ReactNode {
   known = new Set();
+  lesson = text;
   toTry = codeToTry;
   return blocks(marked.lexer(text));
 }
@@ -114,7 +116,7 @@ function span(token: Token): ReactNode {
 
 function withTerms(text: string): ReactNode {
   return inOrder(
-    findTerms(text, known).map((piece) =>
+    findTerms(text, known, lesson).map((piece) =>
       typeof piece === "string" ? piece : createElement(TermWord, { term: piece.term }, piece.text),
     ),
   );

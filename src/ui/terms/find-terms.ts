@@ -18,12 +18,16 @@ export function termNamed(name: string): Term | undefined {
   return byName.get(name.toLowerCase());
 }
 
-/** Cuts out each term where it comes first; `known` has those that came before, and gets the new ones. */
-export function findTerms(text: string, known: Set<Term>): Piece[] {
+/**
+ * Cuts out each term where it comes first; `known` has those that came before, and gets the new ones.
+ * If the surrounding `lesson` mentions streams, "partition" means a stream partition.
+ */
+export function findTerms(text: string, known: Set<Term>, lesson = text): Piece[] {
   const pieces: Piece[] = [];
   let from = 0;
   for (const { 0: found, index } of text.matchAll(anyName)) {
-    const term = termNamed(found) ?? termNamed(found.replace(/s$/i, ""));
+    const name = /^partition/i.test(found) && /\bstreams?\b/i.test(lesson) ? `stream ${found}` : found;
+    const term = termNamed(name) ?? termNamed(name.replace(/s$/i, ""));
     if (term === undefined || known.has(term)) continue;
     known.add(term);
     if (index > from) pieces.push(text.slice(from, index));

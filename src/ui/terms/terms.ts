@@ -106,8 +106,13 @@ export const terms: readonly Term[] = [
   },
   {
     names: ["partition", "partitions"],
-    says: "Links of the network are cut, and nodes on the two sides, all of them alive, do not hear each other. In a stream it is a part of the log, which one consumer of each group reads.",
+    says: "Links of the network are cut, and nodes on the two sides, all of them alive, do not hear each other.",
     lesson: "consensus/a-leader-is-cut-off",
+  },
+  {
+    names: ["stream partition"],
+    says: "An ordered part of a stream's log. One consumer of each group reads it.",
+    lesson: "messages/consumer-lag-and-a-rebalance",
   },
   {
     names: ["linearizable", "linearizability"],

@@ -36,3 +36,10 @@ test("a term is marked where it comes first, and the longest name counts", () =>
   expect(findTerms("quorum", known)).toEqual(["quorum"]);
   expect(termNamed("Raft/Log-Matching")?.names).toEqual(["raft/log-matching"]);
 });
+
+test.each([
+  ["The stream has six partitions.", "stream partition"],
+  ["The upstream server is unreachable.", "partition"],
+])("explains a partition in the sense of its lesson: %s", (lesson, name) => {
+  expect(findTerms("partitions", new Set(), lesson)).toEqual([{ text: "partitions", term: termNamed(name) }]);
+});
