@@ -4,7 +4,7 @@ import { LETTER, shortName } from "../parts/short-name.ts";
 import type { CallGroup } from "./call-graph.ts";
 import { GroupButton } from "./group-button.tsx";
 import type { RunLoad } from "./run-load.ts";
-import type { LoopPlaces } from "./stage-places.ts";
+import type { Box, LoopPlaces } from "./stage-places.ts";
 
 interface Props {
   readonly load: RunLoad;
@@ -17,6 +17,11 @@ interface Props {
 const ALONG = 0.52;
 /** In letters: a way that is shorter has no room for the name. */
 const LEAST_WAY = 52;
+
+/** Returns the position of the load balancer between clients and the system that they call. */
+export function balancerX({ x0, x1 }: Box): number {
+  return x0 + (x1 - x0) * ALONG;
+}
 
 /** Balancers as bars across the flows that they spread. */
 export function Balancers({ load, row, places, textSize }: Props): ReactNode {
@@ -31,7 +36,7 @@ export function Balancers({ load, row, places, textSize }: Props): ReactNode {
       const isFirst = places.loop.clients === caller;
       const left = isFirst ? places.loop.box.x0 : (places.systems.get(caller.name)?.x1 ?? 0);
       const isRoomy = target.x0 - left > LEAST_WAY * LETTER * textSize;
-      const x = left + (target.x0 - left) * (isFirst ? ALONG : 0.4);
+      const x = isFirst ? balancerX(places.loop.box) : left + (target.x0 - left) * 0.4;
       const servers = named.get(to)!.nodes.length;
       return (
         <Bar

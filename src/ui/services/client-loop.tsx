@@ -1,6 +1,7 @@
 import type { ReactNode } from "react";
 import { countText, formatMean } from "../format/time.ts";
 import { LETTER, shortName } from "../parts/short-name.ts";
+import { balancerX } from "./balancers.tsx";
 import { GroupButton } from "./group-button.tsx";
 import { loopPaths, type Flow, type LoopPaths, type LoopWidths } from "./loop-paths.ts";
 import { formatAnswered, formatSent, rejectionCause, roundAttempts, type Exchange } from "./exchange.ts";
@@ -18,13 +19,16 @@ interface Props {
 
 /** What clients ask of a system and get from it. The texture says who still waits; the width is the rate. */
 export function ClientLoop({ place, target, flows, scale, textSize }: Props): ReactNode {
-  const widths = widthsOf(flows, scale);
+  const widths = widthsOf(flows, scale, balancerX(place.box));
   const paths = loopPaths(place.box, widths, target.x1, target.y1 + 4);
   return (
     <>
       <g aria-hidden="true">
-        <Solid flow={paths.first} look="flow" />
-        <Solid flow={paths.again} look="flow again" />
+        <Solid flow={paths.first[0]} look="flow" />
+        <Solid flow={paths.first[1]} look="flow" />
+        <Solid flow={paths.first[2]} look="flow" />
+        <Solid flow={paths.again[0]} look="flow again" />
+        <Solid flow={paths.again[1]} look="flow again" />
         <Hollow flow={paths.late} look="late" />
         <Solid flow={paths.inTime} look="flow good" />
         {/* A narrow one is its crosses alone. */}
@@ -42,11 +46,18 @@ export function ClientLoop({ place, target, flows, scale, textSize }: Props): Re
 const NARROW = 8;
 
 /** A flow that is there can be seen, however thin. */
-function widthsOf(flows: Exchange, scale: number): LoopWidths {
-  const width = (rate: number): number => (rate <= 0 ? 0 : Math.max(1.5, rate * scale));
+function widthsOf(flows: Exchange, scale: number, x: number): LoopWidths {
+  const { forwarded } = flows;
+  const width = (rate: number): number => (rate < 1e-9 ? 0 : Math.max(1.5, rate * scale));
   return {
     first: width(flows.first),
     again: width(flows.again),
+    sent: width(flows.sent - flows.again),
+    forwarded: forwarded && {
+      x,
+      first: width(forwarded.sent - forwarded.again),
+      again: width(forwarded.again),
+    },
     refused: width(flows.refused),
     late: width(flows.late),
     inTime: width(flows.inTime),

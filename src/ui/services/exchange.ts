@@ -1,6 +1,6 @@
 import { countText, formatMean } from "../format/time.ts";
 import type { CallGroup } from "./call-graph.ts";
-import type { RunLoad } from "./run-load.ts";
+import { MEAN_US, type RunLoad } from "./run-load.ts";
 
 /** What clients and the system that they call exchange, a second. */
 export interface Exchange {
@@ -8,8 +8,10 @@ export interface Exchange {
   readonly first: number;
   /** Requests that were sent before. */
   readonly again: number;
-  /** Attempts that are sent to the system. */
+  /** Attempts that leave the clients. */
   readonly sent: number;
+  /** Attempts that a load balancer sends on to the system; undefined without one. */
+  readonly forwarded: Attempts | undefined;
   readonly refused: number;
   /** The part of `refused` that found the queue full. */
   readonly overflowed: number;
@@ -20,6 +22,9 @@ export interface Exchange {
   /** Operations that end without an answer. */
   readonly errors: number;
 }
+
+/** Attempts per second on one edge, and the retries among them. */
+type Attempts = Pick<Exchange, "sent" | "again">;
 
 /** Formats the rate of successful requests. */
 export function formatAnswered({ inTime, hasTimeout }: Exchange, isWide = true): string {
@@ -49,8 +54,15 @@ export function roundAttempts({
   };
 }
 
-/** Formats the rate of sent attempts, and what it lacks or has beyond new requests and retries. Returns undefined if only new requests are sent. */
+/**
+ * Formats the rate of sent attempts, and what it lacks or has beyond new requests and retries. If a load balancer forwards
+ * another rate, formats that instead. Returns undefined if only new requests are sent.
+ */
 export function formatSent(exchange: Exchange, isWide: boolean): string | undefined {
+  const forwarded = exchange.forwarded?.sent ?? exchange.sent;
+  // Requests on their way to the load balancer cause small differences.
+  if (Math.abs(forwarded - exchange.sent) > Math.max(1, 0.05 * exchange.sent))
+    return `${formatMean(forwarded)} forwarded`;
   const { again, heldBack, sent } = roundAttempts(exchange);
   if (again <= 0 && heldBack <= 0) return undefined;
   const shown = countText(sent);
@@ -71,8 +83,11 @@ export function formatSent(exchange: Exchange, isWide: boolean): string | undefi
 export function exchangeOf(load: RunLoad, clients: CallGroup, row: number): Exchange {
   const target = clients.calls[0]!;
   const own = load.clients(clients.name, row);
+  const balancer = clients.through.get(target);
   const known = {
     first: own.begun,
+    again: own.repeated,
+    sent: own.sent,
     inTime: own.ok,
     errors: own.failed,
     late: own.late,
@@ -81,18 +96,40 @@ export function exchangeOf(load: RunLoad, clients: CallGroup, row: number): Exch
   const callers = load.callersOf(target);
   const isService = load.groups.find(({ name }) => name === target)?.kind === "service";
   if (!isService || callers.some(({ kind }) => kind !== "clients"))
-    return { ...known, again: own.repeated, sent: own.sent, refused: 0, overflowed: 0 };
-  const { repeated, refused, overflowed } = load.service(target, row);
-  const all = callers.map(({ name }) => load.clients(name, row));
-  const begun = all.reduce((sum, one) => sum + one.begun, 0);
-  const share = begun === 0 ? 0 : own.begun / begun;
-  // A load balancer may add retries of its own.
-  const added = Math.max(0, repeated - all.reduce((sum, one) => sum + one.repeated, 0)) * share;
+    return {
+      ...known,
+      forwarded: balancer === undefined ? undefined : estimateForwarded(load, balancer, known, row),
+      refused: 0,
+      overflowed: 0,
+    };
+  const { offered, repeated, refused, overflowed } = load.service(target, row);
+  const begun = callers.reduce((sum, { name }) => sum + load.clients(name, row).begun, 0);
+  const share = begun === 0 ? 1 / callers.length : own.begun / begun;
   return {
     ...known,
-    again: own.repeated + added,
-    sent: own.sent + added,
+    forwarded: balancer === undefined ? undefined : { sent: offered * share, again: repeated * share },
     refused: refused * share,
     overflowed: overflowed * share,
   };
+}
+
+/** Estimates what a load balancer forwards from its own counts: what it admits while it has a server, plus its retries. */
+function estimateForwarded(
+  load: RunLoad,
+  balancer: string,
+  { sent, again }: Attempts,
+  row: number,
+): Attempts {
+  const rate = (measure: string): number => load.rate(balancer, measure, row) ?? 0;
+  const offered = rate("offered");
+  if (offered === 0) return { sent: 0, again: 0 };
+  const series = load.series(balancer);
+  const from = load.rowAt(load.timeAt(row) - MEAN_US);
+  let admitted = 0;
+  for (let at = from + 1; at <= row; at++)
+    if (load.serversInUse(balancer, at) > 0)
+      admitted += series.between("arrived", at - 1, at) - series.between("throttled", at - 1, at);
+  const passed = admitted / series.between("offered", from, row);
+  const retried = (rate("retried") * sent) / offered;
+  return { sent: sent * passed + retried, again: again * passed + retried };
 }

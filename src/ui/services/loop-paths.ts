@@ -5,6 +5,10 @@ export interface LoopWidths {
   /** Asked for the first time, and again. */
   readonly first: number;
   readonly again: number;
+  /** First attempts that leave the clients. */
+  readonly sent: number;
+  /** What a load balancer at `x` sends on. */
+  readonly forwarded: { readonly x: number; readonly first: number; readonly again: number } | undefined;
   readonly refused: number;
   /** Answers that nobody waits for, and those that came in time. */
   readonly late: number;
@@ -24,8 +28,9 @@ interface Point {
 }
 
 export interface LoopPaths {
-  readonly first: Flow;
-  readonly again: Flow;
+  /** One flow for each section: up to the clients, from them, and from a load balancer. */
+  readonly first: readonly [Flow, Flow, Flow];
+  readonly again: readonly [Flow, Flow];
   readonly refused: Flow;
   readonly late: Flow;
   readonly inTime: Flow;
@@ -57,7 +62,8 @@ export function loopPaths(
   exitX: number,
   exitY: number,
 ): LoopPaths {
-  const { first, again, refused, late, inTime, errors } = widths;
+  const { again, sent, forwarded, refused, late, inTime, errors } = widths;
+  const first = Math.max(widths.first, sent);
   // Below, from the outside to the inside.
   const inTimeY = y1 - inTime / 2;
   const lateY = y1 - inTime - late / 2;
@@ -68,7 +74,15 @@ export function loopPaths(
   const round = Math.max(4, (backY - againY) / 2);
   const clientsX = x0 + 6 + round + again / 2;
 
-  const turnY = y0 + first + again - refused / 2;
+  const endX = forwarded?.x ?? x1;
+  const atGate = forwarded === undefined ? first + again : forwarded.first + forwarded.again;
+  // Sections overlap by half a pixel, so that no seam shows.
+  const section = (fromX: number, toX: number, width: number, y = y0): Flow => ({
+    path: `M${Math.max(x0, fromX - 0.5)} ${y + width / 2}H${toX}`,
+    width,
+  });
+
+  const turnY = y0 + atGate - refused / 2;
   const turn = Math.max(4, (refusedY - turnY) / 2);
   const turnX = Math.max(clientsX + 8, x1 - 7 - turn - refused / 2);
 
@@ -80,11 +94,15 @@ export function loopPaths(
     return `M${x} ${exitY}V${y - radius}A${radius} ${radius} 0 0 1 ${x - radius} ${y}`;
   };
   return {
-    first: { path: `M${x0} ${y0 + first / 2}H${x1}`, width: first },
-    again: {
-      path: `M${clientsX} ${backY}A${round} ${round} 0 0 1 ${clientsX} ${againY}H${x1}`,
-      width: again,
-    },
+    first: [
+      section(x0, Math.min(clientsX, endX), widths.first),
+      section(Math.min(clientsX, endX), endX, sent),
+      section(endX, x1, forwarded?.first ?? 0),
+    ],
+    again: [
+      { path: `M${clientsX} ${backY}A${round} ${round} 0 0 1 ${clientsX} ${againY}H${endX}`, width: again },
+      section(endX, x1, forwarded?.again ?? 0, y0 + (forwarded?.first ?? 0)),
+    ],
     refused: {
       path: `M${turnX} ${turnY}A${turn} ${turn} 0 0 1 ${turnX} ${refusedY}H${clientsX}`,
       width: refused,

@@ -16,7 +16,7 @@ export interface ServicePoint {
   readonly p99: number | undefined;
   /** The fraction of the completed requests that the percentiles cover: the successful ones. */
   readonly coverage: number | undefined;
-  /** Time in the service, where no client got an answer. */
+  /** Estimated mean time in the service, where it completed requests but no client latency is known. */
   readonly stays: number | undefined;
   /** Mean attempts of the requests that completed, so it never exceeds the policy's limit. */
   readonly attempts: number | undefined;
@@ -58,7 +58,7 @@ export function servicePoint(load: RunLoad, service: string, row: number, meanUs
     p50,
     p99: took(0.99),
     coverage: ok + failed > 0 ? ok / (ok + failed) : undefined,
-    stays: p50 === undefined ? staysUs : undefined,
+    stays: p50 === undefined && now.served + now.failed > 0 ? staysUs : undefined,
     attempts: ok + failed > 0 ? sumOf("completedAttempts") / (ok + failed) : undefined,
     burn: ok + failed > 0 ? Math.max(...burnRates) : undefined,
   };

@@ -25,6 +25,7 @@ const CLIENT_MEASURES: typeof MEASURES = [
   "failed",
   "unknown",
   "attempts",
+  "resent",
   "completed attempts",
   "load",
   "latency queue",

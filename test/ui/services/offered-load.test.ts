@@ -243,7 +243,15 @@ test("shows what an open circuit breaker holds back", async () => {
 });
 
 test("uses the singular for one other attempt", () => {
-  const rest = { refused: 0, overflowed: 0, late: 0, inTime: 0, hasTimeout: true, errors: 0 };
+  const rest = {
+    refused: 0,
+    overflowed: 0,
+    forwarded: undefined,
+    late: 0,
+    inTime: 0,
+    hasTimeout: true,
+    errors: 0,
+  };
   expect(formatSent({ first: 10, again: 5, sent: 16, ...rest }, true)).toBe("16 sent (1 other attempt)");
 });
 
@@ -522,4 +530,33 @@ test("does not count a surge as traffic before the run", async () => {
   const { load } = await run("{ at: 2s, pause: s1 }, { at: 2s, load: p, to: 100/s }", undefined, clients);
   // 1.44% of an hour at 10/s, plus the surge itself, is 525 requests, which fail within 5.3 s.
   expect(Math.abs(load.alerts.firings[0]!.fromUs - 7.3e6)).toBeLessThan(150_000);
+});
+
+test.each(["slots: 4, work: 1ms", "program: single-node, nodes: 1"])(
+  "ends requests at a load balancer that does not forward them to { %s }",
+  async (backend) => {
+    const behind = (options: string, fault: string): Promise<Run> =>
+      run(
+        fault,
+        `s: { program: balancer, calls: w, ${options} }, w: { ${backend} }`,
+        steady("p", "rate: 100/s, policy: { timeout: 1s }"),
+      );
+    const forwardedAt = (one: Run, timeUs: number): number => exchangeAt(one, timeUs).forwarded!.sent;
+    const down = await behind("checks: { every: 100ms, timeout: 50ms }", "{ at: 4s, crash: w, for: 6s }");
+    expect(forwardedAt(down, 3.9e6)).toBeCloseTo(100, -1);
+    expect(formatSent(exchangeAt(down, 3.9e6), true)).toBeUndefined();
+    expect(exchangeAt(down, 9e6).sent).toBeCloseTo(100);
+    expect(formatSent(exchangeAt(down, 9e6), true)).toBe("0 forwarded");
+    expect(forwardedAt(await behind("limit: { rate: 40/s }", ""), 9e6)).toBeCloseTo(40, -1);
+    expect(forwardedAt(await behind("", "{ at: 4s, crash: s, for: 6s }"), 9e6)).toBe(0);
+  },
+);
+
+test("draws no time inside while a service completes nothing", async () => {
+  const { load } = await run("{ at: 5s, crash: s, for: 5s }");
+  const chart = chartOf(load, load.groups[0]!, 10e6, false);
+  chart.extend(10e6);
+  const { shapes } = chart.rows().find(({ id }) => id === "latency")!;
+  const afterCrash = shapes.flatMap(({ values }) => values.slice(Math.ceil(chart.length * 0.52)));
+  expect(new Set(afterCrash)).toEqual(new Set([undefined]));
 });

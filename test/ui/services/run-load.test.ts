@@ -26,7 +26,8 @@ function value(_node: number, name: string, row: number): number {
     ok: 30 * seconds,
     failed: 100 * seconds,
     unknown: 30 * seconds,
-    attempts: 160 * seconds,
+    attempts: 200 * seconds,
+    resent: 40 * seconds,
     late: 55 * seconds,
   };
   return values[name] ?? 0;
