@@ -33,19 +33,24 @@ export function isSuccess({ outcome, error }: ClientResponse): boolean {
 
 /**
  * Records a response, and attributes it to an attempt. A store does not name the attempt, so its response counts for the latest
- * one that was sent before the response arrived. That can be earlier than `nowUs` if the caller was paused or its CPU was busy.
+ * one that was sent before the response arrived.
  */
 export function tellAnswered(call: Call, response: ClientResponse, nowUs: number): void {
-  const { attempt: number = 1, spent, isStateless, queuedUs = 0, cpuUs = 0 } = response;
+  const { attempt: number = 1, spent, isStateless } = response;
   call.timing = response;
   call.isStateless = isStateless === true;
-  const arrivedUs = nowUs - queuedUs - cpuUs;
+  const arrivedUs = arrivalUs(response, nowUs);
   if (spent !== undefined) {
     if (number < call.attempts) Object.assign(call, call.earlier![number - 1]);
   } else if (call.sentUs > arrivedUs) {
     const answered = call.earlier!.findLast(({ sentUs }) => sentUs <= arrivedUs);
     Object.assign(call, answered);
   }
+}
+
+/** Returns when a response reached the caller's node, µs. It is before `nowUs` if the node was paused or its CPU was busy. */
+export function arrivalUs({ queuedUs = 0, cpuUs = 0 }: ClientResponse, nowUs: number): number {
+  return nowUs - queuedUs - cpuUs;
 }
 
 /** No node is known that would take the call now: it is repeated after a while. Gives the call if there are no repeats. */

@@ -41,7 +41,7 @@ export interface Call extends Operation, Omit<Manner, "node"> {
   pausedSinceUs: number;
   /** Time for which its policy's room was full, µs. */
   pooledUs: number;
-  /** The attempts before the newest one, oldest first. They may still get a response. */
+  /** The attempts before the newest one, oldest first; with a policy, those that failed. They may still get a response. */
   earlier: Sent[] | undefined;
   /** The timing data that the response carried. */
   timing: Pick<ClientResponse, "spent" | "queuedUs" | "cpuUs"> | undefined;

@@ -226,11 +226,15 @@ describe.each([
   });
 });
 
-it("attributes a store's response to the attempt that was sent before it arrived", () => {
-  // The response arrives at 1300 ms. When the client resumes at 2050 ms, it first handles the timeout of 1200 ms and retries.
+it.each([
+  "timeout: 200ms",
+  "policy: { timeout: 200ms, hedge: { after: 10s, attempts: 2 } }",
+  "policy: { hedge: { after: 200ms, attempts: 2 } }",
+])("attributes a store's response to the attempt that was sent before it arrived, with %s", (repeats) => {
+  // The response arrives at 1300 ms. When the client resumes at 2050 ms, it first handles the timer of 1200 ms and sends again.
   const parts = ["latency store", "latency queue", "latency earlier attempts"];
   const store = "s: { program: single-node, nodes: 1, cpu: 300ms }";
-  const client = "p: { calls: s, nodes: [c], timeout: 200ms, script: [{ at: 1s, client: c, read: x }] }";
+  const client = `p: { calls: s, nodes: [c], ${repeats}, script: [{ at: 1s, client: c, read: x }] }`;
   expect(metricsOf(parts, store, client, "faults: [{ at: 1050ms, pause: c, for: 1s }]")).toEqual([
     300, 750, 0,
   ]);

@@ -1,6 +1,6 @@
 import { dequeue } from "../../base/index.ts";
 import type { ClientResponse, NodeId, Operation } from "../../cluster/index.ts";
-import { endCall, isSuccess } from "../attempt.ts";
+import { arrivalUs, endCall, isSuccess } from "../attempt.ts";
 import type { Call, EndedCall, Manner } from "../call.ts";
 import type { Caller, Route } from "../caller.ts";
 import { firstNode, forgetNode, learn, nextNode } from "../target.ts";
@@ -242,6 +242,7 @@ function fail(
   unlink(call, attempt);
   leave(layers, policy, attempt, failure, nowUs);
   if (wasSent) {
+    (call.earlier ??= []).push({ sentUs: attempt.sentUs, pausedUs: call.pausedUs });
     if (response === undefined || response.outcome !== "fail") call.isUncertain = true;
     if (budget !== undefined) {
       tellFailure(layers.budget, budget);
@@ -382,8 +383,7 @@ function succeed(
     layers.triggered["budget.refund"] ||= call.rounds > 1;
   }
   unlink(call, attempt);
-  call.sentUs = attempt.sentUs;
-  call.pooledUs += attempt.sentUs - attempt.begunUs;
+  attributeResponse(call, attempt, arrivalUs(response, route.ctx.monotonicTime()));
   call.timing = response;
   call.isStateless = isStateless === true;
   // Most stores deduplicate attempts. A service does not, so a failed `cas` may have seen the effect of its own other attempt.
@@ -402,6 +402,24 @@ function succeed(
     "ok",
     route,
   );
+}
+
+/**
+ * Sets the call's times to those of the attempt that a response answers. A store does not name the attempt, so `matched` can have
+ * been sent while the response was already waiting at the caller. The response then counts for one that was sent before it arrived.
+ */
+function attributeResponse(call: GuardedCall, matched: Attempt, arrivedUs: number): void {
+  const attempt =
+    matched.sentUs <= arrivedUs
+      ? matched
+      : openAttempts(call).findLast(({ number, sentUs }) => number > 0 && sentUs <= arrivedUs);
+  if (attempt === undefined) {
+    const failed = call.earlier!.findLast(({ sentUs }) => sentUs <= arrivedUs);
+    Object.assign(call, failed);
+    return;
+  }
+  call.sentUs = attempt.sentUs;
+  call.pooledUs += attempt.sentUs - attempt.begunUs;
 }
 
 /** Ends a call that failed; nothing without an error. */
