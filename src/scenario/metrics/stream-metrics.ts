@@ -9,7 +9,7 @@ export const streamMetrics: readonly Metric[] = [
   count(
     "messages processed",
     "processed",
-    "Messages of queues and streams that consumers have processed, including redeliveries, once for each consumer group. A message counts when the response reaches the process that sent it, so not if the response is lost or that process has crashed. A stream does not count the results of a consumer that has left its group. A cas that finds another value is a failed delivery, not a processed message.",
+    "Messages of queues and streams that consumers have processed, including redeliveries, once for each consumer group. A message counts when the response reaches the process that sent it, so not if the response is lost or that process has crashed. A stream does not count the results of a consumer that has left its group. With `commit: before`, the first result of a message counts even then, or after a restart of the stream. A cas that finds another value is a failed delivery, not a processed message.",
   ),
   count(
     "messages redelivered",
@@ -36,7 +36,7 @@ function messagesLost(): Metric {
     "messages lost",
     "lost",
     "Messages that a stream dropped before a consumer group got them, that waited only in the memory of a queue or stream when it crashed, or that were committed or acknowledged before delivery and whose consumer then failed or restarted. A message counts once for each consumer group that lost it. " +
-      "While messages that were committed or acknowledged before delivery have had no response (after an expired lease or session, a crash of the queue or stream, or if a queue's message is neither in the network nor known to be held by its consumer), this is a lower bound, and unknown instead of 0.",
+      "While messages that were committed or acknowledged before delivery have had no response (after an expired lease, session or `maxPoll`, a crash of the queue or stream, or if a queue's message is neither in the network nor known to be held by its consumer), this is a lower bound, and unknown instead of 0.",
   );
   const reason =
     "some messages that were committed or acknowledged before delivery got no response, and may or may not have been processed. Use `updates lost` with a store behind the consumers";

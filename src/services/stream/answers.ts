@@ -1,7 +1,7 @@
 import type { ClientReply, Context } from "../../cluster/index.ts";
 import { MOST_SYSTEMS, placeOf } from "../../calls/index.ts";
 import { commit, commitLater, keepPosition } from "./commits.ts";
-import { countUnsettled, goTo, settle, type ConsumerGroup } from "./consumer-group.ts";
+import { countUnsettled, goTo, settle, type ConsumerGroup, type Delivery } from "./consumer-group.ts";
 import { deliver, endDelivery, send, sendAgain, timerKey, withdraw } from "./deliveries.ts";
 import { comeBack, onHeartbeat, sendHeartbeat } from "./members.ts";
 import type { StreamState } from "./state.ts";
@@ -14,23 +14,34 @@ export function onReply(state: StreamState, reply: ClientReply, ctx: Context): v
     onHeartbeat(state, group, place, reply.value as number, ctx);
     return;
   }
-  if (group.unconfirmed.delete(reply.id) && reply.outcome !== "ok") group.lost++;
+  if (group.unconfirmed.delete(reply.id)) {
+    if (reply.outcome === "ok") {
+      group.processed++;
+      group.finished++;
+    } else group.lost++;
+  }
   const delivery = group.deliveries.at[place];
   // An answer to a delivery that was given up.
   if (delivery?.request?.id !== reply.id) return;
-  if (delivery.isLate) {
-    if (group.options.commit === "before" && reply.outcome !== "ok") group.lost++;
-    comeBack(state, group, endDelivery(group, place, ctx).member, ctx);
-  } else if (reply.outcome === "ok") onProcessed(state, group, place, ctx);
+  if (delivery.isLate) comeBack(state, group, endDelivery(group, place, ctx).member, ctx);
+  else if (reply.outcome === "ok") onProcessed(state, group, place, ctx);
   else onError(state, group, place, ctx);
 }
 
 function onProcessed(state: StreamState, group: ConsumerGroup, place: number, ctx: Context): void {
   group.processed++;
-  if (settle(group, group.deliveries.at[place]!)) group.finished++;
+  const delivery = group.deliveries.at[place]!;
+  if (settle(group, delivery) || confirm(group, delivery)) group.finished++;
   const { partition } = endDelivery(group, place, ctx);
   if (group.options.commit === "after") commitLater(state, group, partition, ctx);
   deliver(state, group, partition, ctx);
+}
+
+/** Removes a message from `unconfirmed` because a later delivery has processed it. Returns false if it was not there. */
+function confirm({ unconfirmed }: ConsumerGroup, { partition, offset }: Delivery): boolean {
+  for (const [id, earlier] of unconfirmed)
+    if (earlier.partition === partition && earlier.offset === offset) return unconfirmed.delete(id);
+  return false;
 }
 
 function onError(state: StreamState, group: ConsumerGroup, place: number, ctx: Context): void {

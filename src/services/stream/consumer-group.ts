@@ -40,16 +40,19 @@ export interface ConsumerGroup {
   isCommitDue: boolean;
   delivered: number;
   redelivered: number;
+  /** Successful deliveries, including redeliveries: the work that consumers did. */
   processed: number;
-  /** Processed messages, each counted once. */
+  /** Processed messages, each counted once. A message is at most one of finished, lost and unconfirmed. */
   finished: number;
   /** Messages that the group has given up: dropped before it got them, or committed and then not processed. */
   lost: number;
   /**
-   * With `commit: before`: the member of each delivery that was given up without a response, by request id. It may still respond.
+   * With `commit: before`: the deliveries that were given up without a response, by request id. Their messages are settled, but count
+   * as neither finished nor lost until the consumer responds or restarts, or a later delivery succeeds.
    * The member is −1 if a crash of the stream may have lost the response, so that a later restart of the consumer proves nothing.
+   * The offset is −1 if a crash removed the message from the log.
    */
-  readonly unconfirmed: Map<number, number>;
+  readonly unconfirmed: Map<number, Pick<Delivery, "partition" | "offset" | "member">>;
   rebalances: number;
   /** Deliveries that exceeded `maxPoll`, and those that failed and are retried. */
   overdue: number;
@@ -149,8 +152,11 @@ export function setDone(group: ConsumerGroup, partition: number, offset: number)
   group.settled[partition] = Math.max(group.settled[partition]!, offset);
 }
 
-/** Records that a message was processed or lost. Returns false if it already has an outcome, so that it is counted only once. */
-export function settle({ settled, settledAhead }: ConsumerGroup, { partition, offset }: Delivery): boolean {
+/** Records that a message was processed, lost or left unconfirmed. Returns false if it already has an outcome, so that it is counted only once. */
+export function settle(
+  { settled, settledAhead }: Pick<ConsumerGroup, "settled" | "settledAhead">,
+  { partition, offset }: Delivery,
+): boolean {
   const ahead = settledAhead.get(partition) ?? new Set();
   if (offset < settled[partition]! || ahead.has(offset)) return false;
   settledAhead.set(partition, ahead.add(offset));

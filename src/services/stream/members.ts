@@ -2,7 +2,7 @@ import { createRequest, sessionAt } from "../../calls/index.ts";
 import { followSync, type ClientRequest, type Context } from "../../cluster/index.ts";
 import { HEARTBEAT } from "../heartbeat.ts";
 import { commitOf, keepPosition } from "./commits.ts";
-import { goTo, type ConsumerGroup, type Delivery, type Member } from "./consumer-group.ts";
+import { goTo, settle, type ConsumerGroup, type Delivery, type Member } from "./consumer-group.ts";
 import { deliverAll, endDelivery, timerKey, withdraw } from "./deliveries.ts";
 import { cells } from "./kept.ts";
 import { rebalance } from "./rebalance.ts";
@@ -114,7 +114,7 @@ function takePartitions(
     const [first] = underWay.get(partition) ?? [];
     const holder = first === undefined ? owner[partition] : deliveries.at[first]!.member;
     if (holder !== place) continue;
-    if (!isWorking) for (const at of underWay.get(partition) ?? []) abandon(group, deliveries.at[at]!);
+    for (const at of underWay.get(partition) ?? []) abandon(group, deliveries.at[at]!);
     withdraw(group, partition, isWorking, ctx);
     goTo(group, partition, options.commit === "before" ? next[partition]! : committed[partition]!);
     uncommitted.delete(partition);
@@ -123,13 +123,15 @@ function takePartitions(
 }
 
 /** A message that was committed before its delivery is not delivered again. A silent consumer may only be paused, and still process it. */
-function abandon({ options, unconfirmed }: ConsumerGroup, { request, member }: Delivery): void {
-  if (options.commit === "before") unconfirmed.set(request!.id, member);
+function abandon(group: ConsumerGroup, delivery: Delivery): void {
+  const { request, partition, offset, member } = delivery;
+  if (group.options.commit === "before" && settle(group, delivery))
+    group.unconfirmed.set(request!.id, { partition, offset, member });
 }
 
 /** A restarted consumer has none of the messages that its previous process received. */
 function confirmLosses(group: ConsumerGroup, place: number): void {
-  for (const [id, member] of group.unconfirmed) {
+  for (const [id, { member }] of group.unconfirmed) {
     if (member !== place) continue;
     group.unconfirmed.delete(id);
     group.lost++;
@@ -140,8 +142,6 @@ function confirmLosses(group: ConsumerGroup, place: number): void {
 function forgetLate(group: ConsumerGroup, place: number, ctx: Context): void {
   if (group.members[place]!.late === 0) return;
   group.deliveries.at.forEach((delivery, at) => {
-    if (delivery?.member !== place || !delivery.isLate) return;
-    abandon(group, delivery);
-    endDelivery(group, at, ctx);
+    if (delivery?.member === place && delivery.isLate) endDelivery(group, at, ctx);
   });
 }

@@ -1,7 +1,7 @@
 import { PersistentMap, valueAt, valuesOf, type AppendList } from "../../base/index.ts";
 import { callsBefore } from "../../calls/index.ts";
 import type { ClientRequest, Context, Durable, NodeId, SyncedSteps } from "../../cluster/index.ts";
-import { countUnsettled, createGroup, type ConsumerGroup } from "./consumer-group.ts";
+import { countUnsettled, createGroup, settle, type ConsumerGroup } from "./consumer-group.ts";
 import type { StreamOptions } from "./options.ts";
 import { keptOf } from "./kept.ts";
 import { fileOf, firstRetained, openLog, type PartitionLog, type StoredMessage } from "./partition-log.ts";
@@ -55,7 +55,10 @@ export function createStream(
     groups: Object.entries(options.groups).map(([name, own], index) => {
       const group = createGroup(name, index, own, keptOf(name, partitions, cells), ctx);
       group.lost = accounting?.[index]!.lost ?? 0;
-      for (const [id, member] of accounting?.[index]!.unconfirmed ?? []) group.unconfirmed.set(id, member);
+      for (const [id, delivery] of accounting?.[index]!.unconfirmed ?? []) {
+        const isInLog = delivery.offset < logs[delivery.partition]!.messages.length;
+        group.unconfirmed.set(id, isInLog ? delivery : { ...delivery, offset: -1 });
+      }
       logs.forEach(({ messages }, partition) => {
         const { reached, settled, settledAhead } = accounting?.[index] ?? group;
         group.reached[partition] = Math.min(messages.length, reached[partition]!);
@@ -85,23 +88,33 @@ export interface StreamAccounting {
 
 export function saveAccounting(state: StreamState, durable: Durable, ctx: Context): StreamAccounting {
   const firsts = retainedOffsets(state, ctx.monotonicTime());
-  const groups = state.groups.map(
-    ({ reached, settled, settledAhead, next, options, deliveries, unconfirmed }) => ({
-      reached,
-      settledAhead,
-      unconfirmed: new Map([
-        ...unconfirmed,
-        ...(options.commit === "before" ? deliveries.at : []).flatMap((one) =>
-          one === undefined ? [] : [[one.request!.id, -1] as const],
-        ),
-      ]),
-      settled: settled.map((offset, partition) =>
-        firsts[partition]! > next[partition]! ? Math.max(offset, firsts[partition]!) : offset,
-      ),
-      lost: countUnsynced(state, durable, (partition) => Math.max(firsts[partition]!, reached[partition]!)),
-    }),
-  );
+  const groups = state.groups.map((group) => ({
+    ...abandonAll(group),
+    reached: group.reached,
+    settled: group.settled.map((offset, partition) =>
+      firsts[partition]! > group.next[partition]! ? Math.max(offset, firsts[partition]!) : offset,
+    ),
+    lost: countUnsynced(state, durable, (partition) =>
+      Math.max(firsts[partition]!, group.reached[partition]!),
+    ),
+  }));
   return { groups, onDisk: createStream(state.options, ctx, durable, groups) };
+}
+
+/** Returns the accounting of a group after a crash has given up its at-most-once deliveries. Does not modify the group. */
+function abandonAll(group: ConsumerGroup): Pick<GroupAccounting, "settledAhead" | "unconfirmed"> {
+  if (group.options.commit === "after") return { settledAhead: group.settledAhead, unconfirmed: new Map() };
+  const settledAhead = new Map(
+    Array.from(group.settledAhead, ([partition, offsets]) => [partition, new Set(offsets)]),
+  );
+  const unconfirmed = new Map(group.unconfirmed);
+  for (const delivery of group.deliveries.at) {
+    if (delivery === undefined) continue;
+    const { request, partition, offset } = delivery;
+    if (unconfirmed.has(request!.id) || settle({ settled: group.settled, settledAhead }, delivery))
+      unconfirmed.set(request!.id, { partition, offset, member: -1 });
+  }
+  return { settledAhead, unconfirmed };
 }
 
 /** Counts the messages from an offset of each partition on that were acknowledged to their producer, but are not on disk. */

@@ -3,6 +3,8 @@ import { describe, expect, it } from "vitest";
 import { valuesOf } from "../../../src/base/index.ts";
 import type { Value } from "../../../src/cluster/index.ts";
 import type { Run } from "../../../src/scenario/index.ts";
+import { measureAt } from "../../../src/scenario/metrics/service-metrics.ts";
+import { countUnsettled } from "../../../src/services/stream/consumer-group.ts";
 import type { StreamState } from "../../../src/services/stream/state.ts";
 import { runOf, WITH_CONNECTIONS } from "../answers-of.ts";
 import { tries } from "../../thorough.ts";
@@ -35,13 +37,15 @@ function effectsOf(
   options: Written,
   plan: readonly { at: number; what: string; node: string; for: number }[],
   hasConnections: boolean,
+  replayAtMs?: number,
 ): { readonly effects: readonly (readonly [string, Value])[]; readonly run: Run } {
   const written = Object.entries({ commit, ...options }).map(([name, value]) => `, ${name}: ${value}`);
   const lines = plan.map(
     ({ at, what, node, for: ms }) => `  - { at: ${at}ms, ${what}: ${node}, for: ${ms}ms }`,
   );
+  if (replayAtMs !== undefined) lines.push(`  - { at: ${replayAtMs}ms, ask: orders, to: replay }`);
   const run = runOf(
-    `orders: { program: stream, partitions: 5, groups: { billing: { calls: workers, session: 1s, pause: 100ms${written.join("")} } } }
+    `orders: { program: stream, partitions: 5, durable: ${replayAtMs !== undefined}, groups: { billing: { calls: workers, session: 1s, pause: 100ms${written.join("")} } } }
 workers: { replicas: 3, work: exponential(10ms), calls: bank }
 bank: { nodes: 1, program: single-node }`,
     "people: { calls: orders, nodes: 3, rate: [[0s, 60/s], [7s, 60/s], [7s, 0/s]], keys: 12, mix: { write: 100 } }",
@@ -82,6 +86,26 @@ describe("whatever becomes of consumers, and of the stream", () => {
           const sent = messages.filter(({ key, value }) => key === wanted && first.has(value));
           expect(Array.from(first)).toEqual(sent.map(({ value }) => value));
         }
+      }),
+      { numRuns: tries(10) },
+    );
+  });
+
+  it.each(["before", "after"])("conserves messages with `commit: %s` and a replay", (commit) => {
+    const replayAt = fc.integer({ min: 1_000, max: 8_000 });
+    fc.assert(
+      fc.property(faults, settings, fc.boolean(), replayAt, (plan, options, hasConnections, at) => {
+        const { effects, run } = effectsOf(commit, options, plan, hasConnections, at);
+        const node = run.cluster.nodes[0]!;
+        const measure = (name: string): number => measureAt(node, name, run.cluster.nowUs);
+        const { logs, groups } = node.state as StreamState;
+        const messages = logs.reduce((sum, log) => sum + log.messages.length, 0);
+        const open = logs.reduce(
+          (sum, log, partition) => sum + countUnsettled(groups[0]!, partition, 0, log.messages.length),
+          0,
+        );
+        expect(measure("finished") + measure("lost") + measure("unconfirmed") + open).toBe(messages);
+        expect(measure("finished")).toBeLessThanOrEqual(new Set(effects.map(([, value]) => value)).size);
       }),
       { numRuns: tries(10) },
     );

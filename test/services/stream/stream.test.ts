@@ -140,6 +140,32 @@ describe("offsets", () => {
   });
 });
 
+describe("with `commit: before`, a message has one outcome", () => {
+  const write = "people: { calls: orders, nodes: [c], script: [{ at: 1s, client: c, write: [a, 1] }] }";
+  const replay = "{ at: 3s, ask: orders, to: replay }";
+
+  it.each([
+    ["its consumer exceeds `maxPoll`", "maxPoll: 500ms", ""],
+    ["its consumer's session expires", "session: 500ms", "{ at: 1100ms, pause: workers1, for: 2s }"],
+    ["the stream restarts", "", "{ at: 1500ms, crash: orders, for: 100ms }"],
+    ["its consumer dies during a replay", "", `${replay}, { at: 3500ms, crash: workers1, for: 1s }`],
+    ["the stream dies during a replay", "", `${replay}, { at: 3500ms, crash: orders, for: 1s }`],
+    [
+      "a replay processes it before its first consumer restarts",
+      "session: 500ms",
+      `{ at: 1500ms, crash: workers1, for: 5s }, ${replay}`,
+    ],
+  ])("and is finished if %s", (_, group, faults) => {
+    const text = services(`commit: before, pause: 0, ${group}`, "", "replicas: 2, work: 1s");
+    expect(numbersOf(runOf(text, write, `faults: [${faults}]`, "15s"))).toMatchObject({
+      processed: 1,
+      finished: 1,
+      lost: 0,
+      unconfirmed: 0,
+    });
+  });
+});
+
 describe("a rebalance", () => {
   it("stops all partitions, or those that get another consumer", () => {
     const lagWith = (rebalance: string): number => {
