@@ -1,7 +1,7 @@
 import type { InputError } from "../base/index.ts";
 import { IdenticalRuns, type Experiment, type SweepRow, type SweepSource } from "../experiments/index.ts";
 import { formatWarnings } from "./abridge.ts";
-import { Ending, type Ended } from "./ending.ts";
+import { Ending, isOutOfMemory, type Ended } from "./ending.ts";
 import type { ExitCode } from "./exit-code.ts";
 import { EXIT, exitCodeOf, worse } from "./exit-code.ts";
 import { tell } from "./print.ts";
@@ -34,14 +34,14 @@ export interface Means {
   readonly onRows?: ((rows: readonly SweepRow[]) => void) | undefined;
 }
 
-/** Carries out an experiment, with progress, until it has ended, its wall time is up, or Ctrl+C is pressed. */
+/** Carries out an experiment, with progress, until it has ended, its wall time is up, a worker runs out of memory, or Ctrl+C is pressed. */
 export async function conduct(
   experiment: Experiment,
   source: SweepSource,
   { workers, executor: given, forMs, known, onRows }: Means,
 ): Promise<Conducted> {
   const startMs = performance.now();
-  const ending = new Ending<"disconnected">(forMs);
+  const ending = new Ending<Ended>(forMs);
   const progress = new Progress();
   const executor = given ?? startThreads(Math.max(1, Math.min(workers, experiment.progress.expected)));
   void executor.gone?.then(() => ending.end("disconnected"));
@@ -69,7 +69,12 @@ export async function conduct(
         progress.update(done, Math.max(done, before.expected), "runs", done);
       };
       const count = jobs.length - first;
-      errors = await runJobs({ source, count, between }, executor, take, ending.reached);
+      try {
+        errors = await runJobs({ source, count, between }, executor, take, ending.reached);
+      } catch (error) {
+        if (!isOutOfMemory(error)) throw error;
+        ending.end("memory");
+      }
       experiment.take(rows);
       identical.take(rows);
     }

@@ -3,7 +3,7 @@ import { setImmediate } from "node:timers/promises";
 import { createContext, Script } from "node:vm";
 
 /** Why an experiment ended before its time. */
-export type Ended = "time" | "interrupted" | "disconnected";
+export type Ended = "time" | "interrupted" | "disconnected" | "memory";
 
 /** The signal that stops the command, as its user knows it. */
 let signalName = "Ctrl+C";
@@ -15,7 +15,13 @@ export const ENDED_TEXT: Readonly<Record<Ended, string>> = {
     return `by ${signalName}`;
   },
   disconnected: "Redis did not come back",
+  memory: "a worker ran out of memory; lower run.budget.memory or raise --max-old-space-size in NODE_OPTIONS",
 };
+
+/** True for the error with which Node terminates a worker thread that has reached its heap limit. */
+export function isOutOfMemory(error: unknown): boolean {
+  return (error as NodeJS.ErrnoException | undefined)?.code === "ERR_WORKER_OUT_OF_MEMORY";
+}
 
 /** Termination signals that, unlike SIGINT, cannot abort synchronous work in Node. */
 const ASYNC_SIGNALS = ["SIGTERM", "SIGHUP"] as const;

@@ -1,4 +1,5 @@
 import { shellWord } from "../base/index.ts";
+import { ENDED_TEXT, isOutOfMemory } from "./ending.ts";
 import { EXIT } from "./exit-code.ts";
 import { OutsideError } from "./outside-error.ts";
 import { printInputErrors } from "./print.ts";
@@ -6,6 +7,10 @@ import { printInputErrors } from "./print.ts";
 /** Ends the process for an error that nobody expected: exit code 4, with a line that repeats it. */
 export function endWithError(error: unknown): never {
   if (error instanceof OutsideError) process.exit(printInputErrors([error.problem], false));
+  if (isOutOfMemory(error)) {
+    process.stderr.write(`Stopped: ${ENDED_TEXT.memory}.\n`);
+    process.exit(EXIT.unknown);
+  }
   process.stderr.write(describeBug(error, process.argv.slice(2)));
   process.exit(EXIT.bug);
 }

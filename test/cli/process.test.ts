@@ -3,7 +3,7 @@ import { small } from "./documents.ts";
 import { workplace } from "./command.ts";
 import { isThorough } from "../thorough.ts";
 
-const { run, runAlone, write } = workplace();
+const { run, runAfter, runAlone, write } = workplace();
 
 /** Most tests call the command in their own process. This is what makes them tests of the built one as well. */
 const commands = [
@@ -26,6 +26,23 @@ it.each((isThorough ? commands : commands.slice(0, 3)).map((words) => [words]))(
     expect({ ...here, out: withoutWallTime(here.out) }).toEqual({ ...others, out: withoutWallTime(out) });
   },
 );
+
+it("ends a sweep with its partial result if a worker runs out of memory", () => {
+  write(
+    "large.yaml",
+    `lightcone: 1
+title: Large
+services: { s: { work: 1s } }
+clients: { p: { calls: s, rate: 1/s } }
+run: { until: 20s }`,
+  );
+  const { code, out } = runAfter(
+    'import { setFlagsFromString } from "node:v8"; setFlagsFromString("--max-old-space-size=64");',
+    ..."sweep large.yaml --vary clients.p.rate=1/s,100000/s --runs 4 --workers 1 --json".split(" "),
+  );
+  const { ended, cells } = JSON.parse(out) as { ended: string; cells: { runs: number }[] };
+  expect([code, ended, cells[0]!.runs > 0]).toEqual([2, "memory", true]);
+});
 
 function withoutWallTime(text: string): string {
   return text.replaceAll(/[\d.,]+ m?s of wall time/g, "");
