@@ -99,20 +99,40 @@ async function checkAll(files: readonly string[], options: CheckOptions, check: 
   const question = readQuestion(options);
   const json = options.json === true;
   if (!question.ok) return printInputErrors(question.error, json);
-  let code: ExitCode = EXIT.valid;
   const judged: Judgement[] = [];
   const asked = options.report === undefined ? question.value : drawn(question.value, files.length);
-  if (options.compare === true) code = await compare(files, { level: "all", ...asked }, json, judged, check);
-  else
-    for (const [index, file] of files.entries()) {
-      const checked = await checkFile(file, asked, json, judged, check);
-      code = worse(code, checked ?? EXIT.unknown);
-      if (checked !== undefined) continue;
+  const code =
+    options.compare === true
+      ? await compare(files, { level: "all", ...asked }, json, judged, check)
+      : await checkFiles(files, asked, json, judged, check);
+  if (options.report === undefined || judged.length === 0) return code;
+  return worse(code, await writeReportFile(options.report, judged, json));
+}
+
+/** Checks each file and prints a tally if there are several. A violation decides the exit code even if another file is unreadable. */
+async function checkFiles(
+  files: readonly string[],
+  question: Question,
+  json: boolean,
+  all: Judgement[],
+  check: Checker,
+): Promise<ExitCode> {
+  const codes: ExitCode[] = files.map(() => EXIT.unknown);
+  for (const [index, file] of files.entries()) {
+    const code = await checkFile(file, question, json, all, check);
+    if (code === undefined) {
       reportSkipped(files.slice(index + 1), json);
       break;
     }
-  if (options.report === undefined || judged.length === 0) return code;
-  return worse(code, await writeReportFile(options.report, judged, json));
+    codes[index] = code;
+  }
+  if (files.length > 1 && !json) tell(formatTally(codes), false);
+  return codes.includes(EXIT.invalid) ? EXIT.invalid : codes.reduce(worse);
+}
+
+function formatTally(codes: readonly ExitCode[]): string {
+  const count = (wanted: ExitCode): number => codes.filter((code) => code === wanted).length;
+  return `${counted(codes.length, "file")}: ${count(EXIT.valid)} valid, ${count(EXIT.invalid)} invalid, ${count(EXIT.unknown)} unknown, ${counted(count(EXIT.input), "input error")}`;
 }
 
 function reportSkipped(files: readonly string[], json: boolean): void {

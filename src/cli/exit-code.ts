@@ -1,4 +1,4 @@
-/** The exit codes of the process. With several files, the worst counts. */
+/** The exit codes of the process. */
 export const EXIT = { valid: 0, invalid: 1, unknown: 2, input: 3, bug: 4 } as const;
 
 export type ExitCode = (typeof EXIT)[keyof typeof EXIT];

@@ -35,6 +35,21 @@ describe("lightcone check", () => {
   });
 
   it.each([
+    [
+      ["good.jsonl", "missing.jsonl", "stale.jsonl"],
+      1,
+      "3 files: 1 valid, 1 invalid, 0 unknown, 1 input error",
+    ],
+    [["missing.jsonl", "good.jsonl"], 3, "2 files: 1 valid, 0 invalid, 0 unknown, 1 input error"],
+    [["good.jsonl", "good.jsonl"], 0, "2 files: 2 valid, 0 invalid, 0 unknown, 0 input errors"],
+  ])("ends with a tally, and lets no input error hide a violation: %j", async (files, code, tally) => {
+    write("good.jsonl", lines(good));
+    write("stale.jsonl", lines(stale));
+    const checked = await run("check", ...files, "--model", "register");
+    expect([checked.code, checked.out.trim().split("\n").at(-1)]).toEqual([code, tally]);
+  });
+
+  it.each([
     ["12", 2, "end the file with a newline"],
     ["12\n", 1, undefined],
     ["1234", 0, undefined],
