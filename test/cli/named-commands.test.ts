@@ -5,7 +5,7 @@ import { workplace } from "./command.ts";
 const { run, write } = workplace();
 
 const FLAG = /(?<![\w-])--[a-z][a-z-]*/g;
-const NODE_FLAG = "--min-semi-space-size";
+const NODE_FLAGS = ["--min-semi-space-size", "--max-old-space-size"];
 
 /** Returns the string literals of a source file. Comments may name the flags of other programs. */
 function stringsIn(source: string): string {
@@ -19,7 +19,7 @@ it("names only commands and flags that exist", async () => {
     const { out } = await run("help", command!);
     flags.set(command!, out.match(/(?<=^ {2}(-\w, )?)--[a-z-]+/gm) ?? []);
   }
-  const known = new Set([...Array.from(flags.values()).flat(), NODE_FLAG]);
+  const known = new Set([...Array.from(flags.values()).flat(), ...NODE_FLAGS]);
   const unknown: string[] = [];
   const root = new URL("../../", import.meta.url).pathname;
   const files = ["src", "docs"].flatMap((folder) =>
