@@ -1,7 +1,7 @@
 import type { ClientReply, Context } from "../../cluster/index.ts";
 import { MOST_SYSTEMS, placeOf } from "../../calls/index.ts";
 import { commit, commitLater, keepPosition } from "./commits.ts";
-import { countUnsettled, goTo, settle, type ConsumerGroup, type Delivery } from "./consumer-group.ts";
+import { confirm, countUnsettled, goTo, settle, type ConsumerGroup } from "./consumer-group.ts";
 import { deliver, endDelivery, send, sendAgain, timerKey, withdraw } from "./deliveries.ts";
 import { comeBack, onHeartbeat, sendHeartbeat } from "./members.ts";
 import type { StreamState } from "./state.ts";
@@ -35,13 +35,6 @@ function onProcessed(state: StreamState, group: ConsumerGroup, place: number, ct
   const { partition } = endDelivery(group, place, ctx);
   if (group.options.commit === "after") commitLater(state, group, partition, ctx);
   deliver(state, group, partition, ctx);
-}
-
-/** Removes a message from `unconfirmed` because a later delivery has processed it. Returns false if it was not there. */
-function confirm({ unconfirmed }: ConsumerGroup, { partition, offset }: Delivery): boolean {
-  for (const [id, earlier] of unconfirmed)
-    if (earlier.partition === partition && earlier.offset === offset) return unconfirmed.delete(id);
-  return false;
 }
 
 function onError(state: StreamState, group: ConsumerGroup, place: number, ctx: Context): void {

@@ -53,6 +53,8 @@ export interface ConsumerGroup {
    * The offset is −1 if a crash removed the message from the log.
    */
   readonly unconfirmed: Map<number, Pick<Delivery, "partition" | "offset" | "member">>;
+  /** Request id under which a message was added to `unconfirmed`, by `partition:offset`. The entry may have been removed since. */
+  readonly unconfirmedIds: Map<string, number>;
   rebalances: number;
   /** Deliveries that exceeded `maxPoll`, and those that failed and are retried. */
   overdue: number;
@@ -120,6 +122,7 @@ export function createGroup(
     finished: 0,
     lost: 0,
     unconfirmed: new Map(),
+    unconfirmedIds: new Map(),
     rebalances: 0,
     overdue: 0,
     retried: 0,
@@ -161,6 +164,22 @@ export function settle(
   if (offset < settled[partition]! || ahead.has(offset)) return false;
   settledAhead.set(partition, ahead.add(offset));
   return true;
+}
+
+/** Records that the request `id` was given up without a response. */
+export function addUnconfirmed(
+  group: ConsumerGroup,
+  id: number,
+  { partition, offset, member }: Pick<Delivery, "partition" | "offset" | "member">,
+): void {
+  group.unconfirmed.set(id, { partition, offset, member });
+  group.unconfirmedIds.set(`${partition}:${offset}`, id);
+}
+
+/** Removes a message from `unconfirmed` because a later delivery has processed it. Returns false if it was not there. */
+export function confirm(group: ConsumerGroup, { partition, offset }: Delivery): boolean {
+  const id = group.unconfirmedIds.get(`${partition}:${offset}`);
+  return id !== undefined && group.unconfirmed.delete(id);
 }
 
 /** Counts the messages of a partition with offsets in [from, to) that have no outcome yet. */

@@ -2,7 +2,14 @@ import { createRequest, sessionAt } from "../../calls/index.ts";
 import { followSync, type ClientRequest, type Context } from "../../cluster/index.ts";
 import { HEARTBEAT } from "../heartbeat.ts";
 import { commitOf, keepPosition } from "./commits.ts";
-import { goTo, settle, type ConsumerGroup, type Delivery, type Member } from "./consumer-group.ts";
+import {
+  addUnconfirmed,
+  goTo,
+  settle,
+  type ConsumerGroup,
+  type Delivery,
+  type Member,
+} from "./consumer-group.ts";
 import { deliverAll, endDelivery, timerKey, withdraw } from "./deliveries.ts";
 import { cells } from "./kept.ts";
 import { rebalance } from "./rebalance.ts";
@@ -124,9 +131,8 @@ function takePartitions(
 
 /** A message that was committed before its delivery is not delivered again. A silent consumer may only be paused, and still process it. */
 function abandon(group: ConsumerGroup, delivery: Delivery): void {
-  const { request, partition, offset, member } = delivery;
   if (group.options.commit === "before" && settle(group, delivery))
-    group.unconfirmed.set(request!.id, { partition, offset, member });
+    addUnconfirmed(group, delivery.request!.id, delivery);
 }
 
 /** A restarted consumer has none of the messages that its previous process received. */

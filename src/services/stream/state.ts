@@ -1,7 +1,7 @@
 import { PersistentMap, valueAt, valuesOf, type AppendList } from "../../base/index.ts";
 import { callsBefore } from "../../calls/index.ts";
 import type { ClientRequest, Context, Durable, NodeId, SyncedSteps } from "../../cluster/index.ts";
-import { countUnsettled, createGroup, settle, type ConsumerGroup } from "./consumer-group.ts";
+import { addUnconfirmed, countUnsettled, createGroup, settle, type ConsumerGroup } from "./consumer-group.ts";
 import type { StreamOptions } from "./options.ts";
 import { keptOf } from "./kept.ts";
 import { fileOf, firstRetained, openLog, type PartitionLog, type StoredMessage } from "./partition-log.ts";
@@ -57,7 +57,7 @@ export function createStream(
       group.lost = accounting?.[index]!.lost ?? 0;
       for (const [id, delivery] of accounting?.[index]!.unconfirmed ?? []) {
         const isInLog = delivery.offset < logs[delivery.partition]!.messages.length;
-        group.unconfirmed.set(id, isInLog ? delivery : { ...delivery, offset: -1 });
+        addUnconfirmed(group, id, isInLog ? delivery : { ...delivery, offset: -1 });
       }
       logs.forEach(({ messages }, partition) => {
         const { reached, settled, settledAhead } = accounting?.[index] ?? group;
