@@ -20,14 +20,14 @@ export function termNamed(name: string): Term | undefined {
 
 /**
  * Cuts out each term where it comes first; `known` has those that came before, and gets the new ones.
- * If the surrounding `lesson` mentions streams, "partition" means a stream partition.
+ * If the surrounding `lesson` mentions streams, "partition" is ambiguous and is a term only after "network" or "stream".
  */
 export function findTerms(text: string, known: Set<Term>, lesson = text): Piece[] {
   const pieces: Piece[] = [];
   let from = 0;
   for (const { 0: found, index } of text.matchAll(anyName)) {
-    const name = /^partition/i.test(found) && /\bstreams?\b/i.test(lesson) ? `stream ${found}` : found;
-    const term = termNamed(name) ?? termNamed(name.replace(/s$/i, ""));
+    if (/^partition/i.test(found) && /\bstreams?\b/i.test(lesson)) continue;
+    const term = termNamed(found) ?? termNamed(found.replace(/s$/i, ""));
     if (term === undefined || known.has(term)) continue;
     known.add(term);
     if (index > from) pieces.push(text.slice(from, index));

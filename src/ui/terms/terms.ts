@@ -105,7 +105,7 @@ export const terms: readonly Term[] = [
     lesson: "consensus/lease-read",
   },
   {
-    names: ["partition", "partitions"],
+    names: ["partition", "network partition"],
     says: "Links of the network are cut, and nodes on the two sides, all of them alive, do not hear each other.",
     lesson: "consensus/a-leader-is-cut-off",
   },

@@ -38,8 +38,12 @@ test("a term is marked where it comes first, and the longest name counts", () =>
 });
 
 test.each([
-  ["The stream has six partitions.", "stream partition"],
-  ["The upstream server is unreachable.", "partition"],
-])("explains a partition in the sense of its lesson: %s", (lesson, name) => {
-  expect(findTerms("partitions", new Set(), lesson)).toEqual([{ text: "partitions", term: termNamed(name) }]);
+  ["A network partition separates the stream from its consumers.", ["partition"]],
+  ["There are six stream partitions. Each worker reads two partitions.", ["stream partition"]],
+  ["Network partitions stall a stream partition.", ["partition", "stream partition"]],
+  ["The stream is unreachable until the partition heals.", []],
+  ["Partitions make the upstream server unreachable.", ["partition"]],
+])("explains a partition only if its meaning is certain: %s", (lesson, names) => {
+  const pieces = findTerms(lesson, new Set());
+  expect(pieces.flatMap((piece) => (typeof piece === "string" ? [] : piece.term.names[0]))).toEqual(names);
 });
