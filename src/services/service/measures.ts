@@ -91,6 +91,8 @@ export const serviceMeasures = {
     ),
     whilePaused: "time",
   },
+  departed: total("requests that were inside and have left", ({ sojourn }) => sojourn.count),
+  "time of departed": total("time that these requests spent inside, µs", ({ sojourn }) => sojourn.sum),
   "time of slots": total("time that all slots together were there, µs", ({ capacity }, nowUs) =>
     areaUntil(capacity, nowUs),
   ),

@@ -64,11 +64,10 @@ function balancerFacts(load: RunLoad, name: string, row: number): readonly Fact[
 }
 
 function serviceFacts(load: RunLoad, name: string, row: number): readonly Fact[] {
-  const { offered, repeated, refused, inside, staysUs, busy, slots, waiting, room, capacity } = load.service(
-    name,
-    row,
-  );
-  const law = staysUs === undefined ? "" : ` = ${rate((inside / staysUs) * 1e6)} × ${formatTime(staysUs)}`;
+  const { offered, repeated, refused, inside, staysUs, isSteady, busy, slots, waiting, room, capacity } =
+    load.service(name, row);
+  const law =
+    staysUs === undefined || !isSteady ? "" : ` = ${rate((inside / staysUs) * 1e6)} × ${formatTime(staysUs)}`;
   // Requests that wait for the CPU or for a pause to end do not take up room.
   const most = room > 0 && waiting <= room - slots ? ` of ${countText(room - slots)}` : "";
   return [

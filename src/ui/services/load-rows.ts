@@ -112,7 +112,7 @@ export function loadRowsOf(
                   `${time(p50[bin])}, ${time(p99[bin])}`,
                   coverage[bin] === undefined ? "" : formatCovered(coverage[bin]),
                 ]
-              : [`≈ ${time(stays[bin])} inside`, inTime[bin] === 0 ? "none succeeded" : ""],
+              : [`${time(stays[bin])} inside`, inTime[bin] === 0 ? "none succeeded" : ""],
         },
     {
       id: "attempts",

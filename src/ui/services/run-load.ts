@@ -14,8 +14,8 @@ import { phaseAt } from "./phase-at.ts";
 /** Rates are means over the samples of so much time, µs. */
 export const MEAN_US = 3_000_000;
 
-/** From this share on the difference of what comes and goes says that a service fills up or runs empty. */
-const UNSTEADY = 0.2;
+/** The relative difference between the two sides of Little's law up to which a service counts as steady. */
+const MAX_LITTLE_ERROR = 0.05;
 
 /** Completions per busy slot that a capacity estimate needs. Partly completed requests then shift it by at most a tenth. */
 const MIN_COMPLETIONS_PER_SLOT = 10;
@@ -52,8 +52,10 @@ export interface ServiceLoad {
   readonly room: number;
   /** Requests inside, the mean of the last seconds. */
   readonly inside: number;
-  /** Time that a request spends inside, the mean of the last seconds, µs; undefined while more come than go, or go than come. */
+  /** Mean time inside of the requests that left in the last seconds, µs; undefined if none left. */
   readonly staysUs: number | undefined;
+  /** Whether Little's law relates `inside` to `staysUs`. It does not while a backlog grows or drains. */
+  readonly isSteady: boolean;
   /** Requests per second that its running replicas can complete at the current speed; undefined if none runs, they are unevenly loaded, or the run does not tell. */
   readonly capacity: number | undefined;
 }
@@ -218,14 +220,11 @@ export class RunLoad {
     // Before the first sample there is a size already.
     const level = (measure: string, at = row): number => this.#series.get(group)?.at(measure, at) ?? 0;
     const [served, failed, slots] = [rate("served"), rate("failed"), level("slots", Math.max(0, row))];
-    const done = served + failed;
     const expired = rate("expired");
     const inside = rate("time inside") / 1e6;
-    const arrived = rate("arrived");
     const refused = rate("refused") + rate("throttled") + rate("shed");
-    const left = done + expired;
-    const imbalance = Math.abs(arrived - refused - left);
-    const isSteady = left > 0.5 && imbalance < UNSTEADY * left;
+    const departed = rate("departed");
+    const departedUs = rate("time of departed");
     return {
       offered: rate("offered"),
       repeated: rate("offered retries"),
@@ -239,8 +238,8 @@ export class RunLoad {
       slots,
       room: level("room", Math.max(0, row)),
       inside,
-      // Little's law: it holds for whatever is inside.
-      staysUs: isSteady ? (inside / left) * 1e6 : undefined,
+      staysUs: departed > 0 ? departedUs / departed : undefined,
+      isSteady: Math.abs(departedUs / 1e6 - inside) < MAX_LITTLE_ERROR * inside,
       capacity: this.#capacity(group, row, meanUs, !this.#callsOthers(group)),
     };
   }

@@ -16,7 +16,7 @@ export interface ServicePoint {
   readonly p99: number | undefined;
   /** The fraction of the completed requests that the percentiles cover: the successful ones. */
   readonly coverage: number | undefined;
-  /** Estimated mean time in the service, where it completed requests but no client latency is known. */
+  /** Mean time in the service of the requests that left it, where it completed requests but no client latency is known. */
   readonly stays: number | undefined;
   /** Mean attempts of the requests that completed, so it never exceeds the policy's limit. */
   readonly attempts: number | undefined;
@@ -37,7 +37,7 @@ export function servicePoint(load: RunLoad, service: string, row: number, meanUs
   const sumOf = (what: "ok" | "failed" | "completedAttempts"): number =>
     clients.reduce((sum, one) => sum + one[what], 0);
   const [ok, failed] = [sumOf("ok"), sumOf("failed")];
-  const { capacity, staysUs } = load.service(service, row);
+  const { capacity } = load.service(service, row);
   const endUs = load.timeAt(row);
   const [from, to] = [
     Math.round(load.timeAt(load.rowAt(endUs - meanUs)) / BIN_US),
@@ -58,7 +58,7 @@ export function servicePoint(load: RunLoad, service: string, row: number, meanUs
     p50,
     p99: took(0.99),
     coverage: ok + failed > 0 ? ok / (ok + failed) : undefined,
-    stays: p50 === undefined && now.served + now.failed > 0 ? staysUs : undefined,
+    stays: p50 === undefined && now.served + now.failed > 0 ? now.staysUs : undefined,
     attempts: ok + failed > 0 ? sumOf("completedAttempts") / (ok + failed) : undefined,
     burn: ok + failed > 0 ? Math.max(...burnRates) : undefined,
   };

@@ -29,8 +29,8 @@ export function answerShares(load: RunLoad, group: CallGroup, row: number): read
  * it over the number that leave in a second, so that there are none while a service fills up or runs empty.
  */
 export function insideShares(load: RunLoad, { name, calls }: CallGroup, row: number): readonly TimeShare[] {
-  const { staysUs, inside } = load.service(name, row);
-  if (staysUs === undefined || inside <= 0) return [];
+  const { staysUs, isSteady, inside } = load.service(name, row);
+  if (staysUs === undefined || !isSteady) return [];
   const each = staysUs / inside;
   const slotRate =
     (load.rate(name, "time in slots", row) ?? 0) - (load.rate(name, "time in checks", row) ?? 0);

@@ -17,6 +17,8 @@ const MEASURES: readonly Pick<MeasureInfo, "name" | "kind">[] = [
   { name: "slots", kind: "level" },
   { name: "time in slots", kind: "total" },
   { name: "time inside", kind: "total" },
+  { name: "departed", kind: "total" },
+  { name: "time of departed", kind: "total" },
 ];
 
 const CLIENT_MEASURES: typeof MEASURES = [

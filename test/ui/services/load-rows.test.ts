@@ -12,8 +12,8 @@ const info = loadInfo([
 /** 100 requests a second, each inside for 50 ms. */
 function value(_: number, name: string, row: number): number {
   const seconds = (row + 1) / 10;
-  if (name === "time inside") return 5e6 * seconds;
-  return ["offered", "arrived", "served"].includes(name) ? 100 * seconds : 0;
+  if (name === "time of departed") return 5e6 * seconds;
+  return ["offered", "arrived", "served", "departed"].includes(name) ? 100 * seconds : 0;
 }
 
 function chartFrom(valueOf: typeof value, isCounted: boolean): ReturnType<typeof chartOf> {

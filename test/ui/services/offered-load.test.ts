@@ -145,7 +145,27 @@ test("does not apply Little's law while requests pile up at a paused node", asyn
   const { load } = await run(PAUSE);
   expect(load.service("s", load.rowAt(4e6)).staysUs).toBeCloseTo(1_000, -1);
   for (const timeUs of [5e6, 5.5e6, 6e6])
-    expect(load.service("s", load.rowAt(timeUs)).staysUs).toBeUndefined();
+    expect(JSON.stringify(groupFacts(load, load.groups[0]!, load.rowAt(timeUs)))).not.toContain("×");
+});
+
+test("draws the time inside of the requests that leave while a backlog drains", async () => {
+  const { load } = await run(
+    "{ at: 1s, pause: s1, for: 4s }",
+    "s: { slots: 1, work: constant(9ms) }",
+    steady("p", "rate: 100/s, policy: { timeout: 100ms }"),
+    "20s",
+  );
+  const chart = chartOf(load, load.groups[0]!, 20e6, false);
+  chart.extend(20e6);
+  const { shapes } = chart.rows().find(({ id }) => id === "latency")!;
+  const { values } = shapes.find(({ look }) => look === "unheard")!;
+  const { widthUs } = chart.bins;
+  for (let bin = Math.ceil(5e6 / widthUs); bin < chart.length; bin++) {
+    // The nth held request arrives at 1 s + n × 10 ms and leaves at 5 s + n × 9 ms.
+    const n = ((bin + 0.5) * widthUs - 5e6) / 9_000;
+    // The phase of the arrivals shifts the result by up to one interval between them.
+    expect(Math.abs(values[bin]! - (4e6 - n * 1_000))).toBeLessThan(10_000);
+  }
 });
 
 test("shows a mean occupancy below one request", async () => {

@@ -18,6 +18,8 @@ test("the time inside a service has parts that add up: 100 leave a second, 30 wa
     served: 100,
     "time in slots": 5e6,
     "time inside": 35e6,
+    departed: 100,
+    "time of departed": 35e6,
   };
   data.samples!.append(
     samplesOf(info, 50, (_, name, row) => (name === "waiting" ? 30 : ((totals[name] ?? 0) * (row + 1)) / 10)),
@@ -48,6 +50,8 @@ test.each([
       served: 100,
       "time in slots": 1e6,
       "time inside": 4e6,
+      departed: 100,
+      "time of departed": 4e6,
     };
     data.samples!.append(
       samplesOf(caller, 50, (_, name, row) =>
