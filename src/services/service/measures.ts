@@ -39,6 +39,12 @@ export const serviceMeasures = {
   failed: total("requests that failed because a call did", ({ failed }) => failed),
   served: { ...total("requests completed without an error", ({ served }) => served), role: "completed" },
   checked: total("health checks completed", ({ checks }) => checks.served),
+  sent: total("requests sent", ({ downstream }) =>
+    downstream.reduce(
+      (sum, { caller }) => sum + (caller.layers?.counts.attempts ?? caller.begun + caller.resent),
+      0,
+    ),
+  ),
   timely: total("successful responses that it was waiting for", ({ downstream }) =>
     downstream.reduce((sum, { caller }) => sum + caller.timely, 0),
   ),

@@ -4,11 +4,11 @@ import type { Box } from "./stage-places.ts";
 interface Props {
   readonly from: Box;
   readonly to: Box;
-  /** Px; 0 while nothing comes through. */
+  /** Px; 0 while nothing is sent. */
   readonly width: number;
 }
 
-/** Requests of one system to another: as wide as their rate, a row of dots while none is answered. */
+/** Requests of one system to another: as wide as their rate, a row of dots while none is sent. */
 export function CallEdge({ from, to, width }: Props): ReactNode {
   const tip = width > 0 ? Math.min(10, Math.max(4, width / 2)) : 0;
   const half = Math.max(3, width / 2);

@@ -19,13 +19,11 @@ export function CallLoop({ load, row, places, width, height, textSize }: Props):
   // The scale changes in steps: a wider flow is a higher rate, not another scale.
   const scale = places.band / scaleTop(load.peak);
   const target = systems.get(loop.target)!;
-  const { served, failed } = load.service(loop.target, row);
+  const { sent } = load.service(loop.target, row);
   return (
     <>
       {Array.from(systems, ([name, box]) =>
-        box === target ? null : (
-          <CallEdge key={name} from={target} to={box} width={(served + failed) * scale} />
-        ),
+        box === target ? null : <CallEdge key={name} from={target} to={box} width={sent * scale} />,
       )}
       <ClientLoop
         place={loop}

@@ -44,6 +44,8 @@ export interface ServiceLoad {
   readonly expired: number;
   readonly failed: number;
   readonly served: number;
+  /** Attempts of its own calls, including retries. */
+  readonly sent: number;
   /** Requests that wait for a slot, for the CPU or for a pause to end. */
   readonly waiting: number;
   readonly busy: number;
@@ -92,7 +94,7 @@ export class RunLoad {
   readonly #latencies = new Map<string, Latencies>();
   /** By service, queue or stream and row, the most that waited up to then. */
   readonly #longest = new Map<string, number[]>();
-  /** The most requests a second that were sent to one system or came from one group of clients, as far as the run is computed. */
+  /** The most requests a second that were sent to or from one group, as far as the run is computed. */
   peak = 0;
   readonly #mostLoad = new Map<string, number>();
   #rows = 0;
@@ -233,6 +235,7 @@ export class RunLoad {
       expired,
       failed,
       served,
+      sent: rate("sent"),
       waiting: level("queued"),
       busy: level("busy"),
       slots,
@@ -491,7 +494,11 @@ export class RunLoad {
       this.peak = Math.max(this.peak, begun + repeated);
     }
     for (const [name, longest] of this.#longest) {
-      this.peak = Math.max(this.peak, this.rate(name, "offered", row) ?? 0);
+      this.peak = Math.max(
+        this.peak,
+        this.rate(name, "offered", row) ?? 0,
+        this.rate(name, "sent", row) ?? 0,
+      );
       longest.push(Math.max(longest[row - 1] ?? 0, this.#series.get(name)!.at("queued", row) ?? 0));
     }
   }

@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import { EventKind } from "../../../src/cluster/index.ts";
 import { createSession, type RunInfo, type SessionApi } from "../../../src/session/index.ts";
 import { RunData } from "../../../src/ui/run/run-data.ts";
+import { CallLoop } from "../../../src/ui/services/call-loop.tsx";
 import { chartOf } from "../../../src/ui/services/chart-of.ts";
 import {
   exchangeOf,
@@ -15,6 +16,8 @@ import { groupFacts } from "../../../src/ui/services/group-facts.ts";
 import { limitApplies, limitOf, type Limit } from "../../../src/ui/services/limit-of.ts";
 import { answerTimes, loadStory } from "../../../src/ui/services/load-story.ts";
 import { loadOf, type RunLoad } from "../../../src/ui/services/run-load.ts";
+import { scaleTop } from "../../../src/ui/services/scale-top.ts";
+import { placeLoop } from "../../../src/ui/services/stage-places.ts";
 
 interface Run {
   readonly session: SessionApi;
@@ -579,4 +582,37 @@ test("draws no time inside while a service completes nothing", async () => {
   const { shapes } = chart.rows().find(({ id }) => id === "latency")!;
   const afterCrash = shapes.flatMap(({ values }) => values.slice(Math.ceil(chart.length * 0.52)));
   expect(new Set(afterCrash)).toEqual(new Set([undefined]));
+});
+
+test.each([
+  ["calls: [{ to: db, share: 25% }]", ""],
+  ["calls: [db, db, db]", ""],
+  ["calls: db", "{ at: 2s, pause: db, for: 8s }"],
+  [
+    "calls: db, policy: { timeout: 50ms, retry: { attempts: 3, wait: 0s } }",
+    "{ at: 2s, pause: db, for: 8s }",
+  ],
+  [
+    "calls: db, policy: { timeout: 50ms, breaker: { opens: 50%, of: 1s, openFor: 1min } }",
+    "{ at: 2s, pause: db, for: 8s }",
+  ],
+])("draws the calls that the trace has on the edge to a store with %s %s", async (calls, fault) => {
+  const { load, data } = await run(
+    fault,
+    `s: { slots: 500, work: 1ms, ${calls} }, db: { program: single-node, nodes: 1 }`,
+    steady("p", "rate: 20/s, policy: {}"),
+    "11s",
+  );
+  const { kind, node, peer, cause, timeUs, length } = data.columns;
+  const [service, store] = load.groups.map(({ nodes }) => nodes[0]);
+  const sent = Array.from({ length }, (_, event) => event)
+    .filter((event) => kind[event] === EventKind.deliver && peer[event] === service && node[event] === store)
+    .map((event) => timeUs[cause[event]!]!)
+    .filter((atUs) => atUs > 6e6 && atUs <= 9e6).length;
+  const room = { width: 1200, height: 400, textSize: 12 };
+  const places = placeLoop(load.groups, room)!;
+  const drawing = CallLoop({ load, row: load.rowAt(9e6), places, ...room });
+  const width = (sent / 3) * (places.band / scaleTop(load.peak));
+  expect(drawing).toHaveProperty("props.children.0.1.props.width", expect.closeTo(width));
+  expect(width).toBeLessThanOrEqual(places.band);
 });
