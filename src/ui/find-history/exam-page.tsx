@@ -72,7 +72,8 @@ interface QuestionProps {
 }
 
 function Question({ wanted, hasKey, onReady }: QuestionProps): ReactNode {
-  const search = useSearch(wanted);
+  // No time limit: a sheet must have the same questions on every machine.
+  const search = useSearch(wanted, Infinity);
   const isOver = search.phase === "done" || search.phase === "failed";
   useEffect(() => {
     if (isOver) onReady();

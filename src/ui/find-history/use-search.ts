@@ -19,7 +19,7 @@ const BUDGET_MS = 30_000;
 const begun: Search = { phase: "searching", progress: undefined, cancel: () => undefined };
 
 /** Searches in a worker, again whenever the wanted models change. */
-export function useSearch({ family, holds, broken }: Wanted): Search {
+export function useSearch({ family, holds, broken }: Wanted, budgetMs = BUDGET_MS): Search {
   const [known, setKnown] = useState({ of: "", search: begun });
   const of = `${family} ${holds} ${broken}`;
   useEffect(() => {
@@ -37,7 +37,7 @@ export function useSearch({ family, holds, broken }: Wanted): Search {
       end();
     };
     const onProgress = proxy((progress: SearchProgress) => show({ phase: "searching", progress, cancel }));
-    const answer = worker.api.find({ family, holds, broken }, BUDGET_MS, onProgress);
+    const answer = worker.api.find({ family, holds, broken }, budgetMs, onProgress);
     Promise.race([answer, worker.death]).then(
       (found) => {
         show({ phase: "done", found });
@@ -49,6 +49,6 @@ export function useSearch({ family, holds, broken }: Wanted): Search {
       },
     );
     return end;
-  }, [of, family, holds, broken]);
+  }, [of, family, holds, broken, budgetMs]);
   return known.of === of ? known.search : begun;
 }

@@ -10,26 +10,23 @@ import { nextToJudge, withWhatFollows } from "./verdicts.ts";
 /** Entries that are handed over at once: a few milliseconds of work. */
 const PORTION = 5_000;
 
-/** Share of the budget for the first level. */
-const FIRST_SHARE = 1 / 3;
-
 /** Runs that were judged, so that coming back to a branch takes no time. */
 const known = new WeakMap<RunData, RunLevels>();
 let worker: ReturnType<typeof startJudge> | undefined;
 let turn = 0;
 
 /**
- * Judges what is computed of the run by now, unless that is known or under way with no smaller budget. `isAsked`: the
+ * Judges what is computed of the run by now, unless that is known or under way. `isAsked`: the
  * reader, who had ended it, wants it to go on.
  */
-export async function judgeRun(budgetMs: number, isAsked = false): Promise<void> {
+export async function judgeRun(isAsked = false): Promise<void> {
   const { data, info, done, budget } = runNow();
   if (data === undefined || info?.historyModel === undefined || data.history.length === 0) return;
   const before = known.get(data);
   const isUnderWay = before?.phase === "judging" && useLevelsStore.getState().data === data;
   // An interim verdict is useful while the run grows; the final one comes at its end.
   if (isUnderWay && !done && budget === undefined) return;
-  if (before !== undefined && !isAsked && isEnough(before, data.history.length, budgetMs)) {
+  if (before !== undefined && !isAsked && isEnough(before, data.history.length)) {
     if (isUnderWay) return;
     if (before.phase !== "judging") return useLevelsStore.setState({ data, levels: before });
   }
@@ -37,7 +34,7 @@ export async function judgeRun(budgetMs: number, isAsked = false): Promise<void>
   const mine = turn;
   worker = startJudge();
   try {
-    await judgeLevels(data, info.historyModel, budgetMs, () => mine === turn);
+    await judgeLevels(data, info.historyModel, () => mine === turn);
   } catch {
     if (mine === turn) amend(data, { phase: "failed" });
   }
@@ -57,23 +54,15 @@ function end(): void {
   worker = undefined;
 }
 
-function isEnough(before: RunLevels, entries: number, budgetMs: number): boolean {
-  if (before.phase === "stopped" || before.phase === "failed") return true;
-  if (before.entries !== entries) return false;
-  const isDecided = Object.values(before.results).every(({ verdict }) => verdict !== "unknown");
-  return before.budgetMs >= budgetMs || (before.phase === "done" && isDecided);
+function isEnough(before: RunLevels, entries: number): boolean {
+  return before.phase === "stopped" || before.phase === "failed" || before.entries === entries;
 }
 
-async function judgeLevels(
-  data: RunData,
-  model: string,
-  budgetMs: number,
-  isWanted: () => boolean,
-): Promise<void> {
+async function judgeLevels(data: RunData, model: string, isWanted: () => boolean): Promise<void> {
   const { api: judge, death } = worker!;
   const answered = <T>(question: Promise<T>): Promise<T> => Promise.race([question, death]);
   const startMs = performance.now();
-  const begun = beginning(data, budgetMs);
+  const begun = beginning(data);
   const { entries, family } = begun;
   put(data, begun);
   await answered(judge.begin(model, callersOf(data)));
@@ -84,10 +73,7 @@ async function judgeLevels(
     const judging = nextToJudge(family, results);
     if (judging === undefined) break;
     amend(data, { judging });
-    const leftMs = Math.max(0, startMs + budgetMs - performance.now());
-    // The first level is the hardest and must leave time for the others.
-    const isFirst = Object.keys(results).length === 0;
-    const report = await answered(judge.judge([judging], isFirst ? leftMs * FIRST_SHARE : leftMs));
+    const report = await answered(judge.judge([judging]));
     if (!isWanted()) return;
     amend(data, {
       results: withWhatFollows(family, { ...results, ...report.results }),
@@ -98,7 +84,7 @@ async function judgeLevels(
   amend(data, { phase: "done" });
 }
 
-function beginning(data: RunData, budgetMs: number): RunLevels {
+function beginning(data: RunData): RunLevels {
   return {
     entries: data.history.length,
     operations: data.operations.all.length,
@@ -107,7 +93,6 @@ function beginning(data: RunData, budgetMs: number): RunLevels {
     anomalies: [],
     phase: "judging",
     tookMs: 0,
-    budgetMs,
   };
 }
 

@@ -17,7 +17,6 @@ export interface RunLevels {
   /** The level that is being judged. */
   readonly judging?: string;
   readonly tookMs: number;
-  readonly budgetMs: number;
 }
 
 interface LevelsState {

@@ -16,7 +16,7 @@ import { MapList } from "./map-list.tsx";
 import { ModelPanel } from "./model-panel.tsx";
 import { chooseModel, closeMap } from "./open-map.ts";
 import { lower } from "./verdicts.ts";
-import { useLevels, WHOLE_BUDGET_MS } from "./use-levels.ts";
+import { useLevels } from "./use-levels.ts";
 import "./map.css";
 
 /** The consistency models as the hierarchy that they are, lit by the run on the page. */
@@ -142,7 +142,7 @@ function Progress({ levels }: { readonly levels: RunLevels | undefined }): React
           {phase === "failed"
             ? "Judging broke off."
             : `Cancelled: ${known} of ${all.length} models are known.`}
-          <button type="button" className="textual" onClick={() => void judgeRun(WHOLE_BUDGET_MS, true)}>
+          <button type="button" className="textual" onClick={() => void judgeRun(true)}>
             Judge again
           </button>
         </p>

@@ -111,7 +111,7 @@ function HowJudged({ id }: { readonly id: string }): ReactNode {
 function Judged(): ReactNode {
   const levels = useKnownLevels();
   if (levels === undefined) return null;
-  const { results, family, operations, tookMs, budgetMs, phase, anomalies } = levels;
+  const { results, family, operations, tookMs, phase, anomalies } = levels;
   const count = Object.values(results).filter(({ verdict }) => verdict !== "unknown").length;
   if (tookMs === 0) return null;
   return (
@@ -124,7 +124,7 @@ function Judged(): ReactNode {
             {family === "transactions" ? "transactions" : "operations"}
           </span>
           <span className="second">
-            in {formatTime(tookMs * 1_000)} of a {budgetMs / 1_000} s budget
+            in {formatTime(tookMs * 1_000)}
             {phase === "stopped" && ", cancelled"}
           </span>
         </li>

@@ -8,8 +8,7 @@ import { openMap } from "./open-map.ts";
 import { useKnownLevels } from "./use-levels.ts";
 import { lower, strongestHeld } from "./verdicts.ts";
 
-/** Wall time for judging unasked, ms: enough for short runs, and only once the page is idle. */
-const ASIDE_BUDGET_MS = 3_000;
+/** Longer histories are checked only when the map is opened. */
 const MOST_ENTRIES = 10_000;
 const AT_REST_MS = 1_000;
 
@@ -23,7 +22,7 @@ export function StrongestLine(): ReactNode {
   const checks = useRun((state) => state.judgement?.checks);
   useEffect(() => {
     if (!isOver || data === undefined || data.history.length > MOST_ENTRIES) return;
-    const timer = setTimeout(() => void judgeRun(ASIDE_BUDGET_MS), AT_REST_MS);
+    const timer = setTimeout(() => void judgeRun(), AT_REST_MS);
     return () => clearTimeout(timer);
   }, [isOver, data]);
   if (isSeveral)

@@ -7,9 +7,6 @@ import { useLevelsStore, type RunLevels } from "./levels-store.ts";
 /** Interval between interim verdicts while a run is being computed, ms. */
 const AGAIN_MS = 2_000;
 
-/** Wall time for judging, ms: the reader of the map waits for it. */
-export const WHOLE_BUDGET_MS = 30_000;
-
 /**
  * Verdicts of the shown run under the models; undefined before the first one and while a question is unanswered. The run
  * is judged again as it grows, and when another one is shown.
@@ -20,7 +17,7 @@ export function useLevels(): RunLevels | undefined {
   const isOver = useRun((state) => state.done || state.budget !== undefined);
   useEffect(() => {
     if (withheld || data === undefined) return;
-    const judge = (): void => void judgeRun(WHOLE_BUDGET_MS);
+    const judge = (): void => void judgeRun();
     judge();
     if (isOver) return;
     const timer = setInterval(judge, AGAIN_MS);

@@ -19,7 +19,6 @@ function levels(family: RunLevels["family"], results: Record<string, LevelResult
     anomalies: [],
     phase: "done",
     tookMs: 1,
-    budgetMs: 30_000,
   } as const;
   return { family, results: known, ...rest };
 }
