@@ -18,6 +18,8 @@ export interface Sample {
   readonly pendingEvents: number;
   /** The resources that have at least `MIN_WAIT_US` of work ahead of them. */
   readonly waits: readonly ResourceWait[];
+  /** The number of requests that wait for the CPU of each node that has any. */
+  readonly cpuQueues: ReadonlyMap<NodeId, number>;
   /** For each replicated store, the progress of its replicas. */
   readonly stores: readonly (readonly ReplicaProgress[])[];
   readonly offGrid: OffGridSample;
@@ -27,6 +29,7 @@ export interface Sample {
 export interface OffGridSample {
   /** By entry of `Samples.offGridColumns`. */
   readonly values: readonly number[];
+  readonly cpuQueues: Sample["cpuQueues"];
   readonly stores: Sample["stores"];
 }
 
@@ -40,6 +43,7 @@ export interface ResourceWait {
 /** Shorter waits are not recorded, so that the samples of a healthy run stay small. */
 const MIN_WAIT_US = 10_000;
 const NO_WAITS: readonly ResourceWait[] = [];
+const NO_CPU_QUEUES: Sample["cpuQueues"] = new Map();
 
 /**
  * Which measures a run samples. `all`: those of every node. `recovery`: only those with a `Measure.role`. By default a run samples all
@@ -161,6 +165,7 @@ export class Samples {
   takeOffGrid(nodes: readonly Node[]): void {
     this.#offGrid = {
       values: this.#offGridReaders.map((read) => read(this.#offGridUs)),
+      cpuQueues: measureCpuQueues(nodes),
       stores: this.stores.map((ids) => measureProgress(nodes, ids)),
     };
   }
@@ -182,6 +187,7 @@ export class Samples {
       before: this.#before ?? values,
       pendingEvents,
       waits,
+      cpuQueues: measureCpuQueues(nodes),
       stores: this.stores.map((ids) => measureProgress(nodes, ids)),
       offGrid: this.#offGrid!,
     });
@@ -254,6 +260,11 @@ function offGridTimeUs(sampleUs: number): number {
   const stepUs = stepAt(sampleUs - 1);
   const phase = ((sampleUs / stepUs) * GOLDEN_RATIO) % 1;
   return sampleUs - 1 - Math.floor(phase * (stepUs - 1));
+}
+
+function measureCpuQueues(nodes: readonly Node[]): Sample["cpuQueues"] {
+  const busy = nodes.filter((node) => cpuQueueLength(node) > 0);
+  return busy.length === 0 ? NO_CPU_QUEUES : new Map(busy.map((node) => [node.id, cpuQueueLength(node)]));
 }
 
 function measureWaits(nodes: readonly Node[], network: Network, nowUs: number): readonly ResourceWait[] {

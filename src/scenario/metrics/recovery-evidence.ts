@@ -709,7 +709,7 @@ function systems(
   samples.columns.forEach(({ node, name }, column) => {
     if (!ids.has(node)) return;
     const { isReplica, program, spec } = nodes[node]!;
-    const { role, fate = "lost" } = program.measures?.[name] ?? {};
+    const { role, fate = "lost", whilePaused } = program.measures?.[name] ?? {};
     if (role === undefined) return;
     const system = byName.get(nameOf({ isReplica, spec }))!;
     if (role === "dropped" && system.isAsync) {
@@ -720,19 +720,22 @@ function systems(
       );
     }
     const sums = system[role === "in-flight" ? "inFlight" : role];
+    // A backlog that counts the requests that a pause holds also counts those that wait for the CPU, as `queued` does.
+    const atCpu = ({ cpuQueues }: Pick<Sample, "cpuQueues">): number =>
+      role === "backlog" && whilePaused === "requests" ? (cpuQueues.get(node) ?? 0) : 0;
     const pausedRow =
       (role === "backlog" || role === "in-flight" ? abandoned?.get(node) : undefined) ?? rows.length;
     // A paused replica that still receives requests has not been abandoned by its callers.
     const isFrozen = rows[Math.floor((pausedRow + 3 * rows.length) / 4)]?.[column] === rows.at(-1)?.[column];
     const counted = taken.slice(0, isFrozen ? pausedRow : rows.length);
-    counted.forEach(
-      ({ values }, row) =>
-        (sums[row] = role === "lag" ? Math.max(sums[row]!, values[column]!) : sums[row]! + values[column]!),
-    );
+    counted.forEach((sample, row) => {
+      const value = sample.values[column]! + atCpu(sample);
+      sums[row] = role === "lag" ? Math.max(sums[row]!, value) : sums[row]! + value;
+    });
     const index = offGridIndexes.get(column);
     if (index === undefined) return;
     const others = offGridSums.get(sums) ?? offGridSums.set(sums, zeros()).get(sums)!;
-    counted.forEach(({ offGrid }, row) => (others[row]! += offGrid.values[index]!));
+    counted.forEach(({ offGrid }, row) => (others[row]! += offGrid.values[index]! + atCpu(offGrid)));
   });
   for (const { backlog, inFlight, isAsync } of byName.values()) {
     const pairs = [backlog, inFlight].map((sums) => [sums, offGridSums.get(sums) ?? sums] as const);

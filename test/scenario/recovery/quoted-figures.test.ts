@@ -1,6 +1,9 @@
 import { expect, it } from "vitest";
+import { valuesOf } from "../../../src/base/index.ts";
 import { formatRecovery } from "../../../src/metrics/index.ts";
+import { createRun } from "../../../src/scenario/index.ts";
 import { tries } from "../../thorough.ts";
+import { open } from "../open.ts";
 import { generateGraph, RUN_SECONDS } from "./graphs.ts";
 import { requestsOf, runOf } from "./oracle.ts";
 import { verdictOf } from "./verdict.ts";
@@ -32,6 +35,27 @@ it("quotes the failure rates that the history has in the quoted time spans", { t
     }
   }
   expect(quotes).toBeGreaterThan(0);
+});
+
+it("counts the requests that wait for the CPU in a quoted backlog", () => {
+  const graph = {
+    lightcone: 1,
+    title: "T",
+    services: { db: { slots: 100, work: "0ms", cpu: "10ms" } },
+    clients: { p: { calls: "db", rate: "40/s", policy: { timeout: "300ms", retry: { attempts: 4 } } } },
+    faults: [{ at: "15s", pause: "db", for: "2s" }],
+  };
+  const run = runOf(graph, 60);
+  run.advance();
+  const { reason } = formatRecovery(run.result().recovery!);
+  const quoted = Number(/the backlog of "db" grew .*, to (\d+) at 60 s/.exec(reason)![1]);
+  // A request that has been sent and has no response is waiting, unless it is in the network or holds one of the 100 slots.
+  const measured = createRun(open(JSON.stringify({ ...graph, run: { until: "60s" } })));
+  measured.advance();
+  const { columns, taken } = measured.cluster.samples;
+  const total = (name: string): number =>
+    valuesOf(taken).at(-1)!.values[columns.findIndex((column) => column.name === name)]!;
+  expect(Math.abs(total("offered") - total("served") - 100 - quoted)).toBeLessThanOrEqual(2);
 });
 
 function afterLosingOneOfThree(app: string, rate: number, timeout: string): string {
