@@ -11,8 +11,8 @@ export interface Repeats {
 }
 
 /**
- * True for a write that another request has asked for before. A request that is sent again is not another one. Deletions look all alike,
- * and to repeat one does no harm: each is carried out.
+ * True for a write that another request has asked for before. A request that is sent again is not another one. False for every
+ * deletion, because all deletions of a key have the same name, and for a compare-and-set, whose result is not stored.
  */
 export function isRepeated(
   { forUs, known, window }: Repeats,

@@ -105,6 +105,7 @@ export const singleNode: Program<SingleNodeState, ClientRequest | ClientReply, S
   contents: ({ self, server, machine }) => (self === server ? machine.store : undefined),
   commands: ({ self, server, log }) => (self === server ? commandsOf(log) : undefined),
   deduplicates: ({ idempotency }) => idempotency !== undefined,
+  notDeduplicated: { option: "idempotency", operations: ["delete", "cas"] },
   owes: ({ publisher, log }) => (publisher === undefined ? [] : unpublished(publisher, log)),
   undelivered: ({ publisher, log }) => ({
     count: publisher === undefined ? 0 : unpublished(publisher, log).length,

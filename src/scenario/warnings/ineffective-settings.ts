@@ -59,6 +59,7 @@ export function ineffectiveSettings(topology: Topology, addsFaults: boolean): st
     ...warnings,
     ...topology.systems.flatMap((system) => [
       ...partlyMerged(system, flows.get(system)!),
+      ...partlyDeduplicated(system, flows.get(system)!, topology),
       ...disabledNewestFirst(system, topology),
       ...unusableSlots(system, topology, warnings),
     ]),
@@ -326,6 +327,24 @@ function partlyMerged(system: System, flows: readonly Flow[]): string[] {
   const { program, settings } = system;
   if (merged === false || program.honors?.(settings.options).includes("tenant") !== true) return [];
   return [`"${system.name}" distinguishes tenants, but ${merged}.`];
+}
+
+/** Warns if a system deduplicates, but not every kind of update that arrives. */
+function partlyDeduplicated(system: System, flows: readonly Flow[], topology: Topology): string[] {
+  const { name = "cluster", program } = system;
+  const isEnabled = topology.optionsOf(system).some((options) => program.deduplicates?.(options));
+  if (!isEnabled || program.notDeduplicated === undefined) return [];
+  const { option, operations } = program.notDeduplicated;
+  const arriving = flows
+    .filter(({ kind }) => kind === "writes")
+    .flatMap(({ group }) => Array.from(topology.operationsOf(group), (f) => (f === "update" ? "cas" : f)));
+  const reasons = {
+    delete: `deletions: \`${option}\` identifies an update by its key and value, which all deletions of a key share`,
+    cas: `compare-and-sets: \`${option}\` does not store the result of the first one`,
+  };
+  return operations
+    .filter((f) => arriving.includes(f))
+    .map((f) => `"${name}" does not deduplicate ${reasons[f]}.`);
 }
 
 /** Warns about each `change` to a queue discipline under which `shed.newestFirst` stops working. */

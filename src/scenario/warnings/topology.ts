@@ -176,11 +176,9 @@ export class Topology {
     const drawn =
       rate === undefined && think === undefined ? [] : Object.keys(mix).filter((f) => mix[f]! > 0);
     const injected = this.faults.flatMap((fault) =>
-      "operation" in fault && group.clients.includes(fault.operation) ? Object.keys(fault.do) : [],
+      "operation" in fault && group.clients.includes(fault.operation) ? operationsIn(fault.do) : [],
     );
-    const scripted = script
-      .flatMap((step) => Object.keys(step))
-      .filter((key) => key !== "at" && key !== "client");
+    const scripted = script.flatMap(operationsIn).filter((key) => key !== "at" && key !== "client");
     return new Set([...drawn, ...scripted, ...injected]);
   }
 
@@ -194,4 +192,10 @@ export class Topology {
       ...(isMixed || operations.some((f) => f !== "read") ? (["writes"] as const) : []),
     ];
   }
+}
+
+/** Returns the keys of a scripted or injected operation. A write of null is also a deletion. */
+function operationsIn(step: object): string[] {
+  const isDeletion = "write" in step && Array.isArray(step.write) && step.write[1] === null;
+  return [...Object.keys(step), ...(isDeletion ? ["delete"] : [])];
 }

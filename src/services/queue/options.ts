@@ -80,7 +80,7 @@ export const queueOptions = z.strictObject({
   deduplicates: duration
     .optional()
     .describe(
-      "deduplication window: a message with the same key and value is answered, and not stored, for so long after the first; never unless given",
+      "deduplication window: a message with the same key and value is answered, and not stored, for so long after the first; never unless given. Deletions are not deduplicated",
     ),
   durable: z
     .boolean()

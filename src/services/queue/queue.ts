@@ -92,6 +92,7 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, WrittenQueu
   },
   answersFirst: true,
   deduplicates: ({ deduplicates = 0 }) => deduplicates > 0,
+  notDeduplicated: { option: "deduplicates", operations: ["delete"] },
   owes,
   atMostOnceDeliveries: (state) =>
     atMostOnceDeliveries(state).map(({ consumer, id }) => ({ node: state.consumers[consumer]!.node, id })),

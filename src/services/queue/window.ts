@@ -6,7 +6,10 @@ import type { Known, QueueState } from "./state.ts";
 /** Beginning of the names of the disk's cells, one for each place; null where none is known. */
 const CELL = "known ";
 
-/** True for a message that was stored before, within the deduplication window. Deletions look all alike, so each of them is new. */
+/**
+ * True for a message that was stored before, within the deduplication window. False for every deletion: all deletions of a key have
+ * the same name, so the last update of delete, write, delete would be lost.
+ */
 export function isKnown(state: QueueState, message: Operation, ctx: Context): boolean {
   const { deduplicates, durable } = state.options;
   if (deduplicates === 0 || message.value === null) return false;

@@ -1,0 +1,75 @@
+import { describe, expect, it } from "vitest";
+import { createRun, warningsOf } from "../../src/scenario/index.ts";
+import { open } from "./open.ts";
+
+const STORE = "d: { program: single-node, nodes: 1 }";
+const QUEUE = `q: { program: queue, calls: d, deduplicates: 1h }, ${STORE}`;
+const IDEMPOTENT_STORE = "d: { program: single-node, nodes: 1, options: { idempotency: 1h } }";
+const SERVICE = `q: { work: 1ms, calls: d }, ${IDEMPOTENT_STORE}`;
+
+function scenarioText(services: string, clients: string, faults = ""): string {
+  return `lightcone: 1
+title: T
+services: { ${services} }
+clients: { p: { calls: q, nodes: 1, ${clients} } }
+faults: [${faults}]
+run: { until: 10s }`;
+}
+
+function warningsFor(text: string): string[] {
+  return warningsOf(open(text)).filter((warning) => warning.includes("does not deduplicate"));
+}
+
+describe.each([
+  ["deduplicates", QUEUE, ["write: [x, 1]", "cas: [x, null, 1]"]],
+  ["idempotency", SERVICE, ["write: [x, 1]"]],
+])("`%s`", (option, services, deduplicated) => {
+  it.each(["write: [x, 1]", "cas: [x, null, 1]", "delete: x", "write: [x, null]"])(
+    "drops the retry of %s, or there is a warning",
+    (operation) => {
+      // The cut drops the first response, so the client sends the update twice.
+      const text = scenarioText(
+        services,
+        `script: [{ at: 1s, client: p1, ${operation} }]`,
+        "{ at: 900ms, cut: [q1, p1], for: 300ms }",
+      );
+      const run = createRun(open(text));
+      run.advance({});
+      const { program, state } = run.cluster.nodes.find(({ name }) => name === "d1")!;
+      const isDeduplicated = deduplicated.includes(operation);
+      expect(program.commands!(state)).toHaveLength(isDeduplicated ? 1 : 2);
+      expect(warningsFor(text)).toEqual(isDeduplicated ? [] : [expect.stringContaining(`\`${option}\``)]);
+    },
+  );
+});
+
+it.each([
+  ["deletions in a mix", QUEUE, "mix: { write: 1, delete: 1 }", "", 1],
+  ["an injected deletion", QUEUE, "mix: { write: 1 }", "{ at: 1s, operation: p1, do: { delete: x } }", 1],
+  ["updates, which end in a compare-and-set", SERVICE, "mix: { update: 1 }", "", 1],
+  ["deletions and compare-and-sets", SERVICE, "mix: { delete: 1, cas: 1 }", "", 2],
+  [
+    "deletions behind a queue",
+    `q: { program: queue, calls: d }, ${IDEMPOTENT_STORE}`,
+    "mix: { delete: 1 }",
+    "",
+    1,
+  ],
+  [
+    "a setting of one node",
+    `q: { program: queue, calls: d, nodeOptions: { q1: { deduplicates: 1h } } }, ${STORE}`,
+    "mix: { delete: 1 }",
+    "",
+    1,
+  ],
+  ["a queue without deduplication", `q: { program: queue, calls: d }, ${STORE}`, "mix: { delete: 1 }", "", 0],
+  [
+    "a store that receives only reads",
+    `q: { calls: [{ to: d, only: reads }] }, ${IDEMPOTENT_STORE}`,
+    "mix: { read: 1, delete: 1 }",
+    "",
+    0,
+  ],
+])("counts the warnings about %s", (_name, services, mix, faults, count) => {
+  expect(warningsFor(scenarioText(services, `rate: 10/s, ${mix}`, faults))).toHaveLength(count);
+});
