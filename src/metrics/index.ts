@@ -45,7 +45,7 @@ export {
   formatSystem,
   findStandingBacklog,
 } from "./recovery/backlogs.ts";
-export { FAILURE_NOISE, findBusyPeriod, hasFailures } from "./recovery/busy-periods.ts";
+export { FAILURE_NOISE, hasFailures, withBusyPeriod } from "./recovery/busy-periods.ts";
 export { formatOwner } from "./recovery/evidence.ts";
 export type {
   ClientGroupEvidence,

@@ -4,8 +4,9 @@
  */
 import { mean, standardDeviation } from "../../base/index.ts";
 import { REQUEST_BIN_US, sumBins } from "../request-log.ts";
+import { inconclusive } from "./analyze.ts";
 import { formatBacklog, hasBusyQueue, indexAt, MIN_EXCESS, MIN_REPORTED_WAIT_US } from "./backlogs.ts";
-import type { RecoveryEvidence } from "./evidence.ts";
+import type { RecoveryEvidence, SystemEvidence } from "./evidence.ts";
 import type { Recovery } from "./recovery.ts";
 import { maximum } from "./trend.ts";
 
@@ -15,32 +16,60 @@ type Recovered = Extract<Recovery, { kind: "recovered" }>;
 const MIN_BUSY_US = 2_000_000;
 /** A shorter part of a recovery time is not called uncertain, µs. */
 const MIN_UNCERTAIN_US = 1_000_000;
+/** Nor is a backlog that outlasts the recovery time by a smaller fraction of it. */
+const MIN_UNCERTAIN_FRACTION = 0.1;
 /** A peak is not random if it exceeds this multiple of the highest one outside the incident. */
 const MAX_PEAK_FACTOR = 3;
 /** Differences in the fraction of failed requests up to this one are noise. */
 export const FAILURE_NOISE = 0.01;
 
-/** Returns the range in which the effect of the fault ended, if a random busy period can explain a part of the recovery time. */
-export function findBusyPeriod(evidence: RecoveryEvidence, recovery: Recovered): Recovered["busyPeriod"] {
+/**
+ * Adds the range in which the effect of the fault ended, if a random busy period can explain a part of the recovery time, or if the
+ * limit for such periods hides the rest of the fault's backlog. The verdict is inconclusive if that backlog outlasts the run.
+ */
+export function withBusyPeriod(evidence: RecoveryEvidence, recovery: Recovered): Recovery {
   const { faultEndUs, recoveryTimeUs } = recovery;
   if (recoveryTimeUs === 0 || evidence.isLasting || evidence.matchesControlUs || !hasBusyQueue(evidence))
-    return undefined;
-  const queues = evidence.systems
-    .flatMap((system) => [
-      { signal: formatBacklog(system), values: system.backlog, noise: MIN_EXCESS },
-      ...system.waits.map(({ label, waitsUs }) => ({
-        signal: label,
-        values: waitsUs,
-        noise: MIN_REPORTED_WAIT_US,
-      })),
-    ])
-    .map(({ signal, values, noise }) => ({ signal, ...attribute(values, noise, evidence, recovery) }));
+    return recovery;
+  const controls = new Map(queuesOf(evidence.controlSystems ?? []).map((one) => [one.signal, one.values]));
+  const queues = queuesOf(evidence.systems).map((queue) => ({
+    signal: queue.signal,
+    ...attribute(queue, controls.get(queue.signal), evidence, recovery),
+  }));
   const normalUs = faultEndUs + recoveryTimeUs;
+  const last = queues.reduce((a, b) => (b.drainedUs > a.drainedUs ? b : a));
+  if (last.drainedUs === Infinity)
+    return inconclusive(
+      evidence,
+      `${last.signal} is within its normal range, but still higher than in the same run without the faults`,
+    );
+  const isHidden =
+    last.drainedUs - normalUs >= Math.max(MIN_UNCERTAIN_US, MIN_UNCERTAIN_FRACTION * recoveryTimeUs);
+  const toUs = isHidden ? last.drainedUs : normalUs;
   const fromUs = maximum(queues.map(({ causedUntilUs }) => causedUntilUs));
   const busy = queues.find(({ isRandom }) => isRandom);
-  if (busy === undefined || normalUs - fromUs < MIN_UNCERTAIN_US || hasFailures(evidence, fromUs, normalUs))
-    return undefined;
-  return { signal: busy.signal, fromUs, toUs: Math.max(normalUs, busy.emptyUs) };
+  if (busy !== undefined && normalUs - fromUs >= MIN_UNCERTAIN_US && !hasFailures(evidence, fromUs, normalUs))
+    return { ...recovery, busyPeriod: { signal: busy.signal, fromUs, toUs: Math.max(toUs, busy.emptyUs) } };
+  return isHidden ? { ...recovery, busyPeriod: { signal: last.signal, fromUs: normalUs, toUs } } : recovery;
+}
+
+/** The samples of a backlog or of the wait for a resource. */
+interface Queue {
+  readonly signal: string;
+  readonly values: readonly number[];
+  /** A difference between two values that does not count. */
+  readonly noise: number;
+}
+
+function queuesOf(systems: readonly SystemEvidence[]): Queue[] {
+  return systems.flatMap((system) => [
+    { signal: formatBacklog(system), values: system.backlog, noise: MIN_EXCESS },
+    ...system.waits.map(({ label, waitsUs }) => ({
+      signal: label,
+      values: waitsUs,
+      noise: MIN_REPORTED_WAIT_US,
+    })),
+  ]);
 }
 
 /** Whether requests fail in a time span. A busy period only delays them. */
@@ -56,15 +85,16 @@ export function hasFailures({ groups }: RecoveryEvidence, fromUs: number, toUs: 
 /**
  * Compares a queue during an incident with the time before the first fault and after the last recovery.
  *
- * @param noise - A difference in length that does not count.
- * @returns Until when the fault clearly keeps the queue long, when it is next empty, and whether it has a random peak before the recovery.
+ * @param control - The same queue in the run without the faults, if there is one.
+ * @returns Until when the fault clearly keeps the queue long, when it is first no longer than `control` (`Infinity` if never), when
+ *   it is next empty, and whether it has a random peak before the recovery.
  */
 function attribute(
-  values: readonly number[],
-  noise: number,
+  { values, noise }: Queue,
+  control: readonly number[] | undefined,
   evidence: RecoveryEvidence,
   { faultEndUs, recoveryTimeUs, lastRecoveryUs }: Recovered,
-): { causedUntilUs: number; emptyUs: number; isRandom: boolean } {
+): { causedUntilUs: number; drainedUs: number; emptyUs: number; isRandom: boolean } {
   const { baselineStartUs, faultStartUs, intervals, sampleTimesUs } = evidence;
   const normalUs = faultEndUs + recoveryTimeUs;
   const row = (us: number): number => indexAt(us, evidence);
@@ -89,7 +119,11 @@ function attribute(
   const caused = isCaused ? firstAt(2 * mean(ordinary) + 1, peak + 1) : 0;
   // A queue that has been empty holds no more work of the fault.
   const unexplained = during.slice(isCaused ? firstAt(0, caused) : 0);
+  const drainedUs = (other: readonly number[]): number =>
+    sampleTimesUs[values.findIndex((value, at) => at >= end + Math.max(0, peak) && value <= other[at]!)] ??
+    (values.at(-1)! - other[values.length - 1]! > noise ? Infinity : evidence.endUs);
   return {
+    drainedUs: isCaused && control !== undefined ? drainedUs(control) : faultEndUs,
     causedUntilUs: caused === 0 ? faultEndUs : (sampleTimesUs[end + caused] ?? normalUs),
     emptyUs: sampleTimesUs[values.indexOf(0, end + caused)] ?? normalUs,
     isRandom:

@@ -31,8 +31,7 @@ export interface RecoveryEvidence extends LastingEffects {
   readonly hasUnusedFault: boolean;
   /** A fault with an effect whose `every` continues after the end of the run. It is endless if it has no `until`, and cumulative if a repetition is still in force. */
   readonly repeatingFault?:
-    | { readonly description: string; readonly isEndless: boolean; readonly isCumulative: boolean }
-    | undefined;
+    { readonly description: string; readonly isEndless: boolean; readonly isCumulative: boolean } | undefined;
   readonly endUs: number;
   /** Whether a longer run would have new requests. */
   readonly hasLoadLeft: boolean;
@@ -49,10 +48,11 @@ export interface RecoveryEvidence extends LastingEffects {
   readonly delayUs?: number;
   /** A time span in which the signals are those of the control run, so that the faults did not cause a peak in it, µs. */
   readonly matchesControlUs?: readonly [fromUs: number, toUs: number] | undefined;
+  /** The systems in the run without the faults, if a queue is busy enough to need that comparison. */
+  readonly controlSystems?: readonly SystemEvidence[];
   /** Describes cached data, a reserve or a delay that can still hide the effect of a fault. */
   readonly mask:
-    | { readonly description: string; readonly advice?: Advice; readonly isStoppedClient?: true }
-    | undefined;
+    { readonly description: string; readonly advice?: Advice; readonly isStoppedClient?: true } | undefined;
   /** For each client group and system that is down or can reach a system that is: the nearest one, preferably a required one. */
   readonly outages: ReadonlyMap<string, Outage>;
 }

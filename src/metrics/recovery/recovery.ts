@@ -60,7 +60,7 @@ export type Recovery =
       readonly asyncSystems?: readonly string[];
       /** Given if the signals do not cover all replicas of a store: a clause for each such store. */
       readonly unmeasuredReplication?: readonly string[];
-      /** Given if a random busy period of a queue can explain a part of the time: the virtual times between which the system recovered, µs. */
+      /** Given if the random busy periods of a queue make the time uncertain: the virtual times between which the system recovered, µs. */
       readonly busyPeriod?: { readonly signal: string; readonly fromUs: number; readonly toUs: number };
       /** Given if a continuation of the run to `endUs` has a clearly different recovery time, µs. It omits the later repetitions of any fault with `every`. */
       readonly lookahead?: {
@@ -164,12 +164,13 @@ export function formatRecovery(recovery: Recovery): { readonly title: string; re
         ]),
     ...(busyPeriod === undefined
       ? []
-      : [
-          `the recovery time is uncertain: it is between ${formatTime(busyPeriod.fromUs - faultEndUs)} and ${formatTime(busyPeriod.toUs - faultEndUs)}, because ${busyPeriod.signal} also has random peaks`,
-        ]),
+      : [`the recovery time is uncertain because ${busyPeriod.signal} also has random peaks`]),
     ...(resolutionUs === undefined ? [] : [`backlogs are sampled every ${formatTime(resolutionUs)}`]),
   );
-  const time = `${resolutionUs === undefined ? "after" : "within"} ${formatTime(recoveryTimeUs)}`;
+  const time =
+    busyPeriod === undefined
+      ? `${resolutionUs === undefined ? "after" : "within"} ${formatTime(recoveryTimeUs)}`
+      : `after ${formatTime(busyPeriod.fromUs - faultEndUs)} to ${formatTime(busyPeriod.toUs - faultEndUs)}`;
   const reason = notes.join("; ");
   const steady = saturation === undefined ? "Keeping up" : "Stable but saturated";
   if (recoveryTimeUs === 0) return { title: hasLastingFault ? steady : "Recovered immediately", reason };

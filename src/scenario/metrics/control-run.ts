@@ -118,21 +118,19 @@ export function compareWithControl(run: CheckedRun, evidence: RecoveryEvidence):
 }
 
 /**
- * Returns the time span in which a run matches its control run although its signals are not yet back at their baselines; undefined if
- * there is none. Near its capacity, a queue has random busy periods that a short baseline does not show. With common random numbers,
- * both runs have the same ones once the backlog of the fault has drained. Returns a `Stop` if the control run does not finish.
+ * Returns the evidence with a control run if random busy periods can distort its recovery time, and with the time span in which both
+ * runs match although the signals are not yet back at their baselines. Near its capacity, a queue has busy periods that a short baseline
+ * does not show. With common random numbers, both runs have the same ones once the backlog of the fault has drained.
+ * Returns a `Stop` if the control run does not finish.
  */
-export function findMatchWithControl(
-  run: CheckedRun,
-  evidence: RecoveryEvidence,
-): RecoveryEvidence["matchesControlUs"] | Stop {
+export function withBusyControl(run: CheckedRun, evidence: RecoveryEvidence): RecoveryEvidence | Stop {
   const { faultEndUs, endUs, isDisturbed, isLasting, isWithoutEffect } = evidence;
-  if (!isDisturbed || isLasting || isWithoutEffect || !hasBusyQueue(evidence)) return undefined;
+  if (!isDisturbed || isLasting || isWithoutEffect || !hasBusyQueue(evidence)) return evidence;
   const normalUs = normalSince(evidence) ?? 0;
   // A backlog from before the fault drains in both runs, but it is not a random one.
   const startUs = Math.max(faultEndUs, endOfEarlierBacklog(evidence));
   const windows = Math.floor((normalUs - startUs) / WINDOW_US);
-  if (windows < 1) return undefined;
+  if (windows < 1) return evidence;
   const control = controlEvidence(run, evidence);
   if ("advice" in control) return control;
   const toUs = Math.min(endUs, normalUs + CONTROL_MARGIN_US);
@@ -142,7 +140,12 @@ export function findMatchWithControl(
   });
   const fromUs = startUs + differing * WINDOW_US;
   // An outage must be reported even if it also occurs without the faults.
-  return differing < windows && !hasFailures(evidence, fromUs, toUs) ? [fromUs, toUs] : undefined;
+  const isMatch = differing < windows && !hasFailures(evidence, fromUs, toUs);
+  return {
+    ...evidence,
+    controlSystems: control.systems,
+    ...(isMatch && { matchesControlUs: [fromUs, toUs] }),
+  };
 }
 
 /** Describes the backlog of a system if it grows steadily in the second half of the time up to `endUs`. */

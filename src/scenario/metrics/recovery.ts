@@ -7,13 +7,13 @@ import {
   describeImpact,
   describeOnset,
   endOfRetries,
-  findBusyPeriod,
   findGrowingBacklog,
   findStandingBacklog,
   hasHangingRequest,
   inconclusive,
   sumBins,
   TOO_MANY_FAULTS,
+  withBusyPeriod,
   WITHOUT_REPETITIONS,
   type ClientGroupEvidence,
   type Recovery,
@@ -23,8 +23,8 @@ import {
 import {
   compareWithControl,
   createControl,
-  findMatchWithControl,
   harmComparedWithControl,
+  withBusyControl,
   type CheckedRun,
   type Comparison,
 } from "./control-run.ts";
@@ -240,14 +240,14 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
     .sort((a, b) => Number(b.isDisturbed) - Number(a.isDisturbed));
   const results: Recovery[] = [];
   for (const observed of subgraphs) {
-    const match = findMatchWithControl(run, observed);
-    if (match !== undefined && "advice" in match) {
-      results.push(unchecked(observed, analyzeRecovery(observed), match));
+    const compared = withBusyControl(run, observed);
+    if ("advice" in compared) {
+      results.push(unchecked(observed, analyzeRecovery(observed), compared));
       continue;
     }
     // A time span with `from` also measures a degradation that no fault causes.
-    const isExplicit = fromUs !== undefined && match?.[0] === fromUs;
-    const evidence = isExplicit ? observed : { ...observed, matchesControlUs: match };
+    const isExplicit = fromUs !== undefined && compared.matchesControlUs?.[0] === fromUs;
+    const evidence = isExplicit ? observed : compared;
     const signals = analyzeRecovery(evidence);
     // A subgraph without a fault has nothing to recover from. If it stays degraded, the control run reports that.
     if (!evidence.isDisturbed && subgraphs[0]!.isDisturbed && signals.kind !== "not-recovered") continue;
@@ -256,8 +256,7 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
       const onset = describeOnset(evidence);
       return onset === undefined ? verdict : { ...verdict, reason: `${verdict.reason}; ${onset}` };
     }
-    const busyPeriod = verdict.kind === "recovered" && findBusyPeriod(evidence, verdict);
-    results.push(busyPeriod ? { ...verdict, busyPeriod } : verdict);
+    results.push(verdict.kind === "recovered" ? withBusyPeriod(evidence, verdict) : verdict);
   }
   const undecided = results.filter((verdict) => verdict.kind === "inconclusive");
   const recovered = results.filter((verdict) => verdict.kind === "recovered");
@@ -643,10 +642,8 @@ function withoutRandomPeaks(
   if (recovery.kind !== "recovered" || later.kind === "not-recovered" || stop !== undefined) return later;
   if (later.kind === "recovered" && later.recoveryTimeUs <= recovery.recoveryTimeUs + RECOVERY_TIME_SLACK_US)
     return later;
-  const match = findMatchWithControl({ ...run, cluster }, latest);
-  return match === undefined || "advice" in match
-    ? later
-    : analyzeRecovery({ ...latest, matchesControlUs: match });
+  const compared = withBusyControl({ ...run, cluster }, latest);
+  return "advice" in compared || compared.matchesControlUs === undefined ? later : analyzeRecovery(compared);
 }
 
 /**

@@ -84,6 +84,52 @@ run: { until: 200s }`;
   });
 });
 
+describe("a pause near the capacity", () => {
+  function pause(work: string, rate: number, seed: number, seconds: number, muted = false) {
+    const text = `lightcone: 1
+title: T
+seed: ${seed}
+services: { s: { work: ${work} } }
+clients: { p: { calls: s, rate: ${rate}/s, policy: {} } }
+faults: [{ at: 30s, pause: s, for: 3s, muted: ${muted} }]
+checks: []
+run: { until: ${seconds}s }`;
+    const run = createRun(open(text), { record: "least", analyzesRecovery: true });
+    run.advance();
+    return run;
+  }
+
+  it.each([
+    ["20ms", 45, 3],
+    ["exponential(50ms)", 18, 2],
+  ])("gives a range that ends with the busy period for work of %s at %i/s", (work, rate, seed) => {
+    const run = pause(work, rate, seed, 200);
+    // A work-conserving server holds work of the pause until it is first idle.
+    const { backlog } = sampledSystems(run.cluster)[0]!;
+    const emptyUs = valuesOf(run.cluster.samples.taken).find(
+      ({ timeUs }, row) => timeUs > 33e6 && backlog[row] === 0,
+    )!.timeUs;
+    expect(run.result().recovery).toMatchObject({ kind: "recovered", busyPeriod: { toUs: emptyUs } });
+  });
+
+  it("gives a range that ends when the backlog is that of the run without the pause", () => {
+    const runs = [false, true].map((muted) => pause("exponential(50ms)", 19, 2, 200, muted));
+    const [found, normal] = runs.map(({ cluster }) => sampledSystems(cluster)[0]!.backlog);
+    const sameUs = valuesOf(runs[0]!.cluster.samples.taken).find(
+      ({ timeUs }, row) => timeUs > 33e6 && found![row] === normal![row],
+    )!.timeUs;
+    expect(runs[0]!.result().recovery).toMatchObject({ kind: "recovered", busyPeriod: { toUs: sameUs } });
+  });
+
+  it("is inconclusive if the run ends before that", () => {
+    expect(pause("exponential(50ms)", 19, 2, 68).result().recovery).toMatchObject({
+      kind: "inconclusive",
+      needsLongerRun: true,
+      reason: expect.stringContaining("still higher than in the same run without the faults") as string,
+    });
+  });
+});
+
 describe("a load change near the capacity", () => {
   /** Returns the verdict, and when the backlog first has the limit for the mean of an M/M/1 queue, that mean, and zero, µs after the change. */
   function changeLoad(services: string, rate: number, to: number, seed: number) {
@@ -123,7 +169,7 @@ run: { until: 240s }`;
     ["a surge", 19, 30, 7],
   ])("gives a range if a random busy period follows %s", (_, rate, to, seed) => {
     const { recovery, meanUs, emptyUs } = changeLoad(SYSTEMS.service, rate, to, seed);
-    expect(formatRecovery(recovery).reason).toContain("the recovery time is uncertain: it is between");
+    expect(formatRecovery(recovery).title).toMatch(/^Recovered after [\d.]+ m?s to [\d.]+ s$/);
     expect(recovery.busyPeriod!.fromUs - 35e6).toBeLessThanOrEqual(meanUs);
     expect(recovery.busyPeriod!.toUs - 35e6).toBeGreaterThanOrEqual(emptyUs);
   });
