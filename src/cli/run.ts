@@ -135,12 +135,13 @@ async function run(name: string, options: RunOptions, ending: Ending): Promise<E
       trace: options.trace === undefined && options.why !== true ? "off" : "full",
     }),
   }));
-  const { wallMs, outcome } = await complete(simulation, limits.shouldStop, ending);
+  const { wallMs: runWallMs, outcome } = await complete(simulation, limits.shouldStop, ending);
   // An analysis that `--time` cuts short need not affect any check or claim.
   let isCutShort = false;
   const shouldStop = (): boolean => (isCutShort ||= limits.shouldStop());
   const evaluated = await evaluate(simulation, { ...limits, shouldStop, countsDiscarded: true }, ending);
-  const result = evaluated ?? evaluatePrefix(simulation);
+  const { result, wallMs } =
+    evaluated === undefined ? evaluatePrefix(simulation) : { result: evaluated, wallMs: runWallMs };
   const coversWholeRun = outcome === "done" && evaluated !== undefined;
   const unwritten =
     options.trace === undefined ? undefined : await writeTrace(options.trace, simulation, outcome, ending);
@@ -168,9 +169,15 @@ async function run(name: string, options: RunOptions, ending: Ending): Promise<E
   );
 }
 
-/** Evaluates the start of an interrupted run whose history is too large. Invariants violated later are still reported. */
-function evaluatePrefix(simulation: Run): RunResult {
-  const result = replayPrefix(simulation, "The result").result({ shouldStop: () => true });
+/**
+ * Evaluates the start of an interrupted run whose history is too large. Invariants violated later are still reported.
+ * `wallMs` is the wall time of the replay, so that it covers the same events as the result.
+ */
+function evaluatePrefix(simulation: Run): { readonly result: RunResult; readonly wallMs: number } {
+  const startMs = performance.now();
+  const prefix = replayPrefix(simulation, "The result");
+  const wallMs = wallMsSince(startMs);
+  const result = prefix.result({ shouldStop: () => true });
   const checks = result.checks.map((check): CheckResult => {
     const found = simulation.cluster.violations.find(({ invariant }) => invariant === check.name);
     return found === undefined
@@ -187,7 +194,8 @@ function evaluatePrefix(simulation: Run): RunResult {
     stoppedEarly: INTERRUPTED,
     isAboutChecks: true,
   });
-  return { ...result, summary, checks, verdict: isViolated ? "invalid" : "unknown", budget: INTERRUPTED };
+  const verdict = isViolated ? "invalid" : "unknown";
+  return { result: { ...result, summary, checks, verdict, budget: INTERRUPTED }, wallMs };
 }
 
 /** What is printed, and nothing else, decides how much the run has to keep. */
@@ -229,7 +237,11 @@ export async function complete(
     await setImmediate();
   }
   progress.end();
-  return { wallMs: Math.round((performance.now() - startMs) * 10) / 10, outcome };
+  return { wallMs: wallMsSince(startMs), outcome };
+}
+
+function wallMsSince(startMs: number): number {
+  return Math.round((performance.now() - startMs) * 10) / 10;
 }
 
 /** Computes a run's checks and metrics. After a signal, costly checks are `unknown`; undefined if even that takes too long. */

@@ -76,6 +76,25 @@ it("run lists no untriggered settings when its result covers only the first even
   expect(JSON.parse(out)).toMatchObject({ events: 5000, untriggered: [] });
 });
 
+it("run reports the wall time of the events that its result covers", () => {
+  // A fake clock that advances by one second after each slice of the full run, and never during a replay.
+  const fakeClock = `
+    import timers from "node:timers/promises";
+    import { syncBuiltinESMExports } from "node:module";
+    const original = timers.setImmediate;
+    let nowMs = 0;
+    performance.now = () => nowMs;
+    timers.setImmediate = () => {
+      if (new Error().stack.includes("at complete")) nowMs += 1000;
+      return original();
+    };
+    syncBuiltinESMExports();`;
+  const args = ["run", "endless.yaml", "--set", "run.until=3s"];
+  expect(runAfter(fakeClock, ...args).out).toMatch(/, [1-9]\d*000 ms of wall time/);
+  const { out } = runAfter(fakeClock + INTERRUPT_EVALUATION, ...args);
+  expect(out).toMatch(/5,000 in [\d.]+ s of virtual time, 0 ms of wall time/);
+});
+
 it.each([
   ["stops", signalDuringRun()],
   ["ends its replay", signalDuringRun() + INTERRUPT_EVALUATION],
