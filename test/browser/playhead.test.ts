@@ -193,3 +193,23 @@ browserTest("M marks the moment: it is listed, named, found again and forgotten"
   expect(await page.locator(".mark-flag").count()).toBe(0);
   expect(problems).toEqual([]);
 });
+
+browserTest(
+  "the note about a stale frame does not overprint the captions of a partition",
+  async ({ openPage }) => {
+    const { page } = await openPage(landing);
+    await opened(page);
+    await predict(page);
+    await scrubTo(page, 0.3);
+    const caption = page.locator(".walls > text").first();
+    await caption.waitFor();
+    // The worker receives no further request, so the frame stays stale.
+    await page.evaluate(() => void (Worker.prototype.postMessage = () => undefined));
+    await scrubTo(page, 0.4);
+    const note = page.locator(".stage-drawing > text", { hasText: "Updating…" });
+    await note.waitFor();
+    expect(await caption.isVisible()).toBe(false);
+    // SVG paints in document order.
+    expect(await note.evaluate((text) => text.nextElementSibling === null)).toBe(true);
+  },
+);

@@ -191,11 +191,6 @@ export function ClusterDrawing({
           />
         ),
       )}
-      {staleNote !== undefined && (
-        <text className="tb" x={8} y={height - 8} style={{ fontSize: textSize }}>
-          {staleNote}
-        </text>
-      )}
       <Walls
         layout={layout}
         // While a partition is drawn its own words stand there.
@@ -299,6 +294,11 @@ export function ClusterDrawing({
           textSize={textSize}
           onOpen={isPage && !isEditing ? openSystem : undefined}
         />
+      )}
+      {staleNote !== undefined && (
+        <text className="stale halo" x={8} y={height - 3} style={{ fontSize: textSize }}>
+          {staleNote}
+        </text>
       )}
       {isEditing && (
         <Suspense fallback={null}>
