@@ -68,7 +68,10 @@ export async function writeExport(
     }
     return false;
   };
-  const parts = partsOf(factsOf(run, outcome));
+  // Collecting the facts scans the whole trace, so it belongs to the first part, which a signal skips or aborts.
+  const parts = (function* () {
+    yield* partsOf(factsOf(run, outcome));
+  })();
   if (run.cluster.events <= PREFIX_EVENTS) for (const part of parts) await write(part);
   else if (!(await writeUntilSignal(parts))) {
     if (keepsEarlierFile()) return;
