@@ -24,7 +24,10 @@ export function addRunFlags(command: Command, time: string): Command {
     .argument("<file>", "a scenario or run file, or a name from `lightcone list`")
     .option("--seed <seed>", "another seed than the scenario's")
     .addOption(settingsOption())
-    .option("--until <time>", "stop at this virtual time, such as 5s")
+    .option(
+      "--until <time>",
+      "end the run at this virtual time, such as 5s; claims about later times are unknown",
+    )
     .option("--time <duration>", time);
 }
 

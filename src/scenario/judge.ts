@@ -33,6 +33,7 @@ import {
   pendingCooldown,
   type Discards,
 } from "./metrics/recovery-evidence.ts";
+import { whyUnreached } from "./metrics/unreached.ts";
 import { runChecks } from "./run-check.ts";
 import { worstVerdict, type Scenario, type Verdict } from "./scenario.ts";
 import { findSkippedChecks } from "./skipped-checks.ts";
@@ -58,7 +59,7 @@ export interface Judgement {
   readonly recovery?: Recovery;
   /** The worst of checks and claims; at best unknown for a run that is not done, or to which none of its checks applies. */
   readonly verdict: Verdict;
-  /** By metric, why a finished run leaves its value null, where the metric gives a reason. Not given in a search. */
+  /** By metric, why its value is null, if known. An unfinished run and a search only report time spans that were not reached. */
   readonly whyUnknown?: Readonly<Record<string, string>>;
   /** By metric, what qualifies its value, such as an assumption. Not given in a search. */
   readonly metricNotes?: Readonly<Record<string, string>>;
@@ -144,19 +145,23 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
   const countsLoss = isCounting && !hasUnstoredWrites(cluster);
   const lost = countsLoss ? discarded.compute(view) : null;
   const recovery = done ? recoveryOfView(view) : undefined;
+  const unreached = scenario.metrics.map((metric) => whyUnreached(metric, view));
   const costs =
     done && options.isObjective === true
-      ? scenario.metrics.map((metric) => costValue(metric, view))
+      ? scenario.metrics.map((metric, index) =>
+          unreached[index] === undefined ? costValue(metric, view) : undefined,
+        )
       : undefined;
   const unbounded = scenario.metrics.flatMap(({ text }, index) => {
     const cost = costs?.[index];
     return cost?.value === Infinity ? [[text, cost.note ?? cost.text ?? ""] as const] : [];
   });
   const costBounds = scenario.metrics.flatMap(({ text }, index) => {
-    const bounds = costs?.[index]!.bounds;
+    const bounds = costs?.[index]?.bounds;
     return bounds === undefined ? [] : [[text, [bounds.low, bounds.high] as const] as const];
   });
   const coverage = scenario.metrics.flatMap((metric, index) => {
+    if (unreached[index] !== undefined) return [];
     const inRun = computeCoverage(metric, view);
     const covered = inRun && (costs?.[index]!.coverage ?? inRun);
     return covered === undefined ? [] : [[metric.text, covered] as const];
@@ -204,15 +209,17 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
     isAboutChecks:
       document.concept !== "overload" && (document.services === undefined || document.checks !== undefined),
   });
-  const metrics = scenario.metrics.map(
-    (metric, index) => [metric.text, costs ? costs[index]!.value : computeMetric(metric, view)] as const,
-  );
+  const metrics = scenario.metrics.map((metric, index) => {
+    if (unreached[index] !== undefined) return [metric.text, null] as const;
+    return [metric.text, costs ? costs[index]!.value : computeMetric(metric, view)] as const;
+  });
   const metricNotes = scenario.metrics.flatMap((metric, index) => {
     if (!done || costs !== undefined || metrics[index]![1] === null) return [];
     const note = computeNote(metric, view) ?? "";
     return note === "" ? [] : [[metric.text, note] as const];
   });
   const reasons = scenario.metrics.flatMap((metric, index) => {
+    if (unreached[index] !== undefined) return [[metric.text, unreached[index]] as const];
     if (!done || costs !== undefined || metrics[index]![1] !== null) return [];
     const reason = counted !== undefined && requiresHistory(metric) ? NO_HISTORY : whyMissing(metric, view);
     return reason === undefined ? [] : [[metric.text, reason] as const];

@@ -250,6 +250,12 @@ function claimsPart(): string[] {
     "observed time. After 20 s without recovery, `metric(recovery-time) > 5s` is true, `< 5s` is false, and `< 60s` is unknown.",
     "An upper limit on a latency is unknown if the requests in flight at the end could break it (see recovery.md).",
     "",
+    "`--until` moves the end of the run. Checks, and claims and metrics without a time, describe the shortened run, so they can differ in",
+    "the full run. A time span without `to` ends where the run does. If `at`, `from` or `to` names a time that the run did not reach, the",
+    "metric has no value and the question is unknown, even if part of the time span was simulated and even when compared with `none`.",
+    "The same applies to the metrics of a run that is still in progress, or that `run.budget`, `--time` or Ctrl-C stopped. All claims",
+    "of such a run are unknown.",
+    "",
     ...table(["question", "answer"], rows),
     ...table(["program", "roles of its nodes", "kinds of notes"], words),
   ];

@@ -33,7 +33,7 @@ export interface RunOptions {
   readonly record?: "full" | "least";
   /** With `record: "least"`, samples the backlogs for `RunResult.recovery` even if the scenario has no recovery metric. */
   readonly analyzesRecovery?: boolean;
-  /** Ends the run earlier than the document does. */
+  /** Ends the run earlier than the document does. Claims and metrics that name a later time are unknown. */
   readonly untilUs?: number;
   /** A run that is over and that nobody looks at any more: its memory is used again, which makes short runs cheaper. */
   readonly used?: Run;
@@ -82,7 +82,7 @@ export interface RunResult {
   readonly missedFaults: readonly MissedFault[];
   /** Default checks that were not run, with the reason; given where there are some. They do not affect the verdict. */
   readonly skippedChecks?: readonly CheckResult[];
-  /** By metric, why a finished run leaves its value null, where the metric gives a reason. Not given in a search. */
+  /** By metric, why its value is null, if known. An unfinished run and a search only report time spans that were not reached. */
   readonly whyUnknown?: Readonly<Record<string, string>>;
   /** By metric, what qualifies its value, such as an assumption. */
   readonly metricNotes?: Readonly<Record<string, string>>;

@@ -1,10 +1,11 @@
 import { formatDuration } from "../../base/index.ts";
 import type { MetricRequest } from "../metrics/metric-request.ts";
 import { countDiscarded, findBacklog } from "../metrics/objective-value.ts";
-import { answers, type JudgedRun } from "./answers.ts";
+import { whyUnreached } from "../metrics/unreached.ts";
+import { answers, type Answer, type JudgedRun } from "./answers.ts";
 import { callsIn } from "./calls-in.ts";
 import type { Claim, ClaimResult } from "./claim.ts";
-import type { Expression, Operator } from "./expression.ts";
+import type { Call, Expression, Operator } from "./expression.ts";
 import { calculate, compare, isArithmetic, isLess, MISSING, type Interval } from "./interval.ts";
 import type { QuestionName } from "./questions.ts";
 
@@ -76,7 +77,7 @@ function evaluate(
       return expression.value;
     case "call": {
       const { call, kind } = expression;
-      const answer = answers[call.name as QuestionName](call, run);
+      const answer = answerOf(call, run);
       const note = "note" in answer ? ` (${answer.note})` : "";
       found.push(
         `${call.text} is ${"unknown" in answer ? `unknown: ${answer.unknown}` : (answer.text ?? describe(answer.value, kind, limit))}${note}`,
@@ -115,6 +116,12 @@ function evaluate(
       return value;
     }
   }
+}
+
+function answerOf(call: Call, run: JudgedRun): Answer {
+  const { at, from, to } = call.times;
+  const unknown = whyUnreached(call.metric ?? { atUs: at, fromUs: from, toUs: to }, run.view);
+  return unknown === undefined ? answers[call.name as QuestionName](call, run) : { unknown };
 }
 
 function numberOf(expression: Expression): number | undefined {

@@ -80,6 +80,5 @@ function idsOf(names: readonly string[], nodes: NamedNodes): ReadonlySet<NodeId>
 
 /** Returns why a metric has no value, whether or not the run decides it; undefined if the metric gives no reason. */
 export function whyMissing(request: MetricRequest, run: RunView): string | undefined {
-  if ((request.fromUs ?? 0) > run.untilUs) return "the run ended before this time span";
   return whyUnknown(request, run) ?? findMetric(request.name)!.whyNone?.(viewOf(request, run));
 }

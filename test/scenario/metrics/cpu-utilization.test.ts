@@ -99,5 +99,5 @@ it("explains that a time span has no value if the run stops before it", () => {
   const text = `lightcone: 1\ntitle: T\nservices: { s: { ${SERVICE}, down: [] } }\nclients: { p: { calls: s, rate: 1/s } }\nmetrics: [${name}]\nrun: { until: 10s }`;
   const run = createRun(open(text), { untilUs: 5e6 });
   run.advance();
-  expect(run.result().whyUnknown?.[name]).toBe("the run ended before this time span");
+  expect(run.result().whyUnknown?.[name]).toBe("the run only reached 5s");
 });
