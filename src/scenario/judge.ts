@@ -19,6 +19,7 @@ import { countUndelivered, deliveriesOf, isUpdate } from "./delivery.ts";
 import { discarded } from "./metrics/discarded.ts";
 import type { ExtraRunOptions } from "./metrics/extra-run.ts";
 import { hasSizedUpdates, lostUpdates } from "./metrics/lost-updates.ts";
+import { knownMetric } from "./metrics/metric-names.ts";
 import { requiresHistory } from "./metrics/metric-request.ts";
 import type { RunView } from "./metrics/metric.ts";
 import { costValue } from "./metrics/objective-value.ts";
@@ -42,6 +43,8 @@ import { findStalledDeliveries } from "./stalled-deliveries.ts";
 import { hasUnstoredWrites, storesOf, withKeyNames, workloadKinds } from "./stores.ts";
 import { summarizeRun, type Summary } from "./summary.ts";
 
+const NOT_OVER = "the run is not over";
+
 /** Verdicts, claims and metrics over a run, or over as much of it as there is: final once it is done. */
 export interface Judgement {
   readonly summary: Summary;
@@ -59,7 +62,7 @@ export interface Judgement {
   readonly recovery?: Recovery;
   /** The worst of checks and claims; at best unknown for a run that is not done, or to which none of its checks applies. */
   readonly verdict: Verdict;
-  /** By metric, why its value is null, if known. An unfinished run and a search only report time spans that were not reached. */
+  /** By metric, why its value is null, if known. An unfinished run and a search only report times that were not reached. */
   readonly whyUnknown?: Readonly<Record<string, string>>;
   /** By metric, what qualifies its value, such as an assumption. Not given in a search. */
   readonly metricNotes?: Readonly<Record<string, string>>;
@@ -145,7 +148,11 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
   const countsLoss = isCounting && !hasUnstoredWrites(cluster);
   const lost = countsLoss ? discarded.compute(view) : null;
   const recovery = done ? recoveryOfView(view) : undefined;
-  const unreached = scenario.metrics.map((metric) => whyUnreached(metric, view));
+  const unreached = scenario.metrics.map((metric) => {
+    // Without `to`, a recovery verdict is about the last fault of the run, which may not have started yet.
+    const needsEnd = knownMetric(metric.name)!.readsRecovery && metric.toUs === undefined;
+    return whyUnreached(metric, view) ?? (needsEnd && !done ? NOT_OVER : undefined);
+  });
   const costs =
     done && options.isObjective === true
       ? scenario.metrics.map((metric, index) =>
@@ -267,7 +274,7 @@ function withExpectation(check: CheckResult): CheckResult {
 }
 
 function notYet({ say, expect }: Claim): ClaimResult {
-  return { say, expect, verdict: "unknown", found: "the run is not over" };
+  return { say, expect, verdict: "unknown", found: NOT_OVER };
 }
 
 /** True when nothing is left to happen before the run's end. */

@@ -82,7 +82,7 @@ export interface RunResult {
   readonly missedFaults: readonly MissedFault[];
   /** Default checks that were not run, with the reason; given where there are some. They do not affect the verdict. */
   readonly skippedChecks?: readonly CheckResult[];
-  /** By metric, why its value is null, if known. An unfinished run and a search only report time spans that were not reached. */
+  /** By metric, why its value is null, if known. An unfinished run and a search only report times that were not reached. */
   readonly whyUnknown?: Readonly<Record<string, string>>;
   /** By metric, what qualifies its value, such as an assumption. */
   readonly metricNotes?: Readonly<Record<string, string>>;

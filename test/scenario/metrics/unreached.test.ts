@@ -100,3 +100,19 @@ it("gives no value for a span whose last instant has events left", () => {
   expect(run.cluster.kernel.queue.earliestUs()).toBe(7e6);
   expect(run.result().metrics[name]).toBeNull();
 });
+
+it("gives no recovery metrics before the end of the run, except for a simulated span", () => {
+  const run = createRun(
+    open(`lightcone: 1
+title: T
+services: { s: { work: 5ms, slots: 4 } }
+clients: { u: { calls: s, rate: 100/s, policy: { timeout: 200ms } } }
+faults: [{ at: 3s, pause: s, for: 200ms }, { at: 30s, crash: s }]
+run: { until: 60s }
+metrics: [comes-back, recovery-time, comes-back to 15s]`),
+  );
+  run.advance({ untilUs: 20e6 });
+  expect(run.result().metrics).toEqual({ "comes-back": null, "recovery-time": null, "comes-back to 15s": 1 });
+  run.advance();
+  expect(run.result().metrics).toEqual({ "comes-back": 0, "recovery-time": null, "comes-back to 15s": 1 });
+});
