@@ -296,7 +296,7 @@ function describeResult(
     "",
     `  seed         ${result.seed}`,
     `  fingerprint  ${result.fingerprint}`,
-    `  events       ${thousands(result.events)} in ${result.virtualTimeUs / 1e6} s of virtual time, ${wallMs} ms of wall time`,
+    `  events       ${thousands(result.events)} in ${result.virtualTimeUs / 1e6} s of virtual time, simulated in ${wallMs} ms`,
     `  operations   ${thousands(invoke)} invoked: ${thousands(ok)} ok, ${thousands(fail)} fail, ${thousands(info + inFlight)} info${inFlight === 0 ? "" : ` (${thousands(inFlight)} still in flight)`}`,
     ...(result.discarded === undefined
       ? []

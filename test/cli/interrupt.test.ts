@@ -90,9 +90,9 @@ it("run reports the wall time of the events that its result covers", () => {
     };
     syncBuiltinESMExports();`;
   const args = ["run", "endless.yaml", "--set", "run.until=3s"];
-  expect(runAfter(fakeClock, ...args).out).toMatch(/, [1-9]\d*000 ms of wall time/);
+  expect(runAfter(fakeClock, ...args).out).toMatch(/, simulated in [1-9]\d*000 ms/);
   const { out } = runAfter(fakeClock + INTERRUPT_EVALUATION, ...args);
-  expect(out).toMatch(/5,000 in [\d.]+ s of virtual time, 0 ms of wall time/);
+  expect(out).toMatch(/5,000 in [\d.]+ s of virtual time, simulated in 0 ms/);
 });
 
 it.each([

@@ -45,5 +45,5 @@ run: { until: 20s }`,
 });
 
 function withoutWallTime(text: string): string {
-  return text.replaceAll(/[\d.,]+ m?s of wall time/g, "");
+  return text.replaceAll(/simulated in [\d.,]+ ms/g, "");
 }
