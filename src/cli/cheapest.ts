@@ -38,6 +38,7 @@ import {
 } from "./precision-options.ts";
 import { printInputErrors, printJson, tell, thousands } from "./print.ts";
 import { parseVariation, settingsOption, type Settings } from "./settings.ts";
+import { placeOf } from "./ready-sweep.ts";
 import { readSource } from "./sweep-source.ts";
 
 interface CheapestOptions {
@@ -171,7 +172,7 @@ function planOf(asked: SweepSource, options: CheapestOptions): Result<Planned, r
     return err(
       first.error.map((error) => ({
         ...error,
-        file: error.file.replace(/^--set (claims|metrics)=.*/, "--keep"),
+        file: placeOf(error.file.replace(/^--set (claims|metrics)=.*/, "--keep"), options),
       })),
     );
   const measured =
@@ -181,7 +182,10 @@ function planOf(asked: SweepSource, options: CheapestOptions): Result<Planned, r
   const last = readCombination(measured, points.at(-1)!);
   if (!last.ok)
     return err(
-      last.error.map((error) => ({ ...error, file: error.file.replace(/^--set metrics=.*/, "--cost") })),
+      last.error.map((error) => ({
+        ...error,
+        file: placeOf(error.file.replace(/^--set metrics=.*/, "--cost"), options),
+      })),
     );
   const plan = { points, cost: price, condition, share, confidence, mostRuns };
   return ok({ plan, source: measured, title: first.value.title });

@@ -76,7 +76,7 @@ function describeRefusal(
 }
 
 /** A value that varies is under the name of its option. A parameter's name was replaced by its path, so the value tells. */
-function placeOf(file: string, { vary, set }: SweepQuestion): string {
+export function placeOf(file: string, { vary, set }: Pick<SweepQuestion, "vary" | "set">): string {
   const hasValue = (value: string): boolean => file.endsWith(`=${value}`);
   const isVaried =
     vary.some(([, values]) => values.some(hasValue)) && !set.some(([, value]) => hasValue(value));

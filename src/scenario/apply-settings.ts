@@ -1,16 +1,25 @@
 import { isAlias, isCollection, isNode, visit, type Document } from "yaml";
 import { err, ok, type InputError, type Result } from "../base/index.ts";
+import { documentFormat, type SectionName } from "./document-schema.ts";
 import { withValues } from "./edit-value.ts";
-import { formatPath, withValueAt, type Path } from "./place-of-path.ts";
+import { formatPath, parsePath, withValueAt, type Path } from "./place-of-path.ts";
 import { MOST_ERRORS } from "./problem.ts";
 import { readValue } from "./setting-value.ts";
-import { findSetting, type Refusal, type Setting, type SettingText } from "./settings.ts";
+import {
+  findSetting,
+  isKnownPath,
+  paramPaths,
+  type Refusal,
+  type Setting,
+  type SettingText,
+} from "./settings.ts";
 import { withLineEndsOf } from "./yaml-edit.ts";
 import { readYaml, type YamlText } from "./yaml-text.ts";
 
 /**
  * Applies settings to a scenario in order, before it is validated, so that their values are validated like the rest. A path must
- * be a parameter, exist in the scenario, or be defined by the format.
+ * be a parameter, exist in the scenario, or be defined by the format. Errors in the scenario can be the reason why a path is not found,
+ * so they take precedence: the refused settings are then skipped, and validation reports those errors.
  */
 export function applySettings(
   yaml: YamlText,
@@ -29,9 +38,21 @@ export function applySettings(
       data = withValueAt(data, path, readValue(value));
     }
   }
-  if (errors.length > 0) return err(errors.slice(0, MOST_ERRORS));
+  if (errors.length > 0 && !hasOwnErrors(data, settings)) return err(errors.slice(0, MOST_ERRORS));
   const edited = settings.length === 0 ? ok(yaml) : readEdited(yaml, settings);
   return edited.ok ? ok({ edited: edited.value, settings }) : edited;
+}
+
+/** Whether validation is certain to reject a section that no setting has changed, or the path of a parameter. */
+function hasOwnErrors(data: unknown, settings: readonly Setting[]): boolean {
+  const { sections } = documentFormat();
+  const isMalformed = ([name, value]: [string, unknown]): boolean =>
+    settings.every(({ path }) => path[0] !== name) &&
+    !(Object.hasOwn(sections, name) && sections[name as SectionName].safeParse(value).success);
+  return (
+    Object.entries(data as object).some(isMalformed) ||
+    Array.from(paramPaths(data).values()).some((path) => !isKnownPath({ data }, parsePath(path) ?? []))
+  );
 }
 
 /** Loads this module in the web app's engine, which starts with `apply-settings.on-demand.ts`. */

@@ -54,6 +54,14 @@ it("tells whether no setting keeps an objective, or whether there was no time to
 
 it.each([
   [["sensitivity", "small.yaml", "--vary", "los=0..1"], 'no parameter and no path "los"'],
+  [
+    ["cheapest", "small.yaml", "--vary", "n=2,3", "--cost", "n", "--keep", "metric(operations) > 1"],
+    "--vary n=2: ",
+  ],
+  [
+    ["cheapest", "small.yaml", "--vary", "loss=0,7", "--cost", "loss", "--keep", "metric(operations) > 1"],
+    "--vary network.loss=7: ",
+  ],
   [["sensitivity", "small.yaml", "--vary", "loss=0"], "name=log(1ms..1s)"],
   [
     ["cheapest", "small.yaml", "--vary", "loss=0,1", "--cost", "los", "--keep", "metric(operations) > 1"],
@@ -72,6 +80,25 @@ it.each([
   const { code, err } = await run(...args);
   expect(code).toBe(3);
   expect(err).toContain(problem);
+});
+
+it.each([
+  "params: { n: 3 }",
+  "parameters: { n: { path: seed } }",
+  "params: { n: { path: services.t.slots } }",
+])("reports the errors of a scenario with %s as validate does", async (params) => {
+  write(
+    "broken.yaml",
+    `lightcone: 1\ntitle: T\n${params}\nservices: { s: {} }\nclients: { c: { calls: s, rate: 1/s } }\nrun: { until: 1s }`,
+  );
+  const { err } = await run("validate", "broken.yaml");
+  expect(err).toContain("broken.yaml:3:");
+  for (const [command, ...flags] of [
+    ["run", "--set", "n=2"],
+    ["sweep", "--vary", "n=2,3"],
+    ["cheapest", "--vary", "n=2,3", "--cost", "n", "--keep", "metric(operations) > 0"],
+  ])
+    expect(await run(command!, "broken.yaml", ...flags)).toMatchObject({ code: 3, err });
 });
 
 it("estimates how long it takes until a queue is as long as it hardly ever is", async () => {
