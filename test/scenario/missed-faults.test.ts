@@ -138,3 +138,17 @@ it.each([
     [7, expect.stringContaining("slow-node"), expect.stringContaining(status), 1],
   ]);
 });
+
+it.each([
+  ["isolate: s1", null],
+  ["lossy: all, probability: 50%", null],
+  ["disk-stall: s1", 1],
+])("has a recovery verdict only if a fault without effect can be injected: %s", (fault, comesBack) => {
+  const { metrics, missedFaults, recovery } = resultOf(
+    open(
+      `lightcone: 1\ntitle: T\nservices: { s: {} }\nclients: { p: { calls: s, rate: 10/s } }\nfaults: [{ at: 5s, ${fault}, for: 1s }]\nmetrics: [comes-back]\nrun: { until: 12s }`,
+    ),
+  );
+  expect(missedFaults).toHaveLength(1);
+  expect([metrics["comes-back"], recovery !== undefined]).toEqual([comesBack, comesBack !== null]);
+});
