@@ -12,7 +12,7 @@ import {
   type RequestTotals,
 } from "../request-log.ts";
 import { changeScenario, LATER_FAULT, OWN_OBJECTIVE, RUN_WITHOUT_FAULT } from "./advice.ts";
-import { checkTrend, formatInFlight } from "./backlogs.ts";
+import { checkTrend, formatInFlight, hasBusyQueue } from "./backlogs.ts";
 import {
   formatOwner,
   unchangedUntilUs,
@@ -705,7 +705,6 @@ function checkLatency(
   const quotedUs = sumBins(bins, bounds[0]!, endUs).succeeded > 0 ? bounds[0]! : faultEndUs;
   const description = describeLatency(stream, quotedUs, endUs);
   if (decline(blocks, 2) > 0.05 * mean(blocks)) return { state: "unclear", description };
-  // A busy queue can exceed its baseline for a long time by chance, or because of a higher load.
   const rateOf = (fromUs: number, toUs: number): { rate: number; variance: number } => {
     const rate = sumBins(bins, fromUs, toUs).requests / (toUs - fromUs);
     return { rate, variance: rate / (toUs - fromUs) };
@@ -713,15 +712,22 @@ function checkLatency(
   const [early, late] = [rateOf(evidence.baselineStartUs, evidence.faultStartUs), rateOf(bounds[0]!, endUs)];
   // The load change may concern other clients, so the increase must exceed two standard errors of Poisson arrivals.
   const isLoadHigher = isLoadRaised && late.rate - early.rate > 2 * Math.sqrt(early.variance + late.variance);
+  // A busy queue can exceed its baseline for a long time by chance, or because of a higher load.
+  const mayBeQueueing = isLasting ? isLoadHigher : hasBusyQueue(withoutReplicationBacklogs(evidence));
   const isPersistent =
-    blocks.length >= 3 &&
-    blocks.every((us) => us > (isLasting && !isLoadHigher ? 1 : MAX_LATENCY_FACTOR) * limitUs);
+    blocks.length >= 3 && blocks.every((us) => us > (mayBeQueueing ? MAX_LATENCY_FACTOR : 1) * limitUs);
   // The sum of exponential latencies, in units of their mean, has the variance of a Poisson count.
   const isBetterIn = (fromUs: number, toUs: number): boolean => {
     const { succeeded, latencyUs } = sumBins(bins, fromUs, toUs);
     return isClearlyFewer(latencyUs / mean(blocks), succeeded);
   };
   return isPersistent ? { state: "degraded", description, isBetterIn } : { state: "unclear", description };
+}
+
+/** Updates on their way to a replica count as a backlog even if nothing queues, so they do not explain a latency. */
+function withoutReplicationBacklogs(evidence: RecoveryEvidence): RecoveryEvidence {
+  const systems = evidence.systems.map((one) => (one.isReplicated ? { ...one, backlog: [] } : one));
+  return { ...evidence, systems };
 }
 
 /** Returns the latency limit with the last quarter of the observation as the baseline, µs; Infinity if too few of its requests succeeded. */

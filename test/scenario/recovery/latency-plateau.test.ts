@@ -1,0 +1,58 @@
+import { expect, it } from "vitest";
+import { formatRecovery } from "../../../src/metrics/index.ts";
+import { createRun } from "../../../src/scenario/index.ts";
+import { open } from "../open.ts";
+import { verdictOf } from "./verdict.ts";
+
+function verdictOfText(body: string): string {
+  const run = createRun(open(`lightcone: 1\ntitle: T\nchecks: []\n${body}`), { untilUs: 30e6 });
+  run.advance();
+  const { title, reason } = formatRecovery(run.result().recovery!);
+  return `${title}: ${reason}`;
+}
+
+/** The first leader is db1, which is 1 ms from the client. The other replicas are `ms` away. */
+function afterElection(ms: number, laterFaults = ""): string {
+  return verdictOfText(`services: { db: { program: raft, nodes: 3 } }
+network: { latency: 1ms, links: [{ between: [u1, [db2, db3]], latency: ${ms}ms }] }
+clients: { u: { calls: db, rate: 20/s, mix: { read: 100 } } }
+faults: [{ at: 10s, crash: leader, for: 2s }, ${laterFaults}]
+run: { until: 60s }`);
+}
+
+// A read takes a round trip to the leader and one of 2 ms to a follower.
+it.each([7, 15, 30])("finds no recovery if the new leader is %i ms from the client", (ms) => {
+  expect(afterElection(ms)).toMatch(new RegExp(`^No recovery.* is ${2 * ms + 2} ms, up from 4`));
+});
+
+it("tolerates a new leader that less than triples the latency", () => {
+  expect(afterElection(4)).toMatch(/^Recovered/);
+});
+
+it("is inconclusive if the leader moves back after the end of the run", () => {
+  const back = "{ at: 50s, ask: leader, to: transfer-leadership, about: db1 }";
+  expect(afterElection(15, back)).toMatch(/^Recovery inconclusive/);
+});
+
+it("does not take updates on their way to a replica for a busy queue", () => {
+  const verdict = verdictOfText(`services:
+  app: { slots: 20, work: 5ms, calls: db }
+  db: { program: primary-backup, nodes: 3, options: { mode: async, failover: automatic } }
+network: { latency: 1ms, links: [{ between: [app1, [db2, db3]], latency: 35ms }] }
+clients: { u: { calls: app, rate: 30/s, keys: 50, mix: { read: 50, write: 50 } } }
+faults: [{ at: 10s, isolate: db1, for: 5s }]
+run: { until: 60s }`);
+  // 5 ms of work, and round trips of 2 ms and 70 ms.
+  expect(verdict).toMatch(/^No recovery.* is 77 ms, up from 9 ms/);
+});
+
+it("is inconclusive while a cache refills slowly", () => {
+  // A hit takes 2 ms and a miss 14 ms. After the purge, the miss ratio decays with a time constant of 100 s.
+  const verdict = verdictOf(
+    "s: { program: cache, calls: d }, d: { slots: 100, work: 10ms }",
+    "c: { calls: s, rate: 10/s, keys: 1000, mix: { read: 1 } }",
+    "{ at: 500s, ask: s, to: purge }",
+    510,
+  );
+  expect(verdict).toMatch(/^Recovery inconclusive/);
+});
