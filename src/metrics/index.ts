@@ -81,6 +81,7 @@ export {
   findHarm,
   findStragglers,
   hasHangingRequest,
+  latencyError,
   usualDurationUs,
 } from "./recovery/requests.ts";
 export { formatSpan } from "./recovery/trend.ts";

@@ -1293,7 +1293,7 @@ function assumedDeviation(totals: RequestTotals): number {
   return totals.succeeded < MIN_REQUESTS ? 2 * meanLatency(totals) : latencyDeviation(totals);
 }
 
-/** Returns the standard error of the mean latency. */
-function latencyError(totals: RequestTotals): number {
-  return latencyDeviation(totals) / Math.sqrt(totals.succeeded);
+/** Returns the standard error of the mean latency, µs; 0 if no request succeeded. */
+export function latencyError(totals: RequestTotals): number {
+  return latencyDeviation(totals) / Math.sqrt(Math.max(1, totals.succeeded));
 }

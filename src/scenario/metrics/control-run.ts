@@ -3,6 +3,7 @@ import { countLeading, formatPercent, mean, valuesOf } from "../../base/index.ts
 import { Cluster } from "../../cluster/index.ts";
 import {
   analyzeRecovery,
+  countInFlight,
   endOfEarlierBacklog,
   FAILURE_NOISE,
   findGrowingBacklog,
@@ -12,6 +13,7 @@ import {
   formatSpan,
   hasBusyQueue,
   hasFailures,
+  latencyError,
   MIN_LAG_US,
   normalSince,
   RunMetrics,
@@ -265,12 +267,15 @@ interface Symptom {
   readonly owner: string;
   readonly value: number;
   readonly noise: number;
+  /** The standard error of the value, if it is estimated from a sample of requests. */
+  readonly error: number;
 }
 
 type Symptoms = ReadonlyMap<string, Symptom>;
 
-function isWorse({ value, noise }: Symptom, control: Symptom | undefined): boolean {
-  return value > MAX_FACTOR * (control?.value ?? 0) + noise;
+function isWorse({ value, noise, error }: Symptom, control: Symptom | undefined): boolean {
+  const { value: normal = 0, error: other = 0 } = control ?? {};
+  return value > MAX_FACTOR * normal + noise && value > normal + 3 * Math.sqrt(error * error + other * other);
 }
 
 /** Requests are compared in windows of this length, µs. */
@@ -325,24 +330,30 @@ function symptomsOf(evidence: RecoveryEvidence): Symptoms {
   const symptoms = new Map<string, Symptom>();
   const adder =
     (owner: string) =>
-    (name: string, signal: Symptom["signal"], value: number, noise = 0): unknown =>
-      symptoms.set(`${name} ${owner}`, { signal, owner, value, noise });
-  for (const group of groups)
+    (name: string, signal: Symptom["signal"], value: number, noise = 0, error = 0): unknown =>
+      symptoms.set(`${name} ${owner}`, { signal, owner, value, noise, error });
+  for (const group of groups) {
+    let blocked = 0;
     for (const [operation, { byStart }] of group.operations) {
       const { closedLoopClients } = group;
       const add = adder(`${operation} requests${formatOwner(group)}`);
-      const { requests, succeeded, failed, latencyUs } = sumBins(byStart, fromUs, Infinity);
-      add("failures", "failures", (requests - succeeded) / Math.max(1, requests), FAILURE_NOISE);
+      const totals = sumBins(byStart, fromUs, Infinity);
+      const { requests, succeeded, failed, latencyUs } = totals;
+      const perRequest = (count: number): number => count / Math.max(1, requests);
+      // The number of requests that are merely in flight at the end is a Poisson count.
+      const inFlightError = perRequest(Math.sqrt(requests - succeeded - failed));
+      add("failures", "failures", perRequest(requests - succeeded), FAILURE_NOISE, inFlightError);
       add("errors", "errors", failed / Math.max(1, succeeded + failed));
       add(
         "time per success",
         closedLoopClients > 0 ? "other" : "latency",
         (endUs - fromUs) / (succeeded + 1),
       );
-      add("latency", "latency", latencyUs / Math.max(1, succeeded));
-      const early = sumBins(byStart, 0, fromUs);
-      if (closedLoopClients > 0) add("blocked", "other", early.requests - early.succeeded - early.failed);
+      add("latency", "latency", latencyUs / Math.max(1, succeeded), 0, latencyError(totals));
+      if (closedLoopClients > 0) blocked += countInFlight(byStart, 0, fromUs);
     }
+    adder(`clients${formatOwner(group)}`)("blocked", "other", blocked, 0, Math.sqrt(blocked));
+  }
   const row = sampleTimesUs.findIndex((us) => us >= fromUs);
   for (const { name, isAsync, defersWrites, backlog, lag, inFlight, dropped } of systems) {
     const add = adder(name);
