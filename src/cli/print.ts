@@ -24,12 +24,17 @@ export function verdictMark(verdict: Verdict): string {
   return { valid: "✓ valid  ", invalid: "✗ invalid", unknown: "? unknown" }[verdict];
 }
 
+/** Labels the condition of a claim whose sentence does not apply to the current settings. */
+export function formatCondition(condition: string, say: string): string {
+  return `${condition} (the condition of "${say}", which was written for other settings)`;
+}
+
 /** Formats a claim with its verdict and, unless it holds, its expression and the values that were found. */
 export function formatClaim({ verdict, say, expect, found, isForOtherSettings }: ClaimResult): string {
   const detail = found === "" ? expect : `${expect}; found ${found}`;
   if (isForOtherSettings) {
     const mark = { valid: "✓ met    ", invalid: "✗ not met", unknown: "? unknown" }[verdict];
-    return `${mark}  ${detail} (the condition of "${say}", which was written for other settings)`;
+    return `${mark}  ${formatCondition(detail, say)}`;
   }
   return `${verdictMark(verdict)}  ${say}${verdict === "valid" ? "" : ` (${detail})`}`;
 }

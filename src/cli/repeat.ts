@@ -26,7 +26,7 @@ import {
 import { readPositive } from "./limits.ts";
 import { asMetricErrors } from "./metric-option.ts";
 import { CONFIDENCE, type Repeat } from "./precision-options.ts";
-import { printInputErrors, printJson, tell, thousands } from "./print.ts";
+import { formatCondition, printInputErrors, printJson, tell, thousands } from "./print.ts";
 import type { Settings } from "./settings.ts";
 import { readSource } from "./sweep-source.ts";
 import { explainExitCode } from "./sweep-text.ts";
@@ -101,7 +101,7 @@ function seedsOf({ runs }: ReplicationResult): string {
 }
 
 function describe(
-  { title, violations }: Scenario,
+  { title, violations, claims: written }: Scenario,
   result: ReplicationResult,
   { ended, wallMs }: Conducted,
   maxRuns: number,
@@ -115,10 +115,15 @@ function describe(
       `  No run was over in ${Math.round(wallMs / 100) / 10} s${why}: there is nothing to tell.`,
     ].join("\n");
   }
+  const conditions = new Map(
+    written
+      .filter(({ isForOtherSettings }) => isForOtherSettings)
+      .map(({ say, expect }) => [say, formatCondition(expect, say)]),
+  );
   const shares = (all: ReplicationResult["checks"]): string[][] =>
     Object.entries(all)
       .filter(([name, share]) => !isPassingSelfCheck(name, [share]))
-      .map(([name, share]) => [name, ...shareText(share, runs)]);
+      .map(([name, share]) => [conditions.get(name) ?? name, ...shareText(share, runs)]);
   const interval = `${formatPercent(confidence)} interval`;
   return [
     title,

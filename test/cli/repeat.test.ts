@@ -20,6 +20,12 @@ async function repeat(
 }
 
 describe("lightcone run --repeat", () => {
+  it("does not judge the sentence of a claim that was written for other settings", async () => {
+    const args = ["--set", "load=90/s", "--repeat", "2", "--workers", "1"];
+    const { out } = await run("run", "overload/the-hockey-stick", ...args);
+    expect(out).toMatch(/^ {2}metric\(latency mean\) > 18ms .* written for other settings\) +0%/m);
+  });
+
   it("runs until the metric is as precise as asked, the same for any number of workers", async () => {
     write("small.yaml", small);
     const args = ["--repeat", "5%", "--metric", "time-to-leader"];
