@@ -10,11 +10,7 @@ trap 'rm -rf "$folder"' EXIT
 cd "$folder"
 apt-get download -qq octave-queueing=1.2.7-5 2>/dev/null
 dpkg-deb -x octave-queueing_*.deb package
-octave=$(command -v octave-cli || true)
-if [ -z "$octave" ]; then
-  micromamba create --yes --quiet --prefix "$folder/env" --channel conda-forge octave >/dev/null
-  octave=$folder/env/bin/octave-cli
-fi
+micromamba create --yes --quiet --prefix "$folder/env" --channel conda-forge octave=8.2.0 >/dev/null
 
 cat >check.m <<'M'
 addpath("package/usr/share/octave/packages/queueing-1.2.7");
@@ -28,7 +24,7 @@ endfor
 if (!right) printf("This has changed: M/M/1 gave 1 - load, M/G/1 exp(-load).\n"); endif
 exit(!right);
 M
-"$octave" --no-gui --quiet check.m 2>/dev/null
+OCTAVE_HOME=$folder/env env/bin/octave-cli --quiet check.m
 # load 0.1: empty with probability 0.900 as M/M/1, 0.905 as M/G/1
 # load 0.5: empty with probability 0.500 as M/M/1, 0.607 as M/G/1
 # load 0.9: empty with probability 0.100 as M/M/1, 0.407 as M/G/1
