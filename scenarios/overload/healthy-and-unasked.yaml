@@ -22,7 +22,7 @@ predict:
   choices: [At once, After about one second, After about ten seconds]
   answer: 3
   seen: 16s
-  why: The balancer has noticed that both servers failed. It gives each of them a rest of ten seconds, and has nobody left to ask.
+  why: The balancer has noticed that both servers failed. It ejects each of them for eleven seconds, which leaves no server to call.
 claims:
   - say: For ten seconds after the servers are back every request fails.
     expect: metric(operations ok, from=6s, to=15.9s) == 0 and metric(operations fail, from=6s, to=15.9s) > 0

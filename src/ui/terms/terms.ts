@@ -231,7 +231,7 @@ export const terms: readonly Term[] = [
   },
   {
     names: ["goodput"],
-    says: "Answers a second that somebody still waited for. Throughput counts the others as well.",
+    says: "Responses per second that a client still waited for. The throughput metric counts only these.",
     lesson: "overload/a-queue-that-sheds",
   },
   {
