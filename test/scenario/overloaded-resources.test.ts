@@ -47,7 +47,8 @@ const MODELS: readonly (readonly [name: string, model: Model, backlog: string])[
   [
     "the CPU of a balancer",
     { services: `s: { program: balancer, cpu: 5ms, calls: api }, ${API}` },
-    "the CPU backlog of s1",
+    // The backlog of a balancer includes the requests that wait for its CPU.
+    'the backlog of "s"',
   ],
   ["the CPU of a backup", { services: `s: { ${ASYNC}, cpu: { s2: 10ms } }` }, "the CPU backlog of s2"],
   ["the link of a client", LINK, "the network backlog of users1"],
