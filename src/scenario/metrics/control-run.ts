@@ -82,10 +82,14 @@ export function compareWithControl(run: CheckedRun, evidence: RecoveryEvidence):
       .map(([, { owner }]) => owner)
       .filter((owner) => failures(found, owner) <= failures(without, owner) + MAX_FAILURE_DIFFERENCE),
   );
+  // If the control run is degraded too, a difference that chance explains does not implicate the faults.
+  const z = recovery.kind === "not-recovered" ? 3 : 0;
   const isSecondary = ({ signal, owner }: Symptom): boolean =>
     signal === "errors" || (signal === "queue" ? owners.size > 0 : signal === "latency" && owners.has(owner));
   if (
-    Array.from(found).every(([key, symptom]) => isSecondary(symptom) || !isWorse(symptom, without.get(key)))
+    Array.from(found).every(
+      ([key, symptom]) => isSecondary(symptom) || !isWorse(symptom, without.get(key), z),
+    )
   ) {
     const name = control.systems.find(
       (one) => growthOf(control, one.name) && growthOf(evidence, one.name),
@@ -273,9 +277,10 @@ interface Symptom {
 
 type Symptoms = ReadonlyMap<string, Symptom>;
 
-function isWorse({ value, noise, error }: Symptom, control: Symptom | undefined): boolean {
+/** @param z - The number of standard errors by which the symptom must also exceed that of the control run. */
+function isWorse({ value, noise, error }: Symptom, control: Symptom | undefined, z: number): boolean {
   const { value: normal = 0, error: other = 0 } = control ?? {};
-  return value > MAX_FACTOR * normal + noise && value > normal + 3 * Math.sqrt(error * error + other * other);
+  return value > Math.max(MAX_FACTOR * normal + noise, normal + z * Math.sqrt(error * error + other * other));
 }
 
 /** Requests are compared in windows of this length, µs. */
