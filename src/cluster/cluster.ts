@@ -48,7 +48,7 @@ export interface ClusterSpec {
   readonly untilUs: number;
   /** Changes neither the run nor its fingerprint. */
   readonly sampling?: Sampling | undefined;
-  /** Applies if `sampling` is `all`, and does not change the run either. */
+  /** Applies if all measures are sampled, and does not change the run either. */
   readonly trackedLevels?: readonly TrackedLevel[];
 }
 

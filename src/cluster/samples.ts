@@ -127,7 +127,7 @@ export class Samples {
       .map(({ id }) => id);
     for (const node of this.#delayed) columns.push({ node, name: "delayed" });
     this.columns = columns;
-    const probes = (sampling === "all" ? tracked : []).flatMap((level) =>
+    const probes = (isMeasured ? tracked : []).flatMap((level) =>
       columns
         .filter(({ name }) => name === level.measure)
         .map(({ node, name }) => ({ ...level, node: nodes[node]!, read: levelReader(nodes[node]!, name) })),

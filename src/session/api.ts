@@ -240,11 +240,13 @@ export interface NodeInfo {
   readonly termWord?: string;
 }
 
-/** A number of one node over time. `total`: counted from the node's start on; `level`: as it is at a moment. */
+/**
+ * A number of one node over time: a `SampleColumn`, or the result of a `TrackedLevel` since the previous sample. `peak queued`, for
+ * example, is the exact maximum of `queued`.
+ */
 export interface MeasureInfo {
   readonly node: number;
   readonly name: string;
-  readonly kind: "total" | "level";
 }
 
 export interface TagInfo {

@@ -1,4 +1,5 @@
 import { err, ok, type InputError, type Result } from "../base/index.ts";
+import type { ClusterSpec } from "../cluster/index.ts";
 import { compile, countingOnly, divergeUs, type Scenario } from "../scenario/index.ts";
 import type { BranchInfo, Change, RunInfo, SavedBranch } from "./api.ts";
 import type * as changes from "./change.ts";
@@ -109,11 +110,7 @@ export class Branches {
     if (amends) this.#replace(from, branch);
     parent.isReplaced = false;
     from.after = branch.id;
-    branch.timeline = this.timelineOf(from).branch(
-      compile(branch.scenario, branch.seed),
-      branch.seed,
-      divergeUs(from, branch),
-    );
+    branch.timeline = this.timelineOf(from).branch(specOf(branch), branch.seed, divergeUs(from, branch));
     branch.sent = sharedWith(from, branch.timeline);
     this.show(branch);
     return ok({ branch, keepFrom: from.id });
@@ -163,7 +160,7 @@ export class Branches {
   timelineOf(branch: Branch): Timeline {
     this.#touch(branch);
     if (branch.timeline !== undefined) return branch.timeline;
-    const spec = compile(branch.scenario, branch.seed);
+    const spec = specOf(branch);
     const timeline = Timeline.start(spec, branch.seed, {
       interval: this.#keeping.interval,
       counting: countingFor(branch.scenario),
@@ -326,3 +323,13 @@ const tooMany: InputError = {
   column: 0,
   problem: `there are ${MOST_BRANCHES} branches already: delete a branch, or open the scenario anew`,
 };
+
+/** Compiles a branch, and also tracks the peaks of the levels that the charts show. Tracking does not change the run. */
+function specOf({ scenario, seed }: Branch): ClusterSpec {
+  const spec = compile(scenario, seed);
+  const charted = ["queued", "lag", "age", "entries"].map((measure) => ({
+    measure,
+    isAge: measure === "age",
+  }));
+  return { ...spec, trackedLevels: [...spec.trackedLevels!, ...charted] };
+}

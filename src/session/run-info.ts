@@ -63,11 +63,15 @@ export function runInfo(branch: Branch, cluster: Cluster, facts: RunFacts): RunI
     ),
     calls,
     // Client measures alone, sampled for a metric, do not make a run one of services.
-    measures: (hasServices(cluster.nodes) ? cluster.samples.columns : []).map(({ node, name }) => ({
-      node,
-      name,
-      kind: cluster.nodes[node]!.program.measures?.[name]?.kind ?? (name === "queued" ? "level" : "total"),
-    })),
+    measures: hasServices(cluster.nodes)
+      ? [
+          ...cluster.samples.columns,
+          ...cluster.samples.levels!.probes.map(({ node, measure, range }) => ({
+            node: node.id,
+            name: `${range ? "time until" : "peak"} ${measure}`,
+          })),
+        ]
+      : [],
     positions: scenario.document.view?.positions ?? {},
     tags: tagsOf(cluster),
     faults: faultsOf(branch),

@@ -238,10 +238,14 @@ function detailOf(open: Open, branch: Branch, index: number): EventDetail | unde
 }
 
 function samplesFrom(open: Open, branch: Branch, from: number): SampleRows {
-  const { columns, taken } = open.branches.timelineOf(branch).frontier.samples;
+  const { columns, taken, levels } = open.branches.timelineOf(branch).frontier.samples;
   const rows = valuesOf(taken, from);
-  const values = new Float64Array(rows.length * columns.length);
-  rows.forEach((row, index) => values.set(row.values, index * columns.length));
+  const width = columns.length + (levels?.probes.length ?? 0);
+  const values = new Float64Array(rows.length * width);
+  rows.forEach((row, index) => {
+    values.set(row.values, index * width);
+    if (levels) values.set(valueAt(levels.intervals, from + index)!.results, index * width + columns.length);
+  });
   return { timesUs: Float64Array.from(rows, ({ timeUs }) => timeUs), values };
 }
 

@@ -1,19 +1,19 @@
 import { formatMean } from "../format/time.ts";
 import { hitRatio, percentText, readsOf, type CacheLoad } from "./cache-load.ts";
-import type { LoadRow } from "./load-rows.ts";
+import { levelRow, type LoadRow, type Peaks } from "./load-rows.ts";
 
 /** The rows of a cache's chart. */
-export function cacheRowsOf(all: readonly CacheLoad[]): readonly LoadRow[] {
+export function cacheRowsOf(all: readonly CacheLoad[], peaks: Peaks): readonly LoadRow[] {
   const reads = all.map(readsOf);
   const ratio = all.map(hitRatio);
   const text = (values: readonly number[], bin: number): string => formatMean(values[bin] ?? 0);
   const misses = all.map((now) => now.misses);
-  const row = (id: "stale" | "evicted" | "entries", detail: string): LoadRow => {
+  const row = (id: "stale" | "evicted"): LoadRow => {
     const values = all.map((now) => now[id]);
     return {
       id,
       title: id,
-      detail,
+      detail: "a second",
       shapes: [{ look: "flow", values }],
       says: (bin) => [text(values, bin), ""],
     };
@@ -37,8 +37,13 @@ export function cacheRowsOf(all: readonly CacheLoad[]): readonly LoadRow[] {
       ],
       says: (bin) => [text(misses, bin), `of ${text(reads, bin)} reads`],
     },
-    row("stale", "a second"),
-    row("evicted", "a second"),
-    row("entries", "in memory"),
+    row("stale"),
+    row("evicted"),
+    levelRow(
+      "entries",
+      "entries",
+      all.map((now) => now.entries),
+      peaks,
+    ),
   ];
 }

@@ -3,10 +3,10 @@ import { cacheLoad } from "./cache-load.ts";
 import { cacheRowsOf } from "./cache-rows.ts";
 import type { CallGroup } from "./call-graph.ts";
 import { binSpan, loadBins } from "./load-bins.ts";
-import { loadRowsOf, type LoadRow } from "./load-rows.ts";
+import { loadRowsOf, type LoadRow, type Peaks } from "./load-rows.ts";
 import { queueLoad } from "./queue-load.ts";
 import { queueRowsOf } from "./queue-rows.ts";
-import { MEAN_US, type RunLoad } from "./run-load.ts";
+import { MEAN_US, type ChartedLevel, type RunLoad } from "./run-load.ts";
 import { clientsOf, servicePoint } from "./service-point.ts";
 import { streamLoad } from "./stream-load.ts";
 import { streamRowsOf } from "./stream-rows.ts";
@@ -21,35 +21,43 @@ export interface Chart {
   /** Counts the bins that are over by `computedUs`. */
   extend(computedUs: number): void;
   rows(): readonly LoadRow[];
-  /** The values of each row at a sample, by row id. Rates are means over `MEAN_US`, as everywhere else on the screen. */
+  /** The values of each row at a sample, by row id. Rates and peaks cover `MEAN_US`, as rates do everywhere else on the screen. */
   valuesAt(row: number): RowValues;
 }
 
 export function chartOf(load: RunLoad, group: CallGroup, untilUs: number, isCounted: boolean): Chart {
   if (group.kind === "cache")
-    return binned(load, untilUs, (row, us) => cacheLoad(load, group, row, us), cacheRowsOf);
+    return binned(load, group, untilUs, (row, us) => cacheLoad(load, group, row, us), cacheRowsOf);
   if (group.kind === "queue")
-    return binned(load, untilUs, (row, us) => queueLoad(load, group, row, us), queueRowsOf);
+    return binned(load, group, untilUs, (row, us) => queueLoad(load, group, row, us), queueRowsOf);
   if (group.kind === "stream")
-    return binned(load, untilUs, (row, us) => streamLoad(load, group, row, us), streamRowsOf);
+    return binned(load, group, untilUs, (row, us) => streamLoad(load, group, row, us), streamRowsOf);
   const clients = clientsOf(load, group.name);
   const hasTimeout = clients.every((one) => load.hasTimeout(one));
   return binned(
     load,
+    group,
     untilUs,
     (row, us) => servicePoint(load, group.name, row, us),
-    (points) => loadRowsOf(points, { hasClients: clients.length > 0, hasTimeout, isCounted }),
+    (points, peaks) => loadRowsOf(points, peaks, { hasClients: clients.length > 0, hasTimeout, isCounted }),
   );
 }
 
 function binned<T>(
   load: RunLoad,
+  { nodes }: CallGroup,
   untilUs: number,
   at: (row: number, meanUs: number) => T,
-  rowsOf: (all: readonly T[]) => readonly LoadRow[],
+  rowsOf: (all: readonly T[], peaks: Peaks) => readonly LoadRow[],
 ): Chart {
   const bins = loadBins(untilUs);
   const all: T[] = [];
+  const peaks: Peaks["byBin"][number][] = [];
+  const isReplicated = nodes.length > 1;
+  const peaksAt = (row: number, spanUs: number): Peaks["byBin"][number] => {
+    const of = (measure: ChartedLevel): number => load.peakOf(measure, nodes, row, spanUs);
+    return { queued: of("queued"), lag: of("lag"), age: of("age"), entries: of("entries") };
+  };
   return {
     bins,
     get length() {
@@ -60,11 +68,17 @@ function binned<T>(
         const [fromUs, toUs] = binSpan(bins, all.length);
         if (toUs > computedUs || load.rowAt(toUs) === load.rowAt(fromUs)) break;
         all.push(at(load.rowAt(toUs), toUs - fromUs));
+        peaks.push(peaksAt(load.rowAt(toUs), toUs - fromUs));
       }
     },
-    rows: () => rowsOf(all),
+    rows: () => rowsOf(all, { byBin: peaks, isReplicated }),
     // Which rows exist depends on the whole run, so the sample is appended to it.
-    valuesAt: (row) =>
-      new Map(rowsOf([...all, at(row, MEAN_US)]).map(({ id, says }) => [id, says(all.length)])),
+    valuesAt: (row) => {
+      const rows = rowsOf([...all, at(row, MEAN_US)], {
+        byBin: [...peaks, peaksAt(row, MEAN_US)],
+        isReplicated,
+      });
+      return new Map(rows.map(({ id, says }) => [id, says(all.length)]));
+    },
   };
 }

@@ -1,6 +1,7 @@
 import { formatTime } from "../../base/index.ts";
 import { countText, formatMean } from "../format/time.ts";
 import { formatCovered } from "./latencies.ts";
+import type { ChartedLevel } from "./run-load.ts";
 import type { ServicePoint } from "./service-point.ts";
 
 type Values = readonly (number | undefined)[];
@@ -29,9 +30,43 @@ export interface LoadRow {
   readonly says: (bin: number) => readonly [strong: string, more: string];
 }
 
+/** The highest value of each level in each bin, at any one replica. */
+export interface Peaks {
+  readonly byBin: readonly Readonly<Record<ChartedLevel, number>>[];
+  readonly isReplicated: boolean;
+}
+
+/**
+ * Returns a row that draws the peak of a level in each bin, so that a burst between two samples is visible.
+ *
+ * @param current - The level of the whole system at the end of each bin.
+ */
+export function levelRow(
+  title: string,
+  level: ChartedLevel,
+  current: readonly number[],
+  { byBin, isReplicated }: Peaks,
+): LoadRow {
+  const values = byBin.map((peaks) => peaks[level]);
+  const isAge = level === "age";
+  const format = (value = 0): string => (isAge && value > 0 ? formatTime(value) : countText(value));
+  return {
+    id: title,
+    title,
+    detail: isReplicated ? "peak per replica" : "peak",
+    shapes: [{ look: isAge ? "line" : "flow", values }],
+    isQualified: true,
+    says: (bin) => [
+      isAge ? `age ${current[bin] ? format(current[bin]) : "–"}` : `${format(current[bin])} ${title}`,
+      `${isReplicated ? "replica peak" : "peak"} ${format(values[bin])}`,
+    ],
+  };
+}
+
 /** The rows of charts that a service has something for. A run that only counts has no single answers: of their times there is a mean. */
 export function loadRowsOf(
   points: readonly ServicePoint[],
+  peaks: Peaks,
   { hasClients, hasTimeout, isCounted }: Record<"hasClients" | "hasTimeout" | "isCounted", boolean>,
 ): readonly LoadRow[] {
   const of = <Name extends keyof ServicePoint>(name: Name): ServicePoint[Name][] =>
@@ -77,13 +112,7 @@ export function loadRowsOf(
           ? [`${rate(inTime, bin)} ${hasTimeout ? "in time" : "answered"}`, `${rate(done, bin)} done`]
           : [rate(done, bin), ""],
     },
-    {
-      id: "waiting",
-      title: "waiting",
-      detail: "for slot or CPU",
-      shapes: [{ look: "flow", values: waiting }],
-      says: (bin) => [rate(waiting, bin), ""],
-    },
+    levelRow("waiting", "queued", waiting, peaks),
   ];
   if (!hasClients) return rows;
   return [

@@ -26,6 +26,8 @@ export interface QueueLoad {
   readonly ageUs: number;
   /** Messages that may wait; 0 where there is no bound. */
   readonly room: number;
+  /** The same for the largest replica. */
+  readonly replicaRoom: number;
 }
 
 export function queueLoad(
@@ -49,6 +51,7 @@ export function queueLoad(
     lost: level("lost"),
     ageUs: Math.max(0, ...load.levels("age", nodes, row)),
     room: level("room", Math.max(0, row)),
+    replicaRoom: Math.max(0, ...load.levels("room", nodes, Math.max(0, row))),
   };
 }
 
@@ -57,7 +60,7 @@ const FAR = 100;
 
 /** The number of messages that fills the drawing: the room, or what is a little more than the longest queue so far. */
 export function fullAt(
-  { room }: QueueLoad,
+  { room }: Pick<QueueLoad, "room">,
   longest: number,
 ): { readonly full: number; readonly isBound: boolean } {
   const isBound = room > 0 && room < FAR * Math.max(1, longest);

@@ -1,10 +1,9 @@
-import { formatTime } from "../../base/index.ts";
 import { countText, formatMean } from "../format/time.ts";
-import type { LoadRow } from "./load-rows.ts";
+import { levelRow, type LoadRow, type Peaks } from "./load-rows.ts";
 import { fullAt, type QueueLoad } from "./queue-load.ts";
 
 /** The rows of a queue's chart. */
-export function queueRowsOf(all: readonly QueueLoad[]): readonly LoadRow[] {
+export function queueRowsOf(all: readonly QueueLoad[], peaks: Peaks): readonly LoadRow[] {
   const valuesOf = (what: (now: QueueLoad) => number): readonly number[] => all.map(what);
   const arrived = valuesOf((now) => now.arrived);
   const done = valuesOf((now) => now.acknowledged);
@@ -12,8 +11,9 @@ export function queueRowsOf(all: readonly QueueLoad[]): readonly LoadRow[] {
   const ages = valuesOf((now) => now.ageUs);
   const again = valuesOf((now) => now.redelivered);
   const away = valuesOf((now) => now.refused + now.dropped);
-  const longest = waiting.reduce((most, count) => Math.max(most, count), 0);
-  const bound = all.map((now) => (fullAt(now, longest).isBound ? now.room : undefined));
+  const length = levelRow("waiting", "queued", waiting, peaks);
+  const longest = Math.max(0, ...peaks.byBin.map(({ queued }) => queued));
+  const bound = all.map(({ replicaRoom: room }) => (fullAt({ room }, longest).isBound ? room : undefined));
   const text = (values: readonly number[], bin: number): string => formatMean(values[bin] ?? 0);
   return [
     {
@@ -27,22 +27,15 @@ export function queueRowsOf(all: readonly QueueLoad[]): readonly LoadRow[] {
       says: (bin) => [text(arrived, bin), `${text(done, bin)} done`],
     },
     {
-      id: "waiting",
-      title: "waiting",
-      detail: "messages",
-      shapes: [
-        { look: "flow", values: waiting },
-        { look: "limit", values: bound, label: "room" },
-      ],
-      says: (bin) => [text(waiting, bin), `${countText(all[bin]?.out ?? 0)} out`],
+      ...length,
+      shapes: [...length.shapes, { look: "limit", values: bound, label: "room" }],
+      says(bin) {
+        const [current, peak] = length.says(bin);
+        // The longer label of a replica's peak fills the line.
+        return [current, peaks.isReplicated ? peak : `${peak}, ${countText(all[bin]?.out ?? 0)} out`];
+      },
     },
-    {
-      id: "age",
-      title: "age",
-      detail: "of the oldest",
-      shapes: [{ look: "line", values: ages }],
-      says: (bin) => [ages[bin] ? formatTime(ages[bin]) : "–", ""],
-    },
+    levelRow("age", "age", ages, peaks),
     {
       id: "again",
       title: "delivered again",

@@ -31,6 +31,9 @@ const SATURATED = 0.9;
 /** A replica whose demand exceeds the mean by up to this fraction still counts as evenly loaded. */
 const MAX_IMBALANCE = 0.1;
 
+/** The levels whose peaks the session tracks. */
+export type ChartedLevel = "queued" | "lag" | "age" | "entries";
+
 /** What a service did at a moment: a second, as the mean of the last seconds, and how full it was. */
 export interface ServiceLoad {
   /** Requests sent to it, also while it is paused, down or unreachable. */
@@ -277,6 +280,15 @@ export class RunLoad {
     let total = 0;
     for (let at = from; at <= row; at++) total += this.#series.get(group)?.at(measure, at) ?? 0;
     return row < from ? 0 : total / (row - from + 1);
+  }
+
+  /** Returns the highest value of a level at any one node in the `spanUs` that end at a row, including between samples. */
+  peakOf(measure: ChartedLevel, nodes: readonly number[], row: number, spanUs: number): number {
+    // A tracked interval excludes the events at its end, which the sample includes.
+    let peak = Math.max(0, ...this.levels(measure, nodes, row));
+    for (let at = this.rowAt(this.timeAt(row) - spanUs) + 1; at <= row; at++)
+      peak = Math.max(peak, ...this.levels(`peak ${measure}`, nodes, at));
+    return peak;
   }
 
   /** The longest queue up to a row. */

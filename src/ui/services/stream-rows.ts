@@ -1,10 +1,9 @@
-import { formatTime } from "../../base/index.ts";
 import { formatMean } from "../format/time.ts";
-import type { LoadRow } from "./load-rows.ts";
+import { levelRow, type LoadRow, type Peaks } from "./load-rows.ts";
 import type { StreamLoad } from "./stream-load.ts";
 
 /** The rows of a stream's chart. */
-export function streamRowsOf(all: readonly StreamLoad[]): readonly LoadRow[] {
+export function streamRowsOf(all: readonly StreamLoad[], peaks: Peaks): readonly LoadRow[] {
   const valuesOf = (what: keyof StreamLoad): readonly number[] => all.map((now) => now[what]);
   const text = (what: keyof StreamLoad, bin: number): string => formatMean(all[bin]?.[what] ?? 0);
   return [
@@ -18,20 +17,8 @@ export function streamRowsOf(all: readonly StreamLoad[]): readonly LoadRow[] {
       ],
       says: (bin) => [text("arrived", bin), `${text("processed", bin)} processed`],
     },
-    {
-      id: "lag",
-      title: "behind",
-      detail: "messages",
-      shapes: [{ look: "flow", values: valuesOf("lag") }],
-      says: (bin) => [text("lag", bin), ""],
-    },
-    {
-      id: "age",
-      title: "age",
-      detail: "of the oldest",
-      shapes: [{ look: "line", values: valuesOf("ageUs") }],
-      says: (bin) => [all[bin]?.ageUs ? formatTime(all[bin].ageUs) : "–", ""],
-    },
+    levelRow("behind", "lag", valuesOf("lag"), peaks),
+    levelRow("age", "age", valuesOf("ageUs"), peaks),
     {
       id: "again",
       title: "delivered again",

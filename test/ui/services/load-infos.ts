@@ -1,27 +1,27 @@
 import type { CallGroup } from "../../../src/ui/services/call-graph.ts";
-import type { MeasureInfo, NodeInfo, RunInfo } from "../../../src/session/index.ts";
+import type { NodeInfo, RunInfo } from "../../../src/session/index.ts";
 import { cacheMeasures } from "../../../src/services/cache/measures.ts";
 import { queueMeasures } from "../../../src/services/queue/measures.ts";
 import { streamMeasures } from "../../../src/services/stream/measures.ts";
 import { infoOf } from "../run/infos.ts";
 
-const MEASURES: readonly Pick<MeasureInfo, "name" | "kind">[] = [
-  { name: "arrived", kind: "total" },
-  { name: "offered", kind: "total" },
-  { name: "offered retries", kind: "total" },
-  { name: "served", kind: "total" },
-  { name: "waiting", kind: "level" },
-  { name: "queued", kind: "level" },
-  { name: "in flight", kind: "level" },
-  { name: "busy", kind: "level" },
-  { name: "slots", kind: "level" },
-  { name: "time in slots", kind: "total" },
-  { name: "time inside", kind: "total" },
-  { name: "departed", kind: "total" },
-  { name: "time of departed", kind: "total" },
+const MEASURES = [
+  "arrived",
+  "offered",
+  "offered retries",
+  "served",
+  "waiting",
+  "queued",
+  "in flight",
+  "busy",
+  "slots",
+  "time in slots",
+  "time inside",
+  "departed",
+  "time of departed",
 ];
 
-const CLIENT_MEASURES: typeof MEASURES = [
+const CLIENT_MEASURES = [
   "begun",
   "ok",
   "failed",
@@ -33,10 +33,7 @@ const CLIENT_MEASURES: typeof MEASURES = [
   "latency queue",
   "late",
   "latency network",
-].map((name) => ({
-  name,
-  kind: "total",
-}));
+];
 
 export const CLOSED_LOOP = { fromUs: 0, untilUs: undefined, rate: undefined };
 
@@ -62,23 +59,19 @@ export function loadInfo(groups: readonly TestGroup[], change: Partial<RunInfo> 
         : { ...common, kind: "replica" };
     }),
   );
-  const measures = nodes.flatMap(({ program }, node) =>
-    measuresOf(program).map((measure) => ({ node, ...measure })),
-  );
+  const measures = nodes.flatMap(({ program }, node) => measuresOf(program).map((name) => ({ node, name })));
   const calls = groups.flatMap(({ name, calls: all = [] }) => all.map((to) => ({ from: name, to })));
   return infoOf([], { nodes, measures, calls, untilUs: 10_000_000, ...change });
 }
 
 function measuresOf(program: string): typeof MEASURES {
   const measures = OWN_MEASURES[program];
-  if (measures !== undefined) return Object.entries(measures).map(([name, { kind }]) => ({ name, kind }));
+  if (measures !== undefined) return Object.keys(measures);
   return program === "service" ? MEASURES : program === "clients" ? CLIENT_MEASURES : [];
 }
 
 /** As the engine has them: a name that only the page knows shows nothing. */
-const OWN_MEASURES: Readonly<
-  Record<string, Readonly<Record<string, { readonly kind: MeasureInfo["kind"] }>>>
-> = {
+const OWN_MEASURES: Readonly<Record<string, object>> = {
   cache: cacheMeasures,
   queue: { ...queueMeasures, offered: { kind: "total" }, queued: { kind: "level" } },
   stream: { ...streamMeasures, offered: { kind: "total" }, queued: { kind: "level" } },

@@ -616,3 +616,47 @@ test.each([
   expect(drawing).toHaveProperty("props.children.0.1.props.width", expect.closeTo(width));
   expect(width).toBeLessThanOrEqual(places.band);
 });
+
+/** Returns the values that a row of the chart of `s` draws. */
+function drawn({ load }: Run, id: string): readonly (number | undefined)[] {
+  const chart = chartOf(
+    load,
+    load.groups.find(({ name }) => name === "s")!,
+    10e6,
+    false,
+  );
+  chart.extend(10e6);
+  return chart.rows().find((row) => row.id === id)!.shapes[0]!.values;
+}
+
+/** Ten writes, 1 ms apart, between the samples at 1 s and 1.1 s. */
+const BURST =
+  "p: { calls: s, nodes: 1, rate: 1000/s, arrivals: constant, from: 1010ms, operations: 10, mix: { write: 100 } }";
+const BURST_PAUSE = "{ at: 1s, pause: s, for: 50ms }";
+
+test.each([
+  ["slots: 1, work: 1ms, calls: w", "waiting"],
+  ["program: queue, calls: w", "waiting"],
+  ["program: stream, groups: { g: { calls: w } }", "behind"],
+])("charts the peak of a burst that ends between two samples: %s", async (options, row) => {
+  // The node is paused while all ten arrive, and has finished them by the next sample.
+  const burst = await run(BURST_PAUSE, `s: { ${options} }, w: { work: 1ms }`, BURST);
+  expect(burst.load.series("s").at("queued", burst.load.rowAt(1.1e6))).toBe(0);
+  expect(drawn(burst, row)).toEqual(Array.from({ length: 100 }, (_, bin) => (bin === 10 ? 10 : 0)));
+  expect(valuesAt(burst, 2e6).get(row)).toEqual([`0 ${row}`, expect.stringMatching(/^peak 10\b/)]);
+  expect(valuesAt(burst, 5e6).get(row)![1]).toMatch(/^peak 0\b/);
+});
+
+test("charts the peak age of a message that is acknowledged between two samples", async () => {
+  const clients = BURST.replace("operations: 10", "operations: 1");
+  const burst = await run("", "s: { program: queue, calls: w }, w: { work: 30ms }", clients);
+  // The service time, and 1 ms on the network in each direction.
+  expect(drawn(burst, "age")[10]).toBe(32_000);
+});
+
+test("labels the peak of a replicated service as that of one replica", async () => {
+  const clients = BURST.replace("calls: s", "calls: b");
+  const services = "b: { program: balancer, calls: s, rule: round-robin }, s: { replicas: 2, work: 1ms }";
+  const burst = await run("{ at: 1s, pause: [s1, s2], for: 50ms }", services, clients);
+  expect(valuesAt(burst, 2e6).get("waiting")).toEqual(["0 waiting", "replica peak 5"]);
+});

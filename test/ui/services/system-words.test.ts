@@ -71,8 +71,8 @@ test("a stream tells how far its slowest group is behind, and its chart counts e
   expect(chart.length).toBe(chart.bins.count);
   expect(chart.rows().map(({ title, says }) => [title, says(chart.length - 1)[0]])).toEqual([
     ["arrive", "100"],
-    ["behind", "700"],
-    ["age", "7 s"],
+    ["behind", "700 behind"],
+    ["age", "age 7 s"],
     ["delivered again", "0"],
     ["rebalances", "10"],
   ]);
