@@ -48,7 +48,7 @@ const HEADS: Readonly<Record<string, string>> = {
   latency: "latency of all completed:",
   completions: "completed",
   messages: "sent",
-  "on-their-way": "on their way:",
+  "on-their-way": "in flight:",
   losses: "",
   terms: "highest",
 };

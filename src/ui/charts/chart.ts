@@ -103,11 +103,11 @@ function messages(bins: RunBins): Chart {
 }
 
 function onTheirWay(bins: RunBins): Chart {
-  const values = bins.inFlight();
+  const values = bins.peakInFlight();
   return {
     id: "on-their-way",
-    title: "Messages on their way",
-    series: values.some((value) => value > 0) ? [{ label: "messages", color: "--ink-2", values }] : [],
+    title: "Messages in flight",
+    series: values.some((value) => value > 0) ? [{ label: "peak", color: "--ink-2", values }] : [],
     text: countText,
     goTo: (bin) => goToTime((bin + 1) * bins.bins.widthUs),
   };

@@ -1,4 +1,6 @@
+import { countLeading } from "../../base/index.ts";
 import type { RunInfo, TagInfo } from "../../session/index.ts";
+import { grown } from "../run/columns.ts";
 import { isDrop, isMessage, NO_CAUSE } from "../run/kinds.ts";
 import { quantile } from "../run/link-records.ts";
 import type { Outcome } from "../run/operations.ts";
@@ -13,8 +15,8 @@ export type Completion = Exclude<Outcome, "open">;
 const SLICE = 8_192;
 
 /**
- * Data of a run's charts, bin by bin. It grows with the run; its size does not, but for one number an
- * operation: the quantiles are exact.
+ * Data of a run's charts, bin by bin. It keeps one number per operation and one per event, so that quantiles and peaks
+ * are exact.
  */
 export class RunBins {
   readonly bins: TimeBins;
@@ -34,6 +36,13 @@ export class RunBins {
   readonly #families: readonly TagInfo["family"][];
   readonly #nodes: number;
   readonly #phasesRead: number[];
+  readonly #peakInFlight: Float64Array;
+  /** By record: the messages that it sent, less the one that it received or dropped. */
+  #netSent = new Int32Array(0);
+  /** Messages that no event caused. */
+  #sentAtStart = 0;
+  /** The first bin of `#peakInFlight` that is out of date. A message is counted when it ends, which changes bins since it was sent. */
+  #firstStaleBin = 0;
   #records = 0;
   #completions = 0;
   #pending = 0;
@@ -48,6 +57,7 @@ export class RunBins {
     this.completed = { ok: counter(), fail: counter(), info: counter() };
     this.lost = counter();
     this.#ended = counter();
+    this.#peakInFlight = new Float64Array(count);
     this.#latencies = Array.from({ length: count }, () => []);
     this.#slowest = new Int32Array(count).fill(-1);
     this.#slowestUs = new Float64Array(count);
@@ -63,6 +73,8 @@ export class RunBins {
   extend(isLate: () => boolean): boolean {
     const { columns, moments, pending } = this.#data;
     const completions = moments.count("operation");
+    if (this.#netSent.length < columns.length)
+      this.#netSent = grown(this.#netSent, new Int32Array(columns.length * 2));
     while (this.#records < columns.length) {
       if (isLate()) return false;
       const end = Math.min(columns.length, this.#records + SLICE);
@@ -107,16 +119,25 @@ export class RunBins {
     return this.#slowest[bin]!;
   }
 
-  /** Messages on their way at the end of each bin. */
-  inFlight(): Float64Array {
-    const counts = new Float64Array(this.bins.count);
-    let sum = 0;
-    for (let bin = 0; bin < counts.length; bin++) {
-      for (const family of MESSAGE_FAMILIES) sum += this.sent[family].counts[bin]!;
-      sum -= this.#ended.counts[bin]!;
-      counts[bin] = sum;
+  /** Returns the highest number of messages in flight in each bin: at its start, or after any of its events. */
+  peakInFlight(): Float64Array {
+    const { timeUs } = this.#data.columns;
+    const binAt = (record: number): number => binOf(this.bins, timeUs[record]!);
+    let record = countLeading(this.#records, (at) => binAt(at) < this.#firstStaleBin);
+    let atStart = 0;
+    for (let bin = 0; bin < this.bins.count; bin++) {
+      if (bin >= this.#firstStaleBin) {
+        let count = atStart + (bin === 0 ? this.#sentAtStart : 0);
+        let peak = count;
+        for (; record < this.#records && binAt(record) === bin; record++)
+          peak = Math.max(peak, (count += this.#netSent[record]!));
+        this.#peakInFlight[bin] = peak;
+      }
+      for (const family of MESSAGE_FAMILIES) atStart += this.sent[family].counts[bin]!;
+      atStart -= this.#ended.counts[bin]!;
     }
-    return counts;
+    this.#firstStaleBin = this.bins.count;
+    return this.#peakInFlight.slice();
   }
 
   /** The highest term that anybody was in by the end of each bin. */
@@ -152,6 +173,7 @@ export class RunBins {
     this.#addSend(columns.tag[record]!, columns.cause[record]!, record);
     const ends = binOf(this.bins, columns.timeUs[record]!);
     this.#ended.add(ends, record);
+    this.#netSent[record]!--;
     if (isDrop(kind)) this.lost.add(ends, record);
   }
 
@@ -160,7 +182,11 @@ export class RunBins {
     const family = this.#families[tag] ?? "other";
     const sentUs = cause === NO_CAUSE ? 0 : this.#data.columns.timeUs[cause]!;
     const counter = family === "timer" ? this.sent.other : this.sent[family];
-    counter.add(binOf(this.bins, sentUs), cause === NO_CAUSE ? record : cause);
+    const bin = binOf(this.bins, sentUs);
+    counter.add(bin, cause === NO_CAUSE ? record : cause);
+    if (cause === NO_CAUSE) this.#sentAtStart++;
+    else this.#netSent[cause]!++;
+    this.#firstStaleBin = Math.min(this.#firstStaleBin, bin);
   }
 
   #addCompletion(index: number): void {

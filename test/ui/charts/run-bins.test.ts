@@ -51,6 +51,7 @@ test("messages are counted where they were sent, lost where they were dropped, a
         const columns = chunkOf(records.slice(from, to), from);
         data.append({ columns, notes: [], history: [], violations: [] });
         expect(bins.extend(() => false)).toBe(true);
+        bins.peakInFlight();
       }
       expectSame(bins, records);
     }),
@@ -58,11 +59,13 @@ test("messages are counted where they were sent, lost where they were dropped, a
 });
 
 function expectSame(bins: RunBins, records: readonly TestRecord[]): void {
-  const { widthUs, count } = bins.bins;
+  const { count } = bins.bins;
   const flights = records
-    .filter(({ kind }) => isMessage(kind!))
-    .map((record) => ({ ...record, sentUs: records[record.cause!]?.timeUs ?? 0 }));
-  const inFlight = bins.inFlight();
+    .map((record, index) => ({ ...record, index, sentUs: records[record.cause!]?.timeUs ?? 0 }))
+    .filter(({ kind }) => isMessage(kind!));
+  const inFlightAfter = (event: number): number =>
+    flights.filter(({ cause, index }) => (cause === NO_CAUSE || cause! <= event) && event < index).length;
+  const inFlight = bins.peakInFlight();
   for (let bin = 0; bin < count; bin++) {
     const isIn = (us: number): boolean => binOf(bins.bins, us) === bin;
     const votes = flights.filter(({ sentUs, tag }) => tag === 1 && isIn(sentUs));
@@ -73,9 +76,9 @@ function expectSame(bins: RunBins, records: readonly TestRecord[]): void {
       (record) => lost.some(({ timeUs }) => timeUs === record.timeUs) && isDrop(record.kind!),
     );
     expect(bins.lost.firstEvent(bin)).toBe(first);
-    const endUs = (bin + 1) * widthUs;
-    if (bin < count - 1)
-      expect(inFlight[bin]).toBe(flights.filter((one) => one.sentUs < endUs && one.timeUs >= endUs).length);
+    const before = records.findLastIndex(({ timeUs }) => binOf(bins.bins, timeUs) < bin);
+    const events = records.flatMap(({ timeUs }, index) => (isIn(timeUs) ? [index] : []));
+    expect(inFlight[bin]).toBe(Math.max(...[before, ...events].map(inFlightAfter)));
   }
 }
 

@@ -53,7 +53,7 @@ describe.each([
     bins.extend(() => false);
     // The bins are 1 ms wide.
     const expected = Array.from({ length: 150 }, (_bin, ms) => Math.min(REQUESTS, Math.floor(ms / 10)));
-    expect(Array.from(bins.inFlight())).toEqual(expected);
+    expect(Array.from(bins.peakInFlight())).toEqual(expected);
     expect(bins.sent.client.total).toBe(REQUESTS);
   });
 
