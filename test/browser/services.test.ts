@@ -167,3 +167,21 @@ browserTest(
     expect(covered).toEqual([]);
   },
 );
+
+browserTest("charts every wave of requests, however short", async ({ visit }) => {
+  // One request per second, each of which completes within one interval of the charts.
+  const source = `lightcone: 1
+title: Waves
+services: { api: { work: 5ms } }
+clients: { users: { calls: api, nodes: 1, rate: 1/s, arrivals: constant, from: 50ms, operations: 8 } }
+run: { until: 10s }
+`;
+  const { page, problems } = await visit(await documentAddress("waves.yaml", source, 9_500_000));
+  const row = (title: string) => page.locator(".load-plot > svg > g", { hasText: title });
+  await computed(page);
+  await row("attempts").locator("circle").nth(7).waitFor();
+  expect(await row("attempts").locator("circle").count()).toBe(8);
+  // One for each of p50 and p99.
+  expect(await row("time to answer").locator("circle").count()).toBe(16);
+  expect(problems).toEqual([]);
+});

@@ -5,7 +5,7 @@ import { useSize } from "../parts/use-size.ts";
 import { playheadNow, usePlayhead } from "../state/playhead-store.ts";
 import { useTheme } from "../theme/theme-store.ts";
 import type { Chart, Series } from "./chart.ts";
-import { binOf, type TimeBins } from "./time-bins.ts";
+import { binOf, isolatedBins, type TimeBins } from "./time-bins.ts";
 
 interface Props {
   readonly chart: Chart;
@@ -121,35 +121,22 @@ interface LineProps {
 const Line = memo(function Line({ series, chart, bins, shown, x, y }: LineProps): ReactNode {
   const { values, color, dash } = series;
   const all = Array.from({ length: shown }, (_, bin) => bin);
+  const xOf = (bin: number): number => x((bin + (chart.isStepped === true ? 1 : 0.5)) * bins.widthUs);
   const draw = line<number>()
     .defined((bin) => (values[bin] ?? null) !== null)
-    .x((bin) => x((bin + (chart.isStepped === true ? 1 : 0.5)) * bins.widthUs))
+    .x(xOf)
     .y((bin) => y(values[bin] ?? 0));
   if (chart.isStepped === true) draw.curve(curveStepAfter);
   const stroke = `var(${color})`;
   return (
     <>
       <path className="chart-line" d={draw(all) ?? ""} style={{ stroke }} strokeDasharray={dash?.join(" ")} />
-      {/* Between two gaps a line has no length. */}
-      {all
-        .filter((bin) => isLonely(values, bin, shown))
-        .map((bin) => (
-          <circle
-            key={bin}
-            cx={x((bin + 0.5) * bins.widthUs)}
-            cy={y(values[bin] ?? 0)}
-            r="2"
-            style={{ fill: stroke }}
-          />
-        ))}
+      {isolatedBins(values, shown).map((bin) => (
+        <circle key={bin} cx={xOf(bin)} cy={y(values[bin] ?? 0)} r="2" style={{ fill: stroke }} />
+      ))}
     </>
   );
 });
-
-function isLonely(values: Series["values"], bin: number, shown: number): boolean {
-  const isThere = (at: number): boolean => at >= 0 && at < shown && (values[at] ?? null) !== null;
-  return isThere(bin) && !isThere(bin - 1) && !isThere(bin + 1);
-}
 
 interface DotsProps {
   readonly chart: Chart;

@@ -42,3 +42,18 @@ export class BinCounter {
     return this.#first[bin] ?? -1;
   }
 }
+
+/** A line through this many bins or fewer is too short to see: it has no length, or about one pixel on a phone. */
+const MAX_ISOLATED_BINS = 2;
+
+/** Returns the bins, of the first `shown`, that a line chart must mark with dots because they lie between gaps. */
+export function isolatedBins(values: ArrayLike<number | null | undefined>, shown: number): number[] {
+  const isolated: number[] = [];
+  let start = 0;
+  for (let bin = 0; bin <= shown; bin++) {
+    if (bin < shown && typeof values[bin] === "number") continue;
+    if (bin - start <= MAX_ISOLATED_BINS) for (let at = start; at < bin; at++) isolated.push(at);
+    start = bin + 1;
+  }
+  return isolated;
+}

@@ -1,6 +1,6 @@
 import { scaleLinear } from "d3";
 import { memo, type ReactNode } from "react";
-import type { TimeBins } from "../charts/time-bins.ts";
+import { isolatedBins, type TimeBins } from "../charts/time-bins.ts";
 import type { RowValues } from "./chart-of.ts";
 import { topOf, type LoadRow, type Shape } from "./load-rows.ts";
 import type { PlotRoom, Scale } from "./plot-frame.tsx";
@@ -97,6 +97,19 @@ const Curves = memo(
             {...(shape.look === "again" ? { fill: "url(#rungs)" } : {})}
           />
         ))}
+        {row.shapes
+          .filter(({ look }) => !AREAS.includes(look) && look !== "outline")
+          .flatMap(({ look, values }) =>
+            isolatedBins(values, shown).map((bin) => (
+              <circle
+                key={`${look} ${bin}`}
+                className={`load-dot load-${look}`}
+                cx={x((bin + 0.5) * bins.widthUs)}
+                cy={y(values[bin]!)}
+                r={look === "line" ? 1.25 : 2.5}
+              />
+            )),
+          )}
       </>
     );
   },

@@ -132,6 +132,8 @@ export function Curve(props: Props): ReactNode {
 }
 
 function lineOf(points: readonly (readonly number[])[]): string {
+  // A line through one point has no length, so it is drawn as a short dash.
+  if (points.length === 1) return `M${points[0]![0]! - 6} ${points[0]![1]!}h12`;
   return points.map(([x, y], index) => `${index === 0 ? "M" : "L"}${x!} ${y!}`).join("");
 }
 

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { RunBins } from "../../../src/ui/charts/run-bins.ts";
-import { binOf, timeBins } from "../../../src/ui/charts/time-bins.ts";
+import { binOf, isolatedBins, timeBins } from "../../../src/ui/charts/time-bins.ts";
 import { EventKind, isDrop, isMessage, NO_CAUSE } from "../../../src/ui/run/kinds.ts";
 import { RunData } from "../../../src/ui/run/run-data.ts";
 import { infoOf } from "../run/infos.ts";
@@ -22,6 +22,12 @@ test.for([
   [7, 1, 7],
 ] as const)("a run of %i µs has bins of %i µs", ([untilUs, widthUs, count]) => {
   expect(timeBins(untilUs)).toEqual({ widthUs, count });
+});
+
+test("marks values between gaps, including zeros and values at the edges", () => {
+  const values = [0, null, 1, 2, 3, undefined, 4, 5, null, 6, 7, 8];
+  expect(isolatedBins(values, 12)).toEqual([0, 6, 7]);
+  expect(isolatedBins(values, 10)).toEqual([0, 6, 7, 9]);
 });
 
 const steps = fc.array(
