@@ -38,6 +38,8 @@ export function LoadPlot({
     <>
       <defs>
         <pattern id="rungs" width="4" height="4" patternUnits="userSpaceOnUse">
+          {/* The tint keeps a bar visible if it is narrow enough to fall between two stripes. */}
+          <rect width="4" height="4" fill="var(--flow)" fillOpacity="0.4" />
           <rect width="1.5" height="4" fill="var(--flow)" />
         </pattern>
       </defs>
