@@ -21,7 +21,7 @@ import type {
 import type { Branch } from "./branch.ts";
 import type { Changing, Keeping } from "./branches.ts";
 import type { Equal } from "./divergence.ts";
-import { snapshotOf, type ExportFacts } from "./exports/facts.ts";
+import type { ExportFacts } from "./exports/facts.ts";
 import type * as FaultSpans from "./fault-spans.ts";
 import { frameOf } from "./frame.ts";
 import { isQuestionForOtherSettings } from "./replaced-scenario.ts";
@@ -347,6 +347,7 @@ async function judgementOf(open: Open, branch: Branch): Promise<Judgement> {
 /** Returns a snapshot of the run for an export. */
 async function factsOf(open: Open, branch: Branch): Promise<ExportFacts> {
   const { faultSpansOf } = await import("./fault-spans.ts");
+  const { snapshotOf } = await import("./exports/facts.ts");
   const { frontier, trace } = open.branches.timelineOf(branch);
   const { scenario, seed, fingerprint } = branch;
   return snapshotOf({
