@@ -62,6 +62,7 @@ export {
   type Incident,
   type TimedRecovery,
 } from "./recovery/incidents.ts";
+export { findLongTails, hasSlowOutliers } from "./recovery/long-tail.ts";
 export { formatRecovery, TOO_MANY_FAULTS, WITHOUT_REPETITIONS, type Recovery } from "./recovery/recovery.ts";
 export {
   mergeSeries,

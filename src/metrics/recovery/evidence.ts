@@ -1,6 +1,7 @@
 import { counted } from "../../base/index.ts";
 import type { RequestSeries } from "../request-log.ts";
 import type { Advice } from "./advice.ts";
+import type { LongTail } from "./long-tail.ts";
 
 /**
  * What the recovery analysis knows about one subgraph of a finished run: client groups and systems that are connected by calls. Each
@@ -50,6 +51,8 @@ export interface RecoveryEvidence extends LastingEffects {
   readonly matchesControlUs?: readonly [fromUs: number, toUs: number] | undefined;
   /** The systems in the run without the faults, if a queue is busy enough to need that comparison. */
   readonly controlSystems?: readonly SystemEvidence[];
+  /** For each client group whose latency has a long tail: its requests in the run without the faults. */
+  readonly longTails?: ReadonlyMap<string, LongTail> | undefined;
   /** Describes cached data, a reserve or a delay that can still hide the effect of a fault. */
   readonly mask:
     { readonly description: string; readonly advice?: Advice; readonly isStoppedClient?: true } | undefined;

@@ -20,6 +20,7 @@ import {
   type Finding,
   type RecoveryEvidence,
 } from "./evidence.ts";
+import { findTailExcess } from "./long-tail.ts";
 import type { Stragglers } from "./recovery.ts";
 import { checkEndOfTail, checkTail } from "./tail-latency.ts";
 import {
@@ -99,17 +100,25 @@ export function checkClientGroup(group: ClientGroupEvidence, evidence: RecoveryE
         )),
       ),
     );
-  const goodput = checkAll((stream) => checkGoodput(stream, group, evidence));
+  const excess = findTailExcess(group, evidence);
+  const goodput = checkAll((stream) =>
+    checkGoodput(excess === undefined ? stream : censorFrom(stream, excess.endUs), group, evidence),
+  );
   const isOutageOver = goodput.every(
     ({ normalFromUs = Infinity }) => normalFromUs <= (evidence.faultEndUs + evidence.endUs) / 2,
   );
-  const latency = checkAll((stream) => checkLatency(stream, evidence));
-  const findings = [
+  const latency = checkAll((stream) => checkLatency(stream, evidence, { slowUntilUs: excess?.endUs }));
+  const blocked = checkBlockedClients(group, streams, evidence);
+  const findings: Finding[] = [
     ...goodput.flatMap((finding, index) => [finding, latency[index]!]),
-    checkBlockedClients(group, streams, evidence),
+    excess === undefined || group.closedLoopClients === 0
+      ? blocked
+      : { state: "normal", normalFromUs: Math.min(excess.completedUs, blocked.normalFromUs ?? Infinity) },
     ...checkAll((stream) => checkBaseline(stream, evidence)),
-    ...checkAll((stream) => checkHanging(stream, group, evidence)),
-    ...(group.closedLoopClients > 0 ? [checkClientTime(group, owner, streams, evidence)] : []),
+    ...(excess === undefined ? checkAll((stream) => checkHanging(stream, group, evidence)) : []),
+    ...(excess === undefined && group.closedLoopClients > 0
+      ? [checkClientTime(group, owner, streams, evidence)]
+      : []),
     ...(group.closedLoopClients > 0 && group.stoppedClients === 0 && evidence.hasLastingFault
       ? [checkClosedLoopRate(group, owner, evidence)]
       : []),
@@ -123,6 +132,15 @@ export function checkClientGroup(group: ClientGroupEvidence, evidence: RecoveryE
   return findings.some(({ state }) => state !== "normal")
     ? findings
     : [...findings, ...checkAll((stream) => checkTailLatency(stream, evidence))];
+}
+
+/** Leaves out the overdue requests that started from a time on, so that they do not count as failed. */
+function censorFrom(stream: Stream, fromUs: number): Stream {
+  const { bins, overdueBeforeUs } = stream;
+  const requests = bins.timesUs.map((us, row) =>
+    us >= fromUs && us < overdueBeforeUs ? bins.succeeded[row]! + bins.failed[row]! : bins.requests[row]!,
+  );
+  return { ...stream, bins: { ...bins, requests } };
 }
 
 /**
@@ -207,7 +225,9 @@ export function checkPooledLatency(evidence: RecoveryEvidence): Finding {
     count += succeeded;
     expectedUs += succeeded * meanLatency(recent.succeeded > 0 ? recent : baseline);
   }
-  return checkLatency(pool, evidence, Math.max(meanLatency(pool.baseline), expectedUs / Math.max(1, count)));
+  return checkLatency(pool, evidence, {
+    normalUs: Math.max(meanLatency(pool.baseline), expectedUs / Math.max(1, count)),
+  });
 }
 
 function streamsOf(group: ClientGroupEvidence, evidence: RecoveryEvidence): Stream[] {
@@ -657,10 +677,17 @@ function longestLullUs(stream: Stream, outages: readonly Outage[]): number {
   return longestUs;
 }
 
+/**
+ * @param options.normalUs - The mean latency without a fault.
+ * @param options.slowUntilUs - The time from which slow requests are only the system's ordinary tail, if that is known.
+ */
 function checkLatency(
   stream: Stream,
   evidence: RecoveryEvidence,
-  normalUs = meanLatency(stream.baseline),
+  {
+    normalUs = meanLatency(stream.baseline),
+    slowUntilUs = Infinity,
+  }: { normalUs?: number; slowUntilUs?: number | undefined } = {},
 ): Finding {
   const { label, bins, baseline } = stream;
   const { faultEndUs, endUs, isLasting, hasLastingFault, isLoadRaised } = evidence;
@@ -668,7 +695,10 @@ function checkLatency(
   const backloggedUs = settledUs + MIN_OVERDUE_US;
   // A higher load has a higher normal latency, and the backlogs show whether it is stable. Without a baseline, only a drain counts.
   if ((isLoadRaised && !hasLastingFault) || baseline.succeeded < (hasLastingFault ? 1 : MIN_REQUESTS))
-    return { state: "normal", normalFromUs: endOfSlowRequests(bins, faultEndUs, endUs, backloggedUs) };
+    return {
+      state: "normal",
+      normalFromUs: endOfSlowRequests(bins, faultEndUs, Math.min(endUs, slowUntilUs), backloggedUs),
+    };
   // A baseline far above the level at which the latency later settles contains a backlog.
   const limitUs = normalUs > backloggedUs ? settledUs : limitOf(baseline, normalUs);
   if (hasLastingFault && endsSlow(bins, limitUs, evidence))
@@ -687,14 +717,17 @@ function checkLatency(
   const normalFromUs = endOfSlowRequests(
     bins,
     faultEndUs,
-    settled === 0 ? faultEndUs : (batches[settled]?.fromUs ?? endUs),
+    settled === 0 ? faultEndUs : Math.min(slowUntilUs, batches[settled]?.fromUs ?? endUs),
     limitUs,
   );
   // Batches, not requests, are the samples: one long busy period must not outweigh the time around it.
   const since = latencyBatches(bins, normalFromUs).map(({ meanUs }) => meanUs);
   const recent = since.slice(Math.floor(since.length / 2));
   const hasSettled = settled < batches.length || normalFromUs < endUs - (endUs - faultEndUs) / 4;
-  if (hasSettled && 4 * recent.filter((us) => us <= limitUs).length >= recent.length)
+  if (
+    slowUntilUs < Infinity ||
+    (hasSettled && 4 * recent.filter((us) => us <= limitUs).length >= recent.length)
+  )
     return { state: "normal", normalFromUs, signal: `the latency of the ${label}` };
   const bounds = blockBounds((faultEndUs + endUs) / 2, endUs);
   const blocks = bounds

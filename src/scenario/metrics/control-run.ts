@@ -9,6 +9,8 @@ import {
   findGrowingBacklog,
   findHarm,
   findLargeBacklog,
+  findLongTails,
+  hasSlowOutliers,
   formatOwner,
   formatSpan,
   hasBusyQueue,
@@ -124,12 +126,21 @@ export function compareWithControl(run: CheckedRun, evidence: RecoveryEvidence):
 }
 
 /**
+ * Returns the evidence with what the control run shows about peaks that no fault causes: long latency tails and busy periods.
+ * Returns the same object if it needs no control run, and a `Stop` if that run does not finish.
+ */
+export function withRandomPeaks(run: CheckedRun, evidence: RecoveryEvidence): RecoveryEvidence | Stop {
+  const tailed = withLongTails(run, evidence);
+  return "advice" in tailed ? tailed : withBusyControl(run, tailed);
+}
+
+/**
  * Returns the evidence with a control run if random busy periods can distort its recovery time, and with the time span in which both
  * runs match although the signals are not yet back at their baselines. Near its capacity, a queue has busy periods that a short baseline
  * does not show. With common random numbers, both runs have the same ones once the backlog of the fault has drained.
  * Returns a `Stop` if the control run does not finish.
  */
-export function withBusyControl(run: CheckedRun, evidence: RecoveryEvidence): RecoveryEvidence | Stop {
+function withBusyControl(run: CheckedRun, evidence: RecoveryEvidence): RecoveryEvidence | Stop {
   const { faultEndUs, endUs, isDisturbed, isLasting, isWithoutEffect } = evidence;
   if (!isDisturbed || isLasting || isWithoutEffect || !hasBusyQueue(evidence)) return evidence;
   const normalUs = normalSince(evidence) ?? 0;
@@ -151,6 +162,33 @@ export function withBusyControl(run: CheckedRun, evidence: RecoveryEvidence): Re
     ...evidence,
     controlSystems: control.systems,
     ...(isMatch && { matchesControlUs: [fromUs, toUs] }),
+  };
+}
+
+/**
+ * Returns the evidence with the latency tails of the control run, if isolated slow requests may decide its verdict or its recovery
+ * time. Returns a `Stop` if the control run does not finish.
+ */
+function withLongTails(run: CheckedRun, evidence: RecoveryEvidence): RecoveryEvidence | Stop {
+  const { isDisturbed, isWithoutEffect, groups, earlierStages = [] } = evidence;
+  if (!isDisturbed || isWithoutEffect || !groups.some((group) => hasSlowOutliers(group, evidence)))
+    return evidence;
+  const signals = analyzeRecovery(evidence);
+  if (signals.kind === "recovered" && signals.recoveryTimeUs === 0 && earlierStages.length === 0)
+    return evidence;
+  const control = controlEvidence(run, evidence);
+  return "advice" in control ? control : withTails(evidence, findLongTails(control));
+}
+
+/** Returns the evidence, and that of its earlier stages, with the given latency tails. */
+export function withTails(
+  evidence: RecoveryEvidence,
+  longTails: RecoveryEvidence["longTails"],
+): RecoveryEvidence {
+  return {
+    ...evidence,
+    longTails,
+    earlierStages: evidence.earlierStages?.map((stage) => ({ ...stage, longTails })),
   };
 }
 

@@ -21,6 +21,7 @@ import {
   evidenceWithout,
   isEverWorse,
   MAX_FACTOR,
+  withTails,
   type CheckedRun,
 } from "./control-run.ts";
 import { disturbancesOf } from "./disturbances.ts";
@@ -57,7 +58,7 @@ export function withoutHarmlessFaults(run: CheckedRun, evidence: RecoveryEvidenc
   return keys.size === 0 || keys.size === groups.length
     ? evidence
     : {
-        ...recoveryEvidence(run.cluster, names, undefined, endUs, keys)!,
+        ...withTails(recoveryEvidence(run.cluster, names, undefined, endUs, keys)!, evidence.longTails),
         matchesControlUs: evidence.matchesControlUs,
       };
 }

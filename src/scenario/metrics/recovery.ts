@@ -24,7 +24,8 @@ import {
   compareWithControl,
   createControl,
   harmComparedWithControl,
-  withBusyControl,
+  withRandomPeaks,
+  withTails,
   type CheckedRun,
   type Comparison,
 } from "./control-run.ts";
@@ -239,15 +240,15 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
     .flatMap((names) => recoveryEvidence(cluster, names, fromUs, toUs) ?? [])
     .sort((a, b) => Number(b.isDisturbed) - Number(a.isDisturbed));
   const results: Recovery[] = [];
-  for (const observed of subgraphs) {
-    const compared = withBusyControl(run, observed);
+  for (const subgraph of subgraphs) {
+    const compared = withRandomPeaks(run, subgraph);
     if ("advice" in compared) {
-      results.push(unchecked(observed, analyzeRecovery(observed), compared));
+      results.push(unchecked(subgraph, analyzeRecovery(subgraph), compared));
       continue;
     }
     // A time span with `from` also measures a degradation that no fault causes.
     const isExplicit = fromUs !== undefined && compared.matchesControlUs?.[0] === fromUs;
-    const evidence = isExplicit ? observed : compared;
+    const evidence = isExplicit ? withTails(subgraph, compared.longTails) : compared;
     const signals = analyzeRecovery(evidence);
     // A subgraph without a fault has nothing to recover from. If it stays degraded, the control run reports that.
     if (!evidence.isDisturbed && subgraphs[0]!.isDisturbed && signals.kind !== "not-recovered") continue;
@@ -608,12 +609,11 @@ function continueRun(run: Analysis, initial: RecoveryEvidence, recovery: Recover
       // An interruption before the first event leaves nothing new to analyze.
       if (stop !== undefined && cluster.nowUs <= reached.latest.endUs && !stop.isAtMaxEvents)
         return { ...reached, stop };
-      const latest = recoveryEvidence(
-        cluster,
-        initial.names,
-        run.fromUs,
-        stop === undefined ? untilUs : Math.max(cluster.nowUs, reached.latest.endUs),
-      )!;
+      const endUs = stop === undefined ? untilUs : Math.max(cluster.nowUs, reached.latest.endUs);
+      const latest = withTails(
+        recoveryEvidence(cluster, initial.names, run.fromUs, endUs)!,
+        initial.longTails,
+      );
       // A fault that takes effect after the end of the run is a new incident.
       if (latest.startsUs.some((us) => us >= initial.endUs && !initial.startsUs.includes(us))) return reached;
       const later = analyzeRecovery(latest);
@@ -642,8 +642,8 @@ function withoutRandomPeaks(
   if (recovery.kind !== "recovered" || later.kind === "not-recovered" || stop !== undefined) return later;
   if (later.kind === "recovered" && later.recoveryTimeUs <= recovery.recoveryTimeUs + RECOVERY_TIME_SLACK_US)
     return later;
-  const compared = withBusyControl({ ...run, cluster }, latest);
-  return "advice" in compared || compared.matchesControlUs === undefined ? later : analyzeRecovery(compared);
+  const compared = withRandomPeaks({ ...run, cluster }, latest);
+  return "advice" in compared || compared === latest ? later : analyzeRecovery(compared);
 }
 
 /**

@@ -1,28 +1,70 @@
-import { expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
+import type { Recovery } from "../../../src/metrics/index.ts";
 import { createRun } from "../../../src/scenario/index.ts";
 import { open } from "../open.ts";
 
-/** In both systems, some closed-loop clients wait for seconds, with or without a fault. */
-const SYSTEMS = {
-  "heavy-tailed work": `services: { s: { slots: 100, work: "lognormal(50ms, 2)" } }
-clients: { p: { calls: s, nodes: 10, think: exponential(100ms), policy: {} } }`,
-  "exponential backoff": `services: { s: { slots: 1, work: 10ms, room: 5 } }
-clients: { p: { calls: s, nodes: 20, think: exponential(10ms), policy: { retry: { attempts: 100 } } } }`,
-};
+const HEAVY_TAIL = 's: { slots: 100, work: "lognormal(50ms, 1.5)" }';
+const SLOW_DEPENDENCY =
+  "s: { slots: 50, work: 10ms, calls: [{ to: t, share: 1% }], policy: {} }, t: { slots: 50, work: 3s }";
+const CLOSED_LOOP = "nodes: 10, think: exponential(100ms)";
+const PAUSE = "{ at: 10s, pause: s1, for: 500ms }";
 
-it.each(Object.entries(SYSTEMS))("does not blame a short pause for the slow requests of %s", (_, system) => {
-  for (const seed of ["1", "2", "4"]) {
-    const text = `lightcone: 1
+function recoveryOf(services: string, clients: string, faults: string, seed: number): Recovery {
+  const text = `lightcone: 1
 title: T
-${system}
-faults: [{ at: 10s, pause: s1, for: 500ms }]
+services: { ${services} }
+clients: { p: { calls: s, ${clients} } }
+faults: [${faults}]
 checks: []
 run: { until: 30s }`;
-    const run = createRun(open(text), { seed, record: "least", analyzesRecovery: true });
-    run.advance();
-    expect(run.result().recovery).toMatchObject({
-      kind: "inconclusive",
-      reason: expect.stringContaining("much the same happens without the fault") as string,
-    });
-  }
+  const run = createRun(open(text), { seed: String(seed), record: "least", analyzesRecovery: true });
+  run.advance();
+  return run.result().recovery!;
+}
+
+function recoveryTimeUs(...args: Parameters<typeof recoveryOf>): number | string {
+  const recovery = recoveryOf(...args);
+  return recovery.kind === "recovered" ? recovery.recoveryTimeUs : recovery.reason;
+}
+
+describe("a system with a long latency tail", () => {
+  // These systems have slots to spare, so a pause leaves no backlog.
+  it.each([
+    ["closed-loop clients and heavy-tailed work", HEAVY_TAIL, CLOSED_LOOP, PAUSE, [2, 3, 4, 13]],
+    ["a pause that blocks every client", HEAVY_TAIL, CLOSED_LOOP, "{ at: 10s, pause: s1, for: 5s }", [2, 10]],
+    ["overdue requests", 's: { slots: 100, work: "lognormal(50ms, 2)" }', "rate: 40/s", PAUSE, [1, 3, 4]],
+    ["a slow dependency", SLOW_DEPENDENCY, "rate: 25/s", PAUSE, [1, 4, 9]],
+    ["a slow dependency at a low rate", SLOW_DEPENDENCY, "rate: 5/s", PAUSE, [2, 9]],
+    ["two faults", SLOW_DEPENDENCY, "rate: 25/s", `${PAUSE}, { at: 18s, pause: s1, for: 300ms }`, [4, 10]],
+  ])("recovers immediately with %s", (_, services, load, faults, seeds) => {
+    expect(seeds.map((seed) => recoveryTimeUs(services, `${load}, policy: {}`, faults, seed))).toEqual(
+      seeds.map(() => 0),
+    );
+  });
+
+  it("counts the time for which a crash blocks its clients", () => {
+    // The requests that the crash loses time out at about 15 s, which is 4 s after the restart.
+    const clients = `${CLOSED_LOOP}, policy: { timeout: 5s, retry: { attempts: 5 } }`;
+    for (const seed of [1, 4, 5]) {
+      const timeUs = recoveryTimeUs(HEAVY_TAIL, clients, "{ at: 10s, crash: s1, for: 1s }", seed);
+      expect(timeUs).toBeGreaterThanOrEqual(4_000_000);
+      expect(timeUs).toBeLessThanOrEqual(4_500_000);
+    }
+  });
+
+  it.each([
+    ["lose their requests in a crash", HEAVY_TAIL, "{ at: 10s, crash: s1, for: 20ms }"],
+    ["hang one by one at a dependency that is down", SLOW_DEPENDENCY, "{ at: 10s, crash: t1 }"],
+  ])("does not recover if clients without a timeout %s", (_, services, fault) => {
+    for (const seed of [1, 2, 3])
+      expect(recoveryOf(services, `${CLOSED_LOOP}, policy: {}`, fault, seed).kind).toBe("not-recovered");
+  });
+
+  it("does not blame a pause for requests in a long backoff", () => {
+    const clients = `${CLOSED_LOOP}, policy: { retry: { attempts: 10 } }`;
+    for (const seed of [1, 2])
+      expect(
+        recoveryTimeUs("s: { slots: 4, work: 10ms, limit: 50/s }", clients, PAUSE, seed),
+      ).toBeLessThanOrEqual(100_000);
+  });
 });

@@ -1,0 +1,263 @@
+/**
+ * Separates the slow requests that a fault causes from those that a system with a long latency tail always has. A baseline is often too
+ * short to contain the latter, so their frequency comes from the run without the faults.
+ */
+import { countLeading, ln } from "../../base/index.ts";
+import { MIN_OVERDUE_US } from "../coverage.ts";
+import { mergeSeries, REQUEST_BIN_US, sumBins, type RequestSeries } from "../request-log.ts";
+import type { ClientGroupEvidence, RecoveryEvidence } from "./evidence.ts";
+import { isClearlyFewer, maximum } from "./trend.ts";
+
+/** A request is slow if it takes this multiple of the mean latency, or `MIN_SLOW_FACTOR` times the mean and `MIN_OVERDUE_US`. */
+const SLOW_FACTOR = 20;
+const MIN_SLOW_FACTOR = 5;
+/** Slow requests are a tail if they are at most this fraction of the requests around them. */
+const MAX_TAIL_FRACTION = 0.2;
+/** The number of bins on each side of a slow request that count as around it. */
+const NEIGHBOR_BINS = 10;
+/** Requests that complete this soon after a fault are no sign of a tail, µs. */
+const CAUGHT_US = 1_000_000;
+/** A request that takes this multiple of the longest one in the control run is not part of its tail. */
+const OUTLIER_FACTOR = 1.5;
+/** The increases in the frequency of slow requests for which a scan looks. */
+const RATE_RATIOS = [2, 4, 16, 64, 1024];
+/** The log-likelihood ratio at which an excess is significant. It allows for the many spans and durations that are tried. */
+const MIN_LOG_LIKELIHOOD = 10;
+
+/** Requests with a similar start and duration. For those in flight, the duration is their age. */
+interface Sample {
+  /** The row of `byStart` in which they started. */
+  readonly row: number;
+  readonly startUs: number;
+  readonly durationUs: number;
+  readonly requests: number;
+}
+
+/** The requests of a client group in a run without the faults, if their latency has a long and steady tail. */
+export interface LongTail {
+  readonly byOperation: ReadonlyMap<string, readonly Sample[]>;
+  readonly all: readonly Sample[];
+  /** The time in which they started, µs. */
+  readonly spanUs: number;
+  /** The longest duration among the operations that have a tail, µs. */
+  readonly longestUs: number;
+}
+
+/** Whether a client group has isolated slow requests that a fault does not obviously explain. */
+export function hasSlowOutliers({ operations }: ClientGroupEvidence, evidence: RecoveryEvidence): boolean {
+  const { faultStartUs, faultEndUs, endUs } = evidence;
+  return Array.from(operations.values()).some((series) => {
+    const { timesUs } = series.byStart;
+    const slow = slowOf(samplesOf(series, baselineFromUs(evidence), endUs), series, evidence);
+    const counts = countByRow(slow, timesUs.length);
+    return slow.some(({ row, startUs, durationUs }) => {
+      if (startUs + durationUs >= faultStartUs && startUs + durationUs < faultEndUs + CAUGHT_US) return false;
+      const around = (values: readonly number[]): number =>
+        values.slice(Math.max(0, row - NEIGHBOR_BINS), row + NEIGHBOR_BINS + 1).reduce((a, b) => a + b, 0);
+      return around(counts) <= MAX_TAIL_FRACTION * around(series.byStart.requests);
+    });
+  });
+}
+
+/**
+ * Returns the tails of the client groups of a control run, by name. A group has none if its slow requests are frequent, come in bursts
+ * or start only after the baseline, because it is then degraded without the faults.
+ */
+export function findLongTails(control: RecoveryEvidence): Map<string, LongTail> {
+  const { groups, faultStartUs, endUs } = control;
+  const fromUs = baselineFromUs(control);
+  return new Map(
+    groups.flatMap((group): [string, LongTail][] => {
+      const byOperation = new Map<string, Sample[]>();
+      let maxUs = 0;
+      for (const [operation, series] of group.operations) {
+        const samples = samplesOf(series, fromUs, endUs);
+        const slow = slowOf(samples, series, control);
+        const fraction = countOf(slow) / Math.max(1, countOf(samples));
+        const countEarly = (some: Sample[]): number =>
+          countOf(some.filter((one) => one.startUs < faultStartUs));
+        if (fraction > MAX_TAIL_FRACTION || isClearlyFewer(countEarly(slow), fraction * countEarly(samples)))
+          return [];
+        byOperation.set(operation, samples);
+        maxUs = Math.max(maxUs, longestUs(slow));
+      }
+      const tail = {
+        byOperation,
+        all: Array.from(byOperation.values()).flat(),
+        spanUs: endUs - fromUs,
+        longestUs: maxUs,
+      };
+      return maxUs > 0 && measureExcess(group, tail, fromUs, endUs).endUs === fromUs
+        ? [[group.name, tail]]
+        : [];
+    }),
+  );
+}
+
+/** When the slow requests of a client group stop exceeding its ordinary tail. Times are virtual, in µs. */
+export interface TailExcess {
+  /** The requests that start from this time on are no slower than without the faults. */
+  readonly endUs: number;
+  /** The earlier ones that are slower have completed by this time. */
+  readonly completedUs: number;
+}
+
+/** Returns the excess after the fault if a client group has a long tail, and the excess ends in the first half of the observation. */
+export function findTailExcess(
+  group: ClientGroupEvidence,
+  evidence: RecoveryEvidence,
+): TailExcess | undefined {
+  const { faultEndUs, endUs, longTails } = evidence;
+  const tail = longTails?.get(group.name);
+  if (tail === undefined) return undefined;
+  const excess = measureExcess(group, tail, faultEndUs, endUs);
+  const completedUs = Math.max(excess.completedUs, faultEndUs + excessInFlightUs(group, tail, evidence));
+  return completedUs <= (faultEndUs + endUs) / 2 ? { ...excess, completedUs } : undefined;
+}
+
+/** Returns an upper bound of the time for which the requests that are in flight at the end of the fault remain unusually many, µs. */
+function excessInFlightUs(
+  { operations }: ClientGroupEvidence,
+  tail: LongTail,
+  { faultEndUs, endUs }: RecoveryEvidence,
+): number {
+  const remaining = Array.from(operations.values())
+    .flatMap((series) => samplesOf(series, 0, endUs))
+    .filter(({ startUs }) => startUs < faultEndUs)
+    .map((one) => ({ ...one, durationUs: one.startUs + one.durationUs - faultEndUs }));
+  const outliers = atLeast(remaining, OUTLIER_FACTOR * tail.longestUs);
+  if (outliers.length > 0) return longestUs(outliers);
+  const highestUs = levelsOf(remaining, MIN_OVERDUE_US).findLast((levelUs) => {
+    // By Little's law, this many requests are in flight with more than `levelUs` to go. One more request allows for an unseen one.
+    const long = atLeast(tail.all, levelUs);
+    const totalUs = long.reduce((sum, one) => sum + one.requests * (one.durationUs - levelUs), levelUs);
+    const expected = totalUs / tail.spanUs;
+    const count = countOf(atLeast(remaining, levelUs));
+    return count > expected && count * ln(count / expected) - count + expected >= MIN_LOG_LIKELIHOOD;
+  });
+  return 2 * (highestUs ?? 0);
+}
+
+/** Compares each operation, and all of them together, with the tail from `fromUs` on. Both times are `fromUs` if there is no excess. */
+function measureExcess(
+  { operations }: ClientGroupEvidence,
+  tail: LongTail,
+  fromUs: number,
+  toUs: number,
+): TailExcess {
+  const pairs = Array.from(operations, ([operation, series]) => ({
+    series,
+    reference: tail.byOperation.get(operation) ?? [],
+  }));
+  if (pairs.length > 1)
+    pairs.push({ series: mergeSeries(Array.from(operations.values())), reference: tail.all });
+  // A duration that the control run never reaches can still occur once in as many requests.
+  const unseen = 1 / countOf(tail.all);
+  let [endUs, completedUs] = [fromUs, fromUs];
+  const extend = (startUs: number, durationUs: number): void => {
+    endUs = Math.max(endUs, startUs);
+    completedUs = Math.max(completedUs, startUs + durationUs);
+  };
+  for (const { series, reference } of pairs) {
+    const { timesUs, requests } = series.byStart;
+    const samples = samplesOf(series, fromUs, toUs);
+    const total = Math.max(1, countOf(reference));
+    const meanUs = reference.reduce((sum, one) => sum + one.requests * one.durationUs, 0) / total;
+    for (const one of atLeast(samples, OUTLIER_FACTOR * tail.longestUs))
+      extend(one.startUs + 1, one.durationUs);
+    for (const levelUs of levelsOf(samples, meanUs)) {
+      const usual = countOf(atLeast(reference, levelUs));
+      const fraction = (usual + 2 * Math.sqrt(usual)) / total + unseen;
+      const counts = countByRow(atLeast(samples, levelUs), timesUs.length);
+      let row = countLeading(timesUs.length, (at) => timesUs[at]! < fromUs);
+      while ((row = endOfStrongestExcess(counts, requests, fraction, row)) > 0)
+        extend(timesUs[row - 1]! + REQUEST_BIN_US, 2 * levelUs);
+    }
+  }
+  return { endUs, completedUs };
+}
+
+/**
+ * Returns the row after the span from `first` on in which slow requests most clearly exceed a fraction of all requests; 0 if none does so
+ * significantly. This is a Poisson CUSUM test (Lucas 1985) for each of several increases.
+ */
+function endOfStrongestExcess(
+  slow: readonly number[],
+  requests: readonly number[],
+  fraction: number,
+  first: number,
+): number {
+  let [largest, end] = [MIN_LOG_LIKELIHOOD, 0];
+  for (const ratio of RATE_RATIOS) {
+    const weight = ln(ratio);
+    for (let [row, sum] = [first, 0]; row < slow.length; row++) {
+      sum = Math.max(0, sum + slow[row]! * weight - (ratio - 1) * fraction * requests[row]!);
+      if (sum > largest) [largest, end] = [sum, row + 1];
+    }
+  }
+  return end;
+}
+
+/** Returns the requests that started in `fromUs` ≤ t < `toUs`. */
+function samplesOf({ byStart, byDuration }: RequestSeries, fromUs: number, toUs: number): Sample[] {
+  const samples: Sample[] = [];
+  const add = (startUs: number, durationUs: number, requests: number): void => {
+    if (requests === 0 || startUs < fromUs || startUs >= toUs) return;
+    const rows = countLeading(byStart.timesUs.length, (row) => byStart.timesUs[row]! <= startUs);
+    samples.push({ row: Math.max(0, rows - 1), startUs, durationUs, requests });
+  };
+  for (const { timesUs, requests, totalUs } of byDuration.values())
+    for (const [row, endUs] of timesUs.entries()) {
+      const durationUs = totalUs[row]! / requests[row]!;
+      add(endUs - durationUs, durationUs, requests[row]!);
+    }
+  for (const [row, us] of byStart.timesUs.entries())
+    add(
+      us,
+      Math.max(0, toUs - us - REQUEST_BIN_US),
+      byStart.requests[row]! - byStart.succeeded[row]! - byStart.failed[row]!,
+    );
+  return samples;
+}
+
+/** The first half of the time before the fault may be a cold start. */
+function baselineFromUs({ baselineStartUs, faultStartUs }: RecoveryEvidence): number {
+  return (baselineStartUs + faultStartUs) / 2;
+}
+
+function slowOf(samples: readonly Sample[], { byEnd }: RequestSeries, evidence: RecoveryEvidence): Sample[] {
+  const { succeeded, latencyUs } = sumBins(
+    byEnd,
+    baselineFromUs(evidence),
+    evidence.faultStartUs - REQUEST_BIN_US + 1,
+  );
+  if (latencyUs === 0) return [];
+  const meanUs = latencyUs / succeeded;
+  return atLeast(samples, Math.min(SLOW_FACTOR * meanUs, Math.max(MIN_OVERDUE_US, MIN_SLOW_FACTOR * meanUs)));
+}
+
+/** Returns the powers of two from `minUs` up to the longest duration, µs. */
+function levelsOf(samples: readonly Sample[], minUs: number): number[] {
+  const maxUs = longestUs(samples);
+  const levelsUs = [];
+  for (let us = 1; us <= maxUs; us *= 2) if (us >= minUs) levelsUs.push(us);
+  return levelsUs;
+}
+
+function longestUs(samples: readonly Sample[]): number {
+  return maximum(samples.map(({ durationUs }) => durationUs));
+}
+
+function atLeast(samples: readonly Sample[], levelUs: number): Sample[] {
+  return samples.filter(({ durationUs }) => durationUs >= levelUs);
+}
+
+function countOf(samples: readonly Sample[]): number {
+  return samples.reduce((sum, { requests }) => sum + requests, 0);
+}
+
+function countByRow(samples: readonly Sample[], rows: number): number[] {
+  const counts = Array.from({ length: rows }, () => 0);
+  for (const { row, requests } of samples) counts[row]! += requests;
+  return counts;
+}
