@@ -26,7 +26,7 @@ export const streamMetrics: readonly Metric[] = [
   highest(
     "message age max",
     "ms",
-    "The greatest age of a retained message that a group had not processed. For a queue it equals `oldest message`.",
+    "The greatest age of a retained message that a group had not processed. A message that must be processed again, because its offset was not committed, counts as unprocessed. For a queue it equals `oldest message`.",
   ),
   timeUntil("lag", "so many messages are not processed"),
 ];
