@@ -3,7 +3,9 @@ import { Option, type Command } from "commander";
 import { formatDuration } from "../base/index.ts";
 import { metricsSetting, steadyLatencies } from "../experiments/index.ts";
 import {
+  countOperations,
   createRun,
+  missedFaults,
   formatCoverage,
   reportedChecks,
   STANDSTILL,
@@ -26,7 +28,7 @@ import { abridge, formatWarnings } from "./abridge.ts";
 import { causesOf } from "./causes.ts";
 import { ENDED_TEXT, withEnding, type Ending } from "./ending.ts";
 import { EXIT, exitCodeOf, worse, type ExitCode } from "./exit-code.ts";
-import { replayPrefix, sliceEndUs } from "./interrupted-run.ts";
+import { sliceEndUs } from "./interrupted-run.ts";
 import { digits } from "./interval-text.ts";
 import { asMetricErrors, metricOption } from "./metric-option.ts";
 import {
@@ -135,13 +137,12 @@ async function run(name: string, options: RunOptions, ending: Ending): Promise<E
       trace: options.trace === undefined && options.why !== true ? "off" : "full",
     }),
   }));
-  const { wallMs: runWallMs, outcome } = await complete(simulation, limits.shouldStop, ending);
+  const { wallMs, outcome } = await complete(simulation, limits.shouldStop, ending);
   // An analysis that `--time` cuts short need not affect any check or claim.
   let isCutShort = false;
   const shouldStop = (): boolean => (isCutShort ||= limits.shouldStop());
   const evaluated = await evaluate(simulation, { ...limits, shouldStop, countsDiscarded: true }, ending);
-  const { result, wallMs } =
-    evaluated === undefined ? evaluatePrefix(simulation) : { result: evaluated, wallMs: runWallMs };
+  const result = evaluated ?? totalsOf(simulation);
   const coversWholeRun = outcome === "done" && evaluated !== undefined;
   const unwritten =
     options.trace === undefined ? undefined : await writeTrace(options.trace, simulation, outcome, ending);
@@ -169,33 +170,44 @@ async function run(name: string, options: RunOptions, ending: Ending): Promise<E
   );
 }
 
-/**
- * Evaluates the start of an interrupted run whose history is too large. Invariants violated later are still reported.
- * `wallMs` is the wall time of the replay, so that it covers the same events as the result.
- */
-function evaluatePrefix(simulation: Run): { readonly result: RunResult; readonly wallMs: number } {
-  const startMs = performance.now();
-  const prefix = replayPrefix(simulation, "The result");
-  const wallMs = wallMsSince(startMs);
-  const result = prefix.result({ shouldStop: () => true });
-  const checks = result.checks.map((check): CheckResult => {
-    const found = simulation.cluster.violations.find(({ invariant }) => invariant === check.name);
-    return found === undefined
-      ? check
-      : { ...check, verdict: "invalid", why: found.message, event: found.event };
+/** Returns the totals and the violated invariants of an interrupted run whose history is too large to evaluate within a second. */
+function totalsOf({ scenario, seed, cluster }: Run): RunResult {
+  const why = `not evaluated after the interruption; --until ${formatDuration(cluster.nowUs)} reproduces the run`;
+  // A run without events lists the checks, claims and metrics of the scenario.
+  const empty = createRun(scenario, { seed, untilUs: cluster.spec.untilUs }).result({
+    shouldStop: () => true,
+  });
+  const checks = empty.checks.map((check): CheckResult => {
+    const found = cluster.violations.find(({ invariant }) => invariant === check.name);
+    if (found !== undefined) return { ...check, verdict: "invalid", why: found.message, event: found.event };
+    // Invariants are checked during the run.
+    return check.name.includes("/") ? check : { ...check, verdict: "unknown", why };
   });
   const isViolated = checks.some(({ verdict, expected }) => verdict === "invalid" && expected === undefined);
-  // The prefix says nothing about the requests of the whole run.
-  const requests = { started: 0, succeeded: 0, failed: 0 };
-  const summary = summarizeRun({
+  const names = Object.keys(empty.metrics);
+  return {
+    summary: summarizeRun({
+      checks,
+      claims: [],
+      requests: { started: 0, succeeded: 0, failed: 0 },
+      stoppedEarly: `at ${cluster.nowUs / 1e6} s of ${cluster.spec.untilUs / 1e6} s`,
+      isAboutChecks: true,
+    }),
+    fingerprint: cluster.fingerprint(),
+    seed,
+    engine: empty.engine,
+    events: cluster.events,
+    virtualTimeUs: cluster.nowUs,
+    operations: countOperations(cluster),
     checks,
-    claims: [],
-    requests,
-    stoppedEarly: INTERRUPTED,
-    isAboutChecks: true,
-  });
-  const verdict = isViolated ? "invalid" : "unknown";
-  return { result: { ...result, summary, checks, verdict, budget: INTERRUPTED }, wallMs };
+    claims: empty.claims,
+    metrics: Object.fromEntries(names.map((name) => [name, null])),
+    whyUnknown: Object.fromEntries(names.map((name) => [name, why])),
+    coverage: {},
+    missedFaults: missedFaults(scenario, seed, cluster),
+    verdict: isViolated ? "invalid" : "unknown",
+    budget: INTERRUPTED,
+  };
 }
 
 /** What is printed, and nothing else, decides how much the run has to keep. */

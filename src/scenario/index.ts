@@ -22,7 +22,7 @@ export { scenarioJsonSchema, scenarioSchemaText } from "./editor-schema.ts";
 export { historyModelOf } from "./history-model.ts";
 export { scenarioReference } from "./reference.ts";
 export { interestingMoment, type RunMoment } from "./interesting-moment.ts";
-export { isDone, judge, type Judgement, type JudgeOptions } from "./judge.ts";
+export { countOperations, isDone, judge, type Judgement, type JudgeOptions } from "./judge.ts";
 export { meetingsOf } from "./meetings.ts";
 export type { Metric, Unit } from "./metrics/metric.ts";
 export { knownMetric, metricNames } from "./metrics/metric-names.ts";

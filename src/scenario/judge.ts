@@ -236,7 +236,7 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
     done,
     coverage: recordOf(coverage),
     ...(recovery === undefined ? {} : { recovery }),
-    operations: counted === undefined ? countEntries(history) : countCounted(counted),
+    operations: countOperations(cluster),
     checks,
     ...(skippedChecks.length === 0 ? {} : { skippedChecks }),
     claims,
@@ -282,13 +282,13 @@ export function isDone(cluster: Cluster): boolean {
   return cluster.kernel.queue.earliestUs() > cluster.spec.untilUs;
 }
 
-function countEntries(history: readonly { readonly type: EntryType }[]): Record<EntryType, number> {
+/** Returns the number of history entries of each type, also for a run that keeps no history. */
+export function countOperations({ history, observer }: Cluster): Record<EntryType, number> {
+  if (observer instanceof RunMetrics) {
+    const { begun, ok, fail, info } = sumCounts(observer.tallies[0]!.counts);
+    return { invoke: begun, ok, fail, info };
+  }
   const counts = { invoke: 0, ok: 0, fail: 0, info: 0 };
-  for (const { type } of history) counts[type]++;
+  for (const { type } of valuesOf(history)) counts[type]++;
   return counts;
-}
-
-function countCounted({ tallies }: RunMetrics): Record<EntryType, number> {
-  const { begun, ok, fail, info } = sumCounts(tallies[0]!.counts);
-  return { invoke: begun, ok, fail, info };
 }

@@ -4,6 +4,7 @@ import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { parquetReadObjects } from "hyparquet";
 import { beforeAll, expect, it } from "vitest";
+import type { RunResult } from "../../src/scenario/index.ts";
 import { GRACE_MS } from "../../src/cli/ending.ts";
 import { ROWS_PER_BATCH } from "../../src/experiments/index.ts";
 import { small } from "./documents.ts";
@@ -53,7 +54,7 @@ function signalAfterUpdates(count: number, signal: string): string {
     };`;
 }
 
-/** A script that aborts every evaluation of the whole run, so that the result falls back to a prefix. */
+/** A script that aborts every evaluation of the whole run, so that the result falls back to its totals. */
 const INTERRUPT_EVALUATION = `
     import { Script } from "node:vm";
     const runInContext = Script.prototype.runInContext;
@@ -62,42 +63,56 @@ const INTERRUPT_EVALUATION = `
       throw Object.assign(new Error(), { code: "ERR_SCRIPT_EXECUTION_INTERRUPTED" });
     };`;
 
+/** A script that lifts the time limit of an evaluation after a signal, so that the result does not depend on the machine's speed. */
+const UNLIMITED_EVALUATION = `
+    import { Script } from "node:vm";
+    const runInContext = Script.prototype.runInContext;
+    Script.prototype.runInContext = function (context, { timeout, ...options }) {
+      return runInContext.call(this, context, options);
+    };`;
+
 it.each(["SIGINT", "SIGTERM", "SIGHUP"])("run keeps its metrics after %s", (signal) => {
-  const { code, out } = runAfter(signalDuringRun(signal), "run", "endless.yaml", "--json");
+  const { code, out } = runAfter(
+    signalDuringRun(signal) + UNLIMITED_EVALUATION,
+    "run",
+    "endless.yaml",
+    "--json",
+  );
   expect(code).toBe(2);
   const result = JSON.parse(out) as { metrics: Record<string, number> };
   expect(result).toMatchObject({ verdict: "unknown", budget: "interrupted" });
   expect(result.metrics["latency p99"]).toBeGreaterThan(1);
 });
 
-it("run lists no untriggered settings when its result covers only the first events", () => {
-  const settings = ["--set", "run.until=3s", "--set", "clients.users.policy.timeout=1h"];
-  const { out } = runAfter(INTERRUPT_EVALUATION, "run", "endless.yaml", ...settings, "--json");
-  expect(JSON.parse(out)).toMatchObject({ events: 5000, untriggered: [] });
-});
-
-it("run reports the wall time of the events that its result covers", () => {
-  // A fake clock that advances by one second after each slice of the full run, and never during a replay.
-  const fakeClock = `
-    import timers from "node:timers/promises";
-    import { syncBuiltinESMExports } from "node:module";
-    const original = timers.setImmediate;
-    let nowMs = 0;
-    performance.now = () => nowMs;
-    timers.setImmediate = () => {
-      if (new Error().stack.includes("at complete")) nowMs += 1000;
-      return original();
-    };
-    syncBuiltinESMExports();`;
-  const args = ["run", "endless.yaml", "--set", "run.until=3s"];
-  expect(runAfter(fakeClock, ...args).out).toMatch(/, simulated in [1-9]\d*000 ms/);
-  const { out } = runAfter(fakeClock + INTERRUPT_EVALUATION, ...args);
-  expect(out).toMatch(/5,000 in [\d.]+ s of virtual time, simulated in 0 ms/);
+it("run reports the totals of all events if it has no time to evaluate them", () => {
+  const args = [
+    "run",
+    "endless.yaml",
+    "--set",
+    "run.until=3s",
+    "--set",
+    "clients.users.policy.timeout=1h",
+    "--json",
+  ];
+  const { events, fingerprint, operations } = JSON.parse(runAfter("", ...args).out) as RunResult;
+  const { code, out } = runAfter(INTERRUPT_EVALUATION, ...args);
+  expect(events).toBeGreaterThan(5000);
+  expect([code, JSON.parse(out)]).toMatchObject([
+    2,
+    {
+      events,
+      fingerprint,
+      operations,
+      metrics: { "latency p99": null },
+      whyUnknown: { "latency p99": expect.stringMatching(/--until \S+ reproduces the run/) as string },
+      untriggered: [],
+    },
+  ]);
 });
 
 it.each([
   ["stops", signalDuringRun()],
-  ["ends its replay", signalDuringRun() + INTERRUPT_EVALUATION],
+  ["reports its totals", signalDuringRun() + INTERRUPT_EVALUATION],
 ])("run %s after few samples if its many clients are mostly idle", (_name, script) => {
   // Every 100 ms, a sample measures 500 clients. The first 4,000 events span several minutes.
   const settings = ["--set", "clients.users.nodes=500", "--set", "clients.users.rate=2/s"];
