@@ -45,6 +45,11 @@ export function decidedInterval(
   share: number,
 ): BoundaryInterval {
   const z = normalQuantile(1 - (1 - confidence) / 4, 0, 1);
+  return likelihoodInterval(trials, share, z);
+}
+
+/** Returns the boundaries whose likelihood ratio is within `z` standard errors of the best one. Ignores undecided runs. */
+export function likelihoodInterval(trials: readonly Trials[], share: number, z: number): BoundaryInterval {
   const best = logLikelihood(fallingBlocks(trials));
   const possible: number[] = [];
   // The boundary lies behind the first `below` values.

@@ -5,7 +5,7 @@ import { LongRunCheck, widenScope, type LongRunResult, type Scope } from "../lon
 import type { SweepJob, SweepRow } from "../sweep.ts";
 import type { BoundaryPlan } from "./boundary-plan.ts";
 import { hasHeld } from "./condition.ts";
-import { locateBoundary, oriented, toleranceAt, type Known } from "./locate-boundary.ts";
+import { locateBoundary, oriented, reconcile, toleranceAt, type Known } from "./locate-boundary.ts";
 import { rangeValue, roundStep } from "./range.ts";
 import { findReversal, type Reversal } from "./reversal.ts";
 import { safeProbability, SafeValueSearch, type SafeValue } from "./safe-value.ts";
@@ -55,6 +55,12 @@ export interface BoundaryResult extends Scope {
   readonly longRunsSkipped?: string;
   /** A backlog that the condition does not measure, and that kept growing in the last run in which one did although the condition held. */
   readonly growingBacklog?: { readonly at: number; readonly description: string };
+}
+
+/** One finished run. `didHold` is undefined if it was inconclusive. */
+interface Outcome {
+  readonly at: number;
+  readonly didHold: boolean | undefined;
 }
 
 interface Probe {
@@ -153,7 +159,6 @@ export class BoundarySearch implements Experiment {
     for (const [index, row] of rows.entries()) {
       this.#scope = widenScope(this.#scope, row);
       const at = this.#placed[index]!;
-      const before = this.#trials.get(at) ?? { at, held: 0, runs: 0, undecided: 0 };
       const didHold = hasHeld(this.#plan.condition, row);
       if (didHold === undefined) {
         this.#undecided++;
@@ -163,20 +168,22 @@ export class BoundarySearch implements Experiment {
       if (row.growingBacklog !== undefined) this.#growingBacklog = { at, description: row.growingBacklog };
       if (row.extendedTo !== undefined) this.#extended++;
       this.#requests.set(at, addRequests(this.#requests.get(at), row));
-      this.#trials.set(at, addTrial(before, didHold));
+      record(this.#trials, { at, didHold });
     }
     if (this.#safe === undefined) {
       this.#isStuck = (this.#undecided - undecidedBefore) * 2 > rows.length;
-      this.#known = this.#trials.size < 2 ? undefined : locateBoundary(this.#sorted(), this.#plan);
+      this.#known = this.#locate(this.#sorted());
     } else if (this.#safe.remainingRuns > 0) {
       this.#safe.take(rows.filter((row) => hasHeld(this.#plan.condition, row) === true).length, rows.length);
     }
   }
 
-  result(): BoundaryResult {
+  /** @param pending - Finished runs of the current batch, which `take` has not received yet. They do not affect later runs. */
+  result(pending: readonly Outcome[] = []): BoundaryResult {
     const { confidence, precision } = this.#plan;
-    const known = this.#known;
-    const trials = this.#sorted();
+    const trials = this.#sorted(this.#probe === undefined ? pending : []);
+    const located = this.#safe === undefined ? this.#locate(trials) : this.#known;
+    const known = located && reconcile(located, trials, this.#plan);
     // If other values pass, the varied parameter is what makes the baseline unhealthy, and the scenario needs no repair.
     const undecidedReason = trials.some(({ held }) => held > 0)
       ? this.#undecidedReason?.replace(BASELINE_ADVICE, "")
@@ -185,8 +192,8 @@ export class BoundarySearch implements Experiment {
       holds: known?.isFalling === false ? "from" : "up-to",
       confidence,
       precision,
-      runs: this.#runs,
-      undecided: this.#undecided,
+      runs: this.#runs + pending.length,
+      undecided: trials.reduce((sum, { undecided }) => sum + undecided, 0),
       ...(undecidedReason === undefined ? {} : { undecidedReason }),
       extended: this.#extended,
       ...(this.#growingBacklog === undefined ? {} : { growingBacklog: this.#growingBacklog }),
@@ -196,7 +203,7 @@ export class BoundarySearch implements Experiment {
       trials,
     } as const;
     if (known === undefined) return { kind: "undecided", ...common, isPrecise: false };
-    const reversal = this.#reversal(known);
+    const reversal = this.#reversal(known, trials);
     if (reversal !== undefined)
       return { kind: "not-monotone", ...common, isPrecise: false, reversal: asMeasured(reversal, trials) };
     const kind = this.#kindOf(known);
@@ -272,12 +279,18 @@ export class BoundarySearch implements Experiment {
     return { noSafeValue: this.#safe?.isExhausted === true ? "unreliable" : "too-few-runs" };
   }
 
-  #sorted(): Trials[] {
-    return Array.from(this.#trials.values()).sort((one, other) => one.at - other.at);
+  #locate(trials: readonly Trials[]): Known | undefined {
+    return trials.length < 2 ? undefined : locateBoundary(trials, this.#plan);
   }
 
-  #reversal({ isFalling }: Known): Reversal | undefined {
-    return findReversal(oriented(this.#sorted(), isFalling));
+  #sorted(pending: readonly Outcome[] = []): Trials[] {
+    const trials = new Map(this.#trials);
+    for (const outcome of pending) record(trials, outcome);
+    return Array.from(trials.values()).sort((one, other) => one.at - other.at);
+  }
+
+  #reversal({ isFalling }: Known, trials = this.#sorted()): Reversal | undefined {
+    return findReversal(oriented(trials, isFalling));
   }
 
   /** The values of the next runs; none when there is nothing left to find out. */
@@ -391,6 +404,10 @@ function firstValues({ range, isWhole }: BoundaryPlan): readonly number[] {
   const values = Array.from({ length: FIRST_VALUES }, (_, index) => range.low + index * step);
   const exact = values.map((value) => (isWhole ? Math.round(value) : Number(value.toPrecision(12))));
   return Array.from(new Set(exact));
+}
+
+function record(trials: Map<number, Trials>, { at, didHold }: Outcome): void {
+  trials.set(at, addTrial(trials.get(at) ?? { at, held: 0, runs: 0, undecided: 0 }, didHold));
 }
 
 function repeated(value: number, times: number): number[] {

@@ -1,4 +1,9 @@
-import { boundaryInterval, decidedInterval, type BoundaryInterval } from "./boundary-interval.ts";
+import {
+  boundaryInterval,
+  decidedInterval,
+  likelihoodInterval,
+  type BoundaryInterval,
+} from "./boundary-interval.ts";
 import type { BoundaryPlan } from "./boundary-plan.ts";
 import { curveInterval } from "./curve-interval.ts";
 import { pool, type Trials } from "./trials.ts";
@@ -46,6 +51,28 @@ export function locateBoundary(trials: readonly Trials[], plan: BoundaryPlan): K
     isSettled,
     assumes: curve === undefined ? "falling" : "logistic",
   };
+}
+
+/**
+ * Corrects an estimate that `trials` contradict, because the curve fits them badly or because they finished after it was made.
+ * The point moves to the nearest gap between tried values that the trials allow. If its interval has none, the interval is replaced.
+ */
+export function reconcile(known: Known, trials: readonly Trials[], plan: BoundaryPlan): Known {
+  const falling = oriented(trials, known.isFalling);
+  const share = known.isFalling ? plan.share : 1 - plan.share;
+  // A curve that fits averages out the noise at single values, so it takes more evidence to overrule it.
+  const allowed = likelihoodInterval(falling, share, known.assumes === "logistic" ? 2 : 1);
+  const low = Math.max(known.low ?? -Infinity, allowed.low ?? -Infinity);
+  const high = Math.min(known.high ?? Infinity, allowed.high ?? Infinity);
+  if (low >= high) {
+    const interval = boundaryInterval(falling, plan.confidence, share);
+    const isPrecise = isNarrow(interval, plan);
+    return reconcile({ ...known, trials, falling, ...interval, isPrecise, assumes: "falling" }, trials, plan);
+  }
+  if (low < known.point && known.point < high) return known;
+  const inside = trials.map(({ at }) => at).filter((at) => low < at && at < high);
+  const [from, to] = known.point <= low ? [low, inside[0] ?? high] : [inside.at(-1) ?? low, high];
+  return { ...known, point: (Math.max(from, plan.range.low) + Math.min(to, plan.range.high)) / 2 };
 }
 
 /** Returns trials whose share falls: for a rising response, those of the condition's negation. */

@@ -29,7 +29,7 @@ export interface BoundarySoFar {
   /** In the order in which they ended. */
   readonly runs: readonly TriedRun[];
   readonly expected: number;
-  /** After the last look. */
+  /** Accounts for all of `runs`. Undefined until the first batch has covered the range. */
   readonly result?: BoundaryResult;
   /** There are no more runs to come for it. */
   readonly isSettled: boolean;
@@ -67,9 +67,10 @@ export async function searchBoundary(
   let soFar: BoundarySoFar = { runs: [], expected: search.progress.expected, isSettled: false };
   const tell = (news: Partial<BoundarySoFar>): void => onNews((soFar = { ...soFar, ...news }));
   for (let jobs = search.next(); jobs.length > 0; jobs = search.next()) {
-    const rows = await runAll(crew, asked, jobs, known, (row) =>
-      tell({ runs: [...soFar.runs, toTried(row)] }),
-    );
+    const rows = await runAll(crew, asked, jobs, known, (row) => {
+      const runs = [...soFar.runs, toTried(row)];
+      tell({ runs, ...(soFar.result && { result: search.result(runs.slice(search.progress.runs)) }) });
+    });
     search.take(rows);
     tell({ expected: search.progress.expected, result: search.result() });
   }
