@@ -1,4 +1,10 @@
+import { readFileSync } from "node:fs";
+import type { Page } from "playwright-core";
 import { expect } from "vitest";
+import { ENGINE } from "../../src/scenario/index.ts";
+import type { SavedRun } from "../../src/session/index.ts";
+import { usualView } from "../../src/ui/link/link-state.ts";
+import { linkHash } from "../../src/ui/link/write-link.ts";
 import { axeFindings, browserTest } from "./browser.ts";
 import { documentAddress } from "./document-address.ts";
 import { computed, opened, openShare, predict, scrubTo, until } from "./lab-steps.ts";
@@ -265,3 +271,74 @@ browserTest("the title and the whole question fit a projector of 1280 × 720", a
   await page.getByRole("heading", { level: 1, name: "How long a stall" }).waitFor();
   expect((await overflow(".head h1"))[0]).toBe(0);
 });
+
+/** Opens an address in a new page, and returns the selectors that matched a visible element at any time before `ready` was rendered. */
+async function seenWhileOpening(
+  page: Page,
+  hash: string,
+  selectors: readonly string[],
+  ready: string,
+): Promise<string[]> {
+  await page.addInitScript((wanted) => {
+    const seen = new Set<string>();
+    Object.assign(window, { seen });
+    const look = (): void => {
+      for (const selector of wanted)
+        if ([...document.querySelectorAll(selector)].some((one) => one.checkVisibility())) seen.add(selector);
+      requestAnimationFrame(look);
+    };
+    look();
+  }, selectors);
+  const url = new URL(hash, page.url()).href;
+  await page.goto("about:blank");
+  await page.goto(url);
+  await page.locator(ready).waitFor({ state: "attached" });
+  return page.evaluate(() => [...(window as unknown as { seen: Set<string> }).seen]);
+}
+
+/** Returns a packed link to a gallery scenario. */
+function packedLink(name: string, branches: SavedRun["branches"], hide?: string): Promise<string> {
+  const file = `scenarios/${name}.yaml`;
+  const text = readFileSync(file, "utf8");
+  const run = {
+    lightcone: "run",
+    version: 1,
+    engine: ENGINE,
+    file,
+    text,
+    seed: "1",
+    set: [],
+    branches,
+    shown: branches.length,
+  } as const;
+  return linkHash(
+    { run, place: { timeUs: 0, selection: { kind: "none" }, view: { ...usualView, hide } } },
+    text,
+  );
+}
+
+const DEADLINES = "overload/deadlines-handed-on";
+
+browserTest("parts hidden from a class are not visible while the run opens", async ({ openPage }) => {
+  const hide = "changes lesson details views";
+  const hidden = [".lesson", ".inspector", ".views", ".fault-tools", ".head nav > .wide", ".head .share"];
+  for (const link of [
+    `#/run/${DEADLINES}?seed=1&hide=${hide.replaceAll(" ", "+")}`,
+    await packedLink(DEADLINES, [], hide),
+  ]) {
+    const { page } = await openPage("#/answers");
+    expect(await seenWhileOpening(page, link, hidden, ".inspector")).toEqual([]);
+  }
+});
+
+browserTest(
+  "a lesson is not visible before the question that a teacher added to it",
+  async ({ openPage }) => {
+    const text = `${readFileSync(`scenarios/${DEADLINES}.yaml`, "utf8")}predict: { ask: Does it recover?, choices: [Soon, Late], answer: 2 }\n`;
+    const link = await packedLink(DEADLINES, [
+      { name: "question", parent: 0, changes: [{ do: "text", text }] },
+    ]);
+    const { page } = await openPage("#/answers");
+    expect(await seenWhileOpening(page, link, [".lesson .prose"], ".predict")).toEqual([]);
+  },
+);

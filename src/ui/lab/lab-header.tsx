@@ -37,6 +37,8 @@ const PreparedTools = onDemand(async () => (await import("../share/prepared-tool
 /** The run's identity and verdict, the ways on from it, and the page's own tools behind one word. */
 export function LabHeader(): ReactNode {
   const title = useRun((state) => state.info?.title ?? (state.errors.length > 0 ? "Not opened" : "Opening…"));
+  // Until the link is read, it is unknown whether it was prepared for a class.
+  const isLinkRead = useRun((state) => state.source !== undefined || state.errors.length > 0);
   return (
     <header className="head">
       <a className="mark" href="#/gallery" aria-label="Lightcone: the gallery">
@@ -52,9 +54,11 @@ export function LabHeader(): ReactNode {
       <Identity />
       <nav className="push" aria-label="Page">
         <Prepared />
-        <a className="button wide" href="#/gallery">
-          Gallery
-        </a>
+        {isLinkRead && (
+          <a className="button wide" href="#/gallery">
+            Gallery
+          </a>
+        )}
         <LessonToggle />
         <ModelsButton className="wide projector" />
         <CompareButton className="wide" />

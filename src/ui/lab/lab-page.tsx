@@ -46,6 +46,7 @@ export function LabPage({ route, visit }: Props): ReactNode {
   const hasNothing = useRun((state) => state.info === undefined && state.errors.length > 0);
   const hasRun = useRun((state) => state.info !== undefined);
   const isLessonOpen = useView((state) => state.isLessonOpen);
+  const hide = useView((state) => state.hide);
   const isViewTall = useView((state) => state.isViewTall);
   const isProjector = useTheme((state) => state.isProjector);
   const isDiagramOpen = useIsDiagramOpen();
@@ -66,7 +67,7 @@ export function LabPage({ route, visit }: Props): ReactNode {
   const isMap = useView((state) => state.models !== undefined) && phase === "ready" && !hasNothing;
   if (isMap)
     return (
-      <div className="lab on-map">
+      <div className="lab on-map" data-hide={hide}>
         <LabHeader />
         <Suspense fallback={<main className="map-page" />}>
           <MapPage />
@@ -79,6 +80,7 @@ export function LabPage({ route, visit }: Props): ReactNode {
   return (
     <div
       className={`lab ${isAlone ? "no-lesson opened-alone" : showsLesson || isBuilding ? "" : "no-lesson"}`}
+      data-hide={hide}
     >
       <LabHeader />
       {showsLesson && <LessonPanel />}

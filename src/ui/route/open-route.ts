@@ -37,12 +37,19 @@ export async function openRoute(route: LabRoute, isLeft: () => boolean): Promise
   // A run that has a lesson of its own is no longer the gallery's.
   const opening = lesson === undefined ? found.value : { ...found.value, entry: undefined };
   const { run, entry } = opening;
+  const view = { ...usualView, isBuilding: route.page === "build", ...prepared(opening.address ?? {}) };
+  const hide = opening.place?.view.hide ?? view.hide;
+  const hidesLesson = hide?.includes("lesson") === true;
   // Before the run is: nothing of it may be seen that a question comes before.
   const isOwn = entry !== undefined && !isEmbedded && isOwnRun(run, entry);
   const predict = isOwn ? await readPrediction(entry).catch(() => undefined) : undefined;
   if (isLeft()) return false;
-  // Its text needs no run: it is there while the engine starts, which takes seconds on a slow machine.
-  const isEarly = entry !== undefined && !isEmbedded && runNow().info === undefined;
+  const isFirst = runNow().info === undefined;
+  if (isFirst) setView({ hide });
+  // The lesson is shown while the engine starts, which takes seconds on a slow machine. An edited run may have its own question,
+  // which is unknown until then.
+  const isEarly =
+    isFirst && entry !== undefined && !isEmbedded && !hidesLesson && (isOwn || route.page === "lab");
   if (isEarly) {
     setOpening(opening);
     openLesson(opening, predict);
@@ -59,14 +66,13 @@ export async function openRoute(route: LabRoute, isLeft: () => boolean): Promise
     openLesson(info.isLessonDetached === true ? { ...opening, entry: undefined } : opening, info.predict);
   else if (!isEarly) openLesson(opening, entry === undefined ? info?.predict : predict);
   const { atUs } = entryNote();
-  const view = { ...usualView, isBuilding: route.page === "build", ...prepared(opening.address ?? {}) };
-  setView(view);
+  setView({ ...view, hide });
   setFilter(noFilter);
   select(usualSelection());
   tell(opening);
   const place = placeAt(placeOf(opening), atUs, view);
   // A hidden question cannot be answered, so it must not stop the run.
-  if ((place?.view.hide ?? view.hide)?.includes("lesson") === true) commitPrediction("skipped", "");
+  if (hidesLesson) commitPrediction("skipped", "");
   const needsPlace = place !== undefined || "saved" in run;
   const places = needsPlace ? await import("../link/place.ts").catch(placeNotLoaded) : undefined;
   if (isLeft()) return false;

@@ -1,18 +1,10 @@
-import { useEffect, type ReactNode } from "react";
+import type { ReactNode } from "react";
 import { goTo, visitNow } from "../route/address.ts";
-import { setView, useView } from "../state/view-store.ts";
+import { setView } from "../state/view-store.ts";
 import "./prepared.css";
 
 /** While a run is prepared for a class the page shows what the teacher has left in it. Leaving that is a step of its own. */
 export function PreparedTools(): ReactNode {
-  const hide = useView((state) => state.hide ?? "");
-  useEffect(() => {
-    const { dataset } = document.documentElement;
-    dataset["hide"] = hide;
-    return () => {
-      delete dataset["hide"];
-    };
-  }, [hide]);
   return (
     <span className="prepared">
       <span className="quiet">Prepared for a class</span>
