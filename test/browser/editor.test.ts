@@ -167,6 +167,23 @@ describe("what can be turned", () => {
     await until("it is the first run again", async () => (await fingerprint(page)) === before);
   });
 
+  test("a pasted scenario is not compared with the one that it replaced", async ({ visit }) => {
+    const { page } = await visit("#/run/overload/how-long-a-stall");
+    await (await openEditor(page)).click();
+    await page.keyboard.press("ControlOrMeta+a");
+    await page.keyboard.insertText(`lightcone: 1
+title: Portal
+services: { db: { work: 10ms } }
+clients: { students: { calls: db, rate: 20/s } }
+run: { until: 2s }
+params: { load: { path: clients.students.rate } }
+`);
+    await page.getByRole("heading", { level: 1, name: "Portal" }).waitFor();
+    await page.getByText("All settings").click();
+    await page.locator(".all-settings .parameter").first().waitFor();
+    expect(await page.locator(".parameter-change").allTextContents()).toEqual([]);
+  });
+
   test("another seed is another run, and the first one comes back with its seed", async ({ visit }) => {
     const { page } = await visit(landing);
     await opened(page);

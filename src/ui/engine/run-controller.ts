@@ -75,7 +75,7 @@ async function begin(source: ScenarioSource, atUs: number, opening: Opening): Pr
     newTurn();
     forgetRuns();
     useCompared.setState(emptyRun);
-    useRun.setState({ ...emptyRun, source, openedParams: opened.value.params });
+    useRun.setState({ ...emptyRun, source, opened: opened.value });
     put(opened.value, newRun(opened.value));
     resetPlayhead(atUs);
     askFrame();

@@ -3,6 +3,7 @@ import { parse } from "yaml";
 import { loadFormat, useFormat } from "../editor/format.ts";
 import { TELLING_SETTINGS, useIsSealed } from "../mistakes/sealed.ts";
 import { useRun } from "../state/run-store.ts";
+import { baselineOf } from "./baseline.ts";
 import { ParameterField } from "./parameter-field.tsx";
 import { settingGroups } from "./parameter-groups.ts";
 
@@ -11,7 +12,9 @@ export function ParameterSettings(): ReactNode {
   const root = useFormat();
   const text = useRun((state) => state.info?.text ?? "");
   const params = useRun((state) => state.info?.params);
-  const source = useRun((state) => state.source?.text ?? state.info?.text ?? "");
+  const source = useRun(
+    (state) => (state.info?.isLessonDetached === true ? baselineOf(state) : state.source)?.text ?? text,
+  );
   const isSealed = useIsSealed();
   useEffect(loadFormat, []);
   const groups = useMemo(

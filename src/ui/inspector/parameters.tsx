@@ -1,12 +1,13 @@
 import { Suspense, useState, type ReactNode } from "react";
 import { onDemand } from "../parts/on-demand.tsx";
 import { useRun } from "../state/run-store.ts";
+import { baselineOf } from "./baseline.ts";
 import { ParameterField } from "./parameter-field.tsx";
 
 /** The scenario's parameters, then all other settings of its document. */
 export function Parameters(): ReactNode {
   const params = useRun((state) => state.info?.params);
-  const opened = useRun((state) => state.openedParams);
+  const opened = useRun(baselineOf)?.params;
   if (params === undefined) return null;
   return (
     <>
@@ -20,7 +21,7 @@ export function Parameters(): ReactNode {
             label: label ?? name,
             path: name,
             value,
-            opened: opened.find((other) => other.name === name)?.value ?? value,
+            opened: opened?.find((other) => other.name === name)?.value ?? value,
             ...(range === undefined ? {} : { range }),
             ...(choices === undefined ? {} : { choices }),
           }}
