@@ -54,16 +54,16 @@ export function findTemporaryLoad(
   groups = clientGroupsOf(document),
   warmUpUs = 0,
 ): string | undefined {
-  const temporary = groups.find(({ workload }) => {
+  for (const { name = "workload", workload } of groups) {
     const { rate, from = 0, until = Infinity, operations, overrides = {} } = workload as LoadSchedule;
-    const isLimited = [{ operations }, ...Object.values(overrides)].some(
-      (own) => own.operations !== undefined,
-    );
     // A delay of at most one gap between arrivals only sets their phase.
     const maxPhaseUs = typeof rate === "number" && rate > 0 ? Math.round(1 / rate) : 0;
-    return from > Math.max(maxPhaseUs, warmUpUs) || until < untilUs || isLimited;
-  });
-  return temporary && `"${temporary.name ?? "workload"}" sends requests during only part of the run`;
+    if (from > Math.max(maxPhaseUs, warmUpUs) || until < untilUs)
+      return `"${name}" sends requests during only part of the run`;
+    if ([{ operations }, ...Object.values(overrides)].some((own) => own.operations !== undefined))
+      return `"${name}" stops after a fixed number of \`operations\``;
+  }
+  return undefined;
 }
 
 /** Describes a client group that sends its first request after `untilUs`, if there is one. */

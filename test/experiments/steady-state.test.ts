@@ -147,7 +147,10 @@ it.each<[string, Variation]>([
     "scripted operation at 20s",
     { clients: "batch: { calls: s, script: [{ at: 20s, client: batch1, read: x }] }" },
   ],
-  ["only part", { clients: "batch: { calls: s, rate: 5/s, overrides: { batch1: { operations: 900 } } }" }],
+  [
+    "a fixed number of `operations`",
+    { clients: "batch: { calls: s, rate: 5/s, overrides: { batch1: { operations: 900 } } }" },
+  ],
   ["the nemesis", { rest: "nemesis: { every: 100h, quiet: 0s }" }],
   ...["loss", "duplicate", "reorder"].flatMap((key): [string, Variation][] => [
     [`\`${key}\` is expected 0.00`, { network: `${key}: 0.000001` }],
