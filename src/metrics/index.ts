@@ -85,5 +85,5 @@ export {
   latencyError,
   usualDurationUs,
 } from "./recovery/requests.ts";
-export { formatSpan } from "./recovery/trend.ts";
+export { AFTERMATH_US, formatSpan } from "./recovery/trend.ts";
 export { firstFaultTimeUs, withWarmUp, type ClientLoadPlan } from "./warm-up.ts";

@@ -29,14 +29,19 @@ export const FAILURE_NOISE = 0.01;
  */
 export function withBusyPeriod(evidence: RecoveryEvidence, recovery: Recovered): Recovery {
   const { faultEndUs, recoveryTimeUs } = recovery;
-  if (recoveryTimeUs === 0 || evidence.isLasting || evidence.matchesControlUs || !hasBusyQueue(evidence))
-    return recovery;
+  if (recoveryTimeUs === 0 || evidence.isLasting) return recovery;
+  const { lullFromUs = Infinity, matchesControlUs } = evidence;
+  const normalUs = faultEndUs + recoveryTimeUs;
+  if (lullFromUs >= faultEndUs && normalUs - lullFromUs >= MIN_UNCERTAIN_US && !hasBusyQueue(evidence)) {
+    const signal = recovery.lastSignal ?? "the latency";
+    return { ...recovery, busyPeriod: { signal, fromUs: lullFromUs, toUs: normalUs } };
+  }
+  if (matchesControlUs || !hasBusyQueue(evidence)) return recovery;
   const controls = new Map(queuesOf(evidence.controlSystems ?? []).map((one) => [one.signal, one.values]));
   const queues = queuesOf(evidence.systems).map((queue) => ({
     signal: queue.signal,
     ...attribute(queue, controls.get(queue.signal), evidence, recovery),
   }));
-  const normalUs = faultEndUs + recoveryTimeUs;
   const last = queues.reduce((a, b) => (b.drainedUs > a.drainedUs ? b : a));
   if (last.drainedUs === Infinity)
     return inconclusive(

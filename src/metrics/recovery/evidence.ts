@@ -49,6 +49,8 @@ export interface RecoveryEvidence extends LastingEffects {
   readonly delayUs?: number;
   /** A time span in which the signals are those of the control run, so that the faults did not cause a peak in it, µs. */
   readonly matchesControlUs?: readonly [fromUs: number, toUs: number] | undefined;
+  /** When the signals first returned to normal, if a peak follows and the run without the faults has peaks too, µs. */
+  readonly lullFromUs?: number;
   /** The systems in the run without the faults, if a queue is busy enough to need that comparison. */
   readonly controlSystems?: readonly SystemEvidence[];
   /** For each client group whose latency has a long tail: its requests in the run without the faults. */

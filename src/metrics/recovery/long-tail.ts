@@ -4,7 +4,15 @@
  */
 import { countLeading, ln } from "../../base/index.ts";
 import { MIN_OVERDUE_US } from "../coverage.ts";
-import { mergeSeries, REQUEST_BIN_US, sumBins, type RequestSeries } from "../request-log.ts";
+import {
+  latencySamples,
+  mergeSeries,
+  REQUEST_BIN_US,
+  sumBins,
+  type LatencySample,
+  type RequestSeries,
+  type RequestTotals,
+} from "../request-log.ts";
 import type { ClientGroupEvidence, RecoveryEvidence } from "./evidence.ts";
 import { isClearlyFewer, maximum } from "./trend.ts";
 
@@ -19,6 +27,8 @@ const NEIGHBOR_BINS = 10;
 const CAUGHT_US = 1_000_000;
 /** A request that takes this multiple of the longest one in the control run is not part of its tail. */
 const OUTLIER_FACTOR = 1.5;
+/** A control run with this many such requests still in flight leaks requests. */
+const MIN_HANGING = 2;
 /** The increases in the frequency of slow requests for which a scan looks. */
 const RATE_RATIOS = [2, 4, 16, 64, 1024];
 /** The log-likelihood ratio at which an excess is significant. It allows for the many spans and durations that are tried. */
@@ -31,67 +41,92 @@ interface Sample {
   readonly startUs: number;
   readonly durationUs: number;
   readonly requests: number;
+  readonly isInFlight: boolean;
 }
 
-/** The requests of a client group in a run without the faults, if their latency has a long and steady tail. */
+/** Requests in the run without the faults, from the second half of the baseline on. */
+export interface ControlRequests {
+  readonly samples: readonly Sample[];
+  readonly totals: RequestTotals;
+  readonly latencies: readonly LatencySample[];
+}
+
+/** The requests of a client group in the run without the faults, if their latency has a long and steady tail. */
 export interface LongTail {
-  readonly byOperation: ReadonlyMap<string, readonly Sample[]>;
-  readonly all: readonly Sample[];
+  readonly byOperation: ReadonlyMap<string, ControlRequests>;
+  readonly all: ControlRequests;
   /** The time in which they started, µs. */
   readonly spanUs: number;
-  /** The longest duration among the operations that have a tail, µs. */
+  /** The duration of the longest slow request, µs. */
   readonly longestUs: number;
 }
 
-/** Whether a client group has isolated slow requests that a fault does not obviously explain. */
+/** Whether a client group has slow requests that a fault does not obviously explain: earlier ones, or isolated ones. */
 export function hasSlowOutliers({ operations }: ClientGroupEvidence, evidence: RecoveryEvidence): boolean {
-  const { faultStartUs, faultEndUs, endUs } = evidence;
+  const { faultStartUs, faultEndUs, intervals } = evidence;
+  const faults = intervals.length > 0 ? intervals : [{ fromUs: faultStartUs, toUs: faultEndUs }];
   return Array.from(operations.values()).some((series) => {
-    const { timesUs } = series.byStart;
-    const slow = slowOf(samplesOf(series, baselineFromUs(evidence), endUs), series, evidence);
-    const counts = countByRow(slow, timesUs.length);
+    const slowUs = slowLimitUs(series, evidence);
+    const slow = atLeast(samplesSinceBaseline(series, evidence), slowUs);
+    const counts = countByRow(slow, series.byStart.timesUs.length);
     return slow.some(({ row, startUs, durationUs }) => {
-      if (startUs + durationUs >= faultStartUs && startUs + durationUs < faultEndUs + CAUGHT_US) return false;
+      if (startUs + slowUs <= faultStartUs) return true;
       const around = (values: readonly number[]): number =>
         values.slice(Math.max(0, row - NEIGHBOR_BINS), row + NEIGHBOR_BINS + 1).reduce((a, b) => a + b, 0);
-      return around(counts) <= MAX_TAIL_FRACTION * around(series.byStart.requests);
+      const doneUs = startUs + durationUs;
+      return (
+        around(counts) <= MAX_TAIL_FRACTION * around(series.byStart.requests) &&
+        !faults.some(({ fromUs, toUs }) => doneUs >= fromUs && doneUs < toUs + CAUGHT_US)
+      );
     });
   });
 }
 
 /**
- * Returns the tails of the client groups of a control run, by name. A group has none if its slow requests are frequent, come in bursts
- * or start only after the baseline, because it is then degraded without the faults.
+ * Returns the tails of the client groups of a control run, by name. A group has none if its slow requests hang, come in bursts or start only
+ * after the baseline, because it is then degraded without the faults.
  */
 export function findLongTails(control: RecoveryEvidence): Map<string, LongTail> {
   const { groups, faultStartUs, endUs } = control;
   const fromUs = baselineFromUs(control);
+  const requestsOf = (series: RequestSeries): ControlRequests => ({
+    samples: samplesSinceBaseline(series, control),
+    totals: sumBins(series.byStart, fromUs, endUs),
+    latencies: latencySamples(series, fromUs, endUs),
+  });
+  const countEarly = (samples: readonly Sample[]): number =>
+    countOf(samples.filter(({ startUs }) => startUs < faultStartUs));
   return new Map(
     groups.flatMap((group): [string, LongTail][] => {
-      const byOperation = new Map<string, Sample[]>();
-      let maxUs = 0;
+      const byOperation = new Map<string, ControlRequests>();
+      const allSlow: Sample[][] = [];
       for (const [operation, series] of group.operations) {
-        const samples = samplesOf(series, fromUs, endUs);
-        const slow = slowOf(samples, series, control);
-        const fraction = countOf(slow) / Math.max(1, countOf(samples));
-        const countEarly = (some: Sample[]): number =>
-          countOf(some.filter((one) => one.startUs < faultStartUs));
-        if (fraction > MAX_TAIL_FRACTION || isClearlyFewer(countEarly(slow), fraction * countEarly(samples)))
+        const requests = requestsOf(series);
+        const slow = atLeast(requests.samples, slowLimitUs(series, control));
+        const fraction = countOf(slow) / Math.max(1, countOf(requests.samples));
+        const [early, expected] = [countEarly(slow), fraction * countEarly(requests.samples)];
+        if (isClearlyFewer(early, expected) || (fraction > MAX_TAIL_FRACTION && early <= expected / 2))
           return [];
-        byOperation.set(operation, samples);
-        maxUs = Math.max(maxUs, longestUs(slow));
+        byOperation.set(operation, requests);
+        allSlow.push(slow);
       }
-      const tail = {
-        byOperation,
-        all: Array.from(byOperation.values()).flat(),
-        spanUs: endUs - fromUs,
-        longestUs: maxUs,
-      };
-      return maxUs > 0 && measureExcess(group, tail, fromUs, endUs).endUs === fromUs
-        ? [[group.name, tail]]
-        : [];
+      const slow = allSlow.flat();
+      const completedUs = longestUs(slow.filter(({ isInFlight }) => !isInFlight));
+      if (completedUs === 0 || countOf(atLeast(slow, OUTLIER_FACTOR * completedUs)) >= MIN_HANGING) return [];
+      const all = requestsOf(mergeSeries(Array.from(group.operations.values())));
+      const tail = { byOperation, all, spanUs: endUs - fromUs, longestUs: longestUs(slow) };
+      return measureExcess(group, tail, fromUs, endUs).endUs === fromUs ? [[group.name, tail]] : [];
     }),
   );
+}
+
+/** Returns the tail of a client group or pool. A pool has the name of its first member, whose own requests that tail does not describe. */
+export function tailOf(
+  group: ClientGroupEvidence,
+  { groups, longTails }: RecoveryEvidence,
+): LongTail | undefined {
+  const tail = longTails?.get(group.name);
+  return tail !== undefined && groups.includes(group) ? tail : undefined;
 }
 
 /** When the slow requests of a client group stop exceeding its ordinary tail. Times are virtual, in µs. */
@@ -107,8 +142,8 @@ export function findTailExcess(
   group: ClientGroupEvidence,
   evidence: RecoveryEvidence,
 ): TailExcess | undefined {
-  const { faultEndUs, endUs, longTails } = evidence;
-  const tail = longTails?.get(group.name);
+  const { faultEndUs, endUs } = evidence;
+  const tail = tailOf(group, evidence);
   if (tail === undefined) return undefined;
   const excess = measureExcess(group, tail, faultEndUs, endUs);
   const completedUs = Math.max(excess.completedUs, faultEndUs + excessInFlightUs(group, tail, evidence));
@@ -129,7 +164,7 @@ function excessInFlightUs(
   if (outliers.length > 0) return longestUs(outliers);
   const highestUs = levelsOf(remaining, MIN_OVERDUE_US).findLast((levelUs) => {
     // By Little's law, this many requests are in flight with more than `levelUs` to go. One more request allows for an unseen one.
-    const long = atLeast(tail.all, levelUs);
+    const long = atLeast(tail.all.samples, levelUs);
     const totalUs = long.reduce((sum, one) => sum + one.requests * (one.durationUs - levelUs), levelUs);
     const expected = totalUs / tail.spanUs;
     const count = countOf(atLeast(remaining, levelUs));
@@ -147,12 +182,12 @@ function measureExcess(
 ): TailExcess {
   const pairs = Array.from(operations, ([operation, series]) => ({
     series,
-    reference: tail.byOperation.get(operation) ?? [],
+    reference: tail.byOperation.get(operation)?.samples ?? [],
   }));
   if (pairs.length > 1)
-    pairs.push({ series: mergeSeries(Array.from(operations.values())), reference: tail.all });
+    pairs.push({ series: mergeSeries(Array.from(operations.values())), reference: tail.all.samples });
   // A duration that the control run never reaches can still occur once in as many requests.
-  const unseen = 1 / countOf(tail.all);
+  const unseen = 1 / countOf(tail.all.samples);
   let [endUs, completedUs] = [fromUs, fromUs];
   const extend = (startUs: number, durationUs: number): void => {
     endUs = Math.max(endUs, startUs);
@@ -201,21 +236,22 @@ function endOfStrongestExcess(
 /** Returns the requests that started in `fromUs` ≤ t < `toUs`. */
 function samplesOf({ byStart, byDuration }: RequestSeries, fromUs: number, toUs: number): Sample[] {
   const samples: Sample[] = [];
-  const add = (startUs: number, durationUs: number, requests: number): void => {
+  const add = (startUs: number, durationUs: number, requests: number, isInFlight: boolean): void => {
     if (requests === 0 || startUs < fromUs || startUs >= toUs) return;
     const rows = countLeading(byStart.timesUs.length, (row) => byStart.timesUs[row]! <= startUs);
-    samples.push({ row: Math.max(0, rows - 1), startUs, durationUs, requests });
+    samples.push({ row: Math.max(0, rows - 1), startUs, durationUs, requests, isInFlight });
   };
   for (const { timesUs, requests, totalUs } of byDuration.values())
     for (const [row, endUs] of timesUs.entries()) {
       const durationUs = totalUs[row]! / requests[row]!;
-      add(endUs - durationUs, durationUs, requests[row]!);
+      add(endUs - durationUs, durationUs, requests[row]!, false);
     }
   for (const [row, us] of byStart.timesUs.entries())
     add(
       us,
       Math.max(0, toUs - us - REQUEST_BIN_US),
       byStart.requests[row]! - byStart.succeeded[row]! - byStart.failed[row]!,
+      true,
     );
   return samples;
 }
@@ -225,15 +261,24 @@ function baselineFromUs({ baselineStartUs, faultStartUs }: RecoveryEvidence): nu
   return (baselineStartUs + faultStartUs) / 2;
 }
 
-function slowOf(samples: readonly Sample[], { byEnd }: RequestSeries, evidence: RecoveryEvidence): Sample[] {
-  const { succeeded, latencyUs } = sumBins(
-    byEnd,
-    baselineFromUs(evidence),
-    evidence.faultStartUs - REQUEST_BIN_US + 1,
+/** Returns the requests that are in flight at some time from the second half of the baseline on. */
+function samplesSinceBaseline(series: RequestSeries, evidence: RecoveryEvidence): Sample[] {
+  const fromUs = baselineFromUs(evidence);
+  return samplesOf(series, 0, evidence.endUs).filter(
+    ({ startUs, durationUs }) => startUs + durationUs >= fromUs,
   );
-  if (latencyUs === 0) return [];
+}
+
+/** Returns the duration from which a request is slow, µs; Infinity without a baseline. */
+function slowLimitUs({ byEnd }: RequestSeries, evidence: RecoveryEvidence): number {
+  const toUs = evidence.faultStartUs - REQUEST_BIN_US + 1;
+  const recent = sumBins(byEnd, baselineFromUs(evidence), toUs);
+  // Slow requests can block all closed-loop clients for the whole second half.
+  const { succeeded, latencyUs } =
+    recent.succeeded > 0 ? recent : sumBins(byEnd, evidence.baselineStartUs, toUs);
+  if (latencyUs === 0) return Infinity;
   const meanUs = latencyUs / succeeded;
-  return atLeast(samples, Math.min(SLOW_FACTOR * meanUs, Math.max(MIN_OVERDUE_US, MIN_SLOW_FACTOR * meanUs)));
+  return Math.min(SLOW_FACTOR * meanUs, Math.max(MIN_OVERDUE_US, MIN_SLOW_FACTOR * meanUs));
 }
 
 /** Returns the powers of two from `minUs` up to the longest duration, µs. */

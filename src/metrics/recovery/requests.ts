@@ -20,7 +20,7 @@ import {
   type Finding,
   type RecoveryEvidence,
 } from "./evidence.ts";
-import { findTailExcess } from "./long-tail.ts";
+import { findTailExcess, tailOf, type ControlRequests } from "./long-tail.ts";
 import type { Stragglers } from "./recovery.ts";
 import { checkEndOfTail, checkTail } from "./tail-latency.ts";
 import {
@@ -81,6 +81,8 @@ interface Stream {
   readonly baseline: RequestTotals;
   readonly baselineFromUs: number;
   readonly baselineToUs: number;
+  /** Given if the latency has a long tail. These requests then replace the baseline as the normal latency. */
+  readonly control?: ControlRequests | undefined;
   /** Requests that started before this time and are still in flight count as failed. Later ones are censored. */
   readonly overdueBeforeUs: number;
 }
@@ -93,11 +95,10 @@ export function checkClientGroup(group: ClientGroupEvidence, evidence: RecoveryE
   const checkAll = (check: (stream: Stream) => Finding): Finding[] =>
     describeTogether(streams.map(check), Array.from(group.operations.keys()), `requests${owner}`, () =>
       check(
-        (merged ??= toStream(
-          `requests${owner}`,
-          mergeSeries(Array.from(group.operations.values())),
-          evidence,
-        )),
+        (merged ??= {
+          ...toStream(`requests${owner}`, mergeSeries(Array.from(group.operations.values())), evidence),
+          control: tailOf(group, evidence)?.all,
+        }),
       ),
     );
   const excess = findTailExcess(group, evidence);
@@ -232,9 +233,17 @@ export function checkPooledLatency(evidence: RecoveryEvidence): Finding {
 
 function streamsOf(group: ClientGroupEvidence, evidence: RecoveryEvidence): Stream[] {
   const { operations } = group;
-  return Array.from(operations, ([operation, series]) =>
-    toStream(`${operations.size > 1 ? `${operation} ` : ""}requests${formatOwner(group)}`, series, evidence),
-  );
+  return Array.from(operations, ([operation, series]) => {
+    const control = tailOf(group, evidence)?.byOperation.get(operation);
+    return {
+      ...toStream(
+        `${operations.size > 1 ? `${operation} ` : ""}requests${formatOwner(group)}`,
+        series,
+        evidence,
+      ),
+      ...(control !== undefined && control.totals.succeeded >= MIN_REQUESTS && { control }),
+    };
+  });
 }
 
 /**
@@ -685,7 +694,7 @@ function checkLatency(
   stream: Stream,
   evidence: RecoveryEvidence,
   {
-    normalUs = meanLatency(stream.baseline),
+    normalUs = meanLatency(normalOf(stream)),
     slowUntilUs = Infinity,
   }: { normalUs?: number; slowUntilUs?: number | undefined } = {},
 ): Finding {
@@ -700,7 +709,7 @@ function checkLatency(
       normalFromUs: endOfSlowRequests(bins, faultEndUs, Math.min(endUs, slowUntilUs), backloggedUs),
     };
   // A baseline far above the level at which the latency later settles contains a backlog.
-  const limitUs = normalUs > backloggedUs ? settledUs : limitOf(baseline, normalUs);
+  const limitUs = normalUs > backloggedUs ? settledUs : limitOf(normalOf(stream), normalUs);
   if (hasLastingFault && endsSlow(bins, limitUs, evidence))
     return {
       state: "unclear",
@@ -778,8 +787,19 @@ function limitOf(totals: RequestTotals, meanUs = meanLatency(totals)): number {
 }
 
 function describeLatency(stream: Stream, fromUs: number, toUs: number): string {
-  const { label, bins, baseline } = stream;
-  return `the mean latency of ${label} ${formatSpan(fromUs, toUs)} is ${formatTime(meanLatency(sumBins(bins, fromUs, toUs)))}, up from ${formatTime(meanLatency(baseline))} for ${describeBaseline(stream)}`;
+  const { label, bins } = stream;
+  return `the mean latency of ${label} ${formatSpan(fromUs, toUs)} is ${formatTime(meanLatency(sumBins(bins, fromUs, toUs)))}, ${describeNormal(stream, formatTime(meanLatency(normalOf(stream))))}`;
+}
+
+/** Returns the requests whose latency is normal. */
+function normalOf({ baseline, control }: Stream): RequestTotals {
+  return control?.totals ?? baseline;
+}
+
+function describeNormal(stream: Stream, latency: string): string {
+  return stream.control === undefined
+    ? `up from ${latency} for ${describeBaseline(stream)}`
+    : `against ${latency} in the run without the faults`;
 }
 
 /** A mean latency up to this multiple of its baseline is not reported. */
@@ -797,7 +817,7 @@ export function findSlowdown(evidence: RecoveryEvidence, normalFromUs: number): 
   const [slowest] = groups
     .flatMap((group) => streamsOf(group, evidence))
     .flatMap((stream) => {
-      const [before, after] = [stream.baseline, sumBins(stream.bins, fromUs, endUs)];
+      const [before, after] = [normalOf(stream), sumBins(stream.bins, fromUs, endUs)];
       if (before.succeeded === 0 || after.succeeded === 0) return [];
       const factor = meanLatency(after) / meanLatency(before);
       const errorUs = Math.sqrt(variance(before) + variance(after));
@@ -828,8 +848,9 @@ function checkTailLatency(stream: Stream, evidence: RecoveryEvidence): Finding {
   const { faultStartUs, faultEndUs, endUs, isLoadRaised, lastingFromUs } = evidence;
   // A higher load has a longer normal tail. Under a lasting fault, the control run provides it.
   if (isLoadRaised) return { state: "normal" };
-  const baseline = latencySamples(stream, stream.baselineFromUs, faultStartUs - REQUEST_BIN_US);
-  const compare = (normal: string): string => `up from ${normal} for ${describeBaseline(stream)}`;
+  const baseline =
+    stream.control?.latencies ?? latencySamples(stream, stream.baselineFromUs, faultStartUs - REQUEST_BIN_US);
+  const compare = (normal: string): string => describeNormal(stream, normal);
   const observe = (fromUs: number, toUs: number) => ({
     samples: latencySamples(stream, fromUs, toUs),
     fromUs,
@@ -929,8 +950,7 @@ function checkHanging(
  */
 export function endOfSteadyHarm(evidence: RecoveryEvidence): number {
   const endsUs = evidence.groups.flatMap((group) =>
-    Array.from(group.operations.values(), (series) => {
-      const stream = toStream("", series, evidence);
+    streamsOf(group, evidence).map((stream) => {
       if (checkHanging(stream, group, evidence).state === "degraded") return Infinity;
       if (checkLatency(stream, evidence).state !== "normal") return 0;
       const { state, normalFromUs = 0 } = checkTailLatency(stream, evidence);

@@ -2,6 +2,7 @@
 import { countLeading, formatPercent, mean, valuesOf } from "../../base/index.ts";
 import { Cluster } from "../../cluster/index.ts";
 import {
+  AFTERMATH_US,
   analyzeRecovery,
   countInFlight,
   endOfEarlierBacklog,
@@ -142,12 +143,14 @@ export function withRandomPeaks(run: CheckedRun, evidence: RecoveryEvidence): Re
  */
 function withBusyControl(run: CheckedRun, evidence: RecoveryEvidence): RecoveryEvidence | Stop {
   const { faultEndUs, endUs, isDisturbed, isLasting, isWithoutEffect } = evidence;
-  if (!isDisturbed || isLasting || isWithoutEffect || !hasBusyQueue(evidence)) return evidence;
+  if (!isDisturbed || isLasting || isWithoutEffect) return evidence;
   const normalUs = normalSince(evidence) ?? 0;
   // A backlog from before the fault drains in both runs, but it is not a random one.
   const startUs = Math.max(faultEndUs, endOfEarlierBacklog(evidence));
   const windows = Math.floor((normalUs - startUs) / WINDOW_US);
   if (windows < 1) return evidence;
+  const lull = startUs === faultEndUs ? findLull(evidence, normalUs) : undefined;
+  if (lull === undefined && !hasBusyQueue(evidence)) return evidence;
   const control = controlEvidence(run, evidence);
   if ("advice" in control) return control;
   const toUs = Math.min(endUs, normalUs + CONTROL_MARGIN_US);
@@ -155,14 +158,31 @@ function withBusyControl(run: CheckedRun, evidence: RecoveryEvidence): RecoveryE
     const span = [startUs + index * WINDOW_US, toUs, MATCH_FACTOR] as const;
     return isEverWorse(evidence, control, ...span) || isEverWorse(control, evidence, ...span);
   });
-  const fromUs = startUs + differing * WINDOW_US;
+  const matchUs = startUs + differing * WINDOW_US;
+  // The comparison of a window includes the requests of the one before it.
+  const fromUs =
+    lull !== undefined && matchUs - WINDOW_US <= lull.toUs ? Math.min(matchUs, lull.fromUs) : matchUs;
   // An outage must be reported even if it also occurs without the faults.
   const isMatch = differing < windows && !hasFailures(evidence, fromUs, toUs);
   return {
     ...evidence,
     controlSystems: control.systems,
     ...(isMatch && { matchesControlUs: [fromUs, toUs] }),
+    ...(lull !== undefined && normalSince(control) !== faultEndUs && { lullFromUs: lull.fromUs }),
   };
+}
+
+/** Returns a time span soon after the fault in which all signals are normal, although they leave their limits again before `normalUs`. */
+function findLull(
+  evidence: RecoveryEvidence,
+  normalUs: number,
+): { fromUs: number; toUs: number } | undefined {
+  const lastUs = Math.min(normalUs, evidence.faultEndUs + AFTERMATH_US);
+  for (let toUs = evidence.faultEndUs + WINDOW_US; toUs < lastUs; toUs += WINDOW_US) {
+    const fromUs = normalSince(truncate(evidence, toUs));
+    if (fromUs !== undefined && fromUs + WINDOW_US / 2 <= toUs) return { fromUs, toUs };
+  }
+  return undefined;
 }
 
 /**
@@ -174,7 +194,12 @@ function withLongTails(run: CheckedRun, evidence: RecoveryEvidence): RecoveryEvi
   if (!isDisturbed || isWithoutEffect || !groups.some((group) => hasSlowOutliers(group, evidence)))
     return evidence;
   const signals = analyzeRecovery(evidence);
-  if (signals.kind === "recovered" && signals.recoveryTimeUs === 0 && earlierStages.length === 0)
+  if (
+    signals.kind === "recovered" &&
+    signals.recoveryTimeUs === 0 &&
+    signals.slowdown === undefined &&
+    earlierStages.length === 0
+  )
     return evidence;
   const control = controlEvidence(run, evidence);
   return "advice" in control ? control : withTails(evidence, findLongTails(control));

@@ -8,15 +8,21 @@ const SLOW_DEPENDENCY =
   "s: { slots: 50, work: 10ms, calls: [{ to: t, share: 1% }], policy: {} }, t: { slots: 50, work: 3s }";
 const CLOSED_LOOP = "nodes: 10, think: exponential(100ms)";
 const PAUSE = "{ at: 10s, pause: s1, for: 500ms }";
+const SHORT_PAUSE = "{ at: 10s, pause: s1, for: 200ms }";
+const READS = "mix: { read: 100 }, policy: {}";
 
-function recoveryOf(services: string, clients: string, faults: string, seed: number): Recovery {
+function recoveryOf(services: string, clients: string, faults: string, seed: number, seconds = 40): Recovery {
   const text = `lightcone: 1
 title: T
 services: { ${services} }
 clients: { p: { calls: s, ${clients} } }
 faults: [${faults}]
 checks: []
-run: { until: 30s }`;
+run: { until: ${seconds}s }`;
+  return analyze(text, seed);
+}
+
+function analyze(text: string, seed: number): Recovery {
   const run = createRun(open(text), { seed: String(seed), record: "least", analyzesRecovery: true });
   run.advance();
   return run.result().recovery!;
@@ -40,6 +46,76 @@ describe("a system with a long latency tail", () => {
     expect(seeds.map((seed) => recoveryTimeUs(services, `${load}, policy: {}`, faults, seed))).toEqual(
       seeds.map(() => 0),
     );
+  });
+
+  it.each([
+    ["a tail that outlasts the baseline", "95% 10ms, 5% 12s", SHORT_PAUSE, [4, 16]],
+    [
+      "slow requests between two faults",
+      "99% 10ms, 1% 3s",
+      `${SHORT_PAUSE}, { at: 20s, pause: s1, for: 200ms }`,
+      [18, 21],
+    ],
+  ])("recovers immediately with %s", (_, work, faults, seeds) => {
+    for (const seed of seeds)
+      expect(
+        recoveryTimeUs(`s: { slots: 500, work: "mix(${work})" }`, `rate: 10/s, ${READS}`, faults, seed),
+      ).toBe(0);
+  });
+
+  it("does not count a slow request from early in the baseline that blocks a client", () => {
+    const services = 's: { slots: 500, work: "mix(99% 10ms, 1% 10s)" }';
+    for (const seed of [10, 14])
+      expect(
+        recoveryTimeUs(services, "nodes: 2, think: exponential(200ms), policy: {}", SHORT_PAUSE, seed),
+      ).toBe(0);
+  });
+
+  it("reports no slowdown after a change to slots that are not in use", () => {
+    const services = 's: { slots: 500, work: "mix(99% 10ms, 1% 3s)" }';
+    for (const seed of [2, 5]) {
+      const recovery = recoveryOf(
+        services,
+        `rate: 50/s, ${READS}`,
+        "{ at: 10s, change: s, to: { slots: 600 } }",
+        seed,
+        60,
+      );
+      expect(recovery.kind).toBe("recovered");
+      expect(recovery).not.toHaveProperty("slowdown");
+    }
+  });
+
+  describe("whose slow requests block its only slot", () => {
+    const services = 's: { slots: 1, work: "mix(99.8% 2ms, 0.2% 2s)" }';
+
+    it("ignores a later stall that also occurs without the fault", () => {
+      // The pause leaves about 4 requests of 2 ms each.
+      expect(recoveryTimeUs(services, `rate: 20/s, ${READS}`, SHORT_PAUSE, 1, 60)).toBeLessThanOrEqual(
+        100_000,
+      );
+    });
+
+    it("gives a range if the run without the fault stalls at other times", () => {
+      expect(
+        recoveryOf(services, "nodes: 4, think: exponential(200ms), policy: {}", SHORT_PAUSE, 1),
+      ).toMatchObject({
+        kind: "recovered",
+        busyPeriod: { fromUs: 10_200_000 },
+      });
+    });
+  });
+
+  it("does not take requests that a lossy network leaves hanging for a tail", () => {
+    const text = `lightcone: 1
+title: T
+network: { loss: 0.5% }
+services: { ${HEAVY_TAIL} }
+clients: { p: { calls: s, ${CLOSED_LOOP}, policy: {} } }
+faults: [${PAUSE}]
+checks: []
+run: { until: 40s }`;
+    for (const seed of [1, 2, 3]) expect(analyze(text, seed).kind).not.toBe("recovered");
   });
 
   it("counts the time for which a crash blocks its clients", () => {
