@@ -442,6 +442,9 @@ function isUnqueued({ late }: Level): boolean {
   return standardDeviation(late) <= Math.sqrt(2 * mean(late));
 }
 
+/** Work that met a fault may take this multiple of the longest time that much later work takes. */
+const LATER_LAG_FACTOR = 1.5;
+
 /** Checks the age of the oldest message or key. This detects stalled work that is too little to show in the backlog size. */
 function checkLag(
   system: SystemEvidence,
@@ -453,7 +456,21 @@ function checkLag(
   if (isStalled(lag)) return { state: "growing", description: describeLag(system, lag) };
   // A flush that met the fault becomes overdue after it, when its timeout expires.
   const affectedUs = faultEndUs + (system.defersWrites && !isLasting ? AFTERMATH_US : 0);
-  const normalUs = Math.max(MIN_LAG_US, 3 * lag.baselineMax, turnsOver ? 3 * Math.min(...lag.blocks) : 0);
+  // A baseline can miss rare slow messages. After a fault that is over, work that arrives much later shows how long they take.
+  const laterUs = isLasting
+    ? 0
+    : maximum(
+        lag.after.filter(
+          (lagUs, index) =>
+            timeOfIndex(index, evidence) - lagUs > Math.max(lag.lateFromUs, faultEndUs + AFTERMATH_US),
+        ),
+      );
+  const normalUs = Math.max(
+    MIN_LAG_US,
+    3 * lag.baselineMax,
+    LATER_LAG_FACTOR * laterUs,
+    turnsOver ? 3 * Math.min(...lag.blocks) : 0,
+  );
   // A lasting fault also affects later work, until the system has adapted. That lag must stand out from the last quarter.
   const peakUs = isLasting ? 3 * maximum(lag.late.slice(Math.floor(lag.late.length / 2))) : Infinity;
   const last = lag.after.findLastIndex(

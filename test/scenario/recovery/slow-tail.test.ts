@@ -118,6 +118,14 @@ run: { until: 40s }`;
     for (const seed of [1, 2, 3]) expect(analyze(text, seed).kind).not.toBe("recovered");
   });
 
+  it("does not count the rest of a slow message that a consumer was processing anyway", () => {
+    const services =
+      's: { program: queue, calls: w, lease: 60s, prefetch: 50 }, w: { slots: 50, work: "mix(99.5% 10ms, 0.5% 10s)" }';
+    const fault = "{ at: 60s, pause: w1, for: 1ms }";
+    for (const seed of [1, 5, 7, 8])
+      expect(recoveryTimeUs(services, "rate: 50/s, mix: { write: 100 }", fault, seed, 120)).toBe(0);
+  });
+
   it("counts the time for which a crash blocks its clients", () => {
     // The requests that the crash loses time out at about 15 s, which is 4 s after the restart.
     const clients = `${CLOSED_LOOP}, policy: { timeout: 5s, retry: { attempts: 5 } }`;
