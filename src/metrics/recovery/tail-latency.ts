@@ -141,19 +141,18 @@ function isSignificant(slow: number, count: number, referenceCount: number): boo
 }
 
 /**
- * Returns the reference's percentile, the latency above which a request is slow, and the fraction of slow requests that is normal.
+ * Returns the latency above which a request is slow, and the fraction of slow requests that is normal.
  * That fraction exceeds `tail` if the reference is within three binomial standard errors of it: with a cache that misses about 5% of
  * the time, chance decides whether the p95 is a hit or a miss.
  */
 function tailLimit(
   reference: readonly LatencySample[],
   tail: number,
-): { normalUs: number; slowUs: number; maxFraction: number } {
-  const normalUs = tailLatencyUs(reference, tail);
-  const slowUs = MAX_TAIL_FACTOR * normalUs;
+): { slowUs: number; maxFraction: number } {
+  const slowUs = MAX_TAIL_FACTOR * tailLatencyUs(reference, tail);
   const fraction = countOf(reference.filter(({ latencyUs }) => latencyUs > slowUs)) / countOf(reference);
   const error = Math.sqrt((fraction * (1 - fraction)) / countOf(reference));
-  return { normalUs, slowUs, maxFraction: Math.max(tail, fraction + 3 * error) };
+  return { slowUs, maxFraction: Math.max(tail, fraction + 3 * error) };
 }
 
 /** Returns the slow requests, with their fraction in total and in each block, if that steadily exceeds the normal one. */
@@ -212,9 +211,13 @@ function describeTail(
   compare: (normal: string) => string,
 ): string {
   const tail = (100 - percent) / 100;
-  const { normalUs, slowUs } = tailLimit(reference, tail);
+  const { slowUs } = tailLimit(reference, tail);
   const fraction = countOf(samples.filter(({ latencyUs }) => latencyUs > slowUs)) / countOf(samples);
-  return `${formatPercent(fraction, 1)} of the ${label} that succeeded ${formatSpan(fromUs, toUs)} are slow: the p${percent} latency is about ${formatTime(tailLatencyUs(samples, tail))}, ${compare(formatTime(normalUs))}`;
+  // If most requests are slow, a high percentile would show the few that always are.
+  const quoted = fraction > 0.5 ? 50 : percent;
+  const format = (some: readonly LatencySample[]): string =>
+    formatTime(tailLatencyUs(some, (100 - quoted) / 100));
+  return `${formatPercent(fraction, 1)} of the ${label} that succeeded ${formatSpan(fromUs, toUs)} are slow: the p${quoted} latency is about ${format(samples)}, ${compare(format(reference))}`;
 }
 
 /** Returns the latency that a fraction of the requests exceeds, µs; 0 without samples. */

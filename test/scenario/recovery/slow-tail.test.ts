@@ -126,6 +126,15 @@ run: { until: 40s }`;
       expect(recoveryTimeUs(services, "rate: 50/s, mix: { write: 100 }", fault, seed, 120)).toBe(0);
   });
 
+  it("quotes the median if a change slows down the requests outside the tail", () => {
+    const fault = '{ at: 20s, change: s, to: { work: "mix(99% 100ms, 1% 5s)" } }';
+    const services = 's: { slots: 500, work: "mix(99% 10ms, 1% 5s)" }';
+    // Each latency includes 2 ms in the network.
+    expect(recoveryTimeUs(services, `rate: 50/s, ${READS}`, fault, 1, 120)).toContain(
+      "the p50 latency is about 102 ms, against 12 ms",
+    );
+  });
+
   it("counts the time for which a crash blocks its clients", () => {
     // The requests that the crash loses time out at about 15 s, which is 4 s after the restart.
     const clients = `${CLOSED_LOOP}, policy: { timeout: 5s, retry: { attempts: 5 } }`;
