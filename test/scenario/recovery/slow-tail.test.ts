@@ -63,6 +63,18 @@ describe("a system with a long latency tail", () => {
       ).toBe(0);
   });
 
+  it.each([
+    ["very heavy-tailed work", 's: { slots: 100, work: "lognormal(50ms, 2)" }', `${CLOSED_LOOP}, policy: {}`],
+    [
+      "many attempts at a full queue",
+      "s: { slots: 1, work: 10ms, room: 5 }",
+      "nodes: 20, think: exponential(10ms), policy: { retry: { attempts: 100 } }",
+    ],
+  ])("does not blame a pause for closed-loop clients that are blocked by %s", (_, services, clients) => {
+    for (const seed of [1, 2, 4, 14])
+      expect(recoveryOf(services, clients, PAUSE, seed, 30).kind).not.toBe("not-recovered");
+  });
+
   it("does not count a slow request from early in the baseline that blocks a client", () => {
     const services = 's: { slots: 500, work: "mix(99% 10ms, 1% 10s)" }';
     for (const seed of [10, 14])
