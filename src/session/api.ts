@@ -236,7 +236,7 @@ export interface NodeInfo {
   readonly needsMajority?: true;
   /** Its CPU, a caller's limit, or a limit other than its slots may bound its throughput. */
   readonly hasOtherBottleneck?: true;
-  /** The program's word for the number of a role; a term unless given. */
+  /** The protocol's name for a leadership period, such as "epoch". Defaults to "term". */
   readonly termWord?: string;
 }
 

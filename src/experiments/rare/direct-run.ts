@@ -3,7 +3,7 @@ import { findRareBranch } from "../rare-branch.ts";
 import { startRun, type RarePath } from "./flux.ts";
 import type { PreparedRare } from "./rare-job.ts";
 
-/** What plain runs without splitting show. An excursion lasts from leaving the calm level until returning to it. */
+/** Results of direct simulation, without splitting. An excursion starts above the calm level and ends on return to it. */
 export interface DirectRun {
   /** Total over all runs. */
   readonly durationUs: number;

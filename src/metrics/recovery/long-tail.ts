@@ -14,6 +14,7 @@ import {
   type RequestTotals,
 } from "../request-log.ts";
 import type { ClientGroupEvidence, RecoveryEvidence } from "./evidence.ts";
+import { countOf } from "./tail-latency.ts";
 import { isClearlyFewer, maximum } from "./trend.ts";
 
 /** A request is slow if it takes this multiple of the mean latency, or `MIN_SLOW_FACTOR` times the mean and `MIN_OVERDUE_US`. */
@@ -295,10 +296,6 @@ function longestUs(samples: readonly Sample[]): number {
 
 function atLeast(samples: readonly Sample[], levelUs: number): Sample[] {
   return samples.filter(({ durationUs }) => durationUs >= levelUs);
-}
-
-function countOf(samples: readonly Sample[]): number {
-  return samples.reduce((sum, { requests }) => sum + requests, 0);
 }
 
 function countByRow(samples: readonly Sample[], rows: number): number[] {

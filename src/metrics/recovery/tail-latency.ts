@@ -227,6 +227,7 @@ function tailLatencyUs(samples: readonly LatencySample[], tail: number): number 
   return descending.find(({ requests }) => (above -= requests) < 0)?.latencyUs ?? 0;
 }
 
-function countOf(samples: readonly LatencySample[]): number {
+/** Returns the number of requests that the samples represent. */
+export function countOf(samples: readonly Pick<LatencySample, "requests">[]): number {
   return samples.reduce((sum, { requests }) => sum + requests, 0);
 }

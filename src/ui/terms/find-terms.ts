@@ -10,10 +10,10 @@ const anyName = new RegExp(
   "gi",
 );
 
-/** A text in pieces, some of which are terms. */
+/** A segment of text: either plain text or a glossary term. */
 export type Piece = string | { readonly text: string; readonly term: Term };
 
-/** The term called exactly so, whatever the case of its letters. */
+/** Returns the glossary term with this name, ignoring case. */
 export function termNamed(name: string): Term | undefined {
   return byName.get(name.toLowerCase());
 }
