@@ -54,7 +54,7 @@ const RATE_EPSILON = 1e-14;
 /** Returns the cycles that the components of a scenario declare, the slowest first. */
 export function cyclesOf({ document }: Scenario): DeclaredCycle[] {
   const cycles: DeclaredCycle[] = [];
-  for (const { name = "cluster", settings, optionsAt } of systemsOf(document)) {
+  for (const { name = "cluster", program, settings, optionsAt } of systemsOf(document)) {
     const { pauses, ttl = Infinity } = settings.options as CycleOptions;
     if (pauses !== undefined) {
       const periodUs = Math.round(meanUs(pauses.every));
@@ -63,7 +63,8 @@ export function cyclesOf({ document }: Scenario): DeclaredCycle[] {
       cycles.push({ path: [...optionsAt, "pauses"], description, periodUs, mayActEarly });
     }
     if (ttl < Infinity) {
-      const description = `entries of "${name}" expire after ${formatDuration(ttl)}`;
+      const items = program.name === "queue" ? "messages" : "entries";
+      const description = `${items} of "${name}" expire after ${formatDuration(ttl)}`;
       cycles.push({ path: [...optionsAt, "ttl"], description, periodUs: ttl, mayActEarly: true });
     }
   }

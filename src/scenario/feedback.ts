@@ -7,6 +7,8 @@ interface FeedbackOptions {
   readonly ejects?: unknown;
   readonly checks?: unknown;
   readonly retries?: { readonly most?: number };
+  readonly deliveries?: number;
+  readonly expiries?: number;
   /** The preset, which the other options override. */
   readonly like?: FeedbackOptions;
 }
@@ -18,7 +20,8 @@ interface FeedbackOptions {
 export function findFeedback(scenario: Scenario): string[] {
   const topology = new Topology(scenario);
   const ofSystems = topology.systems.flatMap(({ name = "cluster", program, settings }) => {
-    const { contention, ejects, checks, retries, like } = settings.options as FeedbackOptions;
+    const options = settings.options as FeedbackOptions;
+    const { contention, ejects, checks, retries, like } = options;
     const isBalancer = program.name === "balancer";
     return [
       contention !== undefined && `contention in "${name}"`,
@@ -26,7 +29,7 @@ export function findFeedback(scenario: Scenario): string[] {
         (ejects ?? checks ?? like?.ejects ?? like?.checks) !== undefined &&
         `ejection by "${name}"`,
       isBalancer && (retries?.most ?? like?.retries?.most ?? 0) > 0 && `retries by "${name}"`,
-      program.name === "queue" && `redelivery by "${name}"`,
+      program.name === "queue" && canRedeliver({ ...like, ...options }) && `redelivery by "${name}"`,
     ];
   });
   const ofCalls = topology.edges.flatMap(({ from, policy }) => {
@@ -39,4 +42,9 @@ export function findFeedback(scenario: Scenario): string[] {
     return [retries && `retries by ${caller}`, policy?.hedge !== undefined && `hedging by ${caller}`];
   });
   return Array.from(new Set([...ofSystems, ...ofCalls].filter((text) => typeof text === "string")));
+}
+
+/** With `expiries`, expired leases have a limit of their own. */
+function canRedeliver({ deliveries = Infinity, expiries = deliveries }: FeedbackOptions): boolean {
+  return deliveries > 1 || expiries > 1;
 }

@@ -52,6 +52,19 @@ it("warns about pauses only if the first one is after the run", () => {
   expect(warningsOf(parse(document(PAUSES, "40s")))).toEqual([]);
 });
 
+it.each([
+  ["", ['redelivery by "s"']],
+  ["deliveries: 2", ['redelivery by "s"']],
+  ["deliveries: 1, expiries: 2", ['redelivery by "s"']],
+  ["deliveries: 1", []],
+])("finds feedback in a queue with { %s } only if it can redeliver", (options, feedback) => {
+  const text = document("", "5s").replace(
+    "s: { work: 10ms,  }",
+    `w: { work: 10ms }, s: { program: queue, calls: w, ${options} }`,
+  );
+  expect(findFeedback(parse(text))).toEqual(feedback);
+});
+
 it("finds feedback in retries, but not in a timeout alone", () => {
   expect(findFeedback(parse(document("", "5s", "timeout: 1s")))).toEqual([]);
   expect(findFeedback(parse(document("", "5s", "timeout: 1s, retry: { attempts: 3 }")))).toEqual([
