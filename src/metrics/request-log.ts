@@ -18,6 +18,8 @@ export interface RequestBins {
   readonly latencySquares: number[];
   /** The time at which the last of the completed requests completed, µs; 0 if none has. */
   readonly lastEndUs: number[];
+  /** The longest duration of a completed request, successful or not, µs; 0 if none has completed. */
+  readonly longestUs: number[];
 }
 
 /** Completed requests of a similar duration per bin of completion time, as parallel columns. Plain data. */
@@ -83,7 +85,7 @@ export function recordEnd(series: RequestSeries, startUs: number, endUs: number,
 }
 
 /** The sums of the columns of `RequestBins` over a time span. */
-export type RequestTotals = Record<Exclude<keyof RequestBins, "timesUs" | "lastEndUs">, number>;
+export type RequestTotals = Record<Exclude<keyof RequestBins, "timesUs" | "lastEndUs" | "longestUs">, number>;
 
 /** Sums the bins that start in `fromUs` ≤ t < `toUs`. */
 export function sumBins(bins: RequestBins, fromUs: number, toUs: number): RequestTotals {
@@ -192,6 +194,7 @@ function mergeBins(parts: readonly RequestBins[]): RequestBins {
     latencyUs: merge("latencyUs"),
     latencySquares: merge("latencySquares"),
     lastEndUs: merge("lastEndUs", Math.max),
+    longestUs: merge("longestUs", Math.max),
   };
 }
 
@@ -204,6 +207,7 @@ export function createBins(): RequestBins {
     latencyUs: [],
     latencySquares: [],
     lastEndUs: [],
+    longestUs: [],
   };
 }
 
@@ -221,6 +225,7 @@ function appendRequest(bins: RequestBins, timeUs: number): number {
   bins.latencyUs.push(0);
   bins.latencySquares.push(0);
   bins.lastEndUs.push(0);
+  bins.longestUs.push(0);
   return last + 1;
 }
 
@@ -233,6 +238,7 @@ function addOutcome(
 ): void {
   const latencyUs = endUs - startUs;
   bins.lastEndUs[row] = endUs;
+  if (latencyUs > bins.longestUs[row]!) bins.longestUs[row] = latencyUs;
   if (!isSuccess) {
     bins.failed[row]!++;
     return;

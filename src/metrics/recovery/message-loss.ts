@@ -124,6 +124,7 @@ function toOutcomes(
     bins.latencyUs.push(0);
     bins.latencySquares.push(0);
     bins.lastEndUs.push(timeUs);
+    bins.longestUs.push(0);
   });
   return bins;
 }

@@ -120,7 +120,9 @@ export function checkClientGroup(group: ClientGroupEvidence, evidence: RecoveryE
     ...(excess === undefined && group.closedLoopClients > 0
       ? [checkClientTime(group, owner, streams, evidence)]
       : []),
-    ...(group.closedLoopClients > 0 && group.stoppedClients === 0 && evidence.hasLastingFault
+    ...(group.closedLoopClients > 0 &&
+    group.stoppedClients === 0 &&
+    (evidence.hasLastingFault || evidence.isLoadRaised)
       ? [checkClosedLoopRate(group, owner, evidence)]
       : []),
     ...(isOutageOver ? checkAll((stream) => checkResidualFailures(stream, evidence)) : []),
@@ -812,15 +814,20 @@ const MIN_SLOWDOWN = 1.1;
 export function findSlowdown(evidence: RecoveryEvidence, normalFromUs: number): string | undefined {
   const { groups, faultEndUs, endUs } = evidence;
   const fromUs = Math.max(normalFromUs, (faultEndUs + endUs) / 2);
-  const variance = (totals: RequestTotals): number =>
-    (assumedDeviation(totals) * assumedDeviation(totals)) / totals.succeeded;
+  const variance = (deviationUs: number, { succeeded }: RequestTotals): number =>
+    (deviationUs * deviationUs) / succeeded;
   const [slowest] = groups
     .flatMap((group) => streamsOf(group, evidence))
     .flatMap((stream) => {
       const [before, after] = [normalOf(stream), sumBins(stream.bins, fromUs, endUs)];
       if (before.succeeded === 0 || after.succeeded === 0) return [];
       const factor = meanLatency(after) / meanLatency(before);
-      const errorUs = Math.sqrt(variance(before) + variance(after));
+      // Starved clients complete few requests. A deviation assumed from their own mean would hide any slowdown.
+      const deviationUs =
+        after.succeeded >= MIN_SLOW_REQUESTS && after.succeeded < MIN_REQUESTS
+          ? Math.max(latencyDeviation(after), latencyDeviation(before), 2 * meanLatency(before))
+          : assumedDeviation(after);
+      const errorUs = Math.sqrt(variance(assumedDeviation(before), before) + variance(deviationUs, after));
       return factor > MIN_SLOWDOWN && meanLatency(after) > meanLatency(before) + 3 * errorUs
         ? { stream, factor }
         : [];
@@ -1003,20 +1010,17 @@ export function describeImpact(
     Array.from(operations.values(), ({ byStart }) => byStart),
   );
   let [fromUs, toUs, slowestUs] = [Infinity, 0, 0];
-  for (const { timesUs, lastEndUs, failed } of series) {
+  for (const { timesUs, lastEndUs, longestUs, failed } of series) {
     const usualUs = lastEndUs.reduce(
       (us, endUs, row) =>
-        endUs <= startUs && timesUs[row]! + REQUEST_BIN_US <= startUs
-          ? Math.max(us, endUs - timesUs[row]!)
-          : us,
+        endUs <= startUs && timesUs[row]! + REQUEST_BIN_US <= startUs ? Math.max(us, longestUs[row]!) : us,
       0,
     );
     for (let row = 0; timesUs[row]! < normalUs; row++) {
       const [binUs, binEndUs, endUs] = [timesUs[row]!, timesUs[row]! + REQUEST_BIN_US, lastEndUs[row]!];
       if (endUs < startUs) continue;
-      // Start times are known only to within a bin, so the duration is a lower bound.
-      const isSlow = endUs - binEndUs > Math.max(MIN_OVERDUE_US, MAX_LATENCY_FACTOR * usualUs);
-      if (isSlow) slowestUs = Math.max(slowestUs, endUs - binEndUs);
+      const isSlow = longestUs[row]! > Math.max(MIN_OVERDUE_US, MAX_LATENCY_FACTOR * usualUs);
+      if (isSlow) slowestUs = Math.max(slowestUs, longestUs[row]!);
       if (isSlow || failed[row]! > 0) [fromUs, toUs] = [Math.min(fromUs, binUs), Math.max(toUs, binEndUs)];
     }
   }
@@ -1227,6 +1231,13 @@ function checkClosedLoopRate(
       state: "unclear",
       description: `${description}, which is a short baseline`,
       advice: LATER_FAULT,
+    };
+  // Closed-loop clients give way to a higher load, so only an objective can tell whether their share is enough.
+  if (!evidence.hasLastingFault)
+    return {
+      state: "unclear",
+      description,
+      advice: changeScenario("Compare the `throughput` of these clients with your own objective"),
     };
   if (counts.at(-1)! >= limit && counts.at(-1)! > maximum(counts.slice(0, -1)))
     return { state: "unclear", description };

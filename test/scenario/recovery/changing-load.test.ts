@@ -91,3 +91,35 @@ describe("the reason of an inconclusive verdict", () => {
     ).toMatch(/are overdue, against a limit/);
   });
 });
+
+describe("clients that give way to a lasting rise of the load", () => {
+  const verdict = (rate: number, think = "0ms"): string =>
+    verdictOf(
+      "s: { slots: 1, work: 10ms, queue: priority }",
+      `c: { calls: s, rate: 50/s, arrivals: constant, priority: 0, mix: { read: 1 }, policy: {} },
+        d: { calls: s, nodes: 1, think: ${think}, priority: 9, mix: { read: 1 }, policy: {} }`,
+      `{ at: 10s, load: c, to: ${rate}/s }`,
+      60,
+    );
+
+  // The closed-loop client gets what is left of the capacity of 100 requests per second.
+  it.each([
+    [99, 1],
+    [99.8, 0.2],
+  ])("are not recovered if a load of %d per second leaves them %d", (rate, left) => {
+    expect(verdict(rate)).toContain(
+      `Recovery inconclusive: the goodput of "d" is ${left} per second from 35 s to 60 s, against 50 per second`,
+    );
+  });
+
+  it("are recovered if they keep most of their goodput", () => {
+    expect(verdict(55)).toMatch(/^Recovered immediately/);
+  });
+
+  it("are reported as slower even if they complete few requests", () => {
+    // The server is free once in 4 s, and "d" thinks for 3 s of them.
+    expect(verdict(99.75, "3s")).toMatch(
+      /the mean latency of requests of "d" from 35 s to 60 s is 1 s, up from 14 ms/,
+    );
+  });
+});

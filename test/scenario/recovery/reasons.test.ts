@@ -262,11 +262,11 @@ it("names a down dependency that only a few requests need", () => {
 
 it.each([
   // The request at the start of the pause waits for all 3 s of it.
-  ["pause", /; of the \d+ requests from 5 s to [78](\.\d)? s, the slowest took at least 2\.9 s$/],
+  ["pause", /; of the \d+ requests from 5 s to [78](\.\d)? s, the slowest took at least 3 s$/],
   // All requests of the 3 s are lost, and time out after 5 s.
   [
     "crash",
-    /; of the 150 requests from 5 s to 8 s, 150 failed or timed out and the slowest took at least 4\.9 s$/,
+    /; of the 150 requests from 5 s to 8 s, 150 failed or timed out and the slowest took at least 5 s$/,
   ],
 ])("states the origin of the recovery time and the impact of a %s", (kind, impact) => {
   const run = createRun(
@@ -308,4 +308,20 @@ run: { until: 60s }`),
   expect(impact).toMatch(expected);
   const counts = Array.from(impact.matchAll(/(\d+) (failed|before|from)/g), ([, count]) => Number(count));
   expect(JSON.stringify(summary)).toContain(`succeeded, ${counts.reduce((a, b) => a + b)} failed`);
+});
+
+it("includes the requests that are only just slow in the impact", () => {
+  // Each of the 50 requests of the crash is retried at least once, after the default timeout of 500 ms.
+  const run = createRun(
+    open(`lightcone: 1
+title: T
+services: { s: { work: 1ms } }
+clients: { c: { calls: s, rate: 50/s, arrivals: constant, mix: { read: 1 } } }
+faults: [{ at: 10s, crash: s1, for: 1s }]
+run: { until: 20s }`),
+  );
+  run.advance();
+  expect(run.result().summary.detail).toMatch(
+    /; of the 50 requests from 10 s to 11 s, the slowest took at least 1 s$/,
+  );
 });
