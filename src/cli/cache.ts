@@ -145,7 +145,7 @@ function report(
     return entries.length > SIZES_WITH_HITS ? ratio : `${ratio} (${thousands(hits)})`;
   };
   return [
-    `${file}: ${thousands(keys.length)} requests for ${thousands(distinct)} keys`,
+    `${file}: ${counted(keys.length, "request")} for ${counted(distinct, "key")}`,
     "",
     ...table([
       ["entries", ...entries.map(thousands)],
