@@ -1,4 +1,4 @@
-import { addValue, createMoments, type Moments } from "../../base/index.ts";
+import { addValue, type Moments } from "../../base/index.ts";
 import { difference, meanInterval } from "./mean.ts";
 import { shareInterval } from "./share.ts";
 
@@ -20,7 +20,15 @@ export interface SampleMean {
 }
 
 export function createTally(values: readonly number[] = []): Tally {
-  const tally = { ...createMoments(), min: Infinity, max: -Infinity, countAtMin: 0, countAtMax: 0 };
+  const tally = {
+    count: 0,
+    mean: 0,
+    squares: 0,
+    min: Infinity,
+    max: -Infinity,
+    countAtMin: 0,
+    countAtMax: 0,
+  };
   for (const value of values) addToTally(tally, value);
   return tally;
 }
