@@ -5,7 +5,6 @@ import { usePlayhead } from "../state/playhead-store.ts";
 import { useCompared } from "../state/run-store.ts";
 import type { TimelineRows, TimeScale } from "../transport/timeline-scale.ts";
 import type { BranchRow } from "./branch-tree.ts";
-import "./branches.css";
 
 interface Props {
   readonly rows: readonly BranchRow<BranchInfo>[];

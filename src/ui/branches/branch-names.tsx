@@ -8,6 +8,7 @@ import type { TimelineRows } from "../transport/timeline-scale.ts";
 import { setBranchList, useBranchList } from "./branch-list-store.ts";
 import { BranchList } from "./on-demand.ts";
 import type { BranchRows } from "./use-branch-rows.ts";
+import "./branches.css";
 
 /** Names before the lines: the run on the page, whose name opens the list, and the others, which a press shows. */
 export function BranchNames({

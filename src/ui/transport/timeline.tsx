@@ -1,6 +1,6 @@
 import { Suspense, useMemo, useRef, useState, type ReactNode } from "react";
-import { BranchLines } from "../branches/branch-lines.tsx";
 import { BranchNames } from "../branches/branch-names.tsx";
+import { BranchLines } from "../branches/on-demand.ts";
 import { useBranchRows } from "../branches/use-branch-rows.ts";
 import { secondsText } from "../format/time.ts";
 import { clampedScale } from "../parts/linear-scale.ts";
@@ -55,7 +55,9 @@ export function Timeline(): ReactNode {
             <Axis x={x} rows={rows} isPhone={isPhone} />
             <FaultMarks marks={marks} labels={labels.of} x={x} rows={rows} />
             <Computed x={x} rows={rows} untilUs={untilUs} isPhone={isPhone} />
-            {!isPhone && <BranchLines rows={branches.rows} x={x} heights={rows} />}
+            {!isPhone && branches.rows.length > 0 && (
+              <BranchLines rows={branches.rows} x={x} heights={rows} />
+            )}
             <MomentMarks x={x} rows={rows} isPhone={isPhone} onPress={scrub.offer} />
             <Head x={x} rows={rows} />
           </>
