@@ -214,7 +214,9 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
     duplicates: deliveries.map(({ system, doubled }) => [doubled.length, `in "${system}"`]),
     stoppedEarly: done ? undefined : `at ${untilUs / 1e6} s of ${cluster.spec.untilUs / 1e6} s`,
     isAboutChecks:
-      document.concept !== "overload" && (document.services === undefined || document.checks !== undefined),
+      document.concept !== "overload" &&
+      (document.services === undefined || document.checks !== undefined) &&
+      !isReadOnlyRecovery(view, recovery),
   });
   const metrics = scenario.metrics.map((metric, index) => {
     if (unreached[index] !== undefined) return [metric.text, null] as const;
@@ -291,4 +293,10 @@ export function countOperations({ history, observer }: Cluster): Record<EntryTyp
   const counts = { invoke: 0, ok: 0, fail: 0, info: 0 };
   for (const { type } of valuesOf(history)) counts[type]++;
   return counts;
+}
+
+/** Without writes, a consistency check passes trivially, so a recovery that took time is the more informative result. */
+function isReadOnlyRecovery(view: RunView, recovery: Recovery | undefined): boolean {
+  if (recovery?.kind !== "recovered" || recovery.recoveryTimeUs === 0) return false;
+  return view.operations.length > 0 && view.operations.every(({ f }) => f === "read");
 }

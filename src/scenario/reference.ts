@@ -173,7 +173,7 @@ function checksPart(): string[] {
     "that applies: a violated check, lost updates, no recovery, an early stop, fewer than half of the requests succeeding, a backlog that is still growing,",
     "discarded messages, undelivered updates, a large backlog that remains (more than 50 items and more than one second of work, throughout the last second;",
     "it follows a low availability, and is omitted after undelivered updates or a failed or inconclusive recovery; a smaller one counts if its oldest message has waited for more than a second and a tenth of the run), unconfirmed deliveries (they also follow a low availability), an undecided check. Otherwise it is the check that passed or, for `concept: overload` and for services without `checks`, the recovery,",
-    "an availability below 99%, updates that were applied more than once, or the availability. Repeated updates precede a recovery under a lasting fault. Counts of messages and updates are not added up over",
+    "an availability below 99%, updates that were applied more than once, or the availability. If clients only read, a recovery that took time precedes a check that passed. Repeated updates precede a recovery under a lasting fault. Counts of messages and updates are not added up over",
     "consumer groups or systems, because one message can count in several: the result gives the largest count, as a lower bound.",
     "A growing backlog can be that of a system, of a node's CPU, disk or outgoing link, or the requests in flight of a client group.",
     "If `--set` or an edit in the web app changes the model or `run.until` beyond a claim's `with`, the run does not test the claim's sentence.",

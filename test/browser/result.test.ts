@@ -68,7 +68,7 @@ browserTest("a handout states the result only with its answers", async ({ visit 
 const PAUSED_STORE = `lightcone: 1
 title: A short pause
 cluster: { nodes: 1, program: single-node, cpu: 2ms }
-workload: { clients: 20, rate: 100/s, mix: { read: 100 }, timeout: 200ms, retry: false }
+workload: { clients: 20, rate: 100/s, mix: { read: 90, write: 10 }, timeout: 200ms, retry: false }
 faults: [{ at: 2s, pause: n1, for: 500ms }]
 run: { until: 10s }
 checks: [linearizable]

@@ -154,6 +154,19 @@ run: { until: 10s }`).summary;
     expect(reportedChecks(checks).map(({ name }) => name)).toEqual(["service/littles-law"]);
   });
 
+  it.each([
+    ["{ read: 100 }", /^Recovered after /],
+    ["{ read: 99, write: 1 }", /^Linearizable$/],
+  ])("leads with the recovery only if the check is vacuous: mix %s", (mix, title) => {
+    const { summary } = run(`cluster: { nodes: 1, program: single-node, cpu: 5ms }
+network: { latency: 1ms }
+workload: { clients: 10, rate: 150/s, mix: ${mix}, timeout: 300ms, retry: false }
+faults: [{ at: 5s, pause: n1, for: 1s }]
+run: { until: 20s }
+checks: [linearizable]`);
+    expect(summary.title).toMatch(title);
+  });
+
   const expected = { expected: "invalid" } as const;
   const linearizable = [check("linearizable", "valid"), check("raft/log-matching", "valid")];
   const recovered = { kind: "recovered", faultEndUs: 0, recoveryTimeUs: 1_200_000, faults: 1 } as const;
