@@ -1,3 +1,4 @@
+import type { Page } from "playwright-core";
 import { expect } from "vitest";
 import { axeFindings, browserTest, screenshot } from "./browser.ts";
 import { documentAddress } from "./document-address.ts";
@@ -54,6 +55,72 @@ browserTest("a projector shows the whole result", async ({ openPage }) => {
   expect(await words.evaluate((element) => element.scrollWidth <= element.clientWidth)).toBe(true);
   await screenshot(page, "result-projector");
 });
+
+const WIDTHS = [390, 600, 768, 999, 1000, 1024, 1100, 1280, 1366, 1440, 1920];
+
+/** Describes how the header fails to show its main result in at most two lines. */
+function headerDefects(page: Page): Promise<string[]> {
+  return page.locator(".head").evaluate((head) => {
+    const words = head.querySelector(".run-result .verdict > span")!;
+    const range = document.createRange();
+    range.selectNodeContents(words);
+    const text = range.getBoundingClientRect();
+    const lines = new Set(Array.from(range.getClientRects(), ({ top }) => top)).size;
+    const isCovered = Array.from(head.querySelectorAll("h1, nav > *"), (one) =>
+      one.getBoundingClientRect(),
+    ).some(
+      (box) =>
+        box.left < text.right &&
+        box.right > text.left &&
+        box.top < text.bottom - 4 &&
+        box.bottom > text.top + 4,
+    );
+    return [
+      text.width === 0 && "hidden",
+      text.width > words.getBoundingClientRect().width + 0.1 && "truncated",
+      lines > 2 && `${lines} lines`,
+      text.bottom > head.getBoundingClientRect().bottom && "below the header",
+      isCovered && "overlapped",
+      head.scrollWidth > innerWidth && "header wider than the window",
+    ].filter((defect) => defect !== false);
+  });
+}
+
+for (const [kind, query] of [
+  ["plain link", ""],
+  ["class link", "?class=7b&hide=changes"],
+] as const)
+  browserTest(
+    `the main result of a ${kind} is readable at every width, also projected`,
+    async ({ openPage }) => {
+      const defects: string[] = [];
+      for (const [name, hasQuestion] of [
+        ["how-long-a-stall", false],
+        ["retry-storm", true],
+      ] as const) {
+        const { page } = await openPage(`#/run/overload/${name}${query}`, {
+          reducedMotion: "reduce",
+        });
+        await opened(page);
+        if (hasQuestion) await page.getByRole("button", { name: "Show them now" }).click();
+        await page.locator(".head .run-result").waitFor();
+        for (const mode of ["usual", "projector"]) {
+          if (mode === "projector") await pageTool(page, "Projector");
+          for (const width of WIDTHS) {
+            await page.setViewportSize({ width, height: 720 });
+            await page
+              .locator(`.head ${mode === "usual" && width >= 1000 ? "button" : "span"}.run-result`)
+              .waitFor();
+            defects.push(
+              ...(await headerDefects(page)).map((defect) => `${name}, ${mode}, ${width} px: ${defect}`),
+            );
+          }
+        }
+        await page.close();
+      }
+      expect(defects).toEqual([]);
+    },
+  );
 
 browserTest("a handout states the result only with its answers", async ({ visit }) => {
   const { page, problems } = await visit("#/handout/consensus/lease-read");
