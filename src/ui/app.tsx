@@ -1,4 +1,4 @@
-import { Suspense, type ReactNode } from "react";
+import { Suspense, type ReactElement, type ReactNode } from "react";
 import { isEmbedded } from "./embed/is-embedded.ts";
 import { onDemand } from "./parts/on-demand.tsx";
 import { Announcer } from "./parts/announcer.tsx";
@@ -7,7 +7,7 @@ import { Hatches } from "./parts/hatches.tsx";
 import { findScenario, firstScenario } from "./gallery/scenarios.ts";
 import { LabPage } from "./lab/lab-page.tsx";
 import { Notices } from "./notice/notices.tsx";
-import { useVisit } from "./route/address.ts";
+import { useVisit, type Visit } from "./route/address.ts";
 import { useRefusal } from "./route/refusal-store.ts";
 import { parseRoute, type Route } from "./route/route.ts";
 
@@ -50,7 +50,13 @@ function Page(): ReactNode {
   const visit = useVisit();
   const refusal = useRefusal((state) => state.refusal);
   const route = parseRoute(visit.hash, firstScenario?.name ?? "");
-  if (refusal?.visit === visit.count) return <UnknownPage what={refusal.why} />;
+  const page = refusal?.visit === visit.count ? <UnknownPage what={refusal.why} /> : pageOf(route, visit);
+  // Without the key, the previous page stays mounted while the next one loads. A run would keep playing there, and its updates would keep
+  // React from rendering the next page. All routes to a run share one key, so that the run stays if the next document is invalid.
+  return <Suspense key={page?.type === LabPage ? "run" : route.page}>{page}</Suspense>;
+}
+
+function pageOf(route: Route, visit: Visit): ReactElement | null {
   if (route.page === "gallery") return <GalleryPage />;
   if (route.page === "matrix") return <MatrixPage {...route} />;
   if (route.page === "find") return <FindPage {...route} />;

@@ -106,8 +106,7 @@ export const browserTest = vitestTest.extend<Fixtures>({
       await page.emulateMedia({ reducedMotion: "reduce", colorScheme: look.colorScheme ?? "light" });
       problems.length = 0;
       await page.evaluate((hash) => void (location.hash = hash), path);
-      // The previous page has controls too, such as a file input, which a test must not find. While the next page loads,
-      // React hides the previous one but keeps it in the document.
+      // The previous page has controls too, such as a file input, which a test must not find.
       await page
         .getByRole("heading", { name: ELSEWHERE, includeHidden: true })
         .waitFor({ state: "detached" });

@@ -219,3 +219,16 @@ browserTest("from the gallery to a running scenario in one click", async ({ visi
   await opened(page);
   expect(problems).toEqual([]);
 });
+
+browserTest("leaving a run closes it before the next page has loaded", async ({ openPage }) => {
+  const { page, problems } = await openPage("#/run/consensus/lease-read");
+  await opened(page);
+  let release = (): void => {};
+  const released = new Promise<void>((resolve) => (release = resolve));
+  await page.route("**/answers-page-*.js", (route) => released.then(() => route.continue()));
+  await page.evaluate(() => void (location.hash = "#/answers"));
+  await page.locator(".lab").waitFor({ state: "detached" });
+  release();
+  await page.getByRole("heading", { name: "Your answers" }).waitFor();
+  expect(problems).toEqual([]);
+});
