@@ -37,6 +37,7 @@ export function suspendCpu(cluster: Cluster, node: Node): WaitingEvent[] {
         // The message was charged in advance for time that has not passed yet.
         payload: isMessage(kind) ? addReceiverTime(payload as Message, ownUs - leftUs, -ownUs) : payload,
         dueUs: nowUs,
+        arrivalUs: queue.since[slot]!,
         cpuTurns: leftUs === 0 ? 0 : leftUs / cpuUs,
       };
       unregister(cluster, node, slot, kind, event.tag, event.extra);
@@ -68,6 +69,7 @@ export function requeue(cluster: Cluster, node: Node, events: readonly WaitingEv
             ...event,
             payload,
           });
+    queue.since[slot] = event.arrivalUs;
     register(cluster, node, slot, kind, tag, extra);
     node.busyUntilUs = Math.max(node.busyUntilUs, nowUs + leftUs);
     if (leftUs > 0) markUsed(cluster, node, "cost");

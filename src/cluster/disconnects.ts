@@ -70,7 +70,7 @@ export function watchForSilence(
 export function isStillAnswered(cluster: Cluster, connection: Connection, look: Popped): boolean {
   const node = cluster.nodes[look.node]!;
   if (node.status === "paused") {
-    node.backlog.push({ ...look, dueUs: cluster.nowUs });
+    node.backlog.push({ ...look, dueUs: cluster.nowUs, arrivalUs: cluster.nowUs });
     return true;
   }
   const end = endOf(connection, look.node);

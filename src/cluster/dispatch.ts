@@ -56,6 +56,9 @@ export function next(cluster: Cluster, untilUs: number): boolean {
     return true;
   }
   const node = cluster.nodes[nodeId]!;
+  const hasWaited =
+    kindOf(kind) === EventKind.deliver && ((kind & ARRIVED) !== 0 || extra === DropReason.crash);
+  const arrivalUs = hasWaited ? queue.since[slot]! : queue.nowUs;
   countCpuRequest(node, kind, payload, -1);
   if (kind !== EventKind.deliver) unregister(cluster, node, slot, kind, tag, extra);
   if (numberIn(extra) > 0 && (kind === EventKind.deliver || kind === EventKind.disconnect)) {
@@ -63,9 +66,10 @@ export function next(cluster: Cluster, untilUs: number): boolean {
     if (receivePacket(cluster, cluster.connections!, packet)) return true;
   }
   if (node.status === "paused" || (node.costUs > 0 && (kind & PROCESSED) === 0)) {
-    if (hasToWait(cluster, node, kind, peer, tag, extra, cause, payload)) return true;
+    if (hasToWait(cluster, node, kind, peer, tag, extra, cause, payload, arrivalUs)) return true;
   }
   handle(cluster, kind, node, peer, tag, extra, cause, payload);
+  if (hasWaited) cluster.kernel.trace.recordWait(queue.nowUs - arrivalUs);
   return true;
 }
 
@@ -151,6 +155,7 @@ function hasToWait(
   extra: number,
   cause: number,
   payload: unknown,
+  arrivalUs: number,
 ): boolean {
   if (node.status === "down" || kind === EventKind.start) return false;
   let queued = kind;
@@ -177,6 +182,7 @@ function hasToWait(
       cause,
       payload,
       dueUs: cluster.nowUs,
+      arrivalUs,
     });
     return true;
   }
@@ -189,6 +195,7 @@ function hasToWait(
   const timed =
     kindOf(kind) === EventKind.deliver ? addReceiverTime(payload as Message, waitUs, cpuUs) : payload;
   const slot = queue.schedule(node.busyUntilUs, queued | PROCESSED, node.id, peer, tag, extra, cause, timed);
+  queue.since[slot] = arrivalUs;
   register(cluster, node, slot, kind, tag, extra);
   countCpuRequest(node, queued | PROCESSED, payload, 1);
   return true;

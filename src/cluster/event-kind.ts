@@ -31,7 +31,7 @@ export type EventKind = (typeof EventKind)[keyof typeof EventKind];
 
 /** Set on a queued event that has already waited for its node's processor, */
 export const PROCESSED = 128;
-/** and on a queued message that has reached its node, and there waits: no fault of the network can touch it any more. */
+/** and on a queued message that has reached its node and waits there, out of reach of network faults. Its `since` is its arrival time. */
 export const ARRIVED = 64;
 
 /** The kind of a queued event, without such marks. */

@@ -34,17 +34,42 @@ export function crash(cluster: Cluster, node: Node): void {
 
 /** Discards the events that wait for a node's CPU or for its pause to end. Each message among them is recorded as dropped. */
 function dropQueued({ kernel: { queue } }: Cluster, node: Node): void {
-  const drop = (kind: number, peer: number, tag: number, cause: number, payload: unknown): void => {
-    if (kindOf(kind) === EventKind.deliver)
-      queue.schedule(queue.nowUs, EventKind.deliver, node.id, peer, tag, DropReason.crash, cause, payload);
+  const drop = (
+    kind: number,
+    peer: number,
+    tag: number,
+    cause: number,
+    payload: unknown,
+    arrivalUs: number,
+  ): void => {
+    if (kindOf(kind) !== EventKind.deliver) return;
+    const slot = queue.schedule(
+      queue.nowUs,
+      EventKind.deliver,
+      node.id,
+      peer,
+      tag,
+      DropReason.crash,
+      cause,
+      payload,
+    );
+    queue.since[slot] = arrivalUs;
   };
-  for (const { kind, peer, tag, cause, payload } of node.backlog) drop(kind, peer, tag, cause, payload);
+  for (const { kind, peer, tag, cause, payload, arrivalUs } of node.backlog)
+    drop(kind, peer, tag, cause, payload, arrivalUs);
   if (node.busyUntilUs >= queue.nowUs) {
     const slots = queue.waiting(
       (slot) => queue.node[slot] === node.id && (queue.kind[slot]! & ARRIVED) !== 0,
     );
     for (const slot of slots) {
-      drop(queue.kind[slot]!, queue.peer[slot]!, queue.tag[slot]!, queue.cause[slot]!, queue.payload[slot]);
+      drop(
+        queue.kind[slot]!,
+        queue.peer[slot]!,
+        queue.tag[slot]!,
+        queue.cause[slot]!,
+        queue.payload[slot],
+        queue.since[slot]!,
+      );
       queue.cancel(slot);
     }
   }

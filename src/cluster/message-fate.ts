@@ -26,6 +26,8 @@ export interface PendingMessage {
   readonly cause: number;
   /** The earliest time at which it can be handled or dropped. */
   readonly dueUs: number;
+  /** When it reached its node, or is due to. */
+  readonly arrivalUs: number;
   /** True if it has reached its node, which is busy or paused. */
   readonly isQueued: boolean;
   readonly payload: unknown;
@@ -37,19 +39,30 @@ export function pendingMessages({ kernel: { queue }, nodes }: Cluster): PendingM
   queue.forEachWaiting((slot) => {
     const kind = queue.kind[slot]!;
     if (kindOf(kind) !== EventKind.deliver) return;
+    const isQueued = (kind & ARRIVED) !== 0;
     pending.push({
       from: queue.peer[slot]!,
       to: queue.node[slot]!,
       tag: queue.tag[slot]!,
       cause: queue.cause[slot]!,
       dueUs: queue.time[slot]!,
-      isQueued: (kind & ARRIVED) !== 0,
+      arrivalUs: (isQueued ? queue.since : queue.time)[slot]!,
+      isQueued,
       payload: queue.payload[slot],
     });
   });
   for (const { id, backlog } of nodes)
-    for (const { kind, peer, tag, cause, payload } of backlog)
+    for (const { kind, peer, tag, cause, arrivalUs, payload } of backlog)
       if (kindOf(kind) === EventKind.deliver)
-        pending.push({ from: peer, to: id, tag, cause, dueUs: queue.nowUs, isQueued: true, payload });
+        pending.push({
+          from: peer,
+          to: id,
+          tag,
+          cause,
+          dueUs: queue.nowUs,
+          arrivalUs,
+          isQueued: true,
+          payload,
+        });
   return pending.sort((a, b) => a.cause - b.cause || a.to - b.to || a.dueUs - b.dueUs || a.tag - b.tag);
 }

@@ -42,6 +42,7 @@ function findInFlight(cluster: Cluster, { from, to, sentUs, type, nth }: Message
     .waiting(
       (slot) =>
         queue.kind[slot] === EventKind.deliver &&
+        queue.extra[slot] !== DropReason.crash &&
         queue.since[slot] === sentUs &&
         senders.has(queue.peer[slot]!) &&
         receivers.has(queue.node[slot]!) &&

@@ -15,6 +15,8 @@ import { INITIAL_WORK_CLOCK, type WorkClock } from "./work-clock.ts";
 export interface WaitingEvent extends EventFields {
   /** When it became due, or left the CPU's queue, µs. */
   readonly dueUs: number;
+  /** When it reached the node, µs. */
+  readonly arrivalUs: number;
   /** For an event from the CPU's queue: the CPU time until it is handled, in multiples of the time of one event. */
   readonly cpuTurns?: number;
 }

@@ -52,7 +52,7 @@ const STALE_SLOT = "no event waits in the slot that was to be cancelled or moved
 export class EventQueue {
   time: Float64Array;
   sequence: Float64Array;
-  /** When each was scheduled, µs. */
+  /** When each was scheduled, µs. A caller that schedules an event again may carry the earlier time over. */
   since: Float64Array;
   kind: Uint8Array;
   node: Uint16Array;

@@ -26,6 +26,8 @@ export interface TraceColumns {
   readonly tag: Uint16Array;
   /** Index of the record that caused this one; NO_CAUSE where it came from outside the run. */
   readonly cause: Uint32Array;
+  /** How long a message waited at its busy or paused receiver before this record, µs. 0 for other events. */
+  readonly waitUs: Float64Array;
 }
 
 export const NO_CAUSE = 0xffffffff;
@@ -44,6 +46,8 @@ interface Chunk {
   /** By record: node and peer; cause; kind and tag. */
   readonly words: Int32Array;
   readonly payload: unknown[];
+  /** Allocated by the first message that waits. */
+  waitUs?: Float64Array | undefined;
 }
 
 export class Trace {
@@ -76,6 +80,12 @@ export class Trace {
     words[at + 2] = kind | (tag << 8);
     if (this.level === "full") tail.payload[offset] = payload;
     this.length++;
+  }
+
+  /** Records how long the message of the last record waited at its receiver. */
+  recordWait(waitUs: number): void {
+    if (this.level !== "off")
+      (this.#tail!.waitUs ??= new Float64Array(CHUNK_SIZE))[(this.length - 1) & CHUNK_MASK] = waitUs;
   }
 
   timeUs(index: number): number {
@@ -125,12 +135,14 @@ export class Trace {
       peer: new Uint16Array(count),
       tag: new Uint16Array(count),
       cause: new Uint32Array(count),
+      waitUs: new Float64Array(count),
     };
     for (let done = 0; done < count;) {
       const chunk = this.#chunk(from + done);
       const offset = (from + done) & CHUNK_MASK;
       const run = Math.min(CHUNK_SIZE - offset, count - done);
       columns.timeUs.set(chunk.timeUs.subarray(offset, offset + run), done);
+      if (chunk.waitUs) columns.waitUs.set(chunk.waitUs.subarray(offset, offset + run), done);
       for (let at = offset * WORDS; at < (offset + run) * WORDS; at += WORDS, done++) {
         const nodes = chunk.words[at]!;
         const what = chunk.words[at + 2]!;
@@ -195,5 +207,6 @@ function copyChunk(chunk: Chunk, length: number): Chunk {
     timeUs: chunk.timeUs.slice(),
     words: chunk.words.slice(),
     payload: chunk.payload.slice(0, length),
+    waitUs: chunk.waitUs?.slice().fill(0, length),
   };
 }

@@ -288,7 +288,7 @@ export interface Progress {
   /** All faults so far; it replaces the earlier list. Always given once a run with faults has stopped, and usually before. */
   readonly faults?: readonly FaultSpan[];
   /** Once a traced run has stopped: the messages that have no record because they were neither handled nor dropped. */
-  readonly pending?: readonly Pick<PendingMessage, "from" | "to" | "tag" | "cause" | "dueUs">[];
+  readonly pending?: readonly Pick<PendingMessage, "from" | "to" | "tag" | "cause" | "dueUs" | "arrivalUs">[];
   readonly computedUs: number;
   readonly events: number;
   readonly done: boolean;

@@ -184,7 +184,14 @@ function progress(branch: Branch, done: boolean, budget: string | undefined): Pr
   const hasStopped = (done || budget !== undefined) && sent.records === trace.length;
   const pending =
     hasStopped && !timeline.isCounted
-      ? pendingMessages(frontier).map(({ from, to, tag, cause, dueUs }) => ({ from, to, tag, cause, dueUs }))
+      ? pendingMessages(frontier).map(({ from, to, tag, cause, dueUs, arrivalUs }) => ({
+          from,
+          to,
+          tag,
+          cause,
+          dueUs,
+          arrivalUs,
+        }))
       : undefined;
   branch.done = isOver;
   // A long log takes half a second to hash: once a branch.

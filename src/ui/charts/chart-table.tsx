@@ -48,7 +48,7 @@ const HEADS: Readonly<Record<string, string>> = {
   latency: "latency of all completed:",
   completions: "completed",
   messages: "sent",
-  "on-their-way": "in flight:",
+  "on-their-way": "in flight or waiting:",
   losses: "",
   terms: "highest",
 };

@@ -106,7 +106,7 @@ function onTheirWay(bins: RunBins): Chart {
   const values = bins.peakInFlight();
   return {
     id: "on-their-way",
-    title: "Messages in flight",
+    title: "Messages in flight or waiting",
     series: values.some((value) => value > 0) ? [{ label: "peak", color: "--ink-2", values }] : [],
     text: countText,
     goTo: (bin) => goToTime((bin + 1) * bins.bins.widthUs),

@@ -32,6 +32,6 @@ export function flightsNow(): readonly Flight[] {
   const { event, timeUs } = playheadNow();
   if (data === undefined) return [];
   return flightsAt(data, event, MOST_ENDING, ({ record }) => record >= 0)
-    .newest.filter(({ endUs, sentUs }) => endUs > Math.max(Math.ceil(timeUs), sentUs + 1))
+    .newest.filter(({ arrivalUs, sentUs }) => arrivalUs > Math.max(Math.ceil(timeUs), sentUs + 1))
     .slice(-MOST_NODES);
 }

@@ -16,7 +16,7 @@ export function FlightPanel({ record }: { readonly record: number }): ReactNode 
     (state) => state.frame?.messages.find((message) => isOf(message, data?.columns, record))?.text,
   );
   if (info === undefined || data === undefined) return null;
-  const { from, to, tag, sentUs, endUs, endKind } = flightOf(data.columns, record);
+  const { from, to, tag, sentUs, arrivalUs, endUs, endKind } = flightOf(data.columns, record);
   const cause = data.columns.cause[record]!;
   const names = info.nodes;
   const isLost = isDrop(endKind);
@@ -33,10 +33,10 @@ export function FlightPanel({ record }: { readonly record: number }): ReactNode 
           { label: "sent at", value: `${secondsText(sentUs, 6)} s`, isLong: true },
           {
             label: isLost ? "will be dropped at" : "arrives at",
-            value: `${secondsText(endUs, 6)} s${isLost ? `: ${dropText(endKind)}` : ""}`,
+            value: `${secondsText(isLost ? endUs : arrivalUs, 6)} s${isLost ? `: ${dropText(endKind)}` : ""}`,
             isLong: true,
           },
-          { label: "takes", value: formatTime(endUs - sentUs), isLong: true },
+          { label: "takes", value: formatTime(arrivalUs - sentUs), isLong: true },
         ]}
       />
       <p className="panel-actions">
@@ -46,7 +46,7 @@ export function FlightPanel({ record }: { readonly record: number }): ReactNode 
           </button>
         )}
         <button type="button" className="textual" onClick={() => goToEvent(record)}>
-          To where it {isLost ? "ends" : "arrives"}
+          To where it {isLost ? "ends" : arrivalUs < endUs ? "is handled" : "arrives"}
         </button>
         <button
           type="button"
@@ -73,6 +73,6 @@ function isOf(
     message.cause === columns.cause[record] &&
     message.to === columns.node[record] &&
     message.from === columns.peer[record] &&
-    message.arrivesUs === columns.timeUs[record]
+    message.arrivesUs === flightOf(columns, record).arrivalUs
   );
 }

@@ -12,6 +12,7 @@ export class Columns {
   peer = new Uint16Array(1024);
   tag = new Uint16Array(1024);
   cause = new Uint32Array(1024);
+  waitUs = new Float64Array(1024);
 
   /** Adds records that follow those already here; `chunk.from` must be the length. */
   append(chunk: TraceColumns): void {
@@ -26,6 +27,7 @@ export class Columns {
     this.peer.set(chunk.peer, this.length);
     this.tag.set(chunk.tag, this.length);
     this.cause.set(chunk.cause, this.length);
+    this.waitUs.set(chunk.waitUs, this.length);
     this.length += chunk.count;
   }
 
@@ -40,6 +42,7 @@ export class Columns {
       peer: this.peer.subarray(from, end),
       tag: this.tag.subarray(from, end),
       cause: this.cause.subarray(from, end),
+      waitUs: this.waitUs.subarray(from, end),
     };
   }
 
@@ -64,6 +67,7 @@ export class Columns {
     this.peer = grown(this.peer, new Uint16Array(capacity));
     this.tag = grown(this.tag, new Uint16Array(capacity));
     this.cause = grown(this.cause, new Uint32Array(capacity));
+    this.waitUs = grown(this.waitUs, new Float64Array(capacity));
   }
 }
 

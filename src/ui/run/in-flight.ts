@@ -11,12 +11,14 @@ export interface Flight {
   readonly to: number;
   readonly tag: number;
   readonly sentUs: number;
+  /** When it reaches its receiver. From then until `endUs` it waits there, because the node is busy or paused. */
+  readonly arrivalUs: number;
   readonly endUs: number;
   /** The kind of the record that ends it: delivered, or how it is dropped. */
   readonly endKind: number;
 }
 
-/** Messages in flight, `all` of them counted; `newest` are those sent last, in the order of their sending. */
+/** Messages in flight or waiting at their receiver, `all` of them counted; `newest` are those sent last, in the order of their sending. */
 export interface Flights {
   readonly all: number;
   readonly newest: readonly Flight[];
@@ -34,11 +36,21 @@ export function flightsAt(
 ): Flights {
   const open = flights.at(columns, event).map((record) => flightOf(columns, record));
   const lastUs = columns.timeUs[columns.length - 1] ?? 0;
-  pending.forEach(({ from, to, tag, cause, dueUs }, index) => {
+  pending.forEach(({ from, to, tag, cause, dueUs, arrivalUs }, index) => {
     if (cause === NO_CAUSE || cause > event) return;
     const sentUs = columns.timeUs[cause]!;
     const endUs = Math.max(dueUs, lastUs + 1);
-    open.push({ record: -1 - index, cause, from, to, tag, sentUs, endUs, endKind: EventKind.deliver });
+    open.push({
+      record: -1 - index,
+      cause,
+      from,
+      to,
+      tag,
+      sentUs,
+      arrivalUs,
+      endUs,
+      endKind: EventKind.deliver,
+    });
   });
   const wanted = open.filter(isWanted).sort((a, b) => a.cause - b.cause || a.record - b.record);
   return { all: wanted.length, newest: wanted.slice(-most) };
@@ -46,7 +58,7 @@ export function flightsAt(
 
 /** Share of its way that a message has gone: 0 … 1. */
 export function progressOf(flight: Flight, timeUs: number): number {
-  const lengthUs = flight.endUs - flight.sentUs;
+  const lengthUs = flight.arrivalUs - flight.sentUs;
   return lengthUs <= 0 ? 1 : Math.min(1, Math.max(0, (timeUs - flight.sentUs) / lengthUs));
 }
 
@@ -59,6 +71,7 @@ export function flightOf(columns: Columns, record: number): Flight {
     to: columns.node[record]!,
     tag: columns.tag[record]!,
     sentUs: cause === NO_CAUSE ? 0 : columns.timeUs[cause]!,
+    arrivalUs: columns.timeUs[record]! - columns.waitUs[record]!,
     endUs: columns.timeUs[record]!,
     endKind: columns.kind[record]!,
   };

@@ -2,5 +2,4 @@
 export { CrossLinks } from "./cross-links.tsx";
 export { layoutGroups, nameSizeOf } from "./group-layout.ts";
 export { GroupTitles } from "./group-titles.tsx";
-export { flightsBesideHeld } from "./held-messages.ts";
 export { RivalLeaders } from "./rival-leaders.tsx";

@@ -16,8 +16,6 @@ interface Props {
   readonly points: readonly Point[];
   readonly isClient: (node: number) => boolean;
   readonly isPhone: boolean;
-  /** Those to draw; all of them when left out. */
-  readonly flightsOf: typeof flightsAt | undefined;
   readonly textSize: number;
   /** Of the stage, px. */
   readonly width: number;
@@ -33,7 +31,7 @@ const ASIDE = 4;
 
 /** Messages on their way, where they are at the playhead's very time. Drawn anew with every frame of the screen. */
 export function Messages(props: Props): ReactNode {
-  const { layout, points, isClient, isPhone, flightsOf = flightsAt, textSize, width, height } = props;
+  const { layout, points, isClient, isPhone, textSize, width, height } = props;
   const timeUs = usePlayhead((state) => state.timeUs);
   const event = usePlayhead((state) => state.event);
   const { isPage } = useSide();
@@ -43,7 +41,7 @@ export function Messages(props: Props): ReactNode {
     selection.kind === "event" ? selection.event : undefined,
   );
   if (data === undefined || tags === undefined) return null;
-  const { all, newest: flights } = flightsOf(data, event, MOST_MESSAGES);
+  const { all, newest: flights } = flightsAt(data, event, MOST_MESSAGES);
   const radiusOf = (node: number): number => (isClient(node) ? layout.clientSide / 2 + 2 : layout.radius + 3);
   return (
     <g className="messages">
@@ -104,7 +102,11 @@ function placeOf(
   const share = Math.min(wanted, end);
   const head = between(a, b, share, ...radii);
   const length = Math.hypot(b.x - a.x, b.y - a.y) || 1;
-  const tail = between(a, b, Math.max(0, share - TAIL / length), ...radii);
+  // A message that waits at its receiver does not move, so it has no tail.
+  const tail =
+    timeUs > flight.arrivalUs && share === 1
+      ? head
+      : between(a, b, Math.max(0, share - TAIL / length), ...radii);
   return { head, tail, isDead: wanted > end };
 }
 

@@ -35,7 +35,6 @@ import { sideWords } from "./side-words.ts";
 import { FOOT_LINE, layoutStage } from "./stage-layout.ts";
 import { StageWords } from "./stage-words.tsx";
 import { useAnimatedPoints } from "./use-animated-points.ts";
-import { QueuedMessages } from "./queued-messages.tsx";
 import { useGroupStage } from "./use-group-stage.ts";
 import { Walls } from "./walls.tsx";
 import "./stage.css";
@@ -69,6 +68,8 @@ interface DrawingProps {
 const ServicesStage = soonOnDemand(
   async () => (await import("../services/services-stage.tsx")).ServicesStage,
 );
+
+const QueuedMessages = soonOnDemand(async () => (await import("./queued-messages.tsx")).QueuedMessages);
 
 /** The drawing alone: of the run that the stores around it hold. */
 export function StageDrawing(props: DrawingProps): ReactNode {
@@ -203,7 +204,6 @@ export function ClusterDrawing({
         layout={layout}
         points={points}
         isClient={(node) => info.nodes[node]?.kind === "client"}
-        flightsOf={groupStage?.flightsBesideHeld}
         isPhone={isPhone}
         textSize={textSize}
         width={width}
@@ -281,7 +281,9 @@ export function ClusterDrawing({
           sideOf={sideOf}
         />
       )}
-      <QueuedMessages frames={frames} layout={layout} points={points} textSize={textSize} />
+      {frames?.some(({ queuedFrom }) => queuedFrom) && (
+        <QueuedMessages frames={frames} layout={layout} points={points} textSize={textSize} />
+      )}
       {groupStage !== undefined && (
         <groupStage.GroupTitles
           layout={layout}

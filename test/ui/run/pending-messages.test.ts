@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { createSession } from "../../../src/session/index.ts";
 import { RunBins } from "../../../src/ui/charts/run-bins.ts";
-import { flightsAt } from "../../../src/ui/run/in-flight.ts";
+import { flightsAt, progressOf } from "../../../src/ui/run/in-flight.ts";
 import { RunData } from "../../../src/ui/run/run-data.ts";
 import { exportText, factsOf } from "../../session/exports/facts-of.ts";
 
@@ -21,6 +21,19 @@ ${settings}
 `;
 }
 
+async function loadRun(text: string) {
+  const session = createSession(() => performance.now());
+  const opened = await session.open({ file: "pending.yaml", text, seed: "1" });
+  if (!opened.ok) throw new Error(opened.error.map(({ problem }) => problem).join());
+  const data = new RunData(opened.value);
+  for (let done = false; !done;) {
+    const progress = await session.advance(50);
+    data.append(progress);
+    done = progress.done;
+  }
+  return { session, info: opened.value, data, last: data.columns.length - 1 };
+}
+
 const server = "cluster: { nodes: 1, program: single-node";
 
 describe.each([
@@ -34,18 +47,7 @@ describe.each([
 ])("messages %s at the end of a run", (_, settings, queued) => {
   const text = scenarioWith(settings);
 
-  async function load() {
-    const session = createSession(() => performance.now());
-    const opened = await session.open({ file: "pending.yaml", text, seed: "1" });
-    if (!opened.ok) throw new Error(opened.error.map(({ problem }) => problem).join());
-    const data = new RunData(opened.value);
-    for (let done = false; !done;) {
-      const progress = await session.advance(50);
-      data.append(progress);
-      done = progress.done;
-    }
-    return { session, info: opened.value, data, last: data.columns.length - 1 };
-  }
+  const load = () => loadRun(text);
 
   it("are charted when they were sent, and stay outstanding", async () => {
     const { info, data } = await load();
@@ -87,4 +89,26 @@ describe.each([
       Array.from({ length: REQUESTS }, (_count, index) => index + 1),
     );
   });
+});
+
+it.each([
+  ["busy", "25ms", ""],
+  ["paused", "0ms", "{ at: 5ms, pause: n1, for: 70ms }"],
+  ["paused until the end", "0ms", "{ at: 5ms, pause: n1 }"],
+  ["busy and paused twice", "25ms", "{ at: 25ms, pause: n1, for: 30ms }, { at: 65ms, pause: n1, for: 9ms }"],
+  ["busy, then down", "25ms", "{ at: 75ms, crash: n1 }"],
+  ["busy, paused, then down", "25ms", "{ at: 45ms, pause: n1 }, { at: 75ms, crash: n1 }"],
+])("a message reaches a node that is %s after the link's latency", async (_, cpu, faults) => {
+  const { data, last } = await loadRun(
+    scenarioWith(`${server}, cpu: ${cpu} }\nnetwork: { latency: 1ms }\nfaults: [${faults}]`),
+  );
+  const flights = Array.from(
+    { length: last + 1 },
+    (_one, event) => flightsAt(data, event, Infinity).newest,
+  ).flat();
+  expect(flights.some(({ sentUs, endUs }) => endUs - sentUs > 10_000)).toBe(true);
+  for (const flight of flights) {
+    expect(flight.arrivalUs - flight.sentUs).toBe(1_000);
+    expect([500, 1_000].map((us) => progressOf(flight, flight.sentUs + us))).toEqual([0.5, 1]);
+  }
 });

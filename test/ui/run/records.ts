@@ -22,6 +22,7 @@ export function chunkOf(records: readonly TestRecord[], from = 0): Parameters<Co
     peer: Uint16Array.from(records, (record) => record.peer ?? record.node),
     tag: Uint16Array.from(records, (record) => record.tag ?? 0),
     cause: Uint32Array.from(records, (record) => record.cause ?? NO_CAUSE),
+    waitUs: new Float64Array(records.length),
   };
 }
 
