@@ -1,5 +1,4 @@
 import { formatPercent } from "../base/index.ts";
-import type { InputError } from "../base/index.ts";
 import {
   isPassingSelfCheck,
   provenanceOf,
@@ -80,20 +79,6 @@ export async function repeatRun(name: string, options: RepeatOptions): Promise<E
   } else tell(describe(scenario.value, result, conducted, options.runs), false);
   const isComplete = conducted.ended === undefined && result.isPrecise !== false;
   return worse(conducted.code, isComplete ? EXIT.valid : EXIT.unknown);
-}
-
-/** Flags of a single run that say nothing about many. */
-export function misusedWithRepeat(flags: Readonly<Record<string, unknown>>): InputError[] {
-  const reasons = {
-    seed: "the seeds are 1, 2, 3, … with --repeat",
-    until: "with --repeat the end is set in the scenario: --set run.until=5s",
-    trace: "a trace file holds a single run, and --repeat has many",
-    steady: "a steady mean is that of a single long run; --repeat has its own intervals",
-    why: "causes are those of a single run, and --repeat has many",
-  };
-  return Object.entries(reasons)
-    .filter(([flag]) => flags[flag] !== undefined)
-    .map(([flag, problem]) => ({ file: `--${flag}`, line: 0, column: 0, problem }));
 }
 
 function seedsOf({ runs }: ReplicationResult): string {

@@ -52,9 +52,10 @@ import {
   workersOption,
   type Repeat,
 } from "./precision-options.ts";
-import { misusedWithRepeat, repeatRun } from "./repeat.ts";
+import { repeatRun } from "./repeat.ts";
 import { warnOfOther } from "./saved-fingerprint.ts";
 import { checkTraceFile, writeTrace } from "./trace-file.ts";
+import { unusedFlags } from "./unused-flags.ts";
 
 interface RunOptions extends RunFlags {
   readonly metric: readonly string[];
@@ -104,19 +105,29 @@ export function addRun(program: Command, exit: (code: ExitCode) => void): void {
     .addOption(confidenceOption())
     .option("--runs <n>", "with --repeat 2%: runs at most", wholeNumber(MOST_RUNS), 10_000)
     .addOption(workersOption())
-    .action(async (file: string, options: RunOptions) => exit(await runOrRepeat(file, options)));
+    .action(async (file: string, options: RunOptions) => exit(await runOrRepeat(file, options, command)));
 }
 
-async function runOrRepeat(name: string, options: RunOptions): Promise<ExitCode> {
-  const { repeat, confidence, record, set, steady } = options;
-  if (repeat === undefined) {
-    if (confidence === undefined || steady === true)
-      return withEnding((ending) => run(name, options, ending));
-    const problem = "a single run has no interval; --repeat gives one, and --steady that of a mean latency";
-    return printInputErrors([{ file: "--confidence", line: 0, column: 0, problem }], options.json === true);
-  }
-  const misused = misusedWithRepeat({ ...options });
-  if (misused.length > 0) return printInputErrors(misused, options.json === true);
+async function runOrRepeat(name: string, options: RunOptions, command: Command): Promise<ExitCode> {
+  const { repeat, record, set, steady } = options;
+  const isRepeated = repeat !== undefined;
+  const unused = unusedFlags(command, {
+    confidence:
+      !isRepeated &&
+      steady !== true &&
+      "a single run has no interval; --repeat gives one, and --steady that of a mean latency",
+    workers: !isRepeated && "a single run uses one thread; --repeat runs many in parallel",
+    runs:
+      (!isRepeated || "runs" in repeat) &&
+      "only limits the runs of a precision target, such as --repeat 2%; for a fixed number of runs, use --repeat N",
+    seed: isRepeated && "the seeds are 1, 2, 3, … with --repeat",
+    until: isRepeated && "with --repeat the end is set in the scenario: --set run.until=5s",
+    trace: isRepeated && "a trace file holds a single run, and --repeat has many",
+    steady: isRepeated && "a steady mean is that of a single long run; --repeat has its own intervals",
+    why: isRepeated && "causes are those of a single run, and --repeat has many",
+  });
+  if (unused.length > 0) return printInputErrors(unused, options.json === true);
+  if (!isRepeated) return withEnding((ending) => run(name, options, ending));
   const recorded = record === undefined ? set : [...set, ["run.record", record] as const];
   return repeatRun(name, { ...options, repeat, set: recorded });
 }

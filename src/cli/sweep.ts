@@ -27,6 +27,7 @@ import { RowSink } from "./row-sink.ts";
 import { parseSetting, settingsOption } from "./settings.ts";
 import { shardOption } from "./shard-option.ts";
 import { readSource } from "./sweep-source.ts";
+import { unusedFlags } from "./unused-flags.ts";
 import { readVaried, sampleOption, varyOption, type VariedText } from "./vary-option.ts";
 import { checkTableName } from "./write-table.ts";
 
@@ -68,14 +69,25 @@ export function addSweep(program: Command, exit: (code: ExitCode) => void): void
     .addOption(shardOption())
     .addOption(new Option("--rows", "print one row a run, as CSV or with --json as JSON").conflicts("out"))
     .option("--json", "print one JSON object")
-    .action(async (file: string, flags: SweepFlags) => exit(await sweep(file, flags)));
+    .action(async (file: string, flags: SweepFlags, command: Command) =>
+      exit(await sweep(file, flags, command)),
+    );
 }
 
 /** `vary` as it was written: what its words mean depends on `sample`. */
 type SweepFlags = Omit<SweepOptions, "vary"> & VariedText;
 
-async function sweep(name: string, flags: SweepFlags): Promise<ExitCode> {
+async function sweep(name: string, flags: SweepFlags, command: Command): Promise<ExitCode> {
   const { json = false, set, time, shard, out, resume = false, redis } = flags;
+  const unused = unusedFlags(command, {
+    runs:
+      flags.precision === undefined &&
+      "only limits the runs of --precision; for a fixed number of runs, use --seeds",
+    workers: redis !== undefined && "with --redis, each `lightcone worker` sets its own number of threads",
+    against: flags.rows === true && "--rows prints runs, not comparisons",
+    confidence: flags.rows === true && flags.precision === undefined && "--rows prints runs, not intervals",
+  });
+  if (unused.length > 0) return printInputErrors(unused, json);
   const timeUs = time === undefined ? undefined : readPositive("--time", time);
   if (timeUs?.ok === false) return printInputErrors([timeUs.error], json);
   const deadlineMs = timeUs && performance.now() + timeUs.value / 1000;

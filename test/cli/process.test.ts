@@ -38,7 +38,7 @@ run: { until: 20s }`,
   );
   const { code, out } = runAfter(
     'import { setFlagsFromString } from "node:v8"; setFlagsFromString("--max-old-space-size=64");',
-    ..."sweep large.yaml --vary clients.p.rate=1/s,100000/s --runs 4 --workers 1 --json".split(" "),
+    ..."sweep large.yaml --vary clients.p.rate=1/s,100000/s --workers 1 --json".split(" "),
   );
   const { ended, cells } = JSON.parse(out) as { ended: string; cells: { runs: number }[] };
   expect([code, ended, cells[0]!.runs > 0]).toEqual([2, "memory", true]);

@@ -77,6 +77,9 @@ describe("lightcone run --repeat", () => {
     [["--repeat", "5%", "--trace", "t.json"], "--trace: a trace file holds a single run"],
     [["--repeat", "90%"], "expected a precision from 0.01% to 50%"],
     [["--confidence", "99%"], "--confidence: a single run has no interval"],
+    [["--workers", "2"], "--workers: a single run uses one thread"],
+    [["--runs", "5"], "--runs: only limits the runs of a precision target"],
+    [["--repeat", "3", "--runs", "2"], "--runs: only limits the runs of a precision target"],
     [["--repeat", "5%", "--confidence", "99"], "such as 99%"],
   ])("refuses %j", async (flags, problem) => {
     const { code, err } = await run("run", "small.yaml", ...flags);

@@ -86,3 +86,25 @@ it("cheapest warns that utilization ignores cores if it is the cost", async () =
   const { err } = await run("cheapest", file, ...flags.split(" "));
   expect(err).toContain('"utilization" counts slots');
 });
+
+it.each([
+  ["--seeds 3 --runs 2", "--runs: only limits the runs of --precision"],
+  ["--redis redis://localhost:1 --workers 2", "--workers: with --redis"],
+  ["--rows --against services.s.slots=1", "--against: --rows prints runs"],
+  ["--rows --confidence 99%", "--confidence: --rows prints runs"],
+])("sweep %s rejects the flag that has no effect", async (line, problem) => {
+  const flags = `${line} --vary services.s.slots=1,2`.split(" ");
+  const { err, code } = await run("sweep", write("a.yaml", SOURCE), ...flags);
+  expect([code, err]).toEqual([3, expect.stringContaining(problem)]);
+});
+
+it("does not call a setting ineffective if the runs stop before it applies", async () => {
+  const file = write(
+    "late.yaml",
+    `${SOURCE.replace("until: 200ms", "until: 60s, budget: { events: 100 }")}faults: [{ at: 30s, load: p, to: 60/s }]\n`,
+  );
+  const flags = "--seeds 1 --workers 1 --vary services.s.room=50,60 --json".split(" ");
+  const { out, err } = await run("sweep", file, ...flags);
+  expect(JSON.parse(out)).toHaveProperty("stoppedEarly", 2);
+  expect(err).not.toContain("changed no run");
+});
