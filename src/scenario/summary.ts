@@ -74,7 +74,7 @@ const MIN_OK_AVAILABILITY = 0.99;
 const MIN_DEGRADED_AVAILABILITY = 0.5;
 
 /**
- * Returns the main result of a run. Bad news comes first: a violated check, lost data, no recovery, an outage, an unfinished run. Claims
+ * Returns the main result of a run. Bad news comes first: a violated check, lost data, no recovery, an unfinished run, an outage. Claims
  * and expectations describe the scenario rather than the simulated system, so they follow the findings about the system.
  */
 export function summarizeRun(facts: RunFacts): Summary {
