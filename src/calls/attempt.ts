@@ -20,6 +20,7 @@ export function attempt(caller: Caller, place: number, call: Call, route: Route,
   const request = createRequest(session, call.id, call.attempts > 1 ? call.attempts : undefined, call);
   if (tenant !== undefined) request.tenant = tenant;
   if (priority !== undefined) request.priority = priority;
+  if (call.origin?.isResent) request.isResent = true;
   if (hasToken === true) request.token = caller.tokens.get(place) ?? null;
   ctx.send<ClientRequest>(call.node, request);
   ctx.setTimer("timeout", Math.max(1, Math.min(timeoutUs, leftUs)), place);

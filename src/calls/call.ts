@@ -20,7 +20,12 @@ export interface Origin {
   readonly priority?: number | undefined;
   /** Nobody waits for the answer to that request after this time, on the monotonic clock, µs. Obeyed by policies that propagate. */
   readonly untilUs: number;
+  /** The call repeats one that failed, so even its first attempt is a retry. */
+  readonly isResent?: true;
 }
+
+/** The origin of a background call, such as a flush, that repeats a failed one. */
+export const RESENT: Origin = { untilUs: Infinity, isResent: true };
 
 /** An operation under way. */
 export interface Call extends Operation, Omit<Manner, "node"> {

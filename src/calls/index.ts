@@ -1,5 +1,5 @@
 export { isSuccess } from "./attempt.ts";
-export type { Call, EndedCall, Manner, Origin } from "./call.ts";
+export { RESENT, type Call, type EndedCall, type Manner, type Origin } from "./call.ts";
 export * from "./caller.ts";
 export {
   callerBurst,

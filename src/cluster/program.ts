@@ -260,7 +260,7 @@ export interface ClientRequest extends Message, ReceiverTime {
   readonly id: number;
   /** Number of times its client has sent it to any node, this one included; 1 when left out. Links may duplicate each. */
   readonly attempt?: number;
-  /** Set by a balancer that sends it again, or by a queue for a redriven dead letter. `attempt` stays the caller's, because responses and cancellations name it. */
+  /** Set on a balancer's retry, a redriven dead letter, and a repeated publish or flush. `attempt` stays the caller's, because responses and cancellations name it. */
   readonly isResent?: true;
   readonly f: string;
   /** "" for an operation without one key of its own. */

@@ -30,6 +30,7 @@ export function sendAttempt(
   const { tenant, priority } = call.origin ?? caller.options;
   if (tenant !== undefined) request.tenant = tenant;
   if (priority !== undefined) request.priority = priority;
+  if (call.origin?.isResent) request.isResent = true;
   if (policy.propagates) {
     const leftUs = Math.min(attempt.dueUs, call.untilUs) - route.ctx.monotonicTime();
     if (leftUs < Infinity) {

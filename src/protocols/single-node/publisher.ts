@@ -1,5 +1,5 @@
 import { PersistentMap } from "../../base/index.ts";
-import { callFor, createDownstream, type Answered, type Downstream } from "../../calls/index.ts";
+import { callFor, createDownstream, RESENT, type Answered, type Downstream } from "../../calls/index.ts";
 import type { Context, Durable, Operation } from "../../cluster/index.ts";
 import { entryAt, flush, writeCell, type DurableLog } from "../replicated-log/log.ts";
 
@@ -68,13 +68,14 @@ export function publishNext(publisher: Publisher, log: DurableLog, applied: numb
     return;
   }
   publisher.isCalling = true;
+  const origin = publisher.firstSentUs === undefined ? undefined : RESENT;
   publisher.firstSentUs ??= ctx.monotonicTime();
   callFor(
     publisher.downstream,
     { index: 0 },
     0,
     entryAt(log, publisher.published + 1)!.command!,
-    undefined,
+    origin,
     ctx,
   );
 }

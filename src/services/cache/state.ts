@@ -103,6 +103,8 @@ export interface Unwritten {
   readonly version: number;
   /** The version that is on its way to the store; undefined for none. */
   readonly sent?: number;
+  /** The version of the last flush that ended. Sending it again is a retry. */
+  readonly previous?: number;
 }
 
 /** Returns a latency breakdown that holds the cache's own service time for a request. */

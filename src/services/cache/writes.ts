@@ -1,4 +1,4 @@
-import { addCall, callFor, type EndedCall } from "../../calls/index.ts";
+import { addCall, callFor, RESENT, type EndedCall } from "../../calls/index.ts";
 import type { ClientRequest, Context, Value } from "../../cluster/index.ts";
 import { answer } from "../answer.ts";
 import { putIn } from "../places.ts";
@@ -92,14 +92,15 @@ function writeBehind(state: CacheState, asker: Asker, ctx: Context): void {
 
 /** A round: the newest value of each key that has changed goes to the store, one write a key at a time. */
 export function onWriteBehind(state: CacheState, ctx: Context): void {
-  for (const [key, { value, version, sent }] of Array.from(state.unwritten)) {
+  for (const [key, { value, version, sent, previous }] of Array.from(state.unwritten)) {
     if (sent !== undefined) {
       markOverdue(state, key, ctx);
       continue;
     }
     state.unwritten.set(key, { value, version, sent: version });
     const place = putIn<Task>(state.tasks, { kind: "write-behind", key, version });
-    callFor(state.downstream, { index: 0 }, place, { f: "write", key, value }, undefined, ctx);
+    const origin = previous === version ? RESENT : undefined;
+    callFor(state.downstream, { index: 0 }, place, { f: "write", key, value }, origin, ctx);
   }
   if (state.unwritten.size > 0) planRound(state, ctx);
 }
@@ -121,7 +122,7 @@ export function onWrittenBehind(
   if (type === "ok") state.overdue.delete(key);
   else markOverdue(state, key, ctx);
   if (type === "ok" && version === sent) state.unwritten.delete(key);
-  else state.unwritten.set(key, { value, version });
+  else state.unwritten.set(key, { value, version, previous: sent });
 }
 
 function markOverdue({ overdue }: CacheState, key: string, ctx: Context): void {
