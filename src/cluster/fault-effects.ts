@@ -113,7 +113,10 @@ function startFault(cluster: Cluster, fault: Fault, id: number): Impact {
       if (nodes.length === 0) return { nodes: [], missed: whyNobody(cluster, fault.nodes) };
       if (nodes.every((node) => hasSettings(node, fault.settings)))
         return { nodes: idsOf(nodes), missed: "the settings already have these values" };
-      return affectNodes(nodes, fault.nodes, (node) => change(node, fault.settings));
+      const differing = nodes.filter((node) => !hasSettings(node, ownSettings(node, fault.settings)));
+      if (differing.length > 0 && differing.every(({ status }) => status !== "up"))
+        cluster.recorder.unusedFaults.set(id, NOT_APPLIED);
+      return affectNodes(nodes, fault.nodes, (node) => change(node, fault.settings, id));
     }
     case "ask":
       return sendCommand(cluster, fault);
@@ -146,6 +149,7 @@ function startFault(cluster: Cluster, fault: Fault, id: number): Impact {
 }
 
 const NOTHING_PENDING = "there is nothing that waits for it";
+const NOT_APPLIED = "the node was down or paused, and did not restart or resume with these settings";
 
 /** Sends an admin command once for each node in `about`. It is without effect only if it has none for any of them. */
 function sendCommand(cluster: Cluster, { nodes, request, about }: Extract<Fault, { do: "ask" }>): Impact {
@@ -321,14 +325,28 @@ function freeNodes(cluster: Cluster, selector: readonly string[], kind: Outage["
 }
 
 /** A node that is down begins with the new settings. */
-function change(node: Node, settings: Readonly<Record<string, unknown>>): boolean {
-  // A selector such as `all` can cover programs with different settings.
-  const own = Object.entries(settings).filter(([name]) => node.program.changes?.includes(name));
-  if (own.length === 0) return false;
-  const to = Object.fromEntries(own);
+function change(node: Node, settings: Readonly<Record<string, unknown>>, id: number): boolean {
+  const to = ownSettings(node, settings);
+  if (Object.keys(to).length === 0) return false;
+  if (node.status !== "up") {
+    const parts = Object.entries(to).map(([setting, value]) => ({
+      id,
+      change: { setting, value },
+      isRedundant: hasSettings(node, { [setting]: value }),
+    }));
+    node.unapplied = [...node.unapplied, ...parts];
+  }
   node.changed = { ...node.changed, ...to };
   execute(node, { kind: "change", to });
   return true;
+}
+
+/** Returns the settings that a node accepts. A selector such as `all` can cover programs with different settings. */
+function ownSettings(
+  { program }: Node,
+  settings: Readonly<Record<string, unknown>>,
+): Record<string, unknown> {
+  return Object.fromEntries(Object.entries(settings).filter(([name]) => program.changes?.includes(name)));
 }
 
 function hasSettings({ spec, changed }: Node, settings: Readonly<Record<string, unknown>>): boolean {

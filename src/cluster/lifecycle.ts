@@ -10,7 +10,7 @@ import type { Load, NodeId } from "./program.ts";
 import { discountPause, releaseRequests, saveTotals } from "./samples.ts";
 import { flushInterval } from "./syncs.ts";
 import { disarm, updateWorkClock } from "./timers.ts";
-import { markUsed } from "./unused-faults.ts";
+import { markUsed, settleUnapplied } from "./unused-faults.ts";
 
 /** Volatile state and unsynced writes are lost, timers are disarmed, connections closed, whatever waited for the node is gone. */
 export function crash(cluster: Cluster, node: Node): void {
@@ -87,6 +87,7 @@ export function restart(cluster: Cluster, node: Node): void {
   const context = cluster.contexts[node.id]!;
   node.state = node.program.onRestart(readDurable(node.disk), context, node.spec.options, node.accounting);
   if (node.changed !== undefined) node.program.onChange!(node.state, node.changed, context);
+  settleUnapplied(cluster, node, "restart");
   cluster.watch(node);
 }
 
@@ -113,6 +114,7 @@ export function resume(cluster: Cluster, node: Node): void {
   const { deferred } = node;
   node.deferred = [];
   for (const command of deferred) execute(node, command);
+  settleUnapplied(cluster, node, "resume");
 }
 
 /** A change that a fault plan makes to a running program. */

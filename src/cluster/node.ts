@@ -9,6 +9,7 @@ import { NodeContext } from "./node-context.ts";
 import type { Outage } from "./outages.ts";
 import type { Ineffective } from "./program-facts.ts";
 import type { Program } from "./program.ts";
+import type { UnappliedFault } from "./unused-faults.ts";
 import { INITIAL_WORK_CLOCK, type WorkClock } from "./work-clock.ts";
 
 /** An event that waits for a paused node. */
@@ -84,6 +85,8 @@ export interface NodeState {
   offeredRetries: number;
   /** Commands that a paused node executes when it resumes, in order. */
   deferred: readonly Command[];
+  /** Faults that found the node down or paused, and that it has not applied since. */
+  unapplied: readonly UnappliedFault[];
   /** What its earlier processes had counted when they crashed, plus the waits of past pauses, in the order of `Program.measures`; 0 for levels. */
   pastTotals: readonly number[] | undefined;
   /** The result of `Program.saveAccounting` at the last crash; immutable. */
@@ -132,6 +135,7 @@ export class Node implements NodeState {
   offered = 0;
   offeredRetries = 0;
   deferred: readonly Command[] = [];
+  unapplied: readonly UnappliedFault[] = [];
   pastTotals: readonly number[] | undefined;
   accounting: unknown;
   untriggered: Ineffective | undefined;
@@ -203,6 +207,7 @@ export function saveNode(node: Node): NodeState {
     offered: node.offered,
     offeredRetries: node.offeredRetries,
     deferred: node.deferred,
+    unapplied: node.unapplied,
     pastTotals: node.pastTotals,
     accounting: node.accounting,
     untriggered: node.untriggered,
@@ -231,6 +236,7 @@ export function loadNode(node: Node, saved: NodeState): void {
   node.offered = saved.offered;
   node.offeredRetries = saved.offeredRetries;
   node.deferred = saved.deferred;
+  node.unapplied = saved.unapplied;
   node.pastTotals = saved.pastTotals;
   node.accounting = saved.accounting;
   node.untriggered = saved.untriggered;

@@ -32,8 +32,12 @@ export function addOutage(cluster: Cluster, node: Node, outage: Outage): boolean
   if (outage.kind === "drift" && outage.ppm !== node.clock.driftPpm) node.unreadClockFaults.push(outage.id);
   const wasNormal = hasNormalSpeed(node, outage.kind);
   node.outages.push(outage);
-  // Like a `heal`, a fault that cancels another one has an effect, although it slows nothing down.
-  if (!wasNormal && hasNormalSpeed(node, outage.kind)) cluster.recorder.unusedFaults.delete(outage.id);
+  // Like a `heal`, a fault that cancels another one has an effect, although it slows nothing down. Like a `load`, it
+  // needs a running node for that.
+  if (outage.kind === "load" || (!wasNormal && hasNormalSpeed(node, outage.kind))) {
+    if (node.status === "up") cluster.recorder.unusedFaults.delete(outage.id);
+    else node.unapplied = [...node.unapplied, { id: outage.id }];
+  }
   if (outage.kind === "down") crash(cluster, node);
   else if (outage.kind === "paused") pause(cluster, node);
   else apply(cluster, node, outage.kind);
@@ -60,7 +64,11 @@ function hasNormalSpeed(node: Node, kind: Outage["kind"]): boolean {
 export function endOutages(cluster: Cluster, node: Node, isOver: (outage: Outage) => boolean): void {
   const kinds = new Set(node.outages.filter(isOver).map((outage) => outage.kind));
   // A later `disk-lose` keeps the writes of an earlier one at risk, so the earlier one may still have an effect.
-  if (kinds.has("lie") && node.outages.some((outage) => outage.kind === "lie" && !isOver(outage))) {
+  if (
+    kinds.has("lie") &&
+    node.status !== "down" &&
+    node.outages.some((outage) => outage.kind === "lie" && !isOver(outage))
+  ) {
     for (const outage of node.outages)
       if (outage.kind === "lie" && isOver(outage)) cluster.recorder.unusedFaults.delete(outage.id);
   }

@@ -7,6 +7,7 @@ import type { Note } from "./recorder.ts";
 /** Faults that matter only if the run later does something specific, with the reason to report if it does not. */
 export const UNUSED_REASONS: Readonly<Partial<Record<Fault["do"], string>>> = {
   pause: "the node had nothing to do while it was paused",
+  load: "the clients were paused, and did not resume while it was in force",
   "clock-step": "the node did not act on its wall clock afterward, or the step is 0",
   "clock-drift":
     "the node did not act on its wall clock or set a timer on it, or the drift changed too little to matter",
@@ -38,4 +39,29 @@ export function whyMissed(
 /** Records that a node's current outages of one kind have had an effect. */
 export function markUsed({ recorder }: Cluster, { outages }: Node, kind: Outage["kind"]): void {
   for (const outage of outages) if (outage.kind === kind) recorder.unusedFaults.delete(outage.id);
+}
+
+/** A fault, or one setting of a `change`, that a node can apply only when it restarts or resumes. */
+export interface UnappliedFault {
+  readonly id: number;
+  /** The setting and its new value; undefined for an outage. */
+  readonly change?: { readonly setting: string; readonly value: unknown };
+  /** An earlier fault or the options already gave the setting this value. */
+  readonly isRedundant?: boolean;
+  /** It was no longer in force when the node restarted or resumed, so it will never apply. */
+  readonly isDropped?: true;
+}
+
+/** Records the effect of the deferred faults that a node applies as it restarts or resumes. It drops the others. */
+export function settleUnapplied({ recorder }: Cluster, node: Node, event: "restart" | "resume"): void {
+  // A node that resumes executes every change in order. A new process gets only the latest settings, and no `load`.
+  const applies = ({ id, change }: UnappliedFault): boolean =>
+    change === undefined
+      ? node.outages.some((outage) => outage.id === id && (event === "resume" || outage.kind !== "load"))
+      : event === "resume" || JSON.stringify(node.changed![change.setting]) === JSON.stringify(change.value);
+  node.unapplied = node.unapplied.flatMap((fault) => {
+    if (fault.isDropped || !applies(fault)) return { ...fault, isDropped: true };
+    if (fault.isRedundant !== true) recorder.unusedFaults.delete(fault.id);
+    return [];
+  });
 }

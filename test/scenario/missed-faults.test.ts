@@ -1,6 +1,7 @@
-import { expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { isSame, valuesOf } from "../../src/base/index.ts";
 import { createRun, warningsOf } from "../../src/scenario/index.ts";
+import { disturbancesOf } from "../../src/scenario/metrics/disturbances.ts";
 import { open, resultOf } from "./open.ts";
 
 const SOURCE = `lightcone: 1
@@ -151,4 +152,107 @@ it.each([
   );
   expect(missedFaults).toHaveLength(1);
   expect([metrics["comes-back"], recovery !== undefined]).toEqual([comesBack, comesBack !== null]);
+});
+
+describe("faults on a node that is down or paused", () => {
+  const scenario = (faults: string[]) =>
+    open(`lightcone: 1
+title: T
+services:
+  b: { program: balancer, calls: s, timeout: 200ms, checks: {} }
+  s: { work: 10ms, slots: 4, replicas: 2 }
+clients:
+  c: { calls: b, rate: 10/s, policy: { timeout: 1s } }
+  d: { calls: b, rate: 5/s, policy: { timeout: 1s } }
+faults: [${faults.map((one) => `{ ${one} }`).join(", ")}]
+run: { until: 60s }
+metrics: [recovery-time, comes-back]`);
+  const run = (faults: string[]) => resultOf(scenario(faults));
+  const CRASH = "at: 10s, crash: s1";
+  const change = (at: string, nodes: string, work = "1s") =>
+    `at: ${at}, change: ${nodes}, to: { work: ${work} }`;
+
+  // The oracle is the same run without the faults in question.
+  it.each([
+    ["a change of a crashed node", [CRASH], [change("58s", "s1")]],
+    ["a change of a paused node", ["at: 10s, pause: s1"], [change("58s", "s1")]],
+    ["a change of a crashed group", ["at: 10s, crash: [s1, s2]"], [change("58s", "[s1, s2]")]],
+    [
+      "a change that is new only to the crashed node",
+      [CRASH, change("12s", "s2", "9ms")],
+      [change("58s", "[s1, s2]", "9ms")],
+    ],
+    ["a change and its reversal", [CRASH], [change("50s", "s1"), change("58s", "s1", "10ms")]],
+    ["the reversal of an applied change", [change("9s", "s1", "9ms"), CRASH], [change("58s", "s1", "10ms")]],
+    [
+      "a change that is replaced before the restart",
+      [`${CRASH}, for: 20s`, change("20s", "s1", "9ms")],
+      [change("15s", "s1")],
+    ],
+    ["a load on a paused client", ["at: 10s, pause: d1"], ["at: 58s, load: d1, to: 900/s"]],
+    [
+      "a load that ends during a pause",
+      ["at: 10s, pause: d1, for: 20s"],
+      ["at: 15s, load: d1, to: 900/s, for: 5s"],
+    ],
+    ["a clock step", [CRASH], ["at: 58s, clock-step: s1, by: 1h"]],
+    [
+      "a drift and its inverse",
+      [CRASH],
+      ["at: 50s, clock-drift: s1, by: 10%", "at: 58s, clock-drift: s1, by: 0%"],
+    ],
+    [
+      "a slowdown and its inverse",
+      [CRASH],
+      ["at: 50s, slow-node: s1, factor: 2", "at: 58s, slow-node: s1, factor: 0.5"],
+    ],
+    [
+      "a stalled and slow disk",
+      [CRASH],
+      ["at: 50s, disk-stall: s1, for: 8s", "at: 58s, disk-slow: s1, add: 1s"],
+    ],
+    ["overlapping disk losses", [CRASH], ["at: 50s, disk-lose: s1, for: 8s", "at: 55s, disk-lose: s1"]],
+  ])("reports %s and leaves the verdict alone", (_, effective, unapplied) => {
+    const [plain, result] = [run(effective), run([...effective, ...unapplied])];
+    expect(plain.missedFaults).toEqual([]);
+    expect(result.missedFaults).toHaveLength(unapplied.length);
+    expect(result.metrics).toEqual(plain.metrics);
+    expect(result.recovery?.kind).toBe(plain.recovery!.kind);
+  });
+
+  it("counts a change of a group only on the nodes that apply it", () => {
+    const [plain, result] = ["s2", "[s1, s2]"].map((nodes) =>
+      run([CRASH, change("20s", nodes), change("25s", "s2", "10ms")]),
+    );
+    expect(result!.missedFaults).toEqual([]);
+    expect(result!.recovery).toEqual(plain!.recovery);
+  });
+
+  it.each([
+    ["crash: [s1, s2]", change("15s", "[s1, s2]")],
+    ["pause: [s1, s2]", change("15s", "[s1, s2]")],
+    ["pause: d1", "at: 15s, load: d1, to: 20/s"],
+  ])("counts a fault that applies after %s ends", (outage, fault) => {
+    const applied = createRun(scenario([`at: 10s, ${outage}, for: 10s`, fault]));
+    applied.advance();
+    expect(applied.result().missedFaults).toEqual([]);
+    expect(disturbancesOf(applied.cluster, 60_000_000).at(-1)).toMatchObject({
+      fromUs: 15_000_000,
+      isLasting: true,
+      hadEffect: true,
+    });
+  });
+
+  it("finds that no fault had an effect if a changed spare never starts", () => {
+    const { missedFaults, recovery } = resultOf(
+      open(`lightcone: 1
+title: T
+services: { s: { work: 10ms, replicas: 2, down: [s2] } }
+clients: { c: { calls: s, rate: 50/s, target: s1 } }
+faults: [{ ${change("20s", "s2")} }]
+run: { until: 60s }`),
+    );
+    expect(missedFaults).toHaveLength(1);
+    expect(recovery).toMatchObject({ kind: "recovered", isWithoutEffect: true });
+  });
 });

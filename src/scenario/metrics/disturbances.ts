@@ -416,6 +416,8 @@ interface Step {
   readonly value: Value;
   readonly fromUs: number;
   readonly toUs: number;
+  /** The node was down or paused and has not applied it, so the setting keeps its value. */
+  readonly isUnapplied?: boolean;
 }
 
 function changeSteps({ nodes }: Cluster, notes: readonly Note[]): Step[] {
@@ -435,9 +437,14 @@ function changeSteps({ nodes }: Cluster, notes: readonly Note[]): Step[] {
           value: JSON.stringify(value),
           fromUs: timeUs,
           toUs: timeUs,
+          isUnapplied: isUnapplied(nodes[node]!, id, setting),
         })),
     );
   });
+}
+
+function isUnapplied({ unapplied }: Node, id: number | undefined, setting?: string): boolean {
+  return unapplied.some((one) => one.id === id && one.change?.setting === setting);
 }
 
 /** Returns the steps of each client's rate. The latest `load` fault that is in force replaces the earlier ones and the curve. */
@@ -464,25 +471,24 @@ function loadSteps({ nodes }: Cluster, notes: readonly Note[], endsUs: ReadonlyM
     const initial = loadOf(node)?.rate?.[0]![1] ?? 0;
     const inForce: Source[] = [{ fromUs: 0, toUs: 0, perUs: initial }];
     return events.flatMap(({ source, timeUs, isEnd }): Step[] => {
+      const toStep = ({ perUs, toUs }: Source): Step => ({
+        cause: `${source.id ?? node.spec.group ?? ""} ${timeUs} ${perUs}`,
+        id: source.id,
+        kind: "load",
+        node: node.id,
+        setting: "rate",
+        initial: round(initial),
+        value: round(perUs),
+        fromUs: timeUs,
+        toUs: Math.max(timeUs, toUs),
+      });
+      if (isUnapplied(node, source.id)) return isEnd ? [] : [{ ...toStep(source), isUnapplied: true }];
       const before = inForce.at(-1);
       if (isEnd) inForce.splice(inForce.lastIndexOf(source), 1);
       else if (source.id === undefined) inForce[0] = source;
       else inForce.push(source);
       const current = inForce.at(-1)!;
-      if (current === before) return [];
-      return [
-        {
-          cause: `${source.id ?? node.spec.group ?? ""} ${timeUs} ${current.perUs}`,
-          id: source.id,
-          kind: "load",
-          node: node.id,
-          setting: "rate",
-          initial: round(initial),
-          value: round(current.perUs),
-          fromUs: timeUs,
-          toUs: Math.max(timeUs, current.toUs),
-        },
-      ];
+      return current === before ? [] : [toStep(current)];
     });
   });
 }
@@ -499,18 +505,22 @@ function settingChanges(steps: readonly Step[], firstFaultUs: number): Excursion
   const open = new Map<string, Excursion[]>();
   const byCause = new Map<string, Excursion[]>();
   const firstStepUs = steps.reduce(
-    (us, { fromUs }) => (fromUs < MIN_BASELINE_US ? us : Math.min(us, fromUs)),
+    (us, step) =>
+      step.fromUs < MIN_BASELINE_US || step.isUnapplied === true ? us : Math.min(us, step.fromUs),
     Infinity,
   );
   for (const step of steps) {
     const key = `${step.node} ${step.setting}`;
     const stack = open.get(key) ?? open.set(key, []).get(key)!;
-    const index = stack.findIndex((excursion) => isUndoneBy(step, excursion, firstFaultUs, firstStepUs));
+    const isApplied = step.isUnapplied !== true;
+    const index = stack.findIndex(
+      (excursion) => isApplied && isUndoneBy(step, excursion, firstFaultUs, firstStepUs),
+    );
     if (index >= 0) for (const undone of stack.splice(index)) undone.undo = step;
     const before = stack.length === 0 ? step.initial : stack.at(-1)!.step.value;
     if (step.value === before && index >= 0) continue;
     // A step that does not change the value is an excursion of zero length, so no later step has to undo it.
-    const excursion = { step, before, ...(step.value === before && { undo: step }) };
+    const excursion = { step, before, ...((step.value === before || !isApplied) && { undo: step }) };
     if (excursion.undo === undefined) stack.push(excursion);
     (byCause.get(step.cause) ?? byCause.set(step.cause, []).get(step.cause)!).push(excursion);
   }
