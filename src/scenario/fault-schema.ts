@@ -197,7 +197,7 @@ const faultForms = (known: typeof workloads) => ({
     factor: factor
       .default(1)
       .describe(
-        "multiplies service time and the CPU time of each event, including work that is queued or in progress",
+        "multiplies service time and the CPU time of each event, including work that is queued or in progress, and both `every` and `for` of a service's `pauses`",
       ),
     add: duration.prefault("0").describe("CPU time added to each event"),
     for: span,

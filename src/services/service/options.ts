@@ -130,7 +130,9 @@ export const serviceOptions = z.strictObject({
       for: distribution.describe("length of a pause; overlapping ones add up"),
     })
     .optional()
-    .describe("times in which no work is done, such as garbage collections"),
+    .describe(
+      "times in which no work is done, such as garbage collections; the `factor` of a `slow-node` fault multiplies both `every` and `for`",
+    ),
   start: distribution
     .optional()
     .describe("scale to zero: a node with nothing inside is switched off, and takes this long to start"),
