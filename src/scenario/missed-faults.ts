@@ -1,10 +1,9 @@
 import { valuesOf } from "../base/index.ts";
 import { describeFault, whyMissed, type Cluster } from "../cluster/index.ts";
+import { lineOf } from "./fault-lines.ts";
 import { toFault } from "./fault-plan.ts";
-import { placeOfPath } from "./place-of-path.ts";
 import { planOf } from "./plan.ts";
 import type { Scenario } from "./scenario.ts";
-import { readYaml, type YamlText } from "./yaml-text.ts";
 
 /** An entry of `faults` that had no effect at least once. */
 export interface MissedFault {
@@ -54,24 +53,4 @@ export function missedFaults(scenario: Scenario, seed: string, cluster: Cluster)
       );
   });
   return Array.from(missed.values());
-}
-
-/** Computed once per scenario: every run of a sweep may miss the same fault. */
-const lines = new WeakMap<Scenario["document"], readonly number[]>();
-
-/** Records the line of each fault from the parsed text of the scenario, which saves parsing it again. */
-export function recordFaultLines({ document }: Scenario, yaml: YamlText): void {
-  lines.set(
-    document,
-    document.faults.map((_, index) => placeOfPath(yaml, ["faults", index])?.line ?? 0),
-  );
-}
-
-function lineOf(scenario: Scenario, entry: number): number {
-  if (!lines.has(scenario.document)) {
-    const yaml = readYaml(scenario.text, scenario.file);
-    if (!yaml.ok) return 0;
-    recordFaultLines(scenario, yaml.value);
-  }
-  return lines.get(scenario.document)![entry]!;
 }

@@ -5,7 +5,7 @@ import type { Sections } from "./readable-sections.ts";
 import { documentFormat, type ScenarioDocument, type SectionName } from "./document-schema.ts";
 import { missing, toProblems, unknownKey } from "./document-problems.ts";
 import { schemasAt } from "./json-schema.ts";
-import { recordFaultLines } from "./missed-faults.ts";
+import { recordFaultLines } from "./fault-lines.ts";
 import { parsePath, valueAtPath } from "./place-of-path.ts";
 import { MOST_ERRORS, toInputErrors, type Problem } from "./problem.ts";
 import { expandRegions } from "./regions.ts";
