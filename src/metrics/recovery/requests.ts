@@ -1302,14 +1302,6 @@ function checkBlockedClients(
   const blocked = blockedSince(endUs - (endUs - faultEndUs) / 8);
   if (closedLoopClients === 0) return { state: "normal" };
   if (blocked <= tolerated) {
-    // The group is back when all but the tolerated number of its clients have completed the request that met the fault.
-    const endsUs = streams.flatMap(({ bins }) =>
-      bins.lastEndUs.slice(
-        0,
-        countLeading(bins.timesUs.length, (row) => bins.timesUs[row]! < faultEndUs),
-      ),
-    );
-    const unblockedUs = endsUs.sort((a, b) => b - a)[Math.floor(tolerated)] ?? 0;
     // A baseline is preferred, because the latencies of the whole run change with its length.
     const usualUs = maximum(
       streams.map(({ baseline }) => overdueAgeUs(baseline, assumedDeviation(baseline))),
@@ -1318,10 +1310,43 @@ function checkBlockedClients(
       usualUs > 0
         ? Math.max(MIN_OVERDUE_US, usualUs) + REQUEST_BIN_US
         : endUs - Math.min(...streams.map(({ overdueBeforeUs }) => overdueBeforeUs));
-    return { state: "normal", normalFromUs: unblockedUs > faultEndUs + overdueUs ? unblockedUs : faultEndUs };
+    // The group is back when all but the tolerated number of its clients have completed the request that met the fault.
+    let unblocked = 0;
+    const last = streams
+      .flatMap((stream) => requestsAcross(stream, faultEndUs))
+      .filter(
+        ({ doneUs, durationUs, isFailed }) =>
+          doneUs > faultEndUs + (isFailed || durationUs > overdueUs ? usualUs : overdueUs),
+      )
+      .sort((a, b) => b.doneUs - a.doneUs)
+      .find(({ requests }) => (unblocked += requests) > tolerated);
+    if (last === undefined) return { state: "normal", normalFromUs: faultEndUs };
+    const endsUs = streams.flatMap(({ bins }) =>
+      bins.lastEndUs.filter(
+        (us, row) => bins.timesUs[row]! < faultEndUs && us < last.doneUs + REQUEST_BIN_US,
+      ),
+    );
+    return { state: "normal", normalFromUs: Math.max(last.doneUs, maximum(endsUs)) };
   }
   const description = `${blockedSince(endUs)} of ${closedLoopClients} clients${formatOwner(group)} are blocked waiting for a response`;
   return { state: blockedSince((faultEndUs + endUs) / 2) > tolerated ? "degraded" : "unclear", description };
+}
+
+/** Returns the completed requests that were in flight at a time, in batches that completed within 100 ms after `doneUs`. */
+function requestsAcross(
+  { byDuration }: Stream,
+  atUs: number,
+): { doneUs: number; durationUs: number; requests: number; isFailed: boolean }[] {
+  const batches = [];
+  for (const [key, { timesUs, requests, totalUs }] of byDuration)
+    for (let row = countLeading(timesUs.length, (at) => timesUs[at]! < atUs); row < timesUs.length; row++) {
+      const [doneUs, durationUs] = [timesUs[row]!, totalUs[row]! / requests[row]!];
+      // The durations under one key differ by less than a factor of 2.
+      if (doneUs - 2 * durationUs > atUs) break;
+      if (doneUs - durationUs < atUs)
+        batches.push({ doneUs, durationUs, requests: requests[row]!, isFailed: key < 0 });
+    }
+  return batches;
 }
 
 /** Requests whose outcome is known, and the failed ones among them. */

@@ -79,3 +79,19 @@ it("does not call a slow tail normal because the load has changed", () => {
   );
   expect(verdict).toMatch(/^Recovery inconclusive: in a run of .* p99 .* the baseline has a different load/);
 });
+
+it.each([1, 20, 200].flatMap((clients) => [300, 1000, 3000].map((timeoutMs) => [clients, timeoutMs])))(
+  "counts the time for which %d closed-loop clients in lockstep wait for a timeout of %d ms",
+  (clients, timeoutMs) => {
+    // Every client loses a request within 25 ms before 5 s, and another after each timeout. The last one times out just before 8 s.
+    const verdict = verdictOf(
+      "s: { slots: 200, work: constant(20ms) }",
+      `c: { calls: s, nodes: ${clients}, think: 0ms, mix: { read: 1 }, policy: { timeout: ${timeoutMs}ms } }`,
+      "{ at: 5s, crash: s1, for: 2720ms }",
+      11,
+    );
+    const timeMs = Number(/^Recovered after (\d+) ms/.exec(verdict)?.[1]);
+    expect(timeMs).toBeGreaterThanOrEqual(255);
+    expect(timeMs).toBeLessThanOrEqual(280);
+  },
+);
