@@ -9,6 +9,7 @@ import {
   endOfRetries,
   findGrowingBacklog,
   findStandingBacklog,
+  hasBusyQueue,
   hasHangingRequest,
   inconclusive,
   sumBins,
@@ -24,6 +25,7 @@ import {
   compareWithControl,
   createControl,
   harmComparedWithControl,
+  MAX_FACTOR,
   withRandomPeaks,
   withTails,
   type CheckedRun,
@@ -490,7 +492,7 @@ function mayChange({ kind }: Recovery, evidence: RecoveryEvidence, cluster: Clus
       stuckCalls(cluster, evidence) !== undefined ||
       hasHangingRequest(evidence) ||
       isLate(endOfRetries(evidence, evidence.endUs), evidence) ||
-      failsMore(evidence, 0, evidence.faultStartUs, MAX_HEALTHY_FAILURES) ||
+      failureRate(evidence, 0, evidence.faultStartUs) > MAX_HEALTHY_FAILURES ||
       systems.some(({ backlog }) => backlog.at(-1)! >= SUSPICIOUS_BACKLOG)
     );
   if (kind === "inconclusive") return false;
@@ -546,18 +548,33 @@ function isCollapsing(evidence: RecoveryEvidence): boolean {
       increase(backlog) > MIN_GROWTH_DEVIATIONS * Math.sqrt(Math.max(requests, increase(completed))),
   );
   return (
-    failsMore(evidence, fromUs, endUs, 0.5) &&
+    failureRate(evidence, fromUs, endUs) > 0.5 &&
     findGrowingBacklog(backlogs, sampleTimesUs, endUs) !== undefined
   );
 }
 
-/** Whether more than a fraction of the requests that completed in a time span have failed. */
-function failsMore({ groups }: RecoveryEvidence, fromUs: number, toUs: number, fraction: number): boolean {
-  const excess = groups
+/**
+ * Whether the faults are over and a continuation ends with a busy but stable queue, and with few failures or clearly fewer than the
+ * run. The backlog of the faults may then have drained.
+ */
+function mayHaveDrained(initial: RecoveryEvidence, latest: RecoveryEvidence): boolean {
+  const lateFailures = (one: RecoveryEvidence): number =>
+    failureRate(one, (one.faultEndUs + one.endUs) / 2, one.endUs);
+  return (
+    !latest.isLasting &&
+    hasBusyQueue(latest) &&
+    lateFailures(latest) <= Math.max(MAX_HEALTHY_FAILURES, lateFailures(initial) / MAX_FACTOR) &&
+    findGrowingBacklog(latest.systems, latest.sampleTimesUs, latest.endUs) === undefined
+  );
+}
+
+/** Returns the fraction of the requests that completed in a time span and failed; 0 if none completed. */
+function failureRate({ groups }: RecoveryEvidence, fromUs: number, toUs: number): number {
+  const totals = groups
     .flatMap(({ operations }) => Array.from(operations.values()))
-    .map(({ byEnd }) => sumBins(byEnd, fromUs, toUs))
-    .reduce((sum, { failed, requests }) => sum + failed - fraction * requests, 0);
-  return excess > 0;
+    .map(({ byEnd }) => sumBins(byEnd, fromUs, toUs));
+  const count = (column: "failed" | "requests"): number => totals.reduce((sum, one) => sum + one[column], 0);
+  return count("failed") / Math.max(1, count("requests"));
 }
 
 /** Whether a client group has finished its load, and most of its requests in the last second of that load did not succeed. */
@@ -711,8 +728,8 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
     const [nowUs, laterUs] = [recovery.recoveryTimeUs, later.recoveryTimeUs];
     // Waves of retries look like random peaks until they have ended.
     const retriesUs = endOfRetries(latest, latest.endUs);
-    const isConfirmed = Math.abs(laterUs - nowUs) <= RECOVERY_TIME_SLACK_US && !isLate(retriesUs, latest);
-    if (isLate(retriesUs, initial) && !isConfirmed)
+    const isSameTime = Math.abs(laterUs - nowUs) <= RECOVERY_TIME_SLACK_US && !isLate(retriesUs, latest);
+    if (isLate(retriesUs, initial) && !isSameTime)
       return inconclusive(
         initial,
         `if the run continues to ${horizon}, requests from before ${formatTime(latest.faultEndUs)} still complete at ${formatTime(retriesUs)}`,
@@ -741,7 +758,12 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
     return inconclusive(initial, `${recovery.reason}, but ${unreached}`);
   if (countdown !== undefined && recovery.kind === "not-recovered" && later.kind === "not-recovered")
     return stillCounting(initial, recovery, horizon, countdown);
-  if (later === recovery || (later.kind === recovery.kind && later.kind !== "inconclusive")) return recovery;
+  const isConfirmed = later.kind === recovery.kind && later.kind !== "inconclusive";
+  if (
+    later === recovery ||
+    (isConfirmed && !(later.kind === "not-recovered" && mayHaveDrained(initial, latest)))
+  )
+    return recovery;
   const now =
     recovery.kind === "inconclusive"
       ? recovery.plateau!
@@ -755,8 +777,9 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
         initial,
         later.reason,
         control,
-        `${recovery.kind === "recovered" ? `${now}; ` : ""}if the run continues to ${horizon}, `,
+        `${recovery.kind === "inconclusive" ? "" : `${now}; `}if the run continues to ${horizon}, `,
       );
+    if (isConfirmed) return "advice" in control ? unchecked(initial, recovery, control) : recovery;
   }
   const isReversal = recovery.kind !== "inconclusive" || later.kind === "recovered";
   const hasContrast = [now, later.kind === "recovered" ? "" : later.reason].some((text) =>

@@ -178,3 +178,28 @@ run: { until: 240s }`;
     expect(changeLoad(SYSTEMS.service, 17, 30, 1).recovery.busyPeriod).toBeUndefined();
   });
 });
+
+it("does not report a failure to recover at 99% load if the backlog of the fault drains later", () => {
+  const simulatePause = (seconds: number, muted: boolean) => {
+    const text = `lightcone: 1
+title: T
+seed: 1
+services: { api: { slots: 4, work: constant(20ms) } }
+clients: { users: { calls: api, nodes: 5, rate: 198/s, policy: { timeout: 30s } } }
+network: { latency: 1ms }
+faults: [{ at: 5s, pause: api1, for: 3s, muted: ${muted} }]
+checks: []
+run: { until: ${seconds}s }`;
+    const run = createRun(open(text), { record: "least", analyzesRecovery: true });
+    run.advance();
+    return run;
+  };
+  const [found, normal] = [false, true].map((muted) =>
+    sampledSystems(simulatePause(700, muted).cluster)[0]!.backlog.slice(-50),
+  );
+  expect(found).toEqual(normal);
+  expect(simulatePause(160, false).result().recovery).toMatchObject({
+    kind: "inconclusive",
+    reason: expect.stringContaining("much the same happens without the fault"),
+  });
+});
