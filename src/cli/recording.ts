@@ -69,10 +69,11 @@ export class Recording {
    * Writes all recorded rows as a table. After a signal, a table of more than one batch gets only the grace period.
    *
    * @returns A message if the table was abandoned; undefined if it was written.
+   * @throws DamagedRowsError if the file has lost rows, which leaves the table unchanged.
    */
   async tabulate(sweep: ReadySweep): Promise<string | undefined> {
     const file = fileOf(this.#out);
-    const rows = this.runs === 0 ? undefined : RowsReader.open(file);
+    const rows = this.runs === 0 ? undefined : RowsReader.open(file, this.runs);
     if (rows?.ok === false) throw new OutsideError(rows.error);
     const shouldStop = (batchSize: number): boolean =>
       batchSize === ROWS_PER_BATCH && Ending.abandonIfOverdue();

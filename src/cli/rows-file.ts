@@ -10,7 +10,7 @@ import {
   truncateSync,
   writeFileSync,
 } from "node:fs";
-import { err, ok, type InputError, type Result } from "../base/index.ts";
+import { counted, err, ok, type InputError, type Result } from "../base/index.ts";
 import type { SweepJob, SweepRow } from "../experiments/index.ts";
 import { fileProblem } from "./files.ts";
 import { OutsideError } from "./outside-error.ts";
@@ -37,19 +37,31 @@ export class DamagedRowsError extends OutsideError {}
 export class RowsReader {
   readonly file: string;
   readonly head: RowsHead;
+  /** The size of the file when it was opened. */
+  readonly bytes: number;
   readonly #lines: Generator<Line, undefined>;
+  readonly #minRows: number;
   #rows = 0;
   #wholeBytes: number;
   #isComplete = false;
 
-  private constructor(file: string, first: Line, lines: Generator<Line, undefined>) {
+  private constructor(
+    file: string,
+    first: Line,
+    lines: Generator<Line, undefined>,
+    bytes: number,
+    minRows: number,
+  ) {
     this.file = file;
+    this.bytes = bytes;
+    this.#minRows = minRows;
     this.head = JSON.parse(first.text + END) as RowsHead;
     this.#lines = lines;
     this.#wholeBytes = first.endByte;
   }
 
-  static open(file: string): Result<RowsReader, InputError> {
+  /** @param minRows - Number of rows that the file is known to have had. An earlier end is an error. */
+  static open(file: string, minRows = 0): Result<RowsReader, InputError> {
     const place = { file, line: 0, column: 0 };
     try {
       const stats = statSync(file);
@@ -61,7 +73,8 @@ export class RowsReader {
         });
       const lines = wholeLines(file);
       const first = lines.next().value;
-      if (first?.text.startsWith(BEGINNING) === true) return ok(new RowsReader(file, first, lines));
+      if (first?.text.startsWith(BEGINNING) === true)
+        return ok(new RowsReader(file, first, lines, stats.size, minRows));
       const accepted = ["a file that `lightcone sweep --shard 1/4 --out part-1.json` wrote"];
       return err({ ...place, problem: "these are no rows of a part of a sweep", accepted });
     } catch (error) {
@@ -87,13 +100,14 @@ export class RowsReader {
   /**
    * Returns the next row; undefined after the last whole one.
    *
-   * @throws DamagedRowsError if the line is not a row, or if its index is not the next one of the shard.
+   * @throws DamagedRowsError if the line is not a row, if its index is not the next one of the shard, or if the file ends before `minRows`.
    */
   next(): SweepRow | undefined {
     const line = this.#lines.next().value;
-    if (line === undefined) return undefined;
-    if (line.text === END) {
-      this.#isComplete = true;
+    if (line === undefined || line.text === END) {
+      if (this.#rows < this.#minRows)
+        throw this.#damaged(`it had ${counted(this.#minRows, "row")}, but now ends after this line`);
+      this.#isComplete ||= line !== undefined;
       this.#lines.return(undefined);
       return undefined;
     }
@@ -174,18 +188,22 @@ export function isCutInHeader(file: string): boolean {
   return first === undefined && BEGINNING.startsWith(readFileSync(file, "utf8").slice(0, BEGINNING.length));
 }
 
-/** Writes rows to a file as they come. Another writer of the same file is noticed, and ends this one. */
+/** Writes rows to a file as they come. Throws if another process has written, replaced or removed the file. */
 export class RowsWriter {
   readonly #file: string;
   readonly #out: number;
   #rows: number;
   #bytes: number;
 
-  /** After a reader of the same file it goes on behind the last row that was read. */
+  /** @param after - A reader of the same file. Writing continues after the file's last whole row. */
   constructor(file: string, head: RowsHead, after?: RowsReader) {
     this.#file = file;
-    if (after !== undefined) truncateSync(file, after.wholeBytes);
-    else if (existsSync(file)) {
+    if (after !== undefined) {
+      while (after.next() !== undefined);
+      this.#expectSize(after.bytes);
+      // Only the closing line or an incomplete row is removed.
+      if (after.wholeBytes < after.bytes) truncateSync(file, after.wholeBytes);
+    } else if (existsSync(file)) {
       if (!isWrittenToEnd(file)) throw sharedFile(file);
       rmSync(file);
     }
@@ -214,9 +232,14 @@ export class RowsWriter {
   }
 
   #put(text: string): void {
-    if (fstatSync(this.#out).size !== this.#bytes) throw sharedFile(this.#file);
+    this.#expectSize(this.#bytes);
     writeFileSync(this.#out, text);
     this.#bytes += Buffer.byteLength(text);
+  }
+
+  /** Looks the file up by name, because the descriptor may refer to a file that has been replaced. */
+  #expectSize(bytes: number): void {
+    if (statSync(this.#file, { throwIfNoEntry: false })?.size !== bytes) throw sharedFile(this.#file);
   }
 }
 

@@ -1,7 +1,8 @@
-import { assert, counted, err, ok, type InputError, type Result } from "../base/index.ts";
+import { counted, err, ok, type InputError, type Result } from "../base/index.ts";
 import { ShardRuns } from "../experiments/index.ts";
 import { ENGINE } from "../scenario/index.ts";
 import type { KnownRows } from "./known-rows.ts";
+import { OutsideError } from "./outside-error.ts";
 import { thousands } from "./print.ts";
 import { DamagedRowsError, formatRun, RowsReader } from "./rows-file.ts";
 import { differencesOf, type RowsHead } from "./rows-head.ts";
@@ -12,12 +13,12 @@ const MOST_NAMED = 10;
 /** The files of all shards of a sweep. */
 export class ShardFiles {
   readonly head: RowsHead;
-  /** One file of each shard. */
-  readonly #files: readonly string[];
+  /** One reader of each shard, at the end of its file. */
+  readonly #checked: readonly RowsReader[];
 
   private constructor(readers: readonly RowsReader[]) {
     this.head = readers[0]!.head;
-    this.#files = readers.map(({ file }) => file);
+    this.#checked = readers;
   }
 
   /** Reads all files once: an error names each that is missing, not finished, damaged, of another sweep, or contradicted by another. */
@@ -44,11 +45,11 @@ export class ShardFiles {
     return ok(new ShardFiles(groups.map(([first]) => first!)));
   }
 
-  /** The rows of the whole sweep in the order of the runs, read anew. */
+  /** The rows of the whole sweep in the order of the runs, read anew. Reading throws a `DamagedRowsError` if a file has lost rows. */
   rows(): KnownRows {
-    const readers = this.#files.map((file) => {
-      const reader = RowsReader.open(file);
-      assert(reader.ok, `${file} was changed while it was read`);
+    const readers = this.#checked.map(({ file, rows }) => {
+      const reader = RowsReader.open(file, rows);
+      if (!reader.ok) throw new OutsideError(reader.error);
       return reader.value;
     });
     let run = 0;

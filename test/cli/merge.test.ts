@@ -147,6 +147,27 @@ describe("a sweep with --resume", () => {
     expect(files().filter((name) => name.startsWith("busy"))).toEqual(["busy.csv", "busy.csv.resume"]);
   });
 
+  it.each([
+    ["sweep", "short.csv.resume", () => ["small.yaml", ...question]],
+    ["merge", "short.json", () => ["short.json", ...parts.slice(1)]],
+  ])("%s writes no table if %s loses rows", (command, file, args) => {
+    write("short.json", read(parts[0]!));
+    // Shortens the file just before it is read for the table.
+    const plant = `import fs from "node:fs";
+      import { syncBuiltinESMExports } from "node:module";
+      const { openSync, statSync, truncateSync } = fs;
+      let reads = 0;
+      fs.openSync = (name, flags, ...rest) => {
+        if (name === "${file}" && flags === "r" && ++reads === ${command === "sweep" ? 1 : 3})
+          truncateSync(name, statSync(name).size - 600);
+        return openSync(name, flags, ...rest);
+      };
+      syncBuiltinESMExports();`;
+    const { code, err } = runAfter(plant, command, ...args(), "--out", "short.csv");
+    expect([code, files().includes("short.csv"), files().includes(file)]).toEqual([3, false, true]);
+    expect(err).toContain("but now ends after this line");
+  });
+
   it("keeps what fitted on the disk when that is full", () => {
     const plant = `import fs from "node:fs";
       import { syncBuiltinESMExports } from "node:module";

@@ -1,5 +1,7 @@
+import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
+import { takeRows } from "../../src/cli/known-rows.ts";
 import { RowsReader, RowsWriter } from "../../src/cli/rows-file.ts";
 import type { RowsHead } from "../../src/cli/rows-head.ts";
 import type { SweepRow } from "../../src/experiments/index.ts";
@@ -30,15 +32,52 @@ it("refuses a file that another sweep has begun", () => {
   expect(new RowsWriter(file, head).rows).toBe(0);
 });
 
-it("ends when another sweep goes on with its file", () => {
+it("ends when another sweep continues its file", () => {
   const file = join(path(), "resumed.resume");
   const first = new RowsWriter(file, head);
-  first.write([row, row]);
+  first.write(rows(0, 1));
+  const second = new RowsWriter(file, head, open(file));
+  second.write(rows(2));
+  expect(() => first.write(rows(2))).toThrow(SHARED);
+  expect(takeRows(open(file), Infinity)).toEqual(rows(0, 1, 2));
+});
+
+it("does not resume a file that has grown since it was read", () => {
+  const file = join(path(), "grown.resume");
+  const first = new RowsWriter(file, head);
+  first.write(rows(0));
+  const reader = open(file);
+  takeRows(reader, Infinity);
+  first.write(rows(1));
+  expect(() => new RowsWriter(file, head, reader)).toThrow(SHARED);
+  first.write(rows(2));
+  expect(takeRows(open(file), Infinity)).toEqual(rows(0, 1, 2));
+});
+
+it("keeps the rows that a resumed sweep had no time to read", () => {
+  const file = join(path(), "unread.resume");
+  new RowsWriter(file, head).write(rows(0, 1, 2));
+  const reader = open(file);
+  reader.next();
+  new RowsWriter(file, head, reader).close(true);
+  expect(takeRows(open(file), Infinity)).toEqual(rows(0, 1, 2));
+});
+
+it("does not finish a file that another sweep has replaced", () => {
+  const file = join(path(), "replaced.resume");
+  const first = new RowsWriter(file, head);
+  first.write(rows(0, 1));
+  rmSync(file);
+  new RowsWriter(file, head).write(rows(0));
+  expect(() => first.close(true)).toThrow(SHARED);
+});
+
+function rows(...indexes: number[]): SweepRow[] {
+  return indexes.map((index) => ({ ...row, index }));
+}
+
+function open(file: string): RowsReader {
   const reader = RowsReader.open(file);
   if (!reader.ok) throw new Error(reader.error.problem);
-  reader.value.next();
-  const second = new RowsWriter(file, head, reader.value);
-  expect(() => first.write([row])).toThrow(SHARED);
-  second.write([row]);
-  expect(second.rows).toBe(2);
-});
+  return reader.value;
+}
