@@ -792,12 +792,12 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
   if (later.kind === "not-recovered")
     return inconclusive(initial, `${continued}, ${later.reason}`, runLonger);
   if (later.kind === "recovered") {
-    // A longer observation can accept a level that this one does not, so a time within this run would contradict its symptom.
+    // A longer observation can accept a level that this one does not, or sample a rare symptom less often. The symptom need not have ended.
     const outcome =
       normalUsOf(later) >= initial.endUs
-        ? `within their limits from ${formatTime(normalUsOf(later))} until then`
-        : `${latest.isLasting ? "normal or at a new steady level" : "within their limits"} by then`;
-    return inconclusive(initial, `${continued}, the signals are ${outcome}`, runLonger);
+        ? `the signals are within their limits from ${formatTime(normalUsOf(later))} until then`
+        : "the evidence of a degradation is no longer significant";
+    return inconclusive(initial, `${continued}, ${outcome}`, runLonger);
   }
   // The reason of the continuation ends in its own advice.
   if (later.plateau === undefined)

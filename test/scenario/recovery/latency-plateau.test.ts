@@ -56,3 +56,13 @@ it("is inconclusive while a cache refills slowly", () => {
   );
   expect(verdict).toMatch(/^Recovery inconclusive/);
 });
+
+it("does not say that a lasting slowdown of rare requests ends if the lookahead samples fewer of them", () => {
+  const verdict = verdictOf(
+    "s: { slots: 8, work: 10ms, calls: [{ to: t, share: 3% }] }, t: { work: 10ms, slots: 8 }",
+    "c: { calls: s, rate: 20/s, policy: { timeout: 1h } }",
+    "{ at: 10s, slow-node: t1, factor: 40 }",
+    30,
+  );
+  expect(verdict).toMatch(/continues to 60s, the evidence of a degradation is no longer significant/);
+});
