@@ -1,22 +1,35 @@
 import { formatDuration } from "../base/index.ts";
-import { stepAt, type Cluster } from "../cluster/index.ts";
-import { createRun, type Run } from "../scenario/index.ts";
+import { createRun, type Advance, type Run } from "../scenario/index.ts";
 import { ENDED_TEXT } from "./ending.ts";
 import { tell, thousands } from "./print.ts";
 
 /** Number of events that can be replayed, evaluated and exported in a fraction of a second. */
 export const PREFIX_EVENTS = 5_000;
 
-/** Number of times that nodes can be sampled in a few hundredths of a second. */
-const SLICE_NODE_SAMPLES = 20_000;
+/** Wall time after which the replay of a prefix ends early, ms. */
+const PREFIX_MS = 300;
+
+/** Number of events between two readings of the clock. An event can take milliseconds if a metric is updated after each one. */
+const STEP_EVENTS = 16;
 
 /**
- * Returns the virtual time up to which a cluster can run without spending long on samples, µs. Each sample measures every node and
- * is not an event, so a limit on events alone does not bound the work of a run with many idle nodes.
+ * Advances a run until it has `maxEvents` in total, has taken its next sample, or `performance.now()` has passed `endMs`.
+ * Where slices end does not affect the result of the run.
  */
-export function sliceEndUs({ samples: { nextUs }, nodes }: Cluster): number {
-  if (nextUs === Infinity) return Infinity;
-  return nextUs + stepAt(nextUs) * Math.floor(SLICE_NODE_SAMPLES / Math.max(1, nodes.length));
+export function advanceSlice(
+  run: Run,
+  maxEvents: number,
+  endMs: number,
+  shouldStop = (): boolean => false,
+): Advance {
+  const { cluster } = run;
+  const untilUs = cluster.samples.nextUs;
+  for (;;) {
+    const stepEnd = Math.min(maxEvents, cluster.events + STEP_EVENTS);
+    const outcome = run.advance({ maxEvents: stepEnd, untilUs, shouldStop });
+    const isAtLimit = cluster.events < stepEnd || stepEnd === maxEvents;
+    if (outcome !== "running" || isAtLimit || performance.now() > endMs) return outcome;
+  }
 }
 
 /**
@@ -26,7 +39,11 @@ export function sliceEndUs({ samples: { nextUs }, nodes }: Cluster): number {
  */
 export function replayPrefix({ scenario, seed, cluster }: Run, what: string): Run {
   const prefix = createRun(scenario, { seed, untilUs: cluster.spec.untilUs, record: "full", trace: "full" });
-  prefix.advance({ maxEvents: Math.min(PREFIX_EVENTS, cluster.events), untilUs: sliceEndUs(prefix.cluster) });
+  const maxEvents = Math.min(PREFIX_EVENTS, cluster.events);
+  const endMs = performance.now() + PREFIX_MS;
+  let outcome: Advance = "running";
+  while (outcome === "running" && prefix.cluster.events < maxEvents && performance.now() < endMs)
+    outcome = advanceSlice(prefix, maxEvents, endMs);
   const until = formatDuration(cluster.nowUs);
   tell(
     `Stopped ${ENDED_TEXT.interrupted} after ${thousands(cluster.events)} events. ${what} covers only the first ${thousands(prefix.cluster.events)} events; --until ${until} reproduces all of them.`,

@@ -27,8 +27,8 @@ import {
 import { abridge, formatWarnings } from "./abridge.ts";
 import { causesOf } from "./causes.ts";
 import { ENDED_TEXT, withEnding, type Ending } from "./ending.ts";
+import { advanceSlice } from "./interrupted-run.ts";
 import { EXIT, exitCodeOf, worse, type ExitCode } from "./exit-code.ts";
-import { sliceEndUs } from "./interrupted-run.ts";
 import { digits } from "./interval-text.ts";
 import { asMetricErrors, metricOption } from "./metric-option.ts";
 import {
@@ -72,6 +72,8 @@ interface RunOptions extends RunFlags {
 
 /** Events between two checks for a signal. */
 const SLICE = 4_000;
+/** Wall time after which a slice ends early, ms. */
+const SLICE_MS = 50;
 
 /** The `budget` of a result whose run was stopped by a signal. */
 const INTERRUPTED = "interrupted";
@@ -255,7 +257,7 @@ export async function complete(
   while (outcome === "running" && ending.why === undefined) {
     const { events } = cluster;
     const maxEvents = events - (events % SLICE) + SLICE;
-    outcome = simulation.advance({ maxEvents, untilUs: sliceEndUs(cluster), shouldStop });
+    outcome = advanceSlice(simulation, maxEvents, performance.now() + SLICE_MS, shouldStop);
     if (cluster.events > events) progress.update(cluster);
     await setImmediate();
   }

@@ -49,7 +49,7 @@ export interface AdvanceLimits {
   readonly maxEvents?: number;
   /** Virtual time at which it returns. */
   readonly untilUs?: number;
-  /** Asked every few thousand events; true ends the run for want of wall time. */
+  /** Asked every few thousand events and at each limit; true ends the run for want of wall time. */
   readonly shouldStop?: () => boolean;
 }
 
@@ -210,12 +210,14 @@ class ScenarioRun implements Run {
     const { maxEvents = Infinity, untilUs = Infinity, shouldStop } = limits;
     const { cluster } = this;
     while (cluster.events < maxEvents) {
-      if (this.#execute(untilUs, Math.min(maxEvents, nextLook(cluster.events)))) {
-        return untilUs < cluster.spec.untilUs ? "running" : "done";
-      }
-      this.#budget =
-        findExceeded(this.scenario, cluster) ?? (shouldStop?.() === true ? WALL_TIME : undefined);
+      const lookAt = Math.min(nextLook(cluster.events), this.scenario.budget.events);
+      const isAtTime = this.#execute(untilUs, Math.min(maxEvents, lookAt));
+      if (isAtTime && untilUs >= cluster.spec.untilUs) return "done";
+      // The scenario's budgets are checked at fixed event counts, so that the limits of a call do not affect the result.
+      if (!isAtTime && cluster.events >= lookAt) this.#budget = findExceeded(this.scenario, cluster);
+      if (shouldStop?.() === true) this.#budget ??= WALL_TIME;
       if (this.#budget !== undefined) return "budget";
+      if (isAtTime) break;
     }
     return "running";
   }
@@ -253,9 +255,8 @@ class ScenarioRun implements Run {
 
   /** True when there is nothing left to do before `untilUs`. */
   #execute(untilUs: number, maxEvents: number): boolean {
-    const most = Math.min(maxEvents, this.scenario.budget.events);
     try {
-      return this.cluster.run(untilUs, most);
+      return this.cluster.run(untilUs, maxEvents);
     } catch (error) {
       throw toRunBug(error, this.scenario, this.seed, this.cluster);
     }

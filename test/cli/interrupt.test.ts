@@ -27,14 +27,16 @@ metrics: [latency p99]
 });
 
 /** A script that sends `signal` between two slices of a run, once the run is longer than the prefix that an export falls back to. */
-function signalDuringRun(signal = "SIGINT"): string {
+function signalDuringRun(signal = "SIGINT", afterSlices = 30): string {
   return `
     import timers from "node:timers/promises";
     import { syncBuiltinESMExports } from "node:module";
     const original = timers.setImmediate;
+    // Slices and replays also end by wall time, so the clock is stopped.
+    performance.now = () => 0;
     let slices = 0;
     timers.setImmediate = () => {
-      if (new Error().stack.includes("at complete") && ++slices === 2) process.kill(process.pid, "${signal}");
+      if (new Error().stack.includes("at complete") && ++slices === ${afterSlices}) process.kill(process.pid, "${signal}");
       return original();
     };
     syncBuiltinESMExports();`;
@@ -120,6 +122,24 @@ it.each([
   const result = JSON.parse(out) as { virtualTimeUs: number };
   expect(result).toMatchObject({ budget: "interrupted" });
   expect(result.virtualTimeUs).toBeLessThan(10_000_000);
+});
+
+it.each([
+  ["a signal", signalDuringRun("SIGINT", 1), [], "interrupted"],
+  ["the end of --time", "", ["--time", "1us"], "wall time"],
+])("run notices %s within two samples, however few events they span", (_name, script, flags, budget) => {
+  const settings = ["--set", "clients.users.rate=50/s", ...flags];
+  const result = JSON.parse(runAfter(script, "run", "endless.yaml", ...settings, "--json").out) as RunResult;
+  expect(result.budget).toBe(budget);
+  expect(result.virtualTimeUs).toBeLessThanOrEqual(200_000);
+});
+
+it("run notices a signal within a few events if each takes long", () => {
+  const slowClock = "let nowMs = 0; performance.now = () => (nowMs += 100);";
+  const { out } = runAfter(signalDuringRun("SIGINT", 1) + slowClock, "run", "endless.yaml", "--json");
+  const result = JSON.parse(out) as RunResult;
+  expect(result.budget).toBe("interrupted");
+  expect(result.events).toBeLessThan(50);
 });
 
 it.each(["SIGINT", "SIGTERM"])("verify reports the events that it has compared at %s", (signal) => {
@@ -340,6 +360,8 @@ function signalAt(call: string, suffix: string, signal: string, then = ""): stri
     fs.${call} = (file, ...rest) => {
       const result = original(file, ...rest);
       if (isSent || !String(file).endsWith("${suffix}")) return result;
+      // A sweep checks the size of its rows file before each write, long before it opens the file for the table.
+      if (new Error().stack.includes("#expectSize")) return result;
       isSent = true;
       process.kill(process.pid, "${signal}");
       ${then}
