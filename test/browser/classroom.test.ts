@@ -201,6 +201,19 @@ browserTest("a read-only class link disables the load slider and the parameters"
   await page.locator(".load-dial input:enabled").waitFor();
 });
 
+browserTest("a class link starts again with the teacher's settings after a reload", async ({ visit }) => {
+  const { page } = await visit(`${OVERLOAD}?hide=lesson`);
+  await opened(page);
+  const attempts = page.getByRole("group", { name: "attempts of each request" });
+  await attempts.getByText("1", { exact: true }).click();
+  await until("the address has the change", async () => page.url().includes("#/x/"));
+  await page.reload();
+  await attempts.getByRole("radio", { name: "1", checked: true }).waitFor({ state: "attached" });
+  await page.getByRole("button", { name: "Start again" }).click();
+  await attempts.getByRole("radio", { name: "3", checked: true }).waitFor({ state: "attached" });
+  expect(page.url()).toContain(`${OVERLOAD}?hide=lesson`);
+});
+
 const PASTED = `lightcone: 1
 title: Exam registration
 services: { portal: { slots: 1, work: 10ms } }

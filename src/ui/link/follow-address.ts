@@ -110,9 +110,10 @@ async function whereIs(
   const isLong = link.length > LONGEST_LINK;
   const unsaved = isEdited || isLong ? await keepUnsaved(state) : entryNote().unsaved;
   const { answer, reason } = useLesson.getState();
-  const { models } = useView.getState();
+  const { models, hide } = useView.getState();
   const note = {
     ...(unsaved === undefined ? {} : { unsaved }),
+    ...(hide === undefined ? {} : { classHash: entryNote().classHash ?? visitNow().hash }),
     ...(answer === undefined ? {} : { answer, reason }),
     ...(models === undefined ? {} : { models, isAbove: entryNote().isAbove === true }),
   };

@@ -31,6 +31,8 @@ export function useVisit(): Visit {
 export interface EntryNote {
   /** Under which the work is kept as long as it has no name. */
   readonly unsaved?: string;
+  /** The class link that was opened. The address also follows the student's changes. */
+  readonly classHash?: string;
   /** The reader's prediction. */
   readonly answer?: number | "skipped";
   readonly reason?: string;

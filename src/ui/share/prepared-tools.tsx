@@ -1,5 +1,5 @@
 import type { ReactNode } from "react";
-import { goTo, visitNow } from "../route/address.ts";
+import { entryNote, goTo, visitNow } from "../route/address.ts";
 import { setView } from "../state/view-store.ts";
 import "./prepared.css";
 
@@ -8,7 +8,7 @@ export function PreparedTools(): ReactNode {
   return (
     <span className="prepared">
       <span className="quiet">Prepared for a class</span>
-      <button type="button" onClick={() => goTo(visitNow().hash)}>
+      <button type="button" onClick={() => goTo(entryNote().classHash ?? visitNow().hash)}>
         Start again
       </button>
       <button type="button" onClick={() => setView({ hide: undefined })}>
