@@ -430,10 +430,10 @@ function concludeExpectations({ checks, claims, stoppedEarly }: RunFacts): Concl
   const open = claims
     .filter(({ verdict }) => verdict !== "valid")
     .map(({ verdict, say, expect, failed = expect, isForOtherSettings }): Conclusion => {
-      if (isForOtherSettings && verdict === "invalid")
+      if (isForOtherSettings)
         return {
-          status: "degraded",
-          title: "Condition of a claim is not met with the changed settings",
+          status: verdict === "invalid" ? "degraded" : STATUSES[verdict],
+          title: `Condition of a claim is ${verdict === "invalid" ? "not met" : "undecided"} with the changed settings`,
           detail: failed,
         };
       const title = verdict === "invalid" ? "Claim is false" : "Claim is undecided";

@@ -50,3 +50,13 @@ it("compares a series of edits with the original scenario", () => {
   };
   expect([after("work", "20ms"), after("title", "Other"), after("work", "5ms")]).toEqual([true, true, false]);
 });
+
+it("quotes the condition of an undecided claim, not its text, if the settings have changed", () => {
+  const run = createRun(parse([["work", "1s"]]));
+  run.advance();
+  const { summary } = run.result();
+  expect([summary, ...summary.others].at(-1)).toMatchObject({
+    title: "Condition of a claim is undecided with the changed settings",
+    detail: "metric(latency p50) < 10ms",
+  });
+});
