@@ -1,13 +1,14 @@
 import { shellWord } from "../base/index.ts";
 import { ENDED_TEXT, isOutOfMemory } from "./ending.ts";
 import { EXIT } from "./exit-code.ts";
+import { HeapLimitError } from "./heap-limit.ts";
 import { OutsideError } from "./outside-error.ts";
 import { printInputErrors } from "./print.ts";
 
 /** Ends the process for an error that nobody expected: exit code 4, with a line that repeats it. */
 export function endWithError(error: unknown): never {
   if (error instanceof OutsideError) process.exit(printInputErrors([error.problem], false));
-  if (isOutOfMemory(error)) {
+  if (isOutOfMemory(error) || error instanceof HeapLimitError) {
     process.stderr.write(`Stopped: ${ENDED_TEXT.memory}.\n`);
     process.exit(EXIT.unknown);
   }

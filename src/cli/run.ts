@@ -27,6 +27,7 @@ import {
 import { abridge, formatWarnings } from "./abridge.ts";
 import { causesOf } from "./causes.ts";
 import { ENDED_TEXT, withEnding, type Ending } from "./ending.ts";
+import { checkHeap } from "./heap-limit.ts";
 import { advanceSlice } from "./interrupted-run.ts";
 import { EXIT, exitCodeOf, worse, type ExitCode } from "./exit-code.ts";
 import { digits } from "./interval-text.ts";
@@ -244,7 +245,11 @@ function openMeasured(name: string, { record, ...others }: RunOptions): ReturnTy
   return measured.ok ? measured : { ok: false, error: asMetricErrors(measured.error, options.metric) };
 }
 
-/** Runs to the end, the end of its budget or a signal, and shows progress. `wallMs` is the wall time that it took. */
+/**
+ * Runs to the end, the end of its budget or a signal, and shows progress. `wallMs` is the wall time that it took.
+ *
+ * @throws HeapLimitError if the run does not fit in the heap.
+ */
 export async function complete(
   simulation: Run,
   shouldStop: () => boolean,
@@ -255,6 +260,7 @@ export async function complete(
   let outcome: Advance = "running";
   const { cluster } = simulation;
   while (outcome === "running" && ending.why === undefined) {
+    checkHeap();
     const { events } = cluster;
     const maxEvents = events - (events % SLICE) + SLICE;
     outcome = advanceSlice(simulation, maxEvents, performance.now() + SLICE_MS, shouldStop);
@@ -280,9 +286,13 @@ export async function evaluate(
     progress.say(
       `${name}  ${Math.floor(nowUs / 1e6)} s of ${Math.ceil(untilUs / 1e6)} s  ${thousands(events)} events`,
     );
+  const shouldStop = (): boolean => {
+    checkHeap();
+    return options.shouldStop?.() === true;
+  };
   const full =
     ending.why === undefined
-      ? await ending.attempt(() => simulation.result({ ...options, onProgress }))
+      ? await ending.attempt(() => simulation.result({ ...options, shouldStop, onProgress }))
       : undefined;
   progress.end();
   if (full !== undefined) return full;

@@ -5,7 +5,12 @@ import { workplace } from "./command.ts";
 const { run, write } = workplace();
 
 const FLAG = /(?<![\w-])--[a-z][a-z-]*/g;
-const NODE_FLAGS = ["--min-semi-space-size", "--max-old-space-size"];
+const NODE_FLAGS = [
+  "--expose-gc",
+  "--no-detect-ineffective-gcs-near-heap-limit",
+  "--min-semi-space-size",
+  "--max-old-space-size",
+];
 
 /** Returns the string literals of a source file. Comments may name the flags of other programs. */
 function stringsIn(source: string): string {

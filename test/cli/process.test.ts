@@ -1,4 +1,4 @@
-import { expect, it } from "vitest";
+import { expect, it, vi } from "vitest";
 import { small } from "./documents.ts";
 import { workplace } from "./command.ts";
 import { isThorough } from "../thorough.ts";
@@ -42,6 +42,25 @@ run: { until: 20s }`,
   );
   const { ended, cells } = JSON.parse(out) as { ended: string; cells: { runs: number }[] };
   expect([code, ended, cells[0]!.runs > 0]).toEqual([2, "memory", true]);
+});
+
+it.each([
+  ["run", "1000s", 2],
+  ["claims", "1000s", 2],
+  ["run", "1s", 0],
+])("%s of %s with a small heap exits with code %d", (command, until, expected) => {
+  write(
+    "long.yaml",
+    `lightcone: 1
+title: Long
+services: { s: { work: 10us } }
+clients: { p: { calls: s, rate: 5000/s } }
+run: { until: ${until} }`,
+  );
+  vi.stubEnv("NODE_OPTIONS", "--max-old-space-size=64");
+  const { code, err } = runAlone(command, "long.yaml");
+  vi.unstubAllEnvs();
+  expect([code, err.includes("raise --max-old-space-size")]).toEqual([expected, expected === 2]);
 });
 
 function withoutWallTime(text: string): string {

@@ -1,0 +1,35 @@
+/** Stops the main thread before its heap is exhausted. Node does this for a worker thread, but V8 aborts the process for the main one. */
+import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from "node:v8";
+import { runInNewContext } from "node:vm";
+
+/** Fraction of the old generation that live objects may fill. */
+const MAX_LIVE = 0.9;
+/** Fraction of the old generation at which garbage is collected to measure them. The gap to `MAX_LIVE` keeps collections rare. */
+const COLLECT_AT = 0.93;
+
+export class HeapLimitError extends Error {}
+
+/** The largest size of the young generation so far. V8 does not report its limit, but grows it to that limit as the heap fills. */
+let youngBytes = 0;
+
+/** @throws HeapLimitError if live objects nearly fill the heap. */
+export function checkHeap(): void {
+  const usage = oldGenerationUsage();
+  // From 80% on, V8 otherwise aborts as soon as a few collections in a row free little memory.
+  if (usage > 0.7) setFlagsFromString("--no-detect-ineffective-gcs-near-heap-limit");
+  if (usage < COLLECT_AT) return;
+  setFlagsFromString("--expose-gc");
+  (runInNewContext("gc") as () => void)();
+  if (oldGenerationUsage() > MAX_LIVE) throw new HeapLimitError();
+}
+
+/** Returns the used fraction of `--max-old-space-size`, including garbage. */
+function oldGenerationUsage(): number {
+  let usedBytes = 0;
+  for (const space of getHeapSpaceStatistics()) {
+    // The heap limit includes three semispaces, of which the new space has two.
+    if (space.space_name === "new_space") youngBytes = Math.max(youngBytes, 1.5 * space.space_size);
+    else usedBytes += space.space_used_size;
+  }
+  return usedBytes / (getHeapStatistics().heap_size_limit - youngBytes);
+}
