@@ -211,14 +211,17 @@ function ofChanges(
       ? [{ index, to: fault.to, owners: topology.ownersOf(fault.change) }]
       : [],
   );
+  const checks = new Map<System, ((to: Change) => Ineffective)[]>();
+  for (const system of new Set(changes.flatMap(({ owners }) => owners.filter(isSystem)))) {
+    const all = changes.filter(({ owners }) => owners.includes(system)).map(({ to }) => to);
+    const usage = usageOf(system, flows.get(system)!, topology, addsFaults);
+    checks.set(
+      system,
+      topology.optionsOf(system).map((options) => createChangeCheck(system, options as Change, all, usage)),
+    );
+  }
   const reasonsFor = (owner: Owner, to: Change): Ineffective[] => {
-    const all = changes.filter(({ owners }) => owners.includes(owner)).map((change) => change.to);
-    if (isSystem(owner)) {
-      const usage = usageOf(owner, flows.get(owner)!, topology, addsFaults);
-      return topology
-        .optionsOf(owner)
-        .map((options) => ofChangedOptions(owner, options as Change, to, all, usage));
-    }
+    if (isSystem(owner)) return checks.get(owner)!.map((check) => check(to));
     const { policy } = to;
     if (policy === undefined) return [];
     const edge = topology.edges.find(({ from }) => from === owner)!;
@@ -238,40 +241,46 @@ function ofChanges(
   });
 }
 
-/** @param all - Every change of this system, including `to`. */
-function ofChangedOptions(
+/** Returns a function that finds the ineffective options of one of `all`, the changes of this system. */
+function createChangeCheck(
   { program }: System,
   initial: Change,
-  to: Change,
   all: readonly Change[],
   usage: Usage,
-): Ineffective {
+): (to: Change) => Ineffective {
   const states = [initial, ...all];
   // Assume the combination of changes under which the most requests wait.
-  const slots = Math.min(...states.map((state) => state.slots ?? Infinity));
+  const slots = states.reduce((min, state) => Math.min(min, state.slots ?? Infinity), Infinity);
   const isRoomFixed = all.every(({ room }) => room === undefined);
   const check = (change: Change): Ineffective =>
     program.ineffectiveOptions?.(
       { ...initial, ...(!isRoomFixed && { room: undefined }), ...change, ...(slots < Infinity && { slots }) },
       usage,
     ) ?? {};
-  const whole = (Object.keys(to) as (keyof Change)[]).map((key): [string, string | false] => {
+  const summarize = (key: keyof Change): { isConstant: boolean; replacesEffect: boolean } => {
     const values = states
       .map((state) => state[key])
       .filter((value, index) => index === 0 || value !== undefined);
-    // Setting these again still resets the limiter, the adaptive limit or the queue timeouts.
-    const resets = key === "limit" || key === "patience" || (key === "room" && typeof to.room === "object");
-    if (values.every((value) => isSame(value, to[key])))
-      return [key, `${resets ? NEVER_APPLIES : ""}the setting already has this value`];
     // Replacing a value that has an effect is itself an effect. Only a FIFO queue can switch to newest first.
     const replacesEffect = values.some((value) =>
       value === "fifo"
         ? "shed" in initial && initial.shed !== undefined
         : value !== undefined && !check({ [key]: value })[key],
     );
-    return [key, !replacesEffect && (check({ [key]: to[key] })[key] ?? false)];
-  });
-  return { ...check(to), ...Object.fromEntries(whole) };
+    return { isConstant: values.every((value) => isSame(value, values[0])), replacesEffect };
+  };
+  const keysOf = (change: Change): (keyof Change)[] => Object.keys(change) as (keyof Change)[];
+  const summaries = new Map(Array.from(new Set(all.flatMap(keysOf)), (key) => [key, summarize(key)]));
+  return (to) => {
+    const whole = keysOf(to).map((key): [string, string | false] => {
+      const { isConstant, replacesEffect } = summaries.get(key)!;
+      // Setting these again still resets the limiter, the adaptive limit or the queue timeouts.
+      const resets = key === "limit" || key === "patience" || (key === "room" && typeof to.room === "object");
+      if (isConstant) return [key, `${resets ? NEVER_APPLIES : ""}the setting already has this value`];
+      return [key, !replacesEffect && (check({ [key]: to[key] })[key] ?? false)];
+    });
+    return { ...check(to), ...Object.fromEntries(whole) };
+  };
 }
 
 function usageOf(system: System, flows: readonly Flow[], topology: Topology, addsFaults: boolean): Usage {

@@ -64,6 +64,9 @@ export class Topology {
   readonly faults: readonly FaultEntry[];
   readonly #owners = new Map<string, Owner>();
   readonly #options = new Map<System, readonly unknown[]>();
+  /** The settings that `change` faults give new values. */
+  readonly #changed = new Map<Owner, Set<string>>();
+  readonly #operations = new Map<ClientGroup, ReadonlySet<string>>();
 
   constructor(scenario: Scenario) {
     const { document, replicaOptions } = scenario;
@@ -74,6 +77,11 @@ export class Topology {
     for (const owner of [...this.systems, ...this.groups])
       for (const name of [owner.name ?? "", ...(isSystem(owner) ? owner.replicas : owner.clients)])
         this.#owners.set(name, owner);
+    for (const group of this.groups) this.#operations.set(group, this.#findOperations(group));
+    for (const fault of this.faults)
+      if ("change" in fault)
+        for (const owner of this.ownersOf(fault.change))
+          this.#changed.set(owner, new Set([...(this.#changed.get(owner) ?? []), ...Object.keys(fault.to)]));
     let first = 0;
     for (const system of this.systems)
       this.#options.set(
@@ -154,12 +162,7 @@ export class Topology {
 
   /** True if a `change` fault gives the owner a new value for one of the settings. */
   isChanged(owner: Owner, ...settings: readonly string[]): boolean {
-    return this.faults.some(
-      (fault) =>
-        "change" in fault &&
-        settings.some((key) => key in fault.to) &&
-        this.ownersOf(fault.change).includes(owner),
-    );
+    return settings.some((key) => this.#changed.get(owner)?.has(key));
   }
 
   /** True if a parameter of the scenario sets one of the owner's options. */
@@ -172,6 +175,10 @@ export class Topology {
 
   /** The names of the operations that a client group issues. */
   operationsOf(group: ClientGroup): ReadonlySet<string> {
+    return this.#operations.get(group)!;
+  }
+
+  #findOperations(group: ClientGroup): ReadonlySet<string> {
     const { rate, think, mix = {}, script = [] } = settingsOf(group);
     const drawn =
       rate === undefined && think === undefined ? [] : Object.keys(mix).filter((f) => mix[f]! > 0);
