@@ -58,3 +58,18 @@ describe("the answer of a search", () => {
     expect(answerFor("5ms")).toMatch(/^The cheapest(?!.*failed)/);
   });
 });
+
+it("counts failed requests as covered by an availability in the evidence of a search", () => {
+  const condition = readCondition("metric(answered) > 0.99");
+  const text = `lightcone: 1
+title: T
+services: { s: { work: 1ms, limit: 10/s } }
+clients: { p: { calls: s, rate: 50/s, policy: { timeout: 1s } } }
+run: { until: 10s }`;
+  const rows = runJobs({ file: "a.yaml", text, set: conditionSettings(condition) }, [
+    { index: 0, seed: "1", set: [], isSearch: true },
+  ]);
+  expect(rows).toMatchObject({
+    value: [{ evidence: expect.stringMatching(/is 0\.2\d* \(covers 100% of \d+ requests\)/) }],
+  });
+});

@@ -133,13 +133,14 @@ function valueOfRequests(
   };
   if (!isLatency) {
     const value = (covered - discarded) / (requests + unsent);
-    if (inFlight === 0) return { value, coverage, ...explain() };
+    const completed = { ...coverage, covered: requests - inFlight };
+    if (inFlight === 0) return { value, coverage: completed, ...explain() };
     const overdue = countOverdue({ ...viewOf(started, view), whole: { ...view, untilUs: endUs } });
     // Age alone does not show that a request is lost: its service time can be longer than the follow-up.
     const late = overdue + unsent === 0 ? 0 : computeCoverage(tail, drain(view))!.covered - covered;
     const blocked = unsent * (1 - late / inFlight);
     const bestCase = (covered - discarded + Math.max(late, inFlight - overdue)) / (requests + blocked);
-    return { value, bestCase, coverage, ...explain() };
+    return { value, bestCase, coverage: completed, ...explain() };
   }
 
   const measured = { value: computeMetric(started, view), coverage };
