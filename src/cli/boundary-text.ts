@@ -1,4 +1,4 @@
-import { formatPercent } from "../base/index.ts";
+import { counted, formatPercent } from "../base/index.ts";
 import {
   COUNTING_NOTE,
   formatBacklogWarning,
@@ -56,7 +56,7 @@ export function describeBoundary(
     ...(extended === 0
       ? []
       : [
-          `  extended   ${thousands(extended)} runs were repeated with a later end, because recovery was still in progress or the run ended in a transient`,
+          `  extended   ${counted(extended, "run")} repeated with a later end, because recovery was still in progress or the run ended in a transient`,
         ]),
     ...(ended === undefined ? [] : [`  cut short  ${ENDED_TEXT[ended]}; this is what is known so far`]),
     "",

@@ -166,6 +166,6 @@ function checkSlowness(fault: FaultEntry, path: Path): Problem[] {
   if (!("slow" in fault || "slow-node" in fault || "disk-slow" in fault)) return [];
   if (fault.factor !== 1 || fault.add !== 0) return [];
   const key = "slow" in fault ? "slow" : "slow-node" in fault ? "slow-node" : "disk-slow";
-  const problem = `"${key}" needs "factor" or "add": as it stands nothing becomes slower`;
+  const problem = `"${key}" needs a "factor" other than 1 or an "add" above 0`;
   return [{ path: [...path, key], atKey: true, problem }];
 }

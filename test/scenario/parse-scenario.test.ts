@@ -411,8 +411,8 @@ const malformed: readonly (readonly [
     "faults that change nothing",
     `${HEAD}faults: [{ at: 1ms, slow: all }, { at: 1ms, slow-node: n1, add: 0 }]\n`,
     [
-      '5:21 "slow" needs "factor" or "add": as it stands nothing becomes slower',
-      '5:45 "slow-node" needs "factor" or "add": as it stands nothing becomes slower',
+      '5:21 "slow" needs a "factor" other than 1 or an "add" above 0',
+      '5:45 "slow-node" needs a "factor" other than 1 or an "add" above 0',
     ],
   ],
   [
