@@ -1,7 +1,8 @@
 import { valuesOf } from "../base/index.ts";
-import { describeFault, whyMissed, type Cluster } from "../cluster/index.ts";
+import { describeFault, type Cluster } from "../cluster/index.ts";
 import { lineOf } from "./fault-lines.ts";
 import { toFault } from "./fault-plan.ts";
+import { missedReasons } from "./metrics/missed-faults.ts";
 import { planOf } from "./plan.ts";
 import type { Scenario } from "./scenario.ts";
 
@@ -23,7 +24,10 @@ export interface MissedFault {
 export function missedFaults(scenario: Scenario, seed: string, cluster: Cluster): MissedFault[] {
   const { faults } = scenario.document;
   if (faults.length === 0) return [];
-  const notes = valuesOf(cluster.notes).filter((note) => whyMissed(cluster, note) !== undefined);
+  const reasons = missedReasons(cluster);
+  const notes = valuesOf(cluster.notes).filter(
+    ({ fault, value }) => fault !== undefined && reasons.has(value),
+  );
   if (notes.length === 0 && faults.every(({ at }) => at.kind === "constant")) return [];
   const { entries } = planOf(scenario, seed);
   const entryAt = new Map(
@@ -37,7 +41,7 @@ export function missedFaults(scenario: Scenario, seed: string, cluster: Cluster)
   for (const note of notes) {
     const text = describeFault(note.fault!.fault);
     const entry = entryAt.get(`${note.timeUs} ${text}`);
-    if (entry !== undefined) add(entry, note.timeUs, text, whyMissed(cluster, note)!);
+    if (entry !== undefined) add(entry, note.timeUs, text, reasons.get(note.value)!);
   }
   for (const { entry, atUs, fault, muted } of entries)
     if (atUs > scenario.untilUs && !muted)

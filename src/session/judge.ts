@@ -1,12 +1,13 @@
 /** Evaluates a finished run for the web app. This module is loaded on demand. */
-import { formatDuration, valuesOf } from "../base/index.ts";
-import { whyMissed, type Cluster } from "../cluster/index.ts";
+import { formatDuration } from "../base/index.ts";
+import type { Cluster } from "../cluster/index.ts";
 import {
   describeChecks,
   judge,
   labelOfCheck,
   LOOK_EVERY,
   missedFaults,
+  missedReasons,
   reportedChecks,
   unitOfMetric,
   untriggeredSettings,
@@ -42,9 +43,7 @@ export function judgeBranch(branch: Branch, frontier: Cluster): Judgement {
       ({ text, timeUs, why }) => `"${text}" at ${formatDuration(timeUs)} had no effect: ${why}.`,
     ),
   ];
-  const missedFaultIds = valuesOf(frontier.notes)
-    .filter((note) => whyMissed(frontier, note) !== undefined)
-    .map(({ value }) => value);
+  const missedFaultIds = Array.from(missedReasons(frontier).keys());
   const untriggered = judged.done ? untriggeredSettings(branch.scenario, frontier, warnings) : [];
   return {
     ...judged,

@@ -256,3 +256,11 @@ run: { until: 60s }`),
     expect(recovery).toMatchObject({ kind: "recovered", isWithoutEffect: true });
   });
 });
+
+it("reports a load at the clients' own rate, unless it ends another load", () => {
+  const same = "{ at: 2s, load: c1, to: 10/s }";
+  const [entry] = missed(same);
+  expect(entry?.slice(2)).toEqual(["these clients already have this `rate`", 1]);
+  expect(resultOf(open(SOURCE.replace("FAULTS", `  - ${same}`))).metrics["missed-faults"]).toBe(1);
+  expect(missed("{ at: 1s, load: c1, to: 30/s }", same)).toEqual([]);
+});

@@ -1,5 +1,36 @@
-import { whyMissed } from "../../cluster/index.ts";
+import { valuesOf } from "../../base/index.ts";
+import { whyMissed, type Cluster, type Note } from "../../cluster/index.ts";
+import { loadOf } from "./load-plan.ts";
 import type { Metric } from "./metric.ts";
+
+/** Returns why each fault of a run has had no effect so far, by the id of the fault, which is the `value` of its note. */
+export function missedReasons(cluster: Cluster): Map<number, string> {
+  const notes = valuesOf(cluster.notes);
+  const loads = notes.flatMap(({ fault: note, value: id }) => {
+    if (note?.fault.do !== "load") return [];
+    const { perUs } = note.fault;
+    const clients = note.nodes.map((node) => cluster.nodes[node]!).filter(({ program }) => program.onLoad);
+    // The same rate can be divided among clients in several ways, with different rounding errors.
+    const isSame = clients.every((client) =>
+      loadOf(client)?.rate?.every(([, own]) => Math.abs(own * clients.length - perUs) <= 1e-12 * perUs),
+    );
+    return { id, clients, isSame };
+  });
+  // A load can also end or override another one.
+  const changed = new Set(loads.flatMap(({ clients, isSame }) => (isSame ? [] : clients)));
+  const same = new Set(
+    loads.filter(({ clients }) => !clients.some((one) => changed.has(one))).map(({ id }) => id),
+  );
+  const reasonOf = (note: Note): string | undefined =>
+    whyMissed(cluster, note) ??
+    (note.fault !== undefined && same.has(note.value) ? "these clients already have this `rate`" : undefined);
+  return new Map(
+    notes.flatMap((note) => {
+      const reason = reasonOf(note);
+      return reason === undefined ? [] : [[note.value, reason] as const];
+    }),
+  );
+}
 
 export const missedFaultsMetric: Metric = {
   name: "missed-faults",
@@ -8,5 +39,8 @@ export const missedFaultsMetric: Metric = {
     "Faults that had no effect, such as a crash of the leader while there is none, a partition of links without traffic, " +
     "or a disk stall on a node that did not sync.",
   hasWindow: true,
-  compute: ({ cluster, notes }) => notes.filter((note) => whyMissed(cluster, note) !== undefined).length,
+  compute({ cluster, notes }) {
+    const reasons = missedReasons(cluster);
+    return notes.filter(({ fault, value }) => fault !== undefined && reasons.has(value)).length;
+  },
 };
