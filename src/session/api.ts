@@ -165,8 +165,9 @@ export interface RunInfo {
   readonly isLessonDetached?: boolean;
   /** `predict` was written for this branch rather than inherited from the scenario that was opened. */
   readonly hasOwnQuestion?: boolean;
-  /** The settings or the seed differ from those that `predict` was written for, so its answer may not hold in this run. */
-  readonly isQuestionForOtherSettings?: boolean;
+  /** The run that `predict` was written for, if its settings or seed differ from this run's. The answer may then not hold. */
+  readonly questionWrittenFor?:
+    { readonly branch: number; readonly text: string; readonly seed: string } | undefined;
   /** What the lesson says of runs with other settings, by parameter or path. */
   readonly claimsElsewhere: readonly {
     readonly say: string;

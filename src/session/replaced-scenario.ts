@@ -1,4 +1,5 @@
 import { hasOtherSettings, type Scenario } from "../scenario/index.ts";
+import type { RunInfo } from "./api.ts";
 import type { Branch } from "./branch.ts";
 
 /** Whether `after` is a different scenario rather than an edit of `before`: both its title and its systems differ. */
@@ -21,16 +22,19 @@ export function hasOwnQuestion(before: Scenario, after: Scenario): boolean {
   );
 }
 
-/** Whether a branch differs in its settings or seed from the run for which its question was written. */
-export function isQuestionForOtherSettings(branch: Branch, all: ReadonlyMap<number, Branch>): boolean {
+/** Returns the run for which a branch's question was written, or undefined if the branch has the same settings and seed. */
+export function questionWrittenFor(
+  branch: Branch,
+  all: ReadonlyMap<number, Branch>,
+): RunInfo["questionWrittenFor"] {
   let first = branch;
   while (first.parent !== undefined && !hasOwnQuestion(all.get(first.parent)!.scenario, first.scenario))
     first = all.get(first.parent)!;
-  const { original, written } = first.scenario;
-  return (
+  const { original, written, text } = first.scenario;
+  const differs =
     branch.seed !== first.seed ||
-    hasOtherSettings(branch.scenario.written, first.parent === undefined ? original : written)
-  );
+    hasOtherSettings(branch.scenario.written, first.parent === undefined ? original : written);
+  return differs ? { branch: first.id, text, seed: first.seed } : undefined;
 }
 
 function sharesLesson({ document: { lesson } }: Scenario, after: Scenario): boolean {

@@ -26,7 +26,7 @@ import { hasOwnQuestion, isLessonDetached } from "./replaced-scenario.ts";
 /** The session's facts of a run besides its branch and its cluster. */
 export interface RunFacts {
   readonly main: Branch;
-  readonly isQuestionForOtherSettings: boolean;
+  readonly questionWrittenFor: RunInfo["questionWrittenFor"];
   readonly file: string;
   readonly engine: string;
   readonly branches: readonly BranchInfo[];

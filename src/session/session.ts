@@ -24,7 +24,7 @@ import type { Equal } from "./divergence.ts";
 import type { ExportFacts } from "./exports/facts.ts";
 import type * as FaultSpans from "./fault-spans.ts";
 import { frameOf } from "./frame.ts";
-import { isQuestionForOtherSettings } from "./replaced-scenario.ts";
+import { questionWrittenFor } from "./replaced-scenario.ts";
 import { fileNameOf, runInfo } from "./run-info.ts";
 import type { Timeline } from "./timeline.ts";
 import { openSource, saveTree, type Opened } from "./saved.ts";
@@ -334,7 +334,7 @@ function infoOf(open: Open, branch: Branch, keepFrom = branch.id): RunInfo {
   const { branches, source, notice } = open;
   return runInfo(branch, branches.timelineOf(branch).frontier, {
     main: branches.main,
-    isQuestionForOtherSettings: isQuestionForOtherSettings(branch, branches.all),
+    questionWrittenFor: questionWrittenFor(branch, branches.all),
     file: source.file,
     engine: ENGINE,
     branches: branches.infos(),

@@ -25,14 +25,16 @@ it.each<[string, Change, boolean]>([
   ["another title", { do: "set", path: "title", value: "Other" }, false],
 ])("reports whether %s invalidates the answer to the question", async (_what, change, expected) => {
   const session = await open();
-  expect((await edited(session, change)).isQuestionForOtherSettings).toBe(expected);
-  expect((await session.undo()).isQuestionForOtherSettings).toBe(false);
+  expect((await edited(session, change)).questionWrittenFor !== undefined).toBe(expected);
+  expect((await session.undo()).questionWrittenFor !== undefined).toBe(false);
 });
 
 it("ties a new question to the settings under which it was written", async () => {
   const session = await open();
   await edited(session, MORE_LOAD);
   const asked = await edited(session, { do: "set", path: "predict.answer", value: "2" });
-  expect(asked.isQuestionForOtherSettings).toBe(false);
-  expect((await edited(session, { ...MORE_LOAD, value: "80/s" })).isQuestionForOtherSettings).toBe(true);
+  expect(asked.questionWrittenFor !== undefined).toBe(false);
+  expect((await edited(session, { ...MORE_LOAD, value: "80/s" })).questionWrittenFor !== undefined).toBe(
+    true,
+  );
 });

@@ -21,7 +21,7 @@ export async function keepAnswer(choice: number | "skipped", reason: string, les
 function openQuestion(): Pick<GivenAnswer, "lesson" | "question"> | undefined {
   const { entry } = openingNow();
   const { info } = runNow();
-  if (info?.isQuestionForOtherSettings === true) return undefined;
+  if (info?.questionWrittenFor !== undefined) return undefined;
   if (entry !== undefined && info?.hasOwnQuestion !== true) return { lesson: entry.name };
   const { predict } = useLesson.getState();
   if (predict === undefined || info === undefined) return undefined;

@@ -94,7 +94,7 @@ export function beginLesson(
 
 /** The reader committed to a choice, or would rather not choose: the run may pass the question. */
 export function commitPrediction(answer: number | "skipped", reason: string): void {
-  const isUngraded = runNow().info?.isQuestionForOtherSettings === true;
+  const isUngraded = runNow().info?.questionWrittenFor !== undefined;
   useLesson.setState({ answer, reason, isUngraded, opening: undefined });
   setGate(Infinity);
 }

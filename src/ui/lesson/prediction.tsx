@@ -103,7 +103,7 @@ function Answer({ predict, answer }: AnswerProps): ReactNode {
   const reason = useLesson((state) => state.reason);
   const seenUs = usePlayhead((state) => state.seenUs);
   const isRevealed = useLesson((state) => isExplained(state, seenUs));
-  const isChanged = useRun((state) => state.info?.isQuestionForOtherSettings === true);
+  const isChanged = useRun((state) => state.info?.questionWrittenFor !== undefined);
   const isUngraded = useLesson((state) => state.isUngraded && answer !== "skipped") || isChanged;
   const isGraded = isRevealed && !isUngraded;
   const right = isGraded ? predict.answer - 1 : -1;

@@ -1,21 +1,42 @@
 import type { RunInfo, SavedRun } from "../../session/index.ts";
 import { scenarioName } from "../gallery/scenarios.ts";
 
+type Branches = SavedRun["branches"];
+
 /**
- * Reduces a saved tree to the run that is shown. A variation of a gallery lesson stays one branch of that lesson, which keeps the
+ * Reduces a saved tree to the run that is shown. A variation of a gallery lesson stays a branch of that lesson, which keeps the
  * lesson's text. Any other run becomes a scenario of its own.
+ *
+ * Changes made after the question was written stay in separate branches. Merging them into the question's run would grade it with
+ * an answer that was written for other settings.
  */
 export function onlyShownBranch(run: SavedRun, info: RunInfo, hasGalleryLesson: boolean): SavedRun {
-  const shown = run.branches[run.shown - 1];
-  if (shown === undefined) return { ...run, branches: [] };
+  if (run.shown === 0) return { ...run, branches: [] };
+  const base = (info.predict === undefined ? undefined : info.questionWrittenFor) ?? info;
+  const before = pathTo(
+    run,
+    info.branches.findIndex(({ id }) => id === base.branch),
+  );
+  const after = pathTo(run, run.shown).slice(before.length);
   if (hasGalleryLesson && info.isLessonDetached !== true)
-    return { ...run, branches: [{ ...shown, parent: 0, changes: changesTo(run, run.shown) }], shown: 1 };
+    return withPath(run, [...merged(before), ...merged(after)]);
   // The name of a gallery file would bring back that file's lesson.
   const file = scenarioName(run.file) === undefined ? run.file : "scenario.yaml";
-  return { ...run, file, text: info.text, seed: info.seed, set: [], branches: [], shown: 0 };
+  const source = before.length === 0 ? {} : { text: base.text, seed: base.seed, set: [] };
+  // These are not merged: a new title and a new setting in one branch would count as a new scenario with its own question.
+  return withPath({ ...run, file, ...source }, after);
 }
 
-function changesTo(run: SavedRun, place: number): SavedRun["branches"][number]["changes"] {
+/** Returns the branches that lead from `main` (excluded) to the one at `place`. */
+function pathTo(run: SavedRun, place: number): Branches {
   const branch = run.branches[place - 1];
-  return branch === undefined ? [] : [...changesTo(run, branch.parent), ...branch.changes];
+  return branch === undefined ? [] : [...pathTo(run, branch.parent), branch];
+}
+
+function merged(path: Branches): Branches {
+  return path.slice(-1).map((last) => ({ ...last, changes: path.flatMap(({ changes }) => changes) }));
+}
+
+function withPath(run: SavedRun, path: Branches): SavedRun {
+  return { ...run, branches: path.map((branch, parent) => ({ ...branch, parent })), shown: path.length };
 }
