@@ -43,15 +43,16 @@ browserTest(
   },
 );
 
-browserTest("a prediction is not graded or stored after a parameter change", async ({ visit }) => {
-  const text = `lightcone: 1
+const BACKLOG = `lightcone: 1
 title: Backlog
 services: { db: { work: 10ms } }
 clients: { users: { calls: db, rate: 80/s } }
 run: { until: 2s }
 params: { rate: { path: clients.users.rate, choices: [80/s, 150/s], label: load } }
 predict: { ask: "Is the queue stable?", choices: [Stable, Unstable], answer: 1, why: "The load is below capacity." }`;
-  const { page, problems } = await visit(await documentAddress("backlog.yaml", text));
+
+browserTest("a prediction is not graded or stored after a parameter change", async ({ visit }) => {
+  const { page, problems } = await visit(await documentAddress("backlog.yaml", BACKLOG));
   await opened(page);
   await page.getByRole("radio", { name: "150/s" }).click();
   await page.getByRole("radio", { name: "150/s", checked: true }).waitFor();
@@ -65,6 +66,43 @@ predict: { ask: "Is the queue stable?", choices: [Stable, Unstable], answer: 1, 
   expect(await page.getByText("Is the queue stable?").count()).toBe(0);
   expect(problems).toEqual([]);
 });
+
+for (const [kind, address, value] of [
+  ["a teacher's scenario", () => documentAddress("backlog.yaml", BACKLOG), "150/s"],
+  ["a gallery lesson", () => Promise.resolve("#/run/overload/retry-storm?at=1s"), "false"],
+] as const)
+  browserTest(
+    `a class link asks but does not grade the question of ${kind} after a change`,
+    async ({ openPage, visit }) => {
+      const { page } = await visit(await address());
+      await opened(page);
+      await page.getByRole("radio", { name: value, exact: true }).dispatchEvent("click");
+      await page
+        .getByRole("radio", { name: value, exact: true, checked: true })
+        .waitFor({ state: "attached" });
+      const dialog = await openShare(page);
+      // Nothing is hidden, but the link is still a class link.
+      await dialog.getByRole("checkbox", { name: "change the run" }).check();
+      const copy = dialog.getByRole("button", { name: "Copy link for a class" });
+      await until(
+        "there is a link",
+        async () => (await copy.getAttribute("title"))?.includes("#/x/") === true,
+      );
+
+      const link = new URL((await copy.getAttribute("title"))!).hash;
+      const { page: student, problems } = await openPage(link, { reducedMotion: "reduce" });
+      await student.getByText("Shown once you have made your prediction").first().waitFor();
+      await computed(student);
+      await scrubTo(student, 0.95);
+      await student.locator("form.predict").getByRole("radio").first().check();
+      await student.getByRole("button", { name: "Commit and watch" }).click();
+      await student.getByText("Not graded").waitFor();
+      await student.evaluate(() => (location.hash = "#/answers"));
+      await student.getByRole("heading", { name: "Your answers" }).waitFor();
+      expect(await student.getByRole("button", { name: "Copy as text" }).count()).toBe(0);
+      expect(problems).toEqual([]);
+    },
+  );
 
 browserTest("a teacher ticks what a class may do, and gets a link", async ({ visit }) => {
   const { page, problems } = await visit("#/run/replication/one-copy?path=start-here");

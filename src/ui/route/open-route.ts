@@ -41,7 +41,8 @@ export async function openRoute(route: LabRoute, isLeft: () => boolean): Promise
   const hide = opening.place?.view.hide ?? view.hide;
   const hidesLesson = hide?.includes("lesson") === true;
   // Before the run is: nothing of it may be seen that a question comes before.
-  const isOwn = entry !== undefined && !isEmbedded && isOwnRun(run, entry);
+  const isOwnMain = entry !== undefined && !isEmbedded && hasOwnSettings(run, entry);
+  const isOwn = isOwnMain && !("saved" in run && run.saved.branches.length > 0);
   const predict = isOwn ? await readPrediction(entry).catch(() => undefined) : undefined;
   if (isLeft()) return false;
   const isFirst = runNow().info === undefined;
@@ -64,7 +65,9 @@ export async function openRoute(route: LabRoute, isLeft: () => boolean): Promise
   if (isEmbedded) beginLesson(undefined, undefined, undefined);
   else if (info?.hasOwnQuestion === true)
     openLesson(info.isLessonDetached === true ? { ...opening, entry: undefined } : opening, info.predict);
-  else if (!isEarly) openLesson(opening, entry === undefined ? info?.predict : predict);
+  // A class link asks the gallery's question in a changed run too.
+  else if (!isEarly)
+    openLesson(opening, entry === undefined || (isOwnMain && hide !== undefined) ? info?.predict : predict);
   const { atUs } = entryNote();
   setView({ ...view, hide });
   setFilter(noFilter);
@@ -103,10 +106,9 @@ function usualBeginning({ page }: LabRoute): GalleryHead["view"] {
   return page === "build" && prefersReducedMotion() ? { from: "5s" } : undefined;
 }
 
-/** True of the run that the lesson was written for: another seed or value may have another story and another answer. */
-function isOwnRun(run: Opening["run"], { seed }: GalleryHead): boolean {
+/** Whether the main branch is the run that the lesson was written for. Another seed or value may have another answer. */
+function hasOwnSettings(run: Opening["run"], { seed }: GalleryHead): boolean {
   const { set = [], ...source } = "saved" in run ? run.saved : run.source;
-  if ("saved" in run && run.saved.branches.length > 0) return false;
   return set.length === 0 && (source.seed === undefined || source.seed === seed);
 }
 
