@@ -122,7 +122,11 @@ browserTest(
     const { page, problems } = await visit("#/handout/consistency/lww-clock-skew");
     await page.getByText("Nothing until n1's clock is set right").waitFor();
     expect(await page.locator(".prose").count()).toBe(0);
+    const text = readFileSync("scenarios/consistency/lww-clock-skew.yaml", "utf8");
+    const summary = page.getByText(/^summary: "?(.{40})/m.exec(text)![1]!);
+    expect(await summary.count()).toBe(0);
     await page.getByRole("checkbox", { name: "With answers" }).check();
+    await summary.first().waitFor();
     await page.locator(".prose").waitFor();
     await page.locator("canvas.drawn").waitFor();
     await page.getByRole("button", { name: "Dark" }).click();

@@ -110,15 +110,16 @@ interface SheetProps {
   readonly onMade: () => void;
 }
 
-/** The lesson's text gives the answer away, so it is part of the answers. */
+/** The summary and the lesson's text give the answer away, so they are part of the answers. */
 function Sheet({ entry, hasAnswers, summary, onMade }: SheetProps): ReactNode {
   const { predict } = entry;
+  const showsText = hasAnswers || predict === undefined;
   const text = useText(entry.name);
   const uniqueKey = createUniqueKeys();
   return (
     <article className="sheet">
       <h1>{entry.title}</h1>
-      <p className="read">{entry.summary}</p>
+      {showsText && <p className="read">{entry.summary}</p>}
       <Preview entry={entry} isLarge beforeQuestion onMade={onMade} />
       {predict !== undefined && (
         <section aria-label="Question">
@@ -141,7 +142,7 @@ function Sheet({ entry, hasAnswers, summary, onMade }: SheetProps): ReactNode {
           Result: <ResultMark conclusion={summary} />
         </p>
       )}
-      {(hasAnswers || predict === undefined) && text !== undefined && <Markdown text={withoutTitle(text)} />}
+      {showsText && text !== undefined && <Markdown text={withoutTitle(text)} />}
       {!isFile() && <p className="xs quiet">{absolute(runHash({ name: entry.name }))}</p>}
     </article>
   );
