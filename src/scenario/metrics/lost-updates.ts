@@ -21,7 +21,7 @@ const missingUpdates = unknownIfDown(({ cluster }) => calledReplicas(cluster), {
     "that nobody tried to remove, and that no replica holds. Counters: how much the greatest replica lacks of what was " +
     "acknowledged, every unanswered subtraction taken for done. Texts: inserted characters that no replica holds and no " +
     "deletion was answered with, less those that unanswered deletions may have taken. What a store takes away twice when " +
-    "it is asked twice counts as gone. Updates that are still in flight or queued in front of the store, or that a running replica has logged but not yet applied, do not count. None for transactions, and where no replica says what it holds.",
+    "it is asked twice counts as gone. Updates that are still in flight or queued in front of the store, or that a running replica has logged but not yet applied, do not count, nor do the writes that such an update overwrites. None for transactions, and where no replica says what it holds.",
   hasWindow: false,
   needsHistory: true,
   compute({ cluster, operations, kindOf }) {
@@ -38,12 +38,15 @@ const missingUpdates = unknownIfDown(({ cluster }) => calledReplicas(cluster), {
       pending.has(one) || unapplied.has(updateName({ f: one.f, key: one.key ?? "", value: one.input }));
     // An acknowledged update that the store has yet to apply is as indeterminate as one without a response.
     const updates = all.map((one): Operation => (isOpen(one) ? { ...one, type: "info" } : one));
+    const pendingUntil = new Map<string, number>();
+    for (const { key = "", type, completeEntry } of pending)
+      pendingUntil.set(key, Math.max(type === "ok" ? completeEntry : Infinity, pendingUntil.get(key) ?? -1));
     return groupByKey(updates).reduce((sum, group) => {
       const { f, key = "" } = group[0]!;
       const rule = rules[f === "add" && kindOf?.(group[0]!) === "counter" ? "counter" : f];
       const held = copiesWith(copies, key).map(({ contents }) => contents.get(key));
       // If every replica of this key is down, nothing is known about it.
-      return held.length === 0 ? sum : sum + (rule?.(group, held) ?? 0);
+      return held.length === 0 ? sum : sum + (rule?.(group, held, pendingUntil.get(key) ?? -1) ?? 0);
     }, 0);
   },
 });
@@ -59,7 +62,7 @@ export function hasSizedUpdates({ operations, kindOf }: RunView): boolean {
   );
 }
 
-/** Finds the acknowledged updates that a component in front of the replicas may still hold. */
+/** Finds the updates that a component in front of the replicas may still hold. */
 function findPending(
   cluster: Cluster,
   copies: readonly Copy[],
@@ -71,7 +74,9 @@ function findPending(
   return new Set(
     Array.from(groupByName(updates, operationNames(cluster))).flatMap(([name, same]) => {
       const count = Math.max(...Array.from(stores, (store) => pending.get(store)?.get(name) ?? 0));
-      return count === 0 ? [] : same.filter(({ type }) => type === "ok").slice(-count);
+      if (count === 0) return [];
+      const acknowledged = same.filter(({ type }) => type === "ok");
+      return (acknowledged.length > 0 ? acknowledged : same).slice(-count);
     }),
   );
 }
@@ -98,8 +103,8 @@ function findUnapplied(cluster: Cluster, copies: readonly Copy[]): ReadonlySet<s
   return names;
 }
 
-/** Number of lost updates of one key, given each copy's value. */
-type Rule = (updates: readonly Operation[], held: readonly Held[]) => number;
+/** Number of lost updates of one key, given each copy's value and the history entry that acknowledges its last pending update: -1 without one, and Infinity before its response. */
+type Rule = (updates: readonly Operation[], held: readonly Held[], pendingEntry: number) => number;
 
 /** Undefined for nothing. */
 type Held = Value | undefined;
@@ -116,12 +121,13 @@ const rules: Readonly<Record<string, Rule>> = {
 };
 
 /** A value that two operations wrote counts as the later one's; so does one that an unanswered operation may have written. */
-function lostWrites(writes: readonly Operation[], held: readonly Held[]): number {
+function lostWrites(writes: readonly Operation[], held: readonly Held[], pendingEntry: number): number {
   const final = valueText(held[0] ?? null);
   if (held.some((value) => valueText(value ?? null) !== final)) return 0;
   const writers = writes.filter((write) => valueText(writtenBy(write)) === final);
   if (writers.some(({ type }) => type !== "ok") || (writers.length === 0 && final !== "null")) return 0;
-  const sinceEntry = writers.reduce((last, { completeEntry }) => Math.max(last, completeEntry), -1);
+  // A pending write supersedes earlier ones, which a write-behind cache never sends.
+  const sinceEntry = writers.reduce((last, { completeEntry }) => Math.max(last, completeEntry), pendingEntry);
   return writes.filter(({ type, invokeEntry }) => type === "ok" && invokeEntry > sinceEntry).length;
 }
 
