@@ -6,7 +6,9 @@ import { SETTLE_US } from "./convergence-says.ts";
 import { copiesOf, type Copy } from "./copies.ts";
 import { findDifference } from "./difference.ts";
 import { copyOf } from "./metrics/follow-up.ts";
+import { pendingUpdates, updatedKeys } from "./pending-updates.ts";
 import type { Verdict } from "./scenario.ts";
+import { callsOf, plainKeys } from "./stores.ts";
 
 /** Empty replicas are equal whatever the store does. */
 const NO_KEYS = { verdict: "inapplicable", why: "no replica that is up holds a key" } as const;
@@ -31,14 +33,20 @@ export function judgeConvergence(
     return isEmpty && found.verdict === "valid" ? NO_KEYS : found;
   }
   if (isEmpty) return NO_KEYS;
-  const difference = findDifference(copies);
-  if (difference === undefined) return { verdict: "valid", why: agreement(copies) };
+  const first = findDifference(copies);
+  if (first === undefined) return { verdict: "valid", why: agreement(copies) };
+  const isPending = isFedLater(cluster, among) ? pendingKeys(cluster, copies) : undefined;
+  const settled = isPending === undefined ? first : findDifference(copies, isPending);
+  const difference = settled ?? first;
   const apart = findApart(cluster, copies);
   if (apart !== undefined) return { verdict: "unknown", why: `${difference}, but ${apart}` };
   const quietUs = untilUs - lastChangeUs(cluster, lastUpdateUs);
   const since = `${quietUs === 0 ? "0s" : formatDuration(quietUs)} after the last update or fault`;
   if (quietUs < SETTLE_US) return { verdict: "unknown", why: `${difference}, but the run ends ${since}` };
-  return isLasting({ cluster, untilUs, ...(counted && { counted }) }, difference, among)
+  if (settled === undefined)
+    return { verdict: "unknown", why: `${difference}, but an update of that key is still pending` };
+  return isPending === undefined ||
+    isLasting({ cluster, untilUs, ...(counted && { counted }) }, difference, among, isPending)
     ? { verdict: "invalid", why: `${difference}, ${since}` }
     : {
         verdict: "unknown",
@@ -47,22 +55,37 @@ export function judgeConvergence(
 }
 
 /**
- * A queue or cache can deliver an update long after the client's operation, so the quiet time of the clients proves nothing about the
- * store behind it. In that case, this continues a copy of the run and returns whether the difference remains.
+ * Returns true if a queue, cache or outbox can deliver an update long after the client's operation. The quiet time of the clients then
+ * proves nothing about the store behind it.
  */
+function isFedLater({ nodes }: Cluster, among?: ReadonlySet<NodeId>): boolean {
+  return nodes.some(
+    (node) => node.program.owes !== undefined && (among?.has(node.id) === false || callsOf(node).length > 0),
+  );
+}
+
+/** Returns a function that tells whether an update of a key may still reach one of the copies. */
+function pendingKeys(cluster: Cluster, copies: readonly Copy[]): (key: string) => boolean {
+  const pending = pendingUpdates(cluster.withAllRestarted(), []);
+  const stores = new Set(copies.map(({ id }) => cluster.nodes[id]!.spec.group));
+  const names = Array.from(stores).flatMap((store) => Array.from(pending.get(store)?.keys() ?? []));
+  const keys = new Set(names.flatMap(updatedKeys));
+  const plainKey = plainKeys(cluster);
+  return (key) => keys.has(plainKey(key));
+}
+
+/** Continues a copy of the run and returns whether the difference remains. */
 function isLasting(
   run: Parameters<typeof copyOf>[0],
   difference: string,
-  among?: ReadonlySet<NodeId>,
+  among: ReadonlySet<NodeId> | undefined,
+  isPending: (key: string) => boolean,
 ): boolean {
   const { cluster } = run;
-  const isInFront = ({ id, program }: Node): boolean =>
-    program.owes !== undefined && among?.has(id) === false;
-  if (!cluster.nodes.some(isInFront)) return true;
   const copy = copyOf(run, run.untilUs + SETTLE_US);
   // The run has lasted at least SETTLE_US, so this limit only stops an event storm.
   const isFinished = copy.run(copy.spec.untilUs, 3 * cluster.events);
-  return isFinished && findDifference(copiesOf(copy, among)) === difference;
+  return isFinished && findDifference(copiesOf(copy, among), isPending) === difference;
 }
 
 function tooFew(

@@ -1,6 +1,7 @@
 import type { Cluster, NodeId } from "../cluster/index.ts";
 import type { Value } from "../history/index.ts";
-import { calledReplicas, keyNames } from "./stores.ts";
+import { publishedTo } from "./published-stores.ts";
+import { calledReplicas, dataOf, frontsIn, keyNames } from "./stores.ts";
 
 /** The keys and values of one replica that is up, as its program gives them. */
 export interface Copy {
@@ -12,19 +13,32 @@ export interface Copy {
 }
 
 /**
- * Of all replicas that are up and keep one, as they are at this moment; of the given nodes only, if they are given. Keys have
+ * Of all replicas that are up and keep one, as they are at this moment; Keys have
  * their names among all systems (see `keyNames`).
+ *
+ * @param among - Replicas of the same data, instead of all that clients see. Their keys are named after the first one.
  */
 export function copiesOf(cluster: Cluster, among?: ReadonlySet<NodeId>): Copy[] {
   const nameOf = keyNames(cluster);
-  const replicas = calledReplicas(cluster).filter(({ id }) => among?.has(id) !== false);
-  return replicas.flatMap(({ id, name, status, program, state }) => {
-    const contents = status === "up" ? program.contents?.(state) : undefined;
-    if (contents === undefined) return [];
-    const prefix = nameOf("", id);
-    const keeps = (key: string): boolean =>
-      key.startsWith(prefix) && (program.keeps?.(state, key.slice(prefix.length)) ?? true);
-    return [{ id, name, contents: withPrefix(contents, prefix), keeps }];
+  const replicas =
+    among === undefined ? calledReplicas(cluster) : Array.from(among, (id) => cluster.nodes[id]!);
+  return replicas
+    .toSorted((one, other) => one.id - other.id)
+    .flatMap(({ id, name, status, program, state }) => {
+      const contents = status === "up" ? program.contents?.(state) : undefined;
+      if (contents === undefined) return [];
+      const prefix = nameOf("", among === undefined ? id : replicas[0]!.id);
+      const keeps = (key: string): boolean =>
+        key.startsWith(prefix) && (program.keeps?.(state, key.slice(prefix.length)) ?? true);
+      return [{ id, name, contents: withPrefix(contents, prefix), keeps }];
+    });
+}
+
+/** Returns, for each system that clients call, the copies of its stores and of the stores that they publish to. */
+export function publishedCopies(cluster: Cluster): Copy[][] {
+  return frontsIn(cluster).map((front) => {
+    const data = dataOf(front, cluster);
+    return copiesOf(cluster, new Set([data, ...publishedTo(data, cluster)].flat().map(({ id }) => id)));
   });
 }
 

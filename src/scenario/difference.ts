@@ -2,9 +2,13 @@ import { valueText, type Value } from "../history/index.ts";
 import { copiesWith, type Copy } from "./copies.ts";
 
 /** The first key, in sorted order, under which two copies do not hold the same, and what they hold, in words. */
-export function findDifference(copies: readonly Copy[]): string | undefined {
+export function findDifference(
+  copies: readonly Copy[],
+  isIgnored?: (key: string) => boolean,
+): string | undefined {
   const keys = Array.from(new Set(copies.flatMap(({ contents }) => Array.from(contents.keys())))).sort();
   for (const key of keys) {
+    if (isIgnored?.(key)) continue;
     const [one, ...others] = copiesWith(copies, key);
     const first = one?.contents.get(key);
     const other = others.find(({ contents }) => textOf(contents.get(key)) !== textOf(first));

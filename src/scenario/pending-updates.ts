@@ -18,6 +18,12 @@ export function updateName({ f, key, value }: PendingUpdate): string {
   return `${f} ${key} ${valueText(value)}`;
 }
 
+/** Returns the keys that an {@link updateName} can refer to: several if it has further spaces, and none for a read. */
+export function updatedKeys(name: string): string[] {
+  const [f, ...words] = name.split(" ");
+  return f === "read" ? [] : words.slice(1).map((_, index) => words.slice(0, index + 1).join(" "));
+}
+
 /** Returns a function that gives the {@link updateName} of a client's operation. */
 export function operationNames(cluster: Cluster): (operation: Operation) => string {
   const plainKey = plainKeys(cluster);

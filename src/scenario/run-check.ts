@@ -6,9 +6,10 @@ import type { RunMetrics } from "../metrics/index.ts";
 import { CONVERGENCE, judgementOf, levelNamesOf, NO_HISTORY, type CheckResult } from "./checks.ts";
 import { judgeConvergence } from "./convergence.ts";
 import { DELIVERY_CHECKS } from "./delivery-checks.ts";
-import { deliveriesOf, judgeDelivery, type Delivery, loggingReplicas } from "./delivery.ts";
+import { deliveriesOf, isUpdate, judgeDelivery, type Delivery, loggingReplicas } from "./delivery.ts";
 import { describeDownStore } from "./metrics/down-stores.ts";
-import type { Store } from "./stores.ts";
+import { replicaSetsOf } from "./published-stores.ts";
+import { frontsIn, frontsOf, type Store } from "./stores.ts";
 
 /** The input of checks. */
 interface CheckedRun {
@@ -26,6 +27,7 @@ interface CheckedRun {
 }
 
 type Found = Omit<CheckResult, "name">;
+type Finding = readonly [store: Pick<Store, "name">, found: Found];
 
 /** The verdicts of checks over a run, or over as much of it as there is. */
 export function runChecks(names: readonly string[], run: CheckedRun): CheckResult[] {
@@ -45,23 +47,26 @@ export function runChecks(names: readonly string[], run: CheckedRun): CheckResul
     if (!isCounted && Object.hasOwn(DELIVERY_CHECKS, name))
       return { name, ...judgeDelivery(name, deliveries(), describeDownStore(loggingReplicas(run.cluster))) };
     if (isCounted && name !== CONVERGENCE) return { name, verdict: "inapplicable", why: NO_HISTORY };
-    const found = run.stores.flatMap((store, index): (readonly [Store, Found])[] => {
-      const one = name === CONVERGENCE ? judgeCopies(store, run) : levels[index]![name];
+    if (name === CONVERGENCE) return { name, ...worstOf(judgeCopies(run), name, run) };
+    const found = run.stores.flatMap((store, index): Finding[] => {
+      const one = levels[index]![name];
       return one === undefined ? [] : [[store, one]];
     });
     return { name, ...worstOf(found, name, run) };
   });
 }
 
-function judgeCopies({ operations, replicas, name }: Store, run: CheckedRun): Found {
-  const lastUpdateUs = run.counted === undefined ? findLastUpdateUs(operations) : run.counted.lastUpdateUs;
-  return judgeConvergence(
-    run.cluster,
-    lastUpdateUs,
-    run.untilUs,
-    name === undefined ? undefined : replicas,
-    run.counted,
-  );
+function judgeCopies({ cluster, counted, stores, operations, untilUs }: CheckedRun): Finding[] {
+  // Without a history, any client may have written.
+  const writers =
+    counted === undefined
+      ? [...new Set(operations.filter(isUpdate).map(frontsOf(cluster)))]
+      : frontsIn(cluster);
+  return replicaSetsOf(stores, writers, cluster).map((set) => {
+    const lastUpdateUs = counted === undefined ? findLastUpdateUs(set.operations) : counted.lastUpdateUs;
+    const among = set.name === undefined ? undefined : set.replicas;
+    return [set, judgeConvergence(cluster, lastUpdateUs, untilUs, among, counted)];
+  });
 }
 
 /** Time of the last invocation or answer of an update that may have happened, µs; 0 for none. */
@@ -74,7 +79,7 @@ function findLastUpdateUs(operations: readonly Operation[]): number {
 const GRAVITY = ["inapplicable", "valid", "unknown", "invalid"];
 
 /** Of several systems the gravest finding, with its name. */
-function worstOf(found: readonly (readonly [Store, Found])[], name: string, run: CheckedRun): Found {
+function worstOf(found: readonly Finding[], name: string, run: CheckedRun): Found {
   if (found.length === 0) return judgeWithoutClients(name, run);
   const [, worst] = found.reduce((first, next) =>
     GRAVITY.indexOf(next[1].verdict) > GRAVITY.indexOf(first[1].verdict) ? next : first,

@@ -2,7 +2,7 @@ import { faultWords, isLeadingRole, valueAt, valuesOf } from "../base/index.ts";
 import { EventKind, type Cluster, type Note, type RecordedEntry } from "../cluster/index.ts";
 import { TRANSACTION, transactionText } from "../history/index.ts";
 import { NO_CAUSE, type Trace } from "../kernel/index.ts";
-import { copiesOf, copiesWith } from "../scenario/index.ts";
+import { copiesOf, copiesWith, publishedCopies, type Copy } from "../scenario/index.ts";
 import type { CheckView, StoryLine } from "./api.ts";
 import { lastingFaults } from "./exports/fault-spans.ts";
 import { faultSpansOf } from "./fault-spans.ts";
@@ -42,7 +42,12 @@ export function storyOf(
   const { cluster } = run;
   const end = event ?? cluster.events - 1;
   const entries = witness.flatMap((at) => valueAt(cluster.history, at) ?? []);
-  const key = event === undefined ? (entries[0]?.key ?? differingKey(cluster)) : undefined;
+  const seen = copiesOf(cluster);
+  const copies =
+    event === undefined && entries.length === 0
+      ? ([seen, ...publishedCopies(cluster)].find((some) => differingKey(some) !== undefined) ?? seen)
+      : seen;
+  const key = event === undefined ? (entries[0]?.key ?? differingKey(copies)) : undefined;
   const calls = event === undefined && entries.length === 0 ? updatesOf(key, cluster) : callsOf(entries);
   const from = calls.reduce(
     (first, { invoke }) => Math.min(first, invoke.event),
@@ -52,7 +57,7 @@ export function storyOf(
     ...faultsBetween(run, from, end),
     ...leadersAt(cluster, end),
     ...calls.slice(-MOST_CALLS).flatMap((call) => callLines(call, run)),
-    ...(event === undefined ? stateLine(cluster, key, end) : stateWhenAnswered(calls, event, run)),
+    ...(event === undefined ? stateLine(cluster, key, end, copies) : stateWhenAnswered(calls, event, run)),
   ].sort((a, b) => a.event - b.event);
 }
 
@@ -65,8 +70,7 @@ function callsOf(entries: readonly RecordedEntry[]): Call[] {
 }
 
 /** The first key that two replicas hold differently. */
-function differingKey(cluster: Cluster): string | undefined {
-  const copies = copiesOf(cluster);
+function differingKey(copies: readonly Copy[]): string | undefined {
   const keys = new Set(copies.flatMap(({ contents }) => Array.from(contents.keys())));
   return Array.from(keys).find((key) => {
     const held = copiesWith(copies, key).map(({ contents }) => shortText(contents.get(key)));
@@ -146,10 +150,15 @@ function stateWhenAnswered(calls: readonly Call[], event: number, { trace, at }:
 }
 
 /** `x = 1 at n1; x = 2 at n2 n3` */
-function stateLine(cluster: Cluster, key: string | undefined, event: number): StoryLine[] {
+function stateLine(
+  cluster: Cluster,
+  key: string | undefined,
+  event: number,
+  copies = copiesOf(cluster),
+): StoryLine[] {
   if (key === undefined) return [];
   const holders = new Map<string, string[]>();
-  for (const { name, contents } of copiesWith(copiesOf(cluster), key)) {
+  for (const { name, contents } of copiesWith(copies, key)) {
     const value = contents.has(key) ? `${key} = ${shortText(contents.get(key))}` : `nothing under ${key}`;
     holders.set(value, [...(holders.get(value) ?? []), name]);
   }

@@ -1,13 +1,21 @@
 import type { Node, Note } from "../../cluster/index.ts";
 import type { Operation } from "../../history/index.ts";
-import { acknowledgedAt, appliedUpdates, groupByName, isUpdate, type AppliedUpdates } from "../delivery.ts";
+import {
+  acknowledgedAt,
+  appliedUpdates,
+  deliveriesOf,
+  groupByName,
+  isUpdate,
+  type AppliedUpdates,
+} from "../delivery.ts";
 import { coalescedUpdates, operationNames, pendingUpdates, updateName } from "../pending-updates.ts";
+import { publishedTo } from "../published-stores.ts";
 import { calledReplicas, dataOf, frontsIn, frontsOf, keyNames } from "../stores.ts";
 import { unknownIfDown, unknownIfSkipped } from "./down-stores.ts";
 import type { RunView } from "./metric.ts";
 
 /** Updates that write the same value to the same key are matched by count. */
-const missingUpdates = unknownIfDown(storesOfClients, {
+const missingUpdates = unknownIfDown(reachedStores, {
   name: "discarded",
   unit: "",
   says:
@@ -21,9 +29,16 @@ const missingUpdates = unknownIfDown(storesOfClients, {
     const whole = { ...view, ...view.whole };
     const called = storesOfClients(view);
     const unlogged = findUnlogged(whole, called);
-    const isStamped = called.some(({ program, spec }) => program.keepsLatestWrite?.(spec.options));
+    const published = publishedTo(called, view.cluster).flat();
+    const isStamped = [...called, ...published].some(({ program, spec }) =>
+      program.keepsLatestWrite?.(spec.options),
+    );
     if (unlogged === undefined && !isStamped) return null;
-    const found = new Set([...(unlogged ?? []), ...(isStamped ? findLosers(whole) : [])]);
+    const found = new Set([
+      ...(unlogged ?? []),
+      ...findUndelivered(whole, published),
+      ...(isStamped ? findLosers(whole) : []),
+    ]);
     return view.operations.filter((operation) => found.has(operation)).length;
   },
 });
@@ -35,6 +50,20 @@ function storesOfClients({ cluster, clients }: RunView): Node[] {
   if (clients === undefined) return calledReplicas(cluster);
   const fronts = new Set(Array.from(clients, (id) => cluster.nodes[id]!.spec.calls));
   return [...new Set(Array.from(fronts).flatMap((front) => dataOf(front, cluster)))];
+}
+
+/** Returns the replicas of {@link storesOfClients} and of the stores that they publish to. */
+function reachedStores(view: RunView): Node[] {
+  const called = storesOfClients(view);
+  return [...called, ...publishedTo(called, view.cluster).flat()];
+}
+
+/** Finds acknowledged updates that a store behind an outbox has lost. The source's own log does not make up for them. */
+function findUndelivered({ cluster, notes, operations }: RunView, published: readonly Node[]): Operation[] {
+  if (published.length === 0) return [];
+  return deliveriesOf(cluster, notes, operations)
+    .filter(({ system }) => published.some(({ spec }) => spec.group === system))
+    .flatMap(({ lost }) => lost.filter(({ type }) => type === "ok"));
 }
 
 /** Finds acknowledged updates that are neither in their store's log nor pending. Returns undefined if no running store has a log. */

@@ -1,0 +1,81 @@
+import { describe, expect, it } from "vitest";
+import { open, resultOf } from "./open.ts";
+
+const STORE = "{ program: single-node, nodes: 1 }";
+const outbox = (to: string): string => `{ program: single-node, nodes: 1, options: { publishes: ${to} } }`;
+const WRITER =
+  "c: { calls: d, script: [{ client: c1, at: 1s, write: [x, 1] }, { client: c1, at: 5s, write: [x, 2] }] }";
+const other = (calls: string, operation: string): string =>
+  `${WRITER}, r: { calls: ${calls}, script: [{ client: r1, at: 7s, ${operation} }] }`;
+
+function outcome(services: string, clients = WRITER, faults = "") {
+  const { checks, metrics } = resultOf(
+    open(`lightcone: 1
+title: A store behind an outbox
+services: { ${services} }
+clients: { ${clients} }
+faults: [${faults}]
+run: { until: 20s }
+checks: [convergence]
+metrics: [discarded]`),
+  );
+  return [checks[0]!.verdict, metrics["discarded"]];
+}
+
+describe("a store behind an outbox", () => {
+  const direct = `d: ${outbox("v")}, v: ${STORE}`;
+  const queued = (options: string): string =>
+    `d: ${outbox("q")}, q: { program: queue, calls: v, ${options} }, v: ${STORE}`;
+  const CRASH = "{ at: 5.5s, crash: q1, for: 1s }";
+
+  it.each([
+    ["alone", WRITER],
+    ["with its own reader", other("v", "read: x")],
+  ])("diverges from its source when a queue loses the last write, %s", (_, clients) => {
+    expect(outcome(queued("durable: false, delay: 1s"), clients, CRASH)).toEqual(["invalid", 1]);
+    expect(outcome(queued("durable: true, delay: 1s"), clients, CRASH)).toEqual(["valid", 0]);
+  });
+
+  it("diverges when one of its replicas misses writes", () => {
+    const services = `d: ${outbox("v")}, v: { program: quorum, nodes: 3 }`;
+    expect(outcome(services, WRITER, "{ at: 4s, crash: v3, for: 5s }")[0]).toBe("invalid");
+    expect(outcome(services)[0]).toBe("valid");
+  });
+
+  it("discards the write that only its failed primary had", () => {
+    const services = `d: ${outbox("v")}, v: { program: primary-backup, nodes: 3, options: { acks: 0 } }`;
+    const faults = "{ at: 4.99s, partition: [[v1], [v2, v3]] }, { at: 5.1s, crash: v1 }";
+    expect(outcome(services, WRITER, faults)).toEqual(["invalid", 1]);
+  });
+
+  it.each([
+    ["unpublished", `d: ${outbox("{ to: v, every: 1min }")}, v: ${STORE}`, ""],
+    ["queued", queued("delay: 1min"), ""],
+    ["on the disk of a crashed queue", queued("delay: 1s"), "{ at: 5.5s, crash: q1 }"],
+    ["in service", `d: ${outbox("w")}, w: { work: 1h, calls: v }, v: ${STORE}`, ""],
+  ])("has neither diverged nor lost a write that is %s", (_, services, faults) => {
+    expect(outcome(services, WRITER, faults)).toEqual(["unknown", 0]);
+  });
+
+  it("is unknown while it is down", () => {
+    expect(outcome(direct, WRITER, "{ at: 3s, crash: v1 }")).toEqual(["unknown", null]);
+  });
+
+  it.each([
+    ["its own writer", direct, other("v", "write: [y, 3]")],
+    ["a second source", `${direct}, e: ${outbox("v")}`, other("e", "write: [y, 3]")],
+    [
+      "a sample of the writes",
+      `d: ${outbox("w")}, w: { work: 1ms, calls: [{ to: v, share: 1% }] }, v: ${STORE}`,
+      WRITER,
+    ],
+  ])("may differ from its source if it has %s", (_, services, clients) => {
+    expect(outcome(services, clients)).toEqual(["valid", 0]);
+  });
+
+  it.each(["quorum", "raft", "primary-backup"])("converges after a deletion in %s", (program) => {
+    expect(
+      outcome(`d: ${outbox("v")}, v: { program: ${program}, nodes: 3 }`, other("d", "delete: x")),
+    ).toEqual(["valid", 0]);
+  });
+});
