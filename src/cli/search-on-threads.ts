@@ -1,4 +1,5 @@
 import { Tinypool } from "tinypool";
+import { closePool } from "./threads.ts";
 
 /** A search whose next jobs depend on earlier results. */
 export interface Search<Job, Result> {
@@ -34,6 +35,6 @@ export async function searchOnThreads<Job, Result>(
       onResult();
     }
   } finally {
-    await pool.destroy();
+    await closePool(pool);
   }
 }

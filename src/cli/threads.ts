@@ -13,6 +13,12 @@ export function startThreads(width: number, worker = new URL("./sweep.js", impor
   return {
     width,
     run: (task) => pool.run({ ...task, forMs: ANSWER_AFTER_MS }) as Promise<Answer>,
-    close: () => pool.destroy(),
+    close: () => closePool(pool),
   };
+}
+
+/** Cancels the tasks of a pool and stops its threads. Unlike `pool.destroy()`, it does not throw if a thread fails meanwhile. */
+export async function closePool(pool: Tinypool): Promise<void> {
+  pool.cancelPendingTasks();
+  await Promise.all(pool.threads.map((thread) => thread.terminate()));
 }

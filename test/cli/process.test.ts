@@ -27,7 +27,7 @@ it.each((isThorough ? commands : commands.slice(0, 3)).map((words) => [words]))(
   },
 );
 
-it("ends a sweep with its partial result if a worker runs out of memory", () => {
+it.each([1, 2])("ends a sweep with its partial result if %d workers run out of memory", (workers) => {
   write(
     "large.yaml",
     `lightcone: 1
@@ -38,7 +38,7 @@ run: { until: 20s }`,
   );
   const { code, out } = runAfter(
     'import { setFlagsFromString } from "node:v8"; setFlagsFromString("--max-old-space-size=64");',
-    ..."sweep large.yaml --vary clients.p.rate=1/s,100000/s --workers 1 --json".split(" "),
+    ...`sweep large.yaml --vary clients.p.rate=1/s,100000/s --workers ${workers} --json`.split(" "),
   );
   const { ended, cells } = JSON.parse(out) as { ended: string; cells: { runs: number }[] };
   expect([code, ended, cells[0]!.runs > 0]).toEqual([2, "memory", true]);

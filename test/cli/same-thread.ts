@@ -13,6 +13,7 @@ const workers: Readonly<Record<string, () => Promise<{ readonly default: (job: n
  * translates the engine again, takes many times longer than the runs of a test.
  */
 export class Tinypool {
+  readonly threads = [];
   readonly #name: string;
   #jobs = 0;
   #isOver = false;
@@ -30,8 +31,7 @@ export class Tinypool {
     return structuredClone(await work(structuredClone(job as never, { transfer: transferList })));
   }
 
-  destroy(): Promise<void> {
+  cancelPendingTasks(): void {
     this.#isOver = true;
-    return Promise.resolve();
   }
 }

@@ -2,6 +2,7 @@ import { MessageChannel, receiveMessageOnPort } from "node:worker_threads";
 import { Tinypool } from "tinypool";
 import { withEnding, type Ending } from "../ending.ts";
 import { piped } from "../files.ts";
+import { closePool } from "../threads.ts";
 import type { TaskJob, Tasks } from "./entry.ts";
 
 /**
@@ -38,7 +39,7 @@ export function withTaskThread<T>(work: (runTask: RunTask, ending: Ending) => Pr
     try {
       return await work(runTask, ending);
     } finally {
-      await pool.destroy();
+      await closePool(pool);
     }
   });
 }
