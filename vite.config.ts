@@ -468,11 +468,17 @@ function readDocument(file: string): string {
   return `export const text = ${JSON.stringify(written)}; export const data = ${JSON.stringify(parseOnce(written))};`;
 }
 
+/** The seed of a document that does not specify one, as in the document schema. */
+const DEFAULT_SEED = "1";
+
 /** What the page must know of every document; each is checked where it is opened. */
 function galleryHead(file: string): Record<string, unknown> {
   const name = scenarioName(file);
   const head = headOf(file);
-  const { seed } = head;
+  const seed =
+    typeof head["seed"] === "number" || typeof head["seed"] === "string"
+      ? String(head["seed"])
+      : DEFAULT_SEED;
   const [topic, ownName] = name.split("/");
   const { concept, lesson, ...words } = wordsOf(head, ["title", "concept", "lesson", "view"]);
   return {
@@ -480,7 +486,7 @@ function galleryHead(file: string): Record<string, unknown> {
     ...words,
     ...(concept === topic ? {} : { concept }),
     ...(lesson === undefined ? {} : { lesson: lesson === `./${ownName}.md` ? 1 : lesson }),
-    seed: typeof seed === "number" || typeof seed === "string" ? String(seed) : undefined,
+    ...(seed === DEFAULT_SEED ? {} : { seed }),
   };
 }
 
@@ -488,7 +494,7 @@ function galleryHead(file: string): Record<string, unknown> {
 const expandHead = `(head) => {
   const [topic, name] = head.name.split("/");
   const lesson = head.lesson === 1 ? "./" + name + ".md" : head.lesson;
-  return { file: head.name + ".yaml", concept: topic, ...head, lesson };
+  return { file: head.name + ".yaml", concept: topic, seed: "${DEFAULT_SEED}", ...head, lesson };
 }`;
 
 /** What a gallery shows of a document without opening it, and what its lesson asks. */

@@ -10,7 +10,8 @@ declare module "virtual:gallery" {
     readonly concept?: string;
     /** The lesson's path as the document gives it, relative to the document. */
     readonly lesson?: string;
-    readonly seed?: string;
+    /** The document's seed, or the default seed if it specifies none. */
+    readonly seed: string;
     /** Hints of the document about what to show. */
     readonly view?: {
       readonly selected?: string;

@@ -397,3 +397,18 @@ browserTest(
     expect(await seenWhileOpening(page, link, [".lesson .prose"], ".predict")).toEqual([]);
   },
 );
+
+browserTest("a lesson without a seed asks its question only for the default seed", async ({ visit }) => {
+  const name = "overload/healthy-and-unasked";
+  expect(readFileSync(`scenarios/${name}.yaml`, "utf8")).not.toMatch(/^seed:/m);
+  for (const [seed, questions] of [
+    ["1", 1],
+    ["2", 0],
+  ] as const) {
+    const { page, problems } = await visit(`#/run/${name}?seed=${seed}`);
+    await opened(page);
+    await until("the lesson is loaded", async () => (await page.locator("p.lesson").count()) === 0);
+    expect(await page.locator(".predict").count()).toBe(questions);
+    expect(problems).toEqual([]);
+  }
+});

@@ -263,7 +263,7 @@ function facts({ nodes, systems, until, program, seed }: GalleryEntry): string {
     systems === undefined ? "" : counted(systems, "system"),
     program ?? "",
     until === undefined ? "" : lengthText(until),
-    seed === undefined ? "" : `seed ${seed}`,
+    `seed ${seed}`,
   ];
   return words.filter((word) => word !== "").join(", ");
 }

@@ -41,11 +41,7 @@ export async function tryWith(set: Settings): Promise<void> {
   await showBranch(0);
   const { entry } = openingNow();
   const { info } = runNow();
-  if (
-    entry !== undefined &&
-    info?.isEdited === false &&
-    hasOtherChanges(info, entry.seed ?? info.seed, set)
-  ) {
+  if (entry !== undefined && info?.isEdited === false && hasOtherChanges(info, entry.seed, set)) {
     const {
       seed: _seed,
       event: _event,
