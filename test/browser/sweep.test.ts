@@ -97,3 +97,58 @@ metrics: [utilization]
     expect(problems).toEqual([]);
   }
 });
+
+browserTest(
+  "no chart label is clipped or overlaps another, with or without Projector mode",
+  async ({ openPage }) => {
+    // Latencies reach six digits in milliseconds.
+    const service = `lightcone: 1
+title: Slow service
+services: { s: { slots: 9, work: 10s } }
+clients: { p: { calls: s, rate: 0.01/s, arrivals: constant, mix: { read: 1 }, policy: {} } }
+run: { until: 900s }
+metrics: [latency mean, latency work]
+`;
+    const address = (await documentAddress("slow-service.yaml", service)).replace("#/", "#/sweep/");
+    const vary = "vary=services.s.work=10s,60s,150001ms&seeds=1";
+    for (const [chart, query] of Object.entries({
+      curve: vary,
+      "trade-off": `${vary}&against=latency+work`,
+      scatter: "vary=services.s.work=100s..150s&vary=services.s.slots=5..9&sample=sobol:4&seeds=1",
+    })) {
+      const { page, problems } = await openPage(`${address}?${query}`);
+      await page.getByText(/^\d+ runs in/).waitFor();
+      await page.locator(".sweep-curve text", { hasText: "100,000" }).first().waitFor();
+      for (const mode of ["normal", "projector"]) {
+        if (mode === "projector") await page.getByRole("button", { name: "Projector" }).click();
+        await page.evaluate(async () => {
+          await document.fonts.ready;
+          // The charts follow a resize one frame after the layout changes.
+          await new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve)));
+        });
+        await screenshot(page, `sweep-${chart}-${mode}`);
+        expect.soft(await page.evaluate(unreadableLabels), `${chart}, ${mode}`).toEqual([]);
+      }
+      expect(problems).toEqual([]);
+    }
+  },
+);
+
+/** Runs in the page. Returns the chart labels that extend beyond their chart or overlap another label. */
+function unreadableLabels(): string[] {
+  return [...document.querySelectorAll(".sweep-curve svg")].flatMap((svg) => {
+    const frame = svg.getBoundingClientRect();
+    const labels = [...svg.querySelectorAll("text")];
+    return labels.flatMap((label) => {
+      const { left, right, top, bottom } = label.getBoundingClientRect();
+      const isClipped = left < frame.left || right > frame.right || top < frame.top || bottom > frame.bottom;
+      const overlaps = labels.some((other) => {
+        const box = other.getBoundingClientRect();
+        return (
+          other !== label && left < box.right && right > box.left && top < box.bottom && bottom > box.top
+        );
+      });
+      return isClipped || overlaps ? [label.textContent] : [];
+    });
+  });
+}

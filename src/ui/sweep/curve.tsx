@@ -2,6 +2,7 @@ import { useRef, type ReactNode } from "react";
 import type { PreparedSweep, Variations } from "../../experiments/index.ts";
 import { linearScale, type LinearScale } from "../parts/linear-scale.ts";
 import { useSize } from "../parts/use-size.ts";
+import { bottomMargin, LABEL_GAP, labelOffset, labelWidth, leftMargin, useTextSize } from "./margins.ts";
 import { isPartial, tellCell, worstTenth, type Measure, type Told } from "./measure.ts";
 import {
   figureText,
@@ -27,12 +28,8 @@ interface Props {
   readonly height: number;
 }
 
-const LEFT = 48;
 const RIGHT = 24;
-const TOP = 12;
-const BOTTOM = 40;
-/** Room for a value below the axis, px for each letter and between two. */
-const LETTER = 7;
+/** Minimum gap between two x-axis labels, in pixels. */
 const BETWEEN = 12;
 /** More values leave no room for a word at each. */
 const MOST_WORDS = 8;
@@ -42,6 +39,8 @@ export function Curve(props: Props): ReactNode {
   const { vary, axis, runs, measure, units, selected, onSelect, height } = props;
   const frame = useRef<HTMLDivElement>(null);
   const { width } = useSize(frame);
+  const textSize = useTextSize();
+  const bottom = bottomMargin(textSize);
   const [, values] = vary[axis]!;
   const name = shortPaths(vary.map(([path]) => path))[axis]!;
   const places = placesOf(vary, selected);
@@ -54,8 +53,13 @@ export function Curve(props: Props): ReactNode {
   const tenths = cells.map((cell) =>
     isOfAll || !isOrdered ? undefined : worstTenth(runs.rowsOf(cell), measure),
   );
-  const y = scaleOver(told, tenths, isOfAll, [height - BOTTOM, TOP]);
-  const xs = sharesOf(values).map((share) => LEFT + share * Math.max(0, width - LEFT - RIGHT));
+  const y = scaleOver(told, tenths, isOfAll, [height - bottom, textSize]);
+  const ticks = y.ticks(4);
+  const left = leftMargin(
+    ticks.map((tick) => figureText(tick, measure, units)),
+    textSize,
+  );
+  const xs = sharesOf(values).map((share) => left + share * Math.max(0, width - left - RIGHT));
   const points = told.flatMap(({ value }, index) =>
     value === undefined ? [] : [{ index, x: xs[index]!, y: y(value) }],
   );
@@ -72,10 +76,10 @@ export function Curve(props: Props): ReactNode {
       />
       {width > 0 && (
         <svg width={width} height={height} aria-hidden="true">
-          {y.ticks(4).map((tick) => (
+          {ticks.map((tick) => (
             <g key={tick}>
-              <path className="grid" d={`M${LEFT} ${y(tick)}H${width - RIGHT}`} />
-              <text className="t2 end" x={LEFT - 8} y={y(tick) + 4}>
+              <path className="grid" d={`M${left} ${y(tick)}H${width - RIGHT}`} />
+              <text className="t2 end" x={left - LABEL_GAP} y={y(tick) + textSize / 3}>
                 {figureText(tick, measure, units)}
               </text>
             </g>
@@ -102,13 +106,16 @@ export function Curve(props: Props): ReactNode {
               value === undefined &&
               summaries[index]!.runs > 0 && (
                 // oxlint-disable-next-line react/no-array-index-key
-                <text key={index} className="t2 mid" x={xs[index]} y={height - BOTTOM - 6}>
+                <text key={index} className="t2 mid" x={xs[index]} y={height - bottom - 6}>
                   {values.length <= MOST_WORDS ? "none" : "–"}
                 </text>
               ),
           )}
-          <AxisValues {...{ values, xs, here, width }} y={height - BOTTOM + 18} />
-          <text className="t3 mid" x={(LEFT + width - RIGHT) / 2} y={height - 4}>
+          <AxisValues
+            {...{ values, xs, here, width, textSize }}
+            y={height - bottom + labelOffset(textSize)}
+          />
+          <text className="t3 mid" x={(left + width - RIGHT) / 2} y={height - textSize / 3}>
             {name}
           </text>
           {cells.map((cell, index) => {
@@ -187,16 +194,17 @@ interface AxisValuesProps {
   readonly xs: readonly number[];
   readonly here: number;
   readonly width: number;
+  readonly textSize: number;
   readonly y: number;
 }
 
 /** The selected value first, then as many as there is room for. */
-export function AxisValues({ values, xs, here, width, y }: AxisValuesProps): ReactNode {
+export function AxisValues({ values, xs, here, width, textSize, y }: AxisValuesProps): ReactNode {
   const taken: (readonly [from: number, to: number])[] = [];
   const order = [here, 0, values.length - 1, ...values.keys()];
   const shown = new Map<number, number>();
   for (const index of order) {
-    const half = (shortValue(values[index]!).length * LETTER + BETWEEN) / 2;
+    const half = (labelWidth(shortValue(values[index]!), textSize) + BETWEEN) / 2;
     const x = Math.max(half, Math.min(width - half, xs[index]!));
     const [from, to] = [x - half, x + half];
     if (shown.has(index) || taken.some((other) => from < other[1] && to > other[0])) continue;

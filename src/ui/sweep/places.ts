@@ -47,3 +47,12 @@ export function sharesOf(values: readonly string[], isLogarithmic?: boolean): nu
   const line = isWide ? numbers.map(Math.log) : numbers;
   return line.map((value) => (value - line[0]!) / (line.at(-1)! - line[0]!));
 }
+
+/** Each value once: numbers by their size, others as they come. */
+export function ascending(values: readonly string[]): string[] {
+  const each = Array.from(new Set(values));
+  const sizes = new Map(each.map((value) => [value, quantity(value)?.value]));
+  return Array.from(sizes.values()).includes(undefined)
+    ? each
+    : each.sort((one, other) => sizes.get(one)! - sizes.get(other)!);
+}

@@ -2,6 +2,7 @@ import { useRef, type ReactNode } from "react";
 import type { PreparedSweep } from "../../experiments/index.ts";
 import { linearScale, type LinearScale } from "../parts/linear-scale.ts";
 import { useSize } from "../parts/use-size.ts";
+import { bottomMargin, LABEL_GAP, labelOffset, labelWidth, leftMargin, useTextSize } from "./margins.ts";
 import { isMoreBetter, tellCell, type Measure } from "./measure.ts";
 import { figureText, measureTitle, setText } from "./measure-words.ts";
 import { paretoFront, type Weighed } from "./pareto-front.ts";
@@ -17,23 +18,30 @@ interface Props {
 }
 
 const HEIGHT = 320;
-const LEFT = 48;
-const RIGHT = 24;
-const TOP = 12;
-const BOTTOM = 44;
+const MIN_RIGHT = 24;
+const Y_TICKS = 4;
 
 /** Each combination by two measures, and the front of those to choose among: all others are worse in one and better in none. */
 export function TradeOff({ runs, measure, against, units, selected, onSelect }: Props): ReactNode {
   const frame = useRef<HTMLDivElement>(null);
   const { width } = useSize(frame);
+  const textSize = useTextSize();
+  const bottom = bottomMargin(textSize);
   const points = runs.points.flatMap((_, cell): Weighed[] => {
     const summary = runs.summaryOf(cell);
     const [{ value: x }, { value: y }] = [tellCell(summary, against), tellCell(summary, measure)];
     return x === undefined || y === undefined ? [] : [{ cell, x, y }];
   });
   const front = paretoFront(points, { x: isMoreBetter(against), y: isMoreBetter(measure) });
-  const toX = linearScale(endsOf(points.map(({ x }) => x)), [LEFT, Math.max(LEFT, width - RIGHT)]);
-  const toY = linearScale(endsOf(points.map(({ y }) => y)), [HEIGHT - BOTTOM, TOP]);
+  const toY = linearScale(endsOf(points.map(({ y }) => y)), [HEIGHT - bottom, textSize]);
+  const left = leftMargin(
+    toY.ticks(Y_TICKS).map((tick) => figureText(tick, measure, units)),
+    textSize,
+  );
+  const xEnds = endsOf(points.map(({ x }) => x));
+  // The last x-axis label may be centered on the right edge of the plot.
+  const right = Math.max(MIN_RIGHT, labelWidth(figureText(xEnds[1], against, units), textSize) / 2);
+  const toX = linearScale(xEnds, [left, Math.max(left, width - right)]);
   const order = points.toSorted((a, b) => a.x - b.x || a.y - b.y);
   const here = order.findIndex(({ cell }) => cell === selected);
   const wordsOf = ({ cell, x, y }: Weighed): string =>
@@ -60,7 +68,7 @@ export function TradeOff({ runs, measure, against, units, selected, onSelect }: 
         )}
         {width > 0 && (
           <svg width={width} height={HEIGHT} aria-hidden="true">
-            <Axes {...{ toX, toY, measure, against, units, width }} />
+            <Axes {...{ toX, toY, measure, against, units, width, textSize }} />
             <path
               className="front"
               d={front.map(({ x, y }, index) => `${index === 0 ? "M" : "L"}${toX(x)} ${toY(y)}`).join("")}
@@ -88,25 +96,27 @@ interface AxesProps extends Pick<Props, "measure" | "against" | "units"> {
   readonly toX: LinearScale;
   readonly toY: LinearScale;
   readonly width: number;
+  readonly textSize: number;
 }
 
-function Axes({ toX, toY, measure, against, units, width }: AxesProps): ReactNode {
+function Axes({ toX, toY, measure, against, units, width, textSize }: AxesProps): ReactNode {
+  const [left, end] = toX.range;
   return (
     <>
-      {toY.ticks(4).map((tick) => (
+      {toY.ticks(Y_TICKS).map((tick) => (
         <g key={tick}>
-          <path className="grid" d={`M${LEFT} ${toY(tick)}H${width - RIGHT}`} />
-          <text className="t2 end" x={LEFT - 8} y={toY(tick) + 4}>
+          <path className="grid" d={`M${left} ${toY(tick)}H${end}`} />
+          <text className="t2 end" x={left - LABEL_GAP} y={toY(tick) + textSize / 3}>
             {figureText(tick, measure, units)}
           </text>
         </g>
       ))}
-      {toX.ticks(Math.max(2, width / 120)).map((tick) => (
-        <text key={tick} className="t2 mid" x={toX(tick)} y={HEIGHT - BOTTOM + 20}>
+      {toX.ticks(Math.max(2, width / (10 * textSize))).map((tick) => (
+        <text key={tick} className="t2 mid" x={toX(tick)} y={toY.range[0] + labelOffset(textSize)}>
           {figureText(tick, against, units)}
         </text>
       ))}
-      <text className="t3 mid" x={(LEFT + width - RIGHT) / 2} y={HEIGHT - 4}>
+      <text className="t3 mid" x={(left + end) / 2} y={HEIGHT - textSize / 3}>
         {measureTitle(against, units)}
       </text>
     </>

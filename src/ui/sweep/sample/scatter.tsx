@@ -1,11 +1,11 @@
 import { useRef, type ReactNode } from "react";
 import type { PreparedSweep, Variations } from "../../../experiments/index.ts";
-import { quantity } from "../../inspector/parameter-scale.ts";
 import { useSize } from "../../parts/use-size.ts";
 import { AxisValues, scaleOver } from "../curve.tsx";
+import { bottomMargin, LABEL_GAP, labelOffset, leftMargin, useTextSize } from "../margins.ts";
 import { isPartial, tellCell, type Measure } from "../measure.ts";
 import { figureText, measureTitle, setText, shortPaths, toldText } from "../measure-words.ts";
-import { sharesOf } from "../places.ts";
+import { ascending, sharesOf } from "../places.ts";
 import type { SweepRuns } from "../sweep-runs.ts";
 
 interface Props {
@@ -47,10 +47,7 @@ export function Scatters(props: Props): ReactNode {
 }
 
 const HEIGHT = 200;
-const LEFT = 48;
 const RIGHT = 16;
-const TOP = 8;
-const BOTTOM = 40;
 
 interface ScatterProps extends Omit<Props, "vary" | "logarithmic"> {
   readonly isLogarithmic: boolean;
@@ -71,12 +68,19 @@ function Scatter({
 }: ScatterProps): ReactNode {
   const frame = useRef<HTMLDivElement>(null);
   const { width } = useSize(frame);
+  const textSize = useTextSize();
+  const bottom = bottomMargin(textSize);
   const known = ascending(values);
   const shares = sharesOf(known, isLogarithmic);
-  const toX = (share: number): number => LEFT + share * Math.max(0, width - LEFT - RIGHT);
   const told = values.map((_, cell) => tellCell(runs.summaryOf(cell), measure));
   const means = told.map(({ value }) => (value === undefined ? {} : { value }));
-  const toY = scaleOver(means, [], false, [HEIGHT - BOTTOM, TOP]);
+  const toY = scaleOver(means, [], false, [HEIGHT - bottom, textSize]);
+  const ticks = toY.ticks(3);
+  const left = leftMargin(
+    ticks.map((tick) => figureText(tick, measure, units)),
+    textSize,
+  );
+  const toX = (share: number): number => left + share * Math.max(0, width - left - RIGHT);
   const placeOf = new Map(known.map((value, place) => [value, place]));
   const places = values.map((value) => placeOf.get(value)!);
   const order = Array.from(values.keys()).sort((one, other) => places[one]! - places[other]!);
@@ -95,10 +99,10 @@ function Scatter({
       />
       {width > 0 && (
         <svg width={width} height={HEIGHT} aria-hidden="true">
-          {toY.ticks(3).map((tick) => (
+          {ticks.map((tick) => (
             <g key={tick}>
-              <path className="grid" d={`M${LEFT} ${toY(tick)}H${width - RIGHT}`} />
-              <text className="t2 end" x={LEFT - 8} y={toY(tick) + 4}>
+              <path className="grid" d={`M${left} ${toY(tick)}H${width - RIGHT}`} />
+              <text className="t2 end" x={left - LABEL_GAP} y={toY(tick) + textSize / 3}>
                 {figureText(tick, measure, units)}
               </text>
             </g>
@@ -121,26 +125,17 @@ function Scatter({
             );
           })}
           <AxisValues
-            {...{ width }}
+            {...{ width, textSize }}
             values={known}
             xs={shares.map(toX)}
             here={places[selected]!}
-            y={HEIGHT - BOTTOM + 18}
+            y={HEIGHT - bottom + labelOffset(textSize)}
           />
-          <text className="t3 mid" x={(LEFT + width - RIGHT) / 2} y={HEIGHT - 4}>
+          <text className="t3 mid" x={(left + width - RIGHT) / 2} y={HEIGHT - textSize / 3}>
             {name}
           </text>
         </svg>
       )}
     </div>
   );
-}
-
-/** Each value once: numbers by their size, others as they come. */
-export function ascending(values: readonly string[]): string[] {
-  const each = Array.from(new Set(values));
-  const sizes = new Map(each.map((value) => [value, quantity(value)?.value]));
-  return Array.from(sizes.values()).includes(undefined)
-    ? each
-    : each.sort((one, other) => sizes.get(one)! - sizes.get(other)!);
 }

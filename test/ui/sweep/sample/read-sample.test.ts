@@ -5,7 +5,7 @@ import {
   sampleText,
   valuesOfFactor,
 } from "../../../../src/ui/sweep/sample/read-sample.ts";
-import { ascending } from "../../../../src/ui/sweep/sample/scatter.tsx";
+import { ascending } from "../../../../src/ui/sweep/places.ts";
 import { readSweepAddress, sweepHash } from "../../../../src/ui/sweep/sweep-address.ts";
 import { sweepCommand } from "../../../../src/ui/sweep/sweep-command.ts";
 
