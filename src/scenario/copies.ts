@@ -13,8 +13,7 @@ export interface Copy {
 }
 
 /**
- * Of all replicas that are up and keep one, as they are at this moment; Keys have
- * their names among all systems (see `keyNames`).
+ * Returns the current copy of each replica that is up and keeps one. Keys have their names among all systems (see `keyNames`).
  *
  * @param among - Replicas of the same data, instead of all that clients see. Their keys are named after the first one.
  */
