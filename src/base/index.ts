@@ -39,6 +39,7 @@ export {
   upperWord,
   type Digest,
 } from "./hash.ts";
+export * from "./group-by.ts";
 export * from "./heap.ts";
 export * from "./histogram.ts";
 export * from "./input-error.ts";

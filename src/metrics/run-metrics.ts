@@ -52,6 +52,7 @@ interface Saved {
   readonly reads: DenseMap<number>;
   readonly updates: DenseMap<number>;
   readonly lastUpdateUs: number;
+  readonly writers: Set<NodeId>;
 }
 
 /**
@@ -66,6 +67,8 @@ export class RunMetrics implements Observer {
   readonly tallies: readonly Tally[];
   /** All requests over time. */
   log: RequestLog = new Map();
+  /** The clients that have invoked an update. */
+  writers = new Set<NodeId>();
   readonly #groups: readonly string[];
   /** Start time of each update in flight, µs, by `UpdateStep.id`. */
   #updateStarts = new Map<number, number>();
@@ -128,6 +131,7 @@ export class RunMetrics implements Observer {
     let beganUs = timeUs;
     if (type === "invoke") {
       underWay.set(process, timeUs);
+      if (f !== "read") this.writers.add(client);
     } else {
       const since = underWay.get(process);
       assert(since !== undefined, "a process completes an operation that it has not begun");
@@ -198,12 +202,14 @@ export class RunMetrics implements Observer {
       reads: clone(this.#reads),
       updates: clone(this.#updates),
       lastUpdateUs: this.#lastUpdateUs,
+      writers: new Set(this.writers),
     };
   }
 
   /** The parts must be those of the run that was saved. */
   restore(saved: unknown): void {
-    const { series, tallies, requests, log, updateStarts, reads, updates, lastUpdateUs } = saved as Saved;
+    const { series, tallies, requests, log, updateStarts, reads, updates, lastUpdateUs, writers } =
+      saved as Saved;
     assert(tallies.length === this.tallies.length, "a run goes on with other parts than it was saved with");
     if (series !== undefined) this.#series?.restore(series);
     this.tallies.forEach((tally, index) => {
@@ -217,6 +223,7 @@ export class RunMetrics implements Observer {
     this.#reads = clone(reads);
     this.#updates = clone(updates);
     this.#lastUpdateUs = lastUpdateUs;
+    this.writers = new Set(writers);
   }
 }
 

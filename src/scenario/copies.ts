@@ -1,6 +1,7 @@
+import { valuesOf } from "../base/index.ts";
 import type { Cluster, NodeId } from "../cluster/index.ts";
 import type { Value } from "../history/index.ts";
-import { publishedTo } from "./published-stores.ts";
+import { replicaSplitter } from "./published-stores.ts";
 import { calledReplicas, dataOf, frontsIn, keyNames } from "./stores.ts";
 
 /** The keys and values of one replica that is up, as its program gives them. */
@@ -33,12 +34,15 @@ export function copiesOf(cluster: Cluster, among?: ReadonlySet<NodeId>): Copy[] 
     });
 }
 
-/** Returns, for each system that clients call, the copies of its stores and of the stores that they publish to. */
-export function publishedCopies(cluster: Cluster): Copy[][] {
-  return frontsIn(cluster).map((front) => {
-    const data = dataOf(front, cluster);
-    return copiesOf(cluster, new Set([data, ...publishedTo(data, cluster)].flat().map(({ id }) => id)));
-  });
+/** Returns the sets of copies that must converge in a run with a history. */
+export function convergingCopies(cluster: Cluster): Copy[][] {
+  const writers = valuesOf(cluster.history)
+    .filter(({ f }) => f !== "read")
+    .map(({ node }) => cluster.nodes[node]!.spec.calls);
+  const splitByWrites = replicaSplitter(writers, cluster);
+  return frontsIn(cluster)
+    .flatMap((front) => splitByWrites(dataOf(front, cluster)))
+    .map((replicas) => copiesOf(cluster, new Set(replicas.map(({ id }) => id))));
 }
 
 function withPrefix(contents: Copy["contents"], prefix: string): Copy["contents"] {

@@ -1,4 +1,4 @@
-import { counted } from "../base/index.ts";
+import { counted, groupBy } from "../base/index.ts";
 import type { Cluster, Node, Note } from "../cluster/index.ts";
 import { valueText, type Operation, type Value } from "../history/index.ts";
 import { DELIVERY_CHECKS } from "./delivery-checks.ts";
@@ -88,7 +88,7 @@ export function deliveriesOf(
       {
         system: spec.group ?? program.name,
         isRequired: required.length > 0,
-        ...classify(groupByName(updates, nameOf), evidence),
+        ...classify(groupBy(updates, nameOf), evidence),
       },
     ];
   });
@@ -113,20 +113,6 @@ export function countUndelivered(deliveries: readonly Delivery[], endUs: number)
 
 export function isUpdate({ f, key }: Operation): boolean {
   return f !== "read" && key !== undefined;
-}
-
-/** Groups operations by name, keeping their order. */
-export function groupByName(
-  operations: readonly Operation[],
-  nameOf: (operation: Operation) => string,
-): ReadonlyMap<string, readonly Operation[]> {
-  const groups = new Map<string, Operation[]>();
-  for (const operation of operations) {
-    const name = nameOf(operation);
-    if (groups.has(name)) groups.get(name)!.push(operation);
-    else groups.set(name, [operation]);
-  }
-  return groups;
 }
 
 /**

@@ -1,7 +1,7 @@
 export { findExceeded, LOOK_EVERY, STANDSTILL } from "./budget.ts";
 export { appendFault } from "./append-fault.ts";
 export type { CheckResult } from "./checks.ts";
-export { copiesOf, copiesWith, publishedCopies, type Copy } from "./copies.ts";
+export { convergingCopies, copiesOf, copiesWith, type Copy } from "./copies.ts";
 export { describeChecks } from "./describe-checks.ts";
 export { hasOtherSettings } from "./claims/check-claims.ts";
 export type { Claim, ClaimResult } from "./claims/claim.ts";

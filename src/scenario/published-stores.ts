@@ -1,7 +1,9 @@
+import { groupBy } from "../base/index.ts";
 import type { Cluster, Node } from "../cluster/index.ts";
-import { allDataBehind, dataOf, reachedByEveryWrite, type Store } from "./stores.ts";
+import { allDataBehind, reachedByEveryWrite, type Store } from "./stores.ts";
 
 type Nodes = Pick<Cluster, "nodes">;
+type ReplicaSet = Omit<Store, "kind">;
 
 /** Returns the stores that `stores` publish their changes to, directly or through other systems. Each by its nodes. */
 export function publishedTo(stores: readonly Node[], cluster: Nodes): (readonly Node[])[] {
@@ -11,8 +13,8 @@ export function publishedTo(stores: readonly Node[], cluster: Nodes): (readonly 
 }
 
 /**
- * Returns the sets of replicas that must converge. A store behind an outbox joins its source if both receive the same writes.
- * Otherwise the two may differ by design, and its replicas are only compared with each other.
+ * Returns the sets of replicas that must converge. Stores that share clients, or that publish to each other, form one set if they
+ * receive the same writes. Otherwise they may differ by design, and each store's replicas are only compared with each other.
  *
  * @param writers - The systems that clients send writes to.
  */
@@ -20,27 +22,40 @@ export function replicaSetsOf(
   stores: readonly Store[],
   writers: readonly (string | undefined)[],
   cluster: Nodes,
-): Omit<Store, "kind">[] {
-  const called = new Set(stores.flatMap(({ replicas }) => Array.from(replicas)));
-  const separate = new Map<Node, Omit<Store, "kind">>();
-  const joined = stores.map((store) => {
-    const isOwn = ({ id }: Node): boolean => store.replicas.has(id);
-    const replicas = new Set(store.replicas);
-    for (const members of publishedTo(cluster.nodes.filter(isOwn), cluster)) {
-      const first = members[0]!;
-      const ids = members.map(({ id }) => id);
-      const isMirror = writers.every((front) =>
-        dataOf(front, cluster).some(isOwn)
-          ? reachedByEveryWrite(front, cluster).has(first)
-          : !allDataBehind(front, cluster).some(([node]) => node === first || isOwn(node!)),
-      );
-      if (isMirror) for (const id of ids) replicas.add(id);
-      else if (!called.has(first.id)) {
-        const operations = [...(separate.get(first)?.operations ?? []), ...store.operations];
-        separate.set(first, { name: first.spec.group, replicas: new Set(ids), operations });
-      }
+): ReplicaSet[] {
+  const splitByWrites = replicaSplitter(writers, cluster);
+  const sets = new Map<string, ReplicaSet>();
+  for (const store of stores) {
+    const own = Array.from(store.replicas, (id) => cluster.nodes[id]!);
+    for (const members of splitByWrites(own)) {
+      const replicas = new Set(members.map(({ id }) => id));
+      const systems = [...new Set(members.map(({ spec }) => spec.group))];
+      const key = JSON.stringify(systems.toSorted());
+      const known = sets.get(key);
+      sets.set(key, {
+        name: own.every(({ id }) => replicas.has(id)) ? store.name : (known?.name ?? systems.join(" and ")),
+        replicas,
+        operations: known?.operations.concat(store.operations) ?? store.operations,
+      });
     }
-    return { ...store, replicas };
+  }
+  return Array.from(sets.values());
+}
+
+/** Returns a function that groups replicas, and those of the stores that they publish to, by the writes that they must receive. */
+export function replicaSplitter(
+  writers: readonly (string | undefined)[],
+  cluster: Nodes,
+): (replicas: readonly Node[]) => Node[][] {
+  const receivedFrom = new Map<Node, number[]>();
+  const sampled = new Set<Node>();
+  Array.from(new Set(writers)).forEach((front, index) => {
+    const reached = reachedByEveryWrite(front, cluster);
+    for (const node of reached) receivedFrom.set(node, [...(receivedFrom.get(node) ?? []), index]);
+    for (const node of allDataBehind(front, cluster).flat()) if (!reached.has(node)) sampled.add(node);
   });
-  return [...joined, ...separate.values()];
+  const writesOf = (replica: Node): string =>
+    sampled.has(replica) ? `only ${replica.spec.group}` : (receivedFrom.get(replica) ?? []).join();
+  return (replicas) =>
+    Array.from(groupBy(new Set([replicas, ...publishedTo(replicas, cluster)].flat()), writesOf).values());
 }

@@ -9,7 +9,7 @@ import { DELIVERY_CHECKS } from "./delivery-checks.ts";
 import { deliveriesOf, isUpdate, judgeDelivery, type Delivery, loggingReplicas } from "./delivery.ts";
 import { describeDownStore } from "./metrics/down-stores.ts";
 import { replicaSetsOf } from "./published-stores.ts";
-import { frontsIn, frontsOf, type Store } from "./stores.ts";
+import { frontsOf, type Store } from "./stores.ts";
 
 /** The input of checks. */
 interface CheckedRun {
@@ -57,11 +57,10 @@ export function runChecks(names: readonly string[], run: CheckedRun): CheckResul
 }
 
 function judgeCopies({ cluster, counted, stores, operations, untilUs }: CheckedRun): Finding[] {
-  // Without a history, any client may have written.
   const writers =
     counted === undefined
-      ? [...new Set(operations.filter(isUpdate).map(frontsOf(cluster)))]
-      : frontsIn(cluster);
+      ? operations.filter(isUpdate).map(frontsOf(cluster))
+      : Array.from(counted.writers, (id) => cluster.nodes[id]!.spec.calls);
   return replicaSetsOf(stores, writers, cluster).map((set) => {
     const lastUpdateUs = counted === undefined ? findLastUpdateUs(set.operations) : counted.lastUpdateUs;
     const among = set.name === undefined ? undefined : set.replicas;

@@ -2,7 +2,7 @@ import { faultWords, isLeadingRole, valueAt, valuesOf } from "../base/index.ts";
 import { EventKind, type Cluster, type Note, type RecordedEntry } from "../cluster/index.ts";
 import { TRANSACTION, transactionText } from "../history/index.ts";
 import { NO_CAUSE, type Trace } from "../kernel/index.ts";
-import { copiesOf, copiesWith, publishedCopies, type Copy } from "../scenario/index.ts";
+import { convergingCopies, copiesOf, copiesWith, type Copy } from "../scenario/index.ts";
 import type { CheckView, StoryLine } from "./api.ts";
 import { lastingFaults } from "./exports/fault-spans.ts";
 import { faultSpansOf } from "./fault-spans.ts";
@@ -45,7 +45,7 @@ export function storyOf(
   const seen = copiesOf(cluster);
   const copies =
     event === undefined && entries.length === 0
-      ? ([seen, ...publishedCopies(cluster)].find((some) => differingKey(some) !== undefined) ?? seen)
+      ? (convergingCopies(cluster).find((some) => differingKey(some) !== undefined) ?? seen)
       : seen;
   const key = event === undefined ? (entries[0]?.key ?? differingKey(copies)) : undefined;
   const calls = event === undefined && entries.length === 0 ? updatesOf(key, cluster) : callsOf(entries);

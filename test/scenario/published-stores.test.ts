@@ -8,16 +8,16 @@ const WRITER =
 const other = (calls: string, operation: string): string =>
   `${WRITER}, r: { calls: ${calls}, script: [{ client: r1, at: 7s, ${operation} }] }`;
 
-function outcome(services: string, clients = WRITER, faults = "") {
+function outcome(services: string, clients = WRITER, faults = "", record = "full") {
   const { checks, metrics } = resultOf(
     open(`lightcone: 1
 title: A store behind an outbox
 services: { ${services} }
 clients: { ${clients} }
 faults: [${faults}]
-run: { until: 20s }
+run: { until: 20s, record: ${record} }
 checks: [convergence]
-metrics: [discarded]`),
+metrics: [${record === "full" ? "discarded" : ""}]`),
   );
   return [checks[0]!.verdict, metrics["discarded"]];
 }
@@ -34,6 +34,13 @@ describe("a store behind an outbox", () => {
   ])("diverges from its source when a queue loses the last write, %s", (_, clients) => {
     expect(outcome(queued("durable: false, delay: 1s"), clients, CRASH)).toEqual(["invalid", 1]);
     expect(outcome(queued("durable: true, delay: 1s"), clients, CRASH)).toEqual(["valid", 0]);
+  });
+
+  it("is compared with its source in a run without a history, unless it has its own writer", () => {
+    const verdict = (operation: string) =>
+      outcome(queued("durable: false, delay: 1s"), other("v", operation), CRASH, "metrics")[0];
+    expect(verdict("read: x")).toBe("invalid");
+    expect(verdict("write: [y, 3]")).toBe("valid");
   });
 
   it("diverges when one of its replicas misses writes", () => {
@@ -77,5 +84,24 @@ describe("a store behind an outbox", () => {
     expect(
       outcome(`d: ${outbox("v")}, v: { program: ${program}, nodes: 3 }`, other("d", "delete: x")),
     ).toEqual(["valid", 0]);
+  });
+});
+
+describe("a dual write", () => {
+  const services = (call: string): string =>
+    `d: { work: 1ms, calls: [a, ${call}] }, a: ${STORE}, b: ${STORE}`;
+
+  it("discards the write that one side loses", () => {
+    const queued = `${services("q")}, q: { program: queue, calls: b, durable: false, delay: 1s }`;
+    expect(outcome(queued, WRITER, "{ at: 5.5s, crash: q1, for: 1s }")).toEqual(["invalid", 1]);
+    expect(outcome(queued)).toEqual(["valid", 0]);
+  });
+
+  it.each([
+    ["a sample of the writes", services("{ to: b, share: 1% }"), WRITER],
+    ["only reads", services("{ to: b, only: reads }"), WRITER],
+    ["its own writer", services("b"), other("b", "write: [y, 3]")],
+  ])("may leave the sides different if one has %s", (_, all, clients) => {
+    expect(outcome(all, clients)).toEqual(["valid", 0]);
   });
 });

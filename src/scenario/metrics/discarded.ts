@@ -1,13 +1,7 @@
+import { groupBy } from "../../base/index.ts";
 import type { Node, Note } from "../../cluster/index.ts";
 import type { Operation } from "../../history/index.ts";
-import {
-  acknowledgedAt,
-  appliedUpdates,
-  deliveriesOf,
-  groupByName,
-  isUpdate,
-  type AppliedUpdates,
-} from "../delivery.ts";
+import { acknowledgedAt, appliedUpdates, deliveriesOf, isUpdate, type AppliedUpdates } from "../delivery.ts";
 import { coalescedUpdates, operationNames, pendingUpdates, updateName } from "../pending-updates.ts";
 import { publishedTo } from "../published-stores.ts";
 import { calledReplicas, dataOf, frontsIn, frontsOf, keyNames } from "../stores.ts";
@@ -29,14 +23,12 @@ const missingUpdates = unknownIfDown(reachedStores, {
     const whole = { ...view, ...view.whole };
     const called = storesOfClients(view);
     const unlogged = findUnlogged(whole, called);
-    const published = publishedTo(called, view.cluster).flat();
-    const isStamped = [...called, ...published].some(({ program, spec }) =>
-      program.keepsLatestWrite?.(spec.options),
-    );
+    const reached = reachedStores(view);
+    const isStamped = reached.some(({ program, spec }) => program.keepsLatestWrite?.(spec.options));
     if (unlogged === undefined && !isStamped) return null;
     const found = new Set([
       ...(unlogged ?? []),
-      ...findUndelivered(whole, published),
+      ...findUndelivered(whole, reached),
       ...(isStamped ? findLosers(whole) : []),
     ]);
     return view.operations.filter((operation) => found.has(operation)).length;
@@ -58,11 +50,12 @@ function reachedStores(view: RunView): Node[] {
   return [...called, ...publishedTo(called, view.cluster).flat()];
 }
 
-/** Finds acknowledged updates that a store behind an outbox has lost. The source's own log does not make up for them. */
-function findUndelivered({ cluster, notes, operations }: RunView, published: readonly Node[]): Operation[] {
-  if (published.length === 0) return [];
+/** Finds acknowledged updates that one of several stores has lost, as in a dual write. Another store's log does not make up for them. */
+function findUndelivered({ cluster, notes, operations }: RunView, stores: readonly Node[]): Operation[] {
+  const systems = new Set(stores.map(({ spec }) => spec.group));
+  if (systems.size < 2) return [];
   return deliveriesOf(cluster, notes, operations)
-    .filter(({ system }) => published.some(({ spec }) => spec.group === system))
+    .filter(({ system }) => systems.has(system))
     .flatMap(({ lost }) => lost.filter(({ type }) => type === "ok"));
 }
 
@@ -92,14 +85,14 @@ function findUnlogged(
   const coalesced = coalescedUpdates(cluster, notes, operations, (name) => countStoredOrPending(name) > 0);
   const frontOf = frontsOf(cluster);
   const updates = operations.filter((one) => isUpdate(one) && one.type === "ok" && fronts.has(frontOf(one)));
-  return Array.from(groupByName(updates, operationNames(cluster))).flatMap(([name, same]) =>
+  return Array.from(groupBy(updates, operationNames(cluster))).flatMap(([name, same]) =>
     same.slice(countStoredOrPending(name) + (coalesced.get(name) ?? 0)),
   );
 }
 
 /** Finds writes that were dropped in favor of a write that had been acknowledged before they were invoked. */
 function findLosers({ cluster, notes, operations }: RunView): Operation[] {
-  const writes = groupByName(
+  const writes = groupBy(
     operations.filter(({ f, type }) => f === "write" && type !== "fail"),
     ({ f, key = "", input }) => updateName({ f, key, value: input }),
   );

@@ -2,7 +2,7 @@
  * Derives the faults, reconfigurations and load changes of a run from their effects, so that the spelling of a schedule does not
  * matter: `for` or an explicit undo, and a `rate` curve, `load` faults or a client group with `from` and `until`.
  */
-import { rateAt, valuesOf } from "../../base/index.ts";
+import { groupBy, rateAt, valuesOf } from "../../base/index.ts";
 import {
   EventKind,
   whyMissed,
@@ -294,7 +294,7 @@ function withoutRamps(node: Node, fromUs: number): Node["spec"] {
 /** Returns a load change for each client group that starts after the run does. It is lasting if the group never stops. */
 function loadWindows(cluster: Cluster): Disturbance[] {
   const late = cluster.nodes.filter((node) => (loadOf(node)?.fromUs ?? 0) > 0);
-  return groupBy(late, ({ spec }) => spec.group ?? "").flatMap((group) => {
+  return Array.from(groupBy(late, ({ spec }) => spec.group).values()).flatMap((group) => {
     const { fromUs } = loadOf(group[0]!)!;
     const toUs = group.reduce((us, node) => Math.max(us, loadEndUs(node, cluster)), 0);
     if (toUs <= fromUs) return [];
@@ -566,28 +566,19 @@ function fromExcursions(
   cluster: Cluster,
 ): Disturbance[] {
   const fault = note?.fault!.fault;
-  const byNode = groupBy(excursions, ({ step }) => `${step.node}`);
+  const byNode = Array.from(groupBy(excursions, ({ step }) => step.node).values());
   const parts = groupBy(byNode, (own) => {
     const { toUs, isLasting, hadEffect: isEffective } = toDisturbance(own);
     return `${toUs} ${isLasting} ${isEffective}`;
   });
-  return parts.map((part) => {
+  return Array.from(parts.values(), (part) => {
     const one = { ...toDisturbance(part.flat()), ...(fault && { fault }) };
-    if (parts.length === 1 || one.fromUs !== note?.timeUs) return { ...one, key: JSON.stringify(fault) };
+    if (parts.size === 1 || one.fromUs !== note?.timeUs) return { ...one, key: JSON.stringify(fault) };
     const nodes = one.nodes.map((id) => cluster.nameOf(id));
     const rate = fault!.do === "load" && { perUs: (part[0]![0]!.step.value as number) * nodes.length };
     const own = { ...fault!, nodes, ...rate } as Fault;
     return { ...one, key: JSON.stringify([own]), plan: [{ atUs: one.fromUs, fault: own }] };
   });
-}
-
-function groupBy<T>(items: readonly T[], keyOf: (item: T) => string): T[][] {
-  const groups = new Map<string, T[]>();
-  for (const item of items) {
-    const key = keyOf(item);
-    (groups.get(key) ?? groups.set(key, []).get(key)!).push(item);
-  }
-  return Array.from(groups.values());
 }
 
 function toDisturbance(excursions: readonly Excursion[]): Omit<Disturbance, "key"> {

@@ -1,11 +1,11 @@
+import { groupBy } from "../../base/index.ts";
 import type { Cluster } from "../../cluster/index.ts";
 import { valueText, type Operation, type Value } from "../../history/index.ts";
 import { copiesOf, copiesWith, type Copy } from "../copies.ts";
-import { groupByName, isUpdate } from "../delivery.ts";
+import { isUpdate } from "../delivery.ts";
 import { operationNames, pendingUpdates, updateName } from "../pending-updates.ts";
 import { calledReplicas, frontsIn, keyNames, reachedByEveryWrite } from "../stores.ts";
 import { unknownIfDown, unknownIfSkipped } from "./down-stores.ts";
-import { groupByKey } from "./group-by-key.ts";
 import type { RunView } from "./metric.ts";
 
 /**
@@ -41,7 +41,7 @@ const missingUpdates = unknownIfDown(({ cluster }) => calledReplicas(cluster), {
     const pendingUntil = new Map<string, number>();
     for (const { key = "", type, completeEntry } of pending)
       pendingUntil.set(key, Math.max(type === "ok" ? completeEntry : Infinity, pendingUntil.get(key) ?? -1));
-    return groupByKey(updates).reduce((sum, group) => {
+    return Array.from(groupBy(updates, ({ key }) => key).values()).reduce((sum, group) => {
       const { f, key = "" } = group[0]!;
       const rule = rules[f === "add" && kindOf?.(group[0]!) === "counter" ? "counter" : f];
       const held = copiesWith(copies, key).map(({ contents }) => contents.get(key));
@@ -72,7 +72,7 @@ function findPending(
   const stores = new Set(copies.map(({ id }) => cluster.nodes[id]!.spec.group));
   const pending = pendingUpdates(cluster.withAllRestarted(), updates);
   return new Set(
-    Array.from(groupByName(updates, operationNames(cluster))).flatMap(([name, same]) => {
+    Array.from(groupBy(updates, operationNames(cluster))).flatMap(([name, same]) => {
       const count = Math.max(...Array.from(stores, (store) => pending.get(store)?.get(name) ?? 0));
       if (count === 0) return [];
       const acknowledged = same.filter(({ type }) => type === "ok");

@@ -1,4 +1,4 @@
-import { groupByKey } from "./group-by-key.ts";
+import { groupBy } from "../../base/index.ts";
 import type { Metric } from "./metric.ts";
 import { findStale, staleReads } from "./stale-reads.ts";
 
@@ -15,7 +15,7 @@ export const returnedKeys: Metric = {
     if (staleReads.compute(view) === null) return null;
     const { operations, whole } = view;
     const counted = new Set(operations);
-    return groupByKey(whole?.operations ?? operations).filter((group) =>
+    return Array.from(groupBy(whole?.operations ?? operations, ({ key }) => key).values()).filter((group) =>
       findStale(group, ({ f, input }) => f === "write" && input === null).some(
         (read) => read.output !== null && counted.has(read),
       ),
