@@ -313,8 +313,7 @@ function describeResult(
   wallMs: number,
   causes: (check: CheckResult) => string[],
 ): string {
-  const { invoke, ok, fail, info } = result.operations;
-  const inFlight = invoke - ok - fail - info;
+  const { invoke, ok, fail, info, inFlight } = result.operations;
   const checks = [...reportedChecks(result.checks), ...(result.skippedChecks ?? [])];
   const marks = checks.map((check) =>
     result.skippedChecks?.includes(check) === true ? "– not checked" : checkMark(check),
@@ -332,7 +331,7 @@ function describeResult(
     `  seed         ${result.seed}`,
     `  fingerprint  ${result.fingerprint}`,
     `  events       ${thousands(result.events)} in ${result.virtualTimeUs / 1e6} s of virtual time, simulated in ${wallMs} ms`,
-    `  operations   ${thousands(invoke)} invoked: ${thousands(ok)} ok, ${thousands(fail)} fail, ${thousands(info + inFlight)} info${inFlight === 0 ? "" : ` (${thousands(inFlight)} still in flight)`}`,
+    `  operations   ${thousands(invoke)} invoked: ${thousands(ok)} ok, ${thousands(fail)} fail, ${thousands(info)} info${inFlight === 0 ? "" : ` (${thousands(inFlight)} still in flight)`}`,
     ...(result.discarded === undefined
       ? []
       : [`  discarded    ${thousands(result.discarded)} acknowledged updates, overwritten since or not`]),

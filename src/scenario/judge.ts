@@ -45,11 +45,14 @@ import { summarizeRun, type Summary } from "./summary.ts";
 
 const NOT_OVER = "the run is not over";
 
+type OperationCounts = Readonly<Record<EntryType | "inFlight", number>>;
+
 /** Verdicts, claims and metrics over a run, or over as much of it as there is: final once it is done. */
 export interface Judgement {
   readonly summary: Summary;
   readonly done: boolean;
-  readonly operations: Readonly<Record<EntryType, number>>;
+  /** Operations by outcome. `info` includes those in flight, as in the history. */
+  readonly operations: OperationCounts;
   readonly checks: readonly CheckResult[];
   /** Default checks that were not run, with the reason; given where there are some. They do not affect the verdict. */
   readonly skippedChecks?: readonly CheckResult[];
@@ -285,7 +288,13 @@ export function isDone(cluster: Cluster): boolean {
 }
 
 /** Returns the number of history entries of each type, also for a run that keeps no history. */
-export function countOperations({ history, observer }: Cluster): Record<EntryType, number> {
+export function countOperations(cluster: Cluster): OperationCounts {
+  const { invoke, ok, fail, info } = countEntries(cluster);
+  const inFlight = invoke - ok - fail - info;
+  return { invoke, ok, fail, info: info + inFlight, inFlight };
+}
+
+function countEntries({ history, observer }: Cluster): Record<EntryType, number> {
   if (observer instanceof RunMetrics) {
     const { begun, ok, fail, info } = sumCounts(observer.tallies[0]!.counts);
     return { invoke: begun, ok, fail, info };

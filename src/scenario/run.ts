@@ -1,6 +1,5 @@
 import { recordOf } from "../base/index.ts";
 import { Cluster, type Checkpoint, type PlannedFault, type ClusterSpec } from "../cluster/index.ts";
-import type { EntryType } from "../history/index.ts";
 import { Trace, type TraceLevel } from "../kernel/index.ts";
 import type { Coverage, Recovery } from "../metrics/index.ts";
 import { findExceeded, nextLook } from "./budget.ts";
@@ -9,7 +8,7 @@ import { callsIn } from "./claims/calls-in.ts";
 import type { ClaimResult } from "./claims/claim.ts";
 import { compile, withPlan } from "./compile.ts";
 import { ENGINE } from "./engine.ts";
-import { judge, type JudgeOptions } from "./judge.ts";
+import { judge, type JudgeOptions, type Judgement } from "./judge.ts";
 import { missedFaults, type MissedFault } from "./missed-faults.ts";
 import { asksForRecovery, asksForSamples, samplingOf } from "./metrics-asked-for.ts";
 import { copyOf } from "./metrics/follow-up.ts";
@@ -66,7 +65,7 @@ export interface RunResult {
   readonly events: number;
   readonly virtualTimeUs: number;
   /** Entries of the history by type. `invoke - ok - fail - info` operations are in flight, and `info` in the history too. */
-  readonly operations: Readonly<Record<EntryType, number>>;
+  readonly operations: Judgement["operations"];
   readonly checks: readonly CheckResult[];
   readonly claims: readonly ClaimResult[];
   /** In each metric's own unit; null where the run gives none. */

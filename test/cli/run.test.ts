@@ -21,6 +21,7 @@ describe("lightcone run", () => {
         ok: expect.any(Number),
         fail: expect.any(Number),
         info: expect.any(Number),
+        inFlight: expect.any(Number),
       },
       claims: [{ say: "Nothing is lost", verdict: "valid" }],
     });

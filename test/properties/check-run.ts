@@ -117,8 +117,7 @@ function metricsOutOfRange({ untilUs }: Scenario, { metrics: values, operations 
       ? []
       : [`out of range: ${name}: ${value}`];
   });
-  const { invoke, ok, fail, info } = operations;
-  return invoke - ok - fail - info === values["operations in-flight"]
+  return operations.inFlight === values["operations in-flight"]
     ? failures
     : [...failures, `not conserved: operations: ${JSON.stringify(operations)}`];
 }

@@ -42,8 +42,8 @@ function drains(services: Data, client: Data, change: Data): boolean {
     withHangGuard(() => run.advance()),
     context,
   ).toBe("done");
-  const { invoke, ok, fail, info } = run.result().operations;
-  expect([invoke, ok + fail + info], context).toEqual([100, 100]);
+  const { invoke, inFlight } = run.result().operations;
+  expect([invoke, inFlight], context).toEqual([100, 0]);
   const server = run.cluster.nodes[0]!;
   const measured = measureNode(server, scenario.untilUs);
   const left = Object.keys(server.program.measures!).filter(

@@ -54,7 +54,7 @@ describe("a run", () => {
     });
     expect(result.fingerprint).toMatch(/^[0-9a-f]{16}$/);
     const { invoke, ok, fail, info } = result.operations;
-    expect(invoke).toBeGreaterThanOrEqual(ok + fail + info);
+    expect(invoke).toBe(ok + fail + info);
     expect(result.checks.map(({ name }) => name)).toEqual(
       expect.arrayContaining(["linearizable", "raft/log-matching"]),
     );

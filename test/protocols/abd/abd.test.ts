@@ -74,7 +74,7 @@ faults: [{ at: 0s, crash: [${["n2", "n3"].slice(0, down).join(", ")}] }]
 run: { until: 5s }`;
     const outcomes = (down: number): object => runOf({ rest: write(down) }).result().operations;
     expect(outcomes(1)).toMatchObject({ ok: 1, info: 0 });
-    expect(outcomes(2)).toMatchObject({ ok: 0, info: 1 });
+    expect(outcomes(2)).toMatchObject({ ok: 0, info: 1, inFlight: 0 });
   });
 
   it("refuses what is no operation of a register", () => {

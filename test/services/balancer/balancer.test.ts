@@ -197,6 +197,5 @@ it("does not call certain what a node that was asked before may have done", () =
     `writer: { calls: front, nodes: [w], policy: {}, script: [{ at: 2s, client: w, write: [x, 1] }] }
 reader: { calls: s, nodes: [r], policy: {}, target: s2, script: [{ at: 1s, client: r, read: x }] }`,
   );
-  const { ok, fail, info } = run.result().operations;
-  expect([ok, fail, info]).toEqual([1, 0, 1]);
+  expect(run.result().operations).toMatchObject({ ok: 1, fail: 0, info: 1, inFlight: 0 });
 });

@@ -219,7 +219,8 @@ describe("nginx", () => {
         `people: { calls: front, nodes: [c], timeout: 50s, retry: false, script: [{ at: 1s, client: c, ${operation} }] }`,
         `faults: [{ at: 1500ms, crash: s1 }]\n${WITH_CONNECTIONS}`,
       );
-      const { ok, info } = run.result().operations;
+      const { ok, info, inFlight } = run.result().operations;
+      expect(inFlight).toBe(0);
       return ok === 1 ? "ok" : info === 1 ? "info" : "fail";
     };
     expect([outcome("read: x"), outcome("write: [x, 1]"), outcome("cas: [x, 1, 2]")]).toEqual([
@@ -256,5 +257,5 @@ it("drains a node: requests under way go on, and no others come until it is read
   expect(during).toBe(0);
   expect(served).toBeGreaterThan(10);
   expect(after).toBeGreaterThan(150);
-  expect([operations.fail, operations.info]).toEqual([0, 0]);
+  expect([operations.fail, operations.info - operations.inFlight]).toEqual([0, 0]);
 });
