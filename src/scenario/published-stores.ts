@@ -30,7 +30,9 @@ export function replicaSetsOf(
     for (const members of splitByWrites(own)) {
       const replicas = new Set(members.map(({ id }) => id));
       const systems = [...new Set(members.map(({ spec }) => spec.group))];
-      const key = JSON.stringify(systems.toSorted());
+      const key = Array.from(replicas)
+        .sort((one, other) => one - other)
+        .join();
       const known = sets.get(key);
       sets.set(key, {
         name: own.every(({ id }) => replicas.has(id)) ? store.name : (known?.name ?? systems.join(" and ")),
