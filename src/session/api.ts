@@ -185,6 +185,8 @@ export interface RunInfo {
   };
   /** The checkers' model that the clients' history is held against; absent unless they call one system that stores data. */
   readonly historyModel?: string;
+  /** The system that those clients call, if it is not the store itself. */
+  readonly historyFront?: string;
   readonly assumptions: readonly string[];
   /** Kinds of notes that are moments, besides those that every program may make. */
   readonly moments: readonly string[];

@@ -45,9 +45,12 @@ export function runInfo(branch: Branch, cluster: Cluster, facts: RunFacts): RunI
   const [clients, ...others] = groups;
   // A history of several systems is no single object's.
   const isOneSystem = others.every(({ calls }) => calls === clients?.calls);
-  const storesData = calledReplicas(cluster).some(({ program }) => program.contents !== undefined);
+  const store = calledReplicas(cluster).find(({ program }) => program.contents !== undefined);
+  const front = clients?.calls === store?.spec.group ? undefined : clients?.calls;
   const historyModel =
-    clients !== undefined && isOneSystem && storesData ? historyModelOf(clients.workload) : undefined;
+    clients !== undefined && isOneSystem && store !== undefined
+      ? historyModelOf(clients.workload)
+      : undefined;
   const changesOf = changesByNode(scenario, cluster);
   const calls = callsBetween(scenario.document);
   const limited = limitedSystems(cluster, calls, changesOf);
@@ -81,7 +84,7 @@ export function runInfo(branch: Branch, cluster: Cluster, facts: RunFacts): RunI
     ...(isLessonDetached(main.scenario, scenario) ? { isLessonDetached: true } : {}),
     ...(hasOwnQuestion(main.scenario, scenario) ? { hasOwnQuestion: true } : {}),
     ...predictOf(scenario.document),
-    ...(historyModel === undefined ? {} : { historyModel }),
+    ...(historyModel === undefined ? {} : { historyModel, ...(front && { historyFront: front }) }),
     assumptions: assumptionsOf(cluster),
     moments: Array.from(new Set(cluster.nodes.flatMap(({ program }) => program.moments ?? []))),
     keepRecords: sent.records,

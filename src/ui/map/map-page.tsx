@@ -29,6 +29,7 @@ export function MapPage(): ReactNode {
     () => (withheld ? hiddenModels : lightModels(levels, convergence)),
     [levels, withheld, convergence],
   );
+  const front = useRun((state) => state.info?.historyFront);
   const wanted = useView((state) => state.models) ?? "";
   const family = levels?.family;
   const named = findNamedModel(wanted, family);
@@ -62,6 +63,13 @@ export function MapPage(): ReactNode {
         <p className="read">
           Stronger models stand above weaker ones. A violation spreads upwards, a promise kept spreads down.
         </p>
+        {front !== undefined && (
+          <p className="read">
+            <strong>The map checks what the clients were told, not what the store did.</strong> They reach the
+            store through “{front}”. A service can repeat a write, and a queue reports success before the
+            store applies it, even for a compare-and-set that then fails.
+          </p>
+        )}
         {withheld ? <Withheld /> : <Progress levels={levels} />}
         {isPhone ? <MapList {...look} hasPanel /> : <MapDrawing {...look} />}
         <Legend lit={lit} family={family} />

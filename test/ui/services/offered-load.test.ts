@@ -106,6 +106,12 @@ test("applies consistency models only to a system that stores data", async () =>
   expect(stored.info.historyModel).toBeDefined();
 });
 
+test("names the system between the clients and the store, so that the map can qualify its verdicts", async () => {
+  const store = "{ program: single-node, nodes: 1 }";
+  expect((await run("", `s: { program: queue, calls: db }, db: ${store}`)).info.historyFront).toBe("s");
+  expect((await run("", `s: ${store}`)).info.historyFront).toBeUndefined();
+});
+
 test("shows the configured load before the first sample", async () => {
   const { load } = await run("");
   expect(load.clients("p", load.rowAt(0)).load).toBe(100);
