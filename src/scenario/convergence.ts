@@ -99,7 +99,7 @@ function tooFew(
     return { verdict: "unknown", why: `${replicas[0]?.program.name} does not say what its replicas hold` };
   const left = copies.length === 0 ? "no replica with a copy is up" : `only ${copies[0]!.name} has a copy`;
   return gone.length === 0
-    ? { verdict: "valid", why: `${left}, so none differ` }
+    ? { verdict: "valid", why: `no other node must hold the same data as ${copies[0]?.name}` }
     : {
         verdict: "unknown",
         why: `${left} at the end: ${namesOf(gone)} ${gone.length === 1 ? "is" : "are"} not up`,

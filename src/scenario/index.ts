@@ -19,6 +19,7 @@ export { isInstant } from "./planned-order.ts";
 export { dataOf, editData } from "./edit-data.ts";
 export { addNode, forgetPlaces, placeNode, removeNode } from "./edit-cluster.ts";
 export { scenarioJsonSchema, scenarioSchemaText } from "./editor-schema.ts";
+export { forwardedUpdates } from "./forwarded-updates.ts";
 export { historyModelOf } from "./history-model.ts";
 export { scenarioReference } from "./reference.ts";
 export { interestingMoment, type RunMoment } from "./interesting-moment.ts";

@@ -37,6 +37,7 @@ import {
 import { whyUnreached } from "./metrics/unreached.ts";
 import { runChecks } from "./run-check.ts";
 import { worstVerdict, type Scenario, type Verdict } from "./scenario.ts";
+import { storesWithForwarded } from "./forwarded-updates.ts";
 import { findSkippedChecks } from "./skipped-checks.ts";
 import type { Outcomes } from "./metrics/operation-metrics.ts";
 import { findStalledDeliveries } from "./stalled-deliveries.ts";
@@ -99,7 +100,7 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
   const history = valuesOf(cluster.history);
   const operations = toOperations(history);
   const counted = cluster.observer instanceof RunMetrics ? cluster.observer : undefined;
-  const stores = storesOf(scenario, cluster, operations);
+  const stores = storesWithForwarded(storesOf(scenario, cluster, operations), operations, cluster);
   const asked = done ? checksAskedFor(scenario.claims) : [];
   const names = [...new Set([...scenario.checks, ...asked])];
   const untilUs = done ? cluster.spec.untilUs : cluster.nowUs;

@@ -8,7 +8,7 @@ import {
   type PendingUpdate,
 } from "../cluster/index.ts";
 import { valueText, type Operation } from "../history/index.ts";
-import { allDataBehind, frontsOf, plainKeys } from "./stores.ts";
+import { allDataBehind, frontsIn, frontsOf, plainKeys } from "./stores.ts";
 
 /** Number of updates by {@link updateName}. Several updates share a name if they write the same value to the same key. */
 export type UpdateCounts = ReadonlyMap<string, number>;
@@ -107,11 +107,19 @@ export function coalescedUpdates(
   }
   if (!nodes.some(({ program, spec }) => program.deduplicates?.(spec.options))) return coalesced;
   const nameOf = operationNames(cluster);
-  const previous = new Map<string | undefined, string>();
+  const [frontOf, plainKey] = [frontsOf(cluster), plainKeys(cluster)];
+  // Clients of different systems can repeat each other's update in a store that both reach.
+  const reached = new Map(
+    frontsIn(cluster).map((front) => [front, allDataBehind(front, cluster).map(([first]) => first!.id)]),
+  );
+  const previous = new Map<string, string>();
   for (const operation of operations.filter(({ f, type }) => f !== "read" && type === "ok")) {
     const name = nameOf(operation);
-    if (previous.get(operation.key) === name) increment(coalesced, name);
-    previous.set(operation.key, name);
+    const slots = reached
+      .get(frontOf(operation))!
+      .map((store) => `${store} ${plainKey(operation.key ?? "")}`);
+    if (slots.some((slot) => previous.get(slot) === name)) increment(coalesced, name);
+    for (const slot of slots) previous.set(slot, name);
   }
   return coalesced;
 }

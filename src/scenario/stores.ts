@@ -65,7 +65,7 @@ function joinSharing<S>(all: readonly Shown<S>[]): readonly Shown<S>[] {
   }, []);
 }
 
-function callerOf({ invokeEntry }: Operation, { history }: Cluster): NodeId {
+function callerOf({ invokeEntry }: Operation, { history }: Pick<Cluster, "history">): NodeId {
   return valueAt(history, invokeEntry)!.node;
 }
 
@@ -189,7 +189,9 @@ export function plainKeys(cluster: Nodes): (key: string) => string {
 }
 
 /** Returns a function that gives the system that an operation was sent to. */
-export function frontsOf(cluster: Cluster): (operation: Operation) => string | undefined {
+export function frontsOf(
+  cluster: Pick<Cluster, "nodes" | "history">,
+): (operation: Operation) => string | undefined {
   return (operation) => cluster.nodes[callerOf(operation, cluster)]!.spec.calls;
 }
 

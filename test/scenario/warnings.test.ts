@@ -61,7 +61,7 @@ run: { until: 1s }
 `),
     );
   const refused = [
-    'The workload asks for read, which the program "queue" of "jobs" does not support: each one that gets there fails. Without read in `clients.p.mix` there is none.',
+    'The workload asks for read, which the program "queue" of "jobs" does not support: each one that gets there fails. Remove read from `clients.p.mix`.',
   ];
   expect(warnings("s: { program: cache, calls: jobs }")).toEqual(refused);
   expect(warnings("s: { program: balancer, calls: shop }, shop: { calls: jobs }")).toEqual(refused);
@@ -70,6 +70,13 @@ run: { until: 1s }
   expect(warnings("s: { program: cache, calls: w, writes: behind }", "{ cas: 1 }")).toEqual([
     expect.stringContaining('cas, which the program "cache" does not support with `writes: behind`:'),
   ]);
+  for (const front of [
+    "{ program: queue, calls: v }",
+    "{ program: single-node, nodes: 1, options: { publishes: v } }",
+  ])
+    expect(warnings(`s: ${front}, v: { program: abd, nodes: 3 }`, "{ cas: 1 }")).toContainEqual(
+      expect.stringContaining('cas, which the program "abd" of "v" does not support'),
+    );
   expect(warnings("s: { program: queue, calls: jobs }")).toEqual([
     expect.stringContaining('the program "queue" does not support: each one fails'),
   ]);

@@ -1,4 +1,5 @@
 import { groupBy } from "../../base/index.ts";
+import { withForwarded } from "../forwarded-updates.ts";
 import type { Metric } from "./metric.ts";
 import { findStale, staleReads } from "./stale-reads.ts";
 
@@ -13,9 +14,10 @@ export const returnedKeys: Metric = {
   scope: "clients",
   compute(view) {
     if (staleReads.compute(view) === null) return null;
-    const { operations, whole } = view;
+    const { cluster, operations, whole } = view;
+    const all = withForwarded(whole?.operations ?? operations, cluster);
     const counted = new Set(operations);
-    return Array.from(groupBy(whole?.operations ?? operations, ({ key }) => key).values()).filter((group) =>
+    return Array.from(groupBy(all, ({ key }) => key).values()).filter((group) =>
       findStale(group, ({ f, input }) => f === "write" && input === null).some(
         (read) => read.output !== null && counted.has(read),
       ),

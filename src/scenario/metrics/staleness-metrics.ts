@@ -1,6 +1,7 @@
 import { measureStaleness, type Staleness } from "../../checkers/index.ts";
 import type { Operation } from "../../history/index.ts";
 import { valueAt } from "../../base/index.ts";
+import { withForwarded } from "../forwarded-updates.ts";
 import { clientsOfStores, hasNoStore } from "../stores.ts";
 import type { Metric, RunView } from "./metric.ts";
 import { summarize } from "./summary-statistics.ts";
@@ -64,7 +65,7 @@ function measureOnce({ cluster, operations }: RunView): readonly Staleness[] {
   const areAll = cluster.nodes.every(({ id, isReplica }) => isReplica || clients.has(id));
   const merged = new Set(operations.filter(({ f }) => MERGED_UPDATES.has(f)).map(({ key }) => key));
   const reads = measureStaleness(
-    operations.filter(
+    withForwarded(operations, cluster).filter(
       ({ key, invokeEntry }) =>
         !merged.has(key) && (areAll || clients.has(valueAt(cluster.history, invokeEntry)!.node)),
     ),

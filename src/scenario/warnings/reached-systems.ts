@@ -1,3 +1,4 @@
+import { programs } from "../programs.ts";
 import type { System } from "../systems.ts";
 
 /** Options of the programs that pass a request on before they answer it. */
@@ -34,6 +35,20 @@ function passesTo({ program, settings }: System, isRead: boolean): readonly stri
     .flat()
     .filter(({ share = 1, only = kind }) => share === 1 && only === kind)
     .map(({ to }) => to);
+}
+
+/** Returns the systems that refuse the operation `f` and that it can reach, even after its acknowledgment. */
+export function findRefusers(asked: System, f: string, systems: readonly System[]): System[] {
+  const kind = f === "read" ? "reads" : "writes";
+  const refuses = (system: System): boolean => refusedBy(system).operations.includes(f);
+  const reached = new Set([asked]);
+  for (const system of reached) {
+    if (refuses(system)) continue;
+    const { program, options } = system.settings;
+    for (const { system: to, only = kind, share } of programs[program]!.calls(options))
+      if (only === kind && share !== 0) reached.add(systems.find(({ name }) => name === to)!);
+  }
+  return Array.from(reached).filter(refuses);
 }
 
 /** The operations that a system always refuses, and the setting that causes this, if any. */

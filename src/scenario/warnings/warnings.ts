@@ -10,7 +10,7 @@ import { ineffectiveFaults } from "./ineffective-faults.ts";
 import { ineffectiveSettings } from "./ineffective-settings.ts";
 import { metricWarningsOf } from "./metric-warnings.ts";
 import { minLatencies } from "./min-latency.ts";
-import { reachedSystems, refusedBy } from "./reached-systems.ts";
+import { findRefusers, reachedSystems, refusedBy } from "./reached-systems.ts";
 import { isService, isSystem, settingsOf, Topology } from "./topology.ts";
 
 type MinLatency = ReturnType<typeof minLatencies>;
@@ -258,9 +258,7 @@ function refusals(group: ClientGroup, topology: Topology): string[] {
   const asked = topology.systemNamed(group.calls);
   return [...topology.operationsOf(group)].flatMap((f) => {
     const refusers = (f === "update" ? ["read", "cas"] : [f]).flatMap((part) =>
-      [...reachedSystems(asked, part, topology.systems)].filter((system) =>
-        refusedBy(system).operations.includes(part),
-      ),
+      findRefusers(asked, part, topology.systems),
     );
     return [...new Set(refusers)].map((system) => {
       const { name, program } = system;
@@ -268,7 +266,7 @@ function refusals(group: ClientGroup, topology: Topology): string[] {
       const condition = setting === undefined ? "" : ` with \`${setting}\``;
       const [place, which] =
         name === asked.name ? ["", "each one"] : [` of "${name}"`, "each one that gets there"];
-      return `The workload asks for ${f}, which the program "${program.name}"${place} does not support${condition}: ${which} fails. Without ${f} in \`${group.path.join(".")}.mix\` there is none.`;
+      return `The workload asks for ${f}, which the program "${program.name}"${place} does not support${condition}: ${which} fails. Remove ${f} from \`${group.path.join(".")}.mix\`.`;
     });
   });
 }

@@ -1,7 +1,7 @@
 import { counted, valuesOf } from "../../base/index.ts";
 import type { NodeId, Note, RecordedEntry } from "../../cluster/index.ts";
-import { microOperationsOf, TRANSACTION, writeEdn, type Value } from "../../history/index.ts";
-import { clientsOfStores, hasNoStore, keyNames } from "../../scenario/index.ts";
+import { microOperationsOf, toOperations, TRANSACTION, writeEdn, type Value } from "../../history/index.ts";
+import { clientsOfStores, forwardedUpdates, hasNoStore, keyNames } from "../../scenario/index.ts";
 import { carriedLine } from "./carried-run.ts";
 import type { ExportFacts } from "./facts.ts";
 
@@ -11,7 +11,8 @@ import type { ExportFacts } from "./facts.ts";
  * pairs them: our own reader leaves them out.
  *
  * Several systems make one history that can be checked: the key `x` of `store` is `store/x`, and calls to systems that keep no
- * data are left out, for their reads return nothing whatever was written.
+ * data are left out, for their reads return nothing whatever was written. An update that an outbox forwards to another called
+ * store appears a second time, in another process and under that store's key.
  */
 export function* jepsenLines(facts: ExportFacts): Generator<string> {
   const { cluster, seed, engine, scenario } = facts;
@@ -22,8 +23,9 @@ export function* jepsenLines(facts: ExportFacts): Generator<string> {
   const faults = valuesOf(cluster.notes).filter(({ kind }) => kind === "fault" || kind === "fault-end");
   const clients = exportedClients(cluster);
   const keyOf = keyNames(cluster);
+  const copies = forwardedEntries(cluster);
   const entries = valuesOf(cluster.history)
-    .filter(({ node }) => clients.has(node))
+    .flatMap((entry, index) => (clients.has(entry.node) ? [entry, ...(copies.get(index) ?? [])] : []))
     .map((entry) => withKeyNames(entry, keyOf));
   const isKeyed = entries.every(({ key }) => key !== undefined);
   let next = 0;
@@ -45,6 +47,24 @@ export function jepsenOmission(cluster: ExportFacts["cluster"]): string | undefi
 
 function exportedClients(cluster: ExportFacts["cluster"]): ReadonlySet<NodeId> {
   return hasNoStore(cluster) ? new Set() : clientsOfStores(cluster);
+}
+
+/** Returns the copies of each history entry, by its index, in the stores that its update is forwarded to. */
+function forwardedEntries(cluster: ExportFacts["cluster"]): ReadonlyMap<number, readonly RecordedEntry[]> {
+  const history = valuesOf(cluster.history);
+  const first = history.reduce((max, { process }) => Math.max(max, process), 0) + 1;
+  const processes = new Map<string, number>();
+  const copies = new Map<number, RecordedEntry[]>();
+  for (const { to, update } of forwardedUpdates(toOperations(history), cluster)) {
+    const name = `${to} ${update.process}`;
+    if (!processes.has(name)) processes.set(name, first + processes.size);
+    for (const index of [update.invokeEntry, update.completeEntry].filter((one) => one >= 0)) {
+      const type = index === update.invokeEntry ? "invoke" : update.type;
+      const copy = { ...history[index]!, type, node: to, process: processes.get(name)! } as const;
+      copies.set(index, [...(copies.get(index) ?? []), copy]);
+    }
+  }
+  return copies;
 }
 
 /** Renames the key of an entry, or the keys of its micro-operations. */

@@ -76,6 +76,31 @@ describe("a history as Jepsen writes it", () => {
     expect(verdictOf(entries)).toBe("valid");
   });
 
+  it.each([
+    ["", "valid"],
+    ["{ at: 0.5s, partition: [[d1], [v1]], for: 6s }", "invalid"],
+  ])(
+    "repeats the updates that an outbox forwards under the receiving store's keys, with faults [%s]",
+    (faults, verdict) => {
+      const text = `lightcone: 1
+title: An outbox
+services: { d: { program: single-node, nodes: 1, options: { publishes: v } }, v: { program: single-node, nodes: 1 } }
+clients:
+  w: { calls: d, script: [{ at: 1s, client: w1, write: [x, 1] }] }
+  r: { calls: v, script: [{ at: 5s, client: r1, read: x }] }
+faults: [${faults}]
+run: { until: 10s }
+`;
+      const entries = readBack(factsOf("1", text));
+      expect(toOperations(entries).map(({ f, key }) => `${f} ${key}`)).toEqual([
+        "write d/x",
+        "write v/x",
+        "read v/x",
+      ]);
+      expect(verdictOf(entries)).toBe(verdict);
+    },
+  );
+
   it("keeps the keys of two transactional stores apart", () => {
     const text = `lightcone: 1
 title: Two transactional stores
