@@ -18,6 +18,10 @@ export function describeFuzz(result: FuzzResult, circumstances: Circumstances): 
   const seconds = Math.round(wallMs / 100) / 10;
   const cut = ended === "interrupted" ? "; interrupted" : "";
   const inconclusive = whyInconclusive(result, judged);
+  const nothingFound =
+    ended === "interrupted"
+      ? `Interrupted: no failure in the ${counted(runs, "run")} that finished, but the search is incomplete.`
+      : "Nothing found.";
   return [
     title,
     "",
@@ -33,7 +37,7 @@ export function describeFuzz(result: FuzzResult, circumstances: Circumstances): 
       ? []
       : describeFailure({ ...unfinished, properties: [unfinished.property], isSmallest: false })),
     ...(failures.length === 0 && unfinished === undefined
-      ? ["", inconclusive === undefined ? "Nothing found." : `Inconclusive: ${inconclusive}.`]
+      ? ["", inconclusive === undefined ? nothingFound : `Inconclusive: ${inconclusive}.`]
       : []),
   ].join("\n");
 }

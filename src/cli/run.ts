@@ -156,7 +156,7 @@ async function run(name: string, options: RunOptions, ending: Ending): Promise<E
   let isCutShort = false;
   const shouldStop = (): boolean => (isCutShort ||= limits.shouldStop());
   const evaluated = await evaluate(simulation, { ...limits, shouldStop, countsDiscarded: true }, ending);
-  const result = evaluated ?? totalsOf(simulation);
+  const result = evaluated ?? totalsOf(simulation, outcome === "done");
   const coversWholeRun = outcome === "done" && evaluated !== undefined;
   const unwritten =
     options.trace === undefined ? undefined : await writeTrace(options.trace, simulation, outcome, ending);
@@ -174,7 +174,10 @@ async function run(name: string, options: RunOptions, ending: Ending): Promise<E
     const causes = (check: CheckResult): string[] =>
       options.why === true && check.verdict === "invalid" ? causesOf(simulation, check) : [];
     const settled = steady === undefined ? [] : describeSteady(steady, confidence);
-    tell([describeResult(scenario, result, untriggered, wallMs, causes), ...settled].join("\n"), false);
+    tell(
+      [describeResult(scenario, result, untriggered, { wallMs, outcome }, causes), ...settled].join("\n"),
+      false,
+    );
   }
   if (saved !== undefined && coversWholeRun) warnOfOther(saved, result.fingerprint);
   const isInconclusive = Object.values(steady ?? {}).some(({ kind }) => kind === "inconclusive");
@@ -185,8 +188,9 @@ async function run(name: string, options: RunOptions, ending: Ending): Promise<E
 }
 
 /** Returns the totals and the violated invariants of an interrupted run whose history is too large to evaluate within a second. */
-function totalsOf({ scenario, seed, cluster }: Run): RunResult {
-  const why = `not evaluated after the interruption; --until ${formatDuration(cluster.nowUs)} reproduces the run`;
+function totalsOf({ scenario, seed, cluster }: Run, isSimulated: boolean): RunResult {
+  const reachedUs = isSimulated ? cluster.spec.untilUs : cluster.nowUs;
+  const why = `not evaluated after the interruption; --until ${formatDuration(reachedUs)} reproduces the run`;
   // A run without events lists the checks, claims and metrics of the scenario.
   const empty = createRun(scenario, { seed, untilUs: cluster.spec.untilUs }).result({
     shouldStop: () => true,
@@ -204,14 +208,17 @@ function totalsOf({ scenario, seed, cluster }: Run): RunResult {
       checks,
       claims: [],
       requests: { started: 0, succeeded: 0, failed: 0 },
-      stoppedEarly: `at ${cluster.nowUs / 1e6} s of ${cluster.spec.untilUs / 1e6} s`,
+      stoppedEarly: isSimulated
+        ? `the simulation reached its end at ${reachedUs / 1e6} s`
+        : `at ${reachedUs / 1e6} s of ${cluster.spec.untilUs / 1e6} s`,
+      isSimulated,
       isAboutChecks: true,
     }),
     fingerprint: cluster.fingerprint(),
     seed,
     engine: empty.engine,
     events: cluster.events,
-    virtualTimeUs: cluster.nowUs,
+    virtualTimeUs: reachedUs,
     operations: countOperations(cluster),
     checks,
     claims: empty.claims,
@@ -310,7 +317,7 @@ function describeResult(
   { title, file, claimsElsewhere }: Scenario,
   result: RunResult,
   untriggered: readonly UntriggeredSetting[],
-  wallMs: number,
+  { wallMs, outcome }: { readonly wallMs: number; readonly outcome: Advance },
   causes: (check: CheckResult) => string[],
 ): string {
   const { invoke, ok, fail, info, inFlight } = result.operations;
@@ -336,7 +343,11 @@ function describeResult(
       ? []
       : [`  discarded    ${thousands(result.discarded)} acknowledged updates, overwritten since or not`]),
     ...(settings.length === 0 ? [] : [`  untriggered  ${settings.map((text) => text.trim()).join(", ")}`]),
-    ...(result.budget === undefined ? [] : [`  stopped      ${stoppedText(result.budget)}`]),
+    ...(result.budget === undefined
+      ? []
+      : [
+          `  stopped      ${stoppedText(result.budget)}${outcome === "done" ? " during the evaluation; the simulation was complete" : ""}`,
+        ]),
     ...section(
       "Faults without effect",
       abridge(

@@ -65,6 +65,8 @@ interface RunFacts {
   readonly skippedChecks?: readonly CheckResult[];
   /** Why the run did not reach its end; undefined if it did. */
   readonly stoppedEarly: string | undefined;
+  /** True if the simulation reached its end, so that `stoppedEarly` is about its evaluation. */
+  readonly isSimulated?: boolean;
   /** True if the scenario is about its checks, so that they lead when nothing is wrong. Otherwise recovery or availability leads. */
   readonly isAboutChecks: boolean;
 }
@@ -84,7 +86,11 @@ export function summarizeRun(facts: RunFacts): Summary {
   const stopped: Conclusion | undefined =
     facts.stoppedEarly === undefined
       ? undefined
-      : { status: "unknown", title: "Stopped early", detail: facts.stoppedEarly };
+      : {
+          status: "unknown",
+          title: facts.isSimulated === true ? "Evaluation interrupted" : "Stopped early",
+          detail: facts.stoppedEarly,
+        };
   const backlog = concludeBacklog(facts);
   const unconfirmed = concludeUnconfirmed(facts);
   const duplicates = concludeCounts(facts.duplicates ?? [], "update", "applied more than once");

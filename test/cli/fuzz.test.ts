@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { describeFuzz } from "../../src/cli/fuzz-text.ts";
 import { workplace } from "./command.ts";
 
 const { run, runAlone, write, files } = workplace();
@@ -39,6 +40,15 @@ it("says what was tried when it finds nothing, and writes no file", async () => 
   expect(out).toContain("first seen in the last 4 runs\n  judged       read-committed, progress\n");
   expect(out).toMatch(/Nothing found\.\n$/);
   expect(files()).not.toContain("nothing.yaml");
+});
+
+it("says that an interrupted search is incomplete", async () => {
+  write("good.yaml", store(""));
+  const { out } = await run("fuzz", "good.yaml", "--runs", "3", "--json");
+  const result = JSON.parse(out) as Parameters<typeof describeFuzz>[0] & Parameters<typeof describeFuzz>[1];
+  expect(describeFuzz(result, { ...result, ended: "interrupted" })).toMatch(
+    /\nInterrupted: no failure in the 3 runs that finished, but the search is incomplete\.$/,
+  );
 });
 
 it("refuses flags that make no sense, and a file without a failure to make small", async () => {

@@ -214,6 +214,16 @@ it.each(["SIGTERM", "SIGHUP"])(
   },
 );
 
+it("run distinguishes an interrupted evaluation from an interrupted simulation", () => {
+  const finished = runAfter(INTERRUPT_EVALUATION, "run", "endless.yaml", "--set", "run.until=1s").out;
+  expect(finished).toContain("Evaluation interrupted: the simulation reached its end at 1 s");
+  expect(finished).toContain("during the evaluation; the simulation was complete");
+  expect(finished).not.toContain("Stopped early");
+  const cut = runAfter(signalDuringRun() + INTERRUPT_EVALUATION, "run", "endless.yaml").out;
+  expect(cut).toContain("Stopped early");
+  expect(cut).not.toContain("the simulation was complete");
+});
+
 it("fuzz prints its summary although a file is open for --out", () => {
   const { code, out } = interrupt(
     1000,
