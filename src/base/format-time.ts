@@ -9,6 +9,11 @@ export function formatTime(us: number): string {
   return us < 1e10 ? `${formatNumber(us / 1e6)} s` : `${formatNumber(us / 60e6)} min`;
 }
 
+/** Formats a point in virtual time. Unlike a duration, it keeps its milliseconds however large it is: `133 ms`, `10000.5 s`. */
+export function formatInstant(us: number): string {
+  return us < 1e6 ? formatTime(us) : `${Math.round(us / 1e3) / 1e3} s`;
+}
+
 /** Formats a number with three significant digits, or as an integer from 100 on. */
 export function formatNumber(value: number): string {
   return String(value >= 100 ? Math.round(value) : Number(value.toPrecision(3)));

@@ -1,5 +1,5 @@
 import { Option, type Command } from "commander";
-import { counted, formatDuration, formatPercent, type InputError, seedProblem } from "../base/index.ts";
+import { counted, formatInstant, formatPercent, seedProblem, type InputError } from "../base/index.ts";
 import {
   prepareRare,
   provenanceOf,
@@ -165,7 +165,7 @@ function describe(
         : `not applicable: ${inapplicable}`,
     "wall time": `${Math.round(wallMs / 100) / 10} s`,
     "cut short": ended && ENDED_TEXT[ended],
-    scenario: out && (path ? `${out}: it happens at ${formatDuration(path.reachedUs)}` : "none was written"),
+    scenario: out && (path ? `${out}: it happens at ${formatInstant(path.reachedUs)}` : "none was written"),
   };
   return [
     title,
@@ -189,7 +189,7 @@ function formatObserved({
   const span = spanText(durationUs / 1e6);
   return firstHitUs === undefined
     ? `not reached in ${span}; the maximum was ${maxLevel}`
-    : `reached ${counted(hits, "time")} in ${span}, first at ${formatDuration(firstHitUs)}`;
+    : `reached ${counted(hits, "time")} in ${span}, first at ${formatInstant(firstHitUs)}`;
 }
 
 const SPANS = [

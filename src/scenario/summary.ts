@@ -1,5 +1,5 @@
 /** States the result of a run in words. The command line, the web app and the library all show these sentences. */
-import { counted, formatTime, toPercent } from "../base/index.ts";
+import { counted, formatInstant, formatTime, toPercent } from "../base/index.ts";
 import { formatLevelVerdict } from "../checkers/index.ts";
 import { formatRecovery, MAX_NORMAL_IN_FLIGHT, type Recovery } from "../metrics/index.ts";
 import type { CheckResult } from "./checks.ts";
@@ -253,7 +253,7 @@ function concludeRecovery(recovery: Recovery, requests: Conclusion | undefined):
 function formatImpact(recovery: Recovery): string {
   if (recovery.kind !== "recovered" || recovery.impact === undefined) return "";
   return recovery.recoveryTimeUs === 0
-    ? `this covers only the time from ${formatTime(recovery.faultEndUs)} on; ${recovery.impact}`
+    ? `this covers only the time from ${formatInstant(recovery.faultEndUs)} on; ${recovery.impact}`
     : recovery.impact;
 }
 

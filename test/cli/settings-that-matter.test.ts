@@ -124,6 +124,7 @@ claims: [{ say: Only the original run is this long., expect: "metric(operations,
   expect([code, err]).toEqual([0, ""]);
   // 63 busy periods, of which one begins every four seconds.
   expect(out).toMatch(/first reaches 6 after about [\d.]+ minutes/);
+  expect(out).toMatch(/it happens at \d+(\.\d{1,3})? s\n/);
   const again = await run("run", "rare.yaml", "--json");
   expect([again.code, JSON.parse(again.out)]).toMatchObject([0, { claims: [] }]);
   expect(readFileSync(join(path(), "rare.yaml"), "utf8")).toContain("rate: 0.5/s");

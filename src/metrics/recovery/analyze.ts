@@ -7,7 +7,7 @@
  * effect of a metastable failure (Bronson et al., HotOS 2021), or a fault that the system does not tolerate. Everything else is
  * inconclusive.
  */
-import { counted, countLeading, formatTime } from "../../base/index.ts";
+import { counted, countLeading, formatInstant, formatTime } from "../../base/index.ts";
 import { stepAt } from "../../cluster/index.ts";
 import { REQUEST_BIN_US, sumBins, truncateSeries } from "../request-log.ts";
 import {
@@ -121,7 +121,7 @@ function stopsEarly({ stoppedUs }: ClientGroupEvidence, evidence: RecoveryEviden
 function stoppedTooEarly(group: ClientGroupEvidence, evidence: RecoveryEvidence): Recovery {
   return inconclusive(
     evidence,
-    `the clients${formatOwner(group)} stopped at ${formatTime(group.stoppedUs)}, before a recovery could be confirmed`,
+    `the clients${formatOwner(group)} stopped at ${formatInstant(group.stoppedUs)}, before a recovery could be confirmed`,
     KEEP_SENDING,
   );
 }
@@ -159,10 +159,10 @@ export function describeOnset(evidence: RecoveryEvidence): string | undefined {
     first.intervals.some((next) => next.toUs === toUs && next.endEvent === withoutUndo?.endEvent);
   const events = first.intervals
     .filter((one) => one.toUs > (stages[normal]?.endUs ?? -1) && !isReplaced(one))
-    .map(({ endEvent, toUs }) => `${endEvent} at ${formatTime(toUs)}`);
+    .map(({ endEvent, toUs }) => `${endEvent} at ${formatInstant(toUs)}`);
   const after =
     events.length > 0 && events.length <= MAX_NAMED_FAULTS ? `, after ${events.join(" and ")}` : "";
-  return `the system was already degraded before ${formatTime(first.endUs + 1)}${after}`;
+  return `the system was already degraded before ${formatInstant(first.endUs + 1)}${after}`;
 }
 
 /** Whether the time between a fault and the next one is long enough to tell if the system is normal. */
@@ -189,14 +189,14 @@ function analyzeAfterFault(evidence: RecoveryEvidence): Recovery {
     return recovery;
   const relapse =
     recovery.kind === "recovered"
-      ? `until ${formatTime(lastUs)}`
-      : `intermittently until ${formatTime(endUs)}`;
+      ? `until ${formatInstant(lastUs)}`
+      : `intermittently until ${formatInstant(endUs)}`;
   return inconclusive(
     evidence,
     `the system was back to normal after ${formatTime(firstUs)}, but later degraded again ${relapse}`,
     startUs !== undefined
       ? changeScenario(
-          `A fault starts at ${formatTime(startUs)}, within this time span. Use "from" and "to" to select one incident`,
+          `A fault starts at ${formatInstant(startUs)}, within this time span. Use "from" and "to" to select one incident`,
         )
       : RUN_WITHOUT_FAULT,
   );
@@ -327,7 +327,7 @@ function analyzeSignals(evidence: RecoveryEvidence): Recovery {
   const { faultEndUs, endUs, isLasting, pendingAction } = evidence;
   const observedUs = endUs - faultEndUs;
   if (observedUs <= 0)
-    return inconclusive(evidence, `the last fault is not over until ${formatTime(faultEndUs)}`);
+    return inconclusive(evidence, `the last fault is not over until ${formatInstant(faultEndUs)}`);
   const tooShort = `the observation after the last fault lasts only ${formatTime(observedUs)}`;
   if (observedUs < (isLasting ? MIN_OBSERVATION_US : MIN_STABLE_US)) return inconclusive(evidence, tooShort);
 

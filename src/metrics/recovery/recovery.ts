@@ -1,4 +1,4 @@
-import { counted, formatTime } from "../../base/index.ts";
+import { counted, formatInstant, formatTime } from "../../base/index.ts";
 
 /** A span of virtual time in which no request started, µs. */
 export interface Silence {
@@ -106,7 +106,7 @@ export function formatRecovery(recovery: Recovery): { readonly title: string; re
   if (recovery.kind === "inconclusive") return { title: "Recovery inconclusive", reason: recovery.reason };
   const { faultEndUs, faults } = recovery;
   const event = "origin" in recovery ? ` (${recovery.origin})` : "";
-  const origin = `${recovery.kind === "recovered" ? "counted" : "observed"} from ${formatTime(faultEndUs)}${event}${faults > 1 ? ` in a run with ${faults} faults or changes` : ""}`;
+  const origin = `${recovery.kind === "recovered" ? "counted" : "observed"} from ${formatInstant(faultEndUs)}${event}${faults > 1 ? ` in a run with ${faults} faults or changes` : ""}`;
   if (recovery.kind === "not-recovered")
     return {
       title: `No recovery within ${formatTime(recovery.withinUs)}`,
@@ -155,12 +155,12 @@ export function formatRecovery(recovery: Recovery): { readonly title: string; re
     ...(silence === undefined
       ? []
       : [
-          `no request started between ${formatTime(silence.fromUs)} and ${formatTime(silence.toUs)}, so that time is untested`,
+          `no request started between ${formatInstant(silence.fromUs)} and ${formatInstant(silence.toUs)}, so that time is untested`,
         ]),
     ...(lookahead === undefined
       ? []
       : [
-          `the recovery time is uncertain: the signals give ${formatTime(lookahead.recoveryTimeUs)} if the run continues to ${formatTime(lookahead.endUs)}${lookahead.omitsRepetitions ? WITHOUT_REPETITIONS : ""}`,
+          `the recovery time is uncertain: the signals give ${formatTime(lookahead.recoveryTimeUs)} if the run continues to ${formatInstant(lookahead.endUs)}${lookahead.omitsRepetitions ? WITHOUT_REPETITIONS : ""}`,
         ]),
     ...(busyPeriod === undefined
       ? []
@@ -178,8 +178,8 @@ export function formatRecovery(recovery: Recovery): { readonly title: string; re
 }
 
 function describeStragglers({ atUs, requests, inFlight, untilUs, hasNoTimeout }: Stragglers): string {
-  const subject = `${counted(requests, "request")} in flight at ${formatTime(atUs)}`;
+  const subject = `${counted(requests, "request")} in flight at ${formatInstant(atUs)}`;
   return inFlight === 0
-    ? `the ${subject} took until ${formatTime(untilUs)} to succeed or fail`
-    : `new requests succeed, but ${inFlight === requests ? "" : `${inFlight} of `}the ${subject} had not completed by ${formatTime(untilUs)}${hasNoTimeout ? ` and ${inFlight === 1 ? "has" : "have"} no timeout` : ""}`;
+    ? `the ${subject} took until ${formatInstant(untilUs)} to succeed or fail`
+    : `new requests succeed, but ${inFlight === requests ? "" : `${inFlight} of `}the ${subject} had not completed by ${formatInstant(untilUs)}${hasNoTimeout ? ` and ${inFlight === 1 ? "has" : "have"} no timeout` : ""}`;
 }

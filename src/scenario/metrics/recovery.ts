@@ -1,4 +1,4 @@
-import { formatDuration, formatTime, valuesOf } from "../../base/index.ts";
+import { formatDuration, formatInstant, formatTime, valuesOf } from "../../base/index.ts";
 import type { Cluster } from "../../cluster/index.ts";
 import {
   analyzeRecovery,
@@ -68,7 +68,7 @@ const common = {
       if (cluster.nodes.every((node) => loadOf(node) === undefined))
         return "no client has a rate or a think time";
       if (disturbancesOf(cluster, view.untilUs).length > 0) return undefined;
-      const before = toUs < Infinity ? ` before ${formatTime(view.untilUs)}` : "";
+      const before = toUs < Infinity ? ` before ${formatInstant(view.untilUs)}` : "";
       if (
         valuesOf(cluster.notes).some(
           ({ fault, timeUs }) => fault?.missed !== undefined && timeUs <= view.untilUs,
@@ -151,7 +151,7 @@ function boundsOfTime({
         ? `but ${busyPeriod.signal} also has random peaks`
         : lookahead === undefined
           ? `but backlogs are sampled every ${formatTime(resolutionUs!)}`
-          : `but the signals give another time if the run continues to ${formatTime(lookahead.endUs)}${lookahead.omitsRepetitions ? WITHOUT_REPETITIONS : ""}`,
+          : `but the signals give another time if the run continues to ${formatInstant(lookahead.endUs)}${lookahead.omitsRepetitions ? WITHOUT_REPETITIONS : ""}`,
   };
 }
 
@@ -211,7 +211,7 @@ function analyzeFrom(view: RunView, fromUs: number, toUs: number): Recovery | un
   if (recovery.recoveryTimeUs === 0 && startUs > fromUs) {
     const earlier = analyze(view, fromUs, startUs - 1);
     if (earlier?.kind === "inconclusive") {
-      const reason = `the time before the first fault at ${formatTime(startUs)} is inconclusive on its own. Set "from" to that time`;
+      const reason = `the time before the first fault at ${formatInstant(startUs)} is inconclusive on its own. Set "from" to that time`;
       return { kind: "inconclusive", faultEndUs: fromUs, reason, needsLongerRun: false };
     }
     if (earlier?.kind !== "not-recovered") return earlier;
@@ -318,7 +318,7 @@ function withRecoveryTime(run: Analysis, evidence: RecoveryEvidence, verdict: Re
   if (now.recoveryTimeUs === 0 && (now.lastRecoveryUs ?? 0) > verdict.faultEndUs && !now.coversLastFaultOnly)
     return inconclusive(
       evidence,
-      `a signal is outside its limits until ${formatTime(now.lastRecoveryUs!)}, but the control runs do not attribute that to a fault`,
+      `a signal is outside its limits until ${formatInstant(now.lastRecoveryUs!)}, but the control runs do not attribute that to a fault`,
       {
         text: "If it is a random peak, use another seed. Otherwise, remove its cause",
         needsLongerRun: false,
@@ -732,7 +732,7 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
     if (isLate(retriesUs, initial) && !isSameTime)
       return inconclusive(
         initial,
-        `if the run continues to ${horizon}, requests from before ${formatTime(latest.faultEndUs)} still complete at ${formatTime(retriesUs)}`,
+        `if the run continues to ${horizon}, requests from before ${formatInstant(latest.faultEndUs)} still complete at ${formatInstant(retriesUs)}`,
         { text: "Increase run.until", needsLongerRun: true },
       );
     const isComparable =
@@ -795,7 +795,7 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
     // A longer observation can accept a level that this one does not, or sample a rare symptom less often. The symptom need not have ended.
     const outcome =
       normalUsOf(later) >= initial.endUs
-        ? `the signals are within their limits from ${formatTime(normalUsOf(later))} until then`
+        ? `the signals are within their limits from ${formatInstant(normalUsOf(later))} until then`
         : "the evidence of a degradation is no longer significant";
     return inconclusive(initial, `${continued}, ${outcome}`, runLonger);
   }

@@ -63,7 +63,10 @@ it.each([
     40,
     /^Recovered immediately: new requests succeed, but (49|5[01]) of the 25[01] requests in flight at 15 s had not completed by 40 s$/,
   ],
-  [50, /^Recovered immediately: the 25[01] requests in flight at 15 s took until 41 s to succeed or fail$/],
+  [
+    50,
+    /^Recovered immediately: the 25[01] requests in flight at 15 s took until 40\.992 s to succeed or fail$/,
+  ],
 ])("reports requests that are in a backoff after the recovery, in a run of %i s", (seconds, verdict) => {
   const clients = `p: { ${READS}, policy: { timeout: 1s, retry: { attempts: 2, wait: 25s, upTo: 60s, jitter: 100% } } }`;
   expect(
