@@ -1,5 +1,5 @@
 import { InvalidArgumentError, Option, type Command } from "commander";
-import { counted, nearestName, parseRate, seedProblem } from "../base/index.ts";
+import { counted, nearestName, parseRate, seedProblem, toPercent } from "../base/index.ts";
 import { POLICY_NAMES, readTrace, type KeyTrace, type PolicyName } from "../services/index.ts";
 import { ENDED_TEXT, startUp } from "./ending.ts";
 import { EXIT, type ExitCode } from "./exit-code.ts";
@@ -141,7 +141,7 @@ function report(
   rows: readonly Row[],
 ): string {
   const cell = (hits: number): string => {
-    const ratio = `${((100 * hits) / keys.length).toFixed(2)}%`;
+    const ratio = `${toPercent(hits / keys.length).toFixed(2)}%`;
     return entries.length > SIZES_WITH_HITS ? ratio : `${ratio} (${thousands(hits)})`;
   };
   return [

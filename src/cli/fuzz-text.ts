@@ -1,4 +1,4 @@
-import { counted, formatDuration } from "../base/index.ts";
+import { counted, formatDuration, toPercent } from "../base/index.ts";
 import { documentText, type Failure, type FuzzResult, type Subject } from "../experiments/index.ts";
 import type { Ended } from "./ending.ts";
 import { thousands } from "./print.ts";
@@ -66,7 +66,7 @@ function describeTried({ tried, meetings, states }: FuzzResult): string[] {
   const { faults, leaders, operations } = tried;
   const counts = Object.entries(faults).sort(([, a], [, b]) => b - a);
   const { invoke = 0, ok = 0 } = operations;
-  const late = states.count === 0 ? 0 : Math.round((100 * states.late) / states.count);
+  const late = states.count === 0 ? 0 : toPercent(states.late / states.count, 0);
   return [
     `  faults       ${counts.map(([kind, count]) => `${thousands(count)} ${kind}`).join(", ") || "none"}`,
     `  operations   ${thousands(invoke)}, of which ${thousands(ok)} succeeded`,

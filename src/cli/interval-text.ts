@@ -1,4 +1,4 @@
-import { formatDuration, formatPercent } from "../base/index.ts";
+import { formatDuration, formatPercent, toPercent } from "../base/index.ts";
 import type { MeanOfRuns, ReplicationResult, ShareOfRuns } from "../experiments/index.ts";
 import { formatCensoring, formatCoverage, isYesOrNo, unitOfMetric } from "../scenario/index.ts";
 import { thousands } from "./print.ts";
@@ -106,7 +106,7 @@ export function unattainableText({ unattainable = [], metrics }: ReplicationResu
 /** `98.5%  94.2 to 99.8%  197 of 200`: the share of runs in which a check or claim held. */
 export function shareText({ value, low, high, held, runs }: ShareOfRuns, all: number): readonly string[] {
   if (value === undefined) return ["–", "", "no run could decide it"];
-  const points = (share: number): string => String(Math.round(share * 1000) / 10);
+  const points = (share: number): string => String(toPercent(share, 1));
   // 0% and 100% mean no run and every run.
   const isRoundedAway = held > 0 && held < runs && ["0", "100"].includes(points(value));
   return [

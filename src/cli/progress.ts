@@ -1,3 +1,4 @@
+import { toPercent } from "../base/index.ts";
 import { thousands } from "./print.ts";
 
 /** Time between two updates, ms. */
@@ -13,7 +14,7 @@ export class Progress {
   update(done: number, all: number, what: string, count: number): void {
     const nowMs = performance.now();
     if (!this.#isDue(nowMs)) return;
-    const percent = all > 0 ? Math.min(100, Math.floor((100 * done) / all)) : 0;
+    const percent = all > 0 ? Math.min(100, toPercent(done / all, 0, Math.floor)) : 0;
     const leftS = done > 0 ? Math.ceil(((nowMs - this.#startMs) * (all / done - 1)) / 1_000) : 0;
     this.#show(`${String(percent).padStart(3)}%  ${thousands(count)} ${what}  about ${leftS} s left`);
   }

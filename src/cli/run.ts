@@ -1,6 +1,6 @@
 import { setImmediate } from "node:timers/promises";
 import { Option, type Command } from "commander";
-import { formatDuration } from "../base/index.ts";
+import { formatDuration, toPercent } from "../base/index.ts";
 import { metricsSetting, steadyLatencies } from "../experiments/index.ts";
 import {
   countOperations,
@@ -401,9 +401,11 @@ function hintAtExpectation({ checks, claims }: RunResult): string[] {
 
 export function metricText(name: string, value: number): string {
   const rounded = Math.round(value * 1000) / 1000;
+  // The summary rounds an availability down, and both must show the same digits.
+  const short = /^answered\b/.test(name) ? Math.round(10 * toPercent(value, 1, Math.floor)) / 1000 : rounded;
   // An availability of 0.9999 is not 1, and 0.00078 is not 0.001.
   const text =
-    (Number.isInteger(rounded) || Math.abs(value) < 0.01) && rounded !== value ? digits(value, 0) : rounded;
+    (Number.isInteger(rounded) || Math.abs(value) < 0.01) && rounded !== value ? digits(value, 0) : short;
   return `${text} ${unitOfMetric(name)}`.trimEnd();
 }
 

@@ -1,4 +1,4 @@
-import { formatPercent } from "../base/index.ts";
+import { formatPercent, toPercent } from "../base/index.ts";
 import {
   detectedPairs,
   halfWidth,
@@ -88,5 +88,5 @@ function describeMetric(
 }
 
 function shareCells({ value, low, high }: Estimate): string[] {
-  return [formatPercent(value, 0), `${Math.floor(100 * low)} to ${Math.ceil(100 * high)}`];
+  return [formatPercent(value, 0), `${toPercent(low, 0, Math.floor)} to ${toPercent(high, 0, Math.ceil)}`];
 }

@@ -25,6 +25,6 @@ function formatLatency(latency: SteadyLatency): string {
   const { value, low, high, values, warmUp, successRatio } = latency;
   const half = (high - low) / 2;
   const failed =
-    successRatio === 1 ? "" : `; ${((1 - successRatio) * 100).toPrecision(1)}% failed or did not complete`;
+    successRatio === 1 ? "" : `; ${formatPercent(1 - successRatio, 2, Math.ceil)} failed or did not complete`;
   return `${digits(value, half)} ms  ${endsText(low, high)}  ${thousands(values)} requests, the first ${thousands(warmUp)} discarded as warm-up${failed}`;
 }

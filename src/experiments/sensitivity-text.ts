@@ -1,3 +1,4 @@
+import { toPercent } from "../base/index.ts";
 import { DEADLINE_ADVICE, formatCoverage } from "../scenario/index.ts";
 import type { Factor } from "./design/factor.ts";
 import type { Effect, MetricSensitivity, SensitivityResult } from "./sensitivity.ts";
@@ -108,7 +109,7 @@ export function sensitivityNotes(
   const others = variance?.total[examined.length];
   if (others !== undefined) {
     const names = factors.filter((_, index) => !examined.includes(index)).map(({ path }) => path);
-    const percent = `${Math.floor(100 * others.low)} to ${Math.ceil(100 * others.high)}%`;
+    const percent = `${toPercent(others.low, 0, Math.floor)} to ${toPercent(others.high, 0, Math.ceil)}%`;
     notes.push(
       `Screened out and varied as one group: ${names.join(", ")}. Together they explain ${percent}.`,
     );

@@ -1,3 +1,4 @@
+import { toPercent } from "../../base/index.ts";
 import {
   CALLER_TIMERS,
   cooldownsOf,
@@ -155,7 +156,7 @@ function onEnded(state: CacheState, answered: Answered | undefined, ctx: Context
 function describe(state: CacheState): NodeDescription {
   const { entries, options, hits, misses, stale, joined, evicted, unwritten, voided } = state;
   const reads = hits + misses + stale;
-  const ratio = reads === 0 ? "no reads yet" : `${((100 * (hits + stale)) / reads).toFixed(1)}% hits`;
+  const ratio = reads === 0 ? "no reads yet" : `${toPercent((hits + stale) / reads, 1).toFixed(1)}% hits`;
   const more = (
     [
       ["answered though too old", stale],

@@ -1,4 +1,5 @@
 import { useMemo, useState, type ReactNode } from "react";
+import { formatPercent } from "../../base/index.ts";
 import { ChartTable } from "./chart-table.tsx";
 import { ChartView } from "./chart-view.tsx";
 import { chartsOf } from "./chart.ts";
@@ -32,7 +33,8 @@ function RunCharts({ children }: { readonly children?: ReactNode }): ReactNode {
   const [isTable, setTable] = useState(false);
   if (counted === undefined) return <p className="table-empty">Counting…</p>;
   const { bins, shown, progress } = counted;
-  if (progress < 1) return <p className="table-empty">Counting the run: {Math.floor(progress * 100)}%</p>;
+  if (progress < 1)
+    return <p className="table-empty">Counting the run: {formatPercent(progress, 0, Math.floor)}</p>;
   if (charts.length === 0) return <p className="table-empty">No messages and no operations yet.</p>;
   return (
     <div className="charts">

@@ -1,4 +1,4 @@
-import { formatTime } from "../../base/index.ts";
+import { formatTime, toPercent } from "../../base/index.ts";
 import type { PreparedSweep } from "../../experiments/index.ts";
 import { formatCensoring, formatCoverage } from "../../metrics/index.ts";
 import { countText } from "../format/time.ts";
@@ -26,7 +26,7 @@ export function figureText(value: number, measure: Measure, units: Units): strin
   if (isShare(measure, units)) {
     // 100 and 0 mean all runs and none.
     if (value >= 0.995 && value < 1) return ">99";
-    return value > 0 && value < 0.005 ? "<1" : String(Math.round(value * 100));
+    return value > 0 && value < 0.005 ? "<1" : String(toPercent(value, 0));
   }
   return Math.abs(value) >= 100 ? countText(value) : String(Number(value.toPrecision(3)));
 }
@@ -56,7 +56,7 @@ export function toldText(told: Told, measure: Measure, units: Units, all: number
   const constant =
     told.maxDifferingFraction === undefined
       ? ""
-      : ` in ${countText(runs)} runs; up to ${Math.ceil(100 * told.maxDifferingFraction)}% of runs may differ`;
+      : ` in ${countText(runs)} runs; up to ${toPercent(told.maxDifferingFraction, 0, Math.ceil)}% of runs may differ`;
   return `${intervalText({ value, low, high }, measure, units)}${constant}${covers}${few}${stopped}${censoring === "" ? "" : `; ${censoring}`}`;
 }
 

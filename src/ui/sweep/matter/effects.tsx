@@ -1,4 +1,5 @@
 import type { ReactNode } from "react";
+import { toPercent } from "../../../base/index.ts";
 import {
   detectedPairs,
   rankFactors,
@@ -103,5 +104,7 @@ export function Effects({ factors, result, metric, units }: Props): ReactNode {
 }
 
 function shareText(share: Estimate | undefined): string {
-  return share === undefined ? "–" : `${Math.floor(100 * share.low)} to ${Math.ceil(100 * share.high)}%`;
+  return share === undefined
+    ? "–"
+    : `${toPercent(share.low, 0, Math.floor)} to ${toPercent(share.high, 0, Math.ceil)}%`;
 }
