@@ -24,6 +24,7 @@ export * from "./drop-first.ts";
 export * from "./fault-words.ts";
 export * from "./fifo.ts";
 export * from "./fold-list.ts";
+export * from "./format-list.ts";
 export * from "./format-time.ts";
 export {
   createDigest,

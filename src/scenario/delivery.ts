@@ -1,4 +1,4 @@
-import { counted, groupBy } from "../base/index.ts";
+import { counted, formatList, groupBy } from "../base/index.ts";
 import type { Cluster, Node, Note } from "../cluster/index.ts";
 import { valueText, type Operation, type Value } from "../history/index.ts";
 import { DELIVERY_CHECKS } from "./delivery-checks.ts";
@@ -286,7 +286,7 @@ export function judgeDelivery(
   if (broken === undefined)
     return {
       verdict: "valid",
-      why: `it holds for ${deliveries.map(({ system }) => system).join(", ")}${waitingWords(deliveries)}`,
+      why: `it holds for ${formatList(deliveries.map(({ system }) => system))}${waitingWords(deliveries)}`,
     };
   const offenders = broken[breaks];
   const [first] = offenders;

@@ -1,5 +1,13 @@
 /** States the result of a run in words. The command line, the web app and the library all show these sentences. */
-import { counted, formatInstant, formatTime, toPercent } from "../base/index.ts";
+import {
+  counted,
+  formatInstant,
+  formatList,
+  formatTime,
+  groupBy,
+  MAX_LISTED,
+  toPercent,
+} from "../base/index.ts";
 import { formatLevelVerdict } from "../checkers/index.ts";
 import { formatRecovery, MAX_NORMAL_IN_FLIGHT, type Recovery } from "../metrics/index.ts";
 import type { CheckResult } from "./checks.ts";
@@ -9,9 +17,6 @@ import type { Outcomes } from "./metrics/operation-metrics.ts";
 import type { Discards } from "./metrics/recovery-evidence.ts";
 import type { CheckVerdict } from "./scenario.ts";
 import type { StalledDeliveries } from "./stalled-deliveries.ts";
-
-/** The number of systems that one finding names. */
-const MAX_LISTED_SYSTEMS = 5;
 
 /** One finding about a run. Plain data. */
 export interface Conclusion {
@@ -293,9 +298,10 @@ function concludeUnconfirmed({ discards = [], lostUpdates }: RunFacts): Conclusi
   return {
     status: "unknown",
     title: `${counted(total, "delivery", "deliveries")} unconfirmed`,
-    detail: `${formatSystems(
+    detail: `${formatList(
       senders.map(({ name }) => `"${name}"`),
       ", ",
+      "system",
     )} stopped waiting or crashed before a successful response, so acknowledged work may be lost`,
   };
 }
@@ -334,9 +340,10 @@ function concludeRefusals({ discards = [] }: RunFacts): Conclusion | undefined {
   const full = discards.filter(({ refused }) => refused > 0);
   if (full.length === 0) return undefined;
   const total = full.reduce((sum, { refused }) => sum + refused, 0);
-  const detail = `no room in ${formatSystems(
+  const detail = `no room in ${formatList(
     full.map(({ name }) => `"${name}"`),
     ", ",
+    "system",
   )}; every attempt counts, even if a retry succeeded`;
   return { status: "degraded", title: `${counted(total, "send")} refused`, detail };
 }
@@ -353,19 +360,13 @@ function concludeCounts(
   const most = counts.reduce((max, [count]) => Math.max(max, count), 0);
   const title = `${isLowerBound || counts.length > 1 ? "At least " : ""}${counted(most, noun)} ${fate}`;
   // An abridged list must include the count that the title states.
-  if (counts.length > MAX_LISTED_SYSTEMS) counts.sort(([a], [b]) => b - a);
-  const detail = formatSystems(
+  if (counts.length > MAX_LISTED) counts.sort(([a], [b]) => b - a);
+  const detail = formatList(
     counts.map(([count, where]) => `${count} ${where}`),
     "; ",
+    "system",
   );
   return { status: "degraded", title, detail };
-}
-
-/** Joins one entry per system, and replaces the end of a long list with a count. */
-function formatSystems(entries: readonly string[], separator: string): string {
-  const omitted = entries.length - MAX_LISTED_SYSTEMS;
-  const rest = omitted > 0 ? [`and ${counted(omitted, "other system")}`] : [];
-  return [...entries.slice(0, MAX_LISTED_SYSTEMS), ...rest].join(separator);
 }
 
 function concludeRequests(facts: RunFacts): Conclusion | undefined {
@@ -445,5 +446,17 @@ function concludeExpectations({ checks, claims, stoppedEarly }: RunFacts): Concl
       const title = verdict === "invalid" ? "Claim is false" : "Claim is undecided";
       return { status: STATUSES[verdict], title, detail: say };
     });
-  return [...missing, ...open];
+  return [...mergeRepeated(missing), ...mergeRepeated(open)];
+}
+
+/** Replaces many findings that have the same title with one that counts them. */
+function mergeRepeated(findings: readonly Conclusion[]): Conclusion[] {
+  return Array.from(groupBy(findings, ({ title }) => title)).flatMap(([title, alike]) => {
+    if (alike.length <= MAX_LISTED) return alike;
+    const detail = formatList(
+      alike.map((one) => one.detail),
+      "; ",
+    );
+    return { ...alike[0]!, title: `${title} (and ${counted(alike.length - 1, "more", "more")})`, detail };
+  });
 }

@@ -223,6 +223,31 @@ checks: [linearizable]`);
     expect(summarize(facts)).toMatchObject({ title, status });
   });
 
+  it("counts thousands of false claims in one finding", () => {
+    const claims = Array.from(
+      { length: 10_000 },
+      (_, at) => ({ say: `C${at}`, expect: "", verdict: "invalid", found: "" }) as const,
+    );
+    expect(summarize({ claims }).others).toEqual([
+      {
+        status: "failed",
+        title: "Claim is false (and 9,999 more)",
+        detail: "C0; C1; C2; C3; C4; and 9,995 more",
+      },
+    ]);
+  });
+
+  it("abridges the nodes of a fault", () => {
+    const pause = "faults: [{ at: 3s, pause: [s1, s2, s3, s4, s5, s6, s7], for: 2s }]";
+    const { summary } = run(
+      service("replicas: 8, work: 200ms", "rate: 20/s, arrivals: constant, policy: {}", pause).replace(
+        "until: 10s",
+        "until: 40s",
+      ),
+    );
+    expect(summary.detail).toContain('"pause s1 s2 s3 s4 s5 and 2 more"');
+  });
+
   it("is followed by every reason why the run's verdict is not valid", () => {
     const claims = [{ say: "It is slow", expect: "", verdict: "invalid", found: "" } as const];
     const { title, others } = summarize({ checks: [check("linearizable", "valid", expected)], claims });

@@ -1,5 +1,12 @@
 /** Checks the signals that clients may not see: the backlogs of services, queues and streams. */
-import { countLeading, formatNumber, formatTime, mean, standardDeviation } from "../../base/index.ts";
+import {
+  countLeading,
+  formatList,
+  formatNumber,
+  formatTime,
+  mean,
+  standardDeviation,
+} from "../../base/index.ts";
 import { stepAt } from "../../cluster/index.ts";
 import { inFlightAt, REQUEST_BIN_US, sumBins, type RequestBins } from "../request-log.ts";
 import { changeScenario, LATER_FAULT, RUN_LONGER } from "./advice.ts";
@@ -128,7 +135,7 @@ export function checkSystem(
     (backlog.state === "growing" || backlog.state === "degraded") && laggingReplicas.length > 0;
   const levels = [
     isLeftBehind
-      ? { ...backlog, description: `${backlog.description!}, leaving ${laggingReplicas.join(", ")} behind` }
+      ? { ...backlog, description: `${backlog.description!}, leaving ${formatList(laggingReplicas)} behind` }
       : backlog,
   ];
   if (backlog.state === "normal") levels.push(checkLargeBacklog(system, waiting, evidence));

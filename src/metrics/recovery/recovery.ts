@@ -1,4 +1,4 @@
-import { counted, formatInstant, formatTime } from "../../base/index.ts";
+import { counted, formatInstant, formatList, formatTime } from "../../base/index.ts";
 
 /** A span of virtual time in which no request started, µs. */
 export interface Silence {
@@ -130,6 +130,7 @@ export function formatRecovery(recovery: Recovery): { readonly title: string; re
     repeatingFault,
     unmeasuredReplication = [],
   } = recovery;
+  const unmeasured = unmeasuredReplication.length === 0 ? [] : [formatList(unmeasuredReplication, "; ")];
   const notes = repeatingFault === undefined ? [] : [repeatingFault];
   const persistence = hasLastingFault
     ? [
@@ -143,14 +144,14 @@ export function formatRecovery(recovery: Recovery): { readonly title: string; re
     return {
       title:
         asyncSystems === undefined ? "Recovered after the last fault" : "Keeping up after the last fault",
-      reason: [...notes, ...persistence, ...unmeasuredReplication, TOO_MANY_FAULTS].join("; "),
+      reason: [...notes, ...persistence, ...unmeasured, TOO_MANY_FAULTS].join("; "),
     };
   notes.push(
     // The longest recovery time is 0 only if all are, so no fault stands out.
     ...(recoveryTimeUs === 0 && lookahead === undefined ? [] : [origin]),
     ...(lastSignal === undefined ? [] : [`${lastSignal} returned to normal last`]),
     ...persistence,
-    ...unmeasuredReplication,
+    ...unmeasured,
     ...(stragglers === undefined ? [] : [describeStragglers(stragglers)]),
     ...(silence === undefined
       ? []

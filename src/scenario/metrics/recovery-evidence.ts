@@ -1,5 +1,5 @@
 /** Collects what the recovery analysis needs from a finished run: its faults, requests, backlogs and pending timers. */
-import { countLeading, formatDuration, formatTime, valuesOf } from "../../base/index.ts";
+import { countLeading, formatDuration, formatList, formatTime, valuesOf } from "../../base/index.ts";
 import { CALLER_TIMERS, hasTimeout, type CallPolicy } from "../../calls/index.ts";
 import {
   describeFault,
@@ -311,16 +311,16 @@ function describeScheduled({ text, timeUs }: { text: string; timeUs: number }): 
 function toInterval(one: Disturbance, cluster: Cluster): FaultInterval {
   const { fromUs, toUs, key, kind, fault, nodes, about = [], isLasting, held } = one;
   const request = fault?.do === "ask" ? ["to", fault.request] : [];
-  const subjects = about.length > 0 ? [`(${namesOf(about, cluster).join(" ")})`] : [];
-  const names = linkWords(one, cluster) ?? namesOf(nodes, cluster);
+  const subjects = about.length > 0 ? [`(${formatList(namesOf(about, cluster), " ")})`] : [];
+  const names = linkWords(one, cluster)?.join(" ") ?? formatList(namesOf(nodes, cluster), " ");
   // A `rate` curve or a client group with `from` changes the load without a `load` fault.
   const event =
     kind === "load"
-      ? `the load change of ${names.join(" ")}`
-      : `"${[kind, ...names, ...request, ...subjects].join(" ")}"`;
+      ? `the load change of ${names}`
+      : `"${[kind, ...(names === "" ? [] : [names]), ...request, ...subjects].join(" ")}"`;
   const endEvent =
     kind === "restart"
-      ? `${names.join(" ")} started`
+      ? `${names} started`
       : isLasting || toUs === fromUs
         ? event
         : `the end of ${one.isEndHidden ? "the effect of " : ""}${event}`;
@@ -836,7 +836,7 @@ export function unmeasuredReplication(cluster: Cluster): string[] {
 }
 
 function describeRemaining(replicas: readonly Node[], state: string): string[] {
-  const names = replicas.map(({ name }) => name).join(", ");
+  const names = formatList(replicas.map(({ name }) => name));
   return replicas.length === 0 ? [] : [`${names} ${replicas.length === 1 ? "remains" : "remain"} ${state}`];
 }
 

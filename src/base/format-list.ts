@@ -1,0 +1,14 @@
+import { counted } from "./counted.ts";
+
+/** The number of entries that `formatList` shows. */
+export const MAX_LISTED = 5;
+
+/** Joins entries, and replaces the end of a long list with a count: `a, b, c, d, e, and 7 more`, or `and 7 other systems` with a noun. */
+export function formatList(entries: readonly string[], separator = ", ", noun?: string): string {
+  const omitted = entries.length - MAX_LISTED;
+  const rest =
+    omitted > 0
+      ? [`and ${noun === undefined ? counted(omitted, "more", "more") : counted(omitted, `other ${noun}`)}`]
+      : [];
+  return [...entries.slice(0, MAX_LISTED), ...rest].join(separator);
+}
