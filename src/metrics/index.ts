@@ -78,6 +78,7 @@ export type { Bin, Series } from "./run-series.ts";
 export {
   countInFlight,
   describeImpact,
+  isIdleBetween,
   endOfRetries,
   findHarm,
   findStragglers,

@@ -237,7 +237,9 @@ function concludeChecks(all: readonly CheckResult[]): Conclusion | undefined {
 
 function concludeRecovery(recovery: Recovery, requests: Conclusion | undefined): Conclusion {
   const { title, reason } = formatRecovery(recovery);
-  const detail = [reason, formatImpact(recovery)].filter((text) => text !== "").join("; ");
+  const detail = [reason, formatIdleSpan(recovery), formatImpact(recovery)]
+    .filter((text) => text !== "")
+    .join("; ");
   if (recovery.kind === "recovered" && recovery.isWithoutEffect)
     return { status: "unknown", title, detail: reason };
   if (recovery.kind === "recovered" && (recovery.stragglers?.inFlight ?? 0) > 0)
@@ -252,6 +254,12 @@ function concludeRecovery(recovery: Recovery, requests: Conclusion | undefined):
     recovery.kind
   ];
   return { status, title, detail };
+}
+
+function formatIdleSpan(recovery: Recovery): string {
+  if (recovery.kind !== "recovered" || recovery.idleSpan === undefined) return "";
+  const { fromUs, toUs } = recovery.idleSpan;
+  return `no client request was in flight during the ${recovery.faults > 1 ? "faults" : "fault"} (${formatInstant(fromUs)} to ${formatInstant(toUs)})`;
 }
 
 /** A recovery time is about the time after the fault, and must not suggest that the fault was harmless. */

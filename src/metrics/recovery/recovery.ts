@@ -34,6 +34,8 @@ export type Recovery =
       readonly lastSignal?: string;
       /** Given if requests failed or were unusually slow between the start of the first fault and the last recovery: a clause with the numbers. */
       readonly impact?: string;
+      /** Given if no client request was in flight from the start of the first fault to the end of the last. */
+      readonly idleSpan?: { readonly fromUs: number; readonly toUs: number };
       /** Given if a later fault has a shorter recovery time: the virtual time of the last recovery, µs. */
       readonly lastRecoveryUs?: number;
       /** Given if the run has too many faults to examine each. An earlier one may then have a longer recovery time. */

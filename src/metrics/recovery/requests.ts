@@ -997,6 +997,17 @@ export function countInFlight(byStart: RequestBins, fromUs: number, toUs: number
   return requests - succeeded - failed;
 }
 
+/** Returns whether it is certain that no request was in flight in a time span, including its ends. */
+export function isIdleBetween(groups: readonly ClientGroupEvidence[], fromUs: number, toUs: number): boolean {
+  return groups.every(({ operations }) =>
+    Array.from(operations.values()).every(
+      ({ byStart }) =>
+        countInFlight(byStart, 0, toUs + 1) === 0 &&
+        byStart.lastEndUs.every((endUs, row) => endUs < fromUs || byStart.timesUs[row]! > toUs),
+    ),
+  );
+}
+
 /**
  * Describes the requests that were in flight between two times and failed or took unusually long, with the shortest span of start times
  * that contains them all, and counts the failures outside that span; undefined if there are neither.

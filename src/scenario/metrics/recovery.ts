@@ -12,6 +12,7 @@ import {
   hasBusyQueue,
   hasHangingRequest,
   inconclusive,
+  isIdleBetween,
   sumBins,
   TOO_MANY_FAULTS,
   withBusyPeriod,
@@ -38,6 +39,7 @@ import { copyOf, formatHorizon, omitsRepetitions } from "./follow-up.ts";
 import { rightCensored, type Bounds, type Metric, type RunView } from "./metric.ts";
 import { findSubgraphs, nodesIn } from "./outages.ts";
 import {
+  clientGroups,
   faultEndIn,
   hangingCalls,
   laterRateChange,
@@ -272,15 +274,24 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
   const longest = recovered.reduce((a, b) => (b.recoveryTimeUs > a.recoveryTimeUs ? b : a));
   const stragglers = worstStragglers([longest, ...recovered].map((one) => one.stragglers));
   const lastRecoveryUs = Math.max(...recovered.map((one) => one.lastRecoveryUs ?? normalUsOf(one)));
+  const intervals = subgraphs.flatMap((subgraph) => subgraph.intervals);
+  const span = {
+    fromUs: intervals.reduce((us, one) => Math.min(us, one.fromUs), lastRecoveryUs),
+    toUs: intervals.reduce((us, one) => Math.max(us, one.toUs), 0),
+  };
+  const isIdle =
+    intervals.length > 0 &&
+    intervals.every((one) => one.toUs > one.fromUs) &&
+    recovered.every((one) => !one.hasLastingFault && one.repeatingFault === undefined) &&
+    isIdleBetween(clientGroups(cluster, Infinity), span.fromUs, span.toUs);
   const impact = describeImpact(
     subgraphs.flatMap(({ groups }) => groups),
-    subgraphs
-      .flatMap(({ intervals }) => intervals)
-      .reduce((us, one) => Math.min(us, one.fromUs), lastRecoveryUs),
+    span.fromUs,
     lastRecoveryUs,
   );
   return {
     ...(impact !== undefined && { impact }),
+    ...(isIdle && { idleSpan: span }),
     ...(slowdown !== undefined && { slowdown }),
     ...(saturation !== undefined && { saturation }),
     ...longest,

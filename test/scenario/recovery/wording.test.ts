@@ -1,5 +1,7 @@
 import { expect, it } from "vitest";
 import { formatRecovery } from "../../../src/metrics/index.ts";
+import { createRun } from "../../../src/scenario/index.ts";
+import { open } from "../open.ts";
 
 it.each([
   [10_000e6, "10000 s"],
@@ -8,4 +10,25 @@ it.each([
 ])("does not round the origin of a recovery time at %d µs", (faultEndUs, text) => {
   const { reason } = formatRecovery({ kind: "recovered", faultEndUs, recoveryTimeUs: 2e6, faults: 1 });
   expect(reason).toBe(`counted from ${text}`);
+});
+
+// A request starts at every full second and takes about 150 ms.
+it.each([
+  ["at: 20300ms, crash: s1, for: 100ms", "20.3 s to 20.4 s"],
+  ["at: 20100ms, pause: s1, for: 100ms", undefined],
+  ["at: 20900ms, pause: s1, for: 150ms", undefined],
+  ["at: 20300ms, slow: [p1, s1], add: 1ms", undefined],
+])("says that no request met a fault only if none was in flight: %s", (fault, span) => {
+  const run = createRun(
+    open(`lightcone: 1
+title: T
+services: { s: { work: 150ms } }
+clients: { p: { calls: s, rate: 1/s, arrivals: constant, policy: { timeout: 1s } } }
+faults: [{ ${fault} }]
+run: { until: 60s }`),
+  );
+  run.advance();
+  const { summary, recovery } = run.result();
+  expect(recovery?.kind).toBe("recovered");
+  expect(/no client request was in flight during the fault \((.*)\)/.exec(summary.detail)?.[1]).toBe(span);
 });
