@@ -75,6 +75,8 @@ export interface SweepRow {
   readonly metrics: RunResult["metrics"];
   /** By metric, for latencies and availabilities: the requests that the value is computed from. Absent if there is no such metric. */
   readonly coverage?: RunResult["coverage"];
+  /** By metric, why it has no value, if the reason is known. */
+  readonly whyUnknown?: RunResult["whyUnknown"];
   /** In a search: by metric, why its value is infinite. */
   readonly whyUnbounded?: RunResult["whyUnbounded"];
   /** In a search: by metric, the range of a value that the run only bounds. */
@@ -344,6 +346,7 @@ export class JobRunner {
       events,
       metrics,
       ...(Object.keys(coverage).length === 0 ? {} : { coverage }),
+      ...(result.whyUnknown === undefined ? {} : { whyUnknown: result.whyUnknown }),
       ...(whyUnbounded === undefined ? {} : { whyUnbounded }),
       ...(Object.keys(result.costBounds ?? {}).length === 0 ? {} : { costBounds: result.costBounds }),
       ...(result.requests === undefined ? {} : { requests: result.requests }),

@@ -110,6 +110,10 @@ export const recoveryMetrics: readonly Metric[] = [
         ? TOO_MANY_FAULTS
         : common.whyUnknown(view);
     },
+    whyNone(view) {
+      const withinUs = degradedForUs(recoveryOfView(view));
+      return withinUs === undefined ? undefined : `no recovery within ${formatTime(withinUs)}`;
+    },
     bounds(value, view) {
       const recovery = recoveryOfView(view);
       if (recovery?.kind === "recovered") return value === null ? undefined : boundsOfTime(recovery);

@@ -5,6 +5,7 @@ import { useSize } from "../parts/use-size.ts";
 import { bottomMargin, LABEL_GAP, labelOffset, labelWidth, leftMargin, useTextSize } from "./margins.ts";
 import { isPartial, tellCell, worstTenth, type Measure, type Told } from "./measure.ts";
 import {
+  axisTitle,
   figureText,
   isShare,
   measureTitle,
@@ -13,7 +14,7 @@ import {
   shortValue,
   toldText,
 } from "./measure-words.ts";
-import { cellAt, hasNumbers, placesOf, sharesOf } from "./places.ts";
+import { cellAt, hasNumbers, needsLogScale, placesOf, sharesOf } from "./places.ts";
 import type { SweepRuns } from "./sweep-runs.ts";
 
 interface Props {
@@ -116,7 +117,7 @@ export function Curve(props: Props): ReactNode {
             y={height - bottom + labelOffset(textSize)}
           />
           <text className="t3 mid" x={(left + width - RIGHT) / 2} y={height - textSize / 3}>
-            {name}
+            {axisTitle(name, needsLogScale(values))}
           </text>
           {cells.map((cell, index) => {
             const from = index === 0 ? 0 : (xs[index - 1]! + xs[index]!) / 2;

@@ -20,6 +20,7 @@ export function HeatMaps(props: Omit<MapProps, "scale" | "rest">): ReactNode {
     <figure className={others.length > 0 ? "heat-maps several" : "heat-maps"}>
       <figcaption>
         <b>{measureTitle(measure, units)}</b>
+        {scale.isLogarithmic && scale.bounds[0]! < scale.bounds.at(-1)! && <span>Colors: log scale.</span>}
         {runs.points.some((_, cell) => isPartial(runs.summaryOf(cell), measure)) && (
           <span>* Not every run has a number.</span>
         )}

@@ -2,6 +2,7 @@
 export interface HeatScale {
   /** The ends of the steps, ascending: one more than there are steps. */
   readonly bounds: readonly number[];
+  readonly isLogarithmic: boolean;
   /** From 0 to {@link HEAT_STEPS} − 1. */
   stepOf(value: number): number;
 }
@@ -17,6 +18,7 @@ export function heatScale(values: readonly number[], isShare: boolean): HeatScal
   const fromLine = isLogarithmic ? Math.exp : (place: number): number => place;
   const [from, to] = [toLine(low), toLine(high)];
   return {
+    isLogarithmic,
     bounds: Array.from({ length: HEAT_STEPS + 1 }, (_, step) =>
       step === 0 ? low : step === HEAT_STEPS ? high : fromLine(from + ((to - from) * step) / HEAT_STEPS),
     ),

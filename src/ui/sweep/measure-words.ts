@@ -18,7 +18,7 @@ export function measureTitle(measure: Measure, units: Units): string {
   if (kind === "claim") return `“${name.replace(/\.$/, "")}”: runs that meet its condition, %`;
   if (isShare(measure, units)) return `${name}: share of runs, %`;
   const unit = units[name] ?? "";
-  return unit === "" ? `Mean ${name}` : `Mean ${name}, ${unit}`;
+  return `${name}: average of runs${unit === "" ? "" : `, ${unit}`}`;
 }
 
 /** A number without its unit, short enough for a cell: `189`, `1.25`, `12,400`. */
@@ -92,6 +92,10 @@ function resolutionOf(value: number, measure: Measure, units: Units): number {
   if (value >= 0.001 && value < 1) return 0.001;
   const unitMs = value < 1_000 ? 1 : value < 1e7 ? 1_000 : 60_000;
   return unitMs * thirdDigit(value / unitMs);
+}
+
+export function axisTitle(name: string, isLogarithmic: boolean): string {
+  return isLogarithmic ? `${name} (log scale)` : name;
 }
 
 /** Paths without what stands before the last point, unless two of them would be the same then. */

@@ -35,16 +35,19 @@ export function hasNumbers(values: readonly string[]): boolean {
   );
 }
 
-/**
- * Where values lie on an axis, from 0 to 1: as numbers where they are, otherwise side by side. `isLogarithmic`: left out, it follows from
- * their ends.
- */
-export function sharesOf(values: readonly string[], isLogarithmic?: boolean): number[] {
+/** Returns whether values are positive numbers whose range calls for a logarithmic axis. */
+export function needsLogScale(values: readonly string[]): boolean {
+  if (!hasNumbers(values)) return false;
+  const [first, last] = [quantity(values[0])!.value, quantity(values.at(-1))!.value];
+  return first > 0 && last / first >= LOGARITHMIC_FROM;
+}
+
+/** Returns the positions of values on an axis, from 0 to 1. Values that are not numbers are evenly spaced. */
+export function sharesOf(values: readonly string[], isLogarithmic = needsLogScale(values)): number[] {
   if (!hasNumbers(values)) return values.map((_, index) => (index + 0.5) / values.length);
   if (values.length === 1) return [0.5];
   const numbers = values.map((text) => quantity(text)!.value);
-  const isWide = isLogarithmic ?? (numbers[0]! > 0 && numbers.at(-1)! / numbers[0]! >= LOGARITHMIC_FROM);
-  const line = isWide ? numbers.map(Math.log) : numbers;
+  const line = isLogarithmic ? numbers.map(Math.log) : numbers;
   return line.map((value) => (value - line[0]!) / (line.at(-1)! - line[0]!));
 }
 

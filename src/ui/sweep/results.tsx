@@ -49,7 +49,8 @@ export function Results({ document, vary, runs, prepared, isStill, address, onLo
   if (measure === undefined)
     return (
       <p className="sweep-empty">
-        This scenario names no metrics, checks or claims: there is nothing to compare. Add `metrics` to it.
+        This scenario names no metrics, checks or claims: there is nothing to compare. Add{" "}
+        <code>metrics</code> to it.
       </p>
     );
   const against = results.find(({ name }) => name === address.against && name !== measure.name);

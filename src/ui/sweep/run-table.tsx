@@ -163,7 +163,10 @@ function RunValue({
     const word = { valid: "met", invalid: "not met" }[verdict as string];
     return <VerdictMark verdict={verdict} {...(word === undefined ? {} : { word })} />;
   }
-  if (value === null) return "no value";
+  if (value === null) {
+    const why = row.whyUnknown?.[measure.name]?.replaceAll("`", "");
+    return why === undefined ? "no value" : <span className="sweep-why">no value: {why}</span>;
+  }
   if (isShare(measure, units)) return value === 1 ? "yes" : "no";
   return valueText(value, measure, units);
 }

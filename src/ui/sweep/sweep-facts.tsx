@@ -1,4 +1,4 @@
-import type { ReactNode } from "react";
+import { Fragment, type ReactNode } from "react";
 import { formatTime } from "../../base/index.ts";
 import { countText } from "../format/time.ts";
 import { CopyButton } from "../parts/copy-button.tsx";
@@ -70,10 +70,21 @@ export function SweepFacts({ document, address, sweep, onChange }: Props): React
         </>
       )}
       <h3>Same result from a terminal</h3>
-      <pre className="mono">{command.replaceAll(" --", " \\\n  --")}</pre>
+      <pre className="mono">{withBreaks(command.replaceAll(" --", " \\\n  --"))}</pre>
       <CopyButton text={command} what="command" />
     </>
   );
+}
+
+/** Lets a long argument wrap between its values rather than within one. */
+function withBreaks(text: string): ReactNode {
+  return text.split(/(?<=[,=/])/).map((part, index) => (
+    // oxlint-disable-next-line react/no-array-index-key
+    <Fragment key={index}>
+      {part}
+      <wbr />
+    </Fragment>
+  ));
 }
 
 function Facts({ facts }: { readonly facts: Settings }): ReactNode {

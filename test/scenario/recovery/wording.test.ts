@@ -32,3 +32,17 @@ run: { until: 60s }`),
   expect(recovery?.kind).toBe("recovered");
   expect(/no client request was in flight during the fault \((.*)\)/.exec(summary.detail)?.[1]).toBe(span);
 });
+
+it("explains that there is no recovery time because the system did not recover", () => {
+  const run = createRun(
+    open(`lightcone: 1
+title: T
+services: { s: { work: 1ms } }
+clients: { p: { calls: s, rate: 20/s, policy: { timeout: 100ms } } }
+faults: [{ at: 10s, crash: s1 }]
+metrics: [recovery-time]
+run: { until: 30s }`),
+  );
+  run.advance();
+  expect(run.result().whyUnknown).toEqual({ "recovery-time": "no recovery within 20 s" });
+});

@@ -2,9 +2,9 @@ import { describe, expect, it } from "vitest";
 import type { CellSummary, SweepRow } from "../../../src/experiments/index.ts";
 import { heatScale } from "../../../src/ui/sweep/heat-scale.ts";
 import { worstCell, worstFirst, worstTenth } from "../../../src/ui/sweep/measure.ts";
-import { toldText } from "../../../src/ui/sweep/measure-words.ts";
+import { measureTitle, toldText } from "../../../src/ui/sweep/measure-words.ts";
 import { paretoFront } from "../../../src/ui/sweep/pareto-front.ts";
-import { cellAt, placesOf, sharesOf } from "../../../src/ui/sweep/places.ts";
+import { cellAt, needsLogScale, placesOf, sharesOf } from "../../../src/ui/sweep/places.ts";
 
 it("a heat map's steps are equal factors, or equal shares of all", () => {
   const scale = heatScale([53, 679, 100], false);
@@ -128,4 +128,19 @@ describe("few runs, or runs without a number", () => {
       "no run yet",
     ]);
   });
+});
+
+it("titles the average of a metric that is itself a mean", () => {
+  const title = measureTitle({ kind: "metric", name: "latency mean" }, { "latency mean": "ms" });
+  expect(title).toBe("latency mean: average of runs, ms");
+});
+
+it("uses a log scale only for a wide range of positive numbers", () => {
+  const axes = [
+    ["1ms", "1s"],
+    ["1ms", "9ms"],
+    ["0", "100"],
+    ["fifo", "lifo"],
+  ];
+  expect(axes.map(needsLogScale)).toEqual([true, false, false, false]);
 });

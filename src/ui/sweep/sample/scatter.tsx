@@ -4,7 +4,7 @@ import { useSize } from "../../parts/use-size.ts";
 import { AxisValues, scaleOver } from "../curve.tsx";
 import { bottomMargin, LABEL_GAP, labelOffset, leftMargin, useTextSize } from "../margins.ts";
 import { isPartial, tellCell, type Measure } from "../measure.ts";
-import { figureText, measureTitle, setText, shortPaths, toldText } from "../measure-words.ts";
+import { axisTitle, figureText, measureTitle, setText, shortPaths, toldText } from "../measure-words.ts";
 import { ascending, sharesOf } from "../places.ts";
 import type { SweepRuns } from "../sweep-runs.ts";
 
@@ -132,7 +132,7 @@ function Scatter({
             y={HEIGHT - bottom + labelOffset(textSize)}
           />
           <text className="t3 mid" x={(left + width - RIGHT) / 2} y={HEIGHT - textSize / 3}>
-            {name}
+            {axisTitle(name, isLogarithmic)}
           </text>
         </svg>
       )}
