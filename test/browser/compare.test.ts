@@ -74,6 +74,9 @@ browserTest("two seeds draw other luck from the start, and that is said", async 
   await page.getByText(/Seeds 7 and 8 draw other luck from the start and part at 0\.\d{3} s/).waitFor();
   const names = await page.locator(".run-name").allTextContents();
   expect(names.map((name) => /seed (\d+)$/.exec(name)?.[1])).toEqual(["7", "8"]);
+  expect(await page.getByText("Run A only").count()).toBe(0);
+  await page.getByRole("tab", { name: "Charts" }).click();
+  await page.getByText("Run A only").waitFor();
   expect(problems).toEqual([]);
 });
 

@@ -3,7 +3,7 @@ import { ZoomTools } from "../diagram/zoom-tools.tsx";
 import { hasLesson, useLesson } from "../lesson/lesson-store.ts";
 import { ChevronDownIcon, ChevronUpIcon } from "../parts/icons.tsx";
 import { useIsPhone } from "../parts/use-media.ts";
-import { useRun } from "../state/run-store.ts";
+import { useCompared, useRun } from "../state/run-store.ts";
 import { setView, useView } from "../state/view-store.ts";
 import { onDemand } from "../parts/on-demand.tsx";
 import { Computing } from "./computing.tsx";
@@ -42,6 +42,7 @@ function Panels({ isNarrow }: { readonly isNarrow: boolean }): ReactNode {
   const tabs = views.filter((view) => !isNarrow || view.noNarrowTab !== true);
   const hasServices = useRun((state) => state.data?.samples !== undefined);
   const isCounted = useRun((state) => state.info?.isCounted) === true;
+  const isCompared = useCompared((state) => state.info !== undefined);
   const usual = isBuilding ? (isNarrow ? "build" : "scenario") : hasServices ? "charts" : "space-time";
   const tab = views.some((view) => view.id === wanted) ? wanted : usual;
   return (
@@ -61,6 +62,7 @@ function Panels({ isNarrow }: { readonly isNarrow: boolean }): ReactNode {
           </div>
         )}
       </div>
+      {isCompared && tab !== "space-time" && OF_RUN.includes(tab) && <p>Run A only. Swap to see run B.</p>}
       {views.map(({ id, Component, showsEvents }) => (
         <div
           key={id}
