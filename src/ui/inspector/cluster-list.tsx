@@ -78,17 +78,19 @@ function ServiceGroups({ groups, button }: GroupsProps): ReactNode {
   );
   return (
     <>
-      {groups.map(({ name }) => (
-        <button
-          key={name}
-          type="button"
-          className="small"
-          aria-pressed={name === chosen}
-          onClick={() => select(name === chosen ? { kind: "none" } : { kind: "group", name })}
-        >
-          {shortName(name, MOST_LETTERS)}
-        </button>
-      ))}
+      <div className="group-names">
+        {groups.map(({ name }) => (
+          <button
+            key={name}
+            type="button"
+            className="small"
+            aria-pressed={name === chosen}
+            onClick={() => select(name === chosen ? { kind: "none" } : { kind: "group", name })}
+          >
+            {shortName(name, MOST_LETTERS)}
+          </button>
+        ))}
+      </div>
       {open !== undefined && <div className="group-nodes">{open.nodes.slice(0, MOST_NODES).map(button)}</div>}
     </>
   );
