@@ -1,6 +1,7 @@
 /** Checks the signals that clients may not see: the backlogs of services, queues and streams. */
 import {
   countLeading,
+  formatInstant,
   formatList,
   formatNumber,
   formatTime,
@@ -226,7 +227,7 @@ export function checkDrains({ waits }: SystemEvidence, evidence: RecoveryEvidenc
     if (!isDraining(level)) return { state: "normal" };
     return {
       state: "draining",
-      description: `${label} fell after ${formatTime(lateFromUs)}, to ${formatTime(after.at(-1)!)} of work at ${formatTime(lastSampleUs)}`,
+      description: `${label} fell after ${formatInstant(lateFromUs)}, to ${formatTime(after.at(-1)!)} of work at ${formatInstant(lastSampleUs)}`,
     };
   });
 }
@@ -258,7 +259,7 @@ export function findSaturation(evidence: RecoveryEvidence): string | undefined {
 
 function describeWait(label: string, level: Level): string {
   const { after, lateFromUs, lastSampleUs } = level;
-  return `${label} grew after ${formatTime(lateFromUs)}, to ${formatTime(after.at(-1)!)} of work at ${formatTime(lastSampleUs)}`;
+  return `${label} grew after ${formatInstant(lateFromUs)}, to ${formatTime(after.at(-1)!)} of work at ${formatInstant(lastSampleUs)}`;
 }
 
 /**
@@ -363,7 +364,7 @@ export function findLargeBacklog(
       return backlog.slice(from).every((length) => length > Math.max(MIN_REPORTED_BACKLOG, work));
     })
     .sort((one, other) => other.backlog.at(-1)! - one.backlog.at(-1)!);
-  return largest && `${formatBacklog(largest)} is ${largest.backlog.at(-1)!} at ${formatTime(lastUs)}`;
+  return largest && `${formatBacklog(largest)} is ${largest.backlog.at(-1)!} at ${formatInstant(lastUs)}`;
 }
 
 /** A large backlog is normal only if it was steady before the fault and has a bound. Otherwise, it may be the rest of an earlier one. */
@@ -500,7 +501,7 @@ function describeLag(
   { name, defersWrites }: Pick<SystemEvidence, "name" | "defersWrites">,
   { after, lastSampleUs }: Level,
 ): string {
-  const [owner, lag, time] = [formatSystem({ name }), formatTime(after.at(-1)!), formatTime(lastSampleUs)];
+  const [owner, lag, time] = [formatSystem({ name }), formatTime(after.at(-1)!), formatInstant(lastSampleUs)];
   return defersWrites
     ? `a flush of ${owner} is ${lag} overdue at ${time}`
     : `a message in ${owner} has been pending for ${lag} at ${time}`;
@@ -587,12 +588,12 @@ function checkBacklog(label: string, level: Level, isDropping: boolean, evidence
     const index = evidence.isLasting && isRoutine(level, settled) ? 0 : drained;
     return { state: "normal", normalFromUs: timeOfIndex(index, evidence), signal: label };
   }
-  const last = `${label} is ${after.at(-1)!} at ${formatTime(level.lastSampleUs)}`;
+  const last = `${label} is ${after.at(-1)!} at ${formatInstant(level.lastSampleUs)}`;
   const description = `${last}, with ${describeMean(level)}`;
   if (blocks.length === 0)
     return {
       state: "improving",
-      description: `${label} is still ${after.at(-1)!} at ${formatTime(level.lastSampleUs)}`,
+      description: `${label} is still ${after.at(-1)!} at ${formatInstant(level.lastSampleUs)}`,
     };
   if (driftScore(level) < (blocks.at(-1)! < 0.95 * blocks[0]! ? -2 : -5)) return draining(label, level);
   const canDrain = mayDrain(level, isDropping, evidence);
@@ -695,7 +696,10 @@ function wandering(label: string, level: Level): Finding {
     last <= normal && mean(late) > normal
       ? `but has ${describeMean(level)}`
       : `and was ${late[0]!} halfway through the observation`;
-  return { state: "wandering", description: `${label} is ${last} at ${formatTime(lastSampleUs)}, ${detail}` };
+  return {
+    state: "wandering",
+    description: `${label} is ${last} at ${formatInstant(lastSampleUs)}, ${detail}`,
+  };
 }
 
 /** Returns the level of the messages or requests that a system discards per 100 ms, whatever the sampling interval. */
@@ -731,7 +735,7 @@ function growing(label: string, level: Level): Finding {
 
 /** Returns the time span of a trend and the level at its end. */
 function describeTrendEnd({ after, lateFromUs, lastSampleUs }: Level): string {
-  return `after ${formatTime(lateFromUs)}, to ${after.at(-1)!} at ${formatTime(lastSampleUs)}`;
+  return `after ${formatInstant(lateFromUs)}, to ${after.at(-1)!} at ${formatInstant(lastSampleUs)}`;
 }
 
 /** Does not predict when the level reaches zero: a sum can fall while one of its parts, such as a partition, grows. */
