@@ -2,6 +2,7 @@ import { counted, formatList, groupBy } from "../base/index.ts";
 import type { Cluster, Node, Note } from "../cluster/index.ts";
 import { valueText, type Operation, type Value } from "../history/index.ts";
 import { DELIVERY_CHECKS } from "./delivery-checks.ts";
+import { describeDownStore, describeUnloggedStore } from "./metrics/down-stores.ts";
 import { leaderAt } from "./metrics/role-history.ts";
 import {
   coalescedUpdates,
@@ -87,18 +88,26 @@ export function deliveriesOf(
     return [
       {
         system: spec.group ?? program.name,
-        isRequired: required.length > 0,
+        isRequired: updates.length === 0 ? required.length > 0 : updates.some(evidence.isDue),
         ...classify(groupBy(updates, nameOf), evidence),
       },
     ];
   });
 }
 
-/** Returns the replicas of all stores with a log that the clients' updates can reach. */
-export function loggingReplicas(cluster: Cluster): Node[] {
-  return frontsIn(cluster)
+/**
+ * Explains why {@link deliveriesOf} leaves out a store that the clients can reach; undefined if it covers all.
+ *
+ * @param systems - Limits the question to these stores.
+ */
+export function whyUninspected(
+  cluster: Cluster,
+  systems?: ReadonlySet<string | undefined>,
+): string | undefined {
+  const replicas = frontsIn(cluster)
     .flatMap((front) => allDataBehind(front, cluster).flat())
-    .filter(({ program }) => program.commands !== undefined);
+    .filter(({ spec }) => systems?.has(spec.group) !== false);
+  return describeUnloggedStore(replicas) ?? describeDownStore(replicas);
 }
 
 /** An update that is younger than this at the end of a run is in transit, not stuck, µs. */

@@ -25,32 +25,55 @@ export interface ForwardedUpdate {
   readonly to: NodeId;
   /** Indeterminate, in a process of its own, if the client's outcome says nothing about that store. */
   readonly update: Operation;
+  /** Why the outcome was replaced, if it was. */
+  readonly doubt?: string;
 }
 
-/** Returns the updates that reach the clients of another store, in order of invocation. Their keys are unchanged. */
+/**
+ * Returns the updates that reach the clients of another store, in order of invocation, with their keys as the stores know them.
+ *
+ * @param operations - All operations, with the key names of `withKeyNames`.
+ */
 export function forwardedUpdates(operations: readonly Operation[], cluster: Run): ForwardedUpdate[] {
   const routes = findRoutes(cluster);
   if (Array.from(routes.values()).every(({ targets }) => targets.length === 0)) return [];
   const frontOf = frontsOf(cluster);
-  const updates = operations.filter(isUpdate);
-  const writers = Array.from(new Set(updates.map(frontOf)), (front) => routes.get(front)!);
-  const writersOf = groupBy(
-    writers.flatMap(({ store, targets }) =>
-      [store, ...targets.map((one) => one.store)].map((to) => ({ to, from: store })),
-    ),
-    ({ to }) => to,
-  );
-  let process = operations.reduce((max, one) => Math.max(max, one.process), 0);
-  return updates.flatMap((update) => {
+  const plainKey = plainKeys(cluster);
+  const updates = operations.filter(isUpdate).map((one) => ({ ...one, key: plainKey(one.key!) }));
+  const slotOf = (store: string, { key }: Operation): string => store + key!;
+  const sources = new Map<string, Set<string>>();
+  for (const update of updates) {
     const { store, targets } = routes.get(frontOf(update))!;
-    return targets.map(({ to, store: target, isMandatory }) => {
-      // A compare-and-set is executed again, and can find another value if the store has other writers.
-      const isCertain =
-        isMandatory && (update.f !== "cas" || writersOf.get(target)!.every(({ from }) => from === store));
-      const isKept = isCertain || (update.type === "fail" && update.error !== undefined);
-      return { to, update: isKept ? update : { ...update, type: "info", output: null, process: ++process } };
-    });
-  });
+    for (const slot of [store, ...targets.map((one) => one.store)].map((one) => slotOf(one, update)))
+      sources.set(slot, (sources.get(slot) ?? new Set<string>()).add(store));
+  }
+  let process = operations.reduce((max, one) => Math.max(max, one.process), 0);
+  return updates.flatMap((update) =>
+    routes.get(frontOf(update))!.targets.map(({ to, store, isMandatory }): ForwardedUpdate => {
+      const isRejected = update.type === "fail" && update.error !== undefined;
+      // A compare-and-set is executed again, and can find another value if the key has other writers.
+      const isContended = update.f === "cas" && sources.get(slotOf(store, update))!.size > 1;
+      if (isRejected || (isMandatory && !isContended)) return { to, update };
+      const doubt = isMandatory
+        ? "a forwarded compare-and-set is executed again on a key that has other writers, so its outcome in this store is unknown"
+        : "a call's `share` or `only` forwards only some updates to this store, so a read need not return the latest one";
+      return { to, update: { ...update, type: "info", output: null, process: ++process }, doubt };
+    }),
+  );
+}
+
+/** Explains why some of the reads cannot be classified as fresh or stale; undefined if all can. */
+export function whyStalenessIsUnknown(
+  reads: readonly Operation[],
+  all: readonly Operation[],
+  cluster: Run,
+): string | undefined {
+  const nameOf = keyNames(cluster);
+  const doubts = new Map<string | undefined, string>();
+  for (const { to, update, doubt } of forwardedUpdates(all, cluster))
+    if (doubt !== undefined) doubts.set(nameOf(update.key!, to), doubt);
+  const read = doubts.size === 0 ? undefined : reads.find(({ f, key }) => f === "read" && doubts.has(key));
+  return read && doubts.get(read.key);
 }
 
 /** Adds the updates that are forwarded to each store to its operations. */
@@ -64,6 +87,7 @@ export function storesWithForwarded(
     const added = Array.from(store.replicas).flatMap((id) => forwarded.get(id) ?? []);
     return {
       ...store,
+      doubt: added.find(({ doubt }) => doubt !== undefined)?.doubt,
       operations: merge(
         store.operations,
         added.map(({ update }) => update),
@@ -78,12 +102,12 @@ export function storesWithForwarded(
  * @param operations - All operations, with the key names of `withKeyNames`.
  */
 export function withForwarded(operations: readonly Operation[], cluster: Run): readonly Operation[] {
-  const [nameOf, plainKey] = [keyNames(cluster), plainKeys(cluster)];
+  const nameOf = keyNames(cluster);
   return merge(
     operations,
     forwardedUpdates(operations, cluster).map(({ to, update }) => ({
       ...update,
-      key: nameOf(plainKey(update.key!), to),
+      key: nameOf(update.key!, to),
     })),
   );
 }

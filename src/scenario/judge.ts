@@ -100,11 +100,11 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
   const history = valuesOf(cluster.history);
   const operations = toOperations(history);
   const counted = cluster.observer instanceof RunMetrics ? cluster.observer : undefined;
-  const stores = storesWithForwarded(storesOf(scenario, cluster, operations), operations, cluster);
+  const named = withKeyNames(operations, cluster);
+  const stores = storesWithForwarded(storesOf(scenario, cluster, operations), named, cluster);
   const asked = done ? checksAskedFor(scenario.claims) : [];
   const names = [...new Set([...scenario.checks, ...asked])];
   const untilUs = done ? cluster.spec.untilUs : cluster.nowUs;
-  const named = withKeyNames(operations, cluster);
   const judged = runChecks(names, { cluster, counted, stores, operations: named, untilUs, ...options });
   const checks = judged
     .filter(({ name }) => scenario.checks.includes(name))

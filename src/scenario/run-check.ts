@@ -6,8 +6,7 @@ import type { RunMetrics } from "../metrics/index.ts";
 import { CONVERGENCE, judgementOf, levelNamesOf, NO_HISTORY, type CheckResult } from "./checks.ts";
 import { judgeConvergence } from "./convergence.ts";
 import { DELIVERY_CHECKS } from "./delivery-checks.ts";
-import { deliveriesOf, isUpdate, judgeDelivery, type Delivery, loggingReplicas } from "./delivery.ts";
-import { describeDownStore } from "./metrics/down-stores.ts";
+import { deliveriesOf, isUpdate, judgeDelivery, type Delivery, whyUninspected } from "./delivery.ts";
 import { replicaSetsOf } from "./published-stores.ts";
 import { frontsOf, type Store } from "./stores.ts";
 
@@ -45,7 +44,7 @@ export function runChecks(names: readonly string[], run: CheckedRun): CheckResul
   return names.map((name) => {
     if (name.includes("/")) return { name, ...findViolation(name, run.cluster) };
     if (!isCounted && Object.hasOwn(DELIVERY_CHECKS, name))
-      return { name, ...judgeDelivery(name, deliveries(), describeDownStore(loggingReplicas(run.cluster))) };
+      return { name, ...judgeDelivery(name, deliveries(), whyUninspected(run.cluster)) };
     if (isCounted && name !== CONVERGENCE) return { name, verdict: "inapplicable", why: NO_HISTORY };
     if (name === CONVERGENCE) return { name, ...worstOf(judgeCopies(run), name, run) };
     const found = run.stores.flatMap((store, index): Finding[] => {
@@ -114,7 +113,7 @@ function keepsNothing(program: string): Found {
 
 function judgeLevels(
   names: readonly string[],
-  { operations, kind, replicas }: Store,
+  { operations, kind, replicas, doubt }: Store,
   { cluster, shouldStop }: CheckedRun,
 ): Readonly<Record<string, Found>> {
   if (names.length === 0) return {};
@@ -129,7 +128,11 @@ function judgeLevels(
     callerOf: nameCallers(cluster),
     ...(shouldStop === undefined ? {} : { shouldStop }),
   });
-  return Object.fromEntries(names.map((name) => [name, toFound(results[name]!, cluster)]));
+  const resultOf = (name: string): LevelResult =>
+    doubt !== undefined && results[name]!.verdict === "valid"
+      ? { verdict: "unknown", why: doubt }
+      : results[name]!;
+  return Object.fromEntries(names.map((name) => [name, toFound(resultOf(name), cluster)]));
 }
 
 function toFound({ verdict, why, witness }: LevelResult, cluster: Cluster): Found {

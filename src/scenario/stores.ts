@@ -14,6 +14,8 @@ export interface Store {
   /** The nodes that keep the data which its clients see: its own, or those of the systems that it calls. */
   readonly replicas: ReadonlySet<NodeId>;
   readonly operations: readonly Operation[];
+  /** Why these operations can prove a violation, but not its absence. */
+  readonly doubt?: string | undefined;
 }
 
 type Nodes = Pick<Cluster, "nodes">;
@@ -214,7 +216,10 @@ export function clientsOfStores(cluster: Nodes): ReadonlySet<NodeId> {
 }
 
 /** Operations with the names that their keys have among all systems. */
-export function withKeyNames(operations: readonly Operation[], cluster: Cluster): readonly Operation[] {
+export function withKeyNames(
+  operations: readonly Operation[],
+  cluster: Pick<Cluster, "nodes" | "history">,
+): readonly Operation[] {
   if (operations.length === 0 || calledSystems(cluster).size < 2) return operations;
   const nameOf = keyNames(cluster);
   return operations.map((operation) =>

@@ -60,13 +60,13 @@ describe("the readers of a store behind an outbox", () => {
     expect(metrics["returned-keys"]).toBe(1);
   });
 
-  it.each(["0.01%", "99.99%"])("may or may not see a write that is forwarded with a share of %s", (share) => {
+  it.each(["0.01%", "99.99%"])("cannot be checked if writes are forwarded with a share of %s", (share) => {
     expect(
       outcome(`d: ${outbox("w")}, w: { calls: [{ to: v, share: ${share} }] }, v: ${STORE}`, steps),
-    ).toEqual(["valid", 0]);
+    ).toEqual(["unknown", null]);
   });
 
-  it("need not see a compare-and-set that finds the value of another writer", () => {
+  it("cannot be checked if a compare-and-set meets another writer of its key", () => {
     expect(
       outcome(DIRECT, [
         ["d", "write: [x, 1]"],
@@ -74,7 +74,17 @@ describe("the readers of a store behind an outbox", () => {
         ["d", "cas: [x, 1, 2]"],
         ["v", "read: x"],
       ]),
-    ).toEqual(["valid", 0]);
+    ).toEqual(["unknown", null]);
+  });
+
+  it("miss a compare-and-set although another key has its own writer", () => {
+    const all = [
+      ["d", "write: [x, 1]"],
+      ["d", "cas: [x, 1, 2]"],
+      ["v", "read: x"],
+      ["v", "write: [y, 5]"],
+    ] as const;
+    expect(outcome(DIRECT, all, CUT)).toEqual(["invalid", 1]);
   });
 });
 

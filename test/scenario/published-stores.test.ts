@@ -105,3 +105,29 @@ describe("a dual write", () => {
     expect(outcome(all, clients)).toEqual(["valid", 0]);
   });
 });
+
+describe("a store without a log beside one with a log", () => {
+  const run = (program: string, faults: string) =>
+    resultOf(
+      open(`lightcone: 1
+title: A store without a log
+services: { d: ${outbox("q")}, q: { program: queue, calls: v, durable: false, delay: 1s }, v: { program: ${program}, nodes: 3 } }
+clients: { ${WRITER} }
+faults: [${faults}]
+run: { until: 20s }
+checks: [delivered, delivered-once]
+metrics: [discarded, updates lost, updates lost of d]`),
+    );
+  const CRASH = "{ at: 5.5s, crash: q1, for: 1s }";
+
+  it.each(["quorum", "abd", "causal", "multi-paxos"])("leaves delivery to %s unknown", (program) => {
+    const { checks, metrics } = run(program, CRASH);
+    expect(checks.map(({ verdict }) => verdict)).toEqual(["unknown", "unknown"]);
+    expect(checks[0]!.why).toContain('"v"');
+    expect(metrics).toEqual({ discarded: null, "updates lost": null, "updates lost of d": 0 });
+  });
+
+  it("differs from a store with a log, which shows the loss", () => {
+    expect(run("raft", CRASH).metrics).toEqual({ discarded: 1, "updates lost": 1, "updates lost of d": 0 });
+  });
+});

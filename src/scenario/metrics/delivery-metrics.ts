@@ -1,6 +1,5 @@
-import type { Node } from "../../cluster/index.ts";
-import { deliveriesOf, loggingReplicas, type Delivery } from "../delivery.ts";
-import { unknownIfDown } from "./down-stores.ts";
+import { deliveriesOf, whyUninspected, type Delivery } from "../delivery.ts";
+import { unknownIfUninspected } from "./down-stores.ts";
 import type { Metric, RunView } from "./metric.ts";
 
 /** The fate of messages and other updates behind caches, queues and services. */
@@ -23,7 +22,7 @@ function count(
   what: keyof Pick<Delivery, "lost" | "doubled" | "reordered">,
   says: string,
 ): Metric {
-  return unknownIfDown(replicasInScope, {
+  return unknownIfUninspected(whyIncomplete, {
     name,
     unit: "",
     says: `${says} In each system with a log that clients' updates reach, or in one: \`${name} of bank\`.`,
@@ -44,7 +43,7 @@ function count(
   });
 }
 
-function replicasInScope({ cluster, replicas }: RunView): Node[] {
+function whyIncomplete({ cluster, replicas }: RunView): string | undefined {
   const stores = replicas && new Set(Array.from(replicas, (id) => cluster.nodes[id]!.spec.group));
-  return loggingReplicas(cluster).filter(({ spec }) => stores?.has(spec.group) !== false);
+  return whyUninspected(cluster, stores);
 }

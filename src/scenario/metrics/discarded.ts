@@ -5,11 +5,17 @@ import { acknowledgedAt, appliedUpdates, deliveriesOf, isUpdate, type AppliedUpd
 import { coalescedUpdates, operationNames, pendingUpdates, updateName } from "../pending-updates.ts";
 import { publishedTo } from "../published-stores.ts";
 import { calledReplicas, dataOf, frontsIn, frontsOf, keyNames } from "../stores.ts";
-import { unknownIfDown, unknownIfSkipped } from "./down-stores.ts";
+import {
+  describeDownStore,
+  describeUnloggedStore,
+  unknownIfSkipped,
+  unknownIfUninspected,
+} from "./down-stores.ts";
+import { discardsOf } from "./recovery-evidence.ts";
 import type { RunView } from "./metric.ts";
 
 /** Updates that write the same value to the same key are matched by count. */
-const missingUpdates = unknownIfDown(reachedStores, {
+const missingUpdates = unknownIfUninspected(whyIncomplete, {
   name: "discarded",
   unit: "",
   says:
@@ -36,6 +42,13 @@ const missingUpdates = unknownIfDown(reachedStores, {
 });
 
 export const discarded = unknownIfSkipped(missingUpdates);
+
+/** Without a log, an update that was dropped on its way to the store cannot be found. */
+function whyIncomplete(view: RunView): string | undefined {
+  const stores = reachedStores(view);
+  const hasDrops = discardsOf(view.cluster).some((one) => one.discarded + one.unflushed > 0);
+  return describeDownStore(stores) ?? (hasDrops ? describeUnloggedStore(stores) : undefined);
+}
 
 /** Returns the replicas that store the data of the view's clients. */
 function storesOfClients({ cluster, clients }: RunView): Node[] {

@@ -13,17 +13,30 @@ export function describeDownStore(replicas: readonly Node[]): string | undefined
   return `${store} is down or paused at the end, so its data cannot be inspected. End the fault before the run ends`;
 }
 
-/** Wraps a count that inspects running stores, so that it is unknown instead of 0 if one of the stores is down. */
-export function unknownIfDown(replicasOf: (view: RunView) => readonly Node[], metric: Metric): Metric {
+/** Explains that a store does not expose a log of its updates; undefined if every store among `replicas` does. */
+export function describeUnloggedStore(replicas: readonly Node[]): string | undefined {
+  const unlogged = replicas.find(
+    ({ program }) => program.contents !== undefined && program.commands === undefined,
+  );
+  if (unlogged === undefined) return undefined;
+  const { spec, program } = unlogged;
+  return `the updates that ${spec.group === undefined ? "the store" : `"${spec.group}"`} applied cannot be listed, because the model of \`${program.name}\` exposes no log`;
+}
+
+/** Wraps a count that inspects stores, so that it is unknown instead of 0 if `whyUninspected` names a store that it misses. */
+export function unknownIfUninspected(
+  whyUninspected: (view: RunView) => string | undefined,
+  metric: Metric,
+): Metric {
   return {
     ...metric,
     says: `${metric.says} Unknown instead of 0 if a store has no running node at the end.`,
     compute(view) {
       const count = metric.compute(view);
-      return count === 0 && describeDownStore(replicasOf(view)) !== undefined ? null : count;
+      return count === 0 && whyUninspected(view) !== undefined ? null : count;
     },
     whyUnknown(view) {
-      const reason = describeDownStore(replicasOf(view));
+      const reason = whyUninspected(view);
       return reason !== undefined && (metric.compute(view) ?? 0) === 0 ? reason : undefined;
     },
   };

@@ -5,14 +5,14 @@ import { copiesOf, copiesWith, type Copy } from "../copies.ts";
 import { isUpdate } from "../delivery.ts";
 import { operationNames, pendingUpdates, updateName } from "../pending-updates.ts";
 import { calledReplicas, frontsIn, keyNames, reachedByEveryWrite } from "../stores.ts";
-import { unknownIfDown, unknownIfSkipped } from "./down-stores.ts";
+import { describeDownStore, unknownIfSkipped, unknownIfUninspected } from "./down-stores.ts";
 import type { RunView } from "./metric.ts";
 
 /**
  * Acknowledged updates that are certainly gone. Every rule counts from below: what may have been overwritten, removed or
  * taken away by somebody's right is not lost.
  */
-const missingUpdates = unknownIfDown(({ cluster }) => calledReplicas(cluster), {
+const missingUpdates = unknownIfUninspected(({ cluster }) => describeDownStore(calledReplicas(cluster)), {
   name: "lost-updates",
   unit: "",
   says:

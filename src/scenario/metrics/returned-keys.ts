@@ -2,6 +2,7 @@ import { groupBy } from "../../base/index.ts";
 import { withForwarded } from "../forwarded-updates.ts";
 import type { Metric } from "./metric.ts";
 import { findStale, staleReads } from "./stale-reads.ts";
+import { whyUnmeasured } from "./staleness-metrics.ts";
 
 export const returnedKeys: Metric = {
   name: "returned-keys",
@@ -12,6 +13,7 @@ export const returnedKeys: Metric = {
   hasWindow: true,
   needsHistory: true,
   scope: "clients",
+  whyUnknown: whyUnmeasured,
   compute(view) {
     if (staleReads.compute(view) === null) return null;
     const { cluster, operations, whole } = view;

@@ -2,7 +2,7 @@ import { countLeading } from "../../base/index.ts";
 import { measureStaleness } from "../../checkers/index.ts";
 import type { Operation } from "../../history/index.ts";
 import type { Metric } from "./metric.ts";
-import { measureWindow } from "./staleness-metrics.ts";
+import { measureWindow, whyUnmeasured } from "./staleness-metrics.ts";
 
 /** Reads of the past. A value that was written several times is attributed to the latest write that the read could have seen. */
 export const staleReads: Metric = {
@@ -15,6 +15,7 @@ export const staleReads: Metric = {
   hasWindow: true,
   needsHistory: true,
   scope: "clients",
+  whyUnknown: whyUnmeasured,
   compute(view) {
     const reads = measureWindow(view);
     const hasRead = ({ f, type }: Operation): boolean => (f === "read" || f === "txn") && type === "ok";
@@ -31,6 +32,7 @@ export const freshReads: Metric = {
   hasWindow: true,
   needsHistory: true,
   scope: "clients",
+  whyUnknown: whyUnmeasured,
   compute(view) {
     const reads = measureWindow(view).length;
     return reads === 0 ? null : 1 - staleReads.compute(view)! / reads;

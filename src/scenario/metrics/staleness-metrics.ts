@@ -1,7 +1,7 @@
 import { measureStaleness, type Staleness } from "../../checkers/index.ts";
 import type { Operation } from "../../history/index.ts";
 import { valueAt } from "../../base/index.ts";
-import { withForwarded } from "../forwarded-updates.ts";
+import { whyStalenessIsUnknown, withForwarded } from "../forwarded-updates.ts";
 import { clientsOfStores, hasNoStore } from "../stores.ts";
 import type { Metric, RunView } from "./metric.ts";
 import { summarize } from "./summary-statistics.ts";
@@ -40,15 +40,22 @@ function summary(
     hasWindow: true,
     needsHistory: true,
     scope: "clients",
+    whyUnknown: whyUnmeasured,
     compute: (view) => summarize(measureWindow(view).map(valueOf), statistic),
   };
 }
 
 /** Measures the view's reads of registers. The values that they returned may have been written by any client, at any time. */
 export function measureWindow(view: RunView): readonly Staleness[] {
+  if (whyUnmeasured(view) !== undefined) return [];
   if (view.whole === undefined) return measureOnce(view);
   const counted = new Set(view.operations);
   return measureOnce(view.whole).filter(({ read }) => counted.has(read));
+}
+
+/** Explains why the staleness of the view's reads is unknown, if it is. */
+export function whyUnmeasured({ cluster, operations, whole }: RunView): string | undefined {
+  return whyStalenessIsUnknown(operations, whole?.operations ?? operations, cluster);
 }
 
 const measured = new WeakMap<readonly Operation[], readonly Staleness[]>();

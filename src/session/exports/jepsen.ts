@@ -1,7 +1,13 @@
 import { counted, valuesOf } from "../../base/index.ts";
 import type { NodeId, Note, RecordedEntry } from "../../cluster/index.ts";
 import { microOperationsOf, toOperations, TRANSACTION, writeEdn, type Value } from "../../history/index.ts";
-import { clientsOfStores, forwardedUpdates, hasNoStore, keyNames } from "../../scenario/index.ts";
+import {
+  clientsOfStores,
+  forwardedUpdates,
+  hasNoStore,
+  keyNames,
+  withKeyNames,
+} from "../../scenario/index.ts";
 import { carriedLine } from "./carried-run.ts";
 import type { ExportFacts } from "./facts.ts";
 
@@ -26,7 +32,7 @@ export function* jepsenLines(facts: ExportFacts): Generator<string> {
   const copies = forwardedEntries(cluster);
   const entries = valuesOf(cluster.history)
     .flatMap((entry, index) => (clients.has(entry.node) ? [entry, ...(copies.get(index) ?? [])] : []))
-    .map((entry) => withKeyNames(entry, keyOf));
+    .map((entry) => renameKeys(entry, keyOf));
   const isKeyed = entries.every(({ key }) => key !== undefined);
   let next = 0;
   for (const entry of entries) {
@@ -55,7 +61,7 @@ function forwardedEntries(cluster: ExportFacts["cluster"]): ReadonlyMap<number, 
   const first = history.reduce((max, { process }) => Math.max(max, process), 0) + 1;
   const processes = new Map<string, number>();
   const copies = new Map<number, RecordedEntry[]>();
-  for (const { to, update } of forwardedUpdates(toOperations(history), cluster)) {
+  for (const { to, update } of forwardedUpdates(withKeyNames(toOperations(history), cluster), cluster)) {
     const name = `${to} ${update.process}`;
     if (!processes.has(name)) processes.set(name, first + processes.size);
     for (const index of [update.invokeEntry, update.completeEntry].filter((one) => one >= 0)) {
@@ -68,7 +74,7 @@ function forwardedEntries(cluster: ExportFacts["cluster"]): ReadonlyMap<number, 
 }
 
 /** Renames the key of an entry, or the keys of its micro-operations. */
-function withKeyNames(entry: RecordedEntry, keyOf: ReturnType<typeof keyNames>): RecordedEntry {
+function renameKeys(entry: RecordedEntry, keyOf: ReturnType<typeof keyNames>): RecordedEntry {
   const { f, key, value, node } = entry;
   if (key !== undefined) return { ...entry, key: keyOf(key, node) };
   const steps = f === TRANSACTION ? microOperationsOf(value) : undefined;
