@@ -26,5 +26,6 @@ claims:
   - { say: "A leader is elected within 350 ms of the start.", expect: "metric(time-to-leader) < 350ms" }
   - { say: "Nobody is elected before the shortest timeout has passed.", expect: "metric(time-to-leader) >= 150ms" }
   - { say: "The other nodes hear of it one message later.", expect: "metric(time-to-leader-heard) > metric(time-to-leader)" }
+  - { say: "With a latency of about 40 ms, three nodes become candidates, and one wins term 1.", with: { latency: "lognormal(40ms, 0.3)" }, expect: "candidates(1) == 3 and leaders() == 1 and metric(max-term) == 1" }
 lesson: ./first-election.md
 next: consensus/split-vote

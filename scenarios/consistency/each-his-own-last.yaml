@@ -40,6 +40,7 @@ claims:
   - { say: "Causality holds, and each client sees one order of all writes.", expect: "check(causal) == valid and check(causal-memory) == valid" }
   - { say: "But these orders differ.", expect: "check(causal-convergence) == invalid" }
   - { say: "The replicas hold different values in the end.", expect: "check(convergence) == invalid" }
+  - { say: "If bob writes at 150 ms, all replicas keep his value.", with: { bob: 150ms }, expect: 'answer(ann, 3) == "hill" and answer(bob, 3) == "hill" and check(convergence) == valid' }
 lesson: ./each-his-own-last.md
 next: consistency/lww-clock-skew
 view: { selected: n1 }

@@ -45,6 +45,12 @@ claims:
   - { say: "Later she sees the evening news again.", expect: 'answer(eve, 3) == "evening"' }
   - { say: "Monotonic reads is violated.", expect: "check(monotonic-reads) == invalid" }
   - { say: "Read your writes holds: eve has written nothing.", expect: "check(read-your-writes) == valid" }
+  - say: With a token and with n1 cut off from the other replicas, the second read waits for n1 to restart.
+    with:
+      session: token
+      faults: [{ at: 150ms, cut: [n1, [n2, n3]] }, { at: 350ms, crash: n1, for: 1s }]
+      run.until: 2s
+    expect: 'answer(eve, 2) == "evening" and metric(read latency max) == 1130ms'
 lesson: ./time-runs-backwards.md
 next: consistency/reply-before-question
 view: { selected: n2 }

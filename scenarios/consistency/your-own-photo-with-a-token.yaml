@@ -42,6 +42,9 @@ claims:
   - { say: "n2 let the read wait for the write, for more than 150 ms.", expect: "count(session-waits) == 1 and metric(read latency mean, from=290ms, to=320ms) > 150ms" }
   - { say: "A session that has seen nothing does not wait.", expect: "metric(read latency mean, from=340ms) < 15ms" }
   - { say: "Read your writes holds, and so does causal consistency.", expect: "check(read-your-writes) == valid and check(causal) == valid" }
+  - say: If n1 crashes after it has passed the write on, c1 still reads its photo.
+    with: { faults: [{ at: 250ms, crash: n1 }] }
+    expect: 'answer(c1, 2) == "beach" and check(read-your-writes) == valid'
 lesson: ./your-own-photo-with-a-token.md
 next: consistency/time-runs-backwards
 view: { selected: n2 }

@@ -42,7 +42,7 @@ predict:
 claims:
   - { say: "n2 takes over with n3's promise.", expect: "leader(at=2s) == n2 and count(failover) == 1" }
   - { say: "n3 refuses n1, which steps down. One primary is left.", expect: "count(fenced) >= 1 and leaders(at=1.5s) == 1 and role(n1, at=1.5s) == backup" }
-  - { say: "c1's write and read at n1 are not answered.", expect: "outcome(c1, 2) == info and outcome(c1, 3) == fail" }
+  - { say: "c1's write and read at n1 do not succeed.", expect: "outcome(c1, 2) == info and outcome(c1, 3) == fail" }
   - { say: "c2's write is acknowledged, and it stays.", expect: "outcome(c2, 1) == ok and answer(c2, 2) == 2 and answer(c2, 3) == 2" }
   - { say: "All answers together fit a single register.", expect: "check(linearizable) == valid" }
 lesson: ./fencing.md

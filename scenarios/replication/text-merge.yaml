@@ -44,7 +44,8 @@ predict:
 claims:
   - { say: "During the partition each client sees only its own words.", expect: 'answer(c1, 4) == "Hello my dear!" and answer(c2, 3) == "Hello old friend!"' }
   - { say: "After the partition both see all words, and each client's words stay together.", expect: 'answer(c1, 5) == "Hello my dear old friend!" and answer(c2, 4) == answer(c1, 5)' }
-  - { say: "A deletion and a concurrent insertion in front of it both take effect.", expect: 'answer(c3, 2) == "Ahoy,  my dear old friend!"' }
+  - { say: "A deletion and an insertion in front of it 10 ms later both take effect.", expect: 'answer(c3, 2) == "Ahoy,  my dear old friend!"' }
   - { say: "No character is lost, and all replicas agree.", expect: "metric(lost-updates) == 0 and check(convergence) == valid" }
+  - { say: "The result is the same if the deletion and the insertion are concurrent.", with: { "workload.script[10].at": 3.2s }, expect: 'answer(c3, 2) == "Ahoy,  my dear old friend!" and check(convergence) == valid' }
 lesson: ./text-merge.md
 next: consistency/cp-partition

@@ -1,7 +1,7 @@
 lightcone: 1
 title: A commit waits for the clock
 concept: transactions
-summary: A commit is acknowledged only when its timestamp has passed on every clock. So timestamps follow the real order of events.
+summary: A commit is acknowledged only when its timestamp has certainly passed. So timestamps follow the real order of events.
 also: [commit wait, TrueTime, Spanner, external consistency]
 cluster:
   nodes: 2
