@@ -174,3 +174,20 @@ run: { until: 5s }`;
     );
   },
 );
+
+it("warns about a compare-and-set that a queue or stream can redeliver forever", () => {
+  const warnings = (front: string, mix = "{ write: 1, cas: 1 }"): readonly string[] =>
+    warningsOf(
+      open(`lightcone: 1
+title: T
+services: { q: ${front}, w: { work: 1ms, calls: db }, db: { program: single-node, nodes: 1 } }
+clients: { p: { calls: q, rate: 10/s, keys: 100, mix: ${mix} } }
+run: { until: 1s }
+`),
+    );
+  const blocked = [expect.stringContaining('which "q" repeats without limit')];
+  expect(warnings("{ program: queue, calls: w }")).toEqual(blocked);
+  expect(warnings("{ program: stream, groups: { g: { calls: w } } }")).toEqual(blocked);
+  expect(warnings("{ program: queue, calls: w, deliveries: 3 }")).toEqual([]);
+  expect(warnings("{ program: queue, calls: w }", "{ write: 1 }")).toEqual([]);
+});

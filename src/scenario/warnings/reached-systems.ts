@@ -37,18 +37,17 @@ function passesTo({ program, settings }: System, isRead: boolean): readonly stri
     .map(({ to }) => to);
 }
 
-/** Returns the systems that refuse the operation `f` and that it can reach, even after its acknowledgment. */
-export function findRefusers(asked: System, f: string, systems: readonly System[]): System[] {
+/** Returns the systems that the operation `f` can reach, even after its acknowledgment. It stops at a system that refuses it. */
+export function eventuallyReached(asked: System, f: string, systems: readonly System[]): System[] {
   const kind = f === "read" ? "reads" : "writes";
-  const refuses = (system: System): boolean => refusedBy(system).operations.includes(f);
   const reached = new Set([asked]);
   for (const system of reached) {
-    if (refuses(system)) continue;
+    if (refusedBy(system).operations.includes(f)) continue;
     const { program, options } = system.settings;
     for (const { system: to, only = kind, share } of programs[program]!.calls(options))
       if (only === kind && share !== 0) reached.add(systems.find(({ name }) => name === to)!);
   }
-  return Array.from(reached).filter(refuses);
+  return Array.from(reached);
 }
 
 /** The operations that a system always refuses, and the setting that causes this, if any. */

@@ -10,7 +10,7 @@ import { ineffectiveFaults } from "./ineffective-faults.ts";
 import { ineffectiveSettings } from "./ineffective-settings.ts";
 import { metricWarningsOf } from "./metric-warnings.ts";
 import { minLatencies } from "./min-latency.ts";
-import { findRefusers, reachedSystems, refusedBy } from "./reached-systems.ts";
+import { eventuallyReached, reachedSystems, refusedBy } from "./reached-systems.ts";
 import { isService, isSystem, settingsOf, Topology } from "./topology.ts";
 
 type MinLatency = ReturnType<typeof minLatencies>;
@@ -35,6 +35,7 @@ export function warningsOf(
   const warnings = [
     ...topology.groups.flatMap((group) => [
       ...refusals(group, topology),
+      ...poisonousCas(group, topology),
       ...shortTimeouts(group, topology, minLatency),
       ...idlePartitions(group, topology),
       ...synchronizedClients(group, topology, minLatency),
@@ -156,6 +157,22 @@ function repeatedCas(system: System, topology: Topology): string[] {
   ];
 }
 
+/** Warns about a queue or stream that redelivers a failed compare-and-set without limit. */
+function poisonousCas(group: ClientGroup, topology: Topology): string[] {
+  if (![...topology.operationsOf(group)].some((f) => f === "cas" || f === "update")) return [];
+  const reachedFrom = (system: System): System[] => eventuallyReached(system, "cas", topology.systems);
+  const canFail = (system: System): boolean =>
+    system.program.contents !== undefined && !refusedBy(system).operations.includes("cas");
+  return reachedFrom(topology.systemNamed(group.calls)).flatMap((system) => {
+    const { deliveries = Infinity } = system.settings.options as { readonly deliveries?: number };
+    if (system.program.answersFirst !== true || deliveries < Infinity || !reachedFrom(system).some(canFail))
+      return [];
+    return [
+      `A compare-and-set that finds another value is a failed delivery, which "${system.name}" repeats without limit, so it can block the messages behind it. Remove cas and update from \`${group.path.join(".")}.mix\`.`,
+    ];
+  });
+}
+
 /** A cache whose entries are over before the next one could be fetched. */
 function shortLives(
   { name, program, path, settings: { options } }: System,
@@ -258,7 +275,9 @@ function refusals(group: ClientGroup, topology: Topology): string[] {
   const asked = topology.systemNamed(group.calls);
   return [...topology.operationsOf(group)].flatMap((f) => {
     const refusers = (f === "update" ? ["read", "cas"] : [f]).flatMap((part) =>
-      findRefusers(asked, part, topology.systems),
+      eventuallyReached(asked, part, topology.systems).filter((system) =>
+        refusedBy(system).operations.includes(part),
+      ),
     );
     return [...new Set(refusers)].map((system) => {
       const { name, program } = system;
