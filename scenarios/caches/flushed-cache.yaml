@@ -24,5 +24,6 @@ claims:
   - { say: "With single flight, the site recovers.", with: { singleFlight: true }, expect: "metric(comes-back) == 1" }
   - { say: "Then the cache is as good as before.", with: { singleFlight: true }, expect: "metric(hit-ratio, from=50s) > 0.95" }
   - { say: "It sends about 2,600 reads after the purge.", with: { singleFlight: true }, expect: "metric(cache fetches, from=25s) > 2500 and metric(cache fetches, from=25s) < 2700" }
+  - { say: "No request fails, and the latency is back to normal after about 14 s.", with: { singleFlight: true }, expect: "metric(operations fail) == 0 and metric(recovery-time) > 13s and metric(recovery-time) < 15s" }
 lesson: ./flushed-cache.md
 next: caches/everything-ends-at-once

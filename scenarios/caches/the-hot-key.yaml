@@ -20,6 +20,7 @@ claims:
   - { say: "Spread at random, all are quick.", with: { rule: random }, expect: "metric(latency p99, from=5s) < 20ms" }
   - { say: "The price: cold misses double the requests to the database, although nothing is evicted.", with: { rule: random }, expect: "metric(cache fetches) > 1200 and metric(cache evictions) == 0" }
   - { say: "With consistent hashing, the database gets fewer than 700 requests.", expect: "metric(cache fetches) < 700" }
+  - { say: "With a fifth cache, the first one still serves more than 1,050 requests a second, and the p99 latency stays above 0.2 s.", with: { services.cache.replicas: 5 }, expect: "metric(cache hits of cache1, from=5s) > 5250 and metric(latency p99, from=5s) > 200ms" }
 lesson: ./the-hot-key.md
 next: caches/the-stale-set-race
 view: { selected: gateway1 }

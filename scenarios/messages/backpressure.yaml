@@ -27,5 +27,6 @@ claims:
   - { say: "The first queue fills within two seconds.", expect: "metric(longest queue, node=incoming, from=8s, to=10s) == 50" }
   - { say: "A second after the slowdown ends, throughput is back to normal.", expect: "metric(throughput, from=15s, to=16s) > 90/s" }
   - { say: "Nothing is lost.", expect: "metric(updates lost) == 0" }
+  - { say: "The queues have drained 2.6 s after the slowdown ends.", expect: "metric(recovery-time) == 2.6s" }
 lesson: ./backpressure.md
 next: messages/poison-message

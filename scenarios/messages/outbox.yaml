@@ -1,7 +1,7 @@
 lightcone: 1
 title: Written once, and told from there
 concept: messages
-summary: The shop writes the order and the news of it together. Whoever dies on the way, the warehouse hears of every order, once.
+summary: The shop writes the order and the news of it together. Despite three crashes, the warehouse receives every stored order and carries it out once.
 also: [transactional outbox, change data capture, cdc, exactly once, idempotent consumer]
 services:
   shop: { replicas: 2, slots: 20, work: 1ms, calls: database }

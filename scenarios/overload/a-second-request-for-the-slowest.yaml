@@ -19,5 +19,6 @@ claims:
   - { say: "In the busy hour, the median latency without hedging is below 30 ms, and the p90 is above 50 ms.", with: { load: 2000/s }, expect: "metric(latency p50) < 30ms and metric(latency p90) > 50ms" }
   - { say: "With a second request after 5 ms the busy hour is an outage.", with: { load: 2000/s, hedge: { after: 5ms } }, expect: "metric(latency p50) > 1s" }
   - { say: "A hedge after 50 ms also causes an outage in the busy hour.", with: { load: 2000/s, hedge: { after: 50ms } }, expect: "metric(latency p50) > 1s" }
+  - { say: "So does a hedge after 140 ms, the busy hour's 95th percentile.", with: { load: 2000/s, hedge: { after: 140ms } }, expect: "metric(latency p50, from=10s, to=11s) > 1s" }
 lesson: ./a-second-request-for-the-slowest.md
 next: overload/two-choices

@@ -1,7 +1,7 @@
 lightcone: 1
 title: One slow call empties the site
 concept: overload
-summary: One page in twenty shows reviews. The reviews stand still, and three seconds later no page is served at all.
+summary: One page in twenty shows reviews. The reviews stand still, and within two seconds no page is served at all.
 also: [bulkhead, thread pool exhaustion, cascading failure, connection pool]
 services:
   site: { slots: 20, work: 20ms, calls: [{ to: reviews, share: 5%, policy: { timeout: 30s } }] }
@@ -21,5 +21,6 @@ claims:
   - { say: "If the site waits for 200 ms, 19 of 20 pages are served.", with: { wait: 200ms }, expect: "metric(operations ok, from=8s, to=18s) > metric(operations, from=8s, to=18s) * 0.94" }
   - { say: "The same if at most five pages may wait for reviews.", with: { room: 5 }, expect: "metric(operations ok, from=8s, to=18s) > metric(operations, from=8s, to=18s) * 0.94" }
   - { say: "The same if a page that waits needs no thread.", with: { services.site.holds: false }, expect: "metric(operations ok, from=8s, to=18s) > metric(operations, from=8s, to=18s) * 0.94" }
+  - { say: "No page is served from 1.5 s after the reviews stop until they resume.", expect: "metric(throughput, from=6.5s, to=20s) == 0/s" }
 lesson: ./one-slow-call-empties-the-site.md
 next: overload/a-breaker-opens-on-a-healthy-service

@@ -22,6 +22,7 @@ claims:
   - { say: "With fair queueing, no request of the small customer fails.", with: { queue: fair }, expect: "metric(operations fail of small) == 0" }
   - { say: "Its median latency rises from 38 ms to 46 ms.", with: { queue: fair }, expect: "metric(latency p50 of small, to=10s) > 37.5ms and metric(latency p50 of small, from=10s, to=20s) < 46.5ms" }
   - { say: "A limit for each customer protects both.", with: { limit: { rate: 120/s, per: tenant } }, expect: "metric(operations fail of small) == 0 and metric(operations ok of big, from=12s, to=20s) > 900" }
+  - { say: "The burn rate alert fires at 37 s, 27 s into the incident.", expect: "metric(time-to-detect 1h) == 27s" }
 lesson: ./the-noisy-neighbour.md
 next: overload/twice-the-limit
 view: { from: 8s }

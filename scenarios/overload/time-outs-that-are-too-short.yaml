@@ -17,5 +17,6 @@ claims:
   - { say: "200 ms are enough, too.", with: { timeout: 200ms }, expect: "metric(operations fail) < 50" }
   - { say: "With 100 ms more than half of the searches fail.", with: { timeout: 100ms }, expect: "metric(operations fail) > metric(operations ok)" }
   - { say: "With 80 ms nearly all of them fail, and the service has never been so busy.", with: { timeout: 80ms }, expect: "metric(operations fail) > metric(operations ok) * 20 and metric(utilization) > 0.95" }
+  - { say: "With cancellation, less than 1% of the searches fail at 80 ms.", with: { timeout: 80ms, services.search.cancels: true, clients.people.policy.cancels: true }, expect: "metric(operations fail) < metric(operations) * 0.01" }
 lesson: ./time-outs-that-are-too-short.md
 next: overload/everybody-comes-back-at-once
