@@ -8,7 +8,8 @@ import { findDifference } from "./difference.ts";
 import { copyOf } from "./metrics/follow-up.ts";
 import { pendingUpdates, updatedKeys } from "./pending-updates.ts";
 import type { Verdict } from "./scenario.ts";
-import { callsOf, plainKeys } from "./stores.ts";
+import { plainKeys } from "./store-histories.ts";
+import { callsOf } from "./stores.ts";
 
 /** Empty replicas are equal whatever the store does. */
 const NO_KEYS = { verdict: "inapplicable", why: "no replica that is up holds a key" } as const;

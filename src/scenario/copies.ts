@@ -2,7 +2,8 @@ import { valuesOf } from "../base/index.ts";
 import type { Cluster, NodeId } from "../cluster/index.ts";
 import type { Value } from "../history/index.ts";
 import { replicaSplitter } from "./published-stores.ts";
-import { calledReplicas, dataOf, frontsIn, keyNames } from "./stores.ts";
+import { keyNames } from "./store-histories.ts";
+import { calledReplicas, dataOf, frontsIn } from "./stores.ts";
 
 /** The keys and values of one replica that is up, as its program gives them. */
 export interface Copy {

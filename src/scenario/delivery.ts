@@ -12,7 +12,8 @@ import {
   type UpdateCounts,
 } from "./pending-updates.ts";
 import type { Verdict } from "./scenario.ts";
-import { allDataBehind, frontsIn, frontsOf, reachedByEveryWrite } from "./stores.ts";
+import { frontsOf } from "./store-histories.ts";
+import { allDataBehind, frontsIn, reachedByEveryWrite } from "./stores.ts";
 
 /**
  * The outcome of the clients' updates in one store. An update is identified by its operation, key and value. Updates that share all

@@ -6,16 +6,8 @@ import { groupBy } from "../base/index.ts";
 import type { Cluster, NodeId } from "../cluster/index.ts";
 import type { Operation } from "../history/index.ts";
 import { isUpdate } from "./delivery.ts";
-import {
-  allDataBehind,
-  calledReplicas,
-  frontsIn,
-  frontsOf,
-  keyNames,
-  plainKeys,
-  reachedByEveryWrite,
-  type Store,
-} from "./stores.ts";
+import { frontsOf, keyNames, plainKeys, type Store } from "./store-histories.ts";
+import { allDataBehind, calledReplicas, frontsIn, reachedByEveryWrite } from "./stores.ts";
 
 type Run = Pick<Cluster, "nodes" | "history">;
 

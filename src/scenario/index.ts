@@ -87,7 +87,8 @@ export {
 } from "./setting-conflicts.ts";
 export { parseQuantity, settingQuantities, type SettingQuantity } from "./setting-unit.ts";
 export { settablePaths, type SettingText } from "./settings.ts";
-export { calledReplicas, clientsOfStores, hasNoStore, keyNames, withKeyNames } from "./stores.ts";
+export { clientsOfStores, keyNames, withKeyNames } from "./store-histories.ts";
+export { calledReplicas, hasNoStore } from "./stores.ts";
 export { callsBetween, clientGroupsOf, systemsOf } from "./systems.ts";
 export { storeFacts } from "./store-facts.ts";
 export { verify, type Verification } from "./verify.ts";

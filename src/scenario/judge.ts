@@ -41,7 +41,8 @@ import { storesWithForwarded } from "./forwarded-updates.ts";
 import { findSkippedChecks } from "./skipped-checks.ts";
 import type { Outcomes } from "./metrics/operation-metrics.ts";
 import { findStalledDeliveries } from "./stalled-deliveries.ts";
-import { hasUnstoredWrites, storesOf, withKeyNames, workloadKinds } from "./stores.ts";
+import { storesOf, withKeyNames, workloadKinds } from "./store-histories.ts";
+import { hasUnstoredWrites } from "./stores.ts";
 import { summarizeRun, type Summary } from "./summary.ts";
 
 const NOT_OVER = "the run is not over";

@@ -8,7 +8,8 @@ import {
   type PendingUpdate,
 } from "../cluster/index.ts";
 import { valueText, type Operation } from "../history/index.ts";
-import { allDataBehind, frontsIn, frontsOf, plainKeys } from "./stores.ts";
+import { frontsOf, plainKeys } from "./store-histories.ts";
+import { allDataBehind, frontsIn } from "./stores.ts";
 
 /** Number of updates by {@link updateName}. Several updates share a name if they write the same value to the same key. */
 export type UpdateCounts = ReadonlyMap<string, number>;

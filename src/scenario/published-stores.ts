@@ -1,6 +1,7 @@
 import { groupBy } from "../base/index.ts";
 import type { Cluster, Node } from "../cluster/index.ts";
-import { allDataBehind, reachedByEveryWrite, type Store } from "./stores.ts";
+import type { Store } from "./store-histories.ts";
+import { allDataBehind, reachedByEveryWrite } from "./stores.ts";
 
 type Nodes = Pick<Cluster, "nodes">;
 type ReplicaSet = Omit<Store, "kind">;

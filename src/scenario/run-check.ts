@@ -8,7 +8,7 @@ import { judgeConvergence } from "./convergence.ts";
 import { DELIVERY_CHECKS } from "./delivery-checks.ts";
 import { deliveriesOf, isUpdate, judgeDelivery, type Delivery, whyUninspected } from "./delivery.ts";
 import { replicaSetsOf } from "./published-stores.ts";
-import { frontsOf, type Store } from "./stores.ts";
+import { frontsOf, type Store } from "./store-histories.ts";
 
 /** The input of checks. */
 interface CheckedRun {

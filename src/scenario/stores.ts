@@ -1,78 +1,10 @@
-import { valueAt } from "../base/index.ts";
 import type { Cluster, Node, NodeId, SystemCall } from "../cluster/index.ts";
-import type { Operation } from "../history/index.ts";
 import { programs } from "./programs.ts";
-import { callersOf, clientGroupsOf, systemsOf } from "./systems.ts";
-import type { Scenario } from "./scenario.ts";
-
-/** A system and what its clients asked of it: consistency is a property of one such system. */
-export interface Store {
-  /** Its name; undefined where a run has one system. */
-  readonly name: string | undefined;
-  /** The kind of its clients' workload. */
-  readonly kind: string;
-  /** The nodes that keep the data which its clients see: its own, or those of the systems that it calls. */
-  readonly replicas: ReadonlySet<NodeId>;
-  readonly operations: readonly Operation[];
-  /** Why these operations can prove a violation, but not its absence. */
-  readonly doubt?: string | undefined;
-}
 
 type Nodes = Pick<Cluster, "nodes">;
 
-/** The systems that clients call; those that show the same data are one. */
-export function storesOf(
-  { document }: Pick<Scenario, "document">,
-  cluster: Cluster,
-  operations: readonly Operation[],
-): readonly Store[] {
-  const groups = clientGroupsOf(document);
-  if (groups.length === 0) return [];
-  const called = systemsOf(document).filter((system) => callersOf(system, groups).length > 0);
-  const joined = joinSharing(
-    called.map((system) => ({ systems: [system], data: new Set(dataOf(system.name, cluster)) })),
-  );
-  const operationsByClient = new Map<string, Operation[]>();
-  const stores = joined.map(({ systems, data }) => {
-    const callers = systems.flatMap((system) => callersOf(system, groups));
-    const own: Operation[] = [];
-    for (const client of callers.flatMap((group) => group.clients)) operationsByClient.set(client, own);
-    return {
-      name: systems[0]!.name === undefined ? undefined : systems.map(({ name }) => name).join(" and "),
-      kind: callers[0]!.kind,
-      replicas: new Set(Array.from(data, ({ id }) => id)),
-      operations: joined.length === 1 ? operations : own,
-    };
-  });
-  if (stores.length > 1)
-    for (const operation of operations)
-      operationsByClient.get(cluster.nameOf(callerOf(operation, cluster)))?.push(operation);
-  return stores;
-}
-
-interface Shown<S> {
-  readonly systems: readonly S[];
-  /** The nodes that keep what clients see. */
-  readonly data: ReadonlySet<Node>;
-}
-
-function joinSharing<S>(all: readonly Shown<S>[]): readonly Shown<S>[] {
-  return all.reduce<readonly Shown<S>[]>((joined, next) => {
-    const sharing = joined.filter(({ data }) => Array.from(data).some((node) => next.data.has(node)));
-    const one = {
-      systems: [...sharing, next].flatMap(({ systems }) => systems),
-      data: new Set([...sharing, next].flatMap(({ data }) => Array.from(data))),
-    };
-    return [...joined.filter((other) => !sharing.includes(other)), one];
-  }, []);
-}
-
-function callerOf({ invokeEntry }: Operation, { history }: Pick<Cluster, "history">): NodeId {
-  return valueAt(history, invokeEntry)!.node;
-}
-
 /** The systems that clients of a run call, by name; none where it has one system. */
-function calledSystems({ nodes }: Nodes): ReadonlySet<string> {
+export function calledSystems({ nodes }: Nodes): ReadonlySet<string> {
   return new Set(nodes.flatMap(({ spec }) => spec.calls ?? []));
 }
 
@@ -133,7 +65,7 @@ export function hasNoStore(cluster: Nodes): boolean {
   return called.length > 0 && called.every(({ program }) => programs[program.name]?.isFlat === true);
 }
 
-function keepsData(members: readonly Node[]): boolean {
+export function keepsData(members: readonly Node[]): boolean {
   return members[0]?.program.contents !== undefined;
 }
 
@@ -167,64 +99,4 @@ function systemsBehind(
 export function callsOf({ spec: { program, options } }: Node): readonly SystemCall[] {
   const entry = Object.hasOwn(programs, program.name) ? programs[program.name] : undefined;
   return entry?.calls(options) ?? [];
-}
-
-/** A key's name among all systems that clients call: the same key of two stores is two keys. */
-export function keyNames(cluster: Nodes): (key: string, node: NodeId) => string {
-  const called = Array.from(calledSystems(cluster));
-  if (called.length < 2) return (key) => key;
-  // A store has the name of a system through which clients reach it. Systems that show the same data share one name.
-  const prefixes = new Map<string | undefined, string>();
-  const shown = called.map((front) => ({ systems: [front], data: new Set(dataOf(front, cluster)) }));
-  for (const { systems, data } of joinSharing(shown))
-    for (const name of [...systems, ...Array.from(data, ({ spec }) => spec.group)])
-      prefixes.set(name, systems[0]!);
-  return (key, node) => {
-    const { group, calls = group } = cluster.nodes[node]!.spec;
-    return `${prefixes.get(calls) ?? calls}/${key}`;
-  };
-}
-
-/** The other way round: a key as the store knows it, by its name among all systems. */
-export function plainKeys(cluster: Nodes): (key: string) => string {
-  return calledSystems(cluster).size < 2 ? (key) => key : (key) => key.slice(key.indexOf("/") + 1);
-}
-
-/** Returns a function that gives the system that an operation was sent to. */
-export function frontsOf(
-  cluster: Pick<Cluster, "nodes" | "history">,
-): (operation: Operation) => string | undefined {
-  return (operation) => cluster.nodes[callerOf(operation, cluster)]!.spec.calls;
-}
-
-/** Returns a function that gives the kind of workload of the client that issued an operation. */
-export function workloadKinds(
-  { document }: Pick<Scenario, "document">,
-  cluster: Cluster,
-): (operation: Operation) => string | undefined {
-  const kinds = new Map(clientGroupsOf(document).map(({ name, kind }) => [name, kind]));
-  return (operation) => kinds.get(cluster.nodes[callerOf(operation, cluster)]!.spec.group);
-}
-
-/** Clients whose answers can contradict each other: those of systems that keep data. All clients where no system does. */
-export function clientsOfStores(cluster: Nodes): ReadonlySet<NodeId> {
-  const clients = cluster.nodes.filter(({ isReplica }) => !isReplica);
-  const asking = clients.filter(
-    ({ spec: { calls } }) => calls === undefined || keepsData(dataOf(calls, cluster)),
-  );
-  return new Set((asking.length === 0 ? clients : asking).map(({ id }) => id));
-}
-
-/** Operations with the names that their keys have among all systems. */
-export function withKeyNames(
-  operations: readonly Operation[],
-  cluster: Pick<Cluster, "nodes" | "history">,
-): readonly Operation[] {
-  if (operations.length === 0 || calledSystems(cluster).size < 2) return operations;
-  const nameOf = keyNames(cluster);
-  return operations.map((operation) =>
-    operation.key === undefined
-      ? operation
-      : { ...operation, key: nameOf(operation.key, callerOf(operation, cluster)) },
-  );
 }

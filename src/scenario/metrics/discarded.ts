@@ -4,7 +4,8 @@ import type { Operation } from "../../history/index.ts";
 import { acknowledgedAt, appliedUpdates, deliveriesOf, isUpdate, type AppliedUpdates } from "../delivery.ts";
 import { coalescedUpdates, operationNames, pendingUpdates, updateName } from "../pending-updates.ts";
 import { publishedTo } from "../published-stores.ts";
-import { calledReplicas, dataOf, frontsIn, frontsOf, keyNames } from "../stores.ts";
+import { frontsOf, keyNames } from "../store-histories.ts";
+import { calledReplicas, dataOf, frontsIn } from "../stores.ts";
 import {
   describeDownStore,
   describeUnloggedStore,

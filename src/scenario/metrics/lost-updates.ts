@@ -4,7 +4,8 @@ import { valueText, type Operation, type Value } from "../../history/index.ts";
 import { copiesOf, copiesWith, type Copy } from "../copies.ts";
 import { isUpdate } from "../delivery.ts";
 import { operationNames, pendingUpdates, updateName } from "../pending-updates.ts";
-import { calledReplicas, frontsIn, keyNames, reachedByEveryWrite } from "../stores.ts";
+import { keyNames } from "../store-histories.ts";
+import { calledReplicas, frontsIn, reachedByEveryWrite } from "../stores.ts";
 import { describeDownStore, unknownIfSkipped, unknownIfUninspected } from "./down-stores.ts";
 import type { RunView } from "./metric.ts";
 

@@ -2,7 +2,8 @@ import { measureStaleness, type Staleness } from "../../checkers/index.ts";
 import type { Operation } from "../../history/index.ts";
 import { valueAt } from "../../base/index.ts";
 import { whyStalenessIsUnknown, withForwarded } from "../forwarded-updates.ts";
-import { clientsOfStores, hasNoStore } from "../stores.ts";
+import { clientsOfStores } from "../store-histories.ts";
+import { hasNoStore } from "../stores.ts";
 import type { Metric, RunView } from "./metric.ts";
 import { summarize } from "./summary-statistics.ts";
 
