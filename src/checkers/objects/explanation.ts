@@ -81,9 +81,10 @@ export class Explanation {
 
   #reasons(way: readonly Step[], name: (operation: number) => string): string {
     const reasons = this.#conclusionsOf(way).map(
-      ({ from, to, read }) => `${name(read)} puts ${name(from)} before ${name(to)}`,
+      ({ from, to, read }) =>
+        `the result of ${name(read)} puts ${from === read ? "it" : name(from)} before ${name(to)}`,
     );
-    return reasons.length === 0 ? "" : ` For ${tellSome(reasons, "; ")}.`;
+    return reasons.length === 0 ? "" : ` This is because ${tellSome(reasons, "; ")}.`;
   }
 
   #conclusionsOf(way: readonly Step[]): Conclusion[] {

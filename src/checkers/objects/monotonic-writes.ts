@@ -61,6 +61,6 @@ function toViolation(read: number, missing: number, { write, read: observer }: O
     operations: [missing, write, observer, read],
     arrows: [],
     explain: (name) =>
-      `${name(missing)} and then ${name(write)} were made by one process. With ${name(observer)} another has seen the later one, and then has ${name(read)}, which is older than the earlier one.`,
+      `${name(missing)} and then ${name(write)} were made by one process. The later write is visible to ${name(observer)}, but a subsequent read, ${name(read)}, returns a value older than the earlier write.`,
   };
 }

@@ -107,7 +107,7 @@ function findMissing(
       operations: [missing, question, write, observer, read],
       arrows: [],
       explain: (name) =>
-        `After ${name(question)} the same process made ${name(write)}. With ${name(observer)} another has seen that, and then has ${name(read)}, which is older than ${name(missing)}.`,
+        `After ${name(question)} the same process made ${name(write)}. That write is visible to ${name(observer)}, but a subsequent read, ${name(read)}, returns a value older than ${name(missing)}.`,
     };
   }
   return undefined;
@@ -127,7 +127,7 @@ function findOverwritten(
     arrows: [],
     explain: (name) =>
       first === write
-        ? `${name(write)} has overwritten a value. With ${name(observer)} another process has seen that, and then has ${name(read)}, the overwritten one.`
-        : `After ${name(first)} the same process made ${name(write)}. With ${name(observer)} another has seen that, and then has ${name(read)}, which was overwritten.`,
+        ? `${name(write)} has overwritten a value. That write is visible to ${name(observer)}, but a subsequent read, ${name(read)}, returns the overwritten value.`
+        : `After ${name(first)} the same process made ${name(write)}. That write is visible to ${name(observer)}, but a subsequent read, ${name(read)}, returns a value that was overwritten.`,
   };
 }

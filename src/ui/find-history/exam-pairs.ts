@@ -12,7 +12,7 @@ export const EXAM_PAIRS: readonly Wanted[] = [
   pair("transactions", "serializable", "strict-serializable"),
   pair("objects", "monotonic-reads", "read-your-writes"),
   pair("transactions", "read-committed", "snapshot-isolation"),
-  pair("objects", "monotonic-writes", "read-your-writes"),
+  pair("objects", "pram", "writes-follow-reads"),
   pair("objects", "causal-convergence", "sequential"),
 ];
 

@@ -1,10 +1,18 @@
 import { expect, test } from "vitest";
 import { findHistory } from "../../../src/experiments/index.ts";
 import { EXAM_PAIRS, sheetOf } from "../../../src/ui/find-history/exam-pairs.ts";
-import { sample } from "../../thorough.ts";
 
-test.each(sample(EXAM_PAIRS))("a small history satisfies $holds and violates $broken", (wanted) => {
-  expect(findHistory(wanted).kind).toBe("found");
+test("finds a different history for each pair of models", () => {
+  const histories = EXAM_PAIRS.map((wanted) => findHistory(wanted)).flatMap((one) =>
+    one.kind === "found"
+      ? [
+          JSON.stringify(
+            one.operations.map(({ process, f, key, input, output }) => [process, f, key, input, output]),
+          ),
+        ]
+      : [],
+  );
+  expect(new Set(histories).size).toBe(EXAM_PAIRS.length);
 });
 
 test("a sheet asks nothing twice, and the next one begins elsewhere", () => {
