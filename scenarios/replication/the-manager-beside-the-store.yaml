@@ -34,6 +34,10 @@ claims:
   - { say: "Two nodes lead at 12 s, one at 21 s.", expect: "leaders(at=12s) == 2 and leaders(at=21s) == 1" }
   - { say: "The job loses between 200 and 300 acknowledged writes.", expect: "metric(discarded of job) > 200 and metric(discarded of job) < 300" }
   - { say: "The shop, which listens to the Sentinels, loses none.", expect: "metric(discarded of shop) == 0" }
+  # Redis 7.0.15 reports connected_slaves:0 after it resumes, and refuses new writes with NOREPLICAS.
+  - say: If a write needs one replica, the job loses fewer than 100 writes.
+    with: { minReplicas: 1 }
+    expect: "metric(discarded of job) > 0 and metric(discarded of job) < 100"
 lesson: ./the-manager-beside-the-store.md
 next: replication/two-primaries
 view: { selected: store1 }

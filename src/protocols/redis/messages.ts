@@ -25,6 +25,11 @@ export interface Commands {
   readonly commands: readonly ClientRequest[];
 }
 
+/** A replica closes its replication link, because it was given another primary or was promoted. */
+export interface Close {
+  readonly kind: "Close";
+}
+
 export interface Ping {
   readonly kind: "Ping";
 }
@@ -56,7 +61,7 @@ export interface ReplicaOf {
 /** Messages between a store and the monitor that watches it. */
 export type ManagementMessage = Ping | Pong | Info | InfoReply | ReplicaOf;
 
-export type RedisMessage = Sync | Commands | ManagementMessage | ClientRequest | ClientReply;
+export type RedisMessage = Sync | Commands | Close | ManagementMessage | ClientRequest | ClientReply;
 
 export const MANAGEMENT_MESSAGES: Readonly<Record<ManagementMessage["kind"], MessageLook>> = {
   Ping: { family: "other" },
@@ -69,6 +74,7 @@ export const MANAGEMENT_MESSAGES: Readonly<Record<ManagementMessage["kind"], Mes
 export const REDIS_MESSAGES: Readonly<Record<RedisMessage["kind"], MessageLook>> = {
   Sync: { family: "append", reply: true },
   Commands: { family: "append" },
+  Close: { family: "other" },
   ...MANAGEMENT_MESSAGES,
   Request: CLIENT_MESSAGES["Request"]!,
   Response: CLIENT_MESSAGES["Response"]!,

@@ -17,6 +17,7 @@ import {
   CRON_US,
   hasTooFewReplicas,
   noteRole,
+  onClose,
   onCommands,
   onReplicaOf,
   onSync,
@@ -38,6 +39,9 @@ export const redis: Program<RedisState, RedisMessage, RedisOptions> = {
   init: start,
   onRestart: (_durable, ctx, options) => start(options, ctx),
   onMessage,
+  onDisconnect(state, peer, reason) {
+    if (reason !== "silent") onClose(state, peer);
+  },
   onTimer(state, _name, ctx) {
     ctx.setTimer("cron", CRON_US);
     if (!isPrimary(state)) sendSync(state, ctx);
@@ -63,6 +67,7 @@ export const redis: Program<RedisState, RedisMessage, RedisOptions> = {
     "Persistence is off: a node of redis that restarts has lost everything.",
     "A node of redis keeps the commands of its whole life for replicas that come back, not a backlog of limited size.",
     "Retries are not recognised: a write that is sent twice is carried out twice.",
+    "After a pause, a node of redis handles messages in order of arrival. Real Redis may accept all waiting writes before it notices that a replica has left.",
   ],
   readsWallClock: ({ minReplicas, maxLagUs }) => minReplicas > 0 && maxLagUs > 0,
   untriggeredOptions: ({ hasRejectedWrite }) => ({
@@ -93,6 +98,9 @@ function onMessage(state: RedisState, from: NodeId, message: RedisMessage, ctx: 
       return;
     case "Commands":
       onCommands(state, from, message, ctx);
+      return;
+    case "Close":
+      onClose(state, from);
       return;
     case "Ping":
       ctx.send<Pong>(from, { kind: "Pong" });
@@ -160,6 +168,7 @@ export function describeMessage(message: RedisMessage, names: NodeNames): string
       return `primary is ${names(message.primary)}, ${message.offset} writes`;
     case "ReplicaOf":
       return `copy ${names(message.primary)}, configuration ${message.epoch}`;
+    case "Close":
     case "Ping":
     case "Pong":
     case "Info":

@@ -1,7 +1,7 @@
 import { createAppendList, pushTo, valuesOf } from "../../base/index.ts";
 import type { ClientRequest, Context, NodeId } from "../../cluster/index.ts";
 import { createKeyValue, execute, type Outcome } from "../state-machines/key-value.ts";
-import type { Commands, ReplicaOf, Sync } from "./messages.ts";
+import type { Close, Commands, ReplicaOf, Sync } from "./messages.ts";
 import { drawHistory, isPrimary, type RedisState } from "./state.ts";
 
 /** Interval at which a replica says what it has (replicationCron). */
@@ -54,6 +54,11 @@ function hearCopy({ copies }: RedisState, node: NodeId, offset: number, ctx: Con
   else Object.assign(known, { offset, heardUs });
 }
 
+/** A replica whose link is closed stops counting toward `minReplicas` at once, whereas a silent one counts until `maxLag`. */
+export function onClose(state: RedisState, replica: NodeId): void {
+  state.copies = state.copies.filter(({ node }) => node !== replica);
+}
+
 export function onCommands(state: RedisState, from: NodeId, message: Commands, ctx: Context): void {
   const { history, follows, from: start, commands } = message;
   if (from !== state.primary || isPrimary(state)) return;
@@ -93,6 +98,7 @@ export function onReplicaOf(state: RedisState, { primary, epoch }: ReplicaOf, ct
   if (epoch < state.epoch || (epoch === state.epoch && primary === state.primary)) return;
   state.epoch = epoch;
   if (primary === state.primary) return;
+  if (!isPrimary(state)) ctx.send<Close>(state.primary, { kind: "Close" });
   state.primary = primary;
   state.copies = [];
   state.isLinked = false;

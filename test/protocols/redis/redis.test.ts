@@ -38,4 +38,13 @@ describe("redis", () => {
     expect(bound.fail).toBeGreaterThan(100);
     expect(bound.ok).toBeLessThan(free);
   });
+
+  it("stops counting a replica as soon as its connection closes", () => {
+    const failed = (fault: string): number =>
+      runOf(
+        `network: { connections: {} }\nfaults: [{ at: 2s, ${fault}: n3, for: 3s }]`,
+        "{ minReplicas: 2 }",
+      ).result().operations.fail;
+    expect(failed("crash")).toBeGreaterThan(failed("pause") + 100);
+  });
 });
