@@ -1,3 +1,4 @@
+import { counted } from "../../base/index.ts";
 import type { Context, NodeId } from "../../cluster/index.ts";
 import { hasAllOf } from "./copies.ts";
 import type { Handoff, HandoffReply, KeyedCopy } from "./messages.ts";
@@ -34,6 +35,7 @@ export function onHandoffReply(
     dropHint(state, owner, key, ctx);
     dropped++;
   }
-  if (dropped > 0) ctx.note("handoff", `${ctx.nameOf(owner)} has its ${dropped} back`, dropped);
+  if (dropped > 0)
+    ctx.note("handoff", `hands off ${counted(dropped, "key")} to ${ctx.nameOf(owner)}`, dropped);
   syncWrites(state, ctx);
 }

@@ -99,8 +99,8 @@ describe("sloppy quorums and hinted handoff (§4.6)", () => {
     const cluster = runOf({ workload, faults, options });
     expect(held(cluster)).toEqual({ n1: 1, n2: 1, n3: 1 });
     expect(notesOf(cluster, "handoff").map(({ text }) => text)).toEqual([
-      "n2 has its 1 back",
-      "n3 has its 1 back",
+      "hands off 1 key to n2",
+      "hands off 1 key to n3",
     ]);
     for (const name of ["n4", "n5"]) expect(stateOf<QuorumState>(cluster, name).hints.size).toBe(0);
 
