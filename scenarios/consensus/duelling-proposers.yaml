@@ -35,7 +35,7 @@ predict:
   why: Each completes its phase 1 just before the other's phase 2 arrives. The acceptors keep their promises, so neither phase 2 succeeds.
 claims:
   - { say: "In three seconds neither write is answered.", expect: "metric(operations ok) == 0" }
-  - { say: "More than 60 ballots have been prepared.", expect: "count(prepare) > 60" }
+  - { say: "More than 60 ballots have been prepared.", expect: "count(prepare) > 60 and metric(elections) > 60" }
   - { say: "The proposers have passed phase 1 more than 60 times.", expect: "count(elected) > 60" }
   - { say: "No slot was chosen.", expect: "count(commit) == 0" }
   - { say: "Safety holds: no slot has two values.", expect: "check(multi-paxos/one-command-a-slot) == valid" }

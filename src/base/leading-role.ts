@@ -8,3 +8,8 @@ const LEADING: ReadonlySet<string> = new Set(["leader", "primary", "head", "prop
 export function isLeadingRole(role: string): boolean {
   return LEADING.has(role);
 }
+
+/** True for the role of a node that is trying to become the leader, such as a Paxos proposer in phase 1. */
+export function isCandidateRole(role: string): boolean {
+  return role === "candidate" || role === "preparing";
+}

@@ -17,6 +17,7 @@ import { computeCoverage, computeMetric, computeNote, whyMissing } from "./metri
 import { DELIVERY_CHECKS } from "./delivery-checks.ts";
 import { countUndelivered, deliveriesOf, isUpdate } from "./delivery.ts";
 import { discarded } from "./metrics/discarded.ts";
+import { failedElections } from "./metrics/election-metrics.ts";
 import type { ExtraRunOptions } from "./metrics/extra-run.ts";
 import { hasSizedUpdates, lostUpdates } from "./metrics/lost-updates.ts";
 import { knownMetric } from "./metrics/metric-names.ts";
@@ -40,6 +41,7 @@ import { worstVerdict, type Scenario, type Verdict } from "./scenario.ts";
 import { storesWithForwarded } from "./forwarded-updates.ts";
 import { findSkippedChecks } from "./skipped-checks.ts";
 import type { Outcomes } from "./metrics/operation-metrics.ts";
+import { findSplitSessions } from "./split-sessions.ts";
 import { findStalledDeliveries } from "./stalled-deliveries.ts";
 import { storesOf, withKeyNames, workloadKinds } from "./store-histories.ts";
 import { hasUnstoredWrites } from "./stores.ts";
@@ -203,6 +205,8 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
     claims,
     requests,
     isIdle,
+    failedElections: done ? failedElections(view) : [],
+    splitSessions: findSplitSessions(scenario, view, checks),
     mismatches: countMismatches(view),
     recovery,
     overdue: countsOverdue && inFlight > 0 ? countOverdue(view) : undefined,

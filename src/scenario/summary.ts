@@ -8,7 +8,7 @@ import {
   MAX_LISTED,
   toPercent,
 } from "../base/index.ts";
-import { formatLevelVerdict } from "../checkers/index.ts";
+import { formatLevelVerdict, LEVEL_NAMES } from "../checkers/index.ts";
 import { formatRecovery, MAX_NORMAL_IN_FLIGHT, type Recovery } from "../metrics/index.ts";
 import type { CheckResult } from "./checks.ts";
 import type { ClaimResult } from "./claims/claim.ts";
@@ -42,6 +42,10 @@ interface RunFacts {
   readonly requests: Outcomes;
   /** True if a finished run sent no request, although it has clients or nothing else to show. */
   readonly isIdle?: boolean;
+  /** The number of elections in each system that never had a leader. */
+  readonly failedElections?: readonly (readonly [count: number, system: string | undefined])[];
+  /** Scripted clients whose operations overlapped, and therefore ran in several sessions. */
+  readonly splitSessions?: readonly string[];
   readonly recovery?: Recovery | undefined;
   /** The requests in flight at the end that are older than any completed one of their kind. Undefined if they were not counted. */
   readonly overdue?: number | undefined;
@@ -111,6 +115,7 @@ export function summarizeRun(facts: RunFacts): Summary {
     stopped,
     facts.isIdle === true ? IDLE : undefined,
     recovery?.status === "ok" ? undefined : having("failed", requests),
+    concludeElections(facts),
     facts.growingBacklog === undefined
       ? undefined
       : {
@@ -123,6 +128,7 @@ export function summarizeRun(facts: RunFacts): Summary {
     // A large backlog precedes all good news, but not the failures that it causes. A bad recovery verdict replaces it.
     isHealthy && (recovery?.status ?? "ok") === "ok" ? backlog : undefined,
     isHealthy ? unconfirmed : undefined,
+    concludeSessions(facts),
     checksLead ? checks : undefined,
     // No recovery signal covers duplicates, and a lasting fault can keep causing them.
     recovery?.status === "ok" && facts.recovery?.kind === "recovered" && facts.recovery.hasLastingFault
@@ -223,7 +229,9 @@ function concludeChecks(all: readonly CheckResult[]): Conclusion | undefined {
   // What clients observe says more than a protocol's internal invariant.
   const check = candidates.find(({ name }) => !name.includes("/")) ?? candidates[0]!;
   if (verdict === "valid") {
-    const title = check.name.includes("/") && alike.length > 1 ? "No invariant violated" : formatCheck(check);
+    const name = strongestPassed(check.name, alike);
+    const title =
+      name.includes("/") && alike.length > 1 ? "No invariant violated" : formatCheck({ ...check, name });
     return { status: "ok", title, detail: "" };
   }
   const more = verdict === "invalid" ? alike.length - 1 : 0;
@@ -233,6 +241,42 @@ function concludeChecks(all: readonly CheckResult[]): Conclusion | undefined {
   ];
   const title = `${formatCheck(check)}${notes.length === 0 ? "" : ` (${notes.join("; ")})`}`;
   return { status: STATUSES[verdict], title, detail: verdict === "invalid" ? "" : check.why };
+}
+
+/** If `name` is a consistency model, returns a passed model of its family that no other passed model implies. */
+function strongestPassed(name: string, passed: readonly CheckResult[]): string {
+  let strongest = name;
+  // Each family lists a model before those that it implies. `causal` belongs to both families.
+  for (const levels of Object.values(LEVEL_NAMES))
+    if (levels.includes(strongest))
+      strongest = levels.find((level) => passed.some((check) => check.name === level))!;
+  return strongest;
+}
+
+function concludeElections({ failedElections = [] }: RunFacts): Conclusion | undefined {
+  if (failedElections.length === 0) return undefined;
+  const counts = failedElections.map(
+    ([count, system]) => `${counted(count, "election")}${system === undefined ? "" : ` in "${system}"`}`,
+  );
+  return {
+    status: "failed",
+    title: "No leader was elected",
+    detail: `${formatList(counts, ", ", "system")} had no winner by the end of the run`,
+  };
+}
+
+function concludeSessions({ splitSessions = [] }: RunFacts): Conclusion | undefined {
+  if (splitSessions.length === 0) return undefined;
+  const clients = formatList(
+    splitSessions.map((name) => `"${name}"`),
+    ", ",
+    "client",
+  );
+  return {
+    status: "unknown",
+    title: `Overlapping operations of ${clients} ran in separate sessions`,
+    detail: "sessions do not share a token, and session guarantees are checked only within each session",
+  };
 }
 
 function concludeRecovery(recovery: Recovery, requests: Conclusion | undefined): Conclusion {

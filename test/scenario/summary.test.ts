@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { formatLevelVerdict } from "../../src/checkers/index.ts";
+import { formatLevelVerdict, levelsOf, weakerThan } from "../../src/checkers/index.ts";
 import {
   createRun,
   describeChecks,
@@ -473,4 +473,58 @@ run: { until: 6s }`;
   const { summary } = run(`concept: overload\n${text}`);
   expect(summary.title).toMatch(/^Recovered/);
   expect(summary.others.map(({ title }) => title)).toContain("Linearizable");
+});
+
+describe("the model that a passed run leads with", () => {
+  it.each(["objects", "transactions"] as const)("is the stronger of any two models of %s", (family) => {
+    const levels = levelsOf(family);
+    for (const { name } of levels)
+      for (const weaker of weakerThan(levels, name)) {
+        const checks = [check(weaker, "valid"), check(name, "valid")];
+        for (const order of [checks, checks.toReversed()])
+          expect(summarize({ checks: order }).title).toBe(formatLevelVerdict(name, "valid"));
+      }
+  });
+});
+
+describe("a run with elections", () => {
+  const raft = (timeout: string): RunResult =>
+    run(`cluster: { program: raft, nodes: 3, options: { electionTimeout: ${timeout} } }
+network: { latency: 10ms }
+run: { until: 1s }
+checks: [raft/*]`);
+
+  it("leads with the lack of a leader if no election was won", () => {
+    expect(raft("150ms..150ms").summary).toMatchObject({
+      status: "failed",
+      title: "No leader was elected",
+      detail: "6 elections had no winner by the end of the run",
+    });
+  });
+
+  it("leads with its invariants if an election was won", () => {
+    expect(raft("150ms..300ms").summary.title).toBe("No invariant violated");
+  });
+});
+
+describe("a scripted client with two reads", () => {
+  const SPLIT = 'Overlapping operations of "eve" ran in separate sessions';
+
+  it.each([
+    ["101ms", "none", "monotonic-reads", SPLIT],
+    ["101ms", "token", "convergence", SPLIT],
+    ["101ms", "none", "convergence", "2 of 2 requests succeeded"],
+    ["101ms", "token", "monotonic-reads, linearizable", "Linearizable"],
+    ["200ms", "token", "monotonic-reads", "Monotonic reads satisfied"],
+  ])("the second at %s, with session %s and checks %s, leads with: %s", (at, session, checks, title) => {
+    const { summary } = run(`cluster: { program: causal, nodes: 3 }
+network: { latency: 5ms }
+workload:
+  clients: [eve]
+  session: ${session}
+  script: [{ at: 100ms, client: eve, read: x }, { at: ${at}, client: eve, read: x }]
+run: { until: 3s }
+checks: [${checks}]`);
+    expect(summary.title).toBe(title);
+  });
 });

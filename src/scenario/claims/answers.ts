@@ -1,4 +1,4 @@
-import { formatDuration, isLeadingRole, valuesOf } from "../../base/index.ts";
+import { formatDuration, isCandidateRole, isLeadingRole, valuesOf } from "../../base/index.ts";
 import { valueText, type Operation } from "../../history/index.ts";
 import { NO_HISTORY, type CheckResult } from "../checks.ts";
 import { formatCoverage } from "../../metrics/index.ts";
@@ -122,7 +122,7 @@ export const answers: Readonly<Record<QuestionName, (call: Call, run: JudgedRun)
   term: (call, run) => ({ value: roleOf(call, run)?.term ?? null }),
   candidates({ args }, { view }) {
     const standing = view.notes.filter(
-      ({ kind, text, value }) => kind === "role" && text === "candidate" && value === Number(args[0]),
+      ({ kind, text, value }) => kind === "role" && isCandidateRole(text) && value === Number(args[0]),
     );
     return { value: new Set(standing.map(({ node }) => node)).size };
   },

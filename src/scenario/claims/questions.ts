@@ -1,4 +1,4 @@
-import { isLeadingRole } from "../../base/index.ts";
+import { isCandidateRole, isLeadingRole } from "../../base/index.ts";
 import type { Unit } from "../metrics/metric.ts";
 import { knownMetric, metricNames } from "../metrics/metric-names.ts";
 import type { MetricNames } from "../metrics/metric-request.ts";
@@ -97,7 +97,7 @@ const all = {
     args: ["ordinal"],
     times: [],
     kindOf: () => "number",
-    needsRole: (role) => role === "candidate",
+    needsRole: isCandidateRole,
   },
   outcome: {
     form: "outcome(c1, 2)",

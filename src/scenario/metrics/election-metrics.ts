@@ -1,4 +1,4 @@
-import { isLeadingRole } from "../../base/index.ts";
+import { isCandidateRole, isLeadingRole } from "../../base/index.ts";
 import type { Node, NodeId, Note } from "../../cluster/index.ts";
 import { callsOf } from "../stores.ts";
 import { rightCensored, type Metric, type RunView } from "./metric.ts";
@@ -22,7 +22,7 @@ export const electionMetrics: readonly Metric[] = [
   ),
   counted(
     "elections",
-    "Terms in which a node stood for election. A time span includes an election in progress at its start. None for programs without candidates.",
+    "Terms in which a node stood for election; in Paxos, the ballot numbers for which phase 1 began. A time span includes an election in progress at its start. None for programs without candidates.",
     hasCandidates,
     (view) => candidatesByTerm(view).size,
   ),
@@ -39,7 +39,7 @@ export const electionMetrics: readonly Metric[] = [
     says: "1 if in the first term with a candidate the vote was split, 0 if somebody won it; its mean over seeds is a probability.",
     hasWindow: true,
     compute(view) {
-      const first = roleNotes(view).find(({ text }) => text === "candidate");
+      const first = roleNotes(view).find(({ text }) => isCandidateRole(text));
       const system =
         first && systemViews(view, hasCandidates).find(({ replicas }) => replicas.has(first.node));
       return system === undefined ? null : isSplit(system, first!.value);
@@ -90,6 +90,21 @@ export const electionMetrics: readonly Metric[] = [
   },
 ];
 
+/** Returns the number of elections in each system that held some but never had a leader. */
+export function failedElections(view: RunView): (readonly [count: number, system: string | undefined])[] {
+  const systems = new Map<string | undefined, { terms: Set<number>; hadLeader: boolean }>();
+  for (const { node, text, value } of roleNotes(view)) {
+    const { group } = view.cluster.nodes[node]!.spec;
+    const system = systems.get(group) ?? { terms: new Set<number>(), hadLeader: false };
+    systems.set(group, system);
+    if (isCandidateRole(text)) system.terms.add(value);
+    system.hadLeader ||= isLeadingRole(text);
+  }
+  return Array.from(systems).flatMap(([name, system]) =>
+    system.hadLeader || system.terms.size === 0 ? [] : [[system.terms.size, name] as const],
+  );
+}
+
 /** A view of the replicas of one system. */
 type SystemView = RunView & { readonly replicas: ReadonlySet<NodeId> };
 
@@ -98,7 +113,7 @@ function systemViews(view: RunView, isIncluded: (node: Node) => boolean): System
 }
 
 function hasCandidates({ program }: Node): boolean {
-  return program.roles?.includes("candidate") === true;
+  return program.roles?.some(isCandidateRole) === true;
 }
 
 function sum(values: readonly number[]): number | null {
@@ -260,7 +275,7 @@ function roleNotes({ notes, whole, fromUs, replicas }: RunView): Note[] {
 function candidatesByTerm(view: RunView): Map<number, Set<NodeId>> {
   const candidates = new Map<number, Set<NodeId>>();
   for (const { node, text, value } of roleNotes(view)) {
-    if (text === "candidate") candidates.set(value, (candidates.get(value) ?? new Set<NodeId>()).add(node));
+    if (isCandidateRole(text)) candidates.set(value, (candidates.get(value) ?? new Set<NodeId>()).add(node));
   }
   return candidates;
 }
