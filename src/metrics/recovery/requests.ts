@@ -939,8 +939,14 @@ function checkHanging(
     : hanging >= MIN_HANGING && inPart(0, 1 / 2) > 0 && inPart(1 / 2, 1) > 0;
   if (!isLeak) return { state: "normal" };
   const isSteady = hanging >= MIN_REQUESTS && Math.min(inPart(0, 1 / 3), inPart(2 / 3, 1)) >= hanging / 6;
-  const description = `${label} ${isSteady ? "keep hanging" : "hang"} without a response (${countInFlight(bins, 0, Infinity)} in flight)`;
-  if (!isSteady) return { state: "unclear", description };
+  const inFlight = countInFlight(bins, 0, Infinity);
+  const oldUs = nextBinUs(fromUs + spanUs);
+  if (!isSteady)
+    return {
+      state: "unclear",
+      description: `some ${label} are very slow or hang without a response (${countInFlight(bins, 0, oldUs)} of the ${inFlight} in flight started before ${formatTime(oldUs)})`,
+    };
+  const description = `${label} keep hanging without a response (${inFlight} in flight)`;
   // The fault itself can catch the requests that started just before it.
   return countInFlight(bins, 0, faultStartUs / 2) === 0
     ? { state: "degraded", description }

@@ -24,6 +24,19 @@ it("reports all hanging requests", () => {
   expect(verdict).toMatch(/\(100[01] in flight\)/);
 });
 
+it("does not call all requests in flight hanging because of a few slow ones", () => {
+  const verdict = verdictOf(
+    "s: { slots: 10000, work: exponential(5s) }",
+    "web: { calls: s, rate: 1000/s, timeout: 200s, deadline: 200s }",
+    "{ at: 40s, pause: s1, for: 10s }",
+    120,
+  );
+  // About 5,000 requests are in flight, and e^-6.7 of them are older than 34 s.
+  expect(verdict).toMatch(
+    /^Recovery inconclusive.*very slow or hang.*\(\d of the \d{4} in flight started before 86/,
+  );
+});
+
 it("does not blame a collapse on a fault without an effect", () => {
   const clients = `p: { ${steady(10)} }, q: { ${steady(300)}, from: 11s }`;
   const verdict = verdictOf(
