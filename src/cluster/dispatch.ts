@@ -6,6 +6,7 @@ import { completeSync, format } from "./disk.ts";
 import { ARRIVED, EventKind, kindOf, PROCESSED } from "./event-kind.ts";
 import { applyFault } from "./fault-effects.ts";
 import type { FaultPayload } from "./fault-schedule.ts";
+import { answerHeartbeat, isHeartbeat } from "./heartbeat.ts";
 import { recordFate } from "./message-fate.ts";
 import { DropReason } from "./network.ts";
 import type { Node } from "./node.ts";
@@ -48,7 +49,8 @@ export function next(cluster: Cluster, untilUs: number): boolean {
     extra === 0 &&
     context.status === "up" &&
     context.costUs === 0 &&
-    cluster.network.conditions.length === 0
+    cluster.network.conditions.length === 0 &&
+    !isHeartbeat(payload as Message)
   ) {
     recordFate(cluster, kind, nodeId, peer, tag, cause, payload);
     context.program.onMessage(context.state, peer, payload as Message, context);
@@ -93,7 +95,8 @@ function handle(
       if (fate !== EventKind.deliver) return;
       if (numberIn(extra) > 0) answer(cluster, cluster.connections!, peer, node.id, extra);
       const message = payload as Message;
-      if (wasHeld(message)) deliverHeld(node, peer, message, cluster);
+      if (isHeartbeat(message)) answerHeartbeat(node, peer, message);
+      else if (wasHeld(message)) deliverHeld(node, peer, message, cluster);
       else node.program.onMessage(node.state, peer, message, context);
       break;
     }

@@ -52,3 +52,4 @@ export { isUnitFactor } from "./outages.ts";
 export { whyMissed } from "./unused-faults.ts";
 export { readWorkClock } from "./work-clock.ts";
 export type { TrackedLevel } from "./levels.ts";
+export { HEARTBEAT, type HeartbeatReply } from "./heartbeat.ts";

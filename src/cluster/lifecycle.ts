@@ -82,6 +82,7 @@ function dropQueued({ kernel: { queue } }: Cluster, node: Node): void {
 export function restart(cluster: Cluster, node: Node): void {
   if (node.status !== "down") return;
   node.status = "up";
+  node.startedUs = cluster.nowUs;
   cluster.recorder.note(node.id, "status", "up", 0);
   cluster.monitors.onRestart(node.id);
   const context = cluster.contexts[node.id]!;

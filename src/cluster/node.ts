@@ -60,6 +60,8 @@ export interface NodeState {
   status: NodeStatus;
   /** The program's state; undefined before the start and while the node is down. */
   state: unknown;
+  /** When its latest process started, µs. */
+  startedUs: number;
   clock: Clock;
   workClock: WorkClock;
   disk: DiskState;
@@ -124,6 +126,7 @@ export class Node implements NodeState {
   clock: Clock;
   workClock = INITIAL_WORK_CLOCK;
   disk: DiskState = createDisk();
+  startedUs = 0;
   costFactor = 1;
   busyUntilUs = 0;
   outages: Outage[] = [];
@@ -192,6 +195,7 @@ export function saveNode(node: Node): NodeState {
   return {
     status: node.status,
     state: clone(node.state),
+    startedUs: node.startedUs,
     clock: { ...node.clock },
     workClock: node.workClock,
     disk: clone(node.disk),
@@ -221,6 +225,7 @@ export function saveNode(node: Node): NodeState {
 export function loadNode(node: Node, saved: NodeState): void {
   node.status = saved.status;
   node.state = clone(saved.state);
+  node.startedUs = saved.startedUs;
   node.clock = { ...saved.clock };
   node.disk = clone(saved.disk);
   node.costUs = saved.costUs;

@@ -260,7 +260,7 @@ export interface ClientRequest extends Message, ReceiverTime {
   readonly id: number;
   /** Number of times its client has sent it to any node, this one included; 1 when left out. Links may duplicate each. */
   readonly attempt?: number;
-  /** Set on a balancer's retry, a redriven dead letter, and a repeated publish or flush. `attempt` stays the caller's, because responses and cancellations name it. */
+  /** Set on a balancer's retry, a queue's redelivery, and a repeated publish or flush. `attempt` stays the caller's, because responses and cancellations name it. */
   readonly isResent?: true;
   readonly f: string;
   /** "" for an operation without one key of its own. */
@@ -279,7 +279,7 @@ export interface ClientRequest extends Message, ReceiverTime {
   readonly deadlineUs?: number;
   /**
    * The start of the one process that may carry it out, and that does so once however often it comes; any process, each time, when left out.
-   * Only services know this, and tell their start in heartbeats.
+   * Only services honor this. The response to a heartbeat reports the start.
    */
   readonly process?: number;
   /** Set by a stream on a copy that it sends in case the first was lost. The receiver executes only one of them. */

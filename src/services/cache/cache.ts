@@ -140,7 +140,7 @@ function onRequest(
 ): void {
   const asker = { client, request, arrivedUs, readyUs: ctx.monotonicTime() };
   if (request.f === "read") onRead(state, asker, ctx);
-  else if (isProbe(request)) answer(client, request, { outcome: "ok", value: state.startUs }, ctx);
+  else if (isProbe(request)) answer(client, request, { outcome: "ok" }, ctx);
   else onWrite(state, asker, ctx);
 }
 

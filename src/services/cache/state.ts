@@ -14,8 +14,6 @@ import { createReplacement } from "./replacement.ts";
 
 export interface CacheState {
   options: CacheOptions;
-  /** When the process started, µs. Heartbeats report it. */
-  readonly startUs: number;
   /** The keys of `entries`, and which of them goes next. */
   readonly keys: Replacement<string>;
   readonly entries: PersistentMap<string, Entry>;
@@ -122,7 +120,6 @@ export function createCache(
   const { calls, policy, evicts, entries } = options;
   return {
     options,
-    startUs: ctx.monotonicTime(),
     keys: createReplacement(evicts, entries),
     entries: new PersistentMap(),
     downstream: [createDownstream({ to: calls, index: 0, policy }, undefined, ctx)],

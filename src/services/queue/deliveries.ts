@@ -1,7 +1,8 @@
 import { createRequest, placeOf, sessionAt } from "../../calls/index.ts";
 import type { ClientReply, ClientRequest, Context, Cooldown, NodeId } from "../../cluster/index.ts";
 import { putIn, sizeOf } from "../places.ts";
-import { CHECK_US, doubt, endAll, findLeader } from "./consumers.ts";
+import { CHECK_US, doubt, endAll } from "./consumers.ts";
+import { findLeader } from "./failover.ts";
 import { endDelivery, expire, putBackOrBury } from "./failures.ts";
 import { nextConsumer, takeSlot } from "./free-slots.ts";
 import { putBack, remove, removeWaiting, takeReady } from "./messages.ts";
@@ -29,6 +30,7 @@ export function deliver(state: QueueState, ctx: Context): void {
 function send(state: QueueState, place: number, consumer: number, ctx: Context): void {
   const message = state.messages.at[place]!;
   const { tenant, priority } = message;
+  const { node } = state.consumers[consumer]!;
   const id = ++state.sent;
   const isForgotten = state.options.acknowledges === "before";
   message.deliveries++;
@@ -37,6 +39,7 @@ function send(state: QueueState, place: number, consumer: number, ctx: Context):
   const delivery = putIn<Delivery>(state.deliveries, {
     message: place,
     consumer,
+    node,
     id,
     hasEnded: isForgotten,
     isOverdue: false,
@@ -44,14 +47,14 @@ function send(state: QueueState, place: number, consumer: number, ctx: Context):
     isOrphaned: false,
   });
   message.delivery = delivery;
-  const attempt = message.deliveries > 1 ? message.deliveries : undefined;
-  const request = createRequest(sessionAt(ctx.self, 0, delivery), id, attempt, message);
-  if (message.isRedriven) request.isResent = true;
+  const request = createRequest(sessionAt(ctx.self, 0, delivery), id, undefined, message);
+  // A redelivery has a new id, so it is not another attempt at the same request.
+  if (message.deliveries > 1 || message.isRedriven) request.isResent = true;
   if (tenant !== undefined) request.tenant = tenant;
   if (priority !== 5) request.priority = priority;
-  ctx.send<ClientRequest>(state.consumers[consumer]!.node, request);
+  ctx.send<ClientRequest>(node, request);
   ctx.setTimer("lease", state.options.lease, delivery);
-  if (!ctx.hasRoles(state.options.calls)) ctx.setTimer("probe", CHECK_US, delivery);
+  ctx.setTimer("probe", CHECK_US, delivery);
   if (!isForgotten) return;
   state.awaited.set(id, message.sentUs);
   acknowledge(state, place, ctx);
@@ -75,8 +78,10 @@ export function onAnswer(state: QueueState, reply: ClientReply, ctx: Context): v
   if (outcome === "ok" && lateFor !== undefined) onLateAnswer(state, lateFor, id, ctx);
   if (delivery === undefined) return;
   endDelivery(state, place, ctx);
-  if (outcome === "redirect") findLeader(state, delivery.consumer, leader, ctx);
-  else state.consumers[delivery.consumer]!.misses = 0;
+  const consumer = state.consumers[delivery.consumer]!;
+  consumer.hasRedirected ||= outcome === "redirect";
+  if (outcome !== "redirect") consumer.misses = 0;
+  else if (!delivery.isOrphaned) findLeader(state, delivery.consumer, leader, ctx);
   if (delivery.hasEnded) return;
   const message = state.messages.at[delivery.message]!;
   if (outcome === "ok") {

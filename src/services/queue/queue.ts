@@ -23,6 +23,7 @@ import {
   onLost,
   overdueCooldowns,
 } from "./deliveries.ts";
+import { onStoreHeartbeat } from "./failover.ts";
 import { measureQueue, queueMeasures } from "./measures.ts";
 import { drop, onDue, restore } from "./messages.ts";
 import { queueOptions, type WrittenQueue } from "./options.ts";
@@ -40,13 +41,13 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, WrittenQueu
   ignoresWallClock: true,
   init(options, ctx) {
     const state = createQueueState(options, ctx);
-    if (!ctx.hasRoles(state.options.calls)) checkAll(state, ctx);
+    checkAll(state, ctx);
     return state;
   },
   onRestart(durable, ctx, options, saved) {
     const accounting = saved as QueueAccounting | undefined;
     const state = createQueueState(options, ctx);
-    if (!ctx.hasRoles(state.options.calls)) checkAll(state, ctx);
+    checkAll(state, ctx);
     state.counts.lost = accounting?.lost ?? 0;
     state.counts.unconfirmed = accounting?.unconfirmed ?? 0;
     state.counts.interrupted = accounting?.interrupted ?? 0;
@@ -59,8 +60,9 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, WrittenQueu
   saveAccounting,
   onMessage(state, from, message, ctx) {
     if (message.kind === "Request") onSend(state, { client: from, request: message }, ctx);
-    else if (isAboutConsumer(message)) onThere(state, message, ctx);
-    else onAnswer(state, message, ctx);
+    else if (!isAboutConsumer(message)) onAnswer(state, message, ctx);
+    else if (ctx.hasRoles(state.options.calls)) onStoreHeartbeat(state, from, message);
+    else onThere(state, message, ctx);
     goOn(state, ctx);
   },
   onTimer(state, name, ctx, key) {
@@ -94,8 +96,7 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, WrittenQueu
   deduplicates: ({ deduplicates = 0 }) => deduplicates > 0,
   notDeduplicated: { option: "deduplicates", operations: ["delete"] },
   owes,
-  atMostOnceDeliveries: (state) =>
-    atMostOnceDeliveries(state).map(({ consumer, id }) => ({ node: state.consumers[consumer]!.node, id })),
+  atMostOnceDeliveries: (state) => atMostOnceDeliveries(state).map(({ node, id }) => ({ node, id })),
   undelivered(state) {
     const dueUs = [
       ...state.messages.at.flatMap((one) =>

@@ -129,20 +129,21 @@ export interface Message extends Operation {
 export interface Delivery {
   readonly message: number;
   readonly consumer: number;
+  readonly node: NodeId;
   readonly id: number;
   /** Its message is no longer this consumer's, who may still be at work. */
   hasEnded: boolean;
   /** Its first lease is over. */
   isOverdue: boolean;
   readonly sentUs: number;
-  /** The consumer has restarted since. The delivery waits for its lease, but no longer counts against `prefetch`. */
+  /** The consumer has restarted or failed over since. The delivery waits for its lease, but no longer counts against `prefetch`. */
   isOrphaned: boolean;
 }
 
 export interface Consumer {
   /** Another one after a while where it is a store with a leader. */
   node: NodeId;
-  /** When its process started, on its own clock, µs; undefined for a consumer that does not tell. */
+  /** When its process started, on its own clock, µs; undefined until it responds to a heartbeat, and for a store with roles. */
   startedUs: number | undefined;
   /** It gave no answer in time, and gets nothing until it gives one; and it has not answered the question whether it is there. */
   isLost: boolean;
@@ -154,6 +155,12 @@ export interface Consumer {
   withheld: number;
   /** For a store with a leader: consecutive failures to reach the leader. */
   misses: number;
+  /** For a store with roles: the leader with the highest term that has responded to a heartbeat. */
+  leader: { readonly node: NodeId; readonly term: number } | undefined;
+  /** True once the store has redirected a delivery, which shows that not every node accepts writes. */
+  hasRedirected: boolean;
+  /** The number of heartbeats for slow deliveries since `node` last responded to one. */
+  pendingHeartbeats: number;
 }
 
 export function createQueueState(written: WrittenQueue, ctx: Context): QueueState {
@@ -216,5 +223,8 @@ function createConsumer(node: NodeId): Consumer {
     isProbing: false,
     withheld: 0,
     misses: 0,
+    leader: undefined,
+    hasRedirected: false,
+    pendingHeartbeats: 0,
   };
 }

@@ -17,9 +17,8 @@ import {
   type NodeId,
 } from "../../cluster/index.ts";
 import { attemptNumber } from "../attempt-number.ts";
-import { answer, type Answer } from "../answer.ts";
+import type { Answer } from "../answer.ts";
 import { deadlineOf } from "../deadline.ts";
-import { HEARTBEAT } from "../heartbeat.ts";
 import { changeOccupancy } from "../occupancy.ts";
 import { putIn, takeOut } from "../places.ts";
 import { checkRate } from "../rate-limit.ts";
@@ -45,10 +44,6 @@ type DropReason = "too-late" | "expired" | "shed";
 /** Starts, queues or rejects a request. It may already have waited for the CPU or for a pause to end. */
 export function onRequest(state: ServiceState, client: NodeId, request: ClientRequest, ctx: Context): void {
   const { options, occupancy } = state;
-  if (request.f === HEARTBEAT.f) {
-    answer(client, request, { outcome: "ok", value: occupancy.startUs }, ctx);
-    return;
-  }
   if (isRepeat(state, client, request, ctx)) return;
   const counts = countsOf(state, request);
   counts.arrived++;

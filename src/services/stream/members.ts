@@ -1,6 +1,5 @@
 import { createRequest, sessionAt } from "../../calls/index.ts";
-import { followSync, type ClientRequest, type Context } from "../../cluster/index.ts";
-import { HEARTBEAT } from "../heartbeat.ts";
+import { followSync, HEARTBEAT, type ClientRequest, type Context } from "../../cluster/index.ts";
 import { commitOf, keepPosition } from "./commits.ts";
 import {
   addUnconfirmed,
