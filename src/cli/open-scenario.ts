@@ -8,7 +8,14 @@ import {
   type LaterSettings,
   type Scenario,
 } from "../scenario/index.ts";
-import { isRunFile, readRunFile, readTraceFile, scenarioOf, type SavedRun } from "../session/index.ts";
+import {
+  isRunFile,
+  isTraceTruncated,
+  readRunFile,
+  readTraceFile,
+  scenarioOf,
+  type SavedRun,
+} from "../session/index.ts";
 import { formatWarnings } from "./abridge.ts";
 import { readLessonBeside, readScenarioFile } from "./files.ts";
 import { tell } from "./print.ts";
@@ -39,6 +46,12 @@ export function openScenario(
   if (!read.ok) return read;
   const { bytes, file } = read.value;
   const saved = readSaved(bytes, file);
+  // A command that opens the file again with overrides has already warned.
+  if (saved?.ok === true && overrides.length === 0 && isTraceTruncated(new TextDecoder().decode(bytes)))
+    tell(
+      `Warning: ${file} is truncated. The run is recomputed from its header; export it again for a complete file.`,
+      true,
+    );
   const set = [...settings, ...overrides];
   let opened: Result<Opened, readonly InputError[]>;
   if (saved === undefined) {

@@ -76,7 +76,10 @@ export class RowsReader {
       if (first?.text.startsWith(BEGINNING) === true)
         return ok(new RowsReader(file, first, lines, stats.size, minRows));
       const accepted = ["a file that `lightcone sweep --shard 1/4 --out part-1.json` wrote"];
-      return err({ ...place, problem: "these are no rows of a part of a sweep", accepted });
+      const problem = isCutInHeader(file)
+        ? "the file ends before its header line is complete, so it may be truncated"
+        : "this file is not a shard of a sweep";
+      return err({ ...place, problem, accepted });
     } catch (error) {
       return err({ ...place, problem: fileProblem(error as NodeJS.ErrnoException) });
     }

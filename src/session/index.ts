@@ -12,6 +12,7 @@ export {
   joinedParts,
   isRunFile,
   readRunFile,
+  isTraceTruncated,
   readTraceFile,
   savedRunShape,
   type ExportedFile,

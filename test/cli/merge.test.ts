@@ -87,7 +87,11 @@ describe("the parts of a sweep", () => {
     );
     write("old.json", read("part-1.json").replace(/lightcone\/[\d.]+/, "lightcone/0.1.0"));
     expect(await problem("old.json")).toContain("old.json: written by lightcone/0.1.0; this is lightcone/");
-    expect(await problem("small.yaml")).toContain("these are no rows of a part of a sweep");
+    expect(await problem("small.yaml")).toContain("this file is not a shard of a sweep");
+    for (const length of [0, 5, 100])
+      expect(await problem(write("head.json", read("part-1.json").slice(0, length)))).toContain(
+        "head.json: the file ends before its header line is complete, so it may be truncated",
+      );
     expect(await problem("nothing.json")).toContain("nothing.json: there is no such file");
   });
 });

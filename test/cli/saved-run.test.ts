@@ -35,6 +35,16 @@ describe("a saved run on the command line", () => {
     expect(verified.out).toContain("✓ valid    it is the run that was saved");
   });
 
+  it("warns once that an export is truncated", async () => {
+    const { out } = await run("export", "small.yaml", "--to", "perfetto");
+    write("whole.json", out);
+    write("cut.json", out.slice(0, (out.length * 2) / 3));
+    for (const command of ["run", "verify"]) {
+      expect((await run(command, "whole.json")).err).toBe("");
+      expect((await run(command, "cut.json")).err.match(/cut\.json is truncated/g)).toHaveLength(1);
+    }
+  });
+
   it("of another fingerprint is warned of by run and export, and refused by verify", async () => {
     const file = spoil({ fingerprint: NONE });
     const ran = await run("run", file, "--json");

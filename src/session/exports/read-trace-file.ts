@@ -36,6 +36,32 @@ export function readTraceFile(text: string, file: string): Result<SavedRun, Inpu
   return kind === undefined ? undefined : err([cannotReopen(kind, file)]);
 }
 
+/**
+ * Whether an export that `readTraceFile` opens lacks its end. A ShiViz log or a Jepsen history has no closing line, so a cut exactly
+ * after one of its events is not detected.
+ */
+export function isTraceTruncated(text: string): boolean {
+  const trimmed = text.trim();
+  if (trimmed.startsWith("{")) return !isBalanced(trimmed);
+  // Both formats end each event with a map. The header of a history without events ends with a line break.
+  const lastLine = trimmed.slice(trimmed.lastIndexOf("\n") + 1);
+  return lastLine.startsWith(";") ? !text.endsWith("\n") : !lastLine.endsWith("}") || !isBalanced(lastLine);
+}
+
+/** Whether all braces outside of strings are closed. Unlike parsing, it needs no memory for a large trace. */
+function isBalanced(text: string): boolean {
+  let depth = 0;
+  let isInString = false;
+  for (let at = 0; at < text.length; at++) {
+    const character = text[at];
+    if (character === '"') isInString = !isInString;
+    else if (isInString) at += character === "\\" ? 1 : 0;
+    else if (character === "{") depth++;
+    else if (character === "}") depth--;
+  }
+  return depth === 0;
+}
+
 function cannotReopen([what, , isHistory]: (typeof KINDS)[number], file: string): InputError {
   const place = { file, line: 1, column: 1 };
   if (what === "a table of events") {

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { valuesOf } from "../../../src/base/index.ts";
 import { writeJsonLines } from "../../../src/history/index.ts";
-import { readTraceFile } from "../../../src/session/exports/index.ts";
+import { isTraceTruncated, readTraceFile } from "../../../src/session/exports/index.ts";
 import { exportText, factsOf } from "./facts-of.ts";
 import { savedRun } from "./saved-runs.ts";
 import { tries } from "../../thorough.ts";
@@ -36,6 +36,23 @@ describe("a trace that Lightcone wrote", () => {
       const json: unknown = JSON.parse(exportText(format, facts));
       for (const text of [JSON.stringify(json), JSON.stringify(json, undefined, 4)])
         expect(readTraceFile(text, "trace")).toMatchObject({ ok: true, value: { seed: facts.seed } });
+    },
+  );
+
+  it.each(CARRIERS)("is truncated if it ends inside a line: %s", (format) => {
+    const text = exportText(format, facts);
+    expect(isTraceTruncated(text)).toBe(false);
+    for (let length = text.indexOf("lightcone.run"); length < text.length; length += 97)
+      if (!text.slice(length - 1, length + 1).includes("\n"))
+        expect(isTraceTruncated(text.slice(0, length)), `${length}`).toBe(true);
+  });
+
+  it.each(["perfetto", "otlp"] as const)(
+    "is truncated without its last line, but not when reformatted: %s",
+    (format) => {
+      const text = exportText(format, facts);
+      expect(isTraceTruncated(text.slice(0, -"]}\n".length))).toBe(true);
+      expect(isTraceTruncated(JSON.stringify(JSON.parse(text), undefined, 4))).toBe(false);
     },
   );
 
