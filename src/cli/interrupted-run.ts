@@ -36,17 +36,18 @@ export function advanceSlice(
  * Replays the start of an interrupted run that is too large to process within a second, and tells the user how to get all of it.
  *
  * @param what - What will be made from the replay, such as "The export".
+ * @param isSimulated - Whether the simulation reached its end, so that `--until` would only repeat it.
  */
-export function replayPrefix({ scenario, seed, cluster }: Run, what: string): Run {
+export function replayPrefix({ scenario, seed, cluster }: Run, what: string, isSimulated: boolean): Run {
   const prefix = createRun(scenario, { seed, untilUs: cluster.spec.untilUs, record: "full", trace: "full" });
   const maxEvents = Math.min(PREFIX_EVENTS, cluster.events);
   const endMs = performance.now() + PREFIX_MS;
   let outcome: Advance = "running";
   while (outcome === "running" && prefix.cluster.events < maxEvents && performance.now() < endMs)
     outcome = advanceSlice(prefix, maxEvents, endMs);
-  const until = formatDuration(cluster.nowUs);
+  const hint = isSimulated ? "" : `; --until ${formatDuration(cluster.nowUs)} reproduces all of them`;
   tell(
-    `Stopped ${ENDED_TEXT.interrupted} after ${thousands(cluster.events)} events. ${what} covers only the first ${thousands(prefix.cluster.events)} events; --until ${until} reproduces all of them.`,
+    `Stopped ${ENDED_TEXT.interrupted} after ${thousands(cluster.events)} events. ${what} covers only the first ${thousands(prefix.cluster.events)} events${hint}.`,
     true,
   );
   return prefix;

@@ -190,7 +190,8 @@ async function run(name: string, options: RunOptions, ending: Ending): Promise<E
 /** Returns the totals and the violated invariants of an interrupted run whose history is too large to evaluate within a second. */
 function totalsOf({ scenario, seed, cluster }: Run, isSimulated: boolean): RunResult {
   const reachedUs = isSimulated ? cluster.spec.untilUs : cluster.nowUs;
-  const why = `not evaluated after the interruption; --until ${formatDuration(reachedUs)} reproduces the run`;
+  const hint = isSimulated ? "" : `; --until ${formatDuration(reachedUs)} reproduces the run`;
+  const why = `not evaluated after the interruption${hint}`;
   // A run without events lists the checks, claims and metrics of the scenario.
   const empty = createRun(scenario, { seed, untilUs: cluster.spec.untilUs }).result({
     shouldStop: () => true,

@@ -77,7 +77,8 @@ export async function writeExport(
     if (keepsEarlierFile()) return;
     isPartial = true;
     if (!hasStarted || target?.rewind() === true)
-      for (const part of partsOf(factsOf(replayPrefix(run, "The file"), "running"))) await write(part);
+      for (const part of partsOf(factsOf(replayPrefix(run, "The file", outcome === "done"), "running")))
+        await write(part);
     else tell("The output was cut off while it was being written, so it may not be a valid file.", true);
   }
   target?.finish();

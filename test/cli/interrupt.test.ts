@@ -106,7 +106,7 @@ it("run reports the totals of all events if it has no time to evaluate them", ()
       fingerprint,
       operations,
       metrics: { "latency p99": null },
-      whyUnknown: { "latency p99": expect.stringMatching(/--until \S+ reproduces the run/) as string },
+      whyUnknown: { "latency p99": "not evaluated after the interruption" },
       untriggered: [],
     },
   ]);
@@ -218,9 +218,10 @@ it("run distinguishes an interrupted evaluation from an interrupted simulation",
   const finished = runAfter(INTERRUPT_EVALUATION, "run", "endless.yaml", "--set", "run.until=1s").out;
   expect(finished).toContain("Evaluation interrupted: the simulation reached its end at 1 s");
   expect(finished).toContain("during the evaluation; the simulation was complete");
-  expect(finished).not.toContain("Stopped early");
+  expect(finished).not.toMatch(/Stopped early|--until/);
   const cut = runAfter(signalDuringRun() + INTERRUPT_EVALUATION, "run", "endless.yaml").out;
   expect(cut).toContain("Stopped early");
+  expect(cut).toMatch(/--until \S+ reproduces the run/);
   expect(cut).not.toContain("the simulation was complete");
 });
 
