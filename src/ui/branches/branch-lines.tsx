@@ -3,6 +3,7 @@ import type { BranchInfo } from "../../session/index.ts";
 import { runOf } from "../engine/branch-runs.ts";
 import { usePlayhead } from "../state/playhead-store.ts";
 import { useCompared } from "../state/run-store.ts";
+import { groupMoments } from "../transport/moment-groups.ts";
 import type { TimelineRows, TimeScale } from "../transport/timeline-scale.ts";
 import type { BranchRow } from "./branch-tree.ts";
 
@@ -42,8 +43,6 @@ interface LeadersProps {
   readonly y: number;
 }
 
-const MOST_MARKS = 60;
-
 /** New leaders of a branch, up to the time that was played: no branch shows what lies ahead. */
 function Leaders({ branch, fromUs, x, y }: LeadersProps): ReactNode {
   const data = runOf(branch)?.data;
@@ -51,17 +50,8 @@ function Leaders({ branch, fromUs, x, y }: LeadersProps): ReactNode {
     data === undefined ? 0 : data.moments.rankFrom("leader", data.columns.lastAt(seenUs) + 1),
   );
   if (data === undefined) return null;
-  const first = Math.max(
-    count - MOST_MARKS,
-    data.moments.rankFrom("leader", data.columns.lastAt(fromUs) + 1),
-  );
-  const times = Array.from({ length: Math.max(0, count - first) }, (_, index) =>
-    data.moments.at("leader", first + index),
-  );
-  return times.map(
-    (moment) =>
-      moment !== undefined && (
-        <circle key={moment.event} className="leader-mark" cx={x(moment.timeUs)} cy={y} r="3" />
-      ),
-  );
+  const firstRank = data.moments.rankFrom("leader", data.columns.lastAt(fromUs) + 1);
+  return groupMoments(data.moments, "leader", count, x, firstRank).map(({ first }) => (
+    <circle key={first.event} className="leader-mark" cx={x(first.timeUs)} cy={y} r="3" />
+  ));
 }

@@ -20,7 +20,8 @@ export interface FaultMark {
   readonly yaml?: string;
 }
 
-const MOST_MARKS = 400;
+/** Number of marks that fill the width of the timeline. */
+const MAX_MARKS = 400;
 
 /**
  * The plan as marks: faults that affected as long as they lasted, those ahead and muted ones as points in time; behind
@@ -51,7 +52,23 @@ export function faultMarks(
     };
   });
   const others = Array.from(affected.values()).flat();
-  return [...planned, ...others.map((span) => unplanned(span, computedUs))].slice(0, MOST_MARKS);
+  return [...planned, ...others.map((span) => unplanned(span, computedUs))];
+}
+
+/**
+ * Limits the cost of drawing many marks without leaving a part of the run empty. Of the marks of one kind that start in the same
+ * few pixels, it keeps the one that ends last. The first `MAX_MARKS` entries always keep their handles.
+ */
+export function thinMarks(marks: readonly FaultMark[], untilUs: number): readonly FaultMark[] {
+  if (marks.length <= MAX_MARKS) return marks;
+  const kept = new Map<string, FaultMark>();
+  for (const mark of marks) {
+    const column = Math.floor(Math.min(1, mark.fromUs / untilUs) * MAX_MARKS);
+    const key =
+      (mark.entry ?? MAX_MARKS) < MAX_MARKS ? mark.key : `${column} ${firstWord(mark.text)} ${mark.isMuted}`;
+    if (mark.toUs > (kept.get(key)?.toUs ?? -1)) kept.set(key, mark);
+  }
+  return [...kept.values()];
 }
 
 function unplanned(span: FaultSpan, computedUs: number): FaultMark {

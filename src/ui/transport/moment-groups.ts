@@ -10,15 +10,16 @@ export interface MomentGroup {
 /** Those of one kind that would touch each other are one mark, px. */
 const APART = 9;
 
-/** The first `count` moments of a kind, those side by side as one: a mark costs a search, whatever it stands for. */
+/** The moments of a kind with ranks in [`firstRank`, `count`), those side by side as one: a mark costs a search, whatever it stands for. */
 export function groupMoments(
   moments: Moments,
   kind: MomentKind,
   count: number,
   x: Pick<TimeScale, "invert"> & ((us: number) => number),
+  firstRank = 0,
 ): MomentGroup[] {
   const groups: MomentGroup[] = [];
-  for (let rank = 0; rank < count;) {
+  for (let rank = firstRank; rank < count;) {
     const first = moments.at(kind, rank)!;
     const untilUs = x.invert(x(first.timeUs) + APART);
     const end = Math.min(count, Math.max(rank + 1, moments.rankAfter(kind, untilUs)));

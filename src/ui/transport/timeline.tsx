@@ -11,7 +11,7 @@ import { usePlayhead } from "../state/playhead-store.ts";
 import { useRun } from "../state/run-store.ts";
 import { useTheme } from "../theme/theme-store.ts";
 import { faultLabels, type FaultLabels } from "./fault-labels.ts";
-import { faultMarks, type FaultMark } from "./fault-mark-list.ts";
+import { faultMarks, thinMarks, type FaultMark } from "./fault-mark-list.ts";
 import { FaultMarks } from "./fault-marks.tsx";
 import { MomentMarks } from "./moment-marks.tsx";
 import {
@@ -35,7 +35,7 @@ export function Timeline(): ReactNode {
   const isPhone = useIsPhone();
   const textSize = useTheme((state) => (state.isProjector ? 20 : 12));
   const untilUs = useRun((state) => state.info?.untilUs ?? 0);
-  const marks = useFaultMarks();
+  const marks = useFaultMarks(untilUs);
   const branches = useBranchRows();
   const x = clampedScale([0, Math.max(1, untilUs)], timelineEnds(width, isPhone, textSize));
   const labels = useMemo(
@@ -71,16 +71,16 @@ export function Timeline(): ReactNode {
   );
 }
 
-function useFaultMarks(): readonly FaultMark[] {
+function useFaultMarks(untilUs: number): readonly FaultMark[] {
   const spans = useRun((state) => state.data?.faults.spans);
   const faults = useRun((state) => state.info?.faults);
   const computedUs = useRun((state) => state.computedUs);
   const version = useRun((state) => state.version);
   return useMemo(
-    () => faultMarks(faults ?? [], spans ?? [], computedUs),
+    () => thinMarks(faultMarks(faults ?? [], spans ?? [], computedUs), untilUs),
     // `version` says that the spans grew in place.
     // oxlint-disable-next-line react/exhaustive-deps
-    [faults, spans, computedUs, version],
+    [faults, spans, computedUs, untilUs, version],
   );
 }
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { FaultInfo, FaultSpan } from "../../../src/session/index.ts";
-import { faultMarks, stackBars } from "../../../src/ui/transport/fault-mark-list.ts";
+import { faultMarks, stackBars, thinMarks } from "../../../src/ui/transport/fault-mark-list.ts";
 
 const spans: FaultSpan[] = [
   { id: 1, event: 10, startUs: 1_000, text: "crash leader [n1]", kind: "crash", nodes: [0] },
@@ -62,6 +62,18 @@ test("a load is a bar when it has an end, and a point when it stays", () => {
     [10, 30, false],
     [50, 50, true],
   ]);
+});
+
+test("10,000 repetitions cover their whole span and do not hide a later entry", () => {
+  const crashes = Array.from({ length: 10_000 }, (_, index) => fault(10e6 + index * 100_000, "crash s1", 0));
+  const plan = [...crashes, fault(500e6, "crash s2", 1), fault(500e6, "pause s3")];
+  const marks = thinMarks(faultMarks(plan, [], 0), 1040e6);
+  expect(marks.length).toBeLessThan(400);
+  expect(marks.flatMap(({ entry }) => entry ?? [])).toEqual([0, 1]);
+  expect(marks.map(({ text }) => text)).toContain("pause s3");
+  const times = marks.filter(({ text }) => text === "crash s1").map(({ fromUs }) => fromUs);
+  expect([times[0], times.at(-1)]).toEqual([10e6, 1009.9e6]);
+  expect(Math.max(...times.slice(1).map((us, index) => us - times[index]!))).toBeLessThan(1040e6 / 300);
 });
 
 test("bars that overlap stand in rows of their own", () => {
