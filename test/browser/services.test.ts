@@ -44,6 +44,27 @@ run: { until: 2s }
   expect(problems).toEqual([]);
 });
 
+browserTest("shows a server as up between crashes that coincide with the samples", async ({ visit }) => {
+  const source = `lightcone: 1
+title: Repeated crashes
+services: { api: { slots: 2, work: 10ms } }
+clients: { users: { calls: api, rate: 5/s } }
+faults: [{ at: 1s, every: 100ms, until: 60s, crash: api1, for: 10ms }]
+run: { until: 61s }
+`;
+  const { page, problems } = await visit(await documentAddress("crashes.yaml", source, 22_430_000));
+  await computed(page);
+  await page.locator(".call-drawing").getByText("no current counts").waitFor();
+  expect(await page.locator(".replica-down").count()).toBe(0);
+  expect(await page.locator("body").innerText()).not.toMatch(/0 of 0|0 waiting/);
+  expect(await inspector(page).locator("p.look-fault").count()).toBe(0);
+  expect(await inspector(page).locator(".story li").first().innerText()).toContain("crash api1: over");
+  const bar = (await page.locator(".fault-bar").last().boundingBox())!;
+  const line = (await page.locator("line.computed").boundingBox())!;
+  expect((bar.x - line.x) / line.width).toBeGreaterThan(59 / 61);
+  expect(problems).toEqual([]);
+});
+
 browserTest("a run with services says that it does not come back, and why", async ({ visit }) => {
   const { page, problems } = await openServices(visit);
   await scrubTo(page, 0.15);

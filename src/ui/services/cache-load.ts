@@ -1,9 +1,8 @@
 import { toPercent } from "../../base/index.ts";
 import { countText, formatMean } from "../format/time.ts";
-import type { Fact } from "../inspector/facts.tsx";
 import type { Wordings } from "./packed-words.ts";
 import type { CallGroup } from "./call-graph.ts";
-import { MEAN_US, type RunLoad } from "./run-load.ts";
+import { MEAN_US, type RunLoad, type SampledFact } from "./run-load.ts";
 
 /** What a cache did at a moment: a second, as the mean of the last seconds, and how full it was. */
 export interface CacheLoad {
@@ -63,17 +62,19 @@ export function cacheWords(now: CacheLoad): readonly Wordings[] {
   ];
 }
 
-export function cacheFacts(now: CacheLoad): readonly Fact[] {
+export function cacheFacts(now: CacheLoad): readonly SampledFact[] {
   // A cache that is down has no room.
   const entries = now.room > 0 ? `${countText(now.entries)} of ${countText(now.room)}` : "–";
   const rate = (value: number): string => `${formatMean(value)}/s`;
   return [
-    { label: "entries", value: entries, isLong: true },
+    { label: "entries", isLevel: true, value: entries, isLong: true },
     { label: "hits", value: rate(now.hits + now.stale) },
     { label: "misses", value: rate(now.misses) },
     { label: "stale", value: rate(now.stale) },
     { label: "evicted", value: rate(now.evicted) },
     { label: "writes", value: rate(now.writes) },
-    ...(now.unwritten > 0 ? [{ label: "not written yet", value: countText(now.unwritten) }] : []),
+    ...(now.unwritten > 0
+      ? [{ label: "not written yet", isLevel: true, value: countText(now.unwritten) }]
+      : []),
   ];
 }

@@ -3,16 +3,15 @@ import type { CallLine, CardPlaces } from "./card-places.ts";
 import { GroupCard } from "./group-card.tsx";
 import { queueLoad } from "./queue-load.ts";
 import type { RunLoad } from "./run-load.ts";
+import type { LoadNow } from "./use-load.ts";
 import { createUniqueKeys } from "../parts/unique-keys.ts";
 
-interface Props {
-  readonly load: RunLoad;
-  readonly row: number;
+interface Props extends LoadNow {
   readonly places: CardPlaces;
 }
 
 /** A graph of several services: a card for each group, and a line for each call. */
-export function CallCards({ load, row, places: { cards, lines, textSize } }: Props): ReactNode {
+export function CallCards({ load, row, timeUs, places: { cards, lines, textSize } }: Props): ReactNode {
   const uniqueKey = createUniqueKeys();
   return (
     <>
@@ -26,7 +25,7 @@ export function CallCards({ load, row, places: { cards, lines, textSize } }: Pro
         ))}
       </g>
       {cards.map((card) => (
-        <GroupCard key={card.group.name} {...{ card, load, row, textSize }} />
+        <GroupCard key={card.group.name} {...{ card, load, row, timeUs, textSize }} />
       ))}
     </>
   );

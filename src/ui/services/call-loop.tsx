@@ -14,7 +14,7 @@ interface Props extends LoadNow, CallRoom {
 }
 
 /** Clients and the one system that they call, as flows that are as wide as their rates. */
-export function CallLoop({ load, row, places, width, height, textSize }: Props): ReactNode {
+export function CallLoop({ load, row, timeUs, places, width, height, textSize }: Props): ReactNode {
   const { loop, systems, listed } = places;
   // The scale changes in steps: a wider flow is a higher rate, not another scale.
   const scale = places.band / scaleTop(load.peak);
@@ -37,7 +37,7 @@ export function CallLoop({ load, row, places, width, height, textSize }: Props):
         const box = systems.get(group.name);
         if (box === undefined) return null;
         return group.kind === "service" ? (
-          <ServiceMark key={group.name} {...{ group, load, row, box, scale, textSize }} />
+          <ServiceMark key={group.name} {...{ group, load, row, timeUs, box, scale, textSize }} />
         ) : (
           <StoreMark key={group.name} group={group} box={box} textSize={textSize} isInLine={false} />
         );

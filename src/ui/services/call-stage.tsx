@@ -8,7 +8,7 @@ import { CallCards } from "./call-cards.tsx";
 import { CallLoop } from "./call-loop.tsx";
 import { placeCards } from "./card-places.ts";
 import { spoken } from "./packed-words.ts";
-import type { RunLoad } from "./run-load.ts";
+import { NO_COUNTS, type RunLoad } from "./run-load.ts";
 import { placeLoop } from "./stage-places.ts";
 import { systemWords } from "./system-words.ts";
 import { useLoad, type LoadNow } from "./use-load.ts";
@@ -19,7 +19,7 @@ export function CallStage(): ReactNode {
   return now === undefined ? null : <CallDrawing {...now} />;
 }
 
-function CallDrawing({ load, row }: LoadNow): ReactNode {
+function CallDrawing({ load, row, timeUs }: LoadNow): ReactNode {
   const svg = useRef<SVGSVGElement>(null);
   const { width, height } = useSize(svg);
   const isPhone = useIsPhone();
@@ -44,14 +44,14 @@ function CallDrawing({ load, row }: LoadNow): ReactNode {
       className="stage-drawing call-drawing"
       // oxlint-disable-next-line jsx-a11y/prefer-tag-over-role
       role="group"
-      aria-label={summaryOf(load, row)}
+      aria-label={summaryOf(load, row, timeUs)}
     >
       {width > 0 && (
         <>
-          {places !== undefined && <CallLoop {...{ load, row, places, width, height, textSize }} />}
+          {places !== undefined && <CallLoop {...{ load, row, timeUs, places, width, height, textSize }} />}
           {cards !== undefined && (
             <g transform={`translate(0 ${above})`}>
-              <CallCards {...{ load, row }} places={cards} />
+              <CallCards {...{ load, row, timeUs }} places={cards} />
             </g>
           )}
           <text x={isPhone ? 12 : 24} y={textSize} className="t3" style={{ fontSize: textSize }}>
@@ -74,12 +74,13 @@ function SampleTime({ sampleUs, dx }: { readonly sampleUs: number; readonly dx: 
   ) : null;
 }
 
-function summaryOf(load: RunLoad, row: number): string {
+function summaryOf(load: RunLoad, row: number, timeUs: number): string {
   return load.groups
     .flatMap((group) => {
       const { name, kind } = group;
       const own = systemWords(load, group, row);
-      if (own !== undefined) return `${name}: ${spoken(own)}`;
+      if (own !== undefined)
+        return `${name}: ${load.isStale(group.nodes, timeUs) ? NO_COUNTS[0] : spoken(own)}`;
       if (kind !== "service") return [];
       const { offered, repeated, refused, served } = load.service(name, row);
       const [all, again] = [formatMean(offered), formatMean(repeated)];

@@ -21,8 +21,8 @@ export interface Chart {
   /** Counts the bins that are over by `computedUs`. */
   extend(computedUs: number): void;
   rows(): readonly LoadRow[];
-  /** The values of each row at a sample, by row id. Rates and peaks cover `MEAN_US`, as rates do everywhere else on the screen. */
-  valuesAt(row: number): RowValues;
+  /** The values of each row at a sample, by row id. Rates and peaks cover `MEAN_US`, as rates do everywhere else on the screen. The levels of a stale sample are unknown. */
+  valuesAt(row: number, isStale?: boolean): RowValues;
 }
 
 export function chartOf(load: RunLoad, group: CallGroup, untilUs: number, isCounted: boolean): Chart {
@@ -73,12 +73,17 @@ function binned<T>(
     },
     rows: () => rowsOf(all, { byBin: peaks, isReplicated }),
     // Which rows exist depends on the whole run, so the sample is appended to it.
-    valuesAt: (row) => {
+    valuesAt: (row, isStale = false) => {
       const rows = rowsOf([...all, at(row, MEAN_US)], {
         byBin: [...peaks, peaksAt(row, MEAN_US)],
         isReplicated,
       });
-      return new Map(rows.map(({ id, says }) => [id, says(all.length)]));
+      return new Map(
+        rows.map(({ id, says, isLevel }) => {
+          const [strong, more] = says(all.length);
+          return [id, [isStale && isLevel === true ? "–" : strong, more]];
+        }),
+      );
     },
   };
 }

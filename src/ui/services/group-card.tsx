@@ -11,24 +11,23 @@ import { NodeRow } from "./node-row.tsx";
 import { OPEN, OpenButton } from "./open-button.tsx";
 import { packedWords, spoken, type Wordings } from "./packed-words.ts";
 import { leads, systemAt } from "./phase-at.ts";
-import { withoutTotals, type RunLoad } from "./run-load.ts";
+import { NO_COUNTS, withoutTotals, type RunLoad } from "./run-load.ts";
 import { ServiceRows } from "./service-rows.tsx";
 import { SystemDrawing } from "./system-drawing.tsx";
 import { systemWords } from "./system-words.ts";
+import type { LoadNow } from "./use-load.ts";
 import { createUniqueKeys } from "../parts/unique-keys.ts";
 
-interface Props {
+interface Props extends LoadNow {
   readonly card: Card;
-  readonly load: RunLoad;
-  readonly row: number;
   readonly textSize: number;
 }
 
 /** A group among many: its name, what it holds as a bar, and as many words as have room. */
-export function GroupCard({ card, load, row, textSize: size }: Props): ReactNode {
+export function GroupCard({ card, textSize: size, ...now }: Props): ReactNode {
   const { group, box, bar, lines } = card;
   const letters = Math.floor((box.x1 - box.x0) / (size * LETTER));
-  const { drawing, words } = useContent(card, load, row);
+  const { drawing, words } = useContent(card, now);
   const hasNodes = group.kind !== "clients" && group.kind !== "balancer";
   const hasOpen = hasNodes && letters >= Math.min(group.name.length, 7) + OPEN;
   const style = { fontSize: size };
@@ -68,22 +67,27 @@ interface Content {
   readonly words: readonly Wordings[];
 }
 
-function useContent({ group, bar }: Card, load: RunLoad, row: number): Content {
+function useContent({ group, bar }: Card, { load, row, timeUs }: LoadNow): Content {
   const data = useRun((state) => state.data);
   const names = useRun((state) => state.info?.nodes);
   if (group.kind === "clients") {
     const flows = exchangeOf(load, group, row);
     return { drawing: <ClientBars flows={flows} peak={load.peak} box={bar} />, words: clientWords(flows) };
   }
-  const stopped = load.describeStopped(group.nodes, row);
+  const stopped = load.describeStopped(group.nodes, timeUs);
   const isDown = stopped[0] === "down";
   const status = stopped.map((text) => [text, withoutTotals(text)]);
+  const isStale = load.isStale(group.nodes, timeUs);
   if (group.kind === "service") {
     const now = load.service(group.name, row);
     return {
-      drawing: <ServiceRows {...{ group, load, row, now }} box={bar} />,
-      words: isDown ? status : [...status, ...serviceWords(now)],
+      drawing: <ServiceRows {...{ group, load, row, timeUs, now }} box={bar} />,
+      words: isDown ? status : [...status, ...(isStale ? [NO_COUNTS] : serviceWords(now))],
     };
+  }
+  if (isStale && !isDown && group.kind !== "store") {
+    const marks = group.nodes.map((node) => (load.statusOf(node, timeUs) === "down" ? "out" : "up"));
+    return { drawing: <NodeRow marks={marks} box={bar} isCalling />, words: [...status, NO_COUNTS] };
   }
   const own = systemWords(load, group, row);
   if (own !== undefined) {
@@ -106,7 +110,7 @@ function useContent({ group, bar }: Card, load: RunLoad, row: number): Content {
     };
   }
   if (data === undefined) return { drawing: null, words: [] };
-  const { phases, says } = systemAt(data, group.nodes, names ?? [], load.timeAt(row));
+  const { phases, says } = systemAt(data, group.nodes, names ?? [], timeUs);
   const marks = phases.map((phase) => (phase?.status === "down" ? "out" : leads(phase) ? "leader" : "up"));
   return {
     drawing: <NodeRow marks={marks} box={bar} isCalling={group.calls.length > 0} />,

@@ -4,12 +4,16 @@ import type { Fact } from "../inspector/facts.tsx";
 import { cacheFacts, cacheLoad } from "./cache-load.ts";
 import type { CallGroup } from "./call-graph.ts";
 import { queueFacts, queueLoad } from "./queue-load.ts";
-import type { RunLoad } from "./run-load.ts";
+import type { RunLoad, SampledFact } from "./run-load.ts";
 import { streamFacts, streamLoad } from "./stream-load.ts";
 
-/** Returns the measurements of a group at a row. */
-export function groupFacts(load: RunLoad, group: CallGroup, row: number): readonly Fact[] {
-  return [...ownFacts(load, group, row), ...waitFacts(load, group, row)];
+/** Returns the measurements of a group from the last sample at a time. The levels of a stale sample are unknown. */
+export function groupFacts(load: RunLoad, group: CallGroup, timeUs: number): readonly Fact[] {
+  const row = load.rowAt(timeUs);
+  const facts = ownFacts(load, group, row);
+  return load.isStale(group.nodes, timeUs)
+    ? facts.map((fact) => (fact.isLevel === true ? { ...fact, value: "–" } : fact))
+    : [...facts, ...waitFacts(load, group, row)];
 }
 
 /** Lists the waits that `ownFacts` does not show separately, while there are any. */
@@ -28,7 +32,7 @@ function waitFacts(load: RunLoad, { name, kind }: CallGroup, row: number): reado
   );
 }
 
-function ownFacts(load: RunLoad, group: CallGroup, row: number): readonly Fact[] {
+function ownFacts(load: RunLoad, group: CallGroup, row: number): readonly SampledFact[] {
   const { name, kind } = group;
   if (kind === "store") return [];
   if (kind === "cache") return cacheFacts(cacheLoad(load, group, row));
@@ -40,7 +44,7 @@ function ownFacts(load: RunLoad, group: CallGroup, row: number): readonly Fact[]
 
 const rate = (value: number): string => `${formatMean(value)}/s`;
 
-function clientFacts(load: RunLoad, name: string, row: number): readonly Fact[] {
+function clientFacts(load: RunLoad, name: string, row: number): readonly SampledFact[] {
   const { begun, ok, failed, repeated } = load.clients(name, row);
   return [
     { label: "ask", value: rate(begun) },
@@ -50,7 +54,7 @@ function clientFacts(load: RunLoad, name: string, row: number): readonly Fact[] 
   ];
 }
 
-function balancerFacts(load: RunLoad, name: string, row: number): readonly Fact[] {
+function balancerFacts(load: RunLoad, name: string, row: number): readonly SampledFact[] {
   const growth = (measure: string): string => rate(load.rate(name, measure, row) ?? 0);
   const level = (measure: string): string => countText(load.series(name).at(measure, row) ?? 0);
   return [
@@ -58,12 +62,12 @@ function balancerFacts(load: RunLoad, name: string, row: number): readonly Fact[
     { label: "answered", value: growth("answered") },
     { label: "no answer", value: growth("failed") },
     { label: "retried", value: growth("retried") },
-    { label: "under way", value: level("in flight") },
-    { label: "spread over", value: countText(load.serversInUse(name, row)) },
+    { label: "under way", isLevel: true, value: level("in flight") },
+    { label: "spread over", isLevel: true, value: countText(load.serversInUse(name, row)) },
   ];
 }
 
-function serviceFacts(load: RunLoad, name: string, row: number): readonly Fact[] {
+function serviceFacts(load: RunLoad, name: string, row: number): readonly SampledFact[] {
   const { offered, repeated, refused, inside, staysUs, isSteady, busy, slots, waiting, room, capacity } =
     load.service(name, row);
   const law =
@@ -71,15 +75,20 @@ function serviceFacts(load: RunLoad, name: string, row: number): readonly Fact[]
   // Requests that wait for the CPU or for a pause to end do not take up room.
   const most = room > 0 && waiting <= room - slots ? ` of ${countText(room - slots)}` : "";
   return [
-    { label: "busy now", value: `${countText(busy)} of ${counted(slots, "slot")}`, isLong: true },
-    { label: "waiting now", value: `${countText(waiting)}${most}`, isLong: true },
+    {
+      label: "busy now",
+      isLevel: true,
+      value: `${countText(busy)} of ${counted(slots, "slot")}`,
+      isLong: true,
+    },
+    { label: "waiting now", isLevel: true, value: `${countText(waiting)}${most}`, isLong: true },
     {
       label: `inside, ${load.windowUs(row) / 1e6} s mean`,
       value: `${formatMean(inside)}${law}`,
       isLong: true,
     },
     { label: "offered", value: rate(offered) },
-    { label: "estimated capacity", value: capacity === undefined ? "–" : rate(capacity) },
+    { label: "estimated capacity", isLevel: true, value: capacity === undefined ? "–" : rate(capacity) },
     { label: "repeated", value: rate(repeated) },
     { label: "refused", value: rate(refused) },
   ];

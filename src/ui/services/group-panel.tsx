@@ -15,7 +15,7 @@ import { ReadShares } from "./read-shares.tsx";
 import type { RunLoad } from "./run-load.ts";
 import { systemAt } from "./phase-at.ts";
 import { TimeSharesBar } from "./time-shares-bar.tsx";
-import { useLoad } from "./use-load.ts";
+import { useLoad, type LoadNow } from "./use-load.ts";
 import "./group-panel.css";
 
 /**
@@ -27,9 +27,9 @@ export function GroupPanel({ tools }: { readonly tools?: ReactNode }): ReactNode
   const chosen = useSelection(({ selection }) => (selection.kind === "group" ? selection.name : ""));
   const group = now?.load.groups.find(({ name }) => name === chosen) ?? now?.load.groups.find(isMeasured);
   if (now === undefined || group === undefined) return null;
-  const { load, row } = now;
-  const facts = groupFacts(load, group, row);
-  const stopped = load.describeStopped(group.nodes, row).join(", ");
+  const { load, row, timeUs } = now;
+  const facts = groupFacts(load, group, timeUs);
+  const stopped = load.describeStopped(group.nodes, timeUs).join(", ");
   const dials = load.groups.map(
     (clients) =>
       (clients === group || (clients.kind === "clients" && clients.calls.includes(group.name))) && (
@@ -45,11 +45,11 @@ export function GroupPanel({ tools }: { readonly tools?: ReactNode }): ReactNode
       {tools !== undefined && dials}
       {tools}
       {group.kind === "store" ? <StoreFacts group={group} measured={facts} /> : <Facts facts={facts} />}
-      {group.kind === "service" && group.nodes.length > 1 && <Replicas {...{ load, group, row }} />}
+      {group.kind === "service" && group.nodes.length > 1 && <Replicas {...now} group={group} />}
       {group.kind === "stream" && <Partitions group={group} />}
       {group.kind === "cache" && <ReadShares now={cacheLoad(load, group, row)} />}
       {["service", "cache", "clients"].includes(group.kind) && <TimeSharesBar {...{ load, group, row }} />}
-      {isMeasured(group) && <LoadStory {...{ load, service: group.name, row }} />}
+      {isMeasured(group) && <LoadStory {...now} service={group.name} />}
       {tools === undefined && dials}
     </>
   );
@@ -89,17 +89,15 @@ function StoreFacts({
   );
 }
 
-interface ReplicasProps {
-  readonly load: RunLoad;
+interface ReplicasProps extends LoadNow {
   readonly group: CallGroup;
-  readonly row: number;
 }
 
 /** More are too many to tell apart. */
 const MOST_REPLICAS = 12;
 
 /** Each node by itself: one that is slow has the longest queue. */
-function Replicas({ load, group: { nodes, name }, row }: ReplicasProps): ReactNode {
+function Replicas({ load, group: { nodes, name }, row, timeUs }: ReplicasProps): ReactNode {
   const names = useRun((state) => state.info?.nodes);
   const busy = load.levels("busy", nodes, row);
   const waiting = load.levels("queued", nodes, row);
@@ -119,15 +117,20 @@ function Replicas({ load, group: { nodes, name }, row }: ReplicasProps): ReactNo
               <button type="button" className="textual" onClick={() => select({ kind: "node", node })}>
                 {names?.[node]?.name}
               </button>
-              {load.statusOf(node, row) !== "up" && (
-                <small className="look-fault"> {load.statusOf(node, row)}</small>
+              {load.statusOf(node, timeUs) !== "up" && (
+                <small className="look-fault"> {load.statusOf(node, timeUs)}</small>
               )}
               {load.isOut(node, row) && <small className="second"> taken out</small>}
             </th>
-            <td>{countText(busy[index] ?? 0)}</td>
-            <td>{countText(waiting[index] ?? 0)}</td>
+            <td>{load.isStale([node], timeUs) ? "–" : countText(busy[index] ?? 0)}</td>
+            <td>{load.isStale([node], timeUs) ? "–" : countText(waiting[index] ?? 0)}</td>
           </tr>
         ))}
+        {nodes.length > MOST_REPLICAS && (
+          <tr>
+            <td colSpan={3}>and {countText(nodes.length - MOST_REPLICAS)} more</td>
+          </tr>
+        )}
       </tbody>
     </table>
   );

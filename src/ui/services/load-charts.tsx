@@ -92,7 +92,8 @@ function Rows({ load, group }: RowsProps): ReactNode {
   // The chart grows in place.
   // oxlint-disable-next-line react/exhaustive-deps
   const rows = useMemo(() => chart.rows(), [chart, shown]);
-  const now = chart.valuesAt(useLoad()?.row ?? -1);
+  const { row = -1, timeUs = 0 } = useLoad() ?? {};
+  const now = chart.valuesAt(row, load.isStale(group.nodes, timeUs));
   const valuesOf = (bin: number, isPointed: boolean): RowValues =>
     isPointed ? new Map(rows.map(({ id, says }) => [id, says(bin)])) : now;
   const words = (bin: number, isPointed: boolean): string => {

@@ -26,6 +26,8 @@ export interface LoadRow {
   readonly top?: number;
   /** Whether the value misleads without the words after it, so that a narrow screen shows them instead of the title. */
   readonly isQualified?: boolean;
+  /** Whether the strong words describe the instant of a sample, unlike a rate. */
+  readonly isLevel?: boolean;
   /** Its value at a bin in words: the strong ones, and more. */
   readonly says: (bin: number) => readonly [strong: string, more: string];
 }
@@ -56,6 +58,7 @@ export function levelRow(
     detail: isReplicated ? "peak per replica" : "peak",
     shapes: [{ look: isAge ? "line" : "flow", values }],
     isQualified: true,
+    isLevel: true,
     says: (bin) => [
       isAge ? `age ${current[bin] ? format(current[bin]) : "–"}` : `${format(current[bin])} ${title}`,
       `${isReplicated ? "replica peak" : "peak"} ${format(values[bin])}`,

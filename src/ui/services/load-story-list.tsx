@@ -7,25 +7,23 @@ import { usePlayhead } from "../state/playhead-store.ts";
 import { useRun } from "../state/run-store.ts";
 import { answerTimes, loadStory } from "./load-story.ts";
 import { outcomeAt } from "./outcome-at.ts";
-import type { RunLoad } from "./run-load.ts";
 import { clientsOf } from "./service-point.ts";
+import type { LoadNow } from "./use-load.ts";
 import { createUniqueKeys } from "../parts/unique-keys.ts";
 
-interface Props {
-  readonly load: RunLoad;
+interface Props extends LoadNow {
   readonly service: string;
-  readonly row: number;
 }
 
 /** Why a service is as it is: the last faults and what they led to, the newest first. A click goes to the moment. */
-export function LoadStory({ load, service, row }: Props): ReactNode {
+export function LoadStory({ load, service, row, timeUs: nowUs }: Props): ReactNode {
   const data = useRun((state) => state.data);
   const judgement = useRun((state) => state.judgement);
   const untilUs = useRun((state) => state.info?.untilUs ?? 0);
   const isAsked = useLesson(isWithheld);
   const outcome = usePlayhead(({ timeUs }) => judgement && !isAsked && outcomeAt(judgement, timeUs, untilUs));
   if (data === undefined) return null;
-  const turns = loadStory(load, data, service, row, judgement?.missedFaultIds);
+  const turns = loadStory(load, data, service, nowUs, judgement?.missedFaultIds);
   if (turns.length === 0) return null;
   const clients = clientsOf(load, service);
   const times = answerTimes(load, data, service, row, judgement?.missedFaultIds);

@@ -22,7 +22,7 @@ const LASTING = 5;
 const REPEATED = 0.05;
 
 /**
- * What the last faults before a row did to a service, in order of time: faults and leaders, and from the samples when slots, room and
+ * What the last faults up to a time did to a service, in order of time: faults and leaders, and from the samples when slots, room and
  * patience ran out. Before the first fault there are alerts at most.
  *
  * @param missedIds - The faults that had no effect, which are left out.
@@ -31,10 +31,10 @@ export function loadStory(
   load: RunLoad,
   data: RunData,
   service: string,
-  row: number,
+  untilUs: number,
   missedIds?: readonly number[],
 ): readonly Turn[] {
-  const untilUs = load.timeAt(row);
+  const row = load.rowAt(untilUs);
   const faults = lastFaults(load, data, service, untilUs, missedIds);
   const [first] = faults;
   if (first === undefined) return alertTurns(load, 0, untilUs);

@@ -41,6 +41,9 @@ export function Partitions({ group: { nodes } }: { readonly group: CallGroup }):
     <>
       <StaleNote />
       {tables}
+      {partitions.length > MOST_PARTITIONS && (
+        <p className="quiet">and {countText(partitions.length - MOST_PARTITIONS)} more</p>
+      )}
     </>
   );
 }

@@ -1,10 +1,11 @@
-import { isLeadingRole } from "../../base/index.ts";
+import { countLeading, isLeadingRole } from "../../base/index.ts";
 import type { NodePhase } from "../run/node-history.ts";
 import type { RunData } from "../run/run-data.ts";
 
 /** A node's phase at a time, whatever happened at it included; undefined before the first. */
 export function phaseAt({ nodes }: RunData, node: number, timeUs: number): NodePhase | undefined {
-  return nodes.phases(node).findLast((phase) => phase.timeUs <= timeUs);
+  const phases = nodes.phases(node);
+  return phases[countLeading(phases.length, (index) => phases[index]!.timeUs <= timeUs) - 1];
 }
 
 export const leads = (phase: NodePhase | undefined): boolean =>

@@ -1,9 +1,8 @@
 import { formatTime } from "../../base/index.ts";
 import { countText, formatMean } from "../format/time.ts";
-import type { Fact } from "../inspector/facts.tsx";
 import type { Wordings } from "./packed-words.ts";
 import type { CallGroup } from "./call-graph.ts";
-import { MEAN_US, type RunLoad } from "./run-load.ts";
+import { MEAN_US, type RunLoad, type SampledFact } from "./run-load.ts";
 import { scaleTop } from "./scale-top.ts";
 
 /** What a queue did at a moment: a second, as the mean of the last seconds, and what was in it. */
@@ -84,13 +83,18 @@ export function queueWords(now: QueueLoad): readonly Wordings[] {
   ];
 }
 
-export function queueFacts(now: QueueLoad): readonly Fact[] {
+export function queueFacts(now: QueueLoad): readonly SampledFact[] {
   const rate = (value: number): string => `${formatMean(value)}/s`;
   const most = now.room > 0 && now.waiting <= now.room ? ` of ${countText(now.room)}` : "";
   return [
-    { label: "waiting", value: `${countText(now.waiting)}${most}`, isLong: true },
-    { label: "the oldest has waited", value: now.ageUs > 0 ? formatTime(now.ageUs) : "–", isLong: true },
-    { label: "with consumers", value: countText(now.out), isLong: true },
+    { label: "waiting", isLevel: true, value: `${countText(now.waiting)}${most}`, isLong: true },
+    {
+      label: "the oldest has waited",
+      isLevel: true,
+      value: now.ageUs > 0 ? formatTime(now.ageUs) : "–",
+      isLong: true,
+    },
+    { label: "with consumers", isLevel: true, value: countText(now.out), isLong: true },
     { label: "arrive", value: rate(now.arrived) },
     { label: "done", value: rate(now.acknowledged) },
     { label: "again", value: rate(now.redelivered) },
@@ -98,6 +102,6 @@ export function queueFacts(now: QueueLoad): readonly Fact[] {
     { label: "dropped", value: rate(now.dropped) },
     { label: "dead letters", value: countText(now.dead) },
     ...(now.lost > 0 ? [{ label: "lost", value: countText(now.lost) }] : []),
-    ...(now.blocked > 0 ? [{ label: "held back", value: countText(now.blocked) }] : []),
+    ...(now.blocked > 0 ? [{ label: "held back", isLevel: true, value: countText(now.blocked) }] : []),
   ];
 }

@@ -1,6 +1,7 @@
 import { countLeading, mean } from "../../base/index.ts";
 import { firstFaultTimeUs, strictestObjective } from "../../metrics/index.ts";
 import type { RunInfo } from "../../session/index.ts";
+import type { Fact } from "../inspector/facts.tsx";
 import { quantile } from "../run/link-records.ts";
 import type { NodeStatus } from "../run/node-history.ts";
 import type { RunData } from "../run/run-data.ts";
@@ -13,6 +14,9 @@ import { phaseAt } from "./phase-at.ts";
 
 /** Rates are means over the samples of so much time, µs. */
 export const MEAN_US = 3_000_000;
+
+/** Shown in place of the counts of a stale sample (see `RunLoad.isStale`), longest wording first. */
+export const NO_COUNTS = ["no current counts", "no counts"] as const;
 
 /** The relative difference between the two sides of Little's law up to which a service counts as steady. */
 const MAX_LITTLE_ERROR = 0.05;
@@ -63,6 +67,11 @@ export interface ServiceLoad {
   readonly isSteady: boolean;
   /** Requests per second that its running replicas can complete at the current speed; undefined if none runs, they are unevenly loaded, or the run does not tell. */
   readonly capacity: number | undefined;
+}
+
+export interface SampledFact extends Fact {
+  /** It describes the instant of the sample, unlike a rate or a total. */
+  readonly isLevel?: boolean;
 }
 
 /** What clients asked for and got, a second. */
@@ -311,15 +320,30 @@ export class RunLoad {
     });
   }
 
-  /** Whether a node is up, paused or down at a row. */
-  statusOf(node: number, row: number): NodeStatus {
-    return phaseAt(this.#data, node, this.timeAt(row))?.status ?? "up";
+  /** Whether a node is up, paused or down at a time. */
+  statusOf(node: number, timeUs: number): NodeStatus {
+    return phaseAt(this.#data, node, timeUs)?.status ?? "up";
   }
 
-  /** Describes the nodes that do not run at a row: `down` if all are, otherwise counts such as `1 of 3 paused`. */
-  describeStopped(nodes: readonly number[], row: number): string[] {
+  /** Returns the time of the last sample, or change of a node's status or role, at or before `timeUs`. */
+  lastChangeUs(timeUs: number): number {
+    return this.#info.nodes.reduce(
+      (lastUs, _, node) => Math.max(lastUs, phaseAt(this.#data, node, timeUs)?.timeUs ?? 0),
+      this.timeAt(this.rowAt(timeUs)),
+    );
+  }
+
+  /** Whether the last sample found one of `nodes` in another status than it has at `timeUs`, so that its levels no longer apply. */
+  isStale(nodes: readonly number[], timeUs: number): boolean {
+    // Before the first sample, sizes come from that sample.
+    const sampleUs = this.timeAt(Math.max(0, this.rowAt(timeUs)));
+    return nodes.some((node) => this.statusOf(node, sampleUs) !== this.statusOf(node, timeUs));
+  }
+
+  /** Describes the nodes that do not run at a time: `down` if all are, otherwise counts such as `1 of 3 paused`. */
+  describeStopped(nodes: readonly number[], timeUs: number): string[] {
     return ["down", "paused"].flatMap((status) => {
-      const count = nodes.filter((node) => this.statusOf(node, row) === status).length;
+      const count = nodes.filter((node) => this.statusOf(node, timeUs) === status).length;
       return count === 0 ? [] : count === nodes.length ? status : `${count} of ${nodes.length} ${status}`;
     });
   }
@@ -339,7 +363,7 @@ export class RunLoad {
     const timeUs = this.timeAt(row);
     const [fromUs, toUs] = this.periodAt(timeUs);
     const [from, to] = [this.rowAt(fromUs), this.rowAt(toUs)];
-    const running = nodes.filter((node) => this.statusOf(node, row) === "up");
+    const running = nodes.filter((node) => this.statusOf(node, timeUs) === "up");
     // Requests to stopped replicas do not load the others.
     const offered = sum(this.#growth("offered", running, from, to));
     return (
@@ -400,7 +424,7 @@ export class RunLoad {
   #capacity(group: string, row: number, meanUs: number, extrapolates: boolean): number | undefined {
     if (!this.#series.has(group)) return undefined;
     const { nodes } = this.groups.find(({ name }) => name === group)!;
-    const paused = nodes.filter((node) => this.statusOf(node, row) === "paused");
+    const paused = nodes.filter((node) => this.statusOf(node, this.timeAt(row)) === "paused");
     if (paused.length === nodes.length) return undefined;
     const running = nodes.filter((node) => !paused.includes(node));
     const at = this.#totalsWithout(group, paused);
@@ -449,7 +473,7 @@ export class RunLoad {
     if (this.#callsOthers(group) || this.hasOtherBottleneck(nodes)) return undefined;
     const at = this.#totalsWithout(
       group,
-      nodes.filter((node) => this.statusOf(node, row) === "paused"),
+      nodes.filter((node) => this.statusOf(node, this.timeAt(row)) === "paused"),
     );
     const [fromUs, toUs] = this.periodAt(this.timeAt(row));
     const [from, to] = [fromUs === 0 ? -1 : this.rowAt(fromUs - 1) + 1, this.rowAt(toUs - 1)];

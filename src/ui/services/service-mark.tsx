@@ -5,14 +5,13 @@ import { LETTER, shortName } from "../parts/short-name.ts";
 import type { CallGroup } from "./call-graph.ts";
 import { GroupButton } from "./group-button.tsx";
 import { OPEN, OpenButton } from "./open-button.tsx";
-import { withoutTotals, type RunLoad } from "./run-load.ts";
+import { NO_COUNTS, withoutTotals } from "./run-load.ts";
 import { QUEUE, ServiceRows } from "./service-rows.tsx";
 import type { Box } from "./stage-places.ts";
+import type { LoadNow } from "./use-load.ts";
 
-interface Props {
+interface Props extends LoadNow {
   readonly group: CallGroup;
-  readonly load: RunLoad;
-  readonly row: number;
   readonly box: Box;
   /** Width of one request a second, px. */
   readonly scale: number;
@@ -20,14 +19,16 @@ interface Props {
 }
 
 /** A service: its gate, those who wait in a bar as long as its room, and a cell for each slot; a row for each replica. */
-export function ServiceMark({ group, load, row, box, scale, textSize: size }: Props): ReactNode {
+export function ServiceMark({ group, load, row, timeUs, box, scale, textSize: size }: Props): ReactNode {
   const now = load.service(group.name, row);
-  const { waiting, busy, slots, capacity } = now;
-  const waits = `${countText(waiting)} wait`;
-  const full = `${countText(busy)} of ${counted(slots, "slot")} busy`;
+  const { waiting, busy, slots } = now;
+  const isStale = load.isStale(group.nodes, timeUs);
+  const capacity = isStale ? undefined : now.capacity;
+  const waits = isStale ? NO_COUNTS[0] : `${countText(waiting)} wait`;
+  const full = isStale ? "" : `${countText(busy)} of ${counted(slots, "slot")} busy`;
   const letters = (box.x1 - box.x0) / (size * LETTER);
   const can = capacity === undefined ? "" : `capacity ≈ ${formatMean(capacity)}/s`;
-  const stopped = load.describeStopped(group.nodes, row).join(", ");
+  const stopped = load.describeStopped(group.nodes, timeUs).join(", ");
   const isShort = letters < 26;
   const name = shortName(group.name, isShort ? letters * 0.5 : 16);
   const status = [stopped, withoutTotals(stopped)].find(
@@ -42,7 +43,7 @@ export function ServiceMark({ group, load, row, box, scale, textSize: size }: Pr
         says={[stopped, waits, full, can].filter(Boolean).join(", ")}
         box={{ x0: box.x0 + 3, x1: box.x1 + 4, y0: box.y0 - 4, y1: Math.max(box.y1 + 4, box.y0 + 22) }}
       >
-        <ServiceRows {...{ group, load, row, now }} box={{ ...box, x0: box.x0 + 8 }} />
+        <ServiceRows {...{ group, load, row, timeUs, now }} box={{ ...box, x0: box.x0 + 8 }} />
         <g style={{ fontSize: size }} className="flow-words">
           <text x={box.x0 + 8} y={box.y0 - size * 1.95} className="halo">
             <tspan className="tb group-name">{name}</tspan>
@@ -55,7 +56,7 @@ export function ServiceMark({ group, load, row, box, scale, textSize: size }: Pr
             )}
           </text>
           <text x={box.x0 + 8} y={box.y0 - size * 0.65} className="halo">
-            {waiting > 0 || !isShort ? waits : ""}
+            {isStale && isShort ? NO_COUNTS[1] : waiting > 0 || !isShort ? waits : ""}
           </text>
           <text
             x={isShort ? box.x1 : slotsX}
@@ -63,10 +64,10 @@ export function ServiceMark({ group, load, row, box, scale, textSize: size }: Pr
             className={isShort ? "end halo" : "halo"}
           >
             {isShort
-              ? waiting > 0
+              ? waiting > 0 || isStale
                 ? ""
                 : `${countText(busy)} of ${countText(slots)}`
-              : letters > 32
+              : letters > 32 || isStale
                 ? full
                 : `${countText(busy)} of ${countText(slots)} busy`}
           </text>

@@ -1,7 +1,8 @@
 import type { ReactNode } from "react";
 import type { CallGroup } from "./call-graph.ts";
-import type { RunLoad, ServiceLoad } from "./run-load.ts";
+import type { ServiceLoad } from "./run-load.ts";
 import type { Box } from "./stage-places.ts";
+import type { LoadNow } from "./use-load.ts";
 
 /** More replicas share a row each, and more slots a cell. */
 const MOST_ROWS = 6;
@@ -9,20 +10,19 @@ const MOST_CELLS = 16;
 /** The queue's part of the width. */
 export const QUEUE = 0.42;
 
-interface RowsProps {
+interface RowsProps extends LoadNow {
   readonly group: CallGroup;
-  readonly load: RunLoad;
-  readonly row: number;
   readonly box: Box;
   readonly now: ServiceLoad;
 }
 
-/** A row for each replica: those who wait in a bar as long as its room, and a cell for each slot. Those that get no requests have a small cross, and those that are down a cross over the whole row. */
-export function ServiceRows({ group, load, row, box, now }: RowsProps): ReactNode {
+/** A row for each replica: those who wait in a bar as long as its room, and a cell for each slot. Those that get no requests have a small cross, and those that are down a cross over the whole row. A row whose sample is stale is an empty frame. */
+export function ServiceRows({ group, load, row, timeUs, box, now }: RowsProps): ReactNode {
   const waiting = merged(load.levels("queued", group.nodes, row));
   const busy = merged(load.levels("busy", group.nodes, row));
   const slots = merged(load.levels("slots", group.nodes, row));
-  const running = merged(group.nodes.map((node) => Number(load.statusOf(node, row) !== "down")));
+  const running = merged(group.nodes.map((node) => Number(load.statusOf(node, timeUs) !== "down")));
+  const stale = merged(group.nodes.map((node) => Number(load.isStale([node], timeUs))));
   const isEach = waiting.length === group.nodes.length;
   const height = (box.y1 - box.y0) / waiting.length;
   const inner = box.x1 - box.x0;
@@ -50,6 +50,8 @@ export function ServiceRows({ group, load, row, box, now }: RowsProps): ReactNod
                 className="replica-down"
                 d={`M${queueX} 0l${inner} ${thick}m0 ${-thick}l${-inner} ${thick}`}
               />
+            ) : stale[index]! > 0 ? (
+              <rect className="queue-room" x={queueX} y={0.5} width={inner} height={Math.max(1, thick - 1)} />
             ) : (
               <>
                 <rect

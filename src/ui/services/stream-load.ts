@@ -1,9 +1,8 @@
 import { formatTime } from "../../base/index.ts";
 import { countText, formatMean } from "../format/time.ts";
-import type { Fact } from "../inspector/facts.tsx";
 import type { CallGroup } from "./call-graph.ts";
 import type { Wordings } from "./packed-words.ts";
-import { MEAN_US, type RunLoad } from "./run-load.ts";
+import { MEAN_US, type RunLoad, type SampledFact } from "./run-load.ts";
 
 /** What a stream did at a moment: a second, as the mean of the last seconds, and how far its slowest group was behind. */
 export interface StreamLoad {
@@ -50,11 +49,16 @@ export function streamWords({ lag, ageUs, redelivered, lost }: StreamLoad): read
   ];
 }
 
-export function streamFacts(now: StreamLoad): readonly Fact[] {
+export function streamFacts(now: StreamLoad): readonly SampledFact[] {
   const rate = (value: number): string => `${formatMean(value)}/s`;
   return [
-    { label: "behind", value: countText(now.lag), isLong: true },
-    { label: "the oldest has waited", value: now.lag > 0 ? formatTime(now.ageUs) : "–", isLong: true },
+    { label: "behind", isLevel: true, value: countText(now.lag), isLong: true },
+    {
+      label: "the oldest has waited",
+      isLevel: true,
+      value: now.lag > 0 ? formatTime(now.ageUs) : "–",
+      isLong: true,
+    },
     { label: "arrive", value: rate(now.arrived) },
     { label: "processed", value: rate(now.processed) },
     { label: "again", value: rate(now.redelivered) },

@@ -5,8 +5,10 @@ import { loadOf, type RunLoad } from "./run-load.ts";
 
 export interface LoadNow {
   readonly load: RunLoad;
-  /** The last sample at the playhead: what shows it is drawn anew ten times a second of the run at most. */
+  /** The last sample at the playhead. */
   readonly row: number;
+  /** A time at which all nodes have the status that they have at the playhead, µs. It changes only with a sample, status or role. */
+  readonly timeUs: number;
 }
 
 /** The load of this side's run at the playhead; undefined where nothing is open. */
@@ -15,11 +17,12 @@ export function useLoad(): LoadNow | undefined {
   const data = useRun((state) => state.data);
   const { playhead } = useSide();
   const load = info === undefined || data === undefined ? undefined : loadOf(info, data);
-  const rowNow = (): number => load?.rowAt(playhead.getState().timeUs) ?? -1;
-  usePlayhead(rowNow);
+  const changedUs = (): number => load?.lastChangeUs(playhead.getState().timeUs) ?? 0;
+  usePlayhead(changedUs);
   // The run may come to the playhead, too.
-  useRun(rowNow);
+  useRun(changedUs);
   // Capacity estimates also use the samples after the playhead.
   useRun((state) => state.done);
-  return load === undefined ? undefined : { load, row: rowNow() };
+  const timeUs = changedUs();
+  return load === undefined ? undefined : { load, row: load.rowAt(timeUs), timeUs };
 }

@@ -40,5 +40,7 @@ test("alerts from samples that come in portions are those of the whole run, and 
   );
   expect(load.alerts.firings).toEqual(whole);
   expect(whole.map(({ alert }) => alert.name)).toEqual(["1h", "6h", "3d", "1h", "6h"]);
-  expect(loadStory(load, data, "shop", 100).map(({ text }) => text)).toContain("alert: 14.4× over 1 h");
+  expect(loadStory(load, data, "shop", load.timeAt(100)).map(({ text }) => text)).toContain(
+    "alert: 14.4× over 1 h",
+  );
 });

@@ -77,9 +77,7 @@ test.each([PAUSE, "{ at: 4s, crash: s1, for: 4s }", "{ at: 4s, partition: [[s1],
     const values = valuesAt(outage, 7e6);
     expect(values.get("asked")).toEqual(["200", "100 of them new"]);
     expect(values.get("attempts")![1]).toBe("2.0 sent per new");
-    const retry = loadStory(load, data, "s", load.rowAt(9e6)).find(
-      ({ text }) => text === "callers ask again",
-    );
+    const retry = loadStory(load, data, "s", 9e6).find(({ text }) => text === "callers ask again");
     // The first retry follows the fault by one timeout, and is in the next sample.
     expect([5e6, 5.1e6]).toContain(retry?.timeUs);
   },
@@ -154,7 +152,7 @@ test("does not apply Little's law while requests pile up at a paused node", asyn
   const { load } = await run(PAUSE);
   expect(load.service("s", load.rowAt(4e6)).staysUs).toBeCloseTo(1_000, -1);
   for (const timeUs of [5e6, 5.5e6, 6e6])
-    expect(JSON.stringify(groupFacts(load, load.groups[0]!, load.rowAt(timeUs)))).not.toContain("×");
+    expect(JSON.stringify(groupFacts(load, load.groups[0]!, timeUs))).not.toContain("×");
 });
 
 test("draws the time inside of the requests that leave while a backlog drains", async () => {
@@ -182,7 +180,7 @@ test("shows a mean occupancy below one request", async () => {
   const facts = groupFacts(
     load,
     load.groups.find(({ name }) => name === "s")!,
-    load.rowAt(9e6),
+    9e6,
   );
   expect(facts.map(({ value }) => value)).toContain("0.1 = 100/s × 1 ms");
 });
@@ -298,14 +296,27 @@ test.each([
     `p: { calls: s, nodes: 5, policy: {}, script: [${script.join(", ")}] }, q: { calls: db, rate: 1/s }`,
   );
   // At 2 s, one of the five requests is using the CPU.
-  const facts = groupFacts(load, load.groups[0]!, load.rowAt(2e6));
+  const facts = groupFacts(load, load.groups[0]!, 2e6);
   for (const label of labels) expect(facts).toContainEqual(expect.objectContaining({ label, value: "4" }));
 });
 
 const factsAt = ({ load }: Run, timeUs: number): Record<string, unknown> =>
-  Object.fromEntries(
-    groupFacts(load, load.groups[0]!, load.rowAt(timeUs)).map(({ label, value }) => [label, value]),
+  Object.fromEntries(groupFacts(load, load.groups[0]!, timeUs).map(({ label, value }) => [label, value]));
+
+test("reports the status at the playhead, and no counts from a sample with another status", async () => {
+  const crashing = await run(
+    "{ at: 2s, every: 100ms, until: 5s, crash: s1, for: 10ms }, { at: 7050ms, crash: s1 }",
   );
+  const { load } = crashing;
+  const stateAt = (playheadUs: number): unknown[] => {
+    const timeUs = load.lastChangeUs(playheadUs);
+    return [load.describeStopped(load.groups[0]!.nodes, timeUs), factsAt(crashing, timeUs)["busy now"]];
+  };
+  expect(stateAt(3_405_000)).toEqual([["down"], "0 of 0 slots"]);
+  expect(stateAt(3_430_000)).toEqual([[], "–"]);
+  expect(stateAt(7_040_000)).toEqual([[], expect.stringMatching(/ of 4 slots$/)]);
+  expect(stateAt(7_060_000)).toEqual([["down"], "–"]);
+});
 
 test.each([
   "s: { slots: 100, cores: 2, work: 10ms }",
@@ -617,7 +628,7 @@ test.each([
     .filter((atUs) => atUs > 6e6 && atUs <= 9e6).length;
   const room = { width: 1200, height: 400, textSize: 12 };
   const places = placeLoop(load.groups, room)!;
-  const drawing = CallLoop({ load, row: load.rowAt(9e6), places, ...room });
+  const drawing = CallLoop({ load, row: load.rowAt(9e6), timeUs: 9e6, places, ...room });
   const width = (sent / 3) * (places.band / scaleTop(load.peak));
   expect(drawing).toHaveProperty("props.children.0.1.props.width", expect.closeTo(width));
   expect(width).toBeLessThanOrEqual(places.band);
