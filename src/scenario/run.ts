@@ -64,7 +64,7 @@ export interface RunResult {
   readonly engine: string;
   readonly events: number;
   readonly virtualTimeUs: number;
-  /** Entries of the history by type. `invoke - ok - fail - info` operations are in flight, and `info` in the history too. */
+  /** Operations by outcome. `info` includes those in flight, as in the history. */
   readonly operations: Judgement["operations"];
   readonly checks: readonly CheckResult[];
   readonly claims: readonly ClaimResult[];

@@ -490,7 +490,9 @@ export interface Judgement {
     readonly invoke: number;
     readonly ok: number;
     readonly fail: number;
+    /** Includes the operations in flight. */
     readonly info: number;
+    readonly inFlight: number;
   };
   readonly checks: readonly CheckView[];
   readonly claims: readonly {
@@ -505,6 +507,8 @@ export interface Judgement {
   }[];
   /** `unit` is empty where things are counted. */
   readonly metrics: readonly (readonly [name: string, value: number | null, unit: "ms" | "per s" | ""])[];
+  /** For each metric without a value, the reason, if there is one. */
+  readonly whyUnknown?: Readonly<Record<string, string>>;
   /** For each latency and availability among `metrics`, the requests that it is computed from. */
   readonly coverage: Readonly<Record<string, Coverage>>;
   /** Whether the system recovers after its last fault; left out for a run without faults or without load. */

@@ -65,6 +65,24 @@ run: { until: 61s }
   expect(problems).toEqual([]);
 });
 
+browserTest("counts requests in flight apart, and says why a metric has no value", async ({ visit }) => {
+  const source = `lightcone: 1
+title: Paused at the end
+services: { api: { work: 5ms } }
+clients: { users: { calls: api, script: [{ at: 100ms, client: users1, read: x }, { at: 1.8s, client: users1, read: x }] } }
+faults: [{ at: 1s, pause: api1, for: 5s }]
+run: { until: 2s }
+metrics: [recovery-time]
+`;
+  const { page, problems } = await visit(await documentAddress("paused.yaml", source, 2_000_000));
+  await computed(page);
+  await page.getByText("2 operations: 1 ok, 0 fail, 0 unknown, 1 in flight").waitFor();
+  expect(await page.locator(".facts .long", { hasText: "recovery-time" }).textContent()).toMatch(
+    /none.+\w+ \w+/,
+  );
+  expect(problems).toEqual([]);
+});
+
 browserTest("a run with services says that it does not come back, and why", async ({ visit }) => {
   const { page, problems } = await openServices(visit);
   await scrubTo(page, 0.15);

@@ -477,7 +477,7 @@ function notCausedByFault(
       ? "Remove the cause of this growth to test recovery"
       : symptom !== undefined
         ? "Remove that cause to get a healthy baseline"
-        : "If that is normal behavior, such as cache entries that expire, start the first fault after the system has reached its steady state. Otherwise, remove its cause";
+        : "If that is normal behavior, such as warm-up or a periodic task, start the first fault after the system has reached its steady state. Otherwise, remove its cause";
   return {
     ...inconclusive(evidence, context + finding, { text: advice, needsLongerRun: false }),
     ...(isAlwaysOverloaded &&

@@ -97,7 +97,7 @@ function thresholdAnswer(
   switch (result.kind) {
     case "found":
       return {
-        says: `Half of the runs do not recover at ${rateText(result.point!)} requests per second${result.holds === "from" ? "; more recover at higher loads" : ""}.`,
+        says: `The estimated threshold, at which half of the runs recover, is about ${rateText(result.point!)} requests per second${result.holds === "from" ? "; more recover at higher loads" : ""}.`,
         more: formatInterval(result),
       };
     case "everywhere":

@@ -146,13 +146,13 @@ function checkOf(checks: readonly CheckView[] | undefined, name: string): CheckV
 
 function numbersOf(judgement: Judgement | undefined): Map<string, string> {
   if (judgement === undefined) return new Map();
-  const { invoke, ok, fail, info } = judgement.operations;
+  const { invoke, ok, fail, info, inFlight } = judgement.operations;
   const counts = {
     "operations begun": invoke,
     ok,
     fail,
-    unknown: info,
-    "in flight": invoke - ok - fail - info,
+    unknown: info - inFlight,
+    "in flight": inFlight,
   };
   return new Map([
     ...judgement.metrics.map(([name, value, unit]) => {

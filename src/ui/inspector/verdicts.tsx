@@ -54,14 +54,13 @@ export function Verdicts(): ReactNode {
 }
 
 function Operations({ operations }: { readonly operations: Judgement["operations"] }): ReactNode {
-  const { invoke, ok, fail, info } = operations;
+  const { invoke, ok, fail, info, inFlight } = operations;
   if (invoke === 0) return null;
-  const waiting = invoke - ok - fail - info;
   return (
     <p className="operation-counts">
       {countText(invoke)} {invoke === 1 ? "operation" : "operations"}: {countText(ok)} ok, {countText(fail)}{" "}
-      fail, {countText(info)} unknown
-      {waiting > 0 && `, ${countText(waiting)} in flight`}
+      fail, {countText(info - inFlight)} unknown
+      {inFlight > 0 && `, ${countText(inFlight)} in flight`}
     </p>
   );
 }
@@ -226,7 +225,7 @@ function showOperation({ index, invokeEvent, completeEvent }: Operation): void {
   goToEvent(event, { kind: "operation", index });
 }
 
-function Metrics({ metrics, coverage }: Judgement): ReactNode {
+function Metrics({ metrics, coverage, whyUnknown }: Judgement): ReactNode {
   const uniqueKey = createUniqueKeys();
   return (
     <>
@@ -239,6 +238,7 @@ function Metrics({ metrics, coverage }: Judgement): ReactNode {
             <dt>{name}</dt>
             <dd>
               {metricText(value, unit)}
+              {whyUnknown?.[name] !== undefined && <div className="xs second">{whyUnknown[name]}</div>}
               {coverage[name] !== undefined && (
                 <div className="xs second">{formatCoverage(coverage[name])}</div>
               )}

@@ -33,7 +33,7 @@ test("leads with the safe load, then gives the median", () => {
   const { says, more } = answerFor((load) => load < 120);
   expect(says).toMatch(/^Safe load: up to 1[01]\d requests per second, for runs of \d+\s?s\.$/);
   expect(more).toMatch(
-    /Half of the runs do not recover at 1[12]\d .* lies between 1[01]\d and 12\d with 95% confidence\.$/,
+    /The estimated threshold, at which half of the runs recover, is about 1[12]\d .* lies between 1[01]\d and 12\d with 95% confidence\.$/,
   );
   expect(answerFor((load) => load > 120).says).toMatch(/at least 1[23]\d requests per second/);
 });

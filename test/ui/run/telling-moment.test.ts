@@ -16,7 +16,7 @@ data.append({
 const judged = (...events: number[]): Judgement => ({
   summary: { status: "failed", title: "", detail: "", others: [] },
   done: true,
-  operations: { invoke: 0, ok: 0, fail: 0, info: 0 },
+  operations: { invoke: 0, ok: 0, fail: 0, info: 0, inFlight: 0 },
   checks: events.map((event) => ({ name: "linearizable", says: "", verdict: "invalid", why: "", event })),
   claims: [],
   metrics: [],
