@@ -342,7 +342,9 @@ function describeResult(
     `  operations   ${thousands(invoke)} invoked: ${thousands(ok)} ok, ${thousands(fail)} fail, ${thousands(info)} info${inFlight === 0 ? "" : ` (${thousands(inFlight)} still in flight)`}`,
     ...(result.discarded === undefined
       ? []
-      : [`  discarded    ${thousands(result.discarded)} acknowledged updates, overwritten since or not`]),
+      : [
+          `  discarded    ${thousands(result.discarded)} acknowledged ${result.discarded === 1 ? "update" : "updates"}, overwritten since or not`,
+        ]),
     ...(settings.length === 0 ? [] : [`  untriggered  ${settings.map((text) => text.trim()).join(", ")}`]),
     ...(result.budget === undefined
       ? []

@@ -321,7 +321,7 @@ function concludeLoss({ lostUpdates: count = 0, lossKind = "updates" }: RunFacts
     {
       discarded: [
         `${updates} discarded`,
-        "lost before they reached the store or dropped by it, whether or not later writes replaced them",
+        "lost on the way to the store, dropped by it, or overridden by an earlier write, whether or not later writes replaced them",
       ],
       updates: [`${updates} lost`, "missing from the final state; the count is a lower bound"],
       amount: [
