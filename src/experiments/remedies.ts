@@ -17,6 +17,8 @@ export interface Remedy {
   readonly set: SweepSet;
   /** When the change is made; for one that is there from the start, when the last fault begins. */
   readonly atUs: number;
+  /** True for a setting that applies to the whole run. */
+  readonly isFromStart?: boolean;
 }
 
 export interface Remedies {
@@ -115,7 +117,7 @@ function remediesOf(source: SweepSource, scenario: Scenario, load: string): Reme
         (fault) => !known.has(signOf(fault)),
       );
       const times = (added.length > 0 ? added : usual.slice(-1)).map(({ atUs }) => atUs);
-      return { say, set, atUs: Math.min(...times) };
+      return { say, set, atUs: Math.min(...times), isFromStart: added.length === 0 };
     });
 }
 

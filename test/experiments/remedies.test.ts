@@ -12,7 +12,7 @@ test("a lesson without remedies has those of the next one, where that is about t
   const found = readRemedies(asked, lesson("eight-remedies"));
   expect(found).toMatchObject({ isNext: true, load: 140 });
   expect(found!.list).toHaveLength(10);
-  expect(found!.list.map(({ atUs }) => atUs)).toEqual(found!.list.map(() => 14_000_000));
+  expect(found!.list).toMatchObject(found!.list.map(() => ({ atUs: 14_000_000, isFromStart: false })));
   expect(readRemedies(asked, lesson("time-outs-that-are-too-short"))).toBeUndefined();
   expect(readRemedies(asked)).toBeUndefined();
 });
@@ -33,7 +33,7 @@ claims:
   - { say: It has fewer requests., with: { clients.people.rate: 20/s }, expect: metric(comes-back) == 1 }
 `;
   const found = readRemedies({ file: "shop.yaml", text, set: [] })!;
-  expect(found.list).toMatchObject([{ say: "Nobody asks again.", atUs: 3_000_000 }]);
+  expect(found.list).toMatchObject([{ say: "Nobody asks again.", atUs: 3_000_000, isFromStart: true }]);
   const [remedy] = found.list;
   const helped = runRemedy(found.source, remedy!, "1");
   const alone = runRemedy(found.source, { ...remedy!, set: [] }, "1");

@@ -21,7 +21,12 @@ export function RemedyList({ tried }: { readonly tried: Tried }): ReactNode {
         second
       </h2>
       <p className="second">
-        {times.size === 1 && `Each starts at ${momentText(list[0]!.atUs)} of the same run. `}
+        {list.every(({ isFromStart }) => isFromStart)
+          ? "Each applies from the start of the run. "
+          : times.size === 1 &&
+            !list.some(({ isFromStart }) => isFromStart) &&
+            `Each starts at ${momentText(list[0]!.atUs)} of the same run. `}
+        {times.size === 1 && `Requests are counted from ${momentText(list[0]!.atUs)}. `}
         Recovery time counts from the end of the last fault; a remedy does not restart it. Green are the
         requests of each moment that succeed; the dotted line is what is asked.
         {alone !== undefined &&
