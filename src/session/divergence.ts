@@ -1,4 +1,6 @@
-import { isSame } from "../base/index.ts";
+import { isSame, valueAt } from "../base/index.ts";
+import type { RecordedEntry } from "../cluster/index.ts";
+import { valueText } from "../history/index.ts";
 import type { Divergence } from "./api.ts";
 import type { Timeline } from "./timeline.ts";
 import { eventText } from "./words.ts";
@@ -6,6 +8,8 @@ import { eventText } from "./words.ts";
 /** The length of the prefix in which two runs were found to be equal, so that a later question goes on from there. */
 export interface Equal {
   records: number;
+  /** Entries of the history. */
+  entries: number;
 }
 
 /** The first event at which two runs differ, within what both have computed. */
@@ -16,11 +20,36 @@ export function divergenceOf(a: Timeline, b: Timeline, equal: Equal): Divergence
   let at = Math.max(equal.records, left.sharedWith(right));
   while (at < end && isSameRecord(a, b, at)) at++;
   equal.records = at;
+  const earlier = historyDivergence(a, b, equal);
+  if (earlier !== undefined) return earlier;
   // One is over, or where it is: the other's next event is the first difference only if there is no more to come.
   const isOpen = at === end && !(left.length > at ? b.isOver : right.length > at ? a.isOver : false);
   if (isOpen) return undefined;
   const timeUs = Math.min(timeAt(a, at), timeAt(b, at));
   return { event: at, timeUs, a: textAt(a, at), b: textAt(b, at) };
+}
+
+/** Finds an event that is the same in both runs but has different outcomes, such as a timeout that one client retries. */
+function historyDivergence(a: Timeline, b: Timeline, equal: Equal): Divergence | undefined {
+  for (; ; equal.entries++) {
+    const [left, right] = [a, b].map(({ frontier }) => valueAt(frontier.history, equal.entries));
+    const event = Math.min(left?.event ?? Infinity, right?.event ?? Infinity);
+    if (event >= equal.records) return undefined;
+    const [one, other] = [outcomeText(left, event), outcomeText(right, event)];
+    if (one !== other)
+      return {
+        event,
+        timeUs: timeAt(a, event),
+        a: `${textAt(a, event)}; ${one}`,
+        b: `${textAt(b, event)}; ${other}`,
+      };
+  }
+}
+
+function outcomeText(entry: RecordedEntry | undefined, event: number): string {
+  if (entry?.event !== event) return "nothing is added to the history";
+  const { type, f, key, value } = entry;
+  return `the history records ${type} ${f} ${key === undefined ? "" : `${key} `}${valueText(value)}`;
 }
 
 function isSameRecord(a: Timeline, b: Timeline, at: number): boolean {

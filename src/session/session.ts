@@ -324,7 +324,7 @@ async function followed(open: Open, branch: Branch, of: FollowOf): Promise<Follo
 async function divergence(open: Open, a: Branch, b: Branch): Promise<Divergence | undefined> {
   const { divergenceOf } = await import("./divergence.ts");
   const key = `${a.id} ${b.id}`;
-  const equal = open.equal.get(key) ?? { records: 0 };
+  const equal = open.equal.get(key) ?? { records: 0, entries: 0 };
   open.equal.set(key, equal);
   const { branches } = open;
   return divergenceOf(branches.timelineOf(a), branches.timelineOf(b), equal);
