@@ -26,6 +26,8 @@ export interface SystemCall {
   readonly only?: "reads" | "writes" | undefined;
   /** The fraction of those requests that make the call. Default: 1. */
   readonly share?: number | undefined;
+  /** True if a call that fails is repeated without limit. */
+  readonly retriesForever?: boolean;
   /** The relative share of each of its nodes, by name, if they differ. Default for a node: 1. */
   readonly weights?: Readonly<Record<string, number>> | undefined;
   /** How a balancer selects among its nodes: from those that pass health checks, from fixed shards, or from all. */

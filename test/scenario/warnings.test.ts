@@ -188,6 +188,9 @@ run: { until: 1s }
   const blocked = [expect.stringContaining('which "q" repeats without limit')];
   expect(warnings("{ program: queue, calls: w }")).toEqual(blocked);
   expect(warnings("{ program: stream, groups: { g: { calls: w } } }")).toEqual(blocked);
+  expect(warnings("{ program: queue, calls: w, acknowledges: before }")).toEqual([]);
+  expect(warnings("{ program: stream, groups: { g: { calls: w, commit: before } } }")).toEqual([]);
+  expect(warnings("{ program: queue, calls: w, like: bullmq }")).toEqual([]);
   expect(warnings("{ program: queue, calls: w, deliveries: 3 }")).toEqual([]);
   expect(warnings("{ program: queue, calls: w }", "{ write: 1 }")).toEqual([]);
 });

@@ -170,13 +170,20 @@ export function formatRecovery(recovery: Recovery): { readonly title: string; re
       : [`the recovery time is uncertain because ${busyPeriod.signal} also has random peaks`]),
     ...(resolutionUs === undefined ? [] : [`backlogs are sampled every ${formatTime(resolutionUs)}`]),
   );
+  const timesUs = [
+    ...(busyPeriod === undefined
+      ? [recoveryTimeUs]
+      : [busyPeriod.fromUs - faultEndUs, busyPeriod.toUs - faultEndUs]),
+    ...(lookahead === undefined ? [] : [lookahead.recoveryTimeUs]),
+  ];
   const time =
-    busyPeriod === undefined
+    timesUs.length === 1
       ? `${resolutionUs === undefined ? "after" : "within"} ${formatTime(recoveryTimeUs)}`
-      : `after ${formatTime(busyPeriod.fromUs - faultEndUs)} to ${formatTime(busyPeriod.toUs - faultEndUs)}`;
+      : `after ${formatTime(Math.min(...timesUs))} to ${formatTime(Math.max(...timesUs))}`;
   const reason = notes.join("; ");
   const steady = saturation === undefined ? "Keeping up" : "Stable but saturated";
-  if (recoveryTimeUs === 0) return { title: hasLastingFault ? steady : "Recovered immediately", reason };
+  if (recoveryTimeUs === 0 && lookahead === undefined)
+    return { title: hasLastingFault ? steady : "Recovered immediately", reason };
   return { title: `${asyncSystems === undefined ? "Recovered" : "Caught up"} ${time}`, reason };
 }
 

@@ -96,10 +96,12 @@ export const recoveryMetrics: readonly Metric[] = [
     ...common,
     name: "recovery-time",
     unit: "ms",
-    says: `Time from the end of a fault until the system has recovered; with several faults, the longest such time. A reconfiguration or load change counts as a fault. Of several faults in one incident, those that neither degrade the system on their own nor clearly prolong the outage are ignored, and the others count as one if they overlap. A later fault does not restart the time unless the system was normal before it. ${CRITERIA}. None if it does not recover, if the run is inconclusive, or if it has too many faults.`,
+    says: `Time from the end of a fault until the system has recovered; with several faults, the longest such time. A reconfiguration or load change counts as a fault. Of several faults in one incident, those that neither degrade the system on their own nor clearly prolong the outage are ignored, and the others count as one if they overlap. A later fault does not restart the time unless the system was normal before it. ${CRITERIA}. None if it does not recover, if the run is inconclusive, if a longer run gives a very different time, or if it has too many faults.`,
     compute(view) {
       const recovery = recoveryOfView(view);
-      return recovery?.kind === "recovered" && !recovery.coversLastFaultOnly
+      return recovery?.kind === "recovered" &&
+        !recovery.coversLastFaultOnly &&
+        recovery.lookahead === undefined
         ? recovery.recoveryTimeUs / 1000
         : null;
     },
@@ -111,12 +113,16 @@ export const recoveryMetrics: readonly Metric[] = [
         : common.whyUnknown(view);
     },
     whyNone(view) {
-      const withinUs = degradedForUs(recoveryOfView(view));
+      const recovery = recoveryOfView(view);
+      if (recovery?.kind === "recovered" && recovery.lookahead !== undefined)
+        return `the run gives ${formatTime(recovery.recoveryTimeUs)}, but ${formatTime(recovery.lookahead.recoveryTimeUs)} if it continues to ${formatInstant(recovery.lookahead.endUs)}`;
+      const withinUs = degradedForUs(recovery);
       return withinUs === undefined ? undefined : `no recovery within ${formatTime(withinUs)}`;
     },
     bounds(value, view) {
       const recovery = recoveryOfView(view);
-      if (recovery?.kind === "recovered") return value === null ? undefined : boundsOfTime(recovery);
+      if (recovery?.kind === "recovered")
+        return recovery.coversLastFaultOnly ? undefined : boundsOfTime(recovery);
       return rightCensored(() => degradedForUs(recovery))(value, view);
     },
   },

@@ -164,9 +164,11 @@ function poisonousCas(group: ClientGroup, topology: Topology): string[] {
   const canFail = (system: System): boolean =>
     system.program.contents !== undefined && !refusedBy(system).operations.includes("cas");
   return reachedFrom(topology.systemNamed(group.calls)).flatMap((system) => {
-    const { deliveries = Infinity } = system.settings.options as { readonly deliveries?: number };
-    if (system.program.answersFirst !== true || deliveries < Infinity || !reachedFrom(system).some(canFail))
-      return [];
+    const { program, options } = system.settings;
+    const isBlockable = programs[program]!.calls(options).some(
+      (call) => call.retriesForever === true && reachedFrom(topology.systemNamed(call.system)).some(canFail),
+    );
+    if (!isBlockable) return [];
     return [
       `A compare-and-set that finds another value is a failed delivery, which "${system.name}" repeats without limit, so it can block the messages behind it. Remove cas and update from \`${group.path.join(".")}.mix\`.`,
     ];

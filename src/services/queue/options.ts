@@ -119,7 +119,7 @@ function completeBack(written: BackTo | Back = "place"): QueueOptions["back"] {
 }
 
 export function queueCalls(written: WrittenQueue): readonly SystemCall[] {
-  const { calls, lease, acknowledges, prefetch } = completeQueue(written);
+  const { calls, lease, acknowledges, prefetch, deliveries } = completeQueue(written);
   const warnings = (_: readonly string[], answerUs: number): string[] =>
     lease >= answerUs || acknowledges === "before"
       ? []
@@ -128,7 +128,14 @@ export function queueCalls(written: WrittenQueue): readonly SystemCall[] {
         ];
   const bound = acknowledges === "after" ? { limit: prefetch, timeoutUs: lease } : undefined;
   return [
-    { at: ["calls"], system: calls, only: "writes", concurrency: { option: "prefetch", bound }, warnings },
+    {
+      at: ["calls"],
+      system: calls,
+      only: "writes",
+      concurrency: { option: "prefetch", bound },
+      retriesForever: acknowledges === "after" && deliveries === Infinity,
+      warnings,
+    },
   ];
 }
 

@@ -143,7 +143,7 @@ export interface Delivery {
 export interface Consumer {
   /** Another one after a while where it is a store with a leader. */
   node: NodeId;
-  /** When its process started, on its own clock, µs; undefined until it responds to a heartbeat, and for a store with roles. */
+  /** When its process started, µs; undefined until it responds to a heartbeat, and for a store with roles. */
   startedUs: number | undefined;
   /** It gave no answer in time, and gets nothing until it gives one; and it has not answered the question whether it is there. */
   isLost: boolean;

@@ -128,11 +128,12 @@ export const streamOptions = z.strictObject({
 });
 
 export function streamCalls({ groups, partitions }: StreamOptions): readonly SystemCall[] {
-  return Object.entries(groups).map(([name, { calls, maxPoll, session, inFlight }]) => ({
+  return Object.entries(groups).map(([name, { calls, commit, maxPoll, session, inFlight }]) => ({
     at: ["groups", name, "calls"],
     system: calls,
     programs: ["service"],
     only: "writes",
+    retriesForever: commit === "after",
     concurrency: {
       bound: { limit: partitions * inFlight, timeoutUs: Math.min(maxPoll, session) },
       option: inFlight === 1 ? "partitions" : `groups.${name}.inFlight`,

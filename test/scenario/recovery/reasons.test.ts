@@ -325,3 +325,29 @@ run: { until: 20s }`),
     /; of the 50 requests from 10 s to 11 s, the slowest took at least 1 s$/,
   );
 });
+
+it("gives no recovery time if a longer run contradicts it", () => {
+  const resultUntil = (until: string) => {
+    const run = createRun(
+      open(`lightcone: 1
+title: A lease that ends late in the run
+services: { q: { program: queue, calls: w, lease: 30s }, w: { replicas: 2, work: 10ms } }
+clients: { c: { nodes: 3, calls: q, rate: 10/s, mix: { write: 100 } } }
+faults: [{ at: 42s, crash: w1 }]
+run: { until: ${until} }
+metrics: [recovery-time]
+claims:
+  - { say: Within a minute., expect: "metric(recovery-time) < 60s" }
+  - { say: Within 10 s., expect: "metric(recovery-time) < 10s" }`),
+    );
+    run.advance();
+    return run.result();
+  };
+  const { metrics, recovery, whyUnknown, claims } = resultUntil("80s");
+  expect(metrics["recovery-time"]).toBeNull();
+  expect(whyUnknown?.["recovery-time"]).toMatch(/but 30\.\d s if it continues/);
+  expect(formatRecovery(recovery!).title).toMatch(/^Caught up after 0 ms to 30\.\d s$/);
+  expect(claims.map(({ verdict }) => verdict)).toEqual(["valid", "unknown"]);
+  // The message that the crash caught waits for its lease of 30 s.
+  expect(resultUntil("120s").metrics["recovery-time"]).toBeCloseTo(30_000, -3);
+});
