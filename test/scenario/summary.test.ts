@@ -527,4 +527,18 @@ run: { until: 3s }
 checks: [${checks}]`);
     expect(summary.title).toBe(title);
   });
+
+  it("reports the overlap if the first read never completes", () => {
+    const { summary } = run(`cluster: { program: causal, nodes: 3 }
+workload:
+  clients: [eve]
+  session: token
+  timeout: 1min
+  deadline: 1min
+  script: [{ at: 100ms, client: eve, read: x, to: n1 }, { at: 200ms, client: eve, read: x, to: n2 }]
+faults: [{ at: 50ms, pause: n1 }]
+run: { until: 3s }
+checks: [monotonic-reads]`);
+    expect([summary, ...summary.others].map(({ title }) => title)).toContain(SPLIT);
+  });
 });

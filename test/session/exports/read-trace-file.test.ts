@@ -56,6 +56,10 @@ describe("a trace that Lightcone wrote", () => {
     },
   );
 
+  it("is not truncated because of a brace after an escaped quote", () => {
+    expect(isTraceTruncated(JSON.stringify({ title: 'a "{" b' }))).toBe(false);
+  });
+
   it.each(CARRIERS)("cut off or changed anywhere, never throws: %s", (format) => {
     const text = exportText(format, facts).slice(0, 4_000);
     fc.assert(
