@@ -9,6 +9,11 @@ export function isLeadingRole(role: string): boolean {
   return LEADING.has(role);
 }
 
+/** True for a leading role that excludes other nodes from accepting writes. A proposer among several leads only for one command. */
+export function isExclusiveLeadingRole(role: string): boolean {
+  return isLeadingRole(role) && role !== "proposer";
+}
+
 /** True for the role of a node that is trying to become the leader, such as a Paxos proposer in phase 1. */
 export function isCandidateRole(role: string): boolean {
   return role === "candidate" || role === "preparing";

@@ -115,6 +115,8 @@ export interface Program<S = unknown, M extends Message = Message, O = unknown>
   renamed?(state: S, to: (id: NodeId) => NodeId): S;
   /** Role (`leader`, `follower`, …) and term, cheaply: fault plans that say `leader` and lane colours use it. */
   roleOf?(state: S): Role;
+  /** For a program that ignores requests while it starts: the monotonic time since which it has ignored none, or Infinity until it is ready. */
+  readySince?(state: S, ctx: Context): number;
   /** Bytes on the wire, for links with a bandwidth; 100 when left out. */
   sizeBytes?(message: M): number;
   /** Predicates over all nodes' states that must hold after every event. */

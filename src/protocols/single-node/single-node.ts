@@ -58,8 +58,14 @@ export interface SingleNodeState {
   /** The rest only where the options ask for it. */
   readonly publisher?: Publisher;
   readonly repeats?: Repeats;
-  /** After a restart, the node ignores messages while it replays its log. `untilUs` is on the work clock. */
-  readonly replaying?: { readonly untilUs: number; readonly durationUs: number };
+  /** After a restart, the node ignores messages while it replays its log. */
+  readonly replaying?: {
+    /** On the work clock. */
+    readonly untilUs: number;
+    readonly durationUs: number;
+    /** The monotonic time just after the latest message that it ignored. */
+    ignoredUntilUs: number;
+  };
 }
 
 const hasOutbox = (options: unknown): boolean => (options as SingleNodeOptions).publishes !== undefined;
@@ -76,8 +82,8 @@ export const singleNode: Program<SingleNodeState, ClientRequest | ClientReply, S
   init: (options, ctx) => start(createLog(), options, ctx),
   onRestart: (durable: Durable, ctx, options) => start(createLog(durable), options, ctx, durable),
   onMessage(state, from, message, ctx) {
-    if (state.replaying !== undefined && ctx.workTime() < state.replaying.untilUs) return;
-    if (message.kind === "Request") onRequest(state, from, message, ctx);
+    if (isReplaying(state, ctx)) state.replaying!.ignoredUntilUs = ctx.monotonicTime() + 1;
+    else if (message.kind === "Request") onRequest(state, from, message, ctx);
     else if (state.publisher !== undefined)
       onTold(state, onDownstreamAnswer(state.publisher.downstream, from, message, ctx), ctx);
   },
@@ -135,6 +141,7 @@ export const singleNode: Program<SingleNodeState, ClientRequest | ClientReply, S
       ? [{ name: "log replay", durationUs: replaying.durationUs }]
       : [],
   roleOf: (state) => ({ role: roleOf(state), term: 0 }),
+  readySince: (state, ctx) => (isReplaying(state, ctx) ? Infinity : (state.replaying?.ignoredUntilUs ?? 0)),
   roles: ["primary", "spare"],
   notes: ["role", "commit"],
   assumptions: [
@@ -195,7 +202,11 @@ function planReplay(
   ctx: Context,
 ): NonNullable<SingleNodeState["replaying"]> {
   const left = snapshots === Infinity ? log.durable : log.durable % snapshots;
-  return { untilUs: ctx.workTime() + left * eachUs, durationUs: left * eachUs };
+  return { untilUs: ctx.workTime() + left * eachUs, durationUs: left * eachUs, ignoredUntilUs: 0 };
+}
+
+function isReplaying({ replaying }: SingleNodeState, ctx: Context): boolean {
+  return replaying !== undefined && ctx.workTime() < replaying.untilUs;
 }
 
 /** A system was told of a change, or was not. */

@@ -1,11 +1,5 @@
 import { createRequest, placeOf, sessionAt } from "../../calls/index.ts";
-import {
-  HEARTBEAT,
-  type ClientReply,
-  type ClientRequest,
-  type Context,
-  type NodeId,
-} from "../../cluster/index.ts";
+import { HEARTBEAT, type ClientReply, type ClientRequest, type Context } from "../../cluster/index.ts";
 import { endDelivery, expire } from "./failures.ts";
 import { releaseSlots } from "./free-slots.ts";
 import type { Delivery, QueueState } from "./state.ts";
@@ -25,31 +19,35 @@ export function checkAll(state: QueueState, ctx: Context): void {
   state.consumers.forEach((consumer, index) => {
     consumer.isSilent = !ctx.hasRoles(state.options.calls) && ctx.isStoppedSpare(consumer.node);
     if (consumer.isSilent) doubt(state, index, ctx);
-    else ask(consumer.node, index, ctx);
+    else ask(state, index, ctx);
   });
 }
 
-function ask(node: NodeId, index: number, ctx: Context): void {
+/** Sends a heartbeat to a consumer, or to every node of a store with roles. */
+function ask({ consumers, options }: QueueState, index: number, ctx: Context): void {
   const request = createRequest(sessionAt(ctx.self, 1, index), CHECK_ID, undefined, HEARTBEAT);
-  ctx.send<ClientRequest>(node, request);
+  for (const node of ctx.hasRoles(options.calls) ? ctx.resolve(options.calls) : [consumers[index]!.node])
+    ctx.send<ClientRequest>(node, request);
 }
 
-/** A consumer gets nothing until it has answered. */
-export function doubt({ consumers }: QueueState, index: number, ctx: Context): void {
-  const consumer = consumers[index]!;
-  if (consumer.isLost) return;
+/** Suspends deliveries to a consumer until it responds to a heartbeat. This replaces a backoff. */
+export function doubt(state: QueueState, index: number, ctx: Context): void {
+  const consumer = state.consumers[index]!;
+  if (consumer.isDoubted) return;
+  ctx.cancelTimer("backoff", index);
+  consumer.isDoubted = true;
   consumer.isLost = true;
-  ask(consumer.node, index, ctx);
+  ask(state, index, ctx);
   ctx.setTimer("check", CHECK_US, index);
 }
 
 /** It has not answered the last question. */
-export function check({ consumers }: QueueState, index: number, ctx: Context): void {
-  const consumer = consumers[index]!;
+export function check(state: QueueState, index: number, ctx: Context): void {
+  const consumer = state.consumers[index]!;
   if (!consumer.isSilent && ctx.traced)
     ctx.note("consumer", `hears nothing from ${ctx.nameOf(consumer.node)}`);
   consumer.isSilent = true;
-  ask(consumer.node, index, ctx);
+  ask(state, index, ctx);
   ctx.setTimer("check", CHECK_US, index);
 }
 
@@ -62,19 +60,15 @@ export function onSlowDelivery(state: QueueState, place: number, ctx: Context): 
   if (!consumer.isProbing) probe(state, delivery.consumer, ctx);
 }
 
-/**
- * Sends a heartbeat every `CHECK_US` while a consumer has slow deliveries, to detect a restart or a failover before their leases
- * expire. Every node of a store with roles gets one.
- */
-export function probe({ consumers, options }: QueueState, index: number, ctx: Context): void {
-  const consumer = consumers[index]!;
+/** Sends a heartbeat every `CHECK_US` while a consumer has slow deliveries, to detect a restart or a failover before their leases expire. */
+export function probe(state: QueueState, index: number, ctx: Context): void {
+  const consumer = state.consumers[index]!;
   consumer.isProbing = consumer.slowDeliveries.size > 0;
   if (!consumer.isProbing) return;
   ctx.setTimer("heartbeat", CHECK_US, index);
   if (consumer.isLost) return;
   consumer.pendingHeartbeats++;
-  for (const node of ctx.hasRoles(options.calls) ? ctx.resolve(options.calls) : [consumer.node])
-    ask(node, index, ctx);
+  ask(state, index, ctx);
 }
 
 /** Frees the prefetch slot of a delivery. Its message still waits for a response or for the lease. */
@@ -108,9 +102,15 @@ export function onThere(state: QueueState, { session, value }: ClientReply, ctx:
     orphanDeliveries(state, index, isAnother && consumer.isLost ? Infinity : startedUs, ctx);
   consumer.startedUs = startedUs;
   consumer.pendingHeartbeats = 0;
-  if (!consumer.isLost) return;
+  if (consumer.isLost) trust(state, index, ctx);
+}
+
+/** Resumes deliveries to a consumer that has responded to a heartbeat. */
+export function trust(state: QueueState, index: number, ctx: Context): void {
+  const consumer = state.consumers[index]!;
   ctx.cancelTimer("check", index);
   if (consumer.isSilent && ctx.traced) ctx.note("consumer", `hears from ${ctx.nameOf(consumer.node)} again`);
+  consumer.isDoubted = false;
   consumer.isSilent = false;
   resume(state, index);
 }

@@ -2,7 +2,7 @@ import { createRequest, placeOf, sessionAt } from "../../calls/index.ts";
 import type { ClientReply, ClientRequest, Context, Cooldown, NodeId } from "../../cluster/index.ts";
 import { putIn, sizeOf } from "../places.ts";
 import { CHECK_US, doubt, endAll } from "./consumers.ts";
-import { findLeader } from "./failover.ts";
+import { doubtStore, findLeader } from "./failover.ts";
 import { endDelivery, expire, putBackOrBury } from "./failures.ts";
 import { nextConsumer, takeSlot } from "./free-slots.ts";
 import { putBack, remove, removeWaiting, takeReady } from "./messages.ts";
@@ -129,7 +129,7 @@ export function onLeaseOver(state: QueueState, place: number, ctx: Context): voi
   ctx.setTimer("lease", FURTHER_LEASES * state.options.lease, place);
   expire(state, delivery, ctx);
   if (ctx.hasRoles(state.options.calls)) {
-    findLeader(state, consumer, undefined, ctx);
+    doubtStore(state, ctx);
     endDelivery(state, place, ctx);
   } else doubt(state, consumer, ctx);
 }
@@ -154,7 +154,7 @@ export function onLost(state: QueueState, node: NodeId, ctx: Context): void {
   if (index < 0) return;
   if (ctx.hasRoles(state.options.calls)) {
     endAll(state, index, ctx);
-    findLeader(state, index, undefined, ctx);
+    doubtStore(state, ctx);
     return;
   }
   for (const delivery of state.deliveries.at) if (delivery?.consumer === index) expire(state, delivery, ctx);

@@ -1,7 +1,7 @@
 // A store with roles counts as one consumer. The queue finds the node that accepts writes from redirects and from heartbeats.
 import type { Context, HeartbeatReply, NodeId } from "../../cluster/index.ts";
-import { orphan } from "./consumers.ts";
-import type { Delivery, QueueState } from "./state.ts";
+import { doubt, orphan, trust } from "./consumers.ts";
+import type { Consumer, Delivery, QueueState } from "./state.ts";
 
 /** Backoff while a store has no leader, with the defaults of a client. */
 const INITIAL_BACKOFF_US = 20_000;
@@ -15,8 +15,7 @@ export function findLeader(state: QueueState, index: number, hint: NodeId | unde
   const consumer = state.consumers[index]!;
   // Prefetched deliveries fail together and count as one failure.
   if (consumer.isLost || hint === consumer.node) return;
-  const nodes = ctx.resolve(state.options.calls);
-  consumer.node = hint ?? nodes[(nodes.indexOf(consumer.node) + 1) % nodes.length]!;
+  consumer.node = hint ?? nodeAfter(state, consumer.node, ctx);
   consumer.pendingHeartbeats = 0;
   const misses = consumer.misses++;
   if (hint !== undefined && misses === 0) return;
@@ -24,26 +23,46 @@ export function findLeader(state: QueueState, index: number, hint: NodeId | unde
   ctx.setTimer("backoff", Math.min(INITIAL_BACKOFF_US << Math.min(misses, 8), MAX_BACKOFF_US), index);
 }
 
+/** Suspends deliveries until a node that accepts writes responds to a heartbeat. */
+export function doubtStore(state: QueueState, ctx: Context): void {
+  const consumer = state.consumers[0]!;
+  // The current node may respond to heartbeats although it is cut off from its peers.
+  if (!consumer.isDoubted && isLeaderless(consumer)) consumer.node = nodeAfter(state, consumer.node, ctx);
+  doubt(state, 0, ctx);
+}
+
 /** Handles a heartbeat response from any node of the store, which may reveal a restart or a failover. */
 export function onStoreHeartbeat(
   state: QueueState,
   from: NodeId,
   { value, leaderTerm: term }: HeartbeatReply,
+  ctx: Context,
 ): void {
   const consumer = state.consumers[0]!;
-  const { leader } = consumer;
-  // Without a leader, every node accepts writes and may forward them to any other.
-  const isLeaderless = leader === undefined && !consumer.hasRedirected;
-  orphanWhere(state, ({ node, sentUs }) => (isLeaderless || node === from) && sentUs < (value as number));
+  const { leader, isSilent } = consumer;
+  const anyNodeWrites = isLeaderless(consumer);
+  orphanWhere(state, ({ node, sentUs }) => (anyNodeWrites || node === from) && sentUs < (value as number));
   if (from === consumer.node) consumer.pendingHeartbeats = 0;
   if (term === undefined) {
     // With a leader, a follower would only redirect the next message to the silent node.
-    if (isLeaderless && consumer.pendingHeartbeats > 1) switchTo(state, from);
-  } else if (leader === undefined || term > leader.term || from === leader.node) {
+    if (!anyNodeWrites) return;
+    if (isSilent || consumer.pendingHeartbeats > 1) switchTo(state, from);
+  } else if (leader === undefined || term > leader.term || from === leader.node || isSilent) {
     // A new term can lose responses even if the leader stays, as when a chain loses its tail.
     if (from !== consumer.node || term !== (leader?.term ?? term)) switchTo(state, from);
     consumer.leader = { node: from, term };
   }
+  if (consumer.isDoubted && from === consumer.node) trust(state, 0, ctx);
+}
+
+/** Without a leader, every node accepts writes and may forward them to any other. */
+function isLeaderless({ leader, hasRedirected }: Consumer): boolean {
+  return leader === undefined && !hasRedirected;
+}
+
+function nodeAfter({ options }: QueueState, node: NodeId, ctx: Context): NodeId {
+  const nodes = ctx.resolve(options.calls);
+  return nodes[(nodes.indexOf(node) + 1) % nodes.length]!;
 }
 
 function switchTo(state: QueueState, node: NodeId): void {

@@ -61,7 +61,7 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, WrittenQueu
   onMessage(state, from, message, ctx) {
     if (message.kind === "Request") onSend(state, { client: from, request: message }, ctx);
     else if (!isAboutConsumer(message)) onAnswer(state, message, ctx);
-    else if (ctx.hasRoles(state.options.calls)) onStoreHeartbeat(state, from, message);
+    else if (ctx.hasRoles(state.options.calls)) onStoreHeartbeat(state, from, message, ctx);
     else onThere(state, message, ctx);
     goOn(state, ctx);
   },

@@ -145,8 +145,11 @@ export interface Consumer {
   node: NodeId;
   /** When its process started, µs; undefined until it responds to a heartbeat, and for a store with roles. */
   startedUs: number | undefined;
-  /** It gave no answer in time, and gets nothing until it gives one; and it has not answered the question whether it is there. */
+  /** It receives no messages, during a backoff or while `isDoubted`. */
   isLost: boolean;
+  /** A lease has expired or its connection has closed, and it has not responded to a heartbeat since. */
+  isDoubted: boolean;
+  /** It has been doubted for longer than one heartbeat interval, or is a stopped spare. */
   isSilent: boolean;
   /** The indexes of its deliveries for which it gets heartbeats, and whether the timer for the next one is set. */
   readonly slowDeliveries: Set<number>;
@@ -218,6 +221,7 @@ function createConsumer(node: NodeId): Consumer {
     node,
     startedUs: undefined,
     isLost: false,
+    isDoubted: false,
     isSilent: false,
     slowDeliveries: new Set(),
     isProbing: false,

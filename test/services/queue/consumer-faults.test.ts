@@ -37,6 +37,15 @@ function expectRecovery(system: string, faults: string, inFlight = 1): void {
   expect(total).toBe(99);
 }
 
+/** Returns the numbers of dead letters and of processed messages when each message has only one delivery. */
+function outage(system: string, faults: string, network = ""): number[] {
+  const source = scenarioOf(system, faults, "{ program: queue, calls: w, deliveries: 1, lease: 2s }").replace(
+    /metrics: .*/,
+    `metrics: [dead letters of q, messages processed of q]\n${network}`,
+  );
+  return Object.values(resultOf(open(source)).metrics) as number[];
+}
+
 const consumersOf = (broker: string): string[] =>
   Object.keys(programs).filter(
     (program) => parseScenario(scenarioOf(systemOf(program), "", broker), "test.yaml").ok,
@@ -60,9 +69,76 @@ describe.each(consumers)("a queue that calls %s", (program) => {
   // Each node of a store without roles is a consumer.
   const inFlight = isReplicated && programs[program]!.program.roleOf === undefined ? 4 : 1;
 
-  it.each(isReplicated ? ["w", "w1", "w2", "w3", "w4"] : ["w"])("resumes after a restart of %s", (target) => {
+  const targets = isReplicated ? ["w", "w1", "w2", "w3", "w4"] : ["w"];
+
+  it.each(targets)("resumes after a restart of %s", (target) => {
     expectRecovery(system, `{ at: 3050ms, crash: ${target}, for: 1s }`, inFlight);
   });
+
+  it.each(targets)("resumes after a brief restart of %s", (target) => {
+    expectRecovery(system, `{ at: 3050ms, crash: ${target}, for: 60ms }`, inFlight);
+  });
+
+  it.each([
+    ["crash", ""],
+    ["pause", ""],
+    ["isolate", ""],
+    ["crash", "network: { connections: {} }"],
+  ])("keeps its messages during a long %s %s", (fault, network) => {
+    const [dead, processed] = outage(system, `{ at: 3050ms, ${fault}: w, for: 20s }`, network);
+    expect(dead).toBeLessThanOrEqual(inFlight);
+    expect(dead! + processed!).toBeGreaterThanOrEqual(99);
+  });
+});
+
+describe.each(consumers.filter((program) => systemOf(program).includes("nodes: 4")))(
+  "a queue that calls %s",
+  (program) => {
+    it.each(["w1", "w2", "w3", "w4"])("resumes when %s restarts before its peers", (first) => {
+      const faults = ["w1", "w2", "w3", "w4"].map(
+        (node) => `{ at: 3050ms, crash: ${node}, for: ${node === first ? "500ms" : "2s"} }`,
+      );
+      expectRecovery(
+        systemOf(program),
+        faults.join(", "),
+        programs[program]!.program.roleOf === undefined ? 5 : 2,
+      );
+    });
+  },
+);
+
+it.each(["redis", "single-node", "transactional"])(
+  "keeps its messages while only the primary of %s is down",
+  (program) => {
+    expect(outage(`w: { program: ${program}, nodes: 3 }`, "{ at: 3050ms, crash: w1, for: 20s }")).toEqual([
+      1, 98,
+    ]);
+  },
+);
+
+describe("a queue resumes after a store has replayed its log", () => {
+  const system = "w: { program: single-node, nodes: 1, options: { replay: 40ms } }";
+
+  it.each(["10ms", "500ms", "1s"])("with a crash of %s", (duration) => {
+    expectRecovery(system, `{ at: 3050ms, crash: w, for: ${duration} }`);
+  });
+});
+
+it("does not wait for a Paxos proposer as if it were the leader", () => {
+  const paxos = "w: { program: multi-paxos, nodes: 3, options: { proposers: anyone, timeout: 2s..3s } }";
+  // On this network, the heartbeat for a slow delivery arrives during phase 2.
+  const source = scenarioOf(
+    paxos,
+    "{ at: 10s, crash: w, for: 10s }",
+    "{ program: queue, calls: w, lease: 3s }",
+  ).replace(/metrics: .*/, "metrics: [messages processed of q from 25s]\nnetwork: { latency: 300ms }");
+  // A message takes three round trips, or 1.8 s.
+  expect(Object.values(resultOf(open(source)).metrics)[0]).toBeGreaterThanOrEqual(8);
+});
+
+it("sends to the head of a chain", () => {
+  const source = scenarioOf(systemOf("chain"), "{ at: 3050ms, cut: [q1, w.leader], for: 5s }");
+  expect(Object.values(resultOf(open(source)).metrics).slice(0, 2)).toEqual([29, 1]);
 });
 
 describe("a queue moves on to a live node", () => {
