@@ -535,8 +535,8 @@ workload:
   session: token
   timeout: 1min
   deadline: 1min
-  script: [{ at: 100ms, client: eve, read: x, to: n1 }, { at: 200ms, client: eve, read: x, to: n2 }]
-faults: [{ at: 50ms, pause: n1 }]
+  script: [{ at: 100ms, client: eve, read: x }, { at: 200ms, client: eve, read: x }]
+faults: [{ at: 50ms, partition: [[eve], [n1, n2, n3]], for: 100ms }]
 run: { until: 3s }
 checks: [monotonic-reads]`);
     expect([summary, ...summary.others].map(({ title }) => title)).toContain(SPLIT);
