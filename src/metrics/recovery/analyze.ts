@@ -30,6 +30,7 @@ import {
   findSaturation,
 } from "./backlogs.ts";
 import {
+  endOfFaults,
   formatOwner,
   type ClientGroupEvidence,
   type FaultInterval,
@@ -416,7 +417,26 @@ function withOutages(
     .sort((a, b) => Number(b.outage.isRequired) - Number(a.outage.isRequired));
 }
 
+/**
+ * Checks all signals. A check takes the effect of a later fault for a random peak or for unrelated work, so a fault that starts before
+ * the system is normal gets an observation of its own. That can extend the incident to further faults.
+ */
 function checkSignals(evidence: RecoveryEvidence): Finding[] {
+  const findings = checkSignalsAfterFault(evidence);
+  let { faultEndUs } = evidence;
+  for (let count = 1; endOfFaults(evidence) > faultEndUs && !findings.some(isAbnormal); count++) {
+    const normalUs = lastNormalFrom(findings, evidence);
+    const nextUs =
+      count < MAX_LATER_FAULTS ? Math.min(normalUs, endOfFaults(evidence, normalUs)) : endOfFaults(evidence);
+    if (nextUs <= faultEndUs || !isObservable({ ...evidence, faultEndUs: nextUs })) break;
+    faultEndUs = nextUs;
+    const later = checkSignalsAfterFault({ ...evidence, faultEndUs });
+    findings.push(...later.filter((one) => isAbnormal(one) || (one.normalFromUs ?? 0) > normalUs));
+  }
+  return findings;
+}
+
+function checkSignalsAfterFault(evidence: RecoveryEvidence): Finding[] {
   const { faultEndUs, groups, systems } = evidence;
   const requestsPerUs = requestRate(
     groups.flatMap(({ operations }) => Array.from(operations.values(), ({ byStart }) => byStart)),

@@ -12,6 +12,7 @@ import { stepAt } from "../../cluster/index.ts";
 import { inFlightAt, REQUEST_BIN_US, sumBins, type RequestBins } from "../request-log.ts";
 import { changeScenario, LATER_FAULT, RUN_LONGER } from "./advice.ts";
 import {
+  endOfFaults,
   formatOwner,
   unchangedUntilUs,
   type ClientGroupEvidence,
@@ -464,15 +465,11 @@ function checkLag(
   if (isStalled(lag)) return { state: "growing", description: describeLag(system, lag) };
   // A flush that met the fault becomes overdue after it, when its timeout expires.
   const affectedUs = faultEndUs + (system.defersWrites && !isLasting ? AFTERMATH_US : 0);
-  // A baseline can miss rare slow messages. After a fault that is over, work that arrives much later shows how long they take.
+  // A baseline can miss rare slow messages. Work that arrives long after all faults are over shows how long they take.
+  const unaffectedUs = Math.max(lag.lateFromUs, Math.max(faultEndUs, endOfFaults(evidence)) + AFTERMATH_US);
   const laterUs = isLasting
     ? 0
-    : maximum(
-        lag.after.filter(
-          (lagUs, index) =>
-            timeOfIndex(index, evidence) - lagUs > Math.max(lag.lateFromUs, faultEndUs + AFTERMATH_US),
-        ),
-      );
+    : maximum(lag.after.filter((lagUs, index) => timeOfIndex(index, evidence) - lagUs > unaffectedUs));
   const normalUs = Math.max(
     MIN_LAG_US,
     3 * lag.baselineMax,

@@ -26,6 +26,8 @@ export interface RecoveryEvidence extends LastingEffects {
   readonly faults: number;
   /** When those of this subgraph began, in time order, not counting the `rate` curves of clients. */
   readonly startsUs: readonly number[];
+  /** When those of this subgraph are in force, including the `rate` curves. Unlike `intervals`, a time span with `from` has them. */
+  readonly periods: readonly Pick<FaultInterval, "fromUs" | "toUs">[];
   /** Whether none of them has had an effect. Otherwise, those without an effect are left out. */
   readonly isWithoutEffect: boolean;
   /** Whether a fault that has had no effect so far is still in force at the end. */
@@ -131,6 +133,11 @@ export function unchangedUntilUs({ groups, startsUs, faultEndUs, endUs }: Recove
   return [...groups.map(({ stoppedUs }) => stoppedUs), ...startsUs]
     .filter((us) => us > faultEndUs)
     .reduce((first, us) => Math.min(first, us), endUs);
+}
+
+/** Returns when the faults that start before a time have all ended, µs; 0 if there are none. */
+export function endOfFaults({ periods, endUs }: RecoveryEvidence, beforeUs = endUs): number {
+  return periods.reduce((last, { fromUs, toUs }) => (fromUs < beforeUs ? Math.max(last, toUs) : last), 0);
 }
 
 /** The measures of a system by `Measure.role`, summed over its replicas, at each sample. */

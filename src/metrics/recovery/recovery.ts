@@ -30,6 +30,8 @@ export type Recovery =
       readonly recoveryTimeUs: number;
       /** Names the event at `faultEndUs`, such as `the end of "pause s1"`. Omitted if the time is 0 or counts from a given `from`. */
       readonly origin?: string;
+      /** Given if faults or changes start between `origin` and the recovery: their number. The recovery time includes them. */
+      readonly laterFaults?: number;
       /** The signal that determines the recovery time, such as `the backlog of "api"`. Omitted if the time is 0 or no signal matches it. */
       readonly lastSignal?: string;
       /** Given if requests failed or were unusually slow between the start of the first fault and the last recovery: a clause with the numbers. */
@@ -118,6 +120,7 @@ export function formatRecovery(recovery: Recovery): { readonly title: string; re
     return { title: "No fault had an effect", reason: "the run does not test recovery" };
   const {
     recoveryTimeUs,
+    laterFaults,
     lastSignal,
     resolutionUs,
     hasLastingFault,
@@ -151,6 +154,9 @@ export function formatRecovery(recovery: Recovery): { readonly title: string; re
   notes.push(
     // The longest recovery time is 0 only if all are, so no fault stands out.
     ...(recoveryTimeUs === 0 && lookahead === undefined ? [] : [origin]),
+    ...(laterFaults === undefined
+      ? []
+      : [`the time includes ${counted(laterFaults, "later fault")} or change${laterFaults > 1 ? "s" : ""}`]),
     ...(lastSignal === undefined ? [] : [`${lastSignal} returned to normal last`]),
     ...persistence,
     ...unmeasured,

@@ -287,6 +287,7 @@ function signalsOf(control: Cluster, run: CheckedRun, evidence: RecoveryEvidence
       pendingEvents: valuesOf(control.samples.taken).map(({ pendingEvents }) => pendingEvents),
       earlierStages: [],
       startsUs: [],
+      periods: [],
       matchesControlUs: undefined,
       mask: undefined,
       outages: new Map(),

@@ -194,6 +194,7 @@ function collectEvidence(
     intervals: fromUs === undefined ? [...relief, ...timed].map((one) => toInterval(one, cluster)) : [],
     faults: new Set([...everywhere, ...relief]).size,
     startsUs: faults.filter((one) => counted.has(one)).map((one) => one.fromUs),
+    periods: disturbances.map((one) => ({ fromUs: one.fromUs, toUs: one.toUs })),
     isWithoutEffect: noted.length > 0 && effective.length === 0,
     hasUnusedFault: noted.some((one) => !one.hadEffect && (one.isLasting || one.toUs > toUs) && applies(one)),
     repeatingFault: toUs < cluster.spec.untilUs ? undefined : repeatingFault(cluster, faults.filter(applies)),

@@ -131,8 +131,12 @@ export function withLongestRecovery(
     timed.recoveryTimeUs > 0 && !isFromLookahead
       ? ((longest && signalIn(longest.stage)) ?? signalIn(evidence))
       : undefined;
+  const laterFaults = evidence.intervals.filter(
+    ({ fromUs }) => fromUs > timed.faultEndUs && fromUs < normalUs,
+  ).length;
   return {
     ...timed,
+    ...(laterFaults > 0 && { laterFaults }),
     ...(lastSignal !== undefined && { lastSignal }),
     ...(lastUs > normalUs && { lastRecoveryUs: lastUs }),
     ...(silence && { silence }),

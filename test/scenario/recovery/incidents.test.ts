@@ -294,3 +294,25 @@ it.each([
   expect(recovery).toMatchObject({ lastSignal: signal });
   expect(summary.detail).toContain(`; ${signal} returned to normal last`);
 });
+
+// A crash loses the message in progress, which stays pending until its lease expires 30 s after its delivery.
+function queueResult(faults: string, seconds: number) {
+  const text = `lightcone: 1\ntitle: T\nservices: { q: { program: queue, calls: m }, m: { work: 30ms } }\nclients: { u: { calls: q, rate: 20/s, keys: 50, mix: { write: 100 } } }\nfaults: [${faults}]\nchecks: []\nmetrics: [recovery-time, recovery-time from 12s]\nrun: { until: ${seconds}s }`;
+  return resultOf(open(text));
+}
+
+const TWO_CRASHES = "{ at: 10s, crash: m, for: 2s }, { at: 25s, crash: m, for: 2s }";
+
+it.each([
+  [TWO_CRASHES, 25, "1 later fault or change"],
+  ["{ at: 10s, every: 25s, until: 90s, crash: m, for: 2s }", 85, "3 later faults or changes"],
+])("includes the messages that later faults of an incident delay: %s", (faults, lastSeconds, later) => {
+  const { metrics, summary } = queueResult(faults, 145);
+  expect(Math.abs(metrics["recovery-time"]! / 1000 - (lastSeconds + 30 - 12))).toBeLessThan(0.2);
+  expect(metrics["recovery-time from 12s"]).toBe(metrics["recovery-time"]);
+  expect(summary.detail).toContain(`; the time includes ${later}; `);
+});
+
+it("gives no time with `from` while a message that met a later fault is pending", () => {
+  expect(queueResult(TWO_CRASHES, 50).metrics["recovery-time from 12s"]).toBeNull();
+});
