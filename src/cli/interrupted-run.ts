@@ -13,7 +13,7 @@ const PREFIX_MS = 300;
 const STEP_EVENTS = 16;
 
 /**
- * Advances a run until it has `maxEvents` in total, has taken its next sample, or `performance.now()` has passed `endMs`.
+ * Advances a run until it has `maxEvents` in total, has reached `untilUs` (its next sample by default), or `performance.now()` has passed `endMs`.
  * Where slices end does not affect the result of the run.
  */
 export function advanceSlice(
@@ -21,9 +21,9 @@ export function advanceSlice(
   maxEvents: number,
   endMs: number,
   shouldStop = (): boolean => false,
+  untilUs = run.cluster.samples.nextUs,
 ): Advance {
   const { cluster } = run;
-  const untilUs = cluster.samples.nextUs;
   for (;;) {
     const stepEnd = Math.min(maxEvents, cluster.events + STEP_EVENTS);
     const outcome = run.advance({ maxEvents: stepEnd, untilUs, shouldStop });

@@ -275,6 +275,16 @@ export async function complete(
     if (cluster.events > events) progress.update(cluster);
     await setImmediate();
   }
+  if (outcome === "running" && cluster.events > 0) {
+    // Finish the events of this instant, so that `--until` can reproduce the run.
+    outcome = advanceSlice(
+      simulation,
+      cluster.events + 5 * SLICE,
+      performance.now() + 2 * SLICE_MS,
+      shouldStop,
+      cluster.nowUs,
+    );
+  }
   progress.end();
   return { wallMs: wallMsSince(startMs), outcome };
 }

@@ -225,6 +225,25 @@ it("run distinguishes an interrupted evaluation from an interrupted simulation",
   expect(cut).not.toContain("the simulation was complete");
 });
 
+it("run finishes the current instant, so that --until gives the same fingerprint", () => {
+  write(
+    "lockstep.yaml",
+    `lightcone: 1
+title: Clients in lockstep
+services: { s: { slots: 200, work: constant(10ms) } }
+clients: { p: { calls: s, nodes: 177, think: constant(100ms), policy: {} } }
+network: { latency: 1ms }
+run: { until: 1000s }
+`,
+  );
+  const cut = JSON.parse(
+    runAfter(signalDuringRun("SIGINT", 2), "run", "lockstep.yaml", "--json").out,
+  ) as RunResult;
+  const again = runAlone("run", "lockstep.yaml", "--json", "--until", `${cut.virtualTimeUs}us`);
+  expect(cut.virtualTimeUs).toBeLessThan(10e6);
+  expect(JSON.parse(again.out)).toMatchObject({ events: cut.events, fingerprint: cut.fingerprint });
+});
+
 it("fuzz prints its summary although a file is open for --out", () => {
   const { code, out } = interrupt(
     1000,
