@@ -230,14 +230,14 @@ it("run finishes the current instant, so that --until gives the same fingerprint
     "lockstep.yaml",
     `lightcone: 1
 title: Clients in lockstep
-services: { s: { slots: 200, work: constant(10ms) } }
-clients: { p: { calls: s, nodes: 177, think: constant(100ms), policy: {} } }
+services: { s: { slots: 2000, work: constant(10ms) } }
+clients: { p: { calls: s, nodes: 1777, think: constant(100ms), policy: {} } }
 network: { latency: 1ms }
 run: { until: 1000s }
 `,
   );
   const cut = JSON.parse(
-    runAfter(signalDuringRun("SIGINT", 2), "run", "lockstep.yaml", "--json").out,
+    runAfter(signalDuringRun("SIGINT", 3), "run", "lockstep.yaml", "--json").out,
   ) as RunResult;
   const again = runAlone("run", "lockstep.yaml", "--json", "--until", `${cut.virtualTimeUs}us`);
   expect(cut.virtualTimeUs).toBeLessThan(10e6);
