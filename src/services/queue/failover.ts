@@ -49,7 +49,11 @@ export function onStoreHeartbeat(
     if (isSilent || consumer.pendingHeartbeats > 1) switchTo(state, from);
   } else if (leader === undefined || term > leader.term || from === leader.node || isSilent) {
     // A new term can lose responses even if the leader stays, as when a chain loses its tail.
-    if (from !== consumer.node || term !== (leader?.term ?? term)) switchTo(state, from);
+    if (from !== consumer.node || term !== (leader?.term ?? term)) {
+      // A leader that redirected the queue and has not changed is no failover, so the deliveries keep their prefetch slots.
+      if (from === leader?.node && term === leader.term && consumer.misses > 0) consumer.node = from;
+      else switchTo(state, from);
+    }
     consumer.leader = { node: from, term };
   }
   if (consumer.isDoubted && from === consumer.node) trust(state, 0, ctx);

@@ -190,3 +190,16 @@ it.each([
   // 69 messages arrive after the fault, and one of them is in flight.
   expect(Object.values(metrics)).toEqual([68]);
 });
+
+it.each(["crash", "isolate"])("gives up only one message of a chain after a %s of its master", (fault) => {
+  // The head still responds to heartbeats as the leader, but redirects writes until the master is back.
+  const source = scenarioOf(
+    systemOf("chain"),
+    `{ at: 3050ms, ${fault}: w1, for: 10s }`,
+    "{ program: queue, calls: w, deliveries: 1, lease: 15s }",
+  );
+  const { metrics } = resultOf(
+    open(source.replace(/metrics: .*/, "metrics: [dead letters of q, messages processed of q]")),
+  );
+  expect(Object.values(metrics)).toEqual([1, 98]);
+});
