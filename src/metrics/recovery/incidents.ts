@@ -75,16 +75,24 @@ export function timeRecoveries(
 ): TimedRecovery[] {
   const recoveries: TimedRecovery[] = [];
   const outages = mergeOverlapping(faults);
+  // A gap may end too soon to confirm a recovery, but a control run is identical up to its end and can be observed for longer.
+  const normalInControl = (faultEndUs: number, nextUs: number): number | undefined => {
+    const control = withoutFaultsFrom(nextUs);
+    const us = control && normalSince({ ...control, faultEndUs });
+    return us !== undefined && us <= nextUs ? us : undefined;
+  };
   // Returns when the system became normal between an outage and the next one, if it did.
   const normalAfter = (index: number, isOrigin: boolean): number | undefined => {
     const [faultEndUs, nextUs] = [outages[index]!.toUs, outages[index + 1]?.fromUs];
-    if (nextUs === undefined) return normalUs;
+    if (nextUs === undefined) {
+      // An incident that ends with a fault that does not count may have been over before it.
+      const last = stage.intervals.find(({ fromUs, toUs }) => fromUs > faultEndUs && toUs === normalUs);
+      return (last && normalInControl(faultEndUs, last.fromUs)) ?? normalUs;
+    }
     const gap = withoutCaught({ ...stage, faultEndUs, endUs: nextUs - 1 });
-    if (isObservable(gap)) return firstNormalUs(gap);
-    // The gap is too short to tell, but a control run is identical up to its end and can be observed for longer.
-    const control = isOrigin ? withoutFaultsFrom(nextUs) : undefined;
-    const us = control && normalSince({ ...control, faultEndUs });
-    return us !== undefined && us <= nextUs ? us : undefined;
+    if (isObservable(gap)) return firstNormalUs(gap) ?? normalInControl(faultEndUs, nextUs);
+    // Testing only the first of these gaps limits the cost of rapidly repeating faults.
+    return isOrigin ? normalInControl(faultEndUs, nextUs) : undefined;
   };
   for (let index = 0; index < outages.length;) {
     const origin = outages[index]!;

@@ -46,6 +46,22 @@ it("counts from the first fault if a second one prolongs the recovery", () => {
 });
 
 it.each([
+  ["a repeating pause", "{ at: 10s, pause: s, for: 2s, every: 4800ms, until: 35s }", 2000],
+  ["a second pause", "{ at: 10s, pause: s, for: 5s }, { at: 20500ms, pause: s, for: 3s }", 5000],
+  // The first two pauses last 5 s in all, so the backlog is gone at 20 s, 7 s after the first one ends.
+  [
+    "a third pause",
+    "{ at: 10s, pause: s, for: 3s }, { at: 14s, pause: s, for: 2s }, { at: 20500ms, pause: s, for: 3s }",
+    7000,
+  ],
+])("ends an incident that is over shortly before %s", (_, faults, expectedMs) => {
+  // At half the capacity, a backlog takes as long to drain as it took to build up.
+  const clients = "p: { calls: s, rate: 100/s, arrivals: constant, policy: { timeout: 60s } }";
+  const { metrics } = resultWith(faults, 50, "", "s: { slots: 1, work: 5ms }", clients);
+  expect(metrics["recovery-time"]).toBe(expectedMs);
+});
+
+it.each([
   ["bridges the last gap", `{ at: 11100ms, ${TINY}, for: 5100ms }`],
   ["bridges both gaps", `{ at: 8s, ${TINY}, for: 10s }`],
   ["starts in the baseline and never ends", `{ at: 500ms, ${TINY} }`],
