@@ -16,8 +16,6 @@ import { UsualNames } from "./usual-names.ts";
 
 /** Errors reported at most. */
 export const MAX_ERRORS = 20;
-/** Entries of the nemesis kept at most. */
-const MAX_FAULTS = 100_000;
 
 export const READERS: Readonly<
   Record<
@@ -59,7 +57,7 @@ export function readEntries(pieces: Iterable<string>, file: string, format: Entr
     const nemesis = nemesisOf(raw);
     if (nemesis !== undefined) {
       const { line } = places.at(raw.offset);
-      if (faults.length < MAX_FAULTS) faults.push(toFaultEntry(raw, line));
+      faults.push(toFaultEntry(raw, line));
       return addSkipped(skipped, nemesis, line);
     }
     keyForms.add(raw.fields.key);

@@ -38,7 +38,7 @@ export function toFaults(entries: readonly FaultEntry[]): Fault[] {
     }
     if (ended.length > 0) continue;
     const name = first.f === "start" ? "fault" : first.f.replace(/^start-|-start$/, "");
-    open.set(name, [...(open.get(name) ?? []), faults.length]);
+    (open.get(name) ?? open.set(name, []).get(name)!).push(faults.length);
     faults.push({ name, ...textOf(last.value ?? first.value), ...beginningOf(first) });
   }
   return faults;

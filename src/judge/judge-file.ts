@@ -19,9 +19,6 @@ import { placeOperation } from "./place-operations.ts";
 import { expectationOf, findMistakes, levelsFor, type Question } from "./question.ts";
 import { reportReading } from "./reading.ts";
 
-/** Faults in a judgement at most. */
-const MOST_FAULTS = 200;
-
 /**
  * Reads a recorded history in any format, holds it against the levels that the question names, and says why and where. An input error is a
  * mistake in the question (`file` is then the name of a flag) or in the file. Never throws for what a file holds.
@@ -171,7 +168,7 @@ function judgeRecording(
     ...(levels.anomalies === undefined ? {} : { anomalies: levels.anomalies }),
     hints,
     read: reportReading(recording, operations, model),
-    faults: toFaults(recording.faults).slice(0, MOST_FAULTS),
+    faults: toFaults(recording.faults),
     ...(question.operations === undefined
       ? {}
       : { operations: operations.slice(0, question.operations).map((one) => placeOperation(one, entries)) }),

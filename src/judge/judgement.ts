@@ -34,7 +34,7 @@ export interface Judgement {
   readonly hints: readonly string[];
   /** The contents of the file as they were understood. */
   readonly read: ReadingReport;
-  /** Faults that were injected while the history was recorded, in order; those near the first witness when there are many. */
+  /** Faults that were injected while the history was recorded, in order of their start. */
   readonly faults: readonly Fault[];
   /** Where the question asks for them: the first operations of the history, in order of invocation. */
   readonly operations?: readonly JudgedOperation[];

@@ -61,6 +61,13 @@ describe("a judgement", () => {
     ]);
   });
 
+  it("has the fault that was active at the witness, after 10,000 others", () => {
+    const pause = ["pause", "resume"].map((f) => `{:time 0, :process :nemesis, :type :info, :f :${f}}\n`);
+    const { faults } = judge(pause.join("").repeat(10_000) + stale);
+    expect(faults).toHaveLength(10_001);
+    expect(faults.at(-1)).toMatchObject({ name: "partition", fromLine: 20_001, toLine: 20_007 });
+  });
+
   it("is plain data", () => {
     const judgement = judge(stale, { level: "all" });
     expect(JSON.parse(JSON.stringify(judgement))).toEqual(judgement);
