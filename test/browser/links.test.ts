@@ -3,11 +3,12 @@ import { deflateRawSync } from "node:zlib";
 import type { Page } from "playwright-core";
 import { expect } from "vitest";
 import { axeFindings, browserTest, screenshot } from "./browser.ts";
-import { addressHolds, fragment, saysShown, unpack } from "./document-address.ts";
+import { addressHolds, documentAddress, fragment, saysShown, unpack } from "./document-address.ts";
 import {
   escape,
   openFaults,
   clock,
+  computed,
   isFocused,
   nodeButton,
   opened,
@@ -128,6 +129,38 @@ browserTest(
     expect(problems).toEqual([]);
   },
 );
+
+browserTest("a link's fingerprint is compared only with the run that was shared", async ({ openPage }) => {
+  const text = `lightcone: 1
+title: API
+services: { api: { slots: 1, work: 10ms } }
+clients: { users: { calls: api, rate: 20/s } }
+params: { slots: { path: services.api.slots, choices: [1, 2] } }
+run: { until: 2s }`;
+  const json = unpack(await documentAddress("api.yaml", text));
+  const link = pack({ ...json, run: { ...json.run, fingerprint: "0123456789abcdef" } });
+  const { page } = await openPage(link, { reducedMotion: "reduce" });
+  const mismatch = page.getByText(/another run than the one that was shared/);
+  await mismatch.waitFor();
+  const shared = await computed(page);
+
+  // Open the link again, and delay the comparison until the run has been changed.
+  let release = (): void => {};
+  const released = new Promise<void>((resolve) => (release = resolve));
+  await page.route("**/place-*.js", async (route) => {
+    const response = await route.fetch();
+    if ((await response.text()).includes("that was shared")) await released;
+    await route.fulfill({ response });
+  });
+  const url = page.url().replace(/#.*/, link);
+  await page.goto("about:blank");
+  await page.goto(url);
+  await page.getByRole("group", { name: "slots" }).getByText("2", { exact: true }).click();
+  await computed(page, shared);
+  release();
+  await addressHolds(page, "the change", ({ run }) => run.branches.length === 1);
+  expect(await mismatch.count()).toBe(0);
+});
 
 browserTest(
   "a link that cannot be opened says why; another engine's opens with a notice",

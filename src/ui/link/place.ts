@@ -97,7 +97,8 @@ async function compareState(expected: string, isLeft: () => boolean): Promise<vo
 export function compareFingerprint(expected: string | undefined): void {
   const branch = runNow().info?.branch;
   if (expected === undefined) return;
-  const stop = useRun.subscribe(({ info, fingerprint }) => {
+  const compare = (): void => {
+    const { info, fingerprint } = runNow();
     if (info?.branch !== branch) stop();
     else if (fingerprint !== undefined) {
       stop();
@@ -107,7 +108,9 @@ export function compareFingerprint(expected: string | undefined): void {
           text: `This is another run than the one that was shared: ${fingerprint} here, ${expected} there.`,
         });
     }
-  });
+  };
+  const stop = useRun.subscribe(compare);
+  compare();
 }
 
 function computed(timeUs: number, event: number, isLeft: () => boolean): Promise<void> {

@@ -79,11 +79,13 @@ export async function openRoute(route: LabRoute, isLeft: () => boolean): Promise
   const needsPlace = place !== undefined || "saved" in run;
   const places = needsPlace ? await import("../link/place.ts").catch(placeNotLoaded) : undefined;
   if (isLeft()) return false;
-  if (place !== undefined) await places?.goToPlace(place, isLeft);
+  // The place and the fingerprint belong to the run that was opened, which the reader can change before it is computed.
+  const isReplaced = (): boolean => isLeft() || runNow().info?.branch !== info?.branch;
+  if (place !== undefined) await places?.goToPlace(place, isReplaced);
   else if (predict === undefined && "saved" in run && run.saved.fingerprint !== undefined)
-    await places?.goToTellingMoment(isLeft);
+    await places?.goToTellingMoment(isReplaced);
   else beginRun(isOwn ? entry.view : usualBeginning(route), isLeft);
-  if ("saved" in run && !isLeft()) places?.compareFingerprint(run.saved.fingerprint);
+  if ("saved" in run && !isReplaced()) places?.compareFingerprint(run.saved.fingerprint);
   return !isLeft();
 }
 
