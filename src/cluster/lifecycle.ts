@@ -109,9 +109,13 @@ export function resume(cluster: Cluster, node: Node): void {
   node.status = "up";
   cluster.recorder.note(node.id, "status", "up", 0);
   releaseRequests(node, cluster.nowUs);
+  const expired = node.backlog.flatMap(({ kind, tag }) =>
+    kind === EventKind.timer ? cluster.tagNames[tag]! : [],
+  );
   requeue(cluster, node, node.backlog);
   node.backlog = [];
   updateWorkClock(cluster, node);
+  node.program.onResume?.(node.state, expired, node.context);
   const { deferred } = node;
   node.deferred = [];
   for (const command of deferred) execute(node, command);

@@ -83,6 +83,8 @@ export interface Program<S = unknown, M extends Message = Message, O = unknown>
   onReseed?(state: S, ctx: Context): void;
   /** A fault plan changes the rate at which this client begins operations, within `overUs`; undefined: to its own again. */
   onLoad?(state: S, load: Load | undefined, ctx: Context): void;
+  /** The node resumes from a pause, during which the named timers expired. They fire next unless they are canceled. */
+  onResume?(state: S, expiredTimers: readonly string[], ctx: Context): void;
   /** True if this client's workload starts no further operations, whatever its rate. */
   hasFinished?(state: S, nowUs: number): boolean;
   /**

@@ -138,7 +138,10 @@ export function createClient(
     },
     onTimer: (state, name, ctx, key) => client.onTimer(state, name, ctx, key),
     ...(workload.arrivals.kind === "open"
-      ? { onLoad: (state, load, ctx) => client.onLoad(state, load, ctx) }
+      ? {
+          onLoad: (state, load, ctx) => client.onLoad(state, load, ctx),
+          onResume: (state, expired, ctx) => client.onResume(state, expired, ctx),
+        }
       : {}),
     hasFinished: (state, nowUs) => client.hasFinished(state, nowUs),
     onReseed: (state, ctx) => client.onReseed(state, ctx),
@@ -296,6 +299,13 @@ class Client {
       delete state.arrival;
       this.#armNext(state, Math.max(0, fromUs - nowUs), ctx);
     }
+  }
+
+  /** Skips the arrival that became due during a pause. Otherwise a group of clients would resume with a burst. */
+  onResume(state: ClientState, expired: readonly string[], ctx: Context): void {
+    if (!expired.includes("next")) return;
+    ctx.cancelTimer("next");
+    this.#armNext(state, 0, ctx);
   }
 
   /** Operations that it is to begin in a second at a time of its clock. */

@@ -111,12 +111,24 @@ describe("the rate of an open loop", () => {
     (load) => {
       const group = "nodes: 10, arrivals: constant, rate: 100/s";
       const faults = `{ at: 1003ms, pause: p, for: 2s }${load}`;
-      // Each client sends at most the one operation whose timer expired.
-      expect(measure("operations from 3s to 3005ms", group, faults)).toBeLessThanOrEqual(10);
+      expect(measure("operations from 3003ms to 4003ms", group, faults)).toBe(100);
       expect(measure("operations from 4s to 5s", group, faults)).toBe(100);
       expect(measure("latency max from 4s", group, faults)).toBe(5);
     },
   );
+
+  it.each([
+    "rate: 100/s",
+    "rate: 100/s, arrivals: constant",
+    "rate: 100/s, from: 2s",
+    "rate: [[0s, 90/s], [6s, 110/s]]",
+  ])("resumes 1,000 paused clients without a burst: %s", (load) => {
+    const faults = "{ at: 1003ms, pause: p, for: 2s }";
+    const count = (span: string) => measure(`operations ${span}`, `nodes: 1000, ${load}`, faults);
+    expect(count("from 1003ms to 3003001us")).toBe(0);
+    // Three standard deviations of a Poisson count.
+    expect(Math.abs(count("from 3003ms to 4003ms") - 100)).toBeLessThan(30);
+  });
 
   it("resumes with a ramp after it dropped to zero at the time of an arrival", () => {
     const faults = "{ at: 1s, load: p, to: 0/s }, { at: 2s, load: p, to: 10/s, over: 2s }";
