@@ -430,7 +430,9 @@ function checkGoodput(
       advice,
     };
   }
-  const description = before > MAX_BASELINE_FAILURES ? `${symptom} (${failedBefore})` : symptom;
+  // Without the baseline, a similar failure rate would read as an effect of the fault.
+  const isBaselineRelevant = before > Math.min(MAX_BASELINE_FAILURES, rate / 4);
+  const description = isBaselineRelevant ? `${symptom} (${failedBefore})` : symptom;
   const rates = failureRates(stream, (faultEndUs + endUs) / 2, endUs);
   if (decline(rates, 2) > 0.02 && hasFewerFailures(stream, (faultEndUs + endUs) / 2, endUs))
     return { state: "improving", description };
