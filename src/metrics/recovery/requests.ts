@@ -1029,12 +1029,17 @@ export function describeImpact(
     Array.from(operations.values(), ({ byStart }) => byStart),
   );
   let [fromUs, toUs, slowestUs] = [Infinity, 0, 0];
-  for (const { timesUs, lastEndUs, longestUs, failed } of series) {
-    const usualUs = lastEndUs.reduce(
+  const baselinesUs = series.map(({ timesUs, lastEndUs, longestUs }) =>
+    lastEndUs.reduce(
       (us, endUs, row) =>
         endUs <= startUs && timesUs[row]! + REQUEST_BIN_US <= startUs ? Math.max(us, longestUs[row]!) : us,
       0,
-    );
+    ),
+  );
+  const longestBaselineUs = maximum(baselinesUs);
+  for (const [index, { timesUs, lastEndUs, longestUs, failed }] of series.entries()) {
+    // A rare operation may not have occurred before the fault.
+    const usualUs = baselinesUs[index]! > 0 ? baselinesUs[index]! : longestBaselineUs;
     for (let row = 0; timesUs[row]! < normalUs; row++) {
       const [binUs, binEndUs, endUs] = [timesUs[row]!, timesUs[row]! + REQUEST_BIN_US, lastEndUs[row]!];
       if (endUs < startUs) continue;
@@ -1058,11 +1063,14 @@ export function describeImpact(
   ].join(" and ");
   if (!hasSpan) return others === "" ? undefined : `failed requests: ${others}`;
   const stepUs = slowestUs < 100_000_000 ? REQUEST_BIN_US : 1_000_000;
+  const [span, isSingle] = [formatSpan(fromUs, toUs), count("requests") === 1];
+  const slowest = formatTime(slowestUs - (slowestUs % stepUs));
   const symptoms = [
-    ...(count("failed") === 0 ? [] : [`${count("failed")} failed or timed out`]),
-    ...(slowestUs === 0 ? [] : [`the slowest took at least ${formatTime(slowestUs - (slowestUs % stepUs))}`]),
+    ...(count("failed") === 0 ? [] : [`${isSingle ? "" : `${count("failed")} `}failed or timed out`]),
+    ...(slowestUs === 0 ? [] : [`${isSingle ? "" : "the slowest "}took at least ${slowest}`]),
   ];
-  return `of the ${count("requests")} ${count("requests") === 1 ? "request" : "requests"} ${formatSpan(fromUs, toUs)}, ${symptoms.join(" and ")}${others === "" ? "" : `; other failed requests: ${others}`}`;
+  const subject = isSingle ? `the only request ${span}` : `of the ${count("requests")} requests ${span},`;
+  return `${subject} ${symptoms.join(" and ")}${others === "" ? "" : `; other failed requests: ${others}`}`;
 }
 
 /** Returns the requests in flight at `normalUs`, if some remain so for much longer. The signals cover only later requests. */

@@ -326,6 +326,24 @@ run: { until: 20s }`),
   );
 });
 
+it.each([
+  ["1ms", undefined],
+  ["10s", "the only request from 70 s to 70.1 s took at least 11 s"],
+])("compares an operation without a baseline with the others after a pause of %s", (duration, impact) => {
+  const run = createRun(
+    open(`lightcone: 1
+title: T
+services: { s: { slots: 10, work: 1s } }
+clients:
+  c: { calls: s, rate: 0.05/s, from: 5s, arrivals: constant, mix: { read: 1 }, policy: {} }
+faults: [{ at: 70s, operation: c1, do: { write: [k, 1] } }, { at: 70500ms, pause: s1, for: ${duration} }]
+run: { until: 600s }`),
+  );
+  run.advance();
+  expect(run.result().recovery).toMatchObject({ kind: "recovered" });
+  expect((run.result().recovery as { impact?: string }).impact).toBe(impact);
+});
+
 it("gives no recovery time if a longer run contradicts it", () => {
   const resultUntil = (until: string) => {
     const run = createRun(
