@@ -1,3 +1,4 @@
+import { groupBy } from "../base/index.ts";
 import { thousands } from "./print.ts";
 
 const MAX_EXAMPLES = 3;
@@ -13,13 +14,7 @@ export function abridge<T>(
   format: (item: T) => string,
   reasonOf: (item: T) => string = format,
 ): string[] {
-  const byReason = new Map<string, T[]>();
-  for (const item of items) {
-    const reason = withoutNumbers(reasonOf(item));
-    if (!byReason.has(reason)) byReason.set(reason, []);
-    byReason.get(reason)!.push(item);
-  }
-  const groups = [...byReason.values()];
+  const groups = [...groupBy(items, (item) => withoutNumbers(reasonOf(item))).values()];
   const lines = groups.slice(0, MAX_GROUPS).flatMap((group) => {
     if (group.length <= MAX_EXAMPLES + 1) return group.map((item) => format(item));
     const count = `${thousands(group.length - MAX_EXAMPLES)} more for the same reason (${thousands(group.length)} in total)`;

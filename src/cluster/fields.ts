@@ -34,7 +34,7 @@ export const duration: Field<number> = field("a duration", ["150ms", "2s", "400u
   return us.ok && us.value < 0 ? refuse(`the duration ${text} is negative`, ["150ms", "2s"]) : us;
 });
 
-/** A duration above 0, for the period of a timer that rearms itself: with 0, virtual time would never advance. */
+/** A duration above 0, such as a timeout or the period of a timer. A period of 0 would keep virtual time from advancing. */
 export const positiveDuration: Field<number> = duration.refine(
   (us) => us > 0,
   "the duration must be greater than 0",
@@ -94,10 +94,11 @@ export const probability: Field<number> = field("a probability", ["0.05", "5%"],
 /** A whole number from `least` to `most`. */
 export function wholeNumber(least: number, most = Number.MAX_SAFE_INTEGER): Field<number> {
   const span = most === Number.MAX_SAFE_INTEGER ? `at least ${least}` : `${least} to ${most}`;
+  const description = `a whole number ${most === Number.MAX_SAFE_INTEGER ? "of" : "from"} ${span}`;
   return field<number>("a whole number", [span], (text) =>
     typeof text === "number" && Number.isInteger(text) && text >= least && text <= most
       ? ok(text)
-      : refuse(`${JSON.stringify(text)} is not a whole number, ${span}`, [span]),
+      : refuse(`expected ${description}, found ${JSON.stringify(text)}`, [span]),
   ).meta({ type: "integer", title: `a whole number, ${span}`, minimum: least, maximum: most, forms: [] });
 }
 

@@ -1,5 +1,5 @@
 /** Compares the replicas of each store, to find how many updates each one lacks. */
-import { countLeading } from "../base/index.ts";
+import { addToGroup, countLeading } from "../base/index.ts";
 import type { Node } from "./node.ts";
 import type { NodeId } from "./program.ts";
 import type { AppliedLog } from "./program-view.ts";
@@ -18,8 +18,7 @@ const EMPTY_LOG: AppliedLog = { length: 0 };
 export function groupReplicas(nodes: readonly Node[]): NodeId[][] {
   const stores = new Map<string | undefined, NodeId[]>();
   for (const { id, program, spec } of nodes)
-    if (program.appliedLogs !== undefined)
-      (stores.get(spec.group) ?? stores.set(spec.group, []).get(spec.group)!).push(id);
+    if (program.appliedLogs !== undefined) addToGroup(stores, spec.group, id);
   return Array.from(stores.values()).filter(({ length }) => length > 1);
 }
 

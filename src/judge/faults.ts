@@ -1,4 +1,4 @@
-import { shorten } from "../base/index.ts";
+import { addToGroup, shorten } from "../base/index.ts";
 import { keyText, type FaultEntry } from "../history/index.ts";
 
 /** One injected fault, from the step that began it to the one that ended it. */
@@ -38,7 +38,7 @@ export function toFaults(entries: readonly FaultEntry[]): Fault[] {
     }
     if (ended.length > 0) continue;
     const name = first.f === "start" ? "fault" : first.f.replace(/^start-|-start$/, "");
-    (open.get(name) ?? open.set(name, []).get(name)!).push(faults.length);
+    addToGroup(open, name, faults.length);
     faults.push({ name, ...textOf(last.value ?? first.value), ...beginningOf(first) });
   }
   return faults;

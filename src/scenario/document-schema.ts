@@ -6,6 +6,7 @@ import {
   distribution,
   duration,
   keyedUnion,
+  positiveDuration,
   probability,
   signedDuration,
   wholeNumber,
@@ -56,16 +57,14 @@ const link = {
 };
 const someOfLink = z.strictObject(link).partial().shape;
 
-const lasting = duration.refine((us) => us > 0, "a wait must last");
-
 /** A connection goes both ways, so a link in one direction has no settings of its own for it. */
 const connections = {
   connections: z
     .strictObject({
-      silence: lasting
+      silence: positiveDuration
         .prefault("15s")
         .describe("a process closes a connection when nothing that it sent was answered for so long"),
-      retransmission: lasting
+      retransmission: positiveDuration
         .prefault("200ms")
         .describe("wait before a lost message is sent again; twice as long each further time"),
     })
@@ -139,8 +138,7 @@ const commonCluster = {
   disk: z
     .strictObject({
       sync: distribution.prefault("0").describe("latency of a sync"),
-      flush: duration
-        .refine((us) => us > 0, "an interval must last")
+      flush: positiveDuration
         .optional()
         .describe(
           "lazy fsync: syncs are acknowledged, but written out at this interval only, by one node after the other; a crash loses the rest. A sync with a latency of its own, such as voteSync, is written at once",
@@ -241,7 +239,7 @@ function clientsForm(schema: z.ZodType): ClientsForm {
 const DEFAULT_EVENTS = 20_000_000;
 
 const run = z.strictObject({
-  until: duration.refine((us) => us > 0, "a run must last").describe("virtual time at which the run ends"),
+  until: positiveDuration.describe("virtual time at which the run ends"),
   budget: z
     .strictObject({
       events: wholeNumber(1).prefault(DEFAULT_EVENTS).describe("limit of events"),

@@ -3,6 +3,7 @@ import {
   distribution,
   duration,
   keyedUnion,
+  positiveDuration,
   probability,
   rate,
   signedDuration,
@@ -44,10 +45,7 @@ export const drift = z
 
 const when = {
   at: distribution.describe("time of the fault, from the start; a distribution is drawn once from the seed"),
-  every: duration
-    .refine((us) => us > 0, "an interval must last")
-    .optional()
-    .describe("interval at which the fault repeats"),
+  every: positiveDuration.optional().describe("interval at which the fault repeats"),
   until: duration
     .optional()
     .describe("with `every`: repetitions start before this time, not at it; the end of the run unless given"),
@@ -264,7 +262,7 @@ const faultForms = (known: typeof workloads) => ({
   "delay-message": z.strictObject({
     ...when,
     "delay-message": nodes.describe("link of a message on its way, as [from, to], which arrives later"),
-    by: duration.refine((us) => us > 0, "a delay must last").describe("the further delay"),
+    by: positiveDuration.describe("the further delay"),
     ...message,
   }),
   deliver: z.strictObject({

@@ -1,4 +1,4 @@
-import { groupBy } from "../base/index.ts";
+import { addToGroup, groupBy } from "../base/index.ts";
 import type { Cluster, Node } from "../cluster/index.ts";
 import type { Store } from "./store-histories.ts";
 import { allDataBehind, reachedByEveryWrite } from "./stores.ts";
@@ -54,7 +54,7 @@ export function replicaSplitter(
   const sampled = new Set<Node>();
   Array.from(new Set(writers)).forEach((front, index) => {
     const reached = reachedByEveryWrite(front, cluster);
-    for (const node of reached) receivedFrom.set(node, [...(receivedFrom.get(node) ?? []), index]);
+    for (const node of reached) addToGroup(receivedFrom, node, index);
     for (const node of allDataBehind(front, cluster).flat()) if (!reached.has(node)) sampled.add(node);
   });
   const writesOf = (replica: Node): string =>

@@ -1,4 +1,4 @@
-import { faultWords, isLeadingRole, valueAt, valuesOf } from "../base/index.ts";
+import { addToGroup, faultWords, isLeadingRole, valueAt, valuesOf } from "../base/index.ts";
 import { EventKind, type Cluster, type Note, type RecordedEntry } from "../cluster/index.ts";
 import { TRANSACTION, transactionText } from "../history/index.ts";
 import { NO_CAUSE, type Trace } from "../kernel/index.ts";
@@ -160,7 +160,7 @@ function stateLine(
   const holders = new Map<string, string[]>();
   for (const { name, contents } of copiesWith(copies, key)) {
     const value = contents.has(key) ? `${key} = ${shortText(contents.get(key))}` : `nothing under ${key}`;
-    holders.set(value, [...(holders.get(value) ?? []), name]);
+    addToGroup(holders, value, name);
   }
   if (holders.size === 0) return [];
   const text = Array.from(holders, ([value, names]) => `${value} at ${names.join(" ")}`).join("; ");

@@ -4,6 +4,7 @@ import { callPolicy, type Target } from "../calls/index.ts";
 import {
   distribution,
   duration,
+  positiveDuration,
   rate,
   wholeNumber,
   probability,
@@ -34,12 +35,8 @@ const behaviour = {
   session: z
     .enum(["none", "token"])
     .describe("token: a process shows with each request what the store told it last of its own session"),
-  timeout: duration
-    .refine((us) => us > 0, "a timeout must last")
-    .describe("an attempt that is not answered within this is repeated elsewhere"),
-  deadline: duration
-    .refine((us) => us > 0, "a deadline of 0 lets no operation happen")
-    .describe("after this the client gives up"),
+  timeout: positiveDuration.describe("an attempt that is not answered within this is repeated elsewhere"),
+  deadline: positiveDuration.describe("after this the client gives up"),
   backoff: duration.describe("wait before asking again when no leader is known; doubles up to 16 times"),
   retry: z.boolean().describe("false: one attempt is all"),
   operations: wholeNumber(0).describe("drawn operations a client, at most"),

@@ -1,3 +1,4 @@
+import { meanUs } from "../kernel/index.ts";
 import { countBetween, DenseMap, PersistentMap, rateAt, waitFor, type RateCurve } from "../base/index.ts";
 import {
   addCall,
@@ -314,7 +315,7 @@ class Client {
     const sinceUs = nowUs - state.startUs;
     if (arrivals.kind !== "open" || sinceUs < fromUs || this.hasFinished(state, nowUs)) return 0;
     const changing = curveOf(state, arrivals);
-    return (changing === undefined ? 1 / meanOf(arrivals.gap) : rateAt(changing, sinceUs)) * 1e6;
+    return (changing === undefined ? 1 / meanUs(arrivals.gap) : rateAt(changing, sinceUs)) * 1e6;
   }
 
   #chooseOperation(state: ClientState, ctx: Context): DrawnOperation {
@@ -438,7 +439,7 @@ class Client {
       ctx.setTimer("next", waitUs + ctx.drawUs(gap));
     } else {
       const isFast = rateAt(curve, fromUs) > MAX_ROUNDED_RATE;
-      this.#armOnCurve(state, curve, isFast ? exactUs : fromUs, ctx.drawUs(gap) / meanOf(gap), ctx);
+      this.#armOnCurve(state, curve, isFast ? exactUs : fromUs, ctx.drawUs(gap) / meanUs(gap), ctx);
     }
   }
 
@@ -525,12 +526,7 @@ function curveOf(
 }
 
 function steadyCurve(gap: Distribution): RateCurve {
-  return [[0, 1 / meanOf(gap)]];
-}
-
-/** Of the gaps that clients have: exponential or constant. */
-function meanOf(gap: Distribution): number {
-  return gap.kind === "exponential" ? gap.meanUs : (gap as Extract<Distribution, { kind: "constant" }>).us;
+  return [[0, 1 / meanUs(gap)]];
 }
 
 type NewEntry = Omit<HistoryEntry, "timeUs"> & { error?: string; update?: UpdateStep; spent?: TimeParts };

@@ -158,7 +158,7 @@ describe("what can be turned", () => {
     const nodes = page.getByLabel("nodes", { exact: true });
     await nodes.fill("many");
     await nodes.press("Enter");
-    await page.getByText('"many" is not a whole number').waitFor();
+    await page.getByText(/expected a whole number .*, found "many"/).waitFor();
     expect(await fingerprint(page)).toBe(before);
     await nodes.fill("7");
     await nodes.press("Enter");

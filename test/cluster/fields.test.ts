@@ -38,7 +38,7 @@ describe("fields", () => {
       ["0.05", "5%"],
     ]);
     expect(read(fields.wholeNumber(1, 9), 1.5)).toEqual([
-      "1.5 is not a whole number, 1 to 9",
+      "expected a whole number from 1 to 9, found 1.5",
       "1.5",
       ["1 to 9"],
     ]);

@@ -17,7 +17,7 @@ it.each([
   [
     "invalid options for one node of a store with clients",
     "cluster: { program: raft, nodeOptions: { n1: { maxBatch: 0 } } }\nworkload: { rate: 1/s }",
-    "0 is not a whole number, at least 1",
+    "expected a whole number of at least 1, found 0",
   ],
   [
     "register writes that change data capture sends to a store of lists",

@@ -149,17 +149,17 @@ const malformed: readonly (readonly [
   [
     "numbers out of range",
     "lightcone: 1\ntitle: T\ncluster: { program: raft, nodes: 0 }\nrun: { until: -1s }\n",
-    ["3:34 0 is not a whole number, 1 to 2000", "4:15 the duration -1s is negative"],
+    ["3:34 expected a whole number from 1 to 2000, found 0", "4:15 the duration -1s is negative"],
   ],
   [
     "numbers that are none",
     "lightcone: 1\ntitle: T\ncluster: { program: raft, nodes: .inf }\nrun: { until: .nan }\n",
-    ['3:34 ".inf" is not a whole number, 1 to 2000', '4:15 ".nan" is not a duration'],
+    ['3:34 expected a whole number from 1 to 2000, found ".inf"', '4:15 ".nan" is not a duration'],
   ],
   [
     "an endless and an empty run",
     "lightcone: 1\ntitle: T\ncluster: { program: raft }\nrun: { until: 0 }\n",
-    ["4:15 a run must last"],
+    ["4:15 the duration must be greater than 0"],
   ],
   [
     "values of the wrong kind",
@@ -266,7 +266,7 @@ const malformed: readonly (readonly [
       '6:35 unknown node "n9" ~n1',
       '7:31 unknown node "leader"',
       "7:50 the message is sent at 1ms, not before the fault at 1ms",
-      "8:54 a delay must last",
+      "8:54 the duration must be greater than 0",
       '9:16 there is no link from "n1" to itself',
       '9:65 unknown kind of message "AppendEntry" ~AppendEntries',
       '10:5 "sent" is missing',
@@ -276,7 +276,7 @@ const malformed: readonly (readonly [
     "faults that repeat wrongly",
     `${HEAD}faults: [{ at: 1ms, every: 0s, crash: n1 }, { at: 1ms, until: 2ms, crash: n1 }, { at: 1ms, every: 1us, crash: n1 }]\n`,
     [
-      "5:28 an interval must last",
+      "5:28 the duration must be greater than 0",
       '5:56 "until" says when "every" ends, and there is no "every"',
       "5:81 the plan has more than 32000 faults",
     ],
@@ -423,7 +423,7 @@ const malformed: readonly (readonly [
   [
     "waits that are over at once",
     `${HEAD}workload: { think: 1ms, timeout: 0, overrides: { c1: { deadline: 0s } } }\n`,
-    ["5:34 a timeout must last", "5:66 a deadline of 0 lets no operation happen"],
+    ["5:34 the duration must be greater than 0", "5:66 the duration must be greater than 0"],
   ],
   [
     "a prediction without its answer",

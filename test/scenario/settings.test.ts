@@ -136,7 +136,7 @@ run: {until: 1s}
     [[["run.until", "50ms"]], ["f.yaml:6:11 the fault is at 100ms, but the run ends at 50ms"]],
     [
       [["cluster.nodes", "&a [*a]"]],
-      ['--set cluster.nodes=&a [*a]:0:0 "&a [*a]" is not a whole number, 1 to 2000'],
+      ['--set cluster.nodes=&a [*a]:0:0 expected a whole number from 1 to 2000, found "&a [*a]"'],
     ],
   ])("%j", (set, errors) => {
     expect(told(set)).toEqual(errors);

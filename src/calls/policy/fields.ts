@@ -1,11 +1,10 @@
 import * as z from "zod";
 import { err, ok, parseDuration, type QuantityError, type Result } from "../../base/index.ts";
-import { duration, field, probability, wholeNumber } from "../../cluster/index.ts";
+import { duration, field, positiveDuration, probability, wholeNumber } from "../../cluster/index.ts";
 import { LAYERS } from "./call-policy.ts";
 import { callRate, limitFields } from "./limit-fields.ts";
 import { FAILURES, type Jitter } from "./retry.ts";
 
-const lasting = duration.refine((us) => us > 0, "a time here must last");
 const amount = z.number().min(0);
 const flag = z.boolean();
 
@@ -20,7 +19,7 @@ const room = z
   .strictObject({
     calls: wholeNumber(1).describe("requests under way at most"),
     queue: wholeNumber(0).describe("requests that may wait for one to end; 0 unless given"),
-    wait: lasting.describe("the longest time that one waits there"),
+    wait: positiveDuration.describe("the longest time that one waits there"),
   })
   .partial();
 
@@ -35,9 +34,9 @@ export const writtenPolicy = z
       .describe(
         "a library whose behaviour is meant, or several: aws-sdk, aws-sdk@3.43. All other keys override it",
       ),
-    timeout: lasting.describe("time-out of one attempt; none unless given"),
+    timeout: positiveDuration.describe("time-out of one attempt; none unless given"),
     grows: z.array(z.number().min(0.001)).min(1).describe("factors of the time-out by attempt: [1, 4, 5, 6]"),
-    deadline: lasting.describe("time-out of the call, for all attempts together; none unless given"),
+    deadline: positiveDuration.describe("time-out of the call, for all attempts together; none unless given"),
     cancels: flag.describe("a server is told when its answer is no longer waited for; false unless given"),
     propagates: flag.describe("each request says for how long its answer is waited for; false unless given"),
     retry: z
@@ -50,7 +49,7 @@ export const writtenPolicy = z
           .describe(
             "each wait is so many times the one before; linear: the n-th is n times the first. 2 unless given, 3 with decorrelated jitter",
           ),
-        upTo: lasting.describe(
+        upTo: positiveDuration.describe(
           "cap on the backoff, including the first wait. Jitter above 100%, `extra` and a server's Retry-After can exceed it. Default: 20s",
         ),
         jitter: jitter.describe(
@@ -100,7 +99,7 @@ export const writtenPolicy = z
           .number()
           .min(1)
           .describe("K: requests for each accepted one before any is refused; 2 unless given"),
-        of: lasting.describe("requests of the last while; 2min unless given"),
+        of: positiveDuration.describe("requests of the last while; 2min unless given"),
       })
       .partial()
       .describe(
@@ -124,7 +123,7 @@ export const writtenPolicy = z
           "calls rejected by a rate limit, bulkhead or throttle inside the breaker count as failures",
         ),
         openFor: z
-          .union([lasting, z.array(lasting).min(1)])
+          .union([positiveDuration, z.array(positiveDuration).min(1)])
           .describe(
             "for how long it refuses; a list: for the first opening, the next without a success, …; 30s unless given",
           ),

@@ -1,4 +1,4 @@
-import { pushAll } from "../../base/index.ts";
+import { addToGroup, pushAll } from "../../base/index.ts";
 import type { Budget } from "../budget.ts";
 import type { ObservedHistory } from "./observed-history.ts";
 
@@ -64,7 +64,7 @@ export class CausalOrder {
         const operation = operations[done[own]!]!;
         const source = this.#findMissing(operation, isDone);
         if (source !== undefined) {
-          waitingFor.set(source, [...(waitingFor.get(source) ?? []), own]);
+          addToGroup(waitingFor, source, own);
           break;
         }
         this.#setClock(operation);

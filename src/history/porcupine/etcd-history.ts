@@ -1,3 +1,4 @@
+import { addToGroup } from "../../base/index.ts";
 import type { Value } from "../value.ts";
 import { errorOf, keyOf, textOf, toFields, toList, writtenBy } from "./etcd-request.ts";
 import type { RecordedCall } from "./recorded-call.ts";
@@ -36,7 +37,7 @@ export function readEtcdHistory(calls: readonly RecordedCall[]): EtcdHistory {
     for (const { Put: put } of toList(asked.OperationsOnSuccess).map(toFields)) {
       const { LeaseID: lease = 0, Key: key, Value: value } = toFields(put);
       if (lease === 0 || typeof key !== "string") continue;
-      leased.set(lease, [...(leased.get(lease) ?? []), [key, textOf(value)]]);
+      addToGroup(leased, lease, [key, textOf(value)]);
     }
   }
   return { keys: [...keys].sort(), revisions, leased };

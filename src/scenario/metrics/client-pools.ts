@@ -1,5 +1,5 @@
 /** Merges client groups that the system treats alike, so that a recovery verdict does not depend on how the clients are grouped. */
-import { valuesOf } from "../../base/index.ts";
+import { addToGroup, valuesOf } from "../../base/index.ts";
 import type { Cluster, NodeId } from "../../cluster/index.ts";
 import { mergeSeries, type ClientGroupEvidence, type RequestSeries } from "../../metrics/index.ts";
 
@@ -12,7 +12,7 @@ export function poolGroups(cluster: Cluster, groups: readonly ClientGroupEvidenc
   if (groups.length === 0) return [];
   const similar = findSimilarGroups(cluster);
   const pools = new Map<readonly string[], ClientGroupEvidence[]>();
-  for (const group of groups) append(pools, similar.get(group.name) ?? [group.name], group);
+  for (const group of groups) addToGroup(pools, similar.get(group.name) ?? [group.name], group);
   return Array.from(pools, ([names, members]) => (names.length > 1 ? toPool(names, members) : members[0]!));
 }
 
@@ -26,22 +26,22 @@ function findSimilarGroups({ nodes, notes, spec }: Cluster): Map<string, readonl
   ];
   const selectedBy = new Map<NodeId, number[]>();
   for (const [index, ids] of selections.entries())
-    for (const id of ids) if (!nodes[id]!.isReplica) append(selectedBy, id, index);
+    for (const id of ids) if (!nodes[id]!.isReplica) addToGroup(selectedBy, id, index);
   const traits = new Map<string, string[]>();
   for (const { id, spec: client } of nodes) {
     const { group, workloadId, clockOffsetUs, driftPpm, costUs } = client;
     if (group !== undefined && workloadId !== undefined)
-      append(traits, group, [workloadId, clockOffsetUs, driftPpm, costUs, selectedBy.get(id)].join(" "));
+      addToGroup(traits, group, [workloadId, clockOffsetUs, driftPpm, costUs, selectedBy.get(id)].join(" "));
   }
   const byTraits = new Map<string, string[]>();
-  for (const [group, own] of traits) append(byTraits, Array.from(new Set(own)).sort().join(";"), group);
+  for (const [group, own] of traits) addToGroup(byTraits, Array.from(new Set(own)).sort().join(";"), group);
   return new Map(Array.from(byTraits.values()).flatMap((names) => names.map((name) => [name, names])));
 }
 
 function toPool(names: readonly string[], members: readonly ClientGroupEvidence[]): ClientGroupEvidence {
   const byOperation = new Map<string, RequestSeries[]>();
   for (const { operations } of members)
-    for (const [operation, series] of operations) append(byOperation, operation, series);
+    for (const [operation, series] of operations) addToGroup(byOperation, operation, series);
   return {
     name: names[0]!,
     pool: { size: names.length, members },
@@ -53,9 +53,4 @@ function toPool(names: readonly string[], members: readonly ClientGroupEvidence[
     stoppedUs: members.reduce((lastUs, one) => Math.max(lastUs, one.stoppedUs), 0),
     operations: new Map(Array.from(byOperation, ([operation, parts]) => [operation, mergeSeries(parts)])),
   };
-}
-
-function append<K, V>(lists: Map<K, V[]>, key: K, value: V): void {
-  if (!lists.has(key)) lists.set(key, []);
-  lists.get(key)!.push(value);
 }

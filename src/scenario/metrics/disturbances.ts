@@ -2,7 +2,7 @@
  * Derives the faults, reconfigurations and load changes of a run from their effects, so that the spelling of a schedule does not
  * matter: `for` or an explicit undo, and a `rate` curve, `load` faults or a client group with `from` and `until`.
  */
-import { groupBy, rateAt, valuesOf } from "../../base/index.ts";
+import { addToGroup, groupBy, rateAt, valuesOf } from "../../base/index.ts";
 import {
   EventKind,
   whyMissed,
@@ -456,7 +456,7 @@ function loadSteps({ nodes }: Cluster, notes: readonly Note[], endsUs: ReadonlyM
     if (fault.do !== "load") continue;
     const clients = targets.filter((node) => nodes[node]!.program.onLoad !== undefined);
     const load = { id, fromUs: timeUs, toUs: timeUs + fault.overUs, perUs: fault.perUs / clients.length };
-    for (const node of clients) (loads.get(node) ?? loads.set(node, []).get(node)!).push(load);
+    for (const node of clients) addToGroup(loads, node, load);
   }
   // The same rate can be divided among clients in several ways, with different rounding errors.
   const round = (perUs: number): number => Number(perUs.toPrecision(12));
@@ -522,7 +522,7 @@ function settingChanges(steps: readonly Step[], firstFaultUs: number): Excursion
     // A step that does not change the value is an excursion of zero length, so no later step has to undo it.
     const excursion = { step, before, ...((step.value === before || !isApplied) && { undo: step }) };
     if (excursion.undo === undefined) stack.push(excursion);
-    (byCause.get(step.cause) ?? byCause.set(step.cause, []).get(step.cause)!).push(excursion);
+    addToGroup(byCause, step.cause, excursion);
   }
   return Array.from(byCause.values());
 }

@@ -2,7 +2,7 @@
  * Derives when faults are in force from the state that they leave on each node, link and backend. One entry of `faults` has several
  * periods if its targets are repaired at different times, and none if it only undoes another entry.
  */
-import { countLeading } from "../../base/index.ts";
+import { addToGroup, countLeading } from "../../base/index.ts";
 import {
   eachLink,
   hasLink,
@@ -84,7 +84,7 @@ export function faultPeriods(
     for (const target of targets.length > 0 ? targets : [undefined]) {
       const endUs = Math.min(endsUs.get(note.value) ?? Infinity, endOf(note, target));
       const key = `${BLOCKING.has(fault.do) ? "cut" : fault.do} ${target?.join() ?? (isSaturating(fault) ? "" : note.value)}`;
-      (states.get(key) ?? states.set(key, []).get(key)!).push({ note, fault, target, endUs });
+      addToGroup(states, key, { note, fault, target, endUs });
     }
   }
   const repairsUs = new Set(
@@ -288,8 +288,7 @@ function findEnds(
   const events = new Map<string, number[]>();
   const indexes = new Map<Note, number>();
   notes.forEach((note, index) => {
-    const add = (event: string): unknown =>
-      (events.get(event) ?? events.set(event, []).get(event)!).push(index);
+    const add = (event: string): void => addToGroup(events, event, index);
     if (note.kind === "status") add(`${note.text} ${note.node}`);
     if (note.fault === undefined) return;
     indexes.set(note, index);

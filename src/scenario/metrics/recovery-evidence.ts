@@ -1,5 +1,12 @@
 /** Collects what the recovery analysis needs from a finished run: its faults, requests, backlogs and pending timers. */
-import { countLeading, formatDuration, formatList, formatTime, valuesOf } from "../../base/index.ts";
+import {
+  addToGroup,
+  countLeading,
+  formatDuration,
+  formatList,
+  formatTime,
+  valuesOf,
+} from "../../base/index.ts";
 import { CALLER_TIMERS, hasTimeout, type CallPolicy } from "../../calls/index.ts";
 import {
   describeFault,
@@ -807,8 +814,7 @@ export function unmeasuredReplication(cluster: Cluster): string[] {
   const stores = new Map<string, Node[]>();
   for (const node of cluster.nodes) {
     const { group = "" } = node.spec;
-    if (node.program.contents !== undefined)
-      (stores.get(group) ?? stores.set(group, []).get(group)!).push(node);
+    if (node.program.contents !== undefined) addToGroup(stores, group, node);
   }
   const progress = valuesOf(cluster.samples.taken).at(-1)?.stores ?? [];
   const minority = new Set(progress.flatMap((replicas) => cutOffMinority(cluster, replicas)));
@@ -860,7 +866,7 @@ function waitsByNode(taken: readonly Sample[], nodes: readonly Node[]): Map<numb
     const waitsUs = taken.map(() => 0);
     series.set(`${node} ${resource}`, waitsUs);
     const label = `the ${resource} backlog of ${nodes[node]!.name}`;
-    byNode.set(node, [...(byNode.get(node) ?? []), { label, waitsUs, mayGrow: busy.has(wait) }]);
+    addToGroup(byNode, node, { label, waitsUs, mayGrow: busy.has(wait) });
   }
   taken.forEach(({ waits }, row) => {
     for (const { node, resource, waitUs } of waits)

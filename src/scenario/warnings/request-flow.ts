@@ -1,3 +1,4 @@
+import { addToGroup } from "../../base/index.ts";
 import { hasTimeout } from "../../calls/index.ts";
 import type { ContextField } from "../../cluster/index.ts";
 import type { ClientGroup, System } from "../systems.ts";
@@ -16,7 +17,7 @@ export interface Flow {
 export function traceFlows(topology: Topology): ReadonlyMap<System, readonly Flow[]> {
   const flows = new Map(topology.systems.map((system) => [system, new Map<string, Flow>()]));
   const outgoing = new Map<Edge["from"], Edge[]>();
-  for (const edge of topology.edges) outgoing.set(edge.from, [...(outgoing.get(edge.from) ?? []), edge]);
+  for (const edge of topology.edges) addToGroup(outgoing, edge.from, edge);
   const pending: (readonly [System, Flow])[] = [];
   const send = (edge: Edge, flow: Omit<Flow, "carries">, inherited: readonly ContextField[]): void => {
     if ((edge.only ?? flow.kind) !== flow.kind) return;

@@ -1,6 +1,6 @@
 import * as z from "zod";
 import type { RateLimit } from "../../calls/index.ts";
-import { duration, wholeNumber, type Distribution } from "../../cluster/index.ts";
+import { duration, positiveDuration, wholeNumber, type Distribution } from "../../cluster/index.ts";
 
 export const RULES = [
   "round-robin",
@@ -73,7 +73,6 @@ export interface Connections {
   readonly wait: number;
 }
 
-const lasting = duration.refine((us) => us > 0, "a wait must last");
 const failures = z.array(z.enum(FAILURES));
 
 const retries = z
@@ -101,7 +100,7 @@ const retries = z
 const connections = z
   .strictObject({
     most: wholeNumber(1).describe("requests under way at one node"),
-    wait: lasting.describe("the longest wait for one to end; as `timeout` unless given"),
+    wait: positiveDuration.describe("the longest wait for one to end; as `timeout` unless given"),
   })
   .partial();
 
@@ -118,7 +117,7 @@ export const balancerKnobs = {
     .boolean()
     .optional()
     .describe("two-choices: the draws may give the same node; false unless given"),
-  timeout: lasting
+  timeout: positiveDuration
     .optional()
     .describe("wait for a node's answer; then the request has failed. 60s unless given"),
   retries: z
@@ -127,8 +126,10 @@ export const balancerKnobs = {
     .describe("further attempts when a request fails at a node: 2"),
   checks: z
     .strictObject({
-      every: lasting.prefault("2s").describe("interval of the checks of one node"),
-      timeout: lasting.prefault("2s").describe("a check that is not answered within this has failed"),
+      every: positiveDuration.prefault("2s").describe("interval of the checks of one node"),
+      timeout: positiveDuration
+        .prefault("2s")
+        .describe("a check that is not answered within this has failed"),
       down: wholeNumber(1).prefault(3).describe("failed checks in a row that take a node out"),
       up: wholeNumber(1).prefault(2).describe("passed checks in a row that bring it back"),
     })
@@ -139,8 +140,8 @@ export const balancerKnobs = {
   ejects: z
     .strictObject({
       failures: wholeNumber(1).describe("failed requests that take a node out; 1 unless given"),
-      of: lasting.describe("the time within which they count; 10s unless given"),
-      for: lasting.describe("time for which the node gets no requests; 10s unless given"),
+      of: positiveDuration.describe("the time within which they count; 10s unless given"),
+      for: positiveDuration.describe("time for which the node gets no requests; 10s unless given"),
       on: failures.describe("failures that count, as in `retries`; all but throttled unless given"),
     })
     .partial()

@@ -3,6 +3,7 @@ import { callPolicy, type CallPolicy } from "../../calls/index.ts";
 import {
   distribution,
   duration,
+  positiveDuration,
   probability,
   wholeNumber,
   type Distribution,
@@ -34,8 +35,6 @@ export interface CacheOptions {
   readonly policy?: CallPolicy | undefined;
 }
 
-const lasting = duration.refine((us) => us > 0, "a time here must last");
-
 export const cacheOptions = z.strictObject({
   calls: z
     .string()
@@ -45,7 +44,7 @@ export const cacheOptions = z.strictObject({
     ),
   entries: wholeNumber(1, 100_000_000).prefault(10_000).describe("keys that it has room for"),
   evicts: z.enum(POLICY_NAMES).default("lru").describe("the key that has to go when there is no room"),
-  ttl: lasting
+  ttl: positiveDuration
     .optional()
     .describe(
       "time to live: what is older is asked for again. Entries stay until they are evicted or deleted unless given",
@@ -70,7 +69,7 @@ export const cacheOptions = z.strictObject({
     .describe(
       "a write goes to the store, and then the entry is deleted (cache aside) or updated (write through); behind: it is answered at once and goes to the store after `delay`; around: the entry stays as it is",
     ),
-  delay: lasting
+  delay: positiveDuration
     .optional()
     .describe("with `writes: behind`: time between two rounds of writes to the store; 100ms unless given"),
   singleFlight: z

@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { duration, wholeNumber } from "../../cluster/index.ts";
+import { positiveDuration, wholeNumber } from "../../cluster/index.ts";
 
 const backTo = z.enum(["place", "front", "end"]);
 export type BackTo = z.output<typeof backTo>;
@@ -17,8 +17,7 @@ export const queueKnobs = {
   prefetch: wholeNumber(1, 100_000)
     .optional()
     .describe("messages that one consumer has at once; 1 unless given"),
-  lease: duration
-    .refine((us) => us > 0, "a lease must last")
+  lease: positiveDuration
     .optional()
     .describe(
       "visibility time-out: without an answer within this a message returns to the queue. The delivery still counts against the `prefetch` of its consumer until the response arrives, or for three more leases; 30s unless given",

@@ -1,7 +1,13 @@
 import * as z from "zod";
 import { formatDuration } from "../../base/index.ts";
 import { override } from "../../calls/index.ts";
-import { duration, wholeNumber, type OptionProblem, type SystemCall } from "../../cluster/index.ts";
+import {
+  duration,
+  positiveDuration,
+  wholeNumber,
+  type OptionProblem,
+  type SystemCall,
+} from "../../cluster/index.ts";
 import { like } from "./presets.ts";
 import { queueKnobs, type Back, type BackTo } from "./knobs.ts";
 
@@ -62,8 +68,7 @@ export const queueOptions = z.strictObject({
     .optional()
     .describe("priority: messages of clients with priority 0 first, 9 last; fifo unless given"),
   delay: duration.optional().describe("time before a new message can be delivered; none unless given"),
-  ttl: duration
-    .refine((us) => us > 0, "a time to live must last")
+  ttl: positiveDuration
     .optional()
     .describe("a waiting message is dropped as soon as it is older than this; never unless given"),
   room: wholeNumber(1)

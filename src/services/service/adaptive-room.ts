@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { duration, wholeNumber } from "../../cluster/index.ts";
+import { positiveDuration, wholeNumber } from "../../cluster/index.ts";
 
 /**
  * A bound on the requests inside that follows from the time that they spend there.
@@ -36,8 +36,7 @@ const fields = z.strictObject({
   start: wholeNumber(1).prefault(20).describe("requests that may be inside at first"),
   least: wholeNumber(1).prefault(20).describe("never fewer"),
   most: wholeNumber(1).prefault(200).describe("never more"),
-  timeout: duration
-    .refine((us) => us > 0, "a time here must last")
+  timeout: positiveDuration
     .prefault("5s")
     .describe("by aimd: a request that spends longer inside was not in time"),
 });

@@ -2,9 +2,9 @@ import * as z from "zod";
 import { counted } from "../../base/index.ts";
 import {
   distribution,
-  duration,
   NEVER_APPLIES,
   positiveDistribution,
+  positiveDuration,
   probability,
   wholeNumber,
   type ContextField,
@@ -138,9 +138,7 @@ export const serviceOptions = z.strictObject({
     .describe("scale to zero: a node with nothing inside is switched off, and takes this long to start"),
   warmUp: z
     .strictObject({
-      for: duration
-        .refine((us) => us > 0, "a time here must last")
-        .describe("time from the start until it has its full speed"),
+      for: positiveDuration.describe("time from the start until it has its full speed"),
       from: probability
         .refine((share) => share > 0, "a service without any speed would never warm up")
         .prefault("10%")

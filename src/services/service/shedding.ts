@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { duration, type ClientRequest } from "../../cluster/index.ts";
+import { positiveDuration, type ClientRequest } from "../../cluster/index.ts";
 import type { CodelPolicy } from "./codel.ts";
 
 /**
@@ -15,15 +15,14 @@ export interface Shedding extends CodelPolicy {
   readonly newestFirst: boolean;
 }
 
-const lasting = duration.refine((us) => us > 0, "a time here must last");
 const rule = z.enum(["codel", "timeout"]);
 
 const fields = z.strictObject({
   by: rule.describe(
     "codel: as RFC 8289, by the waits of those who leave the queue. timeout: a request may wait for `interval`, and only for `target` while the queue has not been empty for an interval",
   ),
-  target: lasting.prefault("5ms").describe("a wait that is short enough"),
-  interval: lasting.prefault("100ms").describe("time for which waits may be longer"),
+  target: positiveDuration.prefault("5ms").describe("a wait that is short enough"),
+  interval: positiveDuration.prefault("100ms").describe("time for which waits may be longer"),
   newestFirst: z
     .boolean()
     .default(false)

@@ -1,6 +1,12 @@
 import * as z from "zod";
 import { counted, formatDuration } from "../../base/index.ts";
-import { duration, wholeNumber, type OptionProblem, type SystemCall } from "../../cluster/index.ts";
+import {
+  duration,
+  positiveDuration,
+  wholeNumber,
+  type OptionProblem,
+  type SystemCall,
+} from "../../cluster/index.ts";
 import { MOST_SYSTEMS } from "../../calls/index.ts";
 import { assignors } from "./assignors.ts";
 
@@ -34,8 +40,6 @@ export interface StreamOptions {
   readonly groups: Readonly<Record<string, GroupOptions>>;
 }
 
-const lasting = duration.refine((us) => us > 0, "a time here must last");
-
 const fields = z.strictObject({
   calls: z.string().min(1).describe("the consumers: a system whose program is `service`"),
   assignor: z
@@ -55,8 +59,10 @@ const fields = z.strictObject({
     .describe(
       "time between two commits, with `commit: after`; what a consumer has processed since the last one is delivered again when it dies; 5s unless given",
     ),
-  session: lasting.prefault("45s").describe("a consumer that answers no heartbeat for so long is dead"),
-  maxPoll: lasting
+  session: positiveDuration
+    .prefault("45s")
+    .describe("a consumer that answers no heartbeat for so long is dead"),
+  maxPoll: positiveDuration
     .prefault("5min")
     .describe("a consumer that takes longer to process a message leaves the group until it is done"),
   inFlight: wholeNumber(1, 1_000)
@@ -71,7 +77,7 @@ const fields = z.strictObject({
       "partitions that stand still when consumers come or go: eager, all; cooperative, those that get another consumer",
     ),
   pause: duration.prefault("1s").describe("time for which they stand still"),
-  retry: lasting
+  retry: positiveDuration
     .optional()
     .describe(
       "wait before a message is delivered again whose consumer answered with an error, with `commit: after`; it counts against `inFlight` meanwhile; 100ms unless given",
@@ -101,10 +107,10 @@ export const streamOptions = z.strictObject({
     .describe("parts of the log; the messages of one key are all in one of them, in order"),
   retention: z
     .union([
-      lasting.transform((us): Retention => ({ for: us, messages: Infinity })),
+      positiveDuration.transform((us): Retention => ({ for: us, messages: Infinity })),
       z
         .strictObject({
-          for: lasting.optional().describe("a message is kept for so long"),
+          for: positiveDuration.optional().describe("a message is kept for so long"),
           messages: wholeNumber(1).optional().describe("newest messages of each partition that are kept"),
         })
         .refine((written) => Object.keys(written).length > 0, "a retention requires `for` or `messages`")

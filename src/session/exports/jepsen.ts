@@ -1,4 +1,4 @@
-import { counted, valuesOf } from "../../base/index.ts";
+import { addToGroup, counted, valuesOf } from "../../base/index.ts";
 import type { NodeId, Note, RecordedEntry } from "../../cluster/index.ts";
 import { microOperationsOf, toOperations, TRANSACTION, writeEdn, type Value } from "../../history/index.ts";
 import {
@@ -67,7 +67,7 @@ function forwardedEntries(cluster: ExportFacts["cluster"]): ReadonlyMap<number, 
     for (const index of [update.invokeEntry, update.completeEntry].filter((one) => one >= 0)) {
       const type = index === update.invokeEntry ? "invoke" : update.type;
       const copy = { ...history[index]!, type, node: to, process: processes.get(name)! } as const;
-      copies.set(index, [...(copies.get(index) ?? []), copy]);
+      addToGroup(copies, index, copy);
     }
   }
   return copies;

@@ -1,4 +1,5 @@
 import type { ReactNode } from "react";
+import { addToGroup } from "../../base/index.ts";
 import type {
   JudgedOperation,
   JudgedWitness,
@@ -113,7 +114,7 @@ function RightAnswers({ title, answers, onSelect }: AnswersProps): ReactNode {
   for (const answer of answers) {
     const { key, text } = answer;
     const name = key === undefined ? text : `${key} = ${text}`;
-    byAnswer.set(name, [...(byAnswer.get(name) ?? []), answer]);
+    addToGroup(byAnswer, name, answer);
   }
   return (
     <div className="right-answers">

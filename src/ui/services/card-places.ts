@@ -1,3 +1,4 @@
+import { addToGroup } from "../../base/index.ts";
 import { layersOf, type CallGroup } from "./call-graph.ts";
 import type { Box, CallRoom } from "./stage-places.ts";
 
@@ -174,7 +175,7 @@ function linesOf(
 /** By the system that is called, −1 to 1. Lines run into one only where all their callers call the same. */
 function lanesOf(edges: readonly Edge[]): ReadonlyMap<string, number> {
   const callers = new Map<string, string[]>();
-  for (const { from, to } of edges) callers.set(to, [...(callers.get(to) ?? []), from]);
+  for (const { from, to } of edges) addToGroup(callers, to, from);
   const sets = Array.from(new Set(Array.from(callers.values(), (names) => JSON.stringify(names))));
   return new Map(
     Array.from(callers, ([to, names]) => [to, (sets.indexOf(JSON.stringify(names)) % LANES) - 1]),

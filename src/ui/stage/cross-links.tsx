@@ -1,4 +1,5 @@
 import type { ReactNode } from "react";
+import { addToGroup } from "../../base/index.ts";
 import type { LinkFrame } from "../../session/index.ts";
 import { isSystem, type NodeGroup } from "../run/groups.ts";
 import { LinkFault } from "./links.tsx";
@@ -68,7 +69,7 @@ export function crossings(groups: readonly NodeGroup[], conditions: readonly Lin
     const [from, to] = [groupOf.get(condition.from), groupOf.get(condition.to)];
     if (from === undefined || to === undefined || from === to) continue;
     const key = `${from.name} ${to.name} ${condition.kind}`;
-    found.set(key, [...(found.get(key) ?? []), condition]);
+    addToGroup(found, key, condition);
   }
   return Array.from(found.values()).flatMap((links): Crossing[] => {
     const { from, to, kind } = links[0]!;

@@ -1,3 +1,4 @@
+import { addToGroup } from "../../base/index.ts";
 import type { StageInput } from "./stage-layout.ts";
 
 /** The sides of one partition in force: nodes in none of them reach all of them. */
@@ -37,7 +38,7 @@ export function partitionSides(
     }
     // Two that reach each other without being a bridge reach the same nodes.
     const key = near.join();
-    sides.set(key, [...(sides.get(key) ?? []), node]);
+    addToGroup(sides, key, node);
   }
   return sides.size < 2 ? { sides: [replicas], bridges: [] } : { sides: [...sides.values()], bridges };
 }

@@ -90,7 +90,7 @@ it.each([
   ["shed: { by: codel, target: 1s }", "a wait that is short enough cannot be longer than the interval"],
   ["shed: { by: codel, newestFirst: true }", "use `by: timeout`"],
   ["queue: fair, shed: { by: timeout, newestFirst: true }", "first come, first served"],
-  ["room: 0", "0 is not a whole number"],
+  ["room: 0", "expected a whole number of at least 1, found 0"],
   ["room: { by: aimd, start: 5 }", "the room cannot begin with 5"],
 ])("refuses %s", (options, problem) => {
   const [found] = problemsOf(`s: { ${options} }`);
