@@ -14,7 +14,7 @@ export {
 export * from "./assert.ts";
 export * from "./clone.ts";
 export * from "./count-leading.ts";
-export { counted } from "./counted.ts";
+export { counted, groupDigits } from "./counted.ts";
 export * from "./csv-line.ts";
 export * from "./decode-utf8.ts";
 export * from "./dense-map.ts";

@@ -101,7 +101,7 @@ async function boundary(name: string, options: BoundaryOptions): Promise<ExitCod
   if (unwritable !== undefined) return printInputErrors([unwritable], json);
   const search = new BoundarySearch(plan.value.plan);
   const forMs = timeUs === undefined ? undefined : timeUs.value / 1000;
-  const { errors, ended, wallMs } = await conduct(search, source, { workers, forMs });
+  const { errors, ended, wallMs, missedFaultRuns } = await conduct(search, source, { workers, forMs });
   if (errors !== undefined) return printInputErrors(asOptionErrors(errors, options, condition), json);
   const result = search.result();
   const command = boundaryCommand(name, options);
@@ -117,6 +117,7 @@ async function boundary(name: string, options: BoundaryOptions): Promise<ExitCod
       condition: condition.text,
       share: plan.value.plan.share,
       ...result,
+      missedFaultRuns,
       seeds: `1 to ${result.runs}, each used once`,
       ...(ended === undefined ? {} : { ended }),
       wallMs,

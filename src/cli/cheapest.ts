@@ -116,12 +116,13 @@ async function cheapest(name: string, options: CheapestOptions): Promise<ExitCod
   });
   if (conducted.errors !== undefined) return printInputErrors(conducted.errors, json);
   const result = search.result();
-  const { ended, wallMs } = conducted;
+  const { ended, wallMs, missedFaultRuns } = conducted;
   if (json)
     printJson({
       title,
       ...provenanceOf(asked.value),
       ...toJson(options, result),
+      missedFaultRuns,
       ...(ended === undefined ? {} : { ended }),
       wallMs,
     });

@@ -1,5 +1,11 @@
 import type { InputError } from "../base/index.ts";
-import { IdenticalRuns, type Experiment, type SweepRow, type SweepSource } from "../experiments/index.ts";
+import {
+  RunWarnings,
+  type Experiment,
+  type MissedFaultRuns,
+  type SweepRow,
+  type SweepSource,
+} from "../experiments/index.ts";
 import { formatWarnings } from "./abridge.ts";
 import { Ending, isOutOfMemory, type Ended } from "./ending.ts";
 import type { ExitCode } from "./exit-code.ts";
@@ -20,6 +26,7 @@ export interface Conducted {
   readonly wallMs: number;
   /** Of the worst run. */
   readonly code: ExitCode;
+  readonly missedFaultRuns: MissedFaultRuns | undefined;
 }
 
 export interface Means {
@@ -45,7 +52,7 @@ export async function conduct(
   const progress = new Progress();
   const executor = given ?? startThreads(Math.max(1, Math.min(workers, experiment.progress.expected)));
   void executor.gone?.then(() => ending.end("disconnected"));
-  const identical = new IdenticalRuns();
+  const found = new RunWarnings();
   let errors: readonly InputError[] | undefined;
   let code: ExitCode = EXIT.valid;
   try {
@@ -76,7 +83,7 @@ export async function conduct(
         ending.end("memory");
       }
       experiment.take(rows);
-      identical.take(rows);
+      found.take(rows);
     }
     if (errors === undefined && ending.why === undefined) known?.expectEnd();
   } finally {
@@ -84,11 +91,12 @@ export async function conduct(
     ending.forget();
     await executor.close();
   }
-  if (errors === undefined) for (const line of formatWarnings(identical.warnings())) tell(line, true);
+  if (errors === undefined) for (const line of formatWarnings(found.warnings())) tell(line, true);
   return {
     ...(errors === undefined ? {} : { errors }),
     ...(ending.why === undefined ? {} : { ended: ending.why }),
     wallMs: Math.round(performance.now() - startMs),
     code,
+    missedFaultRuns: found.missedFaultRuns,
   };
 }

@@ -1,5 +1,6 @@
 import { Option, type Command } from "commander";
-import { ROWS_PER_BATCH, type SweepRow } from "../experiments/index.ts";
+import { ROWS_PER_BATCH, RunWarnings, type SweepRow } from "../experiments/index.ts";
+import { formatWarnings } from "./abridge.ts";
 import { ENDED_TEXT, pollSignals, withEnding, type Ending } from "./ending.ts";
 import { EXIT, exitCodeOf, worse, type ExitCode } from "./exit-code.ts";
 import { takeRows } from "./known-rows.ts";
@@ -50,6 +51,7 @@ async function merge(
     if (json && !rows) printJson({ verdict: "unknown", ended: ending.why });
     return EXIT.unknown;
   };
+  const found = new RunWarnings();
   let code: ExitCode = EXIT.valid;
   for (let jobs = cells.next(); jobs.length > 0; jobs = cells.next()) {
     const computed: SweepRow[] = [];
@@ -61,6 +63,7 @@ async function merge(
       if (ending.why !== undefined) return stop();
     }
     cells.take(computed);
+    found.take(computed);
     for (const { verdict } of computed) code = worse(code, exitCodeOf(verdict));
   }
   sink?.close();
@@ -69,5 +72,11 @@ async function merge(
     !(await writeTable(out, prepared.value, shards.value.rows(), () => ending.why !== undefined))
   )
     return stop();
-  return reportSweep(prepared.value, question, { code }, { rows, json });
+  for (const line of formatWarnings(found.warnings())) tell(line, true);
+  return reportSweep(
+    prepared.value,
+    question,
+    { code, missedFaultRuns: found.missedFaultRuns },
+    { rows, json },
+  );
 }

@@ -1,4 +1,4 @@
-import { formatInputError, type InputError } from "../base/index.ts";
+import { formatInputError, groupDigits, type InputError } from "../base/index.ts";
 import type { CheckResult, ClaimResult, Conclusion, Summary, Verdict } from "../scenario/index.ts";
 import { EXIT, type ExitCode } from "./exit-code.ts";
 
@@ -63,5 +63,5 @@ export function formatSummary(summary: Summary): string[] {
 
 /** `12,345` whatever the locale. */
 export function thousands(count: number): string {
-  return String(Math.round(count)).replace(/\B(?=(\d{3})+$)/g, ",");
+  return groupDigits(Math.round(count));
 }

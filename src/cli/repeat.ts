@@ -66,13 +66,14 @@ export async function repeatRun(name: string, options: RepeatOptions): Promise<E
   if (conducted.errors !== undefined) return printInputErrors(conducted.errors, json);
   const result = replication.result();
   if (json) {
-    const { ended, wallMs } = conducted;
+    const { ended, wallMs, missedFaultRuns } = conducted;
     printJson({
       title: scenario.value.title,
       ...provenanceOf(asked.value, options.set),
       seeds: seedsOf(result),
       units: unitsOf(columns),
       ...result,
+      missedFaultRuns,
       ...(ended === undefined ? {} : { ended }),
       wallMs,
     });

@@ -35,13 +35,14 @@ function toJson(
   { vary, against }: SweepQuestion,
   columns: SweepColumns,
   cells: readonly CellResult[],
-  { ended, wallMs }: SweepCourse,
+  { ended, wallMs, missedFaultRuns }: SweepCourse,
 ): object {
   return {
     vary: Object.fromEntries(vary),
     ...(against === undefined ? {} : { against: Object.fromEntries([against]) }),
     units: unitsOf(columns),
     stoppedEarly: cells.reduce((sum, cell) => sum + cell.stoppedEarly, 0),
+    missedFaultRuns,
     cells: cells.map(({ set, ...cell }) => ({
       parameters: Object.fromEntries(set),
       quantities: quantitiesOf(columns, set),

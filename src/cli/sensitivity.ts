@@ -85,7 +85,7 @@ async function sensitivity(name: string, options: SensitivityOptions): Promise<E
   };
   const search = new Sensitivity(plan);
   const conducted = await conduct(search, source.value, { workers, forMs: forMs.value });
-  const { errors, ended, wallMs } = conducted;
+  const { errors, ended, wallMs, missedFaultRuns } = conducted;
   if (errors !== undefined) return printInputErrors(errors, json);
   const result = search.result();
   const { title } = scenario.value;
@@ -97,6 +97,7 @@ async function sensitivity(name: string, options: SensitivityOptions): Promise<E
       confidence,
       units: { metrics: Object.fromEntries(metrics.map((one) => [one, unitOfMetric(one) || "number"])) },
       ...result,
+      missedFaultRuns,
       ...(ended === undefined ? {} : { ended }),
       wallMs,
     });

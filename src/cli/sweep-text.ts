@@ -25,7 +25,8 @@ import { thousands } from "./print.ts";
 import type { ReadySweep } from "./ready-sweep.ts";
 
 /** How a sweep went; without `wallMs` where others computed it. */
-export type SweepCourse = Pick<Conducted, "code" | "ended"> & Partial<Pick<Conducted, "wallMs">>;
+export type SweepCourse = Pick<Conducted, "code" | "ended" | "missedFaultRuns"> &
+  Partial<Pick<Conducted, "wallMs">>;
 
 /** Every combination of values with its means: one table a metric, in which the combinations stand below each other. */
 export function describeSweep(

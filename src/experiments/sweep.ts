@@ -5,12 +5,14 @@ import {
   createRun,
   delayClaim,
   findSettingConflicts,
+  firstMissedEntry,
   hasLoadEnded,
   isOpenEnded,
   knownMetric,
   limitsCount,
   parseScenario,
   withoutOverridden,
+  type MissedEntry,
   type Param,
   type ParseOptions,
   type Run,
@@ -93,6 +95,8 @@ export interface SweepRow {
   readonly verdict: RunResult["verdict"];
   /** The budget that ran out. */
   readonly budget?: string;
+  /** Absent if every entry of `faults` had an effect, or if the run stopped early. */
+  readonly missedFault?: MissedEntry;
   /** In a search: what the condition was evaluated on, or why the run does not decide it. */
   readonly evidence?: string;
   /** In a search, if the condition holds: describes a backlog that keeps growing and that the condition does not measure. */
@@ -112,6 +116,8 @@ export interface LongRun {
   readonly whole: ClaimVerdict;
   readonly last: ClaimVerdict;
 }
+
+type JobResult = RunResult & { readonly missedFault: MissedEntry | undefined };
 
 type ClaimVerdict = RunResult["claims"][number]["verdict"];
 
@@ -290,7 +296,8 @@ export class JobRunner {
           ),
         );
         const claims = result.claims.slice(0, 1);
-        return { ...this.#toRow(job, { ...first, metrics, costBounds, claims }), evidence, extendedTo };
+        const decided = { ...first, metrics, costBounds, claims, missedFault: result.missedFault };
+        return { ...this.#toRow(job, decided), evidence, extendedTo };
       }
       open = {
         extendedTo,
@@ -320,7 +327,7 @@ export class JobRunner {
     return { result, extendedTo, evidence: `in a run of ${extendedTo}, ${evidenceOf(result)}${inLast}` };
   }
 
-  #execute(scenario: Scenario, job: SweepJob): RunResult {
+  #execute(scenario: Scenario, job: SweepJob): JobResult {
     const used = this.#run;
     const run = createRun(scenario, {
       seed: job.seed,
@@ -332,10 +339,13 @@ export class JobRunner {
     });
     this.#run = run;
     while (run.advance({ maxEvents: Infinity }) === "running");
-    return run.result({ isObjective: job.isSearch === true });
+    const result = run.result({ isObjective: job.isSearch === true });
+    const missedFault =
+      result.budget === undefined ? firstMissedEntry(scenario, result.missedFaults) : undefined;
+    return { ...result, missedFault };
   }
 
-  #toRow({ index, set, seed }: SweepJob, result: RunResult): SweepRow {
+  #toRow({ index, set, seed }: SweepJob, result: JobResult): SweepRow {
     const { fingerprint, events, metrics, coverage, checks, claims, verdict, budget, whyUnbounded } = result;
     const growingBacklog = claims[0]?.growingBacklog;
     const row = {
@@ -355,6 +365,7 @@ export class JobRunner {
       claims: Object.fromEntries(claims.map((claim, at) => [this.#claimNames[at]!, claim.verdict])),
       verdict,
       ...(growingBacklog === undefined ? {} : { growingBacklog }),
+      ...(result.missedFault === undefined ? {} : { missedFault: result.missedFault }),
     };
     return budget === undefined ? row : { ...row, budget };
   }

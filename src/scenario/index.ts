@@ -47,7 +47,7 @@ export { disturbancesOf, sparePeriodsOf } from "./metrics/disturbances.ts";
 export { loadPlansOf } from "./metrics/load-plan.ts";
 export { findMetric, metrics } from "./metrics/registry.ts";
 export { missedReasons } from "./metrics/missed-faults.ts";
-export { missedFaults, type MissedFault } from "./missed-faults.ts";
+export { firstMissedEntry, missedFaults, type MissedEntry, type MissedFault } from "./missed-faults.ts";
 export { parseScenario, type ParseOptions } from "./parse-scenario.ts";
 export { parsePath, valueAtPath, withValueAt } from "./place-of-path.ts";
 export { plannedFaults, type MarkedFault } from "./planned-faults.ts";

@@ -18,6 +18,14 @@ export interface MissedFault {
   readonly why: string;
   /** Times that it had no effect; more than 1 only for an entry that repeats. */
   readonly count: number;
+  /** True if another repetition of the entry had an effect. */
+  readonly isPartial?: true;
+}
+
+/** The first entry of `faults` that had no effect at any time in a run. */
+export interface MissedEntry extends Pick<MissedFault, "text" | "why"> {
+  /** True if the same holds for every entry, and there is no nemesis. */
+  readonly areAllMissed: boolean;
 }
 
 /** In the order of their first miss. Faults that a nemesis draws are left out: it cannot know what it will find. */
@@ -46,7 +54,8 @@ export function missedFaults(scenario: Scenario, seed: string, cluster: Cluster)
   for (const { entry, atUs, fault, muted } of entries)
     if (atUs > scenario.untilUs && !muted)
       add(entry, atUs, describeFault(fault), "the drawn time is after the end of the run");
-  const planned = new Set(entries.map(({ entry }) => entry));
+  const planned = new Map<number, number>();
+  for (const { entry } of entries) planned.set(entry, (planned.get(entry) ?? 0) + 1);
   faults.forEach((fault, entry) => {
     if (!planned.has(entry) && !fault.muted)
       add(
@@ -56,5 +65,19 @@ export function missedFaults(scenario: Scenario, seed: string, cluster: Cluster)
         "the drawn time is not before `until`",
       );
   });
-  return Array.from(missed.values());
+  return Array.from(missed, ([entry, fault]) =>
+    fault.count < (planned.get(entry) ?? 0) ? { ...fault, isPartial: true } : fault,
+  );
+}
+
+/** Reduces the `missedFaults` of a finished run to a constant size. Returns undefined if every entry had an effect at least once. */
+export function firstMissedEntry(
+  { document: { faults, nemesis } }: Scenario,
+  missed: readonly MissedFault[],
+): MissedEntry | undefined {
+  const entries = missed.filter(({ isPartial }) => !isPartial);
+  if (entries.length === 0) return undefined;
+  const { text, why } = entries[0]!;
+  const active = faults.filter(({ muted }) => !muted);
+  return { text, why, areAllMissed: entries.length === active.length && nemesis === undefined };
 }

@@ -41,3 +41,12 @@ browserTest(
     expect(problems).toEqual([]);
   },
 );
+
+browserTest("warns about runs in which a fault had no effect", async ({ visit }) => {
+  const idle = text.replace("run: {", "  - { at: 1s, disk-stall: shop1, for: 1s }\nrun: {");
+  const { page, problems } = await visit(await documentAddress("small-shop.yaml", idle, 13_000_000));
+  await opened(page);
+  await page.locator(".outcome").getByRole("button", { name: "Breaking point" }).click();
+  await page.getByText(/^Warning: a fault had no effect in (\d+) of \1 runs, such as "/).waitFor();
+  expect(problems).toEqual([]);
+});

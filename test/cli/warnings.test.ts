@@ -108,3 +108,40 @@ it("does not call a setting ineffective if the runs stop before it applies", asy
   expect(JSON.parse(out)).toHaveProperty("stoppedEarly", 2);
   expect(err).not.toContain("changed no run");
 });
+
+const IDLE = `lightcone: 1
+title: T
+services: { s: { work: 10ms } }
+clients: { p: { calls: s, rate: 1/s } }
+faults: [{ at: 100ms, disk-stall: s1, for: 10ms }]
+run: { until: 200ms }
+metrics: [messages]
+`;
+
+it.each([
+  "run --repeat 3",
+  "sweep --seeds 2 --vary clients.p.rate=50/s,90/s",
+  "boundary --runs 30 --vary clients.p.rate=50/s..90/s --until metric(messages)>25",
+  "cheapest --runs 100 --vary services.s.slots=1,2 --keep metric(messages)<0 --cost services.s.slots",
+  "sensitivity --walks 2 --points 0 --vary clients.p.rate=50/s..90/s",
+])("%s counts the runs in which no fault had an effect", async (line) => {
+  const [command, ...flags] = `${line} --workers 1 --json`.split(" ");
+  const { out, err } = await run(command!, write("idle.yaml", IDLE), ...flags);
+  const { runs = 4, missedFaultRuns } = JSON.parse(out) as { runs?: number; missedFaultRuns: unknown };
+  expect(missedFaultRuns).toEqual({ some: runs, all: runs, total: runs });
+  expect(err).toContain(`Warning: no fault had an effect in ${runs} of ${runs} runs`);
+});
+
+it("counts the same runs without effect in a sweep, in its merged shards and in single runs", async () => {
+  const file = write("pause.yaml", IDLE.replace("disk-stall", "pause").replace("1/s", "50/s"));
+  let missed = 0;
+  for (let seed = 1; seed <= 8; seed++)
+    if ((await run("run", file, "--seed", String(seed))).out.includes("Faults without effect")) missed++;
+  expect(missed % 8).not.toBe(0);
+  const sweep = ["sweep", file, "--seeds", "8", "--workers", "1"];
+  const parts = [1, 2].map((part) => `${file}.${part}.json`);
+  for (const [index, part] of parts.entries())
+    await run(...sweep, "--shard", `${index + 1}/2`, "--out", part);
+  for (const command of [sweep, ["merge", ...parts]])
+    expect((await run(...command)).err).toContain(`no fault had an effect in ${missed} of 8 runs`);
+});

@@ -88,7 +88,7 @@ function jsonOf({ from, question, soFar }: Boundary): string {
   const { title, engine, vary } = question!;
   const [parameter, range] = vary;
   const { file, text, set } = from!.source;
-  const { result, runs, capacity } = soFar!;
+  const { result, runs, capacity, missedFaultRuns } = soFar!;
   const told = { title, engine, file, set, parameter, range, condition: COMES_BACK.text, ...result };
-  return `${JSON.stringify({ ...told, capacity, each: runs, text }, undefined, 1)}\n`;
+  return `${JSON.stringify({ ...told, missedFaultRuns, capacity, each: runs, text }, undefined, 1)}\n`;
 }

@@ -105,6 +105,11 @@ function Found({ address, boundary }: FoundProps): ReactNode {
       <p className="boundary-caveats second">
         {caveat} {soFar.capacity !== undefined && formatCapacity(soFar.capacity)}
       </p>
+      {soFar.warnings?.map((warning) => (
+        <p key={warning} className="boundary-caveats">
+          <b>Warning:</b> {warning}
+        </p>
+      ))}
       <Progress boundary={boundary} />
       <RunsPicture {...{ question, soFar }} onOpen={open} />
       <RunList runs={soFar.runs} onOpen={open} />

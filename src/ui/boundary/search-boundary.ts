@@ -3,9 +3,11 @@ import {
   COMES_BACK,
   conditionSettings,
   hasHeld,
+  RunWarnings,
   USUAL_SHARE,
   type BoundaryResult,
   type LoadQuestion,
+  type MissedFaultRuns,
   type SweepJob,
   type SweepRow,
   type SweepSource,
@@ -33,6 +35,9 @@ export interface BoundarySoFar {
   readonly result?: BoundaryResult;
   /** There are no more runs to come for it. */
   readonly isSettled: boolean;
+  /** Present once the search is settled. */
+  readonly warnings?: readonly string[];
+  readonly missedFaultRuns?: MissedFaultRuns | undefined;
   /** Measured last, and only if the system does not recover at high loads. */
   readonly capacity?: Capacity;
 }
@@ -66,15 +71,17 @@ export async function searchBoundary(
   const asked = { ...source, set: [...source.set, ...conditionSettings(COMES_BACK)] };
   let soFar: BoundarySoFar = { runs: [], expected: search.progress.expected, isSettled: false };
   const tell = (news: Partial<BoundarySoFar>): void => onNews((soFar = { ...soFar, ...news }));
+  const found = new RunWarnings();
   for (let jobs = search.next(); jobs.length > 0; jobs = search.next()) {
     const rows = await runAll(crew, asked, jobs, known, (row) => {
       const runs = [...soFar.runs, toTried(row)];
       tell({ runs, ...(soFar.result && { result: search.result(runs.slice(search.progress.runs)) }) });
     });
     search.take(rows);
+    found.take(rows);
     tell({ expected: search.progress.expected, result: search.result() });
   }
-  tell({ isSettled: true });
+  tell({ isSettled: true, warnings: found.warnings(), missedFaultRuns: found.missedFaultRuns });
   const { kind, holds, point = 0 } = search.result();
   const isDownAbove = (kind === "found" && holds === "up-to") || kind === "nowhere";
   if (!isDownAbove) return;

@@ -81,7 +81,7 @@ export function Results({ document, vary, runs, prepared, isStill, address, onLo
         </p>
       )}
       <Warnings
-        warnings={[...prepared.warnings, ...(runs.done === runs.total ? runs.identical.warnings() : [])]}
+        warnings={[...prepared.warnings, ...(runs.done === runs.total ? runs.found.warnings() : [])]}
       />
       <div className="sweep-pictures">
         {isSample && (

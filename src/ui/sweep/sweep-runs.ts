@@ -2,7 +2,7 @@ import {
   addRow,
   combinationsOf,
   createCell,
-  IdenticalRuns,
+  RunWarnings,
   summarizeCell,
   type CellSummary,
   type SweepColumns,
@@ -30,7 +30,7 @@ export class SweepRuns {
   readonly points: readonly SweepSet[];
   readonly seeds: number;
   readonly columns: SweepColumns;
-  readonly identical = new IdenticalRuns();
+  readonly found = new RunWarnings();
   /** By combination, then by seed. */
   readonly #rows: SweepRow[][];
   readonly #summaries: (CellSummary | undefined)[] = [];
@@ -74,7 +74,7 @@ export class SweepRuns {
       // Rows of a worker each have a copy of their settings.
       own[seed] = { ...row, set: this.points[cell]! };
       this.#summaries[cell] = undefined;
-      this.identical.take([row]);
+      this.found.take([row]);
       this.#done++;
     }
   }

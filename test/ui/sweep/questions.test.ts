@@ -14,6 +14,28 @@ metrics: [messages, time-to-leader]
 `;
 const source = { file: "small.yaml", text, set: [] };
 
+it("warns about faults without effect after each kind of search", async () => {
+  // No election ends before 150 ms.
+  const missed = { ...source, text: `${text}faults: [{ at: 1ms, crash: leader }]\n` };
+  const question = {
+    vary: [["cluster.nodes", ["3"]]],
+    keep: "metric(messages) < 0",
+    cost: "cluster.nodes",
+  } as const;
+  let [cheapest, matter] = [NOTHING_TRIED, NOTHING_YET];
+  await findCheapest(crewOfOne(), missed, question, (news) => (cheapest = { ...cheapest, ...news }));
+  await findMatter(
+    crewOfOne(),
+    missed,
+    [["cluster.nodes", "3,5"]],
+    [],
+    1,
+    (news) => (matter = { ...matter, ...news }),
+  );
+  for (const { warnings, runs } of [cheapest, matter])
+    expect(warnings).toEqual([expect.stringContaining(`no fault had an effect in ${runs} of ${runs} runs`)]);
+});
+
 describe("the cheapest combination", () => {
   const vary = [["cluster.nodes", ["3", "5", "7"]]] as const;
 

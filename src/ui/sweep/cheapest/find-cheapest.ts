@@ -5,6 +5,7 @@ import {
   hasHeld,
   readCondition,
   readCost,
+  RunWarnings,
   type CheapestResult,
   type SweepSource,
   type Variations,
@@ -64,16 +65,19 @@ export async function findCheapest(
     return `"${keep}" is a number and no condition: compare it, as in "metric(${keep}) < 50".`;
   const common = { share: SHARE, confidence: 0.95, mostRuns: MOST_OF_ONE };
   const search = new CheapestSearch({ points, cost: value, condition, ...common });
+  const found = new RunWarnings();
   const failed = new Map<string, string>();
   tell({ warnings, expected: search.progress.expected });
   for (let jobs = search.next(); jobs.length > 0; jobs = search.next()) {
     const { runs } = search.progress;
     const rows = await runAll(crew, source, jobs, (done) => tell({ runs: runs + done }));
     search.take(rows);
+    found.take(rows);
     for (const row of rows)
       if (row.longRun === undefined && hasHeld(condition, row) === false)
         failed.set(JSON.stringify(row.set), row.seed);
     tell({ result: search.result(), expected: search.progress.expected, failed: new Map(failed) });
   }
+  tell({ warnings: [...warnings, ...found.warnings()] });
   return undefined;
 }

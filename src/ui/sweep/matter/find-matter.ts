@@ -2,6 +2,7 @@ import { formatInputError, type InputError } from "../../../base/index.ts";
 import {
   factorValue,
   readFactor,
+  RunWarnings,
   Sensitivity,
   type Factor,
   type PreparedSweep,
@@ -75,11 +76,15 @@ export async function findMatter(
   });
   const { warnings } = varied.ok ? varied.value : prepared.value;
   tell({ factors, units, warnings, expected: search.progress.expected });
+  const found = new RunWarnings();
   for (let jobs = search.next(); jobs.length > 0; jobs = search.next()) {
     const { runs } = search.progress;
-    search.take(await runAll(crew, source, jobs, (done) => tell({ runs: runs + done })));
+    const rows = await runAll(crew, source, jobs, (done) => tell({ runs: runs + done }));
+    search.take(rows);
+    found.take(rows);
     tell({ result: search.result(), expected: search.progress.expected });
   }
+  tell({ warnings: [...warnings, ...found.warnings()] });
   return undefined;
 }
 
