@@ -55,6 +55,8 @@ export interface Disturbance {
   readonly addedRates?: readonly { readonly node: number; readonly perUs: number }[];
   /** For a reconfiguration or a load reduction that is undone: when it has taken full effect, and when the undo begins. */
   readonly held?: { readonly fromUs: number; readonly toUs: number };
+  /** For a reconfiguration or a load change: the ids of the earlier ones that it ends. */
+  readonly replaces?: readonly (number | undefined)[];
   readonly hadEffect: boolean;
 }
 
@@ -497,6 +499,8 @@ function loadSteps({ nodes }: Cluster, notes: readonly Note[], endsUs: ReadonlyM
 interface Excursion {
   readonly step: Step;
   readonly before: Value;
+  /** The ids of the earlier steps that `step` undoes. */
+  readonly replaces: readonly Step["id"][];
   undo?: Step;
 }
 
@@ -516,11 +520,17 @@ function settingChanges(steps: readonly Step[], firstFaultUs: number): Excursion
     const index = stack.findIndex(
       (excursion) => isApplied && isUndoneBy(step, excursion, firstFaultUs, firstStepUs),
     );
-    if (index >= 0) for (const undone of stack.splice(index)) undone.undo = step;
+    const undone = index >= 0 ? stack.splice(index) : [];
+    for (const one of undone) one.undo = step;
     const before = stack.length === 0 ? step.initial : stack.at(-1)!.step.value;
     if (step.value === before && index >= 0) continue;
     // A step that does not change the value is an excursion of zero length, so no later step has to undo it.
-    const excursion = { step, before, ...((step.value === before || !isApplied) && { undo: step }) };
+    const excursion = {
+      step,
+      before,
+      replaces: undone.map((one) => one.step.id),
+      ...((step.value === before || !isApplied) && { undo: step }),
+    };
     if (excursion.undo === undefined) stack.push(excursion);
     addToGroup(byCause, step.cause, excursion);
   }
@@ -555,7 +565,7 @@ function isUndoneBy(
   return mayBeWarmUp ? value <= (before as number) : value < (step.value as number);
 }
 
-function isRise({ step, before }: Excursion): boolean {
+function isRise({ step, before }: Pick<Excursion, "step" | "before">): boolean {
   return typeof step.value === "number" && step.value > (before as number);
 }
 
@@ -593,6 +603,7 @@ function toDisturbance(excursions: readonly Excursion[]): Omit<Disturbance, "key
     nodes,
     fromUs,
     addedRates,
+    replaces: excursions.flatMap(({ replaces }) => replaces),
     hadEffect: excursions.some(({ step, undo }) => undo !== step),
   };
   if (excursions.some(({ undo }) => undo === undefined)) return { ...common, toUs, isLasting: true };

@@ -55,6 +55,13 @@ export function withoutHarmlessFaults(run: CheckedRun, evidence: RecoveryEvidenc
     if (!matters) harmless.push(group);
   }
   const keys = new Set(harmless.map(([first]) => first!.key));
+  // A setting that replaces a harmful one can seem harmless, because the harmful one stays in force in its control run.
+  const tested = new Set(groups.map(([first]) => first!.key));
+  const harmfulIds = new Set<number | undefined>();
+  for (const { id, key, replaces = [] } of disturbancesOf(run.cluster, endUs)) {
+    if (replaces.some((earlier) => harmfulIds.has(earlier))) keys.delete(key);
+    if (tested.has(key) && !keys.has(key)) harmfulIds.add(id);
+  }
   return keys.size === 0 || keys.size === groups.length
     ? evidence
     : {

@@ -73,8 +73,7 @@ function whyInapplicable(fault: FaultEntry, topology: Topology): string | false 
 
 function whyNoClock(owner: Owner): string | false {
   return (
-    (!isSystem(owner) || owner.program.ignoresWallClock === true) &&
-    "services and clients use only a monotonic clock"
+    (!isSystem(owner) || owner.program.ignoresWallClock === true) && "these nodes use only a monotonic clock"
   );
 }
 

@@ -135,7 +135,7 @@ function ofSystem(
     (name): [string, string | false] =>
       topology.ownersOf([name]).includes(system) && program.ignoresWallClock !== true
         ? [`clocks.${name}.offset`, !usesTime && `the program "${program.name}" measures only intervals`]
-        : [`clocks.${name}`, "services and clients use only a monotonic clock"],
+        : [`clocks.${name}`, "these nodes use only a monotonic clock"],
   );
   return [
     [optionsAt, { ...overriddenOnAllNodes(system), ...commonTo(variants) }],

@@ -332,3 +332,22 @@ it.each([
 it("gives no time with `from` while a message that met a later fault is pending", () => {
   expect(queueResult(TWO_CRASHES, 50).metrics["recovery-time from 12s"]).toBeNull();
 });
+
+it.each([
+  ["one similar setting", [5, 6], "30s"],
+  ["two similar settings", [5, 6, 7], "30s"],
+  ["a similar setting and then by itself", [5, 6, 5], "50s"],
+])("counts from the rollback if a harmful setting is replaced by %s", (_, timeoutsMs, rollback) => {
+  // Every timeout is shorter than the service time, and leaves no backlog.
+  const change = (at: string, timeout: string): string =>
+    `{ at: ${at}, change: p, to: { policy: { timeout: ${timeout} } } }`;
+  const faults = timeoutsMs.map((ms, index) => change(`${10 + 5 * index}s`, `${ms}ms`));
+  const { metrics } = resultWith(
+    [...faults, change(rollback, "1s")].join(", "),
+    70,
+    "",
+    "s: { slots: 4, work: 10ms }",
+    "p: { calls: s, rate: 100/s, policy: { timeout: 1s } }",
+  );
+  expect(metrics["recovery-time"]).toBe(0);
+});
