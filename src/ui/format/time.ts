@@ -1,8 +1,9 @@
+import { groupDigits } from "../../base/index.ts";
 /** Texts for quantities. Virtual time is in µs everywhere. */
 
 /** `12431` → `12,431`. */
 export function countText(count: number): string {
-  return String(Math.round(count)).replace(/\B(?=(\d{3})+$)/g, ",");
+  return groupDigits(Math.round(count));
 }
 
 /** Formats a mean or a rate, with two significant digits below 10: `0.33`, `2.5`, `12,431`. */
