@@ -78,12 +78,16 @@ export class Branches {
    */
   edit(
     change: Change,
-    { applyChange, changeText, compose, subjectOf }: Changing,
+    { applyChange, changeText, compose, keepsOwnQuestion, subjectOf }: Changing,
   ): Result<{ readonly branch: Branch; readonly keepFrom: number }, readonly InputError[]> {
     const from = this.shown;
     const subject = subjectOf(change, from.scenario);
     const isSameThing = subject !== undefined && from.subject === subject;
-    const amends = isSameThing && from.parent !== undefined && !this.#hasChildren(from.id);
+    const amends =
+      isSameThing &&
+      from.parent !== undefined &&
+      !this.#hasChildren(from.id) &&
+      !keepsOwnQuestion(change, from, this.get(from.parent)!);
     const parent = amends ? this.get(from.parent)! : from;
     // A text replaces the branch's earlier changes, so it applies to the parent, as it does when a saved run is restored.
     const changed = applyChange(change.do === "text" ? parent : from, change);

@@ -10,7 +10,7 @@ import {
   type Scenario,
 } from "../scenario/index.ts";
 import type { Change } from "./api.ts";
-import { isReplacement } from "./replaced-scenario.ts";
+import { hasOwnQuestion, isReplacement } from "./replaced-scenario.ts";
 import { seedError } from "./seed-error.ts";
 
 /** The recipe of a run: a scenario and a seed. */
@@ -84,6 +84,16 @@ export function subjectOf(change: Change, before: Scenario): string | undefined 
     default:
       return `fault ${change.fault}`;
   }
+}
+
+/**
+ * Whether a change of the text inherits the question that `recipe` added to its `parent`. Such a change needs a branch of its own,
+ * because the question is graded only with the settings of the branch that added it.
+ */
+export function keepsOwnQuestion(change: Change, recipe: Recipe, parent: Recipe): boolean {
+  if (change.do !== "text" || !hasOwnQuestion(parent.scenario, recipe.scenario)) return false;
+  const changed = applyChange(recipe, change);
+  return changed.ok && !hasOwnQuestion(recipe.scenario, changed.value.scenario);
 }
 
 /** `change` after `changes`, without what it makes needless: who drags a slider leaves one value behind. */

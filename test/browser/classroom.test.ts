@@ -81,6 +81,7 @@ for (const [kind, address, value] of [
         .getByRole("radio", { name: value, exact: true, checked: true })
         .waitFor({ state: "attached" });
       const dialog = await openShare(page);
+      await dialog.getByText("Answers will not be graded").waitFor();
       // Nothing is hidden, but the link is still a class link.
       await dialog.getByRole("checkbox", { name: "change the run" }).check();
       const copy = dialog.getByRole("button", { name: "Copy link for a class" });

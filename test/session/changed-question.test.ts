@@ -38,3 +38,19 @@ it("ties a new question to the settings under which it was written", async () =>
     true,
   );
 });
+
+it("ties a typed question to its settings when the text is edited again", async () => {
+  const session = await open();
+  const type = (answer: number, rate: number) =>
+    edited(session, {
+      do: "text",
+      text: TEXT.replace("answer: 1", `answer: ${answer}`).replace("80/s", `${rate}/s`),
+    });
+  const asked = await type(2, 200);
+  expect(asked.questionWrittenFor).toBeUndefined();
+  expect((await type(2, 20)).questionWrittenFor?.branch).toBe(asked.branch);
+  const later = await type(2, 30);
+  expect(later.questionWrittenFor?.branch).toBe(asked.branch);
+  expect(later.branches).toHaveLength(3);
+  expect((await type(1, 30)).questionWrittenFor).toBeUndefined();
+});

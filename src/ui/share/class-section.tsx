@@ -31,9 +31,17 @@ export function ClassSection({ state }: { readonly state: LinkState }): ReactNod
     const shared = hasBranches ? state : withoutOtherBranches(state);
     return prepare(isHere ? shared : linkWithoutPlace(shared), hidden.join(" "), group.trim());
   }, [state, isHere, hasBranches, hidden, group]);
+  const { predict, questionWrittenFor } = runNow().info ?? {};
+  const isUngraded = predict !== undefined && questionWrittenFor !== undefined && !hidden.includes("lesson");
   return (
     <section>
       <h3>For a class</h3>
+      {isUngraded && (
+        <p className="quiet">
+          Answers will not be graded or stored, because the run has changed since its question was written.
+          Use Write to update the question.
+        </p>
+      )}
       <fieldset>
         <legend>Students may</legend>
         {PARTS.map(([part, words]) => (
