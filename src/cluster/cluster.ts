@@ -43,6 +43,8 @@ export interface ClusterSpec {
   readonly faults: readonly PlannedFault[];
   /** Faults drawn by a nemesis; ranked behind `faults` among events of one time. */
   readonly drawnFaults?: readonly PlannedFault[];
+  /** The number of faults in the scenario that never start, because their time is too late. Does not affect the run. */
+  readonly lateFaults?: number;
   /** Names of invariants to watch, as `program/name`. */
   readonly invariants: readonly string[];
   readonly untilUs: number;

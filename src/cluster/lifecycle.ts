@@ -144,6 +144,7 @@ export function ask(
   about: NodeId | undefined,
 ): string | undefined {
   const { name, status, program } = node;
+  markUsed(cluster, node, "paused");
   if (status !== "up") return `${name} is ${status}`;
   if (program.requests?.includes(request) !== true) return `${name} does not support this command`;
   const reason = program.onAsk!(node.state, request, about, cluster.contexts[node.id]!);
@@ -153,6 +154,7 @@ export function ask(
 
 /** A client issues an operation that its workload did not choose; false when it cannot now. */
 export function invoke(cluster: Cluster, node: Node, operation: Operation): boolean {
+  markUsed(cluster, node, "paused");
   if (node.status !== "up" || node.program.onOperation === undefined) return false;
   node.program.onOperation(node.state, operation, cluster.contexts[node.id]!);
   return true;

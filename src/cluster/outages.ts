@@ -104,6 +104,8 @@ function apply(cluster: Cluster, node: Node, kind: Outage["kind"]): void {
     }
     case "load": {
       const load = node.outages.findLast((outage) => outage.kind === "load");
+      // A pause postpones the new rate.
+      markUsed(cluster, node, "paused");
       execute(node, { kind: "load", load });
       return;
     }

@@ -31,7 +31,10 @@ export function withPlan(
   seed: string,
 ): ClusterSpec {
   const plan = planOf(scenario, seed);
-  return { ...spec, faults: strikingFaults(plan), drawnFaults: plan.drawn, untilUs: scenario.untilUs };
+  const { document, untilUs } = scenario;
+  const started = new Set(plan.entries.flatMap(({ atUs, entry }) => (atUs <= untilUs ? entry : [])));
+  const lateFaults = document.faults.filter(({ muted }, entry) => !muted && !started.has(entry)).length;
+  return { ...spec, faults: strikingFaults(plan), drawnFaults: plan.drawn, lateFaults, untilUs };
 }
 
 function withoutPlan(scenario: Scenario): Omit<ClusterSpec, "faults" | "drawnFaults"> {

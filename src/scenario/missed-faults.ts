@@ -36,7 +36,7 @@ export function missedFaults(scenario: Scenario, seed: string, cluster: Cluster)
   const notes = valuesOf(cluster.notes).filter(
     ({ fault, value }) => fault !== undefined && reasons.has(value),
   );
-  if (notes.length === 0 && faults.every(({ at }) => at.kind === "constant")) return [];
+  if (notes.length === 0 && cluster.spec.lateFaults === 0) return [];
   const { entries } = planOf(scenario, seed);
   const entryAt = new Map(
     entries.map(({ atUs, fault, entry }) => [`${atUs} ${describeFault(fault)}`, entry]),
@@ -53,7 +53,12 @@ export function missedFaults(scenario: Scenario, seed: string, cluster: Cluster)
   }
   for (const { entry, atUs, fault, muted } of entries)
     if (atUs > scenario.untilUs && !muted)
-      add(entry, atUs, describeFault(fault), "the drawn time is after the end of the run");
+      add(
+        entry,
+        atUs,
+        describeFault(fault),
+        `the ${faults[entry]!.at.kind === "constant" ? "" : "drawn "}time is after the end of the run`,
+      );
   const planned = new Map<number, number>();
   for (const { entry } of entries) planned.set(entry, (planned.get(entry) ?? 0) + 1);
   faults.forEach((fault, entry) => {

@@ -264,3 +264,29 @@ it("reports a load at the clients' own rate, unless it ends another load", () =>
   expect(resultOf(open(SOURCE.replace("FAULTS", `  - ${same}`))).metrics["missed-faults"]).toBe(1);
   expect(missed("{ at: 1s, load: c1, to: 30/s }", same)).toEqual([]);
 });
+
+it.each([
+  "{ at: 2s + exponential(1000h), crash: n1 }",
+  "{ at: 2s + exponential(1000h), every: 1s, crash: n1 }",
+  "{ at: 1s..2s, every: 100ms, until: 1001ms, crash: n1 }",
+])("counts a fault whose drawn time is too late: %s", (fault) => {
+  const { metrics, missedFaults } = resultOf(open(SOURCE.replace("FAULTS", `  - ${fault}`)));
+  expect(missedFaults).toHaveLength(1);
+  expect(metrics["missed-faults"]).toBe(1);
+});
+
+it.each([
+  ["nothing", "", ["pause c1 for 2s"]],
+  ["a load", ", { at: 13s, load: c, to: 100/s }", []],
+  ["an operation", ", { at: 13s, operation: c1, do: { read: x } }", ["operation c1 read x"]],
+])("reports the pause of an idle client according to whether it holds back %s", (_, other, expected) => {
+  const { missedFaults } = resultOf(
+    open(`lightcone: 1
+title: T
+services: { s: { slots: 4, work: 10ms } }
+clients: { c: { calls: s, rate: 0.1/s, arrivals: constant } }
+faults: [{ at: 12s, pause: c1, for: 2s }${other}]
+run: { until: 16s }`),
+  );
+  expect(missedFaults.map(({ text }) => text)).toEqual(expected);
+});

@@ -37,10 +37,11 @@ export const missedFaultsMetric: Metric = {
   unit: "",
   says:
     "Faults that had no effect, such as a crash of the leader while there is none, a partition of links without traffic, " +
-    "or a disk stall on a node that did not sync.",
+    "or a disk stall on a node that did not sync. Without `to`, it includes faults whose time is after the end of the run.",
   hasWindow: true,
-  compute({ cluster, notes }) {
+  compute({ cluster, notes, part }) {
     const reasons = missedReasons(cluster);
-    return notes.filter(({ fault, value }) => fault !== undefined && reasons.has(value)).length;
+    const late = part?.toUs === undefined ? (cluster.spec.lateFaults ?? 0) : 0;
+    return late + notes.filter(({ fault, value }) => fault !== undefined && reasons.has(value)).length;
   },
 };

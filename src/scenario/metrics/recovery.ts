@@ -79,7 +79,9 @@ const common = {
         return `no fault or load change took effect${before}`;
       return toUs < Infinity
         ? `no fault or load change starts${before}`
-        : "the run has no fault or load change";
+        : (cluster.spec.lateFaults ?? 0) > 0
+          ? "no fault or load change starts before the end of the run"
+          : "the run has no fault or load change";
     }
     if (recovery.kind !== "inconclusive") return undefined;
     if (toUs > cluster.spec.untilUs) return recovery.reason;
