@@ -24,7 +24,7 @@ claims:
   - { say: "5. An adaptive limit that starts at 10 serves nearly as many.", with: { room: { by: gradient, start: 10, least: 4 } }, expect: "metric(throughput, from=5s, to=19s) > 380/s" }
   - { say: "6. AIMD with its default timeout of 5 s admits too many, so none is served in time.", with: { room: aimd }, expect: "metric(throughput, from=5s, to=19s) < 1/s" }
   - { say: "7. AIMD with a timeout of 100 ms serves two of three.", with: { room: { by: aimd, timeout: 100ms } }, expect: "metric(throughput, from=5s, to=19s) > 380/s" }
-  - { say: "8. A rate limit below what the service can do wastes the rest.", with: { limit: 300/s }, expect: "metric(throughput, from=5s, to=19s) < 305/s" }
+  - { say: "8. A rate limit below the capacity leaves the remaining capacity unused.", with: { limit: 300/s }, expect: "metric(throughput, from=5s, to=19s) < 305/s" }
   - { say: "9. A rate limit equal to the capacity does not help: the first burst fills the queue, which does not drain.", with: { limit: 400/s }, expect: "metric(throughput, from=5s, to=19s) < 1/s" }
 lesson: ./a-queue-that-sheds.md
 next: caches/stampede

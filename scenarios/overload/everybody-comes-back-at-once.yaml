@@ -21,8 +21,8 @@ params:
   factor: { path: clients.fans.policy.retry.factor, choices: [1, 2], label: each wait is longer by }
 metrics: [operations ok, latency p50, latency max, requests refused]
 claims:
-  - { say: "No request fails, but the last fan has a ticket after more than ten seconds, though the service needs two for all of them.", expect: "metric(operations fail) == 0 and metric(latency max) > 10s" }
-  - { say: "With waits between nothing and two seconds the last one has it after some two.", with: { jitter: 0%..200% }, expect: "metric(operations fail) == 0 and metric(latency max) < 2500ms" }
+  - { say: "No request fails, but the last fan waits more than ten seconds for a ticket, although the service needs only two seconds for all of them.", expect: "metric(operations fail) == 0 and metric(latency max) > 10s" }
+  - { say: "With a random backoff of up to two seconds, the last fan waits about two seconds.", with: { jitter: 0%..200% }, expect: "metric(operations fail) == 0 and metric(latency max) < 2500ms" }
   - { say: "Doubling the waits alone makes it worse: they still come together, only later.", with: { factor: 2 }, expect: "metric(operations ok, from=0s, to=3s) > 100 and metric(latency max) > 15s" }
   - { say: "With that jitter, the service is about 80% utilized during the sale.", with: { jitter: 0%..200% }, expect: "metric(utilization, from=1s, to=3s) > 0.75 and metric(utilization, from=1s, to=3s) < 0.85" }
 lesson: ./everybody-comes-back-at-once.md

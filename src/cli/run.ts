@@ -124,7 +124,7 @@ async function runOrRepeat(name: string, options: RunOptions, command: Command):
       (!isRepeated || "runs" in repeat) &&
       "only limits the runs of a precision target, such as --repeat 2%; for a fixed number of runs, use --repeat N",
     seed: isRepeated && "the seeds are 1, 2, 3, … with --repeat",
-    until: isRepeated && "with --repeat the end is set in the scenario: --set run.until=5s",
+    until: isRepeated && "with --repeat the end is set in the scenario: --set run.until=DURATION",
     trace: isRepeated && "a trace file holds a single run, and --repeat has many",
     steady: isRepeated && "a steady mean is that of a single long run; --repeat has its own intervals",
     why: isRepeated && "causes are those of a single run, and --repeat has many",
@@ -353,7 +353,7 @@ function describeResult(
     ...(result.discarded === undefined
       ? []
       : [
-          `  discarded    ${thousands(result.discarded)} acknowledged ${result.discarded === 1 ? "update" : "updates"}, overwritten since or not`,
+          `  discarded    ${thousands(result.discarded)} acknowledged ${result.discarded === 1 ? "update" : "updates"}, including any that later writes replaced`,
         ]),
     ...(settings.length === 0 ? [] : [`  untriggered  ${settings.map((text) => text.trim()).join(", ")}`]),
     ...(result.budget === undefined

@@ -1,4 +1,4 @@
-import { valuesOf } from "../base/index.ts";
+import { groupBy, valuesOf } from "../base/index.ts";
 import { describeFault, type Cluster } from "../cluster/index.ts";
 import { lineOf } from "./fault-lines.ts";
 import { toFault } from "./fault-plan.ts";
@@ -33,23 +33,26 @@ export function missedFaults(scenario: Scenario, seed: string, cluster: Cluster)
   const { faults } = scenario.document;
   if (faults.length === 0) return [];
   const reasons = missedReasons(cluster);
-  const notes = valuesOf(cluster.notes).filter(
-    ({ fault, value }) => fault !== undefined && reasons.has(value),
-  );
-  if (notes.length === 0 && cluster.spec.lateFaults === 0) return [];
-  const { entries } = planOf(scenario, seed);
-  const entryAt = new Map(
-    entries.map(({ atUs, fault, entry }) => [`${atUs} ${describeFault(fault)}`, entry]),
+  if (reasons.size === 0 && cluster.spec.lateFaults === 0) return [];
+  const { initial, entries } = planOf(scenario, seed);
+  // Equal faults at the same time start in the order of their entries.
+  const pending = groupBy(
+    entries.filter(({ muted }) => !muted).toReversed(),
+    ({ atUs, fault }) => `${atUs} ${describeFault(fault)}`,
   );
   const missed = new Map<number, MissedFault>();
   const add = (entry: number, timeUs: number, text: string, why: string): void => {
     const first = missed.get(entry) ?? { line: lineOf(scenario, entry), timeUs, text, why, count: 0 };
     missed.set(entry, { ...first, count: first.count + 1 });
   };
-  for (const note of notes) {
+  // The first fault of a run with spares is the crash that keeps them down.
+  for (const note of valuesOf(cluster.notes)
+    .filter(({ fault }) => fault !== undefined)
+    .slice(initial.length)) {
     const text = describeFault(note.fault!.fault);
-    const entry = entryAt.get(`${note.timeUs} ${text}`);
-    if (entry !== undefined) add(entry, note.timeUs, text, reasons.get(note.value)!);
+    const entry = pending.get(`${note.timeUs} ${text}`)?.pop()?.entry;
+    const reason = reasons.get(note.value);
+    if (entry !== undefined && reason !== undefined) add(entry, note.timeUs, text, reason);
   }
   for (const { entry, atUs, fault, muted } of entries)
     if (atUs > scenario.untilUs && !muted)

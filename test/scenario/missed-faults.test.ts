@@ -290,3 +290,13 @@ run: { until: 16s }`),
   );
   expect(missedFaults.map(({ text }) => text)).toEqual(expected);
 });
+
+it("attributes equal faults at the same time to their own entries", () => {
+  const counts = (...faults: string[]) => missed(...faults).map(([line, , , count]) => [line, count]);
+  expect(counts("{ at: 1ms, crash: leader }", "{ at: 1ms, crash: leader, muted: true }")).toEqual([[6, 1]]);
+  expect(counts("{ at: 1s, crash: n1 }", "{ at: 1s, crash: n1 }")).toEqual([[7, 1]]);
+  expect(counts("{ at: 1s, every: 1s, resume: n1 }", "{ at: 2s, resume: n1 }")).toEqual([
+    [6, 2],
+    [7, 1],
+  ]);
+});

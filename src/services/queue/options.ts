@@ -80,7 +80,7 @@ export const queueOptions = z.strictObject({
     .enum(["refuse", "drop-oldest", "drop-newest", "wait"])
     .optional()
     .describe(
-      "with `room`, what becomes of a message for which there is none: it is refused, it replaces the oldest waiting message, it is dropped and nobody is told, or its sender waits for the answer (backpressure); refuse unless given",
+      "what happens to a new message when the queue is full (`room`): it is refused (the default), replaces the oldest waiting message, is dropped silently, or blocks its sender (backpressure)",
     ),
   deduplicates: duration
     .optional()

@@ -5,7 +5,7 @@ import type { CodelPolicy } from "./codel.ts";
 /**
  * Requests that a service turns away so that the others do not wait long.
  *
- * `codel`: see there. `timeout`: a request may wait for `intervalUs`, but only for `targetUs` while the queue is standing: it has not been
+ * `codel`: see there. `timeout`: a request may wait for `intervalUs`, but only for `targetUs` if the queue is standing on its arrival: it has not been
  * empty for an interval. With `newestFirst`, the newest request then gets the next slot. Requests that wait for the CPU count as queued.
  *
  * Source of the latter: Maurer 2015, "Fail at scale", ACM Queue 13(8), "Controlled delay" and "Adaptive LIFO".
@@ -19,7 +19,7 @@ const rule = z.enum(["codel", "timeout"]);
 
 const fields = z.strictObject({
   by: rule.describe(
-    "codel: as RFC 8289, by the waits of those who leave the queue. timeout: a request may wait for `interval`, and only for `target` while the queue has not been empty for an interval",
+    "codel: as RFC 8289, by the waits of those who leave the queue. timeout: a request may wait for `interval`, but only for `target` if it arrives when the queue has not been empty for an interval",
   ),
   target: positiveDuration.prefault("5ms").describe("a wait that is short enough"),
   interval: positiveDuration.prefault("100ms").describe("time for which waits may be longer"),
@@ -37,7 +37,7 @@ export const shedding = z
   .transform(({ by, target, interval, newestFirst }, context): Shedding => {
     const refuse = (key: string, message: string): void =>
       context.addIssue({ code: "custom", message, path: [key] });
-    if (target > interval) refuse("target", "a wait that is short enough cannot be longer than the interval");
+    if (target > interval) refuse("target", "`target` must not exceed `interval`");
     if (newestFirst && by === "codel")
       refuse("newestFirst", "the newest have hardly waited, so CoDel would shed nobody: use `by: timeout`");
     return { by, targetUs: target, intervalUs: interval, newestFirst };

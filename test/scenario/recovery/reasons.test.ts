@@ -344,6 +344,21 @@ run: { until: 600s }`),
   expect((run.result().recovery as { impact?: string }).impact).toBe(impact);
 });
 
+it("compares each client group with its own baseline in the impact", () => {
+  const run = createRun(
+    open(`lightcone: 1
+title: T
+services: { fast: { slots: 4, work: 1ms }, slow: { slots: 100, work: 2s } }
+clients:
+  a: { calls: fast, rate: 10/s, arrivals: constant, mix: { read: 1 }, policy: {} }
+  b: { calls: slow, rate: 10/s, arrivals: constant, mix: { read: 1 }, policy: {} }
+faults: [{ at: 10s, pause: fast, for: 1s }, { at: 10s, pause: slow, for: 1ms }]
+run: { until: 60s }`),
+  );
+  run.advance();
+  expect(run.result().summary.detail).toMatch(/the slowest took at least 1 s$/);
+});
+
 it("gives no recovery time if a longer run contradicts it", () => {
   const resultUntil = (until: string) => {
     const run = createRun(

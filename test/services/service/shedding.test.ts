@@ -87,7 +87,7 @@ describe("a room that adapts", () => {
 
 it.each([
   ["shed: codell", "codel"],
-  ["shed: { by: codel, target: 1s }", "a wait that is short enough cannot be longer than the interval"],
+  ["shed: { by: codel, target: 1s }", "`target` must not exceed `interval`"],
   ["shed: { by: codel, newestFirst: true }", "use `by: timeout`"],
   ["queue: fair, shed: { by: timeout, newestFirst: true }", "first come, first served"],
   ["room: 0", "expected a whole number of at least 1, found 0"],
