@@ -36,7 +36,7 @@ export function doubt(state: QueueState, index: number, ctx: Context): void {
   if (consumer.isDoubted) return;
   ctx.cancelTimer("backoff", index);
   consumer.isDoubted = true;
-  consumer.isLost = true;
+  consumer.isSuspended = true;
   ask(state, index, ctx);
   ctx.setTimer("check", CHECK_US, index);
 }
@@ -66,7 +66,7 @@ export function probe(state: QueueState, index: number, ctx: Context): void {
   consumer.isProbing = consumer.slowDeliveries.size > 0;
   if (!consumer.isProbing) return;
   ctx.setTimer("heartbeat", CHECK_US, index);
-  if (consumer.isLost) return;
+  if (consumer.isSuspended) return;
   consumer.pendingHeartbeats++;
   ask(state, index, ctx);
 }
@@ -99,10 +99,10 @@ export function onThere(state: QueueState, { session, value }: ClientReply, ctx:
   const startedUs = value as number;
   const isAnother = consumer.startedUs !== undefined && consumer.startedUs !== startedUs;
   if (startedUs !== consumer.startedUs)
-    orphanDeliveries(state, index, isAnother && consumer.isLost ? Infinity : startedUs, ctx);
+    orphanDeliveries(state, index, isAnother && consumer.isSuspended ? Infinity : startedUs, ctx);
   consumer.startedUs = startedUs;
   consumer.pendingHeartbeats = 0;
-  if (consumer.isLost) trust(state, index, ctx);
+  if (consumer.isSuspended) trust(state, index, ctx);
 }
 
 /** Resumes deliveries to a consumer that has responded to a heartbeat. */
@@ -118,7 +118,7 @@ export function trust(state: QueueState, index: number, ctx: Context): void {
 /** Lets a consumer receive messages again. */
 export function resume(state: QueueState, index: number): void {
   const consumer = state.consumers[index]!;
-  consumer.isLost = false;
+  consumer.isSuspended = false;
   releaseSlots(state, index, consumer.withheld);
   consumer.withheld = 0;
 }

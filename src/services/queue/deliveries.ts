@@ -118,7 +118,7 @@ export function onLeaseOver(state: QueueState, place: number, ctx: Context): voi
   const delivery = state.deliveries.at[place]!;
   const { consumer } = delivery;
   if (delivery.isOrphaned) expire(state, delivery, ctx);
-  if (delivery.isOrphaned || (delivery.isOverdue && !state.consumers[consumer]!.isLost)) {
+  if (delivery.isOrphaned || (delivery.isOverdue && !state.consumers[consumer]!.isSuspended)) {
     endDelivery(state, place, ctx);
     return;
   }

@@ -14,12 +14,12 @@ const MAX_BACKOFF_US = 16 * INITIAL_BACKOFF_US;
 export function findLeader(state: QueueState, index: number, hint: NodeId | undefined, ctx: Context): void {
   const consumer = state.consumers[index]!;
   // Prefetched deliveries fail together and count as one failure.
-  if (consumer.isLost || hint === consumer.node) return;
+  if (consumer.isSuspended || hint === consumer.node) return;
   consumer.node = hint ?? nodeAfter(state, consumer.node, ctx);
   consumer.pendingHeartbeats = 0;
   const misses = consumer.misses++;
   if (hint !== undefined && misses === 0) return;
-  consumer.isLost = true;
+  consumer.isSuspended = true;
   ctx.setTimer("backoff", Math.min(INITIAL_BACKOFF_US << Math.min(misses, 8), MAX_BACKOFF_US), index);
 }
 
@@ -51,6 +51,7 @@ export function onStoreHeartbeat(
     // A new term can lose responses even if the leader stays, as when a chain loses its tail.
     if (from !== consumer.node || term !== (leader?.term ?? term)) {
       // A leader that redirected the queue and has not changed is no failover, so the deliveries keep their prefetch slots.
+      // Without misses, another node may have led in between: a Redis primary that was replaced restarts with its old term.
       if (from === leader?.node && term === leader.term && consumer.misses > 0) consumer.node = from;
       else switchTo(state, from);
     }

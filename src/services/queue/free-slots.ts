@@ -19,18 +19,18 @@ export function releaseSlots({ free }: QueueState, consumer: number, count: numb
   if (count > 0) enqueue(free.released, { consumer, count });
 }
 
-/** Returns the consumer of the first free slot, or undefined if there is none. Slots of lost consumers before it are withheld. */
+/** Returns the consumer of the first free slot, or undefined if there is none. Slots of suspended consumers before it are withheld. */
 export function nextConsumer({ free, consumers, options, triggered }: QueueState): number | undefined {
   for (; free.taken < options.prefetch * consumers.length; free.taken++) {
     const index = free.taken % consumers.length;
-    if (!consumers[index]!.isLost) return index;
+    if (!consumers[index]!.isSuspended) return index;
     consumers[index]!.withheld++;
     triggered.prefetch = true;
   }
   const { released } = free;
   for (; released.head < released.items.length; dequeue(released)) {
     const { consumer, count } = released.items[released.head]!;
-    if (!consumers[consumer]!.isLost) return consumer;
+    if (!consumers[consumer]!.isSuspended) return consumer;
     consumers[consumer]!.withheld += count;
     triggered.prefetch = true;
   }

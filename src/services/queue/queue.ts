@@ -109,10 +109,10 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, WrittenQueu
   describe,
   notes: ["consumer", "dead-letter"],
   moments: ["consumer", "dead-letter"],
-  // A lost consumer receives no messages, so its overdue deliveries hold no usable capacity.
+  // A suspended consumer receives no messages, so its overdue deliveries hold no usable capacity.
   outstanding: ({ deliveries, consumers }) =>
     deliveries.at.flatMap((one) =>
-      one === undefined || (one.isOverdue && consumers[one.consumer]!.isLost) ? [] : one.sentUs,
+      one === undefined || (one.isOverdue && consumers[one.consumer]!.isSuspended) ? [] : one.sentUs,
     ),
   isAdaptive: () => true,
   saturation: ({ saturation }) => [saturation],
@@ -224,7 +224,7 @@ function describe(state: QueueState, names: NodeNames): NodeDescription {
       ["delivered again", String(counts.redelivered)],
       ...more.filter(([, count]) => count > 0).map(([label, count]) => [label, String(count)] as const),
       ...consumers
-        .filter(({ isLost }) => isLost)
+        .filter(({ isSuspended }) => isSuspended)
         .slice(0, 8)
         .map(({ node }) => [names(node), "gives no answer"] as const),
     ],

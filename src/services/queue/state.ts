@@ -145,18 +145,28 @@ export interface Consumer {
   node: NodeId;
   /** When its process started, µs; undefined until it responds to a heartbeat, and for a store with roles. */
   startedUs: number | undefined;
-  /** It receives no messages, during a backoff or while `isDoubted`. */
-  isLost: boolean;
-  /** A lease has expired or its connection has closed, and it has not responded to a heartbeat since. */
+  /**
+   * True while the queue delivers nothing to it: during the backoff after a redirect, or while `isDoubted`. It does not imply
+   * that the consumer has failed.
+   */
+  isSuspended: boolean;
+  /**
+   * True while the queue suspects a failure: a lease has expired, the connection has closed, or it was a stopped spare when the
+   * queue started. A heartbeat response clears it; for a store with roles, only one from `node` that shows it accepts writes.
+   * Implies `isSuspended`.
+   */
   isDoubted: boolean;
-  /** It has been doubted for longer than one heartbeat interval, or is a stopped spare. */
+  /**
+   * True once it has been doubted for a full heartbeat interval (`CHECK_US`), or from the start for a stopped spare. The queue then
+   * switches to any node of a store that accepts writes, even a leader with an older term. Implies `isDoubted` and is cleared with it.
+   */
   isSilent: boolean;
   /** The indexes of its deliveries for which it gets heartbeats, and whether the timer for the next one is set. */
   readonly slowDeliveries: Set<number>;
   isProbing: boolean;
-  /** The number of its free slots that were skipped while it was lost. */
+  /** The number of its free slots that were skipped while it was suspended. */
   withheld: number;
-  /** For a store with a leader: consecutive failures to reach the leader. */
+  /** The number of redirects that have changed `node` since the last response to a delivery that was not a redirect. */
   misses: number;
   /** For a store with roles: the leader with the highest term that has responded to a heartbeat. */
   leader: { readonly node: NodeId; readonly term: number } | undefined;
@@ -220,7 +230,7 @@ function createConsumer(node: NodeId): Consumer {
   return {
     node,
     startedUs: undefined,
-    isLost: false,
+    isSuspended: false,
     isDoubted: false,
     isSilent: false,
     slowDeliveries: new Set(),

@@ -203,3 +203,25 @@ it.each(["crash", "isolate"])("gives up only one message of a chain after a %s o
   );
   expect(Object.values(metrics)).toEqual([1, 98]);
 });
+
+it("returns to a former Redis primary that restarts with its old term", () => {
+  // Sentinel promotes w2 and demotes w1 by 16 s. The queue follows a redirect, so its last heartbeat still shows w1 in term 0.
+  // Then everything crashes, and only w1 returns: as the primary in term 0, because Redis persists nothing.
+  const source = `lightcone: 1
+title: Failback
+services:
+  q: { program: queue, calls: w, lease: 15s }
+  w: { program: redis, nodes: 2 }
+  s: { program: sentinel, nodes: 3, options: { watches: w, downAfter: 1s } }
+clients: { p: { calls: q, rate: 10/s, arrivals: constant, until: 24950ms, keys: 1000, mix: { write: 1 } } }
+faults:
+  - { at: 1s, partition: [[w1], [w2, s1, s2, s3]], for: 4s }
+  - { at: 20050ms, crash: s }
+  - { at: 20050ms, crash: w2 }
+  - { at: 20050ms, crash: w1, for: 500ms }
+checks: []
+metrics: [messages processed of q to 25s, messages processed of q]
+run: { until: 40s }`;
+  // Of 249 messages, only the one that was sent to w2 waits for its lease.
+  expect(Object.values(resultOf(open(source)).metrics)).toEqual([248, 249]);
+});

@@ -10,7 +10,7 @@ import {
 import type { QueueState } from "../../../src/services/queue/state.ts";
 
 function stateOf(count: number, prefetch: number): QueueState {
-  const consumers = Array.from({ length: count }, () => ({ isLost: false, withheld: 0 }));
+  const consumers = Array.from({ length: count }, () => ({ isSuspended: false, withheld: 0 }));
   return {
     free: createFreeSlots(),
     consumers,
@@ -20,15 +20,15 @@ function stateOf(count: number, prefetch: number): QueueState {
 }
 
 it("uses slots in the same order as a list with one entry per slot", () => {
-  const step = fc.tuple(fc.constantFrom("take", "release", "lose", "resume"), fc.nat(2));
+  const step = fc.tuple(fc.constantFrom("take", "release", "suspend", "resume"), fc.nat(2));
   fc.assert(
     fc.property(fc.integer({ min: 1, max: 4 }), fc.array(step, { size: "large" }), (prefetch, steps) => {
       const state = stateOf(3, prefetch);
       const list = Array.from({ length: prefetch }, () => [0, 1, 2]).flat();
       const withheld: number[][] = [[], [], []];
       for (const [action, index] of steps) {
-        if (action === "lose") {
-          state.consumers[index]!.isLost = true;
+        if (action === "suspend") {
+          state.consumers[index]!.isSuspended = true;
         } else if (action === "resume") {
           resume(state, index);
           list.push(...withheld[index]!.splice(0));
@@ -36,7 +36,7 @@ it("uses slots in the same order as a list with one entry per slot", () => {
           releaseSlots(state, index, 1);
           list.push(index);
         } else {
-          while (list.length > 0 && state.consumers[list[0]!]!.isLost)
+          while (list.length > 0 && state.consumers[list[0]!]!.isSuspended)
             withheld[list[0]!]!.push(list.shift()!);
           const consumer = nextConsumer(state);
           expect(consumer).toBe(list.shift());
@@ -49,7 +49,7 @@ it("uses slots in the same order as a list with one entry per slot", () => {
 
 it("returns all slots of a resumed consumer as one entry", () => {
   const state = stateOf(1, 1000);
-  state.consumers[0]!.isLost = true;
+  state.consumers[0]!.isSuspended = true;
   expect(nextConsumer(state)).toBeUndefined();
   resume(state, 0);
   expect(state.free.released.items).toEqual([{ consumer: 0, count: 1000 }]);
