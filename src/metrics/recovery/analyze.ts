@@ -329,7 +329,7 @@ function analyzeSignals(evidence: RecoveryEvidence): Recovery {
   const observedUs = endUs - faultEndUs;
   if (observedUs <= 0)
     return inconclusive(evidence, `the last fault is not over until ${formatInstant(faultEndUs)}`);
-  const tooShort = `the observation after the last fault lasts only ${formatTime(observedUs)}`;
+  const tooShort = `the observation after the last fault or load change lasts only ${formatTime(observedUs)}`;
   if (observedUs < (isLasting ? MIN_OBSERVATION_US : MIN_STABLE_US)) return inconclusive(evidence, tooShort);
 
   const findings = checkSignals(evidence);

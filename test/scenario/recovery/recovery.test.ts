@@ -357,7 +357,7 @@ describe("inconclusive until the run is longer", () => {
       "s: { work: 1ms }",
       reads("rate: 50/s, policy: { timeout: 1s }"),
       "{ at: 38s, pause: s, for: 1s }",
-      /the observation after the last fault lasts only 1 s/,
+      /the observation after the last fault or load change lasts only 1 s/,
     ],
   ])("explains %s", (_, services, clients, fault, reason) => {
     expect(recoveryOf(services, clients, fault)).toMatchObject({
