@@ -10,6 +10,9 @@ export interface CallerLane {
 /** So many callers have a lane each. */
 const MOST_ALONE = 12;
 
+/** The name of a lane lists at most this many callers, which is more than a wide window shows. */
+const MAX_NAMED = 30;
+
 /** n2 comes before n10. */
 const names = new Intl.Collator("en", { numeric: true });
 
@@ -56,10 +59,11 @@ const endOf = ({ completeEntry }: JudgedOperation): number => (completeEntry < 0
 
 /** `alice`, `process 0, 5, 10`. */
 export function laneName({ callers }: CallerLane): string {
-  const [first = "", ...others] = callers;
+  const [first = "", ...others] = callers.slice(0, MAX_NAMED);
   const word = /^(.*\D)\d+$/.exec(first)?.[1] ?? "";
   return [
     first,
     ...others.map((caller) => (caller.startsWith(word) ? caller.slice(word.length) : caller)),
+    ...(callers.length > MAX_NAMED ? ["…"] : []),
   ].join(", ");
 }

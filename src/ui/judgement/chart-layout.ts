@@ -1,5 +1,5 @@
 import type { Fault } from "../../judge/index.ts";
-import { clip } from "../map/clip.ts";
+import { clip, clipEnd } from "../map/clip.ts";
 import { linearScale, type LinearScale } from "../parts/linear-scale.ts";
 import type { Axis, Stretch, Tick } from "./axis.ts";
 import type { DrawnOperation } from "./drawn-operations.ts";
@@ -182,13 +182,6 @@ export function layoutFaults(
 
 const toMoment = (line: number, us: number | undefined): { line: number; us?: number } =>
   us === undefined ? { line } : { line, us };
-
-export function clipEnd(words: string, room: number, widthOf: (words: string) => number): string {
-  if (widthOf(words) <= room) return words;
-  let end = words.length - 1;
-  while (end > 1 && widthOf(`${words.slice(0, end)}…`) > room) end--;
-  return `${words.slice(0, end)}…`;
-}
 
 /** Ticks with their texts whole and apart: every second, third, … where they are too long for all. */
 export function layoutTicks(

@@ -1,10 +1,9 @@
 import type { Fault, JudgedOperation } from "../../judge/index.ts";
-import { clip } from "../map/clip.ts";
+import { clip, clipEnd } from "../map/clip.ts";
 import { linearScale, type LinearScale } from "../parts/linear-scale.ts";
 import type { Axis, Stretch } from "./axis.ts";
 import { laneName, type CallerLane } from "./caller-lanes.ts";
 import {
-  clipEnd,
   layoutFaults,
   layoutTicks,
   type ChartFault,

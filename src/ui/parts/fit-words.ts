@@ -17,7 +17,8 @@ export function wrapWords(text: string, letters: number, most: number): string[]
 
 /** The number of whole names that fit into the lines, with room for a word that counts the others. */
 export function fitNames(names: readonly string[], letters: number, most: number): number {
-  for (let shown = names.length; shown > 0; shown--) {
+  // Each name takes at least one letter, so longer lists need not be tried.
+  for (let shown = Math.min(names.length, Math.ceil(letters * most)); shown > 0; shown--) {
     const rest = names.length - shown;
     const words = [...names.slice(0, shown), ...(rest === 0 ? [] : [`+${rest} more`])];
     let lines = 1;

@@ -73,7 +73,9 @@ test("processes that stand in for one another share a lane", () => {
   const { operations } = check(entries, "register", "linearizable", { operations: 40 });
   const lanes = laneByCaller(operations!);
   expect(lanes).toHaveLength(1);
-  expect(laneName(lanes[0]!)).toMatch(/^process 0, 1, 2, /);
+  expect(laneName(lanes[0]!)).toBe(
+    `process ${Array.from({ length: 30 }, (_, index) => index).join(", ")}, …`,
+  );
 });
 
 test("a level that holds names the weakest violated one above it", () => {

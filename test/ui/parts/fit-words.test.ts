@@ -30,4 +30,5 @@ test("names that do not fit are counted", () => {
   expect(fitNames(names, 18, 2)).toBe(2);
   expect(fitNames(names, 16, 2)).toBe(1);
   expect(fitNames(names, 6, 2)).toBe(0);
+  expect(fitNames(Array<string>(100_000).fill("n1"), 12, 2)).toBe(3);
 });
