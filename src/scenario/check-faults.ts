@@ -95,6 +95,8 @@ function checkClient({ name, at }: NamedNode, nodes: Nodes, path: Path): Problem
 
 function checkAnyNode({ name, at, onlyReplicas, onlyNames }: NamedNode, nodes: Nodes, path: Path): Problem[] {
   const { systems, groups, replicas, clients, areClientsKnown } = nodes;
+  // The usual case needs no list of all accepted names, which is slow to build for each of many faults.
+  if (replicas.includes(name)) return [];
   const place = [...path, ...at];
   const isInGroup = at[0] === "partition";
   const words = onlyNames ? [] : SELECTOR_WORDS.filter((word) => isInGroup || word !== "rest");

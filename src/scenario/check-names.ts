@@ -21,7 +21,7 @@ import type { RequestedMetric } from "./scenario.ts";
 import { hasRecording } from "./recording.ts";
 import { isKnownPath, nearestPath } from "./settings.ts";
 import { programs } from "./programs.ts";
-import { callersOf, idsOf, type System } from "./systems.ts";
+import { callersOf, idLookup, type System } from "./systems.ts";
 import { workloadOf } from "./workload-of.ts";
 import type { DocumentData } from "./yaml-text.ts";
 
@@ -151,10 +151,11 @@ function checkWorkloads(
   { systems, groups, replicas, areReplicasKnown }: Nodes,
 ): Problem[] {
   if (!areReplicasKnown) return [];
+  const idsOf = idLookup(replicas);
   return groups.flatMap(({ workload, path, calls }) => {
     const called = systems.find(({ name }) => name === calls);
     const surroundings: Surroundings = {
-      nodeIds: idsOf(called?.replicas ?? replicas, replicas),
+      nodeIds: idsOf(called?.replicas ?? replicas),
       untilUs: run?.until ?? Infinity,
     };
     return workloadOf(workload)

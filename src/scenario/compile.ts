@@ -7,9 +7,8 @@ import { withPlannedOrder } from "./planned-order.ts";
 import { planOf, strikingFaults } from "./plan.ts";
 import type { Scenario } from "./scenario.ts";
 import {
-  callersOf,
   clientGroupsOf,
-  idsOf,
+  idLookup,
   sparesOf,
   systemsOf,
   type ClusterSettings,
@@ -84,15 +83,17 @@ function clientSpecs(systems: readonly System[], { document, replicas, untilUs }
   const callerCounts = new Map<System, number>();
   const roundLimits = timeLimitRounding(groups);
   const workloadIds = new Map<string, number>();
+  const systemsByName = new Map(systems.map((system) => [system.name, system]));
+  const idsOf = idLookup(replicas);
   return groups.flatMap((group) => {
-    const system = systems.find((one) => callersOf(one, [group]).length > 0)!;
+    const system = systemsByName.get(group.calls)!;
     const others = { before, count: total - group.clients.length };
     before += group.clients.length;
     const earlierCallers = callerCounts.get(system) ?? 0;
     callerCounts.set(system, earlierCallers + group.clients.length);
-    const directory = systems.find(({ name }) => name === group.directory)?.replicas;
+    const directory = systemsByName.get(group.directory)?.replicas;
     const surroundings = {
-      nodeIds: idsOf(system.replicas, replicas),
+      nodeIds: idsOf(system.replicas),
       untilUs,
       others,
       earlierCallers,
@@ -100,7 +101,7 @@ function clientSpecs(systems: readonly System[], { document, replicas, untilUs }
       ...(system.program.cancels === true ? { canCancel: true } : {}),
       ...(group.directory === undefined || directory === undefined
         ? {}
-        : { directory: [...idsOf(directory, replicas).values()] }),
+        : { directory: [...idsOf(directory).values()] }),
     };
     const clients = workloadOf(group.workload).build(group.workload, surroundings);
     const key = workloadKey(group, roundLimits);

@@ -57,15 +57,19 @@ interface Shown<S> {
   readonly data: ReadonlySet<Node>;
 }
 
+/** Merges the entries that have a node in common. The results are ordered by their last entry. */
 function joinSharing<S>(all: readonly Shown<S>[]): readonly Shown<S>[] {
-  return all.reduce<readonly Shown<S>[]>((joined, next) => {
-    const sharing = joined.filter(({ data }) => Array.from(data).some((node) => next.data.has(node)));
-    const one = {
-      systems: [...sharing, next].flatMap(({ systems }) => systems),
-      data: new Set([...sharing, next].flatMap(({ data }) => Array.from(data))),
-    };
-    return [...joined.filter((other) => !sharing.includes(other)), one];
-  }, []);
+  const joined: (Shown<S> | undefined)[] = [];
+  const indexes = new Map<Node, number>();
+  for (const next of all) {
+    const sharing = Array.from(new Set(Array.from(next.data).flatMap((node) => indexes.get(node) ?? [])));
+    const parts = [...sharing.toSorted((a, b) => a - b).map((index) => joined[index]!), next];
+    const data = new Set(parts.flatMap((part) => Array.from(part.data)));
+    for (const index of sharing) joined[index] = undefined;
+    for (const node of data) indexes.set(node, joined.length);
+    joined.push({ systems: ([] as S[]).concat(...parts.map(({ systems }) => systems)), data });
+  }
+  return joined.filter((one) => one !== undefined);
 }
 
 function callerOf({ invokeEntry }: Operation, { history }: Pick<Cluster, "history">): NodeId {

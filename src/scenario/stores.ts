@@ -1,3 +1,4 @@
+import { groupBy } from "../base/index.ts";
 import type { Cluster, Node, NodeId, SystemCall } from "../cluster/index.ts";
 import { programs } from "./programs.ts";
 
@@ -9,7 +10,7 @@ export function calledSystems({ nodes }: Nodes): ReadonlySet<string> {
 }
 
 /** The replicas that keep the data which clients see. */
-export function calledReplicas(cluster: Nodes): Node[] {
+export function calledReplicas(cluster: Nodes): readonly Node[] {
   const called = calledSystems(cluster);
   if (called.size === 0) return dataOf(undefined, cluster);
   const found = new Set(Array.from(called).flatMap((group) => dataOf(group, cluster)));
@@ -17,7 +18,7 @@ export function calledReplicas(cluster: Nodes): Node[] {
 }
 
 /** The replicas of a system where it keeps data; otherwise those of the nearest systems behind it that do, if there are any. */
-export function dataOf(group: string | undefined, { nodes }: Nodes): Node[] {
+export function dataOf(group: string | undefined, { nodes }: Nodes): readonly Node[] {
   const own = membersOf(group, nodes);
   if (keepsData(own)) return own;
   const behind = systemsBehind(group, nodes, keepsData).filter(keepsData).flat();
@@ -69,8 +70,17 @@ export function keepsData(members: readonly Node[]): boolean {
   return members[0]?.program.contents !== undefined;
 }
 
-function membersOf(group: string | undefined, nodes: readonly Node[]): Node[] {
-  return nodes.filter(({ isReplica, spec }) => isReplica && (group === undefined || spec.group === group));
+/** The replicas of each run by system, so that a query about one system does not scan all nodes. */
+const replicasBySystem = new WeakMap<readonly Node[], ReadonlyMap<string | undefined, readonly Node[]>>();
+
+function membersOf(group: string | undefined, nodes: readonly Node[]): readonly Node[] {
+  if (group === undefined) return nodes.filter(({ isReplica }) => isReplica);
+  if (!replicasBySystem.has(nodes))
+    replicasBySystem.set(
+      nodes,
+      groupBy(membersOf(undefined, nodes), ({ spec }) => spec.group),
+    );
+  return replicasBySystem.get(nodes)!.get(group) ?? [];
 }
 
 /** Each once, the nearest first; no further than those at which it ends. */
@@ -80,16 +90,11 @@ function systemsBehind(
   isEnd: (members: readonly Node[]) => boolean,
   follows: (call: SystemCall) => boolean = () => true,
 ): readonly (readonly Node[])[] {
-  const replicas = new Map<string | undefined, Node[]>();
-  for (const node of membersOf(undefined, nodes)) {
-    if (!replicas.has(node.spec.group)) replicas.set(node.spec.group, []);
-    replicas.get(node.spec.group)!.push(node);
-  }
   const found = new Map<string | undefined, readonly Node[]>([[group, membersOf(group, nodes)]]);
   for (const [name, members] of found) {
     if (members[0] === undefined || (name !== group && isEnd(members))) continue;
     for (const { system } of callsOf(members[0]).filter(follows))
-      if (!found.has(system)) found.set(system, replicas.get(system) ?? []);
+      if (!found.has(system)) found.set(system, membersOf(system, nodes));
   }
   found.delete(group);
   return Array.from(found.values());

@@ -1,3 +1,4 @@
+import { groupBy } from "../base/index.ts";
 import type { NodeId, Program } from "../cluster/index.ts";
 import type { ScenarioDocument } from "./document-schema.ts";
 import type { Path } from "./place-of-path.ts";
@@ -72,9 +73,20 @@ export function clientGroupsOf({ workload, clients = {} }: Described): readonly 
   return [...short, ...groups];
 }
 
+/** Each list of client groups by the system that they call. Callers query one list for every system. */
+const groupsByTarget = new WeakMap<
+  readonly ClientGroup[],
+  ReadonlyMap<string | undefined, readonly ClientGroup[]>
+>();
+
 /** The clients that ask a system. */
 export function callersOf(system: System, groups: readonly ClientGroup[]): readonly ClientGroup[] {
-  return groups.filter(({ calls }) => calls === system.name);
+  if (!groupsByTarget.has(groups))
+    groupsByTarget.set(
+      groups,
+      groupBy(groups, ({ calls }) => calls),
+    );
+  return groupsByTarget.get(groups)!.get(system.name) ?? [];
 }
 
 /** Calls between named systems and groups of clients, by their names, each once. */
@@ -91,10 +103,12 @@ export function callsBetween(document: Described): readonly { readonly from: str
   });
 }
 
-/** Ids of some replicas by name, given the names of all. */
-export function idsOf(names: readonly string[], replicas: readonly string[]): ReadonlyMap<string, NodeId> {
+/** Returns a function that gives the IDs of some replicas by name, given the names of all. */
+export function idLookup(
+  replicas: readonly string[],
+): (names: readonly string[]) => ReadonlyMap<string, NodeId> {
   const ids = new Map(replicas.map((name, id) => [name, id] as const));
-  return new Map(names.map((name) => [name, ids.get(name)!] as const));
+  return (names) => new Map(names.map((name) => [name, ids.get(name)!] as const));
 }
 
 function toSystem(name: string | undefined, path: Path, settings: ClusterSettings): System {

@@ -52,7 +52,7 @@ function whyIncomplete(view: RunView): string | undefined {
 }
 
 /** Returns the replicas that store the data of the view's clients. */
-function storesOfClients({ cluster, clients }: RunView): Node[] {
+function storesOfClients({ cluster, clients }: RunView): readonly Node[] {
   if (clients === undefined) return calledReplicas(cluster);
   const fronts = new Set(Array.from(clients, (id) => cluster.nodes[id]!.spec.calls));
   return [...new Set(Array.from(fronts).flatMap((front) => dataOf(front, cluster)))];

@@ -359,11 +359,12 @@ function linkWords({ fault, entries, nodes }: Disturbance, cluster: Cluster): st
 
 /** Returns the names of some nodes, or the name of their group if they are all of its several nodes. */
 function namesOf(ids: readonly number[], { nodes }: Cluster): string[] {
+  if (ids.length <= 1) return ids.map((id) => nodes[id]!.name);
   const named = new Set(ids);
   const partial = new Set(nodes.filter(({ id }) => !named.has(id)).map(({ spec }) => spec.group));
   const names = ids.map((id) => {
     const { name, spec } = nodes[id]!;
-    return ids.length > 1 && !partial.has(spec.group) ? (spec.group ?? name) : name;
+    return partial.has(spec.group) ? name : (spec.group ?? name);
   });
   return Array.from(new Set(names));
 }
