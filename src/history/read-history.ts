@@ -169,8 +169,16 @@ function readEntryFile(
   options: ReadHistoryOptions,
 ): Result<Recording, InputError[]> {
   const format = isEntryFormat(options.format) ? options.format : detectFormat(text, fileName);
-  return toRecording(readEntries([text], fileName, format), format, fileName, options);
+  const read = readEntries([text], fileName, format);
+  if (read.entries.length === 0 && CUT_EXPORT_HEADER.test(text)) {
+    const problem = "the file is truncated: it ends inside the header of a Lightcone export";
+    return err([errorAt(createPlaces(fileName, text), text.length, problem)]);
+  }
+  return toRecording(read, format, fileName, options);
 }
+
+/** A Jepsen export starts with a title and the saved run. Both are comments, so EDN accepts a file that ends inside them. */
+const CUT_EXPORT_HEADER = /^;[^\n]*\n; lightcone\.run=[^\n]*$/;
 
 function toRecording(
   read: Entries,

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { valuesOf } from "../../../src/base/index.ts";
-import { writeJsonLines } from "../../../src/history/index.ts";
+import { readHistory, writeJsonLines } from "../../../src/history/index.ts";
 import { isTraceTruncated, readTraceFile } from "../../../src/session/exports/index.ts";
 import { exportText, factsOf } from "./facts-of.ts";
 import { savedRun } from "./saved-runs.ts";
@@ -75,6 +75,14 @@ describe("a trace that Lightcone wrote", () => {
     expect(problemOf(text)).toMatch(/^the data that reopen this run are damaged: /);
     const newer = exportText("perfetto", facts).replace('\\"version\\":1', '\\"version\\":9');
     expect(problemOf(newer)).toContain("version 9");
+  });
+
+  it("is reported as truncated, not as an empty history, if it ends inside its header", () => {
+    const [title, saved] = exportText("jepsen", facts).split("\n");
+    expect(readHistory(`${title}\n${saved}\n`, "a.jepsen")).toEqual({ ok: true, value: [] });
+    expect(readHistory(`${title}\n${saved!.slice(0, 100)}`, "a.jepsen")).toMatchObject({
+      error: [{ line: 2, column: 101, problem: expect.stringMatching(/^the file is truncated/) }],
+    });
   });
 
   it("as CSV says that CSV has no room for it", () => {
