@@ -16,6 +16,7 @@ export function findLeader(state: QueueState, index: number, hint: NodeId | unde
   // Prefetched deliveries fail together and count as one failure.
   if (consumer.isSuspended || hint === consumer.node) return;
   consumer.node = hint ?? nodeAfter(state, consumer.node, ctx);
+  if (hint !== undefined && hint !== consumer.leader?.node) consumer.isLeaderReplaced = true;
   consumer.pendingHeartbeats = 0;
   const misses = consumer.misses++;
   if (hint !== undefined && misses === 0) return;
@@ -51,11 +52,12 @@ export function onStoreHeartbeat(
     // A new term can lose responses even if the leader stays, as when a chain loses its tail.
     if (from !== consumer.node || term !== (leader?.term ?? term)) {
       // A leader that redirected the queue and has not changed is no failover, so the deliveries keep their prefetch slots.
-      // Without misses, another node may have led in between: a Redis primary that was replaced restarts with its old term.
-      if (from === leader?.node && term === leader.term && consumer.misses > 0) consumer.node = from;
+      // The term alone does not show this: a Redis primary that was replaced restarts with its old term.
+      if (from === leader?.node && term === leader.term && !consumer.isLeaderReplaced) consumer.node = from;
       else switchTo(state, from);
     }
     consumer.leader = { node: from, term };
+    consumer.isLeaderReplaced = false;
   }
   if (consumer.isDoubted && from === consumer.node) trust(state, 0, ctx);
 }

@@ -226,7 +226,10 @@ function describe(state: QueueState, names: NodeNames): NodeDescription {
       ...consumers
         .filter(({ isSuspended }) => isSuspended)
         .slice(0, 8)
-        .map(({ node }) => [names(node), "gives no answer"] as const),
+        .map(
+          ({ node, isDoubted }) =>
+            [names(node), isDoubted ? "suspected unavailable" : "next to try after a backoff"] as const,
+        ),
     ],
   };
 }

@@ -170,6 +170,11 @@ export interface Consumer {
   misses: number;
   /** For a store with roles: the leader with the highest term that has responded to a heartbeat. */
   leader: { readonly node: NodeId; readonly term: number } | undefined;
+  /**
+   * True if the queue has followed a hint that names another leader since a heartbeat last confirmed `leader`. A successful
+   * delivery to another node is no such evidence, because the nodes of a chain forward writes to the head.
+   */
+  isLeaderReplaced: boolean;
   /** True once the store has redirected a delivery, which shows that not every node accepts writes. */
   hasRedirected: boolean;
   /** The number of heartbeats for slow deliveries since `node` last responded to one. */
@@ -238,6 +243,7 @@ function createConsumer(node: NodeId): Consumer {
     withheld: 0,
     misses: 0,
     leader: undefined,
+    isLeaderReplaced: false,
     hasRedirected: false,
     pendingHeartbeats: 0,
   };

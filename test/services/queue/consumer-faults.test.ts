@@ -1,7 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { protocols } from "../../../src/protocols/index.ts";
-import { parseScenario } from "../../../src/scenario/index.ts";
+import { createRun, parseScenario } from "../../../src/scenario/index.ts";
 import { services } from "../../../src/services/index.ts";
+import { queue } from "../../../src/services/queue/queue.ts";
+import type { QueueState } from "../../../src/services/queue/state.ts";
 import { open, resultOf } from "../../scenario/open.ts";
 
 const programs = { ...protocols, ...services };
@@ -204,6 +206,23 @@ it.each(["crash", "isolate"])("gives up only one message of a chain after a %s o
   expect(Object.values(metrics)).toEqual([1, 98]);
 });
 
+it.each([2, 4])(
+  "keeps to a prefetch limit of %i after a chain has forwarded writes to its head",
+  (prefetch) => {
+    // After a redirect, the queue delivers to another node, which forwards the writes. Their success is no sign of a failover.
+    const source = scenarioOf(
+      systemOf("chain"),
+      "{ at: 3350ms, crash: w1, for: 10s }",
+      `{ program: queue, calls: w, prefetch: ${prefetch}, deliveries: 1, lease: 15s }`,
+    ).replace(
+      /metrics: .*/,
+      "metrics: [dead letters of q, messages processed of q]\nnetwork: { latency: 100ms }",
+    );
+    // Each prefetch slot loses one message to the crashed master.
+    expect(Object.values(resultOf(open(source)).metrics)).toEqual([prefetch, 99 - prefetch]);
+  },
+);
+
 it("returns to a former Redis primary that restarts with its old term", () => {
   // Sentinel promotes w2 and demotes w1 by 16 s. The queue follows a redirect, so its last heartbeat still shows w1 in term 0.
   // Then everything crashes, and only w1 returns: as the primary in term 0, because Redis persists nothing.
@@ -224,4 +243,17 @@ metrics: [messages processed of q to 25s, messages processed of q]
 run: { until: 40s }`;
   // Of 249 messages, only the one that was sent to w2 waits for its lease.
   expect(Object.values(resultOf(open(source)).metrics)).toEqual([248, 249]);
+});
+
+it.each([
+  // The first message arrives before the first election.
+  ["next to try after a backoff", "raft", "", 110_000],
+  ["suspected unavailable", "single-node", "{ at: 3050ms, crash: w }", 6_000_000],
+])("describes a suspended consumer as %s", (text, program, fault, untilUs) => {
+  const run = createRun(
+    open(scenarioOf(systemOf(program), fault, "{ program: queue, calls: w, lease: 2s }")),
+  );
+  run.advance({ untilUs });
+  const { rows } = queue.describe(run.cluster.nodes[0]!.state as QueueState, () => "consumer", untilUs);
+  expect(rows.at(-1)).toEqual(["consumer", text]);
 });
