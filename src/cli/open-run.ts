@@ -26,7 +26,7 @@ export function addRunFlags(command: Command, time: string): Command {
     .addOption(settingsOption())
     .option(
       "--until <time>",
-      "end the run at this virtual time, such as 5s; claims about later times are unknown",
+      "end the run early, at this virtual time; claims about later times are unknown. To extend it, use --set run.until=TIME",
     )
     .option("--time <duration>", time);
 }

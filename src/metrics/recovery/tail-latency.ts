@@ -216,8 +216,8 @@ function describeTail(
   // If most requests are slow, a high percentile would show the few that always are.
   const quoted = fraction > 0.5 ? 50 : percent;
   const format = (some: readonly LatencySample[]): string =>
-    formatTime(tailLatencyUs(some, (100 - quoted) / 100));
-  return `${formatPercent(fraction, 1)} of the ${label} that succeeded ${formatSpan(fromUs, toUs)} are slow: the p${quoted} latency is about ${format(samples)}, ${compare(format(reference))}`;
+    `about ${formatTime(tailLatencyUs(some, (100 - quoted) / 100))}`;
+  return `${formatPercent(fraction, 1)} of the ${label} that succeeded ${formatSpan(fromUs, toUs)} are slow: the p${quoted} latency is ${format(samples)}, ${compare(format(reference))}`;
 }
 
 /** Returns the latency that a fraction of the requests exceeds, µs; 0 without samples. */

@@ -15,7 +15,7 @@ describe("a slow minority", () => {
     ["replica", "s: { replicas: 10, slots: 20, work: 10ms }", "at: 10s, slow-node: s1, factor: 6"],
   ])("is no recovery if one %s of ten stays slow", (_, services, fault) => {
     expect(verdictOf(services, TEN, `{ ${fault} }`, 30)).toMatch(
-      /^No recovery within 20 s: .* p99 latency is about 62 ms, up from 12 ms for those completed from \S+ s to \S+ s$/,
+      /^No recovery within 20 s: .* p99 latency is about 62 ms, up from about 12 ms for those completed from \S+ s to \S+ s$/,
     );
   });
 
@@ -36,7 +36,7 @@ describe("a slow minority", () => {
 
   it("is compared with a control run if the load has changed too", () => {
     expect(verdictOf(SERVICE, TEN, `{ ${SLOW_LINK} }, { at: 12s, load: p, to: 60/s }`, 20)).toMatch(
-      /^Recovery inconclusive.* p99 latency is about 62 ms, against 12 ms without the faults/,
+      /^Recovery inconclusive.* p99 latency is about 62 ms, against about 12 ms without the faults/,
     );
   });
 });

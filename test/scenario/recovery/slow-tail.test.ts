@@ -143,7 +143,7 @@ run: { until: 40s }`;
     const services = 's: { slots: 500, work: "mix(99% 10ms, 1% 5s)" }';
     // Each latency includes 2 ms in the network.
     expect(recoveryTimeUs(services, `rate: 50/s, ${READS}`, fault, 1, 120)).toContain(
-      "the p50 latency is about 102 ms, against 12 ms",
+      "the p50 latency is about 102 ms, against about 12 ms",
     );
   });
 
