@@ -352,12 +352,12 @@ export class Network {
     }
     if (link.current !== undefined) return link.current;
     let current = link;
-    for (const condition of this.conditions) {
-      if (!hasLink(condition.links, from, to)) continue;
-      if (this.unusedConditions.size > 0 && canAffect(condition, link.spec))
-        this.unusedConditions.delete(condition.id);
-      current = variantOf(current, condition);
-    }
+    for (const condition of this.conditions)
+      if (hasLink(condition.links, from, to)) current = variantOf(current, condition);
+    if (this.unusedConditions.size > 0)
+      for (const condition of this.conditions)
+        if (hasLink(condition.links, from, to) && canAffect(condition, current))
+          this.unusedConditions.delete(condition.id);
     if (!link.isShared) link.current = current;
     return current;
   }
@@ -431,10 +431,10 @@ function variantOf(link: Link, condition: Condition): Link {
   return variant;
 }
 
-function canAffect(
-  { kind, probability, addUs }: Condition,
-  { connections, latency, latencyOf }: LinkSpec,
-): boolean {
+function canAffect({ kind, probability, addUs }: Condition, { spec, blocked }: Link): boolean {
+  const { connections, latency, latencyOf, fifo } = spec;
+  // A blocked link drops the message anyway, unless a connection resends it or later messages wait for it.
+  if (blocked && connections === undefined && !fifo) return kind === "partition" || kind === "cut";
   if (kind === "slow") return addUs !== 0 || latencyOf !== undefined || meanUs(latency) > 0;
   return probability !== 0 && (kind !== "duplicate" || connections === undefined);
 }

@@ -341,7 +341,7 @@ export class JobRunner {
     while (run.advance({ maxEvents: Infinity }) === "running");
     const result = run.result({ isObjective: job.isSearch === true });
     const missedFault =
-      result.budget === undefined ? firstMissedEntry(scenario, result.missedFaults) : undefined;
+      result.budget === undefined ? firstMissedEntry(run.cluster, result.missedFaults) : undefined;
     return { ...result, missedFault };
   }
 

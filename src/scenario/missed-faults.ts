@@ -2,6 +2,7 @@ import { groupBy, valuesOf } from "../base/index.ts";
 import { describeFault, type Cluster } from "../cluster/index.ts";
 import { lineOf } from "./fault-lines.ts";
 import { toFault } from "./fault-plan.ts";
+import { disturbancesOf } from "./metrics/disturbances.ts";
 import { missedReasons } from "./metrics/missed-faults.ts";
 import { planOf } from "./plan.ts";
 import type { Scenario } from "./scenario.ts";
@@ -24,7 +25,7 @@ export interface MissedFault {
 
 /** The first entry of `faults` that had no effect at any time in a run. */
 export interface MissedEntry extends Pick<MissedFault, "text" | "why"> {
-  /** True if the same holds for every entry, and there is no nemesis. */
+  /** True if no other fault had an effect either. A repair, such as `resume`, is part of the fault that it ends. */
   readonly areAllMissed: boolean;
 }
 
@@ -79,13 +80,10 @@ export function missedFaults(scenario: Scenario, seed: string, cluster: Cluster)
 }
 
 /** Reduces the `missedFaults` of a finished run to a constant size. Returns undefined if every entry had an effect at least once. */
-export function firstMissedEntry(
-  { document: { faults, nemesis } }: Scenario,
-  missed: readonly MissedFault[],
-): MissedEntry | undefined {
-  const entries = missed.filter(({ isPartial }) => !isPartial);
-  if (entries.length === 0) return undefined;
-  const { text, why } = entries[0]!;
-  const active = faults.filter(({ muted }) => !muted);
-  return { text, why, areAllMissed: entries.length === active.length && nemesis === undefined };
+export function firstMissedEntry(cluster: Cluster, missed: readonly MissedFault[]): MissedEntry | undefined {
+  const first = missed.find(({ isPartial }) => !isPartial);
+  if (first === undefined) return undefined;
+  const { text, why } = first;
+  const faults = disturbancesOf(cluster, cluster.spec.untilUs).filter(({ id }) => id !== undefined);
+  return { text, why, areAllMissed: faults.every(({ hadEffect }) => !hadEffect) };
 }

@@ -52,6 +52,11 @@ it.each([
   expect(warningsOf(rowsOf(lines))).toEqual([]);
 });
 
+it("counts a repair as part of the fault that it ends", () => {
+  const rows = rowsOf("faults: [{ at: 1ms, cut: [n1, n2] }, { at: 2ms, heal: all }]");
+  expect(warningsOf(rows)).toEqual([expect.stringContaining("no fault had an effect in 2 of 2 runs")]);
+});
+
 it("leaves out runs that stopped early", () => {
   const rows = rowsOf(`faults: [${EARLY}]`, [["run.budget.events", ["10", "100000"]]]);
   expect(warningsOf(rows)).toEqual([expect.stringContaining("in 2 of 2 runs")]);

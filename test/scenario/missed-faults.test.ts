@@ -300,3 +300,16 @@ it("attributes equal faults at the same time to their own entries", () => {
     [7, 1],
   ]);
 });
+
+it.each(["lossy: [c1, [n1, n2, n3]], probability: 50%", "slow: [c1, [n1, n2, n3]], add: 100ms"])(
+  "reports a link fault only if a partition hides it throughout: %s",
+  (fault) => {
+    const lines = (duration: string) =>
+      missed(
+        "{ at: 1s, partition: [[c1], [n1], [n2], [n3]], for: 1s }",
+        `{ at: 1200ms, ${fault}, for: ${duration} }`,
+      ).map(([line]) => line);
+    expect(lines("500ms")).toEqual([7]);
+    expect(lines("1500ms")).toEqual([]);
+  },
+);
