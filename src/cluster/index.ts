@@ -9,7 +9,7 @@ export {
   type MicroOperation,
   type Value,
 } from "../history/index.ts";
-export type { Distribution } from "../kernel/index.ts";
+export { meanUs, type Distribution } from "../kernel/index.ts";
 export * from "./clock.ts";
 export * from "./cluster.ts";
 export { willBeDropped, type ConnectionSpec } from "./connection-table.ts";

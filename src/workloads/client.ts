@@ -1,4 +1,3 @@
-import { meanUs } from "../kernel/index.ts";
 import { countBetween, DenseMap, PersistentMap, rateAt, waitFor, type RateCurve } from "../base/index.ts";
 import {
   addCall,
@@ -33,6 +32,7 @@ import {
 import {
   CLIENT_MESSAGES,
   describeOperation,
+  meanUs,
   type ClientReply,
   type ClientRequest,
   type Context,
