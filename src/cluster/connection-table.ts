@@ -29,7 +29,7 @@ export interface ConnectionEnd {
   lastArrivalUs: number;
   /** Packets that arrive before this time wait for it, µs: one before them was lost, and is sent again then. */
   resendUs: number;
-  /** Times that the way was found cut since the last packet got through. */
+  /** Consecutive failed transmissions since the last packet got through. */
   resends: number;
 }
 

@@ -15,16 +15,21 @@ import { EventKind } from "./event-kind.ts";
 import { recordFate } from "./message-fate.ts";
 import { DropReason } from "./network.ts";
 import type { Message, NodeId } from "./program.ts";
-import { resendAfterUs } from "./retransmission.ts";
 
 /**
  * Messages over connections: in order, each once, and late rather than lost.
  *
  * Left out: the round trip in which a connection is set up, windows and congestion control, acknowledgements as packets of
  * their own. Nothing passes either way while one way is cut, since no acknowledgement does.
+ *
+ * Each direction has one retransmission timer (RFC 6298). A retransmission carries all packets that wait, and succeeds or fails
+ * according to the state of the link at that time.
  */
 
 export { closeAll, hearOfDisconnect } from "./disconnects.ts";
+
+/** Doublings of the retransmission timeout: from 200 ms to 102 s. Linux stops at 120 s (`TCP_RTO_MAX`). */
+const MAX_DOUBLINGS = 9;
 
 /** False before `loadConnections`, which never happens here: the page's engine begins with `connections.on-demand.ts`. */
 export const hasConnections = (): boolean => true;
@@ -45,7 +50,7 @@ export const connectionAssumptions = (): readonly string[] => [
 export function sendConnected(
   cluster: Cluster,
   table: ConnectionTable,
-  { silenceUs, resendUs }: ConnectionSpec,
+  { silenceUs }: ConnectionSpec,
   from: NodeId,
   to: NodeId,
   tag: number,
@@ -55,9 +60,10 @@ export function sendConnected(
   const { queue, current } = cluster.kernel;
   const connection = table.at(from, to) ?? table.dial(from, to);
   const end = endOf(connection, from);
-  const delayUs = cluster.network.packetDelayUs(from, to, queue.nowUs, message.kind, sizeBytes, resendUs);
+  const extra = extraOf(connection) | cluster.network.drawPacketDrop(from, to);
+  const delayUs = cluster.network.packetDelayUs(from, to, queue.nowUs, message.kind, sizeBytes);
   const arrivalUs = arriveInOrder(end, queue.nowUs + delayUs);
-  queue.schedule(arrivalUs, EventKind.deliver, to, from, tag, extraOf(connection), current, message);
+  queue.schedule(arrivalUs, EventKind.deliver, to, from, tag, extra, current, message);
   cluster.observer?.onSend(queue.nowUs, from, to);
   end.lastCause = current;
   if (end.unanswered++ > 0) return;
@@ -128,23 +134,27 @@ function isAccepted(cluster: Cluster, table: ConnectionTable, packet: Popped): b
 
 /** Whether nothing passes between two nodes now: a packet without its acknowledgement does not count. */
 function isCut({ network }: Cluster, one: NodeId, other: NodeId): boolean {
-  return network.conditions.length > 0 && (network.isBlocked(one, other) || network.isBlocked(other, one));
+  return network.dropsEverything(one, other) || network.dropsEverything(other, one);
 }
 
 /** Puts a packet back that did not get through, or that comes after one that did not. */
 function hasToWait(cluster: Cluster, connection: Connection, packet: Popped): boolean {
   const { node: to, peer: from, extra } = packet;
-  const { nowUs } = cluster;
+  const { nowUs, network } = cluster;
   const end = endOf(connection, from);
-  const isLost = reasonIn(extra) === DropReason.fault;
   if (end.resendUs <= nowUs) {
+    // The loss of a first transmission was drawn when it was sent; that of a retransmission is drawn now.
+    const isLost =
+      reasonIn(extra) !== DropReason.none ||
+      (end.resends > 0 && network.drawPacketDrop(from, to) !== DropReason.none);
     if (!isLost && !isCut(cluster, from, to)) {
       end.resends = 0;
       return false;
     }
-    const { resendUs } = cluster.network.connectionOf(from, to)!;
-    end.resendUs = nowUs + resendAfterUs(resendUs, end.resends++);
-    cluster.network.hasRetransmitted = true;
+    const { resendUs } = network.connectionOf(from, to)!;
+    // RFC 6298, section 5.5: the timeout doubles after each failure.
+    end.resendUs = nowUs + resendUs * (1 << Math.min(end.resends++, MAX_DOUBLINGS));
+    network.hasRetransmitted = true;
   }
   putBack(cluster, packet, end.resendUs);
   return true;
@@ -163,7 +173,9 @@ function putBack(cluster: Cluster, packet: Popped, timeUs: number): void {
 function hearOfCloseFirst(cluster: Cluster, old: Connection, packet: Popped): false {
   const { queue } = cluster.kernel;
   const rank = queue.sequence[packet.slot]!;
-  endOf(old, packet.peer).resendUs = 0;
+  const end = endOf(old, packet.peer);
+  end.resendUs = 0;
+  end.resends = 0;
   putBack(cluster, packet, queue.nowUs);
   queue.scheduleRanked(queue.nowUs, rank - 0.5, {
     ...packet,

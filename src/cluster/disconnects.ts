@@ -43,11 +43,10 @@ export function tellPeer(
   end.isTold = true;
   const { network } = cluster;
   const { queue } = cluster.kernel;
-  const { resendUs } = network.connectionOf(from, end.node)!;
-  const delayUs = network.packetDelayUs(from, end.node, queue.nowUs, "", 0, resendUs);
+  const extra = extraOf(connection) | network.drawPacketDrop(from, end.node);
+  const delayUs = network.packetDelayUs(from, end.node, queue.nowUs, "", 0);
   const arrivalUs = arriveInOrder(endOf(connection, from), queue.nowUs + delayUs);
   const tag = cluster.tags.ofReason(reason);
-  const extra = extraOf(connection);
   queue.schedule(arrivalUs, EventKind.disconnect, end.node, from, tag, extra, cause, undefined);
 }
 

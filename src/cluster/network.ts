@@ -12,7 +12,6 @@ import {
 import type { ConnectionSpec } from "./connection-table.ts";
 import { hasLink, linksAcross, type LinkSet } from "./link-set.ts";
 import type { NodeId } from "./program.ts";
-import { lossDelayUs } from "./retransmission.ts";
 
 /** A link's behaviour without faults. */
 export interface LinkSpec {
@@ -197,26 +196,23 @@ export class Network {
     return from === to ? undefined : this.#linkOf(from, to).spec.connections;
   }
 
-  /**
-   * The delay of a packet of a connection. A packet that is lost is sent again after `resendUs`, and never duplicated; it waits
-   * for the wire, however many wait before it.
-   */
-  packetDelayUs(
-    from: NodeId,
-    to: NodeId,
-    nowUs: number,
-    kind: string,
-    sizeBytes: number,
-    resendUs: number,
-  ): number {
+  /** Returns the delay of a connection's packet. The packet is never duplicated, and waits for the wire however long the queue is. */
+  packetDelayUs(from: NodeId, to: NodeId, nowUs: number, kind: string, sizeBytes: number): number {
     const link = this.#linkOf(from, to);
     const { spec } = link;
-    const chance = (link.chance ??= this.#streams.get(`chance:${link.name}`));
-    const lostUs = link.loss > 0 ? lossDelayUs(resendUs, link.loss, chance()) : 0;
     const wireUs = this.#getOntoWire(spec, from * this.#names.length + to, nowUs, sizeBytes);
-    const travelUs = this.#travel(link, spec.latencyOf?.[kind] ?? spec.latency, chance);
-    if (link.blocked || lostUs > 0) this.hasRetransmitted = true;
-    return (link.blocked ? Math.max(lostUs, resendUs) : lostUs) + wireUs + travelUs;
+    return wireUs + this.#travel(link, spec.latencyOf?.[kind] ?? spec.latency, this.#chanceOf(link));
+  }
+
+  /** Decides whether the link, in its current state, drops one transmission of a connection's packet. Returns a `DropReason`. */
+  drawPacketDrop(from: NodeId, to: NodeId): number {
+    return this.#drawDrop(this.#linkOf(from, to));
+  }
+
+  /** Whether the link is blocked or has 100% loss now. The faults on the link count as having had an effect. */
+  dropsEverything(from: NodeId, to: NodeId): boolean {
+    const link = this.#linkOf(from, to);
+    return link.blocked || link.loss === 1;
   }
 
   /** Whether a partition, a cut or total loss separates two nodes now. Unlike `isBlocked`, it does not count as traffic that met the fault. */
@@ -283,14 +279,23 @@ export class Network {
   #routeWithCare(link: Link, pair: number, nowUs: number, kind: string, sizeBytes: number): void {
     const { spec } = link;
     const latency = spec.latencyOf?.[kind] ?? spec.latency;
-    const chance = (link.chance ??= this.#streams.get(`chance:${link.name}`));
-    this.dropReason = link.blocked ? DropReason.cut : DropReason.none;
-    if (link.loss > 0 && chance() < link.loss && this.dropReason === DropReason.none)
-      this.dropReason = DropReason.loss;
+    const chance = this.#chanceOf(link);
+    this.dropReason = this.#drawDrop(link);
     const wireUs = this.#serialise(spec, pair, nowUs, sizeBytes);
     this.delayUs = this.#inOrder(spec, pair, nowUs, wireUs + this.#travel(link, latency, chance));
     if (link.duplicate === 0 || chance() >= link.duplicate) return;
     this.copyDelayUs = this.#inOrder(spec, pair, nowUs, wireUs + this.#travel(link, latency, chance));
+  }
+
+  #chanceOf(link: Link): RandomStream {
+    return (link.chance ??= this.#streams.get(`chance:${link.name}`));
+  }
+
+  /** Returns a `DropReason`. A blocked link draws too, so that later draws do not shift. */
+  #drawDrop(link: Link): number {
+    const isLost = link.loss > 0 && this.#chanceOf(link)() < link.loss;
+    if (link.blocked) return DropReason.cut;
+    return isLost ? DropReason.loss : DropReason.none;
   }
 
   /** The delay, prolonged on a link in order until whatever was sent before has arrived. */

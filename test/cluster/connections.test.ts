@@ -144,10 +144,67 @@ describe("a connection", () => {
     expect(stateOf(cluster, 1).heard.slice(2, 7)).toEqual([
       "3 at 31",
       "4 at 61",
-      "5 at 71",
-      "6 at 71",
+      "5 at 61",
+      "6 at 61",
       "7 at 71",
     ]);
+  });
+});
+
+describe("retransmission", () => {
+  const patient = { connections: { ...connections, silenceUs: 3_600_000_000 } };
+  const forward = { from: ["n1"], to: ["n2"] };
+  const backward = { from: ["n2"], to: ["n1"] };
+
+  // Message 4 is due at 41 ms. The waits are 20, 40, 80 ms and so on, up to 512 × 20 ms.
+  it.each([
+    [10, 61],
+    [30, 101],
+    [70, 181],
+    [150, 341],
+    [21_000, 41 + 20 * (1023 + 512)],
+  ])("doubles its timeout: after a cut of %d ms, the message arrives at %d ms", (forMs, atMs) => {
+    const cluster = run([[35, { do: "cut", ...forward, forUs: forMs * 1000 }]], atMs + 1, patient);
+    expect(stateOf(cluster, 1).heard[3]).toBe(`4 at ${atMs}`);
+  });
+
+  it("treats 100% loss as a cut, in either direction", () => {
+    for (const links of [forward, backward])
+      for (const atMs of [35, 40.5])
+        for (const forUs of [200, 10_000, 30_000, 150_000]) {
+          const cut = run([[atMs, { do: "cut", ...links, forUs }]], 400);
+          const lossy = run([[atMs, { do: "lossy", ...links, probability: 1, forUs }]], 400);
+          for (const node of [0, 1]) expect(stateOf(lossy, node)).toEqual(stateOf(cut, node));
+        }
+  });
+
+  it("succeeds at the first attempt after a lossy fault has ended", () => {
+    const spec = specWith(
+      [[35, { do: "lossy", ...forward, probability: 0.8, forUs: 100_000 }]],
+      300,
+      patient,
+    );
+    for (let seed = 1; seed <= 50; seed++) {
+      const cluster = Cluster.create(spec, `${seed}`, "off");
+      cluster.run(Infinity);
+      // At worst, the message due at 71 ms fails at 71, 91 and 131 ms, and arrives at 211 ms.
+      expect(stateOf(cluster, 1).heard[20]).toBe("21 at 211");
+    }
+  });
+
+  it("loses each attempt with the probability of the link", () => {
+    const spec = specWith([], 75, { ...patient, loss: 0.5 });
+    const arrivals = Array.from({ length: 1000 }, (_, seed) => {
+      const cluster = Cluster.create(spec, `${seed}`, "off");
+      cluster.run(Infinity);
+      return stateOf(cluster, 1).heard[0];
+    });
+    // Geometric distribution, within ±0.05: at least three standard errors.
+    for (const [attempt, atMs] of [11, 31, 71].entries())
+      expect(arrivals.filter((text) => text === `1 at ${atMs}`).length / 1000).toBeCloseTo(
+        0.5 / 2 ** attempt,
+        1,
+      );
   });
 });
 
