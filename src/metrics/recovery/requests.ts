@@ -116,6 +116,9 @@ export function checkClientGroup(group: ClientGroupEvidence, evidence: RecoveryE
       ? blocked
       : { state: "normal", normalFromUs: Math.min(excess.completedUs, blocked.normalFromUs ?? Infinity) },
     ...checkAll((stream) => checkBaseline(stream, evidence)),
+    ...(excess === undefined && streams.some(({ baseline }) => baseline.succeeded < MIN_REQUESTS)
+      ? [checkStall(group, evidence)]
+      : []),
     ...(excess === undefined ? checkAll((stream) => checkHanging(stream, group, evidence)) : []),
     ...(excess === undefined && group.closedLoopClients > 0
       ? [checkClientTime(group, owner, streams, evidence)]
@@ -770,6 +773,34 @@ function checkLatency(
   return isPersistent ? { state: "degraded", description, isBetterIn } : { state: "unclear", description };
 }
 
+/**
+ * Finds the new requests that are slow while requests from before the end of the fault are still in flight, as on an ordered link.
+ * That coincidence is evidence enough, so it needs no baseline for each operation.
+ */
+function checkStall(group: ClientGroupEvidence, evidence: RecoveryEvidence): Finding {
+  const { faultStartUs, faultEndUs, endUs, isLasting } = evidence;
+  if (isLasting) return { state: "normal" };
+  const { byStart } = mergeSeries(Array.from(group.operations.values()));
+  const untilUs = maximum(byStart.lastEndUs.filter((_, row) => byStart.timesUs[row]! < faultEndUs));
+  const usualUs =
+    longestBeforeUs(byStart, faultStartUs) ||
+    maximum(byStart.longestUs.filter((_, row) => byStart.timesUs[row]! >= untilUs));
+  const limitUs = MIN_OVERDUE_US + MAX_LATENCY_FACTOR * usualUs;
+  const slowUntilUs = endOfSlowRequests(byStart, faultEndUs, untilUs, limitUs);
+  if (slowUntilUs === faultEndUs) return { state: "normal" };
+  // A part of the run can end during the stall, between two requests.
+  const isOngoing = untilUs > endUs && slowUntilUs > byStart.timesUs.at(-1)!;
+  const signal = `the latency of the requests${formatOwner(group)}`;
+  return { state: "normal", normalFromUs: isOngoing ? endUs : slowUntilUs, signal };
+}
+
+/** Returns the longest duration of the requests that completed by a time, µs; 0 if there are none. */
+function longestBeforeUs({ timesUs, lastEndUs, longestUs }: RequestBins, beforeUs: number): number {
+  return maximum(
+    longestUs.filter((_, row) => lastEndUs[row]! <= beforeUs && timesUs[row]! + REQUEST_BIN_US <= beforeUs),
+  );
+}
+
 /** Updates on their way to a replica count as a backlog even if nothing queues, so they do not explain a latency. */
 function withoutReplicationBacklogs(evidence: RecoveryEvidence): RecoveryEvidence {
   const systems = evidence.systems.map((one) => (one.isReplicated ? { ...one, backlog: [] } : one));
@@ -1029,13 +1060,7 @@ export function describeImpact(
     Array.from(operations.values(), ({ byStart }) => byStart),
   );
   let [fromUs, toUs, slowestUs] = [Infinity, 0, 0];
-  const baselinesUs = series.map(({ timesUs, lastEndUs, longestUs }) =>
-    lastEndUs.reduce(
-      (us, endUs, row) =>
-        endUs <= startUs && timesUs[row]! + REQUEST_BIN_US <= startUs ? Math.max(us, longestUs[row]!) : us,
-      0,
-    ),
-  );
+  const baselinesUs = series.map((bins) => longestBeforeUs(bins, startUs));
   const longestBaselineUs = maximum(baselinesUs);
   for (const [index, { timesUs, lastEndUs, longestUs, failed }] of series.entries()) {
     // A rare operation may not have occurred before the fault.
