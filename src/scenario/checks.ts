@@ -16,7 +16,7 @@ export interface CheckResult {
   /** `linearizable`, `raft/election-safety`. */
   readonly name: string;
   readonly verdict: CheckVerdict;
-  /** Given where the document expects a violation. */
+  /** Set if the scenario expects this check to fail. */
   readonly expected?: "invalid";
   /** Given for a self-check of the simulator that the scenario does not list by name. */
   readonly isSelfCheck?: true;

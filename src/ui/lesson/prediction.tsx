@@ -21,7 +21,7 @@ export function PredictionForm(): ReactNode {
   return isAsked ? <Question predict={predict} /> : <Announced predict={predict} />;
 }
 
-/** Before its moment a question could only be guessed at. */
+/** Announces a question without showing it, because the reader has not yet seen the events that it depends on. */
 function Announced({ predict }: { readonly predict: Prediction }): ReactNode {
   const hasText = useLesson((state) => state.status !== "none");
   return (

@@ -17,7 +17,7 @@ export interface Playhead {
   readonly direction: Direction;
   /** Virtual seconds per second. */
   readonly speed: number;
-  /** `auto` slows down where something happens. */
+  /** `auto` slows playback around notable events; `fixed` keeps a constant speed. */
   readonly pace: "auto" | "fixed";
   /** The run changed under the playhead: `event` is found again once the engine has come this far. */
   readonly isUnsettled: boolean;
