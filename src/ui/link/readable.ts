@@ -1,7 +1,7 @@
 import { err, ok, parseDuration, type Result } from "../../base/index.ts";
 import type { RunAddress } from "../route/route.ts";
 import type { Selection } from "../state/selection-store.ts";
-import { usualView, type KeptView, type LinkState, type Place } from "./link-state.ts";
+import { usualView, type KeptView, type Place } from "./link-state.ts";
 
 /**
  * Addresses that people can read and write: a scenario of the gallery, values of its parameters, and a moment. What has
@@ -20,40 +20,9 @@ export interface Known {
   readonly beginsAtStart?: boolean;
 }
 
-/** `last`: the event is the last one at its time, which need not be said. Undefined when a packed link is needed. */
-export function toReadable({ run, place }: LinkState, known: Known, isLast: boolean): RunAddress | undefined {
-  const { view, selection } = place;
-  const isUsual = restOf(view) === restOf(usualView);
-  const { compared, marks, filter } = place;
-  const isPlain = run.branches.length === 0 && [compared, marks, filter].every((one) => one === undefined);
-  if (!isUsual || !isPlain) return undefined;
-  const isSame = JSON.stringify(selection) === JSON.stringify(known.selection);
-  const isAtStart = place.event === -1 && place.timeUs === 0;
-  return {
-    name: known.name,
-    ...(run.seed === known.seed ? {} : { seed: run.seed }),
-    ...(run.set.length > 0 ? { set: run.set } : {}),
-    ...(isAtStart && known.beginsAtStart !== false ? {} : { at: timeWord(place.timeUs) }),
-    ...(isAtStart || isLast || place.event === undefined ? {} : { event: String(place.event) }),
-    ...(place.seenUs === undefined ? {} : { seen: timeWord(place.seenUs) }),
-    ...(isSame ? {} : { select: selectionWord(selection, known.nodes) }),
-    ...(view.tab === usualView.tab ? {} : { tab: view.tab }),
-    ...(view.models === undefined ? {} : { models: view.models }),
-    ...(view.path === undefined ? {} : { path: view.path }),
-    ...(view.hide === undefined ? {} : { hide: view.hide }),
-    ...(view.group === undefined ? {} : { class: view.group }),
-    ...(isAtStart ? {} : { v: versionOf(run.engine) }),
-  };
-}
-
 /** What a link says beyond the run and the place in it: for a path of lessons, or a class. */
 export function prepared(address: Partial<RunAddress>): Pick<KeptView, "path" | "hide" | "group"> {
   return { path: address.path, hide: address.hide, group: address.class };
-}
-
-/** The part of a view for which an address has no words. */
-function restOf(view: KeptView): string {
-  return JSON.stringify({ ...view, tab: "", models: undefined, ...prepared({}) });
 }
 
 /** Whether the address says more than which run to open. */
@@ -88,31 +57,10 @@ export function versionOf(engine: string): string {
   return engine.replace(/^lightcone\//, "");
 }
 
-function timeWord(us: number): string {
-  return `${us / 1e6}s`;
-}
-
 function timeOf(text: string): Result<number, string> {
   const us = parseDuration(text);
   if (us.ok && us.value >= 0) return us;
   return err(us.ok ? `"${text}" is before the start` : us.error.problem);
-}
-
-function selectionWord(selection: Selection, nodes: readonly string[]): string {
-  switch (selection.kind) {
-    case "none":
-      return "none";
-    case "node":
-      return nodes[selection.node] ?? "none";
-    case "group":
-      return `group.${selection.name}`;
-    case "link":
-      return `link.${nodes[selection.from]}.${nodes[selection.to]}`;
-    case "event":
-      return `event.${selection.event}`;
-    case "operation":
-      return `operation.${selection.index}`;
-  }
 }
 
 function selectionOf(word: string, nodes: readonly string[]): Selection | undefined {

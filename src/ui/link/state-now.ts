@@ -6,7 +6,7 @@ import { playheadNow } from "../state/playhead-store.ts";
 import { runNow } from "../state/run-store.ts";
 import type { LinkState } from "./link-state.ts";
 import { placeNow } from "./place.ts";
-import { toReadable } from "./readable.ts";
+import { toReadable } from "./to-readable.ts";
 import { linkHash } from "./write-link.ts";
 
 /** All that is open and where the reader is in it; undefined when nothing is, or while the page still moves. */

@@ -1,7 +1,8 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { LinkState, Place } from "../../../src/ui/link/link-state.ts";
-import { fromReadable, toReadable, versionOf, type Known } from "../../../src/ui/link/readable.ts";
+import { fromReadable, versionOf, type Known } from "../../../src/ui/link/readable.ts";
+import { toReadable } from "../../../src/ui/link/to-readable.ts";
 import { parseRoute, runHash } from "../../../src/ui/route/route.ts";
 
 const nodes = ["n1", "n2", "event", "c1"];
