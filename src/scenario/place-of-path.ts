@@ -64,13 +64,13 @@ export function withValueAt(data: unknown, path: Path, value: unknown): unknown 
   return { ...map, [part]: withValueAt(map[part], rest, value) };
 }
 
-/** `cluster.options.heartbeat`, `faults[0].at` → the path; undefined when it cannot be read as one. */
+/** Parses a path such as `cluster.options.heartbeat`, `faults[0].at` or `faults.0.at`; undefined if the text is not a path. */
 export function parsePath(text: string): Path | undefined {
   const path: (string | number)[] = [];
   for (const [index, part] of text.split(".").entries()) {
     const match = /^([^[\]]*)((?:\[\d+\])*)$/.exec(part);
     if (match === null || (match[1] === "" && (index > 0 || match[2] === ""))) return undefined;
-    if (match[1] !== "") path.push(match[1]!);
+    if (match[1] !== "") path.push(/^(0|[1-9]\d*)$/.test(match[1]!) ? Number(match[1]) : match[1]!);
     for (const [, digits] of match[2]!.matchAll(/\[(\d+)\]/g)) path.push(Number(digits));
   }
   return path;

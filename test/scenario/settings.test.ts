@@ -24,6 +24,10 @@ function told(set: readonly SettingText[]): string[] {
 }
 
 describe("settings", () => {
+  it("accept a list index after a dot, also for a key that the entry does not have yet", () => {
+    expect(open(SOURCE, [["faults.0.for", "50ms"]]).document.faults[0]).toMatchObject({ for: 50_000 });
+  });
+
   it("change what is there, what the format knows, and what parameters stand for", () => {
     const { document, replicaOptions, params } = open(SOURCE, [
       ["network.loss", "10%"],
