@@ -168,7 +168,7 @@ function timeToLeader(
       const waits = waitsOf(view);
       return waits.every(({ isOver }) => isOver) ? max(waits.map(({ us }) => us / 1000)) : null;
     },
-    bounds: rightCensored((view) => max(waitsOf(view).map(({ us }) => us)) ?? undefined),
+    ...rightCensored((view) => max(waitsOf(view).map(({ us }) => us)) ?? undefined),
   };
 }
 

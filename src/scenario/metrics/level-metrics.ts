@@ -37,9 +37,7 @@ export function timeUntil(level: string, says: string): Metric {
       const timeUs = resultOf(view, measure) ?? Infinity;
       return timeUs === Infinity ? null : (timeUs - view.fromUs) / 1000;
     },
-    bounds: rightCensored((view) =>
-      resultOf(view, measure) === null ? undefined : view.untilUs - view.fromUs,
-    ),
+    ...rightCensored((view) => (resultOf(view, measure) === null ? undefined : view.untilUs - view.fromUs)),
   };
 }
 

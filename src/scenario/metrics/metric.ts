@@ -1,4 +1,4 @@
-import { valueAt } from "../../base/index.ts";
+import { formatTime, valueAt } from "../../base/index.ts";
 import type { Cluster, NodeId, Note } from "../../cluster/index.ts";
 import type { Operation } from "../../history/index.ts";
 import type { Coverage, RunMetrics, Tally } from "../../metrics/index.ts";
@@ -72,17 +72,23 @@ export interface Bounds {
 }
 
 /**
- * Returns the `bounds` of a time until an event. If the event did not happen, the time is right-censored: at least the observed time.
+ * Returns the fields of a time until an event. If the event did not happen, the time is right-censored: at least the observed time.
  *
  * @param observedUs - Returns how long the event was awaited, µs; undefined if the metric does not apply to the run.
  */
 export function rightCensored(
   observedUs: (view: RunView) => number | undefined,
-): NonNullable<Metric["bounds"]> {
-  return (value, view) => {
-    const us = value === null ? observedUs(view) : undefined;
-    if (us === undefined || us < 0) return undefined;
-    return { low: us / 1000, high: Infinity, reason: "so a longer observation is needed" };
+): Required<Pick<Metric, "bounds" | "whyNone">> {
+  return {
+    bounds(value, view) {
+      const us = value === null ? observedUs(view) : undefined;
+      if (us === undefined || us < 0) return undefined;
+      return { low: us / 1000, high: Infinity, reason: "so a longer observation is needed" };
+    },
+    whyNone(view) {
+      const us = observedUs(view);
+      return us === undefined || us < 0 ? undefined : `did not happen within ${formatTime(us)}`;
+    },
   };
 }
 

@@ -60,7 +60,7 @@ export const objectiveMetrics: readonly Metric[] = [
       const delayUs = detectionDelayUs(name, view);
       return typeof delayUs !== "number" || delayUs < 0 ? null : delayUs / 1000;
     },
-    bounds: rightCensored((view) => {
+    ...rightCensored((view) => {
       // Any of the faults may yet trigger the alert, so only the time since the last one is certain.
       const last = faultsOf(view).at(-1);
       const sampledUs = valuesOf(view.cluster.samples.taken).at(-1)?.timeUs;

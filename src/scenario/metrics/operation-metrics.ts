@@ -96,7 +96,7 @@ export const operationMetrics: readonly Metric[] = [
       const lastUs = operations.reduce((last, { completeUs }) => Math.max(last, completeUs!), 0);
       return (lastUs - fromUs) / 1000;
     },
-    bounds: rightCensored((view) =>
+    ...rightCensored((view) =>
       view.operations.length === 0 ? undefined : (view.whole ?? view).untilUs - view.fromUs,
     ),
   },

@@ -125,7 +125,7 @@ export const recoveryMetrics: readonly Metric[] = [
       const recovery = recoveryOfView(view);
       if (recovery?.kind === "recovered")
         return recovery.coversLastFaultOnly ? undefined : boundsOfTime(recovery);
-      return rightCensored(() => degradedForUs(recovery))(value, view);
+      return rightCensored(() => degradedForUs(recovery)).bounds(value, view);
     },
   },
   {

@@ -31,6 +31,13 @@ claims: [{ say: The queue is short., expect: "metric(longest queue) < 20" }]`;
     expect(claims.map(({ verdict }) => verdict)).toEqual(["invalid"]);
   });
 
+  it("explains why a level that is never reached has no time", () => {
+    const name = "time until waiting >= 71 from 100ms";
+    const { metrics, whyUnknown } = resultOf(scenarioOf(paused("200ms"), [name]));
+    expect(metrics[name]).toBeNull();
+    expect(whyUnknown?.[name]).toBe("did not happen within 900 ms");
+  });
+
   it("is computed again in a branch that asks for another level", () => {
     const [one, other] = [20, 30].map((level) => ({
       scenario: scenarioOf(paused("200ms"), [`time until waiting >= ${level}`]),
