@@ -110,7 +110,7 @@ export function formatRecovery(recovery: Recovery): { readonly title: string; re
   if (recovery.kind === "inconclusive") return { title: "Recovery inconclusive", reason: recovery.reason };
   const { faultEndUs, faults } = recovery;
   const event = "origin" in recovery ? ` (${recovery.origin})` : "";
-  const origin = `${recovery.kind === "recovered" ? "counted" : "observed"} from ${formatInstant(faultEndUs)}${event}${faults > 1 ? ` in a run with ${faults} faults or changes` : ""}`;
+  const origin = `${recovery.kind === "recovered" ? "counted" : "observed"} from ${formatInstant(faultEndUs)}${event}${faults > 1 ? " in a run with several faults or changes" : ""}`;
   if (recovery.kind === "not-recovered")
     return {
       title: `No recovery within ${formatTime(recovery.withinUs)}`,

@@ -535,7 +535,7 @@ it("states the origin if a load change follows the fault", () => {
   const faults = "{ at: 5s, crash: s }, { at: 10s, load: p, to: 0/s, for: 5s }";
   expect(formatRecovery(recoveryOf("s: { work: 1ms }", clients, faults))).toEqual({
     title: "No recovery within 25 s",
-    reason: expect.stringMatching(/; observed from 15 s in a run with 2 faults or changes$/),
+    reason: expect.stringMatching(/; observed from 15 s in a run with several faults or changes$/),
   });
 });
 
