@@ -310,8 +310,8 @@ function countEntries({ history, observer }: Cluster): Record<EntryType, number>
   return counts;
 }
 
-/** Without writes, a consistency check passes trivially, so a recovery that took time is the more informative result. */
+/** Without writes, a consistency check passes trivially, so the recovery verdict is the more informative result. */
 function isReadOnlyRecovery(view: RunView, recovery: Recovery | undefined): boolean {
-  if (recovery?.kind !== "recovered" || recovery.recoveryTimeUs === 0) return false;
-  return view.operations.length > 0 && view.operations.every(({ f }) => f === "read");
+  const { operations } = view;
+  return recovery !== undefined && operations.length > 0 && operations.every(({ f }) => f === "read");
 }

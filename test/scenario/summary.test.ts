@@ -155,12 +155,13 @@ run: { until: 10s }`).summary;
   });
 
   it.each([
-    ["{ read: 100 }", /^Recovered after /],
-    ["{ read: 99, write: 1 }", /^Linearizable$/],
-  ])("leads with the recovery only if the check is vacuous: mix %s", (mix, title) => {
+    ["{ read: 100 }", "150/s", /^Recovered after /],
+    ["{ read: 100 }", "5/s", /^Recovered immediately$/],
+    ["{ read: 99, write: 1 }", "150/s", /^Linearizable$/],
+  ])("leads with the recovery only if the check is vacuous: mix %s at %s", (mix, rate, title) => {
     const { summary } = run(`cluster: { nodes: 1, program: single-node, cpu: 5ms }
 network: { latency: 1ms }
-workload: { clients: 10, rate: 150/s, mix: ${mix}, timeout: 300ms, retry: false }
+workload: { clients: 10, rate: ${rate}, mix: ${mix}, timeout: 300ms, retry: false }
 faults: [{ at: 5s, pause: n1, for: 1s }]
 run: { until: 20s }
 checks: [linearizable]`);
@@ -465,7 +466,7 @@ it("names at most five systems in a finding, including the one with the largest 
 
 it("leads with the recovery rather than a passed check if the concept is overload", () => {
   const text = `cluster: { nodes: 1, program: single-node, cpu: 2ms }
-workload: { clients: 5, rate: 100/s, mix: { read: 100 } }
+workload: { clients: 5, rate: 100/s, mix: { read: 90, write: 10 } }
 faults: [{ at: 2s, pause: n1, for: 100ms }]
 checks: [linearizable]
 run: { until: 6s }`;
