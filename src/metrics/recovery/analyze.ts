@@ -336,7 +336,10 @@ function analyzeSignals(evidence: RecoveryEvidence): Recovery {
   const abnormal = findings.filter(isAbnormal);
   if (abnormal.length === 0) return confirmRecovery(findings, evidence);
 
-  const pendingEvents = checkDraining("the number of pending events", evidence.pendingEvents, evidence);
+  const pendingEvents: Finding = {
+    ...checkDraining("the number of pending timers and messages", evidence.pendingEvents, evidence),
+    isHint: true,
+  };
   const inState = (...states: Finding["state"][]): Finding[] =>
     states.flatMap((wanted) => [...findings, pendingEvents].filter(({ state }) => state === wanted));
   const degraded = inState("degraded", "growing");
