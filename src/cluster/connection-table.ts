@@ -31,6 +31,8 @@ export interface ConnectionEnd {
   resendUs: number;
   /** Consecutive failed transmissions since the last packet got through. */
   resends: number;
+  /** The sum of the timeouts that followed those failures, µs. */
+  backoffUs: number;
 }
 
 /** A connection between two nodes: plain data. */
@@ -179,5 +181,6 @@ function createEnd(node: NodeId): ConnectionEnd {
     lastArrivalUs: 0,
     resendUs: 0,
     resends: 0,
+    backoffUs: 0,
   };
 }

@@ -23,7 +23,7 @@ import type { Message, NodeId } from "./program.ts";
  * their own. Nothing passes either way while one way is cut, since no acknowledgement does.
  *
  * Each direction has one retransmission timer (RFC 6298). A retransmission carries all packets that wait, and succeeds or fails
- * according to the state of the link at that time.
+ * according to the state of the link at that time, which also decides its delay.
  */
 
 export { closeAll, hearOfDisconnect } from "./disconnects.ts";
@@ -60,9 +60,10 @@ export function sendConnected(
   const { queue, current } = cluster.kernel;
   const connection = table.at(from, to) ?? table.dial(from, to);
   const end = endOf(connection, from);
-  const extra = extraOf(connection) | cluster.network.drawPacketDrop(from, to);
-  const delayUs = cluster.network.packetDelayUs(from, to, queue.nowUs, message.kind, sizeBytes);
-  const arrivalUs = arriveInOrder(end, queue.nowUs + delayUs);
+  const { network } = cluster;
+  network.routePacket(from, to, queue.nowUs, message.kind, sizeBytes);
+  const extra = extraOf(connection) | network.dropReason;
+  const arrivalUs = arriveInOrder(end, queue.nowUs + network.delayUs);
   queue.schedule(arrivalUs, EventKind.deliver, to, from, tag, extra, current, message);
   cluster.observer?.onSend(queue.nowUs, from, to);
   end.lastCause = current;
@@ -142,29 +143,42 @@ function hasToWait(cluster: Cluster, connection: Connection, packet: Popped): bo
   const { node: to, peer: from, extra } = packet;
   const { nowUs, network } = cluster;
   const end = endOf(connection, from);
-  if (end.resendUs <= nowUs) {
-    // The loss of a first transmission was drawn when it was sent; that of a retransmission is drawn now.
-    const isLost =
-      reasonIn(extra) !== DropReason.none ||
-      (end.resends > 0 && network.drawPacketDrop(from, to) !== DropReason.none);
-    if (!isLost && !isCut(cluster, from, to)) {
-      end.resends = 0;
-      return false;
-    }
-    const { resendUs } = network.connectionOf(from, to)!;
+  const sinceUs = cluster.kernel.queue.since[packet.slot]!;
+  // A dropped packet is part of the retransmission that got through, unless that left before it was sent, as it can on a slow link.
+  const isCarried =
+    reasonIn(extra) !== DropReason.none &&
+    end.resends === 0 &&
+    nowUs <= end.resendUs &&
+    sinceUs + network.drawSlowDelayUs(from, to) < end.resendUs;
+  const reason = isCarried ? DropReason.none : reasonIn(extra);
+  if (end.resendUs > nowUs) {
+    putBack(cluster, packet, end.resendUs, reason);
+    return true;
+  }
+  // The loss of a first transmission was drawn when it was sent; that of a retransmission is drawn now.
+  const isLost = (end.resends > 0 ? network.drawPacketDrop(from, to) : reason) !== DropReason.none;
+  if (isLost || isCut(cluster, from, to)) {
     // RFC 6298, section 5.5: the timeout doubles after each failure.
-    end.resendUs = nowUs + resendUs * (1 << Math.min(end.resends++, MAX_DOUBLINGS));
+    const timeoutUs = network.connectionOf(from, to)!.resendUs * (1 << Math.min(end.resends, MAX_DOUBLINGS));
+    end.backoffUs = (end.resends++ === 0 ? 0 : end.backoffUs) + timeoutUs;
+    end.resendUs = nowUs + timeoutUs;
     network.hasRetransmitted = true;
+  } else {
+    if (end.resends === 0) return false;
+    end.resends = 0;
+    // The retransmission left `backoffUs` after the first transmission, and a `slow` fault delays it from then on.
+    end.resendUs = Math.max(nowUs, sinceUs + end.backoffUs + network.drawSlowDelayUs(from, to));
+    if (end.resendUs === nowUs) return false;
   }
   putBack(cluster, packet, end.resendUs);
   return true;
 }
 
 /** Among events of one time a packet keeps its rank, so the order of a connection stays. */
-function putBack(cluster: Cluster, packet: Popped, timeUs: number): void {
+function putBack(cluster: Cluster, packet: Popped, timeUs: number, reason: number = DropReason.none): void {
   const { queue } = cluster.kernel;
   const sinceUs = queue.since[packet.slot]!;
-  const extra = packet.extra - reasonIn(packet.extra);
+  const extra = packet.extra - reasonIn(packet.extra) + reason;
   const slot = queue.scheduleRanked(timeUs, queue.sequence[packet.slot]!, { ...packet, extra });
   queue.since[slot] = sinceUs;
 }

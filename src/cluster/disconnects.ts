@@ -43,9 +43,9 @@ export function tellPeer(
   end.isTold = true;
   const { network } = cluster;
   const { queue } = cluster.kernel;
-  const extra = extraOf(connection) | network.drawPacketDrop(from, end.node);
-  const delayUs = network.packetDelayUs(from, end.node, queue.nowUs, "", 0);
-  const arrivalUs = arriveInOrder(endOf(connection, from), queue.nowUs + delayUs);
+  network.routePacket(from, end.node, queue.nowUs, "", 0);
+  const extra = extraOf(connection) | network.dropReason;
+  const arrivalUs = arriveInOrder(endOf(connection, from), queue.nowUs + network.delayUs);
   const tag = cluster.tags.ofReason(reason);
   queue.schedule(arrivalUs, EventKind.disconnect, end.node, from, tag, extra, cause, undefined);
 }

@@ -196,12 +196,26 @@ export class Network {
     return from === to ? undefined : this.#linkOf(from, to).spec.connections;
   }
 
-  /** Returns the delay of a connection's packet. The packet is never duplicated, and waits for the wire however long the queue is. */
-  packetDelayUs(from: NodeId, to: NodeId, nowUs: number, kind: string, sizeBytes: number): number {
+  /**
+   * Like `route`, for a connection's packet. The packet is never duplicated, and waits for the wire however long the queue is.
+   * Faults do not delay a packet that is dropped.
+   */
+  routePacket(from: NodeId, to: NodeId, nowUs: number, kind: string, sizeBytes: number): void {
     const link = this.#linkOf(from, to);
     const { spec } = link;
-    const wireUs = this.#getOntoWire(spec, from * this.#names.length + to, nowUs, sizeBytes);
-    return wireUs + this.#travel(link, spec.latencyOf?.[kind] ?? spec.latency, this.#chanceOf(link));
+    const latency = spec.latencyOf?.[kind] ?? spec.latency;
+    this.dropReason = this.#drawDrop(link);
+    this.delayUs =
+      this.#getOntoWire(spec, from * this.#names.length + to, nowUs, sizeBytes) +
+      (this.dropReason === DropReason.none
+        ? this.#travel(link, latency, this.#chanceOf(link))
+        : drawUs(latency, link));
+  }
+
+  /** Draws the delay of a link that a `slow` fault applies to now, µs. Returns 0 for other links. */
+  drawSlowDelayUs(from: NodeId, to: NodeId): number {
+    const link = this.#linkOf(from, to);
+    return link.factor === 1 && link.addUs === 0 ? 0 : this.#travel(link, link.latency, this.#chanceOf(link));
   }
 
   /** Decides whether the link, in its current state, drops one transmission of a connection's packet. Returns a `DropReason`. */
@@ -298,11 +312,11 @@ export class Network {
     return isLost ? DropReason.loss : DropReason.none;
   }
 
-  /** The delay, prolonged on a link in order until whatever was sent before has arrived. */
+  /** On a FIFO link, extends a delay until all earlier messages have arrived. No message waits for a dropped one. */
   #inOrder(spec: LinkSpec, pair: number, nowUs: number, delayUs: number): number {
     if (!spec.fifo) return delayUs;
     const arrivalUs = Math.max(nowUs + delayUs, this.#lastArrivalUs.get(pair) ?? 0);
-    this.#lastArrivalUs.set(pair, arrivalUs);
+    if (this.dropReason === DropReason.none) this.#lastArrivalUs.set(pair, arrivalUs);
     return arrivalUs - nowUs;
   }
 
@@ -436,10 +450,10 @@ function variantOf(link: Link, condition: Condition): Link {
   return variant;
 }
 
-function canAffect({ kind, probability, addUs }: Condition, { spec, blocked }: Link): boolean {
-  const { connections, latency, latencyOf, fifo } = spec;
-  // A blocked link drops the message anyway, unless a connection resends it or later messages wait for it.
-  if (blocked && connections === undefined && !fifo) return kind === "partition" || kind === "cut";
+function canAffect({ kind, probability, addUs }: Condition, { spec, blocked, loss }: Link): boolean {
+  const { connections, latency, latencyOf } = spec;
+  // A blocked link, or one with 100% loss, drops the message anyway.
+  if (blocked || (loss === 1 && kind !== "lossy")) return kind === "partition" || kind === "cut";
   if (kind === "slow") return addUs !== 0 || latencyOf !== undefined || meanUs(latency) > 0;
   return probability !== 0 && (kind !== "duplicate" || connections === undefined);
 }

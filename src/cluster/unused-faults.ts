@@ -18,6 +18,8 @@ export const UNUSED_REASONS: Readonly<Partial<Record<Fault["do"], string>>> = {
     "nothing became slower: the node was idle, paused or down, or `factor` multiplies a `work` and `cpu` of 0",
 };
 
+const BLOCKING: ReadonlySet<Fault["do"]> = new Set(["cut", "isolate", "partition"]);
+
 /** Returns why the fault that a note records has had no effect so far; undefined if it has had one, or for other notes. */
 export function whyMissed(
   { recorder, network, spec }: Cluster,
@@ -30,7 +32,8 @@ export function whyMissed(
   if (!isUnusedCondition) return recorder.unusedFaults.get(id);
   const { fault } = note;
   if ("probability" in fault && fault.probability === 0) return "the probability is 0";
-  const idle = "no message crossed these links";
+  const mayBeHidden = !BLOCKING.has(fault.do) && spec.faults.some((one) => BLOCKING.has(one.fault.do));
+  const idle = `no message crossed these links${mayBeHidden ? ", or another fault blocked them" : ""}`;
   if (fault.do === "isolate") return `${idle}; \`isolate\` does not cut a node off from its clients`;
   if (fault.do === "duplicate") return `${idle}, or they use connections, which discard duplicates`;
   return fault.do === "slow" && fault.addUs === 0 ? `${idle}, or \`factor\` multiplies a latency of 0` : idle;

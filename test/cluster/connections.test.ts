@@ -178,6 +178,38 @@ describe("retransmission", () => {
         }
   });
 
+  it("waits for a cut of the reverse direction, which drops the acknowledgments", () => {
+    const cluster = run([[35, { do: "cut", ...backward, forUs: 30_000 }]], 102, patient);
+    expect(stateOf(cluster, 1).heard[3]).toBe("4 at 101");
+  });
+
+  // A cut from 35 ms to 65 ms drops message 4 at 40 ms and at 60 ms. The transmission at 100 ms gets through.
+  it.each([
+    ["only the dropped transmissions", 36, 20, 101],
+    ["only the transmission that gets through", 70, 40, 601],
+    ["all transmissions", 36, 100, 601],
+  ])("takes the delay of the link as it is then: a slow fault covers %s", (_, fromMs, forMs, atMs) => {
+    const slow: Fault = { do: "slow", ...forward, factor: 1, addUs: 500_000, forUs: forMs * 1000 };
+    const faults: Faults = [
+      [35, { do: "cut", ...forward, forUs: 30_000 }],
+      [fromMs, slow],
+    ];
+    expect(stateOf(run(faults, 700, patient), 1).heard[3]).toBe(`4 at ${atMs}`);
+  });
+
+  it("never delivers a message sooner than a slow link allows", () => {
+    const spec = specWith([[0, { do: "slow", ...forward, factor: 1, addUs: 300_000 }]], 2000, {
+      ...patient,
+      loss: 0.5,
+    });
+    const latenciesMs = Array.from({ length: 20 }, (_, seed) => {
+      const cluster = Cluster.create(spec, `${seed}`, "off");
+      cluster.run(Infinity);
+      return stateOf(cluster, 1).heard.map((text, index) => Number(text.split(" at ")[1]) - 10 * (index + 1));
+    });
+    expect(Math.min(...latenciesMs.flat())).toBe(301);
+  });
+
   it("succeeds at the first attempt after a lossy fault has ended", () => {
     const spec = specWith(
       [[35, { do: "lossy", ...forward, probability: 0.8, forUs: 100_000 }]],

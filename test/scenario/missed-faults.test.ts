@@ -313,3 +313,27 @@ it.each(["lossy: [c1, [n1, n2, n3]], probability: 50%", "slow: [c1, [n1, n2, n3]
     expect(lines("1500ms")).toEqual([]);
   },
 );
+
+it.each(
+  ["fifo: true", "connections: {}"].flatMap((network) =>
+    ["lossy", "duplicate", "reorder", "slow"].map((kind) => [kind, network]),
+  ),
+)("reports that %s inside a cut has no effect with %s", (kind, network) => {
+  const fault = `${kind}: [c1, s1], ${kind === "slow" ? "add: 10s" : "probability: 50%"}`;
+  const [withFault, without] = [false, true].map((muted) =>
+    resultOf(
+      open(`lightcone: 1
+title: T
+services: { s: { slots: 10, work: 10ms } }
+clients: { c: { calls: s, rate: 20/s, policy: { timeout: 100s } } }
+network: { latency: 1ms, ${network} }
+faults: [{ at: 10s, cut: [c1, s1], for: 2s }, { at: 10.5s, ${fault}, for: 1s, muted: ${muted} }]
+run: { until: 30s }
+metrics: [latency mean]`),
+    ),
+  );
+  expect(withFault!.missedFaults.map(({ why }) => why)).toEqual([
+    expect.stringContaining("another fault blocked them"),
+  ]);
+  expect(withFault!.metrics["latency mean"]).toBe(without!.metrics["latency mean"]);
+});
