@@ -1,4 +1,4 @@
-import { formatDuration, formatInstant, formatTime, valuesOf } from "../../base/index.ts";
+import { formatDuration, formatInstant, formatList, formatTime, valuesOf } from "../../base/index.ts";
 import type { Cluster } from "../../cluster/index.ts";
 import {
   analyzeRecovery,
@@ -257,9 +257,11 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
     .sort((a, b) => Number(b.isDisturbed) - Number(a.isDisturbed));
   const results: Recovery[] = [];
   for (const subgraph of subgraphs) {
+    const add = (verdict: Recovery) =>
+      results.push(subgraphs.length > 1 ? withScope(verdict, subgraph) : verdict);
     const compared = withRandomPeaks(run, subgraph);
     if ("advice" in compared) {
-      results.push(unchecked(subgraph, analyzeRecovery(subgraph), compared));
+      add(unchecked(subgraph, analyzeRecovery(subgraph), compared));
       continue;
     }
     // A time span with `from` also measures a degradation that no fault causes.
@@ -273,7 +275,7 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
       const onset = describeOnset(evidence);
       return onset === undefined ? verdict : { ...verdict, reason: `${verdict.reason}; ${onset}` };
     }
-    results.push(verdict.kind === "recovered" ? withBusyPeriod(evidence, verdict) : verdict);
+    add(verdict.kind === "recovered" ? withBusyPeriod(evidence, verdict) : verdict);
   }
   const undecided = results.filter((verdict) => verdict.kind === "inconclusive");
   const recovered = results.filter((verdict) => verdict.kind === "recovered");
@@ -314,6 +316,13 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
     ...(asyncSystems.length > 0 && { asyncSystems }),
     ...(unmeasured.length > 0 && { unmeasuredReplication: unmeasured }),
   };
+}
+
+/** Names the subgraph in an inconclusive reason. A statement such as "all signals are normal" may be false of the others. */
+function withScope(verdict: Recovery, { names }: RecoveryEvidence): Recovery {
+  if (verdict.kind !== "inconclusive") return verdict;
+  const quoted = Array.from(names, (name) => `"${name}"`).sort();
+  return { ...verdict, reason: `considering only ${formatList(quoted)}: ${verdict.reason}` };
 }
 
 function normalUsOf({ faultEndUs, recoveryTimeUs }: Extract<Recovery, { kind: "recovered" }>): number {

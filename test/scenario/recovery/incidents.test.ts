@@ -131,6 +131,21 @@ it("gives the last recovery of all independent systems", () => {
   expect(recovery).toMatchObject({ faultEndUs: 8e6, lastRecoveryUs: expect.closeTo(22.5e6, -5.6) as number });
 });
 
+it("names the independent system that an inconclusive reason is about", () => {
+  const { whyUnknown } = resultOf(
+    open(`lightcone: 1
+title: T
+services: { ${SERVICE}, t: { work: 20ms } }
+clients: { ${CLIENTS}, q: { calls: t, rate: 30/s, arrivals: constant, policy: {} } }
+faults: [${PAUSE}, { at: 20s, pause: t, for: 1s }]
+metrics: [recovery-time from 8s]
+run: { until: 40s }`),
+  );
+  expect(whyUnknown?.["recovery-time from 8s"]).toMatch(
+    /^considering only "q", "t": the system was back to normal after 0 ms/,
+  );
+});
+
 const SLOWDOWN = "{ at: 10s, change: s, to: { work: 50ms } }";
 const ROLLBACK = "change: s, to: { work: 20ms }";
 const HARMLESS_CHANGE = "{ at: 5s, change: s, to: { slots: 2 } }";
