@@ -230,9 +230,10 @@ function describe(
   costUnit: string,
 ): string {
   const { best, tried, runs } = result;
-  const at = Math.max(0, best === undefined ? 0 : tried.indexOf(best) - MOST_ROWS / 2);
-  const rows = tried
-    .filter((one) => one.runs > 0)
+  const measured = tried.filter((one) => one.runs > 0);
+  const centered = best === undefined ? 0 : measured.indexOf(best) - MOST_ROWS / 2;
+  const at = Math.max(0, Math.min(centered, measured.length - MOST_ROWS));
+  const rows = measured
     .slice(at, at + MOST_ROWS)
     .map((one) => [
       one === best ? "▸" : "",
@@ -252,6 +253,11 @@ function describe(
     ...(readCondition(keep).kind === "expression" ? [`  counting   ${COUNTING_NOTE}`] : []),
     ...(ended === undefined ? [] : [`  cut short  ${ENDED_TEXT[ended]}`]),
     ...(rows.length === 0 ? [] : ["", ...table([["", "setting", "cost", "held", "example run"], ...rows])]),
+    ...(rows.length < measured.length
+      ? [
+          `  The table shows ${rows.length} of the ${thousands(measured.length)} combinations tried; --json lists all of them.`,
+        ]
+      : []),
   ].join("\n");
 }
 

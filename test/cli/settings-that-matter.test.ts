@@ -42,6 +42,27 @@ it("finds the cheapest setting that keeps an objective", async () => {
   expect(out).toMatch(/The cheapest for runs of \w+: workload\.rate=[67]0\/s/);
 });
 
+it.each([
+  [12, false],
+  [20, true],
+])("fills the table of %i combinations, and says whether it omits any", async (count, isAbridged) => {
+  write("small.yaml", small);
+  // Only the most expensive combination meets the objective, so all of them are tried.
+  const rates = [...Array.from({ length: count - 1 }, (_, index) => `${index + 1}/s`), "100/s"];
+  const vary = ["--vary", `workload.rate=${rates.join(",")}`, "--cost", "workload.rate"];
+  const { out } = await run(
+    "cheapest",
+    "small.yaml",
+    ...vary,
+    "--keep",
+    "metric(operations) > 100",
+    "--share",
+    "80%",
+  );
+  expect(out.match(/^\W+workload\.rate=/gm)).toHaveLength(12);
+  expect(out.includes(`The table shows 12 of the ${count} combinations tried`)).toBe(isAbridged);
+});
+
 it("tells whether no setting keeps an objective, or whether there was no time to know", async () => {
   write("small.yaml", small);
   const ask = ["--vary", "loss=0,0.1", "--cost", "loss", "--keep", "metric(operations) > 1000"];
