@@ -1,4 +1,12 @@
-import { addValue, createMoments, formatDuration, formatTime, toPercent, valuesOf } from "../base/index.ts";
+import {
+  addValue,
+  createMoments,
+  formatDuration,
+  formatList,
+  formatTime,
+  toPercent,
+  valuesOf,
+} from "../base/index.ts";
 import { isAnswer, toOperations } from "../history/index.ts";
 import {
   clientGroupsOf,
@@ -69,7 +77,6 @@ const MIN_VALUES_FOR_TREND = 500;
 const MAX_START_FRACTION = 0.1;
 /** A random phase decorrelates at a variance of 1 / (2π²) squared cycles. At this variance, it has done so about 100 times. */
 const MIN_PHASE_VARIANCE = 5;
-const MAX_LISTED_FEEDBACK = 3;
 const TOO_RARE = "the run is too short to sample a rare event";
 
 /**
@@ -142,10 +149,7 @@ export async function steadyLatencies(
 function describeMetastability({ scenario, cluster }: Run): string | undefined {
   const feedback = findFeedback(scenario);
   if (feedback.length === 0) return undefined;
-  const others = feedback.length - MAX_LISTED_FEEDBACK;
-  const listed =
-    feedback.slice(0, MAX_LISTED_FEEDBACK).join(", ") + (others > 0 ? ` and ${others} more` : "");
-  return `The interval describes only the regime observed during the first ${formatDuration(cluster.spec.untilUs)}. A burst of load can sustain itself through ${listed}, so the system may collapse later; \`lightcone rare\` estimates how soon.`;
+  return `The interval describes only the regime observed during the first ${formatDuration(cluster.spec.untilUs)}. A burst of load can sustain itself through ${formatList(feedback)}, so the system may collapse later; \`lightcone rare\` estimates how soon.`;
 }
 
 /** Describes how a group fails to return to its estimated state in a stress run; undefined if it returns. */

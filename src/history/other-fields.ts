@@ -1,12 +1,9 @@
-import { shorten, type InputError } from "../base/index.ts";
+import { formatList, shorten, type InputError } from "../base/index.ts";
 import { isOtherNameOf } from "./usual-names.ts";
 import type { OtherField, RawEntry } from "./raw-entry.ts";
 import { errorAt, type Places } from "./source.ts";
 import { TRANSACTION } from "./transaction.ts";
 import { valueText, type Value } from "./value.ts";
-
-/** Names listed in a note at most. */
-const MOST_NAMED = 6;
 
 /**
  * The fields of a history that are not read.
@@ -36,9 +33,7 @@ export class OtherFields {
   /** For people: a sentence with their names; undefined when all fields were read. */
   describe(): string | undefined {
     if (this.#names.size === 0) return undefined;
-    const names = [...this.#names].slice(0, MOST_NAMED).map((name) => `\`${shorten(name)}\``);
-    const more = this.#names.size > MOST_NAMED ? ` and ${this.#names.size - MOST_NAMED} more` : "";
-    return `Fields that are not read: ${names.join(", ")}${more}.`;
+    return `Fields that are not read: ${formatList(Array.from(this.#names, (name) => `\`${shorten(name)}\``))}.`;
   }
 
   #watchObject(field: OtherField, places: Places): InputError | undefined {
