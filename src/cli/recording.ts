@@ -66,7 +66,7 @@ export class Recording {
   }
 
   /**
-   * Writes all recorded rows as a table. After a signal, a table of more than one batch gets only the grace period.
+   * Writes all recorded rows as a table. After a signal, a table with several batches is abandoned when the grace period ends.
    *
    * @returns A message if the table was abandoned; undefined if it was written.
    * @throws DamagedRowsError if the file has lost rows, which leaves the table unchanged.

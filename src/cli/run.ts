@@ -118,7 +118,7 @@ async function runOrRepeat(name: string, options: RunOptions, command: Command):
     confidence:
       !isRepeated &&
       steady !== true &&
-      "a single run has no interval; --repeat gives one, and --steady that of a mean latency",
+      "a single run has no confidence interval; use --repeat, or --steady for the mean latency",
     workers: !isRepeated && "a single run uses one thread; --repeat runs many in parallel",
     runs:
       (!isRepeated || "runs" in repeat) &&

@@ -11,7 +11,7 @@ import type { Verdict } from "./scenario.ts";
 import { plainKeys } from "./store-histories.ts";
 import { callsOf } from "./stores.ts";
 
-/** Empty replicas are equal whatever the store does. */
+/** Empty replicas are trivially equal, which says nothing about convergence. */
 const NO_KEYS = { verdict: "inapplicable", why: "no replica that is up holds a key" } as const;
 
 /**

@@ -14,7 +14,7 @@ export interface Scenario {
   readonly document: ScenarioDocument;
   /** The scenario as plain data, with settings applied but without defaults. */
   readonly written: unknown;
-  /** The same before all settings and edits: the scenario that its claims were written for. */
+  /** The scenario as plain data, without settings and edits. Its claims were written for this version. */
   readonly original: unknown;
   /** The entries of `faults` in the words of the document. */
   readonly writtenFaults: readonly Readonly<Record<string, unknown>>[];

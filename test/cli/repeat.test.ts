@@ -76,7 +76,7 @@ describe("lightcone run --repeat", () => {
     [["--repeat", "5%", "--seed", "3"], "--seed: the seeds are 1, 2, 3, … with --repeat"],
     [["--repeat", "5%", "--trace", "t.json"], "--trace: a trace file holds a single run"],
     [["--repeat", "90%"], "expected a precision from 0.01% to 50%"],
-    [["--confidence", "99%"], "--confidence: a single run has no interval"],
+    [["--confidence", "99%"], "--confidence: a single run has no confidence interval"],
     [["--workers", "2"], "--workers: a single run uses one thread"],
     [["--runs", "5"], "--runs: only limits the runs of a precision target"],
     [["--repeat", "3", "--runs", "2"], "--runs: only limits the runs of a precision target"],

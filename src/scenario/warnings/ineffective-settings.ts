@@ -504,7 +504,7 @@ function ofFirstRetry(policy: CallPolicy): Ineffective {
   return { retry: earliestUs > deadlineUs && `${NEVER_APPLIES}\`deadline\` expires before the first retry` };
 }
 
-/** Withdraws findings: an update follows the `retry` schedule after a conflict, regardless of `retry.on` and `deadline`. */
+/** Marks the `retry` settings as effective for updates, which retry after a conflict regardless of `retry.on` and `deadline`. */
 function ofConflicts(from: Owner, { retry }: CallPolicy, topology: Topology): Ineffective {
   if (
     retry === undefined ||

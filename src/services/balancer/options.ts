@@ -81,7 +81,7 @@ const retries = z
     to: z
       .enum(["rule", "another", "same", "same-then-rule"])
       .describe(
-        "rule: by the rule, which avoids the node that just failed if another is available (`hash` does not). another: by the rule, but to no node twice. same: to the same node. same-then-rule: to the same node, and the last one by the rule. rule unless given",
+        "rule: by the rule, which avoids the node that just failed if another is available (`hash` does not). another: by the rule, but to no node twice. same: to the same node. same-then-rule: to the same node, and the last one by the rule. Default: rule",
       ),
     wait: duration.describe(
       "delay before a retry at the same node, during which the request counts as in flight there; default: none",

@@ -57,8 +57,9 @@ export interface BalancerState {
   hadFailure: boolean;
   failed: number;
   answered: number;
-  /** Successful responses that it was waiting for, and those to attempts that it had given up. */
+  /** Successful responses to attempts that were still pending. */
   timely: number;
+  /** Successful responses to attempts that had been abandoned. */
   late: number;
   /** Times that a backend was taken out of rotation by an active or a passive health check. */
   ejections: number;

@@ -19,7 +19,7 @@ const rule = z.enum(["codel", "timeout"]);
 
 const fields = z.strictObject({
   by: rule.describe(
-    "codel: as RFC 8289, by the waits of those who leave the queue. timeout: a request may wait for `interval`, but only for `target` if it arrives when the queue has not been empty for an interval",
+    "codel: RFC 8289, based on the queueing delay of each dequeued request. timeout: a request may wait for `interval`, but only for `target` if it arrives when the queue has not been empty for an interval",
   ),
   target: positiveDuration.prefault("5ms").describe("a wait that is short enough"),
   interval: positiveDuration.prefault("100ms").describe("time for which waits may be longer"),

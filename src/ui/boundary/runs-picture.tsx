@@ -14,7 +14,7 @@ const CELL = 9;
 const MARK = 6;
 /** Top of the columns. */
 const TOP = 124;
-/** Columns become wider, as far as they fit, before they become higher than this. */
+/** The preferred maximum height of a column, in rows. A column exceeds it only if there is no space to widen it. */
 const MOST_ROWS = 10;
 const LEAST_ACROSS = 4;
 /** Of the number under the band. */

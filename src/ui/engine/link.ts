@@ -17,7 +17,7 @@ export function onEngineFailure(listener: (message: string) => void): void {
   onFailure = listener;
 }
 
-/** Another document is open, or none: what was asked before is of no use any more. */
+/** Invalidates pending requests to the engine. Called when a document is opened or closed. */
 export function newTurn(): void {
   turn++;
 }

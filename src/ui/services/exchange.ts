@@ -55,8 +55,8 @@ export function roundAttempts({
 }
 
 /**
- * Formats the rate of sent attempts, and what it lacks or has beyond new requests and retries. If a load balancer forwards
- * another rate, formats that instead. Returns undefined if only new requests are sent.
+ * Formats the rate of sent attempts, with its difference from the sum of new requests and retries. If a load balancer forwards
+ * a different rate, formats that instead. Returns undefined if only new requests are sent.
  */
 export function formatSent(exchange: Exchange, isWide: boolean): string | undefined {
   const forwarded = exchange.forwarded?.sent ?? exchange.sent;
