@@ -83,6 +83,7 @@ export {
   findHarm,
   findStragglers,
   hasHangingRequest,
+  lastCompletionUs,
   latencyError,
   usualDurationUs,
 } from "./recovery/requests.ts";

@@ -116,9 +116,7 @@ export function checkClientGroup(group: ClientGroupEvidence, evidence: RecoveryE
       ? blocked
       : { state: "normal", normalFromUs: Math.min(excess.completedUs, blocked.normalFromUs ?? Infinity) },
     ...checkAll((stream) => checkBaseline(stream, evidence)),
-    ...(excess === undefined && streams.some(({ baseline }) => baseline.succeeded < MIN_REQUESTS)
-      ? [checkStall(group, evidence)]
-      : []),
+    ...(excess === undefined ? [checkStall(group, evidence)] : []),
     ...(excess === undefined ? checkAll((stream) => checkHanging(stream, group, evidence)) : []),
     ...(excess === undefined && group.closedLoopClients > 0
       ? [checkClientTime(group, owner, streams, evidence)]
@@ -775,29 +773,55 @@ function checkLatency(
 
 /**
  * Finds the new requests that are slow while requests from before the end of the fault are still in flight, as on an ordered link.
- * That coincidence is evidence enough, so it needs no baseline for each operation.
+ * That coincidence is evidence enough, so it needs neither a baseline for each operation nor many requests.
  */
 function checkStall(group: ClientGroupEvidence, evidence: RecoveryEvidence): Finding {
-  const { faultStartUs, faultEndUs, endUs, isLasting } = evidence;
-  if (isLasting) return { state: "normal" };
+  const { baselineStartUs, faultStartUs, faultEndUs, endUs, isLasting } = evidence;
+  const untilUs = lastCompletionUs([group], faultEndUs);
+  if (untilUs <= faultEndUs + MIN_OVERDUE_US) return { state: "normal" };
   const { byStart } = mergeSeries(Array.from(group.operations.values()));
-  const untilUs = maximum(byStart.lastEndUs.filter((_, row) => byStart.timesUs[row]! < faultEndUs));
-  const usualUs =
-    longestBeforeUs(byStart, faultStartUs) ||
-    maximum(byStart.longestUs.filter((_, row) => byStart.timesUs[row]! >= untilUs));
+  const { timesUs, lastEndUs, longestUs } = byStart;
+  // The baseline can lie between the stall and a later fault.
+  const beforeUs = longestWithinUs(byStart, baselineStartUs, faultStartUs);
+  const afterUs = maximum(longestUs.filter((_, row) => timesUs[row]! >= untilUs));
+  // A lasting change can raise the usual duration.
+  const usualUs = isLasting || beforeUs === 0 ? Math.max(beforeUs, afterUs) : beforeUs;
   const limitUs = MIN_OVERDUE_US + MAX_LATENCY_FACTOR * usualUs;
+  const label = `the requests${formatOwner(group)}`;
+  // A part of the run can end during the stall, even before the next request starts.
+  const ongoing: Finding = { state: "unclear", description: `${label} are still stalled` };
+  if (timesUs.at(-1)! < faultEndUs && untilUs > endUs && endUs - faultEndUs > limitUs) return ongoing;
   const slowUntilUs = endOfSlowRequests(byStart, faultEndUs, untilUs, limitUs);
   if (slowUntilUs === faultEndUs) return { state: "normal" };
-  // A part of the run can end during the stall, between two requests.
-  const isOngoing = untilUs > endUs && slowUntilUs > byStart.timesUs.at(-1)!;
-  const signal = `the latency of the requests${formatOwner(group)}`;
-  return { state: "normal", normalFromUs: isOngoing ? endUs : slowUntilUs, signal };
+  const next = countLeading(timesUs.length, (row) => timesUs[row]! < slowUntilUs);
+  const releasedUs = Math.min(untilUs, lastEndUs[next - 1]!);
+  if (releasedUs > endUs) return ongoing;
+  // Between two requests, only the one that waits shows whether the stall continues.
+  const normalFromUs = Math.max(slowUntilUs, Math.min(releasedUs, timesUs[next] ?? Infinity));
+  return { state: "normal", normalFromUs, signal: `the latency of ${label}` };
 }
 
-/** Returns the longest duration of the requests that completed by a time, µs; 0 if there are none. */
-function longestBeforeUs({ timesUs, lastEndUs, longestUs }: RequestBins, beforeUs: number): number {
+/** Returns the time of the last completion among the requests that started before a time, µs; 0 if there is none. */
+export function lastCompletionUs(groups: readonly ClientGroupEvidence[], beforeUs: number): number {
+  const series = groups.flatMap(({ operations }) => Array.from(operations.values()));
   return maximum(
-    longestUs.filter((_, row) => lastEndUs[row]! <= beforeUs && timesUs[row]! + REQUEST_BIN_US <= beforeUs),
+    series.map(({ byStart: { timesUs, lastEndUs } }) =>
+      maximum(lastEndUs.filter((_, row) => timesUs[row]! < beforeUs)),
+    ),
+  );
+}
+
+/** Returns the longest duration of the requests that started and completed in a time span, µs; 0 if there are none. */
+function longestWithinUs(
+  { timesUs, lastEndUs, longestUs }: RequestBins,
+  fromUs: number,
+  toUs: number,
+): number {
+  return maximum(
+    longestUs.filter(
+      (_, row) =>
+        timesUs[row]! >= fromUs && Math.max(lastEndUs[row]!, timesUs[row]! + REQUEST_BIN_US) <= toUs,
+    ),
   );
 }
 
@@ -1060,7 +1084,7 @@ export function describeImpact(
     Array.from(operations.values(), ({ byStart }) => byStart),
   );
   let [fromUs, toUs, slowestUs] = [Infinity, 0, 0];
-  const baselinesUs = series.map((bins) => longestBeforeUs(bins, startUs));
+  const baselinesUs = series.map((bins) => longestWithinUs(bins, 0, startUs));
   const longestBaselineUs = maximum(baselinesUs);
   for (const [index, { timesUs, lastEndUs, longestUs, failed }] of series.entries()) {
     // A rare operation may not have occurred before the fault.

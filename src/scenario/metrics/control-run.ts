@@ -16,6 +16,7 @@ import {
   formatSpan,
   hasBusyQueue,
   hasFailures,
+  lastCompletionUs,
   latencyError,
   MIN_LAG_US,
   normalSince,
@@ -267,7 +268,9 @@ export function differsFromControl(
   const control = createControl(run.cluster, withoutDisturbances(run.cluster, excluded));
   const marginUs = CONTROL_MARGIN_US + usualDurationUs(evidence);
   for (const toUs of [first.toUs + WINDOW_US, evidence.endUs]) {
-    const endUs = Math.min(evidence.endUs, toUs + marginUs);
+    // A stalled request would count as unsuccessful in a control run that ends before it completes.
+    const completedUs = Math.max(toUs, lastCompletionUs(evidence.groups, toUs));
+    const endUs = Math.min(evidence.endUs, completedUs + marginUs);
     const signals = signalsOf(control, run, { ...evidence, endUs });
     if ("advice" in signals) return signals;
     const span = [first.fromUs, Math.min(toUs, endUs)] as const;

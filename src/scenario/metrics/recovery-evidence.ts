@@ -32,6 +32,7 @@ import {
   formatOwner,
   formatSpan,
   KEEP_SENDING,
+  lastCompletionUs,
   MIN_REPORTED_BACKLOG,
   MIN_REPORTED_WAIT_US,
   normalSince,
@@ -117,9 +118,12 @@ function laterBaseline(
   }
   const before = endUs === 0 ? undefined : evidenceBefore(endUs);
   const normalUs = before && normalSince(before);
-  if (normalUs === undefined || endUs - normalUs <= minUs) return undefined;
+  if (normalUs === undefined) return undefined;
+  // A baseline counts requests by their completion, so it must not include those that the incident delayed.
+  const startUs = Math.max(normalUs, lastCompletionUs(before!.groups, normalUs));
+  if (endUs - startUs <= minUs) return undefined;
   return {
-    baselineStartUs: Math.max(normalUs, settledLoadUs(cluster, names, endUs)),
+    baselineStartUs: Math.max(startUs, settledLoadUs(cluster, names, endUs)),
     faultStartUs: endUs,
   };
 }

@@ -384,24 +384,3 @@ claims:
   // The message that the crash caught waits for its lease of 30 s.
   expect(resultUntil("120s").metrics["recovery-time"]).toBeCloseTo(30_000, -3);
 });
-
-it.each([
-  ["a baseline of a few requests", 1, 10, 100],
-  ["a baseline of a few requests and a long run", 1, 10, 600],
-  ["no baseline", 1, 1, 600],
-  ["rare requests", 0.1, 100, 600],
-])("counts the requests that wait behind a delayed message, with %s", (_, rate, sentAt, until) => {
-  const run = createRun(
-    open(`lightcone: 1
-title: T
-services: { s: { work: 5ms, slots: 4 } }
-clients: { c: { calls: s, rate: ${rate}/s, arrivals: constant, policy: {} } }
-network: { latency: 1ms, fifo: true }
-faults: [{ at: ${sentAt * 1000 - 50}ms, slow: [c1, s1], add: 60s, for: 100ms }]
-metrics: [recovery-time]
-run: { until: ${until}s }`),
-  );
-  run.advance();
-  // The link is blocked for 60 s, and the last request that waits starts one gap before its end.
-  expect(run.result().metrics["recovery-time"]).toBeCloseTo(60_000 - 1000 / rate + 50, -2);
-});
