@@ -233,11 +233,7 @@ export class Network {
   isCutOff(from: NodeId, to: NodeId): boolean {
     return (
       from !== to &&
-      this.conditions.some(
-        ({ kind, links, probability }) =>
-          (kind === "partition" || kind === "cut" || (kind === "lossy" && probability === 1)) &&
-          hasLink(links, from, to),
-      )
+      this.conditions.some((condition) => isBlocking(condition) && hasLink(condition.links, from, to))
     );
   }
 
@@ -373,10 +369,13 @@ export class Network {
     let current = link;
     for (const condition of this.conditions)
       if (hasLink(condition.links, from, to)) current = variantOf(current, condition);
-    if (this.unusedConditions.size > 0)
-      for (const condition of this.conditions)
-        if (hasLink(condition.links, from, to) && canAffect(condition, current))
-          this.unusedConditions.delete(condition.id);
+    if (this.unusedConditions.size > 0) {
+      const applied = this.conditions.filter(({ links }) => hasLink(links, from, to));
+      // If a condition drops every message, the oldest such condition is the only one that has an effect.
+      const blocking = applied.find(isBlocking);
+      for (const condition of blocking === undefined ? applied : [blocking])
+        if (canAffect(condition, link.spec)) this.unusedConditions.delete(condition.id);
+    }
     if (!link.isShared) link.current = current;
     return current;
   }
@@ -450,10 +449,14 @@ function variantOf(link: Link, condition: Condition): Link {
   return variant;
 }
 
-function canAffect({ kind, probability, addUs }: Condition, { spec, blocked, loss }: Link): boolean {
-  const { connections, latency, latencyOf } = spec;
-  // A blocked link, or one with 100% loss, drops the message anyway.
-  if (blocked || (loss === 1 && kind !== "lossy")) return kind === "partition" || kind === "cut";
+function isBlocking({ kind, probability }: Condition): boolean {
+  return kind === "partition" || kind === "cut" || (kind === "lossy" && probability === 1);
+}
+
+function canAffect(
+  { kind, probability, addUs }: Condition,
+  { connections, latency, latencyOf }: LinkSpec,
+): boolean {
   if (kind === "slow") return addUs !== 0 || latencyOf !== undefined || meanUs(latency) > 0;
   return probability !== 0 && (kind !== "duplicate" || connections === undefined);
 }

@@ -6,7 +6,7 @@ import type { Note } from "./recorder.ts";
 
 /** Faults that matter only if the run later does something specific, with the reason to report if it does not. */
 export const UNUSED_REASONS: Readonly<Partial<Record<Fault["do"], string>>> = {
-  pause: "the node had nothing to do while it was paused",
+  pause: "the node had nothing to do while it was paused, or was paused anyway",
   load: "the clients were paused, and did not resume while it was in force",
   "clock-step": "the node did not act on its wall clock afterward, or the step is 0",
   "clock-drift":
@@ -17,8 +17,6 @@ export const UNUSED_REASONS: Readonly<Partial<Record<Fault["do"], string>>> = {
   "slow-node":
     "nothing became slower: the node was idle, paused or down, or `factor` multiplies a `work` and `cpu` of 0",
 };
-
-const BLOCKING: ReadonlySet<Fault["do"]> = new Set(["cut", "isolate", "partition"]);
 
 /** Returns why the fault that a note records has had no effect so far; undefined if it has had one, or for other notes. */
 export function whyMissed(
@@ -32,16 +30,19 @@ export function whyMissed(
   if (!isUnusedCondition) return recorder.unusedFaults.get(id);
   const { fault } = note;
   if ("probability" in fault && fault.probability === 0) return "the probability is 0";
-  const mayBeHidden = !BLOCKING.has(fault.do) && spec.faults.some((one) => BLOCKING.has(one.fault.do));
-  const idle = `no message crossed these links${mayBeHidden ? ", or another fault blocked them" : ""}`;
+  const idle = `no message crossed these links${spec.faults.length > 1 ? ", or another fault blocked them" : ""}`;
   if (fault.do === "isolate") return `${idle}; \`isolate\` does not cut a node off from its clients`;
   if (fault.do === "duplicate") return `${idle}, or they use connections, which discard duplicates`;
   return fault.do === "slow" && fault.addUs === 0 ? `${idle}, or \`factor\` multiplies a latency of 0` : idle;
 }
 
-/** Records that a node's current outages of one kind have had an effect. */
+/** Records that a node's current outages of one kind have had an effect. Of several pauses or crashes, only the oldest has. */
 export function markUsed({ recorder }: Cluster, { outages }: Node, kind: Outage["kind"]): void {
-  for (const outage of outages) if (outage.kind === kind) recorder.unusedFaults.delete(outage.id);
+  for (const outage of outages) {
+    if (outage.kind !== kind) continue;
+    recorder.unusedFaults.delete(outage.id);
+    if (kind === "paused" || kind === "down") return;
+  }
 }
 
 /** A fault, or one setting of a `change`, that a node can apply only when it restarts or resumes. */

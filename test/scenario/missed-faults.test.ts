@@ -77,8 +77,10 @@ it("reports a fault whose drawn time is after the end of the run", () => {
     ]);
 });
 
-it("does not report a link fault that another one made redundant", () => {
-  expect(missed("{ at: 1s, isolate: n1 }", "{ at: 2s, isolate: n1 }")).toEqual([]);
+it("reports a link fault that another one made redundant", () => {
+  expect(missed("{ at: 1s, isolate: n1 }", "{ at: 2s, isolate: n1 }")).toEqual([
+    [7, "isolate n1", expect.stringContaining("another fault blocked them"), 1],
+  ]);
 });
 
 it("an entry that repeats is listed once, and the metric counts every time", () => {
@@ -336,4 +338,18 @@ metrics: [latency mean]`),
     expect.stringContaining("another fault blocked them"),
   ]);
   expect(withFault!.metrics["latency mean"]).toBe(without!.metrics["latency mean"]);
+});
+
+it.each([
+  ["pause: n1", "pause: n1"],
+  ["cut: [c1, [n1, n2, n3]]", "cut: [c1, [n1, n2, n3]]"],
+  ["isolate: n1", "cut: [[n1, n2], [n1, n2]]"],
+  ["lossy: [c1, [n1, n2, n3]], probability: 100%", "partition: [[c1], [n1, n2, n3]]"],
+])("reports a fault only if an earlier one has its effect throughout: %s, then %s", (first, second) => {
+  const lines = (duration: string) =>
+    missed(`{ at: 100ms, ${first}, for: 1900ms }`, `{ at: 500ms, ${second}, for: ${duration} }`).map(
+      ([line]) => line,
+    );
+  expect(lines("1s")).toEqual([7]);
+  expect(lines("2400ms")).toEqual([]);
 });
