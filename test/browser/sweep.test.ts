@@ -52,6 +52,15 @@ browserTest(
   },
 );
 
+browserTest("the facts of a sweep keep the thousands separator of a count", async ({ visit }) => {
+  const { page } = await visit(await documentAddress("small-cluster.yaml", text));
+  await opened(page);
+  await page.getByRole("button", { name: "Vary nodes" }).click();
+  await page.getByRole("spinbutton", { name: "Seeds of each" }).fill("1001");
+  await page.getByRole("button", { name: "Run", exact: true }).click();
+  await page.getByText("1 to 1,001", { exact: true }).waitFor();
+});
+
 browserTest("a sensitivity analysis names its method and says what it did not detect", async ({ visit }) => {
   const service = `lightcone: 1
 title: One service

@@ -35,6 +35,9 @@ export function SweepFacts({ document, address, sweep, onChange }: Props): React
   const areFaultsHeld = vary.every(([name]) => !pathOf(name).startsWith("faults"));
   const allHeld: Settings =
     faults.length === 0 || !areFaultsHeld ? held : [...held, ["fault", faults.join(", ")]];
+  const lists = (plan === undefined ? vary : toFactorTexts(vary)).map(
+    ([name, values]) => [name, values.replace(/,\s*/g, ", ")] as const,
+  );
   const command = sweepCommand(from.source, address, params);
   return (
     <>
@@ -42,11 +45,8 @@ export function SweepFacts({ document, address, sweep, onChange }: Props): React
       <Facts
         facts={
           plan === undefined
-            ? vary
-            : [
-                ...toFactorTexts(vary),
-                ["a sample", `${countText(plan.points)}, ${METHOD_WORDS[plan.method]}`],
-              ]
+            ? lists
+            : [...lists, ["a sample", `${countText(plan.points)}, ${METHOD_WORDS[plan.method]}`]]
         }
       />
       {allHeld.length > 0 && <h3>Held</h3>}
@@ -94,7 +94,7 @@ function Facts({ facts }: { readonly facts: Settings }): ReactNode {
       {facts.map(([name, value]) => (
         <div key={name}>
           <dt>{name}</dt>
-          <dd>{value.replace(/,\s*/g, ", ")}</dd>
+          <dd>{value}</dd>
         </div>
       ))}
     </dl>
