@@ -29,6 +29,7 @@ import {
   findReplicationLag,
   findSaturation,
 } from "./backlogs.ts";
+import { observedAtUs } from "./coarse-samples.ts";
 import {
   endOfFaults,
   formatOwner,
@@ -167,8 +168,10 @@ export function describeOnset(evidence: RecoveryEvidence): string | undefined {
 }
 
 /** Whether the time between a fault and the next one is long enough to tell if the system is normal. */
-export function isObservable({ faultEndUs, endUs }: RecoveryEvidence): boolean {
-  return endUs - CAUGHT_US - faultEndUs >= BLOCKS * REQUEST_BIN_US;
+export function isObservable(evidence: RecoveryEvidence): boolean {
+  const { faultEndUs } = evidence;
+  const lastUs = evidence.endUs - CAUGHT_US;
+  return lastUs - faultEndUs >= BLOCKS * REQUEST_BIN_US && observedAtUs(evidence, faultEndUs) <= lastUs;
 }
 
 /**
@@ -520,18 +523,13 @@ function confirmRecovery(findings: readonly Finding[], evidence: RecoveryEvidenc
     const asyncSystems = (evidence.hasLastingFault ? systems : [])
       .filter((one) => one.isAsync || one.defersWrites || (one.holdsAcknowledged && maximum(one.backlog) > 0))
       .map(({ name }) => name);
-    const recovered = {
+    return {
       kind: "recovered",
       faultEndUs,
       recoveryTimeUs,
       faults,
       ...(asyncSystems.length > 0 && { asyncSystems }),
-    } as const;
-    const mayHideBacklog = systems.some(({ isAsync, backlog }) => isAsync || backlog[first - 1]! > 0);
-    if (stepUs === REQUEST_BIN_US || !mayHideBacklog) return recovered;
-    // A backlog that clients do not see may have drained at any time before the next sample.
-    const boundUs = Math.max(recoveryTimeUs, sampleTimesUs[first]! - faultEndUs);
-    return { ...recovered, recoveryTimeUs: boundUs, resolutionUs: stepUs };
+    };
   }
   if (countRequests(evidence, faultEndUs, Infinity, "requests") === 0)
     return inconclusive(evidence, "no request started after the last fault", KEEP_SENDING);

@@ -151,6 +151,8 @@ export interface SystemEvidence {
   readonly holdsAcknowledged: boolean;
   /** Given if its backlog consists of the updates that the replica furthest behind has not applied. */
   readonly isReplicated?: true;
+  /** Given if its backlog comes from off-grid samples (see `isAliased`). */
+  readonly isOffGrid?: true;
   /** The replicas that lack more than half of that backlog in the last sample. */
   readonly laggingReplicas?: readonly string[];
   /** With several consumer groups, a message counts once for each. Default: 1. */

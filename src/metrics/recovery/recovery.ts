@@ -48,6 +48,8 @@ export type Recovery =
       readonly isWithoutEffect?: true;
       /** Given if backlogs are sampled less often than every 100 ms: their interval, µs. `recoveryTimeUs` is then an upper bound. */
       readonly resolutionUs?: number;
+      /** Given with `resolutionUs`: the lower bound, µs. */
+      readonly minRecoveryTimeUs?: number;
       /** Given if an unusually long time without requests follows the recovery. A request in it might still have failed. */
       readonly silence?: Silence;
       /** Given if requests from before the recovery remain in flight long after it, for example in a backoff. */

@@ -20,6 +20,7 @@ import {
   latencyError,
   MIN_LAG_US,
   normalSince,
+  observedAtUs,
   RunMetrics,
   sumBins,
   truncate,
@@ -159,7 +160,8 @@ function withBusyControl(run: CheckedRun, evidence: RecoveryEvidence): RecoveryE
     const span = [startUs + index * WINDOW_US, toUs, MATCH_FACTOR] as const;
     return isEverWorse(evidence, control, ...span) || isEverWorse(control, evidence, ...span);
   });
-  const matchUs = startUs + differing * WINDOW_US;
+  // Windows without a sample do not show that the backlogs match.
+  const matchUs = observedAtUs(evidence, startUs + differing * WINDOW_US);
   // The comparison of a window includes the requests of the one before it.
   const fromUs =
     lull !== undefined && matchUs - WINDOW_US <= lull.toUs ? Math.min(matchUs, lull.fromUs) : matchUs;

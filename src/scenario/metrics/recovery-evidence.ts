@@ -750,11 +750,14 @@ function systems(
     const others = offGridSums.get(sums) ?? offGridSums.set(sums, zeros()).get(sums)!;
     counted.forEach(({ offGrid }, row) => (others[row]! += offGrid.values[index]! + atCpu(offGrid)));
   });
-  for (const { backlog, inFlight, isAsync } of byName.values()) {
+  for (const system of byName.values()) {
+    const { backlog, inFlight, isAsync } = system;
     const pairs = [backlog, inFlight].map((sums) => [sums, offGridSums.get(sums) ?? sums] as const);
     // Work moves from one level to the other, so both must come from the same times. Only an asynchronous system limits both.
-    if (isAliased(...pairs[0]!) || (isAsync && isAliased(...pairs[1]!)))
+    if (isAliased(...pairs[0]!) || (isAsync && isAliased(...pairs[1]!))) {
       for (const pair of pairs) useOffGrid(...pair);
+      byName.set(system.name, { ...system, isOffGrid: true });
+    }
   }
   const stores = new Map(samples.stores.map(([id], store) => [nameOf(nodes[id!]!), store]));
   return Array.from(byName.values(), (system) => {
@@ -776,7 +779,9 @@ function replicationOf(
   { nodes, network }: Pick<Cluster, "nodes" | "network">,
   taken: readonly Sample[],
   store: number,
-): Pick<SystemEvidence, "isReplicated" | "backlog" | "completed" | "laggingReplicas"> | undefined {
+):
+  | Pick<SystemEvidence, "isReplicated" | "isOffGrid" | "backlog" | "completed" | "laggingReplicas">
+  | undefined {
   const minority = new Set(cutOffMinority({ nodes, network }, taken.at(-1)?.stores[store] ?? []));
   const replicasIn = ({ stores }: Pick<Sample, "stores">): Sample["stores"][number] =>
     stores[store]!.filter(({ node }) => nodes[node]!.status === "up" && !minority.has(node));
@@ -786,10 +791,12 @@ function replicationOf(
   if (rows.every(({ length }) => length === 0)) return undefined;
   const backlog = rows.map(maxMissing);
   const offGrid = taken.map((sample) => maxMissing(replicasIn(sample.offGrid)));
-  if (isAliased(backlog, offGrid)) useOffGrid(backlog, offGrid);
+  const isOffGrid = isAliased(backlog, offGrid);
+  if (isOffGrid) useOffGrid(backlog, offGrid);
   const lagging = rows.at(-1)!.filter(({ missing }) => missing > backlog.at(-1)! / 2);
   return {
     isReplicated: true,
+    ...(isOffGrid && { isOffGrid }),
     backlog,
     completed: rows.map((row) => (row.length === 0 ? 0 : Math.min(...row.map(({ applied }) => applied)))),
     laggingReplicas: lagging.map(({ node }) => nodes[node]!.name),

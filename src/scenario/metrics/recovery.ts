@@ -16,6 +16,7 @@ import {
   sumBins,
   TOO_MANY_FAULTS,
   withBusyPeriod,
+  withSamplingBound,
   WITHOUT_REPETITIONS,
   type ClientGroupEvidence,
   type Recovery,
@@ -152,13 +153,14 @@ function boundsOfTime({
   busyPeriod,
   recoveryTimeUs,
   resolutionUs,
+  minRecoveryTimeUs = Infinity,
   lookahead,
 }: Extract<Recovery, { kind: "recovered" }>): Bounds | undefined {
   if (resolutionUs === undefined && lookahead === undefined && busyPeriod === undefined) return undefined;
   const timesUs = [recoveryTimeUs, lookahead?.recoveryTimeUs ?? recoveryTimeUs];
   if (busyPeriod !== undefined) timesUs.push(busyPeriod.fromUs - faultEndUs, busyPeriod.toUs - faultEndUs);
   return {
-    low: Math.max(0, Math.min(...timesUs) - (resolutionUs ?? 0)) / 1000,
+    low: Math.min(minRecoveryTimeUs, ...timesUs) / 1000,
     high: Math.max(...timesUs) / 1000,
     reason:
       busyPeriod !== undefined
@@ -275,7 +277,9 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
       const onset = describeOnset(evidence);
       return onset === undefined ? verdict : { ...verdict, reason: `${verdict.reason}; ${onset}` };
     }
-    add(verdict.kind === "recovered" ? withBusyPeriod(evidence, verdict) : verdict);
+    add(
+      verdict.kind === "recovered" ? withBusyPeriod(evidence, withSamplingBound(evidence, verdict)) : verdict,
+    );
   }
   const undecided = results.filter((verdict) => verdict.kind === "inconclusive");
   const recovered = results.filter((verdict) => verdict.kind === "recovered");
@@ -343,7 +347,6 @@ function withRecoveryTime(run: Analysis, evidence: RecoveryEvidence, verdict: Re
           ...recovery,
           faultEndUs: signals.faultEndUs,
           recoveryTimeUs: signals.recoveryTimeUs,
-          ...(signals.resolutionUs !== undefined && { resolutionUs: signals.resolutionUs }),
         })
       : withLongestRecovery(run, evidence, recovery);
   if ("advice" in now) return unchecked(evidence, verdict, now);
@@ -767,8 +770,7 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
         `if the run continues to ${horizon}, requests from before ${formatInstant(latest.faultEndUs)} still complete at ${formatInstant(retriesUs)}`,
         { text: "Increase run.until", needsLongerRun: true },
       );
-    const isComparable =
-      later.faultEndUs === recovery.faultEndUs && later.resolutionUs === recovery.resolutionUs;
+    const isComparable = later.faultEndUs === recovery.faultEndUs;
     if (isComparable && Math.max(nowUs, laterUs) > 2 * Math.min(nowUs, laterUs) + RECOVERY_TIME_SLACK_US)
       return {
         ...recovery,

@@ -1,0 +1,50 @@
+/** Late in a long run, backlogs are sampled less often than requests are counted. Their recovery time is then known only within a range. */
+import { stepAt } from "../../cluster/index.ts";
+import { REQUEST_BIN_US } from "../request-log.ts";
+import { indexAt } from "./backlogs.ts";
+import type { RecoveryEvidence } from "./evidence.ts";
+import type { Recovery } from "./recovery.ts";
+
+type Recovered = Extract<Recovery, { kind: "recovered" }>;
+
+/**
+ * Makes the recovery time an upper bound if it depends on coarse samples. A backlog can drain at any time before the first sample after
+ * its fault, so this also covers the faults that seem harmless.
+ */
+export function withSamplingBound(evidence: RecoveryEvidence, recovery: Recovered): Recovered {
+  if (recovery.isWithoutEffect) return recovery;
+  const { faultEndUs, recoveryTimeUs, laterFaults, lastSignal: _, lastRecoveryUs, ...rest } = recovery;
+  const normalUs = faultEndUs + recoveryTimeUs;
+  const ends = [{ toUs: faultEndUs, endEvent: recovery.origin }, ...evidence.intervals];
+  const longest = ends
+    .map((end) => ({ ...end, timeUs: Math.min(evidence.endUs, observedAtUs(evidence, end.toUs)) - end.toUs }))
+    .reduce((a, b) => (b.timeUs > a.timeUs ? b : a));
+  const isHidden = longest.timeUs > recoveryTimeUs;
+  const resolutionUs = stepAt(Math.max(faultEndUs, normalUs - 1, isHidden ? longest.toUs : 0));
+  if (resolutionUs === REQUEST_BIN_US) return recovery;
+  // The system may have been normal between two faults, unseen.
+  const minRecoveryTimeUs =
+    laterFaults === undefined ? Math.max(0, recoveryTimeUs - samplesNeeded(evidence) * resolutionUs) : 0;
+  if (!isHidden) return { ...recovery, resolutionUs, minRecoveryTimeUs };
+  const lastUs = lastRecoveryUs ?? normalUs;
+  return {
+    ...rest,
+    faultEndUs: longest.toUs,
+    recoveryTimeUs: longest.timeUs,
+    ...(longest.endEvent !== undefined && { origin: longest.endEvent }),
+    ...(lastUs > longest.toUs + longest.timeUs && { lastRecoveryUs: lastUs }),
+    resolutionUs,
+    minRecoveryTimeUs,
+  };
+}
+
+/** Returns the earliest time at which the signals show the state at or after `timeUs`, µs; Infinity if the evidence ends before that. */
+export function observedAtUs(evidence: RecoveryEvidence, timeUs: number): number {
+  if (stepAt(timeUs) === REQUEST_BIN_US) return timeUs;
+  return evidence.sampleTimesUs[indexAt(timeUs, evidence) + samplesNeeded(evidence) - 1] ?? Infinity;
+}
+
+/** An off-grid sample can be up to one interval older than the regular one that it replaces. */
+function samplesNeeded({ systems }: RecoveryEvidence): number {
+  return systems.some(({ isOffGrid }) => isOffGrid) ? 2 : 1;
+}

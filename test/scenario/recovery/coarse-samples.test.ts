@@ -1,0 +1,46 @@
+import { expect, it } from "vitest";
+import type { RunResult } from "../../../src/scenario/index.ts";
+import { open, resultOf } from "../open.ts";
+
+const WORKER = "w: { slots: 1, work: constant(250ms) }";
+
+/** Runs a deterministic model whose load starts 170 s before `atS`. Each pause is an offset from `atS` and a duration, in seconds. */
+function run(front: string, phaseMs: number, atS: number, pauses: readonly (readonly number[])[]): RunResult {
+  const faults = pauses.map(([offsetS, forS]) => `{ at: ${atS + offsetS!}s, pause: w1, for: ${forS!}s }`);
+  return resultOf(
+    open(`lightcone: 1
+title: T
+services: { ${front === "" ? "" : `q: { ${front} }, `}${WORKER} }
+clients:
+  c: { calls: ${front === "" ? "w" : "q"}, rate: 2/s, arrivals: constant, from: ${(atS - 170) * 1000 + phaseMs}ms, mix: { write: 1 }, policy: {} }
+network: { latency: 1ms }
+faults: [${faults.join()}]
+checks: []
+metrics: [recovery-time]
+run: { until: ${atS + 240}s }`),
+  );
+}
+
+const QUEUE = "program: queue, calls: w";
+const STREAM = "program: stream, partitions: 1, groups: { g: { calls: w } }";
+
+// prettier-ignore
+it.each([
+  ["a queue", QUEUE, 0, [[0, 4]], [594, 6400, 6404, 6405, 6406]],
+  ["a queue with off-grid samples", QUEUE, 800, [[0, 4]], [6404, 6405, 6406]],
+  ["a queue with a pause and a shorter one", QUEUE, 0, [[0, 4], [48, 1]], [6400]],
+  ["a stream", STREAM, 0, [[0, 10]], [6409]],
+  ["a service", "", 800, [[0, 4]], [6400, 6405]],
+  ["a service with two close pauses", "", 800, [[0, 2], [7, 3]], [6403, 6409]],
+])("bounds the late recovery time of %s by a range that contains the early one", (_, front, phaseMs, pauses, timesS) => {
+  const early = run(front, phaseMs, 200, pauses);
+  expect(early.metricBounds).toBeUndefined();
+  const exactMs = early.metrics["recovery-time"]!;
+  for (const atS of timesS) {
+    const { metrics, metricBounds } = run(front, phaseMs, atS, pauses);
+    const [lowMs, highMs] = metricBounds!["recovery-time"]!;
+    expect(lowMs, `at ${atS} s`).toBeLessThanOrEqual(exactMs);
+    expect(metrics["recovery-time"], `at ${atS} s`).toBeGreaterThanOrEqual(exactMs);
+    expect(highMs, `at ${atS} s`).toBeLessThanOrEqual(exactMs + 20_000);
+  }
+}, 60_000);
