@@ -49,7 +49,9 @@ function meanText(mean: MeanOfRuns, unit: string, all: number): readonly string[
         ];
   const few = [
     formatCoverage(mean.coverage),
-    ...constant,
+    ...(mean.bounded === undefined
+      ? constant
+      : [`${thousands(mean.bounded)} of ${thousands(all)} runs give only a bound`]),
     ...excludedText(mean, all),
     formatCensoring(mean.coverage),
   ]

@@ -101,9 +101,10 @@ function onlyValue(name: string, cells: readonly CellResult[]): number | undefin
   const first = cells[0]!.metrics[name]!.value;
   const isSame = cells.every(({ metrics, runs }) => {
     const mean = metrics[name]!;
-    // A metric with a coverage needs one line per combination to show it.
+    // A metric with a coverage or bounds needs one line per combination to show them.
     return (
       mean.coverage === undefined &&
+      mean.bounded === undefined &&
       mean.runs === runs &&
       mean.value === first &&
       mean.maxDifferingFraction !== undefined
@@ -139,10 +140,12 @@ function cellText(name: string, { metrics, runs, difference }: CellResult): read
 /** `+15.9 ms, +10.1 to +21.7`; one whose interval has both signs is not clear. */
 function differenceText(
   name: string,
-  { value, low, high, pairs, isCensored }: MeanDifference,
+  { value, low, high, pairs, isCensored, bounded }: MeanDifference,
   runs: number,
 ): string {
   if (isCensored === true) return "difference inconclusive: too many requests are censored";
+  if (bounded !== undefined && value === undefined)
+    return "difference inconclusive: some runs give only a lower bound";
   if (value === undefined || pairs < 2) return `too few to compare: ${pairs} seeds gave a number in both`;
   if (low === undefined || high === undefined) {
     const size = `${value > 0 ? "+" : ""}${digits(value, 0)} ${unitOfMetric(name)}`.trimEnd();

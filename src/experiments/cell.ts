@@ -25,6 +25,8 @@ export interface Cell {
   readonly metrics: ReadonlyMap<string, Tally>;
   /** Request coverage by metric, summed over completed runs. Metrics that do not report coverage have no entry. */
   readonly coverage: Map<string, Coverage>;
+  /** By metric, the number of runs that only bound its value. */
+  readonly bounded: Map<string, number>;
   /** By check and by claim. */
   readonly checks: ReadonlyMap<string, Held>;
   readonly claims: ReadonlyMap<string, Held>;
@@ -42,6 +44,8 @@ export interface MeanOfRuns extends Partial<SampleMean> {
   readonly runs: number;
   /** Runs that reached their end but gave no value. */
   readonly missing: number;
+  /** Those of `runs` that only bound their value; absent if there are none. The mean and its interval treat these values as exact. */
+  readonly bounded?: number;
   /** For a latency or an availability: its requests, summed over the runs that reached their end. */
   readonly coverage?: Coverage;
   /** True if many of those requests were still in flight at the end, so that the mean may be far off. */
@@ -81,6 +85,7 @@ export function createCell(results: SweepColumns["results"]): Cell {
     vacuous: 0,
     metrics: new Map(metrics.map((name) => [name, createTally()])),
     coverage: new Map(),
+    bounded: new Map(),
     checks: held("check"),
     claims: held("claim"),
   };
@@ -97,6 +102,7 @@ export function addRow(cell: Cell, row: SweepRow): void {
   for (const [name, tally] of cell.metrics) {
     const value = observedValue(row, { kind: "metric", name });
     if (value !== null) addToTally(tally, value);
+    if (observedBounds(row, name) !== undefined) cell.bounded.set(name, (cell.bounded.get(name) ?? 0) + 1);
     const coverage = row.budget === undefined ? row.coverage?.[name] : undefined;
     if (coverage !== undefined) cell.coverage.set(name, sumCoverage(coverage, cell.coverage.get(name)));
   }
@@ -114,6 +120,18 @@ export function observedValue(row: SweepRow, { kind, name }: SweepColumns["resul
   if (kind === "metric") return row.metrics[name] ?? null;
   const verdict = (kind === "check" ? row.verdicts : row.claims)[name];
   return verdict === "valid" ? 1 : verdict === "invalid" ? 0 : null;
+}
+
+/** Returns the range of a metric's `observedValue` if the run only bounds it. A metric with a coverage is censored instead (see `isCensored`). */
+export function observedBounds(
+  row: SweepRow,
+  name: string,
+): readonly [low: number, high: number] | undefined {
+  const bounds = row.metricBounds?.[name];
+  if (bounds === undefined || row.coverage?.[name] !== undefined) return undefined;
+  if (observedValue(row, { kind: "metric", name }) === null) return undefined;
+  // A row that was read from JSON has null for Infinity.
+  return [bounds[0], Number.isFinite(bounds[1]) ? bounds[1] : Infinity];
 }
 
 /** A self-check of the simulator is reported only if it fails. */
@@ -179,6 +197,7 @@ function meanOfRuns(cell: Cell, metric: string, confidence: number): MeanOfRuns 
   const counts = {
     runs: tally.count,
     missing,
+    ...(cell.bounded.has(metric) && { bounded: cell.bounded.get(metric)! }),
     ...(coverage && { coverage }),
     ...(isCensored(coverage) && { isCensored: true as const }),
   };

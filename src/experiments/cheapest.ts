@@ -415,7 +415,7 @@ export function formatHeld({ held, runs, undecided, longRuns }: TriedSetting): s
 }
 
 function addCost(candidate: Candidate, row: SweepRow, metric: string): void {
-  const bounds = row.costBounds?.[metric];
+  const bounds = row.metricBounds?.[metric];
   // A time until an event that did not happen has no value, but leaving it out would drop the most expensive runs.
   const value = observedValue(row, { kind: "metric", name: metric }) ?? bounds?.[0] ?? null;
   const range = value === null || value === Infinity ? undefined : (bounds ?? ([value, value] as const));

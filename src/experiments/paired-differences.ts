@@ -1,10 +1,17 @@
 import { isYesOrNo, maxOfMetric } from "../scenario/index.ts";
+import { observedBounds } from "./cell.ts";
 import { clampInterval, differenceInterval, type SampleMean } from "./statistics/sample-mean.ts";
 import { shareDifferenceInterval } from "./statistics/share.ts";
 import type { SweepRow } from "./sweep.ts";
 
 /** The numbers that runs gave, by metric and seed. */
-export type ValuesBySeed = Map<string, Map<string, number>>;
+export type ValuesBySeed = Map<string, Map<string, RunValue>>;
+
+interface RunValue {
+  readonly value: number;
+  /** Given if the run only bounds the value. */
+  readonly bounds: readonly [low: number, high: number] | undefined;
+}
 
 /** By how much the mean of a metric differs between two variants. Without two pairs there is no interval. */
 export interface MeanDifference extends Partial<SampleMean> {
@@ -12,15 +19,19 @@ export interface MeanDifference extends Partial<SampleMean> {
   readonly pairs: number;
   /** True if either variant left too many requests in flight to be compared. There is no value then. */
   readonly isCensored?: true;
+  /** Pairs in which a run only bounds its value. The interval covers all values within the bounds; there is no value if one is infinite. */
+  readonly bounded?: number;
 }
 
-export function recordBySeed(values: ValuesBySeed, { metrics, seed, budget }: SweepRow): void {
+export function recordBySeed(values: ValuesBySeed, row: SweepRow): void {
+  const { metrics, seed, budget } = row;
   if (budget !== undefined) return;
   for (const [name, value] of Object.entries(metrics)) {
     if (value === null) continue;
     const ofMetric = values.get(name);
-    if (ofMetric === undefined) values.set(name, new Map([[seed, value]]));
-    else ofMetric.set(seed, value);
+    const one = { value, bounds: observedBounds(row, name) };
+    if (ofMetric === undefined) values.set(name, new Map([[seed, one]]));
+    else ofMetric.set(seed, one);
   }
 }
 
@@ -38,9 +49,28 @@ export function differencesBySeed(
         const same = after?.get(seed);
         return same === undefined ? [] : [[value, same] as const];
       });
-      const intervalOf = isYesOrNo(name) ? shareDifferenceInterval : differenceInterval;
-      const max = maxOfMetric(name);
-      return [name, { pairs: pairs.length, ...clampInterval(intervalOf(pairs, confidence), -max, max) }];
+      return [name, differenceOf(name, pairs, confidence)];
     }),
   );
+}
+
+function differenceOf(
+  metric: string,
+  pairs: readonly (readonly [RunValue, RunValue])[],
+  confidence: number,
+): MeanDifference {
+  const intervalOf = isYesOrNo(metric) ? shareDifferenceInterval : differenceInterval;
+  const max = maxOfMetric(metric);
+  const between = (values: readonly (readonly [number, number])[]) =>
+    clampInterval(intervalOf(values, confidence), -max, max);
+  const reported = between(pairs.map(([one, other]) => [one.value, other.value]));
+  const bounded = pairs.filter((pair) => pair.some(({ bounds }) => bounds !== undefined)).length;
+  if (bounded === 0) return { pairs: pairs.length, ...reported };
+  const counts = { pairs: pairs.length, bounded };
+  const end = ({ value, bounds }: RunValue, index: 0 | 1): number => bounds?.[index] ?? value;
+  if (pairs.some((pair) => pair.some((one) => end(one, 1) === Infinity))) return counts;
+  if (pairs.length < 2) return { ...counts, ...reported };
+  const least = between(pairs.map(([one, other]) => [end(one, 1), end(other, 0)]))!;
+  const most = between(pairs.map(([one, other]) => [end(one, 0), end(other, 1)]))!;
+  return { ...counts, value: reported!.value, low: least.low ?? least.value, high: most.high ?? most.value };
 }

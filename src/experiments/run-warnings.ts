@@ -1,4 +1,6 @@
 import { counted, groupDigits } from "../base/index.ts";
+import { unitOfMetric } from "../scenario/index.ts";
+import { observedBounds } from "./cell.ts";
 import { IdenticalRuns } from "./identical-runs.ts";
 import type { SweepRow } from "./sweep.ts";
 
@@ -18,11 +20,14 @@ export class RunWarnings {
   readonly #missed = { some: 0, all: 0, total: 0 };
   /** A run in which no fault had an effect if there is one, or else a run with a missed fault. */
   #example: SweepRow | undefined;
+  /** By metric: the number of runs that only bound its value, and the first of them. */
+  readonly #bounded = new Map<string, { readonly runs: number; readonly example: SweepRow }>();
 
   take(rows: readonly SweepRow[]): void {
     this.#identical.take(rows);
     for (const row of rows) {
       if (row.budget === undefined) this.#missed.total++;
+      this.#countBounds(row);
       if (row.missedFault === undefined) continue;
       this.#missed.some++;
       if (row.missedFault.areAllMissed) this.#missed.all++;
@@ -38,7 +43,21 @@ export class RunWarnings {
   /** Returns one sentence for each warning. */
   warnings(): string[] {
     const missed = this.#example === undefined ? [] : [formatMissed(this.#missed, this.#example)];
-    return [...this.#identical.warnings(), ...missed];
+    const bounded = Array.from(this.#bounded.keys())
+      .sort()
+      .map((metric) => {
+        const { runs, example } = this.#bounded.get(metric)!;
+        return formatBounded(metric, runs, this.#missed.total, example);
+      });
+    return [...this.#identical.warnings(), ...missed, ...bounded];
+  }
+
+  #countBounds(row: SweepRow): void {
+    for (const metric of Object.keys(row.metricBounds ?? {})) {
+      if (observedBounds(row, metric) === undefined) continue;
+      const { runs = 0, example = row } = this.#bounded.get(metric) ?? {};
+      this.#bounded.set(metric, { runs: runs + 1, example: row.index < example.index ? row : example });
+    }
   }
 }
 
@@ -47,9 +66,19 @@ function isBetterExample(row: SweepRow, other: SweepRow): boolean {
   return areAllMissed === other.missedFault!.areAllMissed ? row.index < other.index : areAllMissed;
 }
 
-function formatMissed({ some, all, total }: MissedFaultRuns, { set, seed, missedFault }: SweepRow): string {
+function formatMissed({ some, all, total }: MissedFaultRuns, example: SweepRow): string {
   const subject = all === some ? "no fault had an effect" : "a fault had no effect";
   const ofAll = all === some || all === 0 ? "" : ` (all faults in ${groupDigits(all)})`;
-  const run = [...set.map((pair) => pair.join("=")), `seed=${seed}`].join(" ");
-  return `${subject} in ${groupDigits(some)} of ${counted(total, "run")}${ofAll}, such as "${missedFault!.text}" with ${run}.`;
+  return `${subject} in ${groupDigits(some)} of ${counted(total, "run")}${ofAll}, such as "${example.missedFault!.text}" with ${formatRun(example)}.`;
+}
+
+function formatBounded(metric: string, runs: number, total: number, example: SweepRow): string {
+  const [low, high] = observedBounds(example, metric)!.map((end) => Number(end.toPrecision(6)));
+  const range =
+    `${high === Infinity ? `at least ${low!}` : `${low!} to ${high!}`} ${unitOfMetric(metric)}`.trimEnd();
+  return `"${metric}" is known only within bounds in ${groupDigits(runs)} of ${counted(total, "run")}, such as ${range} with ${formatRun(example)}. Its means can be biased, and their differences may not be real.`;
+}
+
+function formatRun({ set, seed }: SweepRow): string {
+  return [...set.map((pair) => pair.join("=")), `seed=${seed}`].join(" ");
 }

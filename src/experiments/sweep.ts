@@ -81,8 +81,8 @@ export interface SweepRow {
   readonly whyUnknown?: RunResult["whyUnknown"];
   /** In a search: by metric, why its value is infinite. */
   readonly whyUnbounded?: RunResult["whyUnbounded"];
-  /** In a search: by metric, the range of a value that the run only bounds. */
-  readonly costBounds?: RunResult["costBounds"];
+  /** By metric, the range of a value that the run only bounds. */
+  readonly metricBounds?: RunResult["metricBounds"];
   /** In a search: the outcomes of the requests of all clients. */
   readonly requests?: RunResult["requests"];
   /** In a search: the queues, streams and caches that discarded messages or lost writes. */
@@ -290,13 +290,13 @@ export class JobRunner {
           ({ name, text }) => [text, knownMetric(name)!.readsRecovery ? result : first] as const,
         );
         const metrics = recordOf(sources.map(([text, run]) => [text, run.metrics[text] ?? null]));
-        const costBounds = recordOf(
+        const metricBounds = recordOf(
           sources.flatMap(([text, run]) =>
-            run.costBounds?.[text] ? [[text, run.costBounds[text]] as const] : [],
+            run.metricBounds?.[text] ? [[text, run.metricBounds[text]] as const] : [],
           ),
         );
         const claims = result.claims.slice(0, 1);
-        const decided = { ...first, metrics, costBounds, claims, missedFault: result.missedFault };
+        const decided = { ...first, metrics, metricBounds, claims, missedFault: result.missedFault };
         return { ...this.#toRow(job, decided), evidence, extendedTo };
       }
       open = {
@@ -358,7 +358,7 @@ export class JobRunner {
       ...(Object.keys(coverage).length === 0 ? {} : { coverage }),
       ...(result.whyUnknown === undefined ? {} : { whyUnknown: result.whyUnknown }),
       ...(whyUnbounded === undefined ? {} : { whyUnbounded }),
-      ...(Object.keys(result.costBounds ?? {}).length === 0 ? {} : { costBounds: result.costBounds }),
+      ...(Object.keys(result.metricBounds ?? {}).length === 0 ? {} : { metricBounds: result.metricBounds }),
       ...(result.requests === undefined ? {} : { requests: result.requests }),
       ...(result.discards === undefined ? {} : { discards: result.discards }),
       verdicts: recordOf(checks.map((check) => [check.name, check.verdict])),

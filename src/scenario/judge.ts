@@ -13,7 +13,13 @@ import type { Claim, ClaimResult } from "./claims/claim.ts";
 import { checksAskedFor } from "./claims/checks-asked-for.ts";
 import { judgeClaim } from "./claims/judge-claim.ts";
 import { describeShortRun } from "./cycles.ts";
-import { computeCoverage, computeMetric, computeNote, whyMissing } from "./metrics/compute-metric.ts";
+import {
+  computeBounds,
+  computeCoverage,
+  computeMetric,
+  computeNote,
+  whyMissing,
+} from "./metrics/compute-metric.ts";
 import { DELIVERY_CHECKS } from "./delivery-checks.ts";
 import { countUndelivered, deliveriesOf, isUpdate } from "./delivery.ts";
 import { discarded } from "./metrics/discarded.ts";
@@ -75,8 +81,8 @@ export interface Judgement {
   readonly metricNotes?: Readonly<Record<string, string>>;
   /** With `JudgeOptions.isObjective`: by metric, why its value is infinite. */
   readonly whyUnbounded?: Readonly<Record<string, string>>;
-  /** With `isObjective`: by metric, the range of a value that the run only bounds. `high` may be Infinity. */
-  readonly costBounds?: Readonly<Record<string, readonly [low: number, high: number]>>;
+  /** See `RunResult.metricBounds`. */
+  readonly metricBounds?: Readonly<Record<string, readonly [low: number, high: number]>>;
   /** With `JudgeOptions.isObjective`: the outcomes of the requests of all clients. */
   readonly requests?: Outcomes;
   /** With `JudgeOptions.isObjective`: the queues, streams and caches that discarded messages or lost writes. */
@@ -170,10 +176,6 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
     const cost = costs?.[index];
     return cost?.value === Infinity ? [[text, cost.note ?? cost.text ?? ""] as const] : [];
   });
-  const costBounds = scenario.metrics.flatMap(({ text }, index) => {
-    const bounds = costs?.[index]?.bounds;
-    return bounds === undefined ? [] : [[text, [bounds.low, bounds.high] as const] as const];
-  });
   const coverage = scenario.metrics.flatMap((metric, index) => {
     if (unreached[index] !== undefined) return [];
     const inRun = computeCoverage(metric, view);
@@ -231,6 +233,13 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
     if (unreached[index] !== undefined) return [metric.text, null] as const;
     return [metric.text, costs ? costs[index]!.value : computeMetric(metric, view)] as const;
   });
+  const metricBounds = scenario.metrics.flatMap((metric, index) => {
+    const value = metrics[index]![1];
+    // A coverage already says what a latency leaves out, and a missing value has its reason.
+    const needsBounds = done && !costs && value !== null && !coverage.some(([text]) => text === metric.text);
+    const bounds = needsBounds ? computeBounds(metric, value, view) : costs?.[index]?.bounds;
+    return bounds === undefined ? [] : [[metric.text, [bounds.low, bounds.high] as const] as const];
+  });
   const metricNotes = scenario.metrics.flatMap((metric, index) => {
     if (!done || costs !== undefined || metrics[index]![1] === null) return [];
     const note = computeNote(metric, view) ?? "";
@@ -255,7 +264,7 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
     ...(reasons.length === 0 ? {} : { whyUnknown: recordOf(reasons) }),
     ...(metricNotes.length === 0 ? {} : { metricNotes: recordOf(metricNotes) }),
     ...(unbounded.length === 0 ? {} : { whyUnbounded: recordOf(unbounded) }),
-    ...(costBounds.length === 0 ? {} : { costBounds: recordOf(costBounds) }),
+    ...(metricBounds.length === 0 ? {} : { metricBounds: recordOf(metricBounds) }),
     ...(options.isObjective === true && { requests }),
     ...(options.isObjective === true && losses.length > 0 && { discards: losses }),
     verdict: worstVerdict(verdicts),

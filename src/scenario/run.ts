@@ -87,8 +87,11 @@ export interface RunResult {
   readonly metricNotes?: Readonly<Record<string, string>>;
   /** In a search: by metric, why its value is infinite. */
   readonly whyUnbounded?: Readonly<Record<string, string>>;
-  /** In a search: by metric, the range of a value that the run only bounds. `high` may be Infinity. */
-  readonly costBounds?: Readonly<Record<string, readonly [low: number, high: number]>>;
+  /**
+   * By metric, the range of a value that the run only bounds. `high` may be Infinity. Only a search has it for a metric that has a
+   * coverage or no value.
+   */
+  readonly metricBounds?: Readonly<Record<string, readonly [low: number, high: number]>>;
   /** In a search: the outcomes of the requests of all clients. */
   readonly requests?: Outcomes;
   /** In a search: the queues, streams and caches that discarded messages or lost writes. */
@@ -237,7 +240,7 @@ class ScenarioRun implements Run {
       ...(judgement.whyUnknown === undefined ? {} : { whyUnknown: judgement.whyUnknown }),
       ...(judgement.metricNotes === undefined ? {} : { metricNotes: judgement.metricNotes }),
       ...(judgement.whyUnbounded === undefined ? {} : { whyUnbounded: judgement.whyUnbounded }),
-      ...(judgement.costBounds === undefined ? {} : { costBounds: judgement.costBounds }),
+      ...(judgement.metricBounds === undefined ? {} : { metricBounds: judgement.metricBounds }),
       ...(judgement.requests === undefined ? {} : { requests: judgement.requests }),
       ...(judgement.discards === undefined ? {} : { discards: judgement.discards }),
       ...(judgement.skippedChecks === undefined ? {} : { skippedChecks: judgement.skippedChecks }),

@@ -222,7 +222,7 @@ run: { until: 2s }`;
 });
 
 describe("a cost that the runs only bound", () => {
-  type Bounded = Pick<SweepRow, "costBounds"> & { readonly price: number | null };
+  type Bounded = Pick<SweepRow, "metricBounds"> & { readonly price: number | null };
 
   function searchWith(first: (seed: number) => Bounded, second: Bounded): CheapestResult {
     const points = combinationsOf([["replicas", numbers(2)]]);
@@ -230,15 +230,15 @@ describe("a cost that the runs only bound", () => {
     for (let jobs = cheapest.next(); jobs.length > 0; jobs = cheapest.next())
       cheapest.take(
         jobs.map(({ seed, set }) => {
-          const { price, costBounds } = set === points[0] ? first(Number(seed)) : second;
-          return { metrics: { "comes-back": 1, price }, costBounds, claims: {} } as unknown as SweepRow;
+          const { price, metricBounds } = set === points[0] ? first(Number(seed)) : second;
+          return { metrics: { "comes-back": 1, price }, metricBounds, claims: {} } as unknown as SweepRow;
         }),
       );
     return cheapest.result();
   }
 
   it("counts the runs in which a time is censored", () => {
-    const censored = { price: null, costBounds: { price: [1_000, Infinity] } } as const;
+    const censored = { price: null, metricBounds: { price: [1_000, Infinity] } } as const;
     const { kind, best, tried } = searchWith((seed) => (seed % 2 === 0 ? censored : { price: 1 }), {
       price: 9,
     });
@@ -251,7 +251,7 @@ describe("a cost that the runs only bound", () => {
     [10, "inconclusive"],
     [Infinity, "inconclusive"],
   ])("compares an upper bound of %d with a cost of 9", (high, kind) => {
-    const result = searchWith(() => ({ price: 5, costBounds: { price: [5, high] } }), { price: 9 });
+    const result = searchWith(() => ({ price: 5, metricBounds: { price: [5, high] } }), { price: 9 });
     expect(result.kind).toBe(kind);
     expect(result.runs).toBeLessThan(plan.mostRuns);
   });
@@ -266,6 +266,6 @@ run: { until: 2s }`;
     const rows = runJobs({ file: "raft.yaml", text, set: [] }, [
       { index: 0, seed: "1", set: [], isSearch: true },
     ]);
-    expect(rows.ok && rows.value[0]!.costBounds).toEqual({ "time-to-leader": [2_000, Infinity] });
+    expect(rows.ok && rows.value[0]!.metricBounds).toEqual({ "time-to-leader": [2_000, Infinity] });
   });
 });

@@ -1,0 +1,69 @@
+import { expect, it } from "vitest";
+import { addRow, createCell, summarizeCell } from "../../src/experiments/cell.ts";
+import { planSweep, runJobs, RunWarnings, type SweepRow } from "../../src/experiments/index.ts";
+import {
+  differencesBySeed,
+  recordBySeed,
+  type ValuesBySeed,
+} from "../../src/experiments/paired-differences.ts";
+
+const SOURCE = `lightcone: 1
+title: T
+services: { q: { program: queue, calls: w }, w: { slots: 1, work: constant(250ms) } }
+clients: { c: { calls: q, rate: 2/s, arrivals: constant, mix: { write: 1 }, policy: {} } }
+network: { latency: 1ms }
+faults: [{ at: 11s, pause: w1, for: 4s }]
+run: { until: 650s }
+metrics: [oldest message, recovery-time]
+`;
+
+function rowsOf(path: string, values: string[]): SweepRow[] {
+  const rows = runJobs({ file: "a.yaml", text: SOURCE, set: [] }, planSweep([[path, values]], ["1", "2"]));
+  if (!rows.ok) throw new Error(JSON.stringify(rows.error));
+  // `merge` and resumed sweeps read their rows from JSON.
+  return JSON.parse(JSON.stringify(rows.value)) as SweepRow[];
+}
+
+function warningsOf(rows: readonly SweepRow[]): string[] {
+  const found = new RunWarnings();
+  found.take(rows.toReversed());
+  return found.warnings();
+}
+
+/** Compares the last two rows with the first two. */
+function differenceOf(rows: readonly SweepRow[], metric: string) {
+  const [one, other]: [ValuesBySeed, ValuesBySeed] = [new Map(), new Map()];
+  rows.forEach((row, index) => recordBySeed(index < 2 ? one : other, row));
+  return differencesBySeed(one, other, [metric], 0.95)[metric];
+}
+
+it("reports recovery times from coarse samples, and finds no effect of the time of the fault", () => {
+  const rows = rowsOf("faults[0].at", ["11s", "611s"]);
+  expect(warningsOf(rows)).toEqual([
+    expect.stringContaining(
+      '"recovery-time" is known only within bounds in 2 of 4 runs, such as 3000 to 4000 ms with faults[0].at=611s seed=1.',
+    ),
+  ]);
+  expect(differenceOf(rows, "recovery-time")).toEqual({
+    pairs: 2,
+    bounded: 2,
+    value: 700,
+    low: -300,
+    high: 700,
+  });
+  expect(differenceOf(rows, "oldest message")).not.toHaveProperty("bounded");
+
+  const cell = createCell([{ kind: "metric", name: "recovery-time" }]);
+  for (const row of rows) addRow(cell, row);
+  expect(summarizeCell(cell, 0.95).metrics["recovery-time"]).toMatchObject({ runs: 4, bounded: 2 });
+});
+
+it("reports an age that is still rising, and does not compare it", () => {
+  const rows = rowsOf("faults[0].for", ["4s", "1000s"]);
+  expect(warningsOf(rows)).toEqual([
+    expect.stringMatching(
+      /^"oldest message" is known only within bounds in 2 of 4 runs, such as at least 638999 ms/,
+    ),
+  ]);
+  expect(differenceOf(rows, "oldest message")).toEqual({ pairs: 2, bounded: 2 });
+});
