@@ -371,8 +371,9 @@ export class Network {
       if (hasLink(condition.links, from, to)) current = variantOf(current, condition);
     if (this.unusedConditions.size > 0) {
       const applied = this.conditions.filter(({ links }) => hasLink(links, from, to));
-      // If a condition drops every message, the oldest such condition is the only one that has an effect.
-      const blocking = applied.find(isBlocking);
+      // Only one of the conditions that drop every message has an effect. A cut precedes a loss: it also drops messages in flight.
+      const all = applied.filter(isBlocking);
+      const blocking = all.find(({ kind }) => kind !== "lossy") ?? all[0];
       for (const condition of blocking === undefined ? applied : [blocking])
         if (canAffect(condition, link.spec)) this.unusedConditions.delete(condition.id);
     }

@@ -13,7 +13,12 @@ import { markUsed } from "./unused-faults.ts";
  * by its disk until the last such fault ends. Plain data.
  */
 export type Outage =
-  | { readonly id: number; readonly kind: "down" | "paused" | "lie" }
+  | {
+      readonly id: number;
+      readonly kind: "down" | "paused" | "lie";
+      /** Given if it had no effect until an earlier outage of its kind ended: that time, and the reason. */
+      readonly takeover?: { readonly timeUs: number; readonly reason: string };
+    }
   | { readonly id: number; readonly kind: "drift"; readonly ppm: number }
   | { readonly id: number; readonly kind: "cost"; readonly costUs: number; readonly factor: number }
   | {
@@ -72,6 +77,10 @@ export function endOutages(cluster: Cluster, node: Node, isOver: (outage: Outage
     for (const outage of node.outages)
       if (outage.kind === "lie" && isOver(outage)) cluster.recorder.unusedFaults.delete(outage.id);
   }
+  // An outage that ends together with the one that it took over from has added nothing.
+  for (const outage of node.outages)
+    if ("takeover" in outage && outage.takeover.timeUs === cluster.nowUs && isOver(outage))
+      cluster.recorder.unusedFaults.set(outage.id, outage.takeover.reason);
   node.outages = node.outages.filter((outage) => !isOver(outage));
   for (const kind of kinds) apply(cluster, node, kind);
 }
@@ -81,12 +90,12 @@ function apply(cluster: Cluster, node: Node, kind: Outage["kind"]): void {
   const isHeld = node.outages.some((outage) => outage.kind === kind);
   switch (kind) {
     case "down":
-      if (isHeld) markUsed(cluster, node, kind);
+      if (isHeld) takeOver(cluster, node, kind);
       else restart(cluster, node);
       return;
     case "paused":
       if (!isHeld) resume(cluster, node);
-      else if (node.backlog.length + node.workClock.suspended.length > 0) markUsed(cluster, node, kind);
+      else if (node.backlog.length + node.workClock.suspended.length > 0) takeOver(cluster, node, kind);
       return;
     case "lie":
       if (isHeld) beginLie(node.disk, flushInterval(cluster, node));
@@ -112,6 +121,16 @@ function apply(cluster: Cluster, node: Node, kind: Outage["kind"]): void {
     case "slow-disk":
     // Looked up at each sync.
   }
+}
+
+/** Records that the oldest remaining crash or pause now keeps a node stopped. */
+function takeOver(cluster: Cluster, node: Node, kind: "down" | "paused"): void {
+  const { id } = node.outages.find((outage) => outage.kind === kind)!;
+  const reason = cluster.recorder.unusedFaults.get(id);
+  if (reason === undefined) return;
+  const takeover = { timeUs: cluster.nowUs, reason };
+  node.outages = node.outages.map((outage) => (outage.id === id ? { id, kind, takeover } : outage));
+  markUsed(cluster, node, kind);
 }
 
 /** The latest fault's drift, or the clock's own. */

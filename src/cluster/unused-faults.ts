@@ -6,7 +6,7 @@ import type { Note } from "./recorder.ts";
 
 /** Faults that matter only if the run later does something specific, with the reason to report if it does not. */
 export const UNUSED_REASONS: Readonly<Partial<Record<Fault["do"], string>>> = {
-  pause: "the node had nothing to do while it was paused, or was paused anyway",
+  pause: "the node had nothing to do while it was paused, or another fault had stopped it",
   load: "the clients were paused, and did not resume while it was in force",
   "clock-step": "the node did not act on its wall clock afterward, or the step is 0",
   "clock-drift":

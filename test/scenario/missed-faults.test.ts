@@ -344,7 +344,7 @@ it.each([
   ["pause: n1", "pause: n1"],
   ["cut: [c1, [n1, n2, n3]]", "cut: [c1, [n1, n2, n3]]"],
   ["isolate: n1", "cut: [[n1, n2], [n1, n2]]"],
-  ["lossy: [c1, [n1, n2, n3]], probability: 100%", "partition: [[c1], [n1, n2, n3]]"],
+  ["lossy: [c1, [n1, n2, n3]], probability: 100%", "slow: [c1, [n1, n2, n3]], add: 10ms"],
 ])("reports a fault only if an earlier one has its effect throughout: %s, then %s", (first, second) => {
   const lines = (duration: string) =>
     missed(`{ at: 100ms, ${first}, for: 1900ms }`, `{ at: 500ms, ${second}, for: ${duration} }`).map(
@@ -352,4 +352,42 @@ it.each([
     );
   expect(lines("1s")).toEqual([7]);
   expect(lines("2400ms")).toEqual([]);
+});
+
+describe("two outages that overlap", () => {
+  const OUTAGES = ["cut: [c1, s1]", "lossy: [c1, s1], probability: 100%", "pause: s1", "crash: s1"];
+  const SPANS = ["at: 5s, for: 3s", "at: 6s, for: 2s", "at: 5010ms, for: 1s"];
+
+  function simulate(faults: readonly string[]) {
+    const run = createRun(
+      open(`lightcone: 1
+title: T
+services: { s: { slots: 100, work: 10ms } }
+clients: { c: { calls: s, rate: 50/s, arrivals: constant, policy: { timeout: 1s } } }
+network: { latency: 100ms }
+faults: [${faults.join(", ")}]
+run: { until: 20s }`),
+    );
+    run.advance();
+    const history = valuesOf(run.cluster.history).map(({ timeUs, type }) => `${timeUs} ${type}`);
+    return { ...run.result(), history };
+  }
+
+  it.each(OUTAGES.flatMap((first) => OUTAGES.map((second) => [first, second])))(
+    "are one outage, and a fault without an effect can be removed: %s, then %s",
+    (first, second) => {
+      for (const span of SPANS) {
+        const faults = [`{ at: 5s, for: 3s, ${first} }`, `{ ${span}, ${second} }`];
+        const { missedFaults, recovery, history } = simulate(faults);
+        // A crash ends a pause.
+        const isCutShort = first === "pause: s1" && second === "crash: s1" && span === SPANS[2];
+        expect(recovery).toMatchObject({ kind: "recovered", faultEndUs: isCutShort ? 6_010_000 : 8e6 });
+        expect(recovery).not.toHaveProperty("isWithoutEffect");
+        if (first === second) expect(missedFaults).toHaveLength(1);
+        if (missedFaults.length === 0) continue;
+        const kept = first === second || !missedFaults[0]!.text.startsWith(first.split(":")[0]!) ? 0 : 1;
+        expect(history).toEqual(simulate([faults[kept]!]).history);
+      }
+    },
+  );
 });
