@@ -86,6 +86,7 @@ export {
   hasHangingRequest,
   lastCompletionUs,
   latencyError,
+  oldestStartUs,
   usualDurationUs,
 } from "./recovery/requests.ts";
 export { AFTERMATH_US, formatSpan } from "./recovery/trend.ts";

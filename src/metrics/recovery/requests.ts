@@ -811,6 +811,14 @@ export function lastCompletionUs(groups: readonly ClientGroupEvidence[], beforeU
   );
 }
 
+/** Returns the start of the oldest request that completes after a time, µs; that time if no such request started before it. */
+export function oldestStartUs(groups: readonly ClientGroupEvidence[], atUs: number): number {
+  return groups
+    .flatMap(({ operations }) => Array.from(operations.values()))
+    .map(({ byStart: { timesUs, lastEndUs } }) => timesUs.find((_, row) => lastEndUs[row]! > atUs) ?? atUs)
+    .reduce((a, b) => Math.min(a, b), atUs);
+}
+
 /** Returns the longest duration of the requests that started and completed in a time span, µs; 0 if there are none. */
 function longestWithinUs(
   { timesUs, lastEndUs, longestUs }: RequestBins,

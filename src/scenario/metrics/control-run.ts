@@ -21,6 +21,7 @@ import {
   MIN_LAG_US,
   normalSince,
   observedAtUs,
+  oldestStartUs,
   RunMetrics,
   sumBins,
   truncate,
@@ -269,13 +270,15 @@ export function differsFromControl(
 ): boolean | Stop {
   const control = createControl(run.cluster, withoutDisturbances(run.cluster, excluded));
   const marginUs = CONTROL_MARGIN_US + usualDurationUs(evidence);
+  // If all clients are already blocked, a fault shows only in the requests that started before it.
+  const fromUs = Math.min(first.fromUs, oldestStartUs(evidence.groups, first.fromUs) + WINDOW_US);
   for (const toUs of [first.toUs + WINDOW_US, evidence.endUs]) {
     // A stalled request would count as unsuccessful in a control run that ends before it completes.
     const completedUs = Math.max(toUs, lastCompletionUs(evidence.groups, toUs));
     const endUs = Math.min(evidence.endUs, completedUs + marginUs);
     const signals = signalsOf(control, run, { ...evidence, endUs });
     if ("advice" in signals) return signals;
-    const span = [first.fromUs, Math.min(toUs, endUs)] as const;
+    const span = [fromUs, Math.min(toUs, endUs)] as const;
     if (isEverWorse(evidence, signals, ...span)) return true;
     if (countsImprovement && isEverWorse(signals, evidence, ...span)) return true;
   }

@@ -96,3 +96,14 @@ it("does not end the stall of one client at a later fault because another client
   expect(timeMs).toBeGreaterThanOrEqual(56_000);
   expect(timeMs).toBeLessThanOrEqual(60_150);
 });
+
+it.each(["cut: [s1, c1]", "lossy: [c1, s1], probability: 100%", "lossy: [c1, s1], probability: 99%"])(
+  "counts from the end of a fault that starts while all clients are blocked: %s",
+  (fault) => {
+    const faults = `{ at: 10s, cut: [c1, s1], for: 5s }, { at: 12s, ${fault}, for: 8s }`;
+    const { recovery, timeMs } = resultOf("think: 100ms", faults, "connections: {}", 60);
+    // The retransmission after 6.2 s meets the second fault, and the one after 12.6 s gets through.
+    expect(recovery).toMatchObject({ kind: "recovered", faultEndUs: 20e6 });
+    expect(timeMs).toBeCloseTo(2700, -2.5);
+  },
+);
