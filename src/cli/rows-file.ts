@@ -11,7 +11,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { counted, err, ok, type InputError, type Result } from "../base/index.ts";
-import type { SweepJob, SweepRow } from "../experiments/index.ts";
+import { formatRun, type SweepJob, type SweepRow } from "../experiments/index.ts";
 import { fileProblem } from "./files.ts";
 import { OutsideError } from "./outside-error.ts";
 import type { RowsHead } from "./rows-head.ts";
@@ -157,11 +157,6 @@ export class RowsReader {
       accepted: ["the file as `lightcone sweep` wrote it; otherwise, delete it and repeat that command"],
     });
   }
-}
-
-/** Formats the values and the seed of a run, such as `loss=0.1 seed=1`. */
-export function formatRun({ set, seed }: Pick<SweepJob, "set" | "seed">): string {
-  return [...set.map((pair) => pair.join("=")), `seed=${seed}`].join(" ");
 }
 
 /** Returns undefined if the line is not JSON or lacks a part that every row has. */

@@ -1,10 +1,10 @@
 import { counted, err, ok, type InputError, type Result } from "../base/index.ts";
-import { ShardRuns } from "../experiments/index.ts";
+import { formatRun, ShardRuns } from "../experiments/index.ts";
 import { ENGINE } from "../scenario/index.ts";
 import type { KnownRows } from "./known-rows.ts";
 import { OutsideError } from "./outside-error.ts";
 import { thousands } from "./print.ts";
-import { DamagedRowsError, formatRun, RowsReader } from "./rows-file.ts";
+import { DamagedRowsError, RowsReader } from "./rows-file.ts";
 import { differencesOf, type RowsHead } from "./rows-head.ts";
 
 /** Missing shards that are named, at most. */

@@ -79,6 +79,7 @@ function formatBounded(metric: string, runs: number, total: number, example: Swe
   return `"${metric}" is known only within bounds in ${groupDigits(runs)} of ${counted(total, "run")}, such as ${range} with ${formatRun(example)}. Its means can be biased, and their differences may not be real.`;
 }
 
-function formatRun({ set, seed }: SweepRow): string {
+/** Formats the values and the seed of a run, such as `loss=0.1 seed=1`. */
+export function formatRun({ set, seed }: Pick<SweepRow, "set" | "seed">): string {
   return [...set.map((pair) => pair.join("=")), `seed=${seed}`].join(" ");
 }

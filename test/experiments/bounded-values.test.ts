@@ -51,6 +51,11 @@ it("reports recovery times from coarse samples, and finds no effect of the time 
     low: -300,
     high: 700,
   });
+  expect(differenceOf([...rows.slice(2), ...rows.slice(0, 2)], "recovery-time")).toMatchObject({
+    value: -700,
+    low: -700,
+    high: 300,
+  });
   expect(differenceOf(rows, "oldest message")).not.toHaveProperty("bounded");
 
   const cell = createCell([{ kind: "metric", name: "recovery-time" }]);
