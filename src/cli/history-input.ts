@@ -15,7 +15,7 @@ const HEAD = 1024 * 1024;
 /** Parts of one line at most. */
 const MOST_PARTS = 64;
 
-/** A history that a person named, or why there is none. */
+/** A history that was given on the command line, or the reason that it cannot be read. */
 export function readHistoryInput(file: string): Result<Uint8Array | TextPieces, readonly InputError[]> {
   try {
     const { size } = statSync(file);

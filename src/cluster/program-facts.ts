@@ -89,7 +89,7 @@ export interface Usage {
   readonly hasNodeOptions: boolean;
   /** One of its clocks has a negative offset or steps backward, so that it may read less than 0. */
   readonly hasClockBehind: boolean;
-  /** An `ask` fault sends it an operator's request. */
+  /** True if an `ask` fault sends it an admin command. */
   readonly isOperated: boolean;
   /** Some link uses connections. */
   readonly hasConnections: boolean;

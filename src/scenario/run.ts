@@ -48,7 +48,7 @@ export interface AdvanceLimits {
   readonly maxEvents?: number;
   /** Virtual time at which it returns. */
   readonly untilUs?: number;
-  /** Asked every few thousand events and at each limit; true ends the run for want of wall time. */
+  /** Called every few thousand events and at each limit. Returns true to stop the run because its wall time is used up. */
   readonly shouldStop?: () => boolean;
 }
 

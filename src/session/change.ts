@@ -87,7 +87,7 @@ export function subjectOf(change: Change, before: Scenario): string | undefined 
 }
 
 /**
- * Whether a change of the text inherits the question that `recipe` added to its `parent`. Such a change needs a branch of its own,
+ * Whether an edited scenario still has the prediction question that its branch (`recipe`) added to `parent`. Such a change needs a branch of its own,
  * because the question is graded only with the settings of the branch that added it.
  */
 export function keepsOwnQuestion(change: Change, recipe: Recipe, parent: Recipe): boolean {

@@ -22,7 +22,7 @@ const MAX_TAIL_FACTOR = 3;
 const MIN_REFERENCE_REQUESTS = 20;
 /** Slow requests have ended if this many more were expected since the last one, which are odds of about 1000 to 1. */
 const MIN_MISSING_SLOW = 7;
-/** Slow requests come in busy periods. They have ended only after this multiple of the longest lull between those. */
+/** Slow requests come in busy periods. They count as over after a quiet time of this multiple of the longest gap between busy periods. */
 const LULL_FACTOR = 2;
 /** Fewer slow requests than this can be a coincidence. */
 const MIN_SLOW_REQUESTS = 10;

@@ -313,7 +313,7 @@ function findEnds(
   };
 }
 
-/** Reports each time span in which a hold is part of the state of its target. All holds are of one kind and on one target. */
+/** Reports each time span in which a hold is in force on its target. All holds are of one kind and on one target. */
 function replay(
   holds: readonly Hold[],
   cluster: Cluster,

@@ -21,7 +21,7 @@ const SAYS: Readonly<Record<keyof typeof TIME_PART, string>> = {
 export const latencyParts: readonly Metric[] = (Object.keys(SAYS) as (keyof typeof SAYS)[]).map((part) => ({
   name: `latency ${part}`,
   unit: "ms",
-  says: `The mean time that successful requests spent ${SAYS[part]}. The seven parts cover the same requests as \`latency mean\` and add up to it; of calls made side by side, the last one answered counts.`,
+  says: `The mean time that successful requests spent ${SAYS[part]}. The seven parts cover the same requests as \`latency mean\` and add up to it; of parallel calls, the slowest one counts.`,
   hasWindow: true,
   scope: "clients",
   coverage: latencyCoverage,

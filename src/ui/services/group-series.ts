@@ -1,7 +1,7 @@
 import type { MeasureInfo } from "../../session/index.ts";
 import type { Samples } from "../run/samples.ts";
 
-/** The measures of a group's nodes over time, added up: row by row as the samples are. */
+/** The sum of each measure over the nodes of a group, with one value per sample. */
 export class GroupSeries {
   readonly #sums = new Map<string, number[]>();
   readonly #columns: readonly { readonly at: number; readonly sums: number[] }[];
