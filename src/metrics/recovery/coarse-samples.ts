@@ -4,6 +4,7 @@ import { REQUEST_BIN_US } from "../request-log.ts";
 import { indexAt } from "./backlogs.ts";
 import type { RecoveryEvidence } from "./evidence.ts";
 import type { Recovery } from "./recovery.ts";
+import { lastCompletionUs } from "./requests.ts";
 
 type Recovered = Extract<Recovery, { kind: "recovered" }>;
 
@@ -15,9 +16,9 @@ export function withSamplingBound(evidence: RecoveryEvidence, recovery: Recovere
   if (recovery.isWithoutEffect) return recovery;
   const { faultEndUs, recoveryTimeUs, laterFaults, lastSignal: _, lastRecoveryUs, ...rest } = recovery;
   const normalUs = faultEndUs + recoveryTimeUs;
-  const ends = [{ toUs: faultEndUs, endEvent: recovery.origin }, ...evidence.intervals];
-  const longest = ends
-    .map((end) => ({ ...end, timeUs: Math.min(evidence.endUs, observedAtUs(evidence, end.toUs)) - end.toUs }))
+  const earlier = recovery.coversLastFaultOnly ? [] : evidence.intervals;
+  const longest = [...earlier, { toUs: faultEndUs, endEvent: recovery.origin }]
+    .map((end) => ({ ...end, timeUs: Math.min(evidence.endUs, settledAtUs(evidence, end.toUs)) - end.toUs }))
     .reduce((a, b) => (b.timeUs > a.timeUs ? b : a));
   const isHidden = longest.timeUs > recoveryTimeUs;
   const resolutionUs = stepAt(Math.max(faultEndUs, normalUs - 1, isHidden ? longest.toUs : 0));
@@ -36,6 +37,12 @@ export function withSamplingBound(evidence: RecoveryEvidence, recovery: Recovere
     resolutionUs,
     minRecoveryTimeUs,
   };
+}
+
+/** Returns when the signals first show the aftermath of a fault. Until the requests that it held back complete, they can add to a backlog. */
+function settledAtUs(evidence: RecoveryEvidence, faultEndUs: number): number {
+  if (stepAt(faultEndUs) === REQUEST_BIN_US) return faultEndUs;
+  return observedAtUs(evidence, Math.max(faultEndUs + 1, lastCompletionUs(evidence.groups, faultEndUs)));
 }
 
 /** Returns the earliest time at which the signals show the state at or after `timeUs`, µs; Infinity if the evidence ends before that. */

@@ -44,3 +44,27 @@ it.each([
     expect(highMs, `at ${atS} s`).toBeLessThanOrEqual(exactMs + 20_000);
   }
 }, 60_000);
+
+it.each([0, 200, 1000])(
+  "bounds a backlog that builds up after a fault that ends %i ms before a sample",
+  (gapMs) => {
+    const resultAt = (endS: number) =>
+      resultOf(
+        open(`lightcone: 1
+title: T
+services: { q: { ${QUEUE} }, w: { slots: 1, work: 200ms } }
+clients: { c: { calls: q, rate: 0.5/s, arrivals: constant, from: ${endS - 200}s, deadline: 200s, mix: { write: 1 } } }
+network: { latency: 1ms }
+faults: [{ at: ${(endS - 40) * 1000 - gapMs}ms, crash: q, for: 40s }]
+checks: []
+metrics: [recovery-time]
+run: { until: ${endS + 300}s }`),
+      );
+    // The 20 writes of the outage are retried after it, and drain at 4.5 per second.
+    const exactMs = resultAt(200).metrics["recovery-time"]!;
+    expect(exactMs).toBeGreaterThan(3000);
+    const { metrics, recovery } = resultAt(7000);
+    expect(metrics["recovery-time"]).toBeGreaterThanOrEqual(exactMs);
+    expect(recovery).toHaveProperty("origin", 'the end of "crash q1"');
+  },
+);
