@@ -32,7 +32,7 @@ export function readTraceFile(text: string, file: string): Result<SavedRun, Inpu
   const carried = findCarried(text);
   const head = text.slice(0, HEAD).trimStart();
   const kind = KINDS.find(([, pattern]) => pattern.test(head));
-  if (carried !== undefined) return readCarried(carried.json, { file, ...carried.place });
+  if (carried !== undefined) return readCarried(carried, file);
   return kind === undefined ? undefined : err([cannotReopen(kind, file)]);
 }
 
@@ -81,8 +81,15 @@ function cannotReopen([what, , isHistory]: (typeof KINDS)[number], file: string)
   };
 }
 
-/** The JSON of the saved run that a trace carries, and where it begins. */
-function findCarried(text: string): { json: string; place: { line: number; column: number } } | undefined {
+/** The saved run that a trace carries. */
+interface Carried {
+  readonly json: string;
+  readonly place: { readonly line: number; readonly column: number };
+  /** True if the file ends on the line of the saved run. */
+  readonly isLastLine: boolean;
+}
+
+function findCarried(text: string): Carried | undefined {
   const head = text.slice(0, HEAD);
   const match =
     /^[#; ]*lightcone\.run=(?=\{)|"lightcone\.run"\s*(?::|,\s*"value"\s*:\s*\{\s*"stringValue"\s*:)\s*(?=")/m.exec(
@@ -93,7 +100,7 @@ function findCarried(text: string): { json: string; place: { line: number; colum
   const before = text.slice(0, start);
   const place = { line: before.split("\n").length, column: start - before.lastIndexOf("\n") };
   const json = text[start] === '"' ? unquoted(text, start) : lineFrom(text, start);
-  return { json, place };
+  return { json, place, isLastLine: !text.includes("\n", start) };
 }
 
 function lineFrom(text: string, start: number): string {
@@ -110,11 +117,12 @@ function unquoted(text: string, start: number): string {
   return read.ok && typeof read.value === "string" ? read.value : text.slice(start, end);
 }
 
-function readCarried(
-  text: string,
-  place: Pick<InputError, "file" | "line" | "column">,
-): Result<SavedRun, InputError[]> {
-  const json = readJson(text, place.file);
+function readCarried(carried: Carried, file: string): Result<SavedRun, InputError[]> {
+  const place = { file, ...carried.place };
+  const json = readJson(carried.json, file);
   if (json.ok) return readSavedRun(json.value, () => place);
-  return err([{ ...place, problem: `the data that reopen this run are damaged: ${json.error.problem}` }]);
+  const problem = carried.isLastLine
+    ? "the file is truncated: it ends inside the data that reopen this run"
+    : `the data that reopen this run are damaged: ${json.error.problem}`;
+  return err([{ ...place, problem }]);
 }

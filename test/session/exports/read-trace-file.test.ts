@@ -77,6 +77,14 @@ describe("a trace that Lightcone wrote", () => {
     expect(problemOf(newer)).toContain("version 9");
   });
 
+  it.each(["jepsen", "shiviz", "perfetto"] as const)(
+    "is reported as truncated if it ends inside the saved run: %s",
+    (format) => {
+      const text = exportText(format, facts);
+      expect(problemOf(text.slice(0, text.indexOf("lightcone.run") + 60))).toMatch(/^the file is truncated/);
+    },
+  );
+
   it("is reported as truncated, not as an empty history, if it ends inside its header", () => {
     const [title, saved] = exportText("jepsen", facts).split("\n");
     expect(readHistory(`${title}\n${saved}\n`, "a.jepsen")).toEqual({ ok: true, value: [] });
