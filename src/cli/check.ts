@@ -40,7 +40,10 @@ export function addCheck(program: Command, exit: (code: ExitCode) => void): void
   program
     .command("check")
     .description("hold recorded histories against a model; the format of a file is found by its content")
-    .argument("<histories...>", "history files, or folders with a file for each client; - is standard input")
+    .argument(
+      "<histories...>",
+      "history files, or the result folders of test tools such as Jepsen; - is standard input",
+    )
     .option("--model <name>", `what the store promises to be, guessed if left out: ${modelNames.join(", ")}`)
     .option("--level <names>", `how consistent: ${LEVELS_HELP}`)
     .option("--stale-by <bound>", "how old reads may be at most: a number of versions, or a duration")

@@ -164,6 +164,7 @@ function countsText(cells: readonly CellResult[]): string {
   const [least, most] = [Math.min(...counts), Math.max(...counts)];
   if (least === 0) return `up to ${most} for a combination`;
   const each = cells.length === 1 ? "" : " for each combination";
+  if (most === 1) return `with the seed 1${each}`;
   return least === most
     ? `with the seeds 1 to ${most}${each}`
     : `with the seeds 1 to ${least}, or up to ${most}${each}`;

@@ -64,7 +64,7 @@ function findingOf({ kind }: Factor, effect: Effect, format: (value: number) => 
   if (verdict === "inconclusive")
     return levels.some(({ excluded }) => excluded > 0)
       ? "inconclusive: too many of its runs gave no value, were censored or stopped early"
-      : `inconclusive: ${runs} runs are too few`;
+      : `inconclusive: too few runs (${runs}) have varied it`;
   // A range can have a peak or a dip between its screening levels.
   const tested = kind === "list" ? "" : ` at the ${levels.length} values tested`;
   return `not detected in ${runs} runs${size!.high > 0 ? `; on average at most ${format(size!.high)}${tested}` : ""}`;
