@@ -5,7 +5,9 @@ import {
   firingsOf,
   isCensored,
   firstFaultTimeUs,
+  mergeSeries,
   priorRateOf,
+  REQUEST_BIN_US,
   strictestObjective,
   sumBins,
   type Answers,
@@ -20,6 +22,7 @@ import { loadPlansOf } from "./load-plan.ts";
 import { rightCensored, type Metric, type RunView } from "./metric.ts";
 import { countOverdue, describeUndecided } from "./overdue.ts";
 import { clientGroups } from "./recovery-evidence.ts";
+import { requestLog } from "./request-log.ts";
 
 const MONTH_US = 30 * 86_400e6;
 
@@ -55,7 +58,7 @@ export const objectiveMetrics: readonly Metric[] = [
   },
   ...BURN_ALERTS.map(({ name, burnRate }): Metric => ({
     ...ofClients(`time-to-detect ${name}`, "ms"),
-    says: `Time from the start of the fault that triggers the alert on a burn rate of ${burnRate} over ${name} until it fires. Of several faults, this is the first with which the alert fires, within twice that time, in a control run without the later ones. ${SAYS}, and the first alert counts. ${BEFORE}. The alert is evaluated every 100 ms, and less often after ten minutes. None if it does not fire, or is already firing at the fault.`,
+    says: `Time from the start of the fault that triggers the alert on a burn rate of ${burnRate} over ${name} until it fires. Of several faults, this is the first with which the alert fires, within twice that time, in a control run without the later ones. ${SAYS}, and the first alert counts. ${BEFORE}. The alert is evaluated every 100 ms in which a request completes. None if it does not fire, or is already firing at the fault.`,
     compute(view) {
       const delayUs = detectionDelayUs(name, view);
       return typeof delayUs !== "number" || delayUs < 0 ? null : delayUs / 1000;
@@ -220,15 +223,32 @@ function priorRateIn(cluster: Cluster, { nodes }: Group): PriorRate {
   );
 }
 
-/** Answers of a client group, at the times of the samples. */
+/** Returns the completions of a client group every 100 ms. Late in a run, the request log fills in between the samples. */
 function answersOf(cluster: Cluster, { nodes }: Group): Answers {
   const ids = new Set(nodes.map(({ id }) => id));
   const { columns, taken } = cluster.samples;
   const isOf = (names: readonly string[]): readonly number[] =>
     columns.flatMap(({ node, name }, column) => (ids.has(node) && names.includes(name) ? [column] : []));
   const [good, bad] = [isOf(["ok"]), isOf(["failed", "unknown"])];
-  const samples = valuesOf(taken);
-  const sums = (wanted: readonly number[]): number[] =>
-    samples.map(({ values }) => wanted.reduce((sum, column) => sum + values[column]!, 0));
-  return { timesUs: samples.map(({ timeUs }) => timeUs), good: sums(good), bad: sums(bad) };
+  const operations = requestLog(cluster).get(nodes[0]!.spec.group ?? "");
+  const { byEnd } = mergeSeries(Array.from(operations?.values() ?? []));
+  const answers = { timesUs: [] as number[], good: [] as number[], bad: [] as number[] };
+  const add = (timeUs: number, succeeded: number, failed: number): void => {
+    answers.timesUs.push(timeUs);
+    answers.good.push(succeeded);
+    answers.bad.push(failed);
+  };
+  let [row, succeeded, failed] = [0, 0, 0];
+  for (const { timeUs, values } of valuesOf(taken)) {
+    for (; byEnd.timesUs[row]! + REQUEST_BIN_US <= timeUs; row++) {
+      succeeded += byEnd.succeeded[row]!;
+      failed += byEnd.failed[row]!;
+      const endUs = byEnd.timesUs[row]! + REQUEST_BIN_US;
+      if (endUs < timeUs && endUs > (answers.timesUs.at(-1) ?? 0)) add(endUs, succeeded, failed);
+    }
+    const sum = (wanted: readonly number[]): number =>
+      wanted.reduce((all, column) => all + values[column]!, 0);
+    add(timeUs, sum(good), sum(bad));
+  }
+  return answers;
 }

@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
 import { metricsOf, runOf, script } from "../../services/answers-of.ts";
+import { open, resultOf } from "../open.ts";
 
 const FAILING = "calls: s, rate: 10/s, arrivals: constant, policy: { timeout: 1ms }";
 const MONTH_S = 30 * 86_400;
@@ -128,3 +129,22 @@ it.each([
   const clients = script(["read: x"], `policy: { timeout: ${timeout} }`);
   expect(metricsOf(["time-to-finish"], "s: { work: 500ms }", clients)).toEqual([expected]);
 });
+
+it.each([101, 6101, 60_101])(
+  "detects an outage at %i s after the same time, however coarse the samples are",
+  (atS) => {
+    const { metrics } = resultOf(
+      open(`lightcone: 1
+title: T
+services: { s: { slots: 4, work: 10ms } }
+clients: { c: { calls: s, rate: 1/s, arrivals: constant, from: ${Math.max(0, atS - 4101)}s, policy: { timeout: 100ms } } }
+faults: [{ at: ${atS}s, crash: s1, for: 120s }]
+checks: []
+metrics: [time-to-detect 1h]
+run: { until: ${atS + 500}s }`),
+    );
+    // The alert needs 14.4 × 0.1% × 3600 = 51.84 failures. The first request fails within a second.
+    expect(metrics["time-to-detect 1h"]).toBeGreaterThan(51_000);
+    expect(metrics["time-to-detect 1h"]).toBeLessThanOrEqual(52_200);
+  },
+);
