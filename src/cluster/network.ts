@@ -371,7 +371,7 @@ export class Network {
       if (hasLink(condition.links, from, to)) current = variantOf(current, condition);
     if (this.unusedConditions.size > 0) {
       const applied = this.conditions.filter(({ links }) => hasLink(links, from, to));
-      // Only one of the conditions that drop every message has an effect. A cut precedes a loss: it also drops messages in flight.
+      // Only one of the conditions that drop every message has an effect. A cut takes precedence over loss: it also drops messages in flight.
       const all = applied.filter(isBlocking);
       const blocking = all.find(({ kind }) => kind !== "lossy") ?? all[0];
       for (const condition of blocking === undefined ? applied : [blocking])

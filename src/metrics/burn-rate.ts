@@ -1,4 +1,5 @@
 import { countLeading, rateAt, type RateCurve } from "../base/index.ts";
+import { REQUEST_BIN_US } from "./request-log.ts";
 import { MIN_BASELINE_US, settlingTimeUs, type ClientLoadPlan } from "./warm-up.ts";
 
 /** How fast an error budget is used: 1 uses it up exactly at the end of its period. */
@@ -34,6 +35,45 @@ export interface Answers {
   readonly timesUs: readonly number[];
   readonly good: readonly number[];
   readonly bad: readonly number[];
+}
+
+/**
+ * Builds `Answers` from the samples of a client group. Late in a run, samples are far apart, so each 100 ms in which a request
+ * completes gets a row, too. Calls must be in time order.
+ */
+export class AnswerSeries implements Answers {
+  readonly timesUs: number[] = [];
+  readonly good: number[] = [];
+  readonly bad: number[] = [];
+  #succeeded = 0;
+  #failed = 0;
+  /** The end of the bin of the latest completion, µs. */
+  #binEndUs = 0;
+
+  addCompletions(timeUs: number, succeeded: number, failed: number): void {
+    if (timeUs >= this.#binEndUs) this.flush();
+    this.#binEndUs = timeUs - (timeUs % REQUEST_BIN_US) + REQUEST_BIN_US;
+    this.#succeeded += succeeded;
+    this.#failed += failed;
+  }
+
+  /** Adds the totals of a sample. */
+  addSample(timeUs: number, succeeded: number, failed: number): void {
+    if (this.#binEndUs < timeUs) this.flush();
+    this.#addRow(timeUs, succeeded, failed);
+  }
+
+  /** Adds the row of the latest completions, no later than `endUs`. */
+  flush(endUs = Infinity): void {
+    if (this.#binEndUs > 0) this.#addRow(Math.min(this.#binEndUs, endUs), this.#succeeded, this.#failed);
+  }
+
+  #addRow(timeUs: number, succeeded: number, failed: number): void {
+    if (timeUs <= (this.timesUs.at(-1) ?? -1)) return;
+    this.timesUs.push(timeUs);
+    this.good.push(succeeded);
+    this.bad.push(failed);
+  }
 }
 
 /** Returns the request rate per µs that a group had before the run, as known at the sample with the index `at`. */

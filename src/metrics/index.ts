@@ -1,4 +1,5 @@
 export {
+  AnswerSeries,
   BURN_ALERTS,
   BurnWatch,
   firingsOf,

@@ -1,13 +1,13 @@
 import { valuesOf } from "../../base/index.ts";
 import type { Cluster, Node } from "../../cluster/index.ts";
 import {
+  AnswerSeries,
   BURN_ALERTS,
   firingsOf,
   isCensored,
   firstFaultTimeUs,
   mergeSeries,
   priorRateOf,
-  REQUEST_BIN_US,
   strictestObjective,
   sumBins,
   type Answers,
@@ -58,7 +58,7 @@ export const objectiveMetrics: readonly Metric[] = [
   },
   ...BURN_ALERTS.map(({ name, burnRate }): Metric => ({
     ...ofClients(`time-to-detect ${name}`, "ms"),
-    says: `Time from the start of the fault that triggers the alert on a burn rate of ${burnRate} over ${name} until it fires. Of several faults, this is the first with which the alert fires, within twice that time, in a control run without the later ones. ${SAYS}, and the first alert counts. ${BEFORE}. The alert is evaluated every 100 ms in which a request completes. None if it does not fire, or is already firing at the fault.`,
+    says: `Time from the start of the fault that triggers the alert on a burn rate of ${burnRate} over ${name} until it fires. With several faults, control runs find the trigger: the first fault for which the alert still fires, at most twice as late, without the later faults. ${SAYS}, and the first alert counts. ${BEFORE}. The alert is evaluated every 100 ms in which a request completes. None if it does not fire, or is already firing at the fault.`,
     compute(view) {
       const delayUs = detectionDelayUs(name, view);
       return typeof delayUs !== "number" || delayUs < 0 ? null : delayUs / 1000;
@@ -223,7 +223,7 @@ function priorRateIn(cluster: Cluster, { nodes }: Group): PriorRate {
   );
 }
 
-/** Returns the completions of a client group every 100 ms. Late in a run, the request log fills in between the samples. */
+/** Returns the completions of a client group over time; none if the run took no samples. */
 function answersOf(cluster: Cluster, { nodes }: Group): Answers {
   const ids = new Set(nodes.map(({ id }) => id));
   const { columns, taken } = cluster.samples;
@@ -232,23 +232,19 @@ function answersOf(cluster: Cluster, { nodes }: Group): Answers {
   const [good, bad] = [isOf(["ok"]), isOf(["failed", "unknown"])];
   const operations = requestLog(cluster).get(nodes[0]!.spec.group ?? "");
   const { byEnd } = mergeSeries(Array.from(operations?.values() ?? []));
-  const answers = { timesUs: [] as number[], good: [] as number[], bad: [] as number[] };
-  const add = (timeUs: number, succeeded: number, failed: number): void => {
-    answers.timesUs.push(timeUs);
-    answers.good.push(succeeded);
-    answers.bad.push(failed);
+  const answers = new AnswerSeries();
+  let row = 0;
+  const addBefore = (timeUs: number): void => {
+    for (; byEnd.timesUs[row]! < timeUs; row++)
+      answers.addCompletions(byEnd.timesUs[row]!, byEnd.succeeded[row]!, byEnd.failed[row]!);
   };
-  let [row, succeeded, failed] = [0, 0, 0];
   for (const { timeUs, values } of valuesOf(taken)) {
-    for (; byEnd.timesUs[row]! + REQUEST_BIN_US <= timeUs; row++) {
-      succeeded += byEnd.succeeded[row]!;
-      failed += byEnd.failed[row]!;
-      const endUs = byEnd.timesUs[row]! + REQUEST_BIN_US;
-      if (endUs < timeUs && endUs > (answers.timesUs.at(-1) ?? 0)) add(endUs, succeeded, failed);
-    }
     const sum = (wanted: readonly number[]): number =>
       wanted.reduce((all, column) => all + values[column]!, 0);
-    add(timeUs, sum(good), sum(bad));
+    addBefore(timeUs);
+    answers.addSample(timeUs, sum(good), sum(bad));
   }
+  if (taken.length > 0) addBefore(Infinity);
+  answers.flush(cluster.spec.untilUs);
   return answers;
 }

@@ -1,10 +1,12 @@
 import {
+  AnswerSeries,
   BurnWatch,
+  isSuccess,
   priorRateOf,
-  type Answers,
   type ClientLoadPlan,
   type Firing,
 } from "../../metrics/index.ts";
+import type { RecordedEntry } from "../run/progress.ts";
 import type { Samples } from "../run/samples.ts";
 import type { GroupSeries } from "./group-series.ts";
 
@@ -19,20 +21,29 @@ export class Alerts {
   firings: readonly Firing[] = [];
   readonly #groups: readonly {
     series: GroupSeries;
-    answers: Record<keyof Answers, number[]>;
+    answers: AnswerSeries;
     watch: BurnWatch;
   }[];
+  readonly #answersByNode = new Map<number, AnswerSeries>();
+  #rows = 0;
+  #entries = 0;
   /** Infinity if there has been no fault. */
   readonly firstFaultUs: number;
 
   constructor(
-    clients: readonly { series: GroupSeries; objective: number; loads: readonly ClientLoadPlan[] }[],
+    clients: readonly {
+      series: GroupSeries;
+      nodes: readonly number[];
+      objective: number;
+      loads: readonly ClientLoadPlan[];
+    }[],
     firstFaultUs: number,
   ) {
     this.firstFaultUs = firstFaultUs;
     const all = clients.flatMap(({ loads }) => loads);
-    this.#groups = clients.map(({ series, objective, loads }) => {
-      const answers = { timesUs: [], good: [], bad: [] };
+    this.#groups = clients.map(({ series, nodes, objective, loads }) => {
+      const answers = new AnswerSeries();
+      for (const node of nodes) this.#answersByNode.set(node, answers);
       return {
         series,
         answers,
@@ -42,15 +53,17 @@ export class Alerts {
   }
 
   /** To be called when the clients' series have the samples. */
-  extend({ length, timesUs }: Samples): void {
-    for (const { series, answers, watch } of this.#groups) {
-      for (let row = answers.timesUs.length; row < length; row++) {
-        answers.timesUs.push(timesUs[row]!);
-        answers.good.push(series.at("ok", row) ?? 0);
-        answers.bad.push((series.at("failed", row) ?? 0) + (series.at("unknown", row) ?? 0));
+  extend({ length, timesUs }: Samples, history: readonly RecordedEntry[]): void {
+    for (; this.#rows < length; this.#rows++) {
+      const timeUs = timesUs[this.#rows]!;
+      this.#addCompletions(history, timeUs);
+      for (const { series, answers } of this.#groups) {
+        const total = (measure: string): number => series.at(measure, this.#rows) ?? 0;
+        answers.addSample(timeUs, total("ok"), total("failed") + total("unknown"));
       }
-      watch.extend();
     }
+    this.#addCompletions(history, Infinity);
+    for (const { watch } of this.#groups) watch.extend();
     const merged: Firing[] = [];
     for (const firing of this.#groups
       .flatMap(({ watch }) => watch.firings)
@@ -61,5 +74,14 @@ export class Alerts {
       else merged[index] = { ...last, toUs: Math.max(last.toUs, firing.toUs) };
     }
     this.firings = merged;
+  }
+
+  #addCompletions(history: readonly RecordedEntry[], beforeUs: number): void {
+    for (; (history[this.#entries]?.timeUs ?? Infinity) < beforeUs; this.#entries++) {
+      const entry = history[this.#entries]!;
+      if (entry.type === "invoke" || (entry.update?.position ?? "last") !== "last") continue;
+      const succeeded = Number(isSuccess(entry));
+      this.#answersByNode.get(entry.node)?.addCompletions(entry.timeUs, succeeded, 1 - succeeded);
+    }
   }
 }

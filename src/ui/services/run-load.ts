@@ -130,6 +130,7 @@ export class RunLoad {
     return new Alerts(
       clients.map((group) => ({
         series: this.series(group.name),
+        nodes: group.nodes,
         objective: this.objectiveOf(group),
         loads: group.nodes.flatMap((node) => this.#info.nodes[node]!.load ?? []),
       })),
@@ -149,7 +150,7 @@ export class RunLoad {
       this.#info.nodes.flatMap(({ load }) => load ?? []),
     );
     if (firstFaultUs !== this.alerts.firstFaultUs) this.alerts = this.#createAlerts(firstFaultUs);
-    this.alerts.extend(samples);
+    this.alerts.extend(samples, this.#data.history);
     for (; this.#rows < samples.length; this.#rows++) this.#addRow(this.#rows);
   }
 

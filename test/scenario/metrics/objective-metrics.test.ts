@@ -148,3 +148,21 @@ run: { until: ${atS + 500}s }`),
     expect(metrics["time-to-detect 1h"]).toBeLessThanOrEqual(52_200);
   },
 );
+
+it.each([
+  ["the run ends before the next sample", "", 60_121],
+  ["a harmless fault follows", ", { at: 60100s, slow-node: t1, factor: 2, for: 5s }", 60_500],
+])("detects a late outage if %s", (_, other, untilS) => {
+  const client = "rate: 1/s, arrivals: constant, from: 56000s, policy: { timeout: 100ms }";
+  const { metrics } = resultOf(
+    open(`lightcone: 1
+title: T
+services: { s: { work: 10ms }, t: { work: 10ms } }
+clients: { c: { calls: s, ${client} }, d: { calls: t, ${client} } }
+faults: [{ at: 60060s, crash: s1, for: 120s }${other}]
+checks: []
+metrics: [time-to-detect 1h]
+run: { until: ${untilS}s }`),
+  );
+  expect(metrics["time-to-detect 1h"]).toBeCloseTo(51_600, -3.1);
+});

@@ -677,3 +677,14 @@ test("labels the peak of a replicated service as that of one replica", async () 
   const burst = await run("{ at: 1s, pause: [s1, s2], for: 50ms }", services, clients);
   expect(valuesAt(burst, 2e6).get("waiting")).toEqual(["0 waiting", "replica peak 5"]);
 });
+
+test("an alert late in a run fires between two samples, at the time that the metric gives", async () => {
+  const { load } = await run(
+    "{ at: 6060s, crash: s1, for: 120s }",
+    undefined,
+    "p: { calls: s, nodes: 1, rate: 1/s, arrivals: constant, from: 2000s, policy: { timeout: 100ms } }",
+    "6300s",
+  );
+  // The alert needs 14.4 × 0.1% × 3600 = 51.84 failures. The samples are 10 s apart.
+  expect(load.alerts.firings[0]!.fromUs).toBeCloseTo(6111.6e6, -6.1);
+});
