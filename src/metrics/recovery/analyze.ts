@@ -503,7 +503,10 @@ function confirmRecovery(findings: readonly Finding[], evidence: RecoveryEvidenc
   const stepUs = stepAt(faultEndUs);
   const first = countLeading(sampleTimesUs.length, (row) => sampleTimesUs[row]! <= faultEndUs);
   if (stepUs > REQUEST_BIN_US && sampleTimesUs.length - first < MIN_SAMPLES)
-    return inconclusive(evidence, `backlogs are sampled only every ${formatTime(stepUs)} this late in a run`);
+    return inconclusive(
+      evidence,
+      `backlogs are sampled only every ${formatTime(stepUs)} this late in a run, so they must be observed until at least ${Math.ceil((faultEndUs - (faultEndUs % stepUs) + MIN_SAMPLES * stepUs) / 1e6)} s`,
+    );
   if (evidence.mask !== undefined)
     return haveClientsStopped(evidence)
       ? inconclusive(
