@@ -1,5 +1,5 @@
 import { valuesOf } from "../../base/index.ts";
-import type { Cluster, Node } from "../../cluster/index.ts";
+import type { Cluster, Node, PlannedFault } from "../../cluster/index.ts";
 import {
   AnswerSeries,
   BURN_ALERTS,
@@ -18,6 +18,7 @@ import {
 import { createControl } from "./control-run.ts";
 import { disturbancesOf, withoutDisturbances, type Disturbance } from "./disturbances.ts";
 import { runExtra, type Stop } from "./extra-run.ts";
+import { isRepair } from "./fault-periods.ts";
 import { loadPlansOf } from "./load-plan.ts";
 import { rightCensored, type Metric, type RunView } from "./metric.ts";
 import { countOverdue, describeUndecided } from "./overdue.ts";
@@ -58,7 +59,7 @@ export const objectiveMetrics: readonly Metric[] = [
   },
   ...BURN_ALERTS.map(({ name, burnRate }): Metric => ({
     ...ofClients(`time-to-detect ${name}`, "ms"),
-    says: `Time from the start of the fault that triggers the alert on a burn rate of ${burnRate} over ${name} until it fires. With several faults, control runs find the trigger: the first fault for which the alert still fires, at most twice as late, without the later faults. ${SAYS}, and the first alert counts. ${BEFORE}. The alert is evaluated every 100 ms in which a request completes. None if it does not fire, or is already firing at the fault.`,
+    says: `Time from the start of the fault or load change that triggers the alert on a burn rate of ${burnRate} over ${name} until it fires. With several faults, control runs find the trigger: the first fault for which the alert still fires, at most twice as late, without the later faults. ${SAYS}, and the first alert counts. ${BEFORE}. The alert is evaluated every 100 ms in which a request completes. None if it does not fire; unknown if it is already firing at the first fault, or fires without one.`,
     compute(view) {
       const delayUs = detectionDelayUs(name, view);
       return typeof delayUs !== "number" || delayUs < 0 ? null : delayUs / 1000;
@@ -75,6 +76,7 @@ export const objectiveMetrics: readonly Metric[] = [
       // Requests that fail later cannot make an alert fire earlier, but they can make one fire.
       if (delayUs === undefined) return whyBudgetIsUnknown(view);
       if (typeof delayUs === "object") return `${delayUs.reason}. ${delayUs.advice}`;
+      if (delayUs === -Infinity) return "the alert fires without a fault or load change";
       return delayUs < 0 ? "the alert was already firing before the first fault" : undefined;
     },
     whyNone(view) {
@@ -90,8 +92,8 @@ export const objectiveMetrics: readonly Metric[] = [
 const delays = new WeakMap<RunView, Map<string, number | Stop | undefined>>();
 
 /**
- * Returns the time from the triggering fault until an alert fires, µs: negative if it was firing before the first fault, and
- * undefined if it does not fire. Returns a `Stop` if a control run does not finish.
+ * Returns the time from the triggering fault until an alert fires, µs: negative if it was firing before the first fault,
+ * -Infinity if it fires without one, and undefined if it does not fire. Returns a `Stop` if a control run does not finish.
  */
 function detectionDelayUs(alertName: string, view: RunView): number | Stop | undefined {
   const known = delays.get(view) ?? new Map<string, number | Stop | undefined>();
@@ -103,8 +105,7 @@ function detectionDelayUs(alertName: string, view: RunView): number | Stop | und
 function findDelayUs(alertName: string, view: RunView): number | Stop | undefined {
   const { cluster, extraRuns } = view;
   const faults = faultsOf(view);
-  if (faults.length === 0) return undefined;
-  const firstUs = faults[0]!.fromUs;
+  const firstUs = faults[0]?.fromUs ?? 0;
   const firingUs = (run: Cluster, group: Group): number =>
     firingsOf(answersOf(run, group), group.objective, priorRateIn(run, group)).find(
       ({ alert, toUs }) => alert.name === alertName && toUs > firstUs,
@@ -114,6 +115,7 @@ function findDelayUs(alertName: string, view: RunView): number | Stop | undefine
     .filter(({ atUs }) => atUs < Infinity)
     .sort((a, b) => a.atUs - b.atUs);
   if (first === undefined) return undefined;
+  if (faults.length === 0) return -Infinity;
   const { group, atUs } = first;
   const startsUs = Array.from(new Set(faults.map(({ fromUs }) => fromUs))).filter((us) => us < atUs);
   // Bisects for the shortest prefix of the faults with which the alert fires. The run itself shows this for all of them.
@@ -123,8 +125,16 @@ function findDelayUs(alertName: string, view: RunView): number | Stop | undefine
     const startUs = startsUs[middle]!;
     // The margin keeps a later fault that only advances the alert a little from becoming its trigger.
     const untilUs = startUs + 2 * (atUs - startUs);
-    const later = faults.filter(({ fromUs }) => fromUs > startUs);
-    const control = createControl(cluster, { ...withoutDisturbances(cluster, later), untilUs });
+    // A fault that is redundant in the run, or that follows its end, could stand in for the later ones.
+    const later = disturbancesOf(cluster, view.untilUs).filter(({ fromUs }) => fromUs > startUs);
+    const spec = withoutDisturbances(cluster, later);
+    const isKept = (one: PlannedFault): boolean => one.atUs <= view.untilUs || isRepair(one.fault, cluster);
+    const control = createControl(cluster, {
+      ...spec,
+      faults: spec.faults.filter(isKept),
+      drawnFaults: spec.drawnFaults?.filter(isKept) ?? [],
+      untilUs,
+    });
     const stop = runExtra("control run", control, extraRuns, untilUs);
     if (stop !== undefined) return stop;
     if (firingUs(control, group) < Infinity) high = middle;
@@ -133,11 +143,9 @@ function findDelayUs(alertName: string, view: RunView): number | Stop | undefine
   return atUs - (startsUs[low] ?? firstUs);
 }
 
-/** Returns the disturbances with an effect, without the ramps of `rate` curves before the first fault. */
+/** Returns the faults and load changes that had an effect, in the order of their start. */
 function faultsOf({ cluster, untilUs }: RunView): Disturbance[] {
-  const all = disturbancesOf(cluster, untilUs).filter(({ hadEffect }) => hadEffect);
-  const first = all.findIndex(({ id }) => id !== undefined);
-  return first < 0 ? [] : all.slice(first);
+  return disturbancesOf(cluster, untilUs).filter(({ hadEffect }) => hadEffect);
 }
 
 /** Returns the client groups that have sent requests. */

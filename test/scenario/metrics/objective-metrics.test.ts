@@ -166,3 +166,34 @@ run: { until: ${untilS}s }`),
   );
   expect(metrics["time-to-detect 1h"]).toBeCloseTo(51_600, -3.1);
 });
+
+const alertScenario = (clients: string, faults: string, until: string): string => `lightcone: 1
+title: T
+services: { s: { slots: 1, room: 5, work: 100ms } }
+clients: { ${clients} }
+faults: [${faults}]
+checks: []
+metrics: [time-to-detect 1h]
+claims: [{ say: No alert fires., expect: "metric(time-to-detect 1h) == none" }]
+run: { until: ${until} }`;
+
+it("detects a surge at the same time, however it is written", () => {
+  const steady = "c: { calls: s, rate: 2/s, arrivals: constant, policy: {} }";
+  const timesMs = [
+    [steady, "{ at: 50s, load: c, to: 40/s, for: 30s }"],
+    [steady.replace("2/s", "[[0s, 2/s], [50s, 2/s], [50001ms, 40/s], [80s, 40/s], [80001ms, 2/s]]"), ""],
+  ].map(
+    ([clients, faults]) =>
+      resultOf(open(alertScenario(clients!, faults!, "150s"))).metrics["time-to-detect 1h"],
+  );
+  // The alert needs 1.44% of 7,200 requests to fail, and 30 are rejected per second.
+  for (const timeMs of timesMs) expect(timeMs).toBeCloseTo(3700, -2.7);
+});
+
+it("does not confirm that no alert fires if one fires without a fault", () => {
+  const { claims, whyUnknown } = resultOf(
+    open(alertScenario("c: { calls: s, rate: 40/s, policy: {} }", "", "150s")),
+  );
+  expect(claims[0]!.verdict).toBe("unknown");
+  expect(whyUnknown?.["time-to-detect 1h"]).toBe("the alert fires without a fault or load change");
+});
