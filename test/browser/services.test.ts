@@ -224,3 +224,28 @@ run: { until: 10s }
   expect(await row("time to answer").locator("circle").count()).toBe(16);
   expect(problems).toEqual([]);
 });
+
+browserTest("abridges a scenario with many groups, and shows any group on request", async ({ visit }) => {
+  const ids = Array.from({ length: 100 }, (_, id) => id);
+  const source = JSON.stringify({
+    lightcone: 1,
+    title: "Many groups",
+    services: Object.fromEntries(ids.slice(0, 50).map((id) => [`s${id}x`, { work: "10ms" }])),
+    clients: Object.fromEntries(
+      ids.map((id) => [`c${id}x`, { calls: `s${id < 50 ? id : 0}x`, rate: "1/s" }]),
+    ),
+    run: { until: "2s" },
+  });
+  const { page, problems } = await visit(await documentAddress("groups.json", source));
+  await page.getByText("60 of 150 groups shown").waitFor();
+  await page.getByText("This form omits 102 groups.").waitFor();
+  await page.getByText("and 39 more; select a client group").waitFor();
+  expect(await page.locator(".call-drawing .group-name").count()).toBe(60);
+  expect(await page.locator(".group-names button").count()).toBe(60);
+  expect(await page.locator(".load-dial").count()).toBe(12);
+  await page.getByRole("combobox", { name: "Group", exact: true }).selectOption("c49x");
+  await mark(page, "c49x").waitFor();
+  await mark(page, "s49x").waitFor();
+  await page.getByRole("slider", { name: "Load of c49x" }).waitFor();
+  expect(problems).toEqual([]);
+});

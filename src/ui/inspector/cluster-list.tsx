@@ -79,7 +79,7 @@ function ServiceGroups({ groups, button }: GroupsProps): ReactNode {
   return (
     <>
       <div className="group-names">
-        {groups.map(({ name }) => (
+        {groups.slice(0, MOST_NODES).map(({ name }) => (
           <button
             key={name}
             type="button"
@@ -90,6 +90,7 @@ function ServiceGroups({ groups, button }: GroupsProps): ReactNode {
             {shortName(name, MOST_LETTERS)}
           </button>
         ))}
+        {groups.length > MOST_NODES && <span className="quiet">and {groups.length - MOST_NODES} more</span>}
       </div>
       {open !== undefined && <div className="group-nodes">{open.nodes.slice(0, MOST_NODES).map(button)}</div>}
     </>

@@ -17,9 +17,18 @@ interface Part {
   readonly path: Path;
 }
 
+/** The most systems, and the most client groups, that the form shows. Each has about 20 fields. */
+const MAX_GROUPS = 24;
+
+/** Returns the number of systems and client groups that the form omits. */
+export function countOmittedGroups(data: unknown): number {
+  const omitted = (key: string): number => Object.keys(valueAt(data, [key]) ?? {}).slice(MAX_GROUPS).length;
+  return omitted("services") + omitted("clients");
+}
+
 /** The sections of the form, in this order: of each system and each group of clients where a document names several. */
 function partsOf(data: unknown): readonly Part[] {
-  const keysOf = (path: Path): string[] => Object.keys(valueAt(data, path) ?? {});
+  const keysOf = (path: Path): string[] => Object.keys(valueAt(data, path) ?? {}).slice(0, MAX_GROUPS);
   const systems = keysOf(["services"]).flatMap((name): Part[] => [
     { title: name, path: ["services", name] },
     { title: `Program of ${name}`, path: ["services", name, "options"] },

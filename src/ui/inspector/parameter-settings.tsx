@@ -1,11 +1,12 @@
 import { useEffect, useMemo, type ReactNode } from "react";
 import { parse } from "yaml";
+import { counted } from "../../base/index.ts";
 import { loadFormat, useFormat } from "../editor/format.ts";
 import { TELLING_SETTINGS, useIsSealed } from "../mistakes/sealed.ts";
 import { useRun } from "../state/run-store.ts";
 import { baselineOf } from "./baseline.ts";
 import { ParameterField } from "./parameter-field.tsx";
-import { settingGroups } from "./parameter-groups.ts";
+import { countOmittedGroups, settingGroups } from "./parameter-groups.ts";
 
 /** A form over the document, made from the format. */
 export function ParameterSettings(): ReactNode {
@@ -17,20 +18,23 @@ export function ParameterSettings(): ReactNode {
   );
   const isSealed = useIsSealed();
   useEffect(loadFormat, []);
+  // Parsing waits for the format: playback restarts a slow first render, which would then never commit.
+  const data = useMemo(() => root && read(text), [root, text]);
   const groups = useMemo(
     () =>
       root === undefined
         ? []
         : settingGroups(
             root,
-            read(text),
-            read(source),
+            data,
+            source === text ? data : read(source),
             new Set([...(params ?? []).map(({ path }) => path), ...(isSealed ? TELLING_SETTINGS : [])]),
           ),
-    [root, text, source, params, isSealed],
+    [root, data, text, source, params, isSealed],
   );
   if (root === undefined) return <p className="quiet">Reading the format…</p>;
-  return groups.map(({ title, settings }) => (
+  const omitted = countOmittedGroups(data);
+  const sections = groups.map(({ title, settings }) => (
     <section key={title} aria-label={title}>
       <h3>{title}</h3>
       {settings.map((setting) => (
@@ -38,6 +42,16 @@ export function ParameterSettings(): ReactNode {
       ))}
     </section>
   ));
+  return (
+    <>
+      {omitted > 0 && (
+        <p className="quiet">
+          This form omits {counted(omitted, "group")}. Use the Scenario tab to edit all groups.
+        </p>
+      )}
+      {sections}
+    </>
+  );
 }
 
 /** The run's text was read by the engine, so it can be read. */

@@ -33,7 +33,7 @@ export function CallCards({ load, row, timeUs, places: { cards, lines, textSize 
 
 /** Nothing comes back from whom a service or a queue calls. */
 function getsNothing(load: RunLoad, name: string, row: number): boolean {
-  const group = load.groups.find((one) => one.name === name);
+  const group = load.group(name);
   if (group?.kind === "queue") {
     const { waiting, acknowledged } = queueLoad(load, group, row);
     return waiting > 0 && acknowledged === 0;

@@ -1,3 +1,4 @@
+import { addToGroup } from "../../base/index.ts";
 import type { RunInfo } from "../../session/index.ts";
 
 /** A system or a group of clients in the graph of calls. */
@@ -44,17 +45,18 @@ export function callGraphOf({ nodes, calls, measures }: RunInfo): readonly CallG
     .filter(({ from }) => !isBalancer(from))
     .map((edge) => behindBalancers(edge, edges, isBalancer));
   const layers = layersOf(names, direct);
+  const outgoing = new Map<string, typeof direct>();
+  for (const edge of direct) addToGroup(outgoing, edge.from, edge);
   return names.map((name) => {
+    const called = outgoing.get(name) ?? [];
     const own = members.get(name)!;
     const kind = kindOf(own[0]!);
     return {
       name,
       kind,
       nodes: own,
-      calls: direct.flatMap(({ from, to }) => (from === name && members.has(to) ? [to] : [])),
-      through: new Map(
-        direct.flatMap(({ from, to, by }) => (from === name && by !== undefined ? [[to, by]] : [])),
-      ),
+      calls: called.flatMap(({ to }) => (members.has(to) ? [to] : [])),
+      through: new Map(called.flatMap(({ to, by }) => (by === undefined ? [] : [[to, by]]))),
       layer: kind === "clients" ? 0 : Math.max(1, layers.get(name)!),
     };
   });
@@ -67,6 +69,30 @@ const OWN_KINDS = ["balancer", "cache", "queue", "stream"] as const;
 /** Its nodes tell how much they do: it has charts, and a story. */
 export function isMeasured({ kind }: CallGroup): boolean {
   return kind !== "clients" && kind !== "balancer" && kind !== "store";
+}
+
+/** The most groups that the stage draws or a list names. */
+export const MAX_SHOWN_GROUPS = 60;
+
+/**
+ * Returns at most `MAX_SHOWN_GROUPS` groups, in their original order. The selected group and the systems that it calls come first.
+ * Systems then take at least half of the places, and their clients take the rest.
+ */
+export function abridgeGroups(groups: readonly CallGroup[], selected: string): readonly CallGroup[] {
+  if (groups.length <= MAX_SHOWN_GROUPS) return groups;
+  const shown = new Set<string>();
+  const show = (candidates: readonly CallGroup[], limit = MAX_SHOWN_GROUPS): void => {
+    for (const { name } of candidates) if (shown.size < limit) shown.add(name);
+  };
+  const focus = groups.filter(({ name }) => name === selected);
+  const called = new Set(focus.flatMap(({ calls, through }) => [...calls, ...through.values()]));
+  const systems = groups.filter(({ kind }) => kind !== "clients");
+  show([...focus, ...systems.filter(({ name }) => called.has(name))]);
+  show(systems, MAX_SHOWN_GROUPS / 2);
+  show(groups.filter(({ calls }) => calls.includes(selected)));
+  show(groups.filter(({ kind, calls }) => kind === "clients" && calls.some((name) => shown.has(name))));
+  show(groups);
+  return groups.filter(({ name }) => shown.has(name));
 }
 
 type Edge = RunInfo["calls"][number];
@@ -85,10 +111,14 @@ function behindBalancers(
 /** Longest ways. Systems that call each other in a ring end where the ring would begin again. */
 export function layersOf(names: readonly string[], edges: readonly Edge[]): ReadonlyMap<string, number> {
   const layers = new Map(names.map((name) => [name, 0]));
-  for (let round = 1; round < names.length; round++) {
+  for (let round = 1, hasChanged = true; hasChanged && round < names.length; round++) {
+    hasChanged = false;
     for (const { from, to } of edges) {
       const next = (layers.get(from) ?? 0) + 1;
-      if (next > (layers.get(to) ?? Infinity) && next < names.length) layers.set(to, next);
+      if (next > (layers.get(to) ?? Infinity) && next < names.length) {
+        layers.set(to, next);
+        hasChanged = true;
+      }
     }
   }
   return layers;

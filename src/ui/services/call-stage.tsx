@@ -1,10 +1,12 @@
 import { useMemo, useRef, type ReactNode } from "react";
-import { formatMean, secondsText } from "../format/time.ts";
+import { countText, formatMean, secondsText } from "../format/time.ts";
 import { useSize } from "../parts/use-size.ts";
 import { useIsPhone } from "../parts/use-media.ts";
 import { usePlayhead } from "../state/playhead-store.ts";
+import { useSelection } from "../state/selection-store.ts";
 import { useTheme } from "../theme/theme-store.ts";
 import { CallCards } from "./call-cards.tsx";
+import { abridgeGroups, type CallGroup } from "./call-graph.ts";
 import { CallLoop } from "./call-loop.tsx";
 import { placeCards } from "./card-places.ts";
 import { spoken } from "./packed-words.ts";
@@ -24,8 +26,11 @@ function CallDrawing({ load, row, timeUs }: LoadNow): ReactNode {
   const { width, height } = useSize(svg);
   const isPhone = useIsPhone();
   const textSize = useTheme((state) => state.isProjector) ? 20 : 12;
+  const selected = useSelection(({ selection }) => (selection.kind === "group" ? selection.name : ""));
+  const groups = useMemo(() => abridgeGroups(load.groups, selected), [load, selected]);
+  const isAbridged = groups.length < load.groups.length;
   // Words above say over which time rates are means.
-  const above = isPhone ? 0 : textSize * 1.5;
+  const above = isPhone && !isAbridged ? 0 : textSize * 1.5;
   const places = useMemo(
     () => placeLoop(load.groups, { width, height, textSize }),
     [load, width, height, textSize],
@@ -33,9 +38,9 @@ function CallDrawing({ load, row, timeUs }: LoadNow): ReactNode {
   const cards = useMemo(
     () =>
       places === undefined
-        ? placeCards(load.groups, { width, height: Math.max(0, height - above), textSize })
+        ? placeCards(groups, { width, height: Math.max(0, height - above), textSize })
         : undefined,
-    [places, load, width, height, above, textSize],
+    [places, groups, width, height, above, textSize],
   );
   return (
     // Labels of the marks say the same; the drawing has a summary for whoever cannot see it.
@@ -44,7 +49,7 @@ function CallDrawing({ load, row, timeUs }: LoadNow): ReactNode {
       className="stage-drawing call-drawing"
       // oxlint-disable-next-line jsx-a11y/prefer-tag-over-role
       role="group"
-      aria-label={summaryOf(load, row, timeUs)}
+      aria-label={summaryOf(load, groups, row, timeUs)}
     >
       {width > 0 && (
         <>
@@ -55,6 +60,11 @@ function CallDrawing({ load, row, timeUs }: LoadNow): ReactNode {
             </g>
           )}
           <text x={isPhone ? 12 : 24} y={textSize} className="t3" style={{ fontSize: textSize }}>
+            {isAbridged && (
+              <tspan className="t2">
+                {groups.length} of {countText(load.groups.length)} groups shown{"\u{2003}"}
+              </tspan>
+            )}
             {!isPhone && `rates: mean of the last ${secondsText(load.windowUs(row), 0)} s`}
             <SampleTime sampleUs={load.timeAt(row)} dx={isPhone ? 0 : textSize} />
           </text>
@@ -74,8 +84,8 @@ function SampleTime({ sampleUs, dx }: { readonly sampleUs: number; readonly dx: 
   ) : null;
 }
 
-function summaryOf(load: RunLoad, row: number, timeUs: number): string {
-  return load.groups
+function summaryOf(load: RunLoad, groups: readonly CallGroup[], row: number, timeUs: number): string {
+  return groups
     .flatMap((group) => {
       const { name, kind } = group;
       const own = systemWords(load, group, row);

@@ -94,7 +94,7 @@ export function exchangeOf(load: RunLoad, clients: CallGroup, row: number): Exch
     hasTimeout: load.hasTimeout(clients),
   };
   const callers = load.callersOf(target);
-  const isService = load.groups.find(({ name }) => name === target)?.kind === "service";
+  const isService = load.group(target)?.kind === "service";
   if (!isService || callers.some(({ kind }) => kind !== "clients"))
     return {
       ...known,
@@ -103,7 +103,7 @@ export function exchangeOf(load: RunLoad, clients: CallGroup, row: number): Exch
       overflowed: 0,
     };
   const { offered, repeated, refused, overflowed } = load.service(target, row);
-  const begun = callers.reduce((sum, { name }) => sum + load.clients(name, row).begun, 0);
+  const begun = load.begunByCallers(target, row);
   const share = begun === 0 ? 1 / callers.length : own.begun / begun;
   return {
     ...known,

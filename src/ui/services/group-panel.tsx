@@ -1,4 +1,4 @@
-import type { ReactNode } from "react";
+import { useMemo, type ReactNode } from "react";
 import { counted } from "../../base/index.ts";
 import { countText } from "../format/time.ts";
 import { Facts, type Fact } from "../inspector/facts.tsx";
@@ -6,7 +6,7 @@ import { useRun } from "../state/run-store.ts";
 import { select, useSelection } from "../state/selection-store.ts";
 import { useSide } from "../state/sides.ts";
 import { cacheLoad } from "./cache-load.ts";
-import { isMeasured, type CallGroup } from "./call-graph.ts";
+import { isMeasured, MAX_SHOWN_GROUPS, type CallGroup } from "./call-graph.ts";
 import { groupFacts } from "./group-facts.ts";
 import { LoadDial } from "./load-dial.tsx";
 import { LoadStory } from "./load-story-list.tsx";
@@ -14,6 +14,7 @@ import { Partitions } from "./partitions.tsx";
 import { ReadShares } from "./read-shares.tsx";
 import type { RunLoad } from "./run-load.ts";
 import { systemAt } from "./phase-at.ts";
+import { clientsOf } from "./service-point.ts";
 import { TimeSharesBar } from "./time-shares-bar.tsx";
 import { useLoad, type LoadNow } from "./use-load.ts";
 import "./group-panel.css";
@@ -25,19 +26,15 @@ import "./group-panel.css";
 export function GroupPanel({ tools }: { readonly tools?: ReactNode }): ReactNode {
   const now = useLoad();
   const chosen = useSelection(({ selection }) => (selection.kind === "group" ? selection.name : ""));
-  const group = now?.load.groups.find(({ name }) => name === chosen) ?? now?.load.groups.find(isMeasured);
+  const group = now?.load.group(chosen) ?? now?.load.groups.find(isMeasured);
   if (now === undefined || group === undefined) return null;
   const { load, row, timeUs } = now;
   const facts = groupFacts(load, group, timeUs);
   const stopped = load.describeStopped(group.nodes, timeUs).join(", ");
-  const dials = load.groups.map(
-    (clients) =>
-      (clients === group || (clients.kind === "clients" && clients.calls.includes(group.name))) && (
-        <LoadDial key={clients.name} {...{ load, clients, row }} />
-      ),
-  );
+  const dials = <LoadDials {...now} group={group} />;
   return (
     <>
+      {load.groups.length > MAX_SHOWN_GROUPS && <GroupSelect groups={load.groups} selected={group.name} />}
       <h2>
         {group.name} <small className="second">{sizeOf(load, group, row)}</small>
       </h2>
@@ -51,6 +48,51 @@ export function GroupPanel({ tools }: { readonly tools?: ReactNode }): ReactNode
       {["service", "cache", "clients"].includes(group.kind) && <TimeSharesBar {...{ load, group, row }} />}
       {isMeasured(group) && <LoadStory {...now} service={group.name} />}
       {tools === undefined && dials}
+    </>
+  );
+}
+
+/** Selects any group, including those that the stage and the lists omit. */
+function GroupSelect({
+  groups,
+  selected,
+}: {
+  readonly groups: readonly CallGroup[];
+  readonly selected: string;
+}): ReactNode {
+  // The panel renders with every sample, but the options do not depend on it.
+  return useMemo(
+    () => (
+      <select
+        className="group-select"
+        aria-label="Group"
+        value={selected}
+        onChange={(event) => select({ kind: "group", name: event.currentTarget.value })}
+      >
+        {groups.map(({ name }) => (
+          <option key={name}>{name}</option>
+        ))}
+      </select>
+    ),
+    [groups, selected],
+  );
+}
+
+const MAX_DIALS = 12;
+
+/** The load sliders of a client group, or of the client groups that call a system. */
+function LoadDials({ load, group, row }: GroupProps): ReactNode {
+  const all = group.kind === "clients" ? [group] : clientsOf(load, group.name);
+  return (
+    <>
+      {all.slice(0, MAX_DIALS).map((clients) => (
+        <LoadDial key={clients.name} {...{ load, clients, row }} />
+      ))}
+      {all.length > MAX_DIALS && (
+        <p className="second">
+          and {countText(all.length - MAX_DIALS)} more; select a client group to see its load
+        </p>
+      )}
     </>
   );
 }
@@ -89,7 +131,7 @@ function StoreFacts({
   );
 }
 
-interface ReplicasProps extends LoadNow {
+interface GroupProps extends LoadNow {
   readonly group: CallGroup;
 }
 
@@ -97,7 +139,7 @@ interface ReplicasProps extends LoadNow {
 const MOST_REPLICAS = 12;
 
 /** Each node by itself: one that is slow has the longest queue. */
-function Replicas({ load, group: { nodes, name }, row, timeUs }: ReplicasProps): ReactNode {
+function Replicas({ load, group: { nodes, name }, row, timeUs }: GroupProps): ReactNode {
   const names = useRun((state) => state.info?.nodes);
   const busy = load.levels("busy", nodes, row);
   const waiting = load.levels("queued", nodes, row);

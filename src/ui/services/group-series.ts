@@ -1,35 +1,36 @@
-import type { MeasureInfo } from "../../session/index.ts";
 import type { Samples } from "../run/samples.ts";
 
-/** The sum of each measure over the nodes of a group, with one value per sample. */
+/** The sum of each measure over the nodes of a group, with one value per sample. Sums are computed on demand. */
 export class GroupSeries {
-  readonly #sums = new Map<string, number[]>();
-  readonly #columns: readonly { readonly at: number; readonly sums: number[] }[];
+  readonly #samples: Samples;
   readonly #width: number;
-  #rows = 0;
+  readonly #columns: ReadonlyMap<string, readonly number[]>;
+  readonly #sums = new Map<string, number[]>();
 
-  constructor(measures: readonly MeasureInfo[], nodes: readonly number[]) {
-    this.#width = measures.length;
-    this.#columns = measures.flatMap(({ node, name }, at) => {
-      if (!nodes.includes(node)) return [];
-      const sums = this.#sums.get(name) ?? [];
-      this.#sums.set(name, sums);
-      return [{ at, sums }];
-    });
-  }
-
-  extend({ length, values }: Samples): void {
-    for (; this.#rows < length; this.#rows++) {
-      const row = this.#rows;
-      for (const sums of this.#sums.values()) sums.push(0);
-      for (const { at, sums } of this.#columns) sums[row]! += values[row * this.#width + at]!;
-    }
+  /**
+   * @param width - The number of columns in `samples`.
+   * @param columns - The columns of the group's nodes, by measure.
+   */
+  constructor(samples: Samples, width: number, columns: ReadonlyMap<string, readonly number[]>) {
+    this.#samples = samples;
+    this.#width = width;
+    this.#columns = columns;
   }
 
   /** A level at a row; how far a total had come by then. 0 before the first row; undefined where nothing of that name is measured. */
   at(name: string, row: number): number | undefined {
-    const sums = this.#sums.get(name);
-    return sums === undefined ? undefined : (sums[row] ?? 0);
+    const columns = this.#columns.get(name);
+    if (columns === undefined) return undefined;
+    const { length, values } = this.#samples;
+    if (row < 0 || row >= length) return 0;
+    if (columns.length === 1) return values[row * this.#width + columns[0]!] ?? 0;
+    let sums = this.#sums.get(name);
+    if (sums === undefined) this.#sums.set(name, (sums = []));
+    while (sums.length <= row) {
+      const start = sums.length * this.#width;
+      sums.push(columns.reduce((sum, column) => sum + values[start + column]!, 0));
+    }
+    return sums[row] ?? 0;
   }
 
   /** Growth of a total after one row and up to another. */

@@ -23,7 +23,7 @@ const KEEPS_UP = 0.9;
  * slots may be the bottleneck.
  */
 export function limitOf(load: RunLoad, system: string, row: number): Limit | undefined {
-  const reached = calledBy(load.groups, system);
+  const reached = calledBy(load, system);
   const sources = reached
     .flatMap(({ name }) => load.callersOf(name))
     .filter((caller) => !reached.includes(caller));
@@ -32,9 +32,9 @@ export function limitOf(load: RunLoad, system: string, row: number): Limit | und
   const limits: Limit[] = [];
   for (const { name: service, kind } of reached) {
     if (kind !== "service" || load.series(service).at("offered", load.rowAt(load.sampledUs)) === 0) continue;
-    const upstream = reached.filter(
-      ({ name }) => name !== service && calledBy(load.groups, name).some((to) => to.name === service),
-    );
+    const callers = new Set([service]);
+    for (const name of callers) for (const caller of load.callersOf(name)) callers.add(caller.name);
+    const upstream = reached.filter(({ name }) => name !== service && callers.has(name));
     const measured = measurements(load, system, service, upstream, windows);
     if (measured.length === 0) return undefined;
     // The service's own label shows the capacity over the period, so the limit uses it too.
@@ -50,7 +50,7 @@ export function limitOf(load: RunLoad, system: string, row: number): Limit | und
 
 /** Whether the limit of a system applies at a row. It does not while a service on the way is unevenly loaded. */
 export function limitApplies(load: RunLoad, system: string, row: number): boolean {
-  return !calledBy(load.groups, system).some(
+  return !calledBy(load, system).some(
     ({ name, kind }) => kind === "service" && load.isUnevenlyLoaded(name, row),
   );
 }
@@ -108,9 +108,9 @@ function measurements(
 }
 
 /** A system and those that it calls, directly or through others. */
-function calledBy(groups: readonly CallGroup[], system: string): readonly CallGroup[] {
+function calledBy(load: RunLoad, system: string): readonly CallGroup[] {
   const found = new Set([system]);
   // A set that grows is walked to its new end.
-  for (const name of found) groups.find((group) => group.name === name)?.calls.forEach((to) => found.add(to));
-  return groups.filter(({ name }) => found.has(name));
+  for (const name of found) load.group(name)?.calls.forEach((to) => found.add(to));
+  return load.groups.filter(({ name }) => found.has(name));
 }

@@ -1,8 +1,9 @@
 import { useMemo, useState, type ReactNode } from "react";
+import { countText } from "../format/time.ts";
 import { useRun } from "../state/run-store.ts";
 import { select, useSelection } from "../state/selection-store.ts";
 import { BinSlider, useKnownBins } from "./bin-slider.tsx";
-import { isMeasured, type CallGroup } from "./call-graph.ts";
+import { abridgeGroups, isMeasured, MAX_SHOWN_GROUPS, type CallGroup } from "./call-graph.ts";
 import { chartOf, type RowValues } from "./chart-of.ts";
 import { LatencyChart } from "./latency-chart.tsx";
 import { LoadPlot } from "./load-plot.tsx";
@@ -61,7 +62,7 @@ function Services({
 }): ReactNode {
   return (
     <fieldset className="load-services" aria-label="System">
-      {services.map(({ name }) => (
+      {abridgeGroups(services, shown.name).map(({ name }) => (
         <button
           key={name}
           type="button"
@@ -72,6 +73,9 @@ function Services({
           {name}
         </button>
       ))}
+      {services.length > MAX_SHOWN_GROUPS && (
+        <span className="quiet">and {countText(services.length - MAX_SHOWN_GROUPS)} more</span>
+      )}
     </fieldset>
   );
 }

@@ -1,4 +1,4 @@
-import { countLeading, mean } from "../../base/index.ts";
+import { addToGroup, countLeading, mean } from "../../base/index.ts";
 import { firstFaultTimeUs, strictestObjective } from "../../metrics/index.ts";
 import type { RunInfo } from "../../session/index.ts";
 import type { Fact } from "../inspector/facts.tsx";
@@ -100,26 +100,46 @@ export class RunLoad {
   alerts: Alerts;
   readonly #info: RunInfo;
   readonly #data: RunData;
+  readonly #groupsByName = new Map<string, CallGroup>();
+  readonly #callers = new Map<string, CallGroup[]>();
   readonly #series = new Map<string, GroupSeries>();
   /** The column of the samples, by measure and node. */
   readonly #columns = new Map<string, Map<number, number>>();
   readonly #latencies = new Map<string, Latencies>();
+  readonly #latenciesByNode = new Map<number, Latencies>();
   /** By service, queue or stream and row, the most that waited up to then. */
   readonly #longest = new Map<string, number[]>();
   /** The most requests a second that were sent to or from one group, as far as the run is computed. */
   peak = 0;
   readonly #mostLoad = new Map<string, number>();
   #rows = 0;
+  #operations = 0;
+  #begun: { readonly system: string; readonly row: number; readonly perSecond: number } | undefined;
+  /** The number of samples, history entries and faults that `extend` has processed. */
+  #processed = -1;
 
   constructor(info: RunInfo, data: RunData) {
     this.groups = callGraphOf(info);
     this.#info = info;
     this.#data = data;
-    for (const [column, { name, node }] of info.measures.entries())
+    const columnsByNode = new Map<number, number[]>();
+    for (const [column, { name, node }] of info.measures.entries()) {
       this.#columns.set(name, (this.#columns.get(name) ?? new Map<number, number>()).set(node, column));
-    for (const { name, kind, nodes } of this.groups) {
-      this.#series.set(name, new GroupSeries(info.measures, nodes));
-      if (kind === "clients") this.#latencies.set(name, new Latencies(nodes));
+      addToGroup(columnsByNode, node, column);
+    }
+    for (const group of this.groups) {
+      const { name, kind, nodes, calls } = group;
+      this.#groupsByName.set(name, group);
+      for (const system of new Set(calls)) addToGroup(this.#callers, system, group);
+      const columns = new Map<string, number[]>();
+      for (const column of nodes.flatMap((node) => columnsByNode.get(node) ?? []))
+        addToGroup(columns, info.measures[column]!.name, column);
+      this.#series.set(name, new GroupSeries(data.samples ?? NO_SAMPLES, info.measures.length, columns));
+      if (kind === "clients") {
+        const latencies = new Latencies();
+        this.#latencies.set(name, latencies);
+        for (const node of nodes) this.#latenciesByNode.set(node, latencies);
+      }
       if (kind === "service" || kind === "queue" || kind === "stream") this.#longest.set(name, []);
     }
     this.alerts = this.#createAlerts(Infinity);
@@ -140,17 +160,20 @@ export class RunLoad {
 
   /** Takes in what the run has more. */
   extend(): void {
-    const { samples } = this.#data;
+    const { samples, history, faults } = this.#data;
     if (samples === undefined) return;
-    for (const series of this.#series.values()) series.extend(samples);
-    for (const latencies of this.#latencies.values()) latencies.extend(this.#data);
+    // Every render calls this method, usually without new data.
+    const available = samples.length + history.length + faults.spans.length;
+    if (available === this.#processed) return;
+    this.#processed = available;
+    this.#addLatencies();
     // The traffic assumed before the run depends on the time of the first fault.
     const firstFaultUs = firstFaultTimeUs(
-      this.#data.faults.spans.map(({ startUs }) => startUs),
+      faults.spans.map(({ startUs }) => startUs),
       this.#info.nodes.flatMap(({ load }) => load ?? []),
     );
     if (firstFaultUs !== this.alerts.firstFaultUs) this.alerts = this.#createAlerts(firstFaultUs);
-    this.alerts.extend(samples, this.#data.history);
+    this.alerts.extend(samples, history);
     for (; this.#rows < samples.length; this.#rows++) this.#addRow(this.#rows);
   }
 
@@ -174,9 +197,13 @@ export class RunLoad {
     return Math.max(MEAN_US, this.timeAt(row) - this.timeAt(this.rowAt(this.timeAt(row) - MEAN_US)));
   }
 
+  group(name: string): CallGroup | undefined {
+    return this.#groupsByName.get(name);
+  }
+
   /** The groups that call a system, directly or through a load balancer. */
   callersOf(system: string): readonly CallGroup[] {
-    return this.groups.filter(({ calls }) => calls.includes(system));
+    return this.#callers.get(system) ?? [];
   }
 
   hasOtherBottleneck(nodes: readonly number[]): boolean {
@@ -185,7 +212,7 @@ export class RunLoad {
 
   /** The number of servers that a load balancer sends requests to. If its replicas disagree, it is the highest. */
   serversInUse(balancer: string, row: number): number {
-    const { nodes } = this.groups.find(({ name }) => name === balancer)!;
+    const { nodes } = this.group(balancer)!;
     return Math.max(0, ...this.levels("alive", nodes, Math.max(0, row)));
   }
 
@@ -224,10 +251,25 @@ export class RunLoad {
   /** A total's growth a second over the last seconds before a row; undefined where it is not measured. */
   rate(group: string, measure: string, row: number, meanUs = MEAN_US): number | undefined {
     const series = this.#series.get(group);
-    if (series?.at(measure, row) === undefined) return undefined;
+    return series?.at(measure, row) === undefined ? undefined : this.#ratesAt(row, meanUs)(series, measure);
+  }
+
+  /** Returns a function for the rates of any group over the `meanUs` that end at a row. A total that is not measured has the rate 0. */
+  #ratesAt(row: number, meanUs = MEAN_US): (series: GroupSeries | undefined, measure: string) => number {
     const from = this.rowAt(this.timeAt(row) - meanUs);
     const spanUs = this.timeAt(row) - this.timeAt(from);
-    return spanUs <= 0 ? 0 : (series.between(measure, from, row) * 1e6) / spanUs;
+    return (series, measure) =>
+      spanUs <= 0 ? 0 : ((series?.between(measure, from, row) ?? 0) * 1e6) / spanUs;
+  }
+
+  /** Returns the operations per second that all callers of a system begin. The last result is cached, because each caller asks for it. */
+  begunByCallers(system: string, row: number): number {
+    if (this.#begun?.system !== system || this.#begun.row !== row) {
+      const rate = this.#ratesAt(row);
+      const perSecond = sum(this.callersOf(system).map(({ name }) => rate(this.series(name), "begun")));
+      this.#begun = { system, row, perSecond };
+    }
+    return this.#begun.perSecond;
   }
 
   service(group: string, row: number, meanUs = MEAN_US): ServiceLoad {
@@ -266,11 +308,12 @@ export class RunLoad {
   }
 
   #callsOthers(group: string): boolean {
-    return this.groups.some(({ name, calls }) => name === group && calls.length > 0);
+    return (this.group(group)?.calls.length ?? 0) > 0;
   }
 
   clients(group: string, row: number, meanUs = MEAN_US): ClientLoad {
-    const rate = (measure: string): number => this.rate(group, measure, row, meanUs) ?? 0;
+    const [series, rateOf] = [this.#series.get(group), this.#ratesAt(row, meanUs)];
+    const rate = (measure: string): number => rateOf(series, measure);
     return {
       begun: rate("begun"),
       ok: rate("ok"),
@@ -280,7 +323,7 @@ export class RunLoad {
       sent: rate("attempts"),
       completedAttempts: rate("completed attempts"),
       // The load is set before the first sample is taken.
-      load: this.#series.get(group)?.at("load", Math.max(0, row)) ?? 0,
+      load: series?.at("load", Math.max(0, row)) ?? 0,
     };
   }
 
@@ -359,7 +402,7 @@ export class RunLoad {
    * between the faults around it. Unless the split adapts, that replica saturates before the service reaches its total capacity.
    */
   isUnevenlyLoaded(group: string, row: number): boolean {
-    const { nodes } = this.groups.find(({ name }) => name === group)!;
+    const { nodes } = this.group(group)!;
     if (nodes.length === 1) return false;
     const timeUs = this.timeAt(row);
     const [fromUs, toUs] = this.periodAt(timeUs);
@@ -424,7 +467,7 @@ export class RunLoad {
    */
   #capacity(group: string, row: number, meanUs: number, extrapolates: boolean): number | undefined {
     if (!this.#series.has(group)) return undefined;
-    const { nodes } = this.groups.find(({ name }) => name === group)!;
+    const { nodes } = this.group(group)!;
     const paused = nodes.filter((node) => this.statusOf(node, this.timeAt(row)) === "paused");
     if (paused.length === nodes.length) return undefined;
     const running = nodes.filter((node) => !paused.includes(node));
@@ -470,7 +513,7 @@ export class RunLoad {
    * from it, as with another mix of requests.
    */
   periodCapacity(group: string, row: number): number | undefined {
-    const { nodes } = this.groups.find(({ name }) => name === group)!;
+    const { nodes } = this.group(group)!;
     if (this.#callsOthers(group) || this.hasOtherBottleneck(nodes)) return undefined;
     const at = this.#totalsWithout(
       group,
@@ -524,19 +567,27 @@ export class RunLoad {
     return sumUs;
   }
 
+  #addLatencies(): void {
+    const { operations, moments, history } = this.#data;
+    for (const ended = moments.count("operation"); this.#operations < ended; this.#operations++) {
+      const { node, invokeUs, completeUs, completeEntry } =
+        operations.all[moments.valueAt("operation", this.#operations)]!;
+      this.#latenciesByNode.get(node)?.add(invokeUs, completeUs, history[completeEntry]!);
+    }
+  }
+
   #addRow(row: number): void {
+    const rate = this.#ratesAt(row);
     for (const name of this.#latencies.keys()) {
-      this.#mostLoad.set(name, Math.max(this.mostLoad(name), this.#series.get(name)!.at("load", row) ?? 0));
-      const { begun, repeated } = this.clients(name, row);
-      this.peak = Math.max(this.peak, begun + repeated);
+      const series = this.series(name);
+      const load = series.at("load", row) ?? 0;
+      if (load > this.mostLoad(name)) this.#mostLoad.set(name, load);
+      this.peak = Math.max(this.peak, rate(series, "begun") + rate(series, "resent"));
     }
     for (const [name, longest] of this.#longest) {
-      this.peak = Math.max(
-        this.peak,
-        this.rate(name, "offered", row) ?? 0,
-        this.rate(name, "sent", row) ?? 0,
-      );
-      longest.push(Math.max(longest[row - 1] ?? 0, this.#series.get(name)!.at("queued", row) ?? 0));
+      const series = this.series(name);
+      this.peak = Math.max(this.peak, rate(series, "offered"), rate(series, "sent"));
+      longest.push(Math.max(longest[row - 1] ?? 0, series.at("queued", row) ?? 0));
     }
   }
 }

@@ -26,7 +26,7 @@ export interface ServicePoint {
 
 /** Returns the client groups that call a service; none if only other services do. */
 export function clientsOf(load: RunLoad, service: string): readonly CallGroup[] {
-  return load.groups.filter(({ kind, calls }) => kind === "clients" && calls.includes(service));
+  return load.callersOf(service).filter(({ kind }) => kind === "clients");
 }
 
 /** Returns the numbers of a service over the `meanUs` that end at a sample row. */

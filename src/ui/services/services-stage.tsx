@@ -1,4 +1,4 @@
-import { useEffect, type ReactNode } from "react";
+import { useEffect, useMemo, type ReactNode } from "react";
 import { usePartitioning } from "../inject/partition-store.ts";
 import type { RunInfo } from "../../session/index.ts";
 import type { RunData } from "../run/run-data.ts";
@@ -18,7 +18,7 @@ export function ServicesStage({ info, data }: { readonly info: RunInfo; readonly
   const isEditing = useStageEdit((state) => state.isEditing) && isPage;
   const isParting = usePartitioning((state) => state.by === "line") && isPage;
   const name = useOpened((state) => state.name);
-  const opened = callGraphOf(info).find((group) => group.name === name);
+  const opened = useMemo(() => callGraphOf(info), [info]).find((group) => group.name === name);
   useEffect(() => () => openGroup(""), []);
   if (isEditing || isParting) return <ClusterDrawing info={info} data={data} />;
   if (opened === undefined)

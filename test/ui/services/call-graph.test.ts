@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { callGraphOf } from "../../../src/ui/services/call-graph.ts";
+import { abridgeGroups, callGraphOf } from "../../../src/ui/services/call-graph.ts";
 import { infoOf } from "../run/infos.ts";
 import { loadInfo } from "./load-infos.ts";
 
@@ -54,4 +54,19 @@ test("who calls a balancer calls the system behind it", () => {
   expect([gate!.kind, gate!.calls]).toEqual(["balancer", []]);
   expect([people!.calls, Array.from(people!.through)]).toEqual([["shop"], [["shop", "gate"]]]);
   expect(shop!.layer).toBe(1);
+});
+
+test("abridges 5,000 pairs to 30 whole pairs that include the selected group", () => {
+  const ids = Array.from({ length: 5_000 }, (_, id) => id);
+  const graph = callGraphOf(
+    loadInfo([
+      ...ids.map((id) => ({ name: `s${id}`, kind: "service" as const })),
+      ...ids.map((id) => ({ name: `c${id}`, kind: "clients" as const, calls: [`s${id}`] })),
+    ]),
+  );
+  const shown = [...ids.slice(0, 29), 4_000];
+  expect(abridgeGroups(graph, "s4000").map(({ name }) => name)).toEqual([
+    ...shown.map((id) => `s${id}`),
+    ...shown.map((id) => `c${id}`),
+  ]);
 });

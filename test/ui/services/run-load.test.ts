@@ -1,6 +1,7 @@
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { RunData } from "../../../src/ui/run/run-data.ts";
 import { exchangeOf } from "../../../src/ui/services/exchange.ts";
+import { GroupSeries } from "../../../src/ui/services/group-series.ts";
 import { RunLoad } from "../../../src/ui/services/run-load.ts";
 import { loadInfo, samplesOf } from "./load-infos.ts";
 
@@ -162,4 +163,27 @@ test("paused replicas have no capacity", () => {
     undefined,
     undefined,
   ]);
+});
+
+test("reads a number of samples that is linear in the number of client groups", () => {
+  const countReads = (count: number): number => {
+    const many = loadInfo([
+      { name: "shop", kind: "service" },
+      ...Array.from({ length: count }, (_, id) => ({
+        name: `c${id}x`,
+        kind: "clients" as const,
+        calls: ["shop"],
+      })),
+    ]);
+    const data = new RunData(many);
+    data.samples!.append(samplesOf(many, 2, value));
+    const at = vi.spyOn(GroupSeries.prototype, "at");
+    const load = new RunLoad(many, data);
+    load.extend();
+    for (const clients of load.callersOf("shop")) expect(exchangeOf(load, clients, 1).first).toBeCloseTo(160);
+    const reads = at.mock.calls.length;
+    at.mockRestore();
+    return reads;
+  };
+  expect(countReads(100)).toBeLessThanOrEqual(2 * countReads(50));
 });
