@@ -28,7 +28,7 @@ it.each([
   ["a baseline of a few requests and a long run", 1, 10, 600],
   ["no baseline", 1, 1, 600],
   ["rare requests", 0.1, 100, 600],
-  ["rare requests and a long baseline", 0.1, 600, 1200],
+  ["rare requests and a long baseline", 0.1, 500, 1200],
 ])("counts the requests that wait behind a delayed message, with %s", (_, rate, sentAt, until) => {
   const fault = `{ at: ${sentAt * 1000 - 50}ms, slow: [c1, s1], add: 60s, for: 100ms }`;
   const { timeMs } = resultOf(`rate: ${rate}/s, arrivals: constant`, fault, "fifo: true", until);
