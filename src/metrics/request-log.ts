@@ -175,15 +175,20 @@ function mergeDurations(parts: readonly DurationBins[]): DurationBins {
 }
 
 function mergeBins(parts: readonly RequestBins[]): RequestBins {
-  const timesUs = Array.from(new Set(parts.flatMap((part) => part.timesUs))).sort((a, b) => a - b);
-  const rows = new Map(timesUs.map((us, row) => [us, row]));
+  const timesUs = parts
+    .flatMap((part) => part.timesUs)
+    .sort((a, b) => a - b)
+    .filter((us, row, all) => us !== all[row - 1]);
+  const rowsOfParts = parts.map((part) =>
+    part.timesUs.map((us) => countLeading(timesUs.length, (row) => timesUs[row]! < us)),
+  );
   const merge = (column: keyof RequestBins, combine = (a: number, b: number): number => a + b): number[] => {
     const values = timesUs.map(() => 0);
-    for (const part of parts)
-      for (const [from, us] of part.timesUs.entries()) {
-        const row = rows.get(us)!;
-        values[row] = combine(values[row]!, part[column][from]!);
-      }
+    rowsOfParts.forEach((rows, index) => {
+      const own = parts[index]![column];
+      for (let from = 0; from < rows.length; from++)
+        values[rows[from]!] = combine(values[rows[from]!]!, own[from]!);
+    });
     return values;
   };
   return {

@@ -9,7 +9,7 @@
  */
 import { counted, countLeading, formatInstant, formatTime } from "../../base/index.ts";
 import { stepAt } from "../../cluster/index.ts";
-import { REQUEST_BIN_US, sumBins, truncateSeries } from "../request-log.ts";
+import { REQUEST_BIN_US, sumBins } from "../request-log.ts";
 import {
   changeScenario,
   KEEP_SENDING,
@@ -33,6 +33,7 @@ import { observedAtUs } from "./coarse-samples.ts";
 import {
   endOfFaults,
   formatOwner,
+  truncateGroup,
   type ClientGroupEvidence,
   type FaultInterval,
   type Finding,
@@ -315,15 +316,6 @@ export function truncate(evidence: RecoveryEvidence, endUs: number): RecoveryEvi
       dropped: system.dropped.slice(0, rows),
       waits: system.waits.map((one) => ({ ...one, waitsUs: one.waitsUs.slice(0, rows) })),
     })),
-  };
-}
-
-function truncateGroup(group: ClientGroupEvidence, endUs: number): ClientGroupEvidence {
-  const { operations, pool } = group;
-  return {
-    ...group,
-    operations: new Map(Array.from(operations, ([f, series]) => [f, truncateSeries(series, endUs)])),
-    ...(pool && { pool: { ...pool, members: pool.members.map((one) => truncateGroup(one, endUs)) } }),
   };
 }
 

@@ -1,5 +1,5 @@
 import { counted } from "../../base/index.ts";
-import type { RequestSeries } from "../request-log.ts";
+import { mergeSeries, truncateSeries, type RequestSeries } from "../request-log.ts";
 import type { Advice } from "./advice.ts";
 import type { LongTail } from "./long-tail.ts";
 
@@ -207,4 +207,31 @@ export interface Finding {
   readonly isBetterIn?: (fromUs: number, toUs: number) => boolean;
   /** What would decide an unclear signal, if that is known. */
   readonly advice?: Advice;
+}
+
+type Operations = ClientGroupEvidence["operations"];
+
+/** An analysis checks many prefixes of a run. Truncating the merged series of the run is much faster than merging each prefix. */
+const mergedSeries = new WeakMap<Operations, RequestSeries | (() => RequestSeries)>();
+
+/** Returns the requests of all operations of a client group as one series. */
+export function allRequestsOf({ operations }: Pick<ClientGroupEvidence, "operations">): RequestSeries {
+  const known = mergedSeries.get(operations) ?? mergeSeries(Array.from(operations.values()));
+  const series = typeof known === "function" ? known() : known;
+  mergedSeries.set(operations, series);
+  return series;
+}
+
+/** Returns a client group without the requests from `endUs` on. */
+export function truncateGroup(group: ClientGroupEvidence, endUs: number): ClientGroupEvidence {
+  const { pool } = group;
+  const operations = new Map(
+    Array.from(group.operations, ([f, series]) => [f, truncateSeries(series, endUs)]),
+  );
+  mergedSeries.set(operations, () => truncateSeries(allRequestsOf(group), endUs));
+  return {
+    ...group,
+    operations,
+    ...(pool && { pool: { ...pool, members: pool.members.map((one) => truncateGroup(one, endUs)) } }),
+  };
 }

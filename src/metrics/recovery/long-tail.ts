@@ -6,14 +6,13 @@ import { countLeading, ln } from "../../base/index.ts";
 import { MIN_OVERDUE_US } from "../coverage.ts";
 import {
   latencySamples,
-  mergeSeries,
   REQUEST_BIN_US,
   sumBins,
   type LatencySample,
   type RequestSeries,
   type RequestTotals,
 } from "../request-log.ts";
-import type { ClientGroupEvidence, RecoveryEvidence } from "./evidence.ts";
+import { allRequestsOf, type ClientGroupEvidence, type RecoveryEvidence } from "./evidence.ts";
 import { countOf } from "./tail-latency.ts";
 import { isClearlyFewer, maximum } from "./trend.ts";
 
@@ -114,7 +113,7 @@ export function findLongTails(control: RecoveryEvidence): Map<string, LongTail> 
       const slow = allSlow.flat();
       const completedUs = longestUs(slow.filter(({ isInFlight }) => !isInFlight));
       if (completedUs === 0 || countOf(atLeast(slow, OUTLIER_FACTOR * completedUs)) >= MIN_HANGING) return [];
-      const all = requestsOf(mergeSeries(Array.from(group.operations.values())));
+      const all = requestsOf(allRequestsOf(group));
       const tail = { byOperation, all, spanUs: endUs - fromUs, longestUs: longestUs(slow) };
       return measureExcess(group, tail, fromUs, endUs).endUs === fromUs ? [[group.name, tail]] : [];
     }),
@@ -185,8 +184,7 @@ function measureExcess(
     series,
     reference: tail.byOperation.get(operation)?.samples ?? [],
   }));
-  if (pairs.length > 1)
-    pairs.push({ series: mergeSeries(Array.from(operations.values())), reference: tail.all.samples });
+  if (pairs.length > 1) pairs.push({ series: allRequestsOf({ operations }), reference: tail.all.samples });
   // A duration that the control run never reaches can still occur once in as many requests.
   const unseen = 1 / countOf(tail.all.samples);
   let [endUs, completedUs] = [fromUs, fromUs];

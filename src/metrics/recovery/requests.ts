@@ -14,6 +14,7 @@ import {
 import { changeScenario, LATER_FAULT, OWN_OBJECTIVE, RUN_WITHOUT_FAULT } from "./advice.ts";
 import { checkTrend, formatInFlight, hasBusyQueue } from "./backlogs.ts";
 import {
+  allRequestsOf,
   formatOwner,
   unchangedUntilUs,
   type ClientGroupEvidence,
@@ -96,7 +97,7 @@ export function checkClientGroup(group: ClientGroupEvidence, evidence: RecoveryE
     describeTogether(streams.map(check), Array.from(group.operations.keys()), `requests${owner}`, () =>
       check(
         (merged ??= {
-          ...toStream(`requests${owner}`, mergeSeries(Array.from(group.operations.values())), evidence),
+          ...toStream(`requests${owner}`, allRequestsOf(group), evidence),
           control: tailOf(group, evidence)?.all,
         }),
       ),
@@ -779,7 +780,7 @@ function checkStall(group: ClientGroupEvidence, evidence: RecoveryEvidence): Fin
   const { baselineStartUs, faultStartUs, faultEndUs, endUs, isLasting } = evidence;
   const untilUs = lastCompletionUs([group], faultEndUs);
   if (untilUs <= faultEndUs + MIN_OVERDUE_US) return { state: "normal" };
-  const { byStart } = mergeSeries(Array.from(group.operations.values()));
+  const { byStart } = allRequestsOf(group);
   const { timesUs, lastEndUs, longestUs } = byStart;
   // The baseline can lie between the stall and a later fault.
   const beforeUs = longestWithinUs(byStart, baselineStartUs, faultStartUs);
