@@ -1,4 +1,5 @@
 import type { NodeInfo } from "../../session/index.ts";
+import { addToGroup } from "../../base/index.ts";
 import { isSystem, nameInGroup, type NodeGroup } from "../run/groups.ts";
 
 /** Lanes of several systems: each system's clients over its replicas, and all of them by the sides of a partition. */
@@ -8,15 +9,18 @@ export function groupedOrder(
   sideOf: (id: number) => number,
 ): number[] {
   const systems = groups.filter(isSystem);
+  const shown = new Set(ids);
+  const callers = new Map<string | undefined, NodeGroup[]>();
+  for (const group of groups) addToGroup(callers, group.calls, group);
   const cells = systems.map((system) => {
-    const clients = groups.filter(({ calls }) => calls === system.name).flatMap(({ nodes }) => nodes);
+    const clients = (callers.get(system.name) ?? []).flatMap(({ nodes }) => nodes);
     const home = sideOfMost(system.nodes, sideOf);
     // Clients that a partition does not name reach all sides: they stay with their system.
     const places = [
       ...clients.map((id) => ({ id, side: sideOf(id) < 0 ? home : sideOf(id) })),
       ...system.nodes.map((id) => ({ id, side: sideOf(id) })),
     ];
-    return places.filter(({ id }) => ids.includes(id));
+    return places.filter(({ id }) => shown.has(id));
   });
   // Sorting is stable: within a side the systems keep their order.
   return cells

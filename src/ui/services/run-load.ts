@@ -100,6 +100,7 @@ export class RunLoad {
   alerts: Alerts;
   readonly #info: RunInfo;
   readonly #data: RunData;
+  readonly #systems: readonly CallGroup[];
   readonly #groupsByName = new Map<string, CallGroup>();
   readonly #callers = new Map<string, CallGroup[]>();
   readonly #series = new Map<string, GroupSeries>();
@@ -120,6 +121,7 @@ export class RunLoad {
 
   constructor(info: RunInfo, data: RunData) {
     this.groups = callGraphOf(info);
+    this.#systems = this.groups.filter(({ kind }) => kind !== "clients");
     this.#info = info;
     this.#data = data;
     const columnsByNode = new Map<number, number[]>();
@@ -434,7 +436,7 @@ export class RunLoad {
       ({ kind, startUs, endUs = Infinity }) =>
         kind !== "load" && startUs <= timeUs && (timeUs < endUs || (kind === "change" && endUs === startUs)),
     );
-    const slots = this.groups.map(({ name }) => this.series(name).at("slots", Math.max(0, row)));
+    const slots = this.#systems.map(({ name }) => this.series(name).at("slots", Math.max(0, row)));
     return `${faults.map(({ id }) => id).join()} ${slots.join()}`;
   }
 

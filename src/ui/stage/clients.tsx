@@ -52,12 +52,13 @@ export function Clients(props: Props): ReactNode {
   const isCrowd = side < textSize * 1.5;
   const letters = isPhone ? LETTERS_ON_PHONE : LETTERS;
   const line = textSize * LINE;
-  const lines = isGrouped
-    ? clients.map(() => 2)
-    : countLabelLines(
-        clients.map((client) => points[client]),
-        { side, height, line, above: common === undefined ? line : 0 },
-      );
+  const lines =
+    isGrouped || isCrowd
+      ? clients.map(() => 2)
+      : countLabelLines(
+          clients.map((client) => points[client]),
+          { side, height, line, above: common === undefined ? line : 0 },
+        );
   return clients.map((client, index) => {
     const point = points[client];
     if (point === undefined) return null;
