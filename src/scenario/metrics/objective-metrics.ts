@@ -59,7 +59,7 @@ export const objectiveMetrics: readonly Metric[] = [
   },
   ...BURN_ALERTS.map(({ name, burnRate }): Metric => ({
     ...ofClients(`time-to-detect ${name}`, "ms"),
-    says: `Time from the start of the fault or load change that triggers the alert on a burn rate of ${burnRate} over ${name} until it fires. With several faults, control runs find the trigger: the first fault for which the alert still fires, at most twice as late, without the later faults. ${SAYS}, and the first alert counts. ${BEFORE}. The alert is evaluated every 100 ms in which a request completes. None if it does not fire; unknown if it is already firing at the first fault, or fires without one.`,
+    says: `Time from the start of the fault or load change that triggers the alert on a burn rate of ${burnRate} over ${name} until it fires. With several faults, control runs find the trigger: the first fault for which the alert still fires, at most twice as late, without the later faults. A repeated fault counts from its first occurrence in the window of the alert. ${SAYS}, and the first alert counts. ${BEFORE}. The alert is evaluated every 100 ms in which a request completes. None if it does not fire; unknown if it is already firing at the first fault, or fires without one.`,
     compute(view) {
       const delayUs = detectionDelayUs(name, view);
       return typeof delayUs !== "number" || delayUs < 0 ? null : delayUs / 1000;
@@ -106,17 +106,14 @@ function findDelayUs(alertName: string, view: RunView): number | Stop | undefine
   const { cluster, extraRuns } = view;
   const faults = faultsOf(view);
   const firstUs = faults[0]?.fromUs ?? 0;
-  const firingUs = (run: Cluster, group: Group): number =>
-    firingsOf(answersOf(run, group), group.objective, priorRateIn(run, group)).find(
-      ({ alert, toUs }) => alert.name === alertName && toUs > firstUs,
-    )?.fromUs ?? Infinity;
-  const [first] = groupsOf(cluster)
-    .map((group) => ({ group, atUs: firingUs(cluster, group) }))
-    .filter(({ atUs }) => atUs < Infinity)
-    .sort((a, b) => a.atUs - b.atUs);
-  if (first === undefined) return undefined;
+  const firingUs = (run: Cluster): number =>
+    groupsOf(run)
+      .flatMap((group) => firingsOf(answersOf(run, group), group.objective, priorRateIn(run, group)))
+      .filter(({ alert, toUs }) => alert.name === alertName && toUs > firstUs)
+      .reduce((minUs, { fromUs }) => Math.min(minUs, fromUs), Infinity);
+  const atUs = firingUs(cluster);
+  if (atUs === Infinity) return undefined;
   if (faults.length === 0) return -Infinity;
-  const { group, atUs } = first;
   const startsUs = Array.from(new Set(faults.map(({ fromUs }) => fromUs))).filter((us) => us < atUs);
   // Bisects for the shortest prefix of the faults with which the alert fires. The run itself shows this for all of them.
   let [low, high] = [0, startsUs.length - 1];
@@ -137,10 +134,18 @@ function findDelayUs(alertName: string, view: RunView): number | Stop | undefine
     });
     const stop = runExtra("control run", control, extraRuns, untilUs);
     if (stop !== undefined) return stop;
-    if (firingUs(control, group) < Infinity) high = middle;
+    if (firingUs(control) < Infinity) high = middle;
     else low = middle + 1;
   }
-  return atUs - (startsUs[low] ?? firstUs);
+  const { longUs } = BURN_ALERTS.find(({ name }) => name === alertName)!;
+  return atUs - firstRepetitionUs(faults, startsUs[low] ?? firstUs, atUs - longUs);
+}
+
+/** Returns the first start, from `sinceUs` on, of the only fault at `startUs`. The failures of its repetitions add up to the alert. */
+function firstRepetitionUs(faults: readonly Disturbance[], startUs: number, sinceUs: number): number {
+  const [key, ...others] = new Set(faults.filter(({ fromUs }) => fromUs === startUs).map((one) => one.key));
+  if (key === undefined || others.length > 0) return startUs;
+  return Math.min(startUs, faults.find((one) => one.key === key && one.fromUs >= sinceUs)?.fromUs ?? startUs);
 }
 
 /** Returns the faults and load changes that had an effect, in the order of their start. */

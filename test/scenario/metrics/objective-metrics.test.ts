@@ -197,3 +197,20 @@ it("does not confirm that no alert fires if one fires without a fault", () => {
   expect(claims[0]!.verdict).toBe("unknown");
   expect(whyUnknown?.["time-to-detect 1h"]).toBe("the alert fires without a fault or load change");
 });
+
+const STEADY = "c: { calls: s, rate: 5/s, arrivals: constant, policy: { timeout: 200ms } }";
+
+it("does not count from a small client group that starts during the outage and alerts first", () => {
+  const late =
+    "d: { calls: s, rate: 1/s, arrivals: constant, from: 60s, until: 65s, policy: { timeout: 200ms } }";
+  const { metrics } = resultOf(open(alertScenario(`${STEADY}, ${late}`, "{ at: 20s, crash: s1 }", "120s")));
+  expect(metrics["time-to-detect 1h"]).toBeCloseTo(40_700, -3.1);
+});
+
+it("counts a flapping service from its first crash", () => {
+  const text = alertScenario(STEADY, "{ at: 20s, crash: s1, for: 2s, every: 10s, until: 420s }", "500s");
+  const { metrics } = resultOf(open(text));
+  // The alert needs 1.44% of 18,000 requests to fail. Each crash fails 10 or 11, so it takes 24 to 26 crashes.
+  expect(metrics["time-to-detect 1h"]).toBeGreaterThan(230_000);
+  expect(metrics["time-to-detect 1h"]).toBeLessThan(253_000);
+});
