@@ -1,4 +1,4 @@
-import { valuesOf } from "../../base/index.ts";
+import { formatInstant, valuesOf } from "../../base/index.ts";
 import type { Cluster, Node, PlannedFault } from "../../cluster/index.ts";
 import {
   AnswerSeries,
@@ -59,25 +59,32 @@ export const objectiveMetrics: readonly Metric[] = [
   },
   ...BURN_ALERTS.map(({ name, burnRate }): Metric => ({
     ...ofClients(`time-to-detect ${name}`, "ms"),
-    says: `Time from the start of the fault or load change that triggers the alert on a burn rate of ${burnRate} over ${name} until it fires. With several faults, control runs find the trigger: the first fault for which the alert still fires, at most twice as late, without the later faults. A repeated fault counts from its first occurrence in the window of the alert. ${SAYS}, and the first alert counts. ${BEFORE}. The alert is evaluated every 100 ms in which a request completes. None if it does not fire; unknown if it is already firing at the first fault, or fires without one.`,
+    says: `Time from the start of the fault or load change that triggers the alert on a burn rate of ${burnRate} over ${name} until it fires. With several faults, control runs find the trigger: the first fault for which the alert still fires, at most twice as late, without the later faults. Earlier faults may have used up part of the threshold. ${SAYS}, and the first alert counts. ${BEFORE}. The alert is evaluated every 100 ms in which a request completes. None if it does not fire; unknown if it is already firing at the first fault, or fires without one.`,
     compute(view) {
-      const delayUs = detectionDelayUs(name, view);
-      return typeof delayUs !== "number" || delayUs < 0 ? null : delayUs / 1000;
+      const found = detectionOf(name, view);
+      return found === undefined || "advice" in found || found.delayUs < 0 ? null : found.delayUs / 1000;
+    },
+    note(view) {
+      const found = detectionOf(name, view);
+      const rates = describePriorRates(view);
+      if (found === undefined || "advice" in found || found.triggerUs === faultsOf(view)[0]?.fromUs)
+        return rates;
+      return `counted from the fault at ${formatInstant(found.triggerUs)}, which is not the first; ${rates}`;
     },
     ...rightCensored((view) => {
       // Any of the faults may yet trigger the alert, so only the time since the last one is certain.
       const last = faultsOf(view).at(-1);
       const sampledUs = valuesOf(view.cluster.samples.taken).at(-1)?.timeUs;
-      const isAwaited = groupsOf(view.cluster).length > 0 && detectionDelayUs(name, view) === undefined;
+      const isAwaited = groupsOf(view.cluster).length > 0 && detectionOf(name, view) === undefined;
       return isAwaited && last !== undefined && sampledUs !== undefined ? sampledUs - last.fromUs : undefined;
     }),
     whyUnknown(view) {
-      const delayUs = detectionDelayUs(name, view);
+      const found = detectionOf(name, view);
       // Requests that fail later cannot make an alert fire earlier, but they can make one fire.
-      if (delayUs === undefined) return whyBudgetIsUnknown(view);
-      if (typeof delayUs === "object") return `${delayUs.reason}. ${delayUs.advice}`;
-      if (delayUs === -Infinity) return "the alert fires without a fault or load change";
-      return delayUs < 0 ? "the alert was already firing before the first fault" : undefined;
+      if (found === undefined) return whyBudgetIsUnknown(view);
+      if ("advice" in found) return `${found.reason}. ${found.advice}`;
+      if (found.delayUs === -Infinity) return "the alert fires without a fault or load change";
+      return found.delayUs < 0 ? "the alert was already firing before the first fault" : undefined;
     },
     whyNone(view) {
       if (view.cluster.samples.nextUs === Infinity) return undefined;
@@ -88,21 +95,25 @@ export const objectiveMetrics: readonly Metric[] = [
   })),
 ];
 
-/** The delays of each run by alert: the value, its bounds and each claim need the same control runs. */
-const delays = new WeakMap<RunView, Map<string, number | Stop | undefined>>();
+interface Detection {
+  /** The time until the alert fires, µs: negative if it was firing before the first fault, and -Infinity if there is no fault. */
+  readonly delayUs: number;
+  /** The start of the triggering fault, µs. */
+  readonly triggerUs: number;
+}
 
-/**
- * Returns the time from the triggering fault until an alert fires, µs: negative if it was firing before the first fault,
- * -Infinity if it fires without one, and undefined if it does not fire. Returns a `Stop` if a control run does not finish.
- */
-function detectionDelayUs(alertName: string, view: RunView): number | Stop | undefined {
-  const known = delays.get(view) ?? new Map<string, number | Stop | undefined>();
-  delays.set(view, known);
-  if (!known.has(alertName)) known.set(alertName, findDelayUs(alertName, view));
+/** The detections of each run by alert: the value, its bounds and each claim need the same control runs. */
+const detections = new WeakMap<RunView, Map<string, Detection | Stop | undefined>>();
+
+/** Returns undefined if the alert does not fire, and a `Stop` if a control run does not finish. */
+function detectionOf(alertName: string, view: RunView): Detection | Stop | undefined {
+  const known = detections.get(view) ?? new Map<string, Detection | Stop | undefined>();
+  detections.set(view, known);
+  if (!known.has(alertName)) known.set(alertName, findDetection(alertName, view));
   return known.get(alertName);
 }
 
-function findDelayUs(alertName: string, view: RunView): number | Stop | undefined {
+function findDetection(alertName: string, view: RunView): Detection | Stop | undefined {
   const { cluster, extraRuns } = view;
   const faults = faultsOf(view);
   const firstUs = faults[0]?.fromUs ?? 0;
@@ -113,7 +124,7 @@ function findDelayUs(alertName: string, view: RunView): number | Stop | undefine
       .reduce((minUs, { fromUs }) => Math.min(minUs, fromUs), Infinity);
   const atUs = firingUs(cluster);
   if (atUs === Infinity) return undefined;
-  if (faults.length === 0) return -Infinity;
+  if (faults.length === 0) return { delayUs: -Infinity, triggerUs: Infinity };
   const startsUs = Array.from(new Set(faults.map(({ fromUs }) => fromUs))).filter((us) => us < atUs);
   // Bisects for the shortest prefix of the faults with which the alert fires. The run itself shows this for all of them.
   let [low, high] = [0, startsUs.length - 1];
@@ -137,15 +148,8 @@ function findDelayUs(alertName: string, view: RunView): number | Stop | undefine
     if (firingUs(control) < Infinity) high = middle;
     else low = middle + 1;
   }
-  const { longUs } = BURN_ALERTS.find(({ name }) => name === alertName)!;
-  return atUs - firstRepetitionUs(faults, startsUs[low] ?? firstUs, atUs - longUs);
-}
-
-/** Returns the first start, from `sinceUs` on, of the only fault at `startUs`. The failures of its repetitions add up to the alert. */
-function firstRepetitionUs(faults: readonly Disturbance[], startUs: number, sinceUs: number): number {
-  const [key, ...others] = new Set(faults.filter(({ fromUs }) => fromUs === startUs).map((one) => one.key));
-  if (key === undefined || others.length > 0) return startUs;
-  return Math.min(startUs, faults.find((one) => one.key === key && one.fromUs >= sinceUs)?.fromUs ?? startUs);
+  const triggerUs = startsUs[low] ?? firstUs;
+  return { delayUs: atUs - triggerUs, triggerUs };
 }
 
 /** Returns the faults and load changes that had an effect, in the order of their start. */

@@ -207,10 +207,12 @@ it("does not count from a small client group that starts during the outage and a
   expect(metrics["time-to-detect 1h"]).toBeCloseTo(40_700, -3.1);
 });
 
-it("counts a flapping service from its first crash", () => {
+it("names the crash of a flapping service that the time counts from", () => {
   const text = alertScenario(STEADY, "{ at: 20s, crash: s1, for: 2s, every: 10s, until: 420s }", "500s");
-  const { metrics } = resultOf(open(text));
+  const { metrics, metricNotes } = resultOf(open(text));
   // The alert needs 1.44% of 18,000 requests to fail. Each crash fails 10 or 11, so it takes 24 to 26 crashes.
-  expect(metrics["time-to-detect 1h"]).toBeGreaterThan(230_000);
-  expect(metrics["time-to-detect 1h"]).toBeLessThan(253_000);
+  expect(metrics["time-to-detect 1h"]).toBeLessThanOrEqual(2300);
+  expect(metricNotes?.["time-to-detect 1h"]).toMatch(
+    /^counted from the fault at 2[5-7]0 s, which is not the first/,
+  );
 });
