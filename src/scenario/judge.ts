@@ -200,7 +200,7 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
       ? (growingBacklog(cluster) ?? (inFlight >= MIN_REPORTED_BACKLOG ? growingInFlight(cluster) : undefined))
       : undefined;
   const pending = growth === undefined ? undefined : pendingCooldown(cluster, cluster.spec.untilUs);
-  const discards = discardsOf(cluster);
+  const discards = discardsOf(view);
   const losses = discards.filter((one) => one.discarded + one.unflushed > 0);
   const summary = summarizeRun({
     checks,

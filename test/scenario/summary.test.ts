@@ -543,3 +543,15 @@ checks: [monotonic-reads]`);
     expect([summary, ...summary.others].map(({ title }) => title)).toContain(SPLIT);
   });
 });
+
+it("counts the messages that expire between the last event and the end of the run", () => {
+  const { summary, metrics } = run(`services:
+  q: { program: stream, retention: 1s, groups: { g: { calls: w } } }
+  w: { work: 1min }
+clients: { a: { calls: q, rate: 100/s, arrivals: constant, until: 500ms, mix: { write: 100 } } }
+run: { until: 2500ms }
+metrics: [messages lost, writes ok]`);
+  // Only the message that the consumer is working on was delivered in time.
+  expect(metrics["messages lost"]).toBe(metrics["writes ok"]! - 1);
+  expect(summary.title).toBe(`${metrics["messages lost"]!} messages lost`);
+});

@@ -47,7 +47,7 @@ export const discarded = unknownIfSkipped(missingUpdates);
 /** Without a log, an update that was dropped on its way to the store cannot be found. */
 function whyIncomplete(view: RunView): string | undefined {
   const stores = reachedStores(view);
-  const hasDrops = discardsOf(view.cluster).some((one) => one.discarded + one.unflushed > 0);
+  const hasDrops = discardsOf(view).some((one) => one.discarded + one.unflushed > 0);
   return describeDownStore(stores) ?? (hasDrops ? describeUnloggedStore(stores) : undefined);
 }
 

@@ -240,14 +240,14 @@ export function costValue(
 function describeDiscards(
   request: MetricRequest,
   bounded: readonly MetricRequest[],
-  { cluster }: RunView,
+  view: RunView,
 ): string | undefined {
   // Only the availability of all clients counts discarded messages.
   const allowsDiscards = bounded.some(
     ({ name, of, fromUs, toUs }) =>
       name === AVAILABILITY && of === undefined && fromUs === request.fromUs && toUs === request.toUs,
   );
-  const counts = discardsOf(cluster).flatMap(({ name, discarded, fates, refused, consumerGroups }) => [
+  const counts = discardsOf(view).flatMap(({ name, discarded, fates, refused, consumerGroups }) => [
     ...(discarded === 0
       ? []
       : [
@@ -266,12 +266,13 @@ function describeDiscards(
  */
 export function countDiscarded(
   { of, fromUs = 0, toUs = Infinity }: MetricRequest,
-  { cluster, untilUs }: RunView,
+  view: RunView,
 ): { readonly min: number; readonly max: number } {
+  const { cluster, untilUs } = view;
   if (of !== undefined) return { min: 0, max: 0 };
   let [min, max] = [0, 0];
   const usedFronts = new Set<string>();
-  for (const { name, discarded } of discardsOf(cluster).sort((a, b) => b.discarded - a.discarded)) {
+  for (const { name, discarded } of discardsOf(view).sort((a, b) => b.discarded - a.discarded)) {
     if (discarded === 0) break;
     max += discarded;
     const fronts = frontsReaching(name, cluster);

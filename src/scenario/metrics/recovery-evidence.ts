@@ -62,6 +62,7 @@ import {
   type Disturbance,
 } from "./disturbances.ts";
 import { loadOf } from "./load-plan.ts";
+import type { RunView } from "./metric.ts";
 import { findOutages, isIn, nodesIn, UNGROUPED_CLIENTS } from "./outages.ts";
 import { requestLog } from "./request-log.ts";
 
@@ -613,10 +614,11 @@ export interface Discards {
   readonly consumerGroups: number;
 }
 
-/** Returns the discards of each queue, stream and write-behind cache so far. */
-export function discardsOf({ nodes, nowUs }: Cluster): Discards[] {
+/** Returns the discards of each queue, stream and write-behind cache by the end of a run. Messages can expire after its last event. */
+export function discardsOf(view: RunView): Discards[] {
+  const { cluster, untilUs } = view.whole ?? view;
   const byName = new Map<string, Discards>();
-  for (const node of nodes) {
+  for (const node of cluster.nodes) {
     const { program, spec } = node;
     if (program.answersFirst !== true && program.defersWrites?.(spec.options) !== true) continue;
     const name = spec.group ?? node.name;
@@ -631,7 +633,7 @@ export function discardsOf({ nodes, nowUs }: Cluster): Discards[] {
       consumerGroups,
     };
     const fates = { ...byName.get(name)?.fates };
-    const values = measureNode(node, nowUs);
+    const values = measureNode(node, untilUs);
     Object.values(program.measures ?? {}).forEach(({ fate }, index) => {
       const count = values[index]!;
       if (fate === undefined || count === 0) return;
