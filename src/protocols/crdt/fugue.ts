@@ -144,7 +144,7 @@ function inOrder(nodes: FugueText): FugueText {
   return ordered;
 }
 
-/** The children on one side, by their parent, in the order of their ids. */
+/** Returns the left or right children of each parent, sorted by id. */
 function childrenOn(on: Side, nodes: FugueText): ReadonlyMap<string, readonly FugueNode[]> {
   const children = new Map<string, FugueNode[]>();
   for (const node of nodes) {

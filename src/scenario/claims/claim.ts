@@ -6,7 +6,7 @@ import type { Expression } from "./expression.ts";
 import { parseExpression } from "./parse-expression.ts";
 import type { KnownNames } from "./questions.ts";
 
-/** What a claim says of a run with other settings than the document's. */
+/** A claim that applies to a run with overridden settings. */
 export interface ClaimElsewhere {
   readonly say: string;
   readonly set: readonly SettingText[];

@@ -11,7 +11,7 @@ export interface CountedRun {
   readonly progress: number;
 }
 
-/** While it plays nobody reads faster, ms. */
+/** The wait before the next count once the bins are up to date, ms. */
 const EVERY_MS = 250;
 /** Counting leaves the page time to draw, ms. */
 const LONGEST_MS = 8;

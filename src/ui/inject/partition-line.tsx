@@ -89,7 +89,7 @@ function Wall({ line, isReady }: { readonly line: DrawnLine; readonly isReady: b
   );
 }
 
-/** The sides of the partition being drawn: rings of two kinds. */
+/** Draws a ring around each node, in the style of its side of the partition. */
 function Marks(props: { readonly sides: Sides } & Pick<Props, "points" | "radius">): ReactNode {
   const { sides, points, radius } = props;
   return sides.map((side, index) =>
