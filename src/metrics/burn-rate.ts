@@ -76,17 +76,32 @@ export class AnswerSeries implements Answers {
   }
 }
 
+/**
+ * Returns a function that gives the time of the first fault for a client group, µs; Infinity if there is none. Warm-ups do not count,
+ * and neither do faults that begin before the group has run for 100 ms: they are its initial state.
+ *
+ * @param startsUs - The start times of all faults, in order.
+ */
+export function firstFaultTimes(
+  startsUs: readonly number[],
+  all: readonly ClientLoadPlan[],
+): (group: readonly ClientLoadPlan[]) => number {
+  const warmUpsUs = new Set(all.flatMap((plan) => plan.warmUpsUs ?? []));
+  const faultsUs = startsUs.filter((us) => !warmUpsUs.has(us));
+  return ([plan]) => faultsUs.find((us) => us >= (plan?.fromUs ?? 0) + REQUEST_BIN_US) ?? Infinity;
+}
+
 /** Returns the request rate per µs that a group had before the run, as known at the sample with the index `at`. */
 export type PriorRate = (answers: Answers, at: number) => number;
 
 /**
  * Returns the request rate of a client group before the run. Surges and outages during the run must not affect it, so it is the
- * configured rate after any warm-up, or else the rate measured up to the first fault or load change. A group that starts late has
- * earlier traffic only if it is active when the first fault occurs, or if there is no fault and it never stops.
+ * configured rate after any warm-up, or else the rate measured up to the first fault or load change. This also applies to a
+ * group that starts late or stops early.
  *
  * @param group - The clients of the group.
  * @param all - The clients of all groups.
- * @param firstFaultUs - See `firstFaultTimeUs`.
+ * @param firstFaultUs - See `firstFaultTimes`.
  */
 export function priorRateOf(
   group: readonly ClientLoadPlan[],
@@ -94,7 +109,6 @@ export function priorRateOf(
   firstFaultUs: number,
 ): PriorRate {
   const { fromUs = 0, untilUs = Infinity } = group[0] ?? {};
-  if (fromUs > 0 && (fromUs >= firstFaultUs || untilUs < firstFaultUs)) return () => 0;
   if (group.every(({ rate }) => rate !== undefined)) {
     const perUs = group.reduce((sum, { rate }) => sum + normalRate(rate!, fromUs, firstFaultUs), 0);
     return () => perUs;
@@ -105,8 +119,8 @@ export function priorRateOf(
     .reduce((a, b) => Math.min(a, b), Math.min(firstFaultUs, untilUs));
   return ({ timesUs, good, bad }, at) => {
     const last = countLeading(at + 1, (index) => timesUs[index]! <= endUs) - 1;
-    // Without a sample before the fault, only the run as a whole is left.
-    const row = last >= 0 && timesUs[last]! > fromUs ? last : at;
+    // Without a completion before the fault, only the run so far is left.
+    const row = last >= 0 && good[last]! + bad[last]! > 0 ? last : at;
     return row >= 0 && timesUs[row]! > fromUs ? (good[row]! + bad[row]!) / (timesUs[row]! - fromUs) : 0;
   };
 }

@@ -3,6 +3,7 @@ export {
   BURN_ALERTS,
   BurnWatch,
   firingsOf,
+  firstFaultTimes,
   priorRateOf,
   type PriorRate,
   strictestObjective,
@@ -91,4 +92,4 @@ export {
   usualDurationUs,
 } from "./recovery/requests.ts";
 export { AFTERMATH_US, formatSpan } from "./recovery/trend.ts";
-export { firstFaultTimeUs, withWarmUp, type ClientLoadPlan } from "./warm-up.ts";
+export { withWarmUp, type ClientLoadPlan } from "./warm-up.ts";

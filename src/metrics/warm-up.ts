@@ -31,12 +31,6 @@ export function withWarmUp(
   };
 }
 
-/** Returns the first of the start times of faults that is not part of the initial state or of a warm-up, µs; Infinity if there is none. */
-export function firstFaultTimeUs(startsUs: readonly number[], all: readonly ClientLoadPlan[]): number {
-  const warmUpsUs = new Set(all.flatMap((plan) => plan.warmUpsUs ?? []));
-  return startsUs.find((us) => us > 0 && !warmUpsUs.has(us)) ?? Infinity;
-}
-
 /** Returns the first time from `fromUs` on at which a nonzero rate has settled, µs; Infinity if there is none. */
 export function settlingTimeUs(curve: RateCurve, fromUs: number): number {
   const timesUs = [fromUs, ...curve.map(([us]) => us).filter((us) => us > fromUs)];

@@ -1,11 +1,11 @@
-import { formatInstant, valuesOf } from "../../base/index.ts";
+import { countLeading, formatInstant, valuesOf } from "../../base/index.ts";
 import type { Cluster, Node, PlannedFault } from "../../cluster/index.ts";
 import {
   AnswerSeries,
   BURN_ALERTS,
   firingsOf,
   isCensored,
-  firstFaultTimeUs,
+  firstFaultTimes,
   mergeSeries,
   priorRateOf,
   strictestObjective,
@@ -47,6 +47,7 @@ export const objectiveMetrics: readonly Metric[] = [
       const { requests, covered, inFlight } = countRequests(groupsOf(view.cluster));
       return { requests, covered, inFlight };
     },
+    note: (view) => describePriorRates(view),
     whyUnknown: whyBudgetIsUnknown,
     compute(view) {
       if (whyBudgetIsUnknown(view) !== undefined) return null;
@@ -66,9 +67,9 @@ export const objectiveMetrics: readonly Metric[] = [
     },
     note(view) {
       const found = detectionOf(name, view);
-      const rates = describePriorRates(view);
-      if (found === undefined || "advice" in found || found.triggerUs === faultsOf(view)[0]?.fromUs)
-        return rates;
+      if (found === undefined || "advice" in found) return describePriorRates(view);
+      const rates = describePriorRates(view, found.atUs);
+      if (found.triggerUs === (faultsOf(view)[0]?.fromUs ?? Infinity)) return rates;
       return `counted from the fault at ${formatInstant(found.triggerUs)}, which is not the first; ${rates}`;
     },
     ...rightCensored((view) => {
@@ -98,6 +99,8 @@ export const objectiveMetrics: readonly Metric[] = [
 interface Detection {
   /** The time until the alert fires, µs: negative if it was firing before the first fault, and -Infinity if there is no fault. */
   readonly delayUs: number;
+  /** When the alert fires, µs. */
+  readonly atUs: number;
   /** The start of the triggering fault, µs. */
   readonly triggerUs: number;
 }
@@ -124,7 +127,7 @@ function findDetection(alertName: string, view: RunView): Detection | Stop | und
       .reduce((minUs, { fromUs }) => Math.min(minUs, fromUs), Infinity);
   const atUs = firingUs(cluster);
   if (atUs === Infinity) return undefined;
-  if (faults.length === 0) return { delayUs: -Infinity, triggerUs: Infinity };
+  if (faults.length === 0) return { delayUs: -Infinity, atUs, triggerUs: Infinity };
   const startsUs = Array.from(new Set(faults.map(({ fromUs }) => fromUs))).filter((us) => us < atUs);
   // Bisects for the shortest prefix of the faults with which the alert fires. The run itself shows this for all of them.
   let [low, high] = [0, startsUs.length - 1];
@@ -149,7 +152,7 @@ function findDetection(alertName: string, view: RunView): Detection | Stop | und
     else low = middle + 1;
   }
   const triggerUs = startsUs[low] ?? firstUs;
-  return { delayUs: atUs - triggerUs, triggerUs };
+  return { delayUs: atUs - triggerUs, atUs, triggerUs };
 }
 
 /** Returns the faults and load changes that had an effect, in the order of their start. */
@@ -197,13 +200,13 @@ function whyBudgetIsUnknown(view: RunView): string | undefined {
 }
 
 function ofClients<U extends Metric["unit"]>(name: string, unit: U) {
-  return { name, unit, hasWindow: false, isSampled: true, note: describePriorRates } as const;
+  return { name, unit, hasWindow: false, isSampled: true } as const;
 }
 
 /** States the traffic that is assumed before the run, which scales every metric of an objective. */
-function describePriorRates({ cluster }: RunView): string {
+function describePriorRates({ cluster }: RunView, atUs = Infinity): string {
   const rates = groupsOf(cluster).map((group) => {
-    const rate = `${Number((finalPriorRate(cluster, group) * 1e6).toPrecision(3))}/s`;
+    const rate = `${Number((priorRateAt(cluster, group, atUs) * 1e6).toPrecision(3))}/s`;
     const name = group.nodes[0]!.spec.group;
     return name === undefined ? rate : `${rate} from "${name}"`;
   });
@@ -217,15 +220,16 @@ export function errorBudgetAt(
   { cluster, untilUs }: RunView,
   requests = countRequests([group]).requests,
 ): number {
-  const earlier = finalPriorRate(cluster, group) * (MONTH_US - untilUs);
+  const earlier = priorRateAt(cluster, group, Infinity) * (MONTH_US - untilUs);
   const perMonth = untilUs < MONTH_US ? earlier + requests : (requests * MONTH_US) / untilUs;
   return ((1 - availability) * requests) / (perMonth * (1 - group.objective));
 }
 
-/** Returns the request rate per µs of a group before the run, as known at the end of the run. */
-function finalPriorRate(cluster: Cluster, group: Group): number {
+/** Returns the request rate per µs of a group before the run, as known at `atUs`. */
+function priorRateAt(cluster: Cluster, group: Group, atUs: number): number {
   const answers = answersOf(cluster, group);
-  return priorRateIn(cluster, group)(answers, answers.timesUs.length - 1);
+  const rows = countLeading(answers.timesUs.length, (row) => answers.timesUs[row]! <= atUs);
+  return priorRateIn(cluster, group)(answers, rows - 1);
 }
 
 function priorRateIn(cluster: Cluster, { nodes }: Group): PriorRate {
@@ -233,11 +237,8 @@ function priorRateIn(cluster: Cluster, { nodes }: Group): PriorRate {
   const startsUs = valuesOf(cluster.notes).flatMap(({ fault, timeUs }) =>
     fault === undefined ? [] : timeUs,
   );
-  return priorRateOf(
-    nodes.map(({ id }) => plans[id]!),
-    plans,
-    firstFaultTimeUs(startsUs, plans),
-  );
+  const group = nodes.map(({ id }) => plans[id]!);
+  return priorRateOf(group, plans, firstFaultTimes(startsUs, plans)(group));
 }
 
 /** Returns the completions of a client group over time; none if the run took no samples. */

@@ -1,6 +1,7 @@
 import {
   AnswerSeries,
   BurnWatch,
+  firstFaultTimes,
   isSuccess,
   priorRateOf,
   type ClientLoadPlan,
@@ -23,12 +24,13 @@ export class Alerts {
     series: GroupSeries;
     answers: AnswerSeries;
     watch: BurnWatch;
+    loads: readonly ClientLoadPlan[];
+    firstFaultUs: number;
   }[];
+  readonly #all: readonly ClientLoadPlan[];
   readonly #answersByNode = new Map<number, AnswerSeries>();
   #rows = 0;
   #entries = 0;
-  /** Infinity if there has been no fault. */
-  readonly firstFaultUs: number;
 
   constructor(
     clients: readonly {
@@ -37,19 +39,23 @@ export class Alerts {
       objective: number;
       loads: readonly ClientLoadPlan[];
     }[],
-    firstFaultUs: number,
+    faultsUs: readonly number[],
   ) {
-    this.firstFaultUs = firstFaultUs;
-    const all = clients.flatMap(({ loads }) => loads);
+    const all = (this.#all = clients.flatMap(({ loads }) => loads));
+    const firstFaultOf = firstFaultTimes(faultsUs, all);
     this.#groups = clients.map(({ series, nodes, objective, loads }) => {
       const answers = new AnswerSeries();
       for (const node of nodes) this.#answersByNode.set(node, answers);
-      return {
-        series,
-        answers,
-        watch: new BurnWatch(answers, objective, priorRateOf(loads, all, firstFaultUs)),
-      };
+      const firstFaultUs = firstFaultOf(loads);
+      const watch = new BurnWatch(answers, objective, priorRateOf(loads, all, firstFaultUs));
+      return { series, answers, watch, loads, firstFaultUs };
     });
+  }
+
+  /** Whether the traffic assumed before the run still applies, given the start times of all faults so far. */
+  isCurrent(faultsUs: readonly number[]): boolean {
+    const firstFaultOf = firstFaultTimes(faultsUs, this.#all);
+    return this.#groups.every(({ loads, firstFaultUs }) => firstFaultUs === firstFaultOf(loads));
   }
 
   /** To be called when the clients' series have the samples. */

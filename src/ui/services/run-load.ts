@@ -1,5 +1,5 @@
 import { addToGroup, countLeading, mean } from "../../base/index.ts";
-import { firstFaultTimeUs, strictestObjective } from "../../metrics/index.ts";
+import { strictestObjective } from "../../metrics/index.ts";
 import type { RunInfo } from "../../session/index.ts";
 import type { Fact } from "../inspector/facts.tsx";
 import { quantile } from "../run/link-records.ts";
@@ -144,10 +144,10 @@ export class RunLoad {
       }
       if (kind === "service" || kind === "queue" || kind === "stream") this.#longest.set(name, []);
     }
-    this.alerts = this.#createAlerts(Infinity);
+    this.alerts = this.#createAlerts([]);
   }
 
-  #createAlerts(firstFaultUs: number): Alerts {
+  #createAlerts(faultsUs: readonly number[]): Alerts {
     const clients = this.groups.filter(({ kind }) => kind === "clients");
     return new Alerts(
       clients.map((group) => ({
@@ -156,7 +156,7 @@ export class RunLoad {
         objective: this.objectiveOf(group),
         loads: group.nodes.flatMap((node) => this.#info.nodes[node]!.load ?? []),
       })),
-      firstFaultUs,
+      faultsUs,
     );
   }
 
@@ -169,12 +169,8 @@ export class RunLoad {
     if (available === this.#processed) return;
     this.#processed = available;
     this.#addLatencies();
-    // The traffic assumed before the run depends on the time of the first fault.
-    const firstFaultUs = firstFaultTimeUs(
-      faults.spans.map(({ startUs }) => startUs),
-      this.#info.nodes.flatMap(({ load }) => load ?? []),
-    );
-    if (firstFaultUs !== this.alerts.firstFaultUs) this.alerts = this.#createAlerts(firstFaultUs);
+    const faultsUs = faults.spans.map(({ startUs }) => startUs);
+    if (!this.alerts.isCurrent(faultsUs)) this.alerts = this.#createAlerts(faultsUs);
     this.alerts.extend(samples, history);
     for (; this.#rows < samples.length; this.#rows++) this.#addRow(this.#rows);
   }

@@ -90,7 +90,22 @@ it.each([
   ["a surge after a warm-up", "rate: [[0s, 5/s], [2s, 50/s], [5s, 50/s], [5s, 150/s]]", "", 50, 150],
   ["a ramp that ends with the fault", "rate: [[0s, 50/s], [10s, 150/s]]", "", 50, 150],
   ["a late start", "rate: 50/s, from: 8s", "", 50, 50],
-  ["a start with the outage", "rate: 50/s, from: 10s", "", 0, 50],
+  ["a start with the outage", "rate: 50/s, from: 10s", "", 50, 50],
+  ["a late start after another fault", "rate: 50/s, from: 8s", ", { at: 1s, pause: s, for: 1ms }", 50, 50],
+  [
+    "a late warm-up after another fault",
+    "rate: [[0s, 0/s], [3s, 0/s], [7s, 50/s]], from: 3s",
+    ", { at: 1s, pause: s, for: 1ms }",
+    50,
+    50,
+  ],
+  [
+    "a fault at the start of a closed loop",
+    "nodes: 1, think: 15ms",
+    ", { at: 1ms, slow-node: s, factor: 1.001 }",
+    50,
+    1000 / 65,
+  ],
   ["a stall of a closed loop", "nodes: 1, think: 15ms", "", 50, 1000 / 65],
 ])("assumes the normal traffic before the run, despite %s", (_, load, more, prior, failures) => {
   const arrivals = load.startsWith("rate") ? ", arrivals: constant" : "";
@@ -112,6 +127,14 @@ it.each([
   const clients = "p: { calls: s, rate: [[0s, 5/s], [2s, 50/s]], policy: { timeout: 50ms } }";
   const run = runOf("s: { work: 5ms }", clients, `${faults}\nmetrics: [error-budget]`, "6s");
   expect(run.result().metricNotes).toEqual({ "error-budget": `assumes ${rate}/s from "p" before the run` });
+});
+
+it("states the measured rate that the alert used, if the outage leaves no time to measure it", () => {
+  const clients = "p: { calls: s, nodes: 1, think: 15ms, objective: 99.99%, policy: { timeout: 85ms } }";
+  const rest = "faults: [{ at: 1ms, pause: s, for: 10s }]\nmetrics: [time-to-detect 1h]";
+  const { metricNotes } = runOf("s: { work: 5ms }", clients, rest, "60s").result();
+  // One request fails every 100 ms until the alert fires. Later, 50 succeed per second.
+  expect(metricNotes?.["time-to-detect 1h"]).toMatch(/^assumes (9\.[89]\d?|10)\/s/);
 });
 
 it("has no time to detect if the alert is already firing at the fault", () => {
@@ -202,7 +225,7 @@ const STEADY = "c: { calls: s, rate: 5/s, arrivals: constant, policy: { timeout:
 
 it("does not count from a small client group that starts during the outage and alerts first", () => {
   const late =
-    "d: { calls: s, rate: 1/s, arrivals: constant, from: 60s, until: 65s, policy: { timeout: 200ms } }";
+    "d: { calls: s, rate: 1/s, arrivals: constant, from: 60s, until: 65s, objective: 99.999%, policy: { timeout: 200ms } }";
   const { metrics } = resultOf(open(alertScenario(`${STEADY}, ${late}`, "{ at: 20s, crash: s1 }", "120s")));
   expect(metrics["time-to-detect 1h"]).toBeCloseTo(40_700, -3.1);
 });
