@@ -25,8 +25,8 @@ export interface Cell {
   readonly metrics: ReadonlyMap<string, Tally>;
   /** Request coverage by metric, summed over completed runs. Metrics that do not report coverage have no entry. */
   readonly coverage: Map<string, Coverage>;
-  /** By metric, the number of runs that only bound its value. */
-  readonly bounded: Map<string, number>;
+  /** By metric, the number of runs that only bound its value, and the total width of their bounds. */
+  readonly bounded: Map<string, { readonly runs: number; readonly width: number }>;
   /** By check and by claim. */
   readonly checks: ReadonlyMap<string, Held>;
   readonly claims: ReadonlyMap<string, Held>;
@@ -102,7 +102,11 @@ export function addRow(cell: Cell, row: SweepRow): void {
   for (const [name, tally] of cell.metrics) {
     const value = observedValue(row, { kind: "metric", name });
     if (value !== null) addToTally(tally, value);
-    if (observedBounds(row, name) !== undefined) cell.bounded.set(name, (cell.bounded.get(name) ?? 0) + 1);
+    const bounds = observedBounds(row, name);
+    if (bounds !== undefined) {
+      const { runs = 0, width = 0 } = cell.bounded.get(name) ?? {};
+      cell.bounded.set(name, { runs: runs + 1, width: width + bounds[1] - bounds[0] });
+    }
     const coverage = row.budget === undefined ? row.coverage?.[name] : undefined;
     if (coverage !== undefined) cell.coverage.set(name, sumCoverage(coverage, cell.coverage.get(name)));
   }
@@ -197,7 +201,7 @@ function meanOfRuns(cell: Cell, metric: string, confidence: number): MeanOfRuns 
   const counts = {
     runs: tally.count,
     missing,
-    ...(cell.bounded.has(metric) && { bounded: cell.bounded.get(metric)! }),
+    ...(cell.bounded.has(metric) && { bounded: cell.bounded.get(metric)!.runs }),
     ...(coverage && { coverage }),
     ...(isCensored(coverage) && { isCensored: true as const }),
   };
@@ -216,7 +220,14 @@ function proportion({ count, mean }: Tally, confidence: number): Estimate | unde
   return shareInterval(Math.round(mean * count), count, confidence);
 }
 
-/** Returns the error of a metric's mean: relative to the mean, or absolute for a boolean metric. Infinity if it is unknown. */
+/** Returns the largest relative bias of a metric's mean that the runs with only a bound can cause. More runs do not reduce it. */
+export function biasOfMean({ metrics, bounded }: Cell, metric: string): number {
+  const { count, mean } = metrics.get(metric)!;
+  const width = bounded.get(metric)?.width ?? 0;
+  return width === 0 ? 0 : width / (count * Math.abs(mean));
+}
+
+/** Returns the sampling error of a metric's mean: relative to the mean, or absolute for a boolean metric. Infinity if it is unknown. */
 export function errorOfMean({ metrics }: Cell, metric: string, confidence: number): number {
   const tally = metrics.get(metric)!;
   if (!isYesOrNo(metric)) return relativeError(tally, confidence);

@@ -15,6 +15,7 @@ import {
   type LongRunResult,
   type Scope,
 } from "./long-runs.ts";
+import { formatBounds } from "./run-warnings.ts";
 import { meanInterval } from "./statistics/mean.ts";
 import { shareInterval } from "./statistics/share.ts";
 import type { Estimate } from "./statistics/estimate.ts";
@@ -397,15 +398,10 @@ function formatAnswer(result: CheapestResult, formatSetting: (set: SweepSet) => 
 
 /** Returns what a measured cost leaves out, in parentheses after a space; empty if there is nothing to report. */
 export function formatCostNote({ costBounds, coverage, missingCosts, runs }: TriedSetting): string {
-  const bounds = costBounds === undefined ? "" : formatBounds(...costBounds);
+  const bounds = costBounds === undefined ? "" : `the runs only bound it: ${formatBounds(...costBounds)}`;
   const missing = missingCosts === undefined ? "" : `${missingCosts} of ${runs} runs gave no cost`;
   const note = [bounds, formatCoverage(coverage), missing].filter((text) => text !== "").join("; ");
   return note === "" ? "" : ` (${note})`;
-}
-
-function formatBounds(low: number, high: number): string {
-  const [from, to] = [low, high].map((end) => Number(end.toPrecision(6)));
-  return `the runs only bound it: ${high === Infinity ? `at least ${from}` : `${from} to ${to}`}`;
 }
 
 /** Formats the number of runs in which a setting met the objective, for the CLI and the web app. */

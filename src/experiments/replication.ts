@@ -1,5 +1,6 @@
 import {
   addRow,
+  biasOfMean,
   createCell,
   errorOfMean,
   summarizeCell,
@@ -29,7 +30,7 @@ export interface ReplicationResult extends CellSummary {
   readonly isPrecise?: boolean;
   /** The metric that is the least precise in proportion to its mean: it needed the most runs. */
   readonly slowest?: string;
-  /** Metrics for which more runs would not reach the precision: always 0, never a value, or a percentile of too few requests. */
+  /** Metrics for which more runs would not reach the precision: always 0, never a value, wide bounds, or a percentile of too few requests. */
   readonly unattainable?: readonly string[];
 }
 
@@ -138,6 +139,9 @@ export class Replication implements Experiment {
     const cell = this.#cell;
     if (tooFewIn(cell, metric, this.#plan.confidence) !== undefined) return true;
     if (cell.runs >= FIRST_LOOK && cell.stoppedEarly === cell.runs) return true;
+    // Close to the whole precision, a bias would require very many runs.
+    if (cell.runs >= FIRST_LOOK && biasOfMean(cell, metric) > (this.#plan.precision ?? Infinity) / 2)
+      return true;
     if (cell.runs < MAX_RUNS_WITHOUT_EVIDENCE) return false;
     const { count, min, max } = cell.metrics.get(metric)!;
     return count === 0 || (min === 0 && max === 0 && this.#errorOf(metric) === Infinity);
@@ -147,7 +151,9 @@ export class Replication implements Experiment {
   #errorOf(metric: string): number {
     const { confidence, mostRuns } = this.#plan;
     const isMeasured = this.#cell.metrics.get(metric)!.count >= Math.min(FIRST_LOOK, mostRuns);
-    return isMeasured ? errorOfMean(this.#cell, metric, confidence) : Infinity;
+    return isMeasured
+      ? errorOfMean(this.#cell, metric, confidence) + biasOfMean(this.#cell, metric)
+      : Infinity;
   }
 
   /** The least precise of the metrics that more runs can improve. */

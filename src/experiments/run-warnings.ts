@@ -73,10 +73,14 @@ function formatMissed({ some, all, total }: MissedFaultRuns, example: SweepRow):
 }
 
 function formatBounded(metric: string, runs: number, total: number, example: SweepRow): string {
-  const [low, high] = observedBounds(example, metric)!.map((end) => Number(end.toPrecision(6)));
-  const range =
-    `${high === Infinity ? `at least ${low!}` : `${low!} to ${high!}`} ${unitOfMetric(metric)}`.trimEnd();
+  const range = `${formatBounds(...observedBounds(example, metric)!)} ${unitOfMetric(metric)}`.trimEnd();
   return `"${metric}" is known only within bounds in ${groupDigits(runs)} of ${counted(total, "run")}, such as ${range} with ${formatRun(example)}. Its means can be biased, and their differences may not be real.`;
+}
+
+/** Formats the range of a value that a run only bounds, such as `0 to 1000` or `at least 5`. */
+export function formatBounds(low: number, high: number): string {
+  const [from, to] = [low, high].map((end) => Number(end.toPrecision(6)));
+  return high === Infinity ? `at least ${from}` : `${from} to ${to}`;
 }
 
 /** Formats the values and the seed of a run, such as `loss=0.1 seed=1`. */

@@ -4,7 +4,11 @@ import { drawExponential, RandomStreams } from "../../src/kernel/index.ts";
 import { tries } from "../thorough.ts";
 
 /** Repeats a run whose metrics are computed by `measure`, in steps of the experiment's own. */
-function repeat(plan: ReplicationPlan, measure: (seed: string) => Record<string, number | null>) {
+function repeat(
+  plan: ReplicationPlan,
+  measure: (seed: string) => Record<string, number | null>,
+  metricBounds?: SweepRow["metricBounds"],
+) {
   const names = Object.keys(measure("1"));
   const replication = new Replication(
     names.map((name) => ({ kind: "metric", name })),
@@ -13,7 +17,9 @@ function repeat(plan: ReplicationPlan, measure: (seed: string) => Record<string,
   const looks: number[] = [];
   for (let jobs = replication.next(); jobs.length > 0; jobs = replication.next()) {
     replication.take(
-      jobs.map(({ seed }) => ({ metrics: measure(seed), verdicts: {}, claims: {} }) as SweepRow),
+      jobs.map(
+        ({ seed }) => ({ metrics: measure(seed), metricBounds, verdicts: {}, claims: {} }) as SweepRow,
+      ),
     );
     looks.push(replication.progress.runs);
   }
@@ -56,6 +62,18 @@ describe("a scenario repeated until its metrics are precise", () => {
     expect(looks[0]).toBe(30);
     expect(looks.length).toBeLessThan(6);
     expect([runs, isPrecise]).toEqual([5000, false]);
+  });
+
+  it.each([
+    [0, 1000, false],
+    [1000, Infinity, false],
+    [990, 1000, true],
+  ])("counts bounds from %d to %d toward the error", (low, high, isPrecise) => {
+    const plan = { confidence: 0.95, precision: 0.2, mostRuns: 1000 };
+    expect(repeat(plan, () => ({ time: 1000 }), { time: [low, high] })).toMatchObject({
+      runs: 30,
+      isPrecise,
+    });
   });
 
   it("claims no precision for a metric that is always 0 or has no value", () => {

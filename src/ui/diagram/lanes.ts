@@ -1,3 +1,4 @@
+import { sum } from "d3";
 import type { NodeInfo } from "../../session/index.ts";
 import type { FaultSpan } from "../run/fault-spans.ts";
 import { groupsOf } from "../run/groups.ts";
@@ -94,10 +95,6 @@ const CLIENT_WEIGHT = 1.5;
 const THIN_WEIGHT = 0.3;
 /** Height of a lane from which on there is room for words between lanes, px. */
 const ROOMY = 22;
-
-function sum(values: readonly number[]): number {
-  return values.reduce((total, value) => total + value, 0);
-}
 
 /**
  * The gaps between neighbouring lanes that a partition cuts, as the heights of its walls. Clients count where they stand

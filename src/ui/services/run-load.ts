@@ -1,3 +1,4 @@
+import { sum } from "d3";
 import { addToGroup, countLeading, mean } from "../../base/index.ts";
 import { strictestObjective } from "../../metrics/index.ts";
 import type { RunInfo } from "../../session/index.ts";
@@ -588,10 +589,6 @@ export class RunLoad {
       longest.push(Math.max(longest[row - 1] ?? 0, series.at("queued", row) ?? 0));
     }
   }
-}
-
-function sum(values: readonly number[]): number {
-  return values.reduce((total, value) => total + value, 0);
 }
 
 const NO_SAMPLES = new Samples();
