@@ -49,7 +49,7 @@ export {
 } from "./recovery/backlogs.ts";
 export { FAILURE_NOISE, hasFailures, withBusyPeriod } from "./recovery/busy-periods.ts";
 export { observedAtUs, withSamplingBound } from "./recovery/coarse-samples.ts";
-export { formatOwner } from "./recovery/evidence.ts";
+export { allRequestsOf, formatOwner } from "./recovery/evidence.ts";
 export type {
   ClientGroupEvidence,
   FaultInterval,

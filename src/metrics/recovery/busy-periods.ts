@@ -77,12 +77,17 @@ function queuesOf(systems: readonly SystemEvidence[]): Queue[] {
   ]);
 }
 
-/** Whether requests fail in a time span. A busy period only delays them. */
-export function hasFailures({ groups }: RecoveryEvidence, fromUs: number, toUs: number): boolean {
+/** Whether more than the fraction `noise` of some requests fail in a time span. A busy period only delays them. */
+export function hasFailures(
+  { groups }: RecoveryEvidence,
+  fromUs: number,
+  toUs: number,
+  noise = FAILURE_NOISE,
+): boolean {
   return groups.some(({ operations }) =>
     Array.from(operations.values()).some(({ byStart }) => {
       const { requests, failed } = sumBins(byStart, fromUs, toUs);
-      return failed > FAILURE_NOISE * requests;
+      return failed > noise * requests;
     }),
   );
 }

@@ -53,6 +53,8 @@ export interface RecoveryEvidence extends LastingEffects {
   readonly matchesControlUs?: readonly [fromUs: number, toUs: number] | undefined;
   /** When the signals first returned to normal, if a peak follows and the run without the faults has peaks too, µs. */
   readonly lullFromUs?: number;
+  /** Gives the fraction of requests that fail by chance. An outage then ends where this rate can explain its remaining failures. */
+  readonly randomFailureRate?: (group: string, operation: string) => number;
   /** The systems in the run without the faults, if a queue is busy enough to need that comparison. */
   readonly controlSystems?: readonly SystemEvidence[];
   /** For each client group whose latency has a long tail: its requests in the run without the faults. */

@@ -66,7 +66,7 @@ export type Recovery =
       readonly asyncSystems?: readonly string[];
       /** Given if the signals do not cover all replicas of a store: a clause for each such store. */
       readonly unmeasuredReplication?: readonly string[];
-      /** Given if the random busy periods of a queue make the time uncertain: the virtual times between which the system recovered, µs. */
+      /** Given if random busy periods or failures make the time uncertain: the virtual times between which the system recovered, µs. */
       readonly busyPeriod?: { readonly signal: string; readonly fromUs: number; readonly toUs: number };
       /** Given if a continuation of the run to `endUs` has a clearly different recovery time, µs. It omits the later repetitions of any fault with `every`. */
       readonly lookahead?: {

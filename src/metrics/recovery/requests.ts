@@ -1,5 +1,5 @@
 /** Checks the signals that clients see: the success rate and the latency of each client group and operation. */
-import { countLeading, formatNumber, formatPercent, formatTime, mean } from "../../base/index.ts";
+import { countLeading, formatNumber, formatPercent, formatTime, ln, mean } from "../../base/index.ts";
 import { MIN_OVERDUE_US } from "../coverage.ts";
 import {
   inFlightAt,
@@ -65,6 +65,8 @@ const MIN_OUTAGE_US = 500_000;
 const MIN_EXCESS_FAILURES = 4;
 /** Background failures at rate b add random excursions to the sum. The same odds need 7b / (2 × 0.05) more failures. */
 const NOISE_PER_BACKGROUND = 70;
+/** The logarithm of those odds. */
+const MIN_LOG_LIKELIHOOD = 7;
 
 /** Requests in flight may change a quoted failure rate by this fraction of its value. */
 const MAX_CENSORING_BIAS = 0.02;
@@ -84,6 +86,8 @@ interface Stream {
   readonly baselineToUs: number;
   /** Given if the latency has a long tail. These requests then replace the baseline as the normal latency. */
   readonly control?: ControlRequests | undefined;
+  /** See `RecoveryEvidence.randomFailureRate`. */
+  readonly randomFailureRate?: number | undefined;
   /** Requests that started before this time and are still in flight count as failed. Later ones are censored. */
   readonly overdueBeforeUs: number;
 }
@@ -245,6 +249,7 @@ function streamsOf(group: ClientGroupEvidence, evidence: RecoveryEvidence): Stre
         series,
         evidence,
       ),
+      randomFailureRate: evidence.randomFailureRate?.(group.name, operation),
       ...(control !== undefined && control.totals.succeeded >= MIN_REQUESTS && { control }),
     };
   });
@@ -371,7 +376,7 @@ function checkGoodput(
   const { label, baseline } = stream;
   const before = baseline.requests < MIN_REQUESTS ? 0 : baseline.failed / baseline.requests;
   const highBefore = upperRate(before, baseline.requests);
-  const background = before > MAX_BASELINE_FAILURES ? 0 : highBefore;
+  const background = Math.max(before > MAX_BASELINE_FAILURES ? 0 : highBefore, stream.randomFailureRate ?? 0);
   const tolerated = toleratedRate(background);
   const outages = findOutages(stream, tolerated, background, evidence);
   const late = outcomesIn(stream, (faultEndUs + endUs) / 2, Infinity);
@@ -408,7 +413,11 @@ function checkGoodput(
       !exceeds(since, (background + tolerated) / 2, 0) ||
       !exceeds(since, background, 3)
     )
-      return { state: "normal", normalFromUs, signal: `the goodput of the ${label}` };
+      return {
+        state: "normal",
+        normalFromUs: startOfRandomFailures(stream, faultEndUs, normalFromUs),
+        signal: `the goodput of the ${label}`,
+      };
     const description = `${symptom}, against a limit of ${formatPercent(tolerated, 1)}`;
     return { state: "unclear", description, advice: OWN_OBJECTIVE };
   }
@@ -472,6 +481,31 @@ function checkGoodput(
   const caveat =
     late.known < MIN_REQUESTS / 2 ? `, but a sample of ${late.known} is too small to decide` : "";
   return { state: "unclear", description: description + caveat };
+}
+
+/**
+ * Returns the earliest time from which the random failure rate of a stream can explain its failures up to `toUs`, by a Poisson
+ * likelihood ratio test. Returns `toUs` if the stream has no such rate.
+ */
+function startOfRandomFailures(stream: Stream, fromUs: number, toUs: number): number {
+  const {
+    bins: { timesUs },
+    randomFailureRate = 0,
+  } = stream;
+  if (randomFailureRate === 0) return toUs;
+  let [expected, failed] = [0, 0];
+  for (
+    let row = countLeading(timesUs.length, (at) => timesUs[at]! < toUs) - 1;
+    timesUs[row]! >= fromUs;
+    row--
+  ) {
+    const outcomes = outcomesOfRow(stream, row);
+    expected += randomFailureRate * outcomes.known;
+    failed += outcomes.failed;
+    if (failed > expected && failed * ln(failed / expected) - (failed - expected) > MIN_LOG_LIKELIHOOD)
+      return timesUs[row]! + REQUEST_BIN_US;
+  }
+  return fromUs;
 }
 
 /** Returns a failure rate plus two binomial standard errors. */

@@ -3,6 +3,7 @@ import { countLeading, formatPercent, mean, valuesOf } from "../../base/index.ts
 import { Cluster } from "../../cluster/index.ts";
 import {
   AFTERMATH_US,
+  allRequestsOf,
   analyzeRecovery,
   countInFlight,
   endOfEarlierBacklog,
@@ -27,13 +28,17 @@ import {
   truncate,
   usualDurationUs,
   type FaultInterval,
+  type Recovery,
   type RecoveryEvidence,
+  type RequestSeries,
 } from "../../metrics/index.ts";
 import { poolGroups } from "./client-pools.ts";
 import { withoutDisturbances } from "./disturbances.ts";
 import { runExtra, type ExtraRunOptions, type Stop } from "./extra-run.ts";
 import { clientGroups, sampledSystems, withOnlyLoadChanges, withoutFaults } from "./recovery-evidence.ts";
 import { groupNames } from "./request-log.ts";
+
+type Recovered = Extract<Recovery, { kind: "recovered" }>;
 
 /** A symptom up to this multiple of that in the control run is not attributed to the faults. */
 export const MAX_FACTOR = 1.5;
@@ -173,6 +178,58 @@ function withBusyControl(run: CheckedRun, evidence: RecoveryEvidence): RecoveryE
     controlSystems: control.systems,
     ...(isMatch && { matchesControlUs: [fromUs, toUs] }),
     ...(lull !== undefined && normalSince(control) !== faultEndUs && { lullFromUs: lull.fromUs }),
+  };
+}
+
+/**
+ * Adds the range of a recovery time that ends with failures at a rate that the system also has without the faults, or after its
+ * recovery. A short baseline can miss such failures. Returns a `Stop` if the control run does not finish.
+ */
+export function withRandomFailures(
+  run: CheckedRun,
+  evidence: RecoveryEvidence,
+  recovery: Recovered,
+): Recovered | Stop {
+  const { faultEndUs, recoveryTimeUs, lastRecoveryUs, busyPeriod } = recovery;
+  const normalUs = faultEndUs + recoveryTimeUs;
+  const { fromUs = normalUs, toUs = normalUs } = busyPeriod ?? {};
+  if (fromUs - faultEndUs < WINDOW_US || !hasFailures(evidence, faultEndUs, normalUs, 0)) return recovery;
+  const stageAt = (us: number): RecoveryEvidence => ({
+    ...(evidence.earlierStages?.find(({ endUs }) => endUs > us) ?? evidence),
+    faultEndUs,
+  });
+  // Random failures can also hide a recovery before the next fault, which joins two incidents.
+  const [first, last] = [stageAt(faultEndUs), stageAt(normalUs)];
+  const isJoined = first.endUs < last.endUs && normalSince(first) === undefined;
+  const earlierUs = (randomFailureRate: (group: string, operation: string) => number): number | undefined => {
+    const since = (stage: RecoveryEvidence) => normalSince({ ...stage, randomFailureRate });
+    const us = (isJoined ? since(first) : undefined) ?? since(last) ?? Infinity;
+    return us <= fromUs - WINDOW_US ? us : undefined;
+  };
+  if (earlierUs(() => MAX_HEALTHY_FAILURES) === undefined) return recovery;
+  const control = controlEvidence(run, evidence);
+  if ("advice" in control) return control;
+  const rates = [failureRates(control, faultEndUs), failureRates(evidence, lastRecoveryUs ?? normalUs)];
+  const us = earlierUs((group, operation) => Math.max(...rates.map((rateOf) => rateOf(group, operation))));
+  return us === undefined
+    ? recovery
+    : { ...recovery, busyPeriod: { signal: "the failure rate", fromUs: us, toUs } };
+}
+
+/** Returns a function that gives the failure rate of an operation from `fromUs` on, or that of its whole group if that is higher. */
+function failureRates(
+  { groups }: RecoveryEvidence,
+  fromUs: number,
+): (group: string, operation: string) => number {
+  const byName = new Map(groups.map((group) => [group.name, group]));
+  const rateOf = (series: RequestSeries | undefined): number => {
+    if (series === undefined) return 0;
+    const { succeeded, failed } = sumBins(series.byStart, fromUs, Infinity);
+    return failed / Math.max(1, succeeded + failed);
+  };
+  return (name, operation) => {
+    const group = byName.get(name);
+    return Math.max(rateOf(group && allRequestsOf(group)), rateOf(group?.operations.get(operation)));
   };
 }
 

@@ -28,6 +28,7 @@ import {
   createControl,
   harmComparedWithControl,
   MAX_FACTOR,
+  withRandomFailures,
   withRandomPeaks,
   withTails,
   type CheckedRun,
@@ -277,9 +278,7 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
       const onset = describeOnset(evidence);
       return onset === undefined ? verdict : { ...verdict, reason: `${verdict.reason}; ${onset}` };
     }
-    add(
-      verdict.kind === "recovered" ? withBusyPeriod(evidence, withSamplingBound(evidence, verdict)) : verdict,
-    );
+    add(verdict.kind === "recovered" ? withUncertainty(run, evidence, verdict) : verdict);
   }
   const undecided = results.filter((verdict) => verdict.kind === "inconclusive");
   const recovered = results.filter((verdict) => verdict.kind === "recovered");
@@ -320,6 +319,18 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
     ...(asyncSystems.length > 0 && { asyncSystems }),
     ...(unmeasured.length > 0 && { unmeasuredReplication: unmeasured }),
   };
+}
+
+/** Adds the bounds of a recovery time that coarse samples, busy periods or random failures make uncertain. */
+function withUncertainty(
+  run: Analysis,
+  evidence: RecoveryEvidence,
+  verdict: Extract<Recovery, { kind: "recovered" }>,
+): Recovery {
+  const bounded = withBusyPeriod(evidence, withSamplingBound(evidence, verdict));
+  if (bounded.kind !== "recovered") return bounded;
+  const checked = withRandomFailures(run, evidence, bounded);
+  return "advice" in checked ? unchecked(evidence, bounded, checked) : checked;
 }
 
 /** Names the subgraph in an inconclusive reason. A statement such as "all signals are normal" may be false of the others. */

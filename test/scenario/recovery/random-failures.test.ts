@@ -1,0 +1,39 @@
+import { expect, it } from "vitest";
+import { formatRecovery } from "../../../src/metrics/index.ts";
+import { createRun } from "../../../src/scenario/index.ts";
+import { open } from "../open.ts";
+
+const REJECTING = "services: { s: { work: exponential(10ms), slots: 2, room: 3 } }";
+const LOSSY = "services: { s: { work: 5ms, slots: 20 } }\nnetwork: { loss: 2% }";
+
+function titleOf(system: string, faults: string, seed: number, seconds: number): string {
+  const text = `lightcone: 1
+title: T
+seed: ${seed}
+${system}
+clients: { c: { calls: s, rate: 50/s, policy: { timeout: ${system === LOSSY ? "200ms" : "2s"} } } }
+faults: [${faults}]
+checks: []
+run: { until: ${seconds}s }`;
+  const run = createRun(open(text), { record: "least", analyzesRecovery: true });
+  run.advance();
+  return formatRecovery(run.result().recovery!).title;
+}
+
+// Without retries, these services are idle a few milliseconds after the fault.
+it.each([
+  ["rejections", REJECTING, "{ at: 5s, pause: s1, for: 1s }", 26, 15],
+  ["rejections", REJECTING, "{ at: 5s, pause: s1, for: 1s }", 30, 15],
+  ["two faults", REJECTING, "{ at: 5s, pause: s1, for: 500ms }, { at: 14s, crash: s1, for: 300ms }", 19, 30],
+  ["packet loss", LOSSY, "{ at: 3s, pause: s1, for: 100ms }", 27, 15],
+])("does not attribute random failures to the fault: %s", (_, system, faults, seed, seconds) => {
+  expect(titleOf(system, faults, seed, seconds)).toMatch(/^Recovered after (0|100) ms to [\d.]+ s$/);
+});
+
+it("keeps the exact time of an outage in a system with random failures", () => {
+  const system = "services: { s: { work: 10ms, slots: 1 } }\nnetwork: { loss: 0.2% }";
+  // The backlog of 500 requests drains at 50 per second.
+  expect(titleOf(system, "{ at: 20s, pause: s1, for: 10s }", 1, 70)).toMatch(
+    /^Recovered after (9|10|11)(\.\d)? s$/,
+  );
+});
