@@ -76,71 +76,63 @@ export class AnswerSeries implements Answers {
   }
 }
 
-/**
- * Returns a function that gives the time of the first fault for a client group, µs; Infinity if there is none. Warm-ups do not count,
- * and neither do faults that begin before the group has run for 100 ms: they are its initial state.
- *
- * @param startsUs - The start times of all faults, in order.
- */
-export function firstFaultTimes(
-  startsUs: readonly number[],
-  all: readonly ClientLoadPlan[],
-): (group: readonly ClientLoadPlan[]) => number {
-  const warmUpsUs = new Set(all.flatMap((plan) => plan.warmUpsUs ?? []));
-  const faultsUs = startsUs.filter((us) => !warmUpsUs.has(us));
-  return ([plan]) => faultsUs.find((us) => us >= (plan?.fromUs ?? 0) + REQUEST_BIN_US) ?? Infinity;
-}
-
-/** Returns the request rate per µs that a group had before the run, as known at the sample with the index `at`. */
+/** Returns the request rate per µs that a group had before the run, as known at the row `at`. Calls must be in time order. */
 export type PriorRate = (answers: Answers, at: number) => number;
 
+/** An outage begins when this many more requests have failed than `HEALTHY_FAILURE_RATE` allows (a CUSUM test). */
+const OUTAGE_FAILURES = 4;
+const HEALTHY_FAILURE_RATE = 0.1;
+
 /**
- * Returns the request rate of a client group before the run. Surges and outages during the run must not affect it, so it is the
- * configured rate after any warm-up, or else the rate measured up to the first fault or load change. This also applies to a
- * group that starts late or stops early.
- *
- * @param group - The clients of the group.
- * @param all - The clients of all groups.
- * @param firstFaultUs - See `firstFaultTimes`.
+ * Returns the request rate of a client group before the run: its configured rate after any warm-up, or else the rate measured up to
+ * its first outage or load change. It depends only on the group's own requests, so a fault that fails none of them cannot change it.
  */
-export function priorRateOf(
-  group: readonly ClientLoadPlan[],
-  all: readonly ClientLoadPlan[],
-  firstFaultUs: number,
-): PriorRate {
-  const { fromUs = 0, untilUs = Infinity } = group[0] ?? {};
-  if (group.every(({ rate }) => rate !== undefined)) {
-    const perUs = group.reduce((sum, { rate }) => sum + normalRate(rate!, fromUs, firstFaultUs), 0);
-    return () => perUs;
-  }
-  const endUs = all
+export function priorRateOf(group: readonly ClientLoadPlan[]): PriorRate {
+  const fromUs = group[0]?.fromUs ?? 0;
+  const isConfigured = group.every(({ rate }) => rate !== undefined);
+  const changeUs = group
     .flatMap(changeTimesUs)
-    .filter((us) => us >= fromUs + MIN_BASELINE_US)
-    .reduce((a, b) => Math.min(a, b), Math.min(firstFaultUs, untilUs));
+    .reduce((minUs, us) => (us >= fromUs + MIN_BASELINE_US ? Math.min(minUs, us) : minUs), Infinity);
+  const configured = (outageUs: number): number =>
+    group.reduce((sum, { rate }) => sum + normalRate(rate!, fromUs, outageUs), 0);
+  let perUs = isConfigured ? configured(Infinity) : undefined;
+  let [row, excess, firstUs, healthyUs] = [0, 0, Infinity, fromUs];
   return ({ timesUs, good, bad }, at) => {
-    const last = countLeading(at + 1, (index) => timesUs[index]! <= endUs) - 1;
-    // Without a completion before the fault, only the run so far is left.
-    const row = last >= 0 && good[last]! + bad[last]! > 0 ? last : at;
-    return row >= 0 && timesUs[row]! > fromUs ? (good[row]! + bad[row]!) / (timesUs[row]! - fromUs) : 0;
+    for (; row <= at && excess < OUTAGE_FAILURES; row++) {
+      const timeUs = timesUs[row]!;
+      const [succeeded, failed] = [good[row]! - (good[row - 1] ?? 0), bad[row]! - (bad[row - 1] ?? 0)];
+      if (succeeded + failed > 0) firstUs = Math.min(firstUs, timeUs);
+      // Failures during a cold start, such as before the first election, are not an outage.
+      if (timeUs >= firstUs + MIN_BASELINE_US)
+        excess = Math.max(0, excess + failed - HEALTHY_FAILURE_RATE * (succeeded + failed));
+      if (excess === 0 && succeeded > 0) {
+        healthyUs = timeUs;
+        if (!isConfigured && timeUs <= changeUs) perUs = (good[row]! + bad[row]!) / (timeUs - fromUs);
+      }
+      if (isConfigured && excess >= OUTAGE_FAILURES) perUs = configured(healthyUs);
+    }
+    // Without a success, only the run so far is left.
+    return perUs ?? (timesUs[at]! > fromUs ? (good[at]! + bad[at]!) / (timesUs[at]! - fromUs) : 0);
   };
 }
 
 /**
- * Returns the rate of a curve after its warm-up: a change that begins with the group and settles before the first fault. A later
- * change can be a surge, and so can a ramp that does not settle in time or that no fault follows, unless it starts from zero.
+ * Returns the rate of a curve after its warm-up. A ramp that does not settle before the first outage can be
+ * its cause, so it does not count, unless it starts from zero.
  */
-function normalRate(curve: RateCurve, fromUs: number, firstFaultUs: number): number {
+function normalRate(curve: RateCurve, fromUs: number, outageUs: number): number {
   const settledUs = settlingTimeUs(curve, fromUs);
-  if (firstFaultUs < Infinity && settledUs + MIN_BASELINE_US <= firstFaultUs) return rateAt(curve, settledUs);
+  if (settledUs < Infinity && settledUs + MIN_BASELINE_US <= outageUs) return rateAt(curve, settledUs);
   if (rateAt(curve, fromUs) > 0) return rateAt(curve, fromUs);
   const [warmUs, perUs] = curve.find(([us, rate]) => us >= fromUs && rate > 0) ?? [0, 0];
-  return warmUs < firstFaultUs ? perUs : rateAt(curve, firstFaultUs - 1);
+  // Without any traffic before the outage, the ramp is all that is known.
+  return (warmUs >= outageUs && rateAt(curve, outageUs)) || perUs;
 }
 
-/** Returns the times at which the load of a client starts, stops or begins to change. */
-function changeTimesUs({ fromUs, untilUs = Infinity, rate = [] }: ClientLoadPlan): number[] {
+/** Returns the times at which the load of a client stops or begins to change. */
+function changeTimesUs({ untilUs = Infinity, rate = [] }: ClientLoadPlan): number[] {
   const ramps = rate.filter(([, perUs], index) => perUs !== (rate[index + 1]?.[1] ?? perUs));
-  return [fromUs, untilUs, ...ramps.map(([us]) => us)];
+  return [untilUs, ...ramps.map(([us]) => us)];
 }
 
 /** A time for which an alert is on; `toUs` is Infinity as long as it is. */

@@ -3,7 +3,6 @@ export {
   BURN_ALERTS,
   BurnWatch,
   firingsOf,
-  firstFaultTimes,
   priorRateOf,
   type PriorRate,
   strictestObjective,

@@ -10,8 +10,6 @@ export interface ClientLoadPlan {
   readonly untilUs: number | undefined;
   /** Undefined if the configuration does not determine the request rate, as in a closed loop. */
   readonly rate: RateCurve | undefined;
-  /** The start times of the `load` faults that `rate` includes as its warm-up. */
-  readonly warmUpsUs?: readonly number[];
 }
 
 /** Continues the warm-up of a client with a lasting `load` fault. Returns `plan` if the rate has settled by the time of that fault. */
@@ -21,13 +19,12 @@ export function withWarmUp(
   overUs: number,
   perUs: number,
 ): ClientLoadPlan {
-  const { fromUs, rate, warmUpsUs = [] } = plan;
+  const { fromUs, rate } = plan;
   if (rate !== undefined ? settlingTimeUs(rate, fromUs) + MIN_BASELINE_US <= atUs : atUs > fromUs)
     return plan;
   return {
     ...plan,
     rate: rate && [...rate.filter(([us]) => us < atUs), [atUs, rateAt(rate, atUs)], [atUs + overUs, perUs]],
-    warmUpsUs: [...warmUpsUs, atUs],
   };
 }
 

@@ -5,7 +5,6 @@ import {
   BURN_ALERTS,
   firingsOf,
   isCensored,
-  firstFaultTimes,
   mergeSeries,
   priorRateOf,
   strictestObjective,
@@ -70,7 +69,7 @@ export const objectiveMetrics: readonly Metric[] = [
       if (found === undefined || "advice" in found) return describePriorRates(view);
       const rates = describePriorRates(view, found.atUs);
       if (found.triggerUs === (faultsOf(view)[0]?.fromUs ?? Infinity)) return rates;
-      return `counted from the fault at ${formatInstant(found.triggerUs)}, which is not the first; ${rates}`;
+      return `counted from the fault at ${formatInstant(found.triggerUs)}, not from an earlier fault or load change; ${rates}`;
     },
     ...rightCensored((view) => {
       // Any of the faults may yet trigger the alert, so only the time since the last one is certain.
@@ -234,11 +233,7 @@ function priorRateAt(cluster: Cluster, group: Group, atUs: number): number {
 
 function priorRateIn(cluster: Cluster, { nodes }: Group): PriorRate {
   const plans = loadPlansOf(cluster);
-  const startsUs = valuesOf(cluster.notes).flatMap(({ fault, timeUs }) =>
-    fault === undefined ? [] : timeUs,
-  );
-  const group = nodes.map(({ id }) => plans[id]!);
-  return priorRateOf(group, plans, firstFaultTimes(startsUs, plans)(group));
+  return priorRateOf(nodes.map(({ id }) => plans[id]!));
 }
 
 /** Returns the completions of a client group over time; none if the run took no samples. */

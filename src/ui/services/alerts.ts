@@ -1,7 +1,6 @@
 import {
   AnswerSeries,
   BurnWatch,
-  firstFaultTimes,
   isSuccess,
   priorRateOf,
   type ClientLoadPlan,
@@ -24,10 +23,7 @@ export class Alerts {
     series: GroupSeries;
     answers: AnswerSeries;
     watch: BurnWatch;
-    loads: readonly ClientLoadPlan[];
-    firstFaultUs: number;
   }[];
-  readonly #all: readonly ClientLoadPlan[];
   readonly #answersByNode = new Map<number, AnswerSeries>();
   #rows = 0;
   #entries = 0;
@@ -39,23 +35,12 @@ export class Alerts {
       objective: number;
       loads: readonly ClientLoadPlan[];
     }[],
-    faultsUs: readonly number[],
   ) {
-    const all = (this.#all = clients.flatMap(({ loads }) => loads));
-    const firstFaultOf = firstFaultTimes(faultsUs, all);
     this.#groups = clients.map(({ series, nodes, objective, loads }) => {
       const answers = new AnswerSeries();
       for (const node of nodes) this.#answersByNode.set(node, answers);
-      const firstFaultUs = firstFaultOf(loads);
-      const watch = new BurnWatch(answers, objective, priorRateOf(loads, all, firstFaultUs));
-      return { series, answers, watch, loads, firstFaultUs };
+      return { series, answers, watch: new BurnWatch(answers, objective, priorRateOf(loads)) };
     });
-  }
-
-  /** Whether the traffic assumed before the run still applies, given the start times of all faults so far. */
-  isCurrent(faultsUs: readonly number[]): boolean {
-    const firstFaultOf = firstFaultTimes(faultsUs, this.#all);
-    return this.#groups.every(({ loads, firstFaultUs }) => firstFaultUs === firstFaultOf(loads));
   }
 
   /** To be called when the clients' series have the samples. */

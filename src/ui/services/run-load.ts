@@ -98,7 +98,7 @@ export interface ClientLoad {
  */
 export class RunLoad {
   readonly groups: readonly CallGroup[];
-  alerts: Alerts;
+  readonly alerts: Alerts;
   readonly #info: RunInfo;
   readonly #data: RunData;
   readonly #systems: readonly CallGroup[];
@@ -145,19 +145,14 @@ export class RunLoad {
       }
       if (kind === "service" || kind === "queue" || kind === "stream") this.#longest.set(name, []);
     }
-    this.alerts = this.#createAlerts([]);
-  }
-
-  #createAlerts(faultsUs: readonly number[]): Alerts {
     const clients = this.groups.filter(({ kind }) => kind === "clients");
-    return new Alerts(
+    this.alerts = new Alerts(
       clients.map((group) => ({
         series: this.series(group.name),
         nodes: group.nodes,
         objective: this.objectiveOf(group),
         loads: group.nodes.flatMap((node) => this.#info.nodes[node]!.load ?? []),
       })),
-      faultsUs,
     );
   }
 
@@ -170,8 +165,6 @@ export class RunLoad {
     if (available === this.#processed) return;
     this.#processed = available;
     this.#addLatencies();
-    const faultsUs = faults.spans.map(({ startUs }) => startUs);
-    if (!this.alerts.isCurrent(faultsUs)) this.alerts = this.#createAlerts(faultsUs);
     this.alerts.extend(samples, history);
     for (; this.#rows < samples.length; this.#rows++) this.#addRow(this.#rows);
   }

@@ -120,13 +120,35 @@ it.each([
 });
 
 it.each([
-  ["faults: [{ at: 5s, crash: s }]", 50],
-  // Without a fault, the ramp is the incident.
-  ["", 5],
-])("states the rate that it assumes before a ramp from 5/s to 50/s: %s", (faults, rate) => {
-  const clients = "p: { calls: s, rate: [[0s, 5/s], [2s, 50/s]], policy: { timeout: 50ms } }";
-  const run = runOf("s: { work: 5ms }", clients, `${faults}\nmetrics: [error-budget]`, "6s");
+  ["a later crash", "{ at: 5s, crash: s }", "5ms", 50],
+  ["no failure", "", "5ms", 50],
+  ["an overload by the ramp", "", "100ms", 5],
+  ["an overload by the ramp and a later fault", "{ at: 5s, slow-node: s, factor: 1.001 }", "100ms", 5],
+])("states the rate that it assumes before a ramp from 5/s to 50/s, given %s", (_, faults, work, rate) => {
+  const clients = "p: { calls: s, rate: [[0s, 5/s], [2s, 50/s]], policy: { timeout: 200ms } }";
+  const run = runOf(`s: { work: ${work} }`, clients, `faults: [${faults}]\nmetrics: [error-budget]`, "6s");
   expect(run.result().metricNotes).toEqual({ "error-budget": `assumes ${rate}/s from "p" before the run` });
+});
+
+it.each([
+  "rate: [[0s, 0/s], [3s, 0/s], [7s, 50/s]]",
+  "rate: [[0s, 1/s], [5s, 50/s]]",
+  "rate: 50/s, from: 3s, until: 25s",
+  "nodes: 5, think: exponential(100ms)",
+  "nodes: 5, think: exponential(100ms), until: 25s",
+])("gives the same alert and error budget with an unrelated fault: %s", (load) => {
+  const clients = `p: { calls: s, ${load}, objective: 99.99%, policy: { timeout: 50ms } }\nq: { calls: t, rate: 1/s }`;
+  const [without, ...others] = ["", "100ms", "1s", "9s", "28s"].map((at) =>
+    metricsOf(
+      ["time-to-detect 1h", "error-budget"],
+      "s: { slots: 9, work: 5ms }\nt: { work: 5ms }",
+      clients,
+      `faults: [{ at: 12s, crash: s }${at && `, { at: ${at}, slow-node: t, factor: 1.001, for: 1s }`}]`,
+      "30s",
+    ),
+  );
+  expect(without![0]).toBeGreaterThan(4500);
+  expect(others).toEqual(others.map(() => without));
 });
 
 it("states the measured rate that the alert used, if the outage leaves no time to measure it", () => {
@@ -236,6 +258,6 @@ it("names the crash of a flapping service that the time counts from", () => {
   // The alert needs 1.44% of 18,000 requests to fail. Each crash fails 10 or 11, so it takes 24 to 26 crashes.
   expect(metrics["time-to-detect 1h"]).toBeLessThanOrEqual(2300);
   expect(metricNotes?.["time-to-detect 1h"]).toMatch(
-    /^counted from the fault at 2[5-7]0 s, which is not the first/,
+    /^counted from the fault at 2[5-7]0 s, not from an earlier fault or load change/,
   );
 });
