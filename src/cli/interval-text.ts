@@ -100,7 +100,7 @@ export function stoppedEarlyText(stoppedEarly: number, all: number): string {
 export function unattainableText({ unattainable = [], metrics }: ReplicationResult): string[] {
   return unattainable.map((name) => {
     const { tooFew, runs, missing, bounded } = metrics[name]!;
-    if (bounded !== undefined) return `${name} is known only within wide bounds`;
+    if (bounded !== undefined && runs > 0) return `${name} is known only within wide bounds`;
     const zero = `is 0 in every run${missing === 0 ? "" : " that gave a value"}`;
     return `${name} ${tooFew ? "has too few operations" : runs === 0 ? "has no value" : zero}`;
   });

@@ -44,7 +44,7 @@ export interface MeanOfRuns extends Partial<SampleMean> {
   readonly runs: number;
   /** Runs that reached their end but gave no value. */
   readonly missing: number;
-  /** Those of `runs` that only bound their value; absent if there are none. The mean and its interval treat these values as exact. */
+  /** Runs that only bound their value; absent if there are none. The mean treats such a value as exact, or omits it if it is `missing`. */
   readonly bounded?: number;
   /** For a latency or an availability: its requests, summed over the runs that reached their end. */
   readonly coverage?: Coverage;
@@ -126,14 +126,14 @@ export function observedValue(row: SweepRow, { kind, name }: SweepColumns["resul
   return verdict === "valid" ? 1 : verdict === "invalid" ? 0 : null;
 }
 
-/** Returns the range of a metric's `observedValue` if the run only bounds it. A metric with a coverage is censored instead (see `isCensored`). */
+/** Returns the range of a metric if a finished run only bounds it, with or without a value. A metric with a coverage is censored instead (see `isCensored`). */
 export function observedBounds(
   row: SweepRow,
   name: string,
 ): readonly [low: number, high: number] | undefined {
   const bounds = row.metricBounds?.[name];
-  if (bounds === undefined || row.coverage?.[name] !== undefined) return undefined;
-  if (observedValue(row, { kind: "metric", name }) === null) return undefined;
+  if (bounds === undefined || row.coverage?.[name] !== undefined || row.budget !== undefined)
+    return undefined;
   // A row that was read from JSON has null for Infinity.
   return [bounds[0], Number.isFinite(bounds[1]) ? bounds[1] : Infinity];
 }

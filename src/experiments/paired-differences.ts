@@ -15,7 +15,7 @@ interface RunValue {
 
 /** By how much the mean of a metric differs between two variants. Without two pairs there is no interval. */
 export interface MeanDifference extends Partial<SampleMean> {
-  /** Seeds with which both runs reached their end and gave a value. */
+  /** Seeds with which both runs reached their end and gave a value or a bound. */
   readonly pairs: number;
   /** True if either variant left too many requests in flight to be compared. There is no value then. */
   readonly isCensored?: true;
@@ -26,10 +26,13 @@ export interface MeanDifference extends Partial<SampleMean> {
 export function recordBySeed(values: ValuesBySeed, row: SweepRow): void {
   const { metrics, seed, budget } = row;
   if (budget !== undefined) return;
-  for (const [name, value] of Object.entries(metrics)) {
-    if (value === null) continue;
+  for (const [name, reported] of Object.entries(metrics)) {
+    const bounds = observedBounds(row, name);
+    // Leaving out the runs that ended before their event would drop the largest values.
+    const value = reported ?? bounds?.[0];
+    if (value === undefined) continue;
     const ofMetric = values.get(name);
-    const one = { value, bounds: observedBounds(row, name) };
+    const one = { value, bounds };
     if (ofMetric === undefined) values.set(name, new Map([[seed, one]]));
     else ofMetric.set(seed, one);
   }

@@ -139,7 +139,7 @@ export class Replication implements Experiment {
     const cell = this.#cell;
     if (tooFewIn(cell, metric, this.#plan.confidence) !== undefined) return true;
     if (cell.runs >= FIRST_LOOK && cell.stoppedEarly === cell.runs) return true;
-    // Close to the whole precision, a bias would require very many runs.
+    // The required number of runs grows without limit as the bias approaches the precision.
     if (cell.runs >= FIRST_LOOK && biasOfMean(cell, metric) > (this.#plan.precision ?? Infinity) / 2)
       return true;
     if (cell.runs < MAX_RUNS_WITHOUT_EVIDENCE) return false;

@@ -235,8 +235,9 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
   });
   const metricBounds = scenario.metrics.flatMap((metric, index) => {
     const value = metrics[index]![1];
-    // A coverage already says what a latency leaves out, and a missing value has its reason.
-    const needsBounds = done && !costs && value !== null && !coverage.some(([text]) => text === metric.text);
+    // A coverage already says what a latency leaves out.
+    const needsBounds =
+      done && !costs && unreached[index] === undefined && !coverage.some(([text]) => text === metric.text);
     const bounds = needsBounds ? computeBounds(metric, value, view) : costs?.[index]?.bounds;
     return bounds === undefined ? [] : [[metric.text, [bounds.low, bounds.high] as const] as const];
   });

@@ -88,8 +88,8 @@ export interface RunResult {
   /** In a search: by metric, why its value is infinite. */
   readonly whyUnbounded?: Readonly<Record<string, string>>;
   /**
-   * By metric, the range of a value that the run only bounds. `high` may be Infinity. Only a search has it for a metric that has a
-   * coverage or no value.
+   * By metric, the range of a value that the run only bounds. `high` may be Infinity. The metric itself is null if its event did
+   * not happen. Only a search has a range for a metric with a coverage.
    */
   readonly metricBounds?: Readonly<Record<string, readonly [low: number, high: number]>>;
   /** In a search: the outcomes of the requests of all clients. */

@@ -1,6 +1,7 @@
 import { expect, it } from "vitest";
+import { unattainableText } from "../../src/cli/interval-text.ts";
 import { addRow, createCell, summarizeCell } from "../../src/experiments/cell.ts";
-import { planSweep, runJobs, RunWarnings, type SweepRow } from "../../src/experiments/index.ts";
+import { planSweep, Replication, runJobs, RunWarnings, type SweepRow } from "../../src/experiments/index.ts";
 import {
   differencesBySeed,
   recordBySeed,
@@ -17,8 +18,8 @@ run: { until: 650s }
 metrics: [oldest message, recovery-time]
 `;
 
-function rowsOf(path: string, values: string[]): SweepRow[] {
-  const rows = runJobs({ file: "a.yaml", text: SOURCE, set: [] }, planSweep([[path, values]], ["1", "2"]));
+function rowsOf(path: string, values: string[], text = SOURCE): SweepRow[] {
+  const rows = runJobs({ file: "a.yaml", text, set: [] }, planSweep([[path, values]], ["1", "2"]));
   if (!rows.ok) throw new Error(JSON.stringify(rows.error));
   // `merge` and resumed sweeps read their rows from JSON.
   return JSON.parse(JSON.stringify(rows.value)) as SweepRow[];
@@ -71,4 +72,30 @@ it("reports an age that is still rising, and does not compare it", () => {
     ),
   ]);
   expect(differenceOf(rows, "oldest message")).toEqual({ pairs: 2, bounded: 2 });
+});
+
+it("does not drop runs that end before their event", () => {
+  const text = `lightcone: 1
+title: T
+services: { s: { work: 10ms } }
+clients: { c: { calls: s, rate: 20/s, arrivals: constant, policy: { timeout: 100ms } } }
+faults: [{ at: 5s, crash: s }]
+run: { until: 60s }
+metrics: [time-to-detect 1h]
+`;
+  // The alert fires 52 s after the crash.
+  const rows = rowsOf("faults[0].at", ["5s", "10s"], text);
+  expect(warningsOf(rows)).toEqual([expect.stringContaining("in 2 of 4 runs, such as at least 50000 ms")]);
+  expect(differenceOf(rows, "time-to-detect 1h")).toEqual({ pairs: 2, bounded: 2 });
+
+  const replication = new Replication([{ kind: "metric", name: "time-to-detect 1h" }], {
+    confidence: 0.95,
+    precision: 0.2,
+    mostRuns: 1000,
+  });
+  for (let count = 0; count < 20; count++) replication.take(rows);
+  expect(replication.result().isPrecise).toBe(false);
+  expect(unattainableText(replication.result())).toEqual([
+    "time-to-detect 1h is known only within wide bounds",
+  ]);
 });

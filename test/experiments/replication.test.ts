@@ -76,6 +76,17 @@ describe("a scenario repeated until its metrics are precise", () => {
     });
   });
 
+  it("needs more runs if bounds use up a part of the precision", () => {
+    const runsWith = (bounds?: SweepRow["metricBounds"]) =>
+      repeat(
+        { confidence: 0.95, precision: 0.1, mostRuns: 10_000 },
+        (seed) => ({ time: 500 + 1000 * (Number(seed) % 2) }),
+        bounds,
+      ).runs;
+    // The sampling error may then be 5.1% instead of 9.1%.
+    expect(runsWith({ time: [0, 40] }) / runsWith()).toBeGreaterThan(2.5);
+  });
+
   it("claims no precision for a metric that is always 0 or has no value", () => {
     const plan = { confidence: 0.95, precision: 0.01, mostRuns: 1000 };
     const result = repeat(plan, () => ({ errors: 0, leader: null }));
