@@ -76,6 +76,7 @@ export interface FaultInterval {
   /** Names the event at `toUs`, such as `the end of "pause s1"`. */
   readonly endEvent: string;
   readonly isReconfiguration: boolean;
+  readonly isLoad: boolean;
   /** For a reconfiguration or a load reduction that is undone: its interval if it were not. */
   readonly withoutUndo?: FaultInterval | undefined;
 }

@@ -338,7 +338,15 @@ function toInterval(one: Disturbance, cluster: Cluster): FaultInterval {
         ? event
         : `the end of ${one.isEndHidden ? "the effect of " : ""}${event}`;
   const withoutUndo = held && !isLasting && { withoutUndo: toInterval(beforeUndo(one), cluster) };
-  return { fromUs, toUs, key, endEvent, isReconfiguration: isReconfiguration(one), ...withoutUndo };
+  return {
+    fromUs,
+    toUs,
+    key,
+    endEvent,
+    isReconfiguration: isReconfiguration(one),
+    isLoad: kind === "load",
+    ...withoutUndo,
+  };
 }
 
 /** Returns the direction of a link fault or the sides of a partition; undefined for other faults. */

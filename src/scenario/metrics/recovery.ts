@@ -292,18 +292,20 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
   const stragglers = worstStragglers([longest, ...recovered].map((one) => one.stragglers));
   const lastRecoveryUs = Math.max(...recovered.map((one) => one.lastRecoveryUs ?? normalUsOf(one)));
   const intervals = subgraphs.flatMap((subgraph) => subgraph.intervals);
+  // A load change can be what leaves the other faults untested.
+  const faults = intervals.some((one) => !one.isLoad) ? intervals.filter((one) => !one.isLoad) : intervals;
   const span = {
-    fromUs: intervals.reduce((us, one) => Math.min(us, one.fromUs), lastRecoveryUs),
-    toUs: intervals.reduce((us, one) => Math.max(us, one.toUs), 0),
+    fromUs: faults.reduce((us, one) => Math.min(us, one.fromUs), Infinity),
+    toUs: faults.reduce((us, one) => Math.max(us, one.toUs), 0),
   };
   const isIdle =
-    intervals.length > 0 &&
-    intervals.every((one) => one.toUs > one.fromUs) &&
+    faults.length > 0 &&
+    faults.every((one) => one.toUs > one.fromUs) &&
     recovered.every((one) => !one.hasLastingFault && one.repeatingFault === undefined) &&
     isIdleBetween(clientGroups(cluster, Infinity), span.fromUs, span.toUs);
   const impact = describeImpact(
     subgraphs.flatMap(({ groups }) => groups),
-    span.fromUs,
+    intervals.reduce((us, one) => Math.min(us, one.fromUs), lastRecoveryUs),
     lastRecoveryUs,
   );
   return {

@@ -15,6 +15,7 @@ it.each([
 // A request starts at every full second and takes about 150 ms.
 it.each([
   ["at: 20300ms, crash: s1, for: 100ms", "20.3 s to 20.4 s"],
+  ["at: 10500ms, load: p, to: 0/s, for: 20s }, { at: 15s, crash: s1, for: 5s", "15 s to 20 s"],
   ["at: 20100ms, pause: s1, for: 100ms", undefined],
   ["at: 20900ms, pause: s1, for: 150ms", undefined],
   ["at: 20300ms, slow: [p1, s1], add: 1ms", undefined],
@@ -30,7 +31,7 @@ run: { until: 60s }`),
   run.advance();
   const { summary, recovery } = run.result();
   expect(recovery?.kind).toBe("recovered");
-  expect(/no client request was in flight during the fault \((.*)\)/.exec(summary.detail)?.[1]).toBe(span);
+  expect(/no client request was in flight during the faults? \((.*)\)/.exec(summary.detail)?.[1]).toBe(span);
 });
 
 it("explains that there is no recovery time because the system did not recover", () => {
