@@ -6,14 +6,18 @@ import { atMostOnceDeliveries } from "./deliveries.ts";
 import { queueMeasures } from "./measures.ts";
 import { messagesOnDisk } from "./messages.ts";
 import type { QueueOptions } from "./options.ts";
-import type { QueueState } from "./state.ts";
+import type { Message, QueueState } from "./state.ts";
 
 export interface QueueAccounting {
   readonly options: QueueOptions;
   /** The ids of the messages that have never been delivered. */
   readonly undelivered: readonly number[];
-  /** When each message on disk was stored, in ascending order, µs. */
+  /** When each message that a restart restores was stored, in ascending order, µs. */
   readonly storedUs: readonly number[];
+  /** The ids of the messages that were acknowledged or dropped, but are still on disk because their removal was not synced. */
+  readonly removed: readonly number[];
+  /** The part of `storedUs` that belongs to those messages. */
+  readonly removedUs: readonly number[];
   readonly deadLetters: number;
   /** Waiting messages and dead letters that were acknowledged to their senders, but were not on disk. */
   readonly lost: number;
@@ -38,10 +42,21 @@ export function saveAccounting(state: QueueState, durable: Durable): QueueAccoun
     .filter((one) => !(one.isRedriven && deadNames.has(nameOf(one))));
   // A consumer can still process a message that is out.
   const lost = gone.filter(({ where }) => where !== "out");
+  const pending = new Set(
+    held.filter((one) => one.where !== "done" && one.wasRemoved !== true).map(({ id }) => id),
+  );
+  // A crash also undoes a burial that is not on disk yet, so its message has no outcome.
+  const buried = new Set(dead.map(nameOf));
+  const removed = new Set(
+    onDisk.filter((one) => !pending.has(one.id) && !buried.has(nameOf(one))).map(({ id }) => id),
+  );
+  const restored = options.acknowledges === "before" ? onDisk.filter(({ id }) => pending.has(id)) : onDisk;
   return {
     options,
+    removed: Array.from(removed),
+    removedUs: timesOf(restored.filter(({ id }) => removed.has(id))),
     undelivered: held.filter(({ deliveries }) => deliveries === 0).map(({ id }) => id),
-    storedUs: onDisk.map(({ storedUs }) => storedUs).sort((one, other) => one - other),
+    storedUs: timesOf(restored),
     deadLetters: deadLetters.length,
     lost: lost.length + (options.durable ? 0 : dead.length),
     unconfirmed: queueMeasures.unconfirmed.of(state, 0) + atMostOnceDeliveries(state).length,
@@ -49,15 +64,21 @@ export function saveAccounting(state: QueueState, durable: Durable): QueueAccoun
   };
 }
 
+function timesOf(messages: readonly Message[]): number[] {
+  return messages.map(({ storedUs }) => storedUs).sort((one, other) => one - other);
+}
+
 /** Every message on disk waits until the restart, unless its TTL passes first. */
 export function measureDownQueue(accounting: QueueAccounting, nowUs: number): readonly number[] {
-  const { options, storedUs, deadLetters, lost, unconfirmed, interrupted } = accounting;
-  const dropped = countLeading(storedUs.length, (index) => nowUs - storedUs[index]! > options.ttl);
+  const { options, storedUs, removedUs, deadLetters, lost, unconfirmed, interrupted } = accounting;
+  const expiredOf = (timesUs: readonly number[]): number =>
+    countLeading(timesUs.length, (index) => nowUs - timesUs[index]! > options.ttl);
+  const dropped = expiredOf(storedUs);
   const pastDelay = countLeading(storedUs.length, (index) => nowUs - storedUs[index]! >= options.delay);
   const due = Math.max(0, pastDelay - dropped);
   const age = dropped === storedUs.length ? 0 : nowUs - storedUs[dropped]!;
   const values: Partial<Record<string, number>> = {
-    dropped,
+    dropped: dropped - expiredOf(removedUs),
     lost,
     unconfirmed,
     interrupted,

@@ -19,7 +19,7 @@ export function store(
   state: QueueState,
   stored: Stored,
   ctx: Context,
-  restored?: Pick<Message, "id" | "storedUs" | "deliveries">,
+  restored?: Pick<Message, "id" | "storedUs" | "deliveries" | "wasRemoved">,
 ): void {
   const { f, key, value, tenant, priority } = stored;
   const storedUs = restored?.storedUs ?? ctx.monotonicTime();
@@ -33,6 +33,7 @@ export function store(
     tenant,
     priority,
     isRedriven: stored.isRedriven === true,
+    ...(restored?.wasRemoved && { wasRemoved: true }),
     storedUs,
     position: ++state.last,
     deliveries: restored?.deliveries ?? 0,
@@ -90,7 +91,7 @@ function isOlder(one: Pick<Message, "id">, other: Pick<Message, "id">): boolean 
 /** Drops a waiting message because of its TTL or to make room. */
 export function drop(state: QueueState, place: number, cause: "ttl" | "room", ctx: Context): void {
   state.triggered[cause] = true;
-  state.counts.dropped++;
+  if (state.messages.at[place]!.wasRemoved !== true) state.counts.dropped++;
   removeWaiting(state, place, ctx);
 }
 
@@ -224,20 +225,30 @@ export function messagesOnDisk({ cells }: Durable): Message[] {
     .sort((one, other) => one.position - other.position);
 }
 
-/** Restores the messages on disk in their order. Those that are not in `undelivered` were delivered before the crash. */
+/**
+ * Restores the messages on disk in their order. Those that are not in `undelivered` were delivered before the crash. An at-most-once
+ * queue syncs a removal before it sends the message, so it does not restore those in `removed`.
+ */
 export function restore(
   state: QueueState,
   durable: Durable,
   undelivered: ReadonlySet<number>,
+  removed: ReadonlySet<number>,
   ctx: Context,
 ): void {
   for (const cell of Object.keys(durable.cells)) if (cell.startsWith(CELL)) ctx.disk.write(cell, null);
-  const messages = messagesOnDisk(durable);
+  const messages = messagesOnDisk(durable).filter(
+    ({ id }) => state.options.acknowledges !== "before" || !removed.has(id),
+  );
   if (messages.some(({ id }, index) => index > 0 && id < messages[index - 1]!.id))
     state.triggered.order = state.triggered["back.rejected"] = state.triggered["back.expired"] = true;
   // A redelivery can change the order of the queue, but `held` is ordered by age.
   for (const { id, storedUs } of messages.toSorted((one, other) => one.id - other.id))
     state.held.set(id, storedUs);
   for (const message of messages)
-    store(state, message, ctx, { ...message, deliveries: undelivered.has(message.id) ? 0 : 1 });
+    store(state, message, ctx, {
+      ...message,
+      deliveries: undelivered.has(message.id) ? 0 : 1,
+      ...(removed.has(message.id) && { wasRemoved: true }),
+    });
 }

@@ -53,7 +53,7 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, WrittenQueu
     state.counts.interrupted = accounting?.interrupted ?? 0;
     for (const letter of deadLettersOnDisk(durable)) state.dead.push(letter);
     restoreWindow(state, durable, ctx);
-    restore(state, durable, new Set(accounting?.undelivered), ctx);
+    restore(state, durable, new Set(accounting?.undelivered), new Set(accounting?.removed), ctx);
     deliver(state, ctx);
     return state;
   },
@@ -132,6 +132,7 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, WrittenQueu
     "A restart of the queue resets the failure counts of its messages.",
     "The replicas of a queue share nothing: limits, order and deduplication apply to each one separately.",
     "An acknowledgement reaches the queue's disk within a second: a crash before that has its message delivered again.",
+    "With `acknowledges: before`, the removal of a message is durable as soon as it is sent, and takes no time.",
   ],
   usesDisk: ({ durable = true }) => durable,
   honors: ({ order }) => (order === "priority" ? ["priority"] : []),

@@ -110,6 +110,8 @@ export interface Message extends Operation {
   readonly priority: number;
   /** True if it was a dead letter, so that its first delivery is a redelivery. */
   readonly isRedriven: boolean;
+  /** True if a crash undid its removal. Its outcome has been counted, so it does not count as dropped. */
+  readonly wasRemoved?: true;
   readonly storedUs: number;
   /** Its place in the order. */
   position: number;

@@ -60,7 +60,13 @@ export function createStream(
         addUnconfirmed(group, id, isInLog ? delivery : { ...delivery, offset: -1 });
       }
       logs.forEach(({ messages }, partition) => {
-        const { reached, settled, settledAhead } = accounting?.[index] ?? group;
+        const { committed, reached, settled, settledAhead } = accounting?.[index] ?? group;
+        // An at-most-once group commits durably before each delivery.
+        if (own.commit === "before")
+          group.committed[partition] =
+            group.done[partition] =
+            group.next[partition] =
+              Math.min(messages.length, committed[partition]!);
         group.reached[partition] = Math.min(messages.length, reached[partition]!);
         group.settled[partition] = Math.min(messages.length, settled[partition]!);
         const ahead = Array.from(settledAhead.get(partition) ?? []).filter(
@@ -78,7 +84,10 @@ export function createStream(
 }
 
 /** The offsets that keep a restarted stream from counting a first delivery or a loss twice, and the messages lost in the crash. */
-type GroupAccounting = Pick<ConsumerGroup, "reached" | "settled" | "settledAhead" | "lost" | "unconfirmed">;
+type GroupAccounting = Pick<
+  ConsumerGroup,
+  "committed" | "reached" | "settled" | "settledAhead" | "lost" | "unconfirmed"
+>;
 
 export interface StreamAccounting {
   readonly groups: readonly GroupAccounting[];
@@ -90,6 +99,7 @@ export function saveAccounting(state: StreamState, durable: Durable, ctx: Contex
   const firsts = retainedOffsets(state, ctx.monotonicTime());
   const groups = state.groups.map((group) => ({
     ...abandonAll(group),
+    committed: group.committed,
     reached: group.reached,
     settled: group.settled.map((offset, partition) =>
       firsts[partition]! > group.next[partition]! ? Math.max(offset, firsts[partition]!) : offset,

@@ -88,6 +88,7 @@ export const stream: Program<StreamState, ClientRequest | ClientReply, StreamOpt
     "A stream is one node: Kafka's copies of partitions on other nodes are left out.",
     "A consumer's heartbeats are answered however busy it is.",
     "A stream's disk keeps how far consumers are, which Kafka's consumers know themselves; what they work on when the stream dies comes again.",
+    "With `commit: before`, an offset is durable as soon as its message is sent, and committing it takes no time.",
     "A rebalance takes a fixed time, in which consumers finish what they have.",
   ],
   untriggeredOptions: (state, neverFired, nowUs) => ({

@@ -214,3 +214,36 @@ run: { until: ${until} }`),
   // Each second has one timer, one heartbeat and its response.
   expect(eventsUntil("110s") - eventsUntil("10s")).toBe(300);
 });
+
+describe.each([
+  "{ at: 3s, crash: q, for: 10ms }",
+  "{ at: 3s, crash: q, for: 1s }, { at: 4100ms, crash: q, for: 2s }",
+  "{ at: 2200ms, disk-stall: q, for: 5s }, { at: 4500ms, crash: q, for: 1s }",
+  "{ at: 3900ms, crash: q }",
+])("removals that are not synced at %s", (faults) => {
+  const run = (broker: string, metrics: readonly string[]) =>
+    metricsOf(
+      `services: { q: { ${broker} }, w: { work: 50ms, calls: db }, ${DB} }
+clients: { p: { calls: q, rate: 50/s, arrivals: constant, until: 2010ms, mix: { write: 1 } } }
+faults: [${faults}]
+run: { until: 60s }`,
+      metrics,
+    );
+
+  it.each([
+    "program: queue, calls: w, acknowledges: before",
+    "program: stream, partitions: 1, durable: true, groups: { g: { calls: w, commit: before } }",
+  ])("do not repeat an at-most-once delivery: %s", (broker) => {
+    expect(run(broker, ["updates doubled", "messages redelivered"])).toEqual([0, 0]);
+  });
+
+  it.each(["after", "before"])("do not count a message as dropped again: acknowledges %s", (mode) => {
+    const [dropped, delivered, redelivered] = run(
+      `program: queue, calls: w, ttl: 1500ms, acknowledges: ${mode}`,
+      ["messages dropped", "requests of w", "messages redelivered"],
+    );
+    // The delivery in flight at a crash has no outcome, so its message can also expire.
+    const excess = dropped! + delivered! - redelivered! - 100;
+    expect(mode === "before" ? [0] : [0, 1]).toContain(excess);
+  });
+});
