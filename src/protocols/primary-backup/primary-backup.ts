@@ -51,6 +51,7 @@ export const primaryBackup: Program<PrimaryBackupState, AnyMessage, PrimaryBacku
   },
   onAsk(state, _request, _about, ctx) {
     if (state.role === "primary") return `${ctx.nameOf(ctx.self)} is already the primary`;
+    state.promotion = { hasHeardPrimary: false };
     startTakeover(state, ctx);
     flush(state.log, ctx);
     return undefined;

@@ -93,7 +93,10 @@ export function onEpochDurable(state: PrimaryBackupState, sync: number, ctx: Con
  */
 export function onFailoverTimeout(state: PrimaryBackupState, ctx: Context): void {
   const wasPrimary = ownerOf(state.epoch, state.replicas) === state.self;
-  if (state.role === "candidate" && state.options.failover === "manual" && !wasPrimary)
+  // Its log may have caught up since it was refused.
+  const retries = state.promotion?.hasHeardPrimary === true;
+  if (retries) state.promotion = { hasHeardPrimary: false };
+  if (state.role === "candidate" && state.options.failover === "manual" && !wasPrimary && !retries)
     becomeBackup(state, NOBODY, ctx);
   else startTakeover(state, ctx);
 }

@@ -61,6 +61,30 @@ describe("failover", () => {
     expect(operationsOf(cluster)[1]!.output).toBe(1);
   });
 
+  describe.each(["manual", "automatic"])(
+    "promotes a backup of a running primary with %s failover",
+    (failover) => {
+      it.each([
+        ["a heartbeat in flight", workload],
+        ["writes in flight", { clients: 2, rate: "100/s", mix: { write: 1 } }],
+      ])("despite %s", (_, load) => {
+        const promote: [number, Fault] = [
+          SECOND,
+          { do: "ask", nodes: ["n2"], request: "promote", about: [] },
+        ];
+        const cluster = runStore("primary-backup", {
+          ...exact,
+          untilUs: 5 * SECOND,
+          options: { failover },
+          workload: load,
+          faults: [promote],
+        });
+        expect(failoversOf(cluster)).toEqual([expect.stringContaining("n2 takes over in epoch 2")]);
+        expect(stateOf(cluster, "n2")).toMatchObject({ role: "primary" });
+      });
+    },
+  );
+
   it("by hand: a primary that restarts and hears no other leads again, in a new epoch", () => {
     const options = { failover: "manual" };
     const cluster = runStore("primary-backup", {
