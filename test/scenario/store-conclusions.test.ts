@@ -79,7 +79,6 @@ run: { until: 3s }`,
     ["primary-backup", "crash: leader", "time-to-leader-heard"],
     ["multi-paxos", "crash: leader", "time-to-leader-heard"],
     ["primary-backup", "isolate: n3", "time-to-leader"],
-    ["raft", "pause: leader, for: 10ms", "time-to-leader"],
     ["quorum", "crash: n1", "leaderless"],
   ])("does not claim that %s waits for a leader after %s (%s)", (program, fault, metric) => {
     expectVerdicts(
@@ -87,6 +86,13 @@ run: { until: 3s }`,
       {
         [`metric(${metric}) > 2s`]: "unknown",
       },
+    );
+  });
+
+  it("does not count a pause that causes no election as a loss", () => {
+    expectVerdicts(
+      "cluster: { program: raft, nodes: 3 }\nfaults: [{ at: 1s, pause: leader, for: 10ms }]\nrun: { until: 4s }",
+      { "metric(time-to-leader) < 350ms": "valid", "metric(time-to-leader from 500ms) > 2s": "unknown" },
     );
   });
 

@@ -1,17 +1,18 @@
-import { isCandidateRole, isLeadingRole } from "../../base/index.ts";
+import { formatInstant, isCandidateRole, isLeadingRole } from "../../base/index.ts";
 import type { Node, NodeId, Note } from "../../cluster/index.ts";
 import { callsOf } from "../stores.ts";
+import { findLeaderWaits, type LeaderWait } from "./leader-waits.ts";
 import { rightCensored, type Metric, type RunView } from "./metric.ts";
-import { hasLeader, replicasBySystem, roleChanges, rolesAt } from "./role-history.ts";
+import { hasLeader, replicasBySystem, roleChanges } from "./role-history.ts";
 
 /** Elections and leaders of any program that notes `role` and `elected`, and its leader's first message (`leader-heard`). */
 export const electionMetrics: readonly Metric[] = [
   timeToLeader(
     "time-to-leader",
-    "From the start until an election was won; or from the last fault that took a leader away (its crash or pause, or " +
-      "a partition, isolation or cut of its links that an election followed). None while nobody has been elected since, " +
-      "or if there was a leader before the first election and no such fault, as in a planned handover. With several systems, the longest such time.",
-    (_, gap) => gap.electedUs,
+    "Time until an election was won, from the start or from the last loss of a leader. A leader is lost when it crashes, is paused or " +
+      "is cut off, unless it takes over again without an election, and when it first steps down after a fault. None while nobody has " +
+      "been elected since, or if no leader was ever awaited. With several systems, the longest such time.",
+    (_, election) => election.timeUs,
   ),
   timeToLeader(
     "time-to-leader-heard",
@@ -145,18 +146,19 @@ function counted(
 function timeToLeader(
   name: string,
   says: string,
-  endUs: (view: SystemView, gap: Gap) => number | undefined,
+  endUs: (view: SystemView, election: Note) => number | undefined,
   appliesTo: (view: RunView, node: Node) => boolean = () => true,
 ): Metric {
-  const waitsOf = (view: RunView): { us: number; isOver: boolean }[] =>
+  const waitsOf = (view: RunView): { us: number; sinceUs: number; isOver: boolean }[] =>
     systemViews(
       view,
       (node) => node.program.notes?.includes("elected") === true && appliesTo(view, node),
     ).flatMap((system) => {
-      const gap = findGap(system);
-      const sinceUs = gap?.sinceUs ?? awaitedSinceUs(system);
-      const us = gap && endUs(system, gap);
-      return sinceUs === undefined ? [] : [{ us: (us ?? view.untilUs) - sinceUs, isOver: us !== undefined }];
+      const wait = lastWait(system);
+      if (wait === undefined) return [];
+      const sinceUs = Math.max(wait.sinceUs, view.fromUs);
+      const us = wait.election && endUs(system, wait.election);
+      return { us: (us ?? view.untilUs) - sinceUs, sinceUs, isOver: us !== undefined };
     });
   return {
     name,
@@ -168,71 +170,28 @@ function timeToLeader(
       const waits = waitsOf(view);
       return waits.every(({ isOver }) => isOver) ? max(waits.map(({ us }) => us / 1000)) : null;
     },
+    note(view) {
+      const { sinceUs } = waitsOf(view).toSorted((a, b) => b.us - a.us)[0] ?? {};
+      if (sinceUs === undefined) return "";
+      if (sinceUs > view.fromUs) return `counted from the loss of a leader at ${formatInstant(sinceUs)}`;
+      return view.notes.some(({ fault }) => fault !== undefined)
+        ? "counted from the start, because no leader was lost later"
+        : "";
+    },
     ...rightCensored((view) => max(waitsOf(view).map(({ us }) => us)) ?? undefined),
   };
 }
 
-/** From the loss of a leader to the next election won. */
-interface Gap {
-  readonly sinceUs: number;
-  readonly electedUs: number;
-  readonly leader: NodeId;
-  readonly term: number;
-}
-
-const PARTITIONS = ["partition", "isolate", "cut"];
-
-function findGap(view: SystemView): Gap | undefined {
-  const elections = view.notes.filter(({ kind, node }) => kind === "elected" && view.replicas.has(node));
-  const last = elections.at(-1);
-  if (last === undefined) return undefined;
-  const losses = leaderLosses(view);
-  if (losses.some((loss) => loss.isCertain && loss.timeUs >= last.timeUs)) return undefined;
-  const lossUs = losses.findLast(({ timeUs }) => timeUs < last.timeUs)?.timeUs;
-  const sinceUs = lossUs ?? view.fromUs;
-  const next = elections.find(({ timeUs }) => timeUs >= sinceUs)!;
-  // If a node led before this election, as before a planned handover, the system was not waiting for it since the start.
-  if (lossUs === undefined && hadLeader({ ...view, untilUs: next.timeUs })) return undefined;
-  return { sinceUs, electedUs: next.timeUs, leader: next.node, term: next.value };
-}
-
-/** Returns since when a new leader has been awaited; undefined if a leader is up at the end, so that none may be needed. */
-function awaitedSinceUs(view: SystemView): number | undefined {
-  const { fromUs, untilUs, whole = view, replicas } = view;
-  const roles = Array.from(rolesAt(whole.notes, untilUs).values());
-  if (roles.some(({ node, isUp, role }) => isUp && isLeadingRole(role) && replicas.has(node)))
-    return undefined;
-  const lossUs = leaderLosses(view).at(-1)?.timeUs;
-  return lossUs ?? (hadLeader(view) ? undefined : fromUs);
-}
-
-function hadLeader(view: SystemView): boolean {
-  return timeWhile(view, (leaders) => leaders > 0) !== 0;
-}
-
-/** Times at which the latest leader was taken away: certainly by a crash or pause, possibly by cutting its links. */
-function leaderLosses(view: SystemView): { timeUs: number; isCertain: boolean }[] {
-  const { fromUs, untilUs, whole = view, replicas } = view;
-  const losses: { timeUs: number; isCertain: boolean }[] = [];
-  const leading = new Map<NodeId, number>();
-  const away = new Set<NodeId>();
-  // A leader that a later one has replaced is no loss, and neither is one that is already paused.
-  const isLatest = (node: NodeId): boolean =>
-    !away.has(node) && leading.get(node) === Math.max(...leading.values());
-  for (const { kind, node, text, value, timeUs, fault } of whole.notes) {
-    if (timeUs > untilUs) break;
-    if (kind === "role" && replicas.has(node)) {
-      if (isLeadingRole(text)) leading.set(node, value);
-      else leading.delete(node);
-    } else if (kind === "status") {
-      if (text !== "up" && isLatest(node)) losses.push({ timeUs, isCertain: true });
-      if (text === "up") away.delete(node);
-      else away.add(node);
-      if (text === "down") leading.delete(node);
-    } else if (fault !== undefined && PARTITIONS.includes(fault.fault.do) && fault.nodes.some(isLatest))
-      losses.push({ timeUs, isCertain: false });
-  }
-  return losses.filter(({ timeUs }) => timeUs >= fromUs);
+/** Returns the last wait in a time span that follows a fault or is in progress at its start. */
+function lastWait(view: SystemView): LeaderWait | undefined {
+  const { cluster, whole = view, replicas, fromUs, untilUs } = view;
+  const [first] = replicas;
+  const monitors = hearersOf(view, cluster.nodes[first!]!).flatMap(({ id }) => (replicas.has(id) ? [] : id));
+  const notes = whole === view ? view.notes : whole.notes.filter(({ timeUs }) => timeUs < untilUs);
+  return findLeaderWaits(cluster, notes, replicas, monitors).findLast(
+    ({ sinceUs, election, followsFault }) =>
+      (election?.timeUs ?? Infinity) >= fromUs && (followsFault || sinceUs <= fromUs),
+  );
 }
 
 /** Returns the nodes that record hearing from a leader: those of its system, or else the monitors that watch it. */
@@ -244,7 +203,7 @@ function hearersOf({ cluster }: RunView, { spec: { group } }: Node): Node[] {
     : telling.filter((node) => callsOf(node).some(({ system }) => system === group));
 }
 
-function heardUs(view: RunView, { electedUs, leader, term }: Gap): number | undefined {
+function heardUs(view: RunView, { timeUs: electedUs, node: leader, value: term }: Note): number | undefined {
   const ids = new Set(hearersOf(view, view.cluster.nodes[leader]!).map(({ id }) => id));
   const others = Math.floor(ids.size / 2);
   if (others === 0) return electedUs;

@@ -124,6 +124,11 @@ const SATURATING: ReadonlySet<Fault["do"]> = new Set([
   "disk-lose",
 ]);
 
+/** Whether a fault drops every message on its links. */
+export function isBlocking(fault: Fault): boolean {
+  return BLOCKING.has(fault.do) || (fault.do === "lossy" && fault.probability === 1);
+}
+
 /** Whether a second such fault adds nothing to the state of a target. Slowdowns and probabilities below 1 compound instead. */
 function isSaturating(fault: Fault): boolean {
   return SATURATING.has(fault.do) || ("probability" in fault && fault.probability === 1);
@@ -245,7 +250,7 @@ function joinOverlapping(
 }
 
 /** Returns a function that gives the links of a network fault; undefined for a `majority-ring`, whose links are always the same. */
-function cachedLinks({ nodes: { length } }: Cluster): (note: Note) => LinkSet | undefined {
+export function cachedLinks({ nodes: { length } }: Cluster): (note: Note) => LinkSet | undefined {
   const known = new Map<Note, LinkSet | undefined>();
   return (note) => {
     const { groups, senders, receivers } = note.fault!;

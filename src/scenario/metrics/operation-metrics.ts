@@ -1,5 +1,6 @@
 import {
   addHistogram,
+  counted,
   createHistogram,
   formatDuration,
   recordValue,
@@ -99,6 +100,12 @@ export const operationMetrics: readonly Metric[] = [
     ...rightCensored((view) =>
       view.operations.length === 0 ? undefined : (view.whole ?? view).untilUs - view.fromUs,
     ),
+    whyNone({ operations }) {
+      const unfinished = operations.filter((operation) => !isAnswer(operation)).length;
+      return unfinished === 0
+        ? undefined
+        : `${counted(unfinished, "operation")} timed out, ${unfinished === 1 ? "was" : "were"} rejected or remained in flight`;
+    },
   },
   count("operations", "Operations begun.", () => true, begunOf),
   ...TYPES.map((type) =>

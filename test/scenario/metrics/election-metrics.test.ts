@@ -1,4 +1,4 @@
-import { expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { open, resultOf } from "../open.ts";
 
 function metricsOf(cluster: string, faults: string, names: string): (number | null)[] {
@@ -27,5 +27,40 @@ it("finds no split vote where each epoch has one owner", () => {
 it("does not count the time before a planned handover as a wait for a leader", () => {
   const names = "leaders, time-to-leader, time-to-leader from 2s";
   const promoted = metricsOf(PRIMARY_BACKUP, "{ at: 4s, ask: b, to: promote }", names);
-  expect(promoted).toEqual([2, null, null]);
+  // The old primary steps down when it promises, one message before the new one leads.
+  expect(promoted).toEqual([2, 1, 1]);
+});
+
+describe.each(["raft", "multi-paxos"])("time-to-leader of %s", (program) => {
+  const timeOf = (faults: string) => metricsOf(`program: ${program}, nodes: 3`, faults, "time-to-leader")[0];
+
+  it.each([
+    "{ at: 1s, partition: [[n1], [n2], [n3]] }",
+    "{ at: 1s, lossy: all, probability: 100% }",
+    "{ at: 1s, crash: follower }, { at: 2s, isolate: leader }",
+  ])("has no value if no majority is left after %s", (faults) => {
+    expect(timeOf(faults)).toBeNull();
+  });
+
+  it.each(["partition: [[n1], [n2], [n3]]", "lossy: all, probability: 100%"])(
+    "includes the whole of %s",
+    (fault) => {
+      const ms = timeOf(`{ at: 1s, ${fault}, for: 3s }`);
+      expect(ms).toBeGreaterThan(3000);
+      expect(ms).toBeLessThan(3600);
+    },
+  );
+
+  it("leaves out the time in which the leader had a majority", () => {
+    const ms = timeOf("{ at: 1s, pause: leader, for: 20ms }, { at: 2s, isolate: follower, for: 3s }");
+    expect(ms).toBeLessThan(600);
+    expect(ms).not.toBe(timeOf(""));
+  });
+});
+
+it("does not count a handover from an earlier pause that caused no election", () => {
+  const faults =
+    "{ at: 1s, pause: leader, for: 20ms }, { at: 5s, ask: leader, to: transfer-leadership, about: follower }";
+  // The old leader steps down when it votes, one message before the new one wins.
+  expect(metricsOf("program: raft, nodes: 3", faults, "time-to-leader")).toEqual([1]);
 });

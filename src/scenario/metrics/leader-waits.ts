@@ -1,0 +1,100 @@
+/** Finds the time spans in which a system waited for a new leader, from the roles of its replicas and the faults on their links. */
+import { isCandidateRole, isLeadingRole } from "../../base/index.ts";
+import { hasLink, type Cluster, type LinkSet, type NodeId, type Note } from "../../cluster/index.ts";
+import { cachedLinks, isBlocking } from "./fault-periods.ts";
+
+export interface LeaderWait {
+  readonly sinceUs: number;
+  /** The `elected` note that ends it; undefined if it has not ended. */
+  readonly election?: Note;
+  /** False if the leader stepped down although no fault has begun since the previous election. */
+  readonly followsFault: boolean;
+}
+
+/**
+ * Returns the waits of one system in time order. A wait begins at the start of the run, or when the latest leader crashes, is paused,
+ * steps down, or loses contact with a majority. It does not count if that leader takes over again without an election.
+ *
+ * @param notes - The notes from the start of the run.
+ * @param monitors - The nodes of other systems that can replace its leader.
+ */
+export function findLeaderWaits(
+  cluster: Cluster,
+  notes: readonly Note[],
+  replicas: ReadonlySet<NodeId>,
+  monitors: readonly NodeId[],
+): LeaderWait[] {
+  const linksOf = cachedLinks(cluster);
+  const terms = new Map<NodeId, number>();
+  const [candidates, stopped] = [new Set<NodeId>(), new Set<NodeId>()];
+  const cuts = new Map<number, { readonly fromUs: number; readonly links: LinkSet }>();
+  const cutsBetween = (one: NodeId, other: NodeId) =>
+    Array.from(cuts.values()).filter(({ links }) => hasLink(links, one, other) || hasLink(links, other, one));
+
+  const waits: LeaderWait[] = [];
+  /** The latest leader, if it is up. */
+  let leader: NodeId | undefined;
+  let sinceUs: number | undefined = 0;
+  let [isContested, followsFault, electedUs] = [false, true, 0];
+  const onElected = (election: Note): void => {
+    // A minority or a monitor can also replace a leader that it cannot reach.
+    const cutUs = (leader === undefined ? [] : [election.node, ...monitors].filter((node) => node !== leader))
+      .flatMap((node) => cutsBetween(leader!, node))
+      .reduce((us, { fromUs }) => Math.max(us, fromUs, electedUs), -1);
+    if (sinceUs !== undefined || cutUs >= 0)
+      waits.push({ sinceUs: sinceUs ?? cutUs, election, followsFault });
+    [sinceUs, isContested, followsFault, electedUs] = [undefined, false, false, election.timeUs];
+  };
+  const update = (timeUs: number): void => {
+    const latest = Array.from(terms).reduce((a, b) => (b[1] > a[1] ? b : a), [-1, -Infinity])[0];
+    const hadLeader = leader !== undefined;
+    leader = latest < 0 || stopped.has(latest) ? undefined : latest;
+    if (leader === undefined) {
+      // A leader without a majority may still have been serving, unless an election was already in progress.
+      sinceUs = hadLeader && !isContested ? timeUs : (sinceUs ?? timeUs);
+      return;
+    }
+    const reached = Array.from(replicas).filter(
+      (node) => node === leader || (!stopped.has(node) && cutsBetween(leader!, node).length === 0),
+    );
+    if (2 * reached.length <= replicas.size) sinceUs ??= timeUs;
+    else if (!reached.some((node) => candidates.has(node))) sinceUs = undefined;
+    isContested = sinceUs !== undefined && (isContested || candidates.size > 0);
+  };
+
+  let isChanged = false;
+  for (const [index, note] of notes.entries()) {
+    const { kind, node, text, value, timeUs, fault } = note;
+    if (fault !== undefined && fault.missed === undefined) {
+      followsFault = true;
+      const links = isBlocking(fault.fault) ? linksOf(note) : undefined;
+      if (links !== undefined) cuts.set(value, { fromUs: timeUs, links });
+      isChanged ||= links !== undefined;
+    } else if (kind === "fault-end") isChanged = cuts.delete(value) || isChanged;
+    else if (kind === "elected" && replicas.has(node)) onElected(note);
+    else if ((kind === "role" || kind === "status") && replicas.has(node)) {
+      isChanged = true;
+      if (kind === "role" || text === "down") {
+        terms.delete(node);
+        candidates.delete(node);
+      }
+      if (kind === "status" && text === "up") stopped.delete(node);
+      else if (kind === "status") stopped.add(node);
+      else if (isLeadingRole(text)) terms.set(node, value);
+      else if (isCandidateRole(text)) candidates.add(node);
+    }
+    // The order of the notes of one instant depends on the program.
+    if (isChanged && notes[index + 1]?.timeUs !== timeUs) {
+      update(timeUs);
+      isChanged = false;
+    }
+  }
+  // A leader whose followers have crashed, or that was elected without a majority, is not being replaced.
+  const isCutOff =
+    sinceUs! > electedUs &&
+    leader !== undefined &&
+    Array.from(replicas).some((node) => cutsBetween(leader!, node).length > 0);
+  return sinceUs !== undefined && (leader === undefined || isContested || isCutOff)
+    ? [...waits, { sinceUs, followsFault: true }]
+    : waits;
+}
