@@ -45,10 +45,10 @@ export function saveAccounting(state: QueueState, durable: Durable): QueueAccoun
   const pending = new Set(
     held.filter((one) => one.where !== "done" && one.wasRemoved !== true).map(({ id }) => id),
   );
-  // A crash also undoes a burial that is not on disk yet, so its message has no outcome.
-  const buried = new Set(dead.map(nameOf));
+  // A dead letter that is not on disk yet returns to the queue, so it has no outcome.
+  const deadLettered = new Set(dead.map(nameOf));
   const removed = new Set(
-    onDisk.filter((one) => !pending.has(one.id) && !buried.has(nameOf(one))).map(({ id }) => id),
+    onDisk.filter((one) => !pending.has(one.id) && !deadLettered.has(nameOf(one))).map(({ id }) => id),
   );
   const restored = options.acknowledges === "before" ? onDisk.filter(({ id }) => pending.has(id)) : onDisk;
   return {

@@ -14,7 +14,7 @@ export function onReply(state: StreamState, reply: ClientReply, ctx: Context): v
     onHeartbeat(state, group, place, reply.value as number, ctx);
     return;
   }
-  if (group.unconfirmed.delete(reply.id)) {
+  if (group.options.commit === "before" && group.unconfirmed.delete(reply.id)) {
     if (reply.outcome === "ok") {
       group.processed++;
       group.finished++;

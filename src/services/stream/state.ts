@@ -45,6 +45,10 @@ export function createStream(
       newest.set(session, Math.max(id, newest.get(session) ?? 0));
     }
   }
+  // Expired messages stay expired, even if the crash has shortened their log.
+  logs.forEach((log, partition) => {
+    log.first = Math.max(log.first, Math.min(log.messages.length, accounting?.[0]?.firsts[partition] ?? 0));
+  });
   const restored = logs.reduce((sum, { messages }) => sum + messages.length, 0);
   return {
     options,
@@ -87,7 +91,7 @@ export function createStream(
 type GroupAccounting = Pick<
   ConsumerGroup,
   "committed" | "reached" | "settled" | "settledAhead" | "lost" | "unconfirmed"
->;
+> & { readonly firsts: readonly number[] };
 
 export interface StreamAccounting {
   readonly groups: readonly GroupAccounting[];
@@ -99,6 +103,7 @@ export function saveAccounting(state: StreamState, durable: Durable, ctx: Contex
   const firsts = retainedOffsets(state, ctx.monotonicTime());
   const groups = state.groups.map((group) => ({
     ...abandonAll(group),
+    firsts,
     committed: group.committed,
     reached: group.reached,
     settled: group.settled.map((offset, partition) =>
@@ -111,9 +116,8 @@ export function saveAccounting(state: StreamState, durable: Durable, ctx: Contex
   return { groups, onDisk: createStream(state.options, ctx, durable, groups) };
 }
 
-/** Returns the accounting of a group after a crash has given up its at-most-once deliveries. Does not modify the group. */
+/** Returns the accounting of a group after a crash has given up its deliveries. Does not modify the group. */
 function abandonAll(group: ConsumerGroup): Pick<GroupAccounting, "settledAhead" | "unconfirmed"> {
-  if (group.options.commit === "after") return { settledAhead: group.settledAhead, unconfirmed: new Map() };
   const settledAhead = new Map(
     Array.from(group.settledAhead, ([partition, offsets]) => [partition, new Set(offsets)]),
   );
@@ -156,6 +160,13 @@ export function countFrom(
   firsts: readonly number[],
 ): number {
   return firsts.reduce((left, first, partition) => left - Math.max(first, offsets[partition]!), appended);
+}
+
+/** Counts the deliveries without a response whose message the group will not get again. */
+export function countUnconfirmed({ options, unconfirmed }: ConsumerGroup, firsts: readonly number[]): number {
+  if (options.commit === "before") return unconfirmed.size;
+  return Array.from(unconfirmed.values()).filter(({ partition, offset }) => offset < firsts[partition]!)
+    .length;
 }
 
 /** Counts the messages lost to a group, including expired ones that it has yet to skip. */

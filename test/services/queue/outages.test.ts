@@ -247,3 +247,38 @@ run: { until: 60s }`,
     expect(mode === "before" ? [0] : [0, 1]).toContain(excess);
   });
 });
+
+it("counts a message as dropped if a crash undoes its dead-lettering and it then expires", () => {
+  const body = `services: { q: { program: queue, calls: w, ttl: 1s, lease: 100ms, deliveries: 1 }, w: { work: 5s } }
+${ONE_MESSAGE}
+faults: [{ at: 1200ms, crash: q, for: 2s }]
+run: { until: 10s }`;
+  expect(metricsOf(body, ["messages dropped"])).toEqual([1]);
+});
+
+it.each([
+  [
+    "durable: true, retention: 1s",
+    "",
+    "{ at: 942ms, crash: q, for: 10ms }, { at: 1099ms, crash: q, for: 300ms }",
+  ],
+  ["durable: true, retention: 1s", "", "{ at: 600ms, crash: q, for: 2s }"],
+  [
+    "retention: { messages: 10 }",
+    ", commit: before",
+    "{ at: 353ms, disk-stall: q, for: 1500ms }, { at: 886ms, crash: q, for: 300ms }",
+  ],
+])(
+  "does not count delivered messages as lost to the retention of a stream: %s%s, %s",
+  (options, commit, faults) => {
+    const [lost, updates] = metricsOf(
+      `services: { q: { program: stream, partitions: 3, ${options}, groups: { g: { calls: w, inFlight: 4${commit} } } }, w: { work: 50ms, calls: db }, ${DB} }
+clients: { p: { calls: q, rate: 200/s, keys: 5, arrivals: constant, until: 502ms, mix: { write: 1 } } }
+faults: [${faults}]
+run: { until: 90s }`,
+      ["messages lost", "updates lost"],
+    );
+    expect(updates).toBeGreaterThan(0);
+    expect(lost).toBe(updates);
+  },
+);
