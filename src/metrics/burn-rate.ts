@@ -83,11 +83,31 @@ export type PriorRate = (answers: Answers, at: number) => number;
 const OUTAGE_FAILURES = 4;
 const HEALTHY_FAILURE_RATE = 0.1;
 
+/** The throughput of a closed loop has dropped when this many fewer requests have completed than `MIN_THROUGHPUT` of its rate requires. */
+const MISSING_REQUESTS = 10;
+const MIN_THROUGHPUT = 2 / 3;
+
 /**
- * Returns the request rate of a client group before the run: its configured rate after any warm-up, or else the rate measured up to
- * its first outage or load change. It depends only on the group's own requests, so a fault that fails none of them cannot change it.
+ * Returns the request rate of a client group before the run. A group that starts late and stops again is a surge, so its rate is at
+ * most that of the steady clients of the same system.
+ *
+ * @param all - The clients of all groups.
  */
-export function priorRateOf(group: readonly ClientLoadPlan[]): PriorRate {
+export function priorRateOf(group: readonly ClientLoadPlan[], all: readonly ClientLoadPlan[]): PriorRate {
+  const own = normalRateOf(group);
+  const { calls, fromUs = 0, untilUs } = group[0] ?? {};
+  if (fromUs === 0 || untilUs === undefined) return own;
+  const steadyPerUs = all
+    .filter((one) => one.calls === calls && one.fromUs === 0)
+    .reduce((sum, { rate }) => sum + (rate === undefined ? 0 : normalRate(rate, 0, Infinity)), 0);
+  return steadyPerUs === 0 ? own : (answers, at) => Math.min(steadyPerUs, own(answers, at));
+}
+
+/**
+ * Returns the configured rate of a group after any warm-up, or else the rate measured up to its first outage, drop in throughput or
+ * load change. It depends only on the group's own requests, and not on the times of faults.
+ */
+function normalRateOf(group: readonly ClientLoadPlan[]): PriorRate {
   const fromUs = group[0]?.fromUs ?? 0;
   const isConfigured = group.every(({ rate }) => rate !== undefined);
   const changeUs = group
@@ -96,16 +116,19 @@ export function priorRateOf(group: readonly ClientLoadPlan[]): PriorRate {
   const configured = (outageUs: number): number =>
     group.reduce((sum, { rate }) => sum + normalRate(rate!, fromUs, outageUs), 0);
   let perUs = isConfigured ? configured(Infinity) : undefined;
-  let [row, excess, firstUs, healthyUs] = [0, 0, Infinity, fromUs];
+  let [row, excess, missing, firstUs, healthyUs] = [0, 0, 0, Infinity, fromUs];
   return ({ timesUs, good, bad }, at) => {
-    for (; row <= at && excess < OUTAGE_FAILURES; row++) {
+    for (; row <= at && excess < OUTAGE_FAILURES && missing < MISSING_REQUESTS; row++) {
       const timeUs = timesUs[row]!;
       const [succeeded, failed] = [good[row]! - (good[row - 1] ?? 0), bad[row]! - (bad[row - 1] ?? 0)];
       if (succeeded + failed > 0) firstUs = Math.min(firstUs, timeUs);
       // Failures during a cold start, such as before the first election, are not an outage.
-      if (timeUs >= firstUs + MIN_BASELINE_US)
+      if (timeUs >= firstUs + MIN_BASELINE_US) {
+        const expected = isConfigured ? 0 : (perUs ?? 0) * (timeUs - timesUs[row - 1]!);
         excess = Math.max(0, excess + failed - HEALTHY_FAILURE_RATE * (succeeded + failed));
-      if (excess === 0 && succeeded > 0) {
+        missing = Math.max(0, missing + MIN_THROUGHPUT * expected - succeeded - failed);
+      }
+      if (excess === 0 && missing === 0 && succeeded > 0) {
         healthyUs = timeUs;
         if (!isConfigured && timeUs <= changeUs) perUs = (good[row]! + bad[row]!) / (timeUs - fromUs);
       }

@@ -6,6 +6,8 @@ export const MIN_BASELINE_US = 2_000_000;
 
 /** The configured load of one client. Times are in µs. */
 export interface ClientLoadPlan {
+  /** The system that it calls, if the run has several. */
+  readonly calls?: string | undefined;
   readonly fromUs: number;
   readonly untilUs: number | undefined;
   /** Undefined if the configuration does not determine the request rate, as in a closed loop. */

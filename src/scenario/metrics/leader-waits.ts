@@ -91,7 +91,7 @@ export function findLeaderWaits(
   }
   // A leader whose followers have crashed, or that was elected without a majority, is not being replaced.
   const isCutOff =
-    sinceUs! > electedUs &&
+    sinceUs > electedUs &&
     leader !== undefined &&
     Array.from(replicas).some((node) => cutsBetween(leader!, node).length > 0);
   return sinceUs !== undefined && (leader === undefined || isContested || isCutOff)

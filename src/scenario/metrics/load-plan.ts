@@ -29,5 +29,10 @@ export function loadPlansOf(cluster: Cluster): readonly ClientLoadPlan[] {
 function loadPlanOf(node: Node): ClientLoadPlan {
   const { fromUs = 0, untilUs, rate, mix } = loadOf(node) ?? {};
   // An update, or a step of a workload with its own sequence, may consist of several requests.
-  return { fromUs, untilUs, rate: mix === undefined || (mix["update"] ?? 0) > 0 ? undefined : rate };
+  return {
+    calls: node.spec.calls,
+    fromUs,
+    untilUs,
+    rate: mix === undefined || (mix["update"] ?? 0) > 0 ? undefined : rate,
+  };
 }

@@ -233,7 +233,10 @@ function priorRateAt(cluster: Cluster, group: Group, atUs: number): number {
 
 function priorRateIn(cluster: Cluster, { nodes }: Group): PriorRate {
   const plans = loadPlansOf(cluster);
-  return priorRateOf(nodes.map(({ id }) => plans[id]!));
+  return priorRateOf(
+    nodes.map(({ id }) => plans[id]!),
+    plans,
+  );
 }
 
 /** Returns the completions of a client group over time; none if the run took no samples. */

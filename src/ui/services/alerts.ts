@@ -36,10 +36,11 @@ export class Alerts {
       loads: readonly ClientLoadPlan[];
     }[],
   ) {
+    const all = clients.flatMap(({ loads }) => loads);
     this.#groups = clients.map(({ series, nodes, objective, loads }) => {
       const answers = new AnswerSeries();
       for (const node of nodes) this.#answersByNode.set(node, answers);
-      return { series, answers, watch: new BurnWatch(answers, objective, priorRateOf(loads)) };
+      return { series, answers, watch: new BurnWatch(answers, objective, priorRateOf(loads, all)) };
     });
   }
 

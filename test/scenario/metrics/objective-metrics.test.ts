@@ -261,3 +261,33 @@ it("names the crash of a flapping service that the time counts from", () => {
     /^counted from the fault at 2[5-7]0 s, not from an earlier fault or load change/,
   );
 });
+
+it.each(["slow-node: s, factor: 20, for: 15s", "pause: s, for: 15s"])(
+  "measures a closed loop only up to %s",
+  (fault) => {
+    const clients = "p: { calls: s, nodes: 1, think: 15ms, policy: { timeout: 20s } }";
+    const { metricNotes } = runOf(
+      "s: { work: 5ms }",
+      clients,
+      `faults: [{ at: 5s, ${fault} }]\nmetrics: [error-budget]`,
+      "30s",
+    ).result();
+    expect(Number(/assumes ([\d.]+)/.exec(metricNotes!["error-budget"]!)![1])).toBeCloseTo(50, -0.3);
+  },
+);
+
+it("does not take failures during a cold start for the first outage", () => {
+  const clients = "p: { calls: s, rate: [[0s, 20/s], [3s, 50/s]], policy: { timeout: 50ms } }";
+  const rest = "faults: [{ at: 0s, pause: s, for: 1s }]\nmetrics: [error-budget]";
+  expect(runOf("s: { work: 1ms }", clients, rest, "10s").result().metricNotes?.["error-budget"]).toMatch(
+    /^assumes 50\/s/,
+  );
+});
+
+it("detects a surge that is a client group of its own", () => {
+  const steady = "c: { calls: s, rate: 2/s, arrivals: constant, policy: {} }";
+  const crowd = "d: { calls: s, rate: 38/s, arrivals: constant, from: 50s, until: 80s, policy: {} }";
+  const { metrics } = resultOf(open(alertScenario(`${steady}, ${crowd}`, "", "150s")));
+  // As for a `load` fault: 1.44% of 7,200 requests must fail, and about 29 of the crowd's are rejected per second.
+  expect(metrics["time-to-detect 1h"]).toBeCloseTo(3800, -2.8);
+});

@@ -33,7 +33,7 @@ test("alerts from samples that come in portions are those of the whole run, and 
   }
   const bad = Array.from(slow, (_, row) => 2 * failed(row));
   const good = bad.map((count, row) => row * 200 - count);
-  const whole = firingsOf({ timesUs: Array.from(slow), good, bad }, 0.999, priorRateOf([CLOSED_LOOP]));
+  const whole = firingsOf({ timesUs: Array.from(slow), good, bad }, 0.999, priorRateOf([CLOSED_LOOP], []));
   expect(load.alerts.firings).toEqual(whole);
   expect(whole.map(({ alert }) => alert.name)).toEqual(["1h", "6h", "3d", "1h", "6h"]);
   expect(loadStory(load, data, "shop", load.timeAt(100)).map(({ text }) => text)).toContain(
