@@ -40,8 +40,8 @@ it("keeps the exact time of an outage in a system with random failures", () => {
 
 it("keeps the exact time of an outage that only failures show", () => {
   const system =
-    "services: { s: { work: 5ms, slots: 20, calls: [{ to: t, policy: { timeout: 50ms, breaker: { openFor: 5s } } }] }, t: { work: 1ms } }\nnetwork: { loss: 0.2% }";
-  // The breaker opens after about 1 s, when half of its window has failed, and stays open for 5 s.
+    "services: { s: { work: 5ms, slots: 20, calls: [{ to: t, policy: { timeout: 50ms, breaker: { opens: 10, openFor: 5s } } }] }, t: { work: 1ms } }\nnetwork: { loss: 0.2% }";
+  // The breaker opens after about 250 ms, and stays open for 5 s.
   expect(titleOf(system, "{ at: 20s, pause: t1, for: 3s }", 1, 70)).toMatch(
     /^Recovered after [23](\.\d)? s$/,
   );
