@@ -6,6 +6,8 @@ export interface ProgramFacts<O = unknown> {
   readonly notes?: readonly string[];
   /** Every request that `onAsk` knows; none when left out. */
   readonly requests?: readonly string[];
+  /** The request that asks a node to become the leader, which the other nodes may refuse. */
+  readonly takeoverRequest?: string;
   /** For each request that stays in force, the request that undoes it. A crash of the node also does. Other requests act once. */
   readonly undoRequests?: Readonly<Record<string, string>>;
   /** How many nodes a command's `about` can name; none when left out. With `many`, `onAsk` is called once for each. */

@@ -51,12 +51,13 @@ export const primaryBackup: Program<PrimaryBackupState, AnyMessage, PrimaryBacku
   },
   onAsk(state, _request, _about, ctx) {
     if (state.role === "primary") return `${ctx.nameOf(ctx.self)} is already the primary`;
-    state.promotion = { hasHeardPrimary: false };
+    state.isPromoted = true;
     startTakeover(state, ctx);
     flush(state.log, ctx);
     return undefined;
   },
   requests: [PROMOTE],
+  takeoverRequest: PROMOTE,
   countdowns: skipCountdowns,
   describe,
   describeMessage,

@@ -40,7 +40,7 @@ export function lead(state: PrimaryBackupState, ctx: Context): void {
   state.role = "primary";
   state.primary = state.self;
   state.promises = [];
-  delete state.promotion;
+  delete state.isPromoted;
   state.round = 0;
   const next = lastIndex(state.log) + 1;
   for (const peer of ctx.peers) state.progress[peer] = createProgress(next, ctx.intervalStart());
@@ -66,7 +66,7 @@ export function becomeBackup(state: PrimaryBackupState, primary: NodeId, ctx: Co
   state.role = "backup";
   state.primary = primary;
   state.promises = [];
-  delete state.promotion;
+  delete state.isPromoted;
   if (hasChanged) noteRole(state, ctx);
   ctx.cancelTimer("failover");
   armFailover(state, ctx);

@@ -40,8 +40,8 @@ export interface PrimaryBackupState {
 
   /** The epoch that this candidate would lead, and who has promised so far. */
   asking: number;
-  /** Given for a candidate that an operator has promoted: whether it has heard from the primary during this attempt. */
-  promotion?: { readonly hasHeardPrimary: boolean };
+  /** True for a candidate that an operator has promoted. It keeps trying until it leads or learns of a later epoch. */
+  isPromoted?: true;
   promises: NodeId[];
   /** By node; empty unless this node is primary. */
   progress: Progress[];

@@ -88,15 +88,12 @@ export function onEpochDurable(state: PrimaryBackupState, sync: number, ctx: Con
 }
 
 /**
- * Nobody was heard for too long; or the promises did not come, and where an operator decides, that was all. But the
- * primary of the latest epoch that it knows, back after a crash, goes on asking until it hears another one.
+ * Handles a silent primary, or a takeover without enough promises. With manual failover, only a promoted backup or a restarted
+ * primary tries again.
  */
 export function onFailoverTimeout(state: PrimaryBackupState, ctx: Context): void {
   const wasPrimary = ownerOf(state.epoch, state.replicas) === state.self;
-  // Its log may have caught up since it was refused.
-  const retries = state.promotion?.hasHeardPrimary === true;
-  if (retries) state.promotion = { hasHeardPrimary: false };
-  if (state.role === "candidate" && state.options.failover === "manual" && !wasPrimary && !retries)
+  if (state.role === "candidate" && state.options.failover === "manual" && !wasPrimary && !state.isPromoted)
     becomeBackup(state, NOBODY, ctx);
   else startTakeover(state, ctx);
 }
