@@ -23,7 +23,7 @@ import {
 import { DELIVERY_CHECKS } from "./delivery-checks.ts";
 import { countUndelivered, deliveriesOf, isUpdate } from "./delivery.ts";
 import { discarded } from "./metrics/discarded.ts";
-import { failedElections } from "./metrics/election-metrics.ts";
+import { failedElections, failedTakeovers } from "./metrics/election-metrics.ts";
 import type { ExtraRunOptions } from "./metrics/extra-run.ts";
 import { hasSizedUpdates, lostUpdates } from "./metrics/lost-updates.ts";
 import { knownMetric } from "./metrics/metric-names.ts";
@@ -207,6 +207,7 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
     claims,
     requests,
     isIdle,
+    failedTakeovers: done ? failedTakeovers(view) : [],
     failedElections: done ? failedElections(view) : [],
     splitSessions: findSplitSessions(scenario, view, checks),
     mismatches: countMismatches(view),

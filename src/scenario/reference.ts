@@ -170,7 +170,7 @@ function checksPart(): string[] {
     "the violation of a variant that a claim's `with` creates.",
     "",
     "`lightcone run`, `lightcone claims` and the web app lead with the run's main result (`summary` in JSON). It is the first of these",
-    "that applies: a violated check, lost updates, no recovery, an early stop, fewer than half of the requests succeeding, elections that never produced a leader, a backlog that is still growing,",
+    "that applies: a violated check, lost updates, no recovery, an early stop, fewer than half of the requests succeeding, elections that never produced a leader, a promotion that did not complete, a backlog that is still growing,",
     "discarded messages, undelivered updates, a large backlog that remains (more than 50 items and more than one second of work, throughout the last second;",
     "it follows a low availability, and is omitted after undelivered updates or a failed or inconclusive recovery; a smaller one counts if its oldest message has waited for more than a second and a tenth of the run), unconfirmed deliveries (they also follow a low availability), overlapping operations of a scripted client (they run in separate sessions, which matters to session tokens and session guarantees), an undecided check. Otherwise it is the check that passed (of several consistency models, one that no other implies) or, for `concept: overload` and for services without `checks`, the recovery,",
     "an availability below 99%, updates that were applied more than once, or the availability. If clients only read, the recovery verdict precedes a check that passed. Repeated updates precede a recovery under a lasting fault. Counts of messages and updates are not added up over",

@@ -44,6 +44,8 @@ interface RunFacts {
   readonly isIdle?: boolean;
   /** The number of elections in each system that never had a leader. */
   readonly failedElections?: readonly (readonly [count: number, system: string | undefined])[];
+  /** The nodes that an admin command promoted, but that never took over. */
+  readonly failedTakeovers?: readonly string[];
   /** Scripted clients whose operations overlapped, and therefore ran in several sessions. */
   readonly splitSessions?: readonly string[];
   readonly recovery?: Recovery | undefined;
@@ -116,6 +118,7 @@ export function summarizeRun(facts: RunFacts): Summary {
     facts.isIdle === true ? IDLE : undefined,
     recovery?.status === "ok" ? undefined : having("failed", requests),
     concludeElections(facts),
+    concludeTakeovers(facts),
     facts.growingBacklog === undefined
       ? undefined
       : {
@@ -262,6 +265,15 @@ function concludeElections({ failedElections = [] }: RunFacts): Conclusion | und
     status: "failed",
     title: "No leader was elected",
     detail: `${formatList(counts, ", ", "system")} had no winner by the end of the run`,
+  };
+}
+
+function concludeTakeovers({ failedTakeovers = [] }: RunFacts): Conclusion | undefined {
+  if (failedTakeovers.length === 0) return undefined;
+  return {
+    status: "degraded",
+    title: "Promotion did not complete",
+    detail: `${formatList(failedTakeovers)} had not taken over by the end of the run. With fencing, a majority must be reachable and have no entry that the node lacks`,
   };
 }
 

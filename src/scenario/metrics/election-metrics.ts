@@ -1,4 +1,4 @@
-import { formatInstant, isCandidateRole, isLeadingRole } from "../../base/index.ts";
+import { formatInstant, formatTime, isCandidateRole, isLeadingRole } from "../../base/index.ts";
 import type { Node, NodeId, Note } from "../../cluster/index.ts";
 import { callsOf } from "../stores.ts";
 import { findLeaderWaits, type LeaderWait } from "./leader-waits.ts";
@@ -10,7 +10,7 @@ export const electionMetrics: readonly Metric[] = [
   timeToLeader(
     "time-to-leader",
     "Time until an election was won, from the start or from the last loss of a leader. A leader is lost when it crashes, is paused or " +
-      "is cut off, unless it takes over again without an election, and when it first steps down after a fault. None while nobody has " +
+      "is cut off, unless it takes over again without an election, and when it first steps down or is replaced after a fault. If that fault only slows it down or drops some of its messages, the time counts from the fault and is an upper bound. None while nobody has " +
       "been elected since, or if no leader was ever awaited. With several systems, the longest such time.",
     (_, election) => election.timeUs,
   ),
@@ -106,6 +106,24 @@ export function failedElections(view: RunView): (readonly [count: number, system
   );
 }
 
+/** Returns the names of the nodes that an admin command asked to take over, and that have not been elected since. */
+export function failedTakeovers({ cluster, notes }: RunView): string[] {
+  const electedUs = new Map(
+    notes.flatMap(({ kind, node, timeUs }) => (kind === "elected" ? [[node, timeUs] as const] : [])),
+  );
+  const asked = new Set<NodeId>();
+  for (const { fault: note, timeUs } of notes) {
+    if (note?.fault.do !== "ask") continue;
+    for (const [id] of note.commands ?? [])
+      if (
+        cluster.nodes[id]!.program.takeoverRequest === note.fault.request &&
+        (electedUs.get(id) ?? -1) < timeUs
+      )
+        asked.add(id);
+  }
+  return Array.from(asked, (id) => cluster.nameOf(id));
+}
+
 /** A view of the replicas of one system. */
 type SystemView = RunView & { readonly replicas: ReadonlySet<NodeId> };
 
@@ -149,17 +167,23 @@ function timeToLeader(
   endUs: (view: SystemView, election: Note) => number | undefined,
   appliesTo: (view: RunView, node: Node) => boolean = () => true,
 ): Metric {
-  const waitsOf = (view: RunView): { us: number; sinceUs: number; isOver: boolean }[] =>
+  const waitsOf = (view: RunView): { us: number; minUs: number; sinceUs: number; isOver: boolean }[] =>
     systemViews(
       view,
       (node) => node.program.notes?.includes("elected") === true && appliesTo(view, node),
     ).flatMap((system) => {
       const wait = lastWait(system);
       if (wait === undefined) return [];
-      const sinceUs = Math.max(wait.sinceUs, view.fromUs);
+      const [sinceUs, lostUs] = [wait.impairedUs ?? wait.sinceUs, wait.sinceUs].map((us) =>
+        Math.max(us, view.fromUs),
+      ) as [number, number];
       const us = wait.election && endUs(system, wait.election);
-      return { us: (us ?? view.untilUs) - sinceUs, sinceUs, isOver: us !== undefined };
+      const toUs = us ?? view.untilUs;
+      return { us: toUs - sinceUs, minUs: toUs - lostUs, sinceUs, isOver: us !== undefined };
     });
+  const minUsOf = (view: RunView): number | undefined =>
+    max(waitsOf(view).map(({ minUs }) => minUs)) ?? undefined;
+  const censored = rightCensored(minUsOf);
   return {
     name,
     unit: "ms",
@@ -171,24 +195,31 @@ function timeToLeader(
       return waits.every(({ isOver }) => isOver) ? max(waits.map(({ us }) => us / 1000)) : null;
     },
     note(view) {
-      const { sinceUs } = waitsOf(view).toSorted((a, b) => b.us - a.us)[0] ?? {};
+      const { sinceUs, us, minUs } = waitsOf(view).toSorted((a, b) => b.us - a.us)[0] ?? {};
       if (sinceUs === undefined) return "";
+      if (minUs !== us)
+        return `counted from the fault at ${formatInstant(sinceUs)}; the old leader may have served until the last ${formatTime(minUs!)}`;
       if (sinceUs > view.fromUs) return `counted from the loss of a leader at ${formatInstant(sinceUs)}`;
       return view.notes.some(({ fault }) => fault !== undefined)
         ? "counted from the start, because no leader was lost later"
         : "";
     },
-    ...rightCensored((view) => max(waitsOf(view).map(({ us }) => us)) ?? undefined),
+    bounds(value, view) {
+      if (value === null) return censored.bounds(value, view);
+      const low = minUsOf(view)! / 1000;
+      return low < value
+        ? { low, high: value, reason: "but the old leader may have served for a part of that time" }
+        : undefined;
+    },
+    whyNone: (view) => censored.whyNone(view) ?? "the run records no wait for a leader",
   };
 }
 
 /** Returns the last wait in a time span that follows a fault or is in progress at its start. */
 function lastWait(view: SystemView): LeaderWait | undefined {
   const { cluster, whole = view, replicas, fromUs, untilUs } = view;
-  const [first] = replicas;
-  const monitors = hearersOf(view, cluster.nodes[first!]!).flatMap(({ id }) => (replicas.has(id) ? [] : id));
   const notes = whole === view ? view.notes : whole.notes.filter(({ timeUs }) => timeUs < untilUs);
-  return findLeaderWaits(cluster, notes, replicas, monitors).findLast(
+  return findLeaderWaits(cluster, notes, replicas).findLast(
     ({ sinceUs, election, followsFault }) =>
       (election?.timeUs ?? Infinity) >= fromUs && (followsFault || sinceUs <= fromUs),
   );

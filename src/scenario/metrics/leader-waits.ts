@@ -1,32 +1,54 @@
 /** Finds the time spans in which a system waited for a new leader, from the roles of its replicas and the faults on their links. */
 import { isCandidateRole, isLeadingRole } from "../../base/index.ts";
-import { hasLink, type Cluster, type LinkSet, type NodeId, type Note } from "../../cluster/index.ts";
+import {
+  hasLink,
+  type Cluster,
+  type Fault,
+  type LinkSet,
+  type NodeId,
+  type Note,
+} from "../../cluster/index.ts";
 import { cachedLinks, isBlocking } from "./fault-periods.ts";
 
 export interface LeaderWait {
   readonly sinceUs: number;
+  /** Given if a fault had impaired the leader before `sinceUs` without disabling it: the start of that fault, µs. */
+  readonly impairedUs?: number | undefined;
   /** The `elected` note that ends it; undefined if it has not ended. */
   readonly election?: Note;
   /** False if the leader stepped down although no fault has begun since the previous election. */
   readonly followsFault: boolean;
 }
 
+/** The faults under which a leader keeps running, but may be too slow or too hard to reach to keep its role. */
+const IMPAIRING: ReadonlySet<Fault["do"]> = new Set([
+  "slow",
+  "slow-node",
+  "lossy",
+  "reorder",
+  "cut",
+  "partition",
+  "isolate",
+  "disk-slow",
+  "disk-stall",
+]);
+
 /**
  * Returns the waits of one system in time order. A wait begins at the start of the run, or when the latest leader crashes, is paused,
- * steps down, or loses contact with a majority. It does not count if that leader takes over again without an election.
+ * steps down or loses contact with a majority, or else when its successor becomes a candidate. It does not count if that leader takes over again without an election.
  *
  * @param notes - The notes from the start of the run.
- * @param monitors - The nodes of other systems that can replace its leader.
  */
 export function findLeaderWaits(
   cluster: Cluster,
   notes: readonly Note[],
   replicas: ReadonlySet<NodeId>,
-  monitors: readonly NodeId[],
 ): LeaderWait[] {
   const linksOf = cachedLinks(cluster);
   const terms = new Map<NodeId, number>();
-  const [candidates, stopped] = [new Set<NodeId>(), new Set<NodeId>()];
+  /** Since when each node has been a candidate, µs. */
+  const candidates = new Map<NodeId, number>();
+  const stopped = new Set<NodeId>();
   const cuts = new Map<number, { readonly fromUs: number; readonly links: LinkSet }>();
   const cutsBetween = (one: NodeId, other: NodeId) =>
     Array.from(cuts.values()).filter(({ links }) => hasLink(links, one, other) || hasLink(links, other, one));
@@ -36,13 +58,20 @@ export function findLeaderWaits(
   let leader: NodeId | undefined;
   let sinceUs: number | undefined = 0;
   let [isContested, followsFault, electedUs] = [false, true, 0];
+  /** The latest fault, if it impairs the leader. */
+  let impairment: Note | undefined;
+  /** When each leader had become a candidate, µs. Programs record `elected` before or after the new role. */
+  const candidacies = new Map<NodeId, number | undefined>();
   const onElected = (election: Note): void => {
-    // A minority or a monitor can also replace a leader that it cannot reach.
-    const cutUs = (leader === undefined ? [] : [election.node, ...monitors].filter((node) => node !== leader))
-      .flatMap((node) => cutsBetween(leader!, node))
-      .reduce((us, { fromUs }) => Math.max(us, fromUs, electedUs), -1);
-    if (sinceUs !== undefined || cutUs >= 0)
-      waits.push({ sinceUs: sinceUs ?? cutUs, election, followsFault });
+    const startUs =
+      sinceUs ??
+      candidates.get(election.node) ??
+      candidacies.get(election.node) ??
+      (impairment && election.timeUs);
+    const impairedUs =
+      impairment !== undefined && impairment.timeUs < startUs! ? impairment.timeUs : undefined;
+    if (startUs !== undefined) waits.push({ sinceUs: startUs, impairedUs, election, followsFault });
+    impairment = undefined;
     [sinceUs, isContested, followsFault, electedUs] = [undefined, false, false, election.timeUs];
   };
   const update = (timeUs: number): void => {
@@ -67,21 +96,29 @@ export function findLeaderWaits(
     const { kind, node, text, value, timeUs, fault } = note;
     if (fault !== undefined && fault.missed === undefined) {
       followsFault = true;
+      impairment = IMPAIRING.has(fault.fault.do) && fault.nodes.includes(leader!) ? note : undefined;
       const links = isBlocking(fault.fault) ? linksOf(note) : undefined;
       if (links !== undefined) cuts.set(value, { fromUs: timeUs, links });
       isChanged ||= links !== undefined;
-    } else if (kind === "fault-end") isChanged = cuts.delete(value) || isChanged;
-    else if (kind === "elected" && replicas.has(node)) onElected(note);
+    } else if (kind === "fault-end") {
+      // An election in progress outlasts its cause, unless the candidates were cut off from a working leader.
+      if (impairment?.value === value && (cuts.has(value) || candidates.size === 0)) impairment = undefined;
+      isChanged = cuts.delete(value) || isChanged;
+    } else if (kind === "elected" && replicas.has(node)) onElected(note);
     else if ((kind === "role" || kind === "status") && replicas.has(node)) {
       isChanged = true;
+      const standsUs = candidates.get(node);
       if (kind === "role" || text === "down") {
         terms.delete(node);
         candidates.delete(node);
+        candidacies.delete(node);
       }
       if (kind === "status" && text === "up") stopped.delete(node);
       else if (kind === "status") stopped.add(node);
-      else if (isLeadingRole(text)) terms.set(node, value);
-      else if (isCandidateRole(text)) candidates.add(node);
+      else if (isLeadingRole(text)) {
+        terms.set(node, value);
+        candidacies.set(node, standsUs);
+      } else if (isCandidateRole(text)) candidates.set(node, standsUs ?? timeUs);
     }
     // The order of the notes of one instant depends on the program.
     if (isChanged && notes[index + 1]?.timeUs !== timeUs) {

@@ -64,3 +64,44 @@ it("does not count a handover from an earlier pause that caused no election", ()
   // The old leader steps down when it votes, one message before the new one wins.
   expect(metricsOf("program: raft, nodes: 3", faults, "time-to-leader")).toEqual([1]);
 });
+
+describe.each(["raft", "multi-paxos"])("an impaired leader of %s", (program) => {
+  it.each([
+    "slow-node: leader, add: 500ms",
+    "lossy: [leader, followers], probability: 99%",
+    "slow: [leader, followers], add: 3s",
+  ])("is replaced within an election timeout of %s, which only bounds the wait", (fault) => {
+    const { metrics, metricBounds } = resultOf(
+      open(`lightcone: 1
+title: T
+cluster: { program: ${program}, nodes: 5 }
+faults: [{ at: 2s, ${fault} }]
+metrics: [time-to-leader]
+run: { until: 6s }`),
+    );
+    expect(metrics["time-to-leader"]).toBeGreaterThan(100);
+    expect(metrics["time-to-leader"]).toBeLessThan(400);
+    expect(metricBounds?.["time-to-leader"]).toEqual([expect.any(Number), metrics["time-to-leader"]]);
+  });
+});
+
+it.each([
+  [", for: 1s", 2, false],
+  ["", 1, true],
+])(
+  "retries the promotion of an isolated backup, and reports if it never succeeds: %s",
+  (end, leaders, isReported) => {
+    const { metrics, summary } = resultOf(
+      open(`lightcone: 1
+title: T
+cluster: { ${PRIMARY_BACKUP}, options: { failover: manual } }
+faults: [{ at: 1s, isolate: b${end} }, { at: 1500ms, ask: b, to: promote }]
+metrics: [leaders]
+run: { until: 6s }`),
+    );
+    expect([metrics["leaders"], summary.title === "Promotion did not complete"]).toEqual([
+      leaders,
+      isReported,
+    ]);
+  },
+);
