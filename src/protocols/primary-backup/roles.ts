@@ -41,6 +41,7 @@ export function lead(state: PrimaryBackupState, ctx: Context): void {
   state.primary = state.self;
   state.promises = [];
   delete state.isPromoted;
+  delete state.awaitsSuccessor;
   state.round = 0;
   const next = lastIndex(state.log) + 1;
   for (const peer of ctx.peers) state.progress[peer] = createProgress(next, ctx.intervalStart());
@@ -59,6 +60,7 @@ export function becomeBackup(state: PrimaryBackupState, primary: NodeId, ctx: Co
     const next = ownerOf(state.epoch, state.replicas);
     ctx.note("step-down", `gives way to epoch ${state.epoch} of ${ctx.nameOf(next)}`, state.epoch);
     ctx.cancelTimer("heartbeat");
+    if (state.options.fencing) state.awaitsSuccessor = true;
     state.progress = [];
     for (const { client, request } of state.waitingReads) redirect(primary, client, request, ctx);
     state.waitingReads = [];
@@ -67,6 +69,7 @@ export function becomeBackup(state: PrimaryBackupState, primary: NodeId, ctx: Co
   state.primary = primary;
   state.promises = [];
   delete state.isPromoted;
+  if (primary !== NOBODY) delete state.awaitsSuccessor;
   if (hasChanged) noteRole(state, ctx);
   ctx.cancelTimer("failover");
   armFailover(state, ctx);

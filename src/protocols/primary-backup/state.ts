@@ -42,6 +42,8 @@ export interface PrimaryBackupState {
   asking: number;
   /** True for a candidate that an operator has promoted. It keeps trying until it leads or learns of a later epoch. */
   isPromoted?: true;
+  /** True for a primary that has stepped down for a candidate. It takes over again unless it hears from a successor. */
+  awaitsSuccessor?: true;
   promises: NodeId[];
   /** By node; empty unless this node is primary. */
   progress: Progress[];

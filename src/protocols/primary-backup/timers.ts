@@ -11,7 +11,7 @@ export function armFailover(state: PrimaryBackupState, ctx: Context): void {
   const nowUs = ctx.monotonicTime();
   if (hasLongSilence(state, nowUs)) state.observed.hasLongSilence = true;
   state.observed.heardUs = nowUs;
-  if (state.options.failover === "automatic") armTakeover(state, ctx);
+  if (state.options.failover === "automatic" || state.awaitsSuccessor) armTakeover(state, ctx);
 }
 
 /** True if this node has ever gone `failoverTimeout` without hearing from a primary since it first became a backup. */

@@ -85,6 +85,31 @@ describe("failover", () => {
     },
   );
 
+  it.each([["n2"], ["n2", "n3"]].map((nodes) => [nodes]))(
+    "by hand: has a primary after the promotion of %j under load",
+    (nodes) => {
+      const faults: [number, Fault][] = [[SECOND, { do: "ask", nodes, request: "promote", about: [] }]];
+      const load = { clients: 2, rate: "100/s", mix: { write: 1 }, until: "2s" };
+      const setup = {
+        nodes: 5,
+        latency: "1ms..10ms",
+        untilUs: 5 * SECOND,
+        options: { failover: "manual" },
+        workload: load,
+        faults,
+      };
+      for (let seed = 1; seed <= 40; seed++) {
+        const roles = runStore("primary-backup", setup, seed).nodes.map(
+          ({ state }) => (state as PrimaryBackupState).role,
+        );
+        expect(
+          roles.filter((role) => role === "primary"),
+          `seed ${seed}`,
+        ).toHaveLength(1);
+      }
+    },
+  );
+
   it("by hand: a primary that restarts and hears no other leads again, in a new epoch", () => {
     const options = { failover: "manual" };
     const cluster = runStore("primary-backup", {
