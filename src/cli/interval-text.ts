@@ -49,10 +49,13 @@ function meanText(mean: MeanOfRuns, unit: string, all: number): readonly string[
         ];
   const few = [
     formatCoverage(mean.coverage),
-    ...(mean.bounded === undefined
-      ? constant
-      : [`${thousands(mean.bounded)} of ${thousands(all)} runs give only a bound`]),
+    ...(mean.bounded === undefined ? constant : []),
     ...excludedText(mean, all),
+    ...(mean.bounded === undefined
+      ? []
+      : [
+          `${thousands(mean.bounded)} of ${thousands(all)} runs${mean.missing > 0 ? ", with or without a value," : ""} give only a bound`,
+        ]),
     formatCensoring(mean.coverage),
   ]
     .filter((note) => note !== "")

@@ -96,10 +96,10 @@ const MIN_THROUGHPUT = 2 / 3;
 export function priorRateOf(group: readonly ClientLoadPlan[], all: readonly ClientLoadPlan[]): PriorRate {
   const own = normalRateOf(group);
   const { calls, fromUs = 0, untilUs } = group[0] ?? {};
-  if (fromUs === 0 || untilUs === undefined) return own;
+  if (fromUs < MIN_BASELINE_US || untilUs === undefined) return own;
   const steadyPerUs = all
-    .filter((one) => one.calls === calls && one.fromUs === 0)
-    .reduce((sum, { rate }) => sum + (rate === undefined ? 0 : normalRate(rate, 0, Infinity)), 0);
+    .filter((one) => one.calls === calls && one.fromUs < MIN_BASELINE_US)
+    .reduce((sum, one) => sum + (one.rate === undefined ? 0 : normalRate(one.rate, one.fromUs, Infinity)), 0);
   return steadyPerUs === 0 ? own : (answers, at) => Math.min(steadyPerUs, own(answers, at));
 }
 

@@ -10,8 +10,8 @@ export const electionMetrics: readonly Metric[] = [
   timeToLeader(
     "time-to-leader",
     "Time until an election was won, from the start or from the last loss of a leader. A leader is lost when it crashes, is paused or " +
-      "is cut off, unless it takes over again without an election, and when it first steps down or is replaced after a fault. If that fault only slows it down or drops some of its messages, the time counts from the fault and is an upper bound. None while nobody has " +
-      "been elected since, or if no leader was ever awaited. With several systems, the longest such time.",
+      "is cut off, unless it takes over again without an election, and when it first steps down or is replaced after a fault. If that fault only slows it down or drops some of its messages, the time counts from the fault and is an upper bound. None if no election " +
+      "has been won since then, or if the system never lacked a leader. With several systems, the longest such time.",
     (_, election) => election.timeUs,
   ),
   timeToLeader(

@@ -36,10 +36,10 @@ function messagesLost(): Metric {
     "messages lost",
     "lost",
     "Messages that a stream dropped before a consumer group got them, that waited only in the memory of a queue or stream when it crashed, or that were committed or acknowledged before delivery and whose consumer then failed or restarted. A message counts once for each consumer group that lost it. " +
-      "While messages that were committed or acknowledged before delivery have had no response (after an expired lease, session or `maxPoll`, a crash of the queue or stream, or if a queue's message is neither in the network nor known to be held by its consumer), this is a lower bound, and unknown instead of 0.",
+      "While messages that were committed or acknowledged before delivery, or that expired after a stream crashed during their delivery, have had no response (after an expired lease, session or `maxPoll`, a crash of the queue or stream, or if a queue's message is neither in the network nor known to be held by its consumer), this is a lower bound, and unknown instead of 0.",
   );
   const reason =
-    "some messages that were committed or acknowledged before delivery got no response, and may or may not have been processed. Use `updates lost` with a store behind the consumers";
+    "some deliveries got no response and will not be repeated, so their messages may or may not have been processed. Use `updates lost` with a store behind the consumers";
   const isUnknown = (view: RunView): boolean => metric.compute(view) === 0 && countUnconfirmed(view) > 0;
   return {
     ...metric,
@@ -53,14 +53,15 @@ function messagesLost(): Metric {
   };
 }
 
-/** Counts the at-most-once deliveries whose outcome is unknown at the end of the run. */
-function countUnconfirmed({ cluster, replicas }: RunView): number {
+/** Counts the deliveries whose message is gone and whose outcome is unknown at the end of the run. */
+function countUnconfirmed(view: RunView): number {
+  const { cluster, replicas, whole = view } = view;
   return cluster.nodes
     .filter(
       ({ id, program }) => program.measures?.["unconfirmed"] !== undefined && replicas?.has(id) !== false,
     )
     .reduce(
-      (sum, node) => sum + measureAt(node, "unconfirmed", cluster.nowUs) + countMissing(node, cluster),
+      (sum, node) => sum + measureAt(node, "unconfirmed", whole.untilUs) + countMissing(node, cluster),
       0,
     );
 }

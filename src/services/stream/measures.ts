@@ -1,7 +1,7 @@
 import { valueAt } from "../../base/index.ts";
 import type { Measure } from "../../cluster/index.ts";
 import { busyIn, type ConsumerGroup } from "./consumer-group.ts";
-import { countFrom, countLost, countUnconfirmed, retainedOffsets, type StreamState } from "./state.ts";
+import { countFrom, countLost, countAbandoned, retainedOffsets, type StreamState } from "./state.ts";
 
 /** `firsts` is the oldest retained offset of each partition, if the caller has computed it. */
 type Measured = Omit<Measure, "of"> & {
@@ -55,7 +55,7 @@ export const streamMeasures = {
   unconfirmed: {
     ...level(
       "deliveries that were given up without a response, and whose message was committed before or has expired",
-      ({ groups }, firsts) => groups.reduce((sum, group) => sum + countUnconfirmed(group, firsts), 0),
+      ({ groups }, firsts) => groups.reduce((sum, group) => sum + countAbandoned(group, firsts), 0),
     ),
     fate: "unconfirmed",
   },

@@ -163,7 +163,7 @@ export function countFrom(
 }
 
 /** Counts the deliveries without a response whose message the group will not get again. */
-export function countUnconfirmed({ options, unconfirmed }: ConsumerGroup, firsts: readonly number[]): number {
+export function countAbandoned({ options, unconfirmed }: ConsumerGroup, firsts: readonly number[]): number {
   if (options.commit === "before") return unconfirmed.size;
   return Array.from(unconfirmed.values()).filter(({ partition, offset }) => offset < firsts[partition]!)
     .length;

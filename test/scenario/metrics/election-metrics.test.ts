@@ -105,3 +105,19 @@ run: { until: 6s }`),
     ]);
   },
 );
+
+it.each([
+  [4, "partition: [[n1, n2], [n3, n4]]"],
+  [3, "cut: [followers, leader]"],
+])("counts a leader of %i nodes as lost during %s", (nodes, fault) => {
+  const cluster = `program: raft, nodes: ${nodes}, options: { initialLeader: n1 }`;
+  const { claims } = resultOf(
+    open(`lightcone: 1
+title: T
+cluster: { ${cluster} }
+faults: [{ at: 1s, ${fault} }]
+claims: [{ say: S, expect: "metric(time-to-leader) > 4s" }]
+run: { until: 6s }`),
+  );
+  expect(claims[0]!.verdict).toBe("valid");
+});

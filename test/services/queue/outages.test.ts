@@ -282,3 +282,11 @@ run: { until: 90s }`,
     expect(lost).toBe(updates);
   },
 );
+
+it("has no count of lost messages if an interrupted delivery expires after the last event", () => {
+  const body = `services: { q: { program: stream, durable: true, retention: 5s, groups: { g: { calls: w } } }, w: { work: 1s } }
+${ONE_MESSAGE}
+faults: [{ at: 1500ms, crash: [q, w] }]
+run: { until: 30s }`;
+  expect(metricsOf(body, ["messages lost"])).toEqual([null]);
+});
