@@ -273,7 +273,7 @@ function concludeTakeovers({ failedTakeovers = [] }: RunFacts): Conclusion | und
   return {
     status: "degraded",
     title: "Promotion did not complete",
-    detail: `${formatList(failedTakeovers)} had not taken over by the end of the run. With fencing, a majority must be reachable and have no entry that the node lacks`,
+    detail: `${formatList(failedTakeovers)} had not taken over by the end of the run, for example because of a missing majority, missing log entries or another takeover`,
   };
 }
 

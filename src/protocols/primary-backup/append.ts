@@ -39,7 +39,7 @@ function obeysEarlier(state: PrimaryBackupState): boolean {
 
 function obey(state: PrimaryBackupState, from: NodeId, { epoch }: Append, ctx: Context): void {
   // A promoted candidate keeps copying the log but does not withdraw: the others may already have deposed this primary for it.
-  if (state.isPromoted && epoch === state.epoch) return;
+  if (state.promotion !== undefined && epoch === state.epoch) return;
   if (epoch > state.epoch) adoptEpoch(state, epoch, ctx);
   if (state.role === "backup" && state.primary === from) armFailover(state, ctx);
   else becomeBackup(state, from, ctx);

@@ -51,7 +51,7 @@ export const primaryBackup: Program<PrimaryBackupState, AnyMessage, PrimaryBacku
   },
   onAsk(state, _request, _about, ctx) {
     if (state.role === "primary") return `${ctx.nameOf(ctx.self)} is already the primary`;
-    state.isPromoted = true;
+    state.promotion = "first";
     startTakeover(state, ctx);
     flush(state.log, ctx);
     return undefined;

@@ -40,7 +40,7 @@ export function lead(state: PrimaryBackupState, ctx: Context): void {
   state.role = "primary";
   state.primary = state.self;
   state.promises = [];
-  delete state.isPromoted;
+  delete state.promotion;
   delete state.awaitsSuccessor;
   state.round = 0;
   const next = lastIndex(state.log) + 1;
@@ -68,7 +68,7 @@ export function becomeBackup(state: PrimaryBackupState, primary: NodeId, ctx: Co
   state.role = "backup";
   state.primary = primary;
   state.promises = [];
-  delete state.isPromoted;
+  delete state.promotion;
   if (primary !== NOBODY) delete state.awaitsSuccessor;
   if (hasChanged) noteRole(state, ctx);
   ctx.cancelTimer("failover");

@@ -40,8 +40,8 @@ export interface PrimaryBackupState {
 
   /** The epoch that this candidate would lead, and who has promised so far. */
   asking: number;
-  /** True for a candidate that an operator has promoted. It keeps trying until it leads or learns of a later epoch. */
-  isPromoted?: true;
+  /** Given for a candidate that an operator has promoted: its attempt. It keeps trying until it leads or learns of a later epoch. */
+  promotion?: "first" | "retry";
   /** True for a primary that has stepped down for a candidate. It takes over again unless it hears from a successor. */
   awaitsSuccessor?: true;
   promises: NodeId[];

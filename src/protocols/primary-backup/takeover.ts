@@ -33,6 +33,8 @@ export function startTakeover(state: PrimaryBackupState, ctx: Context): void {
 
 /** Promises, once that is on disk; a node whose log has more does not, and goes on as before. */
 export function onTakeover(state: PrimaryBackupState, from: NodeId, message: Takeover, ctx: Context): void {
+  // Two backups that are promoted together would each withdraw for the other. The later epoch gets one attempt.
+  if (state.promotion === "first" && message.epoch < state.asking) return;
   if (
     message.epoch < state.epoch ||
     (hasMore(state, message) && !triggersBug(state, "shorter-log-takes-over"))
@@ -92,8 +94,14 @@ export function onEpochDurable(state: PrimaryBackupState, sync: number, ctx: Con
  * primary tries again.
  */
 export function onFailoverTimeout(state: PrimaryBackupState, ctx: Context): void {
+  if (state.promotion !== undefined) state.promotion = "retry";
   const wasPrimary = ownerOf(state.epoch, state.replicas) === state.self;
-  if (state.role === "candidate" && state.options.failover === "manual" && !wasPrimary && !state.isPromoted)
+  if (
+    state.role === "candidate" &&
+    state.options.failover === "manual" &&
+    !wasPrimary &&
+    state.promotion === undefined
+  )
     becomeBackup(state, NOBODY, ctx);
   else startTakeover(state, ctx);
 }

@@ -110,6 +110,20 @@ describe("failover", () => {
     },
   );
 
+  it("by hand: of two backups that are promoted together, the one with the later epoch takes over", () => {
+    const promote: [number, Fault] = [
+      SECOND,
+      { do: "ask", nodes: ["n2", "n3"], request: "promote", about: [] },
+    ];
+    const setup = {
+      ...exact,
+      options: { failover: "manual" },
+      workload,
+      faults: [crashAt(401, "n1"), promote],
+    };
+    expect(failoversOf(runStore("primary-backup", setup))).toEqual(["1012 ms: n3 takes over in epoch 3"]);
+  });
+
   it("by hand: a primary that restarts and hears no other leads again, in a new epoch", () => {
     const options = { failover: "manual" };
     const cluster = runStore("primary-backup", {
