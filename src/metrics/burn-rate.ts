@@ -86,19 +86,21 @@ const HEALTHY_FAILURE_RATE = 0.1;
 /** The throughput of a closed loop has dropped when this many fewer requests have completed than `MIN_THROUGHPUT` of its rate requires. */
 const MISSING_REQUESTS = 10;
 const MIN_THROUGHPUT = 2 / 3;
+/** A group that stops by this multiple of its start time is a surge. One that lasts longer is the normal load, with a delayed start. */
+const MAX_SURGE_FACTOR = 5;
 
 /**
- * Returns the request rate of a client group before the run. A group that starts late and stops again is a surge, so its rate is at
- * most that of the steady clients of the same system.
+ * Returns the request rate of a client group before the run. The rate of a surge is at most that of the clients that
+ * already call the same system.
  *
  * @param all - The clients of all groups.
  */
 export function priorRateOf(group: readonly ClientLoadPlan[], all: readonly ClientLoadPlan[]): PriorRate {
   const own = normalRateOf(group);
-  const { calls, fromUs = 0, untilUs } = group[0] ?? {};
-  if (fromUs < MIN_BASELINE_US || untilUs === undefined) return own;
+  const { calls, fromUs = 0, untilUs = Infinity } = group[0] ?? {};
+  if (untilUs > MAX_SURGE_FACTOR * fromUs) return own;
   const steadyPerUs = all
-    .filter((one) => one.calls === calls && one.fromUs < MIN_BASELINE_US)
+    .filter((one) => one.calls === calls && one.fromUs < fromUs && (one.untilUs ?? Infinity) > fromUs)
     .reduce((sum, one) => sum + (one.rate === undefined ? 0 : normalRate(one.rate, one.fromUs, Infinity)), 0);
   return steadyPerUs === 0 ? own : (answers, at) => Math.min(steadyPerUs, own(answers, at));
 }
