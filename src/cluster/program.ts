@@ -149,6 +149,8 @@ export interface Load {
 export interface PendingUpdate extends Operation {
   /** The system that will receive it. Default: every system that the node calls. */
   readonly to?: string;
+  /** Given if only the process that ran on this node at this time can still apply it. */
+  readonly sentTo?: { readonly node: NodeId; readonly atUs: number };
 }
 
 /**

@@ -69,8 +69,11 @@ export function pendingUpdates(
   });
   for (const { spec, program, state } of cluster.nodes) {
     if (state === undefined) continue;
-    for (const update of program.owes?.(state, cluster.nowUs) ?? [])
-      add(update.to ?? spec.group, updateName(update));
+    for (const update of program.owes?.(state, cluster.nowUs) ?? []) {
+      const { to, sentTo } = update;
+      if (sentTo === undefined || cluster.nodes[sentTo.node]!.startedUs <= sentTo.atUs)
+        add(to ?? spec.group, updateName(update));
+    }
   }
   const [frontOf, nameOf] = [frontsOf(cluster), operationNames(cluster)];
   for (const operation of operations)

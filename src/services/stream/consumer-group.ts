@@ -81,6 +81,8 @@ export interface Member {
 export interface Delivery {
   /** Another one each time that it is delivered; undefined until then. */
   request: ClientRequest | undefined;
+  /** When it was first sent, µs. */
+  readonly sentUs: number;
   /** From its being delivered to its next `poll`, µs. */
   waitUs: number;
   readonly partition: number;

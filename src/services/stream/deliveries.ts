@@ -27,6 +27,7 @@ export function deliver(state: StreamState, group: ConsumerGroup, partition: num
     next[partition] = offset + 1;
     const place = putIn(deliveries, {
       request: undefined,
+      sentUs: ctx.monotonicTime(),
       waitUs: 0,
       partition,
       offset,

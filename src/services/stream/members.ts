@@ -1,6 +1,6 @@
 import { createRequest, sessionAt } from "../../calls/index.ts";
 import { followSync, HEARTBEAT, type ClientRequest, type Context } from "../../cluster/index.ts";
-import { commitOf, keepPosition } from "./commits.ts";
+import { commit, commitOf, keepPosition } from "./commits.ts";
 import {
   addUnconfirmed,
   goTo,
@@ -63,7 +63,7 @@ export function onHeartbeat(
   if (isAnother) forgetLate(group, place, ctx);
   if (isAnother && member.isIn) {
     member.isOverdue = false;
-    takePartitions(state, group, place, false, ctx);
+    takePartitions(state, group, place, false, ctx, startedUs);
     rebalance(state, group, `${ctx.nameOf(member.node)} has restarted`, ctx);
   }
   if (isAnother) confirmLosses(group, place);
@@ -107,20 +107,31 @@ function keepMember(state: StreamState, { name }: ConsumerGroup, member: Member,
   followSync(state, undefined, ctx, syncToken);
 }
 
-/** The partitions on which a member worked go back to their committed offsets. */
+/**
+ * Resets the partitions of a member to their committed offsets.
+ *
+ * @param restartedUs - When its new process started. No process has received the messages sent since then, so they are not lost.
+ */
 function takePartitions(
   state: StreamState,
   group: ConsumerGroup,
   place: number,
   isWorking: boolean,
   ctx: Context,
+  restartedUs = Infinity,
 ): void {
   const { owner, deliveries, underWay, committed, uncommitted, next, options } = group;
   for (let partition = 0; partition < owner.length; partition++) {
     const [first] = underWay.get(partition) ?? [];
     const holder = first === undefined ? owner[partition] : deliveries.at[first]!.member;
     if (holder !== place) continue;
-    for (const at of underWay.get(partition) ?? []) abandon(group, deliveries.at[at]!);
+    const sent = (underWay.get(partition) ?? []).map((at) => deliveries.at[at]!);
+    for (const delivery of sent) if (delivery.sentUs < restartedUs) abandon(group, delivery);
+    const ignored = sent.find(({ sentUs }) => sentUs >= restartedUs);
+    if (options.commit === "before" && ignored !== undefined) {
+      next[partition] = ignored.offset;
+      commit(state, group, partition, ignored.offset, ctx);
+    }
     withdraw(group, partition, isWorking, ctx);
     goTo(group, partition, options.commit === "before" ? next[partition]! : committed[partition]!);
     uncommitted.delete(partition);

@@ -75,6 +75,14 @@ export const stream: Program<StreamState, ClientRequest | ClientReply, StreamOpt
   partitions: ({ partitions }) => partitions,
   consumerGroups: ({ groups }) => Object.keys(groups).length,
   owes: unprocessed,
+  atMostOnceDeliveries: ({ groups }) =>
+    groups.flatMap(({ options, deliveries, members }) =>
+      deliveries.at.flatMap((one) =>
+        options.commit === "before" && one?.isLate === false
+          ? { node: members[one.member]!.node, id: one.request!.id }
+          : [],
+      ),
+    ),
   undelivered: undeliveredOf,
   describe: describeStream,
   notes: ["rebalance"],
@@ -89,6 +97,7 @@ export const stream: Program<StreamState, ClientRequest | ClientReply, StreamOpt
     "A consumer's heartbeats are answered however busy it is.",
     "A stream's disk keeps how far consumers are, which Kafka's consumers know themselves; what they work on when the stream dies comes again.",
     "With `commit: before`, an offset is durable as soon as its message is sent, and committing it takes no time.",
+    "Messages are pushed: with `commit: before`, those sent to a consumer that is down are lost, up to `inFlight` for each partition.",
     "A rebalance takes a fixed time, in which consumers finish what they have.",
   ],
   untriggeredOptions: (state, neverFired, nowUs) => ({
@@ -145,15 +154,19 @@ function start(state: StreamState, ctx: Context): StreamState {
 /** Returns each message once for every consumer group that has yet to process it. */
 function unprocessed(state: StreamState, nowUs: number): readonly PendingUpdate[] {
   const firsts = retainedOffsets(state, nowUs);
-  return state.groups.flatMap(({ done, deliveries, options: { calls: to } }) =>
-    [
-      ...state.logs.flatMap(({ messages }, partition) =>
-        valuesOf(messages, Math.max(firsts[partition]!, done[partition]!)),
-      ),
-      // A message that expires during its delivery is still retransmitted.
-      ...deliveries.at.flatMap((one) =>
-        one?.isLate === false && one.offset < firsts[one.partition]! ? one.request! : [],
-      ),
-    ].map(({ f, key, value }) => ({ f, key, value, to })),
-  );
+  return state.groups.flatMap(({ done, next, deliveries, members, options: { calls: to, commit } }) => {
+    const isAtMostOnce = commit === "before";
+    const retained = state.logs.flatMap(({ messages }, partition) =>
+      valuesOf(messages, Math.max(firsts[partition]!, (isAtMostOnce ? next : done)[partition]!)),
+    );
+    return [
+      ...retained.map(({ f, key, value }) => ({ f, key, value, to })),
+      // A message that is committed, or that expires during its delivery, is still retransmitted.
+      ...deliveries.at.flatMap((one) => {
+        if (one?.isLate !== false || (!isAtMostOnce && one.offset >= firsts[one.partition]!)) return [];
+        const { f, key, value } = one.request!;
+        return { f, key, value, to, sentTo: { node: members[one.member]!.node, atUs: one.sentUs } };
+      }),
+    ];
+  });
 }

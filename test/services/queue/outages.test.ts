@@ -290,3 +290,22 @@ faults: [{ at: 1500ms, crash: [q, w] }]
 run: { until: 30s }`;
   expect(metricsOf(body, ["messages lost"])).toEqual([null]);
 });
+
+describe("an at-most-once stream", () => {
+  const run = (fault: string) =>
+    metricsOf(
+      `services: { q: { program: stream, groups: { g: { calls: w, commit: before, inFlight: 10 } } }, w: { work: 5ms, calls: db }, ${DB} }
+${ONE_MESSAGE}
+faults: [{ at: 500ms, crash: w${fault} }]
+run: { until: 10s }`,
+      ["messages lost", "updates lost", "requests served of w"],
+    );
+
+  it("delivers a message that it sent after its consumer had restarted", () => {
+    expect(run(", for: 100ms")).toEqual([0, 0, 1]);
+  });
+
+  it("does not wait for the session timeout to count a message for a dead consumer", () => {
+    expect(run("")).toEqual([null, 1, 0]);
+  });
+});
