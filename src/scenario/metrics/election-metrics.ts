@@ -198,7 +198,7 @@ function timeToLeader(
       const { sinceUs, us, minUs } = waitsOf(view).toSorted((a, b) => b.us - a.us)[0] ?? {};
       if (sinceUs === undefined) return "";
       if (minUs !== us)
-        return `counted from the fault at ${formatInstant(sinceUs)}; the old leader may have served until the last ${formatTime(minUs!)}`;
+        return `counted from the fault at ${formatInstant(sinceUs)}; the old leader kept its role for all but the last ${formatTime(minUs!)}`;
       if (sinceUs > view.fromUs) return `counted from the loss of a leader at ${formatInstant(sinceUs)}`;
       return view.notes.some(({ fault }) => fault !== undefined)
         ? "counted from the start, because no leader was lost later"

@@ -58,7 +58,7 @@ export function findLeaderWaits(
   let leader: NodeId | undefined;
   let sinceUs: number | undefined = 0;
   let [isContested, followsFault, electedUs] = [false, true, 0];
-  /** The latest fault, if it impairs the leader. */
+  /** The latest fault that impairs the leader, unless the leader has crashed or been paused since. */
   let impairment: Note | undefined;
   /** When each leader had become a candidate, µs. Programs record `elected` before or after the new role. */
   const candidacies = new Map<NodeId, number | undefined>();
@@ -96,7 +96,9 @@ export function findLeaderWaits(
     const { kind, node, text, value, timeUs, fault } = note;
     if (fault !== undefined && fault.missed === undefined) {
       followsFault = true;
-      impairment = IMPAIRING.has(fault.fault.do) && fault.nodes.includes(leader!) ? note : undefined;
+      if (fault.nodes.includes(leader!) && IMPAIRING.has(fault.fault.do)) impairment = note;
+      // An admin command is a more direct cause of an election.
+      else if (fault.fault.do === "ask") impairment = undefined;
       const links = isBlocking(fault.fault) ? linksOf(note) : undefined;
       if (links !== undefined) cuts.set(value, { fromUs: timeUs, links });
       isChanged ||= links !== undefined;
@@ -107,6 +109,7 @@ export function findLeaderWaits(
     } else if (kind === "elected" && replicas.has(node)) onElected(note);
     else if ((kind === "role" || kind === "status") && replicas.has(node)) {
       isChanged = true;
+      if (kind === "status" && node === leader && text !== "up") impairment = undefined;
       const standsUs = candidates.get(node);
       if (kind === "role" || text === "down") {
         terms.delete(node);

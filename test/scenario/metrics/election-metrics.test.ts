@@ -121,3 +121,13 @@ run: { until: 6s }`),
   );
   expect(claims[0]!.verdict).toBe("valid");
 });
+
+it("counts from the fault that impairs the leader despite a later, unrelated one, but from its crash", () => {
+  const timeOf = (faults: string) => metricsOf("program: raft, nodes: 5", faults, "time-to-leader")[0];
+  const slow = "{ at: 2s, slow: [leader, followers], add: 3s }";
+  expect(timeOf(slow)).toBeGreaterThan(100);
+  expect(timeOf(`${slow}, { at: 2010ms, clock-step: n5, by: 1ms }`)).toBe(timeOf(slow));
+  expect(timeOf("{ at: 1s, slow: [leader, followers], add: 1ms }, { at: 4s, crash: leader }")).toBeLessThan(
+    400,
+  );
+});
