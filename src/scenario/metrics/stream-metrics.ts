@@ -36,10 +36,10 @@ function messagesLost(): Metric {
     "messages lost",
     "lost",
     "Messages that a stream dropped before a consumer group got them, that waited only in the memory of a queue or stream when it crashed, or that were committed or acknowledged before delivery and whose consumer then failed or restarted. A message counts once for each consumer group that lost it. " +
-      "While messages that were committed or acknowledged before delivery, or that expired after a stream crashed during their delivery, have had no response (after an expired lease, session or `maxPoll`, a crash of the queue or stream, or if a message is neither in the network nor known to be held by its consumer), this is a lower bound, and unknown instead of 0.",
+      "It is a lower bound, and unknown instead of 0, while a delivery is unconfirmed: it has had no response, its message is no longer queued, and its consumer is not known to hold it.",
   );
   const reason =
-    "some deliveries got no response and will not be repeated, so their messages may or may not have been processed. Use `updates lost` with a store behind the consumers";
+    "some deliveries have had no response and their messages are no longer queued, so they may or may not be processed. Use `updates lost` with a store behind the consumers";
   const isUnknown = (view: RunView): boolean => metric.compute(view) === 0 && countUnconfirmed(view) > 0;
   return {
     ...metric,

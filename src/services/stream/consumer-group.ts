@@ -72,7 +72,7 @@ export interface Member {
   isOverdue: boolean;
   /** It was asked to commit, and has not answered. */
   mustCommit: boolean;
-  /** The start of its process, on its own clock, µs; undefined until it has said so. */
+  /** The start of its process, in virtual time, µs; undefined until it has said so. */
   startedUs: number | undefined;
   /** Messages that it still works on, though it is out of the group for its slowness. */
   late: number;

@@ -111,6 +111,7 @@ function keepMember(state: StreamState, { name }: ConsumerGroup, member: Member,
  * Resets the partitions of a member to their committed offsets.
  *
  * @param restartedUs - When its new process started. No process has received the messages sent since then, so they are not lost.
+ *   Comparing this time across nodes stands in for a real consumer's fetch, which tells the broker what it has received.
  */
 function takePartitions(
   state: StreamState,

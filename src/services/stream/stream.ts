@@ -163,8 +163,10 @@ function unprocessed(state: StreamState, nowUs: number): readonly PendingUpdate[
       ...retained.map(({ f, key, value }) => ({ f, key, value, to })),
       // A message that is committed, or that expires during its delivery, is still retransmitted.
       ...deliveries.at.flatMap((one) => {
-        if (one?.isLate !== false || (!isAtMostOnce && one.offset >= firsts[one.partition]!)) return [];
+        if (one === undefined) return [];
         const { f, key, value } = one.request!;
+        if (!isAtMostOnce)
+          return !one.isLate && one.offset < firsts[one.partition]! ? { f, key, value, to } : [];
         return { f, key, value, to, sentTo: { node: members[one.member]!.node, atUs: one.sentUs } };
       }),
     ];

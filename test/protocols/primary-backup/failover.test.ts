@@ -124,6 +124,22 @@ describe("failover", () => {
     expect(failoversOf(runStore("primary-backup", setup))).toEqual(["1012 ms: n3 takes over in epoch 3"]);
   });
 
+  it("by hand: a promoted backup that is refused does not block the promotion of another", () => {
+    const promote = (ms: number, node: string): [number, Fault] => [
+      ms * MS,
+      { do: "ask", nodes: [node], request: "promote", about: [] },
+    ];
+    const cut: [number, Fault] = [180 * MS, { do: "cut", from: ["n1"], to: ["n3"] }];
+    const faults = [cut, crashAt(230, "n1"), promote(300, "n3"), promote(1200, "n2")];
+    const cluster = runStore("primary-backup", {
+      ...exact,
+      options: { failover: "manual" },
+      workload,
+      faults,
+    });
+    expect(failoversOf(cluster)).toEqual(["1212 ms: n2 takes over in epoch 2"]);
+  });
+
   it("by hand: a primary that restarts and hears no other leads again, in a new epoch", () => {
     const options = { failover: "manual" };
     const cluster = runStore("primary-backup", {

@@ -305,6 +305,17 @@ run: { until: 10s }`,
     expect(run(", for: 100ms")).toEqual([0, 0, 1]);
   });
 
+  it.each(["2900ms", "3500ms"])(
+    "does not count a message that it still retransmits as lost at %s",
+    (until) => {
+      const body = `services: { q: { program: stream, groups: { g: { calls: w, commit: before, maxPoll: 2s } } }, w: { work: 5ms, calls: db }, ${DB} }
+${ONE_MESSAGE}
+faults: [{ at: 900ms, isolate: w1, for: 1500ms }]
+run: { until: ${until} }`;
+      expect(metricsOf(body, ["updates lost"])).toEqual([0]);
+    },
+  );
+
   it("does not wait for the session timeout to count a message for a dead consumer", () => {
     expect(run("")).toEqual([null, 1, 0]);
   });
