@@ -10,7 +10,7 @@ export const electionMetrics: readonly Metric[] = [
   timeToLeader(
     "time-to-leader",
     "Time until an election was won, from the start or from the last loss of a leader. A leader is lost when it crashes, is paused or " +
-      "is cut off, unless it takes over again without an election, and when it first steps down or is replaced after a fault. If that fault only slows it down or drops some of its messages, the time counts from the fault and is an upper bound. None if no election " +
+      "is cut off, unless it takes over again without an election, and when it first steps down or is replaced after the start or end of a fault. If that fault only slows it down or drops some of its messages, the time counts from the fault and is an upper bound. None if no election " +
       "has been won since then, or if the system never lacked a leader. With several systems, the longest such time.",
     (_, election) => election.timeUs,
   ),
@@ -201,7 +201,7 @@ function timeToLeader(
         return `counted from the fault at ${formatInstant(sinceUs)}; the old leader kept its role for all but the last ${formatTime(minUs!)}`;
       if (sinceUs > view.fromUs) return `counted from the loss of a leader at ${formatInstant(sinceUs)}`;
       return view.notes.some(({ fault }) => fault !== undefined)
-        ? "counted from the start, because no leader was lost later"
+        ? "counted from the start, because no fault led to a later election"
         : "";
     },
     bounds(value, view) {
@@ -215,14 +215,14 @@ function timeToLeader(
   };
 }
 
-/** Returns the last wait in a time span that follows a fault or is in progress at its start. */
+/** Returns the last wait in a time span that follows a fault, or else the first one. */
 function lastWait(view: SystemView): LeaderWait | undefined {
   const { cluster, whole = view, replicas, fromUs, untilUs } = view;
   const notes = whole === view ? view.notes : whole.notes.filter(({ timeUs }) => timeUs < untilUs);
-  return findLeaderWaits(cluster, notes, replicas).findLast(
-    ({ sinceUs, election, followsFault }) =>
-      (election?.timeUs ?? Infinity) >= fromUs && (followsFault || sinceUs <= fromUs),
+  const waits = findLeaderWaits(cluster, notes, replicas).filter(
+    ({ election }) => (election?.timeUs ?? Infinity) >= fromUs,
   );
+  return waits.findLast(({ followsFault }) => followsFault) ?? waits[0];
 }
 
 /** Returns the nodes that record hearing from a leader: those of its system, or else the monitors that watch it. */

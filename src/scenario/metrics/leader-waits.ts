@@ -16,7 +16,7 @@ export interface LeaderWait {
   readonly impairedUs?: number | undefined;
   /** The `elected` note that ends it; undefined if it has not ended. */
   readonly election?: Note;
-  /** False if the leader stepped down although no fault has begun since the previous election. */
+  /** False if the leader stepped down although no fault has begun or ended since the previous election. */
   readonly followsFault: boolean;
 }
 
@@ -103,6 +103,7 @@ export function findLeaderWaits(
       if (links !== undefined) cuts.set(value, { fromUs: timeUs, links });
       isChanged ||= links !== undefined;
     } else if (kind === "fault-end") {
+      followsFault = true;
       // An election in progress outlasts its cause, unless the candidates were cut off from a working leader.
       if (impairment?.value === value && (cuts.has(value) || candidates.size === 0)) impairment = undefined;
       isChanged = cuts.delete(value) || isChanged;

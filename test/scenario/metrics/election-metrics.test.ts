@@ -131,3 +131,19 @@ it("counts from the fault that impairs the leader despite a later, unrelated one
     400,
   );
 });
+
+it("counts an election after the end of a fault, however that end is written", () => {
+  const [timed, healed] = [
+    "{ at: 0s, isolate: n3, for: 3s }",
+    "{ at: 0s, isolate: n3 }, { at: 3s, heal: all }",
+  ].map((faults) =>
+    metricsOf(
+      "program: raft, nodes: 3",
+      faults,
+      "time-to-leader, time-to-leader from 2s, leaderless from 2s",
+    ),
+  );
+  expect(timed).toEqual(healed);
+  expect(timed![2]).toBeGreaterThan(0);
+  expect(new Set(timed).size).toBe(1);
+});
