@@ -292,10 +292,10 @@ it("detects a surge that is a client group of its own", () => {
   expect(metrics["time-to-detect 1h"]).toBeCloseTo(3800, -2.8);
 });
 
-it.each(["", ", until: 25s", ", until: 1000s"])(
-  "does not take a delayed main load for a surge: from 3s%s",
-  (until) => {
-    const clients = `p: { calls: s, rate: 100/s, from: 3s${until} }\nq: { calls: s, rate: 1/s }`;
+it.each(["3s", "3s, until: 25s", "3s, until: 1000s", "10s, until: 30s"])(
+  "does not take a delayed main load for a surge: from %s",
+  (span) => {
+    const clients = `p: { calls: s, rate: 100/s, from: ${span} }\nq: { calls: s, rate: 1/s }`;
     const { metricNotes } = runOf("s: { work: 1ms }", clients, "metrics: [error-budget]", "30s").result();
     expect(metricNotes?.["error-budget"]).toContain('100/s from "p"');
   },
