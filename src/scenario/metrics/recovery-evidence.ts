@@ -622,6 +622,18 @@ export interface Discards {
   readonly consumerGroups: number;
 }
 
+const NETWORK_DROPS = [EventKind.dropLoss, EventKind.dropCut, EventKind.dropOverflow, EventKind.dropFault];
+
+/** Whether a queue or stream may count a processed message as lost: its consumer restarted, and the network may have dropped the response. */
+export function mayOverstateLosses({ program, spec }: Node, cluster: Cluster): boolean {
+  const consumers = new Set<string | undefined>(program.atMostOnceConsumers?.(spec.options));
+  return (
+    consumers.size > 0 &&
+    NETWORK_DROPS.some((kind) => cluster.arrivals[kind]! > 0) &&
+    cluster.nodes.some((node) => node.startedUs > 0 && consumers.has(node.spec.group))
+  );
+}
+
 /** Returns the discards of each queue, stream and write-behind cache by the end of a run. Messages can expire after its last event. */
 export function discardsOf(view: RunView): Discards[] {
   const { cluster, untilUs } = view.whole ?? view;
@@ -642,7 +654,9 @@ export function discardsOf(view: RunView): Discards[] {
     };
     const fates = { ...byName.get(name)?.fates };
     const values = measureNode(node, untilUs);
-    Object.values(program.measures ?? {}).forEach(({ fate }, index) => {
+    const isUncertain = mayOverstateLosses(node, cluster);
+    Object.values(program.measures ?? {}).forEach((measure, index) => {
+      const fate = measure.fate === "lost" && isUncertain ? "unconfirmed" : measure.fate;
       const count = values[index]!;
       if (fate === undefined || count === 0) return;
       if (fate === "refused" || fate === "unflushed" || fate === "unconfirmed") counts[fate] += count;

@@ -320,3 +320,20 @@ run: { until: ${until} }`;
     expect(run("")).toEqual([null, 1, 0]);
   });
 });
+
+it.each([
+  "program: queue, calls: w, acknowledges: before",
+  "program: stream, groups: { g: { calls: w, commit: before } }",
+])("does not take a dropped response for a certain loss when its consumer restarts: %s", (broker) => {
+  const { summary, metricBounds } = resultOf(
+    open(`lightcone: 1
+title: T
+services: { q: { ${broker} }, w: { work: 10ms } }
+${ONE_MESSAGE}
+faults: [{ at: 900ms, cut: [w1, q1], for: 1500ms }, { at: 2300ms, crash: w1, for: 1s }]
+metrics: [messages lost]
+run: { until: 10s }`),
+  );
+  expect(metricBounds).toEqual({ "messages lost": [0, 1] });
+  expect(summary.title).toBe("1 delivery unconfirmed");
+});
