@@ -51,7 +51,8 @@ describe("a crashed broker", () => {
       "messages lost",
       "lag max from 7s",
     ]);
-    expect(stream).toEqual([10, 0]);
+    // The consumer is still processing the first message, so it is only unconfirmed.
+    expect(stream).toEqual([9, 0]);
   });
 
   it.each([CRASH, `${CRASH}, for: 2s`])(

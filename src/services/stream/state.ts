@@ -61,6 +61,8 @@ export function createStream(
       group.lost = accounting?.[index]!.lost ?? 0;
       for (const [id, delivery] of accounting?.[index]!.unconfirmed ?? []) {
         const isInLog = delivery.offset < logs[delivery.partition]!.messages.length;
+        // A durable stream has not acknowledged a message that is not on disk.
+        if (!isInLog && options.durable && own.commit === "after") continue;
         addUnconfirmed(group, id, isInLog ? delivery : { ...delivery, offset: -1 });
       }
       logs.forEach(({ messages }, partition) => {
