@@ -167,19 +167,27 @@ function timeToLeader(
   endUs: (view: SystemView, election: Note) => number | undefined,
   appliesTo: (view: RunView, node: Node) => boolean = () => true,
 ): Metric {
-  const waitsOf = (view: RunView): { us: number; minUs: number; sinceUs: number; isOver: boolean }[] =>
+  const waitsOf = (
+    view: RunView,
+  ): { us: number; minUs: number; sinceUs: number; lostUs: number; isOver: boolean }[] =>
     systemViews(
       view,
       (node) => node.program.notes?.includes("elected") === true && appliesTo(view, node),
     ).flatMap((system) => {
       const wait = lastWait(system);
       if (wait === undefined) return [];
-      const [sinceUs, lostUs] = [wait.impairedUs ?? wait.sinceUs, wait.sinceUs].map((us) =>
+      const [sinceUs, latestUs] = [wait.impairedUs ?? wait.sinceUs, wait.sinceUs].map((us) =>
         Math.max(us, view.fromUs),
       ) as [number, number];
       const us = wait.election && endUs(system, wait.election);
       const toUs = us ?? view.untilUs;
-      return { us: toUs - sinceUs, minUs: toUs - lostUs, sinceUs, isOver: us !== undefined };
+      return {
+        us: toUs - sinceUs,
+        minUs: toUs - latestUs,
+        sinceUs,
+        lostUs: wait.sinceUs,
+        isOver: us !== undefined,
+      };
     });
   const minUsOf = (view: RunView): number | undefined =>
     max(waitsOf(view).map(({ minUs }) => minUs)) ?? undefined;
@@ -195,11 +203,13 @@ function timeToLeader(
       return waits.every(({ isOver }) => isOver) ? max(waits.map(({ us }) => us / 1000)) : null;
     },
     note(view) {
-      const { sinceUs, us, minUs } = waitsOf(view).toSorted((a, b) => b.us - a.us)[0] ?? {};
+      const { sinceUs, lostUs, us, minUs } = waitsOf(view).toSorted((a, b) => b.us - a.us)[0] ?? {};
       if (sinceUs === undefined) return "";
       if (minUs !== us)
-        return `counted from the fault at ${formatInstant(sinceUs)}; the old leader kept its role for all but the last ${formatTime(minUs!)}`;
-      if (sinceUs > view.fromUs) return `counted from the loss of a leader at ${formatInstant(sinceUs)}`;
+        return `counted from ${formatInstant(sinceUs)}, when a fault impaired the leader; it kept its role for all but the last ${formatTime(minUs!)}`;
+      if (lostUs! < sinceUs)
+        return `counted from ${formatInstant(sinceUs)}, when a leader was already awaited`;
+      if (sinceUs > 0) return `counted from the loss of a leader at ${formatInstant(sinceUs)}`;
       return view.notes.some(({ fault }) => fault !== undefined)
         ? "counted from the start, because no fault led to a later election"
         : "";

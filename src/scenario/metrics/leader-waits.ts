@@ -2,6 +2,7 @@
 import { isCandidateRole, isLeadingRole } from "../../base/index.ts";
 import {
   hasLink,
+  whyMissed,
   type Cluster,
   type Fault,
   type LinkSet,
@@ -48,6 +49,8 @@ export function findLeaderWaits(
   const terms = new Map<NodeId, number>();
   /** Since when each node has been a candidate, µs. */
   const candidates = new Map<NodeId, number>();
+  /** The ids of the faults that had an effect on this system. */
+  const ownFaults = new Set<number>();
   const stopped = new Set<NodeId>();
   const cuts = new Map<number, { readonly fromUs: number; readonly links: LinkSet }>();
   const cutsBetween = (one: NodeId, other: NodeId) =>
@@ -94,8 +97,11 @@ export function findLeaderWaits(
   let isChanged = false;
   for (const [index, note] of notes.entries()) {
     const { kind, node, text, value, timeUs, fault } = note;
-    if (fault !== undefined && fault.missed === undefined) {
-      followsFault = true;
+    if (fault !== undefined && whyMissed(cluster, note) === undefined) {
+      if (fault.nodes.some((id) => replicas.has(id))) {
+        followsFault = true;
+        ownFaults.add(value);
+      }
       if (fault.nodes.includes(leader!) && IMPAIRING.has(fault.fault.do)) impairment = note;
       // An admin command is a more direct cause of an election.
       else if (fault.fault.do === "ask") impairment = undefined;
@@ -103,7 +109,7 @@ export function findLeaderWaits(
       if (links !== undefined) cuts.set(value, { fromUs: timeUs, links });
       isChanged ||= links !== undefined;
     } else if (kind === "fault-end") {
-      followsFault = true;
+      followsFault ||= ownFaults.has(value);
       // An election in progress outlasts its cause, unless the candidates were cut off from a working leader.
       if (impairment?.value === value && (cuts.has(value) || candidates.size === 0)) impairment = undefined;
       isChanged = cuts.delete(value) || isChanged;

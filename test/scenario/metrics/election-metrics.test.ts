@@ -147,3 +147,24 @@ it("counts an election after the end of a fault, however that end is written", (
   expect(timed![2]).toBeGreaterThan(0);
   expect(new Set(timed).size).toBe(1);
 });
+
+it("states the origin of the time, and ignores faults that do not touch the system", () => {
+  const resultWith = (faults: string, loss: string) =>
+    resultOf(
+      open(`lightcone: 1
+title: T
+cluster: { program: raft, nodes: 3 }
+network: { loss: ${loss} }
+workload: { clients: 1, rate: 5/s }
+faults: [${faults}]
+metrics: [time-to-leader, time-to-leader from 2s, time-to-leader from 2050ms, leaders]
+run: { until: 20s }`),
+    );
+  expect(resultWith("{ at: 2s, crash: leader }", "0%").metricNotes).toMatchObject({
+    "time-to-leader from 2s": "counted from the loss of a leader at 2 s",
+    "time-to-leader from 2050ms": "counted from 2.05 s, when a leader was already awaited",
+  });
+  const { metrics } = resultWith("", "40%");
+  expect(metrics["leaders"]).toBeGreaterThan(2);
+  expect(resultWith("{ at: 2s, pause: c1, for: 1us }", "40%").metrics).toEqual(metrics);
+});
