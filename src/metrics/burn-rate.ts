@@ -86,31 +86,26 @@ const HEALTHY_FAILURE_RATE = 0.1;
 /** The throughput of a closed loop has dropped when this many fewer requests have completed than `MIN_THROUGHPUT` of its rate requires. */
 const MISSING_REQUESTS = 10;
 const MIN_THROUGHPUT = 2 / 3;
-/** A group that stops by this multiple of its start time is a surge. One that lasts longer is the normal load, with a delayed start. */
-const MAX_SURGE_FACTOR = 5;
+/** A group that starts late is normal load once it has been healthy for this long, or for as long as it waited to start, µs. */
+const MAX_SURGE_US = 10_000_000;
 
 /**
- * Returns the request rate of a client group before the run. The rate of a surge is at most that of the clients that
- * already call the same system.
+ * Returns the request rate of a client group before the run: its configured rate after any warm-up, or else the rate measured up to
+ * its first outage, drop in throughput or load change. If its outage follows soon after a late start, the group is a surge, and its rate
+ * is at most that of the clients that already called the same system. The times of faults and the length of the run do not matter.
  *
  * @param all - The clients of all groups.
  */
 export function priorRateOf(group: readonly ClientLoadPlan[], all: readonly ClientLoadPlan[]): PriorRate {
-  const own = normalRateOf(group);
-  const { calls, fromUs = 0, untilUs = Infinity } = group[0] ?? {};
-  if (untilUs > MAX_SURGE_FACTOR * fromUs) return own;
-  const steadyPerUs = all
-    .filter((one) => one.calls === calls && one.fromUs < fromUs && (one.untilUs ?? Infinity) > fromUs)
-    .reduce((sum, one) => sum + (one.rate === undefined ? 0 : normalRate(one.rate, one.fromUs, Infinity)), 0);
-  return steadyPerUs === 0 ? own : (answers, at) => Math.min(steadyPerUs, own(answers, at));
-}
-
-/**
- * Returns the configured rate of a group after any warm-up, or else the rate measured up to its first outage, drop in throughput or
- * load change. It depends only on the group's own requests, and not on the times of faults.
- */
-function normalRateOf(group: readonly ClientLoadPlan[]): PriorRate {
-  const fromUs = group[0]?.fromUs ?? 0;
+  const { calls, fromUs = 0 } = group[0] ?? {};
+  const earlierPerUs = (): number =>
+    all
+      .filter((one) => one.calls === calls && one.fromUs < fromUs && (one.untilUs ?? Infinity) > fromUs)
+      .reduce(
+        (sum, one) => sum + (one.rate === undefined ? 0 : normalRate(one.rate, one.fromUs, Infinity)),
+        0,
+      );
+  let maxPerUs = Infinity;
   const isConfigured = group.every(({ rate }) => rate !== undefined);
   const changeUs = group
     .flatMap(changeTimesUs)
@@ -134,10 +129,15 @@ function normalRateOf(group: readonly ClientLoadPlan[]): PriorRate {
         healthyUs = timeUs;
         if (!isConfigured && timeUs <= changeUs) perUs = (good[row]! + bad[row]!) / (timeUs - fromUs);
       }
-      if (isConfigured && excess >= OUTAGE_FAILURES) perUs = configured(healthyUs);
+      if (excess < OUTAGE_FAILURES) continue;
+      if (isConfigured) perUs = configured(healthyUs);
+      if (healthyUs - fromUs < Math.min(fromUs, MAX_SURGE_US)) maxPerUs = earlierPerUs() || Infinity;
     }
     // Without a success, only the run so far is left.
-    return perUs ?? (timesUs[at]! > fromUs ? (good[at]! + bad[at]!) / (timesUs[at]! - fromUs) : 0);
+    return Math.min(
+      maxPerUs,
+      perUs ?? (timesUs[at]! > fromUs ? (good[at]! + bad[at]!) / (timesUs[at]! - fromUs) : 0),
+    );
   };
 }
 

@@ -13,7 +13,7 @@ const plansBySpec = new WeakMap<Cluster["spec"], readonly ClientLoadPlan[]>();
 export function loadPlansOf(cluster: Cluster): readonly ClientLoadPlan[] {
   const known = plansBySpec.get(cluster.spec);
   if (known !== undefined) return known;
-  const plans = cluster.nodes.map((node) => loadPlanOf(node, cluster.spec.untilUs));
+  const plans = cluster.nodes.map(loadPlanOf);
   for (const { atUs, fault } of cluster.spec.faults.toSorted((a, b) => a.atUs - b.atUs)) {
     if (fault.do !== "load" || fault.forUs !== undefined) continue;
     // Resolving a random selector would consume a draw of the run.
@@ -26,13 +26,13 @@ export function loadPlansOf(cluster: Cluster): readonly ClientLoadPlan[] {
   return plans;
 }
 
-function loadPlanOf(node: Node, endUs: number): ClientLoadPlan {
-  const { fromUs = 0, untilUs = Infinity, rate, mix } = loadOf(node) ?? {};
+function loadPlanOf(node: Node): ClientLoadPlan {
+  const { fromUs = 0, untilUs, rate, mix } = loadOf(node) ?? {};
   // An update, or a step of a workload with its own sequence, may consist of several requests.
   return {
     calls: node.spec.calls,
     fromUs,
-    untilUs: untilUs < endUs ? untilUs : undefined,
+    untilUs,
     rate: mix === undefined || (mix["update"] ?? 0) > 0 ? undefined : rate,
   };
 }

@@ -121,7 +121,7 @@ function findDetection(alertName: string, view: RunView): Detection | Stop | und
   const firstUs = faults[0]?.fromUs ?? 0;
   const firingUs = (run: Cluster): number =>
     groupsOf(run)
-      .flatMap((group) => firingsOf(answersOf(run, group), group.objective, priorRateIn(cluster, group)))
+      .flatMap((group) => firingsOf(answersOf(run, group), group.objective, priorRateIn(run, group)))
       .filter(({ alert, toUs }) => alert.name === alertName && toUs > firstUs)
       .reduce((minUs, { fromUs }) => Math.min(minUs, fromUs), Infinity);
   const atUs = firingUs(cluster);

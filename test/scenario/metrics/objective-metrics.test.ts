@@ -292,11 +292,18 @@ it("detects a surge that is a client group of its own", () => {
   expect(metrics["time-to-detect 1h"]).toBeCloseTo(3800, -2.8);
 });
 
-it.each(["3s", "3s, until: 25s", "3s, until: 1000s", "10s, until: 30s"])(
-  "does not take a delayed main load for a surge: from %s",
-  (span) => {
-    const clients = `p: { calls: s, rate: 100/s, from: ${span} }\nq: { calls: s, rate: 1/s }`;
-    const { metricNotes } = runOf("s: { work: 1ms }", clients, "metrics: [error-budget]", "30s").result();
-    expect(metricNotes?.["error-budget"]).toContain('100/s from "p"');
+it.each([
+  ["from: 3s", "60s", 100],
+  ["from: 3s, until: 25s", "60s", 100],
+  ["from: 8s, until: 35s", "30s", 100],
+  ["from: 8s, until: 35s", "60s", 100],
+  ["from: 19s", "60s", 2],
+])(
+  "assumes the rate of a late group with %s in a run of %s to be %i/s, given a crash at 20 s",
+  (span, until, rate) => {
+    const clients = `p: { calls: s, rate: 100/s, ${span} }\nq: { calls: s, rate: 2/s }\nr: { calls: s, rate: 5/s, until: 2s }`;
+    const rest = "faults: [{ at: 20s, crash: s, for: 5s }]\nmetrics: [error-budget]";
+    const { metricNotes } = runOf("s: { work: 1ms }", clients, rest, until).result();
+    expect(metricNotes?.["error-budget"]).toContain(`${rate}/s from "p"`);
   },
 );
