@@ -209,27 +209,39 @@ export function withRandomFailures(
   if (earlierUs(() => MAX_HEALTHY_FAILURES) === undefined) return recovery;
   const control = controlEvidence(run, evidence);
   if ("advice" in control) return control;
-  const rates = [failureRates(control, faultEndUs), failureRates(evidence, lastRecoveryUs ?? normalUs)];
+  // The control run lacks a lasting fault or change, and a few requests without a failure do not show that none can fail under it.
+  const rates = [
+    failureRates(control, faultEndUs, 0),
+    failureRates(evidence, lastRecoveryUs ?? normalUs, Number(evidence.isLasting)),
+  ];
   const us = earlierUs((group, operation) => Math.max(...rates.map((rateOf) => rateOf(group, operation))));
   return us === undefined
     ? recovery
     : { ...recovery, busyPeriod: { signal: "the failure rate", fromUs: us, toUs } };
 }
 
-/** Returns a function that gives the failure rate of an operation from `fromUs` on, or that of its whole group if that is higher. */
+/**
+ * Returns a function that gives the failure rate of an operation from `fromUs` on, or that of its whole group if that is higher.
+ *
+ * @param minFailures - The number of failures to assume for a group if it has fewer.
+ */
 function failureRates(
   { groups }: RecoveryEvidence,
   fromUs: number,
+  minFailures: number,
 ): (group: string, operation: string) => number {
   const byName = new Map(groups.map((group) => [group.name, group]));
-  const rateOf = (series: RequestSeries | undefined): number => {
+  const rateOf = (series: RequestSeries | undefined, minFailed = 0): number => {
     if (series === undefined) return 0;
     const { succeeded, failed } = sumBins(series.byStart, fromUs, Infinity);
-    return failed / Math.max(1, succeeded + failed);
+    return Math.min(MAX_HEALTHY_FAILURES, Math.max(failed, minFailed) / Math.max(1, succeeded + failed));
   };
   return (name, operation) => {
     const group = byName.get(name);
-    return Math.max(rateOf(group && allRequestsOf(group)), rateOf(group?.operations.get(operation)));
+    return Math.max(
+      rateOf(group && allRequestsOf(group), minFailures),
+      rateOf(group?.operations.get(operation)),
+    );
   };
 }
 

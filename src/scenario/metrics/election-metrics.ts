@@ -206,7 +206,7 @@ function timeToLeader(
       const { sinceUs, lostUs, us, minUs } = waitsOf(view).toSorted((a, b) => b.us - a.us)[0] ?? {};
       if (sinceUs === undefined) return "";
       if (minUs !== us)
-        return `counted from ${formatInstant(sinceUs)}, when a fault impaired the leader; it kept its role for all but the last ${formatTime(minUs!)}`;
+        return `an upper bound: counted from ${formatInstant(sinceUs)}, under a fault that may have caused the election; the old leader kept its role for all but the last ${formatTime(minUs!)}`;
       if (lostUs! < sinceUs)
         return `counted from ${formatInstant(sinceUs)}, when a leader was already awaited`;
       if (sinceUs > 0) return `counted from the loss of a leader at ${formatInstant(sinceUs)}`;

@@ -816,7 +816,9 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
       ? recovery.plateau!
       : recovery.kind === "not-recovered"
         ? recovery.reason
-        : "all signals are normal";
+        : initial.isLasting
+          ? "all signals are normal or show no clear trend yet"
+          : "all signals are normal";
   if (later.kind === "not-recovered") {
     const control = compareWithControl({ ...run, cluster }, latest);
     if ("isAsDegraded" in control && control.isAsDegraded)

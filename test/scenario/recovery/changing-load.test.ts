@@ -57,7 +57,7 @@ describe("a rate curve that changes after the run", () => {
 
   it("makes a recovery inconclusive only if it overloads the system", () => {
     expect(direct(50)).toMatch(
-      /^Recovery inconclusive: all signals are normal, but if the run continues to \d+s, .*(failed|overdue|latency|grew)/,
+      /^Recovery inconclusive: all signals are normal or show no clear trend yet, but if the run continues to \d+s, .*(failed|overdue|latency|grew)/,
     );
     expect(direct(6)).toMatch(/^Keeping up/);
   });

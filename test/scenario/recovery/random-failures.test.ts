@@ -2,6 +2,7 @@ import { expect, it } from "vitest";
 import { formatRecovery } from "../../../src/metrics/index.ts";
 import { createRun } from "../../../src/scenario/index.ts";
 import { open } from "../open.ts";
+import { verdictOf } from "./verdict.ts";
 
 const REJECTING = "services: { s: { work: exponential(10ms), slots: 2, room: 3 } }";
 const LOSSY = "services: { s: { work: 5ms, slots: 20 } }\nnetwork: { loss: 2% }";
@@ -45,4 +46,14 @@ it("keeps the exact time of an outage that only failures show", () => {
   expect(titleOf(system, "{ at: 20s, pause: t1, for: 3s }", 1, 70)).toMatch(
     /^Recovered after [23](\.\d)? s$/,
   );
+});
+
+it("does not attribute a single rejection after a lasting change to that change", () => {
+  const verdict = verdictOf(
+    "s: { slots: 4, work: 10ms }",
+    "c: { calls: s, rate: 100/s, policy: { timeout: 1s } }",
+    "{ at: 10s, change: s, to: { room: 1 } }, { at: 11s, load: c, to: 2/s }",
+    60,
+  );
+  expect(verdict).toMatch(/^Recovered after 1 s to 8 s:/);
 });
