@@ -36,7 +36,8 @@ const IMPAIRING: ReadonlySet<Fault["do"]> = new Set([
 
 /**
  * Returns the waits of one system in time order. A wait begins at the start of the run, or when the latest leader crashes, is paused,
- * steps down or loses contact with a majority, or else when its successor becomes a candidate. It does not count if that leader takes over again without an election.
+ * steps down or loses contact with a majority, or else when its successor becomes a candidate. It does not count if that leader
+ * takes over again without an election.
  *
  * @param notes - The notes from the start of the run.
  */
@@ -52,9 +53,9 @@ export function findLeaderWaits(
   /** The ids of the faults that had an effect on this system. */
   const ownFaults = new Set<number>();
   const stopped = new Set<NodeId>();
-  const cuts = new Map<number, { readonly fromUs: number; readonly links: LinkSet }>();
+  const cuts = new Map<number, LinkSet>();
   const cutsBetween = (one: NodeId, other: NodeId) =>
-    Array.from(cuts.values()).filter(({ links }) => hasLink(links, one, other) || hasLink(links, other, one));
+    Array.from(cuts.values()).filter((links) => hasLink(links, one, other) || hasLink(links, other, one));
 
   const waits: LeaderWait[] = [];
   /** The latest leader, if it is up. */
@@ -106,7 +107,7 @@ export function findLeaderWaits(
       // An admin command is a more direct cause of an election.
       else if (fault.fault.do === "ask") impairment = undefined;
       const links = isBlocking(fault.fault) ? linksOf(note) : undefined;
-      if (links !== undefined) cuts.set(value, { fromUs: timeUs, links });
+      if (links !== undefined) cuts.set(value, links);
       isChanged ||= links !== undefined;
     } else if (kind === "fault-end") {
       followsFault ||= ownFaults.has(value);

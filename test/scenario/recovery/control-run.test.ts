@@ -91,7 +91,7 @@ it("advises a later fault if cache entries begin to expire after the baseline", 
 it.each([
   [
     8,
-    /^Recovery inconclusive: all signals are normal; if the run continues to \d+s, the backlog of "s" grew/,
+    /^Recovery inconclusive: all signals are normal or show no clear trend yet; if the run continues to \d+s, the backlog of "s" grew/,
   ],
   [60, /: the backlog of "s" grew/],
 ])(
