@@ -6,7 +6,7 @@ import type { NodeId } from "../cluster/index.ts";
  */
 export const MOST_SYSTEMS = 16;
 
-/** Numbers of sessions from one call's place to the next. */
+/** The difference between the session ids of consecutive call slots. */
 export const SESSION_STEP = -65_536;
 
 /**

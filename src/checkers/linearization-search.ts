@@ -48,7 +48,7 @@ export class LinearizationSearch {
   #current = -1;
   /** Words of the bit set that are about pending operations; open ones follow. */
   readonly #pendingWords: number;
-  /** The bit set of the configuration that is being made, and how many observers have taken effect in it. */
+  /** The bit set of the configuration under construction. `#seen` counts its linearized observers. */
   readonly #bits: Int32Array;
   #seen = 0;
   readonly #isDone = (operation: number): boolean => this.#isSet(operation);

@@ -36,9 +36,9 @@ export interface FoundAnswer extends Version {
 const MOST_ANSWERS = 8;
 /** Reads of a witness that are looked at: the last ones of objects that others in it are on, too. */
 const MOST_READS = 12;
-/** Trying an answer is worth no more steps, … */
+/** The maximum number of search steps for checking one alternative result. */
 const TRY_STEPS = 20_000;
-/** … nor is it tried on more operations. */
+/** The maximum number of operations for which alternative results are checked. */
 const MOST_TRIED = 20_000;
 
 export interface Violated {

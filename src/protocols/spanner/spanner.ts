@@ -145,7 +145,7 @@ function onMessage(state: SpannerState, from: NodeId, message: AnyMessage, ctx: 
   }
 }
 
-/** The next step of a record that is durable now. */
+/** Continues a transaction after one of its log records has become durable. */
 function onDurable(state: SpannerState, { what, id }: Due, ctx: Context): void {
   const part = state.shard.parts.get(id);
   const transaction = state.coordinated.get(id);

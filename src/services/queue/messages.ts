@@ -227,7 +227,7 @@ export function messagesOnDisk({ cells }: Durable): Message[] {
 
 /**
  * Restores the messages on disk in their order. Those that are not in `undelivered` were delivered before the crash. An at-most-once
- * queue syncs a removal before it sends the message, so it does not restore those in `removed`.
+ * queue is assumed to make each removal durable at once, so it does not restore those in `removed`.
  */
 export function restore(
   state: QueueState,

@@ -40,7 +40,7 @@ const MOST_BAR = 3;
 const APART = 2;
 /** For lines that pass under a band of cards. */
 const CHANNEL = 0.8;
-/** Lines side by side, and how far apart. */
+/** The number of parallel lanes for edges, and the spacing between them. */
 const LANES = 3;
 const LANE = 0.17;
 
