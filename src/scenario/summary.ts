@@ -149,7 +149,7 @@ export function summarizeRun(facts: RunFacts): Summary {
       ? undefined
       : {
           status: "unknown" as const,
-          title: "Number of lost updates unknown",
+          title: facts.lostUpdates ? "More updates may be lost" : "Number of lost updates unknown",
           detail: facts.whyLossIsUnknown,
         },
     // Without a count of lost updates, nothing else shows that the data is unverified.
@@ -272,8 +272,8 @@ function concludeTakeovers({ failedTakeovers = [] }: RunFacts): Conclusion | und
   if (failedTakeovers.length === 0) return undefined;
   return {
     status: "degraded",
-    title: "Promotion did not complete",
-    detail: `${formatList(failedTakeovers)} had not taken over by the end of the run, for example because of a missing majority, missing log entries or another takeover`,
+    title: "Leader change did not complete",
+    detail: `${formatList(failedTakeovers)} had not taken over as requested by the end of the run. Possible causes are an unreachable node, a missing majority, missing log entries and the election of another node`,
   };
 }
 

@@ -509,6 +509,8 @@ export interface Judgement {
   readonly metrics: readonly (readonly [name: string, value: number | null, unit: "ms" | "per s" | ""])[];
   /** For each metric without a value, the reason, if there is one. */
   readonly whyUnknown?: Readonly<Record<string, string>>;
+  /** For each metric whose value needs a qualification, such as "an upper bound", that text. */
+  readonly metricNotes?: Readonly<Record<string, string>>;
   /** For each latency and availability among `metrics`, the requests that it is computed from. */
   readonly coverage: Readonly<Record<string, Coverage>>;
   /** Whether the system recovers after its last fault; left out for a run without faults or without load. */

@@ -106,22 +106,25 @@ export function failedElections(view: RunView): (readonly [count: number, system
   );
 }
 
-/** Returns the names of the nodes that an admin command asked to take over, and that have not been elected since. */
+/**
+ * Returns the names of the nodes that were asked to take over and have not been elected since. A node is asked by an admin command,
+ * or by a leader that records a `transfer` note whose value is the node.
+ */
 export function failedTakeovers({ cluster, notes }: RunView): string[] {
   const electedUs = new Map(
     notes.flatMap(({ kind, node, timeUs }) => (kind === "elected" ? [[node, timeUs] as const] : [])),
   );
-  const asked = new Set<NodeId>();
-  for (const { fault: note, timeUs } of notes) {
-    if (note?.fault.do !== "ask") continue;
-    for (const [id] of note.commands ?? [])
-      if (
-        cluster.nodes[id]!.program.takeoverRequest === note.fault.request &&
-        (electedUs.get(id) ?? -1) < timeUs
-      )
-        asked.add(id);
-  }
-  return Array.from(asked, (id) => cluster.nameOf(id));
+  const successorsOf = ({ kind, value, fault: note }: Note): NodeId[] => {
+    if (kind === "transfer") return [value];
+    if (note?.fault.do !== "ask") return [];
+    const { request } = note.fault;
+    const ids = (note.commands ?? []).map(([id]) => id);
+    return ids.filter((id) => cluster.nodes[id]!.program.takeoverRequest === request);
+  };
+  const failed = notes.flatMap((note) =>
+    successorsOf(note).filter((id) => (electedUs.get(id) ?? -1) < note.timeUs),
+  );
+  return Array.from(new Set(failed), (id) => cluster.nameOf(id));
 }
 
 /** A view of the replicas of one system. */

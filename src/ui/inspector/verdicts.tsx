@@ -225,8 +225,9 @@ function showOperation({ index, invokeEvent, completeEvent }: Operation): void {
   goToEvent(event, { kind: "operation", index });
 }
 
-function Metrics({ metrics, coverage, whyUnknown }: Judgement): ReactNode {
+function Metrics({ metrics, coverage, whyUnknown, metricNotes }: Judgement): ReactNode {
   const uniqueKey = createUniqueKeys();
+  const notes = { ...metricNotes, ...whyUnknown };
   return (
     <>
       <h3>
@@ -238,7 +239,7 @@ function Metrics({ metrics, coverage, whyUnknown }: Judgement): ReactNode {
             <dt>{name}</dt>
             <dd>
               {metricText(value, unit)}
-              {whyUnknown?.[name] !== undefined && <div className="xs second">{whyUnknown[name]}</div>}
+              {notes[name] !== undefined && <div className="xs second">{notes[name]}</div>}
               {coverage[name] !== undefined && (
                 <div className="xs second">{formatCoverage(coverage[name])}</div>
               )}

@@ -99,12 +99,30 @@ faults: [{ at: 1s, isolate: b${end} }, { at: 1500ms, ask: b, to: promote }]
 metrics: [leaders]
 run: { until: 6s }`),
     );
-    expect([metrics["leaders"], summary.title === "Promotion did not complete"]).toEqual([
+    expect([metrics["leaders"], summary.title === "Leader change did not complete"]).toEqual([
       leaders,
       isReported,
     ]);
   },
 );
+
+it.each([
+  ["", false],
+  ["{ at: 2s, crash: c, for: 2s }", true],
+  ["{ at: 2s, isolate: c, for: 2s }", true],
+])("reports a leadership transfer only if its target is not elected: %s", (fault, isReported) => {
+  const { summary } = resultOf(
+    open(`lightcone: 1
+title: T
+cluster: { program: raft, nodes: [a, b, c], options: { preVote: true } }
+faults:
+  - { at: 1s, ask: leader, to: transfer-leadership, about: a }
+  - { at: 3s, ask: leader, to: transfer-leadership, about: c }
+${fault === "" ? "" : `  - ${fault}`}
+run: { until: 6s }`),
+  );
+  expect(summary.title === "Leader change did not complete").toBe(isReported);
+});
 
 it.each([
   [4, "partition: [[n1, n2], [n3, n4]]"],
