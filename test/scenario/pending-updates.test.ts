@@ -178,6 +178,28 @@ run: { until: 8s }`),
     expect(messages).toBe(updates);
   });
 
+  it.each(["session: 2s", "maxPoll: 500ms"])(
+    "agree if a consumer processes an expired message after it has left its group: %s",
+    (limit) => {
+      const stream = `q: { program: stream, partitions: 2, retention: 1s, groups: { g: { calls: w, ${limit} } } }`;
+      const fault = limit.startsWith("session") ? "pause: w" : "slow-node: w, factor: 700";
+      const [updates, messages] = metricsOf(
+        `${stream}, w: { work: 5ms, slots: 2, calls: db }`,
+        `{ at: 1s, ${fault}, for: 4s }`,
+        LOSSES,
+      );
+      expect(updates).toBeGreaterThan(0);
+      expect(messages).toBe(updates);
+    },
+  );
+
+  it("include the at-most-once deliveries of a restarted consumer before the stream notices", () => {
+    const stream = "q: { program: stream, partitions: 2, groups: { g: { calls: w, commit: before } } }";
+    const services = `${stream}, w: { work: 5s, slots: 2, calls: db }`;
+    // The consumer holds one message of each partition, and the next heartbeat is at 9 s.
+    expect(metricsOf(services, "{ at: 6500ms, crash: w, for: 500ms }", "updates lost")).toEqual([2]);
+  });
+
   it.each(["1s", "7.5s"])(
     "are not 0 lost messages while a delivery that was dropped at %s has a lease",
     (at) => {

@@ -19,7 +19,7 @@ export function onReply(state: StreamState, reply: ClientReply, ctx: Context): v
       group.processed++;
       group.finished++;
     } else group.lost++;
-  }
+  } else if (reply.outcome === "ok" && group.unconfirmed.delete(reply.id)) group.finished++;
   const delivery = group.deliveries.at[place];
   // An answer to a delivery that was given up.
   if (delivery?.request?.id !== reply.id) return;

@@ -66,7 +66,7 @@ export function onHeartbeat(
     takePartitions(state, group, place, false, ctx, startedUs);
     rebalance(state, group, `${ctx.nameOf(member.node)} has restarted`, ctx);
   }
-  if (isAnother) confirmLosses(group, place);
+  if (isAnother && group.options.commit === "before") confirmLosses(group, place);
   if (member.mustCommit) commitOf(state, group, place, ctx);
   if (member.isOverdue) leave(state, group, place, "slow", ctx);
   else comeBack(state, group, place, ctx);
@@ -127,7 +127,9 @@ function takePartitions(
     const holder = first === undefined ? owner[partition] : deliveries.at[first]!.member;
     if (holder !== place) continue;
     const sent = (underWay.get(partition) ?? []).map((at) => deliveries.at[at]!);
-    for (const delivery of sent) if (delivery.sentUs < restartedUs) abandon(group, delivery);
+    // A restart ends the processing. With `commit: after`, the message is then redelivered, or lost if it expires.
+    if (options.commit === "before" || restartedUs === Infinity)
+      for (const delivery of sent) if (delivery.sentUs < restartedUs) abandon(group, delivery);
     const ignored = sent.find(({ sentUs }) => sentUs >= restartedUs);
     if (options.commit === "before" && ignored !== undefined) {
       next[partition] = ignored.offset;
@@ -140,10 +142,9 @@ function takePartitions(
   }
 }
 
-/** A message that was committed before its delivery is not delivered again. A silent consumer may only be paused, and still process it. */
+/** Gives up a delivery without counting it as lost: a silent consumer may only be paused, and still process it. */
 function abandon(group: ConsumerGroup, delivery: Delivery): void {
-  if (group.options.commit === "before" && settle(group, delivery))
-    addUnconfirmed(group, delivery.request!.id, delivery);
+  if (settle(group, delivery)) addUnconfirmed(group, delivery.request!.id, delivery);
 }
 
 /** A restarted consumer has none of the messages that its previous process received. */
