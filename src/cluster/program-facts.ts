@@ -12,7 +12,7 @@ export interface ProgramFacts<O = unknown> {
   readonly undoRequests?: Readonly<Record<string, string>>;
   /** How many nodes a command's `about` can name; none when left out. With `many`, `onAsk` is called once for each. */
   readonly commandTargets?: "one" | "many";
-  /** True when a part of the replicas can do what another cannot because it is a majority of them; never unless given. */
+  /** Whether progress requires a majority of the replicas. False by default. */
   needsMajority?(options: O): boolean;
   /** True if a majority commits every update, so that the store stays correct and available without a minority. */
   readonly usesConsensus?: true;

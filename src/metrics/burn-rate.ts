@@ -87,11 +87,11 @@ const HEALTHY_FAILURE_RATE = 0.1;
 const MISSING_REQUESTS = 10;
 const MIN_THROUGHPUT = 2 / 3;
 /** A group that starts late is normal load once it has been healthy for this long, or for as long as it waited to start, µs. */
-const MAX_SURGE_US = 10_000_000;
+const MAX_SETTLING_US = 10_000_000;
 
 /**
  * Returns the request rate of a client group before the run: its configured rate after any warm-up, or else the rate measured up to
- * its first outage, drop in throughput or load change. If its outage follows soon after a late start, the group is a surge, and its rate
+ * its first outage, drop in throughput or load change. If its outage follows soon after a late start, the group may be its cause, and its rate
  * is at most that of the clients that already called the same system. The times of faults and the length of the run do not matter.
  *
  * @param all - The clients of all groups.
@@ -131,7 +131,7 @@ export function priorRateOf(group: readonly ClientLoadPlan[], all: readonly Clie
       }
       if (excess < OUTAGE_FAILURES) continue;
       if (isConfigured) perUs = configured(healthyUs);
-      if (healthyUs - fromUs < Math.min(fromUs, MAX_SURGE_US)) maxPerUs = earlierPerUs() || Infinity;
+      if (healthyUs - fromUs < Math.min(fromUs, MAX_SETTLING_US)) maxPerUs = earlierPerUs() || Infinity;
     }
     // Without a success, only the run so far is left.
     return Math.min(

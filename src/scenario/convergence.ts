@@ -51,7 +51,7 @@ export function judgeConvergence(
     ? { verdict: "invalid", why: `${difference}, ${since}` }
     : {
         verdict: "unknown",
-        why: `${difference}, but updates can reach the store after their acknowledgment, and this difference was not seen to last another ${formatDuration(SETTLE_US)}`,
+        why: `${difference}, but updates can reach the store after their acknowledgment, and the run does not show that this difference persists for another ${formatDuration(SETTLE_US)}`,
       };
 }
 

@@ -103,7 +103,7 @@ export function callsBetween(document: Described): readonly { readonly from: str
   });
 }
 
-/** Returns a function that gives the IDs of some replicas by name, given the names of all. */
+/** Returns a function that maps replica names to their IDs. */
 export function idLookup(
   replicas: readonly string[],
 ): (names: readonly string[]) => ReadonlyMap<string, NodeId> {

@@ -70,7 +70,7 @@ describe("initial values by key", () => {
     expect(parseInitial(text)).toEqual({ ok: true, value });
   });
 
-  it("gives null to a key that is named with null", () => {
+  it("accepts null as the initial value of a key", () => {
     const history = [...completed("read", null, "x"), ...completed("read", 0, "y")];
     expect(check(history, "register", undefined, initial("x=null,*=0")).verdict).toBe("valid");
   });

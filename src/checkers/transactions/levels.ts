@@ -167,7 +167,7 @@ function searchOrder(judge: Judge, level: OrderLevel, form: OrderForm): LevelRes
   const answer = findOrder(inference, form, share);
   budget.absorb(share);
   if (answer === "found")
-    return valid(`A search found an order of ${count(inference)} as ${level} wants it.`);
+    return valid(`A search found an order of ${count(inference)} that satisfies ${level}.`);
   if (answer === "running") return unknown(judge, share);
   return judge.isVerdictOnly ? { verdict: "invalid", why: "" } : withoutOrder(judge, level, answer);
 }
@@ -189,7 +189,7 @@ function withoutOrder(judge: Judge, level: OrderLevel, evidence: readonly number
     if (result !== undefined) return result;
   }
   const { transactions } = part;
-  const why = `No order of these ${transactions.length} transactions is as ${level} wants it.`;
+  const why = `No order of these ${transactions.length} transactions satisfies ${level}.`;
   // The violation is proven, but `no-order` would claim that the search for a cycle found none.
   if (budget.exceeded?.kind === "stopped")
     return {

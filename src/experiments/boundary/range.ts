@@ -46,7 +46,7 @@ function plain(value: number): string {
   return text.includes("e") ? rounded.toFixed(12).replace(/\.?0+$/, "") : text;
 }
 
-/** 1, 2 or 5 times a power of ten, at most `most`: runs are at values that people would choose. */
+/** Returns the largest round number (1, 2 or 5 times a power of ten) that does not exceed `most`. */
 export function roundStep(most: number): number {
   let step = 1;
   while (step > most) step /= 10;

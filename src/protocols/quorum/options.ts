@@ -30,7 +30,7 @@ export interface QuorumOptions {
   readonly handoffIntervalUs: number;
   /** Time between a node's comparisons with a peer; 0 for none. */
   readonly antiEntropyUs: number;
-  /** Time from a deletion until a replica forgets it; never unless given. */
+  /** Time from a deletion until a replica forgets it. By default, tombstones are kept. */
   readonly tombstonesUs?: number;
   /** A coordinator takes a replica that has not answered for this long for unreachable. */
   readonly timeoutUs: number;

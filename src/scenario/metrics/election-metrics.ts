@@ -1,7 +1,7 @@
 import { formatInstant, formatTime, isCandidateRole, isLeadingRole } from "../../base/index.ts";
 import type { Node, NodeId, Note } from "../../cluster/index.ts";
 import { callsOf } from "../stores.ts";
-import { findLeaderWaits, type LeaderWait } from "./leader-waits.ts";
+import { askedSuccessors, findLeaderWaits, type LeaderWait } from "./leader-waits.ts";
 import { rightCensored, type Metric, type RunView } from "./metric.ts";
 import { hasLeader, replicasBySystem, roleChanges } from "./role-history.ts";
 
@@ -10,7 +10,7 @@ export const electionMetrics: readonly Metric[] = [
   timeToLeader(
     "time-to-leader",
     "Time until an election was won, from the start or from the last loss of a leader. A leader is lost when it crashes, is paused or " +
-      "is cut off, unless it takes over again without an election, and when it first steps down or is replaced after the start or end of a fault. If that fault only slows it down or drops some of its messages, the time counts from the fault and is an upper bound. None if no election " +
+      "is cut off, unless it takes over again without an election, and when it first steps down or is replaced after the start or end of a fault. If faults only slow it down or drop some of its messages, the time counts from the earliest one that is still in force, and is an upper bound. None if no election " +
       "has been won since then, or if the system never lacked a leader. With several systems, the longest such time.",
     (_, election) => election.timeUs,
   ),
@@ -106,23 +106,13 @@ export function failedElections(view: RunView): (readonly [count: number, system
   );
 }
 
-/**
- * Returns the names of the nodes that were asked to take over and have not been elected since. A node is asked by an admin command,
- * or by a leader that records a `transfer` note whose value is the node.
- */
+/** Returns the names of the nodes that were asked to take over and have not been elected since. */
 export function failedTakeovers({ cluster, notes }: RunView): string[] {
   const electedUs = new Map(
     notes.flatMap(({ kind, node, timeUs }) => (kind === "elected" ? [[node, timeUs] as const] : [])),
   );
-  const successorsOf = ({ kind, value, fault: note }: Note): NodeId[] => {
-    if (kind === "transfer") return [value];
-    if (note?.fault.do !== "ask") return [];
-    const { request } = note.fault;
-    const ids = (note.commands ?? []).map(([id]) => id);
-    return ids.filter((id) => cluster.nodes[id]!.program.takeoverRequest === request);
-  };
   const failed = notes.flatMap((note) =>
-    successorsOf(note).filter((id) => (electedUs.get(id) ?? -1) < note.timeUs),
+    askedSuccessors(cluster, note).filter((id) => (electedUs.get(id) ?? -1) < note.timeUs),
   );
   return Array.from(new Set(failed), (id) => cluster.nameOf(id));
 }
@@ -232,7 +222,9 @@ function timeToLeader(
 function lastWait(view: SystemView): LeaderWait | undefined {
   const { cluster, whole = view, replicas, fromUs, untilUs } = view;
   const notes = whole === view ? view.notes : whole.notes.filter(({ timeUs }) => timeUs < untilUs);
-  const waits = findLeaderWaits(cluster, notes, replicas).filter(
+  const [first] = replicas;
+  const monitors = hearersOf(view, cluster.nodes[first!]!).map(({ id }) => id);
+  const waits = findLeaderWaits(cluster, notes, replicas, monitors).filter(
     ({ election }) => (election?.timeUs ?? Infinity) >= fromUs,
   );
   return waits.findLast(({ followsFault }) => followsFault) ?? waits[0];

@@ -70,7 +70,9 @@ export const queueOptions = z.strictObject({
   delay: duration.optional().describe("time before a new message can be delivered; none unless given"),
   ttl: positiveDuration
     .optional()
-    .describe("a waiting message is dropped as soon as it is older than this; never unless given"),
+    .describe(
+      "a waiting message is dropped as soon as it is older than this. By default, messages do not expire",
+    ),
   room: wholeNumber(1)
     .optional()
     .describe(
@@ -85,7 +87,7 @@ export const queueOptions = z.strictObject({
   deduplicates: duration
     .optional()
     .describe(
-      "deduplication window: a message with the same key and value is answered, and not stored, for so long after the first; never unless given. Deletions are not deduplicated",
+      "deduplication window: a message with the same key and value is acknowledged but not stored for this long after the first. Disabled by default. Deletions are not deduplicated",
     ),
   durable: z
     .boolean()

@@ -85,7 +85,7 @@ export interface ServiceState {
   hadSharedCore: boolean;
   /** A request with a service time got a slot before the end of a warm-up. */
   hadWarmUpWork: boolean;
-  /** Durations, µs: from arrival to departure, and to the begin of work. */
+  /** Durations, µs: from arrival to departure, and from arrival to the start of work. */
   readonly sojourn: Histogram;
   readonly wait: Histogram;
   /** The part of the sum of `sojourn` that requests waited for a pause to end, µs. `occupancy` does not include it. */

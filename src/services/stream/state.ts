@@ -27,7 +27,7 @@ export interface StreamState extends SyncedSteps<Waiting> {
 
 const NOTHING: Durable = { cells: {}, files: {} };
 
-/** With what a disk has of it: logs, and the offsets that were committed. `accounting` is from the last crash. */
+/** Creates a stream from the logs and committed offsets on disk. `accounting` is from the last crash. */
 export function createStream(
   options: StreamOptions,
   ctx: Context,

@@ -72,7 +72,7 @@ function serviceFacts(load: RunLoad, name: string, row: number): readonly Sample
     load.service(name, row);
   const law =
     staysUs === undefined || !isSteady ? "" : ` = ${rate((inside / staysUs) * 1e6)} × ${formatTime(staysUs)}`;
-  // Requests that wait for the CPU or for a pause to end do not take up room.
+  // Requests that wait for the CPU or for a pause to end do not count toward the concurrency limit.
   const most = room > 0 && waiting <= room - slots ? ` of ${countText(room - slots)}` : "";
   return [
     {

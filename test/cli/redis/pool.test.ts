@@ -42,7 +42,7 @@ describe("with a Redis server", needs(programs.redis, findRedis()), () => {
     await server?.kill();
   });
 
-  it("a sweep that is cancelled leaves nothing in Redis; engines of other versions are told on both sides", async () => {
+  it("a sweep that is cancelled leaves nothing in Redis; both sides report a mismatch of engine versions", async () => {
     const old = ["worker:4", "sweep:1"].map(
       (role) => new Redis(server.url, { connectionName: `lightcone/0.1.0:${role}` }),
     );

@@ -1,6 +1,13 @@
 import { expect, it } from "vitest";
 import { createMoments } from "../../../src/base/index.ts";
 import { differenceInterval, meanInterval } from "../../../src/experiments/index.ts";
+import { createTally, sampleMean } from "../../../src/experiments/statistics/sample-mean.ts";
+
+it("does not extend the interval of mostly zero values below zero", () => {
+  const tally = createTally([...Array<number>(29).fill(0), 1]);
+  expect(meanInterval(tally, 0.95)!.low).toBeLessThan(0);
+  expect(sampleMean(tally, 0.95)!.low).toBe(0);
+});
 
 it("gives Law's textbook case: 1.343 ± 0.237 at 90% (Simulation Modeling and Analysis, example 4.27)", () => {
   const values = [1.2, 1.5, 1.68, 1.89, 0.95, 1.49, 1.58, 1.55, 0.5, 1.09];

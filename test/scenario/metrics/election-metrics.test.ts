@@ -150,6 +150,74 @@ it("counts from the fault that impairs the leader despite a later, unrelated one
   );
 });
 
+describe.each([
+  ["primary-backup", "db1"],
+  ["raft", "[db1, db2, db3]"],
+  ["multi-paxos", "[db1, db2, db3]"],
+])("a slow leader of %s", (program, senders) => {
+  const resultWith = (faults: string) => {
+    const { metrics, metricBounds } = resultOf(
+      open(`lightcone: 1
+title: T
+services:
+  db: { program: ${program}, nodes: 3 }
+  other: { program: primary-backup, nodes: 3, options: { failover: manual } }
+clients: { c: { calls: db, rate: 20/s }, d: { calls: other, rate: 20/s } }
+faults: [{ at: 2s, slow: { from: ${senders}, to: [db1, db2, db3] }, add: 2s, for: 3s }, ${faults}]
+checks: []
+metrics: [time-to-leader of db]
+run: { until: 8s }`),
+    );
+    return { ms: metrics["time-to-leader of db"]!, bounds: metricBounds?.["time-to-leader of db"] };
+  };
+
+  it.each([
+    "{ at: 2100ms, ask: other2, to: promote }",
+    "{ at: 2100ms, isolate: other1 }",
+    "{ at: 2100ms, isolate: other1, for: 10ms }",
+    "{ at: 2100ms, slow: all, add: 1us }",
+    "{ at: 2050ms, pause: db, for: 1ms }",
+    "{ at: 2050ms, isolate: db1, for: 1us }",
+  ])("is counted from its slowdown despite %s", (fault) => {
+    const [alone, { ms, bounds }] = [resultWith(""), resultWith(fault)];
+    expect(Math.abs(ms - alone.ms)).toBeLessThan(2);
+    expect(bounds).toEqual([expect.any(Number), ms]);
+  });
+});
+
+it.each(["crash: leader", "pause: leader", "ask: leader, to: transfer-leadership, about: follower"])(
+  "does not count from a harmless slowdown that precedes %s",
+  (fault) => {
+    const faults = `{ at: 1s, slow: all, add: 1ms }, { at: 4s, ${fault} }`;
+    expect(metricsOf("program: raft, nodes: 5", faults, "time-to-leader")[0]).toBeLessThan(400);
+  },
+);
+
+it("counts from the isolation of a leader despite a later pause", () => {
+  const faults = "{ at: 2s, isolate: a }";
+  const [alone] = metricsOf(PRIMARY_BACKUP, faults, "time-to-leader");
+  expect(alone).toBeGreaterThan(200);
+  expect(
+    metricsOf(PRIMARY_BACKUP, `${faults}, { at: 2200ms, pause: a, for: 1us }`, "time-to-leader"),
+  ).toEqual([alone]);
+});
+
+it("reports the failed promotion of a former primary", () => {
+  const { summary } = resultOf(
+    open(`lightcone: 1
+title: T
+cluster: { ${PRIMARY_BACKUP}, options: { failover: manual } }
+faults: [{ at: 1s, ask: b, to: promote }, { at: 2s, ask: c, to: promote }, { at: 3s, isolate: b }, { at: 4s, ask: b, to: promote }]
+run: { until: 6s }`),
+  );
+  expect(summary.detail).toMatch(/^b had not taken over/);
+});
+
+it("does not fail over by itself after a completed manual promotion", () => {
+  const cluster = `${PRIMARY_BACKUP}, options: { failover: manual }`;
+  expect(metricsOf(cluster, "{ at: 1s, ask: b, to: promote }, { at: 3s, crash: b }", "leaders")).toEqual([2]);
+});
+
 it("counts an election after the end of a fault, however that end is written", () => {
   const [timed, healed] = [
     "{ at: 0s, isolate: n3, for: 3s }",

@@ -298,6 +298,7 @@ it.each([
   ["from: 8s, until: 35s", "30s", 100],
   ["from: 8s, until: 35s", "60s", 100],
   ["from: 19s", "60s", 2],
+  ["from: 11s", "60s", 2],
 ])(
   "assumes the rate of a late group with %s in a run of %s to be %i/s, given a crash at 20 s",
   (span, until, rate) => {
@@ -307,3 +308,10 @@ it.each([
     expect(metricNotes?.["error-budget"]).toContain(`${rate}/s from "p"`);
   },
 );
+
+it("assumes the rate of a late group that was healthy for over 10 s", () => {
+  const clients = "p: { calls: s, rate: 100/s, from: 20s }\nq: { calls: s, rate: 2/s }";
+  const rest = "faults: [{ at: 31s, crash: s, for: 5s }]\nmetrics: [error-budget]";
+  const { metricNotes } = runOf("s: { work: 1ms }", clients, rest, "40s").result();
+  expect(metricNotes?.["error-budget"]).toContain('100/s from "p"');
+});
