@@ -1,6 +1,6 @@
 import { formatDuration, formatPercent, toPercent } from "../base/index.ts";
 import type { MeanOfRuns, ReplicationResult, ShareOfRuns } from "../experiments/index.ts";
-import { formatCensoring, formatCoverage, isYesOrNo, unitOfMetric } from "../scenario/index.ts";
+import { formatCensoring, formatCoverage, formatTooFew, isYesOrNo, unitOfMetric } from "../scenario/index.ts";
 import { thousands } from "./print.ts";
 
 /** Formats a number to two significant digits of its interval's half-width, or without an interval, so that no fraction is rounded away. */
@@ -31,16 +31,7 @@ function placesOf(size: number): number {
 /** Returns the table cells for a mean over `all` runs: `234.1 ms  229.6 to 238.5  ±1.9%`, and a note on what it leaves out. */
 function meanText(mean: MeanOfRuns, unit: string, all: number): readonly string[] {
   const { value, low, high, runs, tooFew, maxDifferingFraction } = mean;
-  if (tooFew !== undefined) {
-    const { operations, atLeast } = tooFew;
-    return [
-      "–",
-      "",
-      "",
-      `too few operations: ${thousands(operations)} per run, but at least ${thousands(atLeast)} are required` +
-        (operations === 0 ? "" : `; make the run ${Math.ceil(atLeast / operations)} times as long`),
-    ];
-  }
+  if (tooFew !== undefined) return ["–", "", "", formatTooFew(tooFew, mean.coverage)];
   const constant =
     maxDifferingFraction === undefined
       ? []
@@ -105,7 +96,7 @@ export function unattainableText({ unattainable = [], metrics }: ReplicationResu
     const { tooFew, runs, missing, bounded } = metrics[name]!;
     if (bounded !== undefined && runs > 0) return `${name} is known only within wide bounds`;
     const zero = `is 0 in every run${missing === 0 ? "" : " that gave a value"}`;
-    return `${name} ${tooFew ? "has too few operations" : runs === 0 ? "has no value" : zero}`;
+    return `${name} ${tooFew ? "has too few successful requests" : runs === 0 ? "has no value" : zero}`;
   });
 }
 

@@ -2,7 +2,7 @@ import { leastValuesFor } from "./statistics/quantile.ts";
 
 const PERCENTILE = /^(?:(?:read|write|cas) )?latency p([\d.]+)(?= |$)/;
 
-/** Too few operations a run for a quantile: how many there are on average, and how many it needs. */
+/** The mean number of successful requests per run, and the larger number that a quantile requires. */
 export interface TooFew {
   readonly operations: number;
   readonly atLeast: number;

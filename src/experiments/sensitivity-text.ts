@@ -102,7 +102,7 @@ export function sensitivityNotes(
   if (formatCoverage(coverage) !== "") notes.push(`Over all runs, the metric ${formatCoverage(coverage)}.`);
   if (tooFew !== undefined)
     notes.push(
-      `This percentile is underestimated: it needs ${tooFew.atLeast} operations per run, and the runs average ${Math.round(tooFew.operations)}.`,
+      `This percentile is underestimated: it needs ${tooFew.atLeast} successful requests per run, and the runs average ${Math.round(tooFew.operations)}.`,
     );
   if (inconclusive !== undefined)
     notes.push(`The shares of the variance are inconclusive: ${INCONCLUSIVE[inconclusive]}.`);

@@ -43,3 +43,17 @@ export function formatCensoring(coverage: Coverage | undefined): string {
     ? `censored: the value may be far off, because it leaves out the requests in flight. ${DEADLINE_ADVICE}`
     : "";
 }
+
+/** Below this coverage, failures may be the reason for a small sample, and a longer run may not add to it. */
+const MIN_HEALTHY_COVERAGE = 0.95;
+
+/** Explains why a quantile has no value. `coverage` is that of its requests, summed over the runs. */
+export function formatTooFew(
+  { operations, atLeast }: { operations: number; atLeast: number },
+  coverage: Coverage | undefined,
+): string {
+  const shortfall = `too few successful requests: ${operations} per run, but at least ${atLeast} are required`;
+  if (coverage !== undefined && coverage.covered < MIN_HEALTHY_COVERAGE * coverage.requests)
+    return `${shortfall}; ${formatCoverage(coverage)}; the others failed or did not complete`;
+  return operations === 0 ? shortfall : `${shortfall}; send ${Math.ceil(atLeast / operations)} times as many`;
+}

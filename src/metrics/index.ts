@@ -12,6 +12,7 @@ export {
 export {
   DEADLINE_ADVICE,
   formatCensoring,
+  formatTooFew,
   formatCoverage,
   isCensored,
   MAX_NORMAL_IN_FLIGHT,

@@ -67,6 +67,7 @@ export { delayClaim, isOpenEnded, limitsCount } from "./claims/delay-claim.ts";
 export {
   DEADLINE_ADVICE,
   formatCensoring,
+  formatTooFew,
   formatCoverage,
   isCensored,
   type Coverage,

@@ -50,8 +50,15 @@ describe("lightcone run --repeat", () => {
     });
     const { out } = await run("run", "small.yaml", "--repeat", "10");
     expect(out).toMatch(
-      /latency p99 +– +too few operations: \d+ per run, but at least 299 are required; make the run \d+ times/,
+      /latency p99 +– +too few successful requests: \d+ per run, but at least 299 are required; send \d+ times as many/,
     );
+  });
+
+  it("names failures, not the length of the run, as the reason for a small sample", async () => {
+    const faults = "faults=[{ at: 1s, crash: all }]";
+    const { out } = await run("run", "small.yaml", "--repeat", "3", "--set", faults);
+    expect(out).toMatch(/too few successful requests: .*; covers [\d.]+% of \d+ requests.*the others failed/);
+    expect(out).not.toContain("times as many");
   });
 
   it("ends with 2 when a budget ends it before, and says which", async () => {

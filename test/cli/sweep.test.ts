@@ -40,7 +40,7 @@ describe("means of a sweep", () => {
       "latency p50: mean over the runs, 95% interval; difference from network.latency=1ms",
     );
     expect(out).toMatch(/network\.latency=20ms +[\d.]+ ms +[\d.]+ to [\d.]+ +±[\d.]+% +\+[\d.]+ ms, \+/);
-    expect(out).toContain("too few operations:");
+    expect(out).toContain("too few successful requests:");
     const { cells } = JSON.parse((await run(...args, "--metric", "latency p50", "--json")).out) as Swept;
     expect(cells.map(({ parameters }) => parameters)).toEqual([
       { "network.latency": "1ms" },

@@ -1,6 +1,6 @@
 import { formatTime, toPercent } from "../../base/index.ts";
 import type { PreparedSweep } from "../../experiments/index.ts";
-import { formatCensoring, formatCoverage } from "../../metrics/index.ts";
+import { formatCensoring, formatCoverage, formatTooFew } from "../../metrics/index.ts";
 import { countText } from "../format/time.ts";
 import type { Measure, Told } from "./measure.ts";
 
@@ -42,8 +42,7 @@ export function valueText(value: number, measure: Measure, units: Units): string
 /** A combination's number with its interval, as a sentence without its end. `all`: its runs so far. */
 export function toldText(told: Told, measure: Measure, units: Units, all: number): string {
   const { value, low, high, runs = 0, tooFew } = told;
-  if (tooFew !== undefined)
-    return `${countText(tooFew.operations)} operations a run are too few for it: it takes ${countText(tooFew.atLeast)}`;
+  if (tooFew !== undefined) return formatTooFew(tooFew, told.coverage);
   if (all === 0) return "no run yet";
   const gave = measure.kind === "metric" ? "gave a number" : "could decide it";
   const stoppedEarly = all - runs - (told.missing ?? all - runs);
