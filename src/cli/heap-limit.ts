@@ -4,7 +4,7 @@ import { runInNewContext } from "node:vm";
 
 /** Fraction of the old generation that live objects may fill. */
 const MAX_LIVE = 0.9;
-/** Fraction of the old generation at which garbage is collected to measure them. The gap to `MAX_LIVE` keeps collections rare. */
+/** Fraction of the old generation at which a garbage collection is forced to measure the live objects. The gap to `MAX_LIVE` keeps collections rare. */
 const COLLECT_AT = 0.93;
 
 export class HeapLimitError extends Error {}

@@ -1,6 +1,6 @@
 import type { Cluster } from "./cluster.ts";
 import { ARRIVED, EventKind, kindOf } from "./event-kind.ts";
-import type { NodeId } from "./program.ts";
+import type { ClientReply, NodeId } from "./program.ts";
 
 /** Records the end of a message's way: it arrived, or was dropped and why. */
 export function recordFate(
@@ -14,6 +14,11 @@ export function recordFate(
 ): void {
   cluster.kernel.record(fate, to, from, tag, cause, payload);
   cluster.arrivals[fate]!++;
+  if (fate !== EventKind.deliver && cluster.nodes[to]!.status !== "down") {
+    const { kind, id } = payload as Partial<ClientReply>;
+    const counts = cluster.recorder.droppedResponses;
+    if (kind === "Response" && id !== 0) counts.set(to, (counts.get(to) ?? 0) + 1);
+  }
   cluster.observer?.onArrival(cluster.kernel.nowUs, from, to, fate);
 }
 

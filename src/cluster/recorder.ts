@@ -77,6 +77,7 @@ export interface Recorded {
   readonly notes: AppendList<Note>;
   readonly historyDigest: Digest;
   readonly arrivals: readonly number[];
+  readonly droppedResponses: ReadonlyMap<NodeId, number>;
   readonly begun: number;
   readonly unusedFaults: ReadonlyMap<number, string>;
   /** The observer's part. */
@@ -91,6 +92,8 @@ export class Recorder {
   notes: AppendList<Note> = createAppendList();
   /** Messages so far by outcome, as `EventKind`: delivered, or dropped and why. */
   readonly arrivals: number[] = NO_ARRIVALS.slice();
+  /** For each node, the number of responses to its calls that the network dropped while it was up. Heartbeats do not count. */
+  droppedResponses = new Map<NodeId, number>();
   /** Operations that clients have begun. */
   begun = 0;
   /**
@@ -170,17 +173,28 @@ export class Recorder {
       notes: forkList(this.notes),
       historyDigest: clone(this.#historyDigest),
       arrivals: this.arrivals.slice(),
+      droppedResponses: new Map(this.droppedResponses),
       begun: this.begun,
       unusedFaults: new Map(this.unusedFaults),
       observed: this.observer?.checkpoint(),
     };
   }
 
-  restore({ history, notes, historyDigest, arrivals, begun, unusedFaults, observed }: Recorded): void {
+  restore({
+    history,
+    notes,
+    historyDigest,
+    arrivals,
+    droppedResponses,
+    begun,
+    unusedFaults,
+    observed,
+  }: Recorded): void {
     this.history = forkList(history);
     this.notes = forkList(notes);
     this.#historyDigest = clone(historyDigest);
     arrivals.forEach((count, kind) => (this.arrivals[kind] = count));
+    this.droppedResponses = new Map(droppedResponses);
     this.begun = begun;
     this.unusedFaults = new Map(unusedFaults);
     this.observer?.restore(observed);

@@ -77,7 +77,9 @@ function change(document: Document, path: Path, text: string): Refusal | undefin
   }
   const anchor = usedAnchor(document, document.getIn(path, true));
   if (anchor !== undefined)
-    return { problem: `other values stand for ${formatPath(path)} as *${anchor}; set it in the document` };
+    return {
+      problem: `${formatPath(path)} is shared with other settings through the alias *${anchor}; edit it in the file`,
+    };
   document.setIn(path, document.createNode(readValue(text)));
   return undefined;
 }

@@ -18,7 +18,7 @@ export const DELIVERY_CHECKS: Readonly<
     words: "took effect more than once in",
   },
   "delivered-in-order": {
-    says: "Of two updates of one key, the second begun after the first was acknowledged, the first took effect first.",
+    says: "If an update starts after another update of the same key was acknowledged, it is applied after that one.",
     breaks: "reordered",
     words: "took effect after a later one in",
   },

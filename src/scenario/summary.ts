@@ -354,10 +354,12 @@ function concludeUnflushed({ discards = [] }: RunFacts): Conclusion | undefined 
   return conclusion && { ...conclusion, status: "failed" };
 }
 
-/** A count of lost updates settles what became of these deliveries. */
+/** If a store is behind the sender, the count of lost updates settles what became of these deliveries. */
 function concludeUnconfirmed({ discards = [], lostUpdates }: RunFacts): Conclusion | undefined {
-  const senders = discards.filter(({ unconfirmed }) => unconfirmed > 0);
-  if (senders.length === 0 || lostUpdates !== undefined) return undefined;
+  const senders = discards.filter(
+    ({ unconfirmed, hasStore }) => unconfirmed > 0 && !(hasStore && lostUpdates !== undefined),
+  );
+  if (senders.length === 0) return undefined;
   const total = senders.reduce((sum, { unconfirmed }) => sum + unconfirmed, 0);
   return {
     status: "unknown",
@@ -396,7 +398,9 @@ function concludeDiscards({ discards = [] }: RunFacts): Conclusion | undefined {
     const scope = consumerGroups > 1 ? `, for the worst of its ${consumerGroups} consumer groups` : "";
     return [discarded, `in "${name}"${scope}${words.length > 1 ? ` (${parts.join(", ")})` : ""}`];
   });
-  const isLowerBound = discards.some(({ discarded, consumerGroups }) => discarded > 0 && consumerGroups > 1);
+  const isLowerBound = discards.some(
+    ({ discarded, consumerGroups, unconfirmed }) => discarded > 0 && (consumerGroups > 1 || unconfirmed > 0),
+  );
   return concludeCounts(counts, "message", words.join(" or "), isLowerBound);
 }
 

@@ -52,6 +52,11 @@ describe("lightcone run --repeat", () => {
     expect(out).toMatch(
       /latency p99 +– +too few successful requests: \d+ per run, but at least 299 are required; send \d+ times as many/,
     );
+    const [count, factor] = /(\d+) per run.*send (\d+) times/.exec(out)!.slice(1).map(Number) as [
+      number,
+      number,
+    ];
+    expect([count * (factor - 1) < 299, count * factor >= 299]).toEqual([true, true]);
   });
 
   it("names failures, not the length of the run, as the reason for a small sample", async () => {

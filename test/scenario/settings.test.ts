@@ -90,11 +90,13 @@ run: {until: 1s}
     );
   });
 
-  it("are refused where other values stand for the one that is to change", () => {
+  it("are rejected for a value that YAML aliases refer to", () => {
     const source = SOURCE.replace("network: { loss: 0 }", "network: { loss: &p 0.1, duplicate: *p }");
     expect(parseScenario(source, "f.yaml", { set: [["network.loss", "0.2"]] })).toMatchObject({
       ok: false,
-      error: [{ problem: "other values stand for network.loss as *p; set it in the document" }],
+      error: [
+        { problem: "network.loss is shared with other settings through the alias *p; edit it in the file" },
+      ],
     });
     expect(open(source, [["network.duplicate", "0.2"]]).document.network).toMatchObject({ duplicate: 0.2 });
   });

@@ -457,6 +457,7 @@ it("names at most five systems in a finding, including the one with the largest 
     unflushed: 0,
     unconfirmed: 1,
     consumerGroups: 1,
+    hasStore: false,
   }));
   const summary = summarize({ discards });
   const details = [summary, ...summary.others].map(({ detail }) => detail);

@@ -84,7 +84,7 @@ function judgeUncommitted(judge: Judge): LevelResult {
   }
   return {
     verdict: "valid",
-    why: "Nothing shows in which order registers were written, so no two orders contradict each other.",
+    why: "The history does not reveal the order of the writes, so it shows no conflicting orders.",
   };
 }
 

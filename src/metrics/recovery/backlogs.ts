@@ -446,7 +446,7 @@ function isStationary(level: Level): boolean {
   return standardDeviation(differences(level.late)) > 0 && isMeanReverting(level);
 }
 
-/** Whether a level varies about as little as the Poisson count of an M/G/∞ system, however slowly. One that includes a queue varies more. */
+/** Whether the variance of a level is about that of a system without queueing (M/G/∞), whose occupancy is Poisson distributed. */
 function isUnqueued({ late }: Level): boolean {
   return standardDeviation(late) <= Math.sqrt(2 * mean(late));
 }

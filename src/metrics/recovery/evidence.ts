@@ -51,7 +51,7 @@ export interface RecoveryEvidence extends LastingEffects {
   readonly delayUs?: number;
   /** A time span in which the signals are those of the control run, so that the faults did not cause a peak in it, µs. */
   readonly matchesControlUs?: readonly [fromUs: number, toUs: number] | undefined;
-  /** When the signals first returned to normal, if a peak follows and the run without the faults has peaks too, µs. */
+  /** When the signals first returned to normal, µs. Set only if they peak again later and the control run also has peaks. */
   readonly lullFromUs?: number;
   /** Gives the fraction of requests that fail by chance. An outage then ends where this rate can explain its remaining failures. */
   readonly randomFailureRate?: (group: string, operation: string) => number;

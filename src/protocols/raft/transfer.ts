@@ -13,6 +13,7 @@ import { setTimer } from "./timers.ts";
 export function startTransfer(state: RaftState, to: NodeId | undefined, ctx: Context): string | undefined {
   if (state.role !== "leader") return `${ctx.nameOf(ctx.self)} is not the leader`;
   const target = to ?? mostUpToDate(state, ctx);
+  if (to === ctx.self) return `${ctx.nameOf(to)} is already the leader`;
   if (target === ctx.self || !ctx.peers.includes(target))
     return "the target is not a follower of this leader";
   state.transferTo = target;

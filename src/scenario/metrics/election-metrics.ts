@@ -160,13 +160,12 @@ function timeToLeader(
   endUs: (view: SystemView, election: Note) => number | undefined,
   appliesTo: (view: RunView, node: Node) => boolean = () => true,
 ): Metric {
+  const systemsOf = (view: RunView): SystemView[] =>
+    systemViews(view, (node) => node.program.notes?.includes("elected") === true && appliesTo(view, node));
   const waitsOf = (
     view: RunView,
   ): { us: number; minUs: number; sinceUs: number; lostUs: number; isOver: boolean }[] =>
-    systemViews(
-      view,
-      (node) => node.program.notes?.includes("elected") === true && appliesTo(view, node),
-    ).flatMap((system) => {
+    systemsOf(view).flatMap((system) => {
       const wait = lastWait(system);
       if (wait === undefined) return [];
       const [sinceUs, latestUs] = [wait.impairedUs ?? wait.sinceUs, wait.sinceUs].map((us) =>
@@ -204,7 +203,7 @@ function timeToLeader(
         return `counted from ${formatInstant(sinceUs)}, when a leader was already awaited`;
       if (sinceUs > 0) return `counted from the loss of a leader at ${formatInstant(sinceUs)}`;
       return view.notes.some(({ fault }) => fault !== undefined)
-        ? "counted from the start, because no fault led to a later election"
+        ? "counted from the start, because no later election followed a fault on this system or a change of its load"
         : "";
     },
     bounds(value, view) {
@@ -214,7 +213,11 @@ function timeToLeader(
         ? { low, high: value, reason: "but the old leader may have served for a part of that time" }
         : undefined;
     },
-    whyNone: (view) => censored.whyNone(view) ?? "the run records no wait for a leader",
+    whyNone: (view) =>
+      censored.whyNone(view) ??
+      (systemsOf(view).length > 0
+        ? "the run has no wait for a leader"
+        : "the model of this system does not record the event that ends this time"),
   };
 }
 

@@ -9,6 +9,7 @@ import {
   type NodeId,
   type Note,
 } from "../../cluster/index.ts";
+import { allDataBehind } from "../stores.ts";
 import { cachedLinks, isBlocking } from "./fault-periods.ts";
 
 export interface LeaderWait {
@@ -65,6 +66,8 @@ export function findLeaderWaits(
       ? note.fault!.nodes.includes(node)
       : members.some((other) => other !== node && joins(links, node, other));
   };
+  const isCaller = (client: NodeId): boolean =>
+    allDataBehind(cluster.nodes[client]!.spec.calls, cluster).some(([first]) => replicas.has(first!.id));
   const terms = new Map<NodeId, number>();
   /** Since when each node has been a candidate, µs. */
   const candidates = new Map<NodeId, number>();
@@ -139,7 +142,9 @@ export function findLeaderWaits(
     const { kind, node, text, value, timeUs, fault } = note;
     for (const id of askedSuccessors(cluster, note)) askedUs.set(id, timeUs);
     if (fault !== undefined && whyMissed(cluster, note) === undefined) {
-      if (fault.nodes.some((id) => replicas.has(id) && appliesTo(note, id))) {
+      // More load can starve a leader of CPU.
+      const isLoad = fault.fault.do === "load" && fault.nodes.some((id) => isCaller(id));
+      if (isLoad || fault.nodes.some((id) => replicas.has(id) && appliesTo(note, id))) {
         followsFault = true;
         ownFaults.add(value);
       }

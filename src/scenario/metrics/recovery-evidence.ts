@@ -63,6 +63,7 @@ import {
 } from "./disturbances.ts";
 import { loadOf } from "./load-plan.ts";
 import type { RunView } from "./metric.ts";
+import { allDataBehind } from "../stores.ts";
 import { findOutages, isIn, nodesIn, UNGROUPED_CLIENTS } from "./outages.ts";
 import { requestLog } from "./request-log.ts";
 
@@ -620,18 +621,19 @@ export interface Discards {
   readonly unflushed: number;
   readonly unconfirmed: number;
   readonly consumerGroups: number;
+  /** Whether its consumers reach a store, which shows the updates that were lost. */
+  readonly hasStore: boolean;
 }
 
-const NETWORK_DROPS = [EventKind.dropLoss, EventKind.dropCut, EventKind.dropOverflow, EventKind.dropFault];
-
-/** Whether a queue or stream may count a processed message as lost: its consumer restarted, and the network may have dropped the response. */
-export function mayOverstateLosses({ program, spec }: Node, cluster: Cluster): boolean {
+/**
+ * Returns the largest number of processed messages that a queue or stream may count as lost, because the network dropped their
+ * responses and their consumer then restarted.
+ */
+export function maxOverstatedLosses({ id, program, spec }: Node, { nodes, recorder }: Cluster): number {
+  const dropped = recorder.droppedResponses.get(id) ?? 0;
+  if (dropped === 0) return 0;
   const consumers = new Set<string | undefined>(program.atMostOnceConsumers?.(spec.options));
-  return (
-    consumers.size > 0 &&
-    NETWORK_DROPS.some((kind) => cluster.arrivals[kind]! > 0) &&
-    cluster.nodes.some((node) => node.startedUs > 0 && consumers.has(node.spec.group))
-  );
+  return nodes.some((node) => node.startedUs > 0 && consumers.has(node.spec.group)) ? dropped : 0;
 }
 
 /** Returns the discards of each queue, stream and write-behind cache by the end of a run. Messages can expire after its last event. */
@@ -651,13 +653,14 @@ export function discardsOf(view: RunView): Discards[] {
       ...byName.get(name),
       name,
       consumerGroups,
+      hasStore: byName.get(name)?.hasStore ?? allDataBehind(spec.group, cluster).length > 0,
     };
     const fates = { ...byName.get(name)?.fates };
     const values = measureNode(node, untilUs);
-    const isUncertain = mayOverstateLosses(node, cluster);
-    Object.values(program.measures ?? {}).forEach((measure, index) => {
-      const fate = measure.fate === "lost" && isUncertain ? "unconfirmed" : measure.fate;
-      const count = values[index]!;
+    Object.values(program.measures ?? {}).forEach(({ fate }, index) => {
+      const uncertain = fate === "lost" ? Math.min(values[index]!, maxOverstatedLosses(node, cluster)) : 0;
+      counts.unconfirmed += uncertain;
+      const count = values[index]! - uncertain;
       if (fate === undefined || count === 0) return;
       if (fate === "refused" || fate === "unflushed" || fate === "unconfirmed") counts[fate] += count;
       else {
@@ -1211,7 +1214,7 @@ function deferredFlush(cluster: Cluster, names: ReadonlySet<string>, faultEndUs:
   );
 }
 
-/** Describes a reserve that hides a lasting fault from the clients until it runs out, or a stopped node that hides it. */
+/** Describes what hides a lasting fault from the clients for now: a finite reserve, or a stopped node. */
 function maskOf(
   cluster: Cluster,
   names: ReadonlySet<string>,

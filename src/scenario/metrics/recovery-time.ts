@@ -86,7 +86,7 @@ export function withLongestRecovery(
   if (evidence.earlierStages === undefined) return { ...recovery, coversLastFaultOnly: true };
   const lastUs = recovery.faultEndUs + recovery.recoveryTimeUs;
   const incidents = findIncidents(evidence, lastUs);
-  const observeFrom = ({ stage }: Incident, faultEndUs: number): number | undefined => {
+  const observeFrom = ({ stage, normalUs }: Incident, faultEndUs: number): number | undefined => {
     if (faultEndUs === evidence.faultEndUs) return lastUs;
     // A lasting change after the incident would relax the limits for it.
     const hasSameLimits =
@@ -95,7 +95,13 @@ export function withLongestRecovery(
       stage.isLoadRaised === evidence.isLoadRaised;
     if (isFromLookahead || !hasSameLimits) return undefined;
     const since = analyzeRecovery({ ...evidence, faultEndUs });
-    return since.kind === "recovered" ? faultEndUs + since.recoveryTimeUs : undefined;
+    if (since.kind !== "recovered") return undefined;
+    const us = faultEndUs + since.recoveryTimeUs;
+    // The harm after the end of a later fault is an incident of its own, such as the catch-up of a restarted replica.
+    const coversAnother = incidents.some(
+      (one) => one.stage.faultEndUs > normalUs && one.stage.faultEndUs < Math.min(us, one.normalUs),
+    );
+    return coversAnother ? undefined : us;
   };
   let longest: (TimedRecovery & Pick<Incident, "stage">) | undefined;
   let tested = 0;

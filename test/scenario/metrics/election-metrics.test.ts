@@ -254,3 +254,45 @@ run: { until: 20s }`),
   expect(metrics["leaders"]).toBeGreaterThan(2);
   expect(resultWith("{ at: 2s, pause: c1, for: 1us }", "40%").metrics).toEqual(metrics);
 });
+
+it("counts an election that a load change causes", () => {
+  const { metrics, metricNotes } = resultOf(
+    open(`lightcone: 1
+title: T
+services: { db: { program: raft, nodes: 3, cpu: 10ms } }
+clients: { c: { calls: db, rate: 5/s } }
+faults: [{ at: 3s, load: c, to: 200/s, for: 1s }]
+checks: []
+metrics: [time-to-leader, time-to-leader from 3s, leaders]
+run: { until: 20s }`),
+  );
+  expect(metrics["leaders"]).toBeGreaterThan(1);
+  expect(metrics["time-to-leader"]).toBe(metrics["time-to-leader from 3s"]);
+  expect(metricNotes?.["time-to-leader"]).toMatch(/^counted from the loss of a leader/);
+});
+
+it("counts from a disk stall that may have caused an election", () => {
+  const { metricNotes } = resultOf(
+    open(`lightcone: 1
+title: T
+cluster: { program: raft, nodes: 3, options: { initialLeader: n1 } }
+workload: { clients: 1, rate: 50/s, mix: { write: 1 } }
+faults: [{ at: 1s, disk-stall: n1, for: 4s }, { at: 2s, slow: [n1, followers], add: 3s }]
+checks: []
+metrics: [time-to-leader]
+run: { until: 4s }`),
+  );
+  expect(metricNotes?.["time-to-leader"]).toMatch(/^an upper bound: counted from 1 s/);
+});
+
+it("says that a model does not record elections", () => {
+  const { whyUnknown } = resultOf(
+    open(`lightcone: 1
+title: T
+cluster: { program: chain, nodes: 3 }
+faults: [{ at: 1s, crash: n1 }]
+metrics: [time-to-leader]
+run: { until: 4s }`),
+  );
+  expect(whyUnknown?.["time-to-leader"]).toMatch(/does not record/);
+});

@@ -315,3 +315,10 @@ it("assumes the rate of a late group that was healthy for over 10 s", () => {
   const { metricNotes } = runOf("s: { work: 1ms }", clients, rest, "40s").result();
   expect(metricNotes?.["error-budget"]).toContain('100/s from "p"');
 });
+
+it("assumes the rate of a late group that was healthy for longer than it had waited", () => {
+  const clients = "p: { calls: s, rate: 100/s, from: 3s }\nq: { calls: s, rate: 2/s }";
+  const rest = "faults: [{ at: 8s, crash: s, for: 5s }]\nmetrics: [error-budget]";
+  const { metricNotes } = runOf("s: { work: 1ms }", clients, rest, "20s").result();
+  expect(metricNotes?.["error-budget"]).toContain('100/s from "p"');
+});

@@ -122,3 +122,17 @@ faults: [{ at: 1s, partition: [${sides}${monitors === "" ? "" : ", s1, s2, s3"}]
   expect(Math.max(...lacking)).toBeGreaterThan(20);
   expect(replicas.map(({ missing }) => missing)).toEqual(lacking.with(0, lacking[0]! + noOps));
 });
+
+it.each(["4s", "6s", "12s"])(
+  "does not add the catch-up of a follower that was down for %s to an earlier incident",
+  (duration) => {
+    const verdictFor = (end: string) =>
+      verdictOf(
+        "db: { nodes: 5, program: raft, options: { initialLeader: db1 } }",
+        "p: { calls: db, rate: 30/s, nodes: 3 }",
+        `{ at: 9s, crash: db2${end} }, { at: 10s, ask: db1, to: transfer-leadership, about: db2 }`,
+        40,
+      );
+    expect(verdictFor(`, for: ${duration}`)).toMatch(/^Recovered after [1-9]00 ms: counted from 10 s/);
+  },
+);

@@ -54,7 +54,7 @@ it.each([47, 48, 49, 50, 51, 52])(
   },
 );
 
-it("looks ahead in a collapse that only the retries of a past burst sustain", () => {
+it("continues a run whose overload is caused only by the retries of an earlier burst", () => {
   // The burst's calls end after 8 × 3 s. New requests then bring at most 8 attempts per second to a capacity of 20.
   const verdict = verdictOf(
     "u: { work: 10ms, calls: s, holds: false, policy: { timeout: 3s, retry: { attempts: 8, wait: 1ms } } }, s: { work: 50ms }",

@@ -337,3 +337,51 @@ run: { until: 10s }`),
   expect(metricBounds).toEqual({ "messages lost": [0, 1] });
   expect(summary.title).toBe("1 delivery unconfirmed");
 });
+
+describe("messages that expire while an at-most-once consumer is down", () => {
+  const resultWith = (fault: string) =>
+    resultOf(
+      open(`lightcone: 1
+title: T
+services:
+  q: { program: stream, retention: 1s, groups: { g: { calls: w, commit: before } } }
+  w: { work: 5ms }
+  db: { program: raft, nodes: 3 }
+clients: { c: { calls: q, rate: 20/s, keys: 1000, mix: { write: 1 } }, d: { calls: db, rate: 1/s } }
+faults: [{ at: 4s, crash: w, for: 5s }, ${fault}]
+checks: []
+metrics: [messages lost]
+run: { until: 25s }`),
+    );
+
+  it("are certain losses despite dropped messages in another system", () => {
+    const [alone, withCut] = ["", "{ at: 15s, cut: [db1, db2], for: 1s }"].map(resultWith);
+    expect(alone!.summary.title).toBe(`${alone!.metrics["messages lost"]} messages lost`);
+    expect([withCut!.summary.title, withCut!.metricBounds]).toEqual([alone!.summary.title, undefined]);
+  });
+
+  it("are in doubt only up to the number of dropped responses", () => {
+    const { metrics, metricBounds, summary } = resultWith("{ at: 2s, cut: [w1, q1], for: 500ms }");
+    const lost = metrics["messages lost"]!;
+    // The stream has one delivery in flight, and retransmits it after the cut.
+    expect(metricBounds).toEqual({ "messages lost": [lost - 1, lost] });
+    expect(summary.title).toBe(`At least ${lost - 1} messages lost`);
+    expect(summary.others.map(({ title }) => title)).toContain("1 delivery unconfirmed");
+  });
+
+  it("are not in doubt if the consumer does not restart", () => {
+    const { metrics, metricBounds } = resultOf(
+      open(`lightcone: 1
+title: T
+services:
+  q: { program: stream, retention: 100ms, groups: { g: { calls: w, commit: before } } }
+  w: { work: 5ms }
+clients: { c: { calls: q, rate: 20/s, keys: 1000, mix: { write: 1 } } }
+faults: [{ at: 2s, cut: [w1, q1], for: 500ms }]
+metrics: [messages lost]
+run: { until: 10s }`),
+    );
+    expect(metrics["messages lost"]).toBeGreaterThan(0);
+    expect(metricBounds).toBeUndefined();
+  });
+});
