@@ -14,7 +14,7 @@ import { ConnectionTable, type ConnectionsCheckpoint } from "./connection-table.
 import { sendConnected } from "./connections.ts";
 import type { DiskSpec } from "./disk.ts";
 import { next } from "./dispatch.ts";
-import { markDuplicated } from "./duplicates.ts";
+import { markCopy } from "./duplicates.ts";
 import { EventKind } from "./event-kind.ts";
 import type { PlannedFault } from "./fault.ts";
 import { FAULT_SEQUENCES, planFaults, replanFaults, scheduleFault } from "./fault-schedule.ts";
@@ -333,9 +333,9 @@ export class Cluster {
     if (this.connections !== undefined && this.#sendConnected(from, to, tag, sizeBytes, message)) return;
     const { network } = this;
     network.route(from, to, this.kernel.queue.nowUs, kind, sizeBytes);
-    const sent = network.copyDelayUs < 0 ? message : markDuplicated(message);
-    this.#schedule(from, to, tag, network.delayUs, sent);
-    if (network.copyDelayUs >= 0) this.#schedule(from, to, tag, network.copyDelayUs, sent);
+    const isCopied = network.copyDelayUs >= 0;
+    this.#schedule(from, to, tag, network.delayUs, isCopied ? markCopy(message, 1) : message);
+    if (isCopied) this.#schedule(from, to, tag, network.copyDelayUs, markCopy(message, 2));
   }
 
   /** False where a message from one to the other travels by itself. */

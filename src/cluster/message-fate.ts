@@ -1,6 +1,7 @@
+import { pushTo, valuesOf } from "../base/index.ts";
 import type { Cluster } from "./cluster.ts";
 import { ARRIVED, EventKind, kindOf } from "./event-kind.ts";
-import type { ClientReply, NodeId } from "./program.ts";
+import type { ClientReply, ClientRequest, NodeId } from "./program.ts";
 
 /** Records the end of a message's way: it arrived, or was dropped and why. */
 export function recordFate(
@@ -14,12 +15,30 @@ export function recordFate(
 ): void {
   cluster.kernel.record(fate, to, from, tag, cause, payload);
   cluster.arrivals[fate]!++;
-  if (fate !== EventKind.deliver && cluster.nodes[to]!.status !== "down") {
-    const { kind, id } = payload as Partial<ClientReply>;
-    const counts = cluster.recorder.droppedResponses;
-    if (kind === "Response" && id !== 0) counts.set(to, (counts.get(to) ?? 0) + 1);
-  }
+  if (fate !== EventKind.deliver && cluster.nodes[to]!.program.answersFirst && isSuccess(payload))
+    pushTo(cluster.recorder.droppedReplies, { from, to, id: payload.id });
   cluster.observer?.onArrival(cluster.kernel.nowUs, from, to, fate);
+}
+
+function isSuccess(payload: unknown): payload is ClientReply {
+  return (payload as ClientReply).kind === "Response" && (payload as ClientReply).outcome === "ok";
+}
+
+/** Implements `Context.callsInDoubt`. */
+export function callsInDoubt(cluster: Cluster, caller: NodeId, callee: NodeId): Set<number> {
+  const ids = new Set<number>();
+  for (const { from, to, id } of valuesOf(cluster.recorder.droppedReplies))
+    if (from === callee && to === caller) ids.add(id);
+  for (const { from, to, payload } of pendingMessages(cluster)) {
+    const { kind, id, process } = payload as ClientRequest;
+    // A request for a particular process is ignored by its successor.
+    const isDeliverable = from === caller && to === callee && kind === "Request" && process === undefined;
+    if (isDeliverable || (from === callee && to === caller && isSuccess(payload))) ids.add(id);
+  }
+  const { program, state } = cluster.nodes[callee]!;
+  for (const held of state === undefined ? [] : (program.owes?.(state, cluster.nowUs) ?? []))
+    if ("id" in held) ids.add(held.id as number);
+  return ids;
 }
 
 /** A message that has been sent but not yet handled or dropped. The trace has no record of it. */

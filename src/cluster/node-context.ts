@@ -5,6 +5,7 @@ import { readClock } from "./clock.ts";
 import type { Cluster } from "./cluster.ts";
 import { issueWrite } from "./disk.ts";
 import type { Groups } from "./groups.ts";
+import { callsInDoubt } from "./message-fate.ts";
 import type { Node, NodeStatus } from "./node.ts";
 import type { ClientReply, ClientResponse, Context, Disk, Message, NodeId, Program } from "./program.ts";
 import { sync } from "./syncs.ts";
@@ -72,6 +73,10 @@ export class NodeContext implements Context {
     const { spec, status } = this.#cluster.nodes[id]!;
     // At time 0, all nodes are initialized before the spares crash.
     return spec.isSpare === true && (status === "down" || this.#cluster.nowUs === 0);
+  }
+
+  callsInDoubt(callee: NodeId): ReadonlySet<number> {
+    return callsInDoubt(this.#cluster, this.self, callee);
   }
 
   nameOf(id: NodeId): string {

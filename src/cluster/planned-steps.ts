@@ -1,5 +1,5 @@
 import type { Cluster } from "./cluster.ts";
-import { markDuplicated } from "./duplicates.ts";
+import { markCopy } from "./duplicates.ts";
 import { EventKind } from "./event-kind.ts";
 import type { StepFault } from "./fault.ts";
 import type { Message } from "./program.ts";
@@ -15,7 +15,7 @@ export function takeStep(cluster: Cluster, fault: StepFault): string | undefined
   if (slot === undefined) return undefined;
   const { kind, node, peer, tag, extra, cause, payload } = queue;
   if (fault.do === "deliver" && fault.isCopy === true) {
-    payload[slot] = markDuplicated(payload[slot] as Message);
+    payload[slot] = markCopy(payload[slot] as Message, 1);
     queue.schedule(
       queue.nowUs,
       kind[slot]!,

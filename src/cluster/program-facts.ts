@@ -59,8 +59,6 @@ export interface ProgramFacts<O = unknown> {
   ineffectiveOptions?(options: O, usage: Usage): Ineffective;
   /** True when it answers before it calls: requests may go round in a circle through it. */
   readonly answersFirst?: true;
-  /** The systems to which it delivers each message at most once. It counts a delivery as lost if its consumer restarts without a response. */
-  atMostOnceConsumers?(options: O): readonly string[];
   /** The number of consumer groups that each get every message. Its measures are sums over them. Default: 1. */
   consumerGroups?(options: O): number;
   /** Whether it acknowledges writes before it passes them on, although its reads may wait for a call. */

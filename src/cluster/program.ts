@@ -179,6 +179,11 @@ export interface Context {
   cancels(group: string): boolean;
   /** True for a spare that is not running, which a service registry would not list. Only for building a member list at startup. */
   isStoppedSpare(id: NodeId): boolean;
+  /**
+   * Returns the ids of this node's calls that a restart of `callee` has not undone: the request is in flight or in progress, or a successful
+   * response is in flight or was dropped. A real node cannot know this, so use it only to count losses. It scans all pending events.
+   */
+  callsInDoubt(callee: NodeId): ReadonlySet<number>;
   /** For people: notes, and options that name a node. */
   nameOf(id: NodeId): string;
   /** True when somebody looks at this run: notes that only explain are worth their cost. Never decides anything. */
@@ -290,8 +295,8 @@ export interface ClientRequest extends Message, ReceiverTime {
   readonly process?: number;
   /** Set by a stream on a copy that it sends in case the first was lost. The receiver executes only one of them. */
   readonly isRetransmission?: true;
-  /** Set by the simulator on both copies of a request that the network duplicates. Only `failureOutcome` may read it. */
-  readonly isDuplicated?: true;
+  /** Set by the simulator on the two copies of a request that the network duplicates. Only for classifying and counting failures. */
+  readonly copy?: 1 | 2;
   /** The part of `queuedUs` for which the receiver's measures counted the request as held by a pause, µs. */
   readonly pausedUs?: number;
 }
@@ -333,6 +338,8 @@ export interface ClientResponse extends ReceiverTime {
   readonly isStateless?: true;
   /** From a store that does not deduplicate attempts, so that another attempt may have had a different outcome. */
   readonly executesRetries?: true;
+  /** The `copy` of a duplicated request that failed. The other copy may still succeed. */
+  readonly copy?: 1 | 2;
   readonly leader?: NodeId;
   /**
    * The state that the session has seen, in the store's own form. It comes back with the session's next request, so that any

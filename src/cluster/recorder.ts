@@ -77,7 +77,7 @@ export interface Recorded {
   readonly notes: AppendList<Note>;
   readonly historyDigest: Digest;
   readonly arrivals: readonly number[];
-  readonly droppedResponses: ReadonlyMap<NodeId, number>;
+  readonly droppedReplies: Recorder["droppedReplies"];
   readonly begun: number;
   readonly unusedFaults: ReadonlyMap<number, string>;
   /** The observer's part. */
@@ -92,8 +92,9 @@ export class Recorder {
   notes: AppendList<Note> = createAppendList();
   /** Messages so far by outcome, as `EventKind`: delivered, or dropped and why. */
   readonly arrivals: number[] = NO_ARRIVALS.slice();
-  /** For each node, the number of responses to its calls that the network dropped while it was up. Heartbeats do not count. */
-  droppedResponses = new Map<NodeId, number>();
+  /** The successful responses that did not reach a queue or stream, for `Context.callsInDoubt`. */
+  droppedReplies: AppendList<{ readonly from: NodeId; readonly to: NodeId; readonly id: number }> =
+    createAppendList();
   /** Operations that clients have begun. */
   begun = 0;
   /**
@@ -173,7 +174,7 @@ export class Recorder {
       notes: forkList(this.notes),
       historyDigest: clone(this.#historyDigest),
       arrivals: this.arrivals.slice(),
-      droppedResponses: new Map(this.droppedResponses),
+      droppedReplies: forkList(this.droppedReplies),
       begun: this.begun,
       unusedFaults: new Map(this.unusedFaults),
       observed: this.observer?.checkpoint(),
@@ -185,7 +186,7 @@ export class Recorder {
     notes,
     historyDigest,
     arrivals,
-    droppedResponses,
+    droppedReplies,
     begun,
     unusedFaults,
     observed,
@@ -194,7 +195,7 @@ export class Recorder {
     this.notes = forkList(notes);
     this.#historyDigest = clone(historyDigest);
     arrivals.forEach((count, kind) => (this.arrivals[kind] = count));
-    this.droppedResponses = new Map(droppedResponses);
+    this.droppedReplies = forkList(droppedReplies);
     this.begun = begun;
     this.unusedFaults = new Map(unusedFaults);
     this.observer?.restore(observed);

@@ -33,6 +33,22 @@ export function answer(
         : { kind: "Response", session, id, outcome, value, spent };
   if (error !== undefined) reply.error = error;
   if (retryAfterUs !== undefined) reply.retryAfterUs = retryAfterUs;
+  if (outcome !== "ok" && request.copy !== undefined) reply.copy = request.copy;
   if (attempt !== undefined) reply.attempt = attempt;
   ctx.send<ClientReply>(client, reply);
+}
+
+/**
+ * Records a response to an at-most-once delivery. Returns whether it settles the delivery: it is a success, or no other copy of the
+ * request can still succeed.
+ *
+ * @param failedCopies - For each duplicated request of which one copy has failed, that copy, by id.
+ */
+export function isFinalAnswer(failedCopies: Map<number, number>, { id, copy }: ClientReply): boolean {
+  if (copy !== undefined && (failedCopies.get(id) ?? copy) === copy) {
+    failedCopies.set(id, copy);
+    return false;
+  }
+  failedCopies.delete(id);
+  return true;
 }

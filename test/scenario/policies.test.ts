@@ -52,7 +52,7 @@ describe("a policy in a document", () => {
     ["{ like: aws-skd }", /7:19: unknown preset "aws-skd"\n {2}did you mean "aws-sdk"\?/],
     ["{ like: aws-sdk@2 }", /version 2 of aws-sdk is not known here[^]*aws-sdk@3/],
     ["{ timeout: 5s, deadline: 1s }", /7:22: no attempt can time out: the deadline of 1s/],
-    ["{ retry: {}, budget: { tokens: 5, retry: 14 } }", /no retry can ever be paid for/],
+    ["{ retry: {}, budget: { tokens: 5, retry: 14 } }", /the retry budget never allows a retry/],
     ["{ order: [breaker, retri] }", /unknown order "retri"\n {2}did you mean "retry"/],
     ["{ retry: { atempts: 3 } }", /unknown key "atempts"\n {2}did you mean "attempts"/],
     ["{ retry: { jitter: ful } }", /"ful" is neither a range of shares nor a kind[^]*accepted: 0%..100%/],

@@ -194,12 +194,12 @@ export function contradictionsOf(own: WrittenPolicy, all: WrittenPolicy): Contra
   refuse(
     budget?.above === 1,
     ["budget", "above"],
-    "no retry can ever be paid for: the budget never holds more than 100% of its tokens",
+    "the retry budget never allows a retry: the budget never holds more than 100% of its tokens",
   );
   refuse(
     budget !== undefined && budget.retry > budget.tokens,
     ["budget"],
-    `no retry can ever be paid for: it costs ${budget?.retry}, and there are ${budget?.tokens} tokens at most`,
+    `the retry budget never allows a retry: it costs ${budget?.retry}, and there are ${budget?.tokens} tokens at most`,
   );
   refuse(
     breaker?.of === "calls" && breaker.atLeast > breaker.size,

@@ -72,6 +72,11 @@ export class RecordingContext implements Context {
     return false;
   }
 
+  /** Exploration computes no metrics. */
+  callsInDoubt(): ReadonlySet<number> {
+    return new Set();
+  }
+
   nameOf(id: NodeId): string {
     return this.#surroundings.nameOf(id);
   }

@@ -39,7 +39,7 @@ export function withSamplingBound(evidence: RecoveryEvidence, recovery: Recovere
   };
 }
 
-/** Returns when the signals first show the aftermath of a fault. Until the requests that it held back complete, they can add to a backlog. */
+/** Returns when the signals first show the aftermath of a fault. The requests that it delayed can add to a backlog until they complete. */
 function settledAtUs(evidence: RecoveryEvidence, faultEndUs: number): number {
   if (stepAt(faultEndUs) === REQUEST_BIN_US) return faultEndUs;
   return observedAtUs(evidence, Math.max(faultEndUs + 1, lastCompletionUs(evidence.groups, faultEndUs)));

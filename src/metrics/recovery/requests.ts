@@ -63,7 +63,7 @@ const MIN_EXPECTED_FAILURES = 3;
 const MIN_OUTAGE_US = 500_000;
 /** An outage needs this many failures above the tolerated rate, which is a likelihood ratio of about 1000 to 1. */
 const MIN_EXCESS_FAILURES = 4;
-/** Background failures at rate b add random excursions to the sum. The same odds need 7b / (2 × 0.05) more failures. */
+/** Extra failures required per unit of the background failure rate, which adds noise to the sum: `MIN_LOG_LIKELIHOOD` / (2 × 0.05). */
 const NOISE_PER_BACKGROUND = 70;
 /** The logarithm of those odds. */
 const MIN_LOG_LIKELIHOOD = 7;

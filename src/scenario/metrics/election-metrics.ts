@@ -10,7 +10,7 @@ export const electionMetrics: readonly Metric[] = [
   timeToLeader(
     "time-to-leader",
     "Time until an election was won, from the start or from the last loss of a leader. A leader is lost when it crashes, is paused or " +
-      "is cut off, unless it takes over again without an election, and when it first steps down or is replaced after the start or end of a fault. If faults only slow it down or drop some of its messages, the time counts from the earliest one that is still in force, and is an upper bound. None if no election " +
+      "is cut off, unless it takes over again without an election, and when it first steps down or is replaced after the start or end of a fault, or after a change of its load. If faults only slow it down or drop some of its messages, the time counts from the earliest one that is still in force, and is an upper bound. None if no election " +
       "has been won since then, or if the system never lacked a leader. With several systems, the longest such time.",
     (_, election) => election.timeUs,
   ),

@@ -10,6 +10,7 @@ import {
   type Note,
 } from "../../cluster/index.ts";
 import { allDataBehind } from "../stores.ts";
+import { disturbancesOf } from "./disturbances.ts";
 import { cachedLinks, isBlocking } from "./fault-periods.ts";
 
 export interface LeaderWait {
@@ -68,6 +69,11 @@ export function findLeaderWaits(
   };
   const isCaller = (client: NodeId): boolean =>
     allDataBehind(cluster.nodes[client]!.spec.calls, cluster).some(([first]) => replicas.has(first!.id));
+  // More load can starve a leader of CPU. The latest change comes first.
+  const loadChangesUs = disturbancesOf(cluster, cluster.spec.untilUs)
+    .filter(({ kind, nodes }) => kind === "load" && nodes.some(isCaller))
+    .map(({ fromUs }) => fromUs)
+    .reverse();
   const terms = new Map<NodeId, number>();
   /** Since when each node has been a candidate, µs. */
   const candidates = new Map<NodeId, number>();
@@ -140,11 +146,10 @@ export function findLeaderWaits(
   let isChanged = false;
   for (const [index, note] of notes.entries()) {
     const { kind, node, text, value, timeUs, fault } = note;
+    for (; (loadChangesUs.at(-1) ?? Infinity) <= timeUs; loadChangesUs.pop()) followsFault = true;
     for (const id of askedSuccessors(cluster, note)) askedUs.set(id, timeUs);
     if (fault !== undefined && whyMissed(cluster, note) === undefined) {
-      // More load can starve a leader of CPU.
-      const isLoad = fault.fault.do === "load" && fault.nodes.some((id) => isCaller(id));
-      if (isLoad || fault.nodes.some((id) => replicas.has(id) && appliesTo(note, id))) {
+      if (fault.nodes.some((id) => replicas.has(id) && appliesTo(note, id))) {
         followsFault = true;
         ownFaults.add(value);
       }

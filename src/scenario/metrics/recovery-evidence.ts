@@ -625,17 +625,6 @@ export interface Discards {
   readonly hasStore: boolean;
 }
 
-/**
- * Returns the largest number of processed messages that a queue or stream may count as lost, because the network dropped their
- * responses and their consumer then restarted.
- */
-export function maxOverstatedLosses({ id, program, spec }: Node, { nodes, recorder }: Cluster): number {
-  const dropped = recorder.droppedResponses.get(id) ?? 0;
-  if (dropped === 0) return 0;
-  const consumers = new Set<string | undefined>(program.atMostOnceConsumers?.(spec.options));
-  return nodes.some((node) => node.startedUs > 0 && consumers.has(node.spec.group)) ? dropped : 0;
-}
-
 /** Returns the discards of each queue, stream and write-behind cache by the end of a run. Messages can expire after its last event. */
 export function discardsOf(view: RunView): Discards[] {
   const { cluster, untilUs } = view.whole ?? view;
@@ -658,9 +647,7 @@ export function discardsOf(view: RunView): Discards[] {
     const fates = { ...byName.get(name)?.fates };
     const values = measureNode(node, untilUs);
     Object.values(program.measures ?? {}).forEach(({ fate }, index) => {
-      const uncertain = fate === "lost" ? Math.min(values[index]!, maxOverstatedLosses(node, cluster)) : 0;
-      counts.unconfirmed += uncertain;
-      const count = values[index]! - uncertain;
+      const count = values[index]!;
       if (fate === undefined || count === 0) return;
       if (fate === "refused" || fate === "unflushed" || fate === "unconfirmed") counts[fate] += count;
       else {

@@ -2,7 +2,6 @@ import type { ClientReply, ClientRequest, Cluster, Node } from "../../cluster/in
 import { forEachMessageInFlight } from "../pending-updates.ts";
 import { highest, timeUntil } from "./level-metrics.ts";
 import type { Metric, RunView } from "./metric.ts";
-import { maxOverstatedLosses } from "./recovery-evidence.ts";
 import { count, measureAt } from "./service-metrics.ts";
 
 /** Numbers of queues and streams, from their samples. Where a stream has several groups of consumers, each message counts once for each. */
@@ -37,21 +36,10 @@ function messagesLost(): Metric {
     "messages lost",
     "lost",
     "Messages that expired in a stream before a consumer group finished them, that waited only in the memory of a queue or stream when it crashed, or that were committed or acknowledged before delivery and whose consumer then failed or restarted. A consumer that crashed may already have made its calls; `updates lost` counts what a store lacks. A message counts once for each consumer group that lost it. " +
-      "It is a lower bound, and unknown instead of 0, while a delivery is unconfirmed: it has had no response, its message is no longer queued, and its consumer is not known to hold it. It is an upper bound if an at-most-once consumer restarted and the network dropped responses to the queue or stream; their number limits the error.",
+      "It is a lower bound, and unknown instead of 0, while a delivery is unconfirmed: it has had no response, its message is no longer queued, and its consumer is not known to hold it. A delivery whose successful response was dropped stays unconfirmed.",
   );
   const reason =
     "some deliveries have had no response and their messages are no longer queued, so they may or may not be processed. Use `updates lost` with a store behind the consumers";
-  const countOverstated = (view: RunView): number =>
-    Math.min(
-      metric.compute(view) ?? 0,
-      view.cluster.nodes
-        .filter(({ id }) => view.replicas?.has(id) !== false)
-        .reduce((sum, node) => sum + maxOverstatedLosses(node, view.cluster), 0),
-    );
-  const note = (view: RunView): string =>
-    countOverstated(view) === 0
-      ? ""
-      : `up to ${countOverstated(view)} of these may have been processed, because the network dropped responses before a consumer restarted`;
   const isUnknown = (view: RunView): boolean => metric.compute(view) === 0 && countUnconfirmed(view) > 0;
   return {
     ...metric,
@@ -59,15 +47,9 @@ function messagesLost(): Metric {
     whyUnknown: (view) => (isUnknown(view) ? reason : undefined),
     bounds(value, view) {
       const unconfirmed = countUnconfirmed(view);
-      const overstated = countOverstated(view);
-      if (value === null || (unconfirmed === 0 && overstated === 0)) return undefined;
-      return {
-        low: value - overstated,
-        high: value + unconfirmed,
-        reason: `but ${note(view) || reason}`,
-      };
+      if (value === null || unconfirmed === 0) return undefined;
+      return { low: value, high: value + unconfirmed, reason: `but ${reason}` };
     },
-    note,
   };
 }
 

@@ -80,14 +80,19 @@ export function orphan(state: QueueState, delivery: Delivery, place: number): vo
 
 /** Orphans a consumer's deliveries from before `beforeUs`, which it has lost in a restart. */
 function orphanDeliveries(state: QueueState, index: number, beforeUs: number, ctx: Context): void {
+  let inDoubt: ReadonlySet<number> | undefined;
   state.deliveries.at.forEach((delivery, place) => {
     if (delivery?.consumer !== index || delivery.isOrphaned || delivery.sentUs >= beforeUs) return;
-    if (state.options.acknowledges === "before") state.counts.lost++;
     orphan(state, delivery, place);
     if (!delivery.hasEnded) return;
     expire(state, delivery, ctx);
-    // Its loss is certain and has been counted.
-    if (state.options.acknowledges === "before") state.unanswered.delete(delivery.id);
+    if (
+      state.options.acknowledges === "before" &&
+      !(inDoubt ??= ctx.callsInDoubt(delivery.node)).has(delivery.id)
+    ) {
+      state.unanswered.delete(delivery.id);
+      state.counts.lost++;
+    }
     endDelivery(state, place, ctx);
   });
 }

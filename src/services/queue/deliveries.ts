@@ -1,5 +1,6 @@
 import { createRequest, placeOf, sessionAt } from "../../calls/index.ts";
 import type { ClientReply, ClientRequest, Context, Cooldown, NodeId } from "../../cluster/index.ts";
+import { isFinalAnswer } from "../answer.ts";
 import { putIn, sizeOf } from "../places.ts";
 import { CHECK_US, doubt, endAll } from "./consumers.ts";
 import { doubtStore, findLeader } from "./failover.ts";
@@ -74,7 +75,10 @@ export function onAnswer(state: QueueState, reply: ClientReply, ctx: Context): v
   if (delivery === undefined && lateFor === undefined) return;
   state.unanswered.delete(id);
   if (outcome === "ok") state.counts.processed++;
-  else if (state.options.acknowledges === "before") state.counts.lost++;
+  if (state.options.acknowledges === "before") {
+    if (!isFinalAnswer(state.failedCopies, reply)) state.unanswered.set(id, lateFor ?? delivery!.message);
+    else if (outcome !== "ok") state.counts.lost++;
+  }
   if (outcome === "ok" && lateFor !== undefined) onLateAnswer(state, lateFor, id, ctx);
   if (delivery === undefined) return;
   endDelivery(state, place, ctx);

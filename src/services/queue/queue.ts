@@ -93,7 +93,6 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, WrittenQueu
     return undefined;
   },
   answersFirst: true,
-  atMostOnceConsumers: ({ acknowledges, calls }) => (acknowledges === "before" ? [calls] : []),
   deduplicates: ({ deduplicates = 0 }) => deduplicates > 0,
   notDeduplicated: { option: "deduplicates", operations: ["delete"] },
   owes,

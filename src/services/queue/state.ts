@@ -36,6 +36,8 @@ export interface QueueState extends SyncedSteps<Sender> {
   overdue: number;
   /** The message index of each delivery that expired without a response, by delivery id. A late response may still acknowledge it. */
   readonly unanswered: Map<number, number>;
+  /** See `isFinalAnswer`. */
+  readonly failedCopies: Map<number, number>;
   readonly consumers: readonly Consumer[];
   readonly free: FreeSlots;
   /** Senders that wait until there is room. */
@@ -202,6 +204,7 @@ export function createQueueState(written: WrittenQueue, ctx: Context): QueueStat
     deliveries: createPlaces(),
     overdue: 0,
     unanswered: new Map(),
+    failedCopies: new Map(),
     consumers,
     free: createFreeSlots(),
     blocked: createFifo(),

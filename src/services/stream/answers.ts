@@ -1,7 +1,15 @@
 import type { ClientReply, Context } from "../../cluster/index.ts";
 import { MOST_SYSTEMS, placeOf } from "../../calls/index.ts";
+import { isFinalAnswer } from "../answer.ts";
 import { commit, commitLater, keepPosition } from "./commits.ts";
-import { confirm, countUnsettled, goTo, settle, type ConsumerGroup } from "./consumer-group.ts";
+import {
+  addUnconfirmed,
+  confirm,
+  countUnsettled,
+  goTo,
+  settle,
+  type ConsumerGroup,
+} from "./consumer-group.ts";
 import { deliver, endDelivery, send, sendAgain, timerKey, withdraw } from "./deliveries.ts";
 import { comeBack, onHeartbeat, sendHeartbeat } from "./members.ts";
 import type { StreamState } from "./state.ts";
@@ -14,18 +22,25 @@ export function onReply(state: StreamState, reply: ClientReply, ctx: Context): v
     onHeartbeat(state, group, place, reply.value as number, ctx);
     return;
   }
-  if (group.options.commit === "before" && group.unconfirmed.delete(reply.id)) {
-    if (reply.outcome === "ok") {
-      group.processed++;
-      group.finished++;
-    } else group.lost++;
-  } else if (reply.outcome === "ok" && group.unconfirmed.delete(reply.id)) group.finished++;
+  if (group.unconfirmed.has(reply.id)) onLateReply(group, reply);
   const delivery = group.deliveries.at[place];
   // An answer to a delivery that was given up.
   if (delivery?.request?.id !== reply.id) return;
   if (delivery.isLate) comeBack(state, group, endDelivery(group, place, ctx).member, ctx);
   else if (reply.outcome === "ok") onProcessed(state, group, place, ctx);
-  else onError(state, group, place, ctx);
+  else onError(state, group, place, reply, ctx);
+}
+
+/** Settles a delivery that was given up. With `commit: after`, a failure does not, because the message may be redelivered. */
+function onLateReply(group: ConsumerGroup, reply: ClientReply): void {
+  const isAtMostOnce = group.options.commit === "before";
+  if (!(isAtMostOnce ? isFinalAnswer(group.failedCopies, reply) : reply.outcome === "ok")) return;
+  group.unconfirmed.delete(reply.id);
+  if (reply.outcome !== "ok") group.lost++;
+  else {
+    group.finished++;
+    if (isAtMostOnce) group.processed++;
+  }
 }
 
 function onProcessed(state: StreamState, group: ConsumerGroup, place: number, ctx: Context): void {
@@ -37,14 +52,24 @@ function onProcessed(state: StreamState, group: ConsumerGroup, place: number, ct
   deliver(state, group, partition, ctx);
 }
 
-function onError(state: StreamState, group: ConsumerGroup, place: number, ctx: Context): void {
+function onError(
+  state: StreamState,
+  group: ConsumerGroup,
+  place: number,
+  reply: ClientReply,
+  ctx: Context,
+): void {
   if (group.options.commit === "after") {
     ctx.cancelTimer("poll", timerKey(group, place));
     group.retried++;
     ctx.setTimer("retry", group.options.retry, timerKey(group, place));
     return;
   }
-  if (settle(group, group.deliveries.at[place]!)) group.lost++;
+  const delivery = group.deliveries.at[place]!;
+  if (settle(group, delivery)) {
+    if (isFinalAnswer(group.failedCopies, reply)) group.lost++;
+    else addUnconfirmed(group, reply.id, delivery);
+  }
   const { partition } = endDelivery(group, place, ctx);
   deliver(state, group, partition, ctx);
 }

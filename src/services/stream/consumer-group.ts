@@ -47,7 +47,7 @@ export interface ConsumerGroup {
   /** Messages that the group has given up: dropped before it got them, or committed and then not processed. */
   lost: number;
   /**
-   * With `commit: before`: the deliveries that were given up without a response, by request id. Their messages are settled, but count
+   * The deliveries that were given up without a response, by request id. Their messages are settled, but count
    * as neither finished nor lost until the consumer responds or restarts, or a later delivery succeeds.
    * The member is −1 if a crash of the stream may have lost the response, so that a later restart of the consumer proves nothing.
    * The offset is −1 if a crash removed the message from the log.
@@ -55,6 +55,8 @@ export interface ConsumerGroup {
   readonly unconfirmed: Map<number, Pick<Delivery, "partition" | "offset" | "member">>;
   /** Request id under which a message was added to `unconfirmed`, by `partition:offset`. The entry may have been removed since. */
   readonly unconfirmedIds: Map<string, number>;
+  /** See `isFinalAnswer`. */
+  readonly failedCopies: Map<number, number>;
   rebalances: number;
   /** Deliveries that exceeded `maxPoll`, and those that failed and are retried. */
   overdue: number;
@@ -125,6 +127,7 @@ export function createGroup(
     lost: 0,
     unconfirmed: new Map(),
     unconfirmedIds: new Map(),
+    failedCopies: new Map(),
     rebalances: 0,
     overdue: 0,
     retried: 0,

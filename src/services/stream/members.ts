@@ -55,6 +55,8 @@ export function onHeartbeat(
   ctx: Context,
 ): void {
   const member = group.members[place]!;
+  // A delayed response of an earlier process is not another restart.
+  if (startedUs < (member.startedUs ?? 0)) return;
   const isFirst = member.startedUs === undefined;
   const isAnother = !isFirst && member.startedUs !== startedUs;
   member.startedUs = startedUs;
@@ -66,7 +68,7 @@ export function onHeartbeat(
     takePartitions(state, group, place, false, ctx, startedUs);
     rebalance(state, group, `${ctx.nameOf(member.node)} has restarted`, ctx);
   }
-  if (isAnother && group.options.commit === "before") confirmLosses(group, place);
+  if (isAnother && group.options.commit === "before") confirmLosses(group, place, ctx);
   if (member.mustCommit) commitOf(state, group, place, ctx);
   if (member.isOverdue) leave(state, group, place, "slow", ctx);
   else comeBack(state, group, place, ctx);
@@ -148,9 +150,10 @@ function abandon(group: ConsumerGroup, delivery: Delivery): void {
 }
 
 /** A restarted consumer has none of the messages that its previous process received. */
-function confirmLosses(group: ConsumerGroup, place: number): void {
+function confirmLosses(group: ConsumerGroup, place: number, ctx: Context): void {
+  let inDoubt: ReadonlySet<number> | undefined;
   for (const [id, { member }] of group.unconfirmed) {
-    if (member !== place) continue;
+    if (member !== place || (inDoubt ??= ctx.callsInDoubt(group.members[place]!.node)).has(id)) continue;
     group.unconfirmed.delete(id);
     group.lost++;
   }

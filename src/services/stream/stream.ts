@@ -35,8 +35,6 @@ import {
 export const stream: Program<StreamState, ClientRequest | ClientReply, StreamOptions> = {
   name: "stream",
   answersFirst: true,
-  atMostOnceConsumers: ({ groups }) =>
-    Object.values(groups).flatMap(({ commit, calls }) => (commit === "before" ? calls : [])),
   messages: CLIENT_MESSAGES,
   timers: ["heartbeat", "session", "poll", "retry", "rebalance", "commit"],
   ignoresWallClock: true,

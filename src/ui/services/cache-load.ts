@@ -41,7 +41,7 @@ export function hitRatio(now: CacheLoad): number | undefined {
   return reads > 0 ? (now.hits + now.stale) / reads : undefined;
 }
 
-/** 100% and 0% are said of all and none alone. */
+/** Formats a fraction as a whole percentage, without rounding to 0% or 100%. */
 export function percentText(share: number | undefined): string {
   if (share === undefined) return "–";
   const rounded = toPercent(share, 0);

@@ -81,7 +81,7 @@ export function toStart(): void {
   seek(0);
 }
 
-/** Goes to the end of what is computed, or to an unanswered question before it. */
+/** Seeks to the end of the computed part of the run, but not past an unanswered lesson question. */
 export function toEnd(): void {
   pause();
   seek(limitUs());

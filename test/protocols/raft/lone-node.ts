@@ -117,6 +117,7 @@ export class LoneNode {
       resolve: () => [],
       hasRoles: () => false,
       isStoppedSpare: () => false,
+      callsInDoubt: () => new Set(),
       cancels: () => false,
       traced: true,
       keepsPast: true,

@@ -255,13 +255,17 @@ run: { until: 20s }`),
   expect(resultWith("{ at: 2s, pause: c1, for: 1us }", "40%").metrics).toEqual(metrics);
 });
 
-it("counts an election that a load change causes", () => {
+it.each([
+  ["c: { calls: db, rate: 5/s }", "{ at: 3s, load: c, to: 200/s, for: 1s }"],
+  ["c: { calls: db, rate: [[0s, 5/s], [3s, 5/s], [3001ms, 200/s], [4s, 200/s], [4001ms, 5/s]] }", ""],
+  ["c: { calls: db, rate: 5/s }, s: { calls: db, rate: 195/s, from: 3s, until: 4s }", ""],
+])("counts an election that a load change causes: %s %s", (clients, faults) => {
   const { metrics, metricNotes } = resultOf(
     open(`lightcone: 1
 title: T
 services: { db: { program: raft, nodes: 3, cpu: 10ms } }
-clients: { c: { calls: db, rate: 5/s } }
-faults: [{ at: 3s, load: c, to: 200/s, for: 1s }]
+clients: { ${clients} }
+faults: [${faults}]
 checks: []
 metrics: [time-to-leader, time-to-leader from 3s, leaders]
 run: { until: 20s }`),
@@ -295,4 +299,21 @@ metrics: [time-to-leader]
 run: { until: 4s }`),
   );
   expect(whyUnknown?.["time-to-leader"]).toMatch(/does not record/);
+});
+
+it("ignores a load change of another system", () => {
+  const metricsWith = (faults: string) =>
+    resultOf(
+      open(`lightcone: 1
+title: T
+services: { db: { program: raft, nodes: 3 }, s: { work: 1ms } }
+clients: { c: { calls: db, rate: 1/s }, d: { calls: s, rate: 1/s } }
+network: { loss: 40% }
+faults: [${faults}]
+checks: []
+metrics: [time-to-leader, leaders]
+run: { until: 20s }`),
+    ).metrics;
+  expect(metricsWith("")["leaders"]).toBeGreaterThan(2);
+  expect(metricsWith("{ at: 2s, load: d, to: 5/s }")).toEqual(metricsWith(""));
 });

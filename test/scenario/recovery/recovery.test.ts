@@ -732,7 +732,7 @@ it("does not overlook a wave of retries long after the fault", () => {
   expect(Math.abs(18 + time - 37)).toBeLessThan(2);
 });
 
-it("reports the decline of a backlog that is huge compared with its decline", () => {
+it("reports a slow decline of a very large backlog", () => {
   // 1,500 requests drain at 5 per second, from 310 s on.
   const clients = reads("rate: 5/s, arrivals: constant, policy: {}");
   expect(

@@ -27,7 +27,7 @@ describe("the node that gets a request", () => {
     expect(shares(", rule: round-robin")).toEqual([33.3, 33.3, 33.3]);
   });
 
-  it("is the less busy of two drawn ones, which may be the same for HAProxy: there it sent 13% to the slow one", () => {
+  it("picks the less busy of two random servers; HAProxy samples with replacement, and sent 13% to the slow one", () => {
     const [one, , slow] = shares(", rule: two-choices");
     expect(slow).toBeCloseTo(5, 0);
     expect(one).toBeGreaterThan(40);

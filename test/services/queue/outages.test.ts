@@ -325,7 +325,7 @@ it.each([
   "program: queue, calls: w, acknowledges: before",
   "program: stream, groups: { g: { calls: w, commit: before } }",
 ])("does not take a dropped response for a certain loss when its consumer restarts: %s", (broker) => {
-  const { summary, metricBounds } = resultOf(
+  const { summary, metrics } = resultOf(
     open(`lightcone: 1
 title: T
 services: { q: { ${broker} }, w: { work: 10ms } }
@@ -334,7 +334,7 @@ faults: [{ at: 900ms, cut: [w1, q1], for: 1500ms }, { at: 2300ms, crash: w1, for
 metrics: [messages lost]
 run: { until: 10s }`),
   );
-  expect(metricBounds).toEqual({ "messages lost": [0, 1] });
+  expect(metrics["messages lost"]).toBeNull();
   expect(summary.title).toBe("1 delivery unconfirmed");
 });
 
@@ -360,28 +360,11 @@ run: { until: 25s }`),
     expect([withCut!.summary.title, withCut!.metricBounds]).toEqual([alone!.summary.title, undefined]);
   });
 
-  it("are in doubt only up to the number of dropped responses", () => {
-    const { metrics, metricBounds, summary } = resultWith("{ at: 2s, cut: [w1, q1], for: 500ms }");
+  it("are certain losses, unlike a message whose response was dropped before the crash", () => {
+    const { metrics, metricBounds, summary } = resultWith("{ at: 3500ms, cut: [w1, q1], for: 500ms }");
     const lost = metrics["messages lost"]!;
-    // The stream has one delivery in flight, and retransmits it after the cut.
-    expect(metricBounds).toEqual({ "messages lost": [lost - 1, lost] });
-    expect(summary.title).toBe(`At least ${lost - 1} messages lost`);
+    expect(metricBounds).toEqual({ "messages lost": [lost, lost + 1] });
+    expect(summary.title).toBe(`At least ${lost} messages lost`);
     expect(summary.others.map(({ title }) => title)).toContain("1 delivery unconfirmed");
-  });
-
-  it("are not in doubt if the consumer does not restart", () => {
-    const { metrics, metricBounds } = resultOf(
-      open(`lightcone: 1
-title: T
-services:
-  q: { program: stream, retention: 100ms, groups: { g: { calls: w, commit: before } } }
-  w: { work: 5ms }
-clients: { c: { calls: q, rate: 20/s, keys: 1000, mix: { write: 1 } } }
-faults: [{ at: 2s, cut: [w1, q1], for: 500ms }]
-metrics: [messages lost]
-run: { until: 10s }`),
-    );
-    expect(metrics["messages lost"]).toBeGreaterThan(0);
-    expect(metricBounds).toBeUndefined();
   });
 });

@@ -1,0 +1,76 @@
+import fc from "fast-check";
+import { describe, expect, it } from "vitest";
+import { open, resultOf } from "../scenario/open.ts";
+import { tries } from "../thorough.ts";
+
+const BROKERS = [
+  "program: queue, calls: w, acknowledges: before, lease: 1s, prefetch: 100",
+  "program: queue, calls: w, acknowledges: before",
+  "program: stream, groups: { g: { calls: w, commit: before, inFlight: 100 } }",
+  "program: stream, partitions: 2, retention: 1s, groups: { g: { calls: w, commit: before, session: 2s } }",
+];
+
+/** Sends 60 messages. Returns the bounds of `messages lost`, and the true loss according to the consumer. */
+function lossesOf(broker: string, consumer: string, faults: readonly string[]) {
+  const { metrics, metricBounds } = resultOf(
+    open(`lightcone: 1
+title: T
+services: { q: { ${broker} }, w: { ${consumer} } }
+clients: { c: { calls: q, rate: 10/s, arrivals: constant, operations: 60, keys: 500, mix: { write: 1 } } }
+faults: [${faults.join(", ")}]
+metrics: [messages lost, requests served of w, writes ok]
+run: { until: 150s }`),
+  );
+  const value = metrics["messages lost"] as number | null;
+  const [low, high] = metricBounds?.["messages lost"] ?? [value ?? 0, value ?? Infinity];
+  return { low, high, actual: metrics["writes ok"]! - metrics["requests served of w"]! };
+}
+
+describe.each(BROKERS)("messages lost by { %s }", (broker) => {
+  it("bounds the messages that the consumer did not process", () => {
+    const fault = fc
+      .tuple(
+        fc.integer({ min: 500, max: 4000 }),
+        fc.constantFrom(
+          "crash: w1",
+          "pause: w1",
+          "cut: [q1, w1]",
+          "cut: [w1, q1]",
+          "lossy: [w1, q1], probability: 50%",
+          "slow: [q1, w1], add: 4s",
+          "slow: [w1, q1], add: 4s",
+        ),
+        fc.constantFrom(100, 1500, 3000),
+      )
+      .map(([atMs, kind, forMs]) => `{ at: ${atMs}ms, ${kind}, for: ${forMs}ms }`);
+    fc.assert(
+      fc.property(fc.array(fault, { maxLength: 3 }), (faults) => {
+        const crash = "{ at: 3s, crash: w1, for: 100ms }";
+        const { low, high, actual } = lossesOf(broker, "slots: 4, work: 120ms", [crash, ...faults]);
+        expect(actual).toBeGreaterThanOrEqual(low);
+        expect(actual).toBeLessThanOrEqual(high);
+      }),
+      { numRuns: tries(400), seed: 1 },
+    );
+  });
+
+  it("excludes a message whose response arrives after the consumer has restarted", () => {
+    const faults = [
+      "{ at: 1s, slow: [w1, q1], add: 4s, for: 500ms }",
+      "{ at: 2050ms, crash: w1, for: 10ms }",
+    ];
+    const { low, high, actual } = lossesOf(broker, "work: 1ms", faults);
+    expect([low, high]).toEqual([actual, actual]);
+  });
+
+  it.each(["[q1, w1]", "all"])("excludes a rejected copy of a message that is duplicated on %s", (links) => {
+    const faults = [`{ at: 1s, duplicate: ${links}, probability: 100% }`];
+    expect(lossesOf(broker, "slots: 1, room: 1, work: 20ms", faults)).toMatchObject({ low: 0, high: 0 });
+  });
+
+  it("includes a message of which both copies are rejected", () => {
+    const faults = ["{ at: 0s, duplicate: [q1, w1], probability: 100% }"];
+    const { low, high, actual } = lossesOf(broker, "slots: 1, room: 1, work: 250ms", faults);
+    expect([low, high]).toEqual([actual, actual]);
+  });
+});
