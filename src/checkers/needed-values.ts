@@ -1,3 +1,4 @@
+import { countLeading } from "../base/index.ts";
 import type { Problem } from "./problem.ts";
 
 /** So many writers of a value are looked at; when all of them are spent, the rest counts as one that is left. */
@@ -88,12 +89,5 @@ function firstNotDone(
 
 /** The first place in the ascending list that holds at least `level`. */
 function lowerBound(operations: readonly number[], level: number): number {
-  let from = 0;
-  let to = operations.length;
-  while (from < to) {
-    const middle = (from + to) >> 1;
-    if (operations[middle]! >= level) to = middle;
-    else from = middle + 1;
-  }
-  return from;
+  return countLeading(operations.length, (at) => operations[at]! < level);
 }

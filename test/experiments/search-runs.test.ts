@@ -426,3 +426,26 @@ describe.each(["full", "metrics"])("a run that ends in a transient, recording %s
     expect({ covered, inFlight }).toEqual({ covered: 200, inFlight: 0 });
   });
 });
+
+describe("messages that an at-most-once consumer loses", () => {
+  const services =
+    "program: queue, calls: w, acknowledges: before, prefetch: 1000, lease: 2s }, w: { work: 1ms, replicas: 2";
+  const withCrash = (condition: string, end: string) =>
+    evaluate(condition, services, STEADY, `faults: [{ at: 3s, crash: w1${end} }]\nrun: { until: 30s }`);
+
+  it("count in the time span of their requests", () => {
+    // Half of the 100 messages of one second are lost: 12.5% of the span.
+    const held = (condition: string) => withCrash(`metric(answered ${condition}`, ", for: 1s").held;
+    expect(["from 2s to 6s) > 0.9", "from 2s to 6s) > 0.85"].map(held)).toEqual([false, true]);
+    expect(["to 2s) > 0.99", "from 7s) > 0.999"].map(held)).toEqual([true, true]);
+  });
+
+  it.each(["metric(answered) > 0.99", "metric(oldest message) < 5s"])(
+    "leave %s undecided if the consumer never restarts",
+    (condition) => {
+      const { held, evidence } = withCrash(condition, "");
+      expect(held).toBeUndefined();
+      expect(evidence).toContain("if the unconfirmed deliveries were processed");
+    },
+  );
+});

@@ -458,6 +458,7 @@ it("names at most five systems in a finding, including the one with the largest 
     unconfirmed: 1,
     consumerGroups: 1,
     hasStore: false,
+    isBroker: true,
   }));
   const summary = summarize({ discards });
   const details = [summary, ...summary.others].map(({ detail }) => detail);

@@ -1,5 +1,9 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { Cluster } from "../../src/cluster/index.ts";
+import { Trace } from "../../src/kernel/index.ts";
+import { compile } from "../../src/scenario/index.ts";
+import { measureAt } from "../../src/scenario/metrics/service-metrics.ts";
 import { open, resultOf } from "../scenario/open.ts";
 import { tries } from "../thorough.ts";
 
@@ -73,4 +77,37 @@ describe.each(BROKERS)("messages lost by { %s }", (broker) => {
     const { low, high, actual } = lossesOf(broker, "slots: 1, room: 1, work: 250ms", faults);
     expect([low, high]).toEqual([actual, actual]);
   });
+});
+
+it("remembers a dropped response across a checkpoint", () => {
+  const spec = compile(
+    open(`lightcone: 1
+title: T
+services: { q: { ${BROKERS[1]} }, w: { work: 10ms } }
+clients: { c: { calls: q, script: [{ at: 1s, client: c1, write: [x, 1] }] } }
+faults: [{ at: 900ms, cut: [w1, q1], for: 1500ms }, { at: 2300ms, crash: w1, for: 1s }]
+run: { until: 10s }`),
+  );
+  const first = Cluster.create(spec, "1", "off");
+  first.run(2_000_000);
+  const restored = Cluster.restore(spec, "1", first.checkpoint(), new Trace("off"));
+  restored.run(Infinity);
+  expect(["lost", "unconfirmed"].map((name) => measureAt(restored.nodes[0]!, name, 10_000_000))).toEqual([
+    0, 1,
+  ]);
+});
+
+it.each(["before", "after"])("counts the deliveries in progress at a replay with commit: %s", (commit) => {
+  const { metrics } = resultOf(
+    open(`lightcone: 1
+title: T
+services:
+  q: { program: stream, groups: { g: { calls: w, commit: ${commit}, inFlight: 5 } } }
+  w: { work: 200ms, slots: 10 }
+clients: { c: { calls: q, rate: 15/s, arrivals: constant, until: 10s, mix: { write: 1 } } }
+faults: [{ at: 5s, ask: q, to: replay }]
+metrics: [messages processed, requests served of w]
+run: { until: 30s }`),
+  );
+  expect(metrics["messages processed"]).toBe(metrics["requests served of w"]);
 });

@@ -33,7 +33,7 @@ export interface Layers {
   /** In the room, and in its queue. */
   inside: number;
   waiting: number;
-  /** Of the bulkhead, without the rejections in `counts`. */
+  /** The state of the bulkhead. Its rejections are in `counts`. */
   readonly saturation: Saturation;
   /** Those that waited once; some have left since. */
   readonly queue: Fifo<Waiter>;

@@ -194,7 +194,7 @@ export function contradictionsOf(own: WrittenPolicy, all: WrittenPolicy): Contra
   refuse(
     budget?.above === 1,
     ["budget", "above"],
-    "the retry budget never allows a retry: the budget never holds more than 100% of its tokens",
+    "the retry budget never allows a retry: it cannot hold more than 100% of its tokens",
   );
   refuse(
     budget !== undefined && budget.retry > budget.tokens,

@@ -24,7 +24,7 @@ export interface BoundaryResult extends Scope {
   /** `up-to`: it holds below the boundary; `from`: above it. */
   readonly holds: "up-to" | "from";
   readonly confidence: number;
-  /** A value on the holding side at which the condition was confirmed to hold with high probability. */
+  /** A value short of the threshold at which additional runs confirmed that the condition holds with high probability. */
   readonly safe?: SafeValue;
   /** The requests of the runs at the safe value. */
   readonly requestsAtSafe?: RequestCounts;

@@ -208,7 +208,7 @@ export interface Finding {
    * it can pass the checks by chance.
    */
   readonly isBetterIn?: (fromUs: number, toUs: number) => boolean;
-  /** What would decide an unclear signal, if that is known. */
+  /** Advice on how to make an inconclusive signal conclusive, if there is any. */
   readonly advice?: Advice;
 }
 

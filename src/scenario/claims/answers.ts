@@ -79,11 +79,11 @@ export const answers: Readonly<Record<QuestionName, (call: Call, run: JudgedRun)
       return {
         unknown: `the run ends in a transient: ${transient}. Use a longer run.until, or limit the metric's time span with to=`,
       };
-    if (objective?.text !== undefined) return { value: objective.value, text: objective.text };
     if (assumesBestCase && objective?.bestCase !== undefined)
       return objective.bestCase === null
         ? { value: null, interval: MISSING }
         : { value: inClaimUnits(metric!, objective.bestCase) };
+    if (objective?.text !== undefined) return { value: objective.value, text: objective.text };
     const {
       value,
       note = [

@@ -106,15 +106,28 @@ export function failedElections(view: RunView): (readonly [count: number, system
   );
 }
 
-/** Returns the names of the nodes that were asked to take over and have not been elected since. */
+/**
+ * Returns the names of the nodes that were asked to take over and have not been elected since. A request does not count if its node
+ * was already the leader, or if a later request in the same system has succeeded.
+ */
 export function failedTakeovers({ cluster, notes }: RunView): string[] {
-  const electedUs = new Map(
-    notes.flatMap(({ kind, node, timeUs }) => (kind === "elected" ? [[node, timeUs] as const] : [])),
-  );
-  const failed = notes.flatMap((note) =>
-    askedSuccessors(cluster, note).filter((id) => (electedUs.get(id) ?? -1) < note.timeUs),
-  );
-  return Array.from(new Set(failed), (id) => cluster.nameOf(id));
+  const groupOf = (id: NodeId): string | undefined => cluster.nodes[id]!.spec.group;
+  const leaders = new Map<string | undefined, NodeId>();
+  const requestedUs = new Map<NodeId, number>();
+  for (const note of notes) {
+    const { kind, node, text, timeUs } = note;
+    for (const id of askedSuccessors(cluster, note))
+      if (leaders.get(groupOf(id)) !== id) requestedUs.set(id, timeUs);
+    if (kind === "elected") {
+      leaders.set(groupOf(node), node);
+      const ownUs = requestedUs.get(node) ?? 0;
+      for (const [id, us] of requestedUs)
+        if (id === node || (us < ownUs && groupOf(id) === groupOf(node))) requestedUs.delete(id);
+    } else if (kind === "role" ? !isLeadingRole(text) : kind === "status" && text === "down") {
+      if (leaders.get(groupOf(node)) === node) leaders.delete(groupOf(node));
+    }
+  }
+  return Array.from(requestedUs.keys(), (id) => cluster.nameOf(id));
 }
 
 /** A view of the replicas of one system. */
@@ -203,7 +216,7 @@ function timeToLeader(
         return `counted from ${formatInstant(sinceUs)}, when a leader was already awaited`;
       if (sinceUs > 0) return `counted from the loss of a leader at ${formatInstant(sinceUs)}`;
       return view.notes.some(({ fault }) => fault !== undefined)
-        ? "counted from the start, because no later election followed a fault on this system or a change of its load"
+        ? "counted from the start, because no later election in the same system followed one of its faults or load changes"
         : "";
     },
     bounds(value, view) {
@@ -216,7 +229,7 @@ function timeToLeader(
     whyNone: (view) =>
       censored.whyNone(view) ??
       (systemsOf(view).length > 0
-        ? "the run has no wait for a leader"
+        ? `${view.part === undefined ? "the run" : "this time span"} has no wait for a leader`
         : "the model of this system does not record the event that ends this time"),
   };
 }

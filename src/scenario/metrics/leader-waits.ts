@@ -91,7 +91,7 @@ export function findLeaderWaits(
   let [isContested, followsFault, electedUs] = [false, true, 0];
   /** The faults that may cause the next election by impairing the leader, by id and in time order. */
   const impairments = new Map<number, { timeUs: number; isOver: boolean }>();
-  /** When the leader was stopped or cut off while nobody challenged it, µs. Earlier impairments are then not the cause. */
+  /** When the leader was stopped or cut off with no election in progress, µs. Earlier impairments are then not the cause. */
   let disabledUs: number | undefined;
   /** The leader, if it could reach a candidate when it last had a majority. */
   let challenged: NodeId | undefined;

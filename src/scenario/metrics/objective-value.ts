@@ -1,4 +1,4 @@
-import { counted, formatDuration } from "../../base/index.ts";
+import { counted, countLeading, formatDuration, valueAt } from "../../base/index.ts";
 import { REQUEST_BIN_US, sumBins, type ClientGroupEvidence, type Coverage } from "../../metrics/index.ts";
 import { frontsReaching } from "../stores.ts";
 import {
@@ -10,7 +10,7 @@ import {
   whyUnknown,
 } from "./compute-metric.ts";
 import { drain, followUp } from "./follow-up.ts";
-import { discardsOf, fillingCache, spentReserve } from "./recovery-evidence.ts";
+import { discardsOf, fillingCache, spentReserve, type Discards } from "./recovery-evidence.ts";
 import type { MetricRequest } from "./metric-request.ts";
 import type { Bounds, RunView } from "./metric.ts";
 import { errorBudgetAt, groupsOf } from "./objective-metrics.ts";
@@ -67,11 +67,21 @@ export function objectiveValue(
 ): ObjectiveValue {
   const missed = BACKLOG_METRICS.has(request.name) ? describeDiscards(request, bounded, run) : undefined;
   if (missed !== undefined) return { value: Infinity, text: missed };
+  if (
+    BACKLOG_METRICS.has(request.name) &&
+    !allowsDiscards(request, bounded) &&
+    brokerDiscards(run).length > 0
+  )
+    return {
+      value: Infinity,
+      text: "over any limit if an unconfirmed delivery was lost",
+      bestCase: computeMetric(request, run),
+    };
   if (request.name === ERROR_BUDGET) return worstErrorBudget(bounded, run);
   if (!LATENCY.test(request.name) && request.name !== AVAILABILITY)
     return { value: computeMetric(request, run) };
   const { min, max } = countDiscarded(request, run);
-  const worst = valueOfRequests(request, bounded, run, max);
+  const worst = valueOfRequests(request, bounded, run, max, min < max);
   if (min === max) return worst;
   const best = valueOfRequests(request, bounded, run, min);
   return { ...worst, bestCase: best.bestCase ?? best.value };
@@ -108,6 +118,7 @@ function valueOfRequests(
   bounded: readonly MetricRequest[],
   run: RunView,
   discards: number,
+  isUpperBound = false,
 ): ObjectiveValue {
   const [, family = "latency", statistic] = LATENCY.exec(request.name) ?? [];
   const isLatency = statistic !== undefined;
@@ -125,7 +136,9 @@ function valueOfRequests(
   const discarded = Math.min(covered, discards);
   const notes = [
     ...(unsent === 0 ? [] : [`blocked clients did not send about ${unsent} requests`]),
-    ...(discarded === 0 ? [] : [`about ${discarded} acknowledged messages were discarded`]),
+    ...(discarded === 0
+      ? []
+      : [`${isUpperBound ? "up to " : ""}${counted(discarded, "acknowledged message")} discarded`]),
   ];
   const explain = (...causes: string[]) => {
     const note = [...causes, ...notes].join("; ");
@@ -236,17 +249,20 @@ export function costValue(
   return note === undefined ? { ...objective, value: null } : { ...objective, value: Infinity, note };
 }
 
+/** Whether a condition bounds the availability of all clients, which counts discarded messages, over the metric's time span. */
+function allowsDiscards(request: MetricRequest, bounded: readonly MetricRequest[]): boolean {
+  return bounded.some(
+    ({ name, of, fromUs, toUs }) =>
+      name === AVAILABILITY && of === undefined && fromUs === request.fromUs && toUs === request.toUs,
+  );
+}
+
 /** Explains why discarded messages miss a limit on the age of messages; undefined if there are none or the condition allows some. */
 function describeDiscards(
   request: MetricRequest,
   bounded: readonly MetricRequest[],
   view: RunView,
 ): string | undefined {
-  // Only the availability of all clients counts discarded messages.
-  const allowsDiscards = bounded.some(
-    ({ name, of, fromUs, toUs }) =>
-      name === AVAILABILITY && of === undefined && fromUs === request.fromUs && toUs === request.toUs,
-  );
   const counts = discardsOf(view).flatMap(({ name, discarded, fates, refused, consumerGroups }) => [
     ...(discarded === 0
       ? []
@@ -255,34 +271,71 @@ function describeDiscards(
         ]),
     ...(refused === 0 ? [] : [`"${name}" refused ${counted(refused, "send")}`]),
   ]);
-  if (allowsDiscards || counts.length === 0) return undefined;
+  if (allowsDiscards(request, bounded) || counts.length === 0) return undefined;
   const span = request.fromUs === undefined && request.toUs === undefined ? "" : " with the same time span";
   return `counted as over any limit: ${counts.join(" and ")}, and each one is a miss for a maximum. To allow some, add "and metric(answered) > 0.99"${span}`;
 }
 
 /**
- * Estimates bounds on the requests in the metric's time span whose message a queue or stream discarded. They are not attributed to
- * client groups. The bounds differ if one request can reach several of the systems that discarded messages.
+ * Returns bounds on the requests in the metric's time span whose message a queue or stream discarded. They are not attributed to
+ * client groups. The bounds differ if a delivery is unconfirmed, if messages were queued at an end of the span, or if one request can
+ * reach several of the systems that discarded messages.
  */
 export function countDiscarded(
   { of, fromUs = 0, toUs = Infinity }: MetricRequest,
   view: RunView,
 ): { readonly min: number; readonly max: number } {
-  const { cluster, untilUs } = view;
   if (of !== undefined) return { min: 0, max: 0 };
-  let [min, max] = [0, 0];
+  const bounds = brokerDiscards(view).map(({ name, discarded, unconfirmed }) => {
+    const end = { discarded, unconfirmed, queued: 0 };
+    const first = fromUs === 0 ? NO_MESSAGES : (sampleMessages(name, fromUs, view) ?? NO_MESSAGES);
+    const last = toUs >= view.untilUs ? end : (sampleMessages(name, toUs, view) ?? end);
+    // A message can be discarded long after its request.
+    const min = Math.max(0, last.discarded - first.discarded - first.unconfirmed - first.queued);
+    const upTo = Math.min(discarded + unconfirmed, last.discarded + last.unconfirmed + last.queued);
+    return { name, min, max: Math.max(min, upTo - first.discarded - first.unconfirmed) };
+  });
+  const total = { min: 0, max: 0 };
   const usedFronts = new Set<string>();
-  for (const { name, discarded } of discardsOf(view).sort((a, b) => b.discarded - a.discarded)) {
-    if (discarded === 0) break;
-    max += discarded;
-    const fronts = frontsReaching(name, cluster);
+  for (const { name, min, max } of bounds.sort((a, b) => b.min - a.min)) {
+    total.max += max;
+    const fronts = min === 0 ? [] : frontsReaching(name, view.cluster);
     if (fronts.some((front) => usedFronts.has(front))) continue;
-    min += discarded;
+    total.min += min;
     for (const front of fronts) usedFronts.add(front);
   }
-  const inSpan = (total: number): number =>
-    Math.round((total * (Math.min(toUs, untilUs) - fromUs)) / untilUs);
-  return { min: inSpan(min), max: inSpan(max) };
+  return total;
+}
+
+/** Returns the queues and streams that have, or may have, discarded a message. */
+export function brokerDiscards(view: RunView): Discards[] {
+  return discardsOf(view).filter(
+    ({ discarded, unconfirmed, isBroker }) => isBroker && discarded + unconfirmed > 0,
+  );
+}
+
+const NO_MESSAGES = { discarded: 0, unconfirmed: 0, queued: 0 };
+
+/** Returns the counts of a queue or stream in the last sample up to `timeUs`; undefined if there is none. */
+function sampleMessages(
+  system: string,
+  timeUs: number,
+  { cluster }: RunView,
+): typeof NO_MESSAGES | undefined {
+  const { columns, taken } = cluster.samples;
+  const sample = valueAt(taken, countLeading(taken.length, (at) => valueAt(taken, at)!.timeUs <= timeUs) - 1);
+  if (sample === undefined) return undefined;
+  const counts = { ...NO_MESSAGES };
+  columns.forEach(({ node: id, name }, column) => {
+    const node = cluster.nodes[id]!;
+    if ((node.spec.group ?? node.name) !== system) return;
+    const { fate, role } = node.program.measures?.[name] ?? {};
+    const value = sample.values[column]!;
+    if (fate === "unconfirmed") counts.unconfirmed += value;
+    else if (fate !== undefined && fate !== "refused") counts.discarded += value;
+    else if (name === "waiting" || role === "in-flight") counts.queued += value;
+  });
+  return counts;
 }
 
 /**

@@ -623,6 +623,8 @@ export interface Discards {
   readonly consumerGroups: number;
   /** Whether its consumers reach a store, which shows the updates that were lost. */
   readonly hasStore: boolean;
+  /** True for a queue or stream, false for a cache. */
+  readonly isBroker: boolean;
 }
 
 /** Returns the discards of each queue, stream and write-behind cache by the end of a run. Messages can expire after its last event. */
@@ -642,6 +644,7 @@ export function discardsOf(view: RunView): Discards[] {
       ...byName.get(name),
       name,
       consumerGroups,
+      isBroker: program.answersFirst === true,
       hasStore: byName.get(name)?.hasStore ?? allDataBehind(spec.group, cluster).length > 0,
     };
     const fates = { ...byName.get(name)?.fates };
@@ -1097,7 +1100,7 @@ export function spentReserve(cluster: Cluster, fromUs = 0, names?: ReadonlySet<s
   const { untilUs } = cluster.spec;
   const beforeUs = untilUs - (untilUs - fromUs) / 10;
   if (hangingCalls(cluster, fromUs, beforeUs, names) === undefined) return undefined;
-  // A call is not suspect if requests of that duration succeed.
+  // A call is not stuck if other requests succeed after the same time.
   return hangingCalls(
     cluster,
     fromUs,

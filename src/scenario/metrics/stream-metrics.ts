@@ -9,7 +9,7 @@ export const streamMetrics: readonly Metric[] = [
   count(
     "messages processed",
     "processed",
-    "Messages of queues and streams that consumers have processed, including redeliveries, once for each consumer group. A message counts when the response reaches the process that sent it, so not if the response is lost or that process has crashed. A stream does not count the results of a consumer that has left its group. With `commit: before`, the first result of a message counts even then, or after a restart of the stream. A cas that finds another value is a failed delivery, not a processed message.",
+    "Messages of queues and streams that consumers have processed, including redeliveries, once for each consumer group. A message counts when the response reaches the process that sent it, so not if the response is lost or that process has crashed. A stream does not count the results of a consumer that has left its group, or of redeliveries that a `replay` interrupts. With `commit: before`, the first result of a message counts even then, or after a restart of the stream. A cas that finds another value is a failed delivery, not a processed message.",
   ),
   count(
     "messages redelivered",

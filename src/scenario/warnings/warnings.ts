@@ -189,7 +189,7 @@ function shortLives(
   ];
 }
 
-/** Keys that are too few for the partitions of a system that has no other caller. */
+/** Warns if the only caller of a partitioned system has too few keys to use all partitions. */
 function idlePartitions(group: ClientGroup, topology: Topology): string[] {
   const system = topology.systemNamed(group.calls);
   if (topology.edges.some(({ from, to }) => to === system && from !== group)) return [];

@@ -11,7 +11,7 @@ import {
   type ConsumerGroup,
 } from "./consumer-group.ts";
 import { deliver, endDelivery, send, sendAgain, timerKey, withdraw } from "./deliveries.ts";
-import { comeBack, onHeartbeat, sendHeartbeat } from "./members.ts";
+import { abandon, comeBack, onHeartbeat, sendHeartbeat } from "./members.ts";
 import type { StreamState } from "./state.ts";
 
 /** A consumer has answered: a message, or a heartbeat, which has the number 0. */
@@ -35,11 +35,12 @@ export function onReply(state: StreamState, reply: ClientReply, ctx: Context): v
 function onLateReply(group: ConsumerGroup, reply: ClientReply): void {
   const isAtMostOnce = group.options.commit === "before";
   if (!(isAtMostOnce ? isFinalAnswer(group.failedCopies, reply) : reply.outcome === "ok")) return;
+  const { member } = group.unconfirmed.get(reply.id)!;
   group.unconfirmed.delete(reply.id);
   if (reply.outcome !== "ok") group.lost++;
   else {
     group.finished++;
-    if (isAtMostOnce) group.processed++;
+    if (isAtMostOnce || group.members[member]?.isIn) group.processed++;
   }
 }
 
@@ -99,6 +100,7 @@ export function onPoll(group: ConsumerGroup, place: number, ctx: Context): void 
 /** An operator sets a group back to the oldest message that is kept. */
 export function replay(state: StreamState, group: ConsumerGroup, ctx: Context): void {
   state.logs.forEach(({ first }, partition) => {
+    for (const place of group.underWay.get(partition) ?? []) abandon(group, group.deliveries.at[place]!);
     withdraw(group, partition, false, ctx);
     group.lost += countUnsettled(group, partition, 0, first);
     goTo(group, partition, first);

@@ -145,7 +145,7 @@ function takePartitions(
 }
 
 /** Gives up a delivery without counting it as lost: a silent consumer may only be paused, and still process it. */
-function abandon(group: ConsumerGroup, delivery: Delivery): void {
+export function abandon(group: ConsumerGroup, delivery: Delivery): void {
   if (settle(group, delivery)) addUnconfirmed(group, delivery.request!.id, delivery);
 }
 

@@ -317,3 +317,26 @@ run: { until: 20s }`),
   expect(metricsWith("")["leaders"]).toBeGreaterThan(2);
   expect(metricsWith("{ at: 2s, load: d, to: 5/s }")).toEqual(metricsWith(""));
 });
+
+describe("a failed leadership transfer", () => {
+  const isReported = (faults: string): boolean =>
+    resultOf(
+      open(`lightcone: 1
+title: T
+cluster: { program: raft, nodes: [a, b, c], options: { initialLeader: a } }
+faults: [${faults}]
+run: { until: 6s }`),
+    ).summary.title === "Leader change did not complete";
+  const transfer = (at: string, to: string) => `{ at: ${at}, ask: a, to: transfer-leadership, about: ${to} }`;
+
+  it("is not reported if its target already leads", () => {
+    // One of the two followers replaces the isolated leader.
+    const reported = ["b", "c"].filter((to) => isReported(`{ at: 2s, isolate: a }, ${transfer("4s", to)}`));
+    expect(reported).toHaveLength(1);
+  });
+
+  it("is not reported after a later transfer has succeeded", () => {
+    const failed = `{ at: 1s, crash: c }, ${transfer("2s", "c")}`;
+    expect([failed, `${failed}, ${transfer("4s", "b")}`].map(isReported)).toEqual([true, false]);
+  });
+});
