@@ -1,7 +1,7 @@
 lightcone: 1
 title: A second request for the slowest
 concept: overload
-summary: Two of a hundred lookups take half a second. A second request after 50 ms answers them, for three per cent more load. In the busy hour, hedging overloads the index.
+summary: Two of a hundred lookups take half a second. A second request after 50 ms answers them, for three percent more load. In the busy hour, hedging overloads the index.
 also: [hedged requests, tail latency, tail at scale, speculative retry]
 services:
   index: { replicas: 5, slots: 10, work: "mix(98% exponential(10ms), 2% 500ms)" }
@@ -15,7 +15,7 @@ params:
 metrics: [latency p50, latency p99, attempts, operations, utilization]
 claims:
   - { say: "The p99 latency is half a second.", expect: "metric(latency p99) > 490ms" }
-  - { say: "With a hedge after 50 ms, the p99 latency is below 80 ms, for less than five per cent more requests.", with: { hedge: { after: 50ms } }, expect: "metric(latency p99) < 80ms and metric(attempts) < metric(operations) * 1.05" }
+  - { say: "With a hedge after 50 ms, the p99 latency is below 80 ms, for less than five percent more requests.", with: { hedge: { after: 50ms } }, expect: "metric(latency p99) < 80ms and metric(attempts) < metric(operations) * 1.05" }
   - { say: "In the busy hour, the median latency without hedging is below 30 ms, and the p90 is above 50 ms.", with: { load: 2000/s }, expect: "metric(latency p50) < 30ms and metric(latency p90) > 50ms" }
   - { say: "With a second request after 5 ms the busy hour is an outage.", with: { load: 2000/s, hedge: { after: 5ms } }, expect: "metric(latency p50) > 1s" }
   - { say: "A hedge after 50 ms also causes an outage in the busy hour.", with: { load: 2000/s, hedge: { after: 50ms } }, expect: "metric(latency p50) > 1s" }

@@ -47,7 +47,7 @@ const NO_CPU_QUEUES: Sample["cpuQueues"] = new Map();
 
 /**
  * Which measures a run samples. `all`: those of every node. `recovery`: only those with a `Measure.role`. By default a run samples all
- * measures if it has services, and otherwise those with a role.
+ * measures if it has services, and otherwise those with a role. Queues and streams always sample all, because searches count their losses by time span.
  */
 export type Sampling = "all" | "recovery";
 
@@ -107,7 +107,12 @@ export class Samples {
       if (program.measures === undefined) return NONE;
       const indexes: number[] = [];
       Object.entries(program.measures).forEach(([name, { role, canChange }], index) => {
-        if (!isMeasured && (role === undefined || canChange?.(spec.options) === false)) return;
+        if (
+          !isMeasured &&
+          !program.answersFirst &&
+          (role === undefined || canChange?.(spec.options) === false)
+        )
+          return;
         indexes.push(index);
         if (name === "waiting") waitingColumns.set(node, columns.length);
         columns.push({ node, name });

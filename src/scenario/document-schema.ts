@@ -29,7 +29,11 @@ function checkSum(groups: Readonly<Record<string, unknown>>, ctx: z.RefinementCt
   }, 0);
   if (sum <= MOST_NODES) return;
   const params = { found: String(sum), accepted: [`at most ${MOST_NODES} in all`] };
-  ctx.addIssue({ code: "custom", message: `these are ${sum} nodes together`, params });
+  ctx.addIssue({
+    code: "custom",
+    message: `the systems have ${sum} nodes in total, which is too many`,
+    params,
+  });
 }
 
 const oneOrMore = z.union([name, names]).transform((value) => (typeof value === "string" ? [value] : value));

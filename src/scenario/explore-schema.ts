@@ -36,7 +36,11 @@ const condition = z
     );
     if (counts.length === found.length) return { text, counts };
     const params = { found: JSON.stringify(text), accepted: FORMS };
-    context.addIssue({ code: "custom", message: "a condition counts the nodes in a role", params });
+    context.addIssue({
+      code: "custom",
+      message: "a condition must compare the number of nodes in a role",
+      params,
+    });
     return z.NEVER;
   })
   .meta({ title: "a condition", forms: FORMS });

@@ -19,7 +19,7 @@ function evaluate(
   const scenario = `lightcone: 1
 title: A service
 services: { s: { ${service} } }
-clients: { users: { calls: s, mix: { ${/queue,|behind/.test(service) ? "write" : "read"}: 1 }, ${clients} } }
+clients: { users: { calls: s, mix: { ${/queue,|stream,|behind/.test(service) ? "write" : "read"}: 1 }, ${clients} } }
 network: { latency: 0 }
 ${more}`;
   const source = { file: "service.yaml", text: scenario, set: conditionSettings(condition) };
@@ -448,4 +448,42 @@ describe("messages that an at-most-once consumer loses", () => {
       expect(evidence).toContain("if the unconfirmed deliveries were processed");
     },
   );
+});
+
+describe.each([
+  "program: queue, calls: w, acknowledges: before, prefetch: 1000, lease: 500ms",
+  "program: queue, calls: w, acknowledges: before, prefetch: 1000",
+  "program: stream, groups: { g: { calls: w, commit: before, inFlight: 1000, session: 2s } }",
+])("the availability of a time span with { %s }", (broker) => {
+  const crash = "{ at: 8s, crash: w1, for: 400ms }";
+  const held = (span: string, limit: number, faults = crash) =>
+    evaluate(
+      `metric(answered ${span}) > ${limit}`,
+      `${broker} }, w: { work: 1ms, slots: 10`,
+      STEADY,
+      `faults: [${faults}]\nrun: { until: 30s }`,
+    ).held;
+
+  // The 40 messages that are sent while the consumer is down are lost.
+  it("is decided if the span contains the whole incident or none of it", () => {
+    expect([held("from 7s to 12s", 0.93), held("from 7s to 12s", 0.91)]).toEqual([false, true]);
+    expect([held("from 15s", 0.99), held("to 7s", 0.99), held("to 29s", 0.99)]).toEqual([true, true, false]);
+  });
+
+  it("is undecided if the span starts or ends before the loss is detected", () => {
+    expect([held("from 8.4s to 12s", 0.99), held("from 7s to 8.4s", 0.99)]).toEqual([undefined, undefined]);
+  });
+
+  it("is not improved by earlier deliveries that succeed late", () => {
+    expect(held("from 5s to 12s", 0.99, `{ at: 2s, pause: w1, for: 4s }, ${crash}`)).not.toBe(true);
+  });
+});
+
+it("does not blame a queue for the requests in flight of clients that do not use it", () => {
+  const services =
+    "work: 1ms }, q: { program: queue, calls: w, acknowledges: before, lease: 1s }, w: { work: 1ms";
+  const clients = `${STEADY} }, producers: { calls: q, rate: 10/s, mix: { write: 1 }`;
+  const faults = "faults: [{ at: 9s, pause: s, for: 1h }, { at: 2s, crash: w1 }]\nrun: { until: 10s }";
+  const scoped = evaluate("metric(latency max of users) < 30m", services, clients, faults);
+  expect(scoped.evidence).toContain("if the remaining requests complete");
 });

@@ -212,12 +212,12 @@ describe("a document of several systems is refused", () => {
     [
       "with more nodes in all than one system may have",
       `services:\n  store: { program: raft, nodes: 1000 }\n  web: { replicas: 1001 }\n`,
-      "5: these are 2001 nodes together",
+      "5: the systems have 2001 nodes in total, which is too many",
     ],
     [
       "with more clients in all than one system may have",
       `${store}clients:\n  people: { calls: store, nodes: 1000, rate: 1/s }\n  robots: { calls: store, nodes: 1001, rate: 1/s }\n`,
-      "7: these are 2001 nodes together",
+      "7: the systems have 2001 nodes in total, which is too many",
     ],
     ["without a system", "faults: []\n", '1: "cluster" is missing'],
   ])("%s", (_, text, error) => {

@@ -171,6 +171,8 @@ export interface SystemEvidence {
   readonly dropped: readonly number[];
   /** For an asynchronous system: the parts of `dropped` by `Measure.fate`. They are not truncated with the other samples. */
   readonly droppedByFate?: ReadonlyMap<string, readonly number[]>;
+  /** For an asynchronous system: the level of deliveries whose message is gone and that have had no response. Not truncated either. */
+  readonly unconfirmed?: readonly number[];
   /** The work ahead of each CPU, disk or link that may be overloaded, µs. The label names the node and the resource. */
   readonly waits: readonly {
     readonly label: string;

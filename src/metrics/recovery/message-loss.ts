@@ -2,18 +2,43 @@
  * Compares the message loss of a queue or stream with its baseline. A system that discards messages can have a short backlog and no
  * failed requests even though it has not recovered.
  */
-import { formatPercent, mean } from "../../base/index.ts";
+import { counted, formatPercent, mean } from "../../base/index.ts";
 import { createBins, REQUEST_BIN_US, sumBins, type RequestBins } from "../request-log.ts";
 import { changeScenario, OWN_OBJECTIVE } from "./advice.ts";
 import { formatSystem, indexAt, timeOfIndex, toDropLevel } from "./backlogs.ts";
 import type { Finding, RecoveryEvidence, SystemEvidence } from "./evidence.ts";
 import { checkOutcomes } from "./requests.ts";
-import { blockBounds, BLOCKS, formatSpan, isClearlyFewer, standardError } from "./trend.ts";
+import { blockBounds, BLOCKS, formatSpan, isClearlyFewer, maximum, standardError } from "./trend.ts";
 
 const OWN_LOSS_OBJECTIVE = changeScenario("Compare this loss with your own objective");
 
 /** Any steady loss counts if the baseline has none. Otherwise, discarded messages are judged like failed requests. */
 export function checkLoss(system: SystemEvidence, evidence: RecoveryEvidence): Finding {
+  const finding = checkDiscards(system, evidence);
+  return finding.state === "normal" ? (findUnconfirmed(system, evidence) ?? finding) : finding;
+}
+
+/** Reports deliveries without a response that keep accumulating faster than in the baseline. The sender cannot tell whether they are lost. */
+function findUnconfirmed(system: SystemEvidence, evidence: RecoveryEvidence): Finding | undefined {
+  const { baselineStartUs, faultStartUs, faultEndUs, endUs } = evidence;
+  const { unconfirmed = [] } = system;
+  const middleUs = (faultEndUs + endUs) / 2;
+  const rise = (fromUs: number, toUs: number): number => countIn(unconfirmed, fromUs, toUs, evidence);
+  const count = rise(middleUs, endUs);
+  // Late responses make the level fluctuate, so only a new maximum counts.
+  const earlier = unconfirmed.slice(indexAt(faultEndUs, evidence), indexAt(middleUs, evidence));
+  if (count <= 0 || rise(0, endUs) <= maximum(earlier)) return undefined;
+  const before = rise(baselineStartUs, faultStartUs - 1);
+  if (before > 0 && !isClearlyFewer((before * (endUs - middleUs)) / (faultStartUs - baselineStartUs), count))
+    return undefined;
+  return {
+    state: "unclear",
+    description: `${counted(count, "more delivery", "more deliveries")} of ${formatSystem(system)} became unconfirmed ${formatSpan(middleUs, endUs)}, and may be lost`,
+    advice: changeScenario("Use `updates lost` with a store behind the consumers"),
+  };
+}
+
+function checkDiscards(system: SystemEvidence, evidence: RecoveryEvidence): Finding {
   const { after, blocks, baselineMean } = toDropLevel(system, evidence);
   const name = formatSystem(system);
   const fate = describeFate(system, evidence);

@@ -1,6 +1,6 @@
 import { formatDuration } from "../../base/index.ts";
 import type { MetricRequest } from "../metrics/metric-request.ts";
-import { brokerDiscards, countDiscarded, findBacklog } from "../metrics/objective-value.ts";
+import { findBacklog, findUncertainDiscards } from "../metrics/objective-value.ts";
 import { whyUnreached } from "../metrics/unreached.ts";
 import { answers, type Answer, type JudgedRun } from "./answers.ts";
 import { callsIn } from "./calls-in.ts";
@@ -19,14 +19,17 @@ export function judgeClaim({ say, expect, expression }: Claim, run: JudgedRun): 
   if (value !== undefined && run.bounded !== undefined) {
     const best: string[] = [];
     if (evaluate(expression, { ...run, assumesBestCase: true }, best) !== value) {
-      const [cause, advice] = findUncertainDiscards(expression, run) ?? IN_FLIGHT;
+      const discards = callsIn(expression)
+        .map(({ metric }) => metric && findUncertainDiscards(metric, run.view))
+        .find((one) => one !== undefined);
+      const [cause, advice] = UNCERTAINTIES[discards ?? "in-flight"];
       const text = `${result.found}, but ${cause} at best ${joinDistinct(best)}. ${advice}`;
       // A longer run would only dilute uncertain discards.
       return {
         ...result,
         verdict: "unknown",
         found: text,
-        ...(cause === IN_FLIGHT[0] && { isUnconfirmed: true }),
+        ...(discards === undefined && { isUnconfirmed: true }),
       };
     }
   }
@@ -44,39 +47,22 @@ export function judgeClaim({ say, expect, expression }: Claim, run: JudgedRun): 
   return { ...result, failed: failed.length > 0 ? failed.join("; ") : formatFailure(expect, found) };
 }
 
-type Uncertainty = readonly [cause: string, advice: string];
-
-const IN_FLIGHT: Uncertainty = [
-  "if the remaining requests complete,",
-  "Use a longer run.until, or a client `deadline`",
-];
-
-/** Explains why the number of discarded messages that a condition depends on is uncertain; undefined if it is exact. */
-function findUncertainDiscards(
-  expression: Claim["expression"],
-  { view }: JudgedRun,
-): Uncertainty | undefined {
-  const brokers = brokerDiscards(view);
-  if (brokers.some(({ unconfirmed }) => unconfirmed > 0))
-    return [
-      "if the unconfirmed deliveries were processed,",
-      "Use `updates lost` with a store behind the consumers",
-    ];
-  const uncertain = callsIn(expression).flatMap(({ metric }) => {
-    const { min = 0, max = 0 } = metric ? countDiscarded(metric, view) : {};
-    return min < max ? [metric!] : [];
-  });
-  if (uncertain.length === 0) return undefined;
-  return uncertain.every(({ fromUs, toUs }) => fromUs === undefined && toUs === undefined)
-    ? [
-        "several systems may have discarded messages of the same request, so",
-        "Limit the discards of each system instead",
-      ]
-    : [
-        "the discarded messages may belong to requests outside the time span, so",
-        "Use a longer span, or limit the discards of each system",
-      ];
-}
+/** The reasons why an objective value has a best case, each with advice. */
+const UNCERTAINTIES = {
+  "in-flight": ["if the remaining requests complete,", "Use a longer run.until, or a client `deadline`"],
+  unconfirmed: [
+    "if the unconfirmed deliveries were processed,",
+    "Use `updates lost` with a store behind the consumers",
+  ],
+  overlap: [
+    "several systems may have discarded messages of the same request, so",
+    "Limit the discards of each system instead",
+  ],
+  span: [
+    "the discarded messages may belong to requests outside the time span, so",
+    "Use a span that contains the whole incident, or limit the discards of each system",
+  ],
+} as const;
 
 function joinDistinct(found: readonly string[]): string {
   return Array.from(new Set(found)).join(", ");

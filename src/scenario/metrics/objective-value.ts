@@ -281,7 +281,7 @@ function describeDiscards(
  * client groups. The bounds differ if a delivery is unconfirmed, if messages were queued at an end of the span, or if one request can
  * reach several of the systems that discarded messages.
  */
-export function countDiscarded(
+function countDiscarded(
   { of, fromUs = 0, toUs = Infinity }: MetricRequest,
   view: RunView,
 ): { readonly min: number; readonly max: number } {
@@ -293,7 +293,7 @@ export function countDiscarded(
     // A message can be discarded long after its request.
     const min = Math.max(0, last.discarded - first.discarded - first.unconfirmed - first.queued);
     const upTo = Math.min(discarded + unconfirmed, last.discarded + last.unconfirmed + last.queued);
-    return { name, min, max: Math.max(min, upTo - first.discarded - first.unconfirmed) };
+    return { name, min, max: Math.max(min, upTo - first.discarded) };
   });
   const total = { min: 0, max: 0 };
   const usedFronts = new Set<string>();
@@ -307,8 +307,22 @@ export function countDiscarded(
   return total;
 }
 
+/** Returns why the discarded messages that count toward a metric's objective value are uncertain; undefined if they are not. */
+export function findUncertainDiscards(
+  request: MetricRequest,
+  view: RunView,
+): "unconfirmed" | "overlap" | "span" | undefined {
+  const { name, fromUs, toUs } = request;
+  const isUnconfirmed = brokerDiscards(view).some(({ unconfirmed }) => unconfirmed > 0);
+  if (BACKLOG_METRICS.has(name)) return isUnconfirmed ? "unconfirmed" : undefined;
+  if (!LATENCY.test(name) && name !== AVAILABILITY && name !== ERROR_BUDGET) return undefined;
+  const { min, max } = countDiscarded(request, view);
+  if (min === max) return undefined;
+  return isUnconfirmed ? "unconfirmed" : fromUs === undefined && toUs === undefined ? "overlap" : "span";
+}
+
 /** Returns the queues and streams that have, or may have, discarded a message. */
-export function brokerDiscards(view: RunView): Discards[] {
+function brokerDiscards(view: RunView): Discards[] {
   return discardsOf(view).filter(
     ({ discarded, unconfirmed, isBroker }) => isBroker && discarded + unconfirmed > 0,
   );

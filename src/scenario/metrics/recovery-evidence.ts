@@ -703,6 +703,7 @@ function systems(
       Record<"backlog" | "lag" | "inFlight" | "warmth" | "burst" | "completed" | "dropped", number[]> & {
         waits: Waits;
         droppedByFate: Map<string, number[]>;
+        unconfirmed?: number[];
       }
   >();
   const ids = new Set<number>();
@@ -740,8 +741,10 @@ function systems(
     if (!ids.has(node)) return;
     const { isReplica, program, spec } = nodes[node]!;
     const { role, fate = "lost", whilePaused } = program.measures?.[name] ?? {};
-    if (role === undefined) return;
     const system = byName.get(nameOf({ isReplica, spec }))!;
+    if (fate === "unconfirmed" && system.isAsync)
+      system.unconfirmed = rows.map((values, row) => values[column]! + (system.unconfirmed?.[row] ?? 0));
+    if (role === undefined) return;
     if (role === "dropped" && system.isAsync) {
       const others = system.droppedByFate.get(fate);
       system.droppedByFate.set(

@@ -1,3 +1,4 @@
+import { counted } from "../../base/index.ts";
 import type { ClientReply, ClientRequest, Cluster, Node } from "../../cluster/index.ts";
 import { forEachMessageInFlight } from "../pending-updates.ts";
 import { highest, timeUntil } from "./level-metrics.ts";
@@ -49,6 +50,12 @@ function messagesLost(): Metric {
       const unconfirmed = countUnconfirmed(view);
       if (value === null || unconfirmed === 0) return undefined;
       return { low: value, high: value + unconfirmed, reason: `but ${reason}` };
+    },
+    note(view) {
+      const unconfirmed = countUnconfirmed(view);
+      return unconfirmed === 0
+        ? ""
+        : `a lower bound: ${counted(unconfirmed, "delivery", "deliveries")} unconfirmed`;
     },
   };
 }

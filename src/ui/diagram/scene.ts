@@ -49,7 +49,7 @@ export interface Scene {
   readonly difference?: { readonly atUs: number; readonly lanesFromUs: readonly number[] } | undefined;
   /** Something is still being worked out: the next frame shows more. */
   readonly isUnfinished?: boolean;
-  /** Makes a path that `context` can stroke: where it is no canvas, its maker says how. */
+  /** Creates a path that `context` can stroke. A context other than a canvas supplies its own implementation. */
   readonly newPath?: () => Path2D;
   /** Events as they are drawn, for the pointer. */
   readonly hits: Hit[];

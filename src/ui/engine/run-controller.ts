@@ -260,7 +260,7 @@ export function correctRefused(): void {
   useRun.setState({ errors: [] });
 }
 
-/** The page turns to a run that the engine shows now. */
+/** Switches the page to the run that the engine has made current. */
 async function turnTo(info: RunInfo, atUs: number): Promise<void> {
   const mine = currentTurn();
   if (info.branch === runNow().info?.branch) {

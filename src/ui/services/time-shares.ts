@@ -50,7 +50,7 @@ export function insideShares(load: RunLoad, { name, calls }: CallGroup, row: num
   ].filter(({ us }) => us > LEAST * staysUs);
 }
 
-/** Means of samples are not exact: a smaller share of the whole may be none. */
+/** A fraction below this is treated as zero, because means of samples are not exact. */
 const LEAST = 0.02;
 /** Samples represent a level if their mean is within this factor of the exact one. */
 const MAX_SAMPLING_FACTOR = 1.5;

@@ -140,7 +140,7 @@ run: { until: 6s }`),
   expect(claims[0]!.verdict).toBe("valid");
 });
 
-it("counts from the fault that impairs the leader despite a later, unrelated one, but from its crash", () => {
+it("counts from the fault that impairs the leader, unless the leader crashes later", () => {
   const timeOf = (faults: string) => metricsOf("program: raft, nodes: 5", faults, "time-to-leader")[0];
   const slow = "{ at: 2s, slow: [leader, followers], add: 3s }";
   expect(timeOf(slow)).toBeGreaterThan(100);
@@ -339,4 +339,17 @@ run: { until: 6s }`),
     const failed = `{ at: 1s, crash: c }, ${transfer("2s", "c")}`;
     expect([failed, `${failed}, ${transfer("4s", "b")}`].map(isReported)).toEqual([true, false]);
   });
+});
+
+it("reports a failed promotion despite a later one in another system", () => {
+  const store = "{ program: primary-backup, nodes: 3, options: { failover: manual } }";
+  const { summary } = resultOf(
+    open(`lightcone: 1
+title: T
+services: { a: ${store}, b: ${store} }
+clients: { c: { calls: a, rate: 1/s }, d: { calls: b, rate: 1/s } }
+faults: [{ at: 1s, isolate: a2 }, { at: 2s, ask: a2, to: promote }, { at: 3s, ask: b2, to: promote }]
+run: { until: 6s }`),
+  );
+  expect(summary.detail).toMatch(/^a2 had not taken over/);
 });

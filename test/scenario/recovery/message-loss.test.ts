@@ -129,3 +129,17 @@ it("does not mistake random bursts of loss for an increase", () => {
   expect(verdict).toMatch(/^Keeping up/);
   expect(verdict).not.toContain("dropped");
 });
+
+it.each([
+  ["", /^Recovery inconclusive: \d+ more deliveries of "q" became unconfirmed/],
+  [", for: 5s", /^Recovered immediately/],
+])("does not keep up while at-most-once deliveries keep getting no response: %s", (end, verdict) => {
+  expect(
+    verdictOf(
+      "q: { program: queue, calls: w, acknowledges: before, lease: 100ms, prefetch: 500 }, w: { replicas: 2, work: 1ms }",
+      "p: { calls: q, rate: 10/s, mix: { write: 1 }, keys: 100 }",
+      `{ at: 10s, lossy: [q1, w], probability: 20%${end} }`,
+      60,
+    ),
+  ).toMatch(verdict);
+});
