@@ -42,11 +42,12 @@ export function hasUnstoredWrites({ nodes }: Nodes, clients?: ReadonlySet<NodeId
 
 /** Returns the systems that clients call and from which requests can reach `system`. */
 export function frontsReaching(system: string, cluster: Nodes): string[] {
-  return Array.from(calledSystems(cluster)).filter(
-    (front) =>
-      front === system ||
-      systemsBehind(front, cluster.nodes, () => false).some(([first]) => first?.spec.group === system),
-  );
+  return Array.from(calledSystems(cluster)).filter((front) => canReach(front, system, cluster));
+}
+
+/** Whether requests to the system `from` can reach `to`. A system reaches itself. */
+export function canReach(from: string, to: string, { nodes }: Nodes): boolean {
+  return from === to || systemsBehind(from, nodes, () => false).some(([first]) => first?.spec.group === to);
 }
 
 /** Returns the replicas of the systems that every write to a system is passed on to, including its own. */

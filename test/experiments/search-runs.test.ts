@@ -446,6 +446,8 @@ describe("messages that an at-most-once consumer loses", () => {
       const { held, evidence } = withCrash(condition, "");
       expect(held).toBeUndefined();
       expect(evidence).toContain("if the unconfirmed deliveries were processed");
+      // A longer run would dilute the loss.
+      expect(evidence).not.toContain("in a run of");
     },
   );
 });
@@ -486,4 +488,24 @@ it("does not blame a queue for the requests in flight of clients that do not use
   const faults = "faults: [{ at: 9s, pause: s, for: 1h }, { at: 2s, crash: w1 }]\nrun: { until: 10s }";
   const scoped = evaluate("metric(latency max of users) < 30m", services, clients, faults);
   expect(scoped.evidence).toContain("if the remaining requests complete");
+});
+
+it("does not let the loss of one consumer group hide that of another", () => {
+  const group = (calls: string) => `{ calls: ${calls}, commit: before, inFlight: 1000, session: 2s }`;
+  const services = `program: stream, groups: { a: ${group("v")}, b: ${group("w")} } }, v: { work: 1ms }, w: { work: 1ms`;
+  const more =
+    "faults: [{ at: 5s, crash: v1, for: 500ms }, { at: 15s, crash: w1, for: 400ms }]\nrun: { until: 30s }";
+  const held = (condition: string) => evaluate(`metric(answered${condition}`, services, STEADY, more).held;
+  // The groups lose 50 and 40 of 3,000 messages, and 40 of the 500 in the time span.
+  expect([") > 0.96", ") > 0.98", ") > 0.99"].map(held)).toEqual([true, undefined, false]);
+  expect([" from 14s to 19s) > 0.9", " from 14s to 19s) > 0.99"].map(held)).toEqual([true, undefined]);
+});
+
+it("allows for messages that an upstream queue holds at an end of a time span", () => {
+  const services =
+    "program: queue, calls: m, delay: 5s }, m: { work: 1ms, calls: q }, q: { program: queue, calls: w, acknowledges: before, prefetch: 1000, lease: 500ms }, w: { work: 1ms";
+  const more = "faults: [{ at: 10s, crash: w1, for: 400ms }]\nrun: { until: 30s }";
+  const held = (span: string) => evaluate(`metric(answered ${span}) > 0.99`, services, STEADY, more).held;
+  // The lost messages belong to the requests from 5 s to 5.4 s.
+  expect(["from 4s to 7s", "from 9s to 13s", "from 15s"].map(held)).toEqual([undefined, undefined, true]);
 });

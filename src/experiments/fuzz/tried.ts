@@ -5,7 +5,7 @@ import type { Trial } from "./run-trial.ts";
 export interface Tried {
   /** Faults that took effect, by kind. */
   readonly faults: Readonly<Record<string, number>>;
-  /** Changes of who leads. */
+  /** The number of leader changes. */
   readonly leaders: number;
   /** Operations by outcome. */
   readonly operations: Readonly<Record<string, number>>;

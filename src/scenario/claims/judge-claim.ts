@@ -55,7 +55,7 @@ const UNCERTAINTIES = {
     "Use `updates lost` with a store behind the consumers",
   ],
   overlap: [
-    "several systems may have discarded messages of the same request, so",
+    "several systems or consumer groups may have discarded messages of the same request, so",
     "Limit the discards of each system instead",
   ],
   span: [

@@ -1,6 +1,6 @@
 import { counted, countLeading, formatDuration, valueAt } from "../../base/index.ts";
 import { REQUEST_BIN_US, sumBins, type ClientGroupEvidence, type Coverage } from "../../metrics/index.ts";
-import { frontsReaching } from "../stores.ts";
+import { canReach, frontsReaching } from "../stores.ts";
 import {
   computeBounds,
   computeCoverage,
@@ -16,7 +16,7 @@ import type { Bounds, RunView } from "./metric.ts";
 import { errorBudgetAt, groupsOf } from "./objective-metrics.ts";
 import { countOverdue, exceedsUnserved, inFlightStarts } from "./overdue.ts";
 import { findMetric } from "./registry.ts";
-import { hasCacheMisses } from "./service-metrics.ts";
+import { hasCacheMisses, measureAt } from "./service-metrics.ts";
 import { STATISTICS } from "./summary-statistics.ts";
 
 const LATENCY = /^((?:\w+ )?latency) (.+)$/;
@@ -279,21 +279,21 @@ function describeDiscards(
 /**
  * Returns bounds on the requests in the metric's time span whose message a queue or stream discarded. They are not attributed to
  * client groups. The bounds differ if a delivery is unconfirmed, if messages were queued at an end of the span, or if one request can
- * reach several of the systems that discarded messages.
+ * reach several of the systems or consumer groups that discarded messages.
  */
 function countDiscarded(
   { of, fromUs = 0, toUs = Infinity }: MetricRequest,
   view: RunView,
 ): { readonly min: number; readonly max: number } {
   if (of !== undefined) return { min: 0, max: 0 };
-  const bounds = brokerDiscards(view).map(({ name, discarded, unconfirmed }) => {
-    const end = { discarded, unconfirmed, queued: 0 };
-    const first = fromUs === 0 ? NO_MESSAGES : (sampleMessages(name, fromUs, view) ?? NO_MESSAGES);
-    const last = toUs >= view.untilUs ? end : (sampleMessages(name, toUs, view) ?? end);
+  const bounds = brokerDiscards(view).map(({ name }) => {
+    const end = countMessages(name, Infinity, view);
+    const first = countMessages(name, fromUs, view);
+    const last = countMessages(name, toUs, view);
     // A message can be discarded long after its request.
-    const min = Math.max(0, last.discarded - first.discarded - first.unconfirmed - first.queued);
-    const upTo = Math.min(discarded + unconfirmed, last.discarded + last.unconfirmed + last.queued);
-    return { name, min, max: Math.max(min, upTo - first.discarded) };
+    const min = Math.max(0, last.distinct - first.distinct - first.unconfirmed - first.queued);
+    const upTo = Math.min(end.total + end.unconfirmed, last.total + last.unconfirmed + last.queued);
+    return { name, min, max: Math.max(min, upTo - first.total) };
   });
   const total = { min: 0, max: 0 };
   const usedFronts = new Set<string>();
@@ -313,12 +313,12 @@ export function findUncertainDiscards(
   view: RunView,
 ): "unconfirmed" | "overlap" | "span" | undefined {
   const { name, fromUs, toUs } = request;
-  const isUnconfirmed = brokerDiscards(view).some(({ unconfirmed }) => unconfirmed > 0);
-  if (BACKLOG_METRICS.has(name)) return isUnconfirmed ? "unconfirmed" : undefined;
+  const hasUnconfirmed = brokerDiscards(view).some(({ unconfirmed }) => unconfirmed > 0);
+  if (BACKLOG_METRICS.has(name)) return hasUnconfirmed ? "unconfirmed" : undefined;
   if (!LATENCY.test(name) && name !== AVAILABILITY && name !== ERROR_BUDGET) return undefined;
   const { min, max } = countDiscarded(request, view);
   if (min === max) return undefined;
-  return isUnconfirmed ? "unconfirmed" : fromUs === undefined && toUs === undefined ? "overlap" : "span";
+  return hasUnconfirmed ? "unconfirmed" : fromUs === undefined && toUs === undefined ? "overlap" : "span";
 }
 
 /** Returns the queues and streams that have, or may have, discarded a message. */
@@ -328,26 +328,37 @@ function brokerDiscards(view: RunView): Discards[] {
   );
 }
 
-const NO_MESSAGES = { discarded: 0, unconfirmed: 0, queued: 0 };
+interface MessageCounts {
+  /** Discarded messages. With several consumer groups, `total` is their sum, and `distinct` that of the group that lost the most. */
+  total: number;
+  distinct: number;
+  unconfirmed: number;
+  /** The messages and requests in the system, or in one before it, that it may still discard. */
+  queued: number;
+}
 
-/** Returns the counts of a queue or stream in the last sample up to `timeUs`; undefined if there is none. */
-function sampleMessages(
-  system: string,
-  timeUs: number,
-  { cluster }: RunView,
-): typeof NO_MESSAGES | undefined {
+/** Returns the counts of a queue or stream in the last sample up to `timeUs`, or at the end of the run. */
+function countMessages(system: string, timeUs: number, { cluster, untilUs }: RunView): MessageCounts {
   const { columns, taken } = cluster.samples;
-  const sample = valueAt(taken, countLeading(taken.length, (at) => valueAt(taken, at)!.timeUs <= timeUs) - 1);
-  if (sample === undefined) return undefined;
-  const counts = { ...NO_MESSAGES };
+  const counts = { total: 0, distinct: 0, unconfirmed: 0, queued: 0 };
+  const samples = countLeading(taken.length, (at) => valueAt(taken, at)!.timeUs <= timeUs);
+  const isEnd = timeUs >= untilUs;
+  if (!isEnd && (timeUs === 0 || samples === 0)) return counts;
+  const groups = new Set(cluster.nodes.flatMap(({ isReplica, spec }) => (isReplica && spec.group) || []));
+  const feeding = new Set<string | undefined>(
+    Array.from(isEnd ? [] : groups).filter((group) => canReach(group, system, cluster)),
+  );
   columns.forEach(({ node: id, name }, column) => {
     const node = cluster.nodes[id]!;
-    if ((node.spec.group ?? node.name) !== system) return;
     const { fate, role } = node.program.measures?.[name] ?? {};
-    const value = sample.values[column]!;
-    if (fate === "unconfirmed") counts.unconfirmed += value;
-    else if (fate !== undefined && fate !== "refused") counts.discarded += value;
-    else if (name === "waiting" || role === "in-flight") counts.queued += value;
+    const valueOf = (): number =>
+      isEnd ? measureAt(node, name, untilUs) : valueAt(taken, samples - 1)!.values[column]!;
+    // The backlog of a queue leaves out the messages whose `delay` is not over.
+    const isWaiting = node.program.answersFirst ? name === "waiting" : role === "backlog";
+    if (feeding.has(node.spec.group) && (isWaiting || role === "in-flight")) counts.queued += valueOf();
+    if ((node.spec.group ?? node.name) !== system || fate === "refused") return;
+    if (role === "dropped") counts.total += valueOf();
+    if (fate !== undefined) counts[fate === "unconfirmed" ? fate : "distinct"] += valueOf();
   });
   return counts;
 }

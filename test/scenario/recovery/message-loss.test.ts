@@ -143,3 +143,17 @@ it.each([
     ),
   ).toMatch(verdict);
 });
+
+it("recovers if deliveries become unconfirmed no faster than in the baseline", () => {
+  const run = createRun(
+    open(`lightcone: 1
+title: T
+services: { q: { program: queue, calls: w, acknowledges: before, lease: 100ms, prefetch: 500 }, w: { work: 1ms } }
+clients: { p: { calls: q, rate: 50/s, mix: { write: 1 }, keys: 100 } }
+network: { links: [{ from: q1, to: w1, loss: 5% }] }
+faults: [{ at: 20s, pause: w1, for: 50ms }]
+run: { until: 60s }`),
+  );
+  run.advance();
+  expect(run.result().recovery?.kind).toBe("recovered");
+});

@@ -361,9 +361,12 @@ run: { until: 25s }`),
   });
 
   it("are certain losses, unlike a message whose response was dropped before the crash", () => {
-    const { metrics, metricBounds, summary } = resultWith("{ at: 3500ms, cut: [w1, q1], for: 500ms }");
+    const { metrics, metricBounds, metricNotes, summary } = resultWith(
+      "{ at: 3500ms, cut: [w1, q1], for: 500ms }",
+    );
     const lost = metrics["messages lost"]!;
     expect(metricBounds).toEqual({ "messages lost": [lost, lost + 1] });
+    expect(metricNotes).toEqual({ "messages lost": "a lower bound: 1 delivery unconfirmed" });
     expect(summary.title).toBe(`At least ${lost} messages lost`);
     expect(summary.others.map(({ title }) => title)).toContain("1 delivery unconfirmed");
   });
