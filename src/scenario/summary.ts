@@ -391,7 +391,18 @@ function concludeBacklog({ largeBacklog, undelivered = 0, stalled = [] }: RunFac
   return concludeCounts(counts, "message", "pending at the end");
 }
 
-function concludeDiscards({ discards = [] }: RunFacts): Conclusion | undefined {
+function concludeDiscards({ discards = [], lostUpdates, lossKind }: RunFacts): Conclusion | undefined {
+  const losing = discards.filter(({ discarded }) => discarded > 0);
+  const isFailureOnly = ({ discarded, fates, hasStore, consumerGroups }: Discards): boolean =>
+    hasStore && consumerGroups === 1 && fates.lost === discarded;
+  // The calls of a consumer can take effect although it has timed out or crashed.
+  if (lostUpdates === 0 && lossKind === "discarded" && losing.every(isFailureOnly)) {
+    const failed = losing.map(({ name, discarded }): SystemCount => [discarded, `in "${name}"`]);
+    const conclusion = concludeCounts(failed, "message", "given up without a successful response");
+    return (
+      conclusion && { ...conclusion, detail: `${conclusion.detail}, but no update is missing from the store` }
+    );
+  }
   const words = Array.from(new Set(discards.flatMap(({ fates }) => Object.keys(fates))));
   const counts = discards.map(({ name, discarded, fates, consumerGroups }): SystemCount => {
     const parts = Object.entries(fates).map(([fate, count]) => `${count} ${fate}`);

@@ -111,3 +111,20 @@ run: { until: 30s }`),
   );
   expect(metrics["messages processed"]).toBe(metrics["requests served of w"]);
 });
+
+it("does not report a loss of data if the store applies the writes of consumers that timed out", () => {
+  const { summary } = resultOf(
+    open(`lightcone: 1
+title: T
+services:
+  q: { ${BROKERS[1]} }
+  w: { slots: 10, work: 1ms, calls: db, policy: { timeout: 100ms } }
+  db: { program: single-node, nodes: 1 }
+clients: { c: { calls: q, rate: 10/s, keys: 100, mix: { write: 1 } } }
+faults: [{ at: 3s, pause: db, for: 2s }]
+run: { until: 15s }`),
+  );
+  const { title, detail } = summary;
+  expect(title).toMatch(/^\d+ messages given up without a successful response$/);
+  expect(detail).toContain("no update is missing from the store");
+});

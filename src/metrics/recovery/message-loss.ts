@@ -4,12 +4,15 @@
  */
 import { counted, formatPercent, mean } from "../../base/index.ts";
 import { createBins, REQUEST_BIN_US, sumBins, type RequestBins } from "../request-log.ts";
-import { changeScenario, OWN_OBJECTIVE } from "./advice.ts";
+import { changeScenario, OWN_OBJECTIVE, RUN_LONGER } from "./advice.ts";
 import { formatSystem, indexAt, timeOfIndex, toDropLevel } from "./backlogs.ts";
 import type { Finding, RecoveryEvidence, SystemEvidence } from "./evidence.ts";
 import { checkOutcomes } from "./requests.ts";
 import { blockBounds, BLOCKS, formatSpan, isClearlyFewer, maximum, standardError } from "./trend.ts";
 
+const JUDGE_BY_STORE = changeScenario(
+  "State the acceptable loss in a claim about `updates lost`, which needs a store behind the consumers",
+);
 const OWN_LOSS_OBJECTIVE = changeScenario("Compare this loss with your own objective");
 
 /** Any steady loss counts if the baseline has none. Otherwise, discarded messages are judged like failed requests. */
@@ -31,10 +34,16 @@ function findUnconfirmed(system: SystemEvidence, evidence: RecoveryEvidence): Fi
   const before = rise(baselineStartUs, faultStartUs - 1);
   if (before > 0 && !isClearlyFewer((before * (endUs - middleUs)) / (faultStartUs - baselineStartUs), count))
     return undefined;
+  // The leases of the deliveries that a fault hit expire only once, possibly long after it.
+  const quarterUs = (endUs - faultEndUs) / 4;
+  const isSteady = [1, 2].every((back) => rise(endUs - back * quarterUs, endUs - (back - 1) * quarterUs) > 0);
   return {
     state: "unclear",
     description: `${counted(count, "more delivery", "more deliveries")} of ${formatSystem(system)} became unconfirmed ${formatSpan(middleUs, endUs)}, and may be lost`,
-    advice: changeScenario("Use `updates lost` with a store behind the consumers"),
+    advice:
+      isSteady && (evidence.isLasting || rise(faultEndUs + quarterUs, middleUs) > 0)
+        ? JUDGE_BY_STORE
+        : RUN_LONGER,
   };
 }
 

@@ -36,7 +36,7 @@ function messagesLost(): Metric {
   const metric = count(
     "messages lost",
     "lost",
-    "Messages that expired in a stream before a consumer group finished them, that waited only in the memory of a queue or stream when it crashed, or that were committed or acknowledged before delivery and whose consumer then failed or restarted. A consumer that crashed may already have made its calls; `updates lost` counts what a store lacks. A message counts once for each consumer group that lost it. " +
+    "Messages that expired in a stream before a consumer group finished them, that waited only in the memory of a queue or stream when it crashed, or that were committed or acknowledged before delivery and whose consumer then failed or restarted. A consumer that crashed or timed out may already have made its calls, and these can still take effect; `updates lost` counts what a store lacks. A message counts once for each consumer group that lost it. " +
       "It is a lower bound, and unknown instead of 0, while a delivery is unconfirmed: it has had no response, its message is no longer queued, and its consumer is not known to hold it. A delivery whose successful response was dropped stays unconfirmed.",
   );
   const reason =

@@ -157,3 +157,17 @@ run: { until: 60s }`),
   run.advance();
   expect(run.result().recovery?.kind).toBe("recovered");
 });
+
+it.each([
+  [70, /^Recovery inconclusive: .* became unconfirmed .*Increase run.until$/],
+  [120, /^(Caught up|Recovered) after/],
+])("waits for the leases of a past fault to expire, in a run of %i s", (seconds, verdict) => {
+  expect(
+    verdictOf(
+      "q: { program: queue, calls: w, acknowledges: before, prefetch: 500 }, w: { replicas: 2, work: 1ms }",
+      "p: { calls: q, rate: 10/s, mix: { write: 1 }, keys: 100 }",
+      "{ at: 20s, cut: [q1, w1], for: 2s }",
+      seconds,
+    ),
+  ).toMatch(verdict);
+});
