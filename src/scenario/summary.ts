@@ -400,7 +400,10 @@ function concludeDiscards({ discards = [], lostUpdates, lossKind }: RunFacts): C
     const failed = losing.map(({ name, discarded }): SystemCount => [discarded, `in "${name}"`]);
     const conclusion = concludeCounts(failed, "message", "given up without a successful response");
     return (
-      conclusion && { ...conclusion, detail: `${conclusion.detail}, but no update is missing from the store` }
+      conclusion && {
+        ...conclusion,
+        detail: `${conclusion.detail}, but every update has reached the store or still can`,
+      }
     );
   }
   const words = Array.from(new Set(discards.flatMap(({ fates }) => Object.keys(fates))));

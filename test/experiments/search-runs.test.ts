@@ -509,3 +509,15 @@ it("allows for messages that an upstream queue holds at an end of a time span", 
   // The lost messages belong to the requests from 5 s to 5.4 s.
   expect(["from 4s to 7s", "from 9s to 13s", "from 15s"].map(held)).toEqual([undefined, undefined, true]);
 });
+
+it.each([
+  "program: cache, writes: behind, delay: 5s, calls: q",
+  "program: single-node, nodes: 1, options: { publishes: { to: q, every: 5s } }",
+])("allows for writes that { %s } holds at the end of a time span", (front) => {
+  const services = `${front} }, q: { program: queue, calls: w, room: 2, overflow: drop-newest }, w: { work: 2s`;
+  const clients = "rate: 20/s, arrivals: constant, keys: 5000, from: 5500ms, until: 8s";
+  const held = (span: string) =>
+    evaluate(`metric(answered${span}) > 0.99`, services, clients, "run: { until: 30s }").held;
+  // The queue drops most of these writes after 10 s.
+  expect(["", " from 5s to 9s"].map(held)).toEqual([false, undefined]);
+});

@@ -112,19 +112,30 @@ run: { until: 30s }`),
   expect(metrics["messages processed"]).toBe(metrics["requests served of w"]);
 });
 
-it("does not report a loss of data if the store applies the writes of consumers that timed out", () => {
-  const { summary } = resultOf(
-    open(`lightcone: 1
+it("reports a loss of data only if the store lacks the writes of consumers that timed out", () => {
+  const summaryWith = (fault: string) =>
+    resultOf(
+      open(`lightcone: 1
 title: T
 services:
   q: { ${BROKERS[1]} }
   w: { slots: 10, work: 1ms, calls: db, policy: { timeout: 100ms } }
   db: { program: single-node, nodes: 1 }
 clients: { c: { calls: q, rate: 10/s, keys: 100, mix: { write: 1 } } }
-faults: [{ at: 3s, pause: db, for: 2s }]
+faults: [{ at: 3s, ${fault}, for: 2s }]
 run: { until: 15s }`),
-  );
-  const { title, detail } = summary;
+    ).summary;
+  const { title, detail } = summaryWith("pause: db");
   expect(title).toMatch(/^\d+ messages given up without a successful response$/);
-  expect(detail).toContain("no update is missing from the store");
+  expect(detail).toContain("every update has reached the store or still can");
+  expect(summaryWith("cut: [w1, db1]").others[0]!.title).toMatch(/^\d+ messages lost$/);
+});
+
+it("counts a message as lost although its retransmission to the crashed process is still in flight", () => {
+  const faults = [
+    "{ at: 1s, crash: w1, for: 1500ms }",
+    "{ at: 1900ms, slow: [q1, w1], add: 4s, for: 300ms }",
+  ];
+  const { low, high, actual } = lossesOf(BROKERS[2]!, "work: 1ms", faults);
+  expect([low, high]).toEqual([actual, actual]);
 });

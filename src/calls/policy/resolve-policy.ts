@@ -199,7 +199,7 @@ export function contradictionsOf(own: WrittenPolicy, all: WrittenPolicy): Contra
   refuse(
     budget !== undefined && budget.retry > budget.tokens,
     ["budget"],
-    `the retry budget never allows a retry: it costs ${budget?.retry}, and there are ${budget?.tokens} tokens at most`,
+    `the retry budget never allows a retry: a retry costs ${budget?.retry}, and there are ${budget?.tokens} tokens at most`,
   );
   refuse(
     breaker?.of === "calls" && breaker.atLeast > breaker.size,

@@ -1,4 +1,5 @@
 import { counted, countLeading, formatDuration, valueAt } from "../../base/index.ts";
+import type { Node } from "../../cluster/index.ts";
 import { REQUEST_BIN_US, sumBins, type ClientGroupEvidence, type Coverage } from "../../metrics/index.ts";
 import { canReach, frontsReaching } from "../stores.ts";
 import {
@@ -348,6 +349,11 @@ function countMessages(system: string, timeUs: number, { cluster, untilUs }: Run
   const feeding = new Set<string | undefined>(
     Array.from(isEnd ? [] : groups).filter((group) => canReach(group, system, cluster)),
   );
+  // The samples do not show the writes that wait for the next round of a write-behind cache or an outbox.
+  const holdsWrites = ({ program, spec }: Node): boolean =>
+    !program.answersFirst && (program.defersWrites?.(spec.options) ?? program.undelivered !== undefined);
+  if (cluster.nodes.some((node) => feeding.has(node.spec.group) && holdsWrites(node)))
+    counts.queued = Infinity;
   columns.forEach(({ node: id, name }, column) => {
     const node = cluster.nodes[id]!;
     const { fate, role } = node.program.measures?.[name] ?? {};

@@ -131,7 +131,7 @@ it("does not mistake random bursts of loss for an increase", () => {
 });
 
 it.each([
-  ["", /^Recovery inconclusive: \d+ more deliveries of "q" became unconfirmed/],
+  ["", /^Recovery inconclusive: \d+ more deliveries of "q" became unconfirmed .*State the acceptable loss/],
   [", for: 5s", /^Recovered immediately/],
 ])("does not keep up while at-most-once deliveries keep getting no response: %s", (end, verdict) => {
   expect(
