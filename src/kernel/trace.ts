@@ -1,3 +1,5 @@
+import { countLeading } from "../base/index.ts";
+
 /**
  * The trace: one record an event, in typed arrays.
  *
@@ -113,14 +115,7 @@ export class Trace {
 
   /** The index of the first record later than `timeUs`, in O(log length). */
   firstAfter(timeUs: number): number {
-    let low = 0;
-    let high = this.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (this.timeUs(middle) <= timeUs) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return countLeading(this.length, (index) => this.timeUs(index) <= timeUs);
   }
 
   /** Copies of the columns from record `from` up to, not including, `end`. */

@@ -1,4 +1,12 @@
-import { createAppendList, pushTo, truncate, valueAt, valuesOf, type AppendList } from "../../base/index.ts";
+import {
+  countLeading,
+  createAppendList,
+  pushTo,
+  truncate,
+  valueAt,
+  valuesOf,
+  type AppendList,
+} from "../../base/index.ts";
 import type { ClientRequest, NodeId } from "../../cluster/index.ts";
 
 /** One entry; never changed once made, and shared by all who hold it. */
@@ -71,14 +79,8 @@ export function cut(log: Log, index: number): void {
 
 /** The index of the first entry whose term is at least `term`; lastIndex + 1 when there is none. */
 export function firstIndexOfTerm(log: Log, term: number): number {
-  let low = firstIndex(log);
-  let high = lastIndex(log) + 1;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (termAt(log, middle) < term) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  const first = firstIndex(log);
+  return first + countLeading(lastIndex(log) + 1 - first, (at) => termAt(log, first + at) < term);
 }
 
 /** §5.4.1: another log is at least as up-to-date when its last term is later, or the same and it is not shorter. */

@@ -1,3 +1,4 @@
+import { countLeading } from "../../base/index.ts";
 import type { TraceColumns } from "./progress.ts";
 
 /**
@@ -48,14 +49,7 @@ export class Columns {
 
   /** The last record at or before `us`, by binary search; −1 when there is none. */
   lastAt(us: number): number {
-    let low = 0;
-    let high = this.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (this.timeUs[middle]! <= us) low = middle + 1;
-      else high = middle;
-    }
-    return low - 1;
+    return countLeading(this.length, (index) => this.timeUs[index]! <= us) - 1;
   }
 
   #reserve(length: number): void {

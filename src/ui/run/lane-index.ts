@@ -1,3 +1,4 @@
+import { countLeading } from "../../base/index.ts";
 import type { Columns } from "./columns.ts";
 
 /**
@@ -53,13 +54,6 @@ export class LaneIndex {
   #rank(node: number, index: number): number {
     const lane = this.#lanes[node];
     if (lane === undefined) return 0;
-    let low = 0;
-    let high = this.#lengths[node]!;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (lane[middle]! < index) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return countLeading(this.#lengths[node]!, (at) => lane[at]! < index);
   }
 }

@@ -1,3 +1,5 @@
+import { countLeading } from "../../base/index.ts";
+
 /**
  * The moments of one kind, ascending by event, in typed arrays: a run of a million events has hundreds of thousands
  * of them. `value` is what the kind makes of it.
@@ -49,15 +51,7 @@ export class MomentLane {
 
 /** Number of the first `length` values, which ascend, that are below `bound`; or equal to it, where that counts. */
 function rank(values: ArrayLike<number>, length: number, bound: number, orEqual: boolean): number {
-  let low = 0;
-  let high = length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    const value = values[middle]!;
-    if (value < bound || (orEqual && value === bound)) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return countLeading(length, (at) => (orEqual ? values[at]! <= bound : values[at]! < bound));
 }
 
 function grown<T extends { set(from: T): void }>(from: T, to: T): T {
