@@ -16,7 +16,7 @@ export interface SavedStandstill {
 export class Standstill {
   /** Number of events at which to look again; the same however the run is advanced. */
   nextLook = LOOK_EVERY;
-  /** Events at the present instant that were counted at the last look. */
+  /** The number of events at the current virtual time, as of the last check. */
   atOnce = 0;
   #atUs = -1;
   #eventsBefore = 0;

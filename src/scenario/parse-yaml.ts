@@ -112,7 +112,7 @@ interface Unfolding {
   readonly targets: Map<unknown, unknown>;
 }
 
-/** Thrown while unfolding, at the node where a limit is passed. */
+/** Thrown when expanding the document exceeds a limit. `node` is where that happened. */
 class Unfoldable extends Error {
   readonly node: Node;
   constructor(node: Node, problem: string) {

@@ -18,7 +18,7 @@ export interface RetryPolicy {
   /** Each wait grows from the last one as it was drawn. */
   readonly compounds: boolean;
   readonly on: readonly Failure[];
-  /** Only what changes nothing is tried again. */
+  /** Whether only read-only requests are retried. */
   readonly onlySafe: boolean;
   readonly retryAfter: RetryAfterPolicy;
 }

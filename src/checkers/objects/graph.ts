@@ -10,7 +10,7 @@ interface Edge {
 
 /** The label of an edge of process order. */
 export const PROCESS_ORDER = -1;
-/** The label of an edge from a write to who saw it. */
+/** The label of an edge from a write to a read that returned its value. */
 export const READS_FROM = -2;
 
 /**

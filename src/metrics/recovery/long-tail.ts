@@ -133,7 +133,7 @@ export function tailOf(
 export interface TailExcess {
   /** The requests that start from this time on are no slower than without the faults. */
   readonly endUs: number;
-  /** The earlier ones that are slower have completed by this time. */
+  /** All slower requests that started before `endUs` have completed by this time. */
   readonly completedUs: number;
 }
 

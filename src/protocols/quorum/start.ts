@@ -14,7 +14,7 @@ export function start(options: QuorumOptions, ctx: Context): QuorumState {
   return state;
 }
 
-/** With what its disk kept; operations that it coordinated are forgotten, their clients ask again or give up. */
+/** Restores a replica from its disk. The operations that it coordinated are lost, so their clients retry or time out. */
 export function restart(durable: Durable, ctx: Context, options: QuorumOptions): QuorumState {
   const incarnation = ((durable.cells[INCARNATION_CELL] as number | undefined) ?? 0) + 1;
   const state = createState(options, durable, incarnation, ctx);

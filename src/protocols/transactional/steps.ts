@@ -15,7 +15,7 @@ export function armStep(state: TransactionalState, transaction: Transaction, ctx
   ctx.setTimer("step", ctx.drawUs(state.options.step), transaction.number);
 }
 
-/** A step is due: at once, or when its lock is granted. Younger holders give way, unless they have ended meanwhile (wound-wait). */
+/** Executes the next step, immediately or when its lock is granted. Younger lock holders that are still active abort (wound-wait). */
 export function takeStep(state: TransactionalState, transaction: Transaction, ctx: Context): void {
   const step = nextStep(transaction);
   const mode = lockOf(state, step);
