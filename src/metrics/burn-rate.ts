@@ -90,14 +90,15 @@ const MIN_THROUGHPUT = 2 / 3;
 const MAX_SETTLING_US = 10_000_000;
 
 /**
- * Returns the request rate of a client group before the run: its configured rate after any warm-up, or else the rate measured up to
- * its first outage, drop in throughput or load change. If its outage follows soon after a late start, the group may be its cause, and its rate
+ * Returns the request rate of a client group before the run: its `priorRate`, its configured rate after any warm-up, or else the rate
+ * measured up to its first outage, drop in throughput or load change. If its outage follows soon after a late start, the group may be its cause, and its rate
  * is at most that of the clients that already called the same system. The times of faults and the length of the run do not matter.
  *
  * @param all - The clients of all groups.
  */
 export function priorRateOf(group: readonly ClientLoadPlan[], all: readonly ClientLoadPlan[]): PriorRate {
-  const { calls, fromUs = 0 } = group[0] ?? {};
+  const { calls, priorRate, fromUs = 0 } = group[0] ?? {};
+  if (priorRate !== undefined) return () => priorRate;
   const earlierPerUs = (): number =>
     all
       .filter((one) => one.calls === calls && one.fromUs < fromUs && (one.untilUs ?? Infinity) > fromUs)

@@ -8,6 +8,8 @@ export const MIN_BASELINE_US = 2_000_000;
 export interface ClientLoadPlan {
   /** The system that it calls, if the run has several. */
   readonly calls?: string | undefined;
+  /** The request rate of its whole group before the run, per µs, if the scenario states it. */
+  readonly priorRate?: number | undefined;
   readonly fromUs: number;
   readonly untilUs: number | undefined;
   /** Undefined if the configuration does not determine the request rate, as in a closed loop. */

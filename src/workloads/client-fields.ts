@@ -92,6 +92,11 @@ export const clientFields = {
     .describe(
       "share of its operations that must be answered, for error budgets and alerts; 99.9% unless given",
     ),
+  priorRate: rate
+    .optional()
+    .describe(
+      "request rate of the group before the run, for error budgets and alerts; estimated from its load unless given",
+    ),
   overrides: z
     .record(name, z.strictObject(behaviour).partial())
     .default({})
@@ -252,7 +257,7 @@ function toClientOptions(
   const own = options.overrides[client] ?? {};
   const toTarget = (target: string): Target => nodeIds.get(target) ?? (target as Exclude<Target, NodeId>);
   const reads = own.reads ?? options.reads;
-  const { policy, tenant, priority, objective } = options;
+  const { policy, tenant, priority, objective, priorRate } = options;
   return {
     index,
     ...targetOf(toTarget(own.target ?? options.target), directory, areAlike),
@@ -265,6 +270,7 @@ function toClientOptions(
     ...(tenant === undefined ? {} : { tenant }),
     ...(priority === undefined ? {} : { priority }),
     ...(objective === undefined ? {} : { objective }),
+    ...(priorRate === undefined ? {} : { priorRate }),
     ...loadShapeOf(options),
     ...(policy === undefined ? {} : { policy }),
     ...(canCancel === true && policy !== undefined ? { canCancel } : {}),

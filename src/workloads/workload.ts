@@ -87,6 +87,8 @@ export interface ClientOptions extends CallerOptions {
   readonly limit: number;
   /** The share of its operations that must be answered; only metrics look at it. */
   readonly objective?: number;
+  /** The request rate of its whole group before the run, per µs. Only metrics read it. */
+  readonly priorRate?: number;
   /** With constant arrivals: the fraction of a gap that precedes its first operation, in (0, 1]. Default: 1. */
   readonly phase?: number;
   /** How its load behaves. Only the recovery analysis reads it; undefined for a client that only follows a script. */

@@ -13,8 +13,10 @@ import type { Data } from "./draw-value.ts";
 /** By subject: the options that leave a healthy run unchanged without a report. */
 const EXCEPTIONS: Record<string, readonly string[]> = {
   // These change what is measured: the error budget, utilization, and the numbers of acknowledged and retained messages.
-  clients: ["objective"],
-  ...Object.fromEntries(workloads.slice(1).map(({ name }) => [`${name} clients`, ["objective"]])),
+  clients: ["objective", "priorRate"],
+  ...Object.fromEntries(
+    workloads.slice(1).map(({ name }) => [`${name} clients`, ["objective", "priorRate"]]),
+  ),
   service: ["slots"],
   stream: ["retention"],
   queue: ["acknowledges"],

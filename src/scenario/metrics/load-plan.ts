@@ -31,6 +31,7 @@ function loadPlanOf(node: Node): ClientLoadPlan {
   // An update, or a step of a workload with its own sequence, may consist of several requests.
   return {
     calls: node.spec.calls,
+    priorRate: (node.spec.options as ClientOptions | undefined)?.priorRate,
     fromUs,
     untilUs,
     rate: mix === undefined || (mix["update"] ?? 0) > 0 ? undefined : rate,

@@ -29,7 +29,7 @@ const MONTH_US = 30 * 86_400e6;
 const SAYS = "Each client group is judged against its own `objective` (default: 99.9%)";
 
 const BEFORE =
-  "Before the run, all requests are assumed to have succeeded, at the rate that is printed with the value: usually the initial rate of the group, or its rate after a warm-up (see services.md)";
+  "Before the run, all requests are assumed to have succeeded, at the rate that is printed with the value: the group's `priorRate`, or else an estimate from its load (see services.md)";
 
 /** A client group that has sent requests. */
 interface Group {

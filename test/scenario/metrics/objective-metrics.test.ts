@@ -322,3 +322,26 @@ it("assumes the rate of a late group that was healthy for longer than it had wai
   const { metricNotes } = runOf("s: { work: 1ms }", clients, rest, "20s").result();
   expect(metricNotes?.["error-budget"]).toContain('100/s from "p"');
 });
+
+it.each([
+  ["an open loop", "rate: 10/s, arrivals: constant"],
+  ["three clients", "nodes: 3, rate: 10/s, arrivals: constant"],
+  ["a ramp", "rate: [[0s, 1/s], [5s, 100/s]]"],
+  ["a closed loop", "nodes: 2, think: 50ms"],
+])("computes the error budget of %s from the `priorRate` of the whole group", (_, load) => {
+  const clients = `p: { calls: s, ${load}, priorRate: 400/s, policy: { timeout: 1ms } }`;
+  const metrics = ["error-budget", "operations"];
+  const [budget, requests] = metricsOf(metrics, "s: { slots: 9, work: 5ms }", clients, "", "5050ms");
+  // Every request fails.
+  expect((budget! * 0.001 * 400 * MONTH_S) / requests!).toBeCloseTo(1, 4);
+});
+
+it.each([5, 20])("computes the time to detect from a `priorRate` of %i/s", (rate) => {
+  const clients = `p: { calls: s, rate: 100/s, arrivals: constant, priorRate: ${rate}/s, policy: { timeout: 10ms } }`;
+  const faults = "faults: [{ at: 1s, crash: s }]";
+  const [ms] = metricsOf(["time-to-detect 1h"], "s: { work: 1ms }", clients, faults, "15s");
+  // After t seconds, 100 t requests have failed, of 100 (1 + t) in the run and rate × (3,599 − t) before it.
+  const seconds = (0.0144 * (100 + 3599 * rate)) / (100 - 0.0144 * (100 - rate));
+  expect(ms).toBeGreaterThanOrEqual(1000 * seconds);
+  expect(ms).toBeLessThan(1000 * seconds + 120);
+});
