@@ -25,6 +25,7 @@ export { KEEP_SENDING, OWN_OBJECTIVE } from "./recovery/advice.ts";
 export { isAliased } from "./recovery/aliasing.ts";
 export {
   analyzeRecovery,
+  countRequests,
   blockedByOutage,
   findSignalNormalAt,
   describeOnset,
@@ -70,6 +71,7 @@ export { formatRecovery, TOO_MANY_FAULTS, WITHOUT_REPETITIONS, type Recovery } f
 export {
   mergeSeries,
   REQUEST_BIN_US,
+  inFlightAt,
   sumBins,
   truncateSeries,
   type RequestLog,
@@ -88,6 +90,7 @@ export {
   hasHangingRequest,
   lastCompletionUs,
   latencyError,
+  MAX_BASELINE_FAILURES,
   oldestStartUs,
   usualDurationUs,
 } from "./recovery/requests.ts";

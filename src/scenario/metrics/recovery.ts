@@ -4,6 +4,7 @@ import {
   analyzeRecovery,
   blockedByOutage,
   countInFlight,
+  countRequests,
   describeImpact,
   describeOnset,
   endOfRetries,
@@ -13,6 +14,7 @@ import {
   hasHangingRequest,
   inconclusive,
   isIdleBetween,
+  MAX_BASELINE_FAILURES,
   sumBins,
   TOO_MANY_FAULTS,
   withBusyPeriod,
@@ -21,6 +23,7 @@ import {
   type ClientGroupEvidence,
   type Recovery,
   type RecoveryEvidence,
+  type RequestSeries,
   type RunMetrics,
 } from "../../metrics/index.ts";
 import {
@@ -258,6 +261,8 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
   const subgraphs = findSubgraphs(cluster.nodes)
     .flatMap((names) => recoveryEvidence(cluster, names, fromUs, toUs) ?? [])
     .sort((a, b) => Number(b.isDisturbed) - Number(a.isDisturbed));
+  const isBystander = ({ isDisturbed }: RecoveryEvidence): boolean =>
+    !isDisturbed && subgraphs[0]!.isDisturbed;
   const results: Recovery[] = [];
   for (const subgraph of subgraphs) {
     const add = (verdict: Recovery) =>
@@ -271,8 +276,8 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
     const isExplicit = fromUs !== undefined && compared.matchesControlUs?.[0] === fromUs;
     const evidence = isExplicit ? withTails(subgraph, compared.longTails) : compared;
     const signals = analyzeRecovery(evidence);
-    // A subgraph without a fault has nothing to recover from. If it stays degraded, the control run reports that.
-    if (!evidence.isDisturbed && subgraphs[0]!.isDisturbed && signals.kind !== "not-recovered") continue;
+    // A subgraph without a fault has nothing to recover from, but the run has not recovered while that subgraph is degraded.
+    if (isBystander(evidence) && !staysDegraded(evidence, signals)) continue;
     const verdict = withRecoveryTime(run, evidence, checkVerdict(run, evidence, signals));
     if (verdict.kind === "not-recovered") {
       const onset = describeOnset(evidence);
@@ -304,12 +309,17 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
     recovered.every((one) => !one.hasLastingFault && one.repeatingFault === undefined) &&
     isIdleBetween(clientGroups(cluster, Infinity), span.fromUs, span.toUs);
   const impact = describeImpact(
-    subgraphs.flatMap(({ groups }) => groups),
+    subgraphs.flatMap((one) => (isBystander(one) ? [] : one.groups)),
     intervals.reduce((us, one) => Math.min(us, one.fromUs), lastRecoveryUs),
     lastRecoveryUs,
   );
+  const omitsRequests = subgraphs.some(
+    (one) => isBystander(one) && countRequests(one, 0, Infinity, "requests") > 0,
+  );
   return {
-    ...(impact !== undefined && { impact }),
+    ...(impact !== undefined && {
+      impact: omitsRequests ? `${impact} (not counting systems without a fault)` : impact,
+    }),
     ...(isIdle && { idleSpan: span }),
     ...(slowdown !== undefined && { slowdown }),
     ...(saturation !== undefined && { saturation }),
@@ -321,6 +331,20 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
     ...(asyncSystems.length > 0 && { asyncSystems }),
     ...(unmeasured.length > 0 && { unmeasuredReplication: unmeasured }),
   };
+}
+
+/** Whether the signals show a lasting degradation, even if it began before the fault or a pending reaction may end it. */
+function staysDegraded(evidence: RecoveryEvidence, { kind }: Recovery): boolean {
+  if (kind !== "inconclusive") return kind === "not-recovered";
+  const { groups, faultEndUs, endUs } = evidence;
+  const isFailing = ({ byEnd }: RequestSeries): boolean => {
+    const { failed, requests } = sumBins(byEnd, (faultEndUs + endUs) / 2, endUs);
+    return failed > MAX_BASELINE_FAILURES * requests;
+  };
+  return (
+    groups.some(({ operations }) => Array.from(operations.values()).some(isFailing)) ||
+    analyzeRecovery({ ...evidence, pendingAction: undefined }).kind === "not-recovered"
+  );
 }
 
 /** Adds the bounds of a recovery time that coarse samples, busy periods or random failures make uncertain. */

@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { runOf } from "../../services/answers-of.ts";
 import { tries } from "../../thorough.ts";
 import { checkHealthyNeighbor, checkStoppedClients, checkTwoSystems } from "./metamorphic.ts";
 import { verdictOf } from "./verdict.ts";
@@ -66,4 +67,31 @@ it.each([
   ["combining two systems", checkTwoSystems],
 ])("does not change a verdict by %s", { timeout: 3_600_000 }, (_, check) => {
   expect(Array.from({ length: tries(40) }, (_unused, index) => check(index)).filter(Boolean)).toEqual([]);
+});
+
+it.each([
+  ["is down", ", down: [t1]", "timeout: 1s"],
+  ["is slower than the timeout", "", "timeout: 1ms"],
+  ["rejects most requests", ", limit: 1/s", "timeout: 1s"],
+  ["is behind an open circuit breaker", ", down: [t1]", "timeout: 1s, breaker: { opens: 3, openFor: 1h }"],
+])("does not report a recovery while a system without a fault %s", (_, setting, policy) => {
+  const clients = `p: { calls: s, rate: 10/s }, z: { calls: t, rate: 10/s, policy: { ${policy} } }`;
+  expect(verdictOf(`${SERVICE}, t: { work: 5ms${setting} }`, clients, PAUSE, 40)).toMatch(
+    /^Recovery inconclusive: considering only "t", "z"/,
+  );
+});
+
+it("does not count the failures of a system without a fault toward the impact", () => {
+  const impactOf = (more: string): string | undefined => {
+    const clients = `p: { calls: s, rate: 10/s, policy: {} }\n${more}`;
+    const services = `${SERVICE}\nt: { slots: 9, work: exponential(4ms) }`;
+    const { recovery } = runOf(services, clients, `faults: [${PAUSE}]`, "40s").result();
+    return recovery?.kind === "recovered" ? recovery.impact : undefined;
+  };
+  const alone = impactOf("z: { calls: t, rate: 0/s }");
+  expect(alone).toMatch(/^of the \d+ requests from 9.9 s to 13.1 s, the slowest took at least [\d.]+ s$/);
+  // About 1% of these requests time out.
+  expect(impactOf("z: { calls: t, rate: 100/s, policy: { timeout: 20ms } }")).toBe(
+    `${alone!} (not counting systems without a fault)`,
+  );
 });
