@@ -440,6 +440,10 @@ describe("messages that an at-most-once consumer loses", () => {
     expect(["to 2s) > 0.99", "from 7s) > 0.999"].map(held)).toEqual([true, true]);
   });
 
+  it("do not fail a later time span in which they are only detected", () => {
+    expect(withCrash("metric(answered from 9s to 20s) > 0.99", ", for: 6s").held).not.toBe(false);
+  });
+
   it.each(["metric(answered) > 0.99", "metric(oldest message) < 5s"])(
     "leave %s undecided if the consumer never restarts",
     (condition) => {
@@ -520,4 +524,33 @@ it.each([
     evaluate(`metric(answered${span}) > 0.99`, services, clients, "run: { until: 30s }").held;
   // The queue drops most of these writes after 10 s.
   expect(["", " from 5s to 9s"].map(held)).toEqual([false, undefined]);
+});
+
+describe("the availability of a time span around a burst that overflows a queue", () => {
+  const held = (span: string, startMs: number, latency = "0") => {
+    const services = "program: queue, calls: w, room: 10, overflow: drop-newest }, w: { work: 5ms";
+    const burst = `rate: 1000/s, arrivals: constant, mix: { write: 1 }, from: ${startMs}ms, until: ${startMs + 50}ms`;
+    const clients = `rate: 2/s, arrivals: constant }, burst: { calls: s, ${burst}`;
+    const more = `faults: [{ at: 1s, slow: [burst, s], add: ${latency} }]`;
+    const run = `${latency === "0" ? "" : more}\nrun: { until: ${startMs + 10_000}ms }`;
+    return evaluate(`metric(answered ${span}) > 0.99`, services, clients, run).held;
+  };
+
+  it.each([
+    [5010, "from 5s to 5.1s", false],
+    [5010, "from 5s to 5.09s", undefined],
+    [5010, "from 5.09s to 8s", undefined],
+    [5010, "from 5.2s to 8s", true],
+    [700_200, "from 699s to 701s", false],
+    [700_200, "from 699s to 700.9s", undefined],
+    [700_200, "from 700.9s to 705s", undefined],
+    [700_200, "from 701s to 705s", true],
+  ])("with the burst at %i ms and the span %s: %s", (startMs, span, expected) => {
+    expect(held(span, startMs)).toBe(expected);
+  });
+
+  it("allows for requests that are in the network at its start or end", () => {
+    const spans = ["from 2s to 5s", "from 5s to 9s", "from 2s to 6s"];
+    expect(spans.map((span) => held(span, 4940, "150ms"))).toEqual([undefined, undefined, false]);
+  });
 });

@@ -1,6 +1,12 @@
 import { counted, countLeading, formatDuration, valueAt } from "../../base/index.ts";
-import type { Node } from "../../cluster/index.ts";
-import { REQUEST_BIN_US, sumBins, type ClientGroupEvidence, type Coverage } from "../../metrics/index.ts";
+import { stepAt, type Node } from "../../cluster/index.ts";
+import {
+  inFlightAt,
+  REQUEST_BIN_US,
+  sumBins,
+  type ClientGroupEvidence,
+  type Coverage,
+} from "../../metrics/index.ts";
 import { canReach, frontsReaching } from "../stores.ts";
 import {
   computeBounds,
@@ -17,6 +23,7 @@ import type { Bounds, RunView } from "./metric.ts";
 import { errorBudgetAt, groupsOf } from "./objective-metrics.ts";
 import { countOverdue, exceedsUnserved, inFlightStarts } from "./overdue.ts";
 import { findMetric } from "./registry.ts";
+import { requestLog } from "./request-log.ts";
 import { hasCacheMisses, measureAt } from "./service-metrics.ts";
 import { STATISTICS } from "./summary-statistics.ts";
 
@@ -279,7 +286,7 @@ function describeDiscards(
 
 /**
  * Returns bounds on the requests in the metric's time span whose message a queue or stream discarded. They are not attributed to
- * client groups. The bounds differ if a delivery is unconfirmed, if messages were queued at an end of the span, or if one request can
+ * client groups. The bounds differ if a delivery is unconfirmed, if messages were queued or discarded near an end of the span, or if one request can
  * reach several of the systems or consumer groups that discarded messages.
  */
 function countDiscarded(
@@ -288,13 +295,15 @@ function countDiscarded(
 ): { readonly min: number; readonly max: number } {
   if (of !== undefined) return { min: 0, max: 0 };
   const bounds = brokerDiscards(view).map(({ name }) => {
-    const end = countMessages(name, Infinity, view);
-    const first = countMessages(name, fromUs, view);
-    const last = countMessages(name, toUs, view);
+    const countAt = (timeUs: number): MessageCounts => countMessages(name, timeUs, view);
+    const [beforeStart, afterStart] = samplesAround(fromUs, view).map(countAt);
+    const [beforeEnd, afterEnd] = samplesAround(toUs, view).map(countAt);
+    const final = countAt(Infinity);
     // A message can be discarded long after its request.
-    const min = Math.max(0, last.distinct - first.distinct - first.unconfirmed - first.queued);
-    const upTo = Math.min(end.total + end.unconfirmed, last.total + last.unconfirmed + last.queued);
-    return { name, min, max: Math.max(min, upTo - first.total) };
+    const pending = ({ unconfirmed, queued }: MessageCounts): number => unconfirmed + queued;
+    const min = Math.max(0, beforeEnd!.distinct - afterStart!.distinct - pending(afterStart!));
+    const upTo = Math.min(final.total + final.unconfirmed, afterEnd!.total + pending(afterEnd!));
+    return { name, min, max: Math.max(min, upTo - beforeStart!.total) };
   });
   const total = { min: 0, max: 0 };
   const usedFronts = new Set<string>();
@@ -334,11 +343,18 @@ interface MessageCounts {
   total: number;
   distinct: number;
   unconfirmed: number;
-  /** The messages and requests in the system, or in one before it, that it may still discard. */
+  /** The messages and requests that it may still discard: in the system, in an upstream one, or in flight from a client. */
   queued: number;
 }
 
-/** Returns the counts of a queue or stream in the last sample up to `timeUs`, or at the end of the run. */
+/** Returns the times of the nearest samples at or before and at or after `timeUs`, µs. The start and the end of the run count as samples. */
+function samplesAround(timeUs: number, { untilUs }: RunView): [number, number] {
+  if (timeUs >= untilUs) return [Infinity, Infinity];
+  const offsetUs = timeUs % stepAt(timeUs);
+  return [timeUs - offsetUs, offsetUs === 0 ? timeUs : timeUs - offsetUs + stepAt(timeUs)];
+}
+
+/** Returns the counts of a queue or stream before the events at the time of a sample, or at the end of the run. */
 function countMessages(system: string, timeUs: number, { cluster, untilUs }: RunView): MessageCounts {
   const { columns, taken } = cluster.samples;
   const counts = { total: 0, distinct: 0, unconfirmed: 0, queued: 0 };
@@ -354,11 +370,15 @@ function countMessages(system: string, timeUs: number, { cluster, untilUs }: Run
     !program.answersFirst && (program.defersWrites?.(spec.options) ?? program.undelivered !== undefined);
   if (cluster.nodes.some((node) => feeding.has(node.spec.group) && holdsWrites(node)))
     counts.queued = Infinity;
+  const producers = cluster.nodes.filter(({ isReplica, spec }) => !isReplica && feeding.has(spec.calls));
+  for (const group of new Set(producers.map(({ spec }) => spec.group ?? "")))
+    for (const series of requestLog(cluster).get(group)?.values() ?? [])
+      counts.queued += inFlightAt(series, [timeUs])[0]!;
   columns.forEach(({ node: id, name }, column) => {
     const node = cluster.nodes[id]!;
     const { fate, role } = node.program.measures?.[name] ?? {};
     const valueOf = (): number =>
-      isEnd ? measureAt(node, name, untilUs) : valueAt(taken, samples - 1)!.values[column]!;
+      isEnd ? measureAt(node, name, untilUs) : valueAt(taken, samples - 1)!.before[column]!;
     // The backlog of a queue leaves out the messages whose `delay` is not over.
     const isWaiting = node.program.answersFirst ? name === "waiting" : role === "backlog";
     if (feeding.has(node.spec.group) && (isWaiting || role === "in-flight")) counts.queued += valueOf();
