@@ -78,7 +78,7 @@ export function addBoundary(program: Command, exit: (code: ExitCode) => void): v
     )
     .addOption(confidenceOption())
     .option("--runs <n>", "runs at most", wholeNumber(MOST_RUNS), USUAL_RUNS)
-    .option("--time <duration>", "wall time at most; what is known by then is told")
+    .option("--time <duration>", "wall time limit; prints the partial result when it is reached")
     .addOption(workersOption())
     .option("--out <file>", "write the runs at each value to a .csv file")
     .option("--json", "print one JSON object")

@@ -37,7 +37,7 @@ export function addExplore(program: Command, exit: (code: ExitCode) => void): vo
     )
     .argument("<file>", "a scenario or run file, or a name from `lightcone list`")
     .addOption(settingsOption())
-    .option("--time <duration>", "wall time at most; what is known by then is told")
+    .option("--time <duration>", "wall time limit; prints the partial result when it is reached")
     .option(
       "--states <n>",
       "states at most; memory is limited by `run.budget.memory`",

@@ -59,7 +59,7 @@ export function addRare(program: Command, exit: (code: ExitCode) => void): void 
     )
     .addOption(confidenceOption())
     .option("--runs <n>", "independent estimates at most", wholeNumber(1_000_000), 1_000)
-    .option("--time <duration>", "wall time at most; what is known by then is told")
+    .option("--time <duration>", "wall time limit; prints the partial result when it is reached")
     .addOption(workersOption())
     .option("--out <file>", "write a scenario in which it happens to a .yaml file")
     .option("--json", "print one JSON object")

@@ -55,7 +55,7 @@ export function addSensitivity(program: Command, exit: (code: ExitCode) => void)
     )
     .option("--seeds <n>", "runs to average at each point", wholeNumber(100_000), 1)
     .addOption(confidenceOption())
-    .option("--time <duration>", "wall time at most; what is known by then is told")
+    .option("--time <duration>", "wall time limit; prints the partial result when it is reached")
     .addOption(workersOption())
     .option("--json", "print one JSON object")
     .action(async (file: string, options: SensitivityOptions) => exit(await sensitivity(file, options)));

@@ -59,7 +59,7 @@ export function addSweep(program: Command, exit: (code: ExitCode) => void): void
         "a value that varies: tell by how much the others differ from it, with the same seeds",
       ).argParser(parseSetting),
     )
-    .option("--time <duration>", "wall time at most; what is known by then is told")
+    .option("--time <duration>", "wall time limit; prints the partial result when it is reached")
     .addOption(workersOption())
     .addOption(
       redisOption("have `lightcone worker` processes compute, on any machines that this Redis joins"),

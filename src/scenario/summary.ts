@@ -444,7 +444,7 @@ function concludeCounts(
   // An abridged list must include the count that the title states.
   if (counts.length > MAX_LISTED) counts.sort(([a], [b]) => b - a);
   const detail = formatList(
-    counts.map(([count, where]) => `${count} ${where}`),
+    counts.map(([count, where]) => (counts.length === 1 ? where : `${count} ${where}`)),
     "; ",
     "system",
   );

@@ -360,11 +360,11 @@ run: { until: 35s }`;
   });
 
   it.each([
-    ["", "10 messages dead-lettered", '10 in "q"'],
+    ["", "10 messages dead-lettered", 'in "q"'],
     [
       "room: 4, overflow: drop-newest,",
       "10 messages dropped or dead-lettered",
-      '10 in "q" (5 dropped, 5 dead-lettered)',
+      'in "q" (5 dropped, 5 dead-lettered)',
     ],
   ])("names the fate of the messages of a queue with %j", (settings, title, detail) => {
     // Every delivery fails after 200 ms. All 10 messages arrive during the first one, and `room` counts only those that wait.

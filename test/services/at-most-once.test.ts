@@ -139,3 +139,39 @@ it("counts a message as lost although its retransmission to the crashed process 
   const { low, high, actual } = lossesOf(BROKERS[2]!, "work: 1ms", faults);
   expect([low, high]).toEqual([actual, actual]);
 });
+
+it("names a store that `updates lost` leaves out", () => {
+  const { metrics, metricNotes } = resultOf(
+    open(`lightcone: 1
+title: T
+services:
+  w: { work: 1ms, calls: [{ to: sampled, share: 50% }, { to: db }] }
+  sampled: { program: single-node, nodes: 1 }
+  db: { program: single-node, nodes: 1 }
+clients: { c: { calls: w, rate: 10/s, keys: 100, mix: { write: 1 } } }
+metrics: [updates lost, updates lost of db]
+run: { until: 2s }`),
+  );
+  expect(metrics["updates lost"]).toBe(0);
+  expect(metricNotes).toEqual({
+    "updates lost": 'not counting writes that can bypass "sampled" because of "share" or "only"',
+  });
+});
+
+it("reports the loss of a consumer group without a store, although another group's store has every update", () => {
+  const { summary } = resultOf(
+    open(`lightcone: 1
+title: T
+services:
+  q: { program: stream, groups: { a: { calls: v }, b: { calls: w, commit: before, inFlight: 100, session: 2s } } }
+  v: { work: 1ms, calls: db }
+  w: { work: 1ms }
+  db: { program: single-node, nodes: 1 }
+clients: { c: { calls: q, rate: 10/s, keys: 100, mix: { write: 1 } } }
+faults: [{ at: 3s, crash: w1, for: 1s }]
+run: { until: 15s }`),
+  );
+  expect([summary, ...summary.others].map(({ title }) => title).join("\n")).toMatch(
+    /^At least \d+ messages lost$/m,
+  );
+});

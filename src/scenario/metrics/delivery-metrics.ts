@@ -1,14 +1,19 @@
+import { formatList } from "../../base/index.ts";
 import { deliveriesOf, whyUninspected, type Delivery } from "../delivery.ts";
+import { allDataBehind, frontsIn, reachedByEveryWrite } from "../stores.ts";
 import { unknownIfUninspected } from "./down-stores.ts";
 import type { Metric, RunView } from "./metric.ts";
 
 /** The fate of messages and other updates behind caches, queues and services. */
 export const deliveryMetrics: readonly Metric[] = [
-  count(
-    "updates lost",
-    "lost",
-    "Updates that were acknowledged, or took effect elsewhere, but were never applied. Updates that are in flight, queued or on the disk of a crashed node are not lost. Stores behind a call with `only: reads` or `share` are left out.",
-  ),
+  {
+    ...count(
+      "updates lost",
+      "lost",
+      "Updates that were acknowledged, or took effect elsewhere, but were never applied. Updates that are in flight, queued or on the disk of a crashed node are not lost. Stores behind a call with `only: reads` or `share` are left out.",
+    ),
+    note: describeBypassedStores,
+  },
   count("updates doubled", "doubled", "Updates that took effect more than once."),
   count(
     "updates reordered",
@@ -46,4 +51,17 @@ function count(
 function whyIncomplete({ cluster, replicas }: RunView): string | undefined {
   const stores = replicas && new Set(Array.from(replicas, (id) => cluster.nodes[id]!.spec.group));
   return whyUninspected(cluster, stores);
+}
+
+/** Names the stores that `updates lost` leaves out, for some or all clients. */
+function describeBypassedStores({ cluster, replicas }: RunView): string {
+  const names = frontsIn(cluster).flatMap((front) => {
+    const reached = reachedByEveryWrite(front, cluster);
+    return allDataBehind(front, cluster)
+      .filter((members) => !reached.has(members[0]!) && members.some(({ id }) => replicas?.has(id) !== false))
+      .map(([first]) => `"${first!.spec.group!}"`);
+  });
+  return names.length === 0
+    ? ""
+    : `not counting writes that can bypass ${formatList(Array.from(new Set(names)))} because of "share" or "only"`;
 }

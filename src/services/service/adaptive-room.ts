@@ -31,7 +31,7 @@ const rule = z.enum(["aimd", "gradient"]);
 
 const fields = z.strictObject({
   by: rule.describe(
-    "aimd: the limit increases by 1 after each timely request, and decreases by 10% after one that is late or has a failed call. gradient: the limit decreases when latency exceeds its recent average. Both grow only while at least half of the limit is in use, and ignore requests that were dropped from the queue",
+    "`aimd`: the limit increases by 1 after each timely request, and decreases by 10% after one that is late or has a failed call. `gradient`: the limit decreases when latency exceeds its recent average. Both grow only while at least half of the limit is in use, and ignore requests that were dropped from the queue",
   ),
   start: wholeNumber(1).prefault(20).describe("requests that may be inside at first"),
   least: wholeNumber(1).prefault(20).describe("never fewer"),

@@ -171,3 +171,14 @@ it.each([
     ),
   ).toMatch(verdict);
 });
+
+it.each([21, 22])("does not take late responses for a loss in a run of %i s", (seconds) => {
+  // 4% of the responses arrive after the lease has expired, and none is lost.
+  const verdict = verdictOf(
+    "q: { program: queue, calls: w, acknowledges: before, lease: 200ms, prefetch: 500 }, w: { slots: 500, work: 30ms }",
+    "p: { calls: q, rate: 200/s, arrivals: constant, mix: { write: 1 }, keys: 100 }",
+    "{ at: 10s, change: w, to: { work: exponential(60ms) } }",
+    seconds,
+  );
+  expect(verdict).toMatch(/^Keeping up/);
+});
