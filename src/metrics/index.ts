@@ -26,6 +26,7 @@ export { isAliased } from "./recovery/aliasing.ts";
 export {
   analyzeRecovery,
   countRequests,
+  hasAbnormalSignal,
   blockedByOutage,
   findSignalNormalAt,
   describeOnset,
@@ -90,7 +91,6 @@ export {
   hasHangingRequest,
   lastCompletionUs,
   latencyError,
-  MAX_BASELINE_FAILURES,
   oldestStartUs,
   usualDurationUs,
 } from "./recovery/requests.ts";

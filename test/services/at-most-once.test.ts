@@ -141,7 +141,7 @@ it("counts a message as lost although its retransmission to the crashed process 
 });
 
 it("names a store that `updates lost` leaves out", () => {
-  const { metrics, metricNotes } = resultOf(
+  const { metrics, metricNotes, whyUnknown } = resultOf(
     open(`lightcone: 1
 title: T
 services:
@@ -149,10 +149,11 @@ services:
   sampled: { program: single-node, nodes: 1 }
   db: { program: single-node, nodes: 1 }
 clients: { c: { calls: w, rate: 10/s, keys: 100, mix: { write: 1 } } }
-metrics: [updates lost, updates lost of db]
+metrics: [updates lost, updates lost of db, updates lost of sampled]
 run: { until: 2s }`),
   );
   expect(metrics["updates lost"]).toBe(0);
+  expect(whyUnknown?.["updates lost of sampled"]).toContain('can bypass "sampled"');
   expect(metricNotes).toEqual({
     "updates lost": 'not counting writes that can bypass "sampled" because of "share" or "only"',
   });

@@ -477,6 +477,11 @@ function lastNormalFrom(findings: readonly Finding[], evidence: RecoveryEvidence
   return endOfBlocking(evidence, Math.max(faultEndUs, lastUs <= toUs ? Math.min(lastUs, fromUs) : lastUs));
 }
 
+/** Whether some signal is not back to normal at the end of the observation. */
+export function hasAbnormalSignal(evidence: RecoveryEvidence): boolean {
+  return checkSignals(evidence).some(isAbnormal);
+}
+
 function isAbnormal({ state, isHint }: Finding): boolean {
   return state !== "normal" && isHint !== true;
 }

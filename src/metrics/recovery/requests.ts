@@ -40,7 +40,7 @@ import {
 /** Goodput must reach this fraction of the rate of new requests. */
 const MIN_GOODPUT = 0.95;
 /** A baseline failure rate up to this one counts as normal for the system. Above it, the system was not healthy to begin with. */
-export const MAX_BASELINE_FAILURES = 0.1;
+const MAX_BASELINE_FAILURES = 0.1;
 /** Under a lasting fault, the goodput of closed-loop clients must reach this fraction of its baseline. */
 const MIN_CLOSED_LOOP_GOODPUT = 2 / 3;
 /** Mean latency must return to within this multiple of the baseline. */

@@ -13,6 +13,7 @@ export const deliveryMetrics: readonly Metric[] = [
       "Updates that were acknowledged, or took effect elsewhere, but were never applied. Updates that are in flight, queued or on the disk of a crashed node are not lost. Stores behind a call with `only: reads` or `share` are left out.",
     ),
     note: describeBypassedStores,
+    whyNone: (view) => describeBypassedStores(view) || undefined,
   },
   count("updates doubled", "doubled", "Updates that took effect more than once."),
   count(

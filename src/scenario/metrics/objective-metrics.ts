@@ -59,7 +59,7 @@ export const objectiveMetrics: readonly Metric[] = [
   },
   ...BURN_ALERTS.map(({ name, burnRate }): Metric => ({
     ...ofClients(`time-to-detect ${name}`, "ms"),
-    says: `Time from the start of the fault or load change that triggers the alert on a burn rate of ${burnRate} over ${name} until it fires. With several faults, control runs find the trigger: the first fault for which the alert still fires, at most twice as late, without the later faults. Earlier faults may have used up part of the threshold. ${SAYS}, and the first alert counts. ${BEFORE}. The alert is evaluated every 100 ms in which a request completes. None if it does not fire; unknown if it is already firing at the first fault, or fires without one.`,
+    says: `Time from the start of the fault or load change that triggers the alert on a burn rate of ${burnRate} over ${name} until it fires. With several faults, control runs find the trigger: the first fault for which the alert still fires, at most twice as late, without the later faults. Earlier faults may have used up part of the threshold. ${SAYS}, and the first alert counts. ${BEFORE}. The alert is evaluated every 100 ms in which a request completes. None if it does not fire; unknown if it is already firing at the first fault, or if it fires at most twice as late in a control run without faults.`,
     compute(view) {
       const found = detectionOf(name, view);
       return found === undefined || "advice" in found || found.delayUs < 0 ? null : found.delayUs / 1000;
@@ -68,7 +68,7 @@ export const objectiveMetrics: readonly Metric[] = [
       const found = detectionOf(name, view);
       if (found === undefined || "advice" in found) return describePriorRates(view);
       const rates = describePriorRates(view, found.atUs);
-      if (found.triggerUs === (faultsOf(view)[0]?.fromUs ?? Infinity)) return rates;
+      if (found.delayUs === -Infinity || found.triggerUs === faultsOf(view)[0]!.fromUs) return rates;
       return `counted from the fault at ${formatInstant(found.triggerUs)}, not from an earlier fault or load change; ${rates}`;
     },
     ...rightCensored((view) => {
@@ -96,7 +96,7 @@ export const objectiveMetrics: readonly Metric[] = [
 ];
 
 interface Detection {
-  /** The time until the alert fires, µs: negative if it was firing before the first fault, and -Infinity if there is no fault. */
+  /** The time until the alert fires, µs: negative if it was firing before the first fault, and -Infinity if it also fires without faults. */
   readonly delayUs: number;
   /** When the alert fires, µs. */
   readonly atUs: number;
@@ -126,17 +126,20 @@ function findDetection(alertName: string, view: RunView): Detection | Stop | und
       .reduce((minUs, { fromUs }) => Math.min(minUs, fromUs), Infinity);
   const atUs = firingUs(cluster);
   if (atUs === Infinity) return undefined;
-  if (faults.length === 0) return { delayUs: -Infinity, atUs, triggerUs: Infinity };
+  const uncaused = { delayUs: -Infinity, atUs, triggerUs: Infinity };
+  if (faults.length === 0) return uncaused;
   const startsUs = Array.from(new Set(faults.map(({ fromUs }) => fromUs))).filter((us) => us < atUs);
-  // Bisects for the shortest prefix of the faults with which the alert fires. The run itself shows this for all of them.
-  let [low, high] = [0, startsUs.length - 1];
+  // Bisects for the shortest prefix of the faults with which the alert fires; -1 is the empty one. The run itself shows this for all of them.
+  let [low, high] = [-1, startsUs.length - 1];
   while (low < high) {
     const middle = (low + high) >> 1;
-    const startUs = startsUs[middle]!;
+    const startUs = startsUs[Math.max(0, middle)]!;
     // The margin keeps a later fault that only advances the alert a little from becoming its trigger.
     const untilUs = startUs + 2 * (atUs - startUs);
     // A fault that is redundant in the run, or that follows its end, could stand in for the later ones.
-    const later = disturbancesOf(cluster, view.untilUs).filter(({ fromUs }) => fromUs > startUs);
+    const later = disturbancesOf(cluster, view.untilUs).filter(
+      ({ fromUs }) => middle < 0 || fromUs > startUs,
+    );
     const spec = withoutDisturbances(cluster, later);
     const isKept = (one: PlannedFault): boolean => one.atUs <= view.untilUs || isRepair(one.fault, cluster);
     const control = createControl(cluster, {
@@ -150,6 +153,7 @@ function findDetection(alertName: string, view: RunView): Detection | Stop | und
     if (firingUs(control) < Infinity) high = middle;
     else low = middle + 1;
   }
+  if (low < 0 && startsUs.length > 0) return uncaused;
   const triggerUs = startsUs[low] ?? firstUs;
   return { delayUs: atUs - triggerUs, atUs, triggerUs };
 }

@@ -10,11 +10,11 @@ import {
   endOfRetries,
   findGrowingBacklog,
   findStandingBacklog,
+  hasAbnormalSignal,
   hasBusyQueue,
   hasHangingRequest,
   inconclusive,
   isIdleBetween,
-  MAX_BASELINE_FAILURES,
   sumBins,
   TOO_MANY_FAULTS,
   withBusyPeriod,
@@ -23,7 +23,6 @@ import {
   type ClientGroupEvidence,
   type Recovery,
   type RecoveryEvidence,
-  type RequestSeries,
   type RunMetrics,
 } from "../../metrics/index.ts";
 import {
@@ -277,7 +276,7 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
     const evidence = isExplicit ? withTails(subgraph, compared.longTails) : compared;
     const signals = analyzeRecovery(evidence);
     // A subgraph without a fault has nothing to recover from, but the run has not recovered while that subgraph is degraded.
-    if (isBystander(evidence) && !staysDegraded(evidence, signals)) continue;
+    if (isBystander(evidence) && !staysDegraded(run, evidence, signals)) continue;
     const verdict = withRecoveryTime(run, evidence, checkVerdict(run, evidence, signals));
     if (verdict.kind === "not-recovered") {
       const onset = describeOnset(evidence);
@@ -293,7 +292,9 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
   const slowdown = recovered.find((verdict) => verdict.slowdown !== undefined)?.slowdown;
   const saturation = recovered.find((verdict) => verdict.saturation !== undefined)?.saturation;
   const unmeasured = unmeasuredReplication(cluster);
-  const longest = recovered.reduce((a, b) => (b.recoveryTimeUs > a.recoveryTimeUs ? b : a));
+  const longest = recovered.reduce((a, b) =>
+    (b.recoveryTimeUs - a.recoveryTimeUs || b.faultEndUs - a.faultEndUs) > 0 ? b : a,
+  );
   const stragglers = worstStragglers([longest, ...recovered].map((one) => one.stragglers));
   const lastRecoveryUs = Math.max(...recovered.map((one) => one.lastRecoveryUs ?? normalUsOf(one)));
   const intervals = subgraphs.flatMap((subgraph) => subgraph.intervals);
@@ -333,18 +334,14 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
   };
 }
 
-/** Whether the signals show a lasting degradation, even if it began before the fault or a pending reaction may end it. */
-function staysDegraded(evidence: RecoveryEvidence, { kind }: Recovery): boolean {
-  if (kind !== "inconclusive") return kind === "not-recovered";
-  const { groups, faultEndUs, endUs } = evidence;
-  const isFailing = ({ byEnd }: RequestSeries): boolean => {
-    const { failed, requests } = sumBins(byEnd, (faultEndUs + endUs) / 2, endUs);
-    return failed > MAX_BASELINE_FAILURES * requests;
-  };
-  return (
-    groups.some(({ operations }) => Array.from(operations.values()).some(isFailing)) ||
-    analyzeRecovery({ ...evidence, pendingAction: undefined }).kind === "not-recovered"
-  );
+/** Whether a subgraph without a fault has an abnormal signal at the end of the lookahead, or of the run if it needs or allows none. */
+function staysDegraded(run: Analysis, evidence: RecoveryEvidence, signals: Recovery): boolean {
+  if (signals.kind === "not-recovered") return true;
+  const isSuspect =
+    signals.kind === "recovered" ? mayChange(signals, evidence, run.cluster) : hasAbnormalSignal(evidence);
+  if (!isSuspect) return false;
+  const canContinue = evidence.endUs === run.cluster.spec.untilUs;
+  return hasAbnormalSignal(canContinue ? continueRun(run, evidence, signals).latest : evidence);
 }
 
 /** Adds the bounds of a recovery time that coarse samples, busy periods or random failures make uncertain. */
@@ -532,7 +529,7 @@ function notCausedByFault(
     ? "Remove the overload to test recovery or compare goodput and latency if the overload is intended"
     : overload !== undefined
       ? "Remove the cause of this growth to test recovery"
-      : symptom !== undefined
+      : symptom !== undefined || !evidence.isDisturbed
         ? "Remove that cause to get a healthy baseline"
         : "If that is normal behavior, such as warm-up or a periodic task, start the first fault after the system has reached its steady state. Otherwise, remove its cause";
   return {

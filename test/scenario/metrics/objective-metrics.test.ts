@@ -345,3 +345,23 @@ it.each([5, 20])("computes the time to detect from a `priorRate` of %i/s", (rate
   expect(ms).toBeGreaterThanOrEqual(1000 * seconds);
   expect(ms).toBeLessThan(1000 * seconds + 120);
 });
+
+it.each([
+  ["a harmless pause", "{ at: 2s, pause: s1, for: 1ms }", null],
+  ["two harmless pauses", "{ at: 2s, pause: s1, for: 1ms }, { at: 4s, pause: s1, for: 2ms }", null],
+  // 26 failures fire the alert, and about 10 have occurred by 2 s.
+  ["an outage", "{ at: 2s, crash: s }", expect.closeTo(300, -2.5)],
+])("attributes an alert to %s only if it does not fire as soon without faults", (_, faults, expected) => {
+  const clients = "p: { calls: s, rate: 50/s, priorRate: 0.5/s, policy: { timeout: 25ms } }";
+  const rest = `faults: [${faults}]\nmetrics: [time-to-detect 1h]`;
+  const { metrics, whyUnknown } = runOf(
+    "s: { slots: 9, work: exponential(10ms) }",
+    clients,
+    rest,
+    "20s",
+  ).result();
+  expect(metrics["time-to-detect 1h"]).toEqual(expected);
+  expect(whyUnknown?.["time-to-detect 1h"]).toBe(
+    expected === null ? "the alert fires without a fault or load change" : undefined,
+  );
+});

@@ -81,6 +81,34 @@ it.each([
   );
 });
 
+it.each([
+  ["is slightly overloaded", "t: { work: 115ms }", "rate: 10/s, policy: {}"],
+  ["never answers its few requests", "t: { work: 5ms, down: [t1] }", "rate: 0.1/s, policy: {}"],
+  ["fails a fifth of its requests", "t: { work: exponential(5ms) }", "rate: 20/s, policy: { timeout: 10ms }"],
+  [
+    "keeps dropping messages",
+    "t: { program: queue, calls: w, room: 5, overflow: drop-newest }, w: { work: 200ms }",
+    "rate: 10/s, mix: { write: 1 }",
+  ],
+])("is inconclusive if a system without a fault %s", (_, services, load) => {
+  const clients = `p: { calls: s, rate: 10/s }, z: { calls: t, ${load} }`;
+  expect(verdictOf(`${SERVICE}, ${services}`, clients, PAUSE, 40)).toMatch(
+    /^Recovery inconclusive: considering only "t"/,
+  );
+});
+
+it("refers to the last fault if every system recovers immediately, in any order", () => {
+  const clients = ["s", "t"].map(
+    (name) => `${name}c: { calls: ${name}, rate: 20/s, policy: { timeout: 100ms } }`,
+  );
+  const services = ["s", "t"].map((name) => `${name}: { slots: 4, work: 10ms }`);
+  const faults = "faults: [{ at: 5s, crash: t1, for: 15s }, { at: 10s, pause: s1, for: 20ms }]";
+  for (const order of [(lines: string[]) => lines, (lines: string[]) => lines.toReversed()])
+    expect(
+      runOf(order(services).join("\n"), order(clients).join("\n"), faults, "30s").result().recovery,
+    ).toMatchObject({ kind: "recovered", recoveryTimeUs: 0, faultEndUs: 20_000_000 });
+});
+
 it("does not count the failures of a system without a fault toward the impact", () => {
   const impactOf = (more: string): string | undefined => {
     const clients = `p: { calls: s, rate: 10/s, policy: {} }\n${more}`;
