@@ -58,6 +58,8 @@ import {
 } from "./recovery-evidence.ts";
 import { withLongestRecovery, withoutHarmlessFaults, worstStragglers } from "./recovery-time.ts";
 
+type Recovered = Extract<Recovery, { kind: "recovered" }>;
+
 const CRITERIA =
   "A system has recovered when, for every client group and operation, goodput is at least 95% of the rate of new requests and mean " +
   "and tail latency are within 3 times their baselines, and every backlog is back near its baseline or, under a lasting fault, steady (see recovery.md). `from` replaces the end of the last fault. A later fault counts toward the time if it starts within 1 s or before the system is back to normal";
@@ -158,7 +160,7 @@ function boundsOfTime({
   resolutionUs,
   minRecoveryTimeUs = Infinity,
   lookahead,
-}: Extract<Recovery, { kind: "recovered" }>): Bounds | undefined {
+}: Recovered): Bounds | undefined {
   if (resolutionUs === undefined && lookahead === undefined && busyPeriod === undefined) return undefined;
   const timesUs = [recoveryTimeUs, lookahead?.recoveryTimeUs ?? recoveryTimeUs];
   if (busyPeriod !== undefined) timesUs.push(busyPeriod.fromUs - faultEndUs, busyPeriod.toUs - faultEndUs);
@@ -292,9 +294,8 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
   const slowdown = recovered.find((verdict) => verdict.slowdown !== undefined)?.slowdown;
   const saturation = recovered.find((verdict) => verdict.saturation !== undefined)?.saturation;
   const unmeasured = unmeasuredReplication(cluster);
-  const longest = recovered.reduce((a, b) =>
-    (b.recoveryTimeUs - a.recoveryTimeUs || b.faultEndUs - a.faultEndUs) > 0 ? b : a,
-  );
+  const longest = longestOf(recovered);
+  const repeatingFault = recovered.find((one) => one.repeatingFault !== undefined)?.repeatingFault;
   const stragglers = worstStragglers([longest, ...recovered].map((one) => one.stragglers));
   const lastRecoveryUs = Math.max(...recovered.map((one) => one.lastRecoveryUs ?? normalUsOf(one)));
   const intervals = subgraphs.flatMap((subgraph) => subgraph.intervals);
@@ -324,6 +325,7 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
     ...(isIdle && { idleSpan: span }),
     ...(slowdown !== undefined && { slowdown }),
     ...(saturation !== undefined && { saturation }),
+    ...(repeatingFault !== undefined && { repeatingFault }),
     ...longest,
     ...(stragglers && { stragglers }),
     ...(recovered.some((verdict) => verdict.hasLastingFault) && { hasLastingFault: true }),
@@ -332,6 +334,13 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
     ...(asyncSystems.length > 0 && { asyncSystems }),
     ...(unmeasured.length > 0 && { unmeasuredReplication: unmeasured }),
   };
+}
+
+/** Returns the recovery that may have taken the longest, or else the latest, with the longest time of all. Its range then covers the others. */
+function longestOf(all: readonly Recovered[]): Recovered {
+  const maxMs = (one: Recovered): number => boundsOfTime(one)?.high ?? one.recoveryTimeUs / 1000;
+  const slowest = all.reduce((a, b) => ((maxMs(b) - maxMs(a) || b.faultEndUs - a.faultEndUs) > 0 ? b : a));
+  return { ...slowest, recoveryTimeUs: all.reduce((us, one) => Math.max(us, one.recoveryTimeUs), 0) };
 }
 
 /** Whether a subgraph without a fault has an abnormal signal at the end of the lookahead, or of the run if it needs or allows none. */
@@ -345,11 +354,7 @@ function staysDegraded(run: Analysis, evidence: RecoveryEvidence, signals: Recov
 }
 
 /** Adds the bounds of a recovery time that coarse samples, busy periods or random failures make uncertain. */
-function withUncertainty(
-  run: Analysis,
-  evidence: RecoveryEvidence,
-  verdict: Extract<Recovery, { kind: "recovered" }>,
-): Recovery {
+function withUncertainty(run: Analysis, evidence: RecoveryEvidence, verdict: Recovered): Recovery {
   const bounded = withBusyPeriod(evidence, withSamplingBound(evidence, verdict));
   if (bounded.kind !== "recovered") return bounded;
   const checked = withRandomFailures(run, evidence, bounded);
@@ -363,7 +368,7 @@ function withScope(verdict: Recovery, { names }: RecoveryEvidence): Recovery {
   return { ...verdict, reason: `considering only ${formatList(quoted)}: ${verdict.reason}` };
 }
 
-function normalUsOf({ faultEndUs, recoveryTimeUs }: Extract<Recovery, { kind: "recovered" }>): number {
+function normalUsOf({ faultEndUs, recoveryTimeUs }: Recovered): number {
   return faultEndUs + recoveryTimeUs;
 }
 

@@ -123,3 +123,15 @@ it("does not count the failures of a system without a fault toward the impact", 
     `${alone!} (not counting systems without a fault)`,
   );
 });
+
+it("gives a range if the uncertain recovery of one system may be longer than the exact one of another", () => {
+  // 40 requests queue up at "s", and drain in 1.6 s. On its own, "t" recovers after 0 ms to 1.9 s.
+  const { metrics, metricBounds } = runOf(
+    `${SERVICE}\nt: { slots: 1, work: exponential(20ms) }`,
+    "p: { calls: s, rate: 25/s, arrivals: constant, policy: {} }\nz: { calls: t, rate: 44/s, policy: {} }",
+    "seed: 4\nmetrics: [recovery-time]\nfaults: [{ at: 10s, pause: t1, for: 500ms }, { at: 10s, pause: s1, for: 1600ms }]",
+    "60s",
+  ).result();
+  expect(metrics["recovery-time"]).toBeCloseTo(1600, -2.5);
+  expect(metricBounds?.["recovery-time"]).toEqual([0, 1900]);
+});
