@@ -1,4 +1,4 @@
-import { pow } from "../base/index.ts";
+import { countLeading, pow } from "../base/index.ts";
 
 /** Popularity of keys: uniform, or the r-th key in proportion to 1 / r^α (Zipf). */
 export type Popularity = { readonly kind: "uniform" } | { readonly kind: "zipf"; readonly alpha: number };
@@ -47,12 +47,5 @@ function runningSums(count: number, alpha: number): Float64Array {
 }
 
 function firstAbove(sums: Float64Array, value: number, first: number, last: number): number {
-  let low = first;
-  let high = last;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (sums[middle]! > value) high = middle;
-    else low = middle + 1;
-  }
-  return low;
+  return first + countLeading(last - first, (offset) => sums[first + offset]! <= value);
 }

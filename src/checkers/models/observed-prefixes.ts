@@ -1,3 +1,4 @@
+import { countLeading } from "../../base/index.ts";
 import type { Operation, Value } from "../../history/index.ts";
 import type { Model } from "../model.ts";
 
@@ -86,12 +87,5 @@ function extend(texts: readonly string[], state: Prefix, text: string): Prefix {
 
 /** The first index in `low … high − 1` for which a test holds that never turns false again, or `high`. */
 function firstWhere(low: number, high: number, holds: (index: number) => boolean): number {
-  let from = low;
-  let to = high;
-  while (from < to) {
-    const middle = (from + to) >> 1;
-    if (holds(middle)) to = middle;
-    else from = middle + 1;
-  }
-  return from;
+  return low + countLeading(high - low, (offset) => !holds(low + offset));
 }

@@ -1,3 +1,4 @@
+import { countLeading } from "../../base/index.ts";
 import { valueText, type Operation } from "../../history/index.ts";
 
 const NEVER = Infinity;
@@ -131,12 +132,5 @@ function joinZones(zones: readonly (readonly [number, number])[]): [number, numb
 
 /** The place of the last zone that begins before an entry, or −1. */
 function lastFrom(zones: readonly (readonly [number, number])[], entry: number): number {
-  let from = 0;
-  let to = zones.length;
-  while (from < to) {
-    const middle = (from + to) >> 1;
-    if (zones[middle]![0] < entry) from = middle + 1;
-    else to = middle;
-  }
-  return from - 1;
+  return countLeading(zones.length, (index) => zones[index]![0] < entry) - 1;
 }

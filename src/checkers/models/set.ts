@@ -1,3 +1,4 @@
+import { countLeading } from "../../base/index.ts";
 import { valueText, type Operation, type Value } from "../../history/index.ts";
 import { describeText, tellSome } from "../describe.ts";
 import type { Misfit, Model } from "../model.ts";
@@ -75,14 +76,8 @@ function blame(read: Operation, operations: readonly Operation[]): string | unde
 }
 
 function add(state: readonly string[], element: string): readonly string[] {
-  let from = 0;
-  let to = state.length;
-  while (from < to) {
-    const middle = (from + to) >> 1;
-    if (state[middle]! < element) from = middle + 1;
-    else to = middle;
-  }
-  return state[from] === element ? state : state.toSpliced(from, 0, element);
+  const at = countLeading(state.length, (index) => state[index]! < element);
+  return state[at] === element ? state : state.toSpliced(at, 0, element);
 }
 
 /** An unknown add of an element that no read returned is left out: no read can take effect after it. */

@@ -1,3 +1,5 @@
+import { countLeading } from "../../base/index.ts";
+
 /** A set of small whole numbers: one bit for each where it is dense, else a sorted list. */
 export class NumberSet {
   readonly size: number;
@@ -27,14 +29,7 @@ export class NumberSet {
   has(number: number): boolean {
     if (this.#bits !== undefined) return ((this.#bits[number >> 5]! >> (number & 31)) & 1) === 1;
     const list = this.#list;
-    let from = 0;
-    let to = list.length;
-    while (from < to) {
-      const middle = (from + to) >> 1;
-      if (list[middle]! < number) from = middle + 1;
-      else to = middle;
-    }
-    return list[from] === number;
+    return list[countLeading(list.length, (index) => list[index]! < number)] === number;
   }
 
   /**

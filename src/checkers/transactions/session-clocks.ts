@@ -1,3 +1,4 @@
+import { countLeading } from "../../base/index.ts";
 import { visitTime } from "./dependencies.ts";
 import type { Inference } from "./inference.ts";
 
@@ -102,11 +103,5 @@ function findWriters(
 
 /** The last whose place is below a limit; places rise. */
 function lastBelow(some: readonly number[], placeOf: Int32Array, limit: number): number | undefined {
-  let [low, high] = [0, some.length];
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (placeOf[some[middle]!]! < limit) low = middle + 1;
-    else high = middle;
-  }
-  return some[low - 1];
+  return some[countLeading(some.length, (index) => placeOf[some[index]!]! < limit) - 1];
 }

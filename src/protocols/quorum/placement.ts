@@ -1,4 +1,4 @@
-import { hashText } from "../../base/index.ts";
+import { countLeading, hashText } from "../../base/index.ts";
 import type { NodeId } from "../../cluster/index.ts";
 import type { QuorumOptions } from "./options.ts";
 
@@ -67,12 +67,5 @@ export function preferenceList({ nodes, points, owners }: Placement, key: string
 
 /** The first point not before `hash`, going around at the end. */
 function firstPointFrom(points: Uint32Array, hash: number): number {
-  let low = 0;
-  let high = points.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (points[middle]! < hash) low = middle + 1;
-    else high = middle;
-  }
-  return low === points.length ? 0 : low;
+  return countLeading(points.length, (index) => points[index]! < hash) % points.length;
 }

@@ -1,3 +1,4 @@
+import { countLeading } from "../../base/index.ts";
 import { axisDigits, secondsText } from "../format/time.ts";
 import { linearScale } from "../parts/linear-scale.ts";
 import type { DrawnOperation, Moment } from "./drawn-operations.ts";
@@ -133,13 +134,8 @@ function placeInOrder(order: readonly Placed[], { entry, line, us }: Moment): nu
 
 /** The place of the first one that does not fit, where all that fit stand first; −1 when all fit. */
 function firstNot<T>(all: readonly T[], fits: (one: T) => boolean): number {
-  let [from, to] = [0, all.length];
-  while (from < to) {
-    const middle = (from + to) >> 1;
-    if (fits(all[middle]!)) from = middle + 1;
-    else to = middle;
-  }
-  return from === all.length ? -1 : from;
+  const count = countLeading(all.length, (index) => fits(all[index]!));
+  return count === all.length ? -1 : count;
 }
 
 /** In an order there is nothing to measure: the lines of the file are told. */

@@ -1,3 +1,4 @@
+import { countLeading } from "../../base/index.ts";
 import type { Fault, JudgedOperation } from "../../judge/index.ts";
 import { clip, clipEnd } from "../map/clip.ts";
 import { linearScale, type LinearScale } from "../parts/linear-scale.ts";
@@ -134,13 +135,7 @@ function outline({ start, end }: Bar, y: number): string {
 
 /** The place of the first operation that ends after `from`. */
 function firstInSight(placed: readonly PlacedOperation[], from: number): number {
-  let [low, high] = [0, placed.length];
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (placed[middle]!.to < from) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return countLeading(placed.length, (index) => placed[index]!.to < from);
 }
 
 /** How far from a bar a click still means it, px. */

@@ -1,3 +1,4 @@
+import { countLeading } from "../../base/index.ts";
 import type { Columns } from "./columns.ts";
 import { EventKind } from "./kinds.ts";
 
@@ -126,14 +127,7 @@ export class EventClasses {
 
   /** The last row at or before a record. */
   #rowBefore(record: number): number {
-    let low = 0;
-    let high = this.#rowRecord.length - 1;
-    while (low < high) {
-      const middle = (low + high + 1) >>> 1;
-      if (this.#rowRecord[middle]! <= record) low = middle;
-      else high = middle - 1;
-    }
-    return low;
+    return Math.max(0, countLeading(this.#rowRecord.length, (row) => this.#rowRecord[row]! <= record) - 1);
   }
 
   #walk(counts: Uint32Array, from: number, end: number): void {
