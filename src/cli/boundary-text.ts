@@ -52,7 +52,9 @@ export function describeBoundary(
     ...(readCondition(options.until).kind === "expression" ? [`  counting   ${COUNTING_NOTE}`] : []),
     ...(undecided === 0
       ? []
-      : [`  undecided  ${thousands(undecided)} runs count as neither passed nor failed: ${undecidedReason}`]),
+      : [
+          `  undecided  ${thousands(undecided)} ${undecided === 1 ? "run counts" : "runs count"} as neither passed nor failed: ${undecidedReason}`,
+        ]),
     ...(extended === 0
       ? []
       : [

@@ -26,7 +26,7 @@ export { isAliased } from "./recovery/aliasing.ts";
 export {
   analyzeRecovery,
   countRequests,
-  hasAbnormalSignal,
+  findAbnormalSignals,
   blockedByOutage,
   findSignalNormalAt,
   describeOnset,

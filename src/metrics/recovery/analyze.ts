@@ -477,9 +477,9 @@ function lastNormalFrom(findings: readonly Finding[], evidence: RecoveryEvidence
   return endOfBlocking(evidence, Math.max(faultEndUs, lastUs <= toUs ? Math.min(lastUs, fromUs) : lastUs));
 }
 
-/** Whether some signal is not back to normal at the end of the observation. */
-export function hasAbnormalSignal(evidence: RecoveryEvidence): boolean {
-  return checkSignals(evidence).some(isAbnormal);
+/** Returns the signals that are not back to normal at the end of the observation. */
+export function findAbnormalSignals(evidence: RecoveryEvidence): Finding[] {
+  return checkSignals(evidence).filter(isAbnormal);
 }
 
 function isAbnormal({ state, isHint }: Finding): boolean {

@@ -197,6 +197,7 @@ function collectEvidence(
     names,
     // A time span asks about the whole scenario, whatever its faults.
     isDisturbed: fromUs !== undefined || noted.some(applies),
+    isBystander: noted.length > 0 && !noted.some(applies),
     baselineStartUs: Math.max(
       settledLoadUs(cluster, names, faultStartUs),
       latest([...warmUps, ...harmlessWarmUps]),

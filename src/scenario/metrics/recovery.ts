@@ -8,9 +8,9 @@ import {
   describeImpact,
   describeOnset,
   endOfRetries,
+  findAbnormalSignals,
   findGrowingBacklog,
   findStandingBacklog,
-  hasAbnormalSignal,
   hasBusyQueue,
   hasHangingRequest,
   inconclusive,
@@ -262,8 +262,7 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
   const subgraphs = findSubgraphs(cluster.nodes)
     .flatMap((names) => recoveryEvidence(cluster, names, fromUs, toUs) ?? [])
     .sort((a, b) => Number(b.isDisturbed) - Number(a.isDisturbed));
-  const isBystander = ({ isDisturbed }: RecoveryEvidence): boolean =>
-    !isDisturbed && subgraphs[0]!.isDisturbed;
+  const isExempt = ({ isDisturbed }: RecoveryEvidence): boolean => !isDisturbed && subgraphs[0]!.isDisturbed;
   const results: Recovery[] = [];
   for (const subgraph of subgraphs) {
     const add = (verdict: Recovery) =>
@@ -278,7 +277,7 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
     const evidence = isExplicit ? withTails(subgraph, compared.longTails) : compared;
     const signals = analyzeRecovery(evidence);
     // A subgraph without a fault has nothing to recover from, but the run has not recovered while that subgraph is degraded.
-    if (isBystander(evidence) && !staysDegraded(run, evidence, signals)) continue;
+    if (isExempt(evidence) && !staysDegraded(run, evidence, signals)) continue;
     const verdict = withRecoveryTime(run, evidence, checkVerdict(run, evidence, signals));
     if (verdict.kind === "not-recovered") {
       const onset = describeOnset(evidence);
@@ -311,12 +310,12 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
     recovered.every((one) => !one.hasLastingFault && one.repeatingFault === undefined) &&
     isIdleBetween(clientGroups(cluster, Infinity), span.fromUs, span.toUs);
   const impact = describeImpact(
-    subgraphs.flatMap((one) => (isBystander(one) ? [] : one.groups)),
+    subgraphs.flatMap((one) => (isExempt(one) ? [] : one.groups)),
     intervals.reduce((us, one) => Math.min(us, one.fromUs), lastRecoveryUs),
     lastRecoveryUs,
   );
   const omitsRequests = subgraphs.some(
-    (one) => isBystander(one) && countRequests(one, 0, Infinity, "requests") > 0,
+    (one) => isExempt(one) && countRequests(one, 0, Infinity, "requests") > 0,
   );
   return {
     ...(impact !== undefined && {
@@ -343,14 +342,13 @@ function longestOf(all: readonly Recovered[]): Recovered {
   return { ...slowest, recoveryTimeUs: all.reduce((us, one) => Math.max(us, one.recoveryTimeUs), 0) };
 }
 
-/** Whether a subgraph without a fault has an abnormal signal at the end of the lookahead, or of the run if it needs or allows none. */
+/** Whether a subgraph without a fault is clearly degraded, or still has an abnormal signal at the end of the lookahead. */
 function staysDegraded(run: Analysis, evidence: RecoveryEvidence, signals: Recovery): boolean {
-  if (signals.kind === "not-recovered") return true;
-  const isSuspect =
-    signals.kind === "recovered" ? mayChange(signals, evidence, run.cluster) : hasAbnormalSignal(evidence);
-  if (!isSuspect) return false;
+  const abnormal = findAbnormalSignals(evidence);
+  if (abnormal.some(({ state }) => state === "degraded" || state === "growing")) return true;
+  if (abnormal.length === 0 && !mayChange(signals, evidence, run.cluster)) return false;
   const canContinue = evidence.endUs === run.cluster.spec.untilUs;
-  return hasAbnormalSignal(canContinue ? continueRun(run, evidence, signals).latest : evidence);
+  return findAbnormalSignals(canContinue ? continueRun(run, evidence, signals).latest : evidence).length > 0;
 }
 
 /** Adds the bounds of a recovery time that coarse samples, busy periods or random failures make uncertain. */
@@ -534,13 +532,13 @@ function notCausedByFault(
     ? "Remove the overload to test recovery or compare goodput and latency if the overload is intended"
     : overload !== undefined
       ? "Remove the cause of this growth to test recovery"
-      : symptom !== undefined || !evidence.isDisturbed
+      : symptom !== undefined || evidence.isBystander
         ? "Remove that cause to get a healthy baseline"
         : "If that is normal behavior, such as warm-up or a periodic task, start the first fault after the system has reached its steady state. Otherwise, remove its cause";
   return {
     ...inconclusive(evidence, context + finding, { text: advice, needsLongerRun: false }),
     ...(isAlwaysOverloaded &&
-      evidence.isDisturbed && { overloadedForUs: evidence.endUs - evidence.faultEndUs }),
+      !evidence.isBystander && { overloadedForUs: evidence.endUs - evidence.faultEndUs }),
   };
 }
 

@@ -86,6 +86,11 @@ it.each([
   ["never answers its few requests", "t: { work: 5ms, down: [t1] }", "rate: 0.1/s, policy: {}"],
   ["fails a fifth of its requests", "t: { work: exponential(5ms) }", "rate: 20/s, policy: { timeout: 10ms }"],
   [
+    "has a growing backlog until its clients stop after the run",
+    "t: { program: queue, calls: w }, w: { work: 100ms }",
+    "rate: 30/s, mix: { write: 1 }, until: 41s",
+  ],
+  [
     "keeps dropping messages",
     "t: { program: queue, calls: w, room: 5, overflow: drop-newest }, w: { work: 200ms }",
     "rate: 10/s, mix: { write: 1 }",
@@ -134,4 +139,18 @@ it("gives a range if the uncertain recovery of one system may be longer than the
   ).result();
   expect(metrics["recovery-time"]).toBeCloseTo(1600, -2.5);
   expect(metricBounds?.["recovery-time"]).toEqual([0, 1900]);
+});
+
+it.each([
+  ["s1", undefined],
+  ["t1", 25_000],
+])("bounds the recovery time by an overload only if the fault applies to it: pause %s", (node, low) => {
+  const metrics = ["recovery-time", "recovery-time from 15s"];
+  const { metricBounds } = runOf(
+    `${SERVICE}\nt: { work: 50ms }`,
+    "p: { calls: s, rate: 10/s }\nz: { calls: t, rate: 40/s, policy: { timeout: 1s } }",
+    `metrics: [${metrics.join()}]\nfaults: [{ at: 14s, pause: ${node}, for: 1s }]`,
+    "40s",
+  ).result();
+  expect(metrics.map((name) => metricBounds?.[name]?.[0])).toEqual([low, low]);
 });
