@@ -1,4 +1,5 @@
 /** Measures the recovery time of a run with several faults. Control runs decide which of the faults it can count from. */
+import { groupBy } from "../../base/index.ts";
 import {
   analyzeRecovery,
   findIncidents,
@@ -28,7 +29,7 @@ import { disturbancesOf } from "./disturbances.ts";
 import type { Stop } from "./extra-run.ts";
 import { recoveryEvidence } from "./recovery-evidence.ts";
 
-type Recovered = Extract<Recovery, { kind: "recovered" }>;
+export type Recovered = Extract<Recovery, { kind: "recovered" }>;
 
 /** A run has no recovery time if more distinct faults than this need a control run. */
 const MAX_TESTED_FAULTS = 12;
@@ -292,7 +293,7 @@ function controlWindow({ endUs }: RecoveryEvidence, { stage }: Incident, toUs: n
 }
 
 function groupRepetitions(faults: readonly FaultInterval[]): FaultInterval[][] {
-  return Array.from(new Set(faults.map(({ key }) => key)), (key) => faults.filter((one) => one.key === key));
+  return Array.from(groupBy(faults, ({ key }) => key).values());
 }
 
 /** Whether a signal is not normal after the start of the first of some faults, or after the end of the first or the last. */

@@ -56,9 +56,12 @@ import {
   unconfirmedRequests,
   unmeasuredReplication,
 } from "./recovery-evidence.ts";
-import { withLongestRecovery, withoutHarmlessFaults, worstStragglers } from "./recovery-time.ts";
-
-type Recovered = Extract<Recovery, { kind: "recovered" }>;
+import {
+  withLongestRecovery,
+  withoutHarmlessFaults,
+  worstStragglers,
+  type Recovered,
+} from "./recovery-time.ts";
 
 const CRITERIA =
   "A system has recovered when, for every client group and operation, goodput is at least 95% of the rate of new requests and mean " +
@@ -152,20 +155,30 @@ function degradedForUs(recovery: Recovery | undefined): number | undefined {
   return recovery?.kind === "not-recovered" ? recovery.withinUs : undefined;
 }
 
-/** Returns the range of a recovery time that the verdict calls uncertain or an upper bound. */
-function boundsOfTime({
+/** Returns the recovery time and the ends of its ranges, µs. */
+function possibleTimesUs({
   faultEndUs,
   busyPeriod,
   recoveryTimeUs,
-  resolutionUs,
-  minRecoveryTimeUs = Infinity,
+  minRecoveryTimeUs,
   lookahead,
-}: Recovered): Bounds | undefined {
-  if (resolutionUs === undefined && lookahead === undefined && busyPeriod === undefined) return undefined;
-  const timesUs = [recoveryTimeUs, lookahead?.recoveryTimeUs ?? recoveryTimeUs];
+}: Recovered): number[] {
+  const timesUs = [
+    recoveryTimeUs,
+    minRecoveryTimeUs ?? recoveryTimeUs,
+    lookahead?.recoveryTimeUs ?? recoveryTimeUs,
+  ];
   if (busyPeriod !== undefined) timesUs.push(busyPeriod.fromUs - faultEndUs, busyPeriod.toUs - faultEndUs);
+  return timesUs;
+}
+
+/** Returns the range of a recovery time that the verdict calls uncertain or an upper bound. */
+function boundsOfTime(recovery: Recovered): Bounds | undefined {
+  const { busyPeriod, resolutionUs, lookahead } = recovery;
+  if (resolutionUs === undefined && lookahead === undefined && busyPeriod === undefined) return undefined;
+  const timesUs = possibleTimesUs(recovery);
   return {
-    low: Math.min(minRecoveryTimeUs, ...timesUs) / 1000,
+    low: Math.min(...timesUs) / 1000,
     high: Math.max(...timesUs) / 1000,
     reason:
       busyPeriod !== undefined
@@ -335,11 +348,27 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
   };
 }
 
-/** Returns the recovery that may have taken the longest, or else the latest, with the longest time of all. Its range then covers the others. */
+/** Returns the longest recovery of independent subgraphs, or the latest of equal ones, with the bounds of the maximum of all their times. */
 function longestOf(all: readonly Recovered[]): Recovered {
-  const maxMs = (one: Recovered): number => boundsOfTime(one)?.high ?? one.recoveryTimeUs / 1000;
-  const slowest = all.reduce((a, b) => ((maxMs(b) - maxMs(a) || b.faultEndUs - a.faultEndUs) > 0 ? b : a));
-  return { ...slowest, recoveryTimeUs: all.reduce((us, one) => Math.max(us, one.recoveryTimeUs), 0) };
+  if (all.length === 1) return all[0]!;
+  const longest = all.reduce((a, b) =>
+    (b.recoveryTimeUs - a.recoveryTimeUs || b.faultEndUs - a.faultEndUs) > 0 ? b : a,
+  );
+  const { faultEndUs, recoveryTimeUs } = longest;
+  const minUs = Math.max(...all.map((one) => Math.min(...possibleTimesUs(one))));
+  let { busyPeriod, lookahead } = longest;
+  for (const other of all) {
+    const toUs = faultEndUs + (other.busyPeriod?.toUs ?? 0) - other.faultEndUs;
+    if (toUs > (busyPeriod?.toUs ?? faultEndUs + recoveryTimeUs)) busyPeriod = { ...other.busyPeriod!, toUs };
+    if ((other.lookahead?.recoveryTimeUs ?? 0) > Math.max(recoveryTimeUs, lookahead?.recoveryTimeUs ?? 0))
+      lookahead = other.lookahead;
+  }
+  return {
+    ...longest,
+    ...(lookahead && { lookahead }),
+    ...(busyPeriod && { busyPeriod: { ...busyPeriod, fromUs: faultEndUs + minUs } }),
+    ...(longest.minRecoveryTimeUs !== undefined && { minRecoveryTimeUs: minUs }),
+  };
 }
 
 /** Whether a subgraph without a fault is clearly degraded, or still has an abnormal signal at the end of the lookahead. */

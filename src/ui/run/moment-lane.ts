@@ -1,4 +1,5 @@
 import { countLeading } from "../../base/index.ts";
+import { grown } from "./columns.ts";
 
 /**
  * The moments of one kind, ascending by event, in typed arrays: a run of a million events has hundreds of thousands
@@ -52,9 +53,4 @@ export class MomentLane {
 /** Number of the first `length` values, which ascend, that are below `bound`; or equal to it, where that counts. */
 function rank(values: ArrayLike<number>, length: number, bound: number, orEqual: boolean): number {
   return countLeading(length, (at) => (orEqual ? values[at]! <= bound : values[at]! < bound));
-}
-
-function grown<T extends { set(from: T): void }>(from: T, to: T): T {
-  to.set(from);
-  return to;
 }

@@ -83,6 +83,7 @@ it.each([
 
 it.each([
   ["is slightly overloaded", "t: { work: 115ms }", "rate: 10/s, policy: {}"],
+  ["is overloaded by 5%", "t: { work: 105ms }", "rate: 10/s, policy: {}"],
   ["never answers its few requests", "t: { work: 5ms, down: [t1] }", "rate: 0.1/s, policy: {}"],
   ["fails a fifth of its requests", "t: { work: exponential(5ms) }", "rate: 20/s, policy: { timeout: 10ms }"],
   [
@@ -131,14 +132,14 @@ it("does not count the failures of a system without a fault toward the impact", 
 
 it("gives a range if the uncertain recovery of one system may be longer than the exact one of another", () => {
   // 40 requests queue up at "s", and drain in 1.6 s. On its own, "t" recovers after 0 ms to 1.9 s.
-  const { metrics, metricBounds } = runOf(
+  const { recovery, metricBounds } = runOf(
     `${SERVICE}\nt: { slots: 1, work: exponential(20ms) }`,
     "p: { calls: s, rate: 25/s, arrivals: constant, policy: {} }\nz: { calls: t, rate: 44/s, policy: {} }",
-    "seed: 4\nmetrics: [recovery-time]\nfaults: [{ at: 10s, pause: t1, for: 500ms }, { at: 10s, pause: s1, for: 1600ms }]",
+    "seed: 4\nmetrics: [recovery-time]\nfaults: [{ at: 10s, pause: t1, for: 500ms }, { at: 40s, pause: s1, for: 1600ms }]",
     "60s",
   ).result();
-  expect(metrics["recovery-time"]).toBeCloseTo(1600, -2.5);
-  expect(metricBounds?.["recovery-time"]).toEqual([0, 1900]);
+  expect(recovery).toMatchObject({ recoveryTimeUs: 1_600_000, origin: 'the end of "pause s1"' });
+  expect(metricBounds?.["recovery-time"]).toEqual([1600, 1900]);
 });
 
 it.each([
@@ -153,4 +154,27 @@ it.each([
     "40s",
   ).result();
   expect(metrics.map((name) => metricBounds?.[name]?.[0])).toEqual([low, low]);
+});
+
+it("keeps the exact recovery time of one system as the lower bound if another is sampled coarsely", () => {
+  const { metricBounds } = runOf(
+    "s: { work: 100ms }\nt: { work: 5ms }",
+    "p: { calls: s, rate: 5/s, arrivals: constant, policy: {} }\nz: { calls: t, rate: 5/s, policy: {} }",
+    "metrics: [recovery-time]\nfaults: [{ at: 10s, pause: s1, for: 800ms }, { at: 700s, pause: t1, for: 1050ms }]",
+    "740s",
+  ).result();
+  // On its own, "s" recovers after 500 ms, and "t" within 950 ms.
+  expect(metricBounds?.["recovery-time"]).toEqual([500, 950]);
+});
+
+it("mentions a fault that keeps repeating in the system with the shorter recovery", () => {
+  const clients = "p: { calls: s, rate: 25/s, policy: {} }, z: { calls: t, rate: 10/s }";
+  const faults = `${PAUSE}, { at: 5s, every: 30s, pause: t1, for: 200ms }`;
+  expect(verdictOf(`${SERVICE}, ${OTHER}`, clients, faults, 50)).toMatch(/^Recovered after .*t1.* repeat/);
+});
+
+it("ignores a system without a fault whose only symptom is a pause of its own at the end of the run", () => {
+  const services = `${SERVICE}, t: { work: 5ms, pauses: { every: 37s, for: 4s } }`;
+  const clients = "p: { calls: s, rate: 10/s }, z: { calls: t, rate: 50/s, policy: {} }";
+  expect(verdictOf(services, clients, PAUSE, 40)).toMatch(/^Recovered after/);
 });
