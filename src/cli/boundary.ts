@@ -174,7 +174,7 @@ function planOf(
 }
 
 function noCondition(metric: string): InputError {
-  const problem = `"${metric}" is a number and no condition`;
+  const problem = `"${metric}" is a metric, not a condition`;
   const accepted = [`a comparison such as "metric(${metric}) < 50"`, "a metric that is 1 or 0"];
   return { file: "--until", line: 0, column: 0, problem, accepted };
 }

@@ -160,11 +160,12 @@ function planOf(asked: SweepSource, options: CheapestOptions): Result<Planned, r
   const points = combinationsOf(vary);
   const { value: price } = cost;
   const odd = price.kind === "known" ? points.find((point) => Number.isNaN(price.of(point))) : undefined;
-  if (odd !== undefined) return err([problemOf("--cost", `it is no number where ${settingText(odd)}`)]);
+  if (odd !== undefined)
+    return err([problemOf("--cost", `the cost is not a number for ${settingText(odd)}`)]);
   const condition = readCondition(keep);
   if (condition.kind === "metric" && !isYesOrNo(condition.text))
     return err([
-      problemOf("--keep", `"${keep}" is a number and no condition; compare it, as in "metric(${keep}) < 50"`),
+      problemOf("--keep", `"${keep}" is a metric, not a condition; compare it, as in "metric(${keep}) < 50"`),
     ]);
   const settings = conditionSettings(condition);
   const source = { ...asked, set: [...asked.set, ...settings] };

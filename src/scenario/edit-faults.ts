@@ -135,7 +135,7 @@ function settle(
   return refuse(
     yaml,
     ["faults", index],
-    "this fault cannot be changed by itself, as by an anchor or a text of several lines; edit the text",
+    "this fault cannot be edited in place, for example because it uses a YAML anchor or a multiline string; edit the scenario text",
   );
 }
 

@@ -110,7 +110,7 @@ describe("lightcone boundary", () => {
     [["--vary", "workload.rate=9/s", "--until", condition], '"9/s" is not a range'],
     [["--vary", rate, "--until", "metric(latency p98) < 5ms"], '--until: unknown metric "latency p98"'],
     [["--vary", rate, "--until", "operationz"], '--until: unknown metric "operationz"'],
-    [["--vary", rate, "--until", "latency p99"], '--until: "latency p99" is a number and no condition'],
+    [["--vary", rate, "--until", "latency p99"], '--until: "latency p99" is a metric, not a condition'],
     [["--vary", "workload.rat=1/s..9/s", "--until", condition], "--vary: "],
     [["--vary", rate, "--until", condition, "--out", "r.txt"], "a name that ends in .csv"],
   ])("refuses %j", async (flags, problem) => {

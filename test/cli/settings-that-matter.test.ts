@@ -90,7 +90,7 @@ it.each([
   ],
   [
     ["cheapest", "small.yaml", "--vary", "loss=0,1", "--cost", "loss", "--keep", "operations"],
-    "is a number and no condition",
+    "is a metric, not a condition",
   ],
   [
     ["cheapest", "small.yaml", "--vary", "loss=0,1", "--cost", "loss + los", "--keep", "elected"],

@@ -209,9 +209,9 @@ describe("a fault that is edited", () => {
   it("is refused with its place and a reason, and never throws", () => {
     const anchored = `${HEAD}faults:\n  - { at: &t 1s, crash: n1 }\n  - { at: *t, crash: n2 }\n`;
     expect(problemOf(moveFault(anchored, "f", 0, 5))).toContain(
-      "f:6:5: this fault cannot be changed by itself",
+      "f:6:5: this fault cannot be edited in place",
     );
-    expect(problemOf(removeFault(anchored, "f", 0))).toContain("cannot be changed by itself");
+    expect(problemOf(removeFault(anchored, "f", 0))).toContain("cannot be edited in place");
     expect(planOf(textOf(moveFault(anchored, "f", 1, 5_000_000)))).toEqual(["1 crash n1", "5 crash n2"]);
     const drawn = `${HEAD}faults: [{ at: "uniform(1s, 2s)", crash: n1 }]\n`;
     expect(problemOf(moveFault(drawn, "f", 0, 5))).toContain(
@@ -220,7 +220,7 @@ describe("a fault that is edited", () => {
     const alias = `${HEAD}faults:\n  - &a { at: 1s, crash: n1 }\n  - *a\n`;
     for (const edited of [muteFault(alias, "f", 1, true), moveFault(alias, "f", 1, 1)])
       expect(problemOf(edited)).toContain("f:7:5: the fault is an alias");
-    expect(problemOf(muteFault(alias, "f", 0, true))).toContain("cannot be changed by itself");
+    expect(problemOf(muteFault(alias, "f", 0, true))).toContain("cannot be edited in place");
     for (const index of [-1, 1, 0.5, NaN])
       expect(problemOf(removeFault(`${HEAD}faults: [{ at: 1s, crash: n1 }]`, "f", index))).toContain(
         `there is no fault ${index}: the plan has 1, counted from 0`,

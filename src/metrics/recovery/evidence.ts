@@ -12,7 +12,7 @@ export interface RecoveryEvidence extends LastingEffects {
   readonly names: ReadonlySet<string>;
   /** Whether a fault, a reconfiguration or a load change applies to it. If none does, the times are those of the other subgraphs' faults. */
   readonly isDisturbed: boolean;
-  /** True if the run has faults or load changes, but none that applies to this subgraph. */
+  /** True if the run has faults or load changes, but none has had an effect on this subgraph. */
   readonly isBystander: boolean;
   /** The baseline is the time from here, the end of any warm-up of the load, to `faultStartUs`. */
   readonly baselineStartUs: number;

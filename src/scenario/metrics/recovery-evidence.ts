@@ -171,6 +171,7 @@ function collectEvidence(
   const warmUps = all.filter((one) => applies(one) && !counted.has(one));
   const lowersRate = warmUps.some(({ addedRates = [] }) => addedRates.some(({ perUs }) => perUs < 0));
   const relief = lowersRate && fromUs === undefined ? warmUps : [];
+  const isBystander = everywhere.size > 0 && disturbances.length === 0;
   // Even a harmless warm-up changes what is normal.
   const own = started.filter((one) => one.hadEffect && applies(one));
   const afterWarmUp = new Set(withoutWarmUps(own));
@@ -196,8 +197,8 @@ function collectEvidence(
   const evidence: RecoveryEvidence = {
     names,
     // A time span asks about the whole scenario, whatever its faults.
-    isDisturbed: fromUs !== undefined || noted.some(applies),
-    isBystander: noted.length > 0 && !noted.some(applies),
+    isDisturbed: fromUs !== undefined || !isBystander,
+    isBystander,
     baselineStartUs: Math.max(
       settledLoadUs(cluster, names, faultStartUs),
       latest([...warmUps, ...harmlessWarmUps]),

@@ -272,9 +272,16 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
   const { cluster, extraRuns } = view;
   if (cluster.samples.nextUs === Infinity) return undefined;
   const run: Analysis = { view, cluster, fromUs, options: extraRuns, copies: new Map() };
+  // The longest observation comes first. Names break ties, so that the order in the scenario does not matter.
+  const firstName = ({ names }: RecoveryEvidence): string => Array.from(names).sort()[0] ?? "";
   const subgraphs = findSubgraphs(cluster.nodes)
     .flatMap((names) => recoveryEvidence(cluster, names, fromUs, toUs) ?? [])
-    .sort((a, b) => Number(b.isDisturbed) - Number(a.isDisturbed));
+    .sort(
+      (a, b) =>
+        Number(b.isDisturbed) - Number(a.isDisturbed) ||
+        a.faultEndUs - b.faultEndUs ||
+        (firstName(a) < firstName(b) ? -1 : 1),
+    );
   const isExempt = ({ isDisturbed }: RecoveryEvidence): boolean => !isDisturbed && subgraphs[0]!.isDisturbed;
   const results: Recovery[] = [];
   for (const subgraph of subgraphs) {
@@ -296,18 +303,24 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
       const onset = describeOnset(evidence);
       return onset === undefined ? verdict : { ...verdict, reason: `${verdict.reason}; ${onset}` };
     }
-    add(verdict.kind === "recovered" ? withUncertainty(run, evidence, verdict) : verdict);
+    if (verdict.kind !== "recovered") add(verdict);
+    else if (!isExempt(evidence)) add(withUncertainty(run, evidence, verdict));
   }
   const undecided = results.filter((verdict) => verdict.kind === "inconclusive");
   const recovered = results.filter((verdict) => verdict.kind === "recovered");
   if (undecided.length > 0 || recovered.length === 0)
-    return undecided.find(({ needsLongerRun }) => needsLongerRun) ?? undecided[0];
+    return (
+      undecided.find(({ overloadedForUs }) => overloadedForUs !== undefined) ??
+      undecided.find(({ needsLongerRun }) => needsLongerRun) ??
+      undecided[0]
+    );
   const asyncSystems = recovered.flatMap((verdict) => verdict.asyncSystems ?? []);
-  const slowdown = recovered.find((verdict) => verdict.slowdown !== undefined)?.slowdown;
-  const saturation = recovered.find((verdict) => verdict.saturation !== undefined)?.saturation;
+  const clauses = (["slowdown", "saturation", "repeatingFault"] as const).flatMap((key) => {
+    const all = Array.from(new Set(recovered.flatMap((verdict) => verdict[key] ?? [])));
+    return all.length === 0 ? [] : [[key, formatList(all, "; ")] as const];
+  });
   const unmeasured = unmeasuredReplication(cluster);
   const longest = longestOf(recovered);
-  const repeatingFault = recovered.find((one) => one.repeatingFault !== undefined)?.repeatingFault;
   const stragglers = worstStragglers([longest, ...recovered].map((one) => one.stragglers));
   const lastRecoveryUs = Math.max(...recovered.map((one) => one.lastRecoveryUs ?? normalUsOf(one)));
   const intervals = subgraphs.flatMap((subgraph) => subgraph.intervals);
@@ -335,10 +348,8 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
       impact: omitsRequests ? `${impact} (not counting systems without a fault)` : impact,
     }),
     ...(isIdle && { idleSpan: span }),
-    ...(slowdown !== undefined && { slowdown }),
-    ...(saturation !== undefined && { saturation }),
-    ...(repeatingFault !== undefined && { repeatingFault }),
     ...longest,
+    ...Object.fromEntries(clauses),
     ...(stragglers && { stragglers }),
     ...(recovered.some((verdict) => verdict.hasLastingFault) && { hasLastingFault: true }),
     ...(lastRecoveryUs > normalUsOf(longest) && { lastRecoveryUs }),
@@ -377,7 +388,10 @@ function staysDegraded(run: Analysis, evidence: RecoveryEvidence, signals: Recov
   if (abnormal.some(({ state }) => state === "degraded" || state === "growing")) return true;
   if (abnormal.length === 0 && !mayChange(signals, evidence, run.cluster)) return false;
   const canContinue = evidence.endUs === run.cluster.spec.untilUs;
-  return findAbnormalSignals(canContinue ? continueRun(run, evidence, signals).latest : evidence).length > 0;
+  const latest = canContinue ? continueRun(run, evidence, signals).latest : evidence;
+  // A fault may have had no effect only because the requests that it would fail are rare.
+  const isUntested = latest.hasUnusedFault && unconfirmedRequests(latest) !== undefined;
+  return isUntested || findAbnormalSignals(latest).length > 0;
 }
 
 /** Adds the bounds of a recovery time that coarse samples, busy periods or random failures make uncertain. */

@@ -1,4 +1,4 @@
-import { expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { runOf } from "../../services/answers-of.ts";
 import { tries } from "../../thorough.ts";
 import { checkHealthyNeighbor, checkStoppedClients, checkTwoSystems } from "./metamorphic.ts";
@@ -177,4 +177,52 @@ it("ignores a system without a fault whose only symptom is a pause of its own at
   const services = `${SERVICE}, t: { work: 5ms, pauses: { every: 37s, for: 4s } }`;
   const clients = "p: { calls: s, rate: 10/s }, z: { calls: t, rate: 50/s, policy: {} }";
   expect(verdictOf(services, clients, PAUSE, 40)).toMatch(/^Recovered after/);
+});
+
+it.each([
+  ["a clock step", ", { at: 10s, clock-step: t1, by: 1s }"],
+  ["a disk stall", ", { at: 10s, disk-stall: t1, for: 1s }"],
+  ["a cut of an unused link", ", { at: 10s, cut: [s1, t1] }"],
+])("does not charge the busy periods of another system to a fault because of %s", (_, fault) => {
+  const recoveryOf = (load: string, more: string) =>
+    runOf(
+      `${SERVICE}\nt: { work: exponential(10ms) }`,
+      `p: { calls: s, rate: 10/s, policy: {} }\nz: { calls: t, ${load}, policy: {} }`,
+      `faults: [${PAUSE}${more}]`,
+      "30s",
+    ).result().recovery;
+  expect(recoveryOf("rate: 90/s", fault)).toEqual(recoveryOf("rate: 1/s", ""));
+});
+
+describe.each([
+  ["s", "t"],
+  ["t", "s"],
+])("with the systems in the order %s, %s", (...names) => {
+  const resultOf = (service: string, loads: Record<string, string>, faults: string) =>
+    runOf(
+      names.map((name) => `${name}: { ${service} }`).join("\n"),
+      names.map((name) => `${name}c: { calls: ${name}, ${loads[name] ?? loads["s"]!} }`).join("\n"),
+      `metrics: [recovery-time]\nfaults: [${faults}]`,
+      "40s",
+    ).result();
+  const pauses = "{ at: 10s, pause: t1, for: 3s }, { at: 22s, pause: s1, for: 3s }";
+
+  it.each([
+    ["two retry storms", { s: "rate: 25/s, policy: { timeout: 1s, retry: { attempts: 5 } }" }],
+    ["two overloads", { s: "rate: 100/s, policy: {}" }],
+    [
+      "an overload and a draining backlog",
+      { s: "rate: 47/s, arrivals: constant, policy: {}", t: "rate: 100/s, policy: {}" },
+    ],
+  ])("the recovery time after %s is at least the longest observation", (_, loads) => {
+    expect(resultOf("work: 20ms", loads, pauses).metricBounds?.["recovery-time"]?.[0]).toBe(27_000);
+  });
+
+  it("the verdict names the slowdown of each", () => {
+    const changes = "{ at: 10s, change: s, to: { work: 12ms } }, { at: 10s, change: t, to: { work: 28ms } }";
+    const { recovery } = resultOf("slots: 9, work: 10ms", { s: "rate: 20/s, policy: {}" }, changes);
+    expect(recovery).toMatchObject({
+      slowdown: expect.stringMatching(/"sc" .* is 12 ms.*; .*"tc" .* is 28 ms/),
+    });
+  });
 });

@@ -62,7 +62,7 @@ describe("the cheapest combination", () => {
 
   it("needs a condition and a cost", async () => {
     expect(await ask("messages", "cluster.nodes")).toBe(
-      '"messages" is a number and no condition: compare it, as in "metric(messages) < 50".',
+      '"messages" is a metric, not a condition: compare it, as in "metric(messages) < 50".',
     );
     expect(await ask("metric(messages) > 1", "2*nodez")).toMatch(/^Cost: "nodez" does not vary/);
   });

@@ -52,7 +52,7 @@ export async function findCheapest(
   const points = combinationsOf(vary);
   const { value } = price;
   const odd = value.kind === "known" ? points.find((point) => Number.isNaN(value.of(point))) : undefined;
-  if (odd !== undefined) return `The cost is no number where ${setText(odd)}.`;
+  if (odd !== undefined) return `The cost is not a number for ${setText(odd)}.`;
   const condition = readCondition(keep);
   const asked = { ...document, set: [...document.set, ...conditionSettings(condition)] };
   const [answer] = await crew.doAll([asked], async (api, one) => ({
@@ -62,7 +62,7 @@ export async function findCheapest(
   if (!prepared.ok) return inWords(prepared.error.errors);
   const { source, units, warnings } = prepared.value;
   if (condition.kind === "metric" && units[condition.text] !== "1 or 0")
-    return `"${keep}" is a number and no condition: compare it, as in "metric(${keep}) < 50".`;
+    return `"${keep}" is a metric, not a condition: compare it, as in "metric(${keep}) < 50".`;
   const common = { share: SHARE, confidence: 0.95, mostRuns: MOST_OF_ONE };
   const search = new CheapestSearch({ points, cost: value, condition, ...common });
   const found = new RunWarnings();
