@@ -33,6 +33,8 @@ export interface Delivery {
   readonly open: readonly Operation[];
   /** Updates with a repeated value for which a duplicate cannot be distinguished from a pending or indeterminate update. */
   readonly ambiguous: readonly Operation[];
+  /** The anomalies that only the unapplied end of the log has. It may yet be discarded, or have been applied before a crash. */
+  readonly uncommitted: readonly ("doubled" | "reordered")[];
 }
 
 /** The entries of a store's log, by `updateName`, in log order. */
@@ -86,14 +88,45 @@ export function deliveriesOf(
         .filter((other) => Array.from(other.fronts).some((front) => own.has(front)))
         .flatMap((other) => other.applied ?? []),
     };
+    const groups = groupBy(updates, nameOf);
+    const logged = classify(groups, evidence);
+    const anomalies = (["doubled", "reordered"] as const).filter((kind) => logged[kind].length > 0);
+    const committed =
+      anomalies.length === 0
+        ? logged
+        : classify(groups, { ...evidence, applied: withoutUncommitted(applied, spec.group, cluster) });
     return [
       {
         system: spec.group ?? program.name,
         isRequired: updates.length === 0 ? required.length > 0 : updates.some(evidence.isDue),
-        ...classify(groupBy(updates, nameOf), evidence),
+        ...committed,
+        uncommitted: anomalies.filter((kind) => committed[kind].length === 0),
       },
     ];
   });
+}
+
+/** Marks the entries of a store's log that no replica has applied as having no effect. */
+function withoutUncommitted(
+  log: AppliedUpdates,
+  store: string | undefined,
+  { nodes }: Cluster,
+): AppliedUpdates {
+  const length = nodes
+    .filter(({ isReplica, spec, state }) => isReplica && spec.group === store && state !== undefined)
+    .reduce((max, { program, state }) => Math.max(max, program.appliedCommands?.(state) ?? Infinity), 0);
+  return new Map(
+    Array.from(log, ([name, entries]) => [
+      name,
+      entries.map((entry) => (entry.position < length ? entry : { ...entry, hasEffect: false })),
+    ]),
+  );
+}
+
+/** Explains why an anomaly is neither certain nor ruled out; undefined unless it is confined to the unapplied end of a log. */
+export function whyUncommitted(deliveries: readonly Delivery[], kind: string): string | undefined {
+  const store = deliveries.find(({ uncommitted }) => uncommitted.some((one) => one === kind));
+  return store && `the log of ${store.system} has ${kind} updates that no replica has applied`;
 }
 
 /**
@@ -187,7 +220,7 @@ interface Application {
 function classify(
   groups: ReadonlyMap<string, readonly Operation[]>,
   { applied, pending, coalesced, related, isDue }: Evidence,
-): Omit<Delivery, "system" | "isRequired"> {
+): Omit<Delivery, "system" | "isRequired" | "uncommitted"> {
   const results = Array.from(groups, ([name, all]) => {
     // A rejected update cannot account for a log entry, unless nothing else can.
     const accepted = all.filter(({ type, error }) => type !== "fail" || error === undefined);
@@ -286,7 +319,8 @@ export function judgeDelivery(
       why: down ?? "no store with a log must receive every update, because of `only: reads` or `share`",
     };
   const broken = deliveries.find((delivery) => delivery[breaks].length > 0);
-  if (broken === undefined && down !== undefined) return { verdict: "unknown", why: down };
+  const doubt = down ?? whyUncommitted(deliveries, breaks);
+  if (broken === undefined && doubt !== undefined) return { verdict: "unknown", why: doubt };
   const [ambiguous] = breaks === "lost" ? [] : deliveries.flatMap((delivery) => delivery.ambiguous);
   if (broken === undefined && ambiguous !== undefined)
     return {

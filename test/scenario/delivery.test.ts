@@ -93,3 +93,27 @@ describe("the fate of updates behind a queue", () => {
     );
   });
 });
+
+describe.each([
+  ["program: raft, nodes: 3", "crash: bank.followers"],
+  ["program: primary-backup, nodes: 3", "crash: bank.followers"],
+  ["program: single-node, nodes: 1", "disk-stall: bank1"],
+])("retries that a store with { %s } logs but cannot commit", (store, fault) => {
+  const deliveredOnce = (duration: string) =>
+    judged(
+      `s: { work: 1ms, slots: 9, calls: bank }, bank: { ${store} }`,
+      people(step(3000, 1)),
+      `{ at: 2s, ${fault}, for: ${duration} }`,
+    )[1];
+
+  it("are not duplicates yet", () => {
+    expect(deliveredOnce("1h")).toEqual([
+      "unknown",
+      "the log of bank has doubled updates that no replica has applied",
+    ]);
+  });
+
+  it("are duplicates once it has applied them", () => {
+    expect(deliveredOnce("3s")).toEqual(["invalid", "k = 1 took effect more than once in bank"]);
+  });
+});

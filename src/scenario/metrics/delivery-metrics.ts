@@ -1,5 +1,5 @@
 import { formatList } from "../../base/index.ts";
-import { deliveriesOf, whyUninspected, type Delivery } from "../delivery.ts";
+import { deliveriesOf, whyUncommitted, whyUninspected, type Delivery } from "../delivery.ts";
 import { allDataBehind, frontsIn, reachedByEveryWrite } from "../stores.ts";
 import { unknownIfUninspected } from "./down-stores.ts";
 import type { Metric, RunView } from "./metric.ts";
@@ -28,25 +28,30 @@ function count(
   what: keyof Pick<Delivery, "lost" | "doubled" | "reordered">,
   says: string,
 ): Metric {
-  return unknownIfUninspected(whyIncomplete, {
+  const why = (view: RunView): string | undefined =>
+    whyIncomplete(view) ?? (what === "lost" ? undefined : whyUncommitted(deliveriesIn(view), what));
+  return unknownIfUninspected(why, {
     name,
     unit: "",
     says: `${says} In each system with a log that clients' updates reach, or in one: \`${name} of bank\`.`,
     hasWindow: false,
     needsHistory: true,
     scope: "replicas",
-    compute({ cluster, notes, operations, replicas, whole }) {
-      const all = whole ?? { notes, operations };
-      const counted = new Set(
-        cluster.nodes.filter(({ id }) => replicas?.has(id) !== false).map(({ spec }) => spec.group),
-      );
-      const found = deliveriesOf(cluster, all.notes, all.operations).filter(
-        ({ system, isRequired }) =>
-          (counted.has(system) || counted.has(undefined)) && (isRequired || what !== "lost"),
-      );
+    compute(view) {
+      const found = deliveriesIn(view).filter(({ isRequired }) => isRequired || what !== "lost");
       return found.length === 0 ? null : found.reduce((sum, delivery) => sum + delivery[what].length, 0);
     },
   });
+}
+
+function deliveriesIn({ cluster, notes, operations, replicas, whole }: RunView): Delivery[] {
+  const all = whole ?? { notes, operations };
+  const counted = new Set(
+    cluster.nodes.filter(({ id }) => replicas?.has(id) !== false).map(({ spec }) => spec.group),
+  );
+  return deliveriesOf(cluster, all.notes, all.operations).filter(
+    ({ system }) => counted.has(system) || counted.has(undefined),
+  );
 }
 
 function whyIncomplete({ cluster, replicas }: RunView): string | undefined {
