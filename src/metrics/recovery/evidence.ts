@@ -10,9 +10,9 @@ import type { LongTail } from "./long-tail.ts";
 export interface RecoveryEvidence extends LastingEffects {
   /** The client groups and systems of the subgraph. */
   readonly names: ReadonlySet<string>;
-  /** Whether a fault, a reconfiguration or a load change applies to it. If none does, the times are those of the other subgraphs' faults. */
+  /** False for a bystander, unless a time span with `from` asks about it. The times are then those of the other subgraphs' faults. */
   readonly isDisturbed: boolean;
-  /** True if the run has faults or load changes, but none has had an effect on this subgraph. */
+  /** True if the run has faults or load changes, but none has had an effect on this subgraph or is still in force there. */
   readonly isBystander: boolean;
   /** The baseline is the time from here, the end of any warm-up of the load, to `faultStartUs`. */
   readonly baselineStartUs: number;

@@ -71,7 +71,7 @@ const MIN_LOG_LIKELIHOOD = 7;
 /** Requests in flight may change a quoted failure rate by this fraction of its value. */
 const MAX_CENSORING_BIAS = 0.02;
 
-const KEEP_SENDING = changeScenario("Keep the clients sending after the fault, or raise their rate");
+const SEND_MORE = changeScenario("Keep the clients sending after the fault, or raise their rate");
 
 /** The requests of one client group and operation, with what was normal for them before the fault. */
 interface Stream {
@@ -389,7 +389,7 @@ function checkGoodput(
   const stopped = {
     state: "unclear",
     description: `the last ${label} ${describeUnsuccessful(stream.bins)}, and none followed`,
-    advice: KEEP_SENDING,
+    advice: SEND_MORE,
   } as const;
   if (isIdle && endsFailingUnderLastingFault(stream, tolerated, background, evidence))
     // A longer run brings more requests, unless the clients have finished or are blocked.
@@ -425,7 +425,7 @@ function checkGoodput(
     return {
       state: "unclear",
       description: `none of the ${label} ${formatSpan((faultEndUs + endUs) / 2, endUs)} has completed`,
-      ...(!group.isSending && { advice: KEEP_SENDING }),
+      ...(!group.isSending && { advice: SEND_MORE }),
     };
   // Otherwise, clients that have finished leave the verdict to those that are still sending.
   if (late.known === 0)
@@ -754,7 +754,7 @@ function checkLatency(
     return {
       state: "unclear",
       description: `the last ${label} were slow, and none followed`,
-      advice: KEEP_SENDING,
+      advice: SEND_MORE,
     };
   const batches = latencyBatches(bins, faultEndUs);
   const latencies = batches.map(({ meanUs }) => meanUs);
@@ -981,7 +981,7 @@ function checkTailLatency(stream: Stream, evidence: RecoveryEvidence): Finding {
     return initial.state === "normal" && initial.normalFromUs === undefined ? finding : initial;
   }
   return hasStoppedUnderFault
-    ? { state: "unclear", description: `${finding.description!}, and none followed`, advice: KEEP_SENDING }
+    ? { state: "unclear", description: `${finding.description!}, and none followed`, advice: SEND_MORE }
     : finding;
 }
 

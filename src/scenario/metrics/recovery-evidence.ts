@@ -158,8 +158,13 @@ function collectEvidence(
   const faults = noted.filter(({ id }) => id !== undefined);
   // Faults without an effect do not move the baseline or the observation of the others.
   const effective = noted.filter((one) => one.hadEffect);
-  const all = effective.length > 0 ? effective : noted;
   const applies = (one: Disturbance): boolean => appliesTo(one, cluster, names);
+  const hasUnusedFault = noted.some(
+    (one) => !one.hadEffect && (one.isLasting || one.toUs > toUs) && applies(one),
+  );
+  // A fault that is still in force may yet have an effect, whatever happens in other subgraphs.
+  const isUntested = effective.length === 0 || (hasUnusedFault && !effective.some(applies));
+  const all = isUntested ? noted.filter((one) => effective.length === 0 || applies(one)) : effective;
   const disturbances = withoutWarmUps(all.filter(applies));
   const everywhere = new Set([...withoutWarmUps(all), ...disturbances]);
   if (everywhere.size === 0 && fromUs === undefined) return undefined;
@@ -210,8 +215,8 @@ function collectEvidence(
     faults: new Set([...everywhere, ...relief]).size,
     startsUs: faults.filter((one) => counted.has(one)).map((one) => one.fromUs),
     periods: disturbances.map((one) => ({ fromUs: one.fromUs, toUs: one.toUs })),
-    isWithoutEffect: noted.length > 0 && effective.length === 0,
-    hasUnusedFault: noted.some((one) => !one.hadEffect && (one.isLasting || one.toUs > toUs) && applies(one)),
+    isWithoutEffect: noted.length > 0 && isUntested && (fromUs === undefined || effective.length === 0),
+    hasUnusedFault,
     repeatingFault: toUs < cluster.spec.untilUs ? undefined : repeatingFault(cluster, faults.filter(applies)),
     endUs: toUs,
     hasLoadLeft: nodesIn(cluster.nodes, names).some(

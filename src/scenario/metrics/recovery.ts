@@ -272,17 +272,20 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
   const { cluster, extraRuns } = view;
   if (cluster.samples.nextUs === Infinity) return undefined;
   const run: Analysis = { view, cluster, fromUs, options: extraRuns, copies: new Map() };
+  const isAffected = (one: RecoveryEvidence): boolean => one.isDisturbed && !one.isWithoutEffect;
   // The longest observation comes first. Names break ties, so that the order in the scenario does not matter.
   const firstName = ({ names }: RecoveryEvidence): string => Array.from(names).sort()[0] ?? "";
   const subgraphs = findSubgraphs(cluster.nodes)
     .flatMap((names) => recoveryEvidence(cluster, names, fromUs, toUs) ?? [])
     .sort(
       (a, b) =>
-        Number(b.isDisturbed) - Number(a.isDisturbed) ||
+        Number(isAffected(b)) - Number(isAffected(a)) ||
         a.faultEndUs - b.faultEndUs ||
         (firstName(a) < firstName(b) ? -1 : 1),
     );
-  const isExempt = ({ isDisturbed }: RecoveryEvidence): boolean => !isDisturbed && subgraphs[0]!.isDisturbed;
+  /** Whether a subgraph has nothing to recover from, while another has. It adds neither a recovery time nor an impact. */
+  const isExempt = (one: RecoveryEvidence): boolean =>
+    !isAffected(one) && (!one.isDisturbed || isAffected(subgraphs[0]!));
   const results: Recovery[] = [];
   for (const subgraph of subgraphs) {
     const add = (verdict: Recovery) =>
@@ -296,8 +299,8 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
     const isExplicit = fromUs !== undefined && compared.matchesControlUs?.[0] === fromUs;
     const evidence = isExplicit ? withTails(subgraph, compared.longTails) : compared;
     const signals = analyzeRecovery(evidence);
-    // A subgraph without a fault has nothing to recover from, but the run has not recovered while that subgraph is degraded.
-    if (isExempt(evidence) && !staysDegraded(run, evidence, signals)) continue;
+    // The run has not recovered while a subgraph without a fault is degraded.
+    if (!evidence.isDisturbed && !staysDegraded(run, evidence, signals)) continue;
     const verdict = withRecoveryTime(run, evidence, checkVerdict(run, evidence, signals));
     if (verdict.kind === "not-recovered") {
       const onset = describeOnset(evidence);
@@ -315,15 +318,20 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
       undecided[0]
     );
   const asyncSystems = recovered.flatMap((verdict) => verdict.asyncSystems ?? []);
+  const exempt = subgraphs.filter((one) => isExempt(one) && isAffected(subgraphs[0]!));
+  const repeating = exempt.map((one): Partial<Recovered> => ({
+    ...(one.repeatingFault && { repeatingFault: one.repeatingFault.description }),
+  }));
   const clauses = (["slowdown", "saturation", "repeatingFault"] as const).flatMap((key) => {
-    const all = Array.from(new Set(recovered.flatMap((verdict) => verdict[key] ?? [])));
+    const all = Array.from(new Set([...recovered, ...repeating].flatMap((verdict) => verdict[key] ?? [])));
     return all.length === 0 ? [] : [[key, formatList(all, "; ")] as const];
   });
   const unmeasured = unmeasuredReplication(cluster);
   const longest = longestOf(recovered);
   const stragglers = worstStragglers([longest, ...recovered].map((one) => one.stragglers));
   const lastRecoveryUs = Math.max(...recovered.map((one) => one.lastRecoveryUs ?? normalUsOf(one)));
-  const intervals = subgraphs.flatMap((subgraph) => subgraph.intervals);
+  const counted = subgraphs.filter((one) => !isExempt(one));
+  const intervals = counted.flatMap((subgraph) => subgraph.intervals);
   // A load change can be what leaves the other faults untested.
   const faults = intervals.some((one) => !one.isLoad) ? intervals.filter((one) => !one.isLoad) : intervals;
   const span = {
@@ -336,7 +344,7 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
     recovered.every((one) => !one.hasLastingFault && one.repeatingFault === undefined) &&
     isIdleBetween(clientGroups(cluster, Infinity), span.fromUs, span.toUs);
   const impact = describeImpact(
-    subgraphs.flatMap((one) => (isExempt(one) ? [] : one.groups)),
+    counted.flatMap(({ groups }) => groups),
     intervals.reduce((us, one) => Math.min(us, one.fromUs), lastRecoveryUs),
     lastRecoveryUs,
   );
@@ -345,7 +353,7 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
   );
   return {
     ...(impact !== undefined && {
-      impact: omitsRequests ? `${impact} (not counting systems without a fault)` : impact,
+      impact: omitsRequests ? `${impact} (not counting systems that no fault affected)` : impact,
     }),
     ...(isIdle && { idleSpan: span }),
     ...longest,
@@ -388,10 +396,7 @@ function staysDegraded(run: Analysis, evidence: RecoveryEvidence, signals: Recov
   if (abnormal.some(({ state }) => state === "degraded" || state === "growing")) return true;
   if (abnormal.length === 0 && !mayChange(signals, evidence, run.cluster)) return false;
   const canContinue = evidence.endUs === run.cluster.spec.untilUs;
-  const latest = canContinue ? continueRun(run, evidence, signals).latest : evidence;
-  // A fault may have had no effect only because the requests that it would fail are rare.
-  const isUntested = latest.hasUnusedFault && unconfirmedRequests(latest) !== undefined;
-  return isUntested || findAbnormalSignals(latest).length > 0;
+  return findAbnormalSignals(canContinue ? continueRun(run, evidence, signals).latest : evidence).length > 0;
 }
 
 /** Adds the bounds of a recovery time that coarse samples, busy periods or random failures make uncertain. */

@@ -126,7 +126,7 @@ it("does not count the failures of a system without a fault toward the impact", 
   expect(alone).toMatch(/^of the \d+ requests from 9.9 s to 13.1 s, the slowest took at least [\d.]+ s$/);
   // About 1% of these requests time out.
   expect(impactOf("z: { calls: t, rate: 100/s, policy: { timeout: 20ms } }")).toBe(
-    `${alone!} (not counting systems without a fault)`,
+    `${alone!} (not counting systems that no fault affected)`,
   );
 });
 
@@ -225,4 +225,29 @@ describe.each([
       slowdown: expect.stringMatching(/"sc" .* is 12 ms.*; .*"tc" .* is 28 ms/),
     });
   });
+});
+
+it.each([
+  [
+    "a cache hides it",
+    "t: { program: cache, calls: u, ttl: 10min }",
+    "rate: 20/s, keys: 3, mix: { read: 1 }",
+    "still serves data",
+  ],
+  ["the clients have stopped", "t: { work: 1ms, calls: u }", "rate: 20/s, until: 15s", "no request started"],
+])(
+  "is inconclusive if a lasting fault in another system has no effect because %s",
+  (_, front, load, reason) => {
+    const clients = `p: { calls: s, rate: 10/s }, z: { calls: t, ${load} }`;
+    const faults = `${PAUSE}, { at: 20s, cut: [t1, u1] }`;
+    expect(verdictOf(`${SERVICE}, ${front}, u: { work: 5ms }`, clients, faults, 40)).toMatch(
+      new RegExp(`^Recovery inconclusive: .*${reason}`),
+    );
+  },
+);
+
+it("mentions a repeating fault that has had no effect on another system yet", () => {
+  const clients = "p: { calls: s, rate: 10/s }, z: { calls: t, rate: 1/s, arrivals: constant }";
+  const faults = `${PAUSE}, { at: 20500ms, every: 25s, pause: t1, for: 200ms }`;
+  expect(verdictOf(`${SERVICE}, ${OTHER}`, clients, faults, 40)).toMatch(/^Recovered after .*t1.* repeat/);
 });
