@@ -1,9 +1,9 @@
 import { counted, formatList, groupBy } from "../base/index.ts";
-import type { Cluster, Node, Note } from "../cluster/index.ts";
+import type { ClientRequest, Cluster, Node, Note } from "../cluster/index.ts";
 import { valueText, type Operation, type Value } from "../history/index.ts";
 import { DELIVERY_CHECKS } from "./delivery-checks.ts";
 import { describeDownStore, describeUnloggedStore } from "./metrics/down-stores.ts";
-import { leaderAt } from "./metrics/role-history.ts";
+import { findLatestLeader } from "./metrics/role-history.ts";
 import {
   coalescedUpdates,
   operationNames,
@@ -126,7 +126,7 @@ function withoutUncommitted(
 /** Explains why an anomaly is neither certain nor ruled out; undefined unless it is confined to the unapplied end of a log. */
 export function whyUncommitted(deliveries: readonly Delivery[], kind: string): string | undefined {
   const store = deliveries.find(({ uncommitted }) => uncommitted.some((one) => one === kind));
-  return store && `the log of ${store.system} has ${kind} updates that no replica has applied`;
+  return store && `the log of ${store.system} has ${kind} updates that are not known to be committed`;
 }
 
 /**
@@ -159,25 +159,16 @@ export function isUpdate({ f, key }: Operation): boolean {
 }
 
 /**
- * Reads the log of a store's leader or, without a leader, the longest log, including those on the disks of crashed nodes.
- * Requests that the store recognizes as retries count once. Returns undefined if the store has no log or no running node.
+ * Reads the latest log of a store (see {@link latestLog}). Requests that the store recognizes as retries count once. Returns undefined if the store has no log or no running node.
  */
 export function appliedUpdates(
   members: readonly Node[],
   notes: readonly Note[],
   restarted: Cluster,
 ): AppliedUpdates | undefined {
-  const ids = new Set(members.map(({ id }) => id));
-  const leader = leaderAt(
-    notes.filter(({ node }) => ids.has(node)),
-    Infinity,
-  );
-  const candidates = members.filter(({ id }) => (leader?.node ?? id) === id);
-  if (!candidates.some(({ status }) => status === "up")) return undefined;
-  const [log] = candidates
-    .map(({ id, program }) => program.commands?.(restarted.nodes[id]!.state))
-    .filter((commands) => commands !== undefined)
-    .sort((one, other) => other.length - one.length);
+  const log = members.some(({ status }) => status === "up")
+    ? latestLog(members, notes, restarted)
+    : undefined;
   if (log === undefined) return undefined;
   const applied = new Map<string, LogEntry[]>();
   const values = new Map<string, Value>();
@@ -196,6 +187,33 @@ export function appliedUpdates(
   });
   return applied;
 }
+
+/**
+ * Returns the log of the latest leader. If that node no longer leads, returns the log that has the longest prefix in common with its own,
+ * and of several the longest. Paused nodes and the disks of crashed nodes count.
+ */
+function latestLog(members: readonly Node[], notes: readonly Note[], restarted: Cluster): Log | undefined {
+  const logOf = (id: number): Log | undefined => {
+    const { program, state } = restarted.nodes[id]!;
+    return program.commands?.(state);
+  };
+  const leader = findLatestLeader(members, notes);
+  const reference = leader && logOf(leader.node);
+  if (leader?.isLeading === true) return reference;
+  const commonLength = (log: Log): number => {
+    const end = (reference ?? []).findIndex(
+      (command, at) =>
+        at >= log.length || command?.session !== log[at]?.session || command?.id !== log[at]?.id,
+    );
+    return end < 0 ? (reference?.length ?? 0) : end;
+  };
+  return members
+    .map(({ id }) => logOf(id))
+    .flatMap((log) => (log === undefined ? [] : { log, common: commonLength(log) }))
+    .sort((a, b) => b.common - a.common || b.log.length - a.log.length)[0]?.log;
+}
+
+type Log = readonly (ClientRequest | null)[];
 
 interface Evidence {
   readonly applied: AppliedUpdates;
@@ -311,7 +329,7 @@ export function judgeDelivery(
 ): { readonly verdict: Verdict; readonly why: string; readonly witness?: readonly number[] } {
   const { breaks, words } = DELIVERY_CHECKS[name]!;
   if (all.length === 0)
-    return { verdict: "unknown", why: "no system that is up has a log of what took effect" };
+    return { verdict: "unknown", why: down ?? "no system that is up has a log of what took effect" };
   const deliveries = all.filter(({ isRequired }) => isRequired || breaks !== "lost");
   if (deliveries.length === 0)
     return {

@@ -109,7 +109,7 @@ describe.each([
   it("are not duplicates yet", () => {
     expect(deliveredOnce("1h")).toEqual([
       "unknown",
-      "the log of bank has doubled updates that no replica has applied",
+      "the log of bank has doubled updates that are not known to be committed",
     ]);
   });
 
@@ -117,3 +117,35 @@ describe.each([
     expect(deliveredOnce("3s")).toEqual(["invalid", "k = 1 took effect more than once in bank"]);
   });
 });
+
+describe.each(["raft", "primary-backup", "multi-paxos"])("with an isolated old leader, %s", (program) => {
+  const resultOf = (stop: string) => {
+    const run = createRun(
+      open(`lightcone: 1
+title: T
+services: { db: { program: ${program}, nodes: 3 } }
+clients: { p: { calls: db, rate: 10/s, keys: 5, mix: { write: 1 }, until: 9s } }
+faults: [{ at: 2s, isolate: leader }, { at: 19s, ${stop} }]
+metrics: [updates lost, lost-updates, discarded]
+run: { until: 20s }`),
+    );
+    run.advance();
+    return run.result();
+  };
+
+  it.each(["crash: leader", "pause: leader", "crash: db.followers"])("loses no update at %s", (stop) => {
+    for (const count of Object.values(resultOf(stop).metrics)) expect([0, null]).toContain(count);
+  });
+});
+
+it.each(["crash", "pause"])(
+  "does not forget duplicates after a %s of the replicas that applied them",
+  (stop) => {
+    const [delivered, once] = judged(
+      "s: { program: queue, calls: w, lease: 400ms }, w: { work: 1ms, calls: db }, db: { program: raft, nodes: 3, options: { initialLeader: db1 } }",
+      people(step(6100, 1)),
+      `{ at: 2s, isolate: db1 }, { at: 6s, cut: [w1, s1], for: 2s }, { at: 19s, ${stop}: [db2, db3] }`,
+    );
+    expect([delivered![0], once![0]]).toEqual(["valid", stop === "pause" ? "invalid" : "unknown"]);
+  },
+);

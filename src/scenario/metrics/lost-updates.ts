@@ -8,12 +8,13 @@ import { keyNames } from "../store-histories.ts";
 import { calledReplicas, frontsIn, reachedByEveryWrite } from "../stores.ts";
 import { describeDownStore, unknownIfSkipped, unknownIfUninspected } from "./down-stores.ts";
 import type { RunView } from "./metric.ts";
+import { findLatestLeader } from "./role-history.ts";
 
 /**
  * Acknowledged updates that are certainly gone. Every rule counts from below: what may have been overwritten, removed or
  * taken away by somebody's right is not lost.
  */
-const missingUpdates = unknownIfUninspected(({ cluster }) => describeDownStore(calledReplicas(cluster)), {
+const missingUpdates = unknownIfUninspected(whyIncomplete, {
   name: "lost-updates",
   unit: "",
   says:
@@ -22,37 +23,68 @@ const missingUpdates = unknownIfUninspected(({ cluster }) => describeDownStore(c
     "that nobody tried to remove, and that no replica holds. Counters: how much the greatest replica lacks of what was " +
     "acknowledged, every unanswered subtraction taken for done. Texts: inserted characters that no replica holds and no " +
     "deletion was answered with, less those that unanswered deletions may have taken. What a store takes away twice when " +
-    "it is asked twice counts as gone. Updates that are still in flight or queued in front of the store, or that a running replica has logged but not yet applied, do not count, nor do the writes that such an update overwrites. None for transactions, and where no replica says what it holds.",
+    "it is asked twice counts as gone. Updates that are still in flight or queued in front of the store, or that a running replica has logged but not yet applied, do not count, nor do the writes that such an update overwrites. Unknown if a replica that is down or paused may hold them, unless the latest leader is running. None for transactions, and where no replica says what it holds.",
   hasWindow: false,
   needsHistory: true,
-  compute({ cluster, operations, kindOf }) {
-    const copies = copiesOf(cluster);
-    if (copies.length === 0 || operations.some(({ f }) => f === "txn")) return null;
-    // A store that receives only reads says nothing about the writes.
-    const written = frontsIn(cluster).map((front) => reachedByEveryWrite(front, cluster));
-    const isWritten = ({ id }: Copy): boolean => written.some((nodes) => nodes.has(cluster.nodes[id]!));
-    if (written.length > 0 && !copies.some(isWritten)) return null;
-    const all = operations.filter((operation) => isUpdate(operation) && operation.type !== "fail");
-    const pending = findPending(cluster, copies, all);
-    const unapplied = findUnapplied(cluster, copies);
-    const isOpen = (one: Operation): boolean =>
-      pending.has(one) || unapplied.has(updateName({ f: one.f, key: one.key ?? "", value: one.input }));
-    // An acknowledged update that the store has yet to apply is as indeterminate as one without a response.
-    const updates = all.map((one): Operation => (isOpen(one) ? { ...one, type: "info" } : one));
-    const pendingUntil = new Map<string, number>();
-    for (const { key = "", type, completeEntry } of pending)
-      pendingUntil.set(key, Math.max(type === "ok" ? completeEntry : Infinity, pendingUntil.get(key) ?? -1));
-    return Array.from(groupBy(updates, ({ key }) => key).values()).reduce((sum, group) => {
-      const { f, key = "" } = group[0]!;
-      const rule = rules[f === "add" && kindOf?.(group[0]!) === "counter" ? "counter" : f];
-      const held = copiesWith(copies, key).map(({ contents }) => contents.get(key));
-      // If every replica of this key is down, nothing is known about it.
-      return held.length === 0 ? sum : sum + (rule?.(group, held, pendingUntil.get(key) ?? -1) ?? 0);
-    }, 0);
+  compute(view) {
+    const copies = copiesOf(view.cluster);
+    const count = countGone(view, copies);
+    const stale = count === null || count === 0 ? new Set() : findStaleStores(view);
+    if (stale.size === 0) return count;
+    return (
+      countGone(
+        view,
+        copies.filter(({ id }) => !stale.has(view.cluster.nodes[id]!.spec.group)),
+      ) ?? 0
+    );
   },
 });
 
 export const lostUpdates = unknownIfSkipped(missingUpdates);
+
+function whyIncomplete(view: RunView): string | undefined {
+  const down = describeDownStore(calledReplicas(view.cluster));
+  if (down !== undefined || findStaleStores(view).size === 0) return down;
+  return (countGone(view, copiesOf(view.cluster)) ?? 0) === 0
+    ? undefined
+    : "the running replicas lack acknowledged updates, but one that is down or paused may hold them. End the fault before the run ends";
+}
+
+/** Returns the stores whose newest data may be on a replica that is down or paused: no running leader supersedes it. */
+function findStaleStores({ cluster, notes }: RunView): ReadonlySet<string | undefined> {
+  const replicas = calledReplicas(cluster).filter(({ program }) => program.contents !== undefined);
+  const stale = Array.from(groupBy(replicas, ({ spec }) => spec.group)).filter(
+    ([, members]) =>
+      members.some(({ status }) => status !== "up") && findLatestLeader(members, notes)?.isLeading !== true,
+  );
+  return new Set(stale.map(([store]) => store));
+}
+
+/** Counts the acknowledged updates that all the given copies lack; null if that is not defined. */
+function countGone({ cluster, operations, kindOf }: RunView, copies: readonly Copy[]): number | null {
+  if (copies.length === 0 || operations.some(({ f }) => f === "txn")) return null;
+  // A store that receives only reads says nothing about the writes.
+  const written = frontsIn(cluster).map((front) => reachedByEveryWrite(front, cluster));
+  const isWritten = ({ id }: Copy): boolean => written.some((nodes) => nodes.has(cluster.nodes[id]!));
+  if (written.length > 0 && !copies.some(isWritten)) return null;
+  const all = operations.filter((operation) => isUpdate(operation) && operation.type !== "fail");
+  const pending = findPending(cluster, copies, all);
+  const unapplied = findUnapplied(cluster, copies);
+  const isOpen = (one: Operation): boolean =>
+    pending.has(one) || unapplied.has(updateName({ f: one.f, key: one.key ?? "", value: one.input }));
+  // An acknowledged update that the store has yet to apply is as indeterminate as one without a response.
+  const updates = all.map((one): Operation => (isOpen(one) ? { ...one, type: "info" } : one));
+  const pendingUntil = new Map<string, number>();
+  for (const { key = "", type, completeEntry } of pending)
+    pendingUntil.set(key, Math.max(type === "ok" ? completeEntry : Infinity, pendingUntil.get(key) ?? -1));
+  return Array.from(groupBy(updates, ({ key }) => key).values()).reduce((sum, group) => {
+    const { f, key = "" } = group[0]!;
+    const rule = rules[f === "add" && kindOf?.(group[0]!) === "counter" ? "counter" : f];
+    const held = copiesWith(copies, key).map(({ contents }) => contents.get(key));
+    // If every replica of this key is down, nothing is known about it.
+    return held.length === 0 ? sum : sum + (rule?.(group, held, pendingUntil.get(key) ?? -1) ?? 0);
+  }, 0);
+}
 
 /** Whether `lost-updates` can count one update as more than 1: a counter increment, or an insertion of several characters. */
 export function hasSizedUpdates({ operations, kindOf }: RunView): boolean {

@@ -66,3 +66,24 @@ export function leaderAt(notes: readonly Note[], timeUs: number): RoleChange | u
   }
   return leader;
 }
+
+/**
+ * Returns the replica of one store that has led in the highest term, and whether it is still up and leading. An isolated leader of an
+ * earlier term may be up, too, but its data is stale. Undefined if none has led.
+ */
+export function findLatestLeader(
+  members: readonly Node[],
+  notes: readonly Note[],
+): { readonly node: NodeId; readonly isLeading: boolean } | undefined {
+  const ids = new Set(members.map(({ id }) => id));
+  const own = notes.filter(({ node }) => ids.has(node));
+  const current = leaderAt(own, Infinity);
+  const latest = own.reduce<Note | undefined>(
+    (last, note) =>
+      note.kind === "role" && isLeadingRole(note.text) && note.value >= (last?.value ?? 0) ? note : last,
+    undefined,
+  );
+  if (current !== undefined && current.term >= (latest?.value ?? 0))
+    return { node: current.node, isLeading: true };
+  return latest && { node: latest.node, isLeading: false };
+}
