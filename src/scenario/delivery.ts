@@ -3,7 +3,7 @@ import type { ClientRequest, Cluster, Node, Note } from "../cluster/index.ts";
 import { valueText, type Operation, type Value } from "../history/index.ts";
 import { DELIVERY_CHECKS } from "./delivery-checks.ts";
 import { describeDownStore, describeUnloggedStore } from "./metrics/down-stores.ts";
-import { findLatestLeader } from "./metrics/role-history.ts";
+import { findFinalLeaders } from "./metrics/role-history.ts";
 import {
   coalescedUpdates,
   operationNames,
@@ -190,16 +190,17 @@ export function appliedUpdates(
 
 /**
  * Returns the log of the latest leader. If that node no longer leads, returns the log that has the longest prefix in common with its own,
- * and of several the longest. Paused nodes and the disks of crashed nodes count.
+ * and of several the longest. Paused nodes and the disks of crashed nodes count. A running leader of an earlier term takes precedence
+ * if it has applied more than that: either side of a split brain may prevail, and its log gives the smaller loss.
  */
 function latestLog(members: readonly Node[], notes: readonly Note[], restarted: Cluster): Log | undefined {
   const logOf = (id: number): Log | undefined => {
     const { program, state } = restarted.nodes[id]!;
     return program.commands?.(state);
   };
-  const leader = findLatestLeader(members, notes);
-  const reference = leader && logOf(leader.node);
-  if (leader?.isLeading === true) return reference;
+  const { running, later } = findFinalLeaders(members, notes);
+  if (running !== undefined && later === undefined) return logOf(running);
+  const reference = later === undefined ? undefined : logOf(later);
   const commonLength = (log: Log): number => {
     const end = (reference ?? []).findIndex(
       (command, at) =>
@@ -207,10 +208,14 @@ function latestLog(members: readonly Node[], notes: readonly Note[], restarted: 
     );
     return end < 0 ? (reference?.length ?? 0) : end;
   };
-  return members
+  const latest = members
     .map(({ id }) => logOf(id))
     .flatMap((log) => (log === undefined ? [] : { log, common: commonLength(log) }))
     .sort((a, b) => b.common - a.common || b.log.length - a.log.length)[0]?.log;
+  if (running === undefined) return latest;
+  const { program, state } = restarted.nodes[running]!;
+  const own = logOf(running);
+  return (program.appliedCommands?.(state) ?? own?.length ?? 0) > (latest?.length ?? 0) ? own : latest;
 }
 
 type Log = readonly (ClientRequest | null)[];

@@ -118,24 +118,42 @@ describe.each([
   });
 });
 
-describe.each(["raft", "primary-backup", "multi-paxos"])("with an isolated old leader, %s", (program) => {
-  const resultOf = (stop: string) => {
-    const run = createRun(
-      open(`lightcone: 1
+/** Returns the result of 90 writes to a store, in a run that continues for 11 s after them. */
+function lossesOf(store: string, faults: string, target = "leader-hint") {
+  const run = createRun(
+    open(`lightcone: 1
 title: T
-services: { db: { program: ${program}, nodes: 3 } }
-clients: { p: { calls: db, rate: 10/s, keys: 5, mix: { write: 1 }, until: 9s } }
-faults: [{ at: 2s, isolate: leader }, { at: 19s, ${stop} }]
-metrics: [updates lost, lost-updates, discarded]
+services: { db: { nodes: 3, ${store} } }
+clients: { p: { calls: db, target: ${target}, rate: 10/s, arrivals: constant, keys: 5000, mix: { write: 1 }, until: 9050ms } }
+faults: [${faults}]
+metrics: [updates lost, discarded, lost-updates]
 run: { until: 20s }`),
-    );
-    run.advance();
-    return run.result();
-  };
+  );
+  run.advance();
+  return run.result();
+}
 
-  it.each(["crash: leader", "pause: leader", "crash: db.followers"])("loses no update at %s", (stop) => {
-    for (const count of Object.values(resultOf(stop).metrics)) expect([0, null]).toContain(count);
+describe.each([
+  ["program: raft, options: { initialLeader: db1 }", 0],
+  ["program: primary-backup", 0],
+  ["program: multi-paxos", null],
+])("a store with { %s } whose only running replica is isolated", (store, logged) => {
+  it.each(["crash", "pause"])("reports no loss after a %s of the others", (stop) => {
+    const { metrics, whyUnknown } = lossesOf(
+      store,
+      `{ at: 2s, isolate: db1 }, { at: 19s, ${stop}: [db2, db3] }`,
+    );
+    expect(metrics).toEqual({ "updates lost": logged, discarded: logged, "lost-updates": null });
+    expect(whyUnknown?.["lost-updates"]).toContain("one that is down or paused may hold them");
   });
+});
+
+it.each([
+  ["a running leader supersedes it", "program: primary-backup, options: { mode: async }"],
+  ["it has no persistence", "program: redis"],
+])("counts the writes that only a crashed primary had as lost if %s", (_, store) => {
+  const faults = "{ at: 2050ms, isolate: db1 }, { at: 2550ms, crash: db1 }";
+  expect(Object.values(lossesOf(store, faults, "db1").metrics)).toEqual([5, 5, 5]);
 });
 
 it.each(["crash", "pause"])(
@@ -147,5 +165,17 @@ it.each(["crash", "pause"])(
       `{ at: 2s, isolate: db1 }, { at: 6s, cut: [w1, s1], for: 2s }, { at: 19s, ${stop}: [db2, db3] }`,
     );
     expect([delivered![0], once![0]]).toEqual(["valid", stop === "pause" ? "invalid" : "unknown"]);
+  },
+);
+
+it.each(["semi-sync", "async"])(
+  "ignores the log of a crashed %s backup that had promoted itself in isolation",
+  (mode) => {
+    const found = judged(
+      `s: { program: primary-backup, nodes: 3, options: { fencing: false, mode: ${mode} } }`,
+      "p: { calls: s, rate: 20/s, keys: 50, mix: { write: 1 } }",
+      "{ at: 10s, isolate: s3, for: 2s }, { at: 11s, crash: s3 }",
+    );
+    expect(found[0]![0]).toBe("valid");
   },
 );

@@ -1,5 +1,5 @@
 import { groupBy } from "../../base/index.ts";
-import type { Cluster } from "../../cluster/index.ts";
+import type { Cluster, Node } from "../../cluster/index.ts";
 import { valueText, type Operation, type Value } from "../../history/index.ts";
 import { copiesOf, copiesWith, type Copy } from "../copies.ts";
 import { isUpdate } from "../delivery.ts";
@@ -8,7 +8,7 @@ import { keyNames } from "../store-histories.ts";
 import { calledReplicas, frontsIn, reachedByEveryWrite } from "../stores.ts";
 import { describeDownStore, unknownIfSkipped, unknownIfUninspected } from "./down-stores.ts";
 import type { RunView } from "./metric.ts";
-import { findLatestLeader } from "./role-history.ts";
+import { findFinalLeaders } from "./role-history.ts";
 
 /**
  * Acknowledged updates that are certainly gone. Every rule counts from below: what may have been overwritten, removed or
@@ -53,10 +53,15 @@ function whyIncomplete(view: RunView): string | undefined {
 /** Returns the stores whose newest data may be on a replica that is down or paused: no running leader supersedes it. */
 function findStaleStores({ cluster, notes }: RunView): ReadonlySet<string | undefined> {
   const replicas = calledReplicas(cluster).filter(({ program }) => program.contents !== undefined);
-  const stale = Array.from(groupBy(replicas, ({ spec }) => spec.group)).filter(
-    ([, members]) =>
-      members.some(({ status }) => status !== "up") && findLatestLeader(members, notes)?.isLeading !== true,
-  );
+  let restarted: Cluster | undefined;
+  // A node without persistence restarts with an empty log.
+  const mayHoldData = ({ id, status, program }: Node): boolean =>
+    status !== "up" &&
+    program.commands?.((restarted ??= cluster.withAllRestarted()).nodes[id]!.state)?.length !== 0;
+  const stale = Array.from(groupBy(replicas, ({ spec }) => spec.group)).filter(([, members]) => {
+    const { running, later } = findFinalLeaders(members, notes);
+    return members.some(mayHoldData) && (running === undefined || later !== undefined);
+  });
   return new Set(stale.map(([store]) => store));
 }
 

@@ -68,22 +68,21 @@ export function leaderAt(notes: readonly Note[], timeUs: number): RoleChange | u
 }
 
 /**
- * Returns the replica of one store that has led in the highest term, and whether it is still up and leading. An isolated leader of an
- * earlier term may be up, too, but its data is stale. Undefined if none has led.
+ * Returns the replica of one store that is up and leads at the end, and one that has led in a higher term but no longer does. The former may
+ * be an isolated old leader with stale data. The latter may be a backup that promoted itself, and that no other replica followed.
  */
-export function findLatestLeader(
+export function findFinalLeaders(
   members: readonly Node[],
   notes: readonly Note[],
-): { readonly node: NodeId; readonly isLeading: boolean } | undefined {
+): { readonly running: NodeId | undefined; readonly later: NodeId | undefined } {
   const ids = new Set(members.map(({ id }) => id));
   const own = notes.filter(({ node }) => ids.has(node));
-  const current = leaderAt(own, Infinity);
-  const latest = own.reduce<Note | undefined>(
-    (last, note) =>
-      note.kind === "role" && isLeadingRole(note.text) && note.value >= (last?.value ?? 0) ? note : last,
-    undefined,
-  );
-  if (current !== undefined && current.term >= (latest?.value ?? 0))
-    return { node: current.node, isLeading: true };
-  return latest && { node: latest.node, isLeading: false };
+  const running = leaderAt(own, Infinity);
+  const later = own
+    .filter(
+      ({ kind, text, value }) => kind === "role" && isLeadingRole(text) && value > (running?.term ?? -1),
+    )
+    .sort((a, b) => a.value - b.value)
+    .at(-1);
+  return { running: running?.node, later: later?.node };
 }
