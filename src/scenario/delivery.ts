@@ -1,4 +1,4 @@
-import { counted, formatList, groupBy } from "../base/index.ts";
+import { counted, formatList, groupBy, valuesOf } from "../base/index.ts";
 import type { ClientRequest, Cluster, Node, Note } from "../cluster/index.ts";
 import { valueText, type Operation, type Value } from "../history/index.ts";
 import { DELIVERY_CHECKS } from "./delivery-checks.ts";
@@ -126,7 +126,10 @@ function withoutUncommitted(
 /** Explains why an anomaly is neither certain nor ruled out; undefined unless it is confined to the unapplied end of a log. */
 export function whyUncommitted(deliveries: readonly Delivery[], kind: string): string | undefined {
   const store = deliveries.find(({ uncommitted }) => uncommitted.some((one) => one === kind));
-  return store && `the log of ${store.system} has ${kind} updates that are not known to be committed`;
+  return (
+    store &&
+    `the log of ${store.system} has ${kind === "doubled" ? "duplicate" : kind} updates that are not known to be committed`
+  );
 }
 
 /**
@@ -141,7 +144,9 @@ export function whyUninspected(
   const replicas = frontsIn(cluster)
     .flatMap((front) => allDataBehind(front, cluster).flat())
     .filter(({ spec }) => systems?.has(spec.group) !== false);
-  return describeUnloggedStore(replicas) ?? describeDownStore(replicas);
+  return (
+    describeUnloggedStore(replicas) ?? describeDownStore(replicas) ?? describeSplitBrain(replicas, cluster)
+  );
 }
 
 /** An update that is younger than this at the end of a run is in transit, not stuck, µs. */
@@ -190,32 +195,48 @@ export function appliedUpdates(
 
 /**
  * Returns the log of the latest leader. If that node no longer leads, returns the log that has the longest prefix in common with its own,
- * and of several the longest. Paused nodes and the disks of crashed nodes count. A running leader of an earlier term takes precedence
- * if it has applied more than that: either side of a split brain may prevail, and its log gives the smaller loss.
+ * and of several the longest. Paused nodes and the disks of crashed nodes count. Undefined for an unresolved split brain.
  */
 function latestLog(members: readonly Node[], notes: readonly Note[], restarted: Cluster): Log | undefined {
-  const logOf = (id: number): Log | undefined => {
-    const { program, state } = restarted.nodes[id]!;
-    return program.commands?.(state);
-  };
+  if (isSplitBrain(members, notes, () => restarted)) return undefined;
   const { running, later } = findFinalLeaders(members, notes);
-  if (running !== undefined && later === undefined) return logOf(running);
-  const reference = later === undefined ? undefined : logOf(later);
-  const commonLength = (log: Log): number => {
-    const end = (reference ?? []).findIndex(
-      (command, at) =>
-        at >= log.length || command?.session !== log[at]?.session || command?.id !== log[at]?.id,
-    );
-    return end < 0 ? (reference?.length ?? 0) : end;
-  };
-  const latest = members
-    .map(({ id }) => logOf(id))
-    .flatMap((log) => (log === undefined ? [] : { log, common: commonLength(log) }))
+  if (running !== undefined && later === undefined) return logOf(running, restarted);
+  const reference = later === undefined ? [] : (logOf(later, restarted) ?? []);
+  return members
+    .map(({ id }) => logOf(id, restarted))
+    .flatMap((log) => (log === undefined ? [] : { log, common: commonLength(log, reference) }))
     .sort((a, b) => b.common - a.common || b.log.length - a.log.length)[0]?.log;
-  if (running === undefined) return latest;
+}
+
+/** Whether the running leader has applied entries that a stopped leader of a later term lacks. Either log may then prevail. */
+function isSplitBrain(members: readonly Node[], notes: readonly Note[], restart: () => Cluster): boolean {
+  const { running, later } = findFinalLeaders(members, notes);
+  if (running === undefined || later === undefined) return false;
+  const restarted = restart();
   const { program, state } = restarted.nodes[running]!;
-  const own = logOf(running);
-  return (program.appliedCommands?.(state) ?? own?.length ?? 0) > (latest?.length ?? 0) ? own : latest;
+  const own = logOf(running, restarted) ?? [];
+  return (program.appliedCommands?.(state) ?? own.length) > commonLength(own, logOf(later, restarted) ?? []);
+}
+
+/** Explains that a store has two conflicting logs at the end of the run; undefined if none among `replicas` does. */
+export function describeSplitBrain(replicas: readonly Node[], cluster: Cluster): string | undefined {
+  const notes = valuesOf(cluster.notes);
+  const stores = Array.from(groupBy(replicas, ({ spec }) => spec.group));
+  const split = stores.find(([, members]) => isSplitBrain(members, notes, () => cluster.withAllRestarted()));
+  if (split === undefined) return undefined;
+  const store = split[0] === undefined ? "the store" : `"${split[0]}"`;
+  return `the running leader of ${store} has updates that a later, stopped leader lacks, and either log may prevail. End the faults before the run ends`;
+}
+
+function logOf(id: number, { nodes }: Cluster): Log | undefined {
+  return nodes[id]!.program.commands?.(nodes[id]!.state);
+}
+
+function commonLength(a: Log, b: Log): number {
+  const end = a.findIndex(
+    (command, at) => at >= b.length || command?.session !== b[at]?.session || command?.id !== b[at]?.id,
+  );
+  return end < 0 ? a.length : end;
 }
 
 type Log = readonly (ClientRequest | null)[];

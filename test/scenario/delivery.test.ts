@@ -109,7 +109,7 @@ describe.each([
   it("are not duplicates yet", () => {
     expect(deliveredOnce("1h")).toEqual([
       "unknown",
-      "the log of bank has doubled updates that are not known to be committed",
+      "the log of bank has duplicate updates that are not known to be committed",
     ]);
   });
 
@@ -168,14 +168,17 @@ it.each(["crash", "pause"])(
   },
 );
 
-it.each(["semi-sync", "async"])(
-  "ignores the log of a crashed %s backup that had promoted itself in isolation",
-  (mode) => {
-    const found = judged(
-      `s: { program: primary-backup, nodes: 3, options: { fencing: false, mode: ${mode} } }`,
-      "p: { calls: s, rate: 20/s, keys: 50, mix: { write: 1 } }",
-      "{ at: 10s, isolate: s3, for: 2s }, { at: 11s, crash: s3 }",
-    );
-    expect(found[0]![0]).toBe("valid");
-  },
-);
+it.each([
+  [
+    "a backup promotes itself and crashes",
+    "fencing: false",
+    "{ at: 2s, isolate: db3 }, { at: 6s, crash: db3 }",
+  ],
+  ["the new primary is paused", "mode: async", "{ at: 2s, isolate: db1 }, { at: 19s, pause: [db2, db3] }"],
+])("does not decide which log of a split brain prevails if %s", (_, option, faults) => {
+  const { metrics, whyUnknown } = lossesOf(`program: primary-backup, options: { ${option} }`, faults, "db1");
+  for (const name of ["updates lost", "discarded"]) {
+    expect(metrics[name]).toBeNull();
+    expect(whyUnknown?.[name]).toContain("either log may prevail");
+  }
+});

@@ -1,7 +1,14 @@
 import { groupBy } from "../../base/index.ts";
 import type { Node, Note } from "../../cluster/index.ts";
 import type { Operation } from "../../history/index.ts";
-import { acknowledgedAt, appliedUpdates, deliveriesOf, isUpdate, type AppliedUpdates } from "../delivery.ts";
+import {
+  acknowledgedAt,
+  appliedUpdates,
+  deliveriesOf,
+  describeSplitBrain,
+  isUpdate,
+  type AppliedUpdates,
+} from "../delivery.ts";
 import { coalescedUpdates, operationNames, pendingUpdates, updateName } from "../pending-updates.ts";
 import { publishedTo } from "../published-stores.ts";
 import { frontsOf, keyNames } from "../store-histories.ts";
@@ -21,7 +28,7 @@ const missingUpdates = unknownIfUninspected(whyIncomplete, {
   unit: "",
   says:
     "Acknowledged updates that the store threw away, overwritten since or not. Stores with a log: those that are missing in the " +
-    "log of the latest leader or, while there is none, in the longest log that continues it, unless a running leader of an earlier term has applied more. Stores that keep the write with the latest timestamp: " +
+    "log of the latest leader or, while there is none, in the longest log that continues it. Unknown if a running leader of an earlier term has applied other updates. Stores that keep the write with the latest timestamp: " +
     "writes that lost to one that had been acknowledged before they began, a lower bound. None for stores that show neither.",
   hasWindow: true,
   needsHistory: true,
@@ -48,7 +55,11 @@ export const discarded = unknownIfSkipped(missingUpdates);
 function whyIncomplete(view: RunView): string | undefined {
   const stores = reachedStores(view);
   const hasDrops = discardsOf(view).some((one) => one.discarded + one.unflushed > 0);
-  return describeDownStore(stores) ?? (hasDrops ? describeUnloggedStore(stores) : undefined);
+  return (
+    describeDownStore(stores) ??
+    describeSplitBrain(stores, view.cluster) ??
+    (hasDrops ? describeUnloggedStore(stores) : undefined)
+  );
 }
 
 /** Returns the replicas that store the data of the view's clients. */
