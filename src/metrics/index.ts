@@ -48,6 +48,7 @@ export {
   MIN_REPORTED_WAIT_US,
   formatSystem,
   findStandingBacklog,
+  isSynchronous,
 } from "./recovery/backlogs.ts";
 export { FAILURE_NOISE, hasFailures, withBusyPeriod } from "./recovery/busy-periods.ts";
 export { observedAtUs, withSamplingBound } from "./recovery/coarse-samples.ts";

@@ -37,7 +37,7 @@ describe("the fate of updates behind a queue", () => {
     const before = `s: { program: queue, calls: w, acknowledges: before }, w: { work: 1s, calls: bank }, ${BANK}`;
     expect(judged(before, people(step(1000, 1)), "{ at: 1500ms, crash: w, for: 1s }")[0]).toEqual([
       "invalid",
-      "k = 1 never reached bank",
+      "k = 1 missing from the log of bank",
     ]);
     const slow = `s: { program: queue, calls: w, lease: 500ms }, w: { replicas: 2, work: 1s, calls: bank }, ${BANK}`;
     expect(judged(slow, people(step(1000, 1)))[1]![1]).toBe("k = 1 took effect more than once in bank");
@@ -73,7 +73,7 @@ describe("the fate of updates behind a queue", () => {
     expect(judged(cache, steps)[0]).toEqual(["valid", "it holds for bank"]);
     expect(judged(cache, steps, "{ at: 1300ms, crash: s, for: 1s }")[0]).toEqual([
       "invalid",
-      "k = 1, k = 2, k = 3 never reached bank",
+      "k = 1, k = 2, k = 3 missing from the log of bank",
     ]);
   });
 

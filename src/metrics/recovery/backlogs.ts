@@ -159,7 +159,12 @@ export function checkSystem(
 }
 
 /** Whether clients wait for the work in the backlog of a system. */
-function isSynchronous({ isAsync, defersWrites, holdsAcknowledged, isReplicated }: SystemEvidence): boolean {
+export function isSynchronous({
+  isAsync,
+  defersWrites,
+  holdsAcknowledged,
+  isReplicated,
+}: SystemEvidence): boolean {
   return !(isAsync || defersWrites || holdsAcknowledged || isReplicated);
 }
 

@@ -17,6 +17,7 @@ import {
   formatSpan,
   hasBusyQueue,
   hasFailures,
+  isSynchronous,
   lastCompletionUs,
   latencyError,
   MIN_LAG_US,
@@ -501,9 +502,10 @@ function symptomsOf(evidence: RecoveryEvidence): Symptoms {
     adder(`clients${formatOwner(group)}`)("blocked", "other", blocked, 0, Math.sqrt(blocked));
   }
   const row = sampleTimesUs.findIndex((us) => us >= fromUs);
-  for (const { name, isAsync, defersWrites, backlog, lag, inFlight, dropped } of systems) {
+  for (const system of systems) {
+    const { name, backlog, lag, inFlight, dropped } = system;
     const add = adder(name);
-    const signal = isAsync || defersWrites ? "other" : "queue";
+    const signal = isSynchronous(system) ? "queue" : "other";
     add("backlog", signal, mean(backlog.slice(row)), 1);
     add("lag", signal, mean(lag.slice(row)));
     add("in flight", signal, mean(inFlight.slice(row)), 1);

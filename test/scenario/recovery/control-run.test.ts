@@ -109,3 +109,15 @@ it.each([
     expect(verdict).not.toMatch(/keep up|overload/);
   },
 );
+
+it("blames a growing replication backlog on the fault although an operation always fails", () => {
+  // This store does not support the compare-and-set operations of the default mix.
+  expect(
+    verdictOf(
+      "db: { program: multi-leader, nodes: 3 }",
+      "c: { calls: db, rate: 20/s, keys: 20 }",
+      "{ at: 10s, isolate: db3 }",
+      40,
+    ),
+  ).toMatch(/^No recovery within 30 s: .*replication backlog of "db" grew/);
+});
