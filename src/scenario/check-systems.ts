@@ -23,7 +23,7 @@ export function checkSystems({ services }: Sections, nodes: Nodes, yaml: Documen
   return [...calls, ...checkPolicies(nodes, yaml)];
 }
 
-/** Has these checks loaded; false when they were, as here. The page's engine begins with `check-systems.on-demand.ts`. */
+/** Resolves to false because these checks are already loaded. The web app loads them lazily through `check-systems.on-demand.ts`. */
 export const loadSystemChecks = (): Promise<boolean> => Promise.resolve(false);
 
 function apart(found: string, beside: string, instead?: string): Problem {

@@ -2,7 +2,7 @@ import type { Context } from "../../cluster/index.ts";
 import { isDeleted, newestOf, type Copy } from "./copies.ts";
 import type { QuorumState } from "./state.ts";
 
-/** One for each operation that this node coordinates; its key is the operation's count. */
+/** The timer of an operation that this node coordinates, keyed by the operation's sequence number. */
 export const OPERATION_TIMER = "operation";
 
 /**

@@ -21,7 +21,7 @@ const ANSWER_US = 5 * ASK_US;
 const DESYNC_US = 1_000_000;
 const ELECTION_US = 10_000_000;
 
-/** One step of a failover, or the decision to begin one. */
+/** Advances a failover by one step, or decides whether to start one. */
 export function manageFailover(state: SentinelState, ctx: Context): void {
   const nowUs = ctx.localTime();
   const isDown = isPrimaryDown(state);

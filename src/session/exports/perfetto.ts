@@ -166,7 +166,7 @@ function lookAhead(lines: Generator<SliceLine>): (event: number) => Generator<st
   };
 }
 
-/** The number of messages in flight, written when time has moved on and the number has changed. */
+/** Counts the messages in flight. A changed count is written when virtual time advances. */
 class FlightCounter {
   #count = 0;
   #written = 0;

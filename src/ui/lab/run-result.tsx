@@ -6,7 +6,7 @@ import { setView } from "../state/view-store.ts";
 import "./run-result.css";
 
 interface Props {
-  /** Says which of two compared runs it describes. */
+  /** Identifies the run when two runs are compared. */
   readonly side?: "A" | undefined;
   /** Makes it a button that leads to the verdicts in the inspector. */
   readonly isLink?: boolean;
