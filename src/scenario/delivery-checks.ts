@@ -13,7 +13,7 @@ export const DELIVERY_CHECKS: Readonly<
     words: "missing from the log of",
   },
   "delivered-once": {
-    says: "No update has taken effect twice, however often it was sent.",
+    says: "No update has taken effect twice in the final log of a store, however often it was sent.",
     breaks: "doubled",
     words: "took effect more than once in",
   },

@@ -1,9 +1,9 @@
-import { counted, formatList, groupBy, valuesOf } from "../base/index.ts";
+import { counted, formatList, groupBy, isLeadingRole, valuesOf } from "../base/index.ts";
 import type { ClientRequest, Cluster, Node, Note } from "../cluster/index.ts";
 import { valueText, type Operation, type Value } from "../history/index.ts";
 import { DELIVERY_CHECKS } from "./delivery-checks.ts";
 import { describeDownStore, describeUnloggedStore } from "./metrics/down-stores.ts";
-import { findFinalLeaders } from "./metrics/role-history.ts";
+import { findFinalLeaders, type FinalLeaders } from "./metrics/role-history.ts";
 import {
   coalescedUpdates,
   operationNames,
@@ -35,6 +35,8 @@ export interface Delivery {
   readonly ambiguous: readonly Operation[];
   /** The anomalies that only the unapplied end of the log has. It may yet be discarded, or have been applied before a crash. */
   readonly uncommitted: readonly ("doubled" | "reordered")[];
+  /** Whether the store may have applied the lost updates, any number of times, and then lost them in a crash or failover. */
+  readonly mayHaveRolledBack: boolean;
 }
 
 /** The entries of a store's log, by `updateName`, in log order. */
@@ -101,6 +103,7 @@ export function deliveriesOf(
         isRequired: updates.length === 0 ? required.length > 0 : updates.some(evidence.isDue),
         ...committed,
         uncommitted: anomalies.filter((kind) => committed[kind].length === 0),
+        mayHaveRolledBack: logged.lost.length > 0 && hadCrashOrFailover(spec.group, cluster, notes),
       },
     ];
   });
@@ -123,13 +126,27 @@ function withoutUncommitted(
   );
 }
 
-/** Explains why an anomaly is neither certain nor ruled out; undefined unless it is confined to the unapplied end of a log. */
-export function whyUncommitted(deliveries: readonly Delivery[], kind: string): string | undefined {
-  const store = deliveries.find(({ uncommitted }) => uncommitted.some((one) => one === kind));
+function hadCrashOrFailover(store: string | undefined, { nodes }: Cluster, notes: readonly Note[]): boolean {
+  const own = notes.filter(({ node }) => nodes[node]?.isReplica && nodes[node].spec.group === store);
+  const leaders = own.filter(({ kind, text }) => kind === "role" && isLeadingRole(text));
   return (
-    store &&
-    `the log of ${store.system} has ${kind === "doubled" ? "duplicate" : kind} updates that are not known to be committed`
+    own.some(({ kind, text }) => kind === "status" && text === "down") ||
+    leaders.some(({ node }) => node !== leaders[0]!.node)
   );
+}
+
+/** Explains why the stores may have more anomalies of a kind than their committed logs show; undefined if they cannot. */
+export function whyUndercounted(
+  deliveries: readonly Delivery[],
+  kind: "lost" | "doubled" | "reordered",
+): string | undefined {
+  if (kind === "lost") return undefined;
+  const anomalies = `${kind === "doubled" ? "duplicate" : kind} updates`;
+  const pending = deliveries.find(({ uncommitted }) => uncommitted.includes(kind));
+  if (pending !== undefined)
+    return `the log of ${pending.system} has ${anomalies} that are not known to be committed`;
+  const partial = deliveries.find(({ mayHaveRolledBack }) => mayHaveRolledBack);
+  return partial && `a crash or failover may have removed ${anomalies} from the log of ${partial.system}`;
 }
 
 /**
@@ -198,34 +215,40 @@ export function appliedUpdates(
  * and of several the longest. Paused nodes and the disks of crashed nodes count. Undefined for an unresolved split brain.
  */
 function latestLog(members: readonly Node[], notes: readonly Note[], restarted: Cluster): Log | undefined {
-  if (isSplitBrain(members, notes, () => restarted)) return undefined;
-  const { running, later } = findFinalLeaders(members, notes);
-  if (running !== undefined && later === undefined) return logOf(running, restarted);
-  const reference = later === undefined ? [] : (logOf(later, restarted) ?? []);
+  const leaders = findFinalLeaders(members, notes);
+  if (isSplitBrain(leaders, () => restarted)) return undefined;
+  const latest = leaders.latest === undefined ? undefined : logOf(leaders.latest, restarted);
+  if (leaders.isLatestRunning) return latest;
   return members
     .map(({ id }) => logOf(id, restarted))
-    .flatMap((log) => (log === undefined ? [] : { log, common: commonLength(log, reference) }))
+    .flatMap((log) => (log === undefined ? [] : { log, common: commonLength(log, latest ?? []) }))
     .sort((a, b) => b.common - a.common || b.log.length - a.log.length)[0]?.log;
 }
 
-/** Whether the running leader has applied entries that a stopped leader of a later term lacks. Either log may then prevail. */
-function isSplitBrain(members: readonly Node[], notes: readonly Note[], restart: () => Cluster): boolean {
-  const { running, later } = findFinalLeaders(members, notes);
-  if (running === undefined || later === undefined) return false;
+/** Whether a running leader has applied entries that the leader of the highest term lacks. Either log may then prevail. */
+function isSplitBrain({ running, latest }: FinalLeaders, restart: () => Cluster): boolean {
+  const rivals = running.filter((id) => id !== latest);
+  if (rivals.length === 0) return false;
   const restarted = restart();
-  const { program, state } = restarted.nodes[running]!;
-  const own = logOf(running, restarted) ?? [];
-  return (program.appliedCommands?.(state) ?? own.length) > commonLength(own, logOf(later, restarted) ?? []);
+  const reference = logOf(latest!, restarted) ?? [];
+  return rivals.some((id) => {
+    const { program, state } = restarted.nodes[id]!;
+    const own = logOf(id, restarted) ?? [];
+    return (program.appliedCommands?.(state) ?? own.length) > commonLength(own, reference);
+  });
 }
 
 /** Explains that a store has two conflicting logs at the end of the run; undefined if none among `replicas` does. */
 export function describeSplitBrain(replicas: readonly Node[], cluster: Cluster): string | undefined {
   const notes = valuesOf(cluster.notes);
-  const stores = Array.from(groupBy(replicas, ({ spec }) => spec.group));
-  const split = stores.find(([, members]) => isSplitBrain(members, notes, () => cluster.withAllRestarted()));
+  const split = Array.from(groupBy(replicas, ({ spec }) => spec.group)).find(
+    ([, members]) =>
+      members.some(({ program }) => program.commands !== undefined) &&
+      isSplitBrain(findFinalLeaders(members, notes), () => cluster.withAllRestarted()),
+  );
   if (split === undefined) return undefined;
   const store = split[0] === undefined ? "the store" : `"${split[0]}"`;
-  return `the running leader of ${store} has updates that a later, stopped leader lacks, and either log may prevail. End the faults before the run ends`;
+  return `a running leader of ${store} has updates that the leader of a later term lacks, and either log may prevail. End the faults before the run ends`;
 }
 
 function logOf(id: number, { nodes }: Cluster): Log | undefined {
@@ -264,7 +287,7 @@ interface Application {
 function classify(
   groups: ReadonlyMap<string, readonly Operation[]>,
   { applied, pending, coalesced, related, isDue }: Evidence,
-): Omit<Delivery, "system" | "isRequired" | "uncommitted"> {
+): Omit<Delivery, "system" | "isRequired" | "uncommitted" | "mayHaveRolledBack"> {
   const results = Array.from(groups, ([name, all]) => {
     // A rejected update cannot account for a log entry, unless nothing else can.
     const accepted = all.filter(({ type, error }) => type !== "fail" || error === undefined);
@@ -363,7 +386,7 @@ export function judgeDelivery(
       why: down ?? "no store with a log must receive every update, because of `only: reads` or `share`",
     };
   const broken = deliveries.find((delivery) => delivery[breaks].length > 0);
-  const doubt = down ?? whyUncommitted(deliveries, breaks);
+  const doubt = down ?? whyUndercounted(deliveries, breaks);
   if (broken === undefined && doubt !== undefined) return { verdict: "unknown", why: doubt };
   const [ambiguous] = breaks === "lost" ? [] : deliveries.flatMap((delivery) => delivery.ambiguous);
   if (broken === undefined && ambiguous !== undefined)

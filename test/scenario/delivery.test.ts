@@ -174,6 +174,8 @@ it.each([
     "fencing: false",
     "{ at: 2s, isolate: db3 }, { at: 6s, crash: db3 }",
   ],
+  ["a backup promotes itself and keeps running", "fencing: false", "{ at: 2s, isolate: db3 }"],
+  ["the old primary is still isolated", "mode: async", "{ at: 2s, isolate: db1 }"],
   ["the new primary is paused", "mode: async", "{ at: 2s, isolate: db1 }, { at: 19s, pause: [db2, db3] }"],
 ])("does not decide which log of a split brain prevails if %s", (_, option, faults) => {
   const { metrics, whyUnknown } = lossesOf(`program: primary-backup, options: { ${option} }`, faults, "db1");
@@ -181,4 +183,54 @@ it.each([
     expect(metrics[name]).toBeNull();
     expect(whyUnknown?.[name]).toContain("either log may prevail");
   }
+});
+
+it("counts the writes of an isolated old primary as lost once the partition has healed", () => {
+  const faults = "{ at: 2050ms, isolate: db1, for: 10s }";
+  const { metrics } = lossesOf("program: primary-backup, options: { mode: async }", faults, "db1");
+  // Writes are sent every 100 ms, from 2.1 s to 9 s.
+  expect(Object.values(metrics)).toEqual([70, 70, 70]);
+});
+
+describe("a duplicate", () => {
+  const deliveredOnce = (faults: string) =>
+    judged(
+      "s: { program: queue, calls: w, lease: 500ms }, w: { replicas: 2, work: 700ms, calls: db }, db: { program: redis, nodes: 1 }",
+      people(step(1000, 1)),
+      faults,
+    )[1];
+
+  it("is found while the store has its log", () => {
+    expect(deliveredOnce("")).toEqual(["invalid", "k = 1 took effect more than once in db"]);
+  });
+
+  it("is not ruled out after a crash has erased the log", () => {
+    expect(deliveredOnce("{ at: 15s, crash: db1, for: 1s }")).toEqual([
+      "unknown",
+      "a crash or failover may have removed duplicate updates from the log of db",
+    ]);
+  });
+});
+
+it.each([
+  ["program: raft, nodes: 3", "crash: db.followers"],
+  ["program: chain, nodes: 4", "disk-stall: db2, for: 1h"],
+])("does not count a duplicate that is the first unapplied entry of { %s }", (store, fault) => {
+  // The two deliveries reach the store at 1.7 s and 2.2 s.
+  const [, once] = judged(
+    `s: { program: queue, calls: w, lease: 500ms }, w: { replicas: 2, work: 700ms, calls: db }, db: { ${store} }`,
+    people(step(1000, 1)),
+    `{ at: 2s, ${fault} }`,
+  );
+  expect(once).toEqual(["unknown", "the log of db has duplicate updates that are not known to be committed"]);
+});
+
+it("prefers the log of the latest leader to the longer log of an isolated old leader", () => {
+  const [delivered] = judged(
+    "s: { program: raft, nodes: 3, options: { initialLeader: s1 } }",
+    `fresh: { calls: s, target: s2, rate: 1/s, keys: 5000, mix: { write: 1 } },
+  stale: { calls: s, target: s1, rate: 100/s, keys: 5000, mix: { write: 1 }, until: 3s }`,
+    "{ at: 2s, isolate: s1 }, { at: 19s, crash: [s2, s3] }",
+  );
+  expect(delivered![0]).toBe("valid");
 });

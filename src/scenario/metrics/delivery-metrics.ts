@@ -1,5 +1,5 @@
 import { formatList } from "../../base/index.ts";
-import { deliveriesOf, whyUncommitted, whyUninspected, type Delivery } from "../delivery.ts";
+import { deliveriesOf, whyUndercounted, whyUninspected, type Delivery } from "../delivery.ts";
 import { allDataBehind, frontsIn, reachedByEveryWrite } from "../stores.ts";
 import { unknownIfUninspected } from "./down-stores.ts";
 import type { Metric, RunView } from "./metric.ts";
@@ -10,12 +10,16 @@ export const deliveryMetrics: readonly Metric[] = [
     ...count(
       "updates lost",
       "lost",
-      "Updates that were acknowledged, or took effect elsewhere, but are missing from the log of the store's latest leader. Updates that are in flight, queued or on the disk of a crashed node are not lost. Stores behind a call with `only: reads` or `share` are left out.",
+      "Updates that were acknowledged, or took effect elsewhere, but are missing from the log of the store's latest leader. Updates that are in flight, queued or on the disk of a crashed node are not lost, unless a new leader has replaced that node. Stores behind a call with `only: reads` or `share` are left out.",
     ),
     note: describeBypassedStores,
     whyNone: (view) => describeBypassedStores(view) || undefined,
   },
-  count("updates doubled", "doubled", "Updates that took effect more than once."),
+  count(
+    "updates doubled",
+    "doubled",
+    "Updates that took effect more than once, according to the final log of the store. Entries that a crash or failover removed are not counted.",
+  ),
   count(
     "updates reordered",
     "reordered",
@@ -29,7 +33,7 @@ function count(
   says: string,
 ): Metric {
   const why = (view: RunView): string | undefined =>
-    whyIncomplete(view) ?? (what === "lost" ? undefined : whyUncommitted(deliveriesIn(view), what));
+    whyIncomplete(view) ?? whyUndercounted(deliveriesIn(view), what);
   return unknownIfUninspected(why, {
     name,
     unit: "",

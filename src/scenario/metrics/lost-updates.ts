@@ -58,10 +58,9 @@ function findStaleStores({ cluster, notes }: RunView): ReadonlySet<string | unde
   const mayHoldData = ({ id, status, program }: Node): boolean =>
     status !== "up" &&
     program.commands?.((restarted ??= cluster.withAllRestarted()).nodes[id]!.state)?.length !== 0;
-  const stale = Array.from(groupBy(replicas, ({ spec }) => spec.group)).filter(([, members]) => {
-    const { running, later } = findFinalLeaders(members, notes);
-    return members.some(mayHoldData) && (running === undefined || later !== undefined);
-  });
+  const stale = Array.from(groupBy(replicas, ({ spec }) => spec.group)).filter(
+    ([, members]) => members.some(mayHoldData) && !findFinalLeaders(members, notes).isLatestRunning,
+  );
   return new Set(stale.map(([store]) => store));
 }
 

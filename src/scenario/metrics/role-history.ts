@@ -67,22 +67,30 @@ export function leaderAt(notes: readonly Note[], timeUs: number): RoleChange | u
   return leader;
 }
 
-/**
- * Returns the replica of one store that is up and leads at the end, and one that has led in a higher term but no longer does. The former may
- * be an isolated old leader with stale data. The latter may be a backup that promoted itself, and that no other replica followed.
- */
-export function findFinalLeaders(
-  members: readonly Node[],
-  notes: readonly Note[],
-): { readonly running: NodeId | undefined; readonly later: NodeId | undefined } {
+/** The leaders of one store at the end of a run. */
+export interface FinalLeaders {
+  /** The replicas that are up and lead. More than one is a split brain. */
+  readonly running: readonly NodeId[];
+  /** The leader of the highest term. It may have stopped or stepped down, or have promoted itself without any follower. */
+  readonly latest: NodeId | undefined;
+  /** Whether `latest` is among `running`. */
+  readonly isLatestRunning: boolean;
+}
+
+export function findFinalLeaders(members: readonly Node[], notes: readonly Note[]): FinalLeaders {
   const ids = new Set(members.map(({ id }) => id));
-  const own = notes.filter(({ node }) => ids.has(node));
-  const running = leaderAt(own, Infinity);
-  const later = own
-    .filter(
-      ({ kind, text, value }) => kind === "role" && isLeadingRole(text) && value > (running?.term ?? -1),
-    )
-    .sort((a, b) => a.value - b.value)
+  const changes = roleChanges(notes.filter(({ node }) => ids.has(node)));
+  const isLeading = ({ isUp, role }: RoleChange): boolean => isUp && isLeadingRole(role);
+  const running = Array.from(new Map(changes.map((change) => [change.node, change])).values()).filter(
+    isLeading,
+  );
+  // The sort is stable, so a running leader is preferred to a former one of the same term.
+  const latest = [...changes.filter(isLeading), ...running.toReversed()]
+    .sort((a, b) => a.term - b.term)
     .at(-1);
-  return { running: running?.node, later: later?.node };
+  return {
+    running: running.map(({ node }) => node),
+    latest: latest?.node,
+    isLatestRunning: latest !== undefined && running.includes(latest),
+  };
 }
