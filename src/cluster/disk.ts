@@ -127,7 +127,7 @@ function writeOut(disk: DiskState, interval: number): void {
   disk.interval = interval;
 }
 
-/** Makes a write durable or, while the disk lies, defers that until it stops. */
+/** Makes a write durable. During a `disk-lose` fault, the write becomes durable only when the fault ends. */
 function persist(disk: DiskState, write: DiskWrite): void {
   if (disk.lying) disk.lied.push(write);
   else applyWrite(disk, write);

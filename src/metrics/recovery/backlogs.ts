@@ -57,7 +57,7 @@ const MAX_WAITING_FRACTION = 0.75;
 /** It has them for this fraction of the time at 50%, and 50 servers do at about 90%. */
 const MIN_BUSY_FRACTION = 0.25;
 
-/** Under a lasting fault, a backlog may settle this much higher than before, in µs of client traffic. */
+/** Under a lasting fault, a backlog may settle higher than before by the number of requests that arrive in this time, µs. */
 const LASTING_SLACK_US = 100_000;
 /** Work that is overdue for less than this does not delay the recovery, µs. */
 export const MIN_LAG_US = 500_000;

@@ -85,10 +85,11 @@ export interface FaultInterval {
 
 /** What is still in effect at the end of the run. */
 export interface LastingEffects {
-  /** Whether a fault, a reconfiguration or a changed load is. */
+  /** Whether a fault, a reconfiguration or a load change is still in effect. */
   readonly isLasting: boolean;
-  /** Whether a fault or a reconfiguration is among these, and whether a changed load is. */
+  /** Whether a fault or a reconfiguration is still in effect. */
   readonly hasLastingFault: boolean;
+  /** Whether a load change is still in effect. */
   readonly isLoadChanged: boolean;
   /** Whether the load changes add up to an increase for some client, which can explain a higher latency. */
   readonly isLoadRaised: boolean;
@@ -115,8 +116,9 @@ export interface ClientGroupEvidence {
   readonly pool?: { readonly size: number; readonly members: readonly ClientGroupEvidence[] };
   /** The number of clients if each waits for its response before it sends the next request; otherwise 0. */
   readonly closedLoopClients: number;
-  /** The number of its clients that are paused at the end, and the name of one that a fault slows down. */
+  /** The number of its clients that are paused at the end. */
   readonly stoppedClients: number;
+  /** The name of a client that a fault slows down. */
   readonly slowedClient: string | undefined;
   /** Whether a client has load left at the end. */
   readonly isSending: boolean;

@@ -36,7 +36,7 @@ const MIN_LOG_LIKELIHOOD = 10;
 
 /** Requests with a similar start and duration. For those in flight, the duration is their age. */
 interface Sample {
-  /** The row of `byStart` in which they started. */
+  /** The index of their start time in `byStart`. */
   readonly row: number;
   readonly startUs: number;
   readonly durationUs: number;

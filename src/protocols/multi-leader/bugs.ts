@@ -13,7 +13,7 @@ export const BUGS = ["none", "merge-by-sum", "remove-by-value", "tie-by-arrival"
 
 export type Bug = (typeof BUGS)[number];
 
-/** The bugs that are in code that only one kind of replication runs. A local removal always covers every addition that is present. */
+/** The kind of replication that each bug requires to have an effect. A local removal always covers every addition that is present. */
 export const REQUIRED_REPLICATION: Readonly<Partial<Record<Bug, "state" | "operation">>> = {
   "merge-by-sum": "state",
   "remove-by-value": "operation",

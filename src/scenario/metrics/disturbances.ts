@@ -29,7 +29,7 @@ export const MIN_BASELINE_US = 2_000_000;
 /** A rise of the load that starts within this fraction of the time before the first fault sets the normal load. */
 const EARLY_FRACTION = 1 / 4;
 
-/** A fault, a reconfiguration or a change of the load. An entry of `faults` whose targets are repaired at different times is several. */
+/** A fault, a reconfiguration or a change of the load. An entry of `faults` yields one disturbance for each time at which some of its targets are repaired. */
 export interface Disturbance {
   /** Identifies a fault; undefined for a `rate` curve or a surge. */
   readonly id?: number | undefined;

@@ -48,7 +48,7 @@ export const electionMetrics: readonly Metric[] = [
   },
   counted(
     "leaders",
-    "Leaderships: each node in each term that it led. A time span includes those in progress at its start.",
+    "The number of distinct pairs of a leader and its term. A time span includes those in progress at its start.",
     hasLeader,
     (view) => leaderships(view).size,
   ),

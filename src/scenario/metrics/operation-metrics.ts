@@ -88,7 +88,7 @@ export const operationMetrics: readonly Metric[] = [
   {
     name: "time-to-finish",
     unit: "ms",
-    says: "Time from the start, or from the beginning of the span, until the last operation that was begun in it had its response. None if one is still in flight, timed out or was rejected.",
+    says: "Time from the start of the run or time span until every operation that started in it has a response. None if one is still in flight, timed out or was rejected.",
     hasWindow: true,
     scope: "clients",
     needsHistory: true,

@@ -39,7 +39,7 @@ export interface BalancerState {
    */
   readonly queues: readonly Fifo<Waiter>[];
   waiting: number;
-  /** Those of them that are load, and not the probes of a caller. */
+  /** The number of waiting requests, excluding callers' probes. */
   waitingLoad: number;
   /** Of `connections`. */
   readonly saturation: Saturation;
