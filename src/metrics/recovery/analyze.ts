@@ -7,7 +7,7 @@
  * effect of a metastable failure (Bronson et al., HotOS 2021), or a fault that the system does not tolerate. Everything else is
  * inconclusive.
  */
-import { counted, countLeading, formatInstant, formatTime } from "../../base/index.ts";
+import { countLeading, formatInstant, formatTime } from "../../base/index.ts";
 import { stepAt } from "../../cluster/index.ts";
 import { REQUEST_BIN_US, sumBins } from "../request-log.ts";
 import {
@@ -533,7 +533,10 @@ function confirmRecovery(findings: readonly Finding[], evidence: RecoveryEvidenc
   }
   if (countRequests(evidence, faultEndUs, Infinity, "requests") === 0)
     return inconclusive(evidence, "no request started after the last fault", KEEP_SENDING);
-  return inconclusive(evidence, `only ${counted(successes, "request")} succeeded after the last fault`);
+  return inconclusive(
+    evidence,
+    `of the requests that started after the last fault, ${successes === 0 ? "none" : `only ${successes}`} succeeded before the end of the run`,
+  );
 }
 
 /** Whether no request started in the second half of the observation, although many would have at the baseline rate. */

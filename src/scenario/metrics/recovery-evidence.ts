@@ -474,7 +474,7 @@ export function unconfirmedRequests({
         sumBins(byStart, 0, faultStartUs).succeeded > 0 &&
         sumBins(byStart, faultEndUs, Infinity).succeeded === 0
       )
-        return `no ${operation} request${formatOwner(group)} has succeeded since the last fault`;
+        return `no ${operation} request${formatOwner(group)} that started after the last fault has succeeded`;
   return undefined;
 }
 

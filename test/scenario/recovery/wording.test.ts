@@ -2,6 +2,7 @@ import { expect, it } from "vitest";
 import { formatRecovery } from "../../../src/metrics/index.ts";
 import { createRun } from "../../../src/scenario/index.ts";
 import { open } from "../open.ts";
+import { verdictOf } from "./verdict.ts";
 
 it.each([
   [10_000e6, "10000 s"],
@@ -46,4 +47,15 @@ run: { until: 30s }`),
   );
   run.advance();
   expect(run.result().whyUnknown).toEqual({ "recovery-time": "no recovery within 20 s" });
+});
+
+it("says that it counts successes by their start, while earlier requests still complete", () => {
+  expect(
+    verdictOf(
+      "s: { work: 40s, slots: 1000 }",
+      "c: { calls: s, rate: 10/s, policy: { timeout: 45s } }",
+      "{ at: 100s, change: s, to: { work: 50s } }",
+      130,
+    ),
+  ).toContain("of the requests that started after the last fault, none succeeded before the end of the run");
 });
