@@ -192,7 +192,7 @@ export async function withEnding<T>(work: (ending: Ending) => Promise<T>, afterM
   }
 }
 
-/** `Ending.startUp` for a command that has no `Ending` of its own yet. */
+/** Runs `Ending.startUp` with a temporary `Ending`, for a command that has not created one yet. */
 export function startUp<T extends object>(work: () => T, deadlineMs?: number): Promise<T> {
   return withEnding((ending) => ending.startUp(work, deadlineMs));
 }

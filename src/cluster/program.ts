@@ -98,8 +98,8 @@ export interface Program<S = unknown, M extends Message = Message, O = unknown>
    * that a later leader discarded; undefined for a node without one.
    */
   commands?(state: S): readonly (ClientRequest | null)[] | undefined;
-  /** The number of `commands` that this process has applied. Default: all. */
-  appliedCommands?(state: S): number;
+  /** The number of `commands` that this process knows to be committed: their result may be sent to clients. Default: all. */
+  committedCommands?(state: S): number;
   /**
    * Returns the requests that this node holds and has yet to forward to another system: queued messages, unflushed writes, requests
    * in service. Delivery checks treat them as pending, not lost. Default: none.

@@ -56,7 +56,7 @@ const BLIND_WRITES = new Set([
   "transfer",
 ]);
 
-/** Returns a hint if a valid verdict says less than the name of its level: any store would pass, or any store that conserves money. */
+/** Returns a hint if a valid verdict is vacuous: every store would pass, or every store that conserves the total balance. */
 export function findVacuity(operations: readonly Operation[]): string[] {
   if (!operations.some(observesState))
     return ["No read succeeded, so this history says nothing about the values that the store returns."];

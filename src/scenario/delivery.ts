@@ -3,7 +3,7 @@ import type { ClientRequest, Cluster, Node, Note } from "../cluster/index.ts";
 import { valueText, type Operation, type Value } from "../history/index.ts";
 import { DELIVERY_CHECKS } from "./delivery-checks.ts";
 import { describeDownStore, describeUnloggedStore } from "./metrics/down-stores.ts";
-import { findFinalLeaders, type FinalLeaders } from "./metrics/role-history.ts";
+import { findLatestLeader } from "./metrics/role-history.ts";
 import {
   coalescedUpdates,
   operationNames,
@@ -14,6 +14,10 @@ import {
 import type { Verdict } from "./scenario.ts";
 import { frontsOf } from "./store-histories.ts";
 import { allDataBehind, frontsIn, reachedByEveryWrite } from "./stores.ts";
+
+const ANOMALIES = ["lost", "doubled", "reordered"] as const;
+
+export type Anomaly = (typeof ANOMALIES)[number];
 
 /**
  * The outcome of the clients' updates in one store. An update is identified by its operation, key and value. Updates that share all
@@ -33,9 +37,9 @@ export interface Delivery {
   readonly open: readonly Operation[];
   /** Updates with a repeated value for which a duplicate cannot be distinguished from a pending or indeterminate update. */
   readonly ambiguous: readonly Operation[];
-  /** The anomalies that only the unapplied end of the log has. It may yet be discarded, or have been applied before a crash. */
-  readonly uncommitted: readonly ("doubled" | "reordered")[];
-  /** Whether the store may have applied the lost updates, any number of times, and then lost them in a crash or failover. */
+  /** The anomalies that follow only from the uncommitted end of a log. It may yet be discarded, or have been committed before a crash. */
+  readonly uncommitted: readonly Anomaly[];
+  /** Whether the store may have applied updates that it now lacks, any number of times, and then lost them in a crash or failover. */
   readonly mayHaveRolledBack: boolean;
 }
 
@@ -46,6 +50,8 @@ interface LogEntry {
   readonly position: number;
   /** False for a read, and for a compare-and-set that found another value: it reached the store, but changed nothing. */
   readonly hasEffect: boolean;
+  /** True if no replica knows that it is committed. */
+  readonly isUncommitted?: boolean;
 }
 
 /**
@@ -76,6 +82,9 @@ export function deliveriesOf(
     const required = Array.from(own).filter((front) => reachedByEveryWrite(front, cluster).has(store));
     const updates = operations.filter((one) => isUpdate(one) && own.has(frontOf(one)));
     const pending = pendingByStore.get(spec.group) ?? new Map<string, number>();
+    const related = Array.from(stores).filter(
+      ([, other]) => other.applied !== undefined && Array.from(other.fronts).some((front) => own.has(front)),
+    );
     const evidence = {
       applied,
       pending,
@@ -86,30 +95,35 @@ export function deliveriesOf(
         operations,
         (name) => pending.has(name) || applied.has(name),
       ),
-      related: Array.from(stores.values())
-        .filter((other) => Array.from(other.fronts).some((front) => own.has(front)))
-        .flatMap((other) => other.applied ?? []),
+      related: related.map(([, other]) => other.applied!),
     };
     const groups = groupBy(updates, nameOf);
     const logged = classify(groups, evidence);
-    const anomalies = (["doubled", "reordered"] as const).filter((kind) => logged[kind].length > 0);
-    const committed =
+    const anomalies = ANOMALIES.filter((kind) => logged[kind].length > 0);
+    const { lacksAcknowledged, ...committed } =
       anomalies.length === 0
         ? logged
-        : classify(groups, { ...evidence, applied: withoutUncommitted(applied, spec.group, cluster) });
+        : classify(groups, {
+            ...evidence,
+            applied: withoutUncommitted(applied, spec.group, cluster),
+            related: related.map(([node, other]) =>
+              withoutUncommitted(other.applied!, node.spec.group, cluster),
+            ),
+          });
     return [
       {
         system: spec.group ?? program.name,
         isRequired: updates.length === 0 ? required.length > 0 : updates.some(evidence.isDue),
         ...committed,
         uncommitted: anomalies.filter((kind) => committed[kind].length === 0),
-        mayHaveRolledBack: logged.lost.length > 0 && hadCrashOrFailover(spec.group, cluster, notes),
+        mayHaveRolledBack:
+          (lacksAcknowledged || logged.lost.length > 0) && hadCrashOrFailover(spec.group, cluster, notes),
       },
     ];
   });
 }
 
-/** Marks the entries of a store's log that no replica has applied as having no effect. */
+/** Marks the entries of a store's log that no replica knows to be committed. */
 function withoutUncommitted(
   log: AppliedUpdates,
   store: string | undefined,
@@ -117,11 +131,13 @@ function withoutUncommitted(
 ): AppliedUpdates {
   const length = nodes
     .filter(({ isReplica, spec, state }) => isReplica && spec.group === store && state !== undefined)
-    .reduce((max, { program, state }) => Math.max(max, program.appliedCommands?.(state) ?? Infinity), 0);
+    .reduce((max, { program, state }) => Math.max(max, program.committedCommands?.(state) ?? Infinity), 0);
   return new Map(
     Array.from(log, ([name, entries]) => [
       name,
-      entries.map((entry) => (entry.position < length ? entry : { ...entry, hasEffect: false })),
+      entries.map((entry) =>
+        entry.position < length ? entry : { ...entry, hasEffect: false, isUncommitted: true },
+      ),
     ]),
   );
 }
@@ -136,13 +152,14 @@ function hadCrashOrFailover(store: string | undefined, { nodes }: Cluster, notes
 }
 
 /** Explains why the stores may have more anomalies of a kind than their committed logs show; undefined if they cannot. */
-export function whyUndercounted(
-  deliveries: readonly Delivery[],
-  kind: "lost" | "doubled" | "reordered",
-): string | undefined {
-  if (kind === "lost") return undefined;
-  const anomalies = `${kind === "doubled" ? "duplicate" : kind} updates`;
+export function whyUndercounted(deliveries: readonly Delivery[], kind: Anomaly): string | undefined {
   const pending = deliveries.find(({ uncommitted }) => uncommitted.includes(kind));
+  if (kind === "lost")
+    return (
+      pending &&
+      `${pending.system} lacks updates that another store has logged, but that are not known to be committed`
+    );
+  const anomalies = `${kind === "doubled" ? "duplicate" : kind} updates`;
   if (pending !== undefined)
     return `the log of ${pending.system} has ${anomalies} that are not known to be committed`;
   const partial = deliveries.find(({ mayHaveRolledBack }) => mayHaveRolledBack);
@@ -181,17 +198,18 @@ export function isUpdate({ f, key }: Operation): boolean {
 }
 
 /**
- * Reads the latest log of a store (see {@link latestLog}). Requests that the store recognizes as retries count once. Returns undefined if the store has no log or no running node.
+ * Reads the latest log of a store (see {@link findFinalLog}). Requests that the store recognizes as retries count once.
+ * Returns undefined if the store has no log, no running node or conflicting logs.
  */
 export function appliedUpdates(
   members: readonly Node[],
   notes: readonly Note[],
   restarted: Cluster,
 ): AppliedUpdates | undefined {
-  const log = members.some(({ status }) => status === "up")
-    ? latestLog(members, notes, restarted)
-    : undefined;
-  if (log === undefined) return undefined;
+  const { log, hasRival } = members.some(({ status }) => status === "up")
+    ? findFinalLog(members, notes, restarted)
+    : {};
+  if (log === undefined || hasRival) return undefined;
   const applied = new Map<string, LogEntry[]>();
   const values = new Map<string, Value>();
   const seen = new Set<string>();
@@ -212,47 +230,47 @@ export function appliedUpdates(
 
 /**
  * Returns the log of the latest leader. If that node no longer leads, returns the log that has the longest prefix in common with its own,
- * and of several the longest. Paused nodes and the disks of crashed nodes count. Undefined for an unresolved split brain.
+ * and of several the longest. Paused nodes and the disks of crashed nodes count.
+ *
+ * `hasRival` is true if another replica has committed entries that this log lacks, so that either log may prevail.
  */
-function latestLog(members: readonly Node[], notes: readonly Note[], restarted: Cluster): Log | undefined {
-  const leaders = findFinalLeaders(members, notes);
-  if (isSplitBrain(leaders, () => restarted)) return undefined;
-  const latest = leaders.latest === undefined ? undefined : logOf(leaders.latest, restarted);
-  if (leaders.isLatestRunning) return latest;
-  return members
-    .map(({ id }) => logOf(id, restarted))
-    .flatMap((log) => (log === undefined ? [] : { log, common: commonLength(log, latest ?? []) }))
-    .sort((a, b) => b.common - a.common || b.log.length - a.log.length)[0]?.log;
-}
-
-/** Whether a running leader has applied entries that the leader of the highest term lacks. Either log may then prevail. */
-function isSplitBrain({ running, latest }: FinalLeaders, restart: () => Cluster): boolean {
-  const rivals = running.filter((id) => id !== latest);
-  if (rivals.length === 0) return false;
-  const restarted = restart();
-  const reference = logOf(latest!, restarted) ?? [];
-  return rivals.some((id) => {
-    const { program, state } = restarted.nodes[id]!;
-    const own = logOf(id, restarted) ?? [];
-    return (program.appliedCommands?.(state) ?? own.length) > commonLength(own, reference);
+function findFinalLog(
+  members: readonly Node[],
+  notes: readonly Note[],
+  restarted: Cluster,
+): { readonly log?: Log; readonly hasRival?: boolean } {
+  const leader = findLatestLeader(members, notes);
+  const logs = members.flatMap((node) => {
+    const log = node.program.commands?.(restarted.nodes[node.id]!.state);
+    return log === undefined ? [] : { node, log };
   });
+  const reference = logs.find(({ node }) => node.id === leader?.node)?.log;
+  const log = leader?.isRunning
+    ? reference
+    : logs
+        .map((one) => ({ ...one, common: commonLength(one.log, reference ?? []) }))
+        .sort((a, b) => b.common - a.common || b.log.length - a.log.length)[0]?.log;
+  if (log === undefined) return {};
+  const hasRival = logs.some(({ node: { status, program, state }, log: own }) => {
+    // The disk of a crashed node does not show how much of its log was committed.
+    if (status === "down") return leader?.supersedesStopped !== true && own.length > commonLength(own, log);
+    return (program.committedCommands?.(state) ?? own.length) > commonLength(own, log);
+  });
+  return { log, hasRival };
 }
 
 /** Explains that a store has two conflicting logs at the end of the run; undefined if none among `replicas` does. */
 export function describeSplitBrain(replicas: readonly Node[], cluster: Cluster): string | undefined {
   const notes = valuesOf(cluster.notes);
+  let restarted: Cluster | undefined;
   const split = Array.from(groupBy(replicas, ({ spec }) => spec.group)).find(
-    ([, members]) =>
-      members.some(({ program }) => program.commands !== undefined) &&
-      isSplitBrain(findFinalLeaders(members, notes), () => cluster.withAllRestarted()),
+    ([store, members]) =>
+      hadCrashOrFailover(store, cluster, notes) &&
+      findFinalLog(members, notes, (restarted ??= cluster.withAllRestarted())).hasRival,
   );
   if (split === undefined) return undefined;
   const store = split[0] === undefined ? "the store" : `"${split[0]}"`;
-  return `a running leader of ${store} has updates that the leader of a later term lacks, and either log may prevail. End the faults before the run ends`;
-}
-
-function logOf(id: number, { nodes }: Cluster): Log | undefined {
-  return nodes[id]!.program.commands?.(nodes[id]!.state);
+  return `replicas of ${store} have conflicting logs, and either log may prevail. End the faults before the run ends`;
 }
 
 function commonLength(a: Log, b: Log): number {
@@ -287,7 +305,7 @@ interface Application {
 function classify(
   groups: ReadonlyMap<string, readonly Operation[]>,
   { applied, pending, coalesced, related, isDue }: Evidence,
-): Omit<Delivery, "system" | "isRequired" | "uncommitted" | "mayHaveRolledBack"> {
+): Pick<Delivery, Anomaly | "open" | "ambiguous"> & { readonly lacksAcknowledged: boolean } {
   const results = Array.from(groups, ([name, all]) => {
     // A rejected update cannot account for a log entry, unless nothing else can.
     const accepted = all.filter(({ type, error }) => type !== "fail" || error === undefined);
@@ -297,16 +315,20 @@ function classify(
     const pendingCount = pending.get(name) ?? 0;
     const required = updates.filter(isDue);
     const acknowledged = required.filter(({ type }) => type === "ok").length;
-    const appliedAnywhere = Math.max(...related.map((log) => log.get(name)?.length ?? 0));
+    const appliedAnywhere = Math.max(
+      ...related.map((log) => log.get(name)?.filter(({ isUncommitted }) => !isUncommitted).length ?? 0),
+    );
     const optional = updates.length - required.length;
     const due = Math.max(acknowledged, Math.min(required.length, appliedAnywhere - optional));
+    const excused = pendingCount + (coalesced.get(name) ?? 0);
     // The number of these updates that must be in the log by now.
-    const settled = Math.max(0, due - pendingCount - (coalesced.get(name) ?? 0));
+    const settled = Math.max(0, due - excused);
     // The number of entries with an effect that must come from different updates.
     const distinct = Math.max(1, settled - (entries.length - positions.length));
     const isAmbiguous = positions.length > distinct && positions.length <= updates.length;
     return {
       lost: required.slice(entries.length, settled),
+      isLacking: updates.filter(({ type }) => type === "ok").length > entries.length + excused,
       open: updates.slice(entries.length, entries.length + pendingCount),
       doubled: updates.slice(0, Math.max(0, positions.length - updates.length)),
       ambiguous: isAmbiguous ? updates : [],
@@ -315,6 +337,7 @@ function classify(
   });
   return {
     lost: results.flatMap(({ lost }) => lost),
+    lacksAcknowledged: results.some(({ isLacking }) => isLacking),
     open: results.flatMap(({ open }) => open),
     doubled: results.flatMap(({ doubled }) => doubled),
     ambiguous: results.flatMap(({ ambiguous }) => ambiguous),

@@ -175,6 +175,21 @@ it.each([
     "{ at: 2s, isolate: db3 }, { at: 6s, crash: db3 }",
   ],
   ["a backup promotes itself and keeps running", "fencing: false", "{ at: 2s, isolate: db3 }"],
+  [
+    "the old primary is paused at the end",
+    "fencing: false",
+    "{ at: 2s, isolate: db3 }, { at: 19900ms, pause: db1 }",
+  ],
+  [
+    "all but a self-promoted backup have crashed",
+    "fencing: false",
+    "{ at: 2s, isolate: db3 }, { at: 19s, crash: [db1, db2] }",
+  ],
+  [
+    "both primaries have crashed",
+    "fencing: false",
+    "{ at: 2s, isolate: db3 }, { at: 6s, crash: db3 }, { at: 19900ms, crash: db1 }",
+  ],
   ["the old primary is still isolated", "mode: async", "{ at: 2s, isolate: db1 }"],
   ["the new primary is paused", "mode: async", "{ at: 2s, isolate: db1 }, { at: 19s, pause: [db2, db3] }"],
 ])("does not decide which log of a split brain prevails if %s", (_, option, faults) => {
@@ -192,10 +207,10 @@ it("counts the writes of an isolated old primary as lost once the partition has 
   expect(Object.values(metrics)).toEqual([70, 70, 70]);
 });
 
-describe("a duplicate", () => {
+describe.each(["db", "{ to: db, share: 99% }"])("a duplicate from the call %s", (call) => {
   const deliveredOnce = (faults: string) =>
     judged(
-      "s: { program: queue, calls: w, lease: 500ms }, w: { replicas: 2, work: 700ms, calls: db }, db: { program: redis, nodes: 1 }",
+      `s: { program: queue, calls: w, lease: 500ms }, w: { replicas: 2, work: 700ms, calls: [${call}] }, db: { program: redis, nodes: 1 }`,
       people(step(1000, 1)),
       faults,
     )[1];
@@ -214,7 +229,7 @@ describe("a duplicate", () => {
 
 it.each([
   ["program: raft, nodes: 3", "crash: db.followers"],
-  ["program: chain, nodes: 4", "disk-stall: db2, for: 1h"],
+  ["program: chain, nodes: 4", "disk-stall: db4, for: 1h"],
 ])("does not count a duplicate that is the first unapplied entry of { %s }", (store, fault) => {
   // The two deliveries reach the store at 1.7 s and 2.2 s.
   const [, once] = judged(
@@ -234,3 +249,27 @@ it("prefers the log of the latest leader to the longer log of an isolated old le
   );
   expect(delivered![0]).toBe("valid");
 });
+
+it("does not rule out duplicates after a failover without a crash has removed updates", () => {
+  const [delivered, once] = judged(
+    "s: { program: primary-backup, nodes: 3, options: { mode: async } }",
+    "p: { calls: s, target: s1, rate: 10/s, keys: 5000, mix: { write: 1 }, until: 4s }",
+    "{ at: 2s, isolate: s1, for: 5s }",
+  );
+  expect([delivered![0], once![0]]).toEqual(["invalid", "unknown"]);
+});
+
+it.each(["raft", "primary-backup"])(
+  "does not require the uncommitted updates of %s in a second store",
+  (program) => {
+    const [delivered] = judged(
+      `s: { work: 1ms, slots: 9, calls: [db, bank] }, db: { program: ${program}, nodes: 3 }, ${BANK}`,
+      people(step(3000, 1)),
+      "{ at: 2990ms, crash: db.followers }",
+    );
+    expect(delivered).toEqual([
+      "unknown",
+      "bank lacks updates that another store has logged, but that are not known to be committed",
+    ]);
+  },
+);

@@ -44,7 +44,7 @@ export const chain: Program<ChainState, AnyMessage, ChainOptions> = {
   appliedLogs: (state) => (state.kind === "master" ? undefined : [appliedLog(state.log, state.applied)]),
   contents: (state) => (state.kind === "master" ? undefined : state.machine.store),
   commands: (state) => (state.kind === "master" ? undefined : commandsOf(state.log)),
-  appliedCommands: (state) => (state.kind === "master" ? 0 : state.applied),
+  committedCommands: (state) => (state.kind === "master" ? 0 : state.acknowledged),
   roleOf: (state) =>
     state.kind === "master"
       ? { role: "master", term: state.configuration.number }

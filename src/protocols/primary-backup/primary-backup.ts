@@ -65,7 +65,7 @@ export const primaryBackup: Program<PrimaryBackupState, AnyMessage, PrimaryBacku
   contents: ({ machine }) => machine.store,
   appliedLogs: ({ log, acknowledged }) => [appliedLog(log, acknowledged)],
   commands: ({ log }) => commandsOf(log),
-  appliedCommands: ({ acknowledged }) => acknowledged,
+  committedCommands: ({ acknowledged }) => acknowledged,
   roleOf,
   termWord: "epoch",
   needsMajority: ({ mode, fencing }) => mode === "semi-sync" || fencing,

@@ -52,7 +52,7 @@ export const raft: Program<RaftState, AnyMessage, RaftOptions> = {
   contents: ({ machine }) => machine.store,
   appliedLogs: ({ lastApplied }) => [{ length: lastApplied }],
   commands: ({ log }) => valuesOf(log.entries).map(({ command }) => command),
-  appliedCommands: ({ lastApplied }) => lastApplied,
+  committedCommands: ({ lastApplied }) => lastApplied,
   canonical,
   roleOf: ({ role, currentTerm }) => ({ role, term: currentTerm }),
   needsMajority: () => true,

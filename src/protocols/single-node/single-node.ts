@@ -110,7 +110,7 @@ export const singleNode: Program<SingleNodeState, ClientRequest | ClientReply, S
   describeMessage: describeClientMessage,
   contents: ({ self, server, machine }) => (self === server ? machine.store : undefined),
   commands: ({ self, server, log }) => (self === server ? commandsOf(log) : undefined),
-  appliedCommands: ({ applied }) => applied,
+  committedCommands: ({ applied }) => applied,
   deduplicates: ({ idempotency }) => idempotency !== undefined,
   notDeduplicated: { option: "idempotency", operations: ["delete", "cas"] },
   owes: ({ publisher, log }) => (publisher === undefined ? [] : unpublished(publisher, log)),

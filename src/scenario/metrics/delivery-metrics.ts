@@ -1,5 +1,5 @@
 import { formatList } from "../../base/index.ts";
-import { deliveriesOf, whyUndercounted, whyUninspected, type Delivery } from "../delivery.ts";
+import { deliveriesOf, whyUndercounted, whyUninspected, type Anomaly, type Delivery } from "../delivery.ts";
 import { allDataBehind, frontsIn, reachedByEveryWrite } from "../stores.ts";
 import { unknownIfUninspected } from "./down-stores.ts";
 import type { Metric, RunView } from "./metric.ts";
@@ -27,11 +27,7 @@ export const deliveryMetrics: readonly Metric[] = [
   ),
 ];
 
-function count(
-  name: string,
-  what: keyof Pick<Delivery, "lost" | "doubled" | "reordered">,
-  says: string,
-): Metric {
+function count(name: string, what: Anomaly, says: string): Metric {
   const why = (view: RunView): string | undefined =>
     whyIncomplete(view) ?? whyUndercounted(deliveriesIn(view), what);
   return unknownIfUninspected(why, {

@@ -32,7 +32,7 @@ export interface FaultPeriod {
   readonly isEndHidden?: true;
   /** Whether it covers the whole entry of `faults`, and no other entry changes its value. */
   readonly isWholeEntry: boolean;
-  /** Its own entry and the overlapping ones that it stands for, each with the time at which it releases a target. */
+  /** The fault and any overlapping ones that were merged into this period, each with the time at which it releases a target. */
   readonly entries: readonly Release[];
 }
 

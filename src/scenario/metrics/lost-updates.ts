@@ -8,11 +8,11 @@ import { keyNames } from "../store-histories.ts";
 import { calledReplicas, frontsIn, reachedByEveryWrite } from "../stores.ts";
 import { describeDownStore, unknownIfSkipped, unknownIfUninspected } from "./down-stores.ts";
 import type { RunView } from "./metric.ts";
-import { findFinalLeaders } from "./role-history.ts";
+import { findLatestLeader } from "./role-history.ts";
 
 /**
- * Acknowledged updates that are certainly gone. Every rule counts from below: what may have been overwritten, removed or
- * taken away by somebody's right is not lost.
+ * Acknowledged updates that are certainly lost. Every rule gives a lower bound: an update that another operation may have
+ * overwritten or removed does not count.
  */
 const missingUpdates = unknownIfUninspected(whyIncomplete, {
   name: "lost-updates",
@@ -21,9 +21,9 @@ const missingUpdates = unknownIfUninspected(whyIncomplete, {
     "Acknowledged updates that are certainly gone from all replicas that are up at the end. Registers: writes that were " +
     "begun after the value that all replicas agree on had been written and acknowledged. Sets: elements that were added, " +
     "that nobody tried to remove, and that no replica holds. Counters: how much the greatest replica lacks of what was " +
-    "acknowledged, every unanswered subtraction taken for done. Texts: inserted characters that no replica holds and no " +
+    "acknowledged, assuming that every indeterminate subtraction took effect. Texts: inserted characters that no replica holds and no " +
     "deletion was answered with, less those that unanswered deletions may have taken. What a store takes away twice when " +
-    "it is asked twice counts as gone. Updates that are still in flight or queued in front of the store, or that a running replica has logged but not yet applied, do not count, nor do the writes that such an update overwrites. Unknown if a replica that is down or paused may hold them, unless the latest leader is running. None for transactions, and where no replica says what it holds.",
+    "it is asked twice counts as gone. Updates that are still in flight or queued in front of the store, or that a running replica has logged but not yet applied, do not count, nor do the writes that such an update overwrites. Unknown if a replica that is down or paused may hold them, unless the latest leader and at least half of the replicas are running. None for transactions, and where no replica says what it holds.",
   hasWindow: false,
   needsHistory: true,
   compute(view) {
@@ -59,7 +59,8 @@ function findStaleStores({ cluster, notes }: RunView): ReadonlySet<string | unde
     status !== "up" &&
     program.commands?.((restarted ??= cluster.withAllRestarted()).nodes[id]!.state)?.length !== 0;
   const stale = Array.from(groupBy(replicas, ({ spec }) => spec.group)).filter(
-    ([, members]) => members.some(mayHoldData) && !findFinalLeaders(members, notes).isLatestRunning,
+    ([, members]) =>
+      members.some(mayHoldData) && findLatestLeader(members, notes)?.supersedesStopped !== true,
   );
   return new Set(stale.map(([store]) => store));
 }

@@ -67,30 +67,27 @@ export function leaderAt(notes: readonly Note[], timeUs: number): RoleChange | u
   return leader;
 }
 
-/** The leaders of one store at the end of a run. */
-export interface FinalLeaders {
-  /** The replicas that are up and lead. More than one is a split brain. */
-  readonly running: readonly NodeId[];
-  /** The leader of the highest term. It may have stopped or stepped down, or have promoted itself without any follower. */
-  readonly latest: NodeId | undefined;
-  /** Whether `latest` is among `running`. */
-  readonly isLatestRunning: boolean;
+/** The replica of a store that has led in the highest term. It may be a backup that promoted itself, and that no other replica followed. */
+interface LatestLeader {
+  readonly node: NodeId;
+  /** Whether it is up and still leads at the end. */
+  readonly isRunning: boolean;
+  /** Whether its data replaces that of stopped replicas: it is running, and at least half of the replicas are up. */
+  readonly supersedesStopped: boolean;
 }
 
-export function findFinalLeaders(members: readonly Node[], notes: readonly Note[]): FinalLeaders {
+export function findLatestLeader(members: readonly Node[], notes: readonly Note[]): LatestLeader | undefined {
   const ids = new Set(members.map(({ id }) => id));
-  const changes = roleChanges(notes.filter(({ node }) => ids.has(node)));
-  const isLeading = ({ isUp, role }: RoleChange): boolean => isUp && isLeadingRole(role);
-  const running = Array.from(new Map(changes.map((change) => [change.node, change])).values()).filter(
-    isLeading,
-  );
-  // The sort is stable, so a running leader is preferred to a former one of the same term.
-  const latest = [...changes.filter(isLeading), ...running.toReversed()]
-    .sort((a, b) => a.term - b.term)
+  const own = notes.filter(({ node }) => ids.has(node));
+  const running = leaderAt(own, Infinity);
+  const later = own
+    .filter(
+      ({ kind, text, value }) => kind === "role" && isLeadingRole(text) && value > (running?.term ?? -1),
+    )
+    .sort((a, b) => a.value - b.value)
     .at(-1);
-  return {
-    running: running.map(({ node }) => node),
-    latest: latest?.node,
-    isLatestRunning: latest !== undefined && running.includes(latest),
-  };
+  const latest = later ?? running;
+  const isRunning = later === undefined;
+  const up = members.filter(({ status }) => status === "up").length;
+  return latest && { node: latest.node, isRunning, supersedesStopped: isRunning && 2 * up >= members.length };
 }

@@ -1,0 +1,71 @@
+/** Compares the delivery checks of runs that end during a fault with those of the same runs after every fault has ended. */
+import seedrandom from "seedrandom";
+import { expect, it } from "vitest";
+import { createRun } from "../../src/scenario/index.ts";
+import { isThorough } from "../thorough.ts";
+import { open } from "./open.ts";
+
+const STORES = [
+  "program: raft, nodes: 3",
+  "program: primary-backup, nodes: 3",
+  "program: primary-backup, nodes: 3, options: { mode: async }",
+  "program: primary-backup, nodes: 3, options: { mode: semi-sync }",
+  "program: primary-backup, nodes: 3, options: { fencing: false }",
+  "program: redis, nodes: 3",
+  "program: chain, nodes: 4",
+];
+
+const FRONTS = [
+  "s: { work: 1ms, slots: 999, calls: db }",
+  "s: { work: 1ms, slots: 999, calls: [db, b] }, b: { program: single-node, nodes: 1 }",
+  "s: { program: queue, calls: w, lease: 500ms }, w: { slots: 99, work: exponential(150ms), calls: db }",
+  "s: { program: stream, groups: { g: { calls: w } } }, w: { work: 5ms, calls: db }",
+  "s: { program: cache, calls: db, writes: behind }",
+];
+
+const SHORT_MS = 10_000;
+const CASES = isThorough ? 3500 : 140;
+
+/** Returns a scenario without its `run` section. About half of its faults outlast the short run. */
+function generate(store: string, seed: string): string {
+  const random = seedrandom(seed);
+  const between = (min: number, max: number): number => Math.round(min + random() * (max - min));
+  const pick = <T>(values: readonly T[]): T => values[Math.floor(random() * values.length)]!;
+  const faults = Array.from({ length: pick([1, 2, 3]) }, () => {
+    const atMs = between(pick([1000, 1000, SHORT_MS - 500]), SHORT_MS - 10);
+    const forMs = between(100, 3000) + pick([0, SHORT_MS - atMs]);
+    const kind = pick(["crash", "pause", "isolate", "disk-stall"]);
+    return `{ at: ${atMs}ms, ${kind}: ${pick(["db1", "db2", "db3", "db.leader", "db.followers"])}, for: ${forMs}ms }`;
+  });
+  return `lightcone: 1
+title: T
+services: { ${pick(FRONTS)}, db: { ${store} } }
+clients: { p: { calls: s, rate: 8/s, keys: 5000, mix: { write: 1 }, until: ${pick([8, 10])}s } }
+faults: [${faults.join(", ")}]
+checks: [delivered, delivered-once, delivered-in-order]
+metrics: [updates lost, discarded, lost-updates]`;
+}
+
+function resultOf(text: string, untilMs: number) {
+  const run = createRun(open(`${text}\nrun: { until: ${untilMs}ms }`));
+  run.advance();
+  return run.result();
+}
+
+it("never withdraws a violation or a loss when the run continues", () => {
+  let violations = 0;
+  for (let index = 0; index < CASES; index++) {
+    const text = generate(STORES[index % STORES.length]!, `${index}`);
+    const [short, long] = [resultOf(text, SHORT_MS), resultOf(text, 3 * SHORT_MS)];
+    const violated = short.checks.filter(({ verdict }) => verdict === "invalid").map(({ name }) => name);
+    violations += violated.length;
+    const withdrawn = long.checks.filter(
+      ({ name, verdict }) => verdict === "valid" && violated.includes(name),
+    );
+    const fallen = Object.entries(short.metrics).filter(
+      ([name, count]) => (count ?? 0) > (long.metrics[name] ?? Infinity),
+    );
+    expect({ withdrawn, fallen }, text).toEqual({ withdrawn: [], fallen: [] });
+  }
+  expect(violations).toBeGreaterThan(CASES / 20);
+}, 600_000);
