@@ -133,7 +133,7 @@ function persist(disk: DiskState, write: DiskWrite): void {
   else applyWrite(disk, write);
 }
 
-/** The disk starts lying. Flushes that were already due are not affected. */
+/** Starts a `disk-lose` fault. Flushes that were already due are not affected. */
 export function beginLie(disk: DiskState, interval?: number): void {
   if (interval !== undefined) writeOut(disk, interval);
   disk.lying = true;

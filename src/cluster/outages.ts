@@ -77,7 +77,7 @@ export function endOutages(cluster: Cluster, node: Node, isOver: (outage: Outage
     for (const outage of node.outages)
       if (outage.kind === "lie" && isOver(outage)) cluster.recorder.unusedFaults.delete(outage.id);
   }
-  // An outage that ends together with the one that it took over from has added nothing.
+  // An outage has no effect if it ends at the same time as the earlier outage that was hiding it.
   for (const outage of node.outages)
     if ("takeover" in outage && outage.takeover.timeUs === cluster.nowUs && isOver(outage))
       cluster.recorder.unusedFaults.set(outage.id, outage.takeover.reason);

@@ -92,7 +92,7 @@ export function keyNames(cluster: Nodes): (key: string, node: NodeId) => string 
   };
 }
 
-/** The other way round: a key as the store knows it, by its name among all systems. */
+/** Returns a function that removes the system prefix from a key name. */
 export function plainKeys(cluster: Nodes): (key: string) => string {
   return calledSystems(cluster).size < 2 ? (key) => key : (key) => key.slice(key.indexOf("/") + 1);
 }

@@ -66,6 +66,10 @@ it("never withdraws a violation or a loss when the run continues", () => {
       ([name, count]) => (count ?? 0) > (long.metrics[name] ?? Infinity),
     );
     expect({ withdrawn, fallen }, text).toEqual({ withdrawn: [], fallen: [] });
+    // `discarded` also counts overwritten updates, so a certain loss in the final state is among them.
+    for (const { metrics, checks } of [short, long])
+      if (metrics["lost-updates"] && checks[1]!.verdict !== "invalid")
+        expect(metrics["discarded"] ?? Infinity, text).toBeGreaterThanOrEqual(metrics["lost-updates"]);
   }
   expect(violations).toBeGreaterThan(CASES / 20);
 }, 600_000);

@@ -119,11 +119,11 @@ describe.each([
 });
 
 /** Returns the result of 90 writes to a store, in a run that continues for 11 s after them. */
-function lossesOf(store: string, faults: string, target = "leader-hint") {
+function lossesOf(store: string, faults: string, target = "leader-hint", nodes = 3) {
   const run = createRun(
     open(`lightcone: 1
 title: T
-services: { db: { nodes: 3, ${store} } }
+services: { db: { nodes: ${nodes}, ${store} } }
 clients: { p: { calls: db, target: ${target}, rate: 10/s, arrivals: constant, keys: 5000, mix: { write: 1 }, until: 9050ms } }
 faults: [${faults}]
 metrics: [updates lost, discarded, lost-updates]
@@ -273,3 +273,17 @@ it.each(["raft", "primary-backup"])(
     ]);
   },
 );
+
+it("leaves every loss count unknown while a paused replica has the updates that the primary lost", () => {
+  const { metrics } = lossesOf(
+    "program: redis",
+    "{ at: 10s, pause: db3 }, { at: 11s, crash: db1, for: 100ms }",
+  );
+  expect(Object.values(metrics)).toEqual([null, null, null]);
+});
+
+it("counts the writes of a crashed primary as lost if exactly half of the replicas are running", () => {
+  const faults = "{ at: 2050ms, isolate: db1 }, { at: 2550ms, crash: db1 }";
+  const store = "program: primary-backup, options: { mode: async, fencing: false }";
+  expect(Object.values(lossesOf(store, faults, "db1", 2).metrics)).toEqual([5, 5, 5]);
+});

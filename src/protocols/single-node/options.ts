@@ -34,7 +34,7 @@ export const singleNodeOptions = z.strictObject({
   idempotency: positiveDuration
     .optional()
     .describe(
-      "idempotency keys: a write with the same key and value is answered, and not carried out again, for so long after the first. Deletions and compare-and-sets are not deduplicated",
+      "idempotency keys: for this duration after a write, another with the same key and value is acknowledged but not applied. Deletions and compare-and-sets are not deduplicated",
     ),
   replay: positiveDuration
     .optional()

@@ -2,7 +2,7 @@ import { groupBy } from "../../base/index.ts";
 import type { Cluster, Node } from "../../cluster/index.ts";
 import { valueText, type Operation, type Value } from "../../history/index.ts";
 import { copiesOf, copiesWith, type Copy } from "../copies.ts";
-import { isUpdate } from "../delivery.ts";
+import { describeSplitBrain, isUpdate } from "../delivery.ts";
 import { operationNames, pendingUpdates, updateName } from "../pending-updates.ts";
 import { keyNames } from "../store-histories.ts";
 import { calledReplicas, frontsIn, reachedByEveryWrite } from "../stores.ts";
@@ -18,12 +18,14 @@ const missingUpdates = unknownIfUninspected(whyIncomplete, {
   name: "lost-updates",
   unit: "",
   says:
-    "Acknowledged updates that are certainly gone from all replicas that are up at the end. Registers: writes that were " +
-    "begun after the value that all replicas agree on had been written and acknowledged. Sets: elements that were added, " +
-    "that nobody tried to remove, and that no replica holds. Counters: how much the greatest replica lacks of what was " +
-    "acknowledged, assuming that every indeterminate subtraction took effect. Texts: inserted characters that no replica holds and no " +
-    "deletion was answered with, less those that unanswered deletions may have taken. What a store takes away twice when " +
-    "it is asked twice counts as gone. Updates that are still in flight or queued in front of the store, or that a running replica has logged but not yet applied, do not count, nor do the writes that such an update overwrites. Unknown if a replica that is down or paused may hold them, unless the latest leader and at least half of the replicas are running. None for transactions, and where no replica says what it holds.",
+    "Acknowledged updates that are certainly missing from every running replica at the end. Registers: writes that started after " +
+    "the write of the final value was acknowledged. Sets: added elements that no client tried to remove. Counters: the amount " +
+    "by which the highest replica is below the acknowledged total, assuming that every indeterminate subtraction took effect. " +
+    "Texts: inserted characters that no deletion returned, less those that indeterminate deletions may have removed. " +
+    "A subtraction or deletion that is applied twice counts as a loss. Updates that are in flight, queued, or logged but not " +
+    "yet applied do not count, nor do the writes that they overwrite. Unknown if a stopped replica may hold the updates, " +
+    "unless the latest leader and at least half of the replicas are running and no paused replica has a conflicting log. None for transactions, and for " +
+    "programs that do not expose their data.",
   hasWindow: false,
   needsHistory: true,
   compute(view) {
@@ -50,7 +52,7 @@ function whyIncomplete(view: RunView): string | undefined {
     : "the running replicas lack acknowledged updates, but one that is down or paused may hold them. End the fault before the run ends";
 }
 
-/** Returns the stores whose newest data may be on a replica that is down or paused: no running leader supersedes it. */
+/** Returns the stores whose newest data may be on a replica that is down or paused: no running leader supersedes it, or the logs conflict. */
 function findStaleStores({ cluster, notes }: RunView): ReadonlySet<string | undefined> {
   const replicas = calledReplicas(cluster).filter(({ program }) => program.contents !== undefined);
   let restarted: Cluster | undefined;
@@ -60,7 +62,9 @@ function findStaleStores({ cluster, notes }: RunView): ReadonlySet<string | unde
     program.commands?.((restarted ??= cluster.withAllRestarted()).nodes[id]!.state)?.length !== 0;
   const stale = Array.from(groupBy(replicas, ({ spec }) => spec.group)).filter(
     ([, members]) =>
-      members.some(mayHoldData) && findLatestLeader(members, notes)?.supersedesStopped !== true,
+      members.some(mayHoldData) &&
+      (findLatestLeader(members, notes)?.supersedesStopped !== true ||
+        describeSplitBrain(members, cluster) !== undefined),
   );
   return new Set(stale.map(([store]) => store));
 }

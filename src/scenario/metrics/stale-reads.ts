@@ -4,7 +4,7 @@ import type { Operation } from "../../history/index.ts";
 import type { Metric } from "./metric.ts";
 import { measureWindow, whyUnmeasured } from "./staleness-metrics.ts";
 
-/** Reads of the past. A value that was written several times is attributed to the latest write that the read could have seen. */
+/** Counts stale reads. A value that was written several times is attributed to the latest write that the read could have seen. */
 export const staleReads: Metric = {
   name: "stale-reads",
   unit: "",
