@@ -51,7 +51,7 @@ export function readPositive(flag: string, text: string): Result<number, InputEr
   const read = parseDuration(text);
   if (!read.ok) return { ok: false, error: { ...placeOf(flag), ...read.error } };
   if (read.value > 0) return read;
-  const problem = "the time has to be longer than nothing";
+  const problem = "the duration must be greater than 0";
   return { ok: false, error: { ...placeOf(flag), problem, found: text, accepted: ["5s", "150ms"] } };
 }
 

@@ -105,9 +105,9 @@ export function deliveriesOf(
         ? logged
         : classify(groups, {
             ...evidence,
-            applied: withoutUncommitted(applied, spec.group, cluster),
+            applied: markUncommitted(applied, spec.group, cluster),
             related: related.map(([node, other]) =>
-              withoutUncommitted(other.applied!, node.spec.group, cluster),
+              markUncommitted(other.applied!, node.spec.group, cluster),
             ),
           });
     return [
@@ -124,11 +124,7 @@ export function deliveriesOf(
 }
 
 /** Marks the entries of a store's log that no replica knows to be committed. */
-function withoutUncommitted(
-  log: AppliedUpdates,
-  store: string | undefined,
-  { nodes }: Cluster,
-): AppliedUpdates {
+function markUncommitted(log: AppliedUpdates, store: string | undefined, { nodes }: Cluster): AppliedUpdates {
   const length = nodes
     .filter(({ isReplica, spec, state }) => isReplica && spec.group === store && state !== undefined)
     .reduce((max, { program, state }) => Math.max(max, program.committedCommands?.(state) ?? Infinity), 0);

@@ -1,4 +1,4 @@
-/** Things by a place of their own, which timers and calls name them by: a place is used again. Plain data. */
+/** A slab: items are addressed by an index, which timers and calls refer to and which is reused after removal. Plain data. */
 export interface Places<T> {
   /** Undefined where the place is free. */
   readonly at: (T | undefined)[];

@@ -144,11 +144,11 @@ describe("a wrong command line", () => {
     ],
     [
       ["run", "good.yaml", "--until=-5s"],
-      ["--until", "longer than nothing"],
+      ["--until", "must be greater than 0"],
     ],
     [
       ["verify", "good.yaml", "--until", "0s"],
-      ["--until", "longer than nothing"],
+      ["--until", "must be greater than 0"],
     ],
     [
       ["run", "good.yaml", "--until", "300s"],
@@ -168,7 +168,7 @@ describe("a wrong command line", () => {
     ],
     [
       ["run", "good.yaml", "--time", "0s"],
-      ["--time", "longer than nothing"],
+      ["--time", "must be greater than 0"],
     ],
     [
       ["run", "good.yaml", "--trace", "nowhere/a.ndjson"],

@@ -287,3 +287,9 @@ it("counts the writes of a crashed primary as lost if exactly half of the replic
   const store = "program: primary-backup, options: { mode: async, fencing: false }";
   expect(Object.values(lossesOf(store, faults, "db1", 2).metrics)).toEqual([5, 5, 5]);
 });
+
+it("counts the writes that a failover loses although another replica lags", () => {
+  const faults = "{ at: 1s, isolate: db5 }, { at: 2050ms, isolate: db1 }, { at: 2550ms, crash: db1 }";
+  const { metrics } = lossesOf("program: primary-backup, options: { mode: async }", faults, "db1", 5);
+  expect(Object.values(metrics)).toEqual([5, 5, 5]);
+});

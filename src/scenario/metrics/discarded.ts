@@ -28,7 +28,7 @@ const missingUpdates = unknownIfUninspected(whyIncomplete, {
   unit: "",
   says:
     "Acknowledged updates that the store threw away, overwritten since or not. Stores with a log: those that are missing in the " +
-    "log of the latest leader or, while there is none, in the longest log that continues it. Unknown while replicas have applied conflicting logs. Stores that keep the write with the latest timestamp: " +
+    "log of the latest leader or, while there is none, in the longest log that continues it. Unknown while replicas have committed conflicting logs. Stores that keep the write with the latest timestamp: " +
     "writes that lost to one that had been acknowledged before they began, a lower bound. None for stores that show neither.",
   hasWindow: true,
   needsHistory: true,

@@ -19,7 +19,7 @@ const missingUpdates = unknownIfUninspected(whyIncomplete, {
   unit: "",
   says:
     "Acknowledged updates that are certainly missing from every running replica at the end. Registers: writes that started after " +
-    "the write of the final value was acknowledged. Sets: added elements that no client tried to remove. Counters: the amount " +
+    "the write of each replica's final value was acknowledged. Sets: added elements that no client tried to remove. Counters: the amount " +
     "by which the highest replica is below the acknowledged total, assuming that every indeterminate subtraction took effect. " +
     "Texts: inserted characters that no deletion returned, less those that indeterminate deletions may have removed. " +
     "A subtraction or deletion that is applied twice counts as a loss. Updates that are in flight, queued, or logged but not " +
@@ -148,7 +148,7 @@ function findUnapplied(cluster: Cluster, copies: readonly Copy[]): ReadonlySet<s
 /** Number of lost updates of one key, given each copy's value and the history entry that acknowledges its last pending update: -1 without one, and Infinity before its response. */
 type Rule = (updates: readonly Operation[], held: readonly Held[], pendingEntry: number) => number;
 
-/** Undefined for nothing. */
+/** A replica's value of a key; undefined if it has none. */
 type Held = Value | undefined;
 
 /** By the name of a key's first update. */
@@ -162,12 +162,16 @@ const rules: Readonly<Record<string, Rule>> = {
   delete: lostCharacters,
 };
 
-/** A value that two operations wrote counts as the later one's; so does one that an unanswered operation may have written. */
+/**
+ * Counts the writes that are later than every replica's value. A value that several operations wrote is attributed to the last of them.
+ * No write is certainly later than an indeterminate one.
+ */
 function lostWrites(writes: readonly Operation[], held: readonly Held[], pendingEntry: number): number {
-  const final = valueText(held[0] ?? null);
-  if (held.some((value) => valueText(value ?? null) !== final)) return 0;
-  const writers = writes.filter((write) => valueText(writtenBy(write)) === final);
-  if (writers.some(({ type }) => type !== "ok") || (writers.length === 0 && final !== "null")) return 0;
+  const finals = new Set(held.map((value) => valueText(value ?? null)));
+  const writers = writes.filter((write) => finals.has(valueText(writtenBy(write))));
+  const explained = new Set(["null", ...writers.map((write) => valueText(writtenBy(write)))]);
+  if (writers.some(({ type }) => type !== "ok") || Array.from(finals).some((final) => !explained.has(final)))
+    return 0;
   // A pending write supersedes earlier ones, which a write-behind cache never sends.
   const sinceEntry = writers.reduce((last, { completeEntry }) => Math.max(last, completeEntry), pendingEntry);
   return writes.filter(({ type, invokeEntry }) => type === "ok" && invokeEntry > sinceEntry).length;

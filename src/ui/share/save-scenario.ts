@@ -5,6 +5,6 @@ import { saveFile } from "../parts/save-file.ts";
 /** Saves the shown run's scenario as a file. */
 export async function saveScenario({ fileName, text }: RunInfo): Promise<void> {
   const file = await exportRun("scenario");
-  // An engine that has stopped cannot write it: better the text as it is than none.
+  // If the engine has stopped and cannot export the scenario, save its source text.
   saveFile(fileName, file?.content ?? new Blob([text], { type: "application/yaml" }));
 }

@@ -54,9 +54,14 @@ describe("lost updates of registers", () => {
     expect(lost([...twice, ["write", 3]], [1, 1])).toBe(2);
   });
 
-  it("are not writes that overlap the final one, nor any while replicas differ", () => {
+  it("are not writes that overlap the final one, nor any that one replica holds", () => {
     expect(lost([twice], [1, 1])).toBe(0);
     expect(lost(twice, [1, 2])).toBe(0);
+  });
+
+  it("are counted from the newest value if replicas differ", () => {
+    expect(lost([...twice, ["write", 3]], [1, 2])).toBe(1);
+    expect(lost([...twice, ["write", 3]], [1, undefined])).toBe(2);
   });
 
   it("are all when nothing is left, but not when the final value's writer is unknown", () => {
