@@ -10,7 +10,7 @@ export interface Copy {
   readonly id: NodeId;
   readonly name: string;
   readonly contents: ReadonlyMap<string, Value>;
-  /** It is to hold this key, whether it does or not. */
+  /** Whether the key is assigned to this replica, even if the replica has no value for it. */
   readonly keeps: (key: string) => boolean;
 }
 

@@ -2,6 +2,7 @@ import { counted, formatList, groupBy, isLeadingRole, valuesOf } from "../base/i
 import type { ClientRequest, Cluster, Node, Note } from "../cluster/index.ts";
 import { valueText, type Operation, type Value } from "../history/index.ts";
 import { DELIVERY_CHECKS } from "./delivery-checks.ts";
+import { scheduledFaults } from "./metrics/disturbances.ts";
 import { describeDownStore, describeUnloggedStore } from "./metrics/down-stores.ts";
 import { findLatestLeader } from "./metrics/role-history.ts";
 import {
@@ -138,13 +139,14 @@ function markUncommitted(log: AppliedUpdates, store: string | undefined, { nodes
   );
 }
 
+function isCrash({ kind, text }: Note): boolean {
+  return kind === "status" && text === "down";
+}
+
 function hadCrashOrFailover(store: string | undefined, { nodes }: Cluster, notes: readonly Note[]): boolean {
   const own = notes.filter(({ node }) => nodes[node]?.isReplica && nodes[node].spec.group === store);
   const leaders = own.filter(({ kind, text }) => kind === "role" && isLeadingRole(text));
-  return (
-    own.some(({ kind, text }) => kind === "status" && text === "down") ||
-    leaders.some(({ node }) => node !== leaders[0]!.node)
-  );
+  return own.some(isCrash) || leaders.some(({ node }) => node !== leaders[0]!.node);
 }
 
 /** Explains why the stores may have more anomalies of a kind than their committed logs show; undefined if they cannot. */
@@ -228,7 +230,7 @@ export function appliedUpdates(
  * Returns the log of the latest leader. If that node no longer leads, returns the log that has the longest prefix in common with its own,
  * and of several the longest. Paused nodes and the disks of crashed nodes count.
  *
- * `hasRival` is true if another replica has committed entries that this log lacks, so that either log may prevail.
+ * `hasRival` is true if another replica may have committed entries that this log lacks, so that either log may prevail.
  */
 function findFinalLog(
   members: readonly Node[],
@@ -247,12 +249,29 @@ function findFinalLog(
         .map((one) => ({ ...one, common: commonLength(one.log, reference ?? []) }))
         .sort((a, b) => b.common - a.common || b.log.length - a.log.length)[0]?.log;
   if (log === undefined) return {};
-  const hasRival = logs.some(({ node: { status, program, state }, log: own }) => {
-    // The disk of a crashed node does not show how much of its log was committed.
-    if (status === "down") return leader?.supersedesStopped !== true && own.length > commonLength(own, log);
-    return (program.committedCommands?.(state) ?? own.length) > commonLength(own, log);
-  });
+  const diverged = logs
+    .map((one) => ({ ...one, common: commonLength(one.log, log) }))
+    .filter((one) => one.log.length > one.common);
+  const alive = diverged.filter(({ node }) => node.status !== "down");
+  // A replica that has crashed no longer knows how much of its log was committed, and the others may never have learned it.
+  const mayBeCommitted = diverged.some(({ node }) =>
+    notes.some((note) => note.node === node.id && isCrash(note)),
+  );
+  const hasRival = mayBeCommitted
+    ? alive.length > 0 ||
+      leader?.supersedesStopped !== true ||
+      diverged.some(({ node }) => mayRestart(node, restarted))
+    : alive.some(
+        ({ node: { program, state }, common }) => (program.committedCommands?.(state) ?? Infinity) > common,
+      );
   return { log, hasRival };
+}
+
+/** Whether a crashed node may restart after the end of the run. Without fencing, it can then take over again. */
+function mayRestart({ outages }: Node, cluster: Cluster): boolean {
+  return scheduledFaults(cluster).some(
+    ({ id, fault }) => fault?.do === "restart" || outages.some((outage) => outage.id === id),
+  );
 }
 
 /** Explains that a store has two conflicting logs at the end of the run; undefined if none among `replicas` does. */

@@ -11,6 +11,7 @@ const STORES = [
   "program: primary-backup, nodes: 3, options: { mode: async }",
   "program: primary-backup, nodes: 3, options: { mode: semi-sync }",
   "program: primary-backup, nodes: 3, options: { fencing: false }",
+  "program: primary-backup, nodes: 3, options: { mode: async, fencing: false }",
   "program: redis, nodes: 3",
   "program: chain, nodes: 4",
 ];
@@ -35,7 +36,7 @@ function generate(store: string, seed: string): string {
     const atMs = between(pick([1000, 1000, SHORT_MS - 500]), SHORT_MS - 10);
     const forMs = between(100, 3000) + pick([0, SHORT_MS - atMs]);
     const kind = pick(["crash", "pause", "isolate", "disk-stall"]);
-    return `{ at: ${atMs}ms, ${kind}: ${pick(["db1", "db2", "db3", "db.leader", "db.followers"])}, for: ${forMs}ms }`;
+    return `{ at: ${atMs}ms, ${kind}: ${pick(["db1", "db2", "db3", "db.leader", "[db1, db3]", "db.followers"])}, for: ${forMs}ms }`;
   });
   return `lightcone: 1
 title: T

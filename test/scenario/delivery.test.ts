@@ -186,6 +186,21 @@ it.each([
     "{ at: 2s, isolate: db3 }, { at: 19s, crash: [db1, db2] }",
   ],
   [
+    "the old primary and its backup have just restarted",
+    "mode: async, fencing: false",
+    "{ at: 2s, isolate: db2 }, { at: 19700ms, crash: [db1, db3], for: 200ms }",
+  ],
+  [
+    "the isolated old primary will restart",
+    "mode: async, fencing: false",
+    "{ at: 2s, isolate: db1 }, { at: 19s, crash: db1, for: 2s }",
+  ],
+  [
+    "a later fault restarts the old primary",
+    "mode: async, fencing: false",
+    "{ at: 2s, isolate: db1 }, { at: 19s, crash: db1 }, { at: exponential(100h), restart: db1 }",
+  ],
+  [
     "both primaries have crashed",
     "fencing: false",
     "{ at: 2s, isolate: db3 }, { at: 6s, crash: db3 }, { at: 19900ms, crash: db1 }",
@@ -226,6 +241,17 @@ describe.each(["db", "{ to: db, share: 99% }"])("a duplicate from the call %s", 
     ]);
   });
 });
+
+it.each(["program: raft, nodes: 3", "program: chain, nodes: 4"])(
+  "counts a duplicate that { %s } has committed",
+  (store) => {
+    const [, once] = judged(
+      `s: { program: queue, calls: w, lease: 500ms }, w: { replicas: 2, work: 700ms, calls: db }, db: { ${store} }`,
+      people(step(1000, 1)),
+    );
+    expect(once).toEqual(["invalid", "k = 1 took effect more than once in db"]);
+  },
+);
 
 it.each([
   ["program: raft, nodes: 3", "crash: db.followers"],

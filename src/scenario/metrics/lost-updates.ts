@@ -24,7 +24,7 @@ const missingUpdates = unknownIfUninspected(whyIncomplete, {
     "Texts: inserted characters that no deletion returned, less those that indeterminate deletions may have removed. " +
     "A subtraction or deletion that is applied twice counts as a loss. Updates that are in flight, queued, or logged but not " +
     "yet applied do not count, nor do the writes that they overwrite. Unknown if a stopped replica may hold the updates, " +
-    "unless the latest leader and at least half of the replicas are running and no paused replica has a conflicting log. None for transactions, and for " +
+    "unless the latest leader and at least half of the replicas are running and no replica that is paused or will restart has a conflicting log. None for transactions, and for " +
     "programs that do not expose their data.",
   hasWindow: false,
   needsHistory: true,

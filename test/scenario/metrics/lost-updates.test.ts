@@ -62,6 +62,8 @@ describe("lost updates of registers", () => {
   it("are counted from the newest value if replicas differ", () => {
     expect(lost([...twice, ["write", 3]], [1, 2])).toBe(1);
     expect(lost([...twice, ["write", 3]], [1, undefined])).toBe(2);
+    // The origin of 9 is unknown, so it may be newer than every write.
+    expect(lost(twice, [1, 9])).toBe(0);
   });
 
   it("are all when nothing is left, but not when the final value's writer is unknown", () => {
