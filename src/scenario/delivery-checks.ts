@@ -18,7 +18,7 @@ export const DELIVERY_CHECKS: Readonly<
     words: "took effect more than once in",
   },
   "delivered-in-order": {
-    says: "If an update starts after another update of the same key was acknowledged, it is applied after that one.",
+    says: "If an update starts after another update of the same key was acknowledged, it is applied after that one. Only the first application of each update counts.",
     breaks: "reordered",
     words: "took effect after a later one in",
   },

@@ -38,6 +38,8 @@ export interface Delivery {
   readonly open: readonly Operation[];
   /** Updates with a repeated value for which a duplicate cannot be distinguished from a pending or indeterminate update. */
   readonly ambiguous: readonly Operation[];
+  /** Reordered under some of the possible matchings of log entries to updates with a repeated value. */
+  readonly possiblyReordered: readonly Operation[];
   /** The anomalies that follow only from the uncommitted end of a log. It may yet be discarded, or have been committed before a crash. */
   readonly uncommitted: readonly Anomaly[];
   /** Whether the store may have applied updates that it now lacks, any number of times, and then lost them in a crash or failover. */
@@ -161,7 +163,17 @@ export function whyUndercounted(deliveries: readonly Delivery[], kind: Anomaly):
   if (pending !== undefined)
     return `the log of ${pending.system} has ${anomalies} that are not known to be committed`;
   const partial = deliveries.find(({ mayHaveRolledBack }) => mayHaveRolledBack);
-  return partial && `a crash or failover may have removed ${anomalies} from the log of ${partial.system}`;
+  if (partial !== undefined)
+    return `a crash or failover may have removed ${anomalies} from the log of ${partial.system}`;
+  const [ambiguous] = deliveries.flatMap((delivery) => delivery.ambiguous);
+  if (ambiguous !== undefined)
+    return `${ambiguous.key} = ${valueText(ambiguous.input)} is written more than once, and some of these updates are pending or indeterminate, so a duplicate cannot be ruled out; write unique values, or let the run drain`;
+  const [unordered] =
+    kind === "reordered" ? deliveries.flatMap((delivery) => delivery.possiblyReordered) : [];
+  return (
+    unordered &&
+    `a value of ${unordered.key} is written more than once, and the log does not show which of these updates took effect; write unique values and no deletions`
+  );
 }
 
 /**
@@ -320,7 +332,9 @@ interface Application {
 function classify(
   groups: ReadonlyMap<string, readonly Operation[]>,
   { applied, pending, coalesced, related, isDue }: Evidence,
-): Pick<Delivery, Anomaly | "open" | "ambiguous"> & { readonly lacksAcknowledged: boolean } {
+): Pick<Delivery, Anomaly | "open" | "ambiguous" | "possiblyReordered"> & {
+  readonly lacksAcknowledged: boolean;
+} {
   const results = Array.from(groups, ([name, all]) => {
     // A rejected update cannot account for a log entry, unless nothing else can.
     const accepted = all.filter(({ type, error }) => type !== "fail" || error === undefined);
@@ -341,13 +355,16 @@ function classify(
     // The number of entries with an effect that must come from different updates.
     const distinct = Math.max(1, settled - (entries.length - positions.length));
     const isAmbiguous = positions.length > distinct && positions.length <= updates.length;
+    const applications = boundApplications(updates, positions, distinct);
+    const isMatched = updates.length === 1 || updates.length === positions.length;
     return {
       lost: required.slice(entries.length, settled),
       isLacking: updates.filter(({ type }) => type === "ok").length > entries.length + excused,
       open: updates.slice(entries.length, entries.length + pendingCount),
       doubled: updates.slice(0, Math.max(0, positions.length - updates.length)),
       ambiguous: isAmbiguous ? updates : [],
-      applications: boundApplications(updates, positions, distinct),
+      applications,
+      worstCase: isMatched ? applications : widen(applications, updates),
     };
   });
   return {
@@ -357,7 +374,15 @@ function classify(
     doubled: results.flatMap(({ doubled }) => doubled),
     ambiguous: results.flatMap(({ ambiguous }) => ambiguous),
     reordered: findReordered(results.flatMap(({ applications }) => applications)),
+    possiblyReordered: findReordered(results.flatMap(({ worstCase }) => worstCase)),
   };
+}
+
+/** Returns the bounds that apply if each entry may come from any of the updates. */
+function widen(applications: readonly Application[], updates: readonly Operation[]): Application[] {
+  const minInvokeEntry = updates.at(-1)!.invokeEntry;
+  const maxCompleteEntry = updates.reduce((min, update) => Math.min(min, acknowledgedAt(update)), Infinity);
+  return applications.map((application) => ({ ...application, minInvokeEntry, maxCompleteEntry }));
 }
 
 /**
@@ -426,12 +451,6 @@ export function judgeDelivery(
   const broken = deliveries.find((delivery) => delivery[breaks].length > 0);
   const doubt = down ?? whyUndercounted(deliveries, breaks);
   if (broken === undefined && doubt !== undefined) return { verdict: "unknown", why: doubt };
-  const [ambiguous] = breaks === "lost" ? [] : deliveries.flatMap((delivery) => delivery.ambiguous);
-  if (broken === undefined && ambiguous !== undefined)
-    return {
-      verdict: "unknown",
-      why: `${ambiguous.key} = ${valueText(ambiguous.input)} is written more than once, and some of these updates are pending or indeterminate, so a duplicate cannot be ruled out; write unique values, or let the run drain`,
-    };
   if (broken === undefined)
     return {
       verdict: "valid",

@@ -36,12 +36,12 @@ function generate(store: string, seed: string): string {
     const atMs = between(pick([1000, 1000, SHORT_MS - 500]), SHORT_MS - 10);
     const forMs = between(100, 3000) + pick([0, SHORT_MS - atMs]);
     const kind = pick(["crash", "pause", "isolate", "disk-stall"]);
-    return `{ at: ${atMs}ms, ${kind}: ${pick(["db1", "db2", "db3", "db.leader", "[db1, db3]", "db.followers"])}, for: ${forMs}ms }`;
+    return `{ at: ${atMs}ms, ${kind}: ${pick(["db1", "db2", "db3", "db.leader", "[db1, db3]", "db", "db.followers"])}, for: ${forMs}ms }`;
   });
   return `lightcone: 1
 title: T
 services: { ${pick(FRONTS)}, db: { ${store} } }
-clients: { p: { calls: s, rate: 8/s, keys: 5000, mix: { write: 1 }, until: ${pick([8, 10])}s } }
+clients: { p: { calls: s, rate: 8/s, keys: ${pick([3, 5000])}, mix: { write: 3, delete: ${pick([0, 1])} }, until: ${pick([8, 10])}s } }
 faults: [${faults.join(", ")}]
 checks: [delivered, delivered-once, delivered-in-order]
 metrics: [updates lost, discarded, lost-updates]`;
@@ -67,10 +67,10 @@ it("never withdraws a violation or a loss when the run continues", () => {
       ([name, count]) => (count ?? 0) > (long.metrics[name] ?? Infinity),
     );
     expect({ withdrawn, fallen }, text).toEqual({ withdrawn: [], fallen: [] });
-    // `discarded` also counts overwritten updates, so a certain loss in the final state is among them.
+    // Unless a duplicate or a reordered update overwrote it, an update can be missing from the final state only after a discard.
     for (const { metrics, checks } of [short, long])
-      if (metrics["lost-updates"] && checks[1]!.verdict !== "invalid")
-        expect(metrics["discarded"] ?? Infinity, text).toBeGreaterThanOrEqual(metrics["lost-updates"]);
+      if (metrics["lost-updates"] && checks.slice(1).every(({ verdict }) => verdict !== "invalid"))
+        expect(metrics["discarded"], text).not.toBe(0);
   }
   expect(violations).toBeGreaterThan(CASES / 20);
 }, 600_000);

@@ -319,3 +319,32 @@ it("counts the writes that a failover loses although another replica lags", () =
   const { metrics } = lossesOf("program: primary-backup, options: { mode: async }", faults, "db1", 5);
   expect(Object.values(metrics)).toEqual([5, 5, 5]);
 });
+
+it.each([
+  [9, "invalid"],
+  [7, "unknown"],
+])(
+  "does not overlook a stale flush if the coalesced first write is %d and the last is 7",
+  (first, verdict) => {
+    const [, , inOrder] = judged(
+      `s: { program: cache, calls: bank, writes: behind, delay: 100ms, policy: { timeout: 5s } }, ${BANK}`,
+      people(step(1000, first), step(1020, 1), step(2000, 2), step(2500, 7), step(15_000, 3, "other")),
+      "{ at: 2s, slow: [s, bank], add: 8s, for: 200ms }",
+    );
+    expect(inOrder![0]).toBe(verdict);
+  },
+);
+
+it("does not count coalesced writes as lost while a restarted store has yet to apply its log", () => {
+  const run = createRun(
+    open(`lightcone: 1
+title: T
+services: { s: { program: cache, calls: db, writes: behind, delay: 1s }, db: { program: raft, nodes: 3 } }
+clients: { p: { calls: s, rate: 20/s, keys: 3, mix: { write: 1 }, until: 5s } }
+faults: [{ at: 9s, crash: db, for: 900ms }]
+metrics: [lost-updates]
+run: { until: 10s }`),
+  );
+  run.advance();
+  expect(run.result().metrics).toEqual({ "lost-updates": 0 });
+});

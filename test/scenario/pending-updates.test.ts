@@ -119,13 +119,14 @@ describe("updates that repeat a value", () => {
       writes([1, 0, 1]),
       "{ at: 3050ms, crash: w }",
     );
-    expect(found).toMatchObject({ verdicts: ["invalid", "valid", "valid"], counts: [1, 0, 0, 1, 1] });
+    // The log 1, 0 would be the same if the first write were lost and the third overtook the second.
+    expect(found).toMatchObject({ verdicts: ["invalid", "valid", "unknown"], counts: [1, 0, null, 1, 1] });
   });
 
   it("show a duplicate", () => {
     // The acknowledgment of the last message has not reached the disk yet.
     const found = outcome(`${queue()}, ${worker}`, writes([1, 0, 1]), "{ at: 3500ms, crash: q, for: 1s }");
-    expect(found).toMatchObject({ verdicts: ["valid", "invalid", "valid"], counts: [0, 1, 0, 0, 0] });
+    expect(found).toMatchObject({ verdicts: ["valid", "invalid", "unknown"], counts: [0, 1, null, 0, 0] });
   });
 
   it("show a reordering", () => {

@@ -775,7 +775,7 @@ function toBacklogLevel(
     : level;
 }
 
-/** Returns until when a backlog from before the fault remains, µs; 0 if there is none. A part of the run can be too short to show this. */
+/** Returns the time at which a backlog from before the fault has drained, µs; 0 if there is none. A part of the run can be too short to show this. */
 export function endOfEarlierBacklog(evidence: RecoveryEvidence): number {
   const endsUs = evidence.systems.map(({ backlog }) => {
     const { after, normal, baselineMean } = toBacklogLevel(backlog, 0, evidence);

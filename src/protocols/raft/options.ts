@@ -61,7 +61,7 @@ const shareOfTimeout = z
     const params = { found: JSON.stringify(value), accepted: ["50%"] };
     context.addIssue({
       code: "custom",
-      message: "a share is written as 50%, and must be greater than 0",
+      message: "expected a percentage greater than 0",
       params,
     });
     return z.NEVER;

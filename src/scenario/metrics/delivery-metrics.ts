@@ -23,7 +23,7 @@ export const deliveryMetrics: readonly Metric[] = [
   count(
     "updates reordered",
     "reordered",
-    "Updates that took effect after one of the same key which was begun when they had already been acknowledged.",
+    "Updates that first took effect after another update of the same key that started after their acknowledgment.",
   ),
 ];
 

@@ -84,7 +84,7 @@ function countGone({ cluster, operations, kindOf }: RunView, copies: readonly Co
   // An acknowledged update that the store has yet to apply is as indeterminate as one without a response.
   const updates = all.map((one): Operation => (isOpen(one) ? { ...one, type: "info" } : one));
   const pendingUntil = new Map<string, number>();
-  for (const { key = "", type, completeEntry } of pending)
+  for (const { key = "", type, completeEntry } of all.filter(isOpen))
     pendingUntil.set(key, Math.max(type === "ok" ? completeEntry : Infinity, pendingUntil.get(key) ?? -1));
   return Array.from(groupBy(updates, ({ key }) => key).values()).reduce((sum, group) => {
     const { f, key = "" } = group[0]!;
