@@ -38,6 +38,8 @@ export interface Delivery {
   readonly open: readonly Operation[];
   /** Updates with a repeated value for which a duplicate cannot be distinguished from a pending or indeterminate update. */
   readonly ambiguous: readonly Operation[];
+  /** Updates with a repeated value for which a loss cannot be distinguished from a pending update. */
+  readonly possiblyLost: readonly Operation[];
   /** Reordered under some of the possible matchings of log entries to updates with a repeated value. */
   readonly possiblyReordered: readonly Operation[];
   /** The anomalies that follow only from the uncommitted end of a log. It may yet be discarded, or have been committed before a crash. */
@@ -154,11 +156,12 @@ function hadCrashOrFailover(store: string | undefined, { nodes }: Cluster, notes
 /** Explains why the stores may have more anomalies of a kind than their committed logs show; undefined if they cannot. */
 export function whyUndercounted(deliveries: readonly Delivery[], kind: Anomaly): string | undefined {
   const pending = deliveries.find(({ uncommitted }) => uncommitted.includes(kind));
-  if (kind === "lost")
-    return (
-      pending &&
-      `${pending.system} lacks updates that another store has logged, but that are not known to be committed`
-    );
+  if (kind === "lost") {
+    if (pending !== undefined)
+      return `${pending.system} lacks updates that another store has logged, but that are not known to be committed`;
+    const [hidden] = deliveries.flatMap(({ possiblyLost }) => possiblyLost);
+    return hidden && describeRepeatedValue(hidden, "a loss");
+  }
   const anomalies = `${kind === "doubled" ? "duplicate" : kind} updates`;
   if (pending !== undefined)
     return `the log of ${pending.system} has ${anomalies} that are not known to be committed`;
@@ -166,14 +169,17 @@ export function whyUndercounted(deliveries: readonly Delivery[], kind: Anomaly):
   if (partial !== undefined)
     return `a crash or failover may have removed ${anomalies} from the log of ${partial.system}`;
   const [ambiguous] = deliveries.flatMap((delivery) => delivery.ambiguous);
-  if (ambiguous !== undefined)
-    return `${ambiguous.key} = ${valueText(ambiguous.input)} is written more than once, and some of these updates are pending or indeterminate, so a duplicate cannot be ruled out; write unique values, or let the run drain`;
+  if (ambiguous !== undefined) return describeRepeatedValue(ambiguous, "a duplicate");
   const [unordered] =
     kind === "reordered" ? deliveries.flatMap((delivery) => delivery.possiblyReordered) : [];
   return (
     unordered &&
     `a value of ${unordered.key} is written more than once, and the log does not show which of these updates took effect; write unique values and no deletions`
   );
+}
+
+function describeRepeatedValue({ key, input }: Operation, anomaly: string): string {
+  return `${key} = ${valueText(input)} is written more than once, and some of these updates are pending or indeterminate, so ${anomaly} cannot be ruled out; write unique values, or let the run drain`;
 }
 
 /**
@@ -332,7 +338,7 @@ interface Application {
 function classify(
   groups: ReadonlyMap<string, readonly Operation[]>,
   { applied, pending, coalesced, related, isDue }: Evidence,
-): Pick<Delivery, Anomaly | "open" | "ambiguous" | "possiblyReordered"> & {
+): Pick<Delivery, Anomaly | "open" | "ambiguous" | "possiblyLost" | "possiblyReordered"> & {
   readonly lacksAcknowledged: boolean;
 } {
   const results = Array.from(groups, ([name, all]) => {
@@ -355,6 +361,9 @@ function classify(
     // The number of entries with an effect that must come from different updates.
     const distinct = Math.max(1, settled - (entries.length - positions.length));
     const isAmbiguous = positions.length > distinct && positions.length <= updates.length;
+    // A pending update can be counted several times, and can be an unacknowledged one.
+    const missing = acknowledged - entries.length - (coalesced.get(name) ?? 0);
+    const mayHideLoss = missing > (acknowledged < updates.length ? 0 : 1);
     const applications = boundApplications(updates, positions, distinct);
     const isMatched = updates.length === 1 || updates.length === positions.length;
     return {
@@ -363,6 +372,7 @@ function classify(
       open: updates.slice(entries.length, entries.length + pendingCount),
       doubled: updates.slice(0, Math.max(0, positions.length - updates.length)),
       ambiguous: isAmbiguous ? updates : [],
+      possiblyLost: mayHideLoss ? required : [],
       applications,
       worstCase: isMatched ? applications : widen(applications, updates),
     };
@@ -374,6 +384,7 @@ function classify(
     doubled: results.flatMap(({ doubled }) => doubled),
     ambiguous: results.flatMap(({ ambiguous }) => ambiguous),
     reordered: findReordered(results.flatMap(({ applications }) => applications)),
+    possiblyLost: results.flatMap(({ possiblyLost }) => possiblyLost),
     possiblyReordered: findReordered(results.flatMap(({ worstCase }) => worstCase)),
   };
 }

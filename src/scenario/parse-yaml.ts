@@ -107,7 +107,7 @@ interface Unfolding {
   nodes: number;
   readonly within: Set<unknown>;
   readonly anchors: Map<string, unknown>;
-  /** Keys that their map had before. */
+  /** Duplicate keys. */
   readonly repeated: Scalar[];
   readonly targets: Map<unknown, unknown>;
 }

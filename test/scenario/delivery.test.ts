@@ -348,3 +348,37 @@ run: { until: 10s }`),
   run.advance();
   expect(run.result().metrics).toEqual({ "lost-updates": 0 });
 });
+
+describe("a write that is in flight at the end and repeats a lost value", () => {
+  const metricsOf = (...steps: string[]) => {
+    const run = createRun(
+      open(`lightcone: 1
+title: T
+services: { s: { program: cache, calls: bank, writes: behind, delay: 1s }, ${BANK} }
+clients: { ${people(...steps)} }
+faults: [{ at: 1500ms, crash: s }]
+metrics: [updates lost, lost-updates]
+run: { until: 1700ms }`),
+    );
+    run.advance();
+    return run.result().metrics;
+  };
+
+  it("does not hide the loss", () => {
+    expect(metricsOf(step(1100, 1), step(1600, 2))["updates lost"]).toBe(1);
+    expect(metricsOf(step(1100, 1), step(1600, 1))["updates lost"]).toBeNull();
+  });
+
+  it("may still overwrite the writes in between", () => {
+    expect(metricsOf(step(1100, 1), step(1200, 2))["lost-updates"]).toBe(2);
+    expect(metricsOf(step(1100, 1), step(1200, 2), step(1600, 1))["lost-updates"]).toBe(0);
+  });
+});
+
+it("does not decide the order if the log could end with the first of two equal writes", () => {
+  const [, , inOrder] = judged(
+    `s: { program: cache, calls: bank, writes: behind, delay: 150ms }, ${BANK}`,
+    people(step(1000, 7), step(1050, 1), step(2000, 7)),
+  );
+  expect(inOrder![0]).toBe("unknown");
+});

@@ -118,7 +118,8 @@ function findPending(
       const count = Math.max(...Array.from(stores, (store) => pending.get(store)?.get(name) ?? 0));
       if (count === 0) return [];
       const acknowledged = same.filter(({ type }) => type === "ok");
-      return (acknowledged.length > 0 ? acknowledged : same).slice(-count);
+      // Any unacknowledged update with the same value may be the pending one.
+      return [...acknowledged.slice(-count), ...same.filter(({ type }) => type !== "ok")];
     }),
   );
 }
