@@ -98,6 +98,7 @@ export function deliveriesOf(
         cluster,
         notes,
         operations,
+        new Set([spec.group]),
         (name) => pending.has(name) || applied.has(name),
       ),
       related: related.map(([, other]) => other.applied!),

@@ -4,12 +4,13 @@ import {
   type ClientRequest,
   type Cluster,
   type Message,
+  type Node,
   type Note,
   type PendingUpdate,
 } from "../cluster/index.ts";
 import { valueText, type Operation } from "../history/index.ts";
 import { frontsOf, plainKeys } from "./store-histories.ts";
-import { allDataBehind, frontsIn } from "./stores.ts";
+import { allDataBehind, canReach, frontsIn } from "./stores.ts";
 
 /** Number of updates by {@link updateName}. Several updates share a name if they write the same value to the same key. */
 export type UpdateCounts = ReadonlyMap<string, number>;
@@ -92,24 +93,41 @@ export function pendingUpdates(
 /**
  * Counts the updates that need not be applied because another one stands for them: writes that a write-behind cache replaced with
  * a newer write that reached the store or still can, and, if a component deduplicates, immediate repetitions of an update.
+ *
+ * @param stores - The names of the stores in question. Only the components on the way to one of them count.
  */
 export function coalescedUpdates(
   cluster: Cluster,
   notes: readonly Note[],
   operations: readonly Operation[],
+  stores: ReadonlySet<string | undefined>,
   isStoredOrPending: (name: string) => boolean,
 ): UpdateCounts {
   const { nodes } = cluster;
+  const upstream = (isIncluded: (node: Node) => boolean): Set<string | undefined> => {
+    const systems = new Set(nodes.filter(isIncluded).map(({ spec }) => spec.group));
+    for (const system of systems)
+      if (!allDataBehind(system, cluster).some(([first]) => stores.has(first!.spec.group)))
+        systems.delete(system);
+    return systems;
+  };
+  const holders = upstream(({ program }) => program.owes !== undefined);
   const coalesced = new Map<string, number>();
   // Newest first: the replacement may itself have been replaced.
   for (const { discard, node } of notes.toReversed()) {
-    if (discard === undefined || nodes[node]!.program.owes === undefined) continue;
+    if (discard === undefined || !holders.has(nodes[node]!.spec.group)) continue;
     const { key, kept, dropped } = discard;
     const replacement = updateName({ f: "write", key, value: kept });
     if (coalesced.has(replacement) || isStoredOrPending(replacement))
       increment(coalesced, updateName({ f: "write", key, value: dropped }));
   }
-  if (!nodes.some(({ program, spec }) => program.deduplicates?.(spec.options))) return coalesced;
+  const deduplicators = Array.from(
+    upstream(({ program, spec }) => program.deduplicates?.(spec.options) === true),
+  );
+  if (deduplicators.length === 0) return coalesced;
+  const deduplicated = new Set(
+    frontsIn(cluster).filter((front) => deduplicators.some((system) => canReach(front!, system!, cluster))),
+  );
   const nameOf = operationNames(cluster);
   const [frontOf, plainKey] = [frontsOf(cluster), plainKeys(cluster)];
   // Clients of different systems can repeat each other's update in a store that both reach.
@@ -122,7 +140,8 @@ export function coalescedUpdates(
     const slots = reached
       .get(frontOf(operation))!
       .map((store) => `${store} ${plainKey(operation.key ?? "")}`);
-    if (slots.some((slot) => previous.get(slot) === name)) increment(coalesced, name);
+    if (deduplicated.has(frontOf(operation)) && slots.some((slot) => previous.get(slot) === name))
+      increment(coalesced, name);
     for (const slot of slots) previous.set(slot, name);
   }
   return coalesced;

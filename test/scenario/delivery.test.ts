@@ -382,3 +382,34 @@ it("does not decide the order if the log could end with the first of two equal w
   );
   expect(inOrder![0]).toBe("unknown");
 });
+
+it("does not let a write-behind cache excuse a loss in a store that is not behind it", () => {
+  const [delivered] = judged(
+    `s: { work: 1ms, calls: [cache, jobs] }, cache: { program: cache, calls: bank, writes: behind, delay: 5s }, ${BANK},
+  jobs: { program: queue, calls: w, acknowledges: before }, w: { work: 100ms, calls: audit }, audit: { program: single-node, nodes: 1 }`,
+    people(step(1000, 1), step(3000, 2)),
+    "{ at: 1050ms, crash: w, for: 100ms }",
+  );
+  expect(delivered).toEqual(["invalid", "k = 1 missing from the log of audit"]);
+});
+
+it.each([
+  ["bank", ""],
+  ["other", ", other: { program: single-node, nodes: 1 }"],
+])("does not let an idle queue in front of %s excuse a lost repetition", (store, extra) => {
+  const [delivered] = judged(
+    `s: { program: cache, calls: bank, writes: behind, delay: 1s }, ${BANK},
+  idle: { program: queue, calls: ${store}, deduplicates: 60s }${extra}`,
+    people(step(1100, 1), step(5100, 1)),
+    "{ at: 5200ms, crash: s }",
+  );
+  expect(delivered).toEqual(["invalid", "k = 1 missing from the log of bank"]);
+});
+
+it("does not take coalesced writes of one value for a possible loss", () => {
+  const [delivered] = judged(
+    `s: { program: cache, calls: bank, writes: behind, delay: 1s }, ${BANK}`,
+    people(step(1100, 1), step(1200, 2), step(1300, 1), step(1400, 3)),
+  );
+  expect(delivered![0]).toBe("valid");
+});
