@@ -1,17 +1,11 @@
 import { counted, formatList, groupBy, isLeadingRole, valuesOf } from "../base/index.ts";
-import type { ClientRequest, Cluster, Node, Note } from "../cluster/index.ts";
+import { updateName, type ClientRequest, type Cluster, type Node, type Note } from "../cluster/index.ts";
 import { valueText, type Operation, type Value } from "../history/index.ts";
 import { DELIVERY_CHECKS } from "./delivery-checks.ts";
 import { scheduledFaults } from "./metrics/disturbances.ts";
 import { describeDownStore, describeUnloggedStore } from "./metrics/down-stores.ts";
 import { findLatestLeader } from "./metrics/role-history.ts";
-import {
-  coalescedUpdates,
-  operationNames,
-  pendingUpdates,
-  updateName,
-  type UpdateCounts,
-} from "./pending-updates.ts";
+import { coalescedUpdates, operationNames, pendingUpdates, type UpdateCounts } from "./pending-updates.ts";
 import type { Verdict } from "./scenario.ts";
 import { frontsOf } from "./store-histories.ts";
 import { allDataBehind, frontsIn, reachedByEveryWrite } from "./stores.ts";
@@ -171,16 +165,12 @@ export function whyUndercounted(deliveries: readonly Delivery[], kind: Anomaly):
     return `a crash or failover may have removed ${anomalies} from the log of ${partial.system}`;
   const [ambiguous] = deliveries.flatMap((delivery) => delivery.ambiguous);
   if (ambiguous !== undefined) return describeRepeatedValue(ambiguous, "a duplicate");
-  const [unordered] =
-    kind === "reordered" ? deliveries.flatMap((delivery) => delivery.possiblyReordered) : [];
-  return (
-    unordered &&
-    `a value of ${unordered.key} is written more than once, and the log does not show which of these updates took effect; write unique values and no deletions`
-  );
+  const [unordered] = kind === "reordered" ? deliveries.flatMap((one) => one.possiblyReordered) : [];
+  return unordered && describeRepeatedValue(unordered, "a reordering");
 }
 
-function describeRepeatedValue({ key, input }: Operation, anomaly: string): string {
-  return `${key} = ${valueText(input)} is written more than once, and some of these updates are pending or indeterminate, so ${anomaly} cannot be ruled out; write unique values, or let the run drain`;
+function describeRepeatedValue({ key }: Operation, anomaly: string): string {
+  return `a value of ${key} is written more than once, and the log does not show which of these updates took effect, so ${anomaly} cannot be ruled out; write unique values and no deletions`;
 }
 
 /**

@@ -4,21 +4,15 @@ import {
   type ClientRequest,
   type Cluster,
   type Message,
-  type Node,
   type Note,
-  type PendingUpdate,
+  updateName,
 } from "../cluster/index.ts";
-import { valueText, type Operation } from "../history/index.ts";
+import type { Operation } from "../history/index.ts";
 import { frontsOf, plainKeys } from "./store-histories.ts";
-import { allDataBehind, canReach, frontsIn } from "./stores.ts";
+import { allDataBehind, frontsIn } from "./stores.ts";
 
 /** Number of updates by {@link updateName}. Several updates share a name if they write the same value to the same key. */
 export type UpdateCounts = ReadonlyMap<string, number>;
-
-/** Identifies an update in every system that it reaches. */
-export function updateName({ f, key, value }: PendingUpdate): string {
-  return `${f} ${key} ${valueText(value)}`;
-}
 
 /** Returns the keys that an {@link updateName} can refer to: several if it has further spaces, and none for a read. */
 export function updatedKeys(name: string): string[] {
@@ -92,7 +86,7 @@ export function pendingUpdates(
 
 /**
  * Counts the updates that need not be applied because another one stands for them: writes that a write-behind cache replaced with
- * a newer write that reached the store or still can, and, if a component deduplicates, immediate repetitions of an update.
+ * a newer write that reached the store or still can, and immediate repetitions of an update that a component deduplicated.
  *
  * @param stores - The names of the stores in question. Only the components on the way to one of them count.
  */
@@ -104,30 +98,27 @@ export function coalescedUpdates(
   isStoredOrPending: (name: string) => boolean,
 ): UpdateCounts {
   const { nodes } = cluster;
-  const upstream = (isIncluded: (node: Node) => boolean): Set<string | undefined> => {
-    const systems = new Set(nodes.filter(isIncluded).map(({ spec }) => spec.group));
-    for (const system of systems)
-      if (!allDataBehind(system, cluster).some(([first]) => stores.has(first!.spec.group)))
-        systems.delete(system);
-    return systems;
-  };
-  const holders = upstream(({ program }) => program.owes !== undefined);
+  const relevant = notes.filter(({ kind }) => kind === "discard" || kind === "deduplicated");
+  const upstream = new Set(
+    Array.from(new Set(relevant.map(({ node }) => nodes[node]!.spec.group))).filter((system) =>
+      allDataBehind(system, cluster).some(([first]) => stores.has(first!.spec.group)),
+    ),
+  );
   const coalesced = new Map<string, number>();
+  const deduplicated = new Map<string, number>();
   // Newest first: the replacement may itself have been replaced.
-  for (const { discard, node } of notes.toReversed()) {
-    if (discard === undefined || !holders.has(nodes[node]!.spec.group)) continue;
-    const { key, kept, dropped } = discard;
-    const replacement = updateName({ f: "write", key, value: kept });
-    if (coalesced.has(replacement) || isStoredOrPending(replacement))
-      increment(coalesced, updateName({ f: "write", key, value: dropped }));
+  for (const { discard, node, text } of relevant.toReversed()) {
+    const { spec, program } = nodes[node]!;
+    if (!upstream.has(spec.group)) continue;
+    if (discard === undefined) increment(deduplicated, text);
+    else if (program.owes !== undefined) {
+      const { key, kept, dropped } = discard;
+      const replacement = updateName({ f: "write", key, value: kept });
+      if (coalesced.has(replacement) || isStoredOrPending(replacement))
+        increment(coalesced, updateName({ f: "write", key, value: dropped }));
+    }
   }
-  const deduplicators = Array.from(
-    upstream(({ program, spec }) => program.deduplicates?.(spec.options) === true),
-  );
-  if (deduplicators.length === 0) return coalesced;
-  const deduplicated = new Set(
-    frontsIn(cluster).filter((front) => deduplicators.some((system) => canReach(front!, system!, cluster))),
-  );
+  if (deduplicated.size === 0) return coalesced;
   const nameOf = operationNames(cluster);
   const [frontOf, plainKey] = [frontsOf(cluster), plainKeys(cluster)];
   // Clients of different systems can repeat each other's update in a store that both reach.
@@ -140,8 +131,11 @@ export function coalescedUpdates(
     const slots = reached
       .get(frontOf(operation))!
       .map((store) => `${store} ${plainKey(operation.key ?? "")}`);
-    if (deduplicated.has(frontOf(operation)) && slots.some((slot) => previous.get(slot) === name))
+    const drops = deduplicated.get(name) ?? 0;
+    if (drops > 0 && slots.some((slot) => previous.get(slot) === name)) {
       increment(coalesced, name);
+      deduplicated.set(name, drops - 1);
+    }
     for (const slot of slots) previous.set(slot, name);
   }
   return coalesced;

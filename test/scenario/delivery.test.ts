@@ -413,3 +413,23 @@ it("does not take coalesced writes of one value for a possible loss", () => {
   );
   expect(delivered![0]).toBe("valid");
 });
+
+it.each([
+  ["100ms", "invalid"],
+  ["10s", "valid"],
+])("excuses a repetition only if a deduplication window of %s has dropped it", (window, verdict) => {
+  const [delivered] = judged(
+    `s: { program: queue, delay: 500ms, durable: false, deduplicates: ${window}, calls: bank }, ${BANK}`,
+    people(step(100, 1), step(3000, 1)),
+    "{ at: 3200ms, crash: s, for: 100ms }",
+  );
+  expect(delivered![0]).toBe(verdict);
+});
+
+it("excuses a repetition that the store itself has deduplicated", () => {
+  const [delivered] = judged(
+    "s: { program: single-node, nodes: 1, options: { idempotency: 10s } }",
+    people(step(100, 1), step(3000, 1)),
+  );
+  expect(delivered![0]).toBe("valid");
+});

@@ -7,6 +7,7 @@ import {
   type Answered,
 } from "../../calls/index.ts";
 import {
+  updateName,
   CLIENT_MESSAGES,
   NEVER_APPLIES,
   type ClientReply,
@@ -144,7 +145,7 @@ export const singleNode: Program<SingleNodeState, ClientRequest | ClientReply, S
   roleOf: (state) => ({ role: roleOf(state), term: 0 }),
   readySince: (state, ctx) => (isReplaying(state, ctx) ? Infinity : (state.replaying?.ignoredUntilUs ?? 0)),
   roles: ["primary", "spare"],
-  notes: ["role", "commit"],
+  notes: ["role", "commit", "deduplicated"],
   assumptions: [
     "The log is never compacted, and a restarted node has carried it out at once.",
     "Client sessions never expire.",
@@ -230,6 +231,7 @@ function onRequest(state: SingleNodeState, from: NodeId, request: ClientRequest,
     ctx.respond(from, { session, id, outcome: "ok", value: readKey(state.machine.store, key) });
   } else if (state.repeats !== undefined && isRepeated(state.repeats, request, ctx.localTime())) {
     state.repeats.hasDeduplicated = true;
+    ctx.note("deduplicated", updateName(request));
     // Its answer waits for the disk as the first one's does.
     sendDurably<ClientReply>(
       state.log,

@@ -1,5 +1,5 @@
 import { groupBy } from "../../base/index.ts";
-import type { Node, Note } from "../../cluster/index.ts";
+import { updateName, type Node, type Note } from "../../cluster/index.ts";
 import type { Operation } from "../../history/index.ts";
 import {
   acknowledgedAt,
@@ -9,7 +9,7 @@ import {
   isUpdate,
   type AppliedUpdates,
 } from "../delivery.ts";
-import { coalescedUpdates, operationNames, pendingUpdates, updateName } from "../pending-updates.ts";
+import { coalescedUpdates, operationNames, pendingUpdates } from "../pending-updates.ts";
 import { publishedTo } from "../published-stores.ts";
 import { frontsOf, keyNames } from "../store-histories.ts";
 import { calledReplicas, dataOf, frontsIn } from "../stores.ts";

@@ -1,9 +1,9 @@
 import { groupBy } from "../../base/index.ts";
-import type { Cluster, Node } from "../../cluster/index.ts";
+import { updateName, type Cluster, type Node } from "../../cluster/index.ts";
 import { valueText, type Operation, type Value } from "../../history/index.ts";
 import { copiesOf, copiesWith, type Copy } from "../copies.ts";
 import { describeSplitBrain, isUpdate } from "../delivery.ts";
-import { operationNames, pendingUpdates, updateName } from "../pending-updates.ts";
+import { operationNames, pendingUpdates } from "../pending-updates.ts";
 import { keyNames } from "../store-histories.ts";
 import { calledReplicas, frontsIn, reachedByEveryWrite } from "../stores.ts";
 import { describeDownStore, unknownIfSkipped, unknownIfUninspected } from "./down-stores.ts";

@@ -1,5 +1,5 @@
 import { dequeue, enqueue, fifoLength } from "../../base/index.ts";
-import { followSync, isLoad, isProbe, isRetry, type Context } from "../../cluster/index.ts";
+import { followSync, isLoad, isProbe, isRetry, updateName, type Context } from "../../cluster/index.ts";
 import { answer } from "../answer.ts";
 import { drop, store } from "./messages.ts";
 import type { QueueState, Sender } from "./state.ts";
@@ -18,6 +18,7 @@ export function onSend(state: QueueState, sender: Sender, ctx: Context): void {
 
 function acknowledgeKnown(state: QueueState, sender: Sender, ctx: Context): void {
   state.counts.deduplicated++;
+  ctx.note("deduplicated", updateName(sender.request));
   acknowledge(state, sender, ctx);
 }
 

@@ -107,7 +107,7 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, WrittenQueu
     return { count: dueUs.length, sinceUs: dueUs.reduce((minUs, us) => Math.min(minUs, us), Infinity) };
   },
   describe,
-  notes: ["consumer", "dead-letter"],
+  notes: ["consumer", "dead-letter", "deduplicated"],
   moments: ["consumer", "dead-letter"],
   // A suspended consumer receives no messages, so its overdue deliveries hold no usable capacity.
   outstanding: ({ deliveries, consumers }) =>

@@ -1,5 +1,5 @@
 import { dequeue, enqueue, fifoLength } from "../../base/index.ts";
-import { valueText, type Context, type Durable, type Operation } from "../../cluster/index.ts";
+import { updateName, type Context, type Durable, type Operation } from "../../cluster/index.ts";
 import { putIn, takeOut } from "../places.ts";
 import type { Known, QueueState } from "./state.ts";
 
@@ -20,13 +20,13 @@ export function isKnown(state: QueueState, message: Operation, ctx: Context): bo
     names.delete(takeOut(known, place).name);
     if (durable) ctx.disk.write(CELL + place, null);
   }
-  return names.has(nameOf(message));
+  return names.has(updateName(message));
 }
 
 export function remember(state: QueueState, message: Operation, ctx: Context): void {
   const { deduplicates, durable } = state.options;
   if (deduplicates === 0 || message.value === null) return;
-  const one = { name: nameOf(message), untilUs: ctx.monotonicTime() + deduplicates };
+  const one = { name: updateName(message), untilUs: ctx.monotonicTime() + deduplicates };
   const place = add(state, one);
   if (durable) ctx.disk.write(CELL + place, one);
 }
@@ -44,8 +44,4 @@ export function restoreWindow(state: QueueState, { cells }: Durable, ctx: Contex
   for (const cell of cellsOfKnown) ctx.disk.write(cell, null);
   found.sort((one, other) => one.untilUs - other.untilUs);
   for (const one of found) ctx.disk.write(CELL + add(state, one), one);
-}
-
-function nameOf({ f, key, value }: Operation): string {
-  return `${f} ${key} ${valueText(value)}`;
 }
