@@ -5,7 +5,13 @@ import { DELIVERY_CHECKS } from "./delivery-checks.ts";
 import { scheduledFaults } from "./metrics/disturbances.ts";
 import { describeDownStore, describeUnloggedStore } from "./metrics/down-stores.ts";
 import { findLatestLeader } from "./metrics/role-history.ts";
-import { coalescedUpdates, operationNames, pendingUpdates, type UpdateCounts } from "./pending-updates.ts";
+import {
+  coalescedUpdates,
+  operationNames,
+  pendingUpdates,
+  type Coalesced,
+  type UpdateCounts,
+} from "./pending-updates.ts";
 import type { Verdict } from "./scenario.ts";
 import { frontsOf } from "./store-histories.ts";
 import { allDataBehind, frontsIn, reachedByEveryWrite } from "./stores.ts";
@@ -32,7 +38,7 @@ export interface Delivery {
   readonly open: readonly Operation[];
   /** Updates with a repeated value for which a duplicate cannot be distinguished from a pending or indeterminate update. */
   readonly ambiguous: readonly Operation[];
-  /** Updates with a repeated value for which a loss cannot be distinguished from a pending update. */
+  /** Updates with a repeated value for which a loss cannot be distinguished from a pending update or a deduplicated repetition. */
   readonly possiblyLost: readonly Operation[];
   /** Reordered under some of the possible matchings of log entries to updates with a repeated value. */
   readonly possiblyReordered: readonly Operation[];
@@ -309,7 +315,7 @@ type Log = readonly (ClientRequest | null)[];
 interface Evidence {
   readonly applied: AppliedUpdates;
   readonly pending: UpdateCounts;
-  readonly coalesced: UpdateCounts;
+  readonly coalesced: Coalesced;
   /** Whether an update must be passed on to this store. */
   readonly isDue: (update: Operation) => boolean;
   /** The logs of all stores that receive updates from the same clients. */
@@ -346,15 +352,15 @@ function classify(
     );
     const optional = updates.length - required.length;
     const due = Math.max(acknowledged, Math.min(required.length, appliedAnywhere - optional));
-    const excused = pendingCount + (coalesced.get(name) ?? 0);
+    const excused = pendingCount + (coalesced.counts.get(name) ?? 0);
     // The number of these updates that must be in the log by now.
     const settled = Math.max(0, due - excused);
     // The number of entries with an effect that must come from different updates.
     const distinct = Math.max(1, settled - (entries.length - positions.length));
     const isAmbiguous = positions.length > distinct && positions.length <= updates.length;
     // A pending update can be counted several times, and can be an unacknowledged one.
-    const missing = acknowledged - entries.length - (coalesced.get(name) ?? 0);
-    const mayHideLoss = missing > (acknowledged < updates.length ? 0 : 1);
+    const missing = acknowledged - entries.length - (coalesced.counts.get(name) ?? 0);
+    const mayHideLoss = coalesced.doubtful.has(name) || missing > (acknowledged < updates.length ? 0 : 1);
     const applications = boundApplications(updates, positions, distinct);
     const isMatched = updates.length === 1 || updates.length === positions.length;
     return {

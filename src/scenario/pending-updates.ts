@@ -1,3 +1,4 @@
+import { addToGroup } from "../base/index.ts";
 import {
   EventKind,
   kindOf,
@@ -13,6 +14,13 @@ import { allDataBehind, frontsIn } from "./stores.ts";
 
 /** Number of updates by {@link updateName}. Several updates share a name if they write the same value to the same key. */
 export type UpdateCounts = ReadonlyMap<string, number>;
+
+/** The updates that need not be applied. See {@link coalescedUpdates}. */
+export interface Coalesced {
+  readonly counts: UpdateCounts;
+  /** The names of deduplicated updates that may not be immediate repetitions: a concurrent or indeterminate update may lie in between. */
+  readonly doubtful: ReadonlySet<string>;
+}
 
 /** Returns the keys that an {@link updateName} can refer to: several if it has further spaces, and none for a read. */
 export function updatedKeys(name: string): string[] {
@@ -96,7 +104,7 @@ export function coalescedUpdates(
   operations: readonly Operation[],
   stores: ReadonlySet<string | undefined>,
   isStoredOrPending: (name: string) => boolean,
-): UpdateCounts {
+): Coalesced {
   const { nodes } = cluster;
   const relevant = notes.filter(({ kind }) => kind === "discard" || kind === "deduplicated");
   const upstream = new Set(
@@ -105,12 +113,14 @@ export function coalescedUpdates(
     ),
   );
   const coalesced = new Map<string, number>();
-  const deduplicated = new Map<string, number>();
+  const doubtful = new Set<string>();
+  /** The times at which duplicates were dropped, latest first, µs. */
+  const deduplicated = new Map<string, number[]>();
   // Newest first: the replacement may itself have been replaced.
-  for (const { discard, node, text } of relevant.toReversed()) {
+  for (const { discard, node, text, timeUs } of relevant.toReversed()) {
     const { spec, program } = nodes[node]!;
     if (!upstream.has(spec.group)) continue;
-    if (discard === undefined) increment(deduplicated, text);
+    if (discard === undefined) addToGroup(deduplicated, text, timeUs);
     else if (program.owes !== undefined) {
       const { key, kept, dropped } = discard;
       const replacement = updateName({ f: "write", key, value: kept });
@@ -118,25 +128,35 @@ export function coalescedUpdates(
         increment(coalesced, updateName({ f: "write", key, value: dropped }));
     }
   }
-  if (deduplicated.size === 0) return coalesced;
+  if (deduplicated.size === 0) return { counts: coalesced, doubtful };
   const nameOf = operationNames(cluster);
   const [frontOf, plainKey] = [frontsOf(cluster), plainKeys(cluster)];
   // Clients of different systems can repeat each other's update in a store that both reach.
   const reached = new Map(
     frontsIn(cluster).map((front) => [front, allDataBehind(front, cluster).map(([first]) => first!.id)]),
   );
-  const previous = new Map<string, string>();
-  for (const operation of operations.filter(({ f, type }) => f !== "read" && type === "ok")) {
-    const name = nameOf(operation);
-    const slots = reached
-      .get(frontOf(operation))!
-      .map((store) => `${store} ${plainKey(operation.key ?? "")}`);
-    const drops = deduplicated.get(name) ?? 0;
-    if (drops > 0 && slots.some((slot) => previous.get(slot) === name)) {
+  // For each store and key: the last acknowledged update, whether it certainly follows all other values, and the last acknowledgment.
+  const previous = new Map<string, { name: string | undefined; isLatest: boolean; lastEntry: number }>();
+  for (const operation of operations.filter(({ f, type }) => f !== "read" && type !== "fail")) {
+    const [name, isAcknowledged] = [nameOf(operation), operation.type === "ok"];
+    const slots = reached.get(frontOf(operation))!.map((store) => {
+      const id = `${store} ${plainKey(operation.key ?? "")}`;
+      if (!previous.has(id)) previous.set(id, { name: undefined, isLatest: false, lastEntry: -1 });
+      return previous.get(id)!;
+    });
+    const dropsUs = deduplicated.get(name) ?? [];
+    // A drop before the update started was that of an earlier update's retry.
+    while ((dropsUs.at(-1) ?? Infinity) < operation.invokeUs!) dropsUs.pop();
+    const repeated = isAcknowledged ? slots.filter((slot) => slot.name === name) : [];
+    if (repeated.length > 0 && dropsUs.pop() !== undefined) {
       increment(coalesced, name);
-      deduplicated.set(name, drops - 1);
+      if (repeated.some(({ isLatest }) => !isLatest)) doubtful.add(name);
     }
-    for (const slot of slots) previous.set(slot, name);
+    for (const slot of slots) {
+      if (slot.name !== name) slot.isLatest = isAcknowledged && slot.lastEntry < operation.invokeEntry;
+      if (isAcknowledged) slot.name = name;
+      slot.lastEntry = Math.max(slot.lastEntry, isAcknowledged ? operation.completeEntry : Infinity);
+    }
   }
-  return coalesced;
+  return { counts: coalesced, doubtful };
 }

@@ -433,3 +433,29 @@ it("excuses a repetition that the store itself has deduplicated", () => {
   );
   expect(delivered![0]).toBe("valid");
 });
+
+it.each([
+  [
+    "overlaps the first",
+    "{ at: 100ms, client: d, write: [k, 0] }",
+    "{ at: 0s, slow: [d, s], add: 2s, for: 1s }",
+  ],
+  ["is indeterminate", "{ at: 1s, client: d, write: [k, 0] }", "{ at: 500ms, cut: [s, d] }"],
+])("does not take the last write of 1, 0, 1 for a repetition if the second %s", (_, write, fault) => {
+  const [delivered] = judged(
+    "s: { program: single-node, nodes: 1, options: { idempotency: 60s } }",
+    `people: { calls: s, nodes: [c, d], script: [${step(200, 1)}, ${write}, ${step(8000, 1)}] }`,
+    fault,
+  );
+  expect(delivered![0]).toBe("unknown");
+});
+
+it("does not let a deduplicated redelivery excuse the loss of a later write", () => {
+  const [delivered] = judged(
+    `s: { program: queue, calls: w, lease: 500ms, durable: false }, w: { replicas: 2, work: 700ms, calls: db },
+  db: { program: single-node, nodes: 1, options: { idempotency: 2s } }`,
+    people(step(1000, 1), step(8000, 1)),
+    "{ at: 8100ms, crash: [s, w], for: 100ms }",
+  );
+  expect(delivered![0]).toBe("invalid");
+});

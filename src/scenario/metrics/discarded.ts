@@ -29,7 +29,7 @@ const missingUpdates = unknownIfUninspected(whyIncomplete, {
   says:
     "Acknowledged updates that the store threw away, overwritten since or not. Stores with a log: those that are missing in the " +
     "log of the latest leader or, while there is none, in the longest log that continues it. Unknown while replicas have committed conflicting logs. Stores that keep the write with the latest timestamp: " +
-    "writes that lost to one that had been acknowledged before they began, a lower bound. A lower bound if several updates write the same value to a key. None for stores that show neither.",
+    "writes that lost to one that had been acknowledged before they began, a lower bound. Updates that repeat a value are matched by count, so some of their losses can be missed. None for stores that show neither.",
   hasWindow: true,
   needsHistory: true,
   scope: "clients",
@@ -117,7 +117,7 @@ function findUnlogged(
   const frontOf = frontsOf(cluster);
   const updates = operations.filter((one) => isUpdate(one) && one.type === "ok" && fronts.has(frontOf(one)));
   return Array.from(groupBy(updates, operationNames(cluster))).flatMap(([name, same]) =>
-    same.slice(countStoredOrPending(name) + (coalesced.get(name) ?? 0)),
+    same.slice(countStoredOrPending(name) + (coalesced.counts.get(name) ?? 0)),
   );
 }
 
