@@ -367,7 +367,8 @@ function classify(
       lost: required.slice(entries.length, settled),
       isLacking: updates.filter(({ type }) => type === "ok").length > entries.length + excused,
       open: updates.slice(entries.length, entries.length + pendingCount),
-      doubled: updates.slice(0, Math.max(0, positions.length - updates.length)),
+      // All surplus entries may be copies of one update.
+      doubled: positions.length > updates.length ? updates.slice(0, 1) : [],
       ambiguous: isAmbiguous ? updates : [],
       possiblyLost: mayHideLoss ? required : [],
       applications,

@@ -459,3 +459,36 @@ it("does not let a deduplicated redelivery excuse the loss of a later write", ()
   );
   expect(delivered![0]).toBe("invalid");
 });
+
+it("counts one deletion that is retried three times as one duplicated update", () => {
+  const run = createRun(
+    open(`lightcone: 1
+title: T
+services: { s: { work: 1ms, calls: bank }, ${BANK} }
+network: { latency: 1ms }
+clients: { p: { calls: s, nodes: 1, think: 1s, operations: 10, keys: 1, mix: { delete: 1 } } }
+faults: [{ at: 3.5s, cut: [s1, p1], for: 2s }]
+metrics: [updates doubled]
+run: { until: 20s }`),
+  );
+  run.advance();
+  expect(run.result().metrics).toEqual({ "updates doubled": 1 });
+});
+
+it("does not count the equal deletions of an unconnected system as discarded", () => {
+  const run = createRun(
+    open(`lightcone: 1
+title: T
+services: { ${BANK}, q: { program: queue, calls: db, room: 1, overflow: drop-newest }, db: { program: single-node, nodes: 1 } }
+clients:
+  p: { calls: bank, rate: 100/s, keys: 1, mix: { delete: 1 }, until: 8s }
+  r: { calls: q, rate: 10/s, keys: 1, mix: { delete: 1 }, until: 8s }
+faults: [{ at: 2s, pause: db1, for: 3s }]
+metrics: [discarded, messages dropped]
+run: { until: 20s }`),
+  );
+  run.advance();
+  const { metrics } = run.result();
+  expect(metrics["messages dropped"]).toBeGreaterThan(20);
+  expect(metrics["discarded"]).toBe(metrics["messages dropped"]);
+});

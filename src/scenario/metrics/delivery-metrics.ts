@@ -18,7 +18,7 @@ export const deliveryMetrics: readonly Metric[] = [
   count(
     "updates doubled",
     "doubled",
-    "Updates that took effect more than once, according to the final log of the store. Entries that a crash or failover removed are not counted.",
+    "Updates that took effect more than once, according to the final log of the store. Entries that a crash or failover removed are not counted. Updates that write the same value to a key count at most once together, so the count is then a lower bound.",
   ),
   count(
     "updates reordered",

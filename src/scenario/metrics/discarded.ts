@@ -41,8 +41,7 @@ const missingUpdates = unknownIfUninspected(whyIncomplete, {
     const isStamped = reached.some(({ program, spec }) => program.keepsLatestWrite?.(spec.options));
     if (unlogged === undefined && !isStamped) return null;
     const found = new Set([
-      ...(unlogged ?? []),
-      ...findUndelivered(whole, reached),
+      ...mergeByName([...findUndelivered(whole, reached), unlogged ?? []], whole),
       ...(isStamped ? findLosers(whole) : []),
     ]);
     return view.operations.filter((operation) => found.has(operation)).length;
@@ -75,13 +74,22 @@ function reachedStores(view: RunView): Node[] {
   return [...called, ...publishedTo(called, view.cluster).flat()];
 }
 
-/** Finds acknowledged updates that one of several stores has lost, as in a dual write. Another store's log does not make up for them. */
-function findUndelivered({ cluster, notes, operations }: RunView, stores: readonly Node[]): Operation[] {
+/** Returns the most updates that one list has of each name. Lists can choose different updates with a repeated value for the same loss. */
+function mergeByName(lists: readonly (readonly Operation[])[], { cluster }: RunView): Operation[] {
+  const merged = new Map<string, readonly Operation[]>();
+  const nameOf = operationNames(cluster);
+  for (const [name, same] of lists.flatMap((list) => Array.from(groupBy(list, nameOf))))
+    if (same.length > (merged.get(name)?.length ?? 0)) merged.set(name, same);
+  return Array.from(merged.values()).flat();
+}
+
+/** Finds the acknowledged updates that each of several stores has lost, as in a dual write. Another store's log does not make up for them. */
+function findUndelivered({ cluster, notes, operations }: RunView, stores: readonly Node[]): Operation[][] {
   const systems = new Set(stores.map(({ spec }) => spec.group));
   if (systems.size < 2) return [];
   return deliveriesOf(cluster, notes, operations)
     .filter(({ system }) => systems.has(system))
-    .flatMap(({ lost }) => lost.filter(({ type }) => type === "ok"));
+    .map(({ lost }) => lost.filter(({ type }) => type === "ok"));
 }
 
 /** Finds acknowledged updates that are neither in their store's log nor pending. Returns undefined if no running store has a log. */
