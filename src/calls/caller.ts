@@ -127,7 +127,7 @@ export function beginCall(caller: Caller, operation: Operation, manner: Manner, 
     guarded.begin(caller, place, operation, manner, route);
     return sessionOf(caller, place, route);
   }
-  const { f, key, value } = operation;
+  const { f, key, value, operationId } = operation;
   const { isReadOnly, isDrawn, jitter, origin } = manner;
   const nowUs = route.ctx.monotonicTime();
   // Every object costs time here, and a spread a hundred times as much as fields that are written out.
@@ -136,6 +136,7 @@ export function beginCall(caller: Caller, operation: Operation, manner: Manner, 
     f,
     key,
     value,
+    operationId,
     isReadOnly,
     sinceUs: nowUs,
     jitter,

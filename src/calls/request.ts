@@ -11,9 +11,9 @@ export function createRequest(
   session: number,
   id: number,
   attempt: number | undefined,
-  { f, key, value }: Operation,
+  { f, key, value, operationId }: Operation,
 ): NewRequest {
   return attempt === undefined
-    ? { kind: "Request", session, id, f, key, value }
-    : { kind: "Request", session, id, attempt, f, key, value };
+    ? { kind: "Request", session, id, f, key, value, operationId }
+    : { kind: "Request", session, id, attempt, f, key, value, operationId };
 }

@@ -78,12 +78,16 @@ export interface Operation {
   readonly f: string;
   readonly key: string;
   readonly value: Value;
+  /**
+   * The index of the client's operation in the history. It stays the same across retries and in every system that the operation
+   * reaches, so it also serves as the idempotency key. Undefined before a client starts the operation, and for health checks.
+   */
+  readonly operationId?: number | undefined;
 }
 
 /** Drops or delays what was sent over a link at exactly `sentUs` and is in flight when the fault begins. */
 export type MessageFault = (
-  | { readonly do: "drop-message" }
-  | { readonly do: "delay-message"; readonly byUs: number }
+  { readonly do: "drop-message" } | { readonly do: "delay-message"; readonly byUs: number }
 ) & {
   readonly from: Selector;
   readonly to: Selector;

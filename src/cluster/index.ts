@@ -53,4 +53,3 @@ export { whyMissed } from "./unused-faults.ts";
 export { readWorkClock } from "./work-clock.ts";
 export type { TrackedLevel } from "./levels.ts";
 export { HEARTBEAT, type HeartbeatReply } from "./heartbeat.ts";
-export { updateName } from "./update-name.ts";

@@ -11,7 +11,7 @@ import type { ClientReply, ClientResponse, Context, Disk, Message, NodeId, Progr
 import { sync } from "./syncs.ts";
 import { cancelTimer, setTimer } from "./timers.ts";
 import { readWorkClock } from "./work-clock.ts";
-import type { ClientEntry } from "./recorder.ts";
+import type { ClientEntry, CoalescedWrite } from "./recorder.ts";
 
 /** The cluster as a node's handlers see it: `Context`, bound to one node. */
 export class NodeContext implements Context {
@@ -132,8 +132,12 @@ export class NodeContext implements Context {
     this.#cluster.recorder.note(this.self, kind, text, value);
   }
 
-  noteDiscard(key: string, dropped: Value, kept: Value): void {
-    this.#cluster.recorder.noteDiscard(this.self, { key, dropped, kept });
+  noteDiscard(key: string, dropped: Value, kept: Value, coalesced?: CoalescedWrite): void {
+    this.#cluster.recorder.noteDiscard(this.self, { key, dropped, kept, coalesced });
+  }
+
+  nextOperationId(): number {
+    return this.#cluster.recorder.begun;
   }
 
   record(entry: ClientEntry): void {

@@ -39,10 +39,8 @@ export interface ProgramFacts<O = unknown> {
   readonly changes?: readonly string[];
   /** True when its clients read and write the data of the system that it calls: these are held to that store's consistency. */
   readonly showsData?: true;
-  /** True if it treats an update with the same key and value as an earlier one as a duplicate, and drops it. Default: false. */
-  deduplicates?(options: O): boolean;
-  /** The option that enables `deduplicates`, and the updates that it does not cover. A warning is printed if one of them can arrive. */
-  readonly notDeduplicated?: { readonly option: string; readonly operations: readonly ("delete" | "cas")[] };
+  /** Returns the name of the option, if it is set, that deduplicates writes but not compare-and-sets. A warning is printed if one can arrive. */
+  deduplicatesOnlyWrites?(options: O): string | undefined;
   /** True if it keeps the write with the latest timestamp, and records the others in `discard` notes. Default: false. */
   keepsLatestWrite?(options: O): boolean;
   /** False if it never syncs its disk with these options. Default: true if it has `onDisk`. */

@@ -4,7 +4,7 @@ import type { Distribution } from "../kernel/index.ts";
 import type { Operation } from "./fault.ts";
 import type { ProgramFacts } from "./program-facts.ts";
 import type { NodeNames, ProgramView, Role } from "./program-view.ts";
-import type { ClientEntry } from "./recorder.ts";
+import type { ClientEntry, CoalescedWrite } from "./recorder.ts";
 
 /**
  * Identifies a node among all nodes of the scenario: 0 ≤ id < number of nodes. It changes when systems are added or reordered, so it is
@@ -224,7 +224,9 @@ export interface Context {
   /** Marks what just happened for people, metrics and moments: `role`, `commit`, … */
   note(kind: string, text: string, value?: number): void;
   /** Notes `discard`: of two writes of a key this node keeps one, and drops the other because it is older. */
-  noteDiscard(key: string, dropped: Value, kept: Value): void;
+  noteDiscard(key: string, dropped: Value, kept: Value, coalesced?: CoalescedWrite): void;
+  /** The `operationId` of the next invocation that is recorded; clients only. */
+  nextOperationId(): number;
   /** Records one line of the history; clients only. */
   record(entry: ClientEntry): void;
 }
@@ -267,7 +269,7 @@ export interface ReceiverTime {
  * A client's operation on its way to a replica: the one protocol between workloads and all stores.
  * `session` and `id` name it for ever, so a store that remembers them makes retries exactly-once.
  */
-export interface ClientRequest extends Message, ReceiverTime {
+export interface ClientRequest extends Message, ReceiverTime, Pick<Operation, "operationId"> {
   readonly kind: "Request";
   readonly session: number;
   readonly id: number;

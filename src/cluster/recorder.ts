@@ -52,8 +52,16 @@ export interface Note {
   /** Of notes `fault` only. */
   readonly fault?: FaultNote;
   /** Of notes `discard` only. */
-  readonly discard?: { readonly key: string; readonly dropped: Value; readonly kept: Value };
+  readonly discard?: {
+    readonly key: string;
+    readonly dropped: Value;
+    readonly kept: Value;
+    readonly coalesced?: CoalescedWrite | undefined;
+  };
 }
+
+/** The `operationId` of a write that a node has yet to forward, and of the write that it will forward instead. */
+export type CoalescedWrite = readonly [dropped: number | undefined, kept: number | undefined];
 
 /** A fault that has taken effect, or had none. */
 export interface FaultNote {

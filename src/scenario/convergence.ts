@@ -6,7 +6,7 @@ import { SETTLE_US } from "./convergence-says.ts";
 import { copiesOf, type Copy } from "./copies.ts";
 import { findDifference } from "./difference.ts";
 import { copyOf } from "./metrics/follow-up.ts";
-import { pendingUpdates, updatedKeys } from "./pending-updates.ts";
+import { pendingUpdates } from "./pending-updates.ts";
 import type { Verdict } from "./scenario.ts";
 import { plainKeys } from "./store-histories.ts";
 import { callsOf } from "./stores.ts";
@@ -69,8 +69,7 @@ function isFedLater({ nodes }: Cluster, among?: ReadonlySet<NodeId>): boolean {
 function pendingKeys(cluster: Cluster, copies: readonly Copy[]): (key: string) => boolean {
   const pending = pendingUpdates(cluster.withAllRestarted(), []);
   const stores = new Set(copies.map(({ id }) => cluster.nodes[id]!.spec.group));
-  const names = Array.from(stores).flatMap((store) => Array.from(pending.get(store)?.keys() ?? []));
-  const keys = new Set(names.flatMap(updatedKeys));
+  const keys = new Set(Array.from(stores).flatMap((store) => Array.from(pending.get(store)?.values() ?? [])));
   const plainKey = plainKeys(cluster);
   return (key) => keys.has(plainKey(key));
 }

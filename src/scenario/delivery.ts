@@ -1,17 +1,11 @@
-import { counted, formatList, groupBy, isLeadingRole, valuesOf } from "../base/index.ts";
-import { updateName, type ClientRequest, type Cluster, type Node, type Note } from "../cluster/index.ts";
+import { addToGroup, counted, formatList, groupBy, isLeadingRole, valuesOf } from "../base/index.ts";
+import type { ClientRequest, Cluster, Node, Note } from "../cluster/index.ts";
 import { valueText, type Operation, type Value } from "../history/index.ts";
 import { DELIVERY_CHECKS } from "./delivery-checks.ts";
 import { scheduledFaults } from "./metrics/disturbances.ts";
 import { describeDownStore, describeUnloggedStore } from "./metrics/down-stores.ts";
 import { findLatestLeader } from "./metrics/role-history.ts";
-import {
-  coalescedUpdates,
-  operationNames,
-  pendingUpdates,
-  type Coalesced,
-  type UpdateCounts,
-} from "./pending-updates.ts";
+import { coalescedUpdates, pendingUpdates, type UpdateKeys } from "./pending-updates.ts";
 import type { Verdict } from "./scenario.ts";
 import { frontsOf } from "./store-histories.ts";
 import { allDataBehind, frontsIn, reachedByEveryWrite } from "./stores.ts";
@@ -20,10 +14,7 @@ const ANOMALIES = ["lost", "doubled", "reordered"] as const;
 
 export type Anomaly = (typeof ANOMALIES)[number];
 
-/**
- * The outcome of the clients' updates in one store. An update is identified by its operation, key and value. Updates that share all
- * three are matched by count: a value that was written twice must be applied twice.
- */
+/** The outcome of the clients' updates in one store. */
 export interface Delivery {
   readonly system: string;
   /** False if every client's updates can bypass this store by design (`only: reads` or `share`), so that none counts as lost. */
@@ -36,20 +27,14 @@ export interface Delivery {
   readonly reordered: readonly Operation[];
   /** Not applied yet, but in flight, queued (including dead letters) or on the disk of a crashed node. */
   readonly open: readonly Operation[];
-  /** Updates with a repeated value for which a duplicate cannot be distinguished from a pending or indeterminate update. */
-  readonly ambiguous: readonly Operation[];
-  /** Updates with a repeated value for which a loss cannot be distinguished from a pending update or a deduplicated repetition. */
-  readonly possiblyLost: readonly Operation[];
-  /** Reordered under some of the possible matchings of log entries to updates with a repeated value. */
-  readonly possiblyReordered: readonly Operation[];
   /** The anomalies that follow only from the uncommitted end of a log. It may yet be discarded, or have been committed before a crash. */
   readonly uncommitted: readonly Anomaly[];
   /** Whether the store may have applied updates that it now lacks, any number of times, and then lost them in a crash or failover. */
   readonly mayHaveRolledBack: boolean;
 }
 
-/** The entries of a store's log, by `updateName`, in log order. */
-export type AppliedUpdates = ReadonlyMap<string, readonly LogEntry[]>;
+/** The entries of a store's log, by `operationId`, in log order. */
+export type AppliedUpdates = ReadonlyMap<number | undefined, readonly LogEntry[]>;
 
 interface LogEntry {
   readonly position: number;
@@ -79,14 +64,14 @@ export function deliveriesOf(
       stores.get(first)!.fronts.add(front);
     }
   if (stores.size === 0) return [];
-  const [frontOf, nameOf] = [frontsOf(cluster), operationNames(cluster)];
+  const frontOf = frontsOf(cluster);
   const pendingByStore = pendingUpdates(restarted, operations);
   return Array.from(stores).flatMap(([store, { fronts: own, applied }]) => {
     if (applied === undefined) return [];
     const { spec, program } = store;
     const required = Array.from(own).filter((front) => reachedByEveryWrite(front, cluster).has(store));
     const updates = operations.filter((one) => isUpdate(one) && own.has(frontOf(one)));
-    const pending = pendingByStore.get(spec.group) ?? new Map<string, number>();
+    const pending = pendingByStore.get(spec.group) ?? new Map<number, string>();
     const related = Array.from(stores).filter(
       ([, other]) => other.applied !== undefined && Array.from(other.fronts).some((front) => own.has(front)),
     );
@@ -97,19 +82,17 @@ export function deliveriesOf(
       coalesced: coalescedUpdates(
         cluster,
         notes,
-        operations,
         new Set([spec.group]),
-        (name) => pending.has(name) || applied.has(name),
+        (id) => pending.has(id) || applied.has(id),
       ),
       related: related.map(([, other]) => other.applied!),
     };
-    const groups = groupBy(updates, nameOf);
-    const logged = classify(groups, evidence);
+    const logged = classify(updates, evidence);
     const anomalies = ANOMALIES.filter((kind) => logged[kind].length > 0);
     const { lacksAcknowledged, ...committed } =
       anomalies.length === 0
         ? logged
-        : classify(groups, {
+        : classify(updates, {
             ...evidence,
             applied: markUncommitted(applied, spec.group, cluster),
             related: related.map(([node, other]) =>
@@ -135,8 +118,8 @@ function markUncommitted(log: AppliedUpdates, store: string | undefined, { nodes
     .filter(({ isReplica, spec, state }) => isReplica && spec.group === store && state !== undefined)
     .reduce((max, { program, state }) => Math.max(max, program.committedCommands?.(state) ?? Infinity), 0);
   return new Map(
-    Array.from(log, ([name, entries]) => [
-      name,
+    Array.from(log, ([operationId, entries]) => [
+      operationId,
       entries.map((entry) =>
         entry.position < length ? entry : { ...entry, hasEffect: false, isUncommitted: true },
       ),
@@ -157,26 +140,16 @@ function hadCrashOrFailover(store: string | undefined, { nodes }: Cluster, notes
 /** Explains why the stores may have more anomalies of a kind than their committed logs show; undefined if they cannot. */
 export function whyUndercounted(deliveries: readonly Delivery[], kind: Anomaly): string | undefined {
   const pending = deliveries.find(({ uncommitted }) => uncommitted.includes(kind));
-  if (kind === "lost") {
-    if (pending !== undefined)
-      return `${pending.system} lacks updates that another store has logged, but that are not known to be committed`;
-    const [hidden] = deliveries.flatMap(({ possiblyLost }) => possiblyLost);
-    return hidden && describeRepeatedValue(hidden, "a loss");
-  }
+  if (kind === "lost")
+    return (
+      pending &&
+      `${pending.system} lacks updates that another store has logged, but that are not known to be committed`
+    );
   const anomalies = `${kind === "doubled" ? "duplicate" : kind} updates`;
   if (pending !== undefined)
     return `the log of ${pending.system} has ${anomalies} that are not known to be committed`;
   const partial = deliveries.find(({ mayHaveRolledBack }) => mayHaveRolledBack);
-  if (partial !== undefined)
-    return `a crash or failover may have removed ${anomalies} from the log of ${partial.system}`;
-  const [ambiguous] = deliveries.flatMap((delivery) => delivery.ambiguous);
-  if (ambiguous !== undefined) return describeRepeatedValue(ambiguous, "a duplicate");
-  const [unordered] = kind === "reordered" ? deliveries.flatMap((one) => one.possiblyReordered) : [];
-  return unordered && describeRepeatedValue(unordered, "a reordering");
-}
-
-function describeRepeatedValue({ key }: Operation, anomaly: string): string {
-  return `a value of ${key} is written more than once, and the log does not show which of these updates took effect, so ${anomaly} cannot be ruled out; write unique values and no deletions`;
+  return partial && `a crash or failover may have removed ${anomalies} from the log of ${partial.system}`;
 }
 
 /**
@@ -223,20 +196,18 @@ export function appliedUpdates(
     ? findFinalLog(members, notes, restarted)
     : {};
   if (log === undefined || hasRival) return undefined;
-  const applied = new Map<string, LogEntry[]>();
+  const applied = new Map<number | undefined, LogEntry[]>();
   const values = new Map<string, Value>();
   const seen = new Set<string>();
   log.forEach((command, position) => {
     if (command === null || seen.has(`${command.session} ${command.id}`)) return;
     seen.add(`${command.session} ${command.id}`);
-    const name = updateName(command);
-    const { f, key, value } = command;
+    const { f, key, value, operationId } = command;
     const current = values.get(key) ?? null;
     const [expected, next] = f === "cas" ? (value as readonly [Value, Value]) : [current, value];
     const entry = { position, hasEffect: f !== "read" && valueText(current) === valueText(expected) };
     if (entry.hasEffect) values.set(key, next);
-    if (applied.has(name)) applied.get(name)!.push(entry);
-    else applied.set(name, [entry]);
+    addToGroup(applied, operationId, entry);
   });
   return applied;
 }
@@ -314,111 +285,40 @@ type Log = readonly (ClientRequest | null)[];
 
 interface Evidence {
   readonly applied: AppliedUpdates;
-  readonly pending: UpdateCounts;
-  readonly coalesced: Coalesced;
+  readonly pending: UpdateKeys;
+  readonly coalesced: ReadonlySet<number | undefined>;
   /** Whether an update must be passed on to this store. */
   readonly isDue: (update: Operation) => boolean;
   /** The logs of all stores that receive updates from the same clients. */
   readonly related: readonly AppliedUpdates[];
 }
 
-/** One entry of a store's log, with bounds on the update that it came from. */
-interface Application {
-  readonly position: number;
-  readonly operation: Operation;
-  /** Up to this entry, the store has applied an update that was invoked at this history index or later. */
-  readonly minInvokeEntry: number;
-  /** From this entry on, the store first applies an update that was acknowledged at this history index or earlier. */
-  readonly maxCompleteEntry: number;
-}
-
 function classify(
-  groups: ReadonlyMap<string, readonly Operation[]>,
-  { applied, pending, coalesced, related, isDue }: Evidence,
-): Pick<Delivery, Anomaly | "open" | "ambiguous" | "possiblyLost" | "possiblyReordered"> & {
-  readonly lacksAcknowledged: boolean;
-} {
-  const results = Array.from(groups, ([name, all]) => {
-    // A rejected update cannot account for a log entry, unless nothing else can.
-    const accepted = all.filter(({ type, error }) => type !== "fail" || error === undefined);
-    const updates = accepted.length > 0 ? accepted : all;
-    const entries = applied.get(name) ?? [];
-    const positions = entries.filter(({ hasEffect }) => hasEffect).map(({ position }) => position);
-    const pendingCount = pending.get(name) ?? 0;
-    const required = updates.filter(isDue);
-    const acknowledged = required.filter(({ type }) => type === "ok").length;
-    const appliedAnywhere = Math.max(
-      ...related.map((log) => log.get(name)?.filter(({ isUncommitted }) => !isUncommitted).length ?? 0),
-    );
-    const optional = updates.length - required.length;
-    const due = Math.max(acknowledged, Math.min(required.length, appliedAnywhere - optional));
-    const excused = pendingCount + (coalesced.counts.get(name) ?? 0);
-    // The number of these updates that must be in the log by now.
-    const settled = Math.max(0, due - excused);
-    // The number of entries with an effect that must come from different updates.
-    const distinct = Math.max(1, settled - (entries.length - positions.length));
-    const isAmbiguous = positions.length > distinct && positions.length <= updates.length;
-    // A pending update can be counted several times, and can be an unacknowledged one.
-    const missing = acknowledged - entries.length - (coalesced.counts.get(name) ?? 0);
-    const mayHideLoss = coalesced.doubtful.has(name) || missing > (acknowledged < updates.length ? 0 : 1);
-    const applications = boundApplications(updates, positions, distinct);
-    const isMatched = updates.length === 1 || updates.length === positions.length;
-    return {
-      lost: required.slice(entries.length, settled),
-      isLacking: updates.filter(({ type }) => type === "ok").length > entries.length + excused,
-      open: updates.slice(entries.length, entries.length + pendingCount),
-      // All surplus entries may be copies of one update.
-      doubled: positions.length > updates.length ? updates.slice(0, 1) : [],
-      ambiguous: isAmbiguous ? updates : [],
-      possiblyLost: mayHideLoss ? required : [],
-      applications,
-      worstCase: isMatched ? applications : widen(applications, updates),
-    };
-  });
-  return {
-    lost: results.flatMap(({ lost }) => lost),
-    lacksAcknowledged: results.some(({ isLacking }) => isLacking),
-    open: results.flatMap(({ open }) => open),
-    doubled: results.flatMap(({ doubled }) => doubled),
-    ambiguous: results.flatMap(({ ambiguous }) => ambiguous),
-    reordered: findReordered(results.flatMap(({ applications }) => applications)),
-    possiblyLost: results.flatMap(({ possiblyLost }) => possiblyLost),
-    possiblyReordered: findReordered(results.flatMap(({ worstCase }) => worstCase)),
-  };
-}
-
-/** Returns the bounds that apply if each entry may come from any of the updates. */
-function widen(applications: readonly Application[], updates: readonly Operation[]): Application[] {
-  const minInvokeEntry = updates.at(-1)!.invokeEntry;
-  const maxCompleteEntry = updates.reduce((min, update) => Math.min(min, acknowledgedAt(update)), Infinity);
-  return applications.map((application) => ({ ...application, minInvokeEntry, maxCompleteEntry }));
-}
-
-/**
- * Derives bounds that hold however the log entries of one name are matched to its updates, given that `distinct` entries come from
- * different updates and the others are duplicates. The bounds are exact for a unique value and for sequential updates without duplicates.
- */
-function boundApplications(
   updates: readonly Operation[],
-  positions: readonly number[],
-  distinct: number,
-): Application[] {
-  // Order is promised only among the clients of one system, and key names differ between systems.
-  if (updates.some(({ key }) => key !== updates[0]!.key)) return [];
-  const matched = Math.min(distinct, positions.length);
-  const duplicates = positions.length - matched;
-  const lastAcknowledged = updates
-    .toSorted((one, other) => acknowledgedAt(one) - acknowledgedAt(other) || 0)
-    .slice(updates.length - matched);
-  return positions.map((position, index) => {
-    const operation = lastAcknowledged[index];
-    return {
-      position,
-      operation: operation ?? updates[0]!,
-      minInvokeEntry: updates[Math.max(0, index - duplicates)]!.invokeEntry,
-      maxCompleteEntry: operation === undefined ? Infinity : acknowledgedAt(operation),
-    };
-  });
+  { applied, pending, coalesced, related, isDue }: Evidence,
+): Pick<Delivery, Anomaly | "open"> & { readonly lacksAcknowledged: boolean } {
+  const unlogged = updates.filter(({ index }) => !applied.has(index));
+  const missing = unlogged.filter(({ index }) => !pending.has(index) && !coalesced.has(index));
+  const isAppliedElsewhere = ({ index }: Operation): boolean =>
+    related.some((log) => log.get(index)?.some(({ isUncommitted }) => !isUncommitted));
+  const effectsOf = ({ index }: Operation): LogEntry[] =>
+    applied.get(index)?.filter(({ hasEffect }) => hasEffect) ?? [];
+  return {
+    lost: missing.filter((update) => isDue(update) && (update.type === "ok" || isAppliedElsewhere(update))),
+    lacksAcknowledged: missing.some(({ type }) => type === "ok"),
+    open: unlogged.filter(({ index }) => pending.has(index)),
+    doubled: updates.filter((update) => effectsOf(update).length > 1),
+    reordered: findReordered(
+      updates
+        .flatMap((update) =>
+          effectsOf(update)
+            .slice(0, 1)
+            .map(({ position }) => ({ update, position })),
+        )
+        .sort((one, other) => one.position - other.position)
+        .map(({ update }) => update),
+    ),
+  };
 }
 
 /** The history index of an operation's acknowledgment; Infinity if there was none. */
@@ -426,15 +326,14 @@ export function acknowledgedAt({ type, completeEntry }: Operation): number {
   return type === "ok" ? completeEntry : Infinity;
 }
 
-function findReordered(applications: Application[]): Operation[] {
+/** Given updates in the order of their first effect, returns those that follow an update that started after their acknowledgment. */
+function findReordered(updates: readonly Operation[]): Operation[] {
   const lastInvoked = new Map<string | undefined, number>();
-  return applications
-    .sort((one, other) => one.position - other.position)
-    .flatMap(({ operation, minInvokeEntry, maxCompleteEntry }) => {
-      const before = lastInvoked.get(operation.key) ?? -1;
-      lastInvoked.set(operation.key, Math.max(before, minInvokeEntry));
-      return before > maxCompleteEntry ? [operation] : [];
-    });
+  return updates.filter((update) => {
+    const before = lastInvoked.get(update.key) ?? -1;
+    lastInvoked.set(update.key, Math.max(before, update.invokeEntry));
+    return before > acknowledgedAt(update);
+  });
 }
 
 function waitingWords(deliveries: readonly Delivery[]): string {

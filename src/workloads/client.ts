@@ -349,13 +349,15 @@ class Client {
     state.updates!.set(state.begun, update);
   }
 
-  #begin(state: ClientState, operation: Operation, manner: Manner, ctx: Context, step?: UpdateStep): void {
-    const entry = entryOf(
-      "invoke",
-      beginCall(state, operation, manner, this.route(ctx)),
-      operation,
-      operation.value,
-    );
+  #begin(
+    state: ClientState,
+    { f, key, value }: Operation,
+    manner: Manner,
+    ctx: Context,
+    step?: UpdateStep,
+  ): void {
+    const operation = { f, key, value, operationId: ctx.nextOperationId() };
+    const entry = entryOf("invoke", beginCall(state, operation, manner, this.route(ctx)), operation, value);
     if (step !== undefined) entry.update = step;
     if (step?.position !== "inner") state.requests.started++;
     ctx.record(entry);

@@ -21,9 +21,9 @@ function warningsFor(text: string): string[] {
 }
 
 describe.each([
-  ["deduplicates", QUEUE, ["write: [x, 1]", "cas: [x, null, 1]"]],
-  ["idempotency", SERVICE, ["write: [x, 1]"]],
-])("`%s`", (option, services, deduplicated) => {
+  ["deduplicates", QUEUE, true],
+  ["idempotency", SERVICE, false],
+])("`%s`", (option, services, coversCas) => {
   it.each(["write: [x, 1]", "cas: [x, null, 1]", "delete: x", "write: [x, null]"])(
     "drops the retry of %s, or there is a warning",
     (operation) => {
@@ -36,37 +36,51 @@ describe.each([
       const run = createRun(open(text));
       run.advance({});
       const { program, state } = run.cluster.nodes.find(({ name }) => name === "d1")!;
-      const isDeduplicated = deduplicated.includes(operation);
+      const isDeduplicated = coversCas || !operation.startsWith("cas");
       expect(program.commands!(state)).toHaveLength(isDeduplicated ? 1 : 2);
       expect(warningsFor(text)).toEqual(isDeduplicated ? [] : [expect.stringContaining(`\`${option}\``)]);
     },
   );
+
+  it("applies separate operations that write the same value", () => {
+    const steps = ["write: [x, 1]", "write: [x, 1]", "delete: x", "write: [x, 1]", "delete: x"];
+    const script = steps.map((step, index) => `{ at: ${index + 1}s, client: p1, ${step} }`);
+    const run = createRun(open(scenarioText(services, `script: [${script.join(", ")}]`)));
+    run.advance({});
+    const { program, state } = run.cluster.nodes.find(({ name }) => name === "d1")!;
+    expect(program.commands!(state)!.map((command) => command!.value)).toEqual([1, 1, null, 1, null]);
+  });
 });
 
 it.each([
-  ["deletions in a mix", QUEUE, "mix: { write: 1, delete: 1 }", "", 1],
-  ["an injected deletion", QUEUE, "mix: { write: 1 }", "{ at: 1s, operation: p1, do: { delete: x } }", 1],
-  ["updates, which end in a compare-and-set", SERVICE, "mix: { update: 1 }", "", 1],
-  ["deletions and compare-and-sets", SERVICE, "mix: { delete: 1, cas: 1 }", "", 2],
   [
-    "deletions behind a queue",
+    "an injected compare-and-set",
+    SERVICE,
+    "mix: { write: 1 }",
+    "{ at: 1s, operation: p1, do: { cas: [x, 1, 2] } }",
+    1,
+  ],
+  ["updates, which end in a compare-and-set", SERVICE, "mix: { update: 1 }", "", 1],
+  ["deletions", SERVICE, "mix: { delete: 1 }", "", 0],
+  [
+    "compare-and-sets behind a queue",
     `q: { program: queue, calls: d }, ${IDEMPOTENT_STORE}`,
-    "mix: { delete: 1 }",
+    "mix: { cas: 1 }",
     "",
     1,
   ],
   [
     "a setting of one node",
-    `q: { program: queue, calls: d, nodeOptions: { q1: { deduplicates: 1h } } }, ${STORE}`,
-    "mix: { delete: 1 }",
+    "q: { program: single-node, nodes: 1, nodeOptions: { q1: { idempotency: 1h } } }",
+    "mix: { cas: 1 }",
     "",
     1,
   ],
-  ["a queue without deduplication", `q: { program: queue, calls: d }, ${STORE}`, "mix: { delete: 1 }", "", 0],
+  ["a store without idempotency keys", `q: { program: queue, calls: d }, ${STORE}`, "mix: { cas: 1 }", "", 0],
   [
     "a store that receives only reads",
     `q: { calls: [{ to: d, only: reads }] }, ${IDEMPOTENT_STORE}`,
-    "mix: { read: 1, delete: 1 }",
+    "mix: { read: 1, cas: 1 }",
     "",
     0,
   ],

@@ -77,7 +77,7 @@ describe("the fate of updates behind a queue", () => {
     ]);
   });
 
-  it("says nothing of deletions, which look all alike", () => {
+  it("is good for repeated deletions of a key", () => {
     const clients =
       "people: { calls: s, nodes: [c], think: 20ms, until: 3s, keys: 2, mix: { read: 0, write: 50, delete: 50 } }";
     expect(
@@ -320,20 +320,14 @@ it("counts the writes that a failover loses although another replica lags", () =
   expect(Object.values(metrics)).toEqual([5, 5, 5]);
 });
 
-it.each([
-  [9, "invalid"],
-  [7, "unknown"],
-])(
-  "does not overlook a stale flush if the coalesced first write is %d and the last is 7",
-  (first, verdict) => {
-    const [, , inOrder] = judged(
-      `s: { program: cache, calls: bank, writes: behind, delay: 100ms, policy: { timeout: 5s } }, ${BANK}`,
-      people(step(1000, first), step(1020, 1), step(2000, 2), step(2500, 7), step(15_000, 3, "other")),
-      "{ at: 2s, slow: [s, bank], add: 8s, for: 200ms }",
-    );
-    expect(inOrder![0]).toBe(verdict);
-  },
-);
+it.each([9, 7])("finds a stale flush if the coalesced first write is %d and the last is 7", (first) => {
+  const [, , inOrder] = judged(
+    `s: { program: cache, calls: bank, writes: behind, delay: 100ms, policy: { timeout: 5s } }, ${BANK}`,
+    people(step(1000, first), step(1020, 1), step(2000, 2), step(2500, 7), step(15_000, 3, "other")),
+    "{ at: 2s, slow: [s, bank], add: 8s, for: 200ms }",
+  );
+  expect(inOrder![0]).toBe("invalid");
+});
 
 it("does not count coalesced writes as lost while a restarted store has yet to apply its log", () => {
   const run = createRun(
@@ -366,7 +360,7 @@ run: { until: 1700ms }`),
 
   it("does not hide the loss", () => {
     expect(metricsOf(step(1100, 1), step(1600, 2))["updates lost"]).toBe(1);
-    expect(metricsOf(step(1100, 1), step(1600, 1))["updates lost"]).toBeNull();
+    expect(metricsOf(step(1100, 1), step(1600, 1))["updates lost"]).toBe(1);
   });
 
   it("may still overwrite the writes in between", () => {
@@ -375,12 +369,12 @@ run: { until: 1700ms }`),
   });
 });
 
-it("does not decide the order if the log could end with the first of two equal writes", () => {
+it("does not take the last of two equal writes for the coalesced first one", () => {
   const [, , inOrder] = judged(
     `s: { program: cache, calls: bank, writes: behind, delay: 150ms }, ${BANK}`,
     people(step(1000, 7), step(1050, 1), step(2000, 7)),
   );
-  expect(inOrder![0]).toBe("unknown");
+  expect(inOrder![0]).toBe("valid");
 });
 
 it("does not let a write-behind cache excuse a loss in a store that is not behind it", () => {
@@ -393,61 +387,12 @@ it("does not let a write-behind cache excuse a loss in a store that is not behin
   expect(delivered).toEqual(["invalid", "k = 1 missing from the log of audit"]);
 });
 
-it.each([
-  ["bank", ""],
-  ["other", ", other: { program: single-node, nodes: 1 }"],
-])("does not let an idle queue in front of %s excuse a lost repetition", (store, extra) => {
-  const [delivered] = judged(
-    `s: { program: cache, calls: bank, writes: behind, delay: 1s }, ${BANK},
-  idle: { program: queue, calls: ${store}, deduplicates: 60s }${extra}`,
-    people(step(1100, 1), step(5100, 1)),
-    "{ at: 5200ms, crash: s }",
-  );
-  expect(delivered).toEqual(["invalid", "k = 1 missing from the log of bank"]);
-});
-
 it("does not take coalesced writes of one value for a possible loss", () => {
   const [delivered] = judged(
     `s: { program: cache, calls: bank, writes: behind, delay: 1s }, ${BANK}`,
     people(step(1100, 1), step(1200, 2), step(1300, 1), step(1400, 3)),
   );
   expect(delivered![0]).toBe("valid");
-});
-
-it.each([
-  ["100ms", "invalid"],
-  ["10s", "valid"],
-])("excuses a repetition only if a deduplication window of %s has dropped it", (window, verdict) => {
-  const [delivered] = judged(
-    `s: { program: queue, delay: 500ms, durable: false, deduplicates: ${window}, calls: bank }, ${BANK}`,
-    people(step(100, 1), step(3000, 1)),
-    "{ at: 3200ms, crash: s, for: 100ms }",
-  );
-  expect(delivered![0]).toBe(verdict);
-});
-
-it("excuses a repetition that the store itself has deduplicated", () => {
-  const [delivered] = judged(
-    "s: { program: single-node, nodes: 1, options: { idempotency: 10s } }",
-    people(step(100, 1), step(3000, 1)),
-  );
-  expect(delivered![0]).toBe("valid");
-});
-
-it.each([
-  [
-    "overlaps the first",
-    "{ at: 100ms, client: d, write: [k, 0] }",
-    "{ at: 0s, slow: [d, s], add: 2s, for: 1s }",
-  ],
-  ["is indeterminate", "{ at: 1s, client: d, write: [k, 0] }", "{ at: 500ms, cut: [s, d] }"],
-])("does not take the last write of 1, 0, 1 for a repetition if the second %s", (_, write, fault) => {
-  const [delivered] = judged(
-    "s: { program: single-node, nodes: 1, options: { idempotency: 60s } }",
-    `people: { calls: s, nodes: [c, d], script: [${step(200, 1)}, ${write}, ${step(8000, 1)}] }`,
-    fault,
-  );
-  expect(delivered![0]).toBe("unknown");
 });
 
 it("does not let a deduplicated redelivery excuse the loss of a later write", () => {
@@ -458,6 +403,15 @@ it("does not let a deduplicated redelivery excuse the loss of a later write", ()
     "{ at: 8100ms, crash: [s, w], for: 100ms }",
   );
   expect(delivered![0]).toBe("invalid");
+});
+
+it("does not let an indeterminate write hide the loss of an equal one", () => {
+  const [delivered] = judged(
+    `s: { program: cache, calls: bank, writes: behind, delay: 1s }, ${BANK}`,
+    people(step(1000, 1), step(5000, 1)),
+    "{ at: 1500ms, crash: s, for: 100ms }, { at: 4s, cut: [s, c] }",
+  );
+  expect(delivered).toEqual(["invalid", "k = 1 missing from the log of bank"]);
 });
 
 it("counts one deletion that is retried three times as one duplicated update", () => {

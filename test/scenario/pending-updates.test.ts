@@ -107,26 +107,19 @@ describe("updates that repeat a value", () => {
     expect([verdicts, counts[3]]).toEqual([VALID, 0]);
   });
 
-  it("may be deduplicated, unless another value was written in between", () => {
-    const services = `${queue(", deduplicates: 1min")}, ${worker}`;
-    expect(outcome(services, writes([1, 1])).verdicts).toEqual(VALID);
-    expect(outcome(services, writes([1, 0, 1])).counts[0]).toBe(1);
-  });
-
   it("show a loss", () => {
     const found = outcome(
       `${queue(", acknowledges: before")}, ${worker}`,
       writes([1, 0, 1]),
       "{ at: 3050ms, crash: w }",
     );
-    // The log 1, 0 would be the same if the first write were lost and the third overtook the second.
-    expect(found).toMatchObject({ verdicts: ["invalid", "valid", "unknown"], counts: [1, 0, null, 1, 1] });
+    expect(found).toMatchObject({ verdicts: ["invalid", "valid", "valid"], counts: [1, 0, 0, 1, 1] });
   });
 
   it("show a duplicate", () => {
     // The acknowledgment of the last message has not reached the disk yet.
     const found = outcome(`${queue()}, ${worker}`, writes([1, 0, 1]), "{ at: 3500ms, crash: q, for: 1s }");
-    expect(found).toMatchObject({ verdicts: ["valid", "invalid", "unknown"], counts: [0, 1, null, 0, 0] });
+    expect(found).toMatchObject({ verdicts: ["valid", "invalid", "valid"], counts: [0, 1, 0, 0, 0] });
   });
 
   it("show a reordering", () => {
@@ -135,12 +128,12 @@ describe("updates that repeat a value", () => {
     expect([found.verdicts, found.counts[2]]).toEqual([["valid", "valid", "invalid"], 1]);
   });
 
-  it("are inconclusive if a duplicate looks like a pending update", () => {
+  it("show a duplicate while an equal update is pending", () => {
     const faults = "{ at: 1500ms, crash: q, for: 100ms }, { at: 2500ms, crash: w }";
     expect(outcome(`${queue()}, ${worker}`, writes([1, 0, 1]), faults).verdicts).toEqual([
       "valid",
-      "unknown",
-      "unknown",
+      "invalid",
+      "valid",
     ]);
   });
 

@@ -28,7 +28,7 @@ import { tellThrottle } from "./throttle.ts";
 export function beginGuarded(
   caller: Caller,
   place: number,
-  { f, key, value }: Operation,
+  { f, key, value, operationId }: Operation,
   { isReadOnly, isDrawn, jitter, node, origin }: Manner,
   route: Route,
 ): void {
@@ -39,6 +39,7 @@ export function beginGuarded(
     f,
     key,
     value,
+    operationId,
     isReadOnly,
     sinceUs: nowUs,
     jitter,

@@ -132,6 +132,10 @@ export class RecordingContext implements Context {
     return 0;
   }
 
+  nextOperationId(): number {
+    return 0;
+  }
+
   note(): void {}
   noteDiscard(): void {}
   record(): void {}

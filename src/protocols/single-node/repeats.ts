@@ -1,32 +1,31 @@
 import { dequeue, enqueue, fifoLength, type Fifo } from "../../base/index.ts";
-import { valueText, type ClientRequest } from "../../cluster/index.ts";
+import type { ClientRequest } from "../../cluster/index.ts";
 
-/** Writes that came lately, by key and value: an idempotency key for each. Plain data. */
+/** The idempotency keys of recent writes. Plain data. */
 export interface Repeats {
   readonly forUs: number;
   hasDeduplicated?: true;
-  /** The session and the id of the first request. */
-  readonly known: Map<string, string>;
-  readonly window: Fifo<{ readonly name: string; readonly untilUs: number }>;
+  /** The session and the id of the first request, by `operationId`. */
+  readonly known: Map<number, string>;
+  readonly window: Fifo<{ readonly operationId: number; readonly untilUs: number }>;
 }
 
 /**
- * True for a write that another request has asked for before. A request that is sent again is not another one. False for every
- * deletion, because all deletions of a key have the same name, and for a compare-and-set, whose result is not stored.
+ * True if another request has carried the same write within the window. False for a retry of that first request, which the session
+ * table handles, and for a compare-and-set, whose result is not stored.
  */
 export function isRepeated(
   { forUs, known, window }: Repeats,
-  request: ClientRequest,
+  { f, operationId, session, id }: ClientRequest,
   nowUs: number,
 ): boolean {
-  if (request.f !== "write" || request.value === null) return false;
+  if (f !== "write" || operationId === undefined) return false;
   while (fifoLength(window) > 0 && window.items[window.head]!.untilUs <= nowUs)
-    known.delete(dequeue(window)!.name);
-  const name = `${request.key} ${valueText(request.value)}`;
-  const call = `${request.session} ${request.id}`;
-  const first = known.get(name);
+    known.delete(dequeue(window)!.operationId);
+  const call = `${session} ${id}`;
+  const first = known.get(operationId);
   if (first !== undefined) return first !== call;
-  known.set(name, call);
-  enqueue(window, { name, untilUs: nowUs + forUs });
+  known.set(operationId, call);
+  enqueue(window, { operationId, untilUs: nowUs + forUs });
   return false;
 }

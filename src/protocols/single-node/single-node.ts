@@ -7,7 +7,6 @@ import {
   type Answered,
 } from "../../calls/index.ts";
 import {
-  updateName,
   CLIENT_MESSAGES,
   NEVER_APPLIES,
   type ClientReply,
@@ -112,8 +111,7 @@ export const singleNode: Program<SingleNodeState, ClientRequest | ClientReply, S
   contents: ({ self, server, machine }) => (self === server ? machine.store : undefined),
   commands: ({ self, server, log }) => (self === server ? commandsOf(log) : undefined),
   committedCommands: ({ applied }) => applied,
-  deduplicates: ({ idempotency }) => idempotency !== undefined,
-  notDeduplicated: { option: "idempotency", operations: ["delete", "cas"] },
+  deduplicatesOnlyWrites: ({ idempotency }) => (idempotency === undefined ? undefined : "idempotency"),
   owes: ({ publisher, log }) => (publisher === undefined ? [] : unpublished(publisher, log)),
   undelivered: ({ publisher, log }) => ({
     count: publisher === undefined ? 0 : unpublished(publisher, log).length,
@@ -145,7 +143,7 @@ export const singleNode: Program<SingleNodeState, ClientRequest | ClientReply, S
   roleOf: (state) => ({ role: roleOf(state), term: 0 }),
   readySince: (state, ctx) => (isReplaying(state, ctx) ? Infinity : (state.replaying?.ignoredUntilUs ?? 0)),
   roles: ["primary", "spare"],
-  notes: ["role", "commit", "deduplicated"],
+  notes: ["role", "commit"],
   assumptions: [
     "The log is never compacted, and a restarted node has carried it out at once.",
     "Client sessions never expire.",
@@ -231,7 +229,6 @@ function onRequest(state: SingleNodeState, from: NodeId, request: ClientRequest,
     ctx.respond(from, { session, id, outcome: "ok", value: readKey(state.machine.store, key) });
   } else if (state.repeats !== undefined && isRepeated(state.repeats, request, ctx.localTime())) {
     state.repeats.hasDeduplicated = true;
-    ctx.note("deduplicated", updateName(request));
     // Its answer waits for the disk as the first one's does.
     sendDurably<ClientReply>(
       state.log,

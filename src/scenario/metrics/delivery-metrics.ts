@@ -10,7 +10,7 @@ export const deliveryMetrics: readonly Metric[] = [
     ...count(
       "updates lost",
       "lost",
-      "Updates that were acknowledged, or took effect elsewhere, but are missing from the log of the store's latest leader. Updates that are in flight, queued or on the disk of a crashed node are not lost, unless a new leader has replaced that node. A lower bound if several updates write the same value to a key. Stores behind a call with `only: reads` or `share` are left out.",
+      "Updates that were acknowledged, or took effect elsewhere, but are missing from the log of the store's latest leader. Updates that are in flight, queued or on the disk of a crashed node are not lost, unless a new leader has replaced that node. Stores behind a call with `only: reads` or `share` are left out.",
     ),
     note: describeBypassedStores,
     whyNone: (view) => describeBypassedStores(view) || undefined,
@@ -18,7 +18,7 @@ export const deliveryMetrics: readonly Metric[] = [
   count(
     "updates doubled",
     "doubled",
-    "Updates that took effect more than once, according to the final log of the store. Entries that a crash or failover removed are not counted. Updates that write the same value to a key count at most once together, so the count is then a lower bound.",
+    "Updates that took effect more than once, according to the final log of the store. Entries that a crash or failover removed are not counted.",
   ),
   count(
     "updates reordered",

@@ -1,6 +1,6 @@
 import { groupBy } from "../../base/index.ts";
-import { updateName, type Node, type Note } from "../../cluster/index.ts";
-import type { Operation } from "../../history/index.ts";
+import type { Node, Note } from "../../cluster/index.ts";
+import { valueText, type Operation, type Value } from "../../history/index.ts";
 import {
   acknowledgedAt,
   appliedUpdates,
@@ -9,7 +9,7 @@ import {
   isUpdate,
   type AppliedUpdates,
 } from "../delivery.ts";
-import { coalescedUpdates, operationNames, pendingUpdates } from "../pending-updates.ts";
+import { coalescedUpdates, pendingUpdates } from "../pending-updates.ts";
 import { publishedTo } from "../published-stores.ts";
 import { frontsOf, keyNames } from "../store-histories.ts";
 import { calledReplicas, dataOf, frontsIn } from "../stores.ts";
@@ -22,14 +22,13 @@ import {
 import { discardsOf } from "./recovery-evidence.ts";
 import type { RunView } from "./metric.ts";
 
-/** Updates that write the same value to the same key are matched by count. */
 const missingUpdates = unknownIfUninspected(whyIncomplete, {
   name: "discarded",
   unit: "",
   says:
     "Acknowledged updates that the store threw away, overwritten since or not. Stores with a log: those that are missing in the " +
     "log of the latest leader or, while there is none, in the longest log that continues it. Unknown while replicas have committed conflicting logs. Stores that keep the write with the latest timestamp: " +
-    "writes that lost to one that had been acknowledged before they began, a lower bound. Updates that repeat a value are matched by count, so some of their losses can be missed. None for stores that show neither.",
+    "writes that lost to one that had been acknowledged before they began, a lower bound. None for stores that show neither.",
   hasWindow: true,
   needsHistory: true,
   scope: "clients",
@@ -41,7 +40,8 @@ const missingUpdates = unknownIfUninspected(whyIncomplete, {
     const isStamped = reached.some(({ program, spec }) => program.keepsLatestWrite?.(spec.options));
     if (unlogged === undefined && !isStamped) return null;
     const found = new Set([
-      ...mergeByName([...findUndelivered(whole, reached), unlogged ?? []], whole),
+      ...findUndelivered(whole, reached),
+      ...(unlogged ?? []),
       ...(isStamped ? findLosers(whole) : []),
     ]);
     return view.operations.filter((operation) => found.has(operation)).length;
@@ -74,22 +74,13 @@ function reachedStores(view: RunView): Node[] {
   return [...called, ...publishedTo(called, view.cluster).flat()];
 }
 
-/** Returns the most updates that one list has of each name. Lists can choose different updates with a repeated value for the same loss. */
-function mergeByName(lists: readonly (readonly Operation[])[], { cluster }: RunView): Operation[] {
-  const merged = new Map<string, readonly Operation[]>();
-  const nameOf = operationNames(cluster);
-  for (const [name, same] of lists.flatMap((list) => Array.from(groupBy(list, nameOf))))
-    if (same.length > (merged.get(name)?.length ?? 0)) merged.set(name, same);
-  return Array.from(merged.values()).flat();
-}
-
 /** Finds the acknowledged updates that each of several stores has lost, as in a dual write. Another store's log does not make up for them. */
-function findUndelivered({ cluster, notes, operations }: RunView, stores: readonly Node[]): Operation[][] {
+function findUndelivered({ cluster, notes, operations }: RunView, stores: readonly Node[]): Operation[] {
   const systems = new Set(stores.map(({ spec }) => spec.group));
   if (systems.size < 2) return [];
   return deliveriesOf(cluster, notes, operations)
     .filter(({ system }) => systems.has(system))
-    .map(({ lost }) => lost.filter(({ type }) => type === "ok"));
+    .flatMap(({ lost }) => lost.filter(({ type }) => type === "ok"));
 }
 
 /** Finds acknowledged updates that are neither in their store's log nor pending. Returns undefined if no running store has a log. */
@@ -110,30 +101,20 @@ function findUnlogged(
   for (const front of fronts)
     if (!dataOf(front, cluster).every(({ spec }) => logs.has(spec.group))) fronts.delete(front);
   const pending = pendingUpdates(restarted, operations);
-  const countStoredOrPending = (name: string): number =>
-    Array.from(logs).reduce(
-      (sum, [store, log]) => sum + (log.get(name)?.length ?? 0) + (pending.get(store)?.get(name) ?? 0),
-      0,
-    );
-  const coalesced = coalescedUpdates(
-    cluster,
-    notes,
-    operations,
-    new Set(logs.keys()),
-    (name) => countStoredOrPending(name) > 0,
-  );
+  const isStoredOrPending = (operationId: number): boolean =>
+    Array.from(logs).some(([store, log]) => log.has(operationId) || pending.get(store)?.has(operationId));
+  const coalesced = coalescedUpdates(cluster, notes, new Set(logs.keys()), isStoredOrPending);
   const frontOf = frontsOf(cluster);
-  const updates = operations.filter((one) => isUpdate(one) && one.type === "ok" && fronts.has(frontOf(one)));
-  return Array.from(groupBy(updates, operationNames(cluster))).flatMap(([name, same]) =>
-    same.slice(countStoredOrPending(name) + (coalesced.counts.get(name) ?? 0)),
-  );
+  return operations
+    .filter((one) => isUpdate(one) && one.type === "ok" && fronts.has(frontOf(one)))
+    .filter(({ index }) => !isStoredOrPending(index) && !coalesced.has(index));
 }
 
 /** Finds writes that were dropped in favor of a write that had been acknowledged before they were invoked. */
 function findLosers({ cluster, notes, operations }: RunView): Operation[] {
   const writes = groupBy(
     operations.filter(({ f, type }) => f === "write" && type !== "fail"),
-    ({ f, key = "", input }) => updateName({ f, key, value: input }),
+    ({ key = "", input }) => writeName(key, input),
   );
   // If a value repeats, assume the least harmful case: its first write was dropped, and its last write was kept.
   const lastAcknowledged = new Map(
@@ -146,8 +127,12 @@ function findLosers({ cluster, notes, operations }: RunView): Operation[] {
   return notes.flatMap(({ discard, node }: Note) => {
     if (discard === undefined) return [];
     const key = nameKey(discard.key, node);
-    const [dropped] = writes.get(updateName({ f: "write", key, value: discard.dropped })) ?? [];
-    const keptAt = lastAcknowledged.get(updateName({ f: "write", key, value: discard.kept })) ?? Infinity;
+    const [dropped] = writes.get(writeName(key, discard.dropped)) ?? [];
+    const keptAt = lastAcknowledged.get(writeName(key, discard.kept)) ?? Infinity;
     return dropped?.type === "ok" && keptAt < dropped.invokeEntry ? [dropped] : [];
   });
+}
+
+function writeName(key: string, value: Value): string {
+  return `${key} ${valueText(value)}`;
 }

@@ -1,9 +1,9 @@
 import { groupBy } from "../../base/index.ts";
-import { updateName, type Cluster, type Node } from "../../cluster/index.ts";
+import type { Cluster, Node } from "../../cluster/index.ts";
 import { valueText, type Operation, type Value } from "../../history/index.ts";
 import { copiesOf, copiesWith, type Copy } from "../copies.ts";
 import { describeSplitBrain, isUpdate } from "../delivery.ts";
-import { operationNames, pendingUpdates } from "../pending-updates.ts";
+import { pendingUpdates } from "../pending-updates.ts";
 import { keyNames } from "../store-histories.ts";
 import { calledReplicas, frontsIn, reachedByEveryWrite } from "../stores.ts";
 import { describeDownStore, unknownIfSkipped, unknownIfUninspected } from "./down-stores.ts";
@@ -79,8 +79,7 @@ function countGone({ cluster, operations, kindOf }: RunView, copies: readonly Co
   const all = operations.filter((operation) => isUpdate(operation) && operation.type !== "fail");
   const pending = findPending(cluster, copies, all);
   const unapplied = findUnapplied(cluster, copies);
-  const isOpen = (one: Operation): boolean =>
-    pending.has(one) || unapplied.has(updateName({ f: one.f, key: one.key ?? "", value: one.input }));
+  const isOpen = ({ index }: Operation): boolean => pending.has(index) || unapplied.has(index);
   // An acknowledged update that the store has yet to apply is as indeterminate as one without a response.
   const updates = all.map((one): Operation => (isOpen(one) ? { ...one, type: "info" } : one));
   const pendingUntil = new Map<string, number>();
@@ -104,33 +103,25 @@ export function hasSizedUpdates({ operations, kindOf }: RunView): boolean {
   );
 }
 
-/** Finds the updates that a component in front of the replicas may still hold. */
+/** Returns the ids of the updates that a component in front of the replicas may still hold. */
 function findPending(
   cluster: Cluster,
   copies: readonly Copy[],
   updates: readonly Operation[],
-): ReadonlySet<Operation> {
+): ReadonlySet<number> {
   if (cluster.nodes.every(({ program }) => program.owes === undefined)) return new Set();
   const stores = new Set(copies.map(({ id }) => cluster.nodes[id]!.spec.group));
   const pending = pendingUpdates(cluster.withAllRestarted(), updates);
-  return new Set(
-    Array.from(groupBy(updates, operationNames(cluster))).flatMap(([name, same]) => {
-      const count = Math.max(...Array.from(stores, (store) => pending.get(store)?.get(name) ?? 0));
-      if (count === 0) return [];
-      const acknowledged = same.filter(({ type }) => type === "ok");
-      // Any unacknowledged update with the same value may be the pending one.
-      return [...acknowledged.slice(-count), ...same.filter(({ type }) => type !== "ok")];
-    }),
-  );
+  return new Set(Array.from(stores).flatMap((store) => Array.from(pending.get(store)?.keys() ?? [])));
 }
 
 /**
- * Returns the names of the writes that follow a running replica's current value in its log. For example, a Raft follower applies an
+ * Returns the ids of the writes that follow a running replica's current value in its log. For example, a Raft follower applies an
  * acknowledged write only when a leader tells it that the write is committed.
  */
-function findUnapplied(cluster: Cluster, copies: readonly Copy[]): ReadonlySet<string> {
+function findUnapplied(cluster: Cluster, copies: readonly Copy[]): ReadonlySet<number | undefined> {
   const nameOf = keyNames(cluster);
-  const names = new Set<string>();
+  const unapplied = new Set<number | undefined>();
   for (const { id, contents } of copies) {
     const { program, state } = cluster.nodes[id]!;
     const applied = new Set<string>();
@@ -140,10 +131,10 @@ function findUnapplied(cluster: Cluster, copies: readonly Copy[]): ReadonlySet<s
       const key = nameOf(command.key, id);
       if (valueText(writtenBy({ f, input: value })) === valueText(contents.get(key) ?? null))
         applied.add(key);
-      if (!applied.has(key)) names.add(updateName({ f, key, value }));
+      if (!applied.has(key)) unapplied.add(command.operationId);
     }
   }
-  return names;
+  return unapplied;
 }
 
 /** Number of lost updates of one key, given each copy's value and the history entry that acknowledges its last pending update: -1 without one, and Infinity before its response. */

@@ -338,22 +338,20 @@ function partlyMerged(system: System, flows: readonly Flow[]): string[] {
   return [`"${system.name}" distinguishes tenants, but ${merged}.`];
 }
 
-/** Warns if a system deduplicates, but not every kind of update that arrives. */
+/** Warns if compare-and-sets arrive at a system that deduplicates only writes. */
 function partlyDeduplicated(system: System, flows: readonly Flow[], topology: Topology): string[] {
   const { name = "cluster", program } = system;
-  const isEnabled = topology.optionsOf(system).some((options) => program.deduplicates?.(options));
-  if (!isEnabled || program.notDeduplicated === undefined) return [];
-  const { option, operations } = program.notDeduplicated;
-  const arriving = flows
+  const [option] = topology
+    .optionsOf(system)
+    .flatMap((options) => program.deduplicatesOnlyWrites?.(options) ?? []);
+  const hasCas = flows
     .filter(({ kind }) => kind === "writes")
-    .flatMap(({ group }) => Array.from(topology.operationsOf(group), (f) => (f === "update" ? "cas" : f)));
-  const reasons = {
-    delete: `deletions: \`${option}\` identifies an update by its key and value, which all deletions of a key share`,
-    cas: `compare-and-sets: \`${option}\` does not store the result of the first one`,
-  };
-  return operations
-    .filter((f) => arriving.includes(f))
-    .map((f) => `"${name}" does not deduplicate ${reasons[f]}.`);
+    .some(({ group }) => Array.from(topology.operationsOf(group)).some((f) => f === "cas" || f === "update"));
+  return option !== undefined && hasCas
+    ? [
+        `"${name}" does not deduplicate compare-and-sets: \`${option}\` does not store the result of the first one.`,
+      ]
+    : [];
 }
 
 /** Warns about each `change` to a queue discipline under which `shed.newestFirst` stops working. */

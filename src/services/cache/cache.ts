@@ -76,7 +76,7 @@ export const cache: Program<CacheState, ClientRequest | ClientReply, CacheOption
   showsData: true,
   notes: ["discard"],
   owes: ({ unwritten, tasks }) => [
-    ...Array.from(unwritten, ([key, { value }]) => ({ f: "write", key, value })),
+    ...Array.from(unwritten, ([key, { value, operationId }]) => ({ f: "write", key, value, operationId })),
     ...tasks.at.flatMap((task) => (task !== undefined && "asker" in task ? task.asker.request : [])),
   ],
   undelivered: ({ unwritten, overdue }) => ({

@@ -76,7 +76,7 @@ function writtenBy({ f, value }: ClientRequest): Value {
 /** Answered from memory: what the store is told later, a crash takes away. */
 function writeBehind(state: CacheState, asker: Asker, ctx: Context): void {
   const { client, request } = asker;
-  const { f, key, value } = request;
+  const { f, key, value, operationId } = request;
   if (f !== "write") {
     answer(client, request, { outcome: "fail", error: "unsupported" }, ctx);
     return;
@@ -84,23 +84,23 @@ function writeBehind(state: CacheState, asker: Asker, ctx: Context): void {
   voidFetches(state, key);
   if (state.unwritten.size === 0) planRound(state, ctx);
   const before = state.unwritten.get(key);
-  if (before !== undefined) ctx.noteDiscard(key, before.value, value);
-  state.unwritten.set(key, { ...before, value, version: state.writes });
+  if (before !== undefined) ctx.noteDiscard(key, before.value, value, [before.operationId, operationId]);
+  state.unwritten.set(key, { ...before, value, operationId, version: state.writes });
   keep(state, key, value, ctx);
   answer(client, request, { outcome: "ok", value }, ctx, ownTime(asker));
 }
 
 /** A round: the newest value of each key that has changed goes to the store, one write a key at a time. */
 export function onWriteBehind(state: CacheState, ctx: Context): void {
-  for (const [key, { value, version, sent, previous }] of Array.from(state.unwritten)) {
+  for (const [key, { value, operationId, version, sent, previous }] of Array.from(state.unwritten)) {
     if (sent !== undefined) {
       markOverdue(state, key, ctx);
       continue;
     }
-    state.unwritten.set(key, { value, version, sent: version });
+    state.unwritten.set(key, { value, operationId, version, sent: version });
     const place = putIn<Task>(state.tasks, { kind: "write-behind", key, version });
     const origin = previous === version ? RESENT : undefined;
-    callFor(state.downstream, { index: 0 }, place, { f: "write", key, value }, origin, ctx);
+    callFor(state.downstream, { index: 0 }, place, { f: "write", key, value, operationId }, origin, ctx);
   }
   if (state.unwritten.size > 0) planRound(state, ctx);
 }
@@ -117,12 +117,12 @@ export function onWrittenBehind(
   { type }: EndedCall,
   ctx: Context,
 ): void {
-  const { value, version } = state.unwritten.get(key)!;
+  const { value, operationId, version } = state.unwritten.get(key)!;
   if (type === "fail") state.rejectedFlushes++;
   if (type === "ok") state.overdue.delete(key);
   else markOverdue(state, key, ctx);
   if (type === "ok" && version === sent) state.unwritten.delete(key);
-  else state.unwritten.set(key, { value, version, previous: sent });
+  else state.unwritten.set(key, { value, operationId, version, previous: sent });
 }
 
 function markOverdue({ overdue }: CacheState, key: string, ctx: Context): void {

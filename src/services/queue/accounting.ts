@@ -1,6 +1,6 @@
 /** What a crash leaves of a queue, for its measures. */
 import { countLeading } from "../../base/index.ts";
-import { updateName, type Durable } from "../../cluster/index.ts";
+import type { Durable } from "../../cluster/index.ts";
 import { deadLettersOnDisk } from "./dead-letters.ts";
 import { atMostOnceDeliveries } from "./deliveries.ts";
 import { queueMeasures } from "./measures.ts";
@@ -31,23 +31,23 @@ export function saveAccounting(state: QueueState, durable: Durable): QueueAccoun
   const { options, messages, dead, unsynced, syncing } = state;
   const onDisk = messagesOnDisk(durable);
   const ids = new Set(onDisk.map(({ id }) => id));
-  const unacknowledged = new Set([...unsynced, ...syncing].map(({ request }) => updateName(request)));
+  const unacknowledged = new Set([...unsynced, ...syncing].map(({ request }) => request.operationId));
   const held = messages.at.filter((message) => message !== undefined);
   const deadLetters = deadLettersOnDisk(durable);
   // A crash undoes a redrive that is not on disk yet, so its messages are dead letters again.
-  const deadNames = new Set(deadLetters.map(updateName));
+  const deadOnDisk = new Set(deadLetters.map(({ operationId }) => operationId));
   const gone = held
-    .filter((one) => one.where !== "done" && !ids.has(one.id) && !unacknowledged.has(updateName(one)))
-    .filter((one) => !(one.isRedriven && deadNames.has(updateName(one))));
+    .filter((one) => one.where !== "done" && !ids.has(one.id) && !unacknowledged.has(one.operationId))
+    .filter((one) => !(one.isRedriven && deadOnDisk.has(one.operationId)));
   // A consumer can still process a message that is out.
   const lost = gone.filter(({ where }) => where !== "out");
   const pending = new Set(
     held.filter((one) => one.where !== "done" && one.wasRemoved !== true).map(({ id }) => id),
   );
   // A dead letter that is not on disk yet returns to the queue, so it has no outcome.
-  const deadLettered = new Set(dead.map(updateName));
+  const deadLettered = new Set(dead.map(({ operationId }) => operationId));
   const removed = new Set(
-    onDisk.filter((one) => !pending.has(one.id) && !deadLettered.has(updateName(one))).map(({ id }) => id),
+    onDisk.filter((one) => !pending.has(one.id) && !deadLettered.has(one.operationId)).map(({ id }) => id),
   );
   const restored = options.acknowledges === "before" ? onDisk.filter(({ id }) => pending.has(id)) : onDisk;
   return {

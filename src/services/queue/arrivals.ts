@@ -1,5 +1,5 @@
 import { dequeue, enqueue, fifoLength } from "../../base/index.ts";
-import { followSync, isLoad, isProbe, isRetry, updateName, type Context } from "../../cluster/index.ts";
+import { followSync, isLoad, isProbe, isRetry, type Context } from "../../cluster/index.ts";
 import { answer } from "../answer.ts";
 import { drop, store } from "./messages.ts";
 import type { QueueState, Sender } from "./state.ts";
@@ -18,7 +18,6 @@ export function onSend(state: QueueState, sender: Sender, ctx: Context): void {
 
 function acknowledgeKnown(state: QueueState, sender: Sender, ctx: Context): void {
   state.counts.deduplicated++;
-  ctx.note("deduplicated", updateName(sender.request));
   acknowledge(state, sender, ctx);
 }
 
@@ -43,8 +42,8 @@ function take(state: QueueState, sender: Sender, ctx: Context): void {
 }
 
 function storeNew(state: QueueState, sender: Sender, ctx: Context): void {
-  const { f, key, value, tenant, priority = 5 } = sender.request;
-  store(state, { f, key, value, tenant, priority }, ctx);
+  const { f, key, value, operationId, tenant, priority = 5 } = sender.request;
+  store(state, { f, key, value, operationId, tenant, priority }, ctx);
   remember(state, sender.request, ctx);
   acknowledge(state, sender, ctx);
 }

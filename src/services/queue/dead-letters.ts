@@ -7,8 +7,8 @@ const CELL = "dead letter ";
 
 /** A message that is given up is kept until somebody has it delivered again. */
 export function bury(state: QueueState, place: number, ctx: Context): void {
-  const { f, key, value, tenant, priority } = state.messages.at[place]!;
-  const letter: Stored = { f, key, value, tenant, priority };
+  const { f, key, value, operationId, tenant, priority } = state.messages.at[place]!;
+  const letter: Stored = { f, key, value, operationId, tenant, priority };
   if (state.options.durable) ctx.disk.write(CELL + state.dead.length, letter);
   state.dead.push(letter);
   if (ctx.traced) ctx.note("dead-letter", `gives up a message of ${key}`);

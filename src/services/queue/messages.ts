@@ -21,7 +21,7 @@ export function store(
   ctx: Context,
   restored?: Pick<Message, "id" | "storedUs" | "deliveries" | "wasRemoved">,
 ): void {
-  const { f, key, value, tenant, priority } = stored;
+  const { f, key, value, operationId, tenant, priority } = stored;
   const storedUs = restored?.storedUs ?? ctx.monotonicTime();
   const { perKey, delay, durable } = state.options;
   const delayUs = storedUs + delay - ctx.monotonicTime();
@@ -30,6 +30,7 @@ export function store(
     f,
     key,
     value,
+    operationId,
     tenant,
     priority,
     isRedriven: stored.isRedriven === true,

@@ -87,7 +87,7 @@ export const queueOptions = z.strictObject({
   deduplicates: duration
     .optional()
     .describe(
-      "deduplication window: a message with the same key and value is acknowledged but not stored for this long after the first. Disabled by default. Deletions are not deduplicated",
+      "deduplication window: for this long after a message is stored, further copies of the same client operation are acknowledged but not stored. Disabled by default",
     ),
   durable: z
     .boolean()

@@ -93,8 +93,6 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, WrittenQueu
     return undefined;
   },
   answersFirst: true,
-  deduplicates: ({ deduplicates = 0 }) => deduplicates > 0,
-  notDeduplicated: { option: "deduplicates", operations: ["delete"] },
   owes,
   atMostOnceDeliveries: (state) => atMostOnceDeliveries(state).map(({ node, id }) => ({ node, id })),
   undelivered(state) {
@@ -107,7 +105,7 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, WrittenQueu
     return { count: dueUs.length, sinceUs: dueUs.reduce((minUs, us) => Math.min(minUs, us), Infinity) };
   },
   describe,
-  notes: ["consumer", "dead-letter", "deduplicated"],
+  notes: ["consumer", "dead-letter"],
   moments: ["consumer", "dead-letter"],
   // A suspended consumer receives no messages, so its overdue deliveries hold no usable capacity.
   outstanding: ({ deliveries, consumers }) =>

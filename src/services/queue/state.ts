@@ -42,10 +42,10 @@ export interface QueueState extends SyncedSteps<Sender> {
   readonly free: FreeSlots;
   /** Senders that wait until there is room. */
   readonly blocked: Fifo<Sender>;
-  /** Messages of the deduplication window: their places, the oldest first, and their names. */
+  /** Messages of the deduplication window: their places, the oldest first, and their operation ids. */
   readonly known: Places<Known>;
   readonly window: Fifo<number>;
-  readonly names: Set<string>;
+  readonly knownIds: Set<number>;
   readonly dead: Stored[];
   /** A sync for what was acknowledged lately is due. */
   isFlushing: boolean;
@@ -96,7 +96,7 @@ export interface QueueCounts {
 }
 
 export interface Known {
-  readonly name: string;
+  readonly operationId: number;
   readonly untilUs: number;
 }
 
@@ -210,7 +210,7 @@ export function createQueueState(written: WrittenQueue, ctx: Context): QueueStat
     blocked: createFifo(),
     known: createPlaces(),
     window: createFifo(),
-    names: new Set(),
+    knownIds: new Set(),
     dead: [],
     isFlushing: false,
     first: 0,

@@ -10,7 +10,10 @@ import type { ClientRequest, Context } from "../../cluster/index.ts";
 import type { Retention } from "./options.ts";
 
 /** A message as it lies in a partition, with the request that brought it. */
-export interface StoredMessage extends Pick<ClientRequest, "session" | "id" | "f" | "key" | "value"> {
+export interface StoredMessage extends Pick<
+  ClientRequest,
+  "session" | "id" | "f" | "key" | "value" | "operationId"
+> {
   /** On the stream's clock, µs. */
   readonly atUs: number;
 }

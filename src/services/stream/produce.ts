@@ -32,10 +32,14 @@ export function onRequest(state: StreamState, client: NodeId, request: ClientReq
 
 const UNSUPPORTED = { outcome: "fail", error: "unsupported" } as const;
 
-function append(state: StreamState, { session, id, f, key, value }: ClientRequest, ctx: Context): void {
+function append(
+  state: StreamState,
+  { session, id, f, key, value, operationId }: ClientRequest,
+  ctx: Context,
+): void {
   const { options, newest, logs, groups } = state;
   const partition = hashText(key) % options.partitions;
-  const message = { session, id, f, key, value, atUs: ctx.monotonicTime() };
+  const message = { session, id, f, key, value, operationId, atUs: ctx.monotonicTime() };
   newest.set(session, id);
   state.appended++;
   addMessage(logs[partition]!, partition, message, options.retention, ctx);

@@ -160,14 +160,21 @@ function unprocessed(state: StreamState, nowUs: number): readonly PendingUpdate[
       valuesOf(messages, Math.max(firsts[partition]!, (isAtMostOnce ? next : done)[partition]!)),
     );
     return [
-      ...retained.map(({ f, key, value }) => ({ f, key, value, to })),
+      ...retained.map(({ f, key, value, operationId }) => ({ f, key, value, operationId, to })),
       // A message that is committed, or that expires during its delivery, is still retransmitted.
       ...deliveries.at.flatMap((one) => {
         if (one === undefined) return [];
-        const { f, key, value } = one.request!;
+        const { f, key, value, operationId } = one.request!;
         if (!isAtMostOnce)
-          return !one.isLate && one.offset < firsts[one.partition]! ? { f, key, value, to } : [];
-        return { f, key, value, to, sentTo: { node: members[one.member]!.node, atUs: one.sentUs } };
+          return !one.isLate && one.offset < firsts[one.partition]! ? { f, key, value, operationId, to } : [];
+        return {
+          f,
+          key,
+          value,
+          operationId,
+          to,
+          sentTo: { node: members[one.member]!.node, atUs: one.sentUs },
+        };
       }),
     ];
   });

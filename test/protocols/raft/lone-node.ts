@@ -117,6 +117,7 @@ export class LoneNode {
       resolve: () => [],
       hasRoles: () => false,
       isStoppedSpare: () => false,
+      nextOperationId: () => 0,
       callsInDoubt: () => new Set(),
       cancels: () => false,
       traced: true,

@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { valuesOf } from "../../../src/base/index.ts";
 import { valueText } from "../../../src/history/index.ts";
 import type { Run } from "../../../src/scenario/index.ts";
 import { answersOf, runOf } from "../../services/answers-of.ts";
@@ -45,30 +46,25 @@ describe("a store that hands its changes on", () => {
 });
 
 describe("idempotency keys", () => {
-  const again = `${writes(1)}
-others: { calls: db, nodes: [d], script: [{ at: 3s, client: d, write: [k, 1] }, { at: 9s, client: d, write: [k, 1] }] }`;
+  const client =
+    "people: { calls: api, nodes: [c], timeout: 4s, deadline: 50s, script: [{ at: 1s, client: c, write: [k, 1] }] }";
+  const services = (options: string): string => `api: { work: 1ms, calls: db }\n${db(options)}`;
+  // The client sends its write at 1 s, 5 s and 9 s.
+  const cut = "{ at: 500ms, cut: [api, c], for: 8s }";
 
-  it("let a write take effect once within their time", () => {
-    expect(carriedOut(runOf(db(""), again), "db")).toBe("111");
-    expect(carriedOut(runOf(db("idempotency: 5s"), again), "db")).toBe("11");
-    expect(carriedOut(runOf(db("idempotency: 1min"), again), "db")).toBe("1");
+  it.each([
+    ["", "111"],
+    ["idempotency: 5s", "11"],
+    ["idempotency: 1min", "1"],
+  ])("drop the retries of a write within their lifetime: { %s }", (options, expected) => {
+    expect(carriedOut(runOf(services(options), client, `faults: [${cut}]`), "db")).toBe(expected);
   });
 
-  it("let every deletion take effect", () => {
-    const steps = ["write: [k, 1]", "delete: k", "write: [k, 2]", "delete: k"].map(
-      (what, at) => `{ at: ${at + 1}s, client: c, ${what} }`,
-    );
-    const run = runOf(
-      db("idempotency: 1min"),
-      `people: { calls: db, nodes: [c], script: [${steps.join(", ")}] }`,
-    );
-    expect(carriedOut(run, "db")).toBe("1null2null");
-  });
-
-  it("are still known after a restart, and every request is answered", () => {
-    const crash = "faults: [{ at: 5s, crash: db, for: 1s }]";
-    expect(carriedOut(runOf(db("idempotency: 1min"), again, crash), "db")).toBe("1");
-    expect(answersOf(db("idempotency: 1min"), again, crash)).toHaveLength(3);
+  it("are still known after a restart, and the duplicate is acknowledged", () => {
+    const faults = `faults: [${cut}, { at: 3s, crash: db, for: 1s }]`;
+    const run = runOf(services("idempotency: 1min"), client, faults);
+    expect(carriedOut(run, "db")).toBe("1");
+    expect(valuesOf(run.cluster.history).map(({ type }) => type)).toEqual(["invoke", "ok"]);
   });
 });
 

@@ -20,6 +20,11 @@ function messages(count: number, bad = 0, more = ""): string {
   return `people: { calls: s, nodes: [c], timeout: 50s, deadline: 50s, ${more} script: [${steps.join(", ")}] }`;
 }
 
+/** With {@link LOST_RESPONSE}, sends one message at 1 s and again at 6 s. */
+const RETRYING_CLIENT =
+  "people: { calls: s, nodes: [c], timeout: 5s, deadline: 50s, script: [{ at: 1s, client: c, write: [k, 1] }] }";
+const LOST_RESPONSE = "{ at: 500ms, cut: [s, c], for: 1s }";
+
 /** What the bank has carried out, in order; a message that it refused is `x`. */
 function carriedOut(run: Run): string {
   const bank = run.cluster.nodes.find(({ spec }) => spec.group === "bank")!;
@@ -73,9 +78,9 @@ describe("a queue before one worker", () => {
 
   it("forgets what has waited too long, and what came before", () => {
     expect(orderWith("ttl: 150ms", messages(4))).toBe("12");
-    const twice = `${messages(2)}\nagain: { calls: s, nodes: [d], script: [{ at: 3s, client: d, write: [k0, 1] }] }`;
-    expect(orderWith("deduplicates: 10s", twice)).toBe("12");
-    expect(orderWith("deduplicates: 1s", twice)).toBe("121");
+    const faults = `faults: [${LOST_RESPONSE}]`;
+    expect(orderWith("deduplicates: 10s", RETRYING_CLIENT, faults)).toBe("1");
+    expect(orderWith("deduplicates: 1s", RETRYING_CLIENT, faults)).toBe("11");
   });
 
   it("keeps the order of each key with several workers, if it is to", () => {
@@ -142,8 +147,9 @@ it("dead letters, the deduplication window, delays and acknowledgements survive 
   const at = (ms: number): string => `{ at: ${ms}ms, crash: s, for: 100ms }`;
   const redrive = `faults: [${at(4000)}, { at: 5s, ask: s, to: redrive }]`;
   expect(orderWith("deliveries: 2", messages(3, 2), redrive)).toBe("1xx3xx");
-  const again = `${messages(2)}\nlater: { calls: s, nodes: [d], script: [{ at: 6s, client: d, write: [k0, 1] }] }`;
-  expect(orderWith("deduplicates: 1min", again, `faults: [${at(4000)}]`)).toBe("12");
+  expect(orderWith("deduplicates: 1min", RETRYING_CLIENT, `faults: [${LOST_RESPONSE}, ${at(4000)}]`)).toBe(
+    "1",
+  );
   const delayed = runOf(
     `s: { program: queue, calls: bank, delay: 10s }\n${BANK}`,
     messages(1),
