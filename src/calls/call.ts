@@ -18,7 +18,7 @@ export interface Manner {
 export interface Origin {
   readonly tenant?: string | undefined;
   readonly priority?: number | undefined;
-  /** Nobody waits for the answer to that request after this time, on the monotonic clock, µs. Obeyed by policies that propagate. */
+  /** The deadline of that request on the monotonic clock, µs. Only policies that propagate deadlines use it. */
   readonly untilUs: number;
   /** The call repeats one that failed, so even its first attempt is a retry. */
   readonly isResent?: true;

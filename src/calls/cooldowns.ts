@@ -54,7 +54,7 @@ export function callerBurst({ layers, options: { policy } }: Caller, nowUs: numb
 /** A window that is ahead of its sustained rate by more than this many requests, or a tenth of its quota, may run out. */
 const MAX_BORROWED_REQUESTS = 10;
 
-/** Returns the cooldowns of rate limits at `nowUs`: one that blocks its caller, and one whose window is full or may run out. */
+/** Returns a cooldown for each rate limit that is blocking its caller at `nowUs`, or whose quota for this window is or may soon be used up. */
 export function limitCooldowns(
   limits: Iterable<Limit>,
   policy: LimitPolicy | undefined,

@@ -79,11 +79,14 @@ export interface Operation {
   readonly key: string;
   readonly value: Value;
   /**
-   * The index of the client's operation in the history. It stays the same across retries and in every system that the operation
+   * The number of operations that all clients invoked before this one. It stays the same across retries and in every system that the operation
    * reaches, so it also serves as the idempotency key. Undefined before a client starts the operation, and for health checks.
    */
   readonly operationId?: number | undefined;
 }
+
+/** A value, with the operation that wrote it. */
+export type WrittenValue = Pick<Operation, "value" | "operationId">;
 
 /** Drops or delays what was sent over a link at exactly `sentUs` and is in flight when the fault begins. */
 export type MessageFault = (

@@ -1,5 +1,4 @@
 import { BugError, foldList } from "../base/index.ts";
-import type { Value } from "../history/index.ts";
 import { drawUs, stepAlea, type Distribution } from "../kernel/index.ts";
 import { readClock } from "./clock.ts";
 import type { Cluster } from "./cluster.ts";
@@ -11,7 +10,8 @@ import type { ClientReply, ClientResponse, Context, Disk, Message, NodeId, Progr
 import { sync } from "./syncs.ts";
 import { cancelTimer, setTimer } from "./timers.ts";
 import { readWorkClock } from "./work-clock.ts";
-import type { ClientEntry, CoalescedWrite } from "./recorder.ts";
+import type { WrittenValue } from "./fault.ts";
+import type { ClientEntry } from "./recorder.ts";
 
 /** The cluster as a node's handlers see it: `Context`, bound to one node. */
 export class NodeContext implements Context {
@@ -132,8 +132,8 @@ export class NodeContext implements Context {
     this.#cluster.recorder.note(this.self, kind, text, value);
   }
 
-  noteDiscard(key: string, dropped: Value, kept: Value, coalesced?: CoalescedWrite): void {
-    this.#cluster.recorder.noteDiscard(this.self, { key, dropped, kept, coalesced });
+  noteDiscard(key: string, dropped: WrittenValue, kept: WrittenValue): void {
+    this.#cluster.recorder.noteDiscard(this.self, { key, dropped, kept });
   }
 
   nextOperationId(): number {

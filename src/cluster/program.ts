@@ -1,10 +1,10 @@
 import type { AppendList } from "../base/index.ts";
 import type { Value } from "../history/index.ts";
 import type { Distribution } from "../kernel/index.ts";
-import type { Operation } from "./fault.ts";
+import type { Operation, WrittenValue } from "./fault.ts";
 import type { ProgramFacts } from "./program-facts.ts";
 import type { NodeNames, ProgramView, Role } from "./program-view.ts";
-import type { ClientEntry, CoalescedWrite } from "./recorder.ts";
+import type { ClientEntry } from "./recorder.ts";
 
 /**
  * Identifies a node among all nodes of the scenario: 0 ≤ id < number of nodes. It changes when systems are added or reordered, so it is
@@ -224,7 +224,7 @@ export interface Context {
   /** Marks what just happened for people, metrics and moments: `role`, `commit`, … */
   note(kind: string, text: string, value?: number): void;
   /** Notes `discard`: of two writes of a key this node keeps one, and drops the other because it is older. */
-  noteDiscard(key: string, dropped: Value, kept: Value, coalesced?: CoalescedWrite): void;
+  noteDiscard(key: string, dropped: WrittenValue, kept: WrittenValue): void;
   /** The `operationId` of the next invocation that is recorded; clients only. */
   nextOperationId(): number;
   /** Records one line of the history; clients only. */

@@ -11,7 +11,7 @@ import {
 import type { AppendList, Digest } from "../base/index.ts";
 import { valueText, type HistoryEntry, type Value } from "../history/index.ts";
 import { NO_NODE, type Kernel } from "../kernel/index.ts";
-import type { Fault } from "./fault.ts";
+import type { Fault, WrittenValue } from "./fault.ts";
 import type { NodeId } from "./program.ts";
 import type { Observer, Recording } from "./recording.ts";
 
@@ -52,16 +52,8 @@ export interface Note {
   /** Of notes `fault` only. */
   readonly fault?: FaultNote;
   /** Of notes `discard` only. */
-  readonly discard?: {
-    readonly key: string;
-    readonly dropped: Value;
-    readonly kept: Value;
-    readonly coalesced?: CoalescedWrite | undefined;
-  };
+  readonly discard?: { readonly key: string; readonly dropped: WrittenValue; readonly kept: WrittenValue };
 }
-
-/** The `operationId` of a write that a node has yet to forward, and of the write that it will forward instead. */
-export type CoalescedWrite = readonly [dropped: number | undefined, kept: number | undefined];
 
 /** A fault that has taken effect, or had none. */
 export interface FaultNote {
@@ -130,7 +122,7 @@ export class Recorder {
 
   noteDiscard(node: NodeId, discard: NonNullable<Note["discard"]>): void {
     if (this.#keptNotes?.has("discard") === false) return;
-    const text = `keeps ${discard.key} = ${valueText(discard.kept)}, drops ${valueText(discard.dropped)}`;
+    const text = `keeps ${discard.key} = ${valueText(discard.kept.value)}, drops ${valueText(discard.dropped.value)}`;
     pushTo(this.notes, { ...this.#place(node), kind: "discard", text, value: 0, discard });
   }
 

@@ -5,7 +5,7 @@ import { DELIVERY_CHECKS } from "./delivery-checks.ts";
 import { scheduledFaults } from "./metrics/disturbances.ts";
 import { describeDownStore, describeUnloggedStore } from "./metrics/down-stores.ts";
 import { findLatestLeader } from "./metrics/role-history.ts";
-import { coalescedUpdates, pendingUpdates, type UpdateKeys } from "./pending-updates.ts";
+import { acknowledgedAt, coalescedUpdates, pendingUpdates, type UpdateKeys } from "./pending-updates.ts";
 import type { Verdict } from "./scenario.ts";
 import { frontsOf } from "./store-histories.ts";
 import { allDataBehind, frontsIn, reachedByEveryWrite } from "./stores.ts";
@@ -82,6 +82,7 @@ export function deliveriesOf(
       coalesced: coalescedUpdates(
         cluster,
         notes,
+        operations,
         new Set([spec.group]),
         (id) => pending.has(id) || applied.has(id),
       ),
@@ -286,7 +287,7 @@ type Log = readonly (ClientRequest | null)[];
 interface Evidence {
   readonly applied: AppliedUpdates;
   readonly pending: UpdateKeys;
-  readonly coalesced: ReadonlySet<number | undefined>;
+  readonly coalesced: ReadonlySet<number>;
   /** Whether an update must be passed on to this store. */
   readonly isDue: (update: Operation) => boolean;
   /** The logs of all stores that receive updates from the same clients. */
@@ -319,11 +320,6 @@ function classify(
         .map(({ update }) => update),
     ),
   };
-}
-
-/** The history index of an operation's acknowledgment; Infinity if there was none. */
-export function acknowledgedAt({ type, completeEntry }: Operation): number {
-  return type === "ok" ? completeEntry : Infinity;
 }
 
 /** Given updates in the order of their first effect, returns those that follow an update that started after their acknowledgment. */

@@ -71,33 +71,50 @@ export function pendingUpdates(
   return byStore;
 }
 
+/** The index of the history entry that acknowledges an operation; Infinity if there is none. */
+export function acknowledgedAt({ type, completeEntry }: Operation): number {
+  return type === "ok" ? completeEntry : Infinity;
+}
+
 /**
- * Returns the ids of the writes that need not be applied, because a write-behind cache replaced them with a write that reached the
- * store or still can.
+ * Returns the ids of the writes that need not be applied, because a write-behind cache replaced them with a later or concurrent write
+ * that reached the store or still can. A duplicate of an earlier write does not excuse the write that it replaces.
  *
+ * @param operations - All operations.
  * @param stores - The names of the stores in question. Only the caches on the way to one of them count.
  */
 export function coalescedUpdates(
   cluster: Cluster,
   notes: readonly Note[],
+  operations: readonly Operation[],
   stores: ReadonlySet<string | undefined>,
   isStoredOrPending: (operationId: number) => boolean,
-): ReadonlySet<number | undefined> {
+): ReadonlySet<number> {
   const bySystem = groupBy(
-    notes.filter(({ discard }) => discard?.coalesced !== undefined),
+    notes.filter(
+      ({ discard, node }) => discard !== undefined && cluster.nodes[node]!.program.defersWrites !== undefined,
+    ),
     ({ node }) => cluster.nodes[node]!.spec.group,
   );
-  const replacements = Array.from(bySystem)
+  const newestFirst = Array.from(bySystem)
     .filter(([system]) => allDataBehind(system, cluster).some(([first]) => stores.has(first!.spec.group)))
-    .flatMap(([, own]) => own.map(({ discard }) => discard!.coalesced!));
-  const byKept = groupBy(replacements, ([, kept]) => kept);
-  const coalesced = new Set(
-    replacements.flatMap(([dropped, kept]) =>
-      kept !== undefined && isStoredOrPending(kept) ? [dropped] : [],
-    ),
+    .flatMap(([, own]) =>
+      own.map(({ discard }) => [discard!.dropped.operationId!, discard!.kept.operationId!] as const),
+    )
+    .reverse();
+  // A replacement may itself have been replaced. For each write: the earliest acknowledgment on its best path to the store.
+  const supersededUntil = new Map<number, number>();
+  for (let hasChanged = true; hasChanged;) {
+    hasChanged = false;
+    for (const [dropped, kept] of newestFirst) {
+      const onward = isStoredOrPending(kept) ? Infinity : (supersededUntil.get(kept) ?? -1);
+      const entry = Math.min(onward, acknowledgedAt(operations[kept]!));
+      if (entry <= (supersededUntil.get(dropped) ?? -1)) continue;
+      supersededUntil.set(dropped, entry);
+      hasChanged = true;
+    }
+  }
+  return new Set(
+    Array.from(supersededUntil).flatMap(([id, entry]) => (entry > operations[id]!.invokeEntry ? id : [])),
   );
-  // A replacement may itself have been replaced. The loop also visits the ids that it adds.
-  for (const operationId of coalesced)
-    for (const [dropped] of byKept.get(operationId) ?? []) coalesced.add(dropped);
-  return coalesced;
 }

@@ -1,7 +1,6 @@
 import type { ClientLoadPlan, Coverage, Recovery, Summary } from "../scenario/index.ts";
 import type { InputError, Result } from "../base/index.ts";
 import type { PendingMessage, Note, PartitionView, RecordedEntry } from "../cluster/index.ts";
-import type { Value } from "../history/index.ts";
 import type { TraceColumns } from "../kernel/index.ts";
 import type { ExportedFile, ExportFormat } from "./exports/format.ts";
 
@@ -350,8 +349,8 @@ export interface AttemptInfo {
 
 export interface FollowOf {
   readonly key: string;
-  /** What names an update; left out for all requests for the key. */
-  readonly update?: { readonly f: string; readonly value: Value };
+  /** The update to follow. Default: all requests for the key. */
+  readonly operationId?: number;
   /** An update is looked for from this event on, requests for a key up to it. */
   readonly event: number;
   /** Of an update: the answer so far, which is gone on with. */

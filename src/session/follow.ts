@@ -1,4 +1,3 @@
-import { isSame } from "../base/index.ts";
 import { EventKind, isDrop, type ClientRequest, type ClientResponse } from "../cluster/index.ts";
 import type { Trace } from "../kernel/index.ts";
 import type { Followed, FollowOf, HopInfo } from "./api.ts";
@@ -12,18 +11,13 @@ const MOST_OF_KEY = 16;
 type Payload = Partial<ClientRequest & ClientResponse> | undefined;
 type Hop = { -readonly [key in keyof HopInfo]: HopInfo[key] };
 
-/**
- * Requests between clients and systems, each with its answer. All systems pass a request's function, key and value on as they are: these name
- * an update everywhere, also where a queue has kept it or a consumer gets it twice.
- */
-export function follow({ event, key, update, before }: FollowOf, trace: Trace): Followed {
+/** Returns the requests that carry one update, or the newest requests for a key, each with its response. */
+export function follow({ event, key, operationId, before }: FollowOf, trace: Trace): Followed {
+  const isForKey = operationId === undefined;
   const isMeant = (message: Payload): boolean =>
-    message?.f !== undefined &&
-    message.key === key &&
-    (update === undefined || (message.f === update.f && isSame(message.value, update.value)));
-  const from =
-    update === undefined ? firstOfNewest(trace, event, isMeant) : (before?.untilEvent ?? event - 1) + 1;
-  const end = Math.min(trace.length, update === undefined ? event + 1 : from + MOST_RECORDS);
+    message?.f !== undefined && message.key === key && (isForKey || message.operationId === operationId);
+  const from = isForKey ? firstOfNewest(trace, event, isMeant) : (before?.untilEvent ?? event - 1) + 1;
+  const end = Math.min(trace.length, isForKey ? event + 1 : from + MOST_RECORDS);
   const hops = (before?.hops ?? []).map((hop): Hop => ({ ...hop }));
   for (let at = from; at < end; at++) {
     const message = messageAt(trace, at);
@@ -34,7 +28,7 @@ export function follow({ event, key, update, before }: FollowOf, trace: Trace): 
   }
   return {
     hops: hops.sort((a, b) => a.event - b.event),
-    untilEvent: update === undefined ? Infinity : end - 1,
+    untilEvent: isForKey ? Infinity : end - 1,
   };
 }
 

@@ -414,6 +414,19 @@ it("does not let an indeterminate write hide the loss of an equal one", () => {
   expect(delivered).toEqual(["invalid", "k = 1 missing from the log of bank"]);
 });
 
+it.each(["", ", options: { idempotency: 1h }"])(
+  "finds the write that a cache replaces with a redelivered older one%s",
+  (options) => {
+    const [delivered] = judged(
+      `s: { program: queue, calls: w, lease: 500ms, prefetch: 5 }, w: { work: 1ms, slots: 5, calls: cache },
+  cache: { program: cache, calls: db, writes: behind, delay: 400ms }, db: { program: single-node, nodes: 1${options} }`,
+      people(step(1000, 1), step(1450, 2)),
+      "{ at: 990ms, cut: [w, s], for: 100ms }",
+    );
+    expect(delivered).toEqual(["invalid", "k = 2 missing from the log of db"]);
+  },
+);
+
 it("counts one deletion that is retried three times as one duplicated update", () => {
   const run = createRun(
     open(`lightcone: 1

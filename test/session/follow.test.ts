@@ -50,7 +50,7 @@ const said = ({ nodes }: RunInfo, hops: readonly HopInfo[]): string[] =>
 
 test("an update is followed through a queue to each consumer that got it, and to the store", async () => {
   const { session, info, events } = await opened(queue);
-  const of: FollowOf = { key: "x", update: { f: "write", value: 1 }, event: events[0]! };
+  const of: FollowOf = { key: "x", operationId: 0, event: events[0]! };
   const { hops, untilEvent } = await session.follow(of);
   expect(said(info, hops)).toEqual([
     "ann jobs1 write 1: ok",
@@ -63,6 +63,12 @@ test("an update is followed through a queue to each consumer that got it, and to
   const { answer: _, ...asked } = hops[0]!;
   const before = { hops: [asked], untilEvent: hops[1]!.event };
   expect(await session.follow({ ...of, before })).toEqual({ hops, untilEvent });
+});
+
+test("a later update with the same value is not taken for a redelivery", async () => {
+  const { session, events } = await opened(queue.replace("[x, 2]", "[x, 1]"));
+  const { hops } = await session.follow({ key: "x", operationId: 0, event: events[0]! });
+  expect(hops).toHaveLength(4);
 });
 
 test("requests for a key are those of clients and of the cache, up to an event", async () => {

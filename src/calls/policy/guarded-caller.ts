@@ -283,7 +283,7 @@ function sendCopy(caller: Caller, place: number, call: GuardedCall, route: Route
   const { afterUs, attempts } = policy.hedge!;
   call.copies++;
   layers.counts.hedges++;
-  // The last copy that `attempts` allows may have prevented another one.
+  // Reaching the limit counts as an effect, because a higher limit might have allowed another hedge.
   layers.triggered["hedge.attempts"] ||= call.copies > 2 || call.copies === attempts;
   call.hedgeUs = call.copies < attempts ? route.ctx.monotonicTime() + afterUs : Infinity;
   (call.hedgedAt ??= []).push(call.node);
@@ -492,7 +492,7 @@ function onDue(caller: Caller, place: number, call: GuardedCall, route: Route): 
   const policy = caller.options.policy!;
   const layers = caller.layers!;
   const nowUs = route.ctx.monotonicTime();
-  // After a pause, the timer that was set for a hedge or a timeout may be handled as a later expiry.
+  // After a pause, several deadlines may have passed, not only the one that this timer was set for.
   if (nowUs >= call.hedgeUs) {
     layers.triggered["hedge.after"] = true;
     layers.triggered["hedge.attempts"] ||= call.copies > 1;

@@ -66,7 +66,7 @@ export const causal: Program<CausalState, CausalMessage, CausalOptions> = {
   sizeBytes,
   contents: ({ store }) => new Map(Array.from(store, ([key, { value }]) => [key, value])),
   appliedLogs: ({ visible }) => visible.map((length) => ({ length })),
-  notes: ["discard", "held", "session-waits"],
+  notes: ["version", "discard", "held", "session-waits"],
   moments: ["held", "session-waits"],
   tokens: () => "kept",
   refuses: ["cas"],

@@ -4,13 +4,13 @@ import {
   type ClientRequest,
   type Message,
   type MessageLook,
-  type Value,
+  type WrittenValue,
 } from "../../cluster/index.ts";
 import type { LamportStamp } from "../timestamps/lamport.ts";
 import type { VectorClock } from "../timestamps/vector.ts";
 
 /** One write; never changed once made, and shared by all who hold it. `origin` and `number` name it for ever. */
-export interface Write {
+export interface Write extends WrittenValue {
   /** Position in the group of the replica that took it from a client. */
   readonly origin: number;
   /** Counts the writes of its origin from 1. */
@@ -20,7 +20,6 @@ export interface Write {
   /** Of two writes to one key the greater stamp wins, everywhere. Greater than those of all dependencies. */
   readonly stamp: LamportStamp;
   readonly key: string;
-  readonly value: Value;
   readonly session: number;
   readonly id: number;
 }

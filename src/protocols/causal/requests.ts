@@ -1,6 +1,7 @@
 import type { ClientRequest, Context, NodeId } from "../../cluster/index.ts";
 import { refusalOf } from "../state-machines/key-value.ts";
 import { tickLamport } from "../timestamps/lamport.ts";
+import { noteVersion } from "../timestamps/note-version.ts";
 import type { Write } from "./messages.ts";
 import type { CausalState } from "./state.ts";
 import { keep, syncWrites } from "./storage.ts";
@@ -50,6 +51,7 @@ function take(state: CausalState, client: NodeId, request: ClientRequest, ctx: C
   }
   const number = state.logs[index]!.length + 1;
   const write = toWrite(state, request, number, ctx);
+  noteVersion(request, ctx);
   state.clock = Math.max(state.clock, write.stamp.counter);
   taken.set(session, { id, number });
   state.unanswered.push({ client, request, number });
@@ -63,9 +65,9 @@ function take(state: CausalState, client: NodeId, request: ClientRequest, ctx: C
  */
 function toWrite(state: CausalState, request: ClientRequest, number: number, ctx: Context): Write {
   const { index } = state;
-  const { key, value, session, id } = request;
+  const { key, value, operationId, session, id } = request;
   const token = tokenOf(request);
-  const common = { origin: index, number, key, value, session, id };
+  const common = { origin: index, number, key, value, operationId, session, id };
   if (token === undefined) {
     const stamp = { counter: tickLamport(state.clock), node: index };
     return { ...common, dependencies: state.visible.slice(), stamp };

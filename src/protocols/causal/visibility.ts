@@ -41,7 +41,7 @@ function showNext(state: CausalState, origin: number, ctx: Context | undefined):
  * that of causal memory (Ahamad et al. 1995), where each replica may end with what came to it last.
  */
 export function apply(state: CausalState, write: Write, ctx?: Context): void {
-  const { key, value, stamp } = write;
+  const { key, value, operationId, stamp } = write;
   const held = state.store.get(key);
   if (held !== undefined && compareLamport(held.stamp, stamp) > 0) state.observed.hasConflict = true;
   if (stamp.node >= state.logs.length) state.observed.hasSessionWrite = true;
@@ -49,12 +49,11 @@ export function apply(state: CausalState, write: Write, ctx?: Context): void {
     state.options.conflicts === "lww"
       ? held !== undefined && compareLamport(held.stamp, stamp) >= 0
       : isRepeated(state, write);
-  if (!isOver) state.store.set(key, { value, stamp });
+  if (!isOver) state.store.set(key, { value, operationId, stamp });
   if (ctx === undefined || held === undefined || state.options.conflicts !== "lww") return;
-  if (isOver && held.stamp !== stamp) ctx.noteDiscard(key, value, held.value);
+  if (isOver && held.stamp !== stamp) ctx.noteDiscard(key, write, held);
   // A write of this replica may lose to one that was here too late to be seen before it.
-  else if (held.stamp.node === state.index && stamp.node !== state.index)
-    ctx.noteDiscard(key, held.value, value);
+  else if (held.stamp.node === state.index && stamp.node !== state.index) ctx.noteDiscard(key, held, write);
 }
 
 /** The writes of a session with a token are applied in order everywhere, so an older one is a copy from another replica. */

@@ -1,4 +1,4 @@
-import { valueText, type Value } from "../../cluster/index.ts";
+import { valueText, type WrittenValue } from "../../cluster/index.ts";
 import { compareHybrid, type HybridStamp } from "../timestamps/hybrid.ts";
 
 /**
@@ -7,8 +7,7 @@ import { compareHybrid, type HybridStamp } from "../timestamps/hybrid.ts";
  */
 export type LwwRegister = Assignment | null;
 
-export interface Assignment {
-  readonly value: Value;
+export interface Assignment extends WrittenValue {
   readonly stamp: Stamp;
 }
 

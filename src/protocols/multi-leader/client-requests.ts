@@ -6,6 +6,7 @@ import {
   type Value,
 } from "../../cluster/index.ts";
 import type { Stamp } from "../crdt/lww-register.ts";
+import { noteVersion } from "../timestamps/note-version.ts";
 import { publish, deliveredOf } from "./by-operation.ts";
 import { changeByUpdate } from "./by-state.ts";
 import { tick } from "./clock.ts";
@@ -47,9 +48,10 @@ function update(state: MultiLeaderState, from: NodeId, request: ClientRequest, c
     sendDurably(state, from, { kind: "Response", session, id, outcome: "fail", error: UNSUPPORTED }, ctx);
     return;
   }
+  if (stamp !== undefined) noteVersion(request, ctx);
   carryOut(state, request, prepared, ctx);
   if (stamp !== undefined && typeOf(state).stampOf?.(contentOf(state, key)) !== stamp) {
-    if (state.options.replication === "state") noteLoser(state, key, { value: request.value, stamp }, ctx);
+    if (state.options.replication === "state") noteLoser(state, key, prepared.effect, ctx);
     ctx.note("conflict", `drops ${describeOperation(request)}, older than what is there`);
   }
   answer(state, from, request, prepared.answer ?? request.value, ctx);

@@ -1,6 +1,7 @@
 import { isSame } from "../../base/index.ts";
 import type { Context, Value } from "../../cluster/index.ts";
 import { triggersBug } from "../bug.ts";
+import type { Assignment } from "../crdt/lww-register.ts";
 import { compareHybrid } from "../timestamps/hybrid.ts";
 import { dataTypeOf } from "./bugs.ts";
 import { hear } from "./clock.ts";
@@ -36,11 +37,11 @@ export function observeWriter(state: MultiLeaderState, key: string, incoming: un
 
 /** Notes the assignment that loses by its stamp; types without stamps lose none. */
 export function noteLoser(state: MultiLeaderState, key: string, loser: unknown, ctx: Context): void {
-  const { stampOf, valueOf: read } = typeOf(state);
+  const { stampOf } = typeOf(state);
   const kept = contentOf(state, key);
   const stamp = stampOf?.(loser);
   if (stamp === undefined || isSame(stamp, stampOf?.(kept))) return;
-  ctx.noteDiscard(key, read(loser), read(kept));
+  ctx.noteDiscard(key, loser as Assignment, kept as Assignment);
 }
 
 /** The clock hears of what a key has come to by updates of others. */

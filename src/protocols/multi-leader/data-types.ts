@@ -25,8 +25,8 @@ import { createDataType, type DataType } from "./data-type.ts";
 const lwwRegister = createDataType<LwwRegister, LwwRegister>({
   empty: null,
   isCausal: false,
-  prepare: (_content, { f, value }, origin) =>
-    f === "write" ? { effect: { value, stamp: origin.stamp() } } : undefined,
+  prepare: (_content, { f, value, operationId }, origin) =>
+    f === "write" ? { effect: { value, operationId, stamp: origin.stamp() } } : undefined,
   effect: latestOf,
   merge: latestOf,
   valueOf: (content) => content?.value ?? null,

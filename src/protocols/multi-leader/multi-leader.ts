@@ -46,7 +46,7 @@ export const multiLeader: Program<MultiLeaderState, AnyMessage, MultiLeaderOptio
   contents: valuesOfKeys,
   appliedLogs: ({ options, byOperation }) =>
     options.replication === "operation" ? byOperation.logs : undefined,
-  notes: ["discard", "conflict", "held", "clock-limit"],
+  notes: ["version", "discard", "conflict", "held", "clock-limit"],
   moments: ["conflict", "held", "clock-limit"],
   sizeBytes,
   tokens: () => "ignored",

@@ -1,4 +1,4 @@
-import type { NodeId, Value } from "../../cluster/index.ts";
+import type { NodeId, WrittenValue } from "../../cluster/index.ts";
 import { entryOf, includes, increment, merge as join, type VectorClock } from "../timestamps/vector.ts";
 
 /**
@@ -24,14 +24,13 @@ export interface Copy {
 }
 
 /** One write of a key. */
-export interface Version {
+export interface Version extends WrittenValue {
   /** Lamport's clock or the physical one of the coordinator, at the write. */
   readonly time: number;
   /** The coordinator's name; a tie-break, and with vectors one half of the dot. */
   readonly coordinator: number;
   /** The other half: the coordinator's k-th write of this key, as far as it knew. 0 when timestamps decide. */
   readonly dot: number;
-  readonly value: Value;
 }
 
 /** A total order that agrees with who wins: later time, then coordinator. */
@@ -73,8 +72,8 @@ export function mergeWith(a: Copy | undefined, b: Copy | null | undefined, keepS
 }
 
 /** A write where timestamps decide: nothing but the version. */
-export function stampedCopy(value: Value, time: number, coordinator: NodeId): Copy {
-  return { versions: [{ time, coordinator, dot: 0, value }], seen: [] };
+export function stampedCopy({ value, operationId }: WrittenValue, time: number, coordinator: NodeId): Copy {
+  return { versions: [{ time, coordinator, dot: 0, value, operationId }], seen: [] };
 }
 
 /**
@@ -84,7 +83,7 @@ export function stampedCopy(value: Value, time: number, coordinator: NodeId): Co
 export function dottedCopy(
   held: Copy | undefined,
   context: VectorClock,
-  write: { readonly value: Value; readonly time: number; readonly coordinator: number },
+  write: Omit<Version, "dot">,
   keepSiblings: boolean,
 ): Copy {
   const { coordinator } = write;

@@ -1,4 +1,4 @@
-import type { Context, Value } from "../../cluster/index.ts";
+import type { Context, WrittenValue } from "../../cluster/index.ts";
 import { receiveLamport } from "../timestamps/lamport.ts";
 import { dottedCopy, newestOf, stampedCopy, type Copy } from "./copies.ts";
 import { coordinatorName, type QuorumState } from "./state.ts";
@@ -11,18 +11,19 @@ const SAME_MOMENT_US = 1_000;
 export function newVersion(
   state: QuorumState,
   key: string,
-  value: Value,
+  { value, operationId }: WrittenValue,
   context: KeyContext,
   ctx: Context,
 ): Copy {
   const { versions, conflicts } = state.options;
   const coordinator = coordinatorName(state);
-  if (versions !== "vector") return stampedCopy(value, nextTime(state, context.time, ctx), coordinator);
+  if (versions !== "vector")
+    return stampedCopy({ value, operationId }, nextTime(state, context.time, ctx), coordinator);
   const held = state.copies.get(key);
   // Later than all it supersedes: otherwise the last write to win could be one that another had superseded.
   const after = Math.max(context.time, held === undefined ? 0 : newestOf(held).time);
   const time = nextTime(state, after, ctx);
-  return dottedCopy(held, context.seen, { value, time, coordinator }, conflicts === "siblings");
+  return dottedCopy(held, context.seen, { value, operationId, time, coordinator }, conflicts === "siblings");
 }
 
 /** Later than what the client's session has seen, and than the last version from here. */

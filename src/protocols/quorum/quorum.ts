@@ -42,7 +42,7 @@ export const quorum: Program<QuorumState, AnyMessage, QuorumOptions> = {
   contents,
   keeps: ({ placement, self }, key) => homesOf(placement, key).includes(self),
   sizeBytes,
-  notes: ["discard", "conflict", "read-repair", "hint", "handoff", "anti-entropy", "forget"],
+  notes: ["version", "discard", "conflict", "read-repair", "hint", "handoff", "anti-entropy", "forget"],
   moments: ["conflict", "read-repair", "hint", "handoff", "anti-entropy", "forget"],
   tokens: () => "kept",
   refuses: ["cas"],

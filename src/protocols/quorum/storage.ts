@@ -62,9 +62,9 @@ function noteLoser(
   ctx: Context,
 ): void {
   const [old, fresh, kept] = [held, copy, merged].map(newestOf) as [Version, Version, Version];
-  if (old.value === fresh.value) return;
-  if (kept.value === old.value) ctx.noteDiscard(key, fresh.value, old.value);
-  else if (isRepair) ctx.noteDiscard(key, old.value, fresh.value);
+  if (old.operationId === fresh.operationId) return;
+  if (kept === old) ctx.noteDiscard(key, fresh, old);
+  else if (isRepair) ctx.noteDiscard(key, old, fresh);
 }
 
 /** Merges `copy` into what this node keeps for `owner`. */

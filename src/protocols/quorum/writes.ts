@@ -1,4 +1,5 @@
 import type { ClientRequest, Context, NodeId } from "../../cluster/index.ts";
+import { noteVersion } from "../timestamps/note-version.ts";
 import { OWN_COPY, type Write, type WriteReply } from "./messages.ts";
 import { newVersion } from "./new-version.ts";
 import { noteSiblings } from "./notes.ts";
@@ -24,17 +25,18 @@ const MOST_SIBLINGS = 100;
 
 /** `put` (§4.5): a new version goes to all homes of the key, and w acknowledgements are an answer. */
 export function startWrite(state: QuorumState, from: NodeId, request: ClientRequest, ctx: Context): void {
-  const { session, id, key, value, token } = request;
+  const { session, id, key, token } = request;
   const homes = homesOf(state.placement, key);
   if (!mayCoordinate(state, homes)) {
     redirect(state, from, request, homes, ctx);
     return;
   }
-  const copy = newVersion(state, key, value, contextOf(token, key), ctx);
+  const copy = newVersion(state, key, request, contextOf(token, key), ctx);
   if (copy.versions.length > MOST_SIBLINGS) {
     ctx.respond(from, { session, id, outcome: "redirect" });
     return;
   }
+  noteVersion(request, ctx);
   noteSiblings(key, copy, ctx);
   const pending: PendingWrite = {
     kind: "write",

@@ -1,17 +1,16 @@
 import { groupBy } from "../../base/index.ts";
 import type { Node, Note } from "../../cluster/index.ts";
-import { valueText, type Operation, type Value } from "../../history/index.ts";
+import type { Operation } from "../../history/index.ts";
 import {
-  acknowledgedAt,
   appliedUpdates,
   deliveriesOf,
   describeSplitBrain,
   isUpdate,
   type AppliedUpdates,
 } from "../delivery.ts";
-import { coalescedUpdates, pendingUpdates } from "../pending-updates.ts";
+import { acknowledgedAt, coalescedUpdates, pendingUpdates } from "../pending-updates.ts";
 import { publishedTo } from "../published-stores.ts";
-import { frontsOf, keyNames } from "../store-histories.ts";
+import { frontsOf } from "../store-histories.ts";
 import { calledReplicas, dataOf, frontsIn } from "../stores.ts";
 import {
   describeDownStore,
@@ -19,6 +18,7 @@ import {
   unknownIfSkipped,
   unknownIfUninspected,
 } from "./down-stores.ts";
+import { findMissingWrites, STOPPED_REPLICA } from "./lost-updates.ts";
 import { discardsOf } from "./recovery-evidence.ts";
 import type { RunView } from "./metric.ts";
 
@@ -28,7 +28,7 @@ const missingUpdates = unknownIfUninspected(whyIncomplete, {
   says:
     "Acknowledged updates that the store threw away, overwritten since or not. Stores with a log: those that are missing in the " +
     "log of the latest leader or, while there is none, in the longest log that continues it. Unknown while replicas have committed conflicting logs. Stores that keep the write with the latest timestamp: " +
-    "writes that lost to one that had been acknowledged before they began, a lower bound. None for stores that show neither.",
+    "a lower bound, which counts writes that are missing from the final state, and writes that were executed once and lost to one that had been acknowledged before they began. None for stores that show neither.",
   hasWindow: true,
   needsHistory: true,
   scope: "clients",
@@ -37,12 +37,14 @@ const missingUpdates = unknownIfUninspected(whyIncomplete, {
     const called = storesOfClients(view);
     const unlogged = findUnlogged(whole, called);
     const reached = reachedStores(view);
-    const isStamped = reached.some(({ program, spec }) => program.keepsLatestWrite?.(spec.options));
-    if (unlogged === undefined && !isStamped) return null;
+    const stamped = reached.filter(keepsLatestWrite);
+    if (unlogged === undefined && stamped.length === 0) return null;
     const found = new Set([
       ...findUndelivered(whole, reached),
       ...(unlogged ?? []),
-      ...(isStamped ? findLosers(whole) : []),
+      ...(stamped.length === 0
+        ? []
+        : [...findLosers(whole).certain, ...findMissingWrites(whole, stamped).certain]),
     ]);
     return view.operations.filter((operation) => found.has(operation)).length;
   },
@@ -57,7 +59,25 @@ function whyIncomplete(view: RunView): string | undefined {
   return (
     describeDownStore(stores) ??
     describeSplitBrain(stores, view.cluster) ??
-    (hasDrops ? describeUnloggedStore(stores) : undefined)
+    (hasDrops ? describeUnloggedStore(stores) : undefined) ??
+    describeDoubtfulWrite(view, stores.filter(keepsLatestWrite))
+  );
+}
+
+function keepsLatestWrite({ program, spec }: Node): boolean {
+  return program.keepsLatestWrite?.(spec.options) === true;
+}
+
+/** Explains why one of the view's writes may have been discarded by a store that keeps the latest write; undefined if none. */
+function describeDoubtfulWrite(view: RunView, replicas: readonly Node[]): string | undefined {
+  if (replicas.length === 0) return undefined;
+  const whole = { ...view, ...view.whole };
+  const own = new Set(view.operations);
+  if (findMissingWrites(whole, replicas).doubtful.some((one) => own.has(one))) return STOPPED_REPLICA;
+  const write = Array.from(findLosers(whole).doubtful).find((one) => own.has(one));
+  return (
+    write &&
+    `the store executed a write of ${write.key} several times; it lost to an earlier write at least once, but may also have taken effect`
   );
 }
 
@@ -103,36 +123,38 @@ function findUnlogged(
   const pending = pendingUpdates(restarted, operations);
   const isStoredOrPending = (operationId: number): boolean =>
     Array.from(logs).some(([store, log]) => log.has(operationId) || pending.get(store)?.has(operationId));
-  const coalesced = coalescedUpdates(cluster, notes, new Set(logs.keys()), isStoredOrPending);
+  const coalesced = coalescedUpdates(cluster, notes, operations, new Set(logs.keys()), isStoredOrPending);
   const frontOf = frontsOf(cluster);
   return operations
     .filter((one) => isUpdate(one) && one.type === "ok" && fronts.has(frontOf(one)))
     .filter(({ index }) => !isStoredOrPending(index) && !coalesced.has(index));
 }
 
-/** Finds writes that were dropped in favor of a write that had been acknowledged before they were invoked. */
-function findLosers({ cluster, notes, operations }: RunView): Operation[] {
-  const writes = groupBy(
-    operations.filter(({ f, type }) => f === "write" && type !== "fail"),
-    ({ key = "", input }) => writeName(key, input),
+/**
+ * Finds writes that were dropped in favor of a write that had been acknowledged before they were invoked. A write is `doubtful` if
+ * the same store gave it several timestamps, because it may have won with another one.
+ */
+function findLosers({
+  cluster,
+  notes,
+  operations,
+}: RunView): Record<"certain" | "doubtful", ReadonlySet<Operation>> {
+  const [certain, doubtful] = [new Set<Operation>(), new Set<Operation>()];
+  const discards = notes.filter(({ discard }) => discard !== undefined);
+  if (discards.length === 0) return { certain, doubtful };
+  const versions = groupBy(
+    notes.filter(({ kind }) => kind === "version"),
+    ({ value }) => value,
   );
-  // If a value repeats, assume the least harmful case: its first write was dropped, and its last write was kept.
-  const lastAcknowledged = new Map(
-    Array.from(writes, ([name, same]) => [
-      name,
-      same.reduce((last, write) => Math.max(last, acknowledgedAt(write)), -1),
-    ]),
-  );
-  const nameKey = keyNames(cluster);
-  return notes.flatMap(({ discard, node }: Note) => {
-    if (discard === undefined) return [];
-    const key = nameKey(discard.key, node);
-    const [dropped] = writes.get(writeName(key, discard.dropped)) ?? [];
-    const keptAt = lastAcknowledged.get(writeName(key, discard.kept)) ?? Infinity;
-    return dropped?.type === "ok" && keptAt < dropped.invokeEntry ? [dropped] : [];
-  });
-}
-
-function writeName(key: string, value: Value): string {
-  return `${key} ${valueText(value)}`;
+  const storeOf = ({ node }: Note): string | undefined => cluster.nodes[node]!.spec.group;
+  for (const note of discards) {
+    const [dropped, kept] = [
+      operations[note.discard!.dropped.operationId!],
+      operations[note.discard!.kept.operationId!],
+    ];
+    if (dropped?.type !== "ok" || kept === undefined || acknowledgedAt(kept) > dropped.invokeEntry) continue;
+    const own = versions.get(dropped.index)?.filter((version) => storeOf(version) === storeOf(note)) ?? [];
+    (own.length > 1 ? doubtful : certain).add(dropped);
+  }
+  return { certain, doubtful };
 }

@@ -47,9 +47,33 @@ export const lostUpdates = unknownIfSkipped(missingUpdates);
 function whyIncomplete(view: RunView): string | undefined {
   const down = describeDownStore(calledReplicas(view.cluster));
   if (down !== undefined || findStaleStores(view).size === 0) return down;
-  return (countGone(view, copiesOf(view.cluster)) ?? 0) === 0
-    ? undefined
-    : "the running replicas lack acknowledged updates, but one that is down or paused may hold them. End the fault before the run ends";
+  return (countGone(view, copiesOf(view.cluster)) ?? 0) === 0 ? undefined : STOPPED_REPLICA;
+}
+
+export const STOPPED_REPLICA =
+  "the running replicas lack acknowledged updates, but one that is down or paused may hold them. End the fault before the run ends";
+
+/**
+ * Finds the writes that `lost-updates` counts in registers that only the given replicas keep. They are `doubtful` if a replica that
+ * is down or paused may hold them.
+ */
+export function findMissingWrites(
+  view: RunView,
+  replicas: readonly Node[],
+): Record<"certain" | "doubtful", Operation[]> {
+  const ids = new Set(replicas.map(({ id }) => id));
+  const found = { certain: [] as Operation[], doubtful: [] as Operation[] };
+  let stale: ReadonlySet<string | undefined> | undefined;
+  for (const { updates, copies, held, pendingEntry } of finalKeys(view, copiesOf(view.cluster)) ?? []) {
+    if (rules[updates[0]!.f] !== lostWrites || !copies.every(({ id }) => ids.has(id))) continue;
+    for (const write of findLostWrites(updates, held, pendingEntry)) {
+      const isStale = copies.some(({ id }) =>
+        (stale ??= findStaleStores(view)).has(view.cluster.nodes[id]!.spec.group),
+      );
+      found[isStale ? "doubtful" : "certain"].push(write);
+    }
+  }
+  return found;
 }
 
 /** Returns the stores whose newest data may be on a replica that is down or paused: no running leader supersedes it, or the logs conflict. */
@@ -70,12 +94,30 @@ function findStaleStores({ cluster, notes }: RunView): ReadonlySet<string | unde
 }
 
 /** Counts the acknowledged updates that all the given copies lack; null if that is not defined. */
-function countGone({ cluster, operations, kindOf }: RunView, copies: readonly Copy[]): number | null {
-  if (copies.length === 0 || operations.some(({ f }) => f === "txn")) return null;
+function countGone(view: RunView, copies: readonly Copy[]): number | null {
+  const counts = finalKeys(view, copies)?.map(({ updates, held, pendingEntry }) => {
+    const [first] = updates as [Operation];
+    const rule = rules[first.f === "add" && view.kindOf?.(first) === "counter" ? "counter" : first.f];
+    return rule?.(updates, held, pendingEntry) ?? 0;
+  });
+  return counts?.reduce((sum, count) => sum + count, 0) ?? null;
+}
+
+/** The updates of one key, and its state at the end of the run. See {@link Rule}. */
+interface FinalKey {
+  readonly updates: Operation[];
+  readonly copies: readonly Copy[];
+  readonly held: readonly Held[];
+  readonly pendingEntry: number;
+}
+
+/** Returns each updated key that one of the copies keeps; undefined if the copies say nothing about lost updates. */
+function finalKeys({ cluster, operations }: RunView, copies: readonly Copy[]): FinalKey[] | undefined {
+  if (copies.length === 0 || operations.some(({ f }) => f === "txn")) return undefined;
   // A store that receives only reads says nothing about the writes.
   const written = frontsIn(cluster).map((front) => reachedByEveryWrite(front, cluster));
   const isWritten = ({ id }: Copy): boolean => written.some((nodes) => nodes.has(cluster.nodes[id]!));
-  if (written.length > 0 && !copies.some(isWritten)) return null;
+  if (written.length > 0 && !copies.some(isWritten)) return undefined;
   const all = operations.filter((operation) => isUpdate(operation) && operation.type !== "fail");
   const pending = findPending(cluster, copies, all);
   const unapplied = findUnapplied(cluster, copies);
@@ -85,13 +127,14 @@ function countGone({ cluster, operations, kindOf }: RunView, copies: readonly Co
   const pendingUntil = new Map<string, number>();
   for (const { key = "", type, completeEntry } of all.filter(isOpen))
     pendingUntil.set(key, Math.max(type === "ok" ? completeEntry : Infinity, pendingUntil.get(key) ?? -1));
-  return Array.from(groupBy(updates, ({ key }) => key).values()).reduce((sum, group) => {
-    const { f, key = "" } = group[0]!;
-    const rule = rules[f === "add" && kindOf?.(group[0]!) === "counter" ? "counter" : f];
-    const held = copiesWith(copies, key).map(({ contents }) => contents.get(key));
+  return Array.from(groupBy(updates, ({ key = "" }) => key)).flatMap(([key, group]) => {
+    const own = copiesWith(copies, key);
+    const held = own.map(({ contents }) => contents.get(key));
     // If every replica of this key is down, nothing is known about it.
-    return held.length === 0 ? sum : sum + (rule?.(group, held, pendingUntil.get(key) ?? -1) ?? 0);
-  }, 0);
+    return own.length === 0
+      ? []
+      : { updates: group, copies: own, held, pendingEntry: pendingUntil.get(key) ?? -1 };
+  });
 }
 
 /** Whether `lost-updates` can count one update as more than 1: a counter increment, or an insertion of several characters. */
@@ -154,19 +197,27 @@ const rules: Readonly<Record<string, Rule>> = {
   delete: lostCharacters,
 };
 
+function lostWrites(writes: readonly Operation[], held: readonly Held[], pendingEntry: number): number {
+  return findLostWrites(writes, held, pendingEntry).length;
+}
+
 /**
- * Counts the writes that are later than every replica's value. A value that several operations wrote is attributed to the last of them.
+ * Returns the writes that are later than every replica's value. A value that several operations wrote is attributed to the last of them.
  * No write is certainly later than an indeterminate one.
  */
-function lostWrites(writes: readonly Operation[], held: readonly Held[], pendingEntry: number): number {
+function findLostWrites(
+  writes: readonly Operation[],
+  held: readonly Held[],
+  pendingEntry: number,
+): Operation[] {
   const finals = new Set(held.map((value) => valueText(value ?? null)));
   const writers = writes.filter((write) => finals.has(valueText(writtenBy(write))));
   const explained = new Set(["null", ...writers.map((write) => valueText(writtenBy(write)))]);
   if (writers.some(({ type }) => type !== "ok") || Array.from(finals).some((final) => !explained.has(final)))
-    return 0;
+    return [];
   // A pending write supersedes earlier ones, which a write-behind cache never sends.
   const sinceEntry = writers.reduce((last, { completeEntry }) => Math.max(last, completeEntry), pendingEntry);
-  return writes.filter(({ type, invokeEntry }) => type === "ok" && invokeEntry > sinceEntry).length;
+  return writes.filter(({ type, invokeEntry }) => type === "ok" && invokeEntry > sinceEntry);
 }
 
 function writtenBy({ f, input }: Pick<Operation, "f" | "input">): Value {

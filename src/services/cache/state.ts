@@ -6,7 +6,7 @@ import {
   type Downstream,
   type TimeParts,
 } from "../../calls/index.ts";
-import type { ClientRequest, Context, NodeId, Value, Operation } from "../../cluster/index.ts";
+import type { ClientRequest, Context, NodeId, Value, WrittenValue } from "../../cluster/index.ts";
 import { createPlaces, type Places } from "../places.ts";
 import type { CacheOptions } from "./options.ts";
 import type { Replacement } from "./policy.ts";
@@ -95,7 +95,7 @@ export interface Writing {
   areSeveral: boolean;
 }
 
-export interface Unwritten extends Pick<Operation, "value" | "operationId"> {
+export interface Unwritten extends WrittenValue {
   /** Number of the write. */
   readonly version: number;
   /** The version that is on its way to the store; undefined for none. */

@@ -84,7 +84,7 @@ function writeBehind(state: CacheState, asker: Asker, ctx: Context): void {
   voidFetches(state, key);
   if (state.unwritten.size === 0) planRound(state, ctx);
   const before = state.unwritten.get(key);
-  if (before !== undefined) ctx.noteDiscard(key, before.value, value, [before.operationId, operationId]);
+  if (before !== undefined) ctx.noteDiscard(key, before, request);
   state.unwritten.set(key, { ...before, value, operationId, version: state.writes });
   keep(state, key, value, ctx);
   answer(client, request, { outcome: "ok", value }, ctx, ownTime(asker));

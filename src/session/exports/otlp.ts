@@ -127,7 +127,7 @@ function operationSpan({ cluster, trace }: ExportFacts, operation: TracedOperati
   const problem = unanswered ?? (type === "ok" ? undefined : (error ?? type));
   return {
     root: invokeEvent,
-    id: operationId(invokeEvent),
+    id: operationSpanId(invokeEvent),
     ...(trace.kind(invokeEvent) === EventKind.fault ? { parent: eventId(invokeEvent) } : {}),
     name: key === undefined ? f : `${f} ${key}`,
     kind: SPAN_KIND.client,
@@ -194,7 +194,7 @@ function sending(
   const above = parent[cause]!;
   return {
     root: root[cause]!,
-    parent: operations.has(above) ? operationId(above) : eventId(above),
+    parent: operations.has(above) ? operationSpanId(above) : eventId(above),
     name: cluster.tagNames[tag]!,
     kind: SPAN_KIND.producer,
     startUs: trace.timeUs(cause),
@@ -263,7 +263,7 @@ function eventId(index: number): string {
   return hex(index + 1, 16);
 }
 
-function operationId(invokeEvent: number): string {
+function operationSpanId(invokeEvent: number): string {
   return `a${hex(invokeEvent + 1, 15)}`;
 }
 

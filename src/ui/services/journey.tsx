@@ -1,5 +1,4 @@
 import { useMemo, useState, type ReactNode } from "react";
-import type { Value } from "../../history/index.ts";
 import type { FollowOf } from "../../session/index.ts";
 import type { Operation } from "../run/operations.ts";
 import { usePlayhead } from "../state/playhead-store.ts";
@@ -28,8 +27,8 @@ export function Journey({ operation }: Props): ReactNode {
 /** A queue may have it for long, and consumers may get it more than once: each delivery is a line. */
 function Update({ operation }: Props): ReactNode {
   const of = useMemo((): FollowOf => {
-    const { key, f, input, invokeEvent: event } = operation;
-    return { key, update: { f, value: input as Value }, event };
+    const { key, index: operationId, invokeEvent: event } = operation;
+    return { key, operationId, event };
   }, [operation]);
   const nodes = useRun((state) => state.info?.nodes);
   const seenUs = usePlayhead((state) => state.seenUs);

@@ -123,9 +123,9 @@ for (const [what, keepSiblings] of [
 
 describe("timestamps", () => {
   it("let the later write win, and the coordinator decide a tie", () => {
-    const early = stampedCopy("early", 1, 2);
-    const late = stampedCopy("late", 2, 0);
-    const tied = stampedCopy("tied", 2, 1);
+    const early = stampedCopy({ value: "early" }, 1, 2);
+    const late = stampedCopy({ value: "late" }, 2, 0);
+    const tied = stampedCopy({ value: "tied" }, 2, 1);
     expect(mergeCopies(late, early, false)).toBe(late);
     expect(mergeCopies(early, late, false)).toBe(late);
     expect(mergeCopies(late, tied, false)).toBe(tied);

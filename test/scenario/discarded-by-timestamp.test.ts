@@ -1,0 +1,74 @@
+import { describe, expect, it } from "vitest";
+import { createRun } from "../../src/scenario/index.ts";
+import { open } from "./open.ts";
+
+function outcome(store: string, first: string, second: string, faults: string) {
+  const run = createRun(
+    open(`lightcone: 1
+title: T
+services: { db: { nodes: 3, ${store} } }
+clients:
+  a: { calls: db, nodes: [c], target: db2, script: [${first}] }
+  b: { calls: db, nodes: [d], target: leader-hint, script: [${second}] }
+faults: [${faults}]
+metrics: [discarded]
+run: { until: 20s }`),
+  );
+  run.advance();
+  const { metrics, whyUnknown } = run.result();
+  return metrics["discarded"] ?? whyUnknown?.["discarded"];
+}
+
+const write = (client: string, atS: number, value: number | null): string =>
+  `{ at: ${atS}s, client: ${client}, write: [k, ${value}] }`;
+
+const QUORUM = "program: quorum, options: { versions: physical }";
+// Client d asks db1 first.
+const SLOW_CLOCK = "{ at: 0s, clock-step: db1, by: -5s }";
+
+describe.each([QUORUM, "program: multi-leader, options: { clock: physical }"])(
+  "{ %s } with a slow clock",
+  (store) => {
+    it.each([
+      [1, 2, 3],
+      [1, 2, 1],
+      [null, 2, null],
+      [1, null, null],
+      [1, 1, 1],
+    ])("discards the second of the writes %s, %s, %s", (first, second, third) => {
+      const winners = `${write("c", 1, first)}, ${write("c", 10, third)}`;
+      expect(outcome(store, winners, write("d", 2, second), SLOW_CLOCK)).toBe(1);
+    });
+  },
+);
+
+it("does not count a write as discarded if its retry may have won", () => {
+  // The first attempt loses, and so does its response. The retry gets its timestamp from another node.
+  const faults = `${SLOW_CLOCK}, { at: 1500ms, cut: [db1, d], for: 2s }`;
+  expect(outcome(QUORUM, write("c", 1, 1), write("d", 2, 2), faults)).toContain("may also have taken effect");
+});
+
+describe.each(["program: quorum, options: { w: 1 }", "program: multi-leader"])(
+  "a write that reaches one replica of { %s }",
+  (store) => {
+    const lostWith = (faults: string) =>
+      outcome(
+        store,
+        write("c", 1, 1),
+        "{ at: 19s, client: d, read: other }",
+        `{ at: 500ms, cut: [db2, db1], for: 3s }, { at: 500ms, cut: [db2, db3], for: 3s }, ${faults}`,
+      );
+
+    it("is discarded if the replica's disk loses it", () => {
+      expect(lostWith("{ at: 500ms, disk-lose: db2, for: 2s }, { at: 2s, crash: db2, for: 1s }")).toBe(1);
+    });
+
+    it("is not discarded if the replica restarts with it", () => {
+      expect(lostWith("{ at: 2s, crash: db2, for: 1s }")).toBe(0);
+    });
+
+    it("may be discarded if the replica stays down", () => {
+      expect(lostWith("{ at: 2s, crash: db2 }")).toContain("one that is down or paused may hold them");
+    });
+  },
+);
