@@ -10,6 +10,7 @@ export {
   spentReserveOf,
   outstandingOf,
 } from "./cooldowns.ts";
+export { createWindow, findOriginal, remember, type DeduplicationWindow } from "./deduplication.ts";
 export {
   callFor,
   createDownstream,

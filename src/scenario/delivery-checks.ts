@@ -10,7 +10,7 @@ export const DELIVERY_CHECKS: Readonly<
   delivered: {
     says: "Every update that was acknowledged, or took effect anywhere, has taken effect in every log behind the system that clients call, or is still in flight, queued or on the disk of a crashed node. Stores behind a call with `only: reads` or `share` are left out.",
     breaks: "lost",
-    words: "missing from the log of",
+    words: "lost in",
   },
   "delivered-once": {
     says: "No update has taken effect twice in the final log of a store, however often it was sent.",

@@ -1,5 +1,19 @@
-import { addToGroup, counted, formatList, groupBy, isLeadingRole, valuesOf } from "../base/index.ts";
-import type { ClientRequest, Cluster, Node, Note } from "../cluster/index.ts";
+import {
+  addToGroup,
+  counted,
+  formatInstant,
+  formatList,
+  groupBy,
+  isLeadingRole,
+  valuesOf,
+} from "../base/index.ts";
+import {
+  describeOperation,
+  type ClientRequest,
+  type Cluster,
+  type Node,
+  type Note,
+} from "../cluster/index.ts";
 import { valueText, type Operation, type Value } from "../history/index.ts";
 import { DELIVERY_CHECKS } from "./delivery-checks.ts";
 import { scheduledFaults } from "./metrics/disturbances.ts";
@@ -304,8 +318,17 @@ function classify(
     related.some((log) => log.get(index)?.some(({ isUncommitted }) => !isUncommitted));
   const effectsOf = ({ index }: Operation): LogEntry[] =>
     applied.get(index)?.filter(({ hasEffect }) => hasEffect) ?? [];
+  // A compare-and-set can find another value here, although it succeeded in another store.
+  const failedOnlyHere = updates.filter(
+    ({ index, type }) =>
+      type !== "fail" &&
+      !pending.has(index) &&
+      applied.get(index)?.every(({ hasEffect, isUncommitted }) => !hasEffect && !isUncommitted) &&
+      related.some((log) => log.get(index)?.some(({ hasEffect }) => hasEffect)),
+  );
+  const neverLogged = missing.filter((update) => update.type === "ok" || isAppliedElsewhere(update));
   return {
-    lost: missing.filter((update) => isDue(update) && (update.type === "ok" || isAppliedElsewhere(update))),
+    lost: [...neverLogged, ...failedOnlyHere].filter(isDue),
     lacksAcknowledged: missing.some(({ type }) => type === "ok"),
     open: unlogged.filter(({ index }) => pending.has(index)),
     doubled: updates.filter((update) => effectsOf(update).length > 1),
@@ -362,7 +385,12 @@ export function judgeDelivery(
     };
   const offenders = broken[breaks];
   const [first] = offenders;
-  const shown = offenders.slice(0, 3).map(({ key = "", input }) => `${key} = ${valueText(input)}`);
+  const shown = offenders
+    .slice(0, 3)
+    .map(
+      ({ f, key = "", input, invokeUs }) =>
+        `${describeOperation({ f, key, value: input })} (at ${formatInstant(invokeUs!)})`,
+    );
   const list =
     offenders.length > shown.length
       ? `${shown.join(", ")} and ${offenders.length - shown.length} more`

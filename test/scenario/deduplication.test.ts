@@ -42,6 +42,22 @@ describe.each([
     },
   );
 
+  it.each([
+    ["2s", 2],
+    ["5s", 1],
+  ])("keeps the expiry of a key with a lifetime of %s across a restart", (lifetime, applied) => {
+    // The write arrives at 1 s and again at 5 s.
+    const text = scenarioText(
+      services.replace("1h", lifetime),
+      "timeout: 4s, deadline: 9s, script: [{ at: 1s, client: p1, write: [x, 1] }]",
+      `{ at: 900ms, cut: [q1, p1], for: 300ms }, { at: 4500ms, crash: ${coversCas ? "q" : "d"}, for: 100ms }`,
+    );
+    const run = createRun(open(text));
+    run.advance({});
+    const { program, state } = run.cluster.nodes.find(({ name }) => name === "d1")!;
+    expect(program.commands!(state)).toHaveLength(applied);
+  });
+
   it("applies separate operations that write the same value", () => {
     const steps = ["write: [x, 1]", "write: [x, 1]", "delete: x", "write: [x, 1]", "delete: x"];
     const script = steps.map((step, index) => `{ at: ${index + 1}s, client: p1, ${step} }`);

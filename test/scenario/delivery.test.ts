@@ -37,13 +37,15 @@ describe("the fate of updates behind a queue", () => {
     const before = `s: { program: queue, calls: w, acknowledges: before }, w: { work: 1s, calls: bank }, ${BANK}`;
     expect(judged(before, people(step(1000, 1)), "{ at: 1500ms, crash: w, for: 1s }")[0]).toEqual([
       "invalid",
-      "k = 1 missing from the log of bank",
+      "write k 1 (at 1 s) lost in bank",
     ]);
     const slow = `s: { program: queue, calls: w, lease: 500ms }, w: { replicas: 2, work: 1s, calls: bank }, ${BANK}`;
-    expect(judged(slow, people(step(1000, 1)))[1]![1]).toBe("k = 1 took effect more than once in bank");
+    expect(judged(slow, people(step(1000, 1)))[1]![1]).toBe(
+      "write k 1 (at 1 s) took effect more than once in bank",
+    );
     const two = `s: { program: queue, calls: w }, w: { replicas: 2, work: 100ms, calls: bank }, ${BANK}`;
     const found = judged(two, people(step(1000, 1), step(1050, 2)), "{ at: 1010ms, pause: w1, for: 1s }");
-    expect(found[2]).toEqual(["invalid", "k = 1 took effect after a later one in bank"]);
+    expect(found[2]).toEqual(["invalid", "write k 1 (at 1 s) took effect after a later one in bank"]);
   });
 
   it("does not count a compare-and-set that found another value as an effect", () => {
@@ -73,7 +75,7 @@ describe("the fate of updates behind a queue", () => {
     expect(judged(cache, steps)[0]).toEqual(["valid", "it holds for bank"]);
     expect(judged(cache, steps, "{ at: 1300ms, crash: s, for: 1s }")[0]).toEqual([
       "invalid",
-      "k = 1, k = 2, k = 3 missing from the log of bank",
+      "write k 1 (at 1 s), write k 2 (at 1.1 s), write k 3 (at 1.2 s) lost in bank",
     ]);
   });
 
@@ -114,7 +116,7 @@ describe.each([
   });
 
   it("are duplicates once it has applied them", () => {
-    expect(deliveredOnce("3s")).toEqual(["invalid", "k = 1 took effect more than once in bank"]);
+    expect(deliveredOnce("3s")).toEqual(["invalid", "write k 1 (at 3 s) took effect more than once in bank"]);
   });
 });
 
@@ -231,7 +233,7 @@ describe.each(["db", "{ to: db, share: 99% }"])("a duplicate from the call %s", 
     )[1];
 
   it("is found while the store has its log", () => {
-    expect(deliveredOnce("")).toEqual(["invalid", "k = 1 took effect more than once in db"]);
+    expect(deliveredOnce("")).toEqual(["invalid", "write k 1 (at 1 s) took effect more than once in db"]);
   });
 
   it("is not ruled out after a crash has erased the log", () => {
@@ -249,7 +251,7 @@ it.each(["program: raft, nodes: 3", "program: chain, nodes: 4"])(
       `s: { program: queue, calls: w, lease: 500ms }, w: { replicas: 2, work: 700ms, calls: db }, db: { ${store} }`,
       people(step(1000, 1)),
     );
-    expect(once).toEqual(["invalid", "k = 1 took effect more than once in db"]);
+    expect(once).toEqual(["invalid", "write k 1 (at 1 s) took effect more than once in db"]);
   },
 );
 
@@ -384,7 +386,7 @@ it("does not let a write-behind cache excuse a loss in a store that is not behin
     people(step(1000, 1), step(3000, 2)),
     "{ at: 1050ms, crash: w, for: 100ms }",
   );
-  expect(delivered).toEqual(["invalid", "k = 1 missing from the log of audit"]);
+  expect(delivered).toEqual(["invalid", "write k 1 (at 1 s) lost in audit"]);
 });
 
 it("does not take coalesced writes of one value for a possible loss", () => {
@@ -411,7 +413,7 @@ it("does not let an indeterminate write hide the loss of an equal one", () => {
     people(step(1000, 1), step(5000, 1)),
     "{ at: 1500ms, crash: s, for: 100ms }, { at: 4s, cut: [s, c] }",
   );
-  expect(delivered).toEqual(["invalid", "k = 1 missing from the log of bank"]);
+  expect(delivered).toEqual(["invalid", "write k 1 (at 1 s) lost in bank"]);
 });
 
 it.each(["", ", options: { idempotency: 1h }"])(
@@ -423,9 +425,21 @@ it.each(["", ", options: { idempotency: 1h }"])(
       people(step(1000, 1), step(1450, 2)),
       "{ at: 990ms, cut: [w, s], for: 100ms }",
     );
-    expect(delivered).toEqual(["invalid", "k = 2 missing from the log of db"]);
+    expect(delivered).toEqual(["invalid", "write k 2 (at 1.45 s) lost in db"]);
   },
 );
+
+it.each([
+  [9, ["invalid", "cas s/k 1 to 2 (at 3 s) lost in view"]],
+  [1, ["valid", "it holds for s, view"]],
+])("compares the effect of a compare-and-set if another client writes %d to one store", (value, expected) => {
+  const [delivered] = judged(
+    "s: { program: single-node, nodes: 1, options: { publishes: view } }, view: { program: single-node, nodes: 1 }",
+    `${people(step(1000, 1), "{ at: 3s, client: c, cas: [k, 1, 2] }")},
+  other: { calls: view, nodes: [d], script: [{ at: 2s, client: d, write: [k, ${value}] }] }`,
+  );
+  expect(delivered).toEqual(expected);
+});
 
 it("counts one deletion that is retried three times as one duplicated update", () => {
   const run = createRun(

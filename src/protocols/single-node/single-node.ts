@@ -1,10 +1,14 @@
-import { clone, createFifo } from "../../base/index.ts";
+import { clone } from "../../base/index.ts";
 import {
   CALLER_TIMERS,
+  createWindow,
+  findOriginal,
   onDownstreamAnswer,
   onDownstreamDisconnect,
   onDownstreamTimer,
+  remember,
   type Answered,
+  type DeduplicationWindow,
 } from "../../calls/index.ts";
 import {
   CLIENT_MESSAGES,
@@ -42,7 +46,6 @@ import {
   unpublished,
   type Publisher,
 } from "./publisher.ts";
-import { isRepeated, type Repeats } from "./repeats.ts";
 
 /** Commands carried out between two folds of the log, where nobody can ask for them again. */
 const FOLD_EVERY = 1_024;
@@ -57,7 +60,8 @@ export interface SingleNodeState {
   readonly machine: SessionStore;
   /** The rest only where the options ask for it. */
   readonly publisher?: Publisher;
-  readonly repeats?: Repeats;
+  readonly window?: DeduplicationWindow;
+  hasDeduplicated?: true;
   /** After a restart, the node ignores messages while it replays its log. */
   readonly replaying?: {
     /** On the work clock. */
@@ -150,9 +154,9 @@ export const singleNode: Program<SingleNodeState, ClientRequest | ClientReply, S
     "The replicas but the first keep nothing.",
   ],
   readsWallClock: ({ idempotency }) => idempotency !== undefined,
-  untriggeredOptions({ self, server, repeats }) {
+  untriggeredOptions({ self, server, hasDeduplicated }) {
     const isSpare = self !== server && "a spare stores no data";
-    const idempotency = repeats?.hasDeduplicated !== true && "no duplicate dropped";
+    const idempotency = hasDeduplicated !== true && "no duplicate dropped";
     return { publishes: isSpare, idempotency, replay: isSpare, snapshots: isSpare };
   },
   ineffectiveOptions: (_, { restarts, hasWrites }) => {
@@ -177,7 +181,7 @@ function start(log: DurableLog, options: SingleNodeOptions, ctx: Context, disk?:
     ...(publishes === undefined || ctx.self !== server
       ? {}
       : { publisher: createPublisher(publishes, log, ctx, disk) }),
-    ...(idempotency === undefined ? {} : { repeats: rememberedBy(log, idempotency, ctx) }),
+    ...(idempotency === undefined ? {} : { window: createWindow(idempotency, disk) }),
     ...(disk === undefined || options.replay === undefined
       ? {}
       : { replaying: planReplay(log, options, ctx) }),
@@ -185,14 +189,6 @@ function start(log: DurableLog, options: SingleNodeOptions, ctx: Context, disk?:
   ctx.note("role", roleOf(state), 0);
   if (state.publisher !== undefined) publishNext(state.publisher, log, state.applied, ctx);
   return state;
-}
-
-/** After a restart, all that is in the log counts as if it had just come. */
-function rememberedBy(log: DurableLog, forUs: number, ctx: Context): Repeats {
-  const repeats: Repeats = { forUs, known: new Map(), window: createFifo() };
-  for (let index = (log.entries.fold?.count ?? 0) + 1; index <= log.durable; index++)
-    isRepeated(repeats, entryAt(log, index)!.command!, ctx.localTime());
-  return repeats;
 }
 
 /** Returns the time needed to replay the commands since the latest snapshot. */
@@ -227,8 +223,8 @@ function onRequest(state: SingleNodeState, from: NodeId, request: ClientRequest,
     ctx.respond(from, { session, id, outcome: "redirect", leader: state.server });
   } else if (request.f === "read") {
     ctx.respond(from, { session, id, outcome: "ok", value: readKey(state.machine.store, key) });
-  } else if (state.repeats !== undefined && isRepeated(state.repeats, request, ctx.localTime())) {
-    state.repeats.hasDeduplicated = true;
+  } else if (isDuplicate(state, request, ctx)) {
+    state.hasDeduplicated = true;
     // Its answer waits for the disk as the first one's does.
     sendDurably<ClientReply>(
       state.log,
@@ -240,6 +236,17 @@ function onRequest(state: SingleNodeState, from: NodeId, request: ClientRequest,
     append(state.log, { epoch: 0, command: request, client: from }, ctx);
     flush(state.log, ctx);
   }
+}
+
+/**
+ * True if another request has carried the same write within the window. Otherwise, records the write's idempotency key. The session
+ * table handles retries of the first request. A compare-and-set is never a duplicate, because its result is not stored.
+ */
+function isDuplicate({ window }: SingleNodeState, request: ClientRequest, ctx: Context): boolean {
+  if (window === undefined || request.f !== "write") return false;
+  const original = findOriginal(window, request, ctx.localTime());
+  if (original === undefined) remember(window, request, ctx.localTime(), ctx.disk);
+  return original !== undefined && (original.session !== request.session || original.id !== request.id);
 }
 
 /** Carries out what has reached the disk, and answers. A request that came twice counts once. */

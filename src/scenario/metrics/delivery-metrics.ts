@@ -10,7 +10,7 @@ export const deliveryMetrics: readonly Metric[] = [
     ...count(
       "updates lost",
       "lost",
-      "Updates that were acknowledged, or took effect elsewhere, but are missing from the log of the store's latest leader. Updates that are in flight, queued or on the disk of a crashed node are not lost, unless a new leader has replaced that node. Stores behind a call with `only: reads` or `share` are left out.",
+      "Updates that were acknowledged, or took effect elsewhere, but are missing from the log of the store's latest leader, and compare-and-sets that fail in it but succeed in another store. Updates that are in flight, queued or on the disk of a crashed node are not lost, unless a new leader has replaced that node. Stores behind a call with `only: reads` or `share` are left out.",
     ),
     note: describeBypassedStores,
     whyNone: (view) => describeBypassedStores(view) || undefined,

@@ -170,7 +170,7 @@ function poisonousCas(group: ClientGroup, topology: Topology): string[] {
     );
     if (!isBlockable) return [];
     return [
-      `A compare-and-set that finds another value is a failed delivery, which "${system.name}" repeats without limit, so it can block the messages behind it. Remove cas and update from \`${group.path.join(".")}.mix\`.`,
+      `A compare-and-set that finds another value is a failed delivery, which "${system.name}" repeats without limit, so it can block the messages behind it. Remove cas and update from the operations of \`${group.path.join(".")}\`.`,
     ];
   });
 }

@@ -1,9 +1,9 @@
 import { dequeue, enqueue, fifoLength } from "../../base/index.ts";
+import { findOriginal, remember } from "../../calls/index.ts";
 import { followSync, isLoad, isProbe, isRetry, type Context } from "../../cluster/index.ts";
 import { answer } from "../answer.ts";
 import { drop, store } from "./messages.ts";
 import type { QueueState, Sender } from "./state.ts";
-import { isKnown, remember } from "./window.ts";
 
 /** A message arrives, or a question that a queue cannot answer. */
 export function onSend(state: QueueState, sender: Sender, ctx: Context): void {
@@ -12,8 +12,12 @@ export function onSend(state: QueueState, sender: Sender, ctx: Context): void {
   if (isRetry(request)) state.counts.repeated++;
   if (isProbe(request)) answer(client, request, { outcome: "ok" }, ctx);
   else if (request.f === "read") answer(client, request, { outcome: "fail", error: "unsupported" }, ctx);
-  else if (isKnown(state, request, ctx)) acknowledgeKnown(state, sender, ctx);
+  else if (isKnown(state, sender, ctx)) acknowledgeKnown(state, sender, ctx);
   else take(state, sender, ctx);
+}
+
+function isKnown({ window }: QueueState, { request }: Sender, ctx: Context): boolean {
+  return window !== undefined && findOriginal(window, request, ctx.monotonicTime()) !== undefined;
 }
 
 function acknowledgeKnown(state: QueueState, sender: Sender, ctx: Context): void {
@@ -44,7 +48,8 @@ function take(state: QueueState, sender: Sender, ctx: Context): void {
 function storeNew(state: QueueState, sender: Sender, ctx: Context): void {
   const { f, key, value, operationId, tenant, priority = 5 } = sender.request;
   store(state, { f, key, value, operationId, tenant, priority }, ctx);
-  remember(state, sender.request, ctx);
+  if (state.window !== undefined)
+    remember(state.window, sender.request, ctx.monotonicTime(), state.options.durable ? ctx.disk : undefined);
   acknowledge(state, sender, ctx);
 }
 
@@ -62,7 +67,7 @@ export function tell({ client, request }: Sender, ctx: Context): void {
 export function admit(state: QueueState, ctx: Context): void {
   while (fifoLength(state.blocked) > 0 && state.waiting < state.options.room) {
     const sender = dequeue(state.blocked)!;
-    if (isKnown(state, sender.request, ctx)) acknowledgeKnown(state, sender, ctx);
+    if (isKnown(state, sender, ctx)) acknowledgeKnown(state, sender, ctx);
     else storeNew(state, sender, ctx);
   }
 }

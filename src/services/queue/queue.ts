@@ -28,7 +28,6 @@ import { measureQueue, queueMeasures } from "./measures.ts";
 import { drop, onDue, restore } from "./messages.ts";
 import { queueOptions, type WrittenQueue } from "./options.ts";
 import { createQueueState, type QueueState } from "./state.ts";
-import { restoreWindow } from "./window.ts";
 
 /**
  * A queue: a message is a request that changes something. It is answered once it is stored, and each message goes to one consumer as a
@@ -46,13 +45,12 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, WrittenQueu
   },
   onRestart(durable, ctx, options, saved) {
     const accounting = saved as QueueAccounting | undefined;
-    const state = createQueueState(options, ctx);
+    const state = createQueueState(options, ctx, durable);
     checkAll(state, ctx);
     state.counts.lost = accounting?.lost ?? 0;
     state.counts.unconfirmed = accounting?.unconfirmed ?? 0;
     state.counts.interrupted = accounting?.interrupted ?? 0;
     for (const letter of deadLettersOnDisk(durable)) state.dead.push(letter);
-    restoreWindow(state, durable, ctx);
     restore(state, durable, new Set(accounting?.undelivered), new Set(accounting?.removed), ctx);
     deliver(state, ctx);
     return state;

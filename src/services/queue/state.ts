@@ -2,12 +2,13 @@ import { createFifo, type Fifo } from "../../base/index.ts";
 import type {
   ClientRequest,
   Context,
+  Durable,
   NodeId,
   Operation,
   SyncedSteps,
   Saturation,
 } from "../../cluster/index.ts";
-import { callsBefore } from "../../calls/index.ts";
+import { callsBefore, createWindow, type DeduplicationWindow } from "../../calls/index.ts";
 import { createPlaces, type Places } from "../places.ts";
 import { createFreeSlots, type FreeSlots } from "./free-slots.ts";
 import type { Stored } from "./messages.ts";
@@ -42,10 +43,8 @@ export interface QueueState extends SyncedSteps<Sender> {
   readonly free: FreeSlots;
   /** Senders that wait until there is room. */
   readonly blocked: Fifo<Sender>;
-  /** Messages of the deduplication window: their places, the oldest first, and their operation ids. */
-  readonly known: Places<Known>;
-  readonly window: Fifo<number>;
-  readonly knownIds: Set<number>;
+  /** Undefined without `deduplicates`. */
+  readonly window: DeduplicationWindow | undefined;
   readonly dead: Stored[];
   /** A sync for what was acknowledged lately is due. */
   isFlushing: boolean;
@@ -93,11 +92,6 @@ export interface QueueCounts {
   redelivered: number;
   processed: number;
   acknowledged: number;
-}
-
-export interface Known {
-  readonly operationId: number;
-  readonly untilUs: number;
 }
 
 export interface Sender {
@@ -185,7 +179,7 @@ export interface Consumer {
   pendingHeartbeats: number;
 }
 
-export function createQueueState(written: WrittenQueue, ctx: Context): QueueState {
+export function createQueueState(written: WrittenQueue, ctx: Context, durable?: Durable): QueueState {
   const options = completeQueue(written);
   const nodes = ctx.resolve(options.calls);
   const consumers = (ctx.hasRoles(options.calls) ? nodes.slice(0, 1) : nodes).map(createConsumer);
@@ -208,9 +202,7 @@ export function createQueueState(written: WrittenQueue, ctx: Context): QueueStat
     consumers,
     free: createFreeSlots(),
     blocked: createFifo(),
-    known: createPlaces(),
-    window: createFifo(),
-    knownIds: new Set(),
+    window: options.deduplicates === 0 ? undefined : createWindow(options.deduplicates, durable),
     dead: [],
     isFlushing: false,
     first: 0,
