@@ -441,6 +441,15 @@ it.each([
   expect(delivered).toEqual(expected);
 });
 
+it("takes a message that is blocked at a full queue for pending, although its sender has given up", () => {
+  const [delivered] = judged(
+    `s: { program: queue, calls: w, acknowledges: before }, w: { work: 1ms, slots: 9, calls: full },
+  full: { program: queue, calls: bank, room: 1, overflow: wait, delay: 1h }, ${BANK}`,
+    people(step(1000, 1), step(2000, 2)),
+  );
+  expect(delivered).toEqual(["valid", "it holds for bank; 2 updates not delivered yet"]);
+});
+
 it("counts one deletion that is retried three times as one duplicated update", () => {
   const run = createRun(
     open(`lightcone: 1

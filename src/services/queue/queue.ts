@@ -184,10 +184,11 @@ function goOn(state: QueueState, ctx: Context): void {
   }
 }
 
-function owes({ messages, dead }: QueueState): readonly Operation[] {
+function owes({ messages, dead, blocked }: QueueState): readonly Operation[] {
   return [
     ...messages.at.filter((message) => message !== undefined && message.where !== "done"),
     ...dead,
+    ...blocked.items.slice(blocked.head).map(({ request }) => request),
   ] as Operation[];
 }
 
