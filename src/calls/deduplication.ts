@@ -46,11 +46,13 @@ export function findOriginal(
   const { entries, byOperation } = window;
   for (; (valueAt(entries, window.oldest)?.expiresUs ?? Infinity) <= nowUs; window.oldest++) {
     const expired = valueAt(entries, window.oldest)!;
-    // After a restart, the list can have an expired and a current entry for one operation.
+    // The list can have an expired and a current entry for one operation.
     if (byOperation.get(expired.operationId)?.expiresUs === expired.expiresUs)
       byOperation.delete(expired.operationId);
   }
-  return byOperation.get(operationId);
+  // After a backward clock step, an entry can expire before older ones.
+  const original = operationId === undefined ? undefined : byOperation.get(operationId);
+  return original !== undefined && original.expiresUs > nowUs ? original : undefined;
 }
 
 /** Adds the request's idempotency key. If `disk` is given, the key becomes durable with the next sync. */

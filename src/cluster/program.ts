@@ -149,8 +149,8 @@ export interface Load {
 
 /** An operation that a node has yet to forward. */
 export interface PendingUpdate extends Operation {
-  /** The system that will receive it. Default: every system that the node calls. */
-  readonly to?: string;
+  /** The systems that may still receive it. Default: every system that the node calls. */
+  readonly to?: readonly string[];
   /** Given if only the process that ran on this node at this time can still apply it. */
   readonly sentTo?: { readonly node: NodeId; readonly atUs: number };
 }

@@ -1,7 +1,6 @@
 import { groupBy } from "../base/index.ts";
 import {
-  EventKind,
-  kindOf,
+  pendingMessages,
   type ClientRequest,
   type Cluster,
   type Message,
@@ -14,18 +13,6 @@ import { allDataBehind } from "./stores.ts";
 
 /** The key of each update, by its `operationId`. */
 export type UpdateKeys = ReadonlyMap<number, string>;
-
-/** Visits the messages that will arrive at a node, or have arrived and wait for it to handle them. */
-export function forEachMessageInFlight(
-  { kernel: { queue }, nodes }: Cluster,
-  visit: (to: number, message: Message) => void,
-): void {
-  const visitEvent = (node: number, kind: number, payload: unknown): void => {
-    if (kindOf(kind) === EventKind.deliver) visit(node, payload as Message);
-  };
-  queue.forEachWaiting((slot) => visitEvent(queue.node[slot]!, queue.kind[slot]!, queue.payload[slot]));
-  for (const { id, backlog } of nodes) for (const { kind, payload } of backlog) visitEvent(id, kind, payload);
-}
 
 /**
  * Returns the updates that may still reach each store, by the store's name: those that a client, a message in flight or a component
@@ -44,15 +31,14 @@ export function pendingUpdates(
     if (!byHolder.has(system)) byHolder.set(system, new Map());
     byHolder.get(system)!.set(operationId, key);
   };
-  forEachMessageInFlight(cluster, (to, message) => {
-    if (message.kind === "Request") add(cluster.nodes[to]!.spec.group, message as ClientRequest);
-  });
+  for (const { to, payload } of pendingMessages(cluster))
+    if ((payload as Message).kind === "Request") add(cluster.nodes[to]!.spec.group, payload as ClientRequest);
   for (const { spec, program, state } of cluster.nodes) {
     if (state === undefined) continue;
     for (const update of program.owes?.(state, cluster.nowUs) ?? []) {
       const { to, sentTo } = update;
       if (sentTo === undefined || cluster.nodes[sentTo.node]!.startedUs <= sentTo.atUs)
-        add(to ?? spec.group, update);
+        for (const system of to ?? [spec.group]) add(system, update);
     }
   }
   const [frontOf, plainKey] = [frontsOf(cluster), plainKeys(cluster)];

@@ -128,7 +128,7 @@ export function summarizeRun(facts: RunFacts): Summary {
         },
     concludeDiscards(facts),
     concludeUndelivered(facts),
-    // A large backlog precedes all good news, but not the failures that it causes. A bad recovery verdict replaces it.
+    // Rank a large backlog above every passing result, but below failed requests. A bad recovery verdict already reports it.
     isHealthy && (recovery?.status ?? "ok") === "ok" ? backlog : undefined,
     isHealthy ? unconfirmed : undefined,
     concludeSessions(facts),

@@ -38,3 +38,10 @@ it("keeps a key that was added again after it had expired", () => {
   remember(window, requestOf(7, 2), 100, disk);
   expect(findOriginal(createWindow(100, durable), requestOf(7), 150)?.id).toBe(2);
 });
+
+it("expires a key that was added after a backward clock step before the older ones", () => {
+  const window = createWindow(100);
+  remember(window, requestOf(1), 5000, undefined);
+  remember(window, requestOf(2), 0, undefined);
+  expect([99, 100].map((nowUs) => findOriginal(window, requestOf(2), nowUs)?.id)).toEqual([2, undefined]);
+});

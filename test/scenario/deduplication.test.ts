@@ -103,3 +103,17 @@ it.each([
 ])("counts the warnings about %s", (_name, services, mix, faults, count) => {
   expect(warningsFor(scenarioText(services, `rate: 10/s, ${mix}`, faults))).toHaveLength(count);
 });
+
+it("drops a retry that waits at a full queue for longer than the deduplication window", () => {
+  const run = createRun(
+    open(
+      scenarioText(
+        `q: { program: queue, calls: d, deduplicates: 3s, room: 1, overflow: wait, delay: 1s }, ${STORE}`,
+        "rate: 10/s, arrivals: constant, until: 2050ms, mix: { write: 1 }",
+      ).replace("until: 10s", "until: 100s"),
+    ),
+  );
+  run.advance({});
+  const { program, state } = run.cluster.nodes.find(({ name }) => name === "d1")!;
+  expect(program.commands!(state)).toHaveLength(20);
+});

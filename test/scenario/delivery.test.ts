@@ -445,9 +445,31 @@ it("takes a message that is blocked at a full queue for pending, although its se
   const [delivered] = judged(
     `s: { program: queue, calls: w, acknowledges: before }, w: { work: 1ms, slots: 9, calls: full },
   full: { program: queue, calls: bank, room: 1, overflow: wait, delay: 1h }, ${BANK}`,
-    people(step(1000, 1), step(2000, 2)),
+    people(step(1000, 1), step(2000, 2), step(3000, 3)),
   );
-  expect(delivered).toEqual(["valid", "it holds for bank; 2 updates not delivered yet"]);
+  expect(delivered).toEqual(["valid", "it holds for bank; 3 updates not delivered yet"]);
+});
+
+it.each(["[bank, full, slow]", "[bank, [full, slow]]"])(
+  "finds a loss behind one of the calls %s while another is in progress",
+  (calls) => {
+    const [delivered] = judged(
+      `s: { work: 1ms, slots: 9, calls: ${calls}, policy: { timeout: 1h } }, ${BANK},
+  full: { program: queue, calls: u, room: 1, overflow: drop-newest, delay: 2s }, u: { program: single-node, nodes: 1 },
+  slow: { work: 1min, slots: 9, calls: v }, v: { program: single-node, nodes: 1 }`,
+      people(step(1000, 1), step(2000, 2)).replace("calls: s", "calls: s, retry: false"),
+    );
+    expect(delivered).toEqual(["invalid", "write k 2 (at 2 s) lost in u"]);
+  },
+);
+
+it("does not count a compare-and-set as lost in the store that reported its failure", () => {
+  const [delivered] = judged(
+    "s: { program: single-node, nodes: 1, options: { publishes: view } }, view: { program: single-node, nodes: 1 }",
+    `${people("{ at: 3s, client: c, cas: [k, 1, 2] }")},
+  other: { calls: view, nodes: [d], script: [{ at: 2s, client: d, write: [k, 1] }] }`,
+  );
+  expect(delivered![0]).toBe("valid");
 });
 
 it("counts one deletion that is retried three times as one duplicated update", () => {

@@ -61,7 +61,7 @@ run: { until: 1s }
 `),
     );
   const refused = [
-    'The workload asks for read, which the program "queue" of "jobs" does not support: each one that gets there fails. Remove read from `clients.p.mix`.',
+    'The workload asks for read, which the program "queue" of "jobs" does not support: each one that gets there fails. Remove read from the operations of `clients.p`.',
   ];
   expect(warnings("s: { program: cache, calls: jobs }")).toEqual(refused);
   expect(warnings("s: { program: balancer, calls: shop }, shop: { calls: jobs }")).toEqual(refused);

@@ -159,7 +159,7 @@ export class Cells {
   #addOperations(cell: number, inbox: number): void {
     const clients = this.#locals.count;
     this.#bounds.operations.forEach(({ f, key, value }, index) => {
-      const request = { kind: "Request", session: index, id: 1, f, key, value } as const;
+      const request = { kind: "Request", session: index, id: 1, f, key, value, operationId: index } as const;
       const event = { do: "operation", index, from: clients + index, request } as const;
       this.#add(cell, this.events.numberOf(event, String(index)), inbox, Cost.operation + index);
     });

@@ -34,7 +34,7 @@ export const singleNodeOptions = z.strictObject({
   idempotency: positiveDuration
     .optional()
     .describe(
-      "idempotency keys: for this duration after a write, further copies of the same client operation are acknowledged but not applied. Compare-and-sets are not deduplicated",
+      "idempotency keys: for this duration after a write, by the node's wall clock, further copies of the same client operation are acknowledged but not applied. Compare-and-sets are not deduplicated",
     ),
   replay: positiveDuration
     .optional()

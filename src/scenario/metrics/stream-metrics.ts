@@ -1,6 +1,12 @@
 import { counted } from "../../base/index.ts";
-import type { ClientReply, ClientRequest, Cluster, Node } from "../../cluster/index.ts";
-import { forEachMessageInFlight } from "../pending-updates.ts";
+import {
+  pendingMessages,
+  type ClientReply,
+  type ClientRequest,
+  type Cluster,
+  type Message,
+  type Node,
+} from "../../cluster/index.ts";
 import { highest, timeUntil } from "./level-metrics.ts";
 import type { Metric, RunView } from "./metric.ts";
 import { count, measureAt } from "./service-metrics.ts";
@@ -81,11 +87,12 @@ function countMissing({ id: sender, program, state }: Node, cluster: Cluster): n
   const onFound = (node: number, id: number): void => {
     if (consumers.get(id) === node) consumers.delete(id);
   };
-  forEachMessageInFlight(cluster, (to, message) => {
+  for (const { to, payload } of pendingMessages(cluster)) {
+    const message = payload as Message;
     if (message.kind === "Request") onFound(to, (message as ClientRequest).id);
     else if (message.kind === "Response" && to === sender && (message as ClientReply).outcome === "ok")
       consumers.delete((message as ClientReply).id);
-  });
+  }
   for (const node of new Set(consumers.values())) {
     const consumer = cluster.nodes[node]!;
     if (consumer.state === undefined) continue;

@@ -287,7 +287,7 @@ function refusals(group: ClientGroup, topology: Topology): string[] {
       const condition = setting === undefined ? "" : ` with \`${setting}\``;
       const [place, which] =
         name === asked.name ? ["", "each one"] : [` of "${name}"`, "each one that gets there"];
-      return `The workload asks for ${f}, which the program "${program.name}"${place} does not support${condition}: ${which} fails. Remove ${f} from \`${group.path.join(".")}.mix\`.`;
+      return `The workload asks for ${f}, which the program "${program.name}"${place} does not support${condition}: ${which} fails. Remove ${f} from the operations of \`${group.path.join(".")}\`.`;
     });
   });
 }

@@ -34,7 +34,7 @@ function take(state: QueueState, sender: Sender, ctx: Context): void {
     storeNew(state, sender, ctx);
   } else if (overflow === "wait") {
     state.triggered.backpressure = true;
-    enqueue(state.blocked, sender);
+    block(state, sender);
   } else if (overflow === "refuse") {
     state.counts.refused++;
     answer(sender.client, sender.request, { outcome: "fail", error: "refused" }, ctx);
@@ -43,6 +43,14 @@ function take(state: QueueState, sender: Sender, ctx: Context): void {
     state.counts.dropped++;
     acknowledge(state, sender, ctx);
   }
+}
+
+function block({ blocked, blockedCopies, window }: QueueState, sender: Sender): void {
+  enqueue(blocked, sender);
+  if (window === undefined) return;
+  const copies = blockedCopies.get(sender.request.operationId);
+  if (copies === undefined) blockedCopies.set(sender.request.operationId, { count: 1, isStored: false });
+  else copies.count++;
 }
 
 function storeNew(state: QueueState, sender: Sender, ctx: Context): void {
@@ -63,11 +71,15 @@ export function tell({ client, request }: Sender, ctx: Context): void {
   answer(client, request, { outcome: "ok", value: request.value }, ctx);
 }
 
-/** There may be room again: those who waited for it go on. A sender that has asked twice meanwhile has sent one message. */
+/** Admits blocked senders while there is room. A copy that was waiting when its original was stored is a duplicate, however long it waits. */
 export function admit(state: QueueState, ctx: Context): void {
   while (fifoLength(state.blocked) > 0 && state.waiting < state.options.room) {
     const sender = dequeue(state.blocked)!;
-    if (isKnown(state, sender, ctx)) acknowledgeKnown(state, sender, ctx);
+    const copies = state.blockedCopies.get(sender.request.operationId);
+    if (copies?.isStored === true || isKnown(state, sender, ctx)) acknowledgeKnown(state, sender, ctx);
     else storeNew(state, sender, ctx);
+    if (copies === undefined) continue;
+    copies.isStored = true;
+    if (--copies.count === 0) state.blockedCopies.delete(sender.request.operationId);
   }
 }

@@ -1,3 +1,4 @@
+import { fifoLength } from "../../base/index.ts";
 import type { Measure } from "../../cluster/index.ts";
 import type { QueueState } from "./state.ts";
 
@@ -90,7 +91,7 @@ export const queueMeasures = {
     role: "in-flight",
   },
   blocked: {
-    ...level("senders that wait for room", ({ blocked }) => blocked.items.length - blocked.head),
+    ...level("senders that wait for room", ({ blocked }) => fifoLength(blocked)),
     role: "backlog",
   },
   "dead letters": {

@@ -204,7 +204,7 @@ function describe(state: QueueState, names: NodeNames): NodeDescription {
     ["dropped", counts.dropped],
     ["refused", counts.refused],
     ["came before", counts.deduplicated],
-    ["senders that wait", blocked.items.length - blocked.head],
+    ["senders that wait", fifoLength(blocked)],
   ] as const;
   return {
     brief: waiting > 0 ? `${waiting} wait, ${out} out` : `${out} out`,

@@ -43,6 +43,8 @@ export interface QueueState extends SyncedSteps<Sender> {
   readonly free: FreeSlots;
   /** Senders that wait until there is room. */
   readonly blocked: Fifo<Sender>;
+  /** With `deduplicates`, by `operationId`: how many of `blocked` carry it, and whether one copy has been stored since they began to wait. */
+  readonly blockedCopies: Map<number | undefined, { count: number; isStored: boolean }>;
   /** Undefined without `deduplicates`. */
   readonly window: DeduplicationWindow | undefined;
   readonly dead: Stored[];
@@ -202,6 +204,7 @@ export function createQueueState(written: WrittenQueue, ctx: Context, durable?: 
     consumers,
     free: createFreeSlots(),
     blocked: createFifo(),
+    blockedCopies: new Map(),
     window: options.deduplicates === 0 ? undefined : createWindow(options.deduplicates, durable),
     dead: [],
     isFlushing: false,

@@ -21,6 +21,7 @@ import {
   type ClientRequest,
   type Context,
   type Ineffective,
+  type PendingUpdate,
   type Program,
 } from "../../cluster/index.ts";
 import { describeService } from "./describe.ts";
@@ -82,8 +83,7 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
       onCallEnded(state, answered, ctx);
   },
 
-  owes: ({ jobs }) =>
-    jobs.at.flatMap((job) => (job === undefined || (job.hasLeft && job.unanswered === 0) ? [] : job.request)),
+  owes: pendingCalls,
   cancels: true,
   changes: SERVICE_CHANGES,
   onChange: onServiceChange,
@@ -180,4 +180,24 @@ function onProgress(state: ServiceState, ctx: Context): void {
     place = takeDone(progress!, options, ctx)
   )
     onWorkDone(state, place, ctx);
+}
+
+/** Returns each request with the calls that it has yet to make, and each call in progress. A call that has ended is not repeated. */
+function pendingCalls({ jobs, downstream, options }: ServiceState): PendingUpdate[] {
+  return [
+    ...jobs.at.flatMap((job) => {
+      if (job === undefined || (job.hasLeft && job.unanswered === 0)) return [];
+      const steps = job.hasLeft ? [] : options.calls.slice(job.step + 1);
+      return { ...job.request, to: steps.flat().map(({ to }) => to) };
+    }),
+    ...downstream.flatMap(({ to, caller }) =>
+      Array.from(caller.calls.values(), ({ f, key, value, operationId }) => ({
+        f,
+        key,
+        value,
+        operationId,
+        to: [to],
+      })),
+    ),
+  ];
 }

@@ -154,7 +154,8 @@ function start(state: StreamState, ctx: Context): StreamState {
 /** Returns each message once for every consumer group that has yet to process it. */
 function unprocessed(state: StreamState, nowUs: number): readonly PendingUpdate[] {
   const firsts = retainedOffsets(state, nowUs);
-  return state.groups.flatMap(({ done, next, deliveries, members, options: { calls: to, commit } }) => {
+  return state.groups.flatMap(({ done, next, deliveries, members, options: { calls, commit } }) => {
+    const to = [calls];
     const isAtMostOnce = commit === "before";
     const retained = state.logs.flatMap(({ messages }, partition) =>
       valuesOf(messages, Math.max(firsts[partition]!, (isAtMostOnce ? next : done)[partition]!)),

@@ -33,3 +33,13 @@ it("has 80 and 314 states with 3 and 5 resource managers that are interchangeabl
   expect(explore(3, "set", true).states).toBe(80);
   expect(explore(5, "set", true).states).toBe(314);
 });
+
+it("does not take separate writes for duplicates in a store with idempotency keys", () => {
+  const exploration = new Exploration(
+    openText(`cluster: { nodes: 1, program: single-node, options: { idempotency: 24h } }
+explore: { operations: [{ write: [x, 1] }, { write: [y, 2] }, { write: [z, 3] }], always: [primary <= 1] }`),
+  );
+  exploration.advance(Infinity);
+  // The ordered subsets of three writes: 1 + 3 + 6 + 6.
+  expect(exploration.finish("complete").states).toBe(16);
+});
