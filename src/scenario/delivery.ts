@@ -301,7 +301,7 @@ type Log = readonly (ClientRequest | null)[];
 interface Evidence {
   readonly applied: AppliedUpdates;
   readonly pending: UpdateKeys;
-  readonly coalesced: ReadonlySet<number>;
+  readonly coalesced: ReadonlyMap<number, number>;
   /** Whether an update must be passed on to this store. */
   readonly isDue: (update: Operation) => boolean;
   /** The logs of all stores that receive updates from the same clients. */
@@ -327,6 +327,7 @@ function classify(
       related.some((log) => log.get(index)?.some(({ hasEffect }) => hasEffect)),
   );
   const neverLogged = missing.filter((update) => update.type === "ok" || isAppliedElsewhere(update));
+  const replaced = groupBy(unlogged, ({ index }) => coalesced.get(index));
   return {
     lost: [...neverLogged, ...failedOnlyHere].filter(isDue),
     lacksAcknowledged: missing.some(({ type }) => type === "ok"),
@@ -341,16 +342,25 @@ function classify(
         )
         .sort((one, other) => one.position - other.position)
         .map(({ update }) => update),
+      replaced,
     ),
   };
 }
 
-/** Given updates in the order of their first effect, returns those that follow an update that started after their acknowledgment. */
-function findReordered(updates: readonly Operation[]): Operation[] {
+/**
+ * Given updates in the order of their first effect, returns those that follow an update that started after their acknowledgment.
+ *
+ * @param replaced - By operation ID, the coalesced writes that take effect together with an update.
+ */
+function findReordered(
+  updates: readonly Operation[],
+  replaced: ReadonlyMap<number | undefined, readonly Operation[]>,
+): Operation[] {
   const lastInvoked = new Map<string | undefined, number>();
   return updates.filter((update) => {
     const before = lastInvoked.get(update.key) ?? -1;
-    lastInvoked.set(update.key, Math.max(before, update.invokeEntry));
+    for (const { key, invokeEntry } of [update, ...(replaced.get(update.index) ?? [])])
+      lastInvoked.set(key, Math.max(lastInvoked.get(key) ?? -1, invokeEntry));
     return before > acknowledgedAt(update);
   });
 }

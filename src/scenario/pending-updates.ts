@@ -9,7 +9,7 @@ import {
 } from "../cluster/index.ts";
 import type { Operation } from "../history/index.ts";
 import { frontsOf, plainKeys } from "./store-histories.ts";
-import { allDataBehind } from "./stores.ts";
+import { writtenStores } from "./stores.ts";
 
 /** The key of each update, by its `operationId`. */
 export type UpdateKeys = ReadonlyMap<number, string>;
@@ -49,9 +49,9 @@ export function pendingUpdates(
 
   const byStore = new Map<string | undefined, Map<number, string>>();
   for (const [holder, held] of byHolder)
-    for (const [store] of allDataBehind(holder, cluster)) {
-      const updates = byStore.get(store!.spec.group) ?? new Map<number, string>();
-      byStore.set(store!.spec.group, updates);
+    for (const store of writtenStores(holder, cluster)) {
+      const updates = byStore.get(store) ?? new Map<number, string>();
+      byStore.set(store, updates);
       for (const [operationId, key] of held) updates.set(operationId, key);
     }
   return byStore;
@@ -63,8 +63,8 @@ export function acknowledgedAt({ type, completeEntry }: Operation): number {
 }
 
 /**
- * Returns the ids of the writes that need not be applied, because a write-behind cache replaced them with a later or concurrent write
- * that reached the store or still can. A duplicate of an earlier write does not excuse the write that it replaces.
+ * Returns the writes that need not be applied, because a write-behind cache replaced them with a later or concurrent write that reached
+ * the store or still can. Maps the ID of each to the ID of that write. A duplicate of an earlier write excuses nothing.
  *
  * @param operations - All operations.
  * @param stores - The names of the stores in question. Only the caches on the way to one of them count.
@@ -75,32 +75,44 @@ export function coalescedUpdates(
   operations: readonly Operation[],
   stores: ReadonlySet<string | undefined>,
   isStoredOrPending: (operationId: number) => boolean,
-): ReadonlySet<number> {
+): ReadonlyMap<number, number> {
   const bySystem = groupBy(
     notes.filter(
-      ({ discard, node }) => discard !== undefined && cluster.nodes[node]!.program.defersWrites !== undefined,
+      ({ kind, node }) =>
+        (kind === "discard" || kind === "version") && cluster.nodes[node]!.program.defersWrites !== undefined,
     ),
     ({ node }) => cluster.nodes[node]!.spec.group,
   );
   const newestFirst = Array.from(bySystem)
-    .filter(([system]) => allDataBehind(system, cluster).some(([first]) => stores.has(first!.spec.group)))
-    .flatMap(([, own]) =>
-      own.map(({ discard }) => [discard!.dropped.operationId!, discard!.kept.operationId!] as const),
-    )
+    .filter(([system]) => writtenStores(system, cluster).some((store) => stores.has(store)))
+    .flatMap(([, own]) => findReplacements(own))
     .reverse();
-  // A replacement may itself have been replaced. For each write: the earliest acknowledgment on its best path to the store.
-  const supersededUntil = new Map<number, number>();
+  // A replacement may itself have been replaced. Of the chains that lead to the store, keep the one whose first acknowledgment is latest.
+  const chains = new Map<number, { readonly last: number; readonly firstAcknowledged: number }>();
   for (let hasChanged = true; hasChanged;) {
     hasChanged = false;
     for (const [dropped, kept] of newestFirst) {
-      const onward = isStoredOrPending(kept) ? Infinity : (supersededUntil.get(kept) ?? -1);
-      const entry = Math.min(onward, acknowledgedAt(operations[kept]!));
-      if (entry <= (supersededUntil.get(dropped) ?? -1)) continue;
-      supersededUntil.set(dropped, entry);
+      const rest = isStoredOrPending(kept) ? { last: kept, firstAcknowledged: Infinity } : chains.get(kept);
+      if (rest === undefined) continue;
+      const firstAcknowledged = Math.min(rest.firstAcknowledged, acknowledgedAt(operations[kept]!));
+      if (firstAcknowledged <= (chains.get(dropped)?.firstAcknowledged ?? operations[dropped]!.invokeEntry))
+        continue;
+      chains.set(dropped, { last: rest.last, firstAcknowledged });
       hasChanged = true;
     }
   }
-  return new Set(
-    Array.from(supersededUntil).flatMap(([id, entry]) => (entry > operations[id]!.invokeEntry ? id : [])),
-  );
+  return new Map(Array.from(chains, ([dropped, { last }]) => [dropped, last]));
+}
+
+/** Returns the writes that a cache replaced, each with its replacement, unless that is a duplicate of a write that arrived earlier. */
+function findReplacements(notes: readonly Note[]): (readonly [dropped: number, kept: number])[] {
+  const firstArrival = new Map<number, number>();
+  return notes.flatMap(({ discard, value }, index) => {
+    if (discard === undefined) {
+      if (!firstArrival.has(value)) firstArrival.set(value, index);
+      return [];
+    }
+    const [dropped, kept] = [discard.dropped.operationId!, discard.kept.operationId!];
+    return firstArrival.get(kept)! < firstArrival.get(dropped)! ? [] : [[dropped, kept] as const];
+  });
 }

@@ -30,6 +30,17 @@ export function allDataBehind(group: string | undefined, { nodes }: Nodes): read
   return [membersOf(group, nodes), ...systemsBehind(group, nodes, () => false)].filter(keepsData);
 }
 
+/** Returns the names of the stores that a write to a system can reach, including the system itself. */
+export function writtenStores(group: string | undefined, { nodes }: Nodes): (string | undefined)[] {
+  const behind = systemsBehind(
+    group,
+    nodes,
+    () => false,
+    ({ only }) => only !== "reads",
+  );
+  return [membersOf(group, nodes), ...behind].filter(keepsData).map(([first]) => first!.spec.group);
+}
+
 /** Returns true if `share` or `only` lets a write of some of the clients bypass every store, so that a missing write is not a lost one. */
 export function hasUnstoredWrites({ nodes }: Nodes, clients?: ReadonlySet<NodeId>): boolean {
   const fronts = calledSystems({ nodes: nodes.filter(({ id }) => clients?.has(id) !== false) });

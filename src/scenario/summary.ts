@@ -179,7 +179,7 @@ const COMPLETED: Conclusion = {
 /** The phrases for checks that are neither consistency levels nor invariants. */
 const PHRASES: ReadonlyMap<string, readonly [valid: string, invalid: string, subject: string]> = new Map([
   ["convergence", ["Replicas converged", "Replicas diverged", "Convergence"]],
-  ["delivered", ["No update lost", "Update not delivered", "At-least-once delivery"]],
+  ["delivered", ["No update lost", "Update lost", "At-least-once delivery"]],
   ["delivered-once", ["No duplicate delivery", "Duplicate delivery", "At-most-once delivery"]],
   ["delivered-in-order", ["Delivered in order", "Out-of-order delivery", "Ordered delivery"]],
 ]);

@@ -117,3 +117,24 @@ it("drops a retry that waits at a full queue for longer than the deduplication w
   const { program, state } = run.cluster.nodes.find(({ name }) => name === "d1")!;
   expect(program.commands!(state)).toHaveLength(20);
 });
+
+it("stores a retry that is blocked again after the deduplication window has passed", () => {
+  // The write of y is blocked at 1.1 s and stored at 2 s. Its retry arrives at 7.1 s, when the write of z fills the queue.
+  const steps = [
+    [1, "x"],
+    [1.1, "y"],
+    [7, "z"],
+  ].map(([atS, key]) => `{ at: ${atS}s, client: p1, write: [${key}, 1] }`);
+  const run = createRun(
+    open(
+      scenarioText(
+        `q: { program: queue, calls: d, deduplicates: 3s, room: 1, overflow: wait, delay: 1s }, ${STORE}`,
+        `timeout: 6s, deadline: 9s, script: [${steps.join(", ")}]`,
+        "{ at: 1500ms, cut: [q1, p1], for: 1s }",
+      ),
+    ),
+  );
+  run.advance({});
+  const { program, state } = run.cluster.nodes.find(({ name }) => name === "d1")!;
+  expect(program.commands!(state)!.map((command) => command!.key)).toEqual(["x", "y", "z", "y"]);
+});

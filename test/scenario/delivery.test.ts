@@ -472,6 +472,69 @@ it("does not count a compare-and-set as lost in the store that reported its fail
   expect(delivered![0]).toBe("valid");
 });
 
+describe("an update that a service holds behind an at-most-once queue", () => {
+  const behindQueue = (services: string, faults = "") =>
+    judged(
+      `s: { program: queue, calls: w, acknowledges: before }, ${services}, ${BANK}`,
+      people(step(1000, 1)),
+      faults,
+    )[0];
+  const LOST = ["invalid", "write k 1 (at 1 s) lost in bank"];
+  const DROPPING = "lossy: { program: queue, calls: bank, delay: 2s, durable: false }";
+
+  it("is pending while the call is retried", () => {
+    const worker =
+      "w: { work: 1ms, calls: bank, policy: { timeout: 1s, retry: { attempts: 50, wait: 1s } } }";
+    expect(behindQueue(worker, "{ at: 500ms, cut: [w, bank] }")).toEqual([
+      "valid",
+      "it holds for bank; 1 update not delivered yet",
+    ]);
+  });
+
+  it.each([
+    ["[lossy, slow]", "calls: [{ to: bank, only: reads }]"],
+    ["[lossy, slow, { to: bank, only: reads }]", ""],
+  ])("is lost if only reads can reach the store through the rest of %s", (calls, slowCalls) => {
+    expect(
+      behindQueue(
+        `w: { work: 1ms, calls: ${calls}, policy: { timeout: 1h } }, ${DROPPING}, slow: { work: 1h, ${slowCalls} }`,
+        "{ at: 2s, crash: lossy, for: 1s }",
+      ),
+    ).toEqual(LOST);
+  });
+
+  it("is lost if the request has failed before the call to the store, while a parallel call continues", () => {
+    const worker =
+      "w: { work: 1ms, calls: [[{ to: down, policy: { timeout: 1s } }, slow], bank], policy: { timeout: 1h } }";
+    expect(behindQueue(`${worker}, down: { work: 1h }, slow: { work: 1h }`)).toEqual(LOST);
+  });
+});
+
+it.each(["100ms", "1s"])(
+  "finds the write that a client's retry replaces in a cache with a delay of %s",
+  (delay) => {
+    const [delivered] = judged(
+      `s: { program: cache, calls: bank, writes: behind, delay: ${delay} }, bank: { program: single-node, nodes: 1, options: { idempotency: 1h } }`,
+      `people: { calls: s, nodes: [c, d], script: [${step(1000, 1)}, { at: 1450ms, client: d, write: [k, 2] }] }`,
+      "{ at: 990ms, cut: [s, c], for: 100ms }",
+    );
+    expect(delivered).toEqual(["invalid", "write k 2 (at 1.45 s) lost in bank"]);
+  },
+);
+
+it("finds an old write that overwrites the replacement of a newer, coalesced write", () => {
+  // The cache receives the writes in the order 3, 2, 1. Write 2 is concurrent with the others, and replaces write 3.
+  const [delivered, , inOrder] = judged(
+    `s: { program: queue, calls: cache, lease: 5s, prefetch: 9 }, cache: { program: cache, calls: bank, writes: behind, delay: 2s }, ${BANK}`,
+    `people: { calls: s, nodes: [c, d], timeout: 9s, deadline: 9s, script: [${step(1000, 1)}, { at: 900ms, client: d, write: [k, 2] }, ${step(1200, 3)}] }`,
+    "{ at: 990ms, cut: [s, cache], for: 100ms }, { at: 800ms, slow: [d, s], add: 1s, for: 200ms }",
+  );
+  expect([delivered![0], inOrder]).toEqual([
+    "valid",
+    ["invalid", "write k 1 (at 1 s) took effect after a later one in bank"],
+  ]);
+});
+
 it("counts one deletion that is retried three times as one duplicated update", () => {
   const run = createRun(
     open(`lightcone: 1

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { createRun } from "../../src/scenario/index.ts";
-import { open } from "./open.ts";
+import { open, resultOf } from "./open.ts";
 
 function outcome(store: string, first: string, second: string, faults: string) {
   const run = createRun(
@@ -72,3 +72,17 @@ describe.each(["program: quorum, options: { w: 1 }", "program: multi-leader"])(
     });
   },
 );
+
+it("does not count a write as discarded while a queue may still redeliver it", () => {
+  const discardedWith = (faults: string) =>
+    resultOf(
+      open(`lightcone: 1
+title: T
+services: { q: { program: queue, calls: db, lease: 1min }, db: { nodes: 3, ${QUORUM} } }
+clients: { p: { calls: q, nodes: [c], script: [${write("c", 1, 1)}, ${write("c", 2, 2)}] } }
+faults: [{ at: 1500ms, clock-step: db, by: -5s }, ${faults}]
+metrics: [discarded]
+run: { until: 3s }`),
+    ).metrics["discarded"];
+  expect([discardedWith(""), discardedWith("{ at: 1500ms, cut: [db, q] }")]).toEqual([1, 0]);
+});

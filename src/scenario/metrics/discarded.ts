@@ -11,7 +11,7 @@ import {
 import { acknowledgedAt, coalescedUpdates, pendingUpdates } from "../pending-updates.ts";
 import { publishedTo } from "../published-stores.ts";
 import { frontsOf } from "../store-histories.ts";
-import { calledReplicas, dataOf, frontsIn } from "../stores.ts";
+import { calledReplicas, dataOf, frontsIn, writtenStores } from "../stores.ts";
 import {
   describeDownStore,
   describeUnloggedStore,
@@ -132,7 +132,7 @@ function findUnlogged(
 
 /**
  * Finds writes that were dropped in favor of a write that had been acknowledged before they were invoked. A write is `doubtful` if
- * the same store gave it several timestamps, because it may have won with another one.
+ * the same store gave it several timestamps, because it may have won with another one. A write that may still be redelivered is left out.
  */
 function findLosers({
   cluster,
@@ -147,12 +147,16 @@ function findLosers({
     ({ value }) => value,
   );
   const storeOf = ({ node }: Note): string | undefined => cluster.nodes[node]!.spec.group;
+  let pending: ReturnType<typeof pendingUpdates> | undefined;
   for (const note of discards) {
     const [dropped, kept] = [
       operations[note.discard!.dropped.operationId!],
       operations[note.discard!.kept.operationId!],
     ];
     if (dropped?.type !== "ok" || kept === undefined || acknowledgedAt(kept) > dropped.invokeEntry) continue;
+    pending ??= pendingUpdates(cluster.withAllRestarted(), operations);
+    if (writtenStores(storeOf(note), cluster).some((store) => pending!.get(store)?.has(dropped.index)))
+      continue;
     const own = versions.get(dropped.index)?.filter((version) => storeOf(version) === storeOf(note)) ?? [];
     (own.length > 1 ? doubtful : certain).add(dropped);
   }

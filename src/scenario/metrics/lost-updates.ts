@@ -19,7 +19,7 @@ const missingUpdates = unknownIfUninspected(whyIncomplete, {
   unit: "",
   says:
     "Acknowledged updates that are certainly missing from every running replica at the end. Registers: writes that started after " +
-    "the write of each replica's final value was acknowledged. Sets: added elements that no client tried to remove. Counters: the amount " +
+    "the last write of each replica's final value was acknowledged. Sets: added elements that no client tried to remove. Counters: the amount " +
     "by which the highest replica is below the acknowledged total, assuming that every indeterminate subtraction took effect. " +
     "Texts: inserted characters that no deletion returned, less those that indeterminate deletions may have removed. " +
     "A subtraction or deletion that is applied twice counts as a loss. Updates that are in flight, queued, or logged but not " +

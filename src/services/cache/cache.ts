@@ -74,7 +74,7 @@ export const cache: Program<CacheState, ClientRequest | ClientReply, CacheOption
     state.options = { ...state.options, ...to };
   },
   showsData: true,
-  notes: ["discard"],
+  notes: ["version", "discard"],
   owes: ({ unwritten, tasks }) => [
     ...Array.from(unwritten, ([key, { value, operationId }]) => ({ f: "write", key, value, operationId })),
     ...tasks.at.flatMap((task) => (task !== undefined && "asker" in task ? task.asker.request : [])),

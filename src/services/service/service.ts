@@ -188,7 +188,7 @@ function pendingCalls({ jobs, downstream, options }: ServiceState): PendingUpdat
     ...jobs.at.flatMap((job) => {
       if (job === undefined || (job.hasLeft && job.unanswered === 0)) return [];
       const steps = job.hasLeft ? [] : options.calls.slice(job.step + 1);
-      return { ...job.request, to: steps.flat().map(({ to }) => to) };
+      return { ...job.request, to: steps.flat().flatMap(({ to, only }) => (only === "reads" ? [] : to)) };
     }),
     ...downstream.flatMap(({ to, caller }) =>
       Array.from(caller.calls.values(), ({ f, key, value, operationId }) => ({

@@ -371,7 +371,7 @@ export class RunLoad {
 
   /** Whether the last sample found one of `nodes` in another status than it has at `timeUs`, so that its levels no longer apply. */
   isStale(nodes: readonly number[], timeUs: number): boolean {
-    // Before the first sample, sizes come from that sample.
+    // Times before the first sample use the sizes of the first sample.
     const sampleUs = this.timeAt(Math.max(0, this.rowAt(timeUs)));
     return nodes.some((node) => this.statusOf(node, sampleUs) !== this.statusOf(node, timeUs));
   }
