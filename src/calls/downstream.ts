@@ -1,4 +1,4 @@
-import type { ClientReply, Context, NodeId, Operation } from "../cluster/index.ts";
+import type { ClientReply, Context, NodeId, Operation, PendingUpdate } from "../cluster/index.ts";
 import type { EndedCall, Origin } from "./call.ts";
 import {
   beginCall,
@@ -104,6 +104,19 @@ export function onDownstreamDisconnect(
     if (!route.replicas.includes(node)) return [];
     return onDisconnect(one.caller, node, route).map((ended) => answered(one, ended)!);
   });
+}
+
+/** Returns the operation of each call that has not ended, and may therefore be sent again. */
+export function callsInProgress(all: readonly Downstream[]): PendingUpdate[] {
+  return all.flatMap(({ to, caller }) =>
+    Array.from(caller.calls.values(), ({ f, key, value, operationId }) => ({
+      f,
+      key,
+      value,
+      operationId,
+      to: [to],
+    })),
+  );
 }
 
 /** A call that is over, and the place of the request that it was made for. */

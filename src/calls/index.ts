@@ -13,6 +13,7 @@ export {
 export { createWindow, findOriginal, remember, type DeduplicationWindow } from "./deduplication.ts";
 export {
   callFor,
+  callsInProgress,
   createDownstream,
   onDownstreamAnswer,
   onDownstreamDisconnect,

@@ -79,7 +79,8 @@ export function coalescedUpdates(
   const bySystem = groupBy(
     notes.filter(
       ({ kind, node }) =>
-        (kind === "discard" || kind === "version") && cluster.nodes[node]!.program.defersWrites !== undefined,
+        (kind === "discard" || kind === "buffered") &&
+        cluster.nodes[node]!.program.defersWrites !== undefined,
     ),
     ({ node }) => cluster.nodes[node]!.spec.group,
   );

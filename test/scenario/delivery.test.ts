@@ -535,6 +535,34 @@ it("finds an old write that overwrites the replacement of a newer, coalesced wri
   ]);
 });
 
+it("follows replacements through two caches if the second one also has clients of its own", () => {
+  const [delivered] = judged(
+    `s: { program: cache, calls: second, writes: behind, delay: 500ms }, second: { program: cache, calls: bank, writes: behind, delay: 5s }, ${BANK}`,
+    `${people(step(1000, 1), step(1100, 2), step(2000, 3))},
+  other: { calls: second, nodes: [d], script: [{ at: 500ms, client: d, write: [j, 1] }] }`,
+  );
+  expect(delivered).toEqual(["valid", "it holds for bank"]);
+});
+
+it("finds a write that an older one replaces by way of a concurrent one", () => {
+  // The cache receives the writes in the order 3, 2, 1, and flushes only the last. Write 2 is concurrent with the others.
+  const [delivered] = judged(
+    `s: { program: queue, calls: cache, lease: 5s, prefetch: 9 }, cache: { program: cache, calls: bank, writes: behind, delay: 9s }, ${BANK}`,
+    `people: { calls: s, nodes: [c, d], timeout: 9s, deadline: 9s, script: [${step(1000, 1)}, { at: 900ms, client: d, write: [k, 2] }, ${step(1200, 3)}] }`,
+    "{ at: 990ms, cut: [s, cache], for: 100ms }, { at: 800ms, slow: [d, s], add: 1s, for: 200ms }",
+  );
+  expect(delivered).toEqual(["invalid", "write k 3 (at 1.2 s) lost in bank"]);
+});
+
+it("takes a replaced write for pending while the cache still retries its flush", () => {
+  const [delivered] = judged(
+    `s: { program: cache, calls: bank, writes: behind, delay: 100ms, policy: { timeout: 1s, retry: { attempts: 50, wait: 1s } } }, ${BANK}`,
+    `people: { calls: s, nodes: [c, d], timeout: 2s, deadline: 9s, script: [${step(1000, 1)}, { at: 2s, client: d, write: [k, 2] }] }`,
+    "{ at: 990ms, cut: [s, c], for: 100ms }, { at: 1500ms, cut: [s, bank] }",
+  );
+  expect(delivered).toEqual(["valid", "it holds for bank; 1 update not delivered yet"]);
+});
+
 it("counts one deletion that is retried three times as one duplicated update", () => {
   const run = createRun(
     open(`lightcone: 1

@@ -86,3 +86,34 @@ run: { until: 3s }`),
     ).metrics["discarded"];
   expect([discardedWith(""), discardedWith("{ at: 1500ms, cut: [db, q] }")]).toEqual([1, 0]);
 });
+
+describe.each(["quorum, nodes: 3", "multi-leader, nodes: 2", "single-node, nodes: 1"])(
+  "a write-behind cache in front of %s",
+  (store) => {
+    const discardedBy = (queue: string, calls: string, script: string, faults: string) =>
+      resultOf(
+        open(`lightcone: 1
+title: T
+network: { latency: 1ms }
+services: { ${queue} m: { program: cache, calls: db, writes: behind, delay: 510ms }, db: { program: ${store} }, idle: { program: quorum, nodes: 3 } }
+clients:
+  p: { calls: ${calls}, nodes: [c, d], script: [${script}] }
+  r: { calls: idle, nodes: [e], script: [{ at: 1s, client: e, read: k }] }
+faults: [${faults}]
+metrics: [discarded]
+run: { until: 20s }`),
+      ).metrics["discarded"];
+
+    it("does not discard a write that was already being flushed when a duplicate replaced it", () => {
+      const queue = "q: { program: queue, calls: m, lease: 1500ms, prefetch: 9 },";
+      const script = [write("c", 1, 1), write("c", 1.8, 2), write("c", 8, 3)].join(", ");
+      const faults = "{ at: 990ms, cut: [m, q], for: 100ms }, { at: 2s, slow: [db, m], add: 300ms, for: 1s }";
+      expect(discardedBy(queue, "q", script, faults)).toBe(0);
+    });
+
+    it("discards a write that a retry replaces, but not one that a new write replaces", () => {
+      const script = [write("c", 1, 1), write("d", 1.2, 2), write("c", 8, 3), write("c", 8.1, 4)].join(", ");
+      expect(discardedBy("", "m", script, "{ at: 990ms, cut: [m, c], for: 100ms }")).toBe(1);
+    });
+  },
+);

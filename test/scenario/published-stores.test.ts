@@ -120,11 +120,16 @@ metrics: [discarded, updates lost, updates lost of d]`),
     );
   const CRASH = "{ at: 5.5s, crash: q1, for: 1s }";
 
-  it.each(["quorum", "abd", "causal", "multi-paxos"])("leaves delivery to %s unknown", (program) => {
+  it.each([
+    ["quorum", 1],
+    ["causal", 1],
+    ["abd", null],
+    ["multi-paxos", null],
+  ])("leaves delivery to %s unknown", (program, discarded) => {
     const { checks, metrics } = run(program, CRASH);
     expect(checks.map(({ verdict }) => verdict)).toEqual(["unknown", "unknown"]);
     expect(checks[0]!.why).toContain('"v"');
-    expect(metrics).toEqual({ discarded: null, "updates lost": null, "updates lost of d": 0 });
+    expect(metrics).toEqual({ discarded, "updates lost": null, "updates lost of d": 0 });
   });
 
   it("differs from a store with a log, which shows the loss", () => {

@@ -149,7 +149,7 @@ export const singleNode: Program<SingleNodeState, ClientRequest | ClientReply, S
   roles: ["primary", "spare"],
   notes: ["role", "commit"],
   assumptions: [
-    "The log is never compacted, and a restarted node has carried it out at once.",
+    "The log is never compacted. Without `replay`, a restarted node replays it instantly.",
     "Client sessions never expire.",
     "The replicas but the first keep nothing.",
   ],

@@ -11,7 +11,7 @@ import {
 import { acknowledgedAt, coalescedUpdates, pendingUpdates } from "../pending-updates.ts";
 import { publishedTo } from "../published-stores.ts";
 import { frontsOf } from "../store-histories.ts";
-import { calledReplicas, dataOf, frontsIn, writtenStores } from "../stores.ts";
+import { calledReplicas, dataOf, frontsIn, reachedByEveryWrite } from "../stores.ts";
 import {
   describeDownStore,
   describeUnloggedStore,
@@ -28,7 +28,7 @@ const missingUpdates = unknownIfUninspected(whyIncomplete, {
   says:
     "Acknowledged updates that the store threw away, overwritten since or not. Stores with a log: those that are missing in the " +
     "log of the latest leader or, while there is none, in the longest log that continues it. Unknown while replicas have committed conflicting logs. Stores that keep the write with the latest timestamp: " +
-    "a lower bound, which counts writes that are missing from the final state, and writes that were executed once and lost to one that had been acknowledged before they began. None for stores that show neither.",
+    "a lower bound, which counts writes that never reached the store, are missing from its final state, or were executed once and lost to one that had been acknowledged before they began. None for stores that show neither.",
   hasWindow: true,
   needsHistory: true,
   scope: "clients",
@@ -44,7 +44,11 @@ const missingUpdates = unknownIfUninspected(whyIncomplete, {
       ...(unlogged ?? []),
       ...(stamped.length === 0
         ? []
-        : [...findLosers(whole).certain, ...findMissingWrites(whole, stamped).certain]),
+        : [
+            ...findUnstamped(whole, stamped),
+            ...findLosers(whole).certain,
+            ...findMissingWrites(whole, stamped).certain,
+          ]),
     ]);
     return view.operations.filter((operation) => found.has(operation)).length;
   },
@@ -130,6 +134,29 @@ function findUnlogged(
     .filter(({ index }) => !isStoredOrPending(index) && !coalesced.has(index));
 }
 
+/** Finds the acknowledged updates that must reach a store that keeps the latest write, but have not and no longer can. */
+function findUnstamped({ cluster, notes, operations }: RunView, replicas: readonly Node[]): Operation[] {
+  if (cluster.nodes.every(({ program }) => program.owes === undefined)) return [];
+  const pending = pendingUpdates(cluster.withAllRestarted(), operations);
+  const versions = groupBy(
+    notes.filter(({ kind }) => kind === "version"),
+    ({ node }) => cluster.nodes[node]!.spec.group,
+  );
+  const frontOf = frontsOf(cluster);
+  return Array.from(groupBy(replicas, ({ spec }) => spec.group)).flatMap(([store, [first]]) => {
+    const fronts = new Set(
+      frontsIn(cluster).filter((front) => reachedByEveryWrite(front, cluster).has(first!)),
+    );
+    const stamped = new Set(versions.get(store)?.map(({ value }) => value));
+    const isStoredOrPending = (id: number): boolean =>
+      stamped.has(id) || pending.get(store)?.has(id) === true;
+    const coalesced = coalescedUpdates(cluster, notes, operations, new Set([store]), isStoredOrPending);
+    return operations
+      .filter((one) => isUpdate(one) && one.type === "ok" && fronts.has(frontOf(one)))
+      .filter(({ index }) => !isStoredOrPending(index) && !coalesced.has(index));
+  });
+}
+
 /**
  * Finds writes that were dropped in favor of a write that had been acknowledged before they were invoked. A write is `doubtful` if
  * the same store gave it several timestamps, because it may have won with another one. A write that may still be redelivered is left out.
@@ -140,7 +167,9 @@ function findLosers({
   operations,
 }: RunView): Record<"certain" | "doubtful", ReadonlySet<Operation>> {
   const [certain, doubtful] = [new Set<Operation>(), new Set<Operation>()];
-  const discards = notes.filter(({ discard }) => discard !== undefined);
+  const discards = notes.filter(
+    ({ discard, node }) => discard !== undefined && keepsLatestWrite(cluster.nodes[node]!),
+  );
   if (discards.length === 0) return { certain, doubtful };
   const versions = groupBy(
     notes.filter(({ kind }) => kind === "version"),
@@ -155,8 +184,7 @@ function findLosers({
     ];
     if (dropped?.type !== "ok" || kept === undefined || acknowledgedAt(kept) > dropped.invokeEntry) continue;
     pending ??= pendingUpdates(cluster.withAllRestarted(), operations);
-    if (writtenStores(storeOf(note), cluster).some((store) => pending!.get(store)?.has(dropped.index)))
-      continue;
+    if (pending.get(storeOf(note))?.has(dropped.index)) continue;
     const own = versions.get(dropped.index)?.filter((version) => storeOf(version) === storeOf(note)) ?? [];
     (own.length > 1 ? doubtful : certain).add(dropped);
   }

@@ -1,6 +1,7 @@
 import { toPercent } from "../../base/index.ts";
 import {
   CALLER_TIMERS,
+  callsInProgress,
   cooldownsOf,
   countdownsOf,
   guarded,
@@ -74,8 +75,9 @@ export const cache: Program<CacheState, ClientRequest | ClientReply, CacheOption
     state.options = { ...state.options, ...to };
   },
   showsData: true,
-  notes: ["version", "discard"],
-  owes: ({ unwritten, tasks }) => [
+  notes: ["buffered", "discard"],
+  owes: ({ unwritten, tasks, downstream }) => [
+    ...callsInProgress(downstream),
     ...Array.from(unwritten, ([key, { value, operationId }]) => ({ f: "write", key, value, operationId })),
     ...tasks.at.flatMap((task) => (task !== undefined && "asker" in task ? task.asker.request : [])),
   ],

@@ -83,7 +83,7 @@ function writeBehind(state: CacheState, asker: Asker, ctx: Context): void {
   }
   voidFetches(state, key);
   if (state.unwritten.size === 0) planRound(state, ctx);
-  ctx.note("version", "buffers the write", operationId);
+  ctx.note("buffered", "buffers the write", operationId);
   const before = state.unwritten.get(key);
   if (before !== undefined) ctx.noteDiscard(key, before, request);
   state.unwritten.set(key, { ...before, value, operationId, version: state.writes });

@@ -1,5 +1,6 @@
 import {
   CALLER_TIMERS,
+  callsInProgress,
   cooldownsOf,
   countdownsOf,
   guarded,
@@ -190,14 +191,6 @@ function pendingCalls({ jobs, downstream, options }: ServiceState): PendingUpdat
       const steps = job.hasLeft ? [] : options.calls.slice(job.step + 1);
       return { ...job.request, to: steps.flat().flatMap(({ to, only }) => (only === "reads" ? [] : to)) };
     }),
-    ...downstream.flatMap(({ to, caller }) =>
-      Array.from(caller.calls.values(), ({ f, key, value, operationId }) => ({
-        f,
-        key,
-        value,
-        operationId,
-        to: [to],
-      })),
-    ),
+    ...callsInProgress(downstream),
   ];
 }
