@@ -37,7 +37,7 @@ export function callsInDoubt(cluster: Cluster, caller: NodeId, callee: NodeId): 
   }
   const { program, state } = cluster.nodes[callee]!;
   for (const held of state === undefined ? [] : (program.owes?.(state, cluster.nowUs) ?? []))
-    if ("id" in held) ids.add(held.id as number);
+    if (held.id !== undefined) ids.add(held.id);
   return ids;
 }
 

@@ -149,6 +149,8 @@ export interface Load {
 
 /** An operation that a node has yet to forward. */
 export interface PendingUpdate extends Operation {
+  /** The id of the request or message that the node holds, if it has one. */
+  readonly id?: number;
   /** The systems that may still receive it. Default: every system that the node calls. */
   readonly to?: readonly string[];
   /** Given if only the process that ran on this node at this time can still apply it. */

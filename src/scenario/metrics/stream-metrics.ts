@@ -97,7 +97,7 @@ function countMissing({ id: sender, program, state }: Node, cluster: Cluster): n
     const consumer = cluster.nodes[node]!;
     if (consumer.state === undefined) continue;
     for (const request of consumer.program.owes?.(consumer.state, cluster.nowUs) ?? [])
-      if ("id" in request) onFound(node, request.id as number);
+      if (request.id !== undefined) onFound(node, request.id);
   }
   return consumers.size;
 }

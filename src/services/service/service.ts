@@ -26,6 +26,7 @@ import {
   type Program,
 } from "../../cluster/index.ts";
 import { describeService } from "./describe.ts";
+import type { Job } from "./jobs.ts";
 import { littlesLaw } from "./littles-law.ts";
 import { measureService, serviceMeasures } from "./measures.ts";
 import { ineffectiveServiceOptions, serviceHonors, type ServiceOptions } from "./options.ts";
@@ -184,13 +185,18 @@ function onProgress(state: ServiceState, ctx: Context): void {
 }
 
 /** Returns each request with the calls that it has yet to make, and each call in progress. A call that has ended is not repeated. */
-function pendingCalls({ jobs, downstream, options }: ServiceState): PendingUpdate[] {
-  return [
-    ...jobs.at.flatMap((job) => {
-      if (job === undefined || (job.hasLeft && job.unanswered === 0)) return [];
-      const steps = job.hasLeft ? [] : options.calls.slice(job.step + 1);
-      return { ...job.request, to: steps.flat().flatMap(({ to, only }) => (only === "reads" ? [] : to)) };
-    }),
-    ...callsInProgress(downstream),
-  ];
+function pendingCalls({ jobs, downstream, options: { calls } }: ServiceState): PendingUpdate[] {
+  const calledFrom = calls.map((_, step) =>
+    calls
+      .slice(step)
+      .flat()
+      .flatMap(({ to, only }) => (only === "reads" ? [] : to)),
+  );
+  const requests = jobs.at
+    .filter((job): job is Job => job !== undefined && (!job.hasLeft || job.unanswered > 0))
+    .map(({ request: { id, f, key, value, operationId }, step, hasLeft }) => {
+      const to = hasLeft ? [] : (calledFrom[step + 1] ?? []);
+      return { id, f, key, value, operationId, to };
+    });
+  return [...requests, ...callsInProgress(downstream)];
 }
