@@ -56,9 +56,13 @@ export interface ProgramView<S = unknown, M extends Message = Message> {
   saturation?(state: S): readonly (Saturation | undefined)[];
   /**
    * Counts the acknowledged messages or writes that the node has yet to deliver, and returns since when the oldest has been due, µs
-   * (Infinity if none is). It is called at the end of a run.
+   * (Infinity if none is). It is called at the end of a run. `missing` has the ids of the `atMostOnceDeliveries` that no consumer has.
    */
-  undelivered?(state: S, nowUs: number): { readonly count: number; readonly sinceUs: number };
+  undelivered?(
+    state: S,
+    nowUs: number,
+    missing?: ReadonlySet<number>,
+  ): { readonly count: number; readonly sinceUs: number };
   /** The deliveries whose message the node no longer holds, and for whose response it still waits. It is called at the end of a run. */
   atMostOnceDeliveries?(state: S): readonly { readonly node: number; readonly id: number }[];
   /** The start times of the calls that hold some of the node's capacity while it waits for their responses, µs. */

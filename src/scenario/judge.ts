@@ -48,7 +48,7 @@ import { storesWithForwarded } from "./forwarded-updates.ts";
 import { findSkippedChecks } from "./skipped-checks.ts";
 import type { Outcomes } from "./metrics/operation-metrics.ts";
 import { findSplitSessions } from "./split-sessions.ts";
-import { findStalledDeliveries } from "./stalled-deliveries.ts";
+import { findStalledDeliveries, withMissingDeliveries } from "./stalled-deliveries.ts";
 import { storesOf, withKeyNames, workloadKinds } from "./store-histories.ts";
 import { hasUnstoredWrites } from "./stores.ts";
 import { summarizeRun, type Summary } from "./summary.ts";
@@ -222,7 +222,7 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
     // Where there is a recovery verdict, it reports backlogs, unless a delivery check would lead the summary.
     undelivered: recovery === undefined || hasDeliveryCheck ? countUndelivered(deliveries, view.untilUs) : 0,
     skippedChecks,
-    discards,
+    discards: done ? withMissingDeliveries(discards, cluster) : discards,
     duplicates: deliveries.map(({ system, doubled }) => [doubled.length, `in "${system}"`]),
     stoppedEarly: done ? undefined : `at ${untilUs / 1e6} s of ${cluster.spec.untilUs / 1e6} s`,
     isAboutChecks:

@@ -2,7 +2,8 @@
 import { valuesOf } from "../base/index.ts";
 import type { Cluster } from "../cluster/index.ts";
 import { MAX_TRANSIT_US } from "./delivery.ts";
-import { sampledSystems } from "./metrics/recovery-evidence.ts";
+import { sampledSystems, type Discards } from "./metrics/recovery-evidence.ts";
+import { findMissingDeliveries } from "./metrics/stream-metrics.ts";
 
 export interface StalledDeliveries {
   /** The name of the system. */
@@ -25,7 +26,8 @@ export function findStalledDeliveries(cluster: Cluster): StalledDeliveries[] {
   const { nodes } = hasCrashed ? cluster.withAllRestarted() : cluster;
   const byName = new Map<string, StalledDeliveries>();
   for (const { id, program, spec, status, name: nodeName } of holders) {
-    const { count, sinceUs } = program.undelivered!(nodes[id]!.state, untilUs);
+    const missing = findMissingDeliveries(cluster.nodes[id]!, cluster);
+    const { count, sinceUs } = program.undelivered!(nodes[id]!.state, untilUs, missing);
     if (count === 0) continue;
     // A node that has stopped delivers nothing, whether or not it is due.
     const stoppedUs =
@@ -39,6 +41,16 @@ export function findStalledDeliveries(cluster: Cluster): StalledDeliveries[] {
     byName.set(name, { name, count: count + others.count, waitUs: Math.max(waitUs, others.waitUs) });
   }
   return Array.from(byName.values()).filter((one) => !isAlmostDrained(one, cluster, untilUs - minWaitUs));
+}
+
+/** Counts as unconfirmed the at-most-once deliveries that no consumer has, although their sender is still waiting. */
+export function withMissingDeliveries(discards: readonly Discards[], cluster: Cluster): Discards[] {
+  const missing = new Map<string, number>();
+  for (const node of cluster.nodes) {
+    const name = node.spec.group ?? node.name;
+    missing.set(name, (missing.get(name) ?? 0) + findMissingDeliveries(node, cluster).size);
+  }
+  return discards.map((one) => ({ ...one, unconfirmed: one.unconfirmed + (missing.get(one.name) ?? 0) }));
 }
 
 /** Whether a system's work has only fallen since `fromUs`, and by more than what is left. */

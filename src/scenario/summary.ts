@@ -368,7 +368,7 @@ function concludeUnconfirmed({ discards = [], lostUpdates }: RunFacts): Conclusi
       senders.map(({ name }) => `"${name}"`),
       ", ",
       "system",
-    )} stopped waiting or crashed before a successful response, so acknowledged work may be lost`,
+    )} got no successful response and cannot redeliver, so acknowledged work may be lost`,
   };
 }
 

@@ -59,8 +59,10 @@ describe.each(["program: quorum, options: { w: 1 }", "program: multi-leader"])(
         `{ at: 500ms, cut: [db2, db1], for: 3s }, { at: 500ms, cut: [db2, db3], for: 3s }, ${faults}`,
       );
 
-    it("is discarded if the replica's disk loses it", () => {
-      expect(lostWith("{ at: 500ms, disk-lose: db2, for: 2s }, { at: 2s, crash: db2, for: 1s }")).toBe(1);
+    it("is missing if the replica's disk loses it", () => {
+      expect(lostWith("{ at: 500ms, disk-lose: db2, for: 2s }, { at: 2s, crash: db2, for: 1s }")).toContain(
+        "missing from the final state",
+      );
     });
 
     it("is not discarded if the replica restarts with it", () => {

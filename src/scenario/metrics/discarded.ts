@@ -28,7 +28,7 @@ const missingUpdates = unknownIfUninspected(whyIncomplete, {
   says:
     "Acknowledged updates that the store threw away, overwritten since or not. Stores with a log: those that are missing in the " +
     "log of the latest leader or, while there is none, in the longest log that continues it. Unknown while replicas have committed conflicting logs. Stores that keep the write with the latest timestamp: " +
-    "a lower bound, which counts writes that never reached the store, are missing from its final state, or were executed once and lost to one that had been acknowledged before they began. None for stores that show neither.",
+    "a lower bound, which counts writes that never reached the store, or were executed once and lost to one that had been acknowledged before they began. It is unknown instead of 0 if other writes are missing from the final state. None for stores that show neither.",
   hasWindow: true,
   needsHistory: true,
   scope: "clients",
@@ -42,13 +42,7 @@ const missingUpdates = unknownIfUninspected(whyIncomplete, {
     const found = new Set([
       ...findUndelivered(whole, reached),
       ...(unlogged ?? []),
-      ...(stamped.length === 0
-        ? []
-        : [
-            ...findUnstamped(whole, stamped),
-            ...findLosers(whole).certain,
-            ...findMissingWrites(whole, stamped).certain,
-          ]),
+      ...(stamped.length === 0 ? [] : [...findUnstamped(whole, stamped), ...findLosers(whole).certain]),
     ]);
     return view.operations.filter((operation) => found.has(operation)).length;
   },
@@ -77,7 +71,10 @@ function describeDoubtfulWrite(view: RunView, replicas: readonly Node[]): string
   if (replicas.length === 0) return undefined;
   const whole = { ...view, ...view.whole };
   const own = new Set(view.operations);
-  if (findMissingWrites(whole, replicas).doubtful.some((one) => own.has(one))) return STOPPED_REPLICA;
+  const { certain, doubtful } = findMissingWrites(whole, replicas);
+  if (certain.some((one) => own.has(one)))
+    return "writes are missing from the final state (see `lost-updates`), but the store has no log that shows whether it dropped or overwrote them";
+  if (doubtful.some((one) => own.has(one))) return STOPPED_REPLICA;
   const write = Array.from(findLosers(whole).doubtful).find((one) => own.has(one));
   return (
     write &&

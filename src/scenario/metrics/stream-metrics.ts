@@ -74,15 +74,19 @@ function countUnconfirmed(view: RunView): number {
       ({ id, program }) => program.measures?.["unconfirmed"] !== undefined && replicas?.has(id) !== false,
     )
     .reduce(
-      (sum, node) => sum + measureAt(node, "unconfirmed", whole.untilUs) + countMissing(node, cluster),
+      (sum, node) =>
+        sum + measureAt(node, "unconfirmed", whole.untilUs) + findMissingDeliveries(node, cluster).size,
       0,
     );
 }
 
-/** Counts the at-most-once deliveries that a node still waits for, although they are neither in flight nor held by their consumer. */
-function countMissing({ id: sender, program, state }: Node, cluster: Cluster): number {
+/** Returns the ids of the at-most-once deliveries that a node still waits for, although they are neither in flight nor held by their consumer. */
+export function findMissingDeliveries(
+  { id: sender, program, state }: Node,
+  cluster: Cluster,
+): ReadonlySet<number> {
   const deliveries = state === undefined ? [] : (program.atMostOnceDeliveries?.(state) ?? []);
-  if (deliveries.length === 0) return 0;
+  if (deliveries.length === 0) return new Set();
   const consumers = new Map(deliveries.map(({ id, node }) => [id, node]));
   const onFound = (node: number, id: number): void => {
     if (consumers.get(id) === node) consumers.delete(id);
@@ -99,5 +103,5 @@ function countMissing({ id: sender, program, state }: Node, cluster: Cluster): n
     for (const request of consumer.program.owes?.(consumer.state, cluster.nowUs) ?? [])
       if (request.id !== undefined) onFound(node, request.id);
   }
-  return consumers.size;
+  return new Set(consumers.keys());
 }

@@ -93,12 +93,12 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, WrittenQueu
   answersFirst: true,
   owes,
   atMostOnceDeliveries: (state) => atMostOnceDeliveries(state).map(({ node, id }) => ({ node, id })),
-  undelivered(state) {
+  undelivered(state, _nowUs, missing) {
     const dueUs = [
       ...state.messages.at.flatMap((one) =>
         one === undefined || one.where === "done" ? [] : one.storedUs + state.options.delay,
       ),
-      ...atMostOnceDeliveries(state).map(({ sentUs }) => sentUs),
+      ...atMostOnceDeliveries(state).flatMap(({ id, sentUs }) => (missing?.has(id) ? [] : sentUs)),
     ];
     return { count: dueUs.length, sinceUs: dueUs.reduce((minUs, us) => Math.min(minUs, us), Infinity) };
   },

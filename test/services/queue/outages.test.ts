@@ -371,3 +371,19 @@ run: { until: 25s }`),
     expect(summary.others.map(({ title }) => title)).toContain("1 delivery unconfirmed");
   });
 });
+
+it.each([
+  ["is dropped on its way", "1ms", "{ at: 500ms, cut: [q1, w1], for: 1s }", "1 delivery unconfirmed"],
+  ["is still being processed", "1h", "", "1 message pending at the end"],
+])("reports an at-most-once delivery that %s before its lease expires", (_, work, faults, title) => {
+  const { summary } = resultOf(
+    open(`lightcone: 1
+title: T
+services: { q: { program: queue, calls: w, acknowledges: before, lease: 1min }, w: { work: ${work} } }
+clients: { p: { calls: q, nodes: [c], script: [{ at: 1s, client: c, write: [k, 1] }] } }
+faults: [${faults}]
+run: { until: 20s }`),
+  );
+  expect(summary.title).toBe(title);
+  expect(JSON.stringify(summary).match(/unconfirmed|pending/g)).toHaveLength(1);
+});
