@@ -98,6 +98,8 @@ export interface Program<S = unknown, M extends Message = Message, O = unknown>
    * that a later leader discarded; undefined for a node without one.
    */
   commands?(state: S): readonly (ClientRequest | null)[] | undefined;
+  /** True if it executes all of its `commands`. Default: a session table skips those that are not newer than their session's latest. */
+  readonly executesRetries?: true;
   /** The number of `commands` that this process knows to be committed: their result may be sent to clients. Default: all. */
   committedCommands?(state: S): number;
   /**

@@ -14,7 +14,8 @@ import {
   type Node,
   type Note,
 } from "../cluster/index.ts";
-import { valueText, type Operation, type Value } from "../history/index.ts";
+import type { Operation } from "../history/index.ts";
+import { createSessionStore, executeOnce } from "../protocols/index.ts";
 import { DELIVERY_CHECKS } from "./delivery-checks.ts";
 import { scheduledFaults } from "./metrics/disturbances.ts";
 import { describeDownStore, describeUnloggedStore } from "./metrics/down-stores.ts";
@@ -199,7 +200,7 @@ export function isUpdate({ f, key }: Operation): boolean {
 }
 
 /**
- * Reads the latest log of a store (see {@link findFinalLog}). Requests that the store recognizes as retries count once.
+ * Replays the latest log of a store (see {@link findFinalLog}), leaving out the retries and stale requests that its session table skips.
  * Returns undefined if the store has no log, no running node or conflicting logs.
  */
 export function appliedUpdates(
@@ -212,17 +213,18 @@ export function appliedUpdates(
     : {};
   if (log === undefined || hasRival) return undefined;
   const applied = new Map<number | undefined, LogEntry[]>();
-  const values = new Map<string, Value>();
-  const seen = new Set<string>();
+  const machine = createSessionStore();
+  const { executesRetries } = members[0]!.program;
   log.forEach((command, position) => {
-    if (command === null || seen.has(`${command.session} ${command.id}`)) return;
-    seen.add(`${command.session} ${command.id}`);
-    const { f, key, value, operationId } = command;
-    const current = values.get(key) ?? null;
-    const [expected, next] = f === "cas" ? (value as readonly [Value, Value]) : [current, value];
-    const entry = { position, hasEffect: f !== "read" && valueText(current) === valueText(expected) };
-    if (entry.hasEffect) values.set(key, next);
-    addToGroup(applied, operationId, entry);
+    if (command === null) return;
+    if (executesRetries) machine.sessions.delete(command.session);
+    const previous = machine.sessions.get(command.session);
+    const answer = executeOnce(machine, command);
+    if (answer === undefined || answer === previous) return;
+    addToGroup(applied, command.operationId, {
+      position,
+      hasEffect: command.f !== "read" && answer.outcome === "ok",
+    });
   });
   return applied;
 }

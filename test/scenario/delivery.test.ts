@@ -563,6 +563,50 @@ it("takes a replaced write for pending while the cache still retries its flush",
   expect(delivered).toEqual(["valid", "it holds for bank; 1 update not delivered yet"]);
 });
 
+it.each([
+  ["redis", "invalid"],
+  ["single-node", "valid"],
+  ["raft", "valid"],
+])("finds a client's retry in %s only if the store executes it", (program, verdict) => {
+  const [, once] = judged(
+    `s: { program: ${program}, nodes: 1 }`,
+    people(step(1000, 1)),
+    "{ at: 990ms, cut: [s, c], for: 100ms }",
+  );
+  expect(once![0]).toBe(verdict);
+});
+
+describe("a request that arrives after a later one of the restarted caller", () => {
+  const FAULTS = "{ at: 990ms, slow: [api, db], add: 2s, for: 30ms }, { at: 1050ms, crash: api, for: 100ms }";
+  const verdicts = (queue: string, store: string) =>
+    judged(
+      `s: { program: queue, calls: api, lease: 300ms${queue} }, api: { work: 1ms, calls: db, policy: { timeout: 100ms } }, db: { ${store} }`,
+      people(step(1000, 1), step(2500, 2)),
+      FAULTS,
+    ).map(([verdict]) => verdict);
+
+  it.each(["program: single-node, nodes: 1", "program: chain, nodes: 4"])(
+    "has no effect in { %s }",
+    (store) => {
+      expect(verdicts("", store)).toEqual(["valid", "valid", "valid"]);
+      expect(verdicts(", acknowledges: before", store)[0]).toBe("invalid");
+    },
+  );
+
+  it("takes effect in redis", () => {
+    expect(verdicts("", "program: redis, nodes: 1")).toEqual(["valid", "invalid", "valid"]);
+  });
+});
+
+it("does not count a failed compare-and-set as lost while a queue will redeliver it", () => {
+  const [delivered] = judged(
+    `s: { program: single-node, nodes: 1, options: { publishes: q } }, q: { program: queue, calls: bank, pause: 1h }, ${BANK}`,
+    `${people(step(1000, 1), "{ at: 3s, client: c, cas: [k, 1, 2] }")},
+  other: { calls: bank, nodes: [d], script: [{ at: 2s, client: d, write: [k, 9] }] }`,
+  );
+  expect(delivered![0]).toBe("valid");
+});
+
 it("counts one deletion that is retried three times as one duplicated update", () => {
   const run = createRun(
     open(`lightcone: 1

@@ -119,3 +119,15 @@ run: { until: 20s }`),
     });
   },
 );
+
+it("does not count a write as discarded while it is queued for a last-write-wins store", () => {
+  const { metrics } = resultOf(
+    open(`lightcone: 1
+title: T
+services: { q: { program: queue, calls: db, delay: 1h }, db: { program: quorum, nodes: 3 } }
+clients: { p: { calls: q, nodes: [c], script: [${write("c", 1, 1)}] } }
+metrics: [discarded]
+run: { until: 3s }`),
+  );
+  expect(metrics["discarded"]).toBe(0);
+});
