@@ -21,7 +21,7 @@ export {
   type Answered,
   type Downstream,
 } from "./downstream.ts";
-export { callsBefore, MOST_SYSTEMS, placeOf, sessionAt } from "./sessions.ts";
+export { callsBefore, isSessionOf, MOST_SYSTEMS, placeOf, sessionAt } from "./sessions.ts";
 export { recordArrival, saturationOf } from "./saturation.ts";
 export { createRequest } from "./request.ts";
 export * from "./time-parts.ts";

@@ -30,3 +30,8 @@ export function sessionAt(node: NodeId, index: number, place: number): number {
 export function placeOf(session: number, node: NodeId, index: number): number {
   return (session - firstSession(node, index)) / SESSION_STEP;
 }
+
+/** Whether a session belongs to the calls that a node makes to other systems. */
+export function isSessionOf(node: NodeId, session: number): boolean {
+  return session < 0 && Math.floor(((-1 - session) % SESSION_STEP) / MOST_SYSTEMS) === node;
+}

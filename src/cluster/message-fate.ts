@@ -25,7 +25,12 @@ function isSuccess(payload: unknown): payload is ClientReply {
 }
 
 /** Implements `Context.callsInDoubt`. */
-export function callsInDoubt(cluster: Cluster, caller: NodeId, callee: NodeId): Set<number> {
+export function callsInDoubt(
+  cluster: Cluster,
+  caller: NodeId,
+  callee: NodeId,
+  isOwn: (session: number) => boolean,
+): Set<number> {
   const ids = new Set<number>();
   for (const { from, to, id } of valuesOf(cluster.recorder.droppedReplies))
     if (from === callee && to === caller) ids.add(id);
@@ -37,7 +42,7 @@ export function callsInDoubt(cluster: Cluster, caller: NodeId, callee: NodeId): 
   }
   const { program, state } = cluster.nodes[callee]!;
   for (const held of state === undefined ? [] : (program.owes?.(state, cluster.nowUs) ?? []))
-    if (held.id !== undefined) ids.add(held.id);
+    if (held.session !== undefined && isOwn(held.session)) ids.add(held.id!);
   return ids;
 }
 

@@ -75,8 +75,8 @@ export class NodeContext implements Context {
     return spec.isSpare === true && (status === "down" || this.#cluster.nowUs === 0);
   }
 
-  callsInDoubt(callee: NodeId): ReadonlySet<number> {
-    return callsInDoubt(this.#cluster, this.self, callee);
+  callsInDoubt(callee: NodeId, isOwn: (session: number) => boolean): ReadonlySet<number> {
+    return callsInDoubt(this.#cluster, this.self, callee, isOwn);
   }
 
   nameOf(id: NodeId): string {

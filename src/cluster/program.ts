@@ -99,7 +99,7 @@ export interface Program<S = unknown, M extends Message = Message, O = unknown>
    */
   commands?(state: S): readonly (ClientRequest | null)[] | undefined;
   /** True if it executes all of its `commands`. Default: a session table skips those that are not newer than their session's latest. */
-  readonly executesRetries?: true;
+  readonly ignoresSessions?: true;
   /** The number of `commands` that this process knows to be committed: their result may be sent to clients. Default: all. */
   committedCommands?(state: S): number;
   /**
@@ -151,7 +151,8 @@ export interface Load {
 
 /** An operation that a node has yet to forward. */
 export interface PendingUpdate extends Operation {
-  /** The id of the request or message that the node holds, if it has one. */
+  /** The `session` and `id` of the request, if the node holds it as it arrived. */
+  readonly session?: number;
   readonly id?: number;
   /** The systems that may still receive it. Default: every system that the node calls. */
   readonly to?: readonly string[];
@@ -188,8 +189,9 @@ export interface Context {
   /**
    * Returns the ids of this node's calls that a restart of `callee` has not undone: the request is in flight or in progress, or a successful
    * response is in flight or was dropped. A real node cannot know this, so use it only to count losses. It scans all pending events.
+   * `isOwn` tells whether a session is one of this node's.
    */
-  callsInDoubt(callee: NodeId): ReadonlySet<number>;
+  callsInDoubt(callee: NodeId, isOwn: (session: number) => boolean): ReadonlySet<number>;
   /** For people: notes, and options that name a node. */
   nameOf(id: NodeId): string;
   /** True when somebody looks at this run: notes that only explain are worth their cost. Never decides anything. */

@@ -1,18 +1,11 @@
-import {
-  addToGroup,
-  counted,
-  formatInstant,
-  formatList,
-  groupBy,
-  isLeadingRole,
-  valuesOf,
-} from "../base/index.ts";
+import { counted, formatInstant, formatList, groupBy, isLeadingRole, valuesOf } from "../base/index.ts";
 import {
   describeOperation,
   type ClientRequest,
   type Cluster,
   type Node,
   type Note,
+  type Program,
 } from "../cluster/index.ts";
 import type { Operation } from "../history/index.ts";
 import { createSessionStore, executeOnce } from "../protocols/index.ts";
@@ -200,7 +193,7 @@ export function isUpdate({ f, key }: Operation): boolean {
 }
 
 /**
- * Replays the latest log of a store (see {@link findFinalLog}), leaving out the retries and stale requests that its session table skips.
+ * Returns the executed entries of a store's latest log (see {@link findFinalLog}).
  * Returns undefined if the store has no log, no running node or conflicting logs.
  */
 export function appliedUpdates(
@@ -212,21 +205,23 @@ export function appliedUpdates(
     ? findFinalLog(members, notes, restarted)
     : {};
   if (log === undefined || hasRival) return undefined;
-  const applied = new Map<number | undefined, LogEntry[]>();
+  return groupBy(executedEntries(log, members[0]!.program), ({ command }) => command.operationId);
+}
+
+/** Replays a log, and returns its entries except the retries and stale requests that the store's session table skips. */
+export function executedEntries(
+  log: Log,
+  { ignoresSessions }: Program,
+): (LogEntry & { readonly command: ClientRequest })[] {
   const machine = createSessionStore();
-  const { executesRetries } = members[0]!.program;
-  log.forEach((command, position) => {
-    if (command === null) return;
-    if (executesRetries) machine.sessions.delete(command.session);
+  return log.flatMap((command, position) => {
+    if (command === null) return [];
+    if (ignoresSessions) machine.sessions.delete(command.session);
     const previous = machine.sessions.get(command.session);
     const answer = executeOnce(machine, command);
-    if (answer === undefined || answer === previous) return;
-    addToGroup(applied, command.operationId, {
-      position,
-      hasEffect: command.f !== "read" && answer.outcome === "ok",
-    });
+    if (answer === undefined || answer === previous) return [];
+    return { command, position, hasEffect: command.f !== "read" && answer.outcome === "ok" };
   });
-  return applied;
 }
 
 /**

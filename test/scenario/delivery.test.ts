@@ -593,6 +593,29 @@ describe("a request that arrives after a later one of the restarted caller", () 
     },
   );
 
+  it("counts in `lost-updates` if no other copy arrives", () => {
+    const run = createRun(
+      open(`lightcone: 1
+title: T
+services: { s: { program: queue, calls: api, acknowledges: before, lease: 300ms }, api: { work: 1ms, calls: bank }, ${BANK} }
+clients: { ${people(step(1000, 1), step(2500, 2, "other"))} }
+faults: [${FAULTS.replace("db", "bank")}]
+metrics: [lost-updates]
+run: { until: 20s }`),
+    );
+    run.advance();
+    expect(run.result().metrics).toEqual({ "lost-updates": 1 });
+  });
+
+  it("does not use up its idempotency key", () => {
+    const [delivered] = judged(
+      `s: { program: queue, calls: api, lease: 5s, prefetch: 9 }, api: { work: 1ms, calls: db }, db: { program: single-node, nodes: 1, options: { idempotency: 1h } }`,
+      people(step(1000, 1), step(2500, 2)),
+      FAULTS,
+    );
+    expect(delivered).toEqual(["valid", "it holds for db"]);
+  });
+
   it("takes effect in redis", () => {
     expect(verdicts("", "program: redis, nodes: 1")).toEqual(["valid", "invalid", "valid"]);
   });

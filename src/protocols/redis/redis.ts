@@ -57,7 +57,7 @@ export const redis: Program<RedisState, RedisMessage, RedisOptions> = {
   contents: ({ data }) => data,
   appliedLogs: ({ log }) => [{ length: log.length, versionAt: (index) => valueAt(log, index) }],
   commands: ({ log }) => valuesOf(log),
-  executesRetries: true,
+  ignoresSessions: true,
   roleOf: (state) => ({ role: isPrimary(state) ? "primary" : "replica", term: state.epoch }),
   termWord: "configuration",
   roles: ["primary", "replica"],

@@ -1,4 +1,4 @@
-import { clone } from "../../base/index.ts";
+import { clone, PersistentMap } from "../../base/index.ts";
 import {
   CALLER_TIMERS,
   createWindow,
@@ -61,6 +61,8 @@ export interface SingleNodeState {
   /** The rest only where the options ask for it. */
   readonly publisher?: Publisher;
   readonly window?: DeduplicationWindow;
+  /** With `window`: the highest id of each session that this process has logged. */
+  readonly loggedIds?: PersistentMap<number, number>;
   hasDeduplicated?: true;
   /** After a restart, the node ignores messages while it replays its log. */
   readonly replaying?: {
@@ -181,7 +183,9 @@ function start(log: DurableLog, options: SingleNodeOptions, ctx: Context, disk?:
     ...(publishes === undefined || ctx.self !== server
       ? {}
       : { publisher: createPublisher(publishes, log, ctx, disk) }),
-    ...(idempotency === undefined ? {} : { window: createWindow(idempotency, disk) }),
+    ...(idempotency === undefined
+      ? {}
+      : { window: createWindow(idempotency, disk), loggedIds: new PersistentMap<number, number>() }),
     ...(disk === undefined || options.replay === undefined
       ? {}
       : { replaying: planReplay(log, options, ctx) }),
@@ -239,14 +243,22 @@ function onRequest(state: SingleNodeState, from: NodeId, request: ClientRequest,
 }
 
 /**
- * True if another request has carried the same write within the window. Otherwise, records the write's idempotency key. The session
- * table handles retries of the first request. A compare-and-set is never a duplicate, because its result is not stored.
+ * True if another request has carried the same write within the window. Otherwise, records the write's idempotency key, unless the session
+ * table will skip the request as a retry or as stale. A compare-and-set is never a duplicate, because its result is not stored.
  */
-function isDuplicate({ window }: SingleNodeState, request: ClientRequest, ctx: Context): boolean {
-  if (window === undefined || request.f !== "write") return false;
-  const original = findOriginal(window, request, ctx.localTime());
-  if (original === undefined) remember(window, request, ctx.localTime(), ctx.disk);
-  return original !== undefined && (original.session !== request.session || original.id !== request.id);
+function isDuplicate(
+  { window, loggedIds, machine }: SingleNodeState,
+  request: ClientRequest,
+  ctx: Context,
+): boolean {
+  if (window === undefined) return false;
+  const { f, session, id } = request;
+  const original = f === "write" ? findOriginal(window, request, ctx.localTime()) : undefined;
+  if (original !== undefined) return original.session !== session || original.id !== id;
+  if (id <= (loggedIds!.get(session) ?? machine.sessions.get(session)?.id ?? 0)) return false;
+  loggedIds!.set(session, id);
+  if (f === "write") remember(window, request, ctx.localTime(), ctx.disk);
+  return false;
 }
 
 /** Carries out what has reached the disk, and answers. A request that came twice counts once. */

@@ -2,7 +2,7 @@ import { groupBy } from "../../base/index.ts";
 import type { Cluster, Node } from "../../cluster/index.ts";
 import { valueText, type Operation, type Value } from "../../history/index.ts";
 import { copiesOf, copiesWith, type Copy } from "../copies.ts";
-import { describeSplitBrain, isUpdate } from "../delivery.ts";
+import { describeSplitBrain, executedEntries, isUpdate } from "../delivery.ts";
 import { pendingUpdates } from "../pending-updates.ts";
 import { keyNames } from "../store-histories.ts";
 import { calledReplicas, frontsIn, reachedByEveryWrite } from "../stores.ts";
@@ -168,8 +168,11 @@ function findUnapplied(cluster: Cluster, copies: readonly Copy[]): ReadonlySet<n
   for (const { id, contents } of copies) {
     const { program, state } = cluster.nodes[id]!;
     const applied = new Set<string>();
-    for (const command of (program.commands?.(state) ?? []).toReversed()) {
-      if (command === null || (command.f !== "write" && command.f !== "cas")) continue;
+    for (const { command, hasEffect } of executedEntries(
+      program.commands?.(state) ?? [],
+      program,
+    ).reverse()) {
+      if (!hasEffect) continue;
       const { f, value } = command;
       const key = nameOf(command.key, id);
       if (valueText(writtenBy({ f, input: value })) === valueText(contents.get(key) ?? null))

@@ -1,4 +1,5 @@
 import { counted } from "../../base/index.ts";
+import { isSessionOf } from "../../calls/index.ts";
 import {
   pendingMessages,
   type ClientReply,
@@ -6,6 +7,7 @@ import {
   type Cluster,
   type Message,
   type Node,
+  type PendingUpdate,
 } from "../../cluster/index.ts";
 import { highest, timeUntil } from "./level-metrics.ts";
 import type { Metric, RunView } from "./metric.ts";
@@ -88,12 +90,13 @@ export function findMissingDeliveries(
   const deliveries = state === undefined ? [] : (program.atMostOnceDeliveries?.(state) ?? []);
   if (deliveries.length === 0) return new Set();
   const consumers = new Map(deliveries.map(({ id, node }) => [id, node]));
-  const onFound = (node: number, id: number): void => {
-    if (consumers.get(id) === node) consumers.delete(id);
+  const onFound = (node: number, { session, id }: Pick<PendingUpdate, "session" | "id">): void => {
+    if (session !== undefined && isSessionOf(sender, session) && consumers.get(id!) === node)
+      consumers.delete(id!);
   };
   for (const { to, payload } of pendingMessages(cluster)) {
     const message = payload as Message;
-    if (message.kind === "Request") onFound(to, (message as ClientRequest).id);
+    if (message.kind === "Request") onFound(to, message as ClientRequest);
     else if (message.kind === "Response" && to === sender && (message as ClientReply).outcome === "ok")
       consumers.delete((message as ClientReply).id);
   }
@@ -101,7 +104,7 @@ export function findMissingDeliveries(
     const consumer = cluster.nodes[node]!;
     if (consumer.state === undefined) continue;
     for (const request of consumer.program.owes?.(consumer.state, cluster.nowUs) ?? [])
-      if (request.id !== undefined) onFound(node, request.id);
+      onFound(node, request);
   }
   return new Set(consumers.keys());
 }

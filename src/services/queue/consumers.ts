@@ -1,4 +1,4 @@
-import { createRequest, placeOf, sessionAt } from "../../calls/index.ts";
+import { createRequest, isSessionOf, placeOf, sessionAt } from "../../calls/index.ts";
 import { HEARTBEAT, type ClientReply, type ClientRequest, type Context } from "../../cluster/index.ts";
 import { endDelivery, expire } from "./failures.ts";
 import { releaseSlots } from "./free-slots.ts";
@@ -88,7 +88,9 @@ function orphanDeliveries(state: QueueState, index: number, beforeUs: number, ct
     expire(state, delivery, ctx);
     if (
       state.options.acknowledges === "before" &&
-      !(inDoubt ??= ctx.callsInDoubt(delivery.node)).has(delivery.id)
+      !(inDoubt ??= ctx.callsInDoubt(delivery.node, (session) => isSessionOf(ctx.self, session))).has(
+        delivery.id,
+      )
     ) {
       state.unanswered.delete(delivery.id);
       state.counts.lost++;

@@ -194,9 +194,9 @@ function pendingCalls({ jobs, downstream, options: { calls } }: ServiceState): P
   );
   const requests = jobs.at
     .filter((job): job is Job => job !== undefined && (!job.hasLeft || job.unanswered > 0))
-    .map(({ request: { id, f, key, value, operationId }, step, hasLeft }) => {
+    .map(({ request: { session, id, f, key, value, operationId }, step, hasLeft }) => {
       const to = hasLeft ? [] : (calledFrom[step + 1] ?? []);
-      return { id, f, key, value, operationId, to };
+      return { session, id, f, key, value, operationId, to };
     });
   return [...requests, ...callsInProgress(downstream)];
 }

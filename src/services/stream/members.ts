@@ -1,4 +1,4 @@
-import { createRequest, sessionAt } from "../../calls/index.ts";
+import { createRequest, isSessionOf, sessionAt } from "../../calls/index.ts";
 import { followSync, HEARTBEAT, type ClientRequest, type Context } from "../../cluster/index.ts";
 import { commit, commitOf, keepPosition } from "./commits.ts";
 import {
@@ -153,7 +153,13 @@ export function abandon(group: ConsumerGroup, delivery: Delivery): void {
 function confirmLosses(group: ConsumerGroup, place: number, ctx: Context): void {
   let inDoubt: ReadonlySet<number> | undefined;
   for (const [id, { member }] of group.unconfirmed) {
-    if (member !== place || (inDoubt ??= ctx.callsInDoubt(group.members[place]!.node)).has(id)) continue;
+    if (
+      member !== place ||
+      (inDoubt ??= ctx.callsInDoubt(group.members[place]!.node, (session) =>
+        isSessionOf(ctx.self, session),
+      )).has(id)
+    )
+      continue;
     group.unconfirmed.delete(id);
     group.lost++;
   }

@@ -387,3 +387,14 @@ run: { until: 20s }`),
   expect(summary.title).toBe(title);
   expect(JSON.stringify(summary).match(/unconfirmed|pending/g)).toHaveLength(1);
 });
+
+it("does not take another queue's delivery for one that was dropped", () => {
+  const queue = "program: queue, calls: w, acknowledges: before, lease: 1min";
+  const scenario = `services: { q: { ${queue} }, r: { ${queue} }, w: { work: 1h } }
+clients:
+  p: { calls: q, nodes: [c], script: [{ at: 1s, client: c, write: [k, 1] }] }
+  o: { calls: r, nodes: [d], script: [{ at: 1s, client: d, write: [k, 2] }] }
+faults: [{ at: 500ms, cut: [q1, w1], for: 1s }]
+run: { until: 20s }`;
+  expect(metricsOf(scenario, ["messages lost of q", "messages lost of r"])).toEqual([null, 0]);
+});
