@@ -310,23 +310,26 @@ function classify(
   { applied, pending, coalesced, related, isDue }: Evidence,
 ): Pick<Delivery, Anomaly | "open"> & { readonly lacksAcknowledged: boolean } {
   const unlogged = updates.filter(({ index }) => !applied.has(index));
-  const missing = unlogged.filter(({ index }) => !pending.has(index) && !coalesced.has(index));
-  const isAppliedElsewhere = ({ index }: Operation): boolean =>
-    related.some((log) => log.get(index)?.some(({ isUncommitted }) => !isUncommitted));
+  const entriesAnywhere = ({ index }: Operation): LogEntry[] =>
+    related.flatMap((log) => log.get(index) ?? []);
   const effectsOf = ({ index }: Operation): LogEntry[] =>
     applied.get(index)?.filter(({ hasEffect }) => hasEffect) ?? [];
-  // A compare-and-set can find another value here, although it succeeded in another store.
-  const failedOnlyHere = updates.filter(
-    ({ index, type }) =>
-      type !== "fail" &&
-      !pending.has(index) &&
-      applied.get(index)?.every(({ hasEffect, isUncommitted }) => !hasEffect && !isUncommitted) &&
-      related.some((log) => log.get(index)?.some(({ hasEffect }) => hasEffect)),
-  );
-  const neverLogged = missing.filter((update) => update.type === "ok" || isAppliedElsewhere(update));
+  const isMismatch = ({ hasEffect, isUncommitted }: LogEntry): boolean => !hasEffect && !isUncommitted;
+  // A compare-and-set that has found another value is due only if it has also succeeded somewhere.
+  const missing = updates
+    .filter(
+      ({ index }) =>
+        (applied.get(index) ?? []).every(isMismatch) && !pending.has(index) && !coalesced.has(index),
+    )
+    .filter((update) => {
+      const entries = entriesAnywhere(update);
+      return (
+        entries.some(({ hasEffect }) => hasEffect) || (update.type === "ok" && !entries.some(isMismatch))
+      );
+    });
   const replaced = groupBy(unlogged, ({ index }) => coalesced.get(index));
   return {
-    lost: [...neverLogged, ...failedOnlyHere].filter(isDue),
+    lost: missing.filter(isDue),
     lacksAcknowledged: missing.some(({ type }) => type === "ok"),
     open: unlogged.filter(({ index }) => pending.has(index)),
     doubled: updates.filter((update) => effectsOf(update).length > 1),

@@ -463,14 +463,31 @@ it.each(["[bank, full, slow]", "[bank, [full, slow]]"])(
   },
 );
 
-it("does not count a compare-and-set as lost in the store that reported its failure", () => {
+it("finds a compare-and-set that fails in its first store and succeeds in the next", () => {
   const [delivered] = judged(
     "s: { program: single-node, nodes: 1, options: { publishes: view } }, view: { program: single-node, nodes: 1 }",
     `${people("{ at: 3s, client: c, cas: [k, 1, 2] }")},
   other: { calls: view, nodes: [d], script: [{ at: 2s, client: d, write: [k, 1] }] }`,
   );
-  expect(delivered![0]).toBe("valid");
+  expect(delivered).toEqual(["invalid", "cas s/k 1 to 2 (at 3 s) lost in s"]);
 });
+
+it.each([
+  ["a service", "s: { work: 1ms, calls: [first, bank] }"],
+  [
+    "a queue and a service",
+    "s: { program: queue, calls: w, acknowledges: before }, w: { work: 1ms, calls: [first, bank] }",
+  ],
+])(
+  "does not require a compare-and-set in a second store if %s stops after it fails in the first",
+  (_, front) => {
+    const verdicts = judged(
+      `${front}, first: { program: single-node, nodes: 1 }, ${BANK}`,
+      people(step(1000, 1), "{ at: 3s, client: c, cas: [k, 7, 2] }"),
+    );
+    expect(verdicts).toEqual(CHECKS.map(() => ["valid", "it holds for first, bank"]));
+  },
+);
 
 describe("an update that a service holds behind an at-most-once queue", () => {
   const behindQueue = (services: string, faults = "") =>

@@ -194,3 +194,14 @@ run: { until: 1s }
   expect(warnings("{ program: queue, calls: w, deliveries: 3 }")).toEqual([]);
   expect(warnings("{ program: queue, calls: w }", "{ write: 1 }")).toEqual([]);
 });
+
+it("warns if `write-then-read` clients call a queue", () => {
+  const scenario = open(`lightcone: 1
+title: T
+services: { jobs: { program: queue, calls: w }, w: {} }
+clients: { p: { calls: jobs, kind: write-then-read, rate: 10/s } }
+run: { until: 1s }`);
+  expect(warningsOf(scenario)).toEqual([
+    expect.stringContaining('read, which the program "queue" does not support'),
+  ]);
+});

@@ -33,7 +33,7 @@ function count(name: string, what: Anomaly, says: string): Metric {
   return unknownIfUninspected(why, {
     name,
     unit: "",
-    says: `${says} In each system with a log that clients' updates reach, or in one: \`${name} of bank\`.`,
+    says: `${says} Summed over the stores with a log that clients' updates reach, so an update can count once for each. For one store: \`${name} of bank\`.`,
     hasWindow: false,
     needsHistory: true,
     scope: "replicas",

@@ -179,7 +179,8 @@ export class Topology {
   }
 
   #findOperations(group: ClientGroup): ReadonlySet<string> {
-    const { rate, think, mix = {}, script = [] } = settingsOf(group);
+    const fixedMix: Record<string, number> = group.kind === "write-then-read" ? { write: 1, read: 1 } : {};
+    const { rate, think, mix = fixedMix, script = [] } = settingsOf(group);
     const drawn =
       rate === undefined && think === undefined ? [] : Object.keys(mix).filter((f) => mix[f]! > 0);
     const injected = this.faults.flatMap((fault) =>
