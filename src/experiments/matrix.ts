@@ -65,7 +65,7 @@ function describeRun(run: Run): Omit<MatrixCell, "store" | "fault" | "text" | "s
   };
 }
 
-/** When the last operation ended of those that show that there was no single register. */
+/** The completion time of the last operation in the linearizability violation. */
 function violationUs(run: Run, checks: readonly CheckResult[]): number | undefined {
   const { witness = [] } = checks.find(({ name }) => name === "linearizable") ?? {};
   const last = witness.at(-1);

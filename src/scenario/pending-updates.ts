@@ -31,14 +31,20 @@ export function pendingUpdates(
     if (!byHolder.has(system)) byHolder.set(system, new Map());
     byHolder.get(system)!.set(operationId, key);
   };
-  for (const { to, payload } of pendingMessages(cluster))
+  const busyLinks = new Set<string>();
+  for (const { from, to, payload } of pendingMessages(cluster))
     if ((payload as Message).kind === "Request") add(cluster.nodes[to]!.spec.group, payload as ClientRequest);
-  for (const { spec, program, state } of cluster.nodes) {
+    else busyLinks.add(`${from} ${to}`);
+  for (const { id, spec, program, state } of cluster.nodes) {
     if (state === undefined) continue;
     for (const update of program.owes?.(state, cluster.nowUs) ?? []) {
       const { to, sentTo } = update;
-      if (sentTo === undefined || cluster.nodes[sentTo.node]!.startedUs <= sentTo.atUs)
-        for (const system of to ?? [spec.group]) add(system, update);
+      // The receiver has restarted since. A response from its previous process can still make the sender redeliver.
+      const isGone =
+        sentTo &&
+        cluster.nodes[sentTo.node]!.startedUs > sentTo.atUs &&
+        !busyLinks.has(`${sentTo.node} ${id}`);
+      if (!isGone) for (const system of to ?? [spec.group]) add(system, update);
     }
   }
   const [frontOf, plainKey] = [frontsOf(cluster), plainKeys(cluster)];

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { createRun } from "../../src/scenario/index.ts";
-import { open } from "./open.ts";
+import { open, resultOf } from "./open.ts";
 
 const CHECKS = ["delivered", "delivered-once", "delivered-in-order"];
 
@@ -624,11 +624,16 @@ run: { until: 20s }`),
     expect(run.result().metrics).toEqual({ "lost-updates": 1 });
   });
 
-  it("does not use up its idempotency key", () => {
+  // The later request arrives at 2.5 s, and the stale one at 3 s.
+  it.each([
+    ["has been applied", ""],
+    ["is waiting for the disk", ", { at: 2s, disk-stall: db, for: 1500ms }"],
+    ["was applied before a restart of the store", ", { at: 2700ms, crash: db, for: 100ms }"],
+  ])("does not use up its idempotency key if the later one %s", (_, fault) => {
     const [delivered] = judged(
       `s: { program: queue, calls: api, lease: 5s, prefetch: 9 }, api: { work: 1ms, calls: db }, db: { program: single-node, nodes: 1, options: { idempotency: 1h } }`,
       people(step(1000, 1), step(2500, 2)),
-      FAULTS,
+      FAULTS + fault,
     );
     expect(delivered).toEqual(["valid", "it holds for db"]);
   });
@@ -645,6 +650,20 @@ it("does not count a failed compare-and-set as lost while a queue will redeliver
   other: { calls: bank, nodes: [d], script: [{ at: 2s, client: d, write: [k, 9] }] }`,
   );
   expect(delivered![0]).toBe("valid");
+});
+
+it("takes a message for pending while a heartbeat response that causes its redelivery is in flight", () => {
+  const lostBy = (until: string) =>
+    resultOf(
+      open(`lightcone: 1
+title: T
+services: { s: { program: stream, partitions: 1, groups: { g: { calls: api, commit: before } } }, api: { work: 5ms, calls: bank }, ${BANK} }
+clients: { ${people(step(3200, 1))} }
+faults: [{ at: 2700ms, crash: api, for: 100ms }, { at: 2900ms, slow: [api, s], add: 900ms, for: 200ms }, { at: 3400ms, crash: api, for: 100ms }]
+metrics: [updates lost]
+run: { until: ${until} }`),
+    ).metrics["updates lost"];
+  expect([lostBy("3800ms"), lostBy("30s")]).toEqual([0, 0]);
 });
 
 it("counts one deletion that is retried three times as one duplicated update", () => {
