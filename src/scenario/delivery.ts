@@ -16,7 +16,7 @@ import { findLatestLeader } from "./metrics/role-history.ts";
 import { acknowledgedAt, coalescedUpdates, pendingUpdates, type UpdateKeys } from "./pending-updates.ts";
 import type { Verdict } from "./scenario.ts";
 import { frontsOf } from "./store-histories.ts";
-import { allDataBehind, frontsIn, reachedByEveryWrite } from "./stores.ts";
+import { allDataBehind, frontsIn, reachedByEveryWrite, writtenStores } from "./stores.ts";
 
 const ANOMALIES = ["lost", "doubled", "reordered"] as const;
 
@@ -74,6 +74,10 @@ export function deliveriesOf(
   if (stores.size === 0) return [];
   const frontOf = frontsOf(cluster);
   const pendingByStore = pendingUpdates(restarted, operations);
+  const skippedCalls = groupBy(
+    notes.filter(({ kind }) => kind === "skipped-call"),
+    ({ text }) => text,
+  );
   return Array.from(stores).flatMap(([store, { fronts: own, applied }]) => {
     if (applied === undefined) return [];
     const { spec, program } = store;
@@ -86,6 +90,11 @@ export function deliveriesOf(
     const evidence = {
       applied,
       pending,
+      skipped: new Set(
+        Array.from(skippedCalls)
+          .filter(([callee]) => writtenStores(callee, cluster).includes(spec.group))
+          .flatMap(([, skips]) => skips.map(({ value }) => value)),
+      ),
       isDue: (update: Operation) => required.includes(frontOf(update)),
       coalesced: coalescedUpdates(
         cluster,
@@ -299,6 +308,8 @@ interface Evidence {
   readonly applied: AppliedUpdates;
   readonly pending: UpdateKeys;
   readonly coalesced: ReadonlyMap<number, number>;
+  /** The IDs of the compare-and-sets that a service did not forward to this store, because they had failed in an earlier call. */
+  readonly skipped: ReadonlySet<number>;
   /** Whether an update must be passed on to this store. */
   readonly isDue: (update: Operation) => boolean;
   /** The logs of all stores that receive updates from the same clients. */
@@ -307,26 +318,24 @@ interface Evidence {
 
 function classify(
   updates: readonly Operation[],
-  { applied, pending, coalesced, related, isDue }: Evidence,
+  { applied, pending, coalesced, skipped, related, isDue }: Evidence,
 ): Pick<Delivery, Anomaly | "open"> & { readonly lacksAcknowledged: boolean } {
   const unlogged = updates.filter(({ index }) => !applied.has(index));
-  const entriesAnywhere = ({ index }: Operation): LogEntry[] =>
-    related.flatMap((log) => log.get(index) ?? []);
+  const hasEffectAnywhere = (id: number): boolean =>
+    related.some((log) => log.get(id)?.some(({ hasEffect }) => hasEffect));
   const effectsOf = ({ index }: Operation): LogEntry[] =>
     applied.get(index)?.filter(({ hasEffect }) => hasEffect) ?? [];
   const isMismatch = ({ hasEffect, isUncommitted }: LogEntry): boolean => !hasEffect && !isUncommitted;
-  // A compare-and-set that has found another value is due only if it has also succeeded somewhere.
+  // A compare-and-set that failed here, or in a call on the way here, is missing only if it succeeded somewhere.
   const missing = updates
     .filter(
       ({ index }) =>
         (applied.get(index) ?? []).every(isMismatch) && !pending.has(index) && !coalesced.has(index),
     )
-    .filter((update) => {
-      const entries = entriesAnywhere(update);
-      return (
-        entries.some(({ hasEffect }) => hasEffect) || (update.type === "ok" && !entries.some(isMismatch))
-      );
-    });
+    .filter(
+      ({ index, type }) =>
+        hasEffectAnywhere(index) || (type === "ok" && !applied.has(index) && !skipped.has(index)),
+    );
   const replaced = groupBy(unlogged, ({ index }) => coalesced.get(index));
   return {
     lost: missing.filter(isDue),

@@ -441,7 +441,7 @@ it.each([
   expect(delivered).toEqual(expected);
 });
 
-it("takes a message that is blocked at a full queue for pending, although its sender has given up", () => {
+it("treats a message that is blocked at a full queue as pending, although its sender has given up", () => {
   const [delivered] = judged(
     `s: { program: queue, calls: w, acknowledges: before }, w: { work: 1ms, slots: 9, calls: full },
   full: { program: queue, calls: bank, room: 1, overflow: wait, delay: 1h }, ${BANK}`,
@@ -475,7 +475,7 @@ it("finds a compare-and-set that fails in its first store and succeeds in the ne
 it.each([
   ["a service", "s: { work: 1ms, calls: [first, bank] }"],
   [
-    "a queue and a service",
+    "a service behind a queue",
     "s: { program: queue, calls: w, acknowledges: before }, w: { work: 1ms, calls: [first, bank] }",
   ],
 ])(
@@ -571,7 +571,7 @@ it("finds a write that an older one replaces by way of a concurrent one", () => 
   expect(delivered).toEqual(["invalid", "write k 3 (at 1.2 s) lost in bank"]);
 });
 
-it("takes a replaced write for pending while the cache still retries its flush", () => {
+it("treats a replaced write as pending while the cache still retries its flush", () => {
   const [delivered] = judged(
     `s: { program: cache, calls: bank, writes: behind, delay: 100ms, policy: { timeout: 1s, retry: { attempts: 50, wait: 1s } } }, ${BANK}`,
     `people: { calls: s, nodes: [c, d], timeout: 2s, deadline: 9s, script: [${step(1000, 1)}, { at: 2s, client: d, write: [k, 2] }] }`,
@@ -652,7 +652,7 @@ it("does not count a failed compare-and-set as lost while a queue will redeliver
   expect(delivered![0]).toBe("valid");
 });
 
-it("takes a message for pending while a heartbeat response that causes its redelivery is in flight", () => {
+it("treats a message as pending while a heartbeat response that causes its redelivery is in flight", () => {
   const lostBy = (until: string) =>
     resultOf(
       open(`lightcone: 1
@@ -664,6 +664,16 @@ metrics: [updates lost]
 run: { until: ${until} }`),
     ).metrics["updates lost"];
   expect([lostBy("3800ms"), lostBy("30s")]).toEqual([0, 0]);
+});
+
+it("finds a compare-and-set that one branch loses while it fails in another", () => {
+  const [delivered] = judged(
+    `s: { work: 1ms, calls: [a, b] }, a: { program: queue, calls: audit, deliveries: 2 }, audit: { program: single-node, nodes: 1 },
+  b: { program: queue, calls: w, acknowledges: before }, w: { work: 1s, calls: bank }, ${BANK}`,
+    people("{ at: 3s, client: c, cas: [k, 1, 2] }"),
+    "{ at: 3500ms, crash: w, for: 1s }",
+  );
+  expect(delivered).toEqual(["invalid", "cas k 1 to 2 (at 3 s) lost in bank"]);
 });
 
 it("counts one deletion that is retried three times as one duplicated update", () => {

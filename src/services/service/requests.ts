@@ -253,6 +253,9 @@ function nextStep(state: ServiceState, place: number, job: Job, nowUs: number, c
   // A health check asks for this service alone.
   const step = isProbe(job.request) ? undefined : state.options.calls[++job.step];
   if (step === undefined || job.results?.hasMismatch === true) {
+    if (step !== undefined)
+      for (const { to } of state.options.calls.slice(job.step).flat())
+        ctx.note("skipped-call", to, job.request.operationId);
     finish(state, place, job, resultOf(job), nowUs, ctx);
     return;
   }

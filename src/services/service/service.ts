@@ -86,6 +86,7 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
   },
 
   owes: pendingCalls,
+  notes: ["skipped-call"],
   cancels: true,
   changes: SERVICE_CHANGES,
   onChange: onServiceChange,
