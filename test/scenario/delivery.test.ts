@@ -79,7 +79,7 @@ describe("the fate of updates behind a queue", () => {
     ]);
   });
 
-  it("is good for repeated deletions of a key", () => {
+  it("is valid for repeated deletions of a key", () => {
     const clients =
       "people: { calls: s, nodes: [c], think: 20ms, until: 3s, keys: 2, mix: { read: 0, write: 50, delete: 50 } }";
     expect(
@@ -675,6 +675,39 @@ it("finds a compare-and-set that one branch loses while it fails in another", ()
   );
   expect(delivered).toEqual(["invalid", "cas k 1 to 2 (at 3 s) lost in bank"]);
 });
+
+it.each([
+  ["[audit, other, { to: bank, only: reads }]", "invalid"],
+  ["[audit, other]", "invalid"],
+  ["[audit, other, bank]", "valid"],
+])(
+  "excuses a failed compare-and-set only in the stores that the skipped calls of %s write to",
+  (calls, verdict) => {
+    const [delivered] = judged(
+      `s: { work: 1ms, calls: [a, b] }, a: { program: queue, calls: v, acknowledges: before }, v: { work: 1ms, calls: ${calls} },
+  audit: { program: single-node, nodes: 1 }, other: { program: single-node, nodes: 1 }, ${BANK},
+  b: { program: queue, calls: w, acknowledges: before }, w: { work: 1s, calls: bank }`,
+      people("{ at: 3s, client: c, cas: [k, 1, 2] }"),
+      "{ at: 3500ms, crash: w, for: 1s }",
+    );
+    expect(delivered![0]).toBe(verdict);
+  },
+);
+
+it.each(["single-node, nodes: 1", "multi-paxos, nodes: 3"])(
+  "does not count a queued compare-and-set that fails in %s in `lost-updates`",
+  (store) => {
+    const { metrics } = resultOf(
+      open(`lightcone: 1
+title: T
+services: { s: { program: queue, calls: db, acknowledges: before }, db: { program: ${store} } }
+clients: { ${people(step(2000, 7), "{ at: 3s, client: c, cas: [k, 1, 2] }")} }
+metrics: [lost-updates]
+run: { until: 10s }`),
+    );
+    expect(metrics).toEqual({ "lost-updates": 0 });
+  },
+);
 
 it("counts one deletion that is retried three times as one duplicated update", () => {
   const run = createRun(

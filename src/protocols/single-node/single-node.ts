@@ -209,7 +209,7 @@ function isReplaying({ replaying }: SingleNodeState, ctx: Context): boolean {
   return replaying !== undefined && ctx.workTime() < replaying.untilUs;
 }
 
-/** A system was told of a change, or was not. */
+/** Handles the end of a call that publishes a change, successful or not. */
 function onTold(
   { publisher, log, applied }: SingleNodeState,
   told: Answered | undefined,

@@ -4,8 +4,8 @@ import { valueText, type Operation, type Value } from "../../history/index.ts";
 import { copiesOf, copiesWith, type Copy } from "../copies.ts";
 import { describeSplitBrain, executedEntries, isUpdate } from "../delivery.ts";
 import { pendingUpdates } from "../pending-updates.ts";
-import { keyNames } from "../store-histories.ts";
-import { calledReplicas, frontsIn, reachedByEveryWrite } from "../stores.ts";
+import { frontsOf, keyNames } from "../store-histories.ts";
+import { calledReplicas, frontsIn, frontsReaching, reachedByEveryWrite, writtenStores } from "../stores.ts";
 import { describeDownStore, unknownIfSkipped, unknownIfUninspected } from "./down-stores.ts";
 import type { RunView } from "./metric.ts";
 import { findLatestLeader } from "./role-history.ts";
@@ -23,7 +23,7 @@ const missingUpdates = unknownIfUninspected(whyIncomplete, {
     "by which the highest replica is below the acknowledged total, assuming that every indeterminate subtraction took effect. " +
     "Texts: inserted characters that no deletion returned, less those that indeterminate deletions may have removed. " +
     "A subtraction or deletion that is applied twice counts as a loss. Updates that are in flight, queued, or logged but not " +
-    "yet applied do not count, nor do the writes that they overwrite. Unknown if a stopped replica may hold the updates, " +
+    "yet applied do not count, nor do the writes that they overwrite, or compare-and-sets that pass through a queue or stream. Unknown if a stopped replica may hold the updates, " +
     "unless the latest leader and at least half of the replicas are running and no replica that is paused or will restart has a conflicting log. None for transactions, and for " +
     "programs that do not expose their data.",
   hasWindow: false,
@@ -123,7 +123,11 @@ function finalKeys({ cluster, operations }: RunView, copies: readonly Copy[]): F
   const unapplied = findUnapplied(cluster, copies);
   const isOpen = ({ index }: Operation): boolean => pending.has(index) || unapplied.has(index);
   // An acknowledged update that the store has yet to apply is as indeterminate as one without a response.
-  const updates = all.map((one): Operation => (isOpen(one) ? { ...one, type: "info" } : one));
+  // So is a compare-and-set that a queue or stream has acknowledged, because it may find another value.
+  const [frontOf, brokered] = [frontsOf(cluster), findBrokeredFronts(cluster, copies)];
+  const isIndeterminate = (one: Operation): boolean =>
+    isOpen(one) || (one.f === "cas" && brokered.size > 0 && brokered.has(frontOf(one)));
+  const updates = all.map((one): Operation => (isIndeterminate(one) ? { ...one, type: "info" } : one));
   const pendingUntil = new Map<string, number>();
   for (const { key = "", type, completeEntry } of all.filter(isOpen))
     pendingUntil.set(key, Math.max(type === "ok" ? completeEntry : Infinity, pendingUntil.get(key) ?? -1));
@@ -135,6 +139,19 @@ function finalKeys({ cluster, operations }: RunView, copies: readonly Copy[]): F
       ? []
       : { updates: group, copies: own, held, pendingEntry: pendingUntil.get(key) ?? -1 };
   });
+}
+
+/** Returns the systems that clients call and whose updates can reach one of the copies through a queue or stream. */
+function findBrokeredFronts(cluster: Cluster, copies: readonly Copy[]): ReadonlySet<string | undefined> {
+  const stores = new Set(copies.map(({ id }) => cluster.nodes[id]!.spec.group));
+  const brokers = new Set(
+    cluster.nodes.flatMap(({ program, spec }) => (program.answersFirst ? (spec.group ?? []) : [])),
+  );
+  return new Set(
+    Array.from(brokers)
+      .filter((broker) => writtenStores(broker, cluster).some((store) => stores.has(store)))
+      .flatMap((broker) => frontsReaching(broker, cluster)),
+  );
 }
 
 /** Whether `lost-updates` can count one update as more than 1: a counter increment, or an insertion of several characters. */

@@ -5,7 +5,7 @@ import { answer } from "../answer.ts";
 import { drop, store } from "./messages.ts";
 import type { QueueState, Sender } from "./state.ts";
 
-/** A message arrives, or a question that a queue cannot answer. */
+/** Handles a request: stores or deduplicates a message, responds to a health check, and rejects a read. */
 export function onSend(state: QueueState, sender: Sender, ctx: Context): void {
   const { client, request } = sender;
   if (isLoad(request)) state.counts.arrived++;

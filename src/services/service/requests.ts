@@ -254,8 +254,8 @@ function nextStep(state: ServiceState, place: number, job: Job, nowUs: number, c
   const step = isProbe(job.request) ? undefined : state.options.calls[++job.step];
   if (step === undefined || job.results?.hasMismatch === true) {
     if (step !== undefined)
-      for (const { to } of state.options.calls.slice(job.step).flat())
-        ctx.note("skipped-call", to, job.request.operationId);
+      for (const { to, only } of state.options.calls.slice(job.step).flat())
+        if (only !== "reads") ctx.note("skipped-call", to, job.request.operationId);
     finish(state, place, job, resultOf(job), nowUs, ctx);
     return;
   }
