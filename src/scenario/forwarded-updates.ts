@@ -5,7 +5,7 @@
 import { groupBy } from "../base/index.ts";
 import type { Cluster, NodeId } from "../cluster/index.ts";
 import type { Operation } from "../history/index.ts";
-import { isUpdate } from "./delivery.ts";
+import { isUpdate } from "./missing-updates.ts";
 import { frontsOf, keyNames, plainKeys, type Store } from "./store-histories.ts";
 import { allDataBehind, calledReplicas, frontsIn, reachedByEveryWrite } from "./stores.ts";
 

@@ -21,7 +21,8 @@ import {
   whyMissing,
 } from "./metrics/compute-metric.ts";
 import { DELIVERY_CHECKS } from "./delivery-checks.ts";
-import { countUndelivered, deliveriesOf, isUpdate } from "./delivery.ts";
+import { countUndelivered, deliveriesOf } from "./delivery.ts";
+import { isUpdate } from "./missing-updates.ts";
 import { discarded } from "./metrics/discarded.ts";
 import { failedElections, failedTakeovers } from "./metrics/election-metrics.ts";
 import type { ExtraRunOptions } from "./metrics/extra-run.ts";

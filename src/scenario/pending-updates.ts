@@ -73,13 +73,13 @@ export function acknowledgedAt({ type, completeEntry }: Operation): number {
  * the store or still can. Maps the ID of each to the ID of that write. A duplicate of an earlier write excuses nothing.
  *
  * @param operations - All operations.
- * @param stores - The names of the stores in question. Only the caches on the way to one of them count.
+ * @param store - The name of the store. Only the caches on the way to it count.
  */
 export function coalescedUpdates(
   cluster: Cluster,
   notes: readonly Note[],
   operations: readonly Operation[],
-  stores: ReadonlySet<string | undefined>,
+  store: string | undefined,
   isStoredOrPending: (operationId: number) => boolean,
 ): ReadonlyMap<number, number> {
   const bySystem = groupBy(
@@ -91,7 +91,7 @@ export function coalescedUpdates(
     ({ node }) => cluster.nodes[node]!.spec.group,
   );
   const newestFirst = Array.from(bySystem)
-    .filter(([system]) => writtenStores(system, cluster).some((store) => stores.has(store)))
+    .filter(([system]) => writtenStores(system, cluster).includes(store))
     .flatMap(([, own]) => findReplacements(own))
     .reverse();
   // A replacement may itself have been replaced. Of the chains that lead to the store, keep the one whose first acknowledgment is latest.

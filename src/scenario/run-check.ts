@@ -6,7 +6,8 @@ import type { RunMetrics } from "../metrics/index.ts";
 import { CONVERGENCE, judgementOf, levelNamesOf, NO_HISTORY, type CheckResult } from "./checks.ts";
 import { judgeConvergence } from "./convergence.ts";
 import { DELIVERY_CHECKS } from "./delivery-checks.ts";
-import { deliveriesOf, isUpdate, judgeDelivery, type Delivery, whyUninspected } from "./delivery.ts";
+import { deliveriesOf, judgeDelivery, type Delivery, whyUninspected } from "./delivery.ts";
+import { isUpdate } from "./missing-updates.ts";
 import { replicaSetsOf } from "./published-stores.ts";
 import { frontsOf, type Store } from "./store-histories.ts";
 

@@ -1,17 +1,10 @@
-import { groupBy } from "../../base/index.ts";
-import type { Node, Note } from "../../cluster/index.ts";
+import type { Node } from "../../cluster/index.ts";
 import type { Operation } from "../../history/index.ts";
-import {
-  appliedUpdates,
-  deliveriesOf,
-  describeSplitBrain,
-  isUpdate,
-  type AppliedUpdates,
-} from "../delivery.ts";
-import { acknowledgedAt, coalescedUpdates, pendingUpdates } from "../pending-updates.ts";
+import { findMissing, traceUpdates, type StoreTrace } from "../missing-updates.ts";
+import { acknowledgedAt } from "../pending-updates.ts";
 import { publishedTo } from "../published-stores.ts";
-import { frontsOf } from "../store-histories.ts";
-import { calledReplicas, dataOf, frontsIn, reachedByEveryWrite } from "../stores.ts";
+import { describeSplitBrain, receiptsFromLog, receiptsFromTimestamps } from "../store-logs.ts";
+import { calledReplicas, dataOf } from "../stores.ts";
 import {
   describeDownStore,
   describeUnloggedStore,
@@ -34,15 +27,12 @@ const missingUpdates = unknownIfUninspected(whyIncomplete, {
   scope: "clients",
   compute(view) {
     const whole = { ...view, ...view.whole };
-    const called = storesOfClients(view);
-    const unlogged = findUnlogged(whole, called);
-    const reached = reachedStores(view);
-    const stamped = reached.filter(keepsLatestWrite);
-    if (unlogged === undefined && stamped.length === 0) return null;
+    const reached = new Set(reachedStores(view));
+    const traces = traceStores(whole).filter(({ store }) => reached.has(store));
+    if (traces.length === 0) return null;
     const found = new Set([
-      ...findUndelivered(whole, reached),
-      ...(unlogged ?? []),
-      ...(stamped.length === 0 ? [] : [...findUnstamped(whole, stamped), ...findLosers(whole).certain]),
+      ...traces.flatMap((trace) => findMissing(trace).filter((one) => one.type === "ok" && trace.isDue(one))),
+      ...findLosers(whole, traces).certain,
     ]);
     return view.operations.filter((operation) => found.has(operation)).length;
   },
@@ -75,7 +65,7 @@ function describeDoubtfulWrite(view: RunView, replicas: readonly Node[]): string
   if (certain.some((one) => own.has(one)))
     return "writes are missing from the final state (see `lost-updates`), but the store has no log that shows whether it dropped or overwrote them";
   if (doubtful.some((one) => own.has(one))) return STOPPED_REPLICA;
-  const write = Array.from(findLosers(whole).doubtful).find((one) => own.has(one));
+  const write = Array.from(findLosers(whole, traceStores(whole)).doubtful).find((one) => own.has(one));
   return (
     write &&
     `the store executed a write of ${write.key} several times; it lost to an earlier write at least once, but may also have taken effect`
@@ -95,95 +85,32 @@ function reachedStores(view: RunView): Node[] {
   return [...called, ...publishedTo(called, view.cluster).flat()];
 }
 
-/** Finds the acknowledged updates that each of several stores has lost, as in a dual write. Another store's log does not make up for them. */
-function findUndelivered({ cluster, notes, operations }: RunView, stores: readonly Node[]): Operation[] {
-  const systems = new Set(stores.map(({ spec }) => spec.group));
-  if (systems.size < 2) return [];
-  return deliveriesOf(cluster, notes, operations)
-    .filter(({ system }) => systems.has(system))
-    .flatMap(({ lost }) => lost.filter(({ type }) => type === "ok"));
-}
-
-/** Finds acknowledged updates that are neither in their store's log nor pending. Returns undefined if no running store has a log. */
-function findUnlogged(
-  { cluster, notes, operations }: RunView,
-  called: readonly Node[],
-): Operation[] | undefined {
-  if (!called.some(({ program }) => program.commands !== undefined)) return undefined;
-  const restarted = cluster.withAllRestarted();
-  const logs = new Map<string | undefined, AppliedUpdates>();
-  for (const store of new Set(called.map(({ spec }) => spec.group))) {
-    const members = called.filter(({ spec }) => spec.group === store);
-    const applied = appliedUpdates(members, notes, restarted);
-    if (applied !== undefined) logs.set(store, applied);
-  }
-  if (logs.size === 0) return undefined;
-  const fronts = new Set(frontsIn(cluster));
-  for (const front of fronts)
-    if (!dataOf(front, cluster).every(({ spec }) => logs.has(spec.group))) fronts.delete(front);
-  const pending = pendingUpdates(restarted, operations);
-  const isStoredOrPending = (operationId: number): boolean =>
-    Array.from(logs).some(([store, log]) => log.has(operationId) || pending.get(store)?.has(operationId));
-  const coalesced = coalescedUpdates(cluster, notes, operations, new Set(logs.keys()), isStoredOrPending);
-  const frontOf = frontsOf(cluster);
-  return operations
-    .filter((one) => isUpdate(one) && one.type === "ok" && fronts.has(frontOf(one)))
-    .filter(({ index }) => !isStoredOrPending(index) && !coalesced.has(index));
-}
-
-/** Finds the acknowledged updates that must reach a store that keeps the latest write, but have not and no longer can. */
-function findUnstamped({ cluster, notes, operations }: RunView, replicas: readonly Node[]): Operation[] {
-  if (cluster.nodes.every(({ program }) => program.owes === undefined)) return [];
-  const pending = pendingUpdates(cluster.withAllRestarted(), operations);
-  const versions = groupBy(
-    notes.filter(({ kind }) => kind === "version"),
-    ({ node }) => cluster.nodes[node]!.spec.group,
+/** Traces the updates to the stores that have a log or keep the latest write. */
+function traceStores({ cluster, notes, operations }: RunView): StoreTrace[] {
+  return traceUpdates(cluster, notes, operations, (members, _, restarted) =>
+    members.some(keepsLatestWrite)
+      ? receiptsFromTimestamps(members, notes)
+      : receiptsFromLog(members, notes, restarted),
   );
-  const frontOf = frontsOf(cluster);
-  return Array.from(groupBy(replicas, ({ spec }) => spec.group)).flatMap(([store, [first]]) => {
-    const fronts = new Set(
-      frontsIn(cluster).filter((front) => reachedByEveryWrite(front, cluster).has(first!)),
-    );
-    const stamped = new Set(versions.get(store)?.map(({ value }) => value));
-    const isStoredOrPending = (id: number): boolean =>
-      stamped.has(id) || pending.get(store)?.has(id) === true;
-    const coalesced = coalescedUpdates(cluster, notes, operations, new Set([store]), isStoredOrPending);
-    return operations
-      .filter((one) => isUpdate(one) && one.type === "ok" && fronts.has(frontOf(one)))
-      .filter(({ index }) => !isStoredOrPending(index) && !coalesced.has(index));
-  });
 }
 
 /**
  * Finds writes that were dropped in favor of a write that had been acknowledged before they were invoked. A write is `doubtful` if
  * the same store gave it several timestamps, because it may have won with another one. A write that may still be redelivered is left out.
  */
-function findLosers({
-  cluster,
-  notes,
-  operations,
-}: RunView): Record<"certain" | "doubtful", ReadonlySet<Operation>> {
+function findLosers(
+  { cluster, notes, operations }: RunView,
+  traces: readonly StoreTrace[],
+): Record<"certain" | "doubtful", ReadonlySet<Operation>> {
   const [certain, doubtful] = [new Set<Operation>(), new Set<Operation>()];
-  const discards = notes.filter(
-    ({ discard, node }) => discard !== undefined && keepsLatestWrite(cluster.nodes[node]!),
-  );
-  if (discards.length === 0) return { certain, doubtful };
-  const versions = groupBy(
-    notes.filter(({ kind }) => kind === "version"),
-    ({ value }) => value,
-  );
-  const storeOf = ({ node }: Note): string | undefined => cluster.nodes[node]!.spec.group;
-  let pending: ReturnType<typeof pendingUpdates> | undefined;
-  for (const note of discards) {
-    const [dropped, kept] = [
-      operations[note.discard!.dropped.operationId!],
-      operations[note.discard!.kept.operationId!],
-    ];
+  const byStore = new Map(traces.map((trace) => [trace.store.spec.group, trace]));
+  for (const { discard, node } of notes) {
+    if (discard === undefined || !keepsLatestWrite(cluster.nodes[node]!)) continue;
+    const trace = byStore.get(cluster.nodes[node]!.spec.group);
+    const [dropped, kept] = [operations[discard.dropped.operationId!], operations[discard.kept.operationId!]];
     if (dropped?.type !== "ok" || kept === undefined || acknowledgedAt(kept) > dropped.invokeEntry) continue;
-    pending ??= pendingUpdates(cluster.withAllRestarted(), operations);
-    if (pending.get(storeOf(note))?.has(dropped.index)) continue;
-    const own = versions.get(dropped.index)?.filter((version) => storeOf(version) === storeOf(note)) ?? [];
-    (own.length > 1 ? doubtful : certain).add(dropped);
+    if (trace === undefined || trace.pending.has(dropped.index)) continue;
+    ((trace.received.get(dropped.index)?.length ?? 0) > 1 ? doubtful : certain).add(dropped);
   }
   return { certain, doubtful };
 }

@@ -2,9 +2,10 @@ import { groupBy } from "../../base/index.ts";
 import type { Cluster, Node } from "../../cluster/index.ts";
 import { valueText, type Operation, type Value } from "../../history/index.ts";
 import { copiesOf, copiesWith, type Copy } from "../copies.ts";
-import { describeSplitBrain, executedEntries, isUpdate } from "../delivery.ts";
+import { isUpdate } from "../missing-updates.ts";
 import { pendingUpdates } from "../pending-updates.ts";
 import { frontsOf, keyNames } from "../store-histories.ts";
+import { describeSplitBrain, executedEntries } from "../store-logs.ts";
 import { calledReplicas, frontsIn, frontsReaching, reachedByEveryWrite, writtenStores } from "../stores.ts";
 import { describeDownStore, unknownIfSkipped, unknownIfUninspected } from "./down-stores.ts";
 import type { RunView } from "./metric.ts";
@@ -126,7 +127,7 @@ function finalKeys({ cluster, operations }: RunView, copies: readonly Copy[]): F
   // So is a compare-and-set that a queue or stream has acknowledged, because it may find another value.
   const [frontOf, brokered] = [frontsOf(cluster), findBrokeredFronts(cluster, copies)];
   const isIndeterminate = (one: Operation): boolean =>
-    isOpen(one) || (one.f === "cas" && brokered.size > 0 && brokered.has(frontOf(one)));
+    isOpen(one) || (one.f === "cas" && brokered.has(frontOf(one)));
   const updates = all.map((one): Operation => (isIndeterminate(one) ? { ...one, type: "info" } : one));
   const pendingUntil = new Map<string, number>();
   for (const { key = "", type, completeEntry } of all.filter(isOpen))

@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { createAppendList } from "../../../src/base/index.ts";
 import type { Cluster } from "../../../src/cluster/index.ts";
 import { toOperations, type HistoryEntry, type Value } from "../../../src/history/index.ts";
 import { lostUpdates } from "../../../src/scenario/metrics/lost-updates.ts";
@@ -23,15 +24,18 @@ function lost(
       entries.push({ type, process: first + index, f, key: "x", value: output }),
     );
   }
+  const program = { name: "store", contents: (state: unknown) => state };
   const nodes = held.map((value, id) => ({
     id,
     isReplica: true,
-    spec: {},
+    spec: { program },
     status: "up",
-    program: { contents: (state: unknown) => state },
+    program,
     state: new Map(value === undefined ? [] : [["x", value]]),
   }));
-  const cluster = { nodes } as unknown as Cluster;
+  const client = { id: nodes.length, isReplica: false, spec: {}, status: "up", program: {} };
+  const history = createAppendList(entries.map((entry) => ({ ...entry, node: client.id })));
+  const cluster = { nodes: [...nodes, client], history } as unknown as Cluster;
   return lostUpdates.compute({
     cluster,
     kindOf: () => kind,
