@@ -26,6 +26,7 @@ import {
   checkWaits,
   endOfEarlierBacklog,
   endOfRaisedBacklogs,
+  endOfStalledWork,
   findReplicationLag,
   findSaturation,
 } from "./backlogs.ts";
@@ -198,7 +199,9 @@ function analyzeAfterFault(evidence: RecoveryEvidence): Recovery {
       : `intermittently until ${formatInstant(endUs)}`;
   return inconclusive(
     evidence,
-    `the system was back to normal after ${formatTime(firstUs)}, but later degraded again ${relapse}`,
+    firstUs === 0
+      ? `all signals were normal at first, but the system later degraded ${relapse}`
+      : `the system was back to normal after ${formatTime(firstUs)}, but later degraded again ${relapse}`,
     startUs !== undefined
       ? changeScenario(
           `A fault starts at ${formatInstant(startUs)}, within this time span. Use "from" and "to" to select one incident`,
@@ -236,6 +239,7 @@ export function firstRecoveryTime(
     endOfSteadyHarm(evidence),
     endOfEarlierBacklog(evidence) + MIN_HEALTHY_US,
     endOfRaisedBacklogs(evidence),
+    endOfStalledWork(evidence),
   );
   // The time between two waves of retries is not a healthy period, and the last quarter of a part must be free of them.
   const retriesUs = endOfRetries(evidence, toUs) - faultEndUs;

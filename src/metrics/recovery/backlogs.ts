@@ -656,6 +656,16 @@ export function endOfRaisedBacklogs(evidence: RecoveryEvidence): number {
   return timeOfIndex(maximum(indexes), evidence);
 }
 
+/** Returns when the work that a lasting fault stalled in its first seconds is done, µs. A part of the run can end before its lag stands out. */
+export function endOfStalledWork(evidence: RecoveryEvidence): number {
+  return maximum(
+    (evidence.isLasting ? evidence.systems : []).map((system) => {
+      const lag = toBacklogLevel(system.lag, 0, evidence, MIN_LAG_US);
+      return checkLag(system, lag, isTurningOver(lag), evidence).normalFromUs ?? 0;
+    }),
+  );
+}
+
 /** Whether a level without a clear trend can return to its baseline by chance. */
 function mayDrain(level: Level, isDropping: boolean, { isLasting }: RecoveryEvidence): boolean {
   const { late, blocks } = level;

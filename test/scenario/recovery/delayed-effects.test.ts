@@ -15,7 +15,7 @@ it.each(["window", "log", "sliding"])(
   "is inconclusive after a burst has used most of a quota by %s",
   (by) => {
     expect(limited(by, BURST, 15)).toMatch(/^Recovery inconclusive: the partly used rate limit window of w1/);
-    expect(limited(by, BURST, 150)).toMatch(/^Recovery inconclusive: .* later degraded again/);
+    expect(limited(by, BURST, 150)).toMatch(/^Recovery inconclusive: .* later degraded/);
   },
 );
 
@@ -86,4 +86,12 @@ it("counts a delivery delay toward the recovery from a surge", () => {
     70,
   );
   expect(verdict).toMatch(/^Recovered after 13(\.\d)? s/);
+});
+
+// The first message for the partitions of w20 arrives 3.6 s after its crash, and waits until its 45 s session expires.
+it("counts a stall that begins in the first seconds of a lasting fault toward the recovery time", () => {
+  const services =
+    "st: { program: stream, partitions: 40, groups: { g: { calls: w } } }, w: { work: 5ms, slots: 8, replicas: 20 }";
+  const writers = "c: { calls: st, rate: 20/s, keys: 1000, mix: { write: 100 } }";
+  expect(verdictOf(services, writers, "{ at: 10s, crash: w20 }", 100)).toMatch(/^Caught up after 45\.2 s/);
 });

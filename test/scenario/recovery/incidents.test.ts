@@ -142,7 +142,7 @@ metrics: [recovery-time from 8s]
 run: { until: 40s }`),
   );
   expect(whyUnknown?.["recovery-time from 8s"]).toMatch(
-    /^considering only "q", "t": the system was back to normal after 0 ms/,
+    /^considering only "q", "t": all signals were normal at first/,
   );
 });
 

@@ -592,7 +592,10 @@ describe("a relapse without a new fault", () => {
       `run: { until: ${until} }`,
     );
     expect(recovery).toMatchObject({ kind: "inconclusive", needsLongerRun: false });
-    expect(recovery).toHaveProperty("reason", expect.stringContaining("back to normal after 0 ms"));
+    expect(recovery).toHaveProperty(
+      "reason",
+      expect.stringContaining("normal at first, but the system later degraded"),
+    );
   });
 });
 
