@@ -5,6 +5,7 @@ import {
   formatConfirmation,
   formatContradiction,
   formatFailedRequests,
+  formatPassed,
   formatScope,
   rangeValue,
   readCondition,
@@ -130,7 +131,7 @@ function findings(
     case "everywhere":
     case "nowhere":
       return [
-        `There is no boundary ${whole}${scope}: it holds in ${kind === "everywhere" ? "at least" : "less than"} ${formatPercent(share)} of runs throughout (${countOf(result.trials)}).`,
+        `There is no boundary ${whole}${scope}: it holds in ${kind === "everywhere" ? "at least" : "less than"} ${formatPercent(share)} of runs throughout (${formatPassed(result.trials)}).`,
         "Look in another range, or ask for another condition.",
       ];
     case "undecided":
@@ -141,8 +142,8 @@ function findings(
       ];
     case "not-monotone":
       return [
-        `The condition is not monotonic: ${placeOf(reversal!.lower, show)} it held in ${countOf(reversal!.lower)} runs,`,
-        `${placeOf(reversal!.higher, show)} in ${countOf(reversal!.higher)}. Look for each in a part of the range.`,
+        `The condition is not monotonic: ${placeOf(reversal!.lower, show)} it held in ${formatPassed(reversal!.lower)} runs,`,
+        `${placeOf(reversal!.higher, show)} in ${formatPassed(reversal!.higher)}. Look for each in a part of the range.`,
       ];
     case "found": {
       const from = low === undefined ? undefined : rounded(low, Math.floor);
@@ -172,11 +173,6 @@ function findings(
 function placeOf(trials: readonly Trials[], show: (value: number) => string): string {
   const [first, last] = [trials[0]!.at, trials.at(-1)!.at];
   return first === last ? `at ${show(first)}` : `from ${show(first)} to ${show(last)}`;
-}
-
-function countOf(trials: readonly Trials[]): string {
-  const sum = (of: "held" | "runs"): number => trials.reduce((total, one) => total + one[of], 0);
-  return `${sum("held")} of ${sum("runs")}`;
 }
 
 function trialLines({ vary: [, range] }: BoundaryOptions, trials: readonly Trials[]): string[] {

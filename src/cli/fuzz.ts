@@ -75,7 +75,7 @@ async function fuzz(name: string, options: FuzzOptions): Promise<ExitCode> {
   const judged = [...subject.demanded, ...(subject.workload === undefined ? [] : [PROGRESS])];
   if (judged.length === 0) {
     const problem = [
-      "there is no property to judge; name a check that must hold under `checks`",
+      "there is no property to check; list one under `checks`",
       ...spared.map(([check, why]) => `${check} is not judged: ${why}`),
     ].join("; ");
     return printInputErrors([flagError(scenario.file, problem)], json);

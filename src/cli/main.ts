@@ -21,7 +21,7 @@ try {
   await pollSignals();
   if (Ending.isSignalLate)
     process.stderr.write("The signal came too late to stop the command: the output is complete.\n");
-  // Output that nobody reads would keep the process alive.
+  // Unread output would keep the process alive.
   void ending.reached.then(() =>
     setTimeout(() => process.stdout.writableLength > 0 && exitIncomplete(EXIT.unknown), GRACE_MS).unref(),
   );

@@ -67,7 +67,7 @@ export interface Program<S = unknown, M extends Message = Message, O = unknown>
   /**
    * Returns plain data that keeps the measures exact after a crash, such as which messages were already delivered. `measureDown`
    * and the next process receive it. `durable` is what the crash left on disk; `ctx` is for reading only.
-   * A real process would have lost it, so it may influence behavior only where one of the `assumptions` makes a write durable at once.
+   * A real process would have lost it, so it may influence behavior only where one of the `assumptions` makes a write durable immediately.
    */
   saveAccounting?(state: S, durable: Durable, ctx: Context): unknown;
   /** Executes an admin command (a fault plan's `ask`), one of `requests`. If it has no effect, returns the reason. */

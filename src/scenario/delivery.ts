@@ -5,7 +5,7 @@ import { DELIVERY_CHECKS } from "./delivery-checks.ts";
 import { describeDownStore, describeUnloggedStore } from "./metrics/down-stores.ts";
 import { findMissing, isCommitted, traceUpdates, type StoreTrace } from "./missing-updates.ts";
 import { acknowledgedAt } from "./pending-updates.ts";
-import type { Verdict } from "./scenario.ts";
+import type { CheckVerdict } from "./scenario.ts";
 import { describeSplitBrain, hadCrashOrFailover, type Receipt } from "./store-logs.ts";
 import { allDataBehind, frontsIn } from "./stores.ts";
 
@@ -18,6 +18,8 @@ export interface Delivery {
   readonly system: string;
   /** False if every client's updates can bypass this store by design (`only: reads` or `share`), so that none counts as lost. */
   readonly isRequired: boolean;
+  /** False if no update for this store was acknowledged or reached a store, so that there is nothing to check. */
+  readonly hasUpdates: boolean;
   /** Acknowledged, or applied in another store, but neither applied here nor still pending. */
   readonly lost: readonly Operation[];
   /** Applied more than once. */
@@ -43,13 +45,14 @@ export function deliveriesOf(
   operations: readonly Operation[],
 ): readonly Delivery[] {
   return traceUpdates(cluster, notes, operations).map((trace) => {
-    const { store, updates, pending, received, isDue } = trace;
+    const { store, updates, pending, received, related, isDue } = trace;
     const committed = findAnomalies(trace, isCommitted);
     const logged = findAnomalies(trace, () => true);
     const lacksUpdates = logged.lost.length > 0 || findMissing(trace).some(({ type }) => type === "ok");
     return {
       system: store.spec.group ?? store.program.name,
       isRequired: updates.length === 0 ? trace.isRequired : updates.some(isDue),
+      hasUpdates: updates.some(({ index, type }) => type === "ok" || related.some((one) => one.has(index))),
       ...committed,
       open: updates.filter(({ index }) => !received.has(index) && pending.has(index)),
       uncommitted: ANOMALIES.filter((kind) => logged[kind].length > 0 && committed[kind].length === 0),
@@ -150,7 +153,7 @@ export function judgeDelivery(
   name: string,
   all: readonly Delivery[],
   down?: string,
-): { readonly verdict: Verdict; readonly why: string; readonly witness?: readonly number[] } {
+): { readonly verdict: CheckVerdict; readonly why: string; readonly witness?: readonly number[] } {
   const { breaks, words } = DELIVERY_CHECKS[name]!;
   if (all.length === 0)
     return { verdict: "unknown", why: down ?? "no system that is up has a log of what took effect" };
@@ -163,6 +166,8 @@ export function judgeDelivery(
   const broken = deliveries.find((delivery) => delivery[breaks].length > 0);
   const doubt = down ?? whyUndercounted(deliveries, breaks);
   if (broken === undefined && doubt !== undefined) return { verdict: "unknown", why: doubt };
+  if (!deliveries.some(({ hasUpdates }) => hasUpdates))
+    return { verdict: "inapplicable", why: "no update was acknowledged or applied" };
   if (broken === undefined)
     return {
       verdict: "valid",

@@ -53,7 +53,7 @@ const link = {
   reorderBy: distribution.describe("the further delay"),
   fifo: z.boolean().describe("messages arrive in order, as over one TCP connection"),
   bandwidth: bandwidth.describe(
-    "bandwidth from one node to one other node, not shared with other pairs; unlimited unless given. Messages of clients and services have 100 bytes",
+    "bandwidth from one node to one other node, not shared with other pairs. Default: unlimited. Messages of clients and services have 100 bytes",
   ),
   buffer: bytes.describe(
     "bytes that may wait to be sent, including the message in transmission; a message that does not fit is dropped",
@@ -416,7 +416,7 @@ const sectionsFor = (known: Known) => ({
     .array(check)
     .optional()
     .describe(
-      "properties to check; unless given, all invariants and the default consistency check of the workload, which is listed but not run if clients reach the store through a service or queue. `linearizable: invalid` expects a violation: the run is valid when it occurs, and invalid when it does not",
+      "properties to check. Default: all invariants and the default consistency check of the workload, which is listed but not run if clients reach the store through a service or queue. `linearizable: invalid` expects a violation: the run is valid when it occurs, and invalid when it does not",
     ),
   claims: z
     .array(claim)

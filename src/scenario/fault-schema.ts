@@ -48,7 +48,7 @@ const when = {
   every: positiveDuration.optional().describe("interval at which the fault repeats"),
   until: duration
     .optional()
-    .describe("with `every`: repetitions start before this time, not at it; the end of the run unless given"),
+    .describe("with `every`: repetitions start before this time, not at it. Default: the end of the run"),
   muted: z.boolean().default(false).describe("true: the fault stays in the plan and has no effect"),
 };
 const span = duration.optional().describe("ends automatically after this duration");
@@ -274,7 +274,7 @@ const faultForms = (known: typeof workloads) => ({
   }),
   fire: z.strictObject({
     ...when,
-    fire: selector.describe("nodes whose timer fires at once"),
+    fire: selector.describe("nodes whose timer fires immediately"),
     timer: z.string().min(1).describe("the timer, by the program's name for it"),
     key: wholeNumber(0).default(0).describe("number of the timer, where a program runs several of one name"),
   }),

@@ -333,7 +333,7 @@ function concludeLoss({ lostUpdates: count = 0, lossKind = "updates" }: RunFacts
     {
       discarded: [
         `${updates} discarded`,
-        "lost on the way to the store, dropped by it, or overridden by an earlier write, whether or not later writes replaced them",
+        "dropped before or in the store. The count includes updates that later writes would have overwritten",
       ],
       updates: [`${updates} lost`, "missing from the final state; the count is a lower bound"],
       amount: [

@@ -95,7 +95,7 @@ export const clientFields = {
   priorRate: rate
     .optional()
     .describe(
-      "request rate of the group before the run, for error budgets and alerts; estimated from its load unless given",
+      "request rate of the group before the run, for error budgets and alerts. Default: estimated from its load",
     ),
   overrides: z
     .record(name, z.strictObject(behaviour).partial())

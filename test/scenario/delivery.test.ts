@@ -741,3 +741,25 @@ run: { until: 20s }`),
   expect(metrics["messages dropped"]).toBeGreaterThan(20);
   expect(metrics["discarded"]).toBe(metrics["messages dropped"]);
 });
+
+it.each([
+  ["the clients only read", "{ at: 1s, client: c, read: k }", ""],
+  ["no write arrives", step(1000, 1), "{ at: 0s, cut: [c, s] }"],
+])("has nothing to check if %s", (_, operation, faults) => {
+  expect(judged(`s: { work: 1ms, calls: bank }, ${BANK}`, people(operation), faults)).toEqual(
+    CHECKS.map(() => ["inapplicable", "no update was acknowledged or applied"]),
+  );
+});
+
+it("says why `discarded` has no value for a store without a log", () => {
+  const { metrics, whyUnknown } = resultOf(
+    open(`lightcone: 1
+title: T
+services: { s: { program: abd, nodes: 3 } }
+clients: { ${people(step(1000, 1))} }
+metrics: [discarded]
+run: { until: 2s }`),
+  );
+  expect(metrics["discarded"]).toBeNull();
+  expect(whyUnknown?.["discarded"]).toContain("`abd` exposes no log");
+});

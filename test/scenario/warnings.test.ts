@@ -45,7 +45,7 @@ run: { until: 1s }
   // The way, the work, and the slower of the two calls that every request needs: 20 + 10 + (20 + 20) ms.
   expect(warnings("{ timeout: 71ms }")).toEqual([]);
   expect(warnings("{ timeout: 70ms }")).toEqual([
-    "`clients.people.policy` gives a request up after 70ms, and no answer can come before 70ms: none will succeed.",
+    "`clients.people.policy` times out after 70ms, but no response can arrive before 70ms: none will succeed.",
   ]);
   expect(warnings("{ deadline: 15ms }", "[b]")).toHaveLength(1);
 });
@@ -149,7 +149,7 @@ it("bounds the latency of a long chain of calls", () => {
   };
   // Each service adds a round trip of 2 ms and 1 ms of work.
   expect(warningsOf(open(JSON.stringify(document)))).toContainEqual(
-    expect.stringContaining("no answer can come before 3s"),
+    expect.stringContaining("no response can arrive before 3s"),
   );
 });
 

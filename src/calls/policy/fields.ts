@@ -34,9 +34,9 @@ export const writtenPolicy = z
       .describe(
         "a library whose behaviour is meant, or several: aws-sdk, aws-sdk@3.43. All other keys override it",
       ),
-    timeout: positiveDuration.describe("time-out of one attempt; none unless given"),
+    timeout: positiveDuration.describe("timeout of one attempt. Default: none"),
     grows: z.array(z.number().min(0.001)).min(1).describe("factors of the time-out by attempt: [1, 4, 5, 6]"),
-    deadline: positiveDuration.describe("time-out of the call, for all attempts together; none unless given"),
+    deadline: positiveDuration.describe("timeout of the whole call, including retries. Default: none"),
     cancels: flag.describe("a server is told when its answer is no longer waited for; false unless given"),
     propagates: flag.describe("each request says for how long its answer is waited for; false unless given"),
     retry: z
@@ -99,7 +99,7 @@ export const writtenPolicy = z
           .number()
           .min(1)
           .describe("K: requests for each accepted one before any is refused; 2 unless given"),
-        of: positiveDuration.describe("requests of the last while; 2min unless given"),
+        of: positiveDuration.describe("sliding window in which requests are counted. Default: 2min"),
       })
       .partial()
       .describe(
@@ -154,7 +154,7 @@ export const writtenPolicy = z
         after: duration.describe(
           "a request that is not answered by then is sent again beside it; 50ms unless given",
         ),
-        attempts: wholeNumber(2, 100).describe("copies in all; 2 unless given"),
+        attempts: wholeNumber(2, 100).describe("maximum number of attempts, including the first. Default: 2"),
         atFailure: flag.describe("a failure sends the next copy at once; true unless given"),
       })
       .partial()

@@ -57,7 +57,7 @@ const serverFields = limitFields.extend({
   per: z
     .enum(["all", "tenant"])
     .optional()
-    .describe("tenant: each tenant has a limit of its own. all unless given"),
+    .describe("tenant: a separate limit for each tenant. Default: all"),
 });
 
 /** `100/s`, or the same knobs as in the policy of a call. */

@@ -9,7 +9,7 @@ export interface BoundaryQuestion {
   /** Of runs in which it has to hold; half unless given. */
   readonly share?: number;
   readonly precision: number;
-  /** 95% unless given. */
+  /** Default: 95%. */
   readonly confidence?: number;
   /** At most. */
   readonly runs: number;

@@ -23,3 +23,9 @@ export function pool(trials: readonly Trials[]): Pick<Trials, "held" | "runs"> {
   }
   return { held, runs };
 }
+
+/** Formats the number of runs in which the condition held: `7 of 9`. */
+export function formatPassed(trials: readonly Trials[]): string {
+  const { held, runs } = pool(trials);
+  return `${held} of ${runs}`;
+}

@@ -91,7 +91,7 @@ export function analyzeRecovery(evidence: RecoveryEvidence): Recovery {
     return inconclusive(
       evidence,
       `${recovery.reason}, but a fault slows down the client ${slowed} itself`,
-      changeScenario("End that fault to judge the system"),
+      changeScenario("End that fault to evaluate the system"),
     );
   if (recovery.kind !== "recovered") return recovery;
   const stopped = evidence.groups.find((group) => stopsEarly(group, evidence));

@@ -204,7 +204,7 @@ export function findDegradedMembers(
 }
 
 /**
- * Checks the mean latency of the client groups and operations whose baselines are too small to judge alone, as one stream. Those
+ * Checks the mean latency of the client groups and operations whose baselines are too small to evaluate alone, as one stream. Those
  * without any baseline are left out, because they may always be slow.
  */
 export function checkPooledLatency(evidence: RecoveryEvidence): Finding {

@@ -54,7 +54,7 @@ function hearCopy({ copies }: RedisState, node: NodeId, offset: number, ctx: Con
   else Object.assign(known, { offset, heardUs });
 }
 
-/** A replica whose link is closed stops counting toward `minReplicas` at once, whereas a silent one counts until `maxLag`. */
+/** A replica whose link is closed stops counting toward `minReplicas` immediately, whereas a silent one counts until `maxLag`. */
 export function onClose(state: RedisState, replica: NodeId): void {
   state.copies = state.copies.filter(({ node }) => node !== replica);
 }

@@ -26,7 +26,7 @@ export const sentinelOptions = z
     quorum: wholeNumber(1)
       .optional()
       .describe(
-        "watchers that must agree that the primary is down; a majority unless given. A failover also needs the votes of a majority",
+        "watchers that must agree that the primary is down (default: a majority). A failover also needs the votes of a majority",
       ),
     failoverTimeout: positiveDuration
       .prefault("180s")

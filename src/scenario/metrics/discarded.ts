@@ -25,6 +25,7 @@ const missingUpdates = unknownIfUninspected(whyIncomplete, {
   hasWindow: true,
   needsHistory: true,
   scope: "clients",
+  whyNone: (view) => describeUnloggedStore(reachedStores(view)),
   compute(view) {
     const whole = { ...view, ...view.whole };
     const reached = new Set(reachedStores(view));

@@ -29,7 +29,7 @@ export function timeUntil(level: string, says: string): Metric {
     ...sampled(
       name,
       `Time from the start, or from the beginning of the span, until ${says} at some node: \`${name} >= 40\`, or \`<= 5\`; ` +
-        "1 or more unless given. It is exact. An upper limit must hold after all events of an instant, and a node that is down never meets it. None when it never is so.",
+        "by default, 1 or more. It is exact. An upper limit must hold after all events of an instant, and a node that is down never meets it. None when it never is so.",
     ),
     unit: "ms",
     hasLevel: true,

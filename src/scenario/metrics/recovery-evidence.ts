@@ -876,7 +876,7 @@ export function unmeasuredReplication(cluster: Cluster): string[] {
     const copies = copiesOf(cluster, new Set(replicas.map(({ id }) => id)));
     const isShared = (key: string): boolean => copiesWith(copies, key).length > 1;
     return copies.some(({ contents }) => Array.from(contents.keys()).some(isShared))
-      ? `the replication lag${name === "" ? "" : ` of "${name}"`} is not measured`
+      ? `this ignores the replication lag${name === "" ? "" : ` of "${name}"`}, which is not measured`
       : [];
   });
 }
@@ -911,7 +911,7 @@ function waitsByNode(taken: readonly Sample[], nodes: readonly Node[]): Map<numb
     for (const { node, resource, waitUs } of waits)
       series.get(`${node} ${resource}`)?.fill(waitUs, row, row + 1);
   });
-  // A pause takes the work off a CPU. If a long wait vanishes at once and returns as long as it was, it has remained in between.
+  // A pause takes the work off a CPU. If a long wait disappears in one step and later returns at the same length, treat it as continuous.
   for (const waitsUs of series.values()) {
     let busyRow = 0;
     waitsUs.forEach((waitUs, row) => {

@@ -264,12 +264,14 @@ function shortTimeouts(group: ClientGroup, topology: Topology, minLatency: MinLa
   const kinds = topology.kindsOf(group);
   const hopeless = kinds.filter((kind) => minLatency(callee, kind) >= longestUs);
   if (hopeless.length === 0) return [];
-  const answerUs = Math.min(...hopeless.map((kind) => minLatency(callee, kind)));
+  const responseUs = Math.min(...hopeless.map((kind) => minLatency(callee, kind)));
   const place = `\`${group.path.join(".")}${policy === undefined ? "" : ".policy"}\``;
-  const [answer, outcome] =
-    hopeless.length === kinds.length ? ["answer", "none"] : [`answer to ${hopeless[0]}`, `no ${hopeless[0]}`];
+  const [response, outcome] =
+    hopeless.length === kinds.length
+      ? ["response", "none"]
+      : [`response to ${hopeless[0]}`, `no ${hopeless[0]}`];
   return [
-    `${place} gives a request up after ${formatDuration(longestUs)}, and no ${answer} can come before ${formatDuration(answerUs)}: ${outcome} will succeed.`,
+    `${place} times out after ${formatDuration(longestUs)}, but no ${response} can arrive before ${formatDuration(responseUs)}: ${outcome} will succeed.`,
   ];
 }
 

@@ -100,7 +100,7 @@ const retries = z
 const connections = z
   .strictObject({
     most: wholeNumber(1).describe("requests under way at one node"),
-    wait: positiveDuration.describe("the longest wait for one to end; as `timeout` unless given"),
+    wait: positiveDuration.describe("maximum time to wait for a free connection. Default: `timeout`"),
   })
   .partial();
 
@@ -140,8 +140,8 @@ export const balancerKnobs = {
   ejects: z
     .strictObject({
       failures: wholeNumber(1).describe("failed requests that take a node out; 1 unless given"),
-      of: positiveDuration.describe("the time within which they count; 10s unless given"),
-      for: positiveDuration.describe("time for which the node gets no requests; 10s unless given"),
+      of: positiveDuration.describe("window in which failures are counted. Default: 10s"),
+      for: positiveDuration.describe("time for which the node gets no requests. Default: 10s"),
       on: failures.describe("failures that count, as in `retries`; all but throttled unless given"),
     })
     .partial()

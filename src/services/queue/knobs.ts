@@ -20,7 +20,7 @@ export const queueKnobs = {
   lease: positiveDuration
     .optional()
     .describe(
-      "visibility time-out: without an answer within this a message returns to the queue. The delivery still counts against the `prefetch` of its consumer until the response arrives, or for three more leases; 30s unless given",
+      "visibility timeout: a message returns to the queue if there is no response within this time. The delivery still counts against the `prefetch` of its consumer until the response arrives, or for three more leases. Default: 30s",
     ),
   back: z
     .union([backTo, back])

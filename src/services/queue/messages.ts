@@ -206,7 +206,7 @@ function nextBehind({ messages }: QueueState, behind: Fifo<number>): number | un
 /** A message goes back into the queue. With `perKey` it stays the first one of its key. */
 export function putBack(state: QueueState, place: number, to: BackTo, ctx: Context): void {
   const message = state.messages.at[place]!;
-  // A message that has outlived its TTL is dropped at once.
+  // A message that has outlived its TTL is dropped immediately.
   state.triggered.redelivery ||= ctx.monotonicTime() - message.storedUs <= state.options.ttl;
   startWaiting(state, place, ctx);
   if (to === "front") message.position = --state.first;
@@ -228,7 +228,7 @@ export function messagesOnDisk({ cells }: Durable): Message[] {
 
 /**
  * Restores the messages on disk in their order. Those that are not in `undelivered` were delivered before the crash. An at-most-once
- * queue is assumed to make each removal durable at once, so it does not restore those in `removed`.
+ * queue is assumed to make each removal durable immediately, so it does not restore those in `removed`.
  */
 export function restore(
   state: QueueState,

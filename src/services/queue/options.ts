@@ -49,7 +49,7 @@ export const queueOptions = z.strictObject({
   pause: duration
     .optional()
     .describe(
-      "wait before a message can be delivered again after an error or an expired lease; none unless given",
+      "wait before a message can be delivered again after an error or an expired lease. Default: none",
     ),
   acknowledges: z
     .enum(["after", "before"])

@@ -100,7 +100,7 @@ export const serviceOptions = z.strictObject({
   policy: callPolicy
     .optional()
     .describe(
-      "time-outs, retries, budgets, breakers, limits and hedges of its calls; unless given, an attempt that is not answered within 500 ms is repeated, for 2 s. Calls to the same system with the same policy share one bulkhead, rate limit, retry budget and circuit breaker",
+      "timeouts, retries, retry budgets, circuit breakers, limits and hedging of its calls. By default, an attempt times out after 500 ms and is retried for up to 2 s. Calls to the same system with the same policy share one bulkhead, rate limit, retry budget and circuit breaker",
     ),
   holds: z
     .boolean()

@@ -146,7 +146,7 @@ function untriggeredOptions(state: ServiceState, neverFired: (timer: string) => 
   });
   const noWork = !hadWork && "no request had any work";
   return {
-    slots: options.slots > 1 && !state.hadOverlap && "never two requests at once",
+    slots: options.slots > 1 && !state.hadOverlap && "never two concurrent requests",
     room: refused === 0 && "no request rejected",
     "room.least": room !== undefined && !room.triggered.least && "stopped no decrease",
     "room.most": room !== undefined && !room.triggered.most && "stopped no increase",
@@ -159,7 +159,7 @@ function untriggeredOptions(state: ServiceState, neverFired: (timer: string) => 
       options.shed?.by === "timeout" && !state.hadShortWait && "no request joined a standing queue",
     "shed.newestFirst": !state.hadNewestFirst && "no request overtook another while waiting for a slot",
     patience: shed + expired === 0 && "no queue timeout",
-    queue: !state.hadBacklog && "no two requests waited for a slot at once",
+    queue: !state.hadBacklog && "never more than one queued request",
     cores: (!state.hadSharedCore && "never more requests in service than cores") || noWork,
     contention: noWork,
     warmUp: !state.hadWarmUpWork && "no request had any work during a warm-up",

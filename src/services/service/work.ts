@@ -35,7 +35,7 @@ export function stopWork({ progress, options }: ServiceState, place: number, ctx
   else cancelWork(progress, options, place, ctx);
 }
 
-/** Draws the remaining service times again if they are memoryless, so that runs with different seeds diverge at once. */
+/** Draws the remaining service times again if they are memoryless, so that runs with different seeds diverge immediately. */
 export function redrawWork(state: ServiceState, ctx: Context): void {
   const { options, progress, jobs } = state;
   if (options.work.kind !== "exponential") return;

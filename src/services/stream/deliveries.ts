@@ -119,7 +119,7 @@ export function endDelivery(group: ConsumerGroup, place: number, ctx: Context): 
   return delivery;
 }
 
-/** Takes back what is under way of a partition. With `isWorking` the member is alive, and will answer late. */
+/** Withdraws a partition's deliveries in flight. With `isWorking`, the member is alive and will respond late. */
 export function withdraw(group: ConsumerGroup, partition: number, isWorking: boolean, ctx: Context): void {
   const underWay = group.underWay.get(partition) ?? [];
   group.underWay.delete(partition);

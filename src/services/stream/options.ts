@@ -80,7 +80,7 @@ const fields = z.strictObject({
   retry: positiveDuration
     .optional()
     .describe(
-      "wait before a message is delivered again whose consumer answered with an error, with `commit: after`; it counts against `inFlight` meanwhile; 100ms unless given",
+      "backoff before a message is redelivered after an error, with `commit: after`. The message counts against `inFlight` meanwhile. Default: 100ms",
     ),
 });
 

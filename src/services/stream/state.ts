@@ -67,7 +67,7 @@ export function createStream(
       }
       logs.forEach(({ messages }, partition) => {
         const { committed, reached, settled, settledAhead } = accounting?.[index] ?? group;
-        // The commits of an at-most-once group are assumed to be durable at once.
+        // The commits of an at-most-once group are assumed to be durable immediately.
         if (own.commit === "before")
           group.committed[partition] =
             group.done[partition] =

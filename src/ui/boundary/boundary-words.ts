@@ -1,6 +1,7 @@
 import { counted, formatDuration, formatPercent, formatTime } from "../../base/index.ts";
 import {
   formatFailedRequests,
+  formatPassed,
   formatScope,
   type BoundaryResult,
   type LoadQuestion,
@@ -103,13 +104,13 @@ function thresholdAnswer(
     case "everywhere":
       return {
         says: `Most runs recover at every load from ${least} to ${most} requests per second.`,
-        more: `It recovered in ${countOf(result.trials)} runs.`,
+        more: `It recovered in ${formatPassed(result.trials)} runs.`,
         next: { words: "Try higher loads", change: { range: between(range.high, 3 * range.high) } },
       };
     case "nowhere":
       return {
         says: `Most runs do not recover, even at ${least} requests per second.`,
-        more: `It recovered in ${countOf(result.trials)} runs. This holds${formatScope({ ...result, untilUs })}.`,
+        more: `It recovered in ${formatPassed(result.trials)} runs. This holds${formatScope({ ...result, untilUs })}.`,
         next: { words: "Try lower loads", change: { range: between(range.low / 10, range.low) } },
       };
     case "not-monotone": {
@@ -118,7 +119,7 @@ function thresholdAnswer(
       const end = lower.at(-1)!.at;
       return {
         says: "Recovery is not monotonic in the load.",
-        more: `${placeOf(lower)} it comes back in ${countOf(lower)} conclusive runs, ${placeOf(higher).toLowerCase()} in ${countOf(higher)}.`,
+        more: `${placeOf(lower)} it comes back in ${formatPassed(lower)} conclusive runs, ${placeOf(higher).toLowerCase()} in ${formatPassed(higher)}.`,
         ...(end > range.low && {
           next: { words: "Look at the lower loads alone", change: { range: between(range.low, end) } },
         }),
@@ -153,9 +154,4 @@ function formatInterval({ low, high, confidence, assumes, undecided }: BoundaryR
 function placeOf(trials: readonly Trials[]): string {
   const [first, last] = [triedText(trials[0]!.at), triedText(trials.at(-1)!.at)];
   return first === last ? `At ${first}` : `From ${first} to ${last}`;
-}
-
-function countOf(trials: readonly Trials[]): string {
-  const sum = (of: "held" | "runs"): number => trials.reduce((total, one) => total + one[of], 0);
-  return `${sum("held")} of ${sum("runs")}`;
 }

@@ -171,7 +171,7 @@ export const terms: readonly Term[] = [
   },
   {
     names: ["commit wait"],
-    says: "A commit is acknowledged only when its timestamp has certainly passed. Then nobody gets an earlier timestamp afterwards.",
+    says: "A commit is acknowledged only when its timestamp has certainly passed. No later transaction can then get an earlier timestamp.",
     lesson: "transactions/commit-wait",
   },
   {

@@ -81,7 +81,7 @@ it.each(["quorum", "abd", "multi-leader, options: { replication: state }"])(
   "says that the replication lag of %s is not measured",
   (program) => {
     expect(verdictWith(program, "pause: db3, for: 1s")).toMatch(
-      /^Recovered .*: the replication lag of "db" is not measured$/,
+      /^Recovered .*: this ignores the replication lag of "db", which is not measured$/,
     );
   },
 );
