@@ -101,6 +101,8 @@ export interface JudgeOptions {
   readonly isVariant?: boolean;
   /** Asked now and then by costly checks; true ends them with `unknown`. Wall time comes in here. */
   readonly shouldStop?: () => boolean;
+  /** See `ExtraRunOptions.limitName`. */
+  readonly limitName?: string;
   /** Reports the progress of the additional runs that check a recovery verdict. */
   readonly onProgress?: ExtraRunOptions["onProgress"];
 }
@@ -131,7 +133,12 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
     cluster,
     fromUs: 0,
     untilUs,
-    extraRuns: { budget: scenario.budget, shouldStop: options.shouldStop, onProgress: options.onProgress },
+    extraRuns: {
+      budget: scenario.budget,
+      shouldStop: options.shouldStop,
+      limitName: options.limitName,
+      onProgress: options.onProgress,
+    },
     notes,
     operations: named,
     kindOf: workloadKinds(scenario, cluster),

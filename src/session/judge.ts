@@ -29,6 +29,7 @@ export function judgeBranch(branch: Branch, frontier: Cluster): Judgement {
     countsDiscarded: true,
     onProgress: () => void (extraEvents += LOOK_EVERY),
     shouldStop: () => extraEvents >= MAX_EXTRA_EVENTS,
+    limitName: `the web app's limit of ${MAX_EXTRA_EVENTS / 1e6} million events`,
   });
   const metrics = judged.metrics.map(([name, value]) => [name, value, unitOfMetric(name)] as const);
   const says = new Map(describeChecks());

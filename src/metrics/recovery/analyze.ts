@@ -536,7 +536,11 @@ function confirmRecovery(findings: readonly Finding[], evidence: RecoveryEvidenc
     };
   }
   if (countRequests(evidence, faultEndUs, Infinity, "requests") === 0)
-    return inconclusive(evidence, "no request started after the last fault", KEEP_SENDING);
+    return inconclusive(
+      evidence,
+      "no request started after the last fault",
+      evidence.hasLoadLeft ? RUN_LONGER : KEEP_SENDING,
+    );
   return inconclusive(
     evidence,
     `of the requests that started after the last fault, ${successes === 0 ? "none" : `only ${successes}`} succeeded before the end of the run`,

@@ -7,6 +7,8 @@ export interface ExtraRunOptions {
   readonly budget?: Budget;
   /** Polled every few thousand events; true ends the additional run. */
   readonly shouldStop?: (() => boolean) | undefined;
+  /** Names the limit that `shouldStop` enforces, if the user did not set it. */
+  readonly limitName?: string | undefined;
   /** Called every few thousand events with the name of the additional run, and the virtual time at which it ends, µs. */
   readonly onProgress?: ((name: string, cluster: Cluster, untilUs: number) => void) | undefined;
 }
@@ -29,14 +31,17 @@ export function runExtra(
   untilUs: number,
   maxEvents = Infinity,
 ): Stop | undefined {
-  const { budget, shouldStop, onProgress } = options ?? {};
+  const { budget, shouldStop, limitName, onProgress } = options ?? {};
   const stop = (what: string, advice: string, isAtMaxEvents = false): Stop => ({
     reason: `the ${name} ${what}`,
     advice,
     isAtMaxEvents,
   });
   for (;;) {
-    if (shouldStop?.() === true) return stop("was interrupted", "Use `lightcone run` without a time limit");
+    if (shouldStop?.() === true)
+      return limitName === undefined
+        ? stop("was interrupted", "Use `lightcone run` without a time limit")
+        : stop(`reached ${limitName}`, "Use `lightcone run`, or reduce the load or run.until");
     if (cluster.run(untilUs, Math.min(maxEvents, budget?.events ?? Infinity, nextLook(cluster.events))))
       return undefined;
     const exceeded = budget && findExceeded({ budget }, cluster);

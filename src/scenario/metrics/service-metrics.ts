@@ -127,7 +127,7 @@ export const serviceMetrics: readonly Metric[] = [
   count(
     "messages dropped",
     "dropped",
-    "Messages that queues dropped for want of room, or because they had waited too long.",
+    "Messages that queues dropped because they were full or the messages had expired. For streams, see `messages lost`.",
   ),
   highest("dead letters", "", "The most messages that one queue node had given up and kept."),
   highest(
@@ -181,7 +181,11 @@ function cacheHits(view: RunView): number | null {
 }
 
 export function count(name: string, measure: string, says: string): Metric {
-  return { ...sampled(name, says), compute: (view) => growth(view, measure) };
+  return {
+    ...sampled(name, says),
+    compute: (view) => growth(view, measure),
+    whyNone: () => "none of these nodes runs a program that reports it",
+  };
 }
 
 function ofAllNodes(name: string, measure: string, says: string): Metric {

@@ -43,7 +43,7 @@ it.each([
     expect(metrics["recovery-time"], `at ${atS} s`).toBeGreaterThanOrEqual(exactMs);
     expect(highMs, `at ${atS} s`).toBeLessThanOrEqual(exactMs + 20_000);
   }
-}, 60_000);
+});
 
 it.each([0, 200, 1000])(
   "bounds a backlog that builds up after a fault that ends %i ms before a sample",

@@ -95,3 +95,13 @@ it("counts a stall that begins in the first seconds of a lasting fault toward th
   const writers = "c: { calls: st, rate: 20/s, keys: 1000, mix: { write: 100 } }";
   expect(verdictOf(services, writers, "{ at: 10s, crash: w20 }", 100)).toMatch(/^Caught up after 45\.2 s/);
 });
+
+it("advises a longer run if the load resumes after the end of the run", () => {
+  const stop = `${CRASH}, { at: 7s, load: p, to: 0/s }`;
+  const verdict = (group: string): string =>
+    verdictOf("w: { work: 1ms }", `${clients("w", 20)}${group}`, stop, 20);
+  expect(verdict(", q: { calls: w, rate: 20/s, from: 30s }")).toMatch(
+    /no request started .* Increase run.until$/,
+  );
+  expect(verdict("")).toMatch(/Keep the clients sending/);
+});

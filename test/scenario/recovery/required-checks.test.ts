@@ -1,23 +1,19 @@
 import { expect, it } from "vitest";
-import { createRun } from "../../../src/scenario/index.ts";
+import { createRun, judge } from "../../../src/scenario/index.ts";
 import { open } from "../open.ts";
 import { verdictOf } from "./verdict.ts";
 
 const reads = "arrivals: constant, mix: { read: 1 }, policy: {}";
 const SLOWER = "{ at: 5s, change: s, to: { work: 10ms } }";
 
-it(
-  "finds a later overload beside an unrelated service with over a million events",
-  { timeout: 60_000 },
-  () => {
-    // From 20 s on, 120 requests per second arrive at a capacity of 100.
-    const services = "s: { slots: 1, work: 5ms }, z: { slots: 1000, work: 1ms }";
-    const clients = `p: { calls: s, rate: 20/s, ${reads} }, o: { calls: s, rate: 100/s, from: 20s, ${reads} }, busy: { calls: z, rate: 18000/s, ${reads} }`;
-    expect(verdictOf(services, clients, SLOWER, 15)).toMatch(
-      /^Recovery inconclusive.*if the run continues to 30s/,
-    );
-  },
-);
+it("finds a later overload beside an unrelated service with over a million events", () => {
+  // From 20 s on, 120 requests per second arrive at a capacity of 100.
+  const services = "s: { slots: 1, work: 5ms }, z: { slots: 1000, work: 1ms }";
+  const clients = `p: { calls: s, rate: 20/s, ${reads} }, o: { calls: s, rate: 100/s, from: 20s, ${reads} }, busy: { calls: z, rate: 18000/s, ${reads} }`;
+  expect(verdictOf(services, clients, SLOWER, 15)).toMatch(
+    /^Recovery inconclusive.*if the run continues to 30s/,
+  );
+});
 
 it("is inconclusive if the lookahead exceeds the budget", () => {
   const verdict = (events: number): string =>
@@ -42,6 +38,11 @@ it.each([
     kind: "inconclusive",
     reason: expect.stringContaining(`the ${name} was interrupted`) as string,
   });
+  const limited = judge(run.scenario, run.cluster, { shouldStop: () => true, limitName: "a fixed limit" });
+  expect(limited.recovery).toHaveProperty(
+    "reason",
+    expect.stringContaining(`the ${name} reached a fixed limit`),
+  );
 });
 
 it.each([47, 48, 49, 50, 51, 52])(
