@@ -198,7 +198,9 @@ function totalsOf({ scenario, seed, cluster }: Run, isSimulated: boolean): RunRe
   });
   const checks = empty.checks.map((check): CheckResult => {
     const found = cluster.violations.find(({ invariant }) => invariant === check.name);
-    if (found !== undefined) return { ...check, verdict: "invalid", why: found.message, event: found.event };
+    const expected = scenario.violations.includes(check.name) && { expected: "invalid" as const };
+    if (found !== undefined)
+      return { ...check, ...expected, verdict: "invalid", why: found.message, event: found.event };
     // Invariants are checked during the run.
     return check.name.includes("/") ? check : { ...check, verdict: "unknown", why };
   });

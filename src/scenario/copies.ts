@@ -26,7 +26,7 @@ export function copiesOf(cluster: Cluster, among?: ReadonlySet<NodeId>): Copy[] 
   return replicas
     .toSorted((one, other) => one.id - other.id)
     .flatMap(({ id, name, status, program, state }) => {
-      const contents = status === "up" ? program.contents?.(state) : undefined;
+      const contents = status === "up" && state !== undefined ? program.contents?.(state) : undefined;
       if (contents === undefined) return [];
       const prefix = nameOf("", among === undefined ? id : replicas[0]!.id);
       const keeps = (key: string): boolean =>

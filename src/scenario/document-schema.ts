@@ -416,7 +416,7 @@ const sectionsFor = (known: Known) => ({
     .array(check)
     .optional()
     .describe(
-      "properties to check. Default: all invariants and the default consistency check of the workload, which is listed but not run if clients reach the store through a service or queue. `linearizable: invalid` expects a violation: the run is valid when it occurs, and invalid when it does not",
+      "properties to check. Default: all invariants and the default consistency check of the workload, which is listed but not run if clients reach the store through a service or queue. `linearizable: invalid` expects a violation: the run is valid when it occurs, and invalid when it ends without it",
     ),
   claims: z
     .array(claim)

@@ -121,7 +121,8 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
   const checks = judged
     .filter(({ name }) => scenario.checks.includes(name))
     .map((check) => {
-      const isWaived = options.isVariant === true && check.verdict !== "invalid";
+      // An unfinished run may yet have the violation that the scenario expects.
+      const isWaived = (options.isVariant === true || !done) && check.verdict !== "invalid";
       if (scenario.violations.includes(check.name) && !isWaived) return withExpectation(check);
       // A scenario that lists a self-check by name wants to see its verdict.
       return isSelfCheck(check.name) && scenario.document.checks?.includes(check.name) !== true

@@ -57,6 +57,11 @@ export function receiptsFromTimestamps(members: readonly Node[], notes: readonly
   );
 }
 
+/** Returns the log of a node that is not down; undefined if it keeps none. The log is empty until the node has started. */
+export function logOf({ program, state }: Node): Log | undefined {
+  return state === undefined ? program.commands && [] : program.commands?.(state);
+}
+
 /** Replays a log, and returns its entries except the retries and stale requests that the store's session table skips. */
 export function executedEntries(
   log: Log,
@@ -86,7 +91,7 @@ function findFinalLog(
 ): { readonly log?: Log; readonly hasRival?: boolean } {
   const leader = findLatestLeader(members, notes);
   const logs = members.flatMap((node) => {
-    const log = node.program.commands?.(restarted.nodes[node.id]!.state);
+    const log = logOf(restarted.nodes[node.id]!);
     return log === undefined ? [] : { node, log };
   });
   const reference = logs.find(({ node }) => node.id === leader?.node)?.log;

@@ -220,3 +220,7 @@ function bugsOf(options: z.ZodType): readonly unknown[] {
   const values = typeof bug === "object" ? (bug.enum ?? []) : [];
   return values.filter((value) => value !== "none");
 }
+
+it("evaluates every scenario before its first event, as the CLI does after Ctrl-C", () => {
+  for (const [file, scenario] of scenarios) expect(createRun(scenario).result().verdict, file).toBe("unknown");
+});

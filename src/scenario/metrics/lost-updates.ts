@@ -5,7 +5,7 @@ import { copiesOf, copiesWith, type Copy } from "../copies.ts";
 import { isUpdate } from "../missing-updates.ts";
 import { pendingUpdates } from "../pending-updates.ts";
 import { frontsOf, keyNames } from "../store-histories.ts";
-import { describeSplitBrain, executedEntries } from "../store-logs.ts";
+import { describeSplitBrain, executedEntries, logOf } from "../store-logs.ts";
 import { calledReplicas, frontsIn, frontsReaching, reachedByEveryWrite, writtenStores } from "../stores.ts";
 import { describeDownStore, unknownIfSkipped, unknownIfUninspected } from "./down-stores.ts";
 import type { RunView } from "./metric.ts";
@@ -82,9 +82,8 @@ function findStaleStores({ cluster, notes }: RunView): ReadonlySet<string | unde
   const replicas = calledReplicas(cluster).filter(({ program }) => program.contents !== undefined);
   let restarted: Cluster | undefined;
   // A node without persistence restarts with an empty log.
-  const mayHoldData = ({ id, status, program }: Node): boolean =>
-    status !== "up" &&
-    program.commands?.((restarted ??= cluster.withAllRestarted()).nodes[id]!.state)?.length !== 0;
+  const mayHoldData = ({ id, status }: Node): boolean =>
+    status !== "up" && logOf((restarted ??= cluster.withAllRestarted()).nodes[id]!)?.length !== 0;
   const stale = Array.from(groupBy(replicas, ({ spec }) => spec.group)).filter(
     ([, members]) =>
       members.some(mayHoldData) &&

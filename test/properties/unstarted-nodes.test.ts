@@ -1,0 +1,20 @@
+/** A run can stop before its nodes have started: after Ctrl-C, the CLI evaluates one without events. */
+import { expect, it } from "vitest";
+import { DELIVERY_CHECKS } from "../../src/scenario/delivery-checks.ts";
+import { createRun, metrics } from "../../src/scenario/index.ts";
+import { tries } from "../thorough.ts";
+import { parse } from "./components.ts";
+import { drawScenario } from "./draw-scenario.ts";
+
+it("evaluates every metric and check before all nodes have started, and finds no violation", () => {
+  for (let seed = 0; seed < tries(3_000); seed++) {
+    const data = { ...drawScenario(seed), metrics: metrics.map(({ name }) => name) };
+    const run = createRun(
+      parse(seed % 2 === 0 ? data : { ...data, checks: [...Object.keys(DELIVERY_CHECKS), "convergence"] }),
+    );
+    for (const maxEvents of [1, 2, 3]) {
+      expect(run.result().verdict, `seed ${seed}`).toBe("unknown");
+      run.advance({ maxEvents });
+    }
+  }
+}, 600_000);
