@@ -224,7 +224,7 @@ function totalsOf({ scenario, seed, cluster }: Run, isSimulated: boolean): RunRe
     virtualTimeUs: reachedUs,
     operations: countOperations(cluster),
     checks,
-    claims: empty.claims,
+    claims: empty.claims.map((claim) => ({ ...claim, found: "no value after the interruption" })),
     metrics: Object.fromEntries(names.map((name) => [name, null])),
     whyUnknown: Object.fromEntries(names.map((name) => [name, why])),
     coverage: {},

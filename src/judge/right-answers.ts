@@ -96,13 +96,15 @@ function readsOf({ f, key, type, output }: Operation): readonly Read[] {
 }
 
 function answersTo(read: Read, operation: Operation, violated: Violated): FoundAnswer[] {
-  const { model, operations, initial } = violated;
+  const { model, operations, initial, witness } = violated;
   if (model.name === "set") return missingIn(operation, operations);
   if (model.learn !== undefined) return [learnedAnswer(operation, model.learn(operations))];
   if (operation.f !== TRANSACTION && !KEEPS_WHAT_IS_WRITTEN.includes(model.name)) return [];
+  const observed = witness.operations.flatMap(readsOf).filter(({ key }) => key === read.key);
   const versions = distinct(
     findVersions(operation, read.key, operations, initialUnder(initial, read.key)),
     operation,
+    new Set(observed.map(({ value }) => valueText(value))),
   );
   if (operation.f !== TRANSACTION) return possibleIn(versions, operation, violated);
   return versions
@@ -111,8 +113,11 @@ function answersTo(read: Read, operation: Operation, violated: Violated): FoundA
     .map((version) => ({ ...version, key: read.key! }));
 }
 
-/** Each value once, after the latest operation that certainly left it so, if one did; what was there for certain comes first. */
-function distinct(versions: readonly Version[], read: Operation): Version[] {
+/**
+ * Returns one version of each value, preferring an acknowledged writer. Values written before the read come first, and those of
+ * indeterminate writes last. If there are too many, the `observed` values are kept, because other reads may rule out all the rest.
+ */
+function distinct(versions: readonly Version[], read: Operation, observed: ReadonlySet<string>): Version[] {
   const found = new Map<string, Version>();
   for (const version of versions) {
     const text = valueText(version.value);
@@ -123,27 +128,52 @@ function distinct(versions: readonly Version[], read: Operation): Version[] {
   const doubtOf = ({ after }: Version): number =>
     after?.type === "info" ? 2 : after === undefined || after.completeEntry < read.invokeEntry ? 0 : 1;
   const surest = Array.from(found.values()).sort((a, b) => doubtOf(a) - doubtOf(b));
-  return surest.slice(0, MOST_ANSWERS);
+  const rankOf = ({ value }: Version): number => Number(!observed.has(valueText(value)));
+  const kept = new Set(surest.toSorted((a, b) => rankOf(a) - rankOf(b)).slice(0, MOST_ANSWERS));
+  return surest.filter((version) => kept.has(version));
 }
 
-/** Values that agree with all that had happened on the object when the read ended; all of them where that contradicts itself anyway. */
-function possibleIn(
-  versions: readonly Version[],
-  read: Operation,
-  { operations, model }: Violated,
-): FoundAnswer[] {
+/**
+ * Returns the versions that make the history of the read's key linearizable up to the end of the read. If that history is not
+ * linearizable even without the read, or is too large to check, returns those that remove the violation from the witness.
+ */
+function possibleIn(versions: readonly Version[], read: Operation, violated: Violated): FoundAnswer[] {
+  const { operations, model } = violated;
   const onKey = operations.slice(0, MOST_TRIED).filter(({ key }) => key === read.key);
   const past = firstEntries(onKey, read.completeEntry + 1);
-  const isPossible = ({ value }: Version): boolean => {
-    const answered = past.map((one) => (one.index === read.index ? { ...read, output: value } : one));
-    return checkLinearizable(answered, model, { maxSteps: TRY_STEPS }).verdict === "valid";
-  };
-  const possible = read.index < MOST_TRIED ? versions.filter(isPossible) : [];
+  const verdictOf = (history: readonly Operation[]): string =>
+    read.index < MOST_TRIED ? checkLinearizable(history, model, { maxSteps: TRY_STEPS }).verdict : "unknown";
+  const verdicts = versions.map(({ value }) =>
+    verdictOf(past.map((one) => (one.index === read.index ? { ...read, output: value } : one))),
+  );
   const isGiven = ({ value }: Version): boolean => valueText(value) === valueText(read.output);
-  if (possible.length > 0)
-    return possible.map((version) => (isGiven(version) ? { ...version, isGiven: true } : version));
+  if (verdicts.includes("valid"))
+    return versions
+      .filter((_, index) => verdicts[index] === "valid")
+      .map((version) => (isGiven(version) ? { ...version, isGiven: true } : version));
   // Texts that are appended to are none of the values that were written.
-  return model.name === "kv" ? [] : versions.filter((version) => !isGiven(version));
+  if (model.name === "kv") return [];
+  const isValidBefore = verdictOf(past.filter(({ index }) => index !== read.index)) === "valid";
+  return versions.filter(
+    (version, index) =>
+      !isGiven(version) &&
+      !(isValidBefore && verdicts[index] === "invalid") &&
+      (version.isList || repairsWitness(version, read, violated)),
+  );
+}
+
+/** Whether the witness has no violation if a single read returns this version instead. */
+function repairsWitness(
+  { value, after }: Version,
+  read: Operation,
+  { level, witness, model }: Violated,
+): boolean {
+  const changed = witness.operations.map((one) => (one === read ? { ...read, output: value } : one));
+  // The value that a compare-and-set expects need not be in the witness.
+  if (after !== undefined && !changed.some(({ index }) => index === after.index))
+    changed.push(after.f === "cas" ? { ...after, f: "write", input: value, output: value } : after);
+  changed.sort((a, b) => a.index - b.index);
+  return worstOf(checkLevels(changed, model, [level], { maxSteps: TRY_STEPS })) === "valid";
 }
 
 /** Elements whose adds were answered before the read began, and which it did not return. */

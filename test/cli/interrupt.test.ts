@@ -380,6 +380,38 @@ it.each(["SIGINT", "SIGTERM", "SIGHUP"])("check accounts for every file after %s
   ]);
 });
 
+it("check keeps a violation that it has found before the signal", () => {
+  const writes = ["invoke", "ok"].flatMap((type) =>
+    Array.from({ length: 20 }, (_, process) => ({ process, type, f: "write", value: process })),
+  );
+  const reads = [1, 2].flatMap((value) => [
+    { process: 0, type: "invoke", f: "read", value: null },
+    { process: 0, type: "ok", f: "read", value },
+  ]);
+  write("split.jsonl", [...writes, ...reads].map((entry) => `${JSON.stringify(entry)}\n`).join(""));
+  // The signal arrives while the witness is explained. The grace period is lifted, so the machine's speed does not matter.
+  const script = `
+    import timers from "node:timers/promises";
+    import { syncBuiltinESMExports } from "node:module";
+    const { setTimeout } = timers;
+    timers.setTimeout = (ms, ...rest) => setTimeout(ms === ${GRACE_MS} ? 600_000 : ms, ...rest);
+    syncBuiltinESMExports();
+    const { load } = Atomics;
+    Error.stackTraceLimit = 100;
+    let isSent = false;
+    Atomics.load = (array, index) => {
+      if (!isSent && new Error().stack.includes("at findRightAnswers")) {
+        isSent = process.kill(process.pid, "SIGINT");
+        while (load(array, index) === 0);
+      }
+      return load(array, index);
+    };`;
+  const { code, out, err } = runAfter(script, "check", "split.jsonl", "split.jsonl");
+  expect(code).toBe(1);
+  expect(out).toContain("2 files: 0 valid, 1 invalid, 1 unknown");
+  expect(err).toContain("Stopped by Ctrl+C: the result for split.jsonl may be incomplete.");
+});
+
 /** A script that sends `signal` right after the first call of `fs[call]` on a file whose name ends with `suffix`. */
 function signalAt(call: string, suffix: string, signal: string, then = ""): string {
   return `

@@ -199,6 +199,20 @@ describe("right answers", () => {
     expect(expectedBy(lists, { model: "list-append" })).toEqual([["x", "[1,2]", 3]]);
   });
 
+  it.each([3, 14, 100])("agree with an earlier read after %i concurrent writes", (writers) => {
+    const writes = ["invoke", "ok"].flatMap((type) =>
+      Array.from({ length: writers }, (_, process) => ({ process, type, f: "write", value: process })),
+    );
+    const reads = [1, 2].flatMap((value) => [
+      { process: 0, type: "invoke", f: "read", value: null },
+      { process: 0, type: "ok", f: "read", value },
+    ]);
+    const text = [...writes, ...reads].map((entry) => JSON.stringify(entry)).join("\n");
+    const { operations } = judge(text, { model: "register" }).levels["linearizable"]!.witness!;
+    expect(operations.at(-2)!.expected).toContainEqual(expect.objectContaining({ text: "1", isGiven: true }));
+    expect(operations.at(-1)!.expected!.map((answer) => answer.text)).toEqual(["1"]);
+  });
+
   it("are none where no single write tells the answer", () => {
     const counted = record([0, "add", 1, 1], [0, "add", 2, 2], [1, "read", null, 7]);
     expect(expectedBy(counted, { model: "counter" })).toEqual([]);

@@ -8,12 +8,15 @@ interface CheckJob {
   readonly question: Question;
   /** The contents of the file if it is standard input or a pipe, which the main thread reads. */
   readonly chunks: readonly Uint8Array[] | undefined;
+  /** Shared with the main thread, which sets it to 1 at a termination signal. The time limit then expires. */
+  readonly stopFlag: Int32Array;
 }
 
 export type CheckResult = Result<Judgement, readonly InputError[]>;
 
 /** Reads and checks one history. */
-export default function runCheck({ file, question, chunks }: CheckJob): CheckResult {
+export default function runCheck({ file, question, chunks, stopFlag }: CheckJob): CheckResult {
   const source = chunks === undefined ? readHistoryFiles(file) : ok(joinChunks(chunks));
-  return source.ok ? judgeFile(source.value, file, question, () => performance.now()) : source;
+  const clock = (): number => (Atomics.load(stopFlag, 0) === 0 ? performance.now() : Infinity);
+  return source.ok ? judgeFile(source.value, file, question, clock) : source;
 }

@@ -1,3 +1,4 @@
+import { setTimeout } from "node:timers/promises";
 import { MessageChannel, receiveMessageOnPort } from "node:worker_threads";
 import { Tinypool } from "tinypool";
 import { withEnding, type Ending } from "../ending.ts";
@@ -7,12 +8,13 @@ import type { TaskJob, Tasks } from "./entry.ts";
 
 /**
  * Runs a task in the worker thread. `onUpdate` receives every partial result that the task has published.
- * Resolves to undefined after a termination signal.
+ * Resolves to undefined after a termination signal, unless the task finishes within `graceMs` of it (default: 0).
  */
 export type RunTask = <Name extends keyof Tasks>(
   name: Name,
   input: Parameters<Tasks[Name]>[0],
   onUpdate?: Parameters<Tasks[Name]>[1],
+  graceMs?: number,
 ) => Promise<ReturnType<Tasks[Name]> | undefined>;
 
 /**
@@ -23,14 +25,18 @@ export function withTaskThread<T>(work: (runTask: RunTask, ending: Ending) => Pr
   return withEnding(async (ending) => {
     const filename = new URL("./tasks.js", import.meta.url).href;
     const pool = new Tinypool({ filename, minThreads: 1, maxThreads: 1 });
-    const runTask: RunTask = async (name, input, onUpdate) => {
+    const runTask: RunTask = async (name, input, onUpdate, graceMs = 0) => {
       if (ending.why !== undefined) return undefined;
       const { port1: updates, port2: port } = new MessageChannel();
       const deliver = (update: unknown): void => onUpdate?.(update as never);
       updates.on("message", deliver);
       try {
         const job: TaskJob = { name, input, pipes: piped, port };
-        return await ending.race(pool.run(job, { transferList: [port] }) as Promise<never>);
+        const result = pool.run(job, { transferList: [port] }) as Promise<never>;
+        return await Promise.race([
+          result,
+          ending.reached.then(() => setTimeout(graceMs, undefined, { ref: false })),
+        ]);
       } finally {
         for (let next; (next = receiveMessageOnPort(updates));) deliver(next.message);
         updates.close();
