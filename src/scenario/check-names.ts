@@ -48,7 +48,8 @@ export function checkNames(
   const options = checkOptions(nodes.systems, yaml);
   const kinds = Array.from(new Set(nodes.groups.map(({ kind }) => kind)));
   const running = Array.from(new Set(nodes.systems.map(({ program }) => program)));
-  const checks = expandChecks(sections.checks, running, kinds, kindsOfData(nodes));
+  const kindsOfData = groupsWithDefaultChecks(nodes).map(({ kind }) => kind);
+  const checks = expandChecks(sections.checks, running, kinds, kindsOfData);
   const names = {
     ...nodes,
     members: membersOf(nodes),
@@ -95,24 +96,26 @@ export function checkNames(
 }
 
 /**
- * Kinds of workload whose clients call a system that keeps data, or shows them those of another. Not where others write the same data through
- * a queue: what they were promised is not that it can be read at once.
+ * Returns the client groups that get a default consistency check: those that call a store, or a system that serves a store's data.
+ * Stores that are also written through a queue are left out, because its acknowledgment does not make a write visible.
  */
-function kindsOfData({ systems, groups }: Nodes): readonly string[] {
+export function groupsWithDefaultChecks({
+  systems,
+  groups,
+}: Pick<Nodes, "systems" | "groups">): Nodes["groups"] {
   const called = systems.filter((system) => callersOf(system, groups).length > 0);
   const behindQueues = new Set(
     called
       .filter(({ program }) => program.answersFirst === true)
       .flatMap((system) => systemsBehind(system, systems)),
   );
-  const kinds = called
+  return called
     .filter((system) => {
       const shown = system.program.showsData === true ? systemsBehind(system, systems) : [system];
       const data = shown.filter(({ program }) => program.contents !== undefined);
       return data.length > 0 && !data.some((one) => behindQueues.has(one));
     })
-    .flatMap((system) => callersOf(system, groups).map(({ kind }) => kind));
-  return Array.from(new Set(kinds));
+    .flatMap((system) => callersOf(system, groups));
 }
 
 /** All systems that one calls, itself or through others, each once. */

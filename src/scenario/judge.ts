@@ -115,11 +115,21 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
   const named = withKeyNames(operations, cluster);
   const stores = storesWithForwarded(storesOf(scenario, cluster, operations), named, cluster);
   const asked = done ? checksAskedFor(scenario.claims) : [];
-  const names = [...new Set([...scenario.checks, ...asked])];
   const untilUs = done ? cluster.spec.untilUs : cluster.nowUs;
-  const judged = runChecks(names, { cluster, counted, stores, operations: named, untilUs, ...options });
-  const checks = judged
-    .filter(({ name }) => scenario.checks.includes(name))
+  const run = { cluster, counted, stores, operations: named, untilUs, ...options };
+  // A default check covers only the stores whose clients call for it. A check that a claim names covers all.
+  const storesFor = (name: string) =>
+    scenario.document.checks !== undefined || name.includes("/")
+      ? stores
+      : stores.filter(({ defaultChecks }) => defaultChecks.includes(name));
+  const complete = scenario.checks.filter((name) => storesFor(name).length === stores.length);
+  const judged = runChecks([...new Set([...complete, ...asked])], run);
+  const checks = scenario.checks
+    .map((name) =>
+      complete.includes(name)
+        ? judged.find((check) => check.name === name)!
+        : runChecks([name], { ...run, stores: storesFor(name) })[0]!,
+    )
     .map((check) => {
       // An unfinished run may yet have the violation that the scenario expects.
       const isWaived = (options.isVariant === true || !done) && check.verdict !== "invalid";
@@ -164,7 +174,7 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
   const isIdle =
     done && requests.started === 0 && (!hasSubject || cluster.nodes.some(({ isReplica }) => !isReplica));
   if (!done || (claims.length === 0 && (isIdle || foundNothingToJudge(checks)))) verdicts.push("unknown");
-  const skippedChecks = findSkippedChecks(scenario);
+  const skippedChecks = findSkippedChecks(scenario, stores);
   const isCounting = done && options.countsDiscarded === true && counted === undefined;
   const isAsked = scenario.metrics.some(({ text }) => text === discarded.name);
   const countsLoss = isCounting && !hasUnstoredWrites(cluster);

@@ -4,7 +4,7 @@ import type { Store } from "./store-histories.ts";
 import { allDataBehind, reachedByEveryWrite } from "./stores.ts";
 
 type Nodes = Pick<Cluster, "nodes">;
-type ReplicaSet = Omit<Store, "kind">;
+type ReplicaSet = Pick<Store, "name" | "replicas" | "operations">;
 
 /** Returns the stores that `stores` publish their changes to, directly or through other systems. Each by its nodes. */
 export function publishedTo(stores: readonly Node[], cluster: Nodes): (readonly Node[])[] {

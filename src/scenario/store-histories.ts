@@ -2,6 +2,8 @@
 import { valueAt } from "../base/index.ts";
 import type { Cluster, Node, NodeId } from "../cluster/index.ts";
 import type { Operation } from "../history/index.ts";
+import { groupsWithDefaultChecks } from "./check-names.ts";
+import { judgementOf } from "./checks.ts";
 import type { Scenario } from "./scenario.ts";
 import { calledSystems, dataOf, keepsData } from "./stores.ts";
 import { callersOf, clientGroupsOf, systemsOf } from "./systems.ts";
@@ -12,6 +14,10 @@ type Nodes = Pick<Cluster, "nodes">;
 export interface Store {
   /** Its name; undefined where a run has one system. */
   readonly name: string | undefined;
+  /** The names of the systems that its clients call. */
+  readonly fronts: readonly (string | undefined)[];
+  /** The consistency checks that apply to it if the scenario lists no `checks`. */
+  readonly defaultChecks: readonly string[];
   /** The kind of its clients' workload. */
   readonly kind: string;
   /** The nodes that keep the data which its clients see: its own, or those of the systems that it calls. */
@@ -29,7 +35,9 @@ export function storesOf(
 ): readonly Store[] {
   const groups = clientGroupsOf(document);
   if (groups.length === 0) return [];
-  const called = systemsOf(document).filter((system) => callersOf(system, groups).length > 0);
+  const all = systemsOf(document);
+  const checked = new Set(groupsWithDefaultChecks({ systems: all, groups }));
+  const called = all.filter((system) => callersOf(system, groups).length > 0);
   const joined = joinSharing(
     called.map((system) => ({ systems: [system], data: new Set(dataOf(system.name, cluster)) })),
   );
@@ -40,6 +48,10 @@ export function storesOf(
     for (const client of callers.flatMap((group) => group.clients)) operationsByClient.set(client, own);
     return {
       name: systems[0]!.name === undefined ? undefined : systems.map(({ name }) => name).join(" and "),
+      fronts: systems.map(({ name }) => name),
+      defaultChecks: callers.flatMap((group) =>
+        checked.has(group) ? judgementOf(group.kind).unlessNamed : [],
+      ),
       kind: callers[0]!.kind,
       replicas: new Set(Array.from(data, ({ id }) => id)),
       operations: joined.length === 1 ? operations : own,

@@ -152,8 +152,12 @@ export function summarizeRun(facts: RunFacts): Summary {
           title: facts.lostUpdates ? "More updates may be lost" : "Number of lost updates unknown",
           detail: facts.whyLossIsUnknown,
         },
-    // Without a count of lost updates, nothing else shows that the data is unverified.
-    facts.lostUpdates === undefined ? concludeChecks(facts.skippedChecks ?? []) : undefined,
+    // Without a count of lost updates, nothing else shows that the data is unverified. A check of another store may suggest the opposite.
+    concludeChecks(
+      (facts.skippedChecks ?? []).filter(
+        ({ name }) => facts.lostUpdates === undefined || facts.checks.some((check) => check.name === name),
+      ),
+    ),
     ...concludeExpectations(facts),
   ].filter((one) => one !== undefined);
   const [main = COMPLETED, ...others] = new Set(ranked);

@@ -89,7 +89,7 @@ describe("adding an idle system before the others", () => {
       expect.soft(observe(withIdle(data), data), JSON.stringify(data)).toEqual(observe(data, data));
   });
 
-  it("changes no metric of a generated scenario if the idle system has clients", () => {
+  it("changes no metric or check of a generated scenario if the idle system has clients", () => {
     // Written values and the keys of `write-then-read` contain the number of their client, so histories differ by a renaming.
     const hasFixedKeys = ({ clients }: Generated): boolean =>
       Object.values(clients).every(({ kind }) => kind !== "write-then-read");
@@ -99,9 +99,14 @@ describe("adding an idle system before the others", () => {
         services: { idle: { program: "single-node" }, ...data.services },
         clients: { nobody: { calls: "idle", nodes: 2, rate: "1/s", operations: 0 }, ...data.clients },
       };
-      expect
-        .soft(observe(extended, data)["metrics"], JSON.stringify(data))
-        .toEqual(observe(data, data)["metrics"]);
+      const [alone, second] = [observe(data, data), observe(extended, data)];
+      expect.soft(second["metrics"], JSON.stringify(data)).toEqual(alone["metrics"]);
+      // The idle store adds a default check, which has nothing to decide.
+      const decided = ({ verdicts = {} }: Data): unknown =>
+        Object.entries(verdicts as Data)
+          .filter(([, verdict]) => verdict !== "inapplicable")
+          .sort();
+      expect.soft(decided(second), JSON.stringify(data)).toEqual(decided(alone));
     }
   });
 });

@@ -467,7 +467,16 @@ function checkLag(
   evidence: RecoveryEvidence,
 ): Finding {
   const { faultEndUs, isLasting } = evidence;
+  const signal = `the age of the pending work of ${formatSystem({ name: system.name })}`;
   if (isStalled(lag)) return { state: "growing", description: describeLag(system, lag) };
+  if (isLasting && isLagRising(lag)) {
+    const [first, last] = [lag.blocks[0]!, lag.blocks.at(-1)!].map(formatTime);
+    const span = formatSpan(lag.lateFromUs, lag.lastSampleUs);
+    return {
+      state: "unclear",
+      description: `${signal} rose steadily ${span}, from ${first!} to ${last!} on average`,
+    };
+  }
   // A flush that met the fault becomes overdue after it, when its timeout expires.
   const affectedUs = faultEndUs + (system.defersWrites && !isLasting ? AFTERMATH_US : 0);
   // A baseline can miss rare slow messages. Work that arrives long after all faults are over shows how long they take.
@@ -488,10 +497,25 @@ function checkLag(
       lagUs > normalUs &&
       timeOfIndex(index, evidence) - lagUs < (lagUs > peakUs ? faultEndUs + AFTERMATH_US : affectedUs),
   );
-  const signal = `the age of the pending work of ${formatSystem({ name: system.name })}`;
   return last >= 0 && last === lag.after.length - 1
     ? { state: "improving", description: describeLag(system, lag) }
     : { state: "normal", normalFromUs: timeOfIndex(last + 1, evidence), signal };
+}
+
+/** A lag rises if its last block exceeds its first by this factor. */
+const MIN_LAG_RISE = 1.1;
+
+/** A dip of up to this fraction of the total rise does not interrupt it. */
+const MAX_LAG_DIP = 0.05;
+
+/** Whether a lag rises steadily. Under a slight overload, it does so long before the backlog has grown by several messages. */
+function isLagRising(lag: Level): boolean {
+  const { blocks, baselineMax } = lag;
+  const [first = 0, middle = 0, last = 0] = [blocks[0], blocks[BLOCKS / 2], blocks.at(-1)];
+  if (first === 0 || last <= Math.max(baselineMax, MIN_LAG_RISE * first)) return false;
+  // Periodic arrivals are sampled at the same phase, which turns a slope into steps that `isGrowing` takes for noise.
+  const isMonotonic = differences(blocks).every((step) => step >= -MAX_LAG_DIP * (last - first));
+  return isGrowing(lag) || (isMonotonic && first < middle && middle < last);
 }
 
 /** Whether a lag grows, and the same work has been overdue for the last quarter of the observation. */

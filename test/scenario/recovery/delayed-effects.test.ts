@@ -105,3 +105,22 @@ it("advises a longer run if the load resumes after the end of the run", () => {
   );
   expect(verdict("")).toMatch(/Keep the clients sending/);
 });
+
+it.each([
+  ["6/min", "5s", 1, "10.1s", "9.9s", 300],
+  ["30/min", "1s", 5, "2.01s", "1.99s", 120],
+  ["50/s", "10ms", 5, "20.004ms", "19.99ms", 40],
+])(
+  "does not keep up with %s under an overload of at most 1%%",
+  (rate, work, prefetch, over, under, seconds) => {
+    const verdict = (slower: string): string =>
+      verdictOf(
+        `q: { program: queue, calls: w, prefetch: ${prefetch} }, w: { slots: 1, work: ${work} }`,
+        `c: { calls: q, rate: ${rate}, arrivals: constant, mix: { write: 100 } }`,
+        `{ at: ${seconds / 5}s, change: w, to: { work: ${slower} } }`,
+        seconds,
+      );
+    expect(verdict(over)).toMatch(/^Recovery inconclusive: .* rose steadily/);
+    expect(verdict(under)).toMatch(/^Keeping up/);
+  },
+);
