@@ -146,7 +146,8 @@ function differenceText(
   if (isCensored === true) return "difference inconclusive: too many requests are censored";
   if (bounded !== undefined && value === undefined)
     return "difference inconclusive: some runs give only a lower bound";
-  if (value === undefined || pairs < 2) return `too few to compare: ${pairs} seeds gave a number in both`;
+  if (value === undefined || pairs < 2)
+    return `too few to compare: ${counted(pairs, "seed")} gave a number in both`;
   if (low === undefined || high === undefined) {
     const size = `${value > 0 ? "+" : ""}${digits(value, 0)} ${unitOfMetric(name)}`.trimEnd();
     return `${value === 0 ? "no difference" : size} with each of ${thousands(pairs)} seeds`;

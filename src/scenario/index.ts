@@ -35,6 +35,7 @@ export { RAISE_BUDGET } from "./metrics/extra-run.ts";
 export { laterRequests } from "./metrics/follow-up.ts";
 export {
   drainingBurst,
+  endOfBaseline,
   fillingCache,
   growingBacklog,
   growingInFlight,

@@ -33,7 +33,7 @@ import type { RunView } from "./metrics/metric.ts";
 import { costValue } from "./metrics/objective-value.ts";
 import { recoveryOfView } from "./metrics/recovery.ts";
 import { outcomesOfRun } from "./metrics/operation-metrics.ts";
-import { countOverdue } from "./metrics/overdue.ts";
+import { countOverdue, findFinalOutage } from "./metrics/overdue.ts";
 import {
   discardsOf,
   growingBacklog,
@@ -232,6 +232,7 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
     mismatches: countMismatches(view),
     recovery,
     overdue: countsOverdue && inFlight > 0 ? countOverdue(view) : undefined,
+    outageSinceUs: countsOverdue ? findFinalOutage(view) : undefined,
     growingBacklog: pending === undefined ? growth : `${growth!}, but ${pending}`,
     largeBacklog: done && growth === undefined ? largeBacklog(cluster) : undefined,
     stalled: done && growth === undefined ? findStalledDeliveries(cluster) : [],

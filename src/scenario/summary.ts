@@ -51,6 +51,8 @@ interface RunFacts {
   readonly recovery?: Recovery | undefined;
   /** The requests in flight at the end that are older than any completed one of their kind. Undefined if they were not counted. */
   readonly overdue?: number | undefined;
+  /** Given if the run ends in a total outage: the time since which no request has succeeded, µs. */
+  readonly outageSinceUs?: number | undefined;
   /** Operations that the history lists as `fail` although they got a response: compare-and-sets that found another value. */
   readonly mismatches?: number;
   /** Describes a backlog that is still growing at the end of a run that has no recovery verdict. */
@@ -456,7 +458,7 @@ function concludeCounts(
 }
 
 function concludeRequests(facts: RunFacts): Conclusion | undefined {
-  const { requests, overdue = 0, mismatches = 0 } = facts;
+  const { requests, overdue = 0, mismatches = 0, outageSinceUs } = facts;
   const { started, succeeded, failed } = requests;
   if (started === 0) return undefined;
   const inFlight = started - succeeded - failed;
@@ -464,6 +466,9 @@ function concludeRequests(facts: RunFacts): Conclusion | undefined {
   const isInTitle = succeeded > 0 && hasBacklog && inFlight > failed;
   const detail = [
     `${succeeded} succeeded, ${failed} failed or timed out${inFlight === 0 || isInTitle ? "" : `, ${inFlight} in flight`}`,
+    ...(outageSinceUs === undefined || succeeded === 0
+      ? []
+      : [`none succeeded after ${formatInstant(outageSinceUs)}`]),
     ...(mismatches === 0
       ? []
       : [

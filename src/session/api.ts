@@ -516,6 +516,8 @@ export interface Judgement {
   readonly recovery?: Recovery;
   /** Warnings about the scenario, and faults that had no effect in this run; omitted if there are none. */
   readonly warnings?: readonly string[];
+  /** Given with a recovery verdict: the start of the first fault or load change after the warm-up, µs. */
+  readonly baselineEndUs?: number;
   /** The IDs of the faults that had no effect in this run; omitted if there are none. */
   readonly missedFaultIds?: readonly number[];
   /** Settings that never acted in this run, each with what was measured; omitted if there are none. */

@@ -3,6 +3,7 @@ import { formatDuration } from "../base/index.ts";
 import type { Cluster } from "../cluster/index.ts";
 import {
   describeChecks,
+  endOfBaseline,
   judge,
   labelOfCheck,
   LOOK_EVERY,
@@ -46,8 +47,10 @@ export function judgeBranch(branch: Branch, frontier: Cluster): Judgement {
   ];
   const missedFaultIds = Array.from(missedReasons(frontier).keys());
   const untriggered = judged.done ? untriggeredSettings(branch.scenario, frontier, warnings) : [];
+  const baselineEndUs = judged.recovery === undefined ? Infinity : endOfBaseline(frontier);
   return {
     ...judged,
+    ...(baselineEndUs < Infinity && { baselineEndUs }),
     checks,
     metrics,
     ...(warnings.length === 0 ? {} : { warnings }),

@@ -557,3 +557,14 @@ metrics: [messages lost, writes ok]`);
   expect(metrics["messages lost"]).toBe(metrics["writes ok"]! - 1);
   expect(summary.title).toBe(`${metrics["messages lost"]!} messages lost`);
 });
+
+it.each([
+  ["", "none succeeded after 4 s"],
+  [", for: 5s", undefined],
+])("says since when no request has succeeded, after a crash%s", (duration, expected) => {
+  const { summary } = run(`services: { s: { work: 1ms } }
+clients: { p: { calls: s, rate: 50/s, arrivals: constant, policy: { timeout: 1s } } }
+faults: [{ at: 3990ms, crash: s${duration} }]
+run: { until: 20s }`);
+  expect(/none succeeded after [\d.]+ s/.exec(JSON.stringify(summary))?.[0]).toBe(expected);
+});

@@ -5,6 +5,7 @@ import {
   DEADLINE_ADVICE,
   MIN_OVERDUE_US,
   REQUEST_BIN_US,
+  sumBins,
   type RequestSeries,
 } from "../../metrics/index.ts";
 import type { RunView } from "./metric.ts";
@@ -24,6 +25,22 @@ export function countOverdue(view: RunView, f?: string): number {
     const ageUs = Math.max(MIN_OVERDUE_US, 1.5 * longestDurationUs(series)) + REQUEST_BIN_US;
     return sum + countInFlight(series.byStart, fromUs, Math.min(untilUs, whole.untilUs - ageUs));
   }, 0);
+}
+
+/** An outage at the end of a run is reported if it has at least this duration, µs, and this many failed requests. */
+const MIN_OUTAGE_US = 5_000_000;
+const MIN_OUTAGE_FAILURES = 20;
+
+/** Returns the time since which no request has succeeded, to the width of a bin, µs; undefined unless the run ends in such an outage. */
+export function findFinalOutage(view: RunView): number | undefined {
+  const bins = seriesOf(view, undefined).map(({ byEnd }) => byEnd);
+  const lastUs = bins.reduce(
+    (us, { timesUs, succeeded }) => Math.max(us, timesUs[succeeded.findLastIndex((count) => count > 0)] ?? 0),
+    0,
+  );
+  const sinceUs = lastUs + REQUEST_BIN_US;
+  const failed = bins.reduce((sum, one) => sum + sumBins(one, sinceUs, Infinity).failed, 0);
+  return view.untilUs - sinceUs >= MIN_OUTAGE_US && failed >= MIN_OUTAGE_FAILURES ? sinceUs : undefined;
 }
 
 /** Returns the ages of the requests in flight at the view's client groups, oldest first, µs. Each is up to one bin too low. */

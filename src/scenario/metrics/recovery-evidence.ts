@@ -394,6 +394,11 @@ function isReconfiguration({ kind }: Disturbance): boolean {
   return kind === "change" || kind === "restart";
 }
 
+/** Returns when the first fault or load change after the warm-up starts, µs; Infinity if there is none. */
+export function endOfBaseline(cluster: Cluster): number {
+  return earliest(withoutWarmUps(disturbancesOf(cluster, cluster.nowUs).filter((one) => one.hadEffect)));
+}
+
 /**
  * A load that settles well before the first fault is a warm-up, and the baseline follows it. So is the start of a spare, if that leaves
  * a longer baseline.

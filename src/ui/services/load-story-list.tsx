@@ -26,7 +26,7 @@ export function LoadStory({ load, service, row, timeUs: nowUs }: Props): ReactNo
   const turns = loadStory(load, data, service, nowUs, judgement?.missedFaultIds);
   if (turns.length === 0) return null;
   const clients = clientsOf(load, service);
-  const times = answerTimes(load, data, service, row, judgement?.missedFaultIds);
+  const times = answerTimes(load, data, service, row, judgement);
   const { staysUs } = load.service(service, row);
   const isForNobody = clients.length > 0 && clients.every(({ name }) => load.clients(name, row).ok === 0);
   const title =

@@ -1,4 +1,5 @@
 import { faultWords, formatTime } from "../../base/index.ts";
+import type { Judgement } from "../../session/index.ts";
 import { countText, secondsText } from "../format/time.ts";
 import { isInstant, type FaultSpan } from "../run/fault-spans.ts";
 import type { RunData } from "../run/run-data.ts";
@@ -136,12 +137,11 @@ export function answerTimes(
   data: RunData,
   service: string,
   row: number,
-  missedIds?: readonly number[],
+  { missedFaultIds, baselineEndUs }: Pick<Judgement, "missedFaultIds" | "baselineEndUs"> = {},
 ): { readonly now: string; readonly before: string | undefined } | undefined {
   // The time before a later fault may lie in the outage that an earlier one caused.
-  const first = data.faults.spans.find(
-    ({ id, startUs }) => startUs <= load.timeAt(row) && !missedIds?.includes(id),
-  );
+  const firstUs =
+    baselineEndUs ?? data.faults.spans.find(({ id }) => !missedFaultIds?.includes(id))?.startUs ?? Infinity;
   const medianAt = (at: number): string | undefined => {
     const { p50, coverage } = servicePoint(load, service, at, MEAN_US);
     const endUs = load.timeAt(at);
@@ -151,5 +151,6 @@ export function answerTimes(
       : `${formatTime(p50)} ${span} (covers ${formatCovered(coverage)} requests)`;
   };
   const now = medianAt(row);
-  return now === undefined ? undefined : { now, before: first && medianAt(load.rowAt(first.startUs)) };
+  const before = firstUs <= load.timeAt(row) ? medianAt(load.rowAt(firstUs)) : undefined;
+  return now === undefined ? undefined : { now, before };
 }

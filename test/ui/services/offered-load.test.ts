@@ -565,6 +565,13 @@ test("takes the baseline latency from before the first of two outages", async ()
   expect(answerTimes(load, data, "s", load.rowAt(19e6))?.before).toContain("from 0.0 s to 3.0 s");
 });
 
+test("takes the baseline latency from after a warm-up of the load, as the verdict does", async () => {
+  const faults = "{ at: 3s, load: p, to: 200/s }, { at: 11s, crash: s1, for: 1s }";
+  const { load, data, session } = await run(faults, undefined, undefined, "20s");
+  const times = answerTimes(load, data, "s", load.rowAt(19e6), await session.judge());
+  expect(times?.before).toContain("from 8.0 s to 11.0 s");
+});
+
 test("does not count a surge as traffic before the run", async () => {
   const clients = "p: { calls: s, rate: 10/s, arrivals: constant, policy: { timeout: 50ms } }";
   const { load } = await run("{ at: 2s, pause: s1 }, { at: 2s, load: p, to: 100/s }", undefined, clients);
