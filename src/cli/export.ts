@@ -1,9 +1,10 @@
 import type { Command } from "commander";
-import { unknownName, type InputError } from "../base/index.ts";
+import { counted, formatDuration, unknownName, type InputError } from "../base/index.ts";
 import { createRun } from "../scenario/index.ts";
 import { EXPORT_FORMATS, exportParts, jepsenOmission } from "../session/index.ts";
 import { withEnding, type Ending } from "./ending.ts";
 import { EXIT, type ExitCode } from "./exit-code.ts";
+import { PREFIX_EVENTS } from "./interrupted-run.ts";
 import { addRunFlags, openRun, type RunFlags } from "./open-run.ts";
 import { printInputErrors, tell } from "./print.ts";
 import { complete, stoppedText } from "./run.ts";
@@ -43,7 +44,13 @@ async function exportFile(name: string, options: ExportOptions, ending: Ending):
     await writeExport(target?.value, (some) => exportParts(format, some), { run, outcome }, ending);
     if (saved !== undefined && facts.fingerprint !== undefined) warnOfOther(saved, facts.fingerprint);
     if (ending.why !== undefined) {
-      tell("Interrupted: the export is incomplete.", true);
+      // For a larger run, `writeExport` has said which events the file covers.
+      const { events, nowUs } = run.cluster;
+      const extent =
+        events <= PREFIX_EVENTS && outcome !== "done"
+          ? ` The run stopped after ${counted(events, "event")}; --until ${formatDuration(nowUs)} reproduces all of them.`
+          : "";
+      tell(`Interrupted: the export is incomplete.${extent}`, true);
       return EXIT.unknown;
     }
     const omission = format === "jepsen" ? jepsenOmission(run.cluster) : undefined;

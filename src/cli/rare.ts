@@ -161,7 +161,7 @@ function describe(
       inapplicable === undefined
         ? method === "direct" && isPrecise
           ? "not needed: the direct run is precise enough"
-          : `${thousands(estimates)} independent estimates`
+          : counted(estimates, "independent estimate")
         : `not applicable: ${inapplicable}`,
     "wall time": `${Math.round(wallMs / 100) / 10} s`,
     "cut short": ended && ENDED_TEXT[ended],

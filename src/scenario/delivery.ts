@@ -6,6 +6,7 @@ import { describeDownStore, describeUnloggedStore } from "./metrics/down-stores.
 import { findMissing, isCommitted, traceUpdates, type StoreTrace } from "./missing-updates.ts";
 import { acknowledgedAt } from "./pending-updates.ts";
 import type { CheckVerdict } from "./scenario.ts";
+import { updatedFronts } from "./store-histories.ts";
 import { describeSplitBrain, hadCrashOrFailover, type Receipt } from "./store-logs.ts";
 import { allDataBehind, frontsIn } from "./stores.ts";
 
@@ -99,7 +100,7 @@ export function whyUndercounted(deliveries: readonly Delivery[], kind: Anomaly):
 }
 
 /**
- * Explains why {@link deliveriesOf} leaves out a store that the clients can reach; undefined if it covers all.
+ * Explains why {@link deliveriesOf} leaves out a store that the clients' updates can reach; undefined if it covers all.
  *
  * @param systems - Limits the question to these stores.
  */
@@ -107,7 +108,7 @@ export function whyUninspected(
   cluster: Cluster,
   systems?: ReadonlySet<string | undefined>,
 ): string | undefined {
-  const replicas = frontsIn(cluster)
+  const replicas = (systems === undefined ? updatedFronts(cluster) : frontsIn(cluster))
     .flatMap((front) => allDataBehind(front, cluster).flat())
     .filter(({ spec }) => systems?.has(spec.group) !== false);
   return (

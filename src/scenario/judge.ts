@@ -173,7 +173,15 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
   const hasSubject = claims.length > 0 || checks.some(({ name }) => name.includes("/"));
   const isIdle =
     done && requests.started === 0 && (!hasSubject || cluster.nodes.some(({ isReplica }) => !isReplica));
-  if (!done || (claims.length === 0 && (isIdle || foundNothingToJudge(checks)))) verdicts.push("unknown");
+  // The default check of a store without traffic says nothing about a run in which other systems have some.
+  const relevant = checks.filter(
+    ({ name }) =>
+      complete.includes(name) ||
+      storesFor(name).some((store) => store.operations.length > 0) ||
+      isIdle ||
+      counted !== undefined,
+  );
+  if (!done || (claims.length === 0 && (isIdle || foundNothingToJudge(relevant)))) verdicts.push("unknown");
   const skippedChecks = findSkippedChecks(scenario, stores);
   const isCounting = done && options.countsDiscarded === true && counted === undefined;
   const isAsked = scenario.metrics.some(({ text }) => text === discarded.name);
@@ -222,7 +230,7 @@ export function judge(scenario: Scenario, cluster: Cluster, options: JudgeOption
   const discards = discardsOf(view);
   const losses = discards.filter((one) => one.discarded + one.unflushed > 0);
   const summary = summarizeRun({
-    checks,
+    checks: relevant,
     claims,
     requests,
     isIdle,
@@ -303,8 +311,13 @@ function countMismatches({ counted, operations }: RunView): number {
   return latency.count - ok;
 }
 
-/** True when checks were asked for and none of them applies. A run that only counts is not meant to be judged. */
-function foundNothingToJudge(checks: readonly CheckResult[]): boolean {
+/**
+ * Whether a run has checks and none of them applies. Invariants count only if there are no other checks, because they also hold in a
+ * total outage and in an idle system. A run that keeps no history is not meant to be checked.
+ */
+function foundNothingToJudge(all: readonly CheckResult[]): boolean {
+  const ofHistory = all.filter(({ name }) => !name.includes("/"));
+  const checks = ofHistory.length > 0 ? ofHistory : all;
   return (
     checks.length > 0 && checks.every(({ verdict, why }) => verdict === "inapplicable" && why !== NO_HISTORY)
   );

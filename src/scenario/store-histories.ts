@@ -1,11 +1,11 @@
 /** Assigns the operations and keys of a run's history to the stores that clients call. */
-import { valueAt } from "../base/index.ts";
+import { valueAt, valuesOf } from "../base/index.ts";
 import type { Cluster, Node, NodeId } from "../cluster/index.ts";
 import type { Operation } from "../history/index.ts";
 import { groupsWithDefaultChecks } from "./check-names.ts";
 import { judgementOf } from "./checks.ts";
 import type { Scenario } from "./scenario.ts";
-import { calledSystems, dataOf, keepsData } from "./stores.ts";
+import { calledSystems, dataOf, frontsIn, keepsData } from "./stores.ts";
 import { callersOf, clientGroupsOf, systemsOf } from "./systems.ts";
 
 type Nodes = Pick<Cluster, "nodes">;
@@ -107,6 +107,16 @@ export function keyNames(cluster: Nodes): (key: string, node: NodeId) => string 
 /** Returns a function that removes the system prefix from a key name. */
 export function plainKeys(cluster: Nodes): (key: string) => string {
   return calledSystems(cluster).size < 2 ? (key) => key : (key) => key.slice(key.indexOf("/") + 1);
+}
+
+/** Returns the systems that clients have sent an update to, or all that they call if there is none. */
+export function updatedFronts(cluster: Pick<Cluster, "nodes" | "history">): (string | undefined)[] {
+  const fronts = frontsIn(cluster);
+  if (fronts.length < 2) return fronts;
+  const updated = new Set<string | undefined>();
+  for (const { f, node } of valuesOf(cluster.history))
+    if (f !== "read") updated.add(cluster.nodes[node]!.spec.calls);
+  return updated.size === 0 ? fronts : fronts.filter((front) => updated.has(front));
 }
 
 /** Returns a function that gives the system that an operation was sent to. */

@@ -173,6 +173,13 @@ it("export leaves a valid file and says which events it covers", () => {
   expect(JSON.parse(readFileSync(join(path(), "spans.json"), "utf8"))).toHaveProperty("resourceSpans");
 });
 
+it("export says how to reproduce a run that stops after few events", () => {
+  const args = ["export", "endless.yaml", "--to", "otlp", "--out", "few.json"];
+  const { code, err } = runAfter(signalDuringRun("SIGINT", 1), ...args);
+  expect(code).toBe(2);
+  expect(err).toMatch(/The run stopped after [\d,]+ events; --until \S+ reproduces all of them/);
+});
+
 it("an interrupted export keeps a complete earlier file", () => {
   const args = ["export", "endless.yaml", "--to", "otlp", "--out", "kept.json"];
   expect(runAfter("", ...args, "--until", "100ms").code).toBe(0);

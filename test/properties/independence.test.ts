@@ -166,3 +166,59 @@ describe("a neutral setting", () => {
     expect(observe(overloaded(setting))).toEqual(observe(overloaded({})));
   });
 });
+
+describe("adding an idle store with clients", () => {
+  const stores = components.filter(({ answersClients, program }) => answersClients && program.contents);
+  const NEIGHBORS = ["single-node", "quorum", "abd"];
+
+  // These metrics have no `of`, so they cover both stores.
+  it.each(stores)("hides no loss in $name, and adds none", (component) => {
+    const report = (neighbor?: string): unknown => {
+      const run = createRun(
+        parse({
+          lightcone: 1,
+          title: component.name,
+          services: { ...servicesOf([component]), ...(neighbor && { idle: { program: neighbor } }) },
+          clients: {
+            app: { calls: "s0", rate: "20/s", mix: { write: 1 }, keys: 100, until: "3s" },
+            ...(neighbor && { nobody: { calls: "idle", rate: "0/s" } }),
+          },
+          network: NETWORK,
+          faults: [
+            { at: "1s", "disk-lose": "s0", for: "3s" },
+            { at: "3500ms", crash: "s0", for: "1s" },
+          ],
+          metrics: ["discarded", "lost-updates"],
+          run: { until: "8s" },
+        }),
+      );
+      run.advance();
+      const { metrics: values, summary, verdict } = run.result();
+      return { values, verdict, title: summary.title };
+    };
+    const alone = report();
+    for (const neighbor of NEIGHBORS) expect.soft(report(neighbor), neighbor).toEqual(alone);
+  });
+});
+
+it("an idle system with clients changes neither the verdict nor the loss counts of a generated scenario", () => {
+  const counts = ["discarded", "updates lost", "updates doubled", "updates reordered"];
+  const report = (data: Data) => {
+    const run = createRun(parse({ ...data, metrics: counts }));
+    if (run.advance() === "budget") return undefined;
+    return { ...run.result(), hasUpdates: valuesOf(run.cluster.history).some(({ f }) => f !== "read") };
+  };
+  generated.forEach((data, index) => {
+    const alone = report(data);
+    if (alone === undefined || alone.operations.invoke === 0) return;
+    const extended = report({
+      ...data,
+      services: { ...data.services, idle: { program: ["single-node", "abd", "service"][index % 3] } },
+      clients: { ...data.clients, nobody: { calls: "idle", rate: "0/s" } },
+    })!;
+    expect.soft(extended.verdict, JSON.stringify(data)).toBe(alone.verdict);
+    // The idle store can turn a count that has no value into 0, or the reverse if no client sends updates.
+    if (alone.metrics["updates lost"] !== null && alone.hasUpdates)
+      expect.soft(extended.metrics, JSON.stringify(data)).toEqual(alone.metrics);
+  });
+});

@@ -3,8 +3,9 @@ import type { Operation } from "../../history/index.ts";
 import { findMissing, traceUpdates, type StoreTrace } from "../missing-updates.ts";
 import { acknowledgedAt } from "../pending-updates.ts";
 import { publishedTo } from "../published-stores.ts";
+import { frontsOf, updatedFronts } from "../store-histories.ts";
 import { describeSplitBrain, receiptsFromLog, receiptsFromTimestamps } from "../store-logs.ts";
-import { calledReplicas, dataOf } from "../stores.ts";
+import { allDataBehind, calledReplicas, dataOf, writtenStores } from "../stores.ts";
 import {
   describeDownStore,
   describeUnloggedStore,
@@ -21,11 +22,11 @@ const missingUpdates = unknownIfUninspected(whyIncomplete, {
   says:
     "Acknowledged updates that the store threw away, overwritten since or not. Stores with a log: those that are missing in the " +
     "log of the latest leader or, while there is none, in the longest log that continues it. Unknown while replicas have committed conflicting logs. Stores that keep the write with the latest timestamp: " +
-    "a lower bound, which counts writes that never reached the store, or were executed once and lost to one that had been acknowledged before they began. It is unknown instead of 0 if other writes are missing from the final state. None for stores that show neither.",
+    "a lower bound, which counts writes that never reached the store, or were executed once and lost to one that had been acknowledged before they began. It is unknown instead of 0 if other writes are missing from the final state. None if another kind of store receives updates, unless some are known to be discarded.",
   hasWindow: true,
   needsHistory: true,
   scope: "clients",
-  whyNone: (view) => describeUnloggedStore(reachedStores(view)),
+  whyNone: (view) => describeUnloggedStore(reachedStores(view).filter((node) => !keepsLatestWrite(node))),
   compute(view) {
     const whole = { ...view, ...view.whole };
     const reached = new Set(reachedStores(view));
@@ -35,19 +36,33 @@ const missingUpdates = unknownIfUninspected(whyIncomplete, {
       ...traces.flatMap((trace) => findMissing(trace).filter((one) => one.type === "ok" && trace.isDue(one))),
       ...findLosers(whole, traces).certain,
     ]);
-    return view.operations.filter((operation) => found.has(operation)).length;
+    const count = view.operations.filter((operation) => found.has(operation)).length;
+    return count === 0 && hasUntracedUpdates(view, traces) ? null : count;
   },
 });
 
 export const discarded = unknownIfSkipped(missingUpdates);
 
+/** Whether one of the view's acknowledged updates can reach a store that has no trace. */
+function hasUntracedUpdates({ cluster, operations }: RunView, traces: readonly StoreTrace[]): boolean {
+  const traced = new Set(traces.map(({ store }) => store.spec.group));
+  const fronts = new Set(
+    operations.filter(({ f, type }) => f !== "read" && type === "ok").map(frontsOf(cluster)),
+  );
+  return Array.from(fronts).some((front) =>
+    writtenStores(front, cluster).some((store) => !traced.has(store)),
+  );
+}
+
 /** Without a log, an update that was dropped on its way to the store cannot be found. */
 function whyIncomplete(view: RunView): string | undefined {
-  const stores = reachedStores(view);
+  const { cluster } = view;
+  const updated = new Set(updatedFronts(cluster).flatMap((front) => allDataBehind(front, cluster).flat()));
+  const stores = reachedStores(view).filter((node) => view.clients !== undefined || updated.has(node));
   const hasDrops = discardsOf(view).some((one) => one.discarded + one.unflushed > 0);
   return (
     describeDownStore(stores) ??
-    describeSplitBrain(stores, view.cluster) ??
+    describeSplitBrain(stores, cluster) ??
     (hasDrops ? describeUnloggedStore(stores) : undefined) ??
     describeDoubtfulWrite(view, stores.filter(keepsLatestWrite))
   );

@@ -7,6 +7,8 @@ import { readSavedRun } from "./read-run-file.ts";
 
 /** The head of a trace, in characters: the data that reopen its run stand there, if it has any. */
 const HEAD = 1 << 16;
+/** An upper bound of the characters that precede those data in an export. */
+const LONGEST_PREAMBLE = 2_000;
 /** The longest saved run that is looked for. Characters. */
 const LONGEST_RUN = 1 << 25;
 
@@ -33,7 +35,15 @@ export function readTraceFile(text: string, file: string): Result<SavedRun, Inpu
   const head = text.slice(0, HEAD).trimStart();
   const kind = KINDS.find(([, pattern]) => pattern.test(head));
   if (carried !== undefined) return readCarried(carried, file);
-  return kind === undefined ? undefined : err([cannotReopen(kind, file)]);
+  if (kind === undefined) return undefined;
+  if (!endsInHeader(head)) return err([cannotReopen(kind, file)]);
+  return err([{ file, line: 1, column: 1, problem: `the file is truncated: it is the start of ${kind[0]}` }]);
+}
+
+/** Whether a JSON trace or a ShiViz log ends before the place where an export has the data that reopen its run. */
+function endsInHeader(head: string): boolean {
+  if (head.length >= LONGEST_PREAMBLE) return false;
+  return head.startsWith("{") ? !isBalanced(head) : /^[^\n]*\(\?<[^\n]*\n*(?:#[^\n]*)?$/.test(head);
 }
 
 /**

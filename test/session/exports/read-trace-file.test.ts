@@ -39,6 +39,14 @@ describe("a trace that Lightcone wrote", () => {
     },
   );
 
+  it.each(CARRIERS)("is not taken for another tool's if it ends before those data: %s", (format) => {
+    const text = exportText(format, facts);
+    for (let length = 1; length < text.indexOf("lightcone.run") + 60; length++) {
+      const read = readTraceFile(text.slice(0, length), "trace");
+      if (read !== undefined) expect(problemOf(text.slice(0, length))).toContain("the file is truncated");
+    }
+  });
+
   it.each(CARRIERS)("is truncated if it ends inside a line: %s", (format) => {
     const text = exportText(format, facts);
     expect(isTraceTruncated(text)).toBe(false);
