@@ -163,7 +163,7 @@ function checksPart(): string[] {
     "A check answers `valid`, `invalid` with evidence, or `unknown` with the budget that ran out. A property that a program does not",
     "promise with its options is `inapplicable`, with the reason, and does not count for the run's verdict. `raft/*` stands for all",
     "of a program's. Consistency is `inapplicable` where no operation was answered. A run is `unknown` when none of its checks applies",
-    "and nothing is claimed.",
+    "and nothing is claimed. Invariants count toward this only if the scenario has no other checks.",
     "",
     "A scenario that reproduces a known violation names it: `checks: [linearizable: invalid, raft/*]`. Its run is valid, with exit",
     "code 0, when the violation occurs; it is invalid, with exit code 1, when it does not. `lightcone claims` does not require",

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { formatRecovery } from "../../src/metrics/index.ts";
-import { createRun, warningsOf } from "../../src/scenario/index.ts";
+import { createRun, untriggeredSettings, warningsOf } from "../../src/scenario/index.ts";
 import { open } from "../scenario/open.ts";
 
 const STREAM = "program: stream, partitions: 6, groups: { g: { calls: w, session: 3s, pause: 100ms } }";
@@ -84,3 +84,21 @@ describe("a spare that starts later", () => {
     );
   });
 });
+
+it.each([
+  ["down: [s2]", false],
+  ["down: []", true],
+])(
+  "lists health checks as untriggered only if they keep no spare out of rotation: %s",
+  (spares, isListed) => {
+    const scenario = open(`lightcone: 1
+title: T
+services: { lb: { program: balancer, calls: s, checks: {} }, s: { replicas: 2, ${spares} } }
+clients: { p: { calls: lb, rate: 20/s } }
+run: { until: 5s }`);
+    const run = createRun(scenario);
+    run.advance();
+    const listed = untriggeredSettings(scenario, run.cluster, []).map(({ setting }) => setting);
+    expect(listed.includes("services.lb.checks")).toBe(isListed);
+  },
+);

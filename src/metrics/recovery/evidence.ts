@@ -79,6 +79,8 @@ export interface FaultInterval {
   readonly endEvent: string;
   readonly isReconfiguration: boolean;
   readonly isLoad: boolean;
+  /** Whether it pauses only clients, which then send no requests. */
+  readonly isClientPause: boolean;
   /** For a reconfiguration or a load reduction that is undone: its interval if it were not. */
   readonly withoutUndo?: FaultInterval | undefined;
 }

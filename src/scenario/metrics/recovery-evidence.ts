@@ -353,6 +353,7 @@ function toInterval(one: Disturbance, cluster: Cluster): FaultInterval {
     endEvent,
     isReconfiguration: isReconfiguration(one),
     isLoad: kind === "load",
+    isClientPause: kind === "pause" && nodes.every((id) => !cluster.nodes[id]!.isReplica),
     ...withoutUndo,
   };
 }

@@ -332,8 +332,11 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
   const lastRecoveryUs = Math.max(...recovered.map((one) => one.lastRecoveryUs ?? normalUsOf(one)));
   const counted = subgraphs.filter((one) => !isExempt(one));
   const intervals = counted.flatMap((subgraph) => subgraph.intervals);
-  // A load change can be what leaves the other faults untested.
-  const faults = intervals.some((one) => !one.isLoad) ? intervals.filter((one) => !one.isLoad) : intervals;
+  // A load change or a paused client can be what leaves the other faults untested.
+  const withoutLoad = intervals.filter((one) => !one.isLoad);
+  const faults =
+    [withoutLoad.filter((one) => !one.isClientPause), withoutLoad].find(({ length }) => length > 0) ??
+    intervals;
   const span = {
     fromUs: faults.reduce((us, one) => Math.min(us, one.fromUs), Infinity),
     toUs: faults.reduce((us, one) => Math.max(us, one.toUs), 0),

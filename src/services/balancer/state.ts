@@ -1,6 +1,6 @@
 import { createFifo, type Fifo } from "../../base/index.ts";
 import { callsBefore } from "../../calls/index.ts";
-import type { Context, Saturation } from "../../cluster/index.ts";
+import type { Context, NodeId, Saturation } from "../../cluster/index.ts";
 import type { RateLimiter } from "../rate-limit.ts";
 import type { BalancerOptions } from "./options.ts";
 import type { Pending } from "./pending.ts";
@@ -74,14 +74,15 @@ export function createBalancer(written: WrittenBalancer, ctx: Context): Balancer
   const options = completeOptions(written);
   const nodes = ctx.resolve(options.calls);
   if (options.checks !== undefined) ctx.setTimer("check", options.checks.every);
+  // Without health checks, nothing would add a spare once it has started.
+  const startsDown = (node: NodeId): boolean => options.checks !== undefined && ctx.isStoppedSpare(node);
   return {
     options,
     servers: createServers(
       nodes,
       nodes.map((node) => ctx.nameOf(node)),
       options,
-      // Without health checks, nothing would add a spare once it has started.
-      (node) => options.checks !== undefined && ctx.isStoppedSpare(node),
+      startsDown,
     ),
     pending: [],
     free: [],
@@ -97,7 +98,7 @@ export function createBalancer(written: WrittenBalancer, ctx: Context): Balancer
     repeated: 0,
     throttled: 0,
     retried: 0,
-    triggered: {},
+    triggered: nodes.some(startsDown) ? { checks: true } : {},
     hadFailure: false,
     failed: 0,
     answered: 0,

@@ -17,6 +17,7 @@ it.each([
 it.each([
   ["at: 20300ms, crash: s1, for: 100ms", "20.3 s to 20.4 s"],
   ["at: 10500ms, load: p, to: 0/s, for: 20s }, { at: 15s, crash: s1, for: 5s", "15 s to 20 s"],
+  ["at: 10500ms, pause: p, for: 9500ms }, { at: 15s, crash: s1, for: 4s", "15 s to 19 s"],
   ["at: 20100ms, pause: s1, for: 100ms", undefined],
   ["at: 20900ms, pause: s1, for: 150ms", undefined],
   ["at: 20300ms, slow: [p1, s1], add: 1ms", undefined],
