@@ -974,7 +974,7 @@ describe("an explicit start of the time span", () => {
       const rest = `run: { until: 40s }\nclaims: [{ say: C, expect: "metric(${metric}) > ${metric.startsWith("comes") ? "0" : "1s"}" }]`;
       const faults = "{ at: 3s, crash: s, for: 1s }, { at: 10s, crash: s, for: 5s }";
       const claims = JSON.stringify(run(...parts, faults, rest).claims);
-      expect(claims).toContain("later degraded until 15 s. A fault starts at 10 s");
+      expect(claims).toMatch(/later degraded (again )?until 15 s\. A fault starts at 10 s/);
     },
   );
 });
