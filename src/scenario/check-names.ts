@@ -20,8 +20,7 @@ import { regionMembers } from "./regions.ts";
 import type { RequestedMetric } from "./scenario.ts";
 import { hasRecording } from "./recording.ts";
 import { isKnownPath, nearestPath } from "./settings.ts";
-import { programs } from "./programs.ts";
-import { callersOf, idLookup, type System } from "./systems.ts";
+import { groupsWithDefaultChecks, idLookup } from "./systems.ts";
 import { workloadOf } from "./workload-of.ts";
 import type { DocumentData } from "./yaml-text.ts";
 
@@ -48,7 +47,7 @@ export function checkNames(
   const options = checkOptions(nodes.systems, yaml);
   const kinds = Array.from(new Set(nodes.groups.map(({ kind }) => kind)));
   const running = Array.from(new Set(nodes.systems.map(({ program }) => program)));
-  const kindsOfData = groupsWithDefaultChecks(nodes).map(({ kind }) => kind);
+  const kindsOfData = groupsWithDefaultChecks(nodes.systems, nodes.groups).map(({ kind }) => kind);
   const checks = expandChecks(sections.checks, running, kinds, kindsOfData);
   const names = {
     ...nodes,
@@ -93,41 +92,6 @@ export function checkNames(
       ...lesson.problems,
     ],
   };
-}
-
-/**
- * Returns the client groups that get a default consistency check: those that call a store, or a system that serves a store's data.
- * Stores that are also written through a queue are left out, because its acknowledgment does not make a write visible.
- */
-export function groupsWithDefaultChecks({
-  systems,
-  groups,
-}: Pick<Nodes, "systems" | "groups">): Nodes["groups"] {
-  const called = systems.filter((system) => callersOf(system, groups).length > 0);
-  const behindQueues = new Set(
-    called
-      .filter(({ program }) => program.answersFirst === true)
-      .flatMap((system) => systemsBehind(system, systems)),
-  );
-  return called
-    .filter((system) => {
-      const shown = system.program.showsData === true ? systemsBehind(system, systems) : [system];
-      const data = shown.filter(({ program }) => program.contents !== undefined);
-      return data.length > 0 && !data.some((one) => behindQueues.has(one));
-    })
-    .flatMap((system) => callersOf(system, groups));
-}
-
-/** All systems that one calls, itself or through others, each once. */
-function systemsBehind(system: System, systems: readonly System[]): readonly System[] {
-  const found = new Set([system]);
-  for (const { settings } of found)
-    for (const call of programs[settings.program]!.calls(settings.options)) {
-      const next = systems.find(({ name }) => name === call.system);
-      if (next !== undefined) found.add(next);
-    }
-  found.delete(system);
-  return Array.from(found);
 }
 
 /** Notes of every run, whatever its program. */

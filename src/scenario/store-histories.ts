@@ -2,11 +2,10 @@
 import { valueAt, valuesOf } from "../base/index.ts";
 import type { Cluster, Node, NodeId } from "../cluster/index.ts";
 import type { Operation } from "../history/index.ts";
-import { groupsWithDefaultChecks } from "./check-names.ts";
 import { judgementOf } from "./checks.ts";
 import type { Scenario } from "./scenario.ts";
 import { calledSystems, dataOf, frontsIn, keepsData } from "./stores.ts";
-import { callersOf, clientGroupsOf, systemsOf } from "./systems.ts";
+import { callersOf, clientGroupsOf, groupsWithDefaultChecks, systemsOf } from "./systems.ts";
 
 type Nodes = Pick<Cluster, "nodes">;
 
@@ -36,7 +35,7 @@ export function storesOf(
   const groups = clientGroupsOf(document);
   if (groups.length === 0) return [];
   const all = systemsOf(document);
-  const checked = new Set(groupsWithDefaultChecks({ systems: all, groups }));
+  const checked = new Set(groupsWithDefaultChecks(all, groups));
   const called = all.filter((system) => callersOf(system, groups).length > 0);
   const joined = joinSharing(
     called.map((system) => ({ systems: [system], data: new Set(dataOf(system.name, cluster)) })),

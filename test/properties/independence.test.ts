@@ -103,9 +103,9 @@ describe("adding an idle system before the others", () => {
       expect.soft(second["metrics"], JSON.stringify(data)).toEqual(alone["metrics"]);
       // The idle store adds a default check, which has nothing to decide.
       const decided = ({ verdicts = {} }: Data): unknown =>
-        Object.entries(verdicts as Data)
-          .filter(([, verdict]) => verdict !== "inapplicable")
-          .sort();
+        Object.fromEntries(
+          Object.entries(verdicts as Data).filter(([, verdict]) => verdict !== "inapplicable"),
+        );
       expect.soft(decided(second), JSON.stringify(data)).toEqual(decided(alone));
     }
   });
@@ -208,9 +208,9 @@ it("an idle system with clients changes neither the verdict nor the loss counts 
     if (run.advance() === "budget") return undefined;
     return { ...run.result(), hasUpdates: valuesOf(run.cluster.history).some(({ f }) => f !== "read") };
   };
-  generated.forEach((data, index) => {
+  for (const [index, data] of generated.entries()) {
     const alone = report(data);
-    if (alone === undefined || alone.operations.invoke === 0) return;
+    if (alone === undefined || alone.operations.invoke === 0) continue;
     const extended = report({
       ...data,
       services: { ...data.services, idle: { program: ["single-node", "abd", "service"][index % 3] } },
@@ -220,5 +220,5 @@ it("an idle system with clients changes neither the verdict nor the loss counts 
     // The idle store can turn a count that has no value into 0, or the reverse if no client sends updates.
     if (alone.metrics["updates lost"] !== null && alone.hasUpdates)
       expect.soft(extended.metrics, JSON.stringify(data)).toEqual(alone.metrics);
-  });
+  }
 });

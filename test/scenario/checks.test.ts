@@ -87,7 +87,9 @@ checks: [${checks}]
 `;
   const alone = resultOf(open(text("linearizable")));
   expect(alone).toMatchObject({ verdict: "unknown", checks: [{ verdict: "inapplicable" }] });
-  expect(resultOf(open(text("linearizable, raft/*"))).verdict).toBe("valid");
+  // Invariants also hold in a total outage, so they decide the verdict only if nothing else is checked.
+  expect(resultOf(open(text("linearizable, raft/*"))).verdict).toBe("unknown");
+  expect(resultOf(open(text("raft/*"))).verdict).toBe("valid");
 });
 
 describe("a check that expects a violation", () => {

@@ -91,8 +91,8 @@ function Judged({ judgement }: { readonly judgement: Judgement }): ReactNode {
         </p>
       )}
       <ul className="verdicts">
-        {judgement.checks.map((check, index) => (
-          <Check key={index} check={check} />
+        {judgement.checks.map((check) => (
+          <Check key={`${check.name} ${check.why}`} check={check} />
         ))}
       </ul>
       {judgement.checks.length > 0 && <SearchButton />}

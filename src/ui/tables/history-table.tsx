@@ -76,8 +76,8 @@ function Summary(): ReactNode {
   const withheld = useLesson(isWithheld) || isHidden;
   const ofHistory = judgement?.checks.filter((check) => !check.name.includes("/")) ?? [];
   if (withheld) return null;
-  return ofHistory.map((check, index) => (
-    <span key={index} className="table-verdict">
+  return ofHistory.map((check) => (
+    <span key={`${check.name} ${check.why}`} className="table-verdict">
       {check.label ?? check.name}: <CheckMark check={check} />
     </span>
   ));

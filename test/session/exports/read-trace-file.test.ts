@@ -41,10 +41,12 @@ describe("a trace that Lightcone wrote", () => {
 
   it.each(CARRIERS)("is not taken for another tool's if it ends before those data: %s", (format) => {
     const text = exportText(format, facts);
-    for (let length = 1; length < text.indexOf("lightcone.run") + 60; length++) {
-      const read = readTraceFile(text.slice(0, length), "trace");
-      if (read !== undefined) expect(problemOf(text.slice(0, length))).toContain("the file is truncated");
-    }
+    const problems = Array.from({ length: text.indexOf("lightcone.run") + 60 }, (_, end) =>
+      text.slice(0, end),
+    )
+      .filter((start) => readTraceFile(start, "trace") !== undefined)
+      .map((start) => problemOf(start).split(":")[0]);
+    expect(new Set(problems)).toEqual(new Set(["the file is truncated"]));
   });
 
   it.each(CARRIERS)("is truncated if it ends inside a line: %s", (format) => {
