@@ -12,6 +12,7 @@ import { checkNamesOf, expandChecks } from "./checks.ts";
 import { checkClaims } from "./claims/check-claims.ts";
 import type { Claim, ClaimElsewhere } from "./claims/claim.ts";
 import type { KnownNames } from "./claims/questions.ts";
+import { groupsWithDefaultChecks } from "./default-checks.ts";
 import { parseMetric, requiresHistory, type MetricNames } from "./metrics/metric-request.ts";
 import { hasPath, parsePath, type Path } from "./place-of-path.ts";
 import { problemInText, type Problem } from "./problem.ts";
@@ -20,7 +21,7 @@ import { regionMembers } from "./regions.ts";
 import type { RequestedMetric } from "./scenario.ts";
 import { hasRecording } from "./recording.ts";
 import { isKnownPath, nearestPath } from "./settings.ts";
-import { groupsWithDefaultChecks, idLookup } from "./systems.ts";
+import { idLookup } from "./systems.ts";
 import { workloadOf } from "./workload-of.ts";
 import type { DocumentData } from "./yaml-text.ts";
 

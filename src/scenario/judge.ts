@@ -50,7 +50,8 @@ import { findSkippedChecks } from "./skipped-checks.ts";
 import type { Outcomes } from "./metrics/operation-metrics.ts";
 import { findSplitSessions } from "./split-sessions.ts";
 import { findStalledDeliveries, withMissingDeliveries } from "./stalled-deliveries.ts";
-import { storesOf, withKeyNames, workloadKinds } from "./store-histories.ts";
+import { storesOf } from "./called-stores.ts";
+import { withKeyNames, workloadKinds } from "./store-histories.ts";
 import { hasUnstoredWrites } from "./stores.ts";
 import { summarizeRun, type Summary } from "./summary.ts";
 

@@ -2,10 +2,9 @@
 import { valueAt, valuesOf } from "../base/index.ts";
 import type { Cluster, Node, NodeId } from "../cluster/index.ts";
 import type { Operation } from "../history/index.ts";
-import { judgementOf } from "./checks.ts";
 import type { Scenario } from "./scenario.ts";
 import { calledSystems, dataOf, frontsIn, keepsData } from "./stores.ts";
-import { callersOf, clientGroupsOf, groupsWithDefaultChecks, systemsOf } from "./systems.ts";
+import { clientGroupsOf } from "./systems.ts";
 
 type Nodes = Pick<Cluster, "nodes">;
 
@@ -26,42 +25,6 @@ export interface Store {
   readonly doubt?: string | undefined;
 }
 
-/** The systems that clients call; those that show the same data are one. */
-export function storesOf(
-  { document }: Pick<Scenario, "document">,
-  cluster: Cluster,
-  operations: readonly Operation[],
-): readonly Store[] {
-  const groups = clientGroupsOf(document);
-  if (groups.length === 0) return [];
-  const all = systemsOf(document);
-  const checked = new Set(groupsWithDefaultChecks(all, groups));
-  const called = all.filter((system) => callersOf(system, groups).length > 0);
-  const joined = joinSharing(
-    called.map((system) => ({ systems: [system], data: new Set(dataOf(system.name, cluster)) })),
-  );
-  const operationsByClient = new Map<string, Operation[]>();
-  const stores = joined.map(({ systems, data }) => {
-    const callers = systems.flatMap((system) => callersOf(system, groups));
-    const own: Operation[] = [];
-    for (const client of callers.flatMap((group) => group.clients)) operationsByClient.set(client, own);
-    return {
-      name: systems[0]!.name === undefined ? undefined : systems.map(({ name }) => name).join(" and "),
-      fronts: systems.map(({ name }) => name),
-      defaultChecks: callers.flatMap((group) =>
-        checked.has(group) ? judgementOf(group.kind).unlessNamed : [],
-      ),
-      kind: callers[0]!.kind,
-      replicas: new Set(Array.from(data, ({ id }) => id)),
-      operations: joined.length === 1 ? operations : own,
-    };
-  });
-  if (stores.length > 1)
-    for (const operation of operations)
-      operationsByClient.get(cluster.nameOf(callerOf(operation, cluster)))?.push(operation);
-  return stores;
-}
-
 interface Shown<S> {
   readonly systems: readonly S[];
   /** The nodes that keep what clients see. */
@@ -69,7 +32,7 @@ interface Shown<S> {
 }
 
 /** Merges the entries that have a node in common. The results are ordered by their last entry. */
-function joinSharing<S>(all: readonly Shown<S>[]): readonly Shown<S>[] {
+export function joinSharing<S>(all: readonly Shown<S>[]): readonly Shown<S>[] {
   const joined: (Shown<S> | undefined)[] = [];
   const indexes = new Map<Node, number>();
   for (const next of all) {
@@ -83,7 +46,8 @@ function joinSharing<S>(all: readonly Shown<S>[]): readonly Shown<S>[] {
   return joined.filter((one) => one !== undefined);
 }
 
-function callerOf({ invokeEntry }: Operation, { history }: Pick<Cluster, "history">): NodeId {
+/** Returns the client that invoked an operation. */
+export function callerOf({ invokeEntry }: Operation, { history }: Pick<Cluster, "history">): NodeId {
   return valueAt(history, invokeEntry)!.node;
 }
 
