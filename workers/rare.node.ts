@@ -1,8 +1,9 @@
+import { isStopped } from "../src/cli/ending.ts";
 import { RareRunner, type RareAnswer, type RareJob } from "../src/experiments/index.ts";
 
 const runner = new RareRunner();
 
 /** A worker thread of `lightcone rare`: the direct run, or one estimate. */
-export default function run(job: RareJob): RareAnswer {
-  return runner.run(job);
+export default function run(job: RareJob & { readonly stopFlag: Int32Array }): RareAnswer {
+  return runner.run(job, () => isStopped(job.stopFlag));
 }

@@ -5,7 +5,7 @@ import { compareJudgements, findMistakes, type Judgement, type Question } from "
 import { describeComparison } from "./describe-comparison.ts";
 import { readBound } from "./check-staleness.ts";
 import { describeCheck } from "./describe-check.ts";
-import { ENDED_TEXT, GRACE_MS } from "./ending.ts";
+import { ENDED_TEXT, GRACE_MS, isStopped } from "./ending.ts";
 import { EXIT, exitCodeOf, worse, type ExitCode } from "./exit-code.ts";
 import { readHistoryStream } from "./history-input.ts";
 import { readPositive } from "./limits.ts";
@@ -70,8 +70,7 @@ type Checker = (file: string, question: Question) => Promise<CheckResult | undef
 /** Calls `work` with a checker that runs in a worker thread, which a termination signal stops at any point. */
 function withChecker(work: (check: Checker) => Promise<ExitCode>): Promise<ExitCode> {
   return withTaskThread((runTask, ending) => {
-    const stopFlag = new Int32Array(new SharedArrayBuffer(4));
-    void ending.reached.then(() => Atomics.store(stopFlag, 0, 1));
+    const { stopFlag } = ending;
     return work(async (file, question) => {
       const stream = file === "-" ? process.stdin : openPipe(file);
       const chunks = stream && (await ending.race(readHistoryStream(stream)));
@@ -86,7 +85,7 @@ function withChecker(work: (check: Checker) => Promise<ExitCode>): Promise<ExitC
       );
       try {
         const result = await runTask("check", { file, question, chunks, stopFlag }, undefined, GRACE_MS);
-        if (stopFlag[0] === 0) return result;
+        if (!isStopped(stopFlag)) return result;
         if (result?.ok !== true || result.value.verdict !== "invalid") return undefined;
         tell(`Stopped ${ENDED_TEXT.interrupted}: the result for ${file} may be incomplete.`, true);
         return result;

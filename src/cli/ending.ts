@@ -61,6 +61,8 @@ export class Ending<Other extends string = never> {
   static #isHandled = false;
   /** Resolves when the work has to stop. */
   readonly reached: Promise<undefined>;
+  /** Shared memory for worker threads, which cannot await `reached` during synchronous work. See `isStopped`. */
+  readonly stopFlag = new Int32Array(new SharedArrayBuffer(4));
   #reach: () => void = () => undefined;
   readonly #timer: NodeJS.Timeout | undefined;
   #why: "time" | "interrupted" | Other | undefined;
@@ -96,6 +98,7 @@ export class Ending<Other extends string = never> {
   /** The first reason counts. */
   end(why: "time" | "interrupted" | Other): void {
     this.#why ??= why;
+    Atomics.store(this.stopFlag, 0, 1);
     this.#reach();
   }
 
@@ -174,6 +177,11 @@ export class Ending<Other extends string = never> {
     if (performance.now() > Ending.#graceEndMs) exitIncomplete(128 + constants.signals[signal]);
     Ending.#interrupt();
   };
+}
+
+/** Returns true if the `Ending` that owns `stopFlag` has been reached. Works in any thread. */
+export function isStopped(stopFlag: Int32Array): boolean {
+  return Atomics.load(stopFlag, 0) !== 0;
 }
 
 /** Exits without waiting for pending output, and says so. */

@@ -114,7 +114,7 @@ async function conductSearch(
     else progress.update(done, runs, "runs", done);
   };
   try {
-    await searchOnThreads(search, new URL("./fuzz.js", import.meta.url), workers, onResult, ending.reached);
+    await searchOnThreads(search, new URL("./fuzz.js", import.meta.url), workers, onResult, ending);
   } finally {
     progress.end();
     ending.forget();

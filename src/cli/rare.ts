@@ -9,7 +9,7 @@ import {
   type RareQuestion,
   type RareResult,
 } from "../experiments/index.ts";
-import { startUp, ENDED_TEXT, Ending, type Ended } from "./ending.ts";
+import { startUp, ENDED_TEXT, Ending, GRACE_MS, type Ended } from "./ending.ts";
 import { EXIT, type ExitCode } from "./exit-code.ts";
 import { readWallTime } from "./experiment-parts.ts";
 import {
@@ -114,7 +114,7 @@ async function rare(name: string, options: RareOptions): Promise<ExitCode> {
       wallMs,
     });
   else tell(describe(title, options, result, { ended, wallMs }), false);
-  return result.isPrecise ? EXIT.valid : EXIT.unknown;
+  return result.isPrecise && ended === undefined ? EXIT.valid : EXIT.unknown;
 }
 
 async function carryOut(
@@ -134,7 +134,8 @@ async function carryOut(
         const { estimates } = search.result();
         progress.update(estimates, estimates + 1, "estimates", estimates);
       },
-      ending.reached,
+      ending,
+      GRACE_MS,
     );
     return search.isOver ? undefined : ending.why;
   } finally {

@@ -1,4 +1,6 @@
+import { setTimeout } from "node:timers/promises";
 import { Tinypool } from "tinypool";
+import type { Ending } from "./ending.ts";
 import { closePool } from "./threads.ts";
 
 /** A search whose next jobs depend on earlier results. */
@@ -8,22 +10,29 @@ export interface Search<Job, Result> {
   take(result: Result): void;
 }
 
-/** Carries out a search on worker threads until it has ended, or `stop` is kept: jobs under way are lost then. */
+/**
+ * Runs a search on worker threads until it finishes or `ending` is reached. Each job also gets `ending.stopFlag`.
+ *
+ * @param graceMs - How long to wait after `ending` for one more result. All other jobs in progress are discarded.
+ */
 export async function searchOnThreads<Job, Result>(
   search: Search<Job, Result>,
   worker: URL,
   threads: number,
   onResult: () => void,
-  stop: Promise<undefined>,
+  ending: Ending,
+  graceMs = 0,
 ): Promise<void> {
   const pool = new Tinypool({ filename: worker.href, minThreads: threads, maxThreads: threads });
+  const stop = ending.reached.then(() => setTimeout(graceMs, undefined, { ref: false }));
   const underWay = new Set<Promise<() => void>>();
   try {
     for (;;) {
       while (underWay.size < threads * 2) {
         const job = search.next();
         if (job === undefined) break;
-        const answer: Promise<() => void> = (pool.run(job) as Promise<Result>).then((result) => () => {
+        const running = pool.run({ ...job, stopFlag: ending.stopFlag }) as Promise<Result>;
+        const answer: Promise<() => void> = running.then((result) => () => {
           underWay.delete(answer);
           search.take(result);
         });
@@ -33,6 +42,7 @@ export async function searchOnThreads<Job, Result>(
       if (take === undefined) return;
       take();
       onResult();
+      if (ending.why !== undefined) return;
     }
   } finally {
     await closePool(pool);

@@ -1,5 +1,6 @@
 import { ok, type InputError, type Result } from "../../base/index.ts";
 import { judgeFile, type Judgement, type Question } from "../../judge/index.ts";
+import { isStopped } from "../ending.ts";
 import { readHistoryFiles } from "../history-files.ts";
 import { joinChunks } from "../history-input.ts";
 
@@ -8,7 +9,7 @@ interface CheckJob {
   readonly question: Question;
   /** The contents of the file if it is standard input or a pipe, which the main thread reads. */
   readonly chunks: readonly Uint8Array[] | undefined;
-  /** Shared with the main thread, which sets it to 1 at a termination signal. The time limit then expires. */
+  /** See `Ending.stopFlag`. The time limit expires when it is set. */
   readonly stopFlag: Int32Array;
 }
 
@@ -17,6 +18,6 @@ export type CheckResult = Result<Judgement, readonly InputError[]>;
 /** Reads and checks one history. */
 export default function runCheck({ file, question, chunks, stopFlag }: CheckJob): CheckResult {
   const source = chunks === undefined ? readHistoryFiles(file) : ok(joinChunks(chunks));
-  const clock = (): number => (Atomics.load(stopFlag, 0) === 0 ? performance.now() : Infinity);
+  const clock = (): number => (isStopped(stopFlag) ? Infinity : performance.now());
   return source.ok ? judgeFile(source.value, file, question, clock) : source;
 }

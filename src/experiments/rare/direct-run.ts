@@ -19,6 +19,8 @@ export interface DirectRun {
   readonly rareBranch: string | undefined;
   /** The first run, if it reached the target level. */
   readonly path: RarePath | undefined;
+  /** Set if the run was stopped before it used its events. It is then too short to test the assumptions of splitting. */
+  readonly isPartial?: true;
 }
 
 const EVENTS_PER_EFFORT = 10_000;
@@ -33,17 +35,23 @@ const BRANCH_SAMPLE_EVENTS = 10_000;
  * Simulates the scenario directly for 10,000 events per unit of `effort`. A system may never recover from the target level, so each
  * hit starts a new run with another seed. A scenario that is not stationary is run only once.
  */
-export function observeDirectly({ scenario, spec, plan, change }: PreparedRare, seed: string): DirectRun {
+export function observeDirectly(
+  { scenario, spec, plan, change }: PreparedRare,
+  seed: string,
+  shouldStop: () => boolean,
+): DirectRun {
   const { calm, reach, effort } = plan;
   const maxEvents = effort * EVENTS_PER_EFFORT;
   const heights: number[] = [];
   const hitsUs: number[] = [];
   let [events, durationUs, calmUs, maxLevel] = [0, 0, 0, 0];
+  let isPartial = false;
+  const hasBudget = (): boolean => events < maxEvents && !(isPartial ||= shouldStop());
   for (let isRunning = true; isRunning;) {
     const runSeed = hitsUs.length === 0 ? seed : `${seed}.0.${hitsUs.length}`;
     const { cluster, levelOf } = startRun(spec, plan, runSeed);
     let height = calm;
-    for (let beforeUs = 0; height < reach && events < maxEvents && cluster.step(); events++) {
+    for (let beforeUs = 0; height < reach && hasBudget() && cluster.step(); events++) {
       const level = Math.min(levelOf(), reach);
       if (height === calm) calmUs += cluster.nowUs - beforeUs;
       else if (level <= calm) heights.push(height);
@@ -64,18 +72,12 @@ export function observeDirectly({ scenario, spec, plan, change }: PreparedRare, 
     ...PEAK_RANKS.flatMap((rank) => heights[rank - 1] ?? []),
   ]);
   const peaks = Array.from(levels, (level) => ({ level, count: heights.lastIndexOf(level) + 1 }));
+  const [reachedUs] = hitsUs;
+  const path = reachedUs === undefined ? undefined : { seed, reseeds: [], reachedUs };
+  const observed = { durationUs, calmUs, excursions: heights.length, hitsUs, maxLevel, peaks, path };
+  if (isPartial) return { ...observed, rareBranch: undefined, isPartial };
   const untilUs = Math.ceil(durationUs * Math.min(1, BRANCH_SAMPLE_EVENTS / Math.max(1, events)));
   const sample = createRun(scenario, { seed, record: "full", untilUs });
   sample.advance({ maxEvents: 10 * BRANCH_SAMPLE_EVENTS });
-  const [reachedUs] = hitsUs;
-  return {
-    durationUs,
-    calmUs,
-    excursions: heights.length,
-    hitsUs,
-    maxLevel,
-    peaks,
-    rareBranch: findRareBranch(sample, "extreme", durationUs),
-    path: reachedUs === undefined ? undefined : { seed, reseeds: [], reachedUs },
-  };
+  return { ...observed, rareBranch: findRareBranch(sample, "extreme", durationUs) };
 }

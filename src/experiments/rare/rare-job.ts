@@ -119,7 +119,8 @@ export class RareRunner {
   #key = "";
   #prepared: PreparedRare | undefined;
 
-  run({ source, question, seed, probes }: RareJob): RareAnswer {
+  /** @param shouldStop - Polled during the direct run, which returns a partial result once it is true. */
+  run({ source, question, seed, probes }: RareJob, shouldStop = (): boolean => false): RareAnswer {
     const key = JSON.stringify([source, question]);
     if (this.#prepared === undefined || key !== this.#key) {
       const prepared = prepareRare(source, question);
@@ -128,7 +129,7 @@ export class RareRunner {
     }
     const { spec, plan } = this.#prepared;
     return probes === undefined
-      ? { kind: "direct", run: observeDirectly(this.#prepared, seed) }
+      ? { kind: "direct", run: observeDirectly(this.#prepared, seed, shouldStop) }
       : { kind: "splitting", seed, estimate: estimateRareEvent(spec, plan, seed, probes) };
   }
 }

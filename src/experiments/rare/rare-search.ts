@@ -14,7 +14,7 @@ export interface RareResult {
   readonly inapplicable?: string;
   /** Without an estimate: why there is none, and what would decide it. */
   readonly inconclusive?: string;
-  /** What the direct run showed. Absent if it did not finish. */
+  /** What the direct run showed. Absent if it did not start. */
   readonly observed?: {
     readonly durationUs: number;
     readonly hits: number;
@@ -43,6 +43,7 @@ type Finding = Pick<RareResult, "method" | "probability" | "everyS" | "isPrecise
 const MAX_EMPTY_ESTIMATES = 50;
 /** Confidence of both intervals in the comparison of splitting with the direct run. It keeps false alarms rare. */
 const CHECK_CONFIDENCE = 0.999;
+const UNFINISHED = "the direct run did not finish; allow more time";
 
 /**
  * Estimates the mean time until a level is first reached. A direct run comes first, and is the answer if it sees the level often enough. Otherwise
@@ -74,7 +75,13 @@ export class RareSearch {
       this.#begun++;
       return { source, question, seed };
     }
-    if (this.#direct === undefined || this.#isOver || this.#begun > this.#limits.most) return undefined;
+    if (
+      this.#direct === undefined ||
+      this.#direct.isPartial ||
+      this.#isOver ||
+      this.#begun > this.#limits.most
+    )
+      return undefined;
     const probes = this.#direct.peaks.map(({ level }) => level);
     return { source, question, seed: this.#seedOf(this.#begun++), probes };
   }
@@ -82,7 +89,7 @@ export class RareSearch {
   take(answer: RareAnswer): void {
     if (answer.kind === "direct") {
       this.#direct = answer.run;
-      this.#isOver = this.#isDecided();
+      this.#isOver = !answer.run.isPartial && this.#isDecided();
       return;
     }
     this.#early.set(answer.seed, answer.estimate);
@@ -103,8 +110,7 @@ export class RareSearch {
   result(): RareResult {
     const direct = this.#direct;
     const estimates = this.#estimates.length;
-    if (direct === undefined)
-      return { estimates, isPrecise: false, inconclusive: "the direct run did not finish; allow more time" };
+    if (direct === undefined) return { estimates, isPrecise: false, inconclusive: UNFINISHED };
     const { durationUs, hitsUs, maxLevel } = direct;
     const observed = {
       durationUs,
@@ -116,9 +122,10 @@ export class RareSearch {
     const split = this.#fromSplitting();
     // A direct count needs no assumptions, so it is preferred whenever it is precise enough.
     const isCounted = counted?.isPrecise === true;
-    const inapplicable = isCounted
-      ? undefined
-      : (this.#findViolatedAssumption(direct) ?? (split && this.#findDisagreement(direct)));
+    const inapplicable =
+      isCounted || direct.isPartial
+        ? undefined
+        : (this.#findViolatedAssumption(direct) ?? (split && this.#findDisagreement(direct)));
     const best = isCounted || inapplicable !== undefined ? counted : (split ?? counted);
     const path = direct.path ?? this.#estimates.find((one) => one.path !== undefined)?.path;
     return {
@@ -140,10 +147,11 @@ export class RareSearch {
     return isPrecise || inapplicable !== undefined || isHopeless;
   }
 
-  #whyInconclusive({ hitsUs, maxLevel }: DirectRun, inapplicable: string | undefined): string {
+  #whyInconclusive({ hitsUs, maxLevel, isPartial }: DirectRun, inapplicable: string | undefined): string {
     const estimates = this.#estimates;
     if (this.#prepared.change !== undefined) return `the scenario is not stationary; ${this.#alternative()}`;
     if (hitsUs[0] === 0) return "the level is reached at the start; try a higher --reach";
+    if (isPartial) return UNFINISHED;
     if (inapplicable !== undefined && maxLevel === 0)
       return "the level stayed at 0 in the direct run; check that the scenario has a load that can raise it";
     if (inapplicable !== undefined)

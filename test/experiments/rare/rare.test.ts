@@ -195,6 +195,24 @@ describe("rare events", () => {
     expect([direct.seed, rare.next()!.seed]).toEqual(seeds);
   });
 
+  it.each([
+    [3, { method: "direct", everyS: expect.anything() as unknown }],
+    [40, { inconclusive: "the direct run did not finish; allow more time" }],
+  ])("keeps what a stopped direct run has observed, for level %i", (reach, expected) => {
+    const prepared = prepare(lightQueue(""), { ...question, reach, effort: 100_000 });
+    const rare = new RareSearch(prepared, { confidence: 0.999, precision: 0.01, most: 10 });
+    let polls = 0;
+    rare.take(new RareRunner().run(rare.next()!, () => ++polls > 20_000));
+    const { observed, inapplicable, ...result } = rare.result();
+    expect(result).toMatchObject({ ...expected, estimates: 0, isPrecise: false });
+    expect(observed!.maxLevel).toBeGreaterThanOrEqual(3);
+    expect([inapplicable, rare.next(), rare.isOver]).toEqual([undefined, undefined, false]);
+    if (result.everyS === undefined) return;
+    const exactS = passageTimeS(30, () => 100, reach);
+    expect(result.everyS.low).toBeLessThan(exactS);
+    expect(result.everyS.high).toBeGreaterThan(exactS);
+  });
+
   it("watches a service that starts after another system", () => {
     const { text } = lightQueue("");
     const behind = text
