@@ -18,20 +18,30 @@ export function groupsWithDefaultChecks(
   return called
     .filter((system) => {
       const shown = system.program.showsData === true ? systemsBehind(system, systems) : [system];
-      const data = shown.filter(({ program }) => program.contents !== undefined);
+      const data = shown.filter(keepsData);
       return data.length > 0 && !data.some((one) => behindQueues.has(one));
     })
     .flatMap((system) => callersOf(system, groups));
 }
 
-/** All systems that one calls, itself or through others, each once. */
-function systemsBehind(system: System, systems: readonly System[]): readonly System[] {
+/** Returns each system that `system` calls, directly or indirectly. The search does not continue past a system that matches `isLast`. */
+export function systemsBehind(
+  system: System,
+  systems: readonly System[],
+  isLast: (system: System) => boolean = () => false,
+): readonly System[] {
   const found = new Set([system]);
-  for (const { settings } of found)
-    for (const call of programs[settings.program]!.calls(settings.options)) {
+  for (const caller of found) {
+    if (isLast(caller)) continue;
+    for (const call of programs[caller.settings.program]!.calls(caller.settings.options)) {
       const next = systems.find(({ name }) => name === call.system);
       if (next !== undefined) found.add(next);
     }
+  }
   found.delete(system);
   return Array.from(found);
+}
+
+export function keepsData({ program }: System): boolean {
+  return program.contents !== undefined;
 }

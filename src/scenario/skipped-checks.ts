@@ -1,8 +1,8 @@
 import { judgementOf, type CheckResult } from "./checks.ts";
-import { programs } from "./programs.ts";
+import { keepsData, systemsBehind } from "./default-checks.ts";
 import type { Scenario } from "./scenario.ts";
 import type { Store } from "./store-histories.ts";
-import { callersOf, clientGroupsOf, systemsOf, type System } from "./systems.ts";
+import { callersOf, clientGroupsOf, systemsOf } from "./systems.ts";
 
 /**
  * Returns the default consistency checks that are not run because clients reach a store only indirectly. A service can apply a
@@ -15,8 +15,8 @@ export function findSkippedChecks({ document }: Scenario, stores: readonly Store
   const skipped = new Map<string, CheckResult>();
   for (const front of systems) {
     const callers = callersOf(front, groups);
-    const [store] = callers.length === 0 ? [] : storesBehind(front, systems);
-    if (store === undefined || store === front) continue;
+    const store = callers.length === 0 ? undefined : systemsBehind(front, systems, keepsData).find(keepsData);
+    if (store === undefined) continue;
     const { defaultChecks } = stores.find(({ fronts }) => fronts.includes(front.name))!;
     for (const name of callers.flatMap(({ kind }) => judgementOf(kind).unlessNamed)) {
       const why = `not run by default, because clients reach "${store.name}" through "${front.name}", which may repeat or delay writes; add \`checks: [${name}]\` to run it`;
@@ -24,15 +24,4 @@ export function findSkippedChecks({ document }: Scenario, stores: readonly Store
     }
   }
   return Array.from(skipped.values());
-}
-
-/** Returns the nearest systems that keep data. */
-function storesBehind(front: System, systems: readonly System[]): System[] {
-  const reached = new Set([front]);
-  for (const { program, settings } of reached) {
-    if (program.contents !== undefined) continue;
-    for (const { system } of programs[settings.program]!.calls(settings.options))
-      reached.add(systems.find(({ name }) => name === system)!);
-  }
-  return Array.from(reached).filter(({ program }) => program.contents !== undefined);
 }
