@@ -21,7 +21,7 @@ export {
 } from "./coverage.ts";
 export { createCounts, sumCounts, type CountsByKind, type OperationCounts } from "./operation-counts.ts";
 export { flowOf, nodeCountsOf, type Flow, type NodeCounts } from "./read-series.ts";
-export { KEEP_SENDING, OWN_OBJECTIVE } from "./recovery/advice.ts";
+export { KEEP_SENDING, LATER_FAULT, OWN_OBJECTIVE } from "./recovery/advice.ts";
 export { isAliased } from "./recovery/aliasing.ts";
 export {
   analyzeRecovery,
@@ -68,7 +68,7 @@ export {
   type Incident,
   type TimedRecovery,
 } from "./recovery/incidents.ts";
-export { findLongTails, hasSlowOutliers } from "./recovery/long-tail.ts";
+export { findLongTails, hasSlowOutliers, isBaselineCensored } from "./recovery/long-tail.ts";
 export { formatRecovery, TOO_MANY_FAULTS, WITHOUT_REPETITIONS, type Recovery } from "./recovery/recovery.ts";
 export {
   mergeSeries,
@@ -88,6 +88,7 @@ export {
   isIdleBetween,
   endOfRetries,
   findHarm,
+  findLowBaseline,
   findStragglers,
   hasHangingRequest,
   lastCompletionUs,
@@ -95,5 +96,5 @@ export {
   oldestStartUs,
   usualDurationUs,
 } from "./recovery/requests.ts";
-export { AFTERMATH_US, formatSpan } from "./recovery/trend.ts";
+export { AFTERMATH_US, formatSpan, isClearlyFewer } from "./recovery/trend.ts";
 export { withWarmUp, type ClientLoadPlan } from "./warm-up.ts";

@@ -29,6 +29,9 @@ const CAUGHT_US = 1_000_000;
 const OUTLIER_FACTOR = 1.5;
 /** A control run with this many such requests still in flight leaks requests. */
 const MIN_HANGING = 2;
+/** A baseline is censored if more than this fraction of its requests, and at least `MIN_CENSORED`, are in flight at its end. */
+export const MAX_CENSORED_FRACTION = 0.1;
+const MIN_CENSORED = 2;
 /** The increases in the frequency of slow requests for which a scan looks. */
 const RATE_RATIOS = [2, 4, 16, 64, 1024];
 /** The log-likelihood ratio at which an excess is significant. It allows for the many spans and durations that are tried. */
@@ -55,8 +58,9 @@ export interface ControlRequests {
 export interface LongTail {
   readonly byOperation: ReadonlyMap<string, ControlRequests>;
   readonly all: ControlRequests;
-  /** The time in which they started, µs. */
+  /** The length and the end of the time span in which they started, µs. */
   readonly spanUs: number;
+  readonly endUs: number;
   /** The duration of the longest slow request, µs. */
   readonly longestUs: number;
 }
@@ -114,7 +118,7 @@ export function findLongTails(control: RecoveryEvidence): Map<string, LongTail> 
       const completedUs = longestUs(slow.filter(({ isInFlight }) => !isInFlight));
       if (completedUs === 0 || countOf(atLeast(slow, OUTLIER_FACTOR * completedUs)) >= MIN_HANGING) return [];
       const all = requestsOf(allRequestsOf(group));
-      const tail = { byOperation, all, spanUs: endUs - fromUs, longestUs: longestUs(slow) };
+      const tail = { byOperation, all, spanUs: endUs - fromUs, endUs, longestUs: longestUs(slow) };
       return measureExcess(group, tail, fromUs, endUs).endUs === fromUs ? [[group.name, tail]] : [];
     }),
   );
@@ -200,11 +204,19 @@ function measureExcess(
     for (const one of atLeast(samples, OUTLIER_FACTOR * tail.longestUs))
       extend(one.startUs + 1, one.durationUs);
     for (const levelUs of levelsOf(samples, meanUs)) {
-      const usual = countOf(atLeast(reference, levelUs));
-      const fraction = (usual + 2 * Math.sqrt(usual)) / total + unseen;
+      const long = atLeast(reference, levelUs);
+      const usual = countOf(long);
+      // A sample gives all its requests their mean start time. For long requests, that forms clusters that did not occur.
+      const dispersion =
+        levelUs < MIN_OVERDUE_US || usual === 0
+          ? 1
+          : long.reduce((sum, one) => sum + one.requests * one.requests, 0) / usual;
+      // Requests that started later could not reach this duration before the end.
+      const eligible = countOf(reference.filter(({ startUs }) => startUs + levelUs <= tail.endUs));
+      const fraction = (usual + 2 * Math.sqrt(usual)) / Math.max(1, eligible) + unseen;
       const counts = countByRow(atLeast(samples, levelUs), timesUs.length);
       let row = countLeading(timesUs.length, (at) => timesUs[at]! < fromUs);
-      while ((row = endOfStrongestExcess(counts, requests, fraction, row)) > 0)
+      while ((row = endOfStrongestExcess(counts, requests, fraction, row, dispersion)) > 0)
         extend(timesUs[row - 1]! + REQUEST_BIN_US, 2 * levelUs);
     }
   }
@@ -214,14 +226,17 @@ function measureExcess(
 /**
  * Returns the row after the span from `first` on in which slow requests most clearly exceed a fraction of all requests; 0 if none does so
  * significantly. This is a Poisson CUSUM test (Lucas 1985) for each of several increases.
+ *
+ * @param dispersion - The variance of the counts, as a multiple of that of Poisson counts.
  */
 function endOfStrongestExcess(
   slow: readonly number[],
   requests: readonly number[],
   fraction: number,
   first: number,
+  dispersion: number,
 ): number {
-  let [largest, end] = [MIN_LOG_LIKELIHOOD, 0];
+  let [largest, end] = [dispersion * MIN_LOG_LIKELIHOOD, 0];
   for (const ratio of RATE_RATIOS) {
     const weight = ln(ratio);
     for (let [row, sum] = [first, 0]; row < slow.length; row++) {
@@ -268,8 +283,21 @@ function samplesSinceBaseline(series: RequestSeries, evidence: RecoveryEvidence)
   );
 }
 
-/** Returns the duration from which a request is slow, µs; Infinity without a baseline. */
-function slowLimitUs({ byEnd }: RequestSeries, evidence: RecoveryEvidence): number {
+/** Whether requests take so long compared with the baseline that those that complete in it are mostly the fast ones. */
+export function isBaselineCensored(
+  { byStart, byEnd }: Pick<RequestSeries, "byStart" | "byEnd">,
+  evidence: RecoveryEvidence,
+): boolean {
+  const toUs = evidence.faultStartUs - REQUEST_BIN_US + 1;
+  const inFlight = sumBins(byStart, 0, toUs).requests - sumBins(byEnd, 0, toUs).requests;
+  const started = sumBins(byStart, evidence.baselineStartUs, toUs).requests;
+  return inFlight >= MIN_CENSORED && inFlight > MAX_CENSORED_FRACTION * started;
+}
+
+/** Returns the duration from which a request is slow, µs: 0 if the baseline is censored, and Infinity if it is empty. */
+function slowLimitUs(series: RequestSeries, evidence: RecoveryEvidence): number {
+  if (isBaselineCensored(series, evidence)) return 0;
+  const { byEnd } = series;
   const toUs = evidence.faultStartUs - REQUEST_BIN_US + 1;
   const recent = sumBins(byEnd, baselineFromUs(evidence), toUs);
   // Slow requests can block all closed-loop clients for the whole second half.

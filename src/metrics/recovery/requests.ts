@@ -21,7 +21,13 @@ import {
   type Finding,
   type RecoveryEvidence,
 } from "./evidence.ts";
-import { findTailExcess, tailOf, type ControlRequests } from "./long-tail.ts";
+import {
+  findTailExcess,
+  isBaselineCensored,
+  MAX_CENSORED_FRACTION,
+  tailOf,
+  type ControlRequests,
+} from "./long-tail.ts";
 import type { Stragglers } from "./recovery.ts";
 import { checkEndOfTail, checkTail } from "./tail-latency.ts";
 import {
@@ -228,8 +234,10 @@ export function checkPooledLatency(evidence: RecoveryEvidence): Finding {
   if (pool.baseline.succeeded < MIN_REQUESTS) return { state: "normal" };
   // The pooled mean also rises if the slower members send a larger share of the requests than they did in the baseline.
   let [count, expectedUs] = [0, 0];
-  for (const { bins, completed, baseline } of members) {
-    const recent = sumBins(completed, pool.baselineFromUs, pool.baselineToUs);
+  for (const { group, operation, bins, completed, baseline } of members) {
+    const recent =
+      tailOf(group, evidence)?.byOperation.get(operation)?.totals ??
+      sumBins(completed, pool.baselineFromUs, pool.baselineToUs);
     const { succeeded } = sumBins(bins, evidence.faultEndUs, Infinity);
     count += succeeded;
     expectedUs += succeeded * meanLatency(recent.succeeded > 0 ? recent : baseline);
@@ -936,6 +944,25 @@ export function findSlowdown(evidence: RecoveryEvidence, normalFromUs: number): 
   return slowest && describeLatency(slowest.stream, fromUs, endUs);
 }
 
+/**
+ * Describes a censored baseline that no control run replaces and that is below the latency from `normalFromUs` on; undefined if there
+ * is none. Ordinary requests look slow against it.
+ */
+export function findLowBaseline(evidence: RecoveryEvidence, normalFromUs: number): string | undefined {
+  // If requests are normally shorter than this, a backlog has censored the baseline, and the signals show when it has drained.
+  const minUs = MAX_CENSORED_FRACTION * (evidence.faultStartUs - evidence.baselineStartUs);
+  const low = evidence.groups
+    .flatMap((group) => streamsOf(group, evidence))
+    .find(
+      ({ bins, completed, baseline, control }) =>
+        control === undefined &&
+        isBaselineCensored({ byStart: bins, byEnd: completed }, evidence) &&
+        meanLatency(sumBins(bins, normalFromUs, Infinity)) >
+          Math.max(minUs, MIN_SLOWDOWN * meanLatency(baseline)),
+    );
+  return low && `the baseline is too short to show the normal latency of the ${low.label}`;
+}
+
 /** Whether the requests stopped while a fault that is still in force was slowing them down. */
 function endsSlow(
   bins: RequestBins,
@@ -1250,11 +1277,11 @@ function checkClientTime(
   const { baselineStartUs, faultStartUs, faultEndUs, endUs, hasLastingFault, isLoadRaised } = evidence;
   const lostFraction = (fromUs: number, toUs: number, completedByUs = Infinity): number =>
     streams.reduce((sum, stream) => {
-      const { baseline } = stream;
+      const normal = normalOf(stream);
       const slowUs =
-        baseline.succeeded < MIN_REQUESTS || (isLoadRaised && !hasLastingFault)
+        normal.succeeded < MIN_REQUESTS || (isLoadRaised && !hasLastingFault)
           ? Infinity
-          : MAX_LATENCY_FACTOR * (meanLatency(baseline) + 2 * latencyDeviation(baseline));
+          : MAX_LATENCY_FACTOR * (meanLatency(normal) + 2 * latencyDeviation(normal));
       return sum + lostTimeUs(stream, slowUs, fromUs, toUs, completedByUs);
     }, 0) /
     (closedLoopClients * Math.max(1, toUs - fromUs));

@@ -8,6 +8,7 @@ import {
   countInFlight,
   endOfEarlierBacklog,
   FAILURE_NOISE,
+  findAbnormalSignals,
   findGrowingBacklog,
   findHarm,
   findLargeBacklog,
@@ -17,6 +18,8 @@ import {
   formatSpan,
   hasBusyQueue,
   hasFailures,
+  isBaselineCensored,
+  isClearlyFewer,
   isSynchronous,
   lastCompletionUs,
   latencyError,
@@ -28,6 +31,7 @@ import {
   sumBins,
   truncate,
   usualDurationUs,
+  type ClientGroupEvidence,
   type FaultInterval,
   type Recovery,
   type RecoveryEvidence,
@@ -98,7 +102,14 @@ export function compareWithControl(run: CheckedRun, evidence: RecoveryEvidence):
   const z = recovery.kind === "not-recovered" ? 3 : 0;
   const isSecondary = ({ signal, owner }: Symptom): boolean =>
     signal === "errors" || (signal === "queue" ? owners.size > 0 : signal === "latency" && owners.has(owner));
+  // Levels that have only begun to rise are still close to those of the control run.
+  const isOwnGrowth =
+    findAbnormalSignals(evidence).some(({ state }) => state === "growing") &&
+    findAbnormalSignals(control).every(({ state }) => state === "unclear") &&
+    !hasBusyQueue(control);
   if (
+    !isOwnGrowth &&
+    !hasLostGoodput(evidence, control) &&
     Array.from(found).every(
       ([key, symptom]) => isSecondary(symptom) || !isWorse(symptom, without.get(key), z),
     )
@@ -136,6 +147,23 @@ export function compareWithControl(run: CheckedRun, evidence: RecoveryEvidence):
 }
 
 /**
+ * Whether clearly fewer requests succeed in the second half of the observation than in a control run in which few fail. It counts them
+ * by completion time, because long requests that start in that half are still in flight in both runs.
+ */
+function hasLostGoodput({ groups, faultEndUs, endUs }: RecoveryEvidence, control: RecoveryEvidence): boolean {
+  const completed = (group: ClientGroupEvidence) =>
+    sumBins(allRequestsOf(group).byEnd, (faultEndUs + endUs) / 2, Infinity);
+  const normal = new Map(control.groups.map((group) => [group.name, completed(group)]));
+  return groups.some((group) => {
+    const { succeeded = 0, failed = 0 } = normal.get(group.name) ?? {};
+    return (
+      failed <= MAX_HEALTHY_FAILURES * (succeeded + failed) &&
+      isClearlyFewer(completed(group).succeeded, succeeded / MAX_FACTOR)
+    );
+  });
+}
+
+/**
  * Returns the evidence with what the control run shows about peaks that no fault causes: long latency tails and busy periods.
  * Returns the same object if it needs no control run, and a `Stop` if that run does not finish.
  */
@@ -159,7 +187,7 @@ function withBusyControl(run: CheckedRun, evidence: RecoveryEvidence): RecoveryE
   const windows = Math.floor((normalUs - startUs) / WINDOW_US);
   if (windows < 1) return evidence;
   const lull = startUs === faultEndUs ? findLull(evidence, normalUs) : undefined;
-  if (lull === undefined && !hasBusyQueue(evidence)) return evidence;
+  if (lull === undefined && !hasBusyQueue(evidence) && !hasCensoredBaseline(evidence)) return evidence;
   const control = controlEvidence(run, evidence);
   if ("advice" in control) return control;
   const toUs = Math.min(endUs, normalUs + CONTROL_MARGIN_US);
@@ -277,6 +305,27 @@ function withLongTails(run: CheckedRun, evidence: RecoveryEvidence): RecoveryEvi
     return evidence;
   const control = controlEvidence(run, evidence);
   return "advice" in control ? control : withTails(evidence, findLongTails(control));
+}
+
+function hasCensoredBaseline(evidence: RecoveryEvidence): boolean {
+  return evidence.groups.some((group) => isBaselineCensored(allRequestsOf(group), evidence));
+}
+
+/**
+ * Returns the evidence of a continuation with the latency tails of the shorter run. If the baseline is censored, that run may be too
+ * short for its requests as well, so the continuation gets a control run of its own.
+ */
+export function withLaterTails(
+  run: CheckedRun,
+  latest: RecoveryEvidence,
+  initial: RecoveryEvidence,
+): RecoveryEvidence {
+  const own = hasCensoredBaseline(initial) ? withLongTails(run, latest) : undefined;
+  const tails = own === undefined || "advice" in own ? undefined : own.longTails;
+  return withTails(
+    latest,
+    tails === undefined ? initial.longTails : new Map([...(initial.longTails ?? []), ...tails]),
+  );
 }
 
 /** Returns the evidence, and that of its earlier stages, with the given latency tails. */

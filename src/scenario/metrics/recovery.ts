@@ -10,11 +10,13 @@ import {
   endOfRetries,
   findAbnormalSignals,
   findGrowingBacklog,
+  findLowBaseline,
   findStandingBacklog,
   hasBusyQueue,
   hasHangingRequest,
   inconclusive,
   isIdleBetween,
+  LATER_FAULT,
   sumBins,
   TOO_MANY_FAULTS,
   withBusyPeriod,
@@ -30,6 +32,7 @@ import {
   createControl,
   harmComparedWithControl,
   MAX_FACTOR,
+  withLaterTails,
   withRandomFailures,
   withRandomPeaks,
   withTails,
@@ -402,8 +405,11 @@ function staysDegraded(run: Analysis, evidence: RecoveryEvidence, signals: Recov
   return findAbnormalSignals(canContinue ? continueRun(run, evidence, signals).latest : evidence).length > 0;
 }
 
-/** Adds the bounds of a recovery time that coarse samples, busy periods or random failures make uncertain. */
+/** Adds the bounds of a recovery time that coarse samples, busy periods or random failures make uncertain. A baseline that is too low gives no bounds. */
 function withUncertainty(run: Analysis, evidence: RecoveryEvidence, verdict: Recovered): Recovery {
+  const needsBaseline = verdict.recoveryTimeUs > 0 || verdict.slowdown !== undefined;
+  const low = needsBaseline ? findLowBaseline(evidence, normalUsOf(verdict)) : undefined;
+  if (low !== undefined) return inconclusive(evidence, low, LATER_FAULT);
   const bounded = withBusyPeriod(evidence, withSamplingBound(evidence, verdict));
   if (bounded.kind !== "recovered") return bounded;
   const checked = withRandomFailures(run, evidence, bounded);
@@ -524,7 +530,7 @@ function awaitPendingAction(run: Analysis, evidence: RecoveryEvidence, signals: 
   if (isStillPending)
     return inconclusive(
       evidence,
-      `${presumed.reason}; the system is still degraded if the run continues to ${formatHorizon(cluster, latest.endUs)}, but ${latest.pendingAction!}`,
+      `${presumed.reason}; a signal is still outside its limits if the run continues to ${formatHorizon(cluster, latest.endUs)}, but ${latest.pendingAction!}`,
       {
         text: "Increase run.until",
         needsLongerRun: true,
@@ -750,9 +756,10 @@ function continueRun(run: Analysis, initial: RecoveryEvidence, recovery: Recover
       if (stop !== undefined && cluster.nowUs <= reached.latest.endUs && !stop.isAtMaxEvents)
         return { ...reached, stop };
       const endUs = stop === undefined ? untilUs : Math.max(cluster.nowUs, reached.latest.endUs);
-      const latest = withTails(
+      const latest = withLaterTails(
+        { ...run, cluster },
         recoveryEvidence(cluster, initial.names, run.fromUs, endUs)!,
-        initial.longTails,
+        initial,
       );
       // A fault that takes effect after the end of the run is a new incident.
       if (latest.startsUs.some((us) => us >= initial.endUs && !initial.startsUs.includes(us))) return reached;
