@@ -1,3 +1,4 @@
+import { withEnding } from "../src/cli/ending.ts";
 import { searchOnThreads, type Search } from "../src/cli/search-on-threads.ts";
 import {
   documentText,
@@ -57,12 +58,7 @@ async function findsMistake(subject: Subject): Promise<boolean> {
       if ("campaign" in answer) isFound ||= answer.campaign.finds.some(isMistake);
     },
   };
-  let timer: NodeJS.Timeout | undefined;
-  const timeIsUp = new Promise<undefined>((resolve) => {
-    timer = setTimeout(() => resolve(undefined), MOST_MS);
-  });
-  await searchOnThreads(search, worker, 2, () => undefined, timeIsUp);
-  clearTimeout(timer);
+  await withEnding((ending) => searchOnThreads(search, worker, 2, () => undefined, ending), MOST_MS);
   return isFound;
 }
 

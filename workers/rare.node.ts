@@ -1,9 +1,8 @@
-import { isStopped } from "../src/cli/ending.ts";
 import { RareRunner, type RareAnswer, type RareJob } from "../src/experiments/index.ts";
 
 const runner = new RareRunner();
 
 /** A worker thread of `lightcone rare`: the direct run, or one estimate. */
 export default function run(job: RareJob & { readonly stopFlag: Int32Array }): RareAnswer {
-  return runner.run(job, () => isStopped(job.stopFlag));
+  return runner.run(job, () => Atomics.load(job.stopFlag, 0) !== 0);
 }
