@@ -155,7 +155,9 @@ async function run(name: string, options: RunOptions, ending: Ending): Promise<E
   // An analysis that `--time` cuts short need not affect any check or claim.
   let isCutShort = false;
   const shouldStop = (): boolean => (isCutShort ||= limits.shouldStop());
+  const evaluationStartMs = performance.now();
   const evaluated = await evaluate(simulation, { ...limits, shouldStop, countsDiscarded: true }, ending);
+  const evaluationMs = wallMsSince(evaluationStartMs);
   const result = evaluated ?? totalsOf(simulation, outcome === "done");
   const coversWholeRun = outcome === "done" && evaluated !== undefined;
   const unwritten =
@@ -175,7 +177,10 @@ async function run(name: string, options: RunOptions, ending: Ending): Promise<E
       options.why === true && check.verdict === "invalid" ? causesOf(simulation, check) : [];
     const settled = steady === undefined ? [] : describeSteady(steady, confidence);
     tell(
-      [describeResult(scenario, result, untriggered, { wallMs, outcome }, causes), ...settled].join("\n"),
+      [
+        describeResult(scenario, result, untriggered, { wallMs, evaluationMs, outcome }, causes),
+        ...settled,
+      ].join("\n"),
       false,
     );
   }
@@ -330,7 +335,11 @@ function describeResult(
   { title, file, claimsElsewhere }: Scenario,
   result: RunResult,
   untriggered: readonly UntriggeredSetting[],
-  { wallMs, outcome }: { readonly wallMs: number; readonly outcome: Advance },
+  {
+    wallMs,
+    evaluationMs,
+    outcome,
+  }: { readonly wallMs: number; readonly evaluationMs: number; readonly outcome: Advance },
   causes: (check: CheckResult) => string[],
 ): string {
   const { invoke, ok, fail, info, inFlight } = result.operations;
@@ -350,7 +359,7 @@ function describeResult(
     "",
     `  seed         ${result.seed}`,
     `  fingerprint  ${result.fingerprint}`,
-    `  events       ${thousands(result.events)} in ${result.virtualTimeUs / 1e6} s of virtual time, simulated in ${wallMs} ms`,
+    `  events       ${thousands(result.events)} in ${result.virtualTimeUs / 1e6} s of virtual time, simulated in ${wallMs} ms, evaluated in ${evaluationMs} ms`,
     `  operations   ${thousands(invoke)} invoked: ${thousands(ok)} ok, ${thousands(fail)} fail, ${thousands(info)} info${inFlight === 0 ? "" : ` (${thousands(inFlight)} still in flight)`}`,
     ...(result.discarded === undefined
       ? []

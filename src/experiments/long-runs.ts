@@ -180,6 +180,6 @@ export function formatContradiction(setting: string, longRuns: LongRunResult): s
   const { undecided, contradiction, evidence } = longRuns;
   const counts = formatLongRuns(longRuns);
   return contradiction === "fails-early"
-    ? `With ${setting}, the condition does better in longer runs: it held in ${counts} (${evidence}). That is expected after a fault; if the cause is a warm-up, leave it out with from=.`
+    ? `With ${setting}, the condition does better in longer runs: it held in ${counts} (${evidence}). A fault, a warm-up or the sampling error of a short run can cause that. To leave out a warm-up, use from=.`
     : `With ${setting}, the condition ${undecided === 0 ? "does" : "may"} not last: it held in ${counts} (${evidence}). To ask only about the start, give the metric an end with to=.`;
 }
