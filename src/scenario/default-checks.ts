@@ -18,7 +18,7 @@ export function groupsWithDefaultChecks(
   return called
     .filter((system) => {
       const shown = system.program.showsData === true ? systemsBehind(system, systems) : [system];
-      const data = shown.filter(keepsData);
+      const data = shown.filter(isStore);
       return data.length > 0 && !data.some((one) => behindQueues.has(one));
     })
     .flatMap((system) => callersOf(system, groups));
@@ -42,6 +42,6 @@ export function systemsBehind(
   return Array.from(found);
 }
 
-export function keepsData({ program }: System): boolean {
+export function isStore({ program }: System): boolean {
   return program.contents !== undefined;
 }

@@ -7,7 +7,8 @@ import type { Cluster, NodeId } from "../cluster/index.ts";
 import type { Operation } from "../history/index.ts";
 import { isUpdate } from "./missing-updates.ts";
 import { frontsOf, keyNames, plainKeys, type Store } from "./store-histories.ts";
-import { allDataBehind, calledReplicas, frontsIn, reachedByEveryWrite } from "./stores.ts";
+import { reachedByEveryWrite } from "./request-paths.ts";
+import { allDataBehind, calledReplicas, frontsIn } from "./stores.ts";
 
 type Run = Pick<Cluster, "nodes" | "history">;
 

@@ -52,7 +52,7 @@ import { findSplitSessions } from "./split-sessions.ts";
 import { findStalledDeliveries, withMissingDeliveries } from "./stalled-deliveries.ts";
 import { storesOf } from "./called-stores.ts";
 import { withKeyNames, workloadKinds } from "./store-histories.ts";
-import { hasUnstoredWrites } from "./stores.ts";
+import { hasUnstoredWrites } from "./request-paths.ts";
 import { summarizeRun, type Summary } from "./summary.ts";
 
 const NOT_OVER = "the run is not over";

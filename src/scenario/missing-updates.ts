@@ -4,7 +4,8 @@ import type { Operation } from "../history/index.ts";
 import { coalescedUpdates, pendingUpdates, type UpdateKeys } from "./pending-updates.ts";
 import { frontsOf } from "./store-histories.ts";
 import { receiptsFromLog, type Receipt, type Receipts } from "./store-logs.ts";
-import { allDataBehind, frontsIn, reachedByEveryWrite, writtenStores } from "./stores.ts";
+import { reachedByEveryWrite, writtenStores } from "./request-paths.ts";
+import { allDataBehind, frontsIn } from "./stores.ts";
 
 /** How far the clients' updates got on their way to one store. Updates are identified by `Operation.index`. */
 export interface StoreTrace {

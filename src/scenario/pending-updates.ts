@@ -9,7 +9,7 @@ import {
 } from "../cluster/index.ts";
 import type { Operation } from "../history/index.ts";
 import { frontsOf, plainKeys } from "./store-histories.ts";
-import { writtenStores } from "./stores.ts";
+import { writtenStores } from "./request-paths.ts";
 
 /** The key of each update, by its `operationId`. */
 export type UpdateKeys = ReadonlyMap<number, string>;

@@ -1,7 +1,8 @@
 import { addToGroup, groupBy } from "../base/index.ts";
 import type { Cluster, Node } from "../cluster/index.ts";
 import type { Store } from "./store-histories.ts";
-import { allDataBehind, reachedByEveryWrite } from "./stores.ts";
+import { reachedByEveryWrite } from "./request-paths.ts";
+import { allDataBehind } from "./stores.ts";
 
 type Nodes = Pick<Cluster, "nodes">;
 type ReplicaSet = Pick<Store, "name" | "replicas" | "operations">;

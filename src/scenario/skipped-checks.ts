@@ -1,5 +1,5 @@
 import { judgementOf, type CheckResult } from "./checks.ts";
-import { keepsData, systemsBehind } from "./default-checks.ts";
+import { isStore, systemsBehind } from "./default-checks.ts";
 import type { Scenario } from "./scenario.ts";
 import type { Store } from "./store-histories.ts";
 import { callersOf, clientGroupsOf, systemsOf } from "./systems.ts";
@@ -15,7 +15,7 @@ export function findSkippedChecks({ document }: Scenario, stores: readonly Store
   const skipped = new Map<string, CheckResult>();
   for (const front of systems) {
     const callers = callersOf(front, groups);
-    const store = callers.length === 0 ? undefined : systemsBehind(front, systems, keepsData).find(keepsData);
+    const store = callers.length === 0 ? undefined : systemsBehind(front, systems, isStore).find(isStore);
     if (store === undefined) continue;
     const { defaultChecks } = stores.find(({ fronts }) => fronts.includes(front.name))!;
     for (const name of callers.flatMap(({ kind }) => judgementOf(kind).unlessNamed)) {

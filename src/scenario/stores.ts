@@ -1,8 +1,8 @@
 import { groupBy } from "../base/index.ts";
-import type { Cluster, Node, NodeId, SystemCall } from "../cluster/index.ts";
+import type { Cluster, Node, SystemCall } from "../cluster/index.ts";
 import { programs } from "./programs.ts";
 
-type Nodes = Pick<Cluster, "nodes">;
+export type Nodes = Pick<Cluster, "nodes">;
 
 /** The systems that clients of a run call, by name; none where it has one system. */
 export function calledSystems({ nodes }: Nodes): ReadonlySet<string> {
@@ -30,43 +30,6 @@ export function allDataBehind(group: string | undefined, { nodes }: Nodes): read
   return [membersOf(group, nodes), ...systemsBehind(group, nodes, () => false)].filter(keepsData);
 }
 
-/** Returns the names of the stores that a write to a system can reach, including the system itself. */
-export function writtenStores(group: string | undefined, { nodes }: Nodes): (string | undefined)[] {
-  const behind = systemsBehind(
-    group,
-    nodes,
-    () => false,
-    ({ only }) => only !== "reads",
-  );
-  return [membersOf(group, nodes), ...behind].filter(keepsData).map(([first]) => first!.spec.group);
-}
-
-/** Returns true if `share` or `only` lets a write of some of the clients bypass every store, so that a missing write is not a lost one. */
-export function hasUnstoredWrites({ nodes }: Nodes, clients?: ReadonlySet<NodeId>): boolean {
-  const fronts = calledSystems({ nodes: nodes.filter(({ id }) => clients?.has(id) !== false) });
-  return Array.from(fronts).some(
-    (front) =>
-      systemsBehind(front, nodes, keepsData).some(keepsData) &&
-      !Array.from(reachedByEveryWrite(front, { nodes })).some((node) => keepsData([node])),
-  );
-}
-
-/** Returns the systems that clients call and from which requests can reach `system`. */
-export function frontsReaching(system: string, cluster: Nodes): string[] {
-  return Array.from(calledSystems(cluster)).filter((front) => canReach(front, system, cluster));
-}
-
-/** Whether requests to the system `from` can reach `to`. A system reaches itself. */
-export function canReach(from: string, to: string, { nodes }: Nodes): boolean {
-  return from === to || systemsBehind(from, nodes, () => false).some(([first]) => first?.spec.group === to);
-}
-
-/** Returns the replicas of the systems that every write to a system is passed on to, including its own. */
-export function reachedByEveryWrite(group: string | undefined, { nodes }: Nodes): ReadonlySet<Node> {
-  const isMandatory = ({ only, share = 1 }: SystemCall): boolean => only !== "reads" && share === 1;
-  return new Set([membersOf(group, nodes), ...systemsBehind(group, nodes, () => false, isMandatory)].flat());
-}
-
 /** Returns the systems that clients call; undefined stands for the only system of a run. */
 export function frontsIn({ nodes }: Nodes): (string | undefined)[] {
   return Array.from(new Set(nodes.flatMap(({ isReplica, spec }) => (isReplica ? [] : [spec.calls]))));
@@ -85,7 +48,8 @@ export function keepsData(members: readonly Node[]): boolean {
 /** The replicas of each run by system, so that a query about one system does not scan all nodes. */
 const replicasBySystem = new WeakMap<readonly Node[], ReadonlyMap<string | undefined, readonly Node[]>>();
 
-function membersOf(group: string | undefined, nodes: readonly Node[]): readonly Node[] {
+/** Returns the replicas of a system, or of all systems if `group` is undefined. */
+export function membersOf(group: string | undefined, nodes: readonly Node[]): readonly Node[] {
   if (group === undefined) return nodes.filter(({ isReplica }) => isReplica);
   if (!replicasBySystem.has(nodes))
     replicasBySystem.set(
@@ -95,8 +59,8 @@ function membersOf(group: string | undefined, nodes: readonly Node[]): readonly 
   return replicasBySystem.get(nodes)!.get(group) ?? [];
 }
 
-/** Each once, the nearest first; no further than those at which it ends. */
-function systemsBehind(
+/** Returns the replicas of each system that `group` calls, nearest first. The search does not continue past a system that matches `isEnd`. */
+export function systemsBehind(
   group: string | undefined,
   nodes: readonly Node[],
   isEnd: (members: readonly Node[]) => boolean,

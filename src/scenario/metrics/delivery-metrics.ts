@@ -1,6 +1,7 @@
 import { formatList } from "../../base/index.ts";
 import { deliveriesOf, whyUndercounted, whyUninspected, type Anomaly, type Delivery } from "../delivery.ts";
-import { allDataBehind, frontsIn, reachedByEveryWrite } from "../stores.ts";
+import { reachedByEveryWrite } from "../request-paths.ts";
+import { allDataBehind, frontsIn } from "../stores.ts";
 import { unknownIfUninspected } from "./down-stores.ts";
 import type { Metric, RunView } from "./metric.ts";
 

@@ -5,7 +5,8 @@ import { acknowledgedAt } from "../pending-updates.ts";
 import { publishedTo } from "../published-stores.ts";
 import { frontsOf, updatedFronts } from "../store-histories.ts";
 import { describeSplitBrain, receiptsFromLog, receiptsFromTimestamps } from "../store-logs.ts";
-import { allDataBehind, calledReplicas, dataOf, writtenStores } from "../stores.ts";
+import { writtenStores } from "../request-paths.ts";
+import { allDataBehind, calledReplicas, dataOf } from "../stores.ts";
 import {
   describeDownStore,
   describeUnloggedStore,

@@ -1,5 +1,5 @@
 import type { Node } from "../../cluster/index.ts";
-import { hasUnstoredWrites } from "../stores.ts";
+import { hasUnstoredWrites } from "../request-paths.ts";
 import type { Metric, RunView } from "./metric.ts";
 
 /** Explains that a store has no running node at the end of the run; undefined if every store among `replicas` has one. */

@@ -7,7 +7,7 @@ import {
   type ClientGroupEvidence,
   type Coverage,
 } from "../../metrics/index.ts";
-import { canReach, frontsReaching } from "../stores.ts";
+import { canReach, frontsReaching } from "../request-paths.ts";
 import {
   computeBounds,
   computeCoverage,
