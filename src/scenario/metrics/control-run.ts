@@ -50,6 +50,9 @@ export const MAX_FACTOR = 1.5;
 /** Two runs match while their signals are within this factor of each other. */
 const MATCH_FACTOR = 1.1;
 
+/** A recovery time above this multiple of the duration of the faults is compared with a control run. */
+const MAX_PLAUSIBLE_AFTERMATH = 10;
+
 /** Requests fail about as often in two runs if the fractions differ by at most this. */
 const MAX_FAILURE_DIFFERENCE = 0.1;
 /** Clients that fail more often than this without the faults are not healthy there. */
@@ -187,7 +190,11 @@ function withBusyControl(run: CheckedRun, evidence: RecoveryEvidence): RecoveryE
   const windows = Math.floor((normalUs - startUs) / WINDOW_US);
   if (windows < 1) return evidence;
   const lull = startUs === faultEndUs ? findLull(evidence, normalUs) : undefined;
-  if (lull === undefined && !hasBusyQueue(evidence) && !hasCensoredBaseline(evidence)) return evidence;
+  // One slow request or message that happens to meet a short fault can look like its effect.
+  const isDisproportionate =
+    normalUs - faultEndUs > MAX_PLAUSIBLE_AFTERMATH * (faultEndUs - evidence.faultStartUs);
+  if (lull === undefined && !isDisproportionate && !hasBusyQueue(evidence) && !hasCensoredBaseline(evidence))
+    return evidence;
   const control = controlEvidence(run, evidence);
   if ("advice" in control) return control;
   const toUs = Math.min(endUs, normalUs + CONTROL_MARGIN_US);

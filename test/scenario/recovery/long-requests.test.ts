@@ -67,3 +67,18 @@ describe("requests that are long compared with the observation", () => {
     expect(formatRecovery(recovery).reason).not.toMatch(/without the fault/);
   });
 });
+
+it("does not count a slow message that meets a pause of 1 ms toward the recovery time", () => {
+  const text = `lightcone: 1
+title: T
+seed: s356
+services:
+  a: { replicas: 2, slots: 67, work: exponential(8670100us) }
+  a-front: { program: stream, partitions: 500, groups: { g: { calls: a } } }
+clients: { users: { calls: a-front, rate: 0.258/s, keys: 50, mix: { write: 1 }, policy: {} } }
+faults: [{ at: 30s, pause: a, for: 1ms }]
+run: { until: 230s }`;
+  const run = createRun(open(text), { record: "least", analyzesRecovery: true });
+  run.advance();
+  expect(run.result().recovery).toMatchObject({ kind: "recovered", recoveryTimeUs: 0 });
+});
