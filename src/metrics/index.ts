@@ -91,6 +91,7 @@ export {
   findLowBaseline,
   findStragglers,
   hasHangingRequest,
+  hasUnclassifiedSlowRequests,
   lastCompletionUs,
   latencyError,
   oldestStartUs,

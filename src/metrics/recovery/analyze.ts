@@ -345,8 +345,11 @@ function analyzeSignals(evidence: RecoveryEvidence): Recovery {
   const [blamed] = withOutages(findings, evidence);
   // No trend or reaction brings back a system that is down. The lookahead checks that it is the cause.
   const isBlocked = blamed?.outage.isRequired === true;
+  // If nothing has succeeded since a lasting fault, a backlog that drains by chance does not explain the outage.
+  const isTotalOutage =
+    evidence.hasLastingFault && countRequests(evidence, faultEndUs, Infinity, "succeeded") === 0;
   const [hopeful] =
-    inState("growing").length > 0
+    inState("growing").length > 0 || isTotalOutage
       ? inState("draining", "improving")
       : inState("draining", "improving", "wandering");
   const [symptom] = [...degraded, ...abnormal];

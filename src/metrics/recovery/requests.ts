@@ -751,11 +751,13 @@ function checkLatency(
   const settledUs = settledLimitUs(bins, evidence);
   const backloggedUs = settledUs + MIN_OVERDUE_US;
   // A higher load has a higher normal latency, and the backlogs show whether it is stable. Without a baseline, only a drain counts.
-  if ((isLoadRaised && !hasLastingFault) || baseline.succeeded < (hasLastingFault ? 1 : MIN_REQUESTS))
+  if ((isLoadRaised && !hasLastingFault) || baseline.succeeded < (hasLastingFault ? 1 : MIN_REQUESTS)) {
+    const drainedUs = (settledUs < Infinity ? settledUs : sparseLimitUs(stream, evidence)) + MIN_OVERDUE_US;
     return {
       state: "normal",
-      normalFromUs: endOfSlowRequests(bins, faultEndUs, Math.min(endUs, slowUntilUs), backloggedUs),
+      normalFromUs: endOfSlowRequests(bins, faultEndUs, Math.min(endUs, slowUntilUs), drainedUs),
     };
+  }
   // A baseline far above the level at which the latency later settles contains a backlog.
   const limitUs = normalUs > backloggedUs ? settledUs : limitOf(normalOf(stream), normalUs);
   if (hasLastingFault && endsSlow(bins, limitUs, evidence))
@@ -890,6 +892,18 @@ function settledLimitUs(bins: RequestBins, evidence: RecoveryEvidence): number {
   return settled.succeeded >= Math.max(MIN_REQUESTS, MIN_GOODPUT * settled.requests)
     ? limitOf(settled)
     : Infinity;
+}
+
+/**
+ * Returns the latency limit for requests that are too rare for `settledLimitUs`, µs: the higher of those that the baseline and the second
+ * half of the observation give. It is Infinity if they have too few requests, or if those in the second half do not succeed.
+ */
+function sparseLimitUs(stream: Stream, evidence: RecoveryEvidence): number {
+  const toUs = unchangedUntilUs(evidence);
+  const [normal, late] = [normalOf(stream), sumBins(stream.bins, (evidence.faultEndUs + toUs) / 2, toUs)];
+  if (late.succeeded < MIN_GOODPUT * late.requests || normal.succeeded + late.succeeded < MIN_SLOW_REQUESTS)
+    return Infinity;
+  return maximum([normal, late].filter(({ succeeded }) => succeeded > 0).map((totals) => limitOf(totals)));
 }
 
 function limitOf(totals: RequestTotals, meanUs = meanLatency(totals)): number {
@@ -1233,6 +1247,26 @@ export function hasHangingRequest({ groups, faultEndUs, endUs }: RecoveryEvidenc
     Array.from(operations.values()).some(
       ({ byStart }) => countInFlight(byStart, 0, (faultEndUs + endUs) / 2) > 0,
     ),
+  );
+}
+
+/** Whether slow requests follow the fault, and the whole baseline has too few requests to tell whether they are normal. */
+export function hasUnclassifiedSlowRequests({
+  groups,
+  baselineStartUs,
+  faultStartUs,
+  faultEndUs,
+}: RecoveryEvidence): boolean {
+  const series = groups.map(allRequestsOf);
+  const successes = series.reduce(
+    (sum, { byEnd }) => sum + sumBins(byEnd, baselineStartUs, faultStartUs).succeeded,
+    0,
+  );
+  return (
+    successes < 3 * MIN_REQUESTS &&
+    series.some(({ byStart: { timesUs, longestUs } }) =>
+      longestUs.some((us, row) => us > MIN_OVERDUE_US && timesUs[row]! >= faultEndUs),
+    )
   );
 }
 

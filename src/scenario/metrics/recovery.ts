@@ -14,6 +14,7 @@ import {
   findStandingBacklog,
   hasBusyQueue,
   hasHangingRequest,
+  hasUnclassifiedSlowRequests,
   inconclusive,
   isIdleBetween,
   LATER_FAULT,
@@ -620,6 +621,7 @@ function mayChange({ kind }: Recovery, evidence: RecoveryEvidence, cluster: Clus
       laterRateChange(cluster, evidence) !== undefined ||
       stuckCalls(cluster, evidence) !== undefined ||
       hasHangingRequest(evidence) ||
+      hasUnclassifiedSlowRequests(evidence) ||
       isLate(endOfRetries(evidence, evidence.endUs), evidence) ||
       failureRate(evidence, 0, evidence.faultStartUs) > MAX_HEALTHY_FAILURES ||
       systems.some(({ backlog }) => backlog.at(-1)! >= SUSPICIOUS_BACKLOG)
@@ -866,7 +868,12 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
         { text: "Increase run.until", needsLongerRun: true },
       );
     const isComparable = later.faultEndUs === recovery.faultEndUs;
-    if (isComparable && Math.max(nowUs, laterUs) > 2 * Math.min(nowUs, laterUs) + RECOVERY_TIME_SLACK_US)
+    // With a small baseline, the continuation knows more about the normal latency, so a smaller difference counts.
+    const shorterUs = Math.min(nowUs, laterUs);
+    const toleratedUs = hasUnclassifiedSlowRequests(initial)
+      ? RECOVERY_TIME_SLACK_US / 2
+      : shorterUs + RECOVERY_TIME_SLACK_US;
+    if (isComparable && Math.abs(laterUs - nowUs) > toleratedUs)
       return {
         ...recovery,
         lookahead: {

@@ -1,4 +1,6 @@
-import { expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
+import { createRun } from "../../../src/scenario/index.ts";
+import { open } from "../open.ts";
 import { verdictOf } from "./verdict.ts";
 
 const SERVICE = "s: { work: 10ms }";
@@ -58,4 +60,40 @@ it("does not call the sample of one operation too small if another one decides",
   expect(verdict).toMatch(
     /^No recovery within 670 s: 100% of the requests of "cron" from 465 s to 800 s failed$/,
   );
+});
+
+describe("a baseline of a few requests", () => {
+  function recoveryOf(body: string, seed: number, seconds: number) {
+    const text = `lightcone: 1\ntitle: T\nseed: ${seed}\nchecks: []\nrun: { until: ${seconds}s }\n${body}`;
+    const run = createRun(open(text), { record: "least", analyzesRecovery: true });
+    run.advance();
+    return run.result().recovery!;
+  }
+
+  const cut = (seconds: number): string => `services: { s: { slots: 4, work: constant(10ms) } }
+network: { latency: 1ms, connections: {} }
+clients: { p: { calls: s, nodes: 5, rate: 1/s, mix: { read: 70, write: 30 }, policy: { timeout: 10s } } }
+faults: [{ at: 10s, cut: [p, s], for: ${seconds}s }]`;
+
+  it.each([35, 350])("counts a request that waits for a retransmission, in a run of %i s", (seconds) => {
+    // The last slow request starts between 16.9 s and 17 s.
+    expect(recoveryOf(cut(5), 1, seconds)).toMatchObject({ kind: "recovered", recoveryTimeUs: 2_000_000 });
+  });
+
+  it("gives a range if a longer run finds another slow request abnormal", () => {
+    const longer = recoveryOf(cut(7), 1, 350);
+    expect(longer).toMatchObject({ recoveryTimeUs: 4_400_000 });
+    expect(recoveryOf(cut(7), 1, 35)).toMatchObject({ lookahead: { recoveryTimeUs: 4_400_000 } });
+  });
+
+  it.each([1, 3, 4])("does not hope for a small backlog to end a total outage, with seed %i", (seed) => {
+    const body = `services:
+  a: { replicas: 2, slots: 2, work: exponential(20ms), calls: b, policy: { timeout: 1s } }
+  b: { slots: 1, work: 10ms }
+network: { latency: 1ms }
+clients:
+  p: { calls: a, nodes: 5, keys: 3, rate: 1/s, mix: { read: 70, write: 30 }, policy: { timeout: 300ms, retry: { attempts: 3 } } }
+faults: [{ at: 10s, cut: [a, b] }]`;
+    expect(recoveryOf(body, seed, 35).kind).toBe("not-recovered");
+  });
 });
