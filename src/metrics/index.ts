@@ -87,6 +87,7 @@ export {
   describeImpact,
   isIdleBetween,
   endOfRetries,
+  endsSlowerThanSmallBaseline,
   findHarm,
   findLowBaseline,
   findStragglers,

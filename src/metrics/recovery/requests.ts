@@ -128,6 +128,11 @@ export function checkClientGroup(group: ClientGroupEvidence, evidence: RecoveryE
       : { state: "normal", normalFromUs: Math.min(excess.completedUs, blocked.normalFromUs ?? Infinity) },
     ...checkAll((stream) => checkBaseline(stream, evidence)),
     ...(excess === undefined ? [checkStall(group, evidence)] : []),
+    ...(excess === undefined &&
+    !evidence.isLasting &&
+    streams.every(({ baseline }) => baseline.succeeded < MIN_REQUESTS)
+      ? [checkSlowSeries(group, evidence)]
+      : []),
     ...(excess === undefined ? checkAll((stream) => checkHanging(stream, group, evidence)) : []),
     ...(excess === undefined && group.closedLoopClients > 0
       ? [checkClientTime(group, owner, streams, evidence)]
@@ -1270,6 +1275,66 @@ export function hasUnclassifiedSlowRequests({
   );
 }
 
+/** Whether the requests of an operation end the run much slower than its baseline, which is too small for `checkLatency`. */
+export function endsSlowerThanSmallBaseline(evidence: RecoveryEvidence): boolean {
+  const { groups, faultEndUs, endUs } = evidence;
+  return groups.some((group) =>
+    streamsOf(group, evidence).some(({ bins, baseline }) => {
+      if (baseline.succeeded >= MIN_REQUESTS) return false;
+      const normal =
+        baseline.succeeded > 0 ? baseline : toStream("", allRequestsOf(group), evidence).baseline;
+      const late = sumBins(bins, (faultEndUs + endUs) / 2, Infinity);
+      return (
+        late.succeeded >= MIN_SLOW_REQUESTS && meanLatency(late) > MAX_LATENCY_FACTOR * meanLatency(normal)
+      );
+    }),
+  );
+}
+
+/**
+ * Returns the latency limit for all operations of a client group together, from its baseline or from the end of the observation,
+ * whichever is slower, µs; Infinity if too few requests succeed at the end.
+ */
+function groupLimitUs(group: ClientGroupEvidence, evidence: RecoveryEvidence): number {
+  const { bins, baseline } = toStream("", allRequestsOf(group), evidence);
+  const settled = sumBins(bins, evidence.endUs - (evidence.endUs - evidence.faultEndUs) / 4, Infinity);
+  if (settled.succeeded < MIN_SLOW_REQUESTS) return Infinity;
+  return MAX_LATENCY_FACTOR * Math.max(meanLatency(baseline), meanLatency(settled));
+}
+
+/** Whether most requests of a client group in a time span exceed `groupLimitUs`. In a span without requests, the next one counts. */
+export function isMostlySlow(
+  group: ClientGroupEvidence,
+  evidence: RecoveryEvidence,
+  fromUs: number,
+  toUs: number,
+): boolean {
+  const { timesUs, requests, succeeded, latencyUs } = allRequestsOf(group).byStart;
+  const limitUs = groupLimitUs(group, evidence);
+  const first = countLeading(timesUs.length, (row) => timesUs[row]! < fromUs);
+  let [slow, all] = [0, 0];
+  for (let row = first; row < timesUs.length && (row === first || timesUs[row]! < toUs); row++) {
+    all += requests[row]!;
+    if (latencyUs[row]! > limitUs * succeeded[row]!) slow += succeeded[row]!;
+  }
+  return 2 * slow > all;
+}
+
+/** Finds a long series of slow requests after the fault, as in a warm-up. It is evidence enough even if the baseline is small, and ends when its last request starts. */
+function checkSlowSeries(group: ClientGroupEvidence, evidence: RecoveryEvidence): Finding {
+  const { faultEndUs, endUs } = evidence;
+  const { byStart } = allRequestsOf(group);
+  const untilUs = endOfSlowRequests(byStart, faultEndUs, endUs, groupLimitUs(group, evidence));
+  return sumBins(byStart, faultEndUs, untilUs).succeeded >= MIN_REQUESTS &&
+    isMostlySlow(group, evidence, faultEndUs, untilUs)
+    ? {
+        state: "normal",
+        normalFromUs: untilUs - REQUEST_BIN_US,
+        signal: `the latency of the requests${formatOwner(group)}`,
+      }
+    : { state: "normal" };
+}
+
 /** Whether a span is only a gap between the failures of a rare operation: it has no success in it, and its next request fails. */
 export function isBetweenFailures(
   { groups, faultEndUs }: RecoveryEvidence,
@@ -1469,7 +1534,7 @@ export function findHarm(
 function checkBlockedClients(
   group: ClientGroupEvidence,
   streams: readonly Stream[],
-  { faultEndUs, endUs }: RecoveryEvidence,
+  { faultStartUs, faultEndUs, endUs }: RecoveryEvidence,
 ): Finding {
   const { closedLoopClients, stoppedClients } = group;
   const blockedSince = (timeUs: number): number =>
@@ -1482,9 +1547,15 @@ function checkBlockedClients(
   const blocked = blockedSince(endUs - (endUs - faultEndUs) / 8);
   if (closedLoopClients === 0) return { state: "normal" };
   if (blocked <= tolerated) {
+    const sparseUs = MAX_LATENCY_FACTOR * longestWithinUs(allRequestsOf(group).byStart, 0, faultStartUs);
     // A baseline is preferred, because the latencies of the whole run change with its length.
     const usualUs = maximum(
-      streams.map(({ baseline }) => overdueAgeUs(baseline, assumedDeviation(baseline))),
+      streams.map(({ baseline }) =>
+        Math.min(
+          overdueAgeUs(baseline, assumedDeviation(baseline)),
+          baseline.succeeded < MIN_REQUESTS ? sparseUs : Infinity,
+        ),
+      ),
     );
     const overdueUs =
       usualUs > 0

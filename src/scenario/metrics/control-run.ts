@@ -198,9 +198,22 @@ function withBusyControl(run: CheckedRun, evidence: RecoveryEvidence): RecoveryE
   const control = controlEvidence(run, evidence);
   if ("advice" in control) return control;
   const toUs = Math.min(endUs, normalUs + CONTROL_MARGIN_US);
+  const closedLoop = {
+    ...evidence,
+    systems: [],
+    groups: evidence.groups.filter((group) => group.closedLoopClients > 0),
+  };
   const differing = countLeading(windows, (index) => {
-    const span = [startUs + index * WINDOW_US, toUs, MATCH_FACTOR] as const;
-    return isEverWorse(evidence, control, ...span) || isEverWorse(control, evidence, ...span);
+    const fromUs = startUs + index * WINDOW_US;
+    const span = [fromUs, toUs, MATCH_FACTOR] as const;
+    // A blocked client sends nothing, so only its earlier request shows the difference.
+    const blockedUs = oldestStartUs(closedLoop.groups, fromUs);
+    return (
+      isEverWorse(evidence, control, ...span) ||
+      isEverWorse(control, evidence, ...span) ||
+      (blockedUs < fromUs - WINDOW_US &&
+        isEverWorse(closedLoop, control, blockedUs + WINDOW_US, fromUs, MATCH_FACTOR))
+    );
   });
   // Windows without a sample do not show that the backlogs match.
   const matchUs = observedAtUs(evidence, startUs + differing * WINDOW_US);

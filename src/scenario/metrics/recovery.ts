@@ -8,6 +8,7 @@ import {
   describeImpact,
   describeOnset,
   endOfRetries,
+  endsSlowerThanSmallBaseline,
   findAbnormalSignals,
   findGrowingBacklog,
   findLowBaseline,
@@ -484,6 +485,12 @@ function checkVerdict(run: Analysis, evidence: RecoveryEvidence, signals: Recove
       evidence,
       `all signals are within their limits so far${signals.slowdown === undefined ? "" : ` (${signals.slowdown})`}, but further repetitions of a lasting fault can add to its effect`,
     );
+  if (signals.kind === "recovered" && !evidence.hasLastingFault) {
+    const afterward = { ...evidence, faultEndUs: normalUsOf(signals) };
+    const harm = endsSlowerThanSmallBaseline(afterward) ? harmComparedWithControl(run, afterward) : undefined;
+    if (typeof harm === "object") return unchecked(evidence, signals, harm);
+    if (harm !== undefined) return inconclusive(evidence, harm);
+  }
   const undo = signals.kind !== "recovered" && canContinue ? repeatingUndo(cluster, evidence) : undefined;
   if (undo !== undefined)
     return signals.kind === "not-recovered"

@@ -97,3 +97,41 @@ faults: [{ at: 10s, cut: [a, b] }]`;
     expect(recoveryOf(body, seed, 35).kind).toBe("not-recovered");
   });
 });
+
+describe("a warm-up that follows a small baseline", () => {
+  const service = (work: string, warmUp: string): string =>
+    `s: { work: ${work}, warmUp: { ${warmUp} }, slots: 20 }`;
+  const clients = (rate: number): string => `c: { calls: s, rate: ${rate}/s, policy: { timeout: 60s } }`;
+  const CRASH = "{ at: 20s, crash: s1, for: 1s }";
+
+  it("is no recovery while it lasts", () => {
+    expect(verdictOf(service("1s", "for: 1h, from: 10%"), clients(0.3), CRASH, 100)).toMatch(
+      /^Recovery inconclusive: .* against 1 s without the faults/,
+    );
+  });
+
+  // The speed rises linearly, so requests take 3 times as long as usual until it reaches a third.
+  it.each([
+    ["20ms", 300, 0.3, 400],
+    ["100ms", 100, 1, 200],
+  ])("lasts until requests of %s take less than 3 times as long", (work, warmUpS, rate, seconds) => {
+    const verdict = verdictOf(service(work, `for: ${warmUpS}s, from: 2%`), clients(rate), CRASH, seconds);
+    const recoveryS = Number(/^Recovered after ([\d.]+) s/.exec(verdict)?.[1]);
+    const expectedS = (warmUpS * (1 / 3 - 0.02)) / 0.98;
+    expect(recoveryS / expectedS, verdict).toBeGreaterThan(0.8);
+    expect(recoveryS / expectedS, verdict).toBeLessThan(1.05);
+  });
+});
+
+describe("the only client of a closed loop", () => {
+  it.each([
+    ["{ timeout: 60s }", "{ at: 19500ms, crash: s1, for: 1s }", "58.5"],
+    ["{ timeout: 60s }", "{ at: 19500ms, crash: s1, for: 1ms }", "59.5"],
+    ["{ timeout: 1500ms, retry: { attempts: 1000 } }", "{ at: 20500ms, pause: s1, for: 5s }", "5"],
+  ])("recovers when its blocked request completes: %s, %s", (policy, fault, seconds) => {
+    const client = `c: { calls: s, nodes: 1, think: 3s, policy: ${policy} }`;
+    expect(verdictOf("s: { work: 1s, slots: 1 }", client, fault, 200)).toContain(
+      `Recovered after ${seconds} s`,
+    );
+  });
+});
