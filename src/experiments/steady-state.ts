@@ -103,10 +103,10 @@ export async function steadyLatencies(
     await execute(pilot);
     pilots = measureGroups(pilot, groups);
   }
-  const caveat = describeMetastability(run);
+  const caveats = findFeedback(scenario, groups).map((feedback) => describeMetastability(run, feedback));
   const at = (index: number, level: number): SteadyLatency => {
     const main = measured[index]!;
-    return main.kind === "measured" ? estimate(main, pilots[index]!, level, caveat) : main;
+    return main.kind === "measured" ? estimate(main, pilots[index]!, level, caveats[index]) : main;
   };
   const wide = groups.map((_, index) => at(index, LOOKAHEAD_CONFIDENCE));
   const { untilUs } = cluster.spec;
@@ -116,7 +116,7 @@ export async function steadyLatencies(
   if (longer !== undefined) await execute(longer);
   const later = longer && laterRequests(longer.cluster, untilUs);
   const isAtRisk =
-    caveat !== undefined ||
+    caveats.some((caveat) => caveat !== undefined) ||
     cluster.nodes.some(({ program, state }) => state !== undefined && program.isAdaptive?.(state) === true);
   const stress =
     isAtRisk && longer !== undefined && isDone(longer.cluster) ? createStressRun(run, longer) : undefined;
@@ -146,8 +146,7 @@ export async function steadyLatencies(
   return Object.fromEntries(groups.map(({ name }, index) => [name ?? "clients", confirm(index, name)]));
 }
 
-function describeMetastability({ scenario, cluster }: Run): string | undefined {
-  const feedback = findFeedback(scenario);
+function describeMetastability({ cluster }: Run, feedback: readonly string[]): string | undefined {
   if (feedback.length === 0) return undefined;
   return `The interval describes only the regime observed during the first ${formatDuration(cluster.spec.untilUs)}. A burst of load can sustain itself through ${formatList(feedback)}, so the system may collapse later; \`lightcone rare\` estimates how soon.`;
 }

@@ -1,5 +1,7 @@
+import { groupBy } from "../base/index.ts";
 import type { Scenario } from "./scenario.ts";
-import { isSystem, settingsOf, Topology } from "./warnings/topology.ts";
+import type { ClientGroup, System } from "./systems.ts";
+import { isSystem, settingsOf, Topology, type Edge, type Owner } from "./warnings/topology.ts";
 
 /** The component options through which load can reduce capacity or add work. */
 interface FeedbackOptions {
@@ -16,10 +18,38 @@ interface FeedbackOptions {
 /**
  * Describes the mechanisms through which a burst of load can reduce capacity or add load. With any of them, a system that looks
  * stable may be only metastable (Bronson et al., "Metastable failures in distributed systems", HotOS 2021).
+ *
+ * @param active - The client groups that send requests.
+ * @returns For each of them, the mechanisms of the systems and groups that calls connect it to.
  */
-export function findFeedback(scenario: Scenario): string[] {
+export function findFeedback(scenario: Scenario, active: readonly ClientGroup[]): (readonly string[])[] {
   const topology = new Topology(scenario);
-  const ofSystems = topology.systems.flatMap(({ name = "cluster", program, settings }) => {
+  const outgoing = groupBy(topology.edges, ({ from }) => from);
+  const names = new Set(active.map(({ name }) => name));
+  const groups = new Map(topology.groups.map((group) => [group.name, group]));
+  const used = new Set<Owner>(topology.groups.filter(({ name }) => names.has(name)));
+  for (const owner of used) for (const { to } of outgoing.get(owner) ?? []) used.add(to);
+  const edges = topology.edges.filter(({ from }) => used.has(from));
+  const incoming = groupBy(edges, ({ to }): Owner => to);
+  const known = new Map<Owner, readonly string[]>();
+  return active.map(({ name }) => {
+    const group = groups.get(name)!;
+    if (known.has(group)) return known.get(group)!;
+    const connected = new Set<Owner>([group]);
+    for (const owner of connected)
+      for (const { from, to } of [...(outgoing.get(owner) ?? []), ...(incoming.get(owner) ?? [])])
+        connected.add(from).add(to);
+    const feedback = describeFeedback(
+      topology.systems.filter((system) => connected.has(system)),
+      edges.filter(({ from }) => connected.has(from)),
+    );
+    for (const owner of connected) known.set(owner, feedback);
+    return feedback;
+  });
+}
+
+function describeFeedback(systems: readonly System[], edges: readonly Edge[]): string[] {
+  const ofSystems = systems.flatMap(({ name = "cluster", program, settings }) => {
     const options = settings.options as FeedbackOptions;
     const { contention, ejects, checks, retries, like } = options;
     const isBalancer = program.name === "balancer";
@@ -32,7 +62,7 @@ export function findFeedback(scenario: Scenario): string[] {
       program.name === "queue" && canRedeliver({ ...like, ...options }) && `redelivery by "${name}"`,
     ];
   });
-  const ofCalls = topology.edges.flatMap(({ from, policy }) => {
+  const ofCalls = edges.flatMap(({ from, policy }) => {
     // Without a policy, a call is repeated after a default timeout.
     const retriesByDefault = isSystem(from)
       ? ["service", "cache"].includes(from.program.name)

@@ -7,7 +7,13 @@ import {
   type SweepRow,
 } from "../../src/experiments/index.ts";
 import { findScheduledChange } from "../../src/experiments/stationarity.ts";
-import { findFeedback, parseScenario, warningsOf, type Scenario } from "../../src/scenario/index.ts";
+import {
+  clientGroupsOf,
+  findFeedback,
+  parseScenario,
+  warningsOf,
+  type Scenario,
+} from "../../src/scenario/index.ts";
 
 const PAUSES = "pauses: { every: 30s, for: 5s }";
 
@@ -62,14 +68,12 @@ it.each([
     "s: { work: 10ms,  }",
     `w: { work: 10ms }, s: { program: queue, calls: w, ${options} }`,
   );
-  expect(findFeedback(parse(text))).toEqual(feedback);
+  expect(feedbackOf(text)).toEqual(feedback);
 });
 
 it("finds feedback in retries, but not in a timeout alone", () => {
-  expect(findFeedback(parse(document("", "5s", "timeout: 1s")))).toEqual([]);
-  expect(findFeedback(parse(document("", "5s", "timeout: 1s, retry: { attempts: 3 }")))).toEqual([
-    'retries by "p"',
-  ]);
+  expect(feedbackOf(document("", "5s", "timeout: 1s"))).toEqual([]);
+  expect(feedbackOf(document("", "5s", "timeout: 1s, retry: { attempts: 3 }"))).toEqual(['retries by "p"']);
 });
 
 it.each([
@@ -99,4 +103,23 @@ it.each([
 ])("a permanent fault with { %s } in a run of 5s is a scheduled change: %s", (when, change) => {
   const faults = `faults: [{ ${when}, change: s, to: { slots: 2 } }]`;
   expect(findScheduledChange(parse(document("", "5s", undefined, faults)))).toBe(change);
+});
+
+function feedbackOf(text: string): readonly string[] {
+  const scenario = parse(text);
+  return findFeedback(scenario, clientGroupsOf(scenario.document))[0]!;
+}
+
+it("attributes feedback only to the client groups that share a system with it", () => {
+  const scenario = parse(`lightcone: 1
+title: T
+services: { s: {}, t: {}, unused: { calls: s } }
+clients:
+  a: { calls: s, rate: 1/s, policy: {} }
+  b: { calls: t, rate: 1/s, policy: {} }
+  c: { calls: t, rate: 1/s }
+  idle: { calls: unused, rate: 0/s }
+run: { until: 1s }`);
+  const active = clientGroupsOf(scenario.document).filter(({ name }) => name !== "idle");
+  expect(findFeedback(scenario, active)).toEqual([[], ['retries by "c"'], ['retries by "c"']]);
 });
