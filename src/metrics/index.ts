@@ -90,6 +90,7 @@ export {
   endsSlowerThanSmallBaseline,
   findHarm,
   findLowBaseline,
+  findSlowSmallGroup,
   findStragglers,
   hasHangingRequest,
   hasUnclassifiedSlowRequests,

@@ -57,6 +57,8 @@ const MAX_LASTING_FAILURES = 0.01;
 const ELEVATED_FACTOR = 1.5;
 /** Fewer requests than this give no usable mean. */
 const MIN_REQUESTS = 10;
+/** A baseline with fewer requests than this can leave single operations without a usable mean. */
+const SMALL_BASELINE = 3 * MIN_REQUESTS;
 /** Fewer slow requests than this can be a coincidence, whatever their latency. */
 const MIN_SLOW_REQUESTS = 3;
 /** Requests that outlast a recovery by this much more than their usual duration are reported, µs. */
@@ -1267,12 +1269,11 @@ export function hasUnclassifiedSlowRequests({
     (sum, { byEnd }) => sum + sumBins(byEnd, baselineStartUs, faultStartUs).succeeded,
     0,
   );
-  return (
-    successes < 3 * MIN_REQUESTS &&
-    series.some(({ byStart: { timesUs, longestUs } }) =>
-      longestUs.some((us, row) => us > MIN_OVERDUE_US && timesUs[row]! >= faultEndUs),
-    )
-  );
+  const isSlow = ({ byStart, byEnd }: RequestSeries): boolean =>
+    byStart.longestUs.some((us, row) => us > MIN_OVERDUE_US && byStart.timesUs[row]! >= faultEndUs) ||
+    meanLatency(sumBins(byStart, faultEndUs, Infinity)) >
+      MAX_LATENCY_FACTOR * meanLatency(sumBins(byEnd, baselineStartUs, faultStartUs));
+  return successes < SMALL_BASELINE && series.some(isSlow);
 }
 
 /** Whether the requests of an operation end the run much slower than its baseline, which is too small for `checkLatency`. */
@@ -1302,15 +1303,28 @@ function groupLimitUs(group: ClientGroupEvidence, evidence: RecoveryEvidence): n
   return MAX_LATENCY_FACTOR * Math.max(meanLatency(baseline), meanLatency(settled));
 }
 
-/** Whether most requests of a client group in a time span exceed `groupLimitUs`. In a span without requests, the next one counts. */
+/** Describes a client group with a small baseline whose requests from `fromUs` on mostly take far longer; undefined if there is none. */
+export function findSlowSmallGroup(evidence: RecoveryEvidence, fromUs: number): string | undefined {
+  for (const group of evidence.groups) {
+    const stream = toStream(`requests${formatOwner(group)}`, allRequestsOf(group), evidence);
+    const { baseline } = stream;
+    if (baseline.succeeded === 0 || baseline.succeeded >= SMALL_BASELINE) continue;
+    if (tailOf(group, evidence) !== undefined || isBaselineCensored(allRequestsOf(group), evidence)) continue;
+    if (isMostlySlow(group, evidence, fromUs, Infinity, MAX_LATENCY_FACTOR * meanLatency(baseline)))
+      return describeLatency(stream, fromUs, evidence.endUs);
+  }
+  return undefined;
+}
+
+/** Whether most requests of a client group in a time span exceed `limitUs`. In a span without requests, the next one counts. */
 export function isMostlySlow(
   group: ClientGroupEvidence,
   evidence: RecoveryEvidence,
   fromUs: number,
   toUs: number,
+  limitUs = groupLimitUs(group, evidence),
 ): boolean {
   const { timesUs, requests, succeeded, latencyUs } = allRequestsOf(group).byStart;
-  const limitUs = groupLimitUs(group, evidence);
   const first = countLeading(timesUs.length, (row) => timesUs[row]! < fromUs);
   let [slow, all] = [0, 0];
   for (let row = first; row < timesUs.length && (row === first || timesUs[row]! < toUs); row++) {

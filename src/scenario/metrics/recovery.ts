@@ -12,6 +12,7 @@ import {
   findAbnormalSignals,
   findGrowingBacklog,
   findLowBaseline,
+  findSlowSmallGroup,
   findStandingBacklog,
   hasBusyQueue,
   hasHangingRequest,
@@ -485,12 +486,9 @@ function checkVerdict(run: Analysis, evidence: RecoveryEvidence, signals: Recove
       evidence,
       `all signals are within their limits so far${signals.slowdown === undefined ? "" : ` (${signals.slowdown})`}, but further repetitions of a lasting fault can add to its effect`,
     );
-  if (signals.kind === "recovered" && !evidence.hasLastingFault) {
-    const afterward = { ...evidence, faultEndUs: normalUsOf(signals) };
-    const harm = endsSlowerThanSmallBaseline(afterward) ? harmComparedWithControl(run, afterward) : undefined;
-    if (typeof harm === "object") return unchecked(evidence, signals, harm);
-    if (harm !== undefined) return inconclusive(evidence, harm);
-  }
+  const slowness = signals.kind === "recovered" ? findRemainingSlowness(run, evidence, signals) : undefined;
+  if (typeof slowness === "object") return unchecked(evidence, signals, slowness);
+  if (slowness !== undefined) return inconclusive(evidence, slowness);
   const undo = signals.kind !== "recovered" && canContinue ? repeatingUndo(cluster, evidence) : undefined;
   if (undo !== undefined)
     return signals.kind === "not-recovered"
@@ -516,6 +514,22 @@ function checkVerdict(run: Analysis, evidence: RecoveryEvidence, signals: Recove
       ? lookAhead(run, evidence, signals)
       : signals;
   return withControlSymptom(checked, controlSymptom);
+}
+
+/** Describes a latency that a small baseline accepts after the recovery, although it is abnormal. Returns a `Stop` if the control run does not finish. */
+function findRemainingSlowness(
+  run: CheckedRun,
+  evidence: RecoveryEvidence,
+  recovery: Recovered,
+): string | Stop | undefined {
+  if (evidence.hasLastingFault) return undefined;
+  const { pendingAction, isLasting } = evidence;
+  const afterward = { ...evidence, faultEndUs: normalUsOf(recovery) };
+  const harm = endsSlowerThanSmallBaseline(afterward) ? harmComparedWithControl(run, afterward) : undefined;
+  if (harm !== undefined || pendingAction === undefined || isLasting) return harm;
+  // A few slow requests are enough if a reaction that is still in progress, such as a warm-up, can explain them.
+  const slow = findSlowSmallGroup(evidence, afterward.faultEndUs);
+  return slow && `${slow}, and ${pendingAction}`;
 }
 
 /** Decides a verdict that only a pending action keeps from being "no recovery", if the continuation outlasts that action. */
@@ -864,6 +878,10 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
         },
       );
     if (countdown !== undefined) return stillCounting(initial, recovery, horizon, countdown);
+    const slowness = findRemainingSlowness({ ...run, cluster }, latest, later);
+    if (typeof slowness === "object") return unchecked(initial, recovery, slowness);
+    if (slowness !== undefined)
+      return inconclusive(initial, `if the run continues to ${horizon}, ${slowness}`);
     const [nowUs, laterUs] = [recovery.recoveryTimeUs, later.recoveryTimeUs];
     // Waves of retries look like random peaks until they have ended.
     const retriesUs = endOfRetries(latest, latest.endUs);
@@ -875,6 +893,11 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
         { text: "Increase run.until", needsLongerRun: true },
       );
     const isComparable = later.faultEndUs === recovery.faultEndUs;
+    if (isComparable && hasUnclassifiedSlowRequests(initial) && normalUsOf(later) > initial.endUs)
+      return inconclusive(
+        initial,
+        `if the run continues to ${horizon}, a signal is outside its limits until ${formatInstant(normalUsOf(later))}`,
+      );
     // With a small baseline, the continuation knows more about the normal latency, so a smaller difference counts.
     const shorterUs = Math.min(nowUs, laterUs);
     const toleratedUs = hasUnclassifiedSlowRequests(initial)

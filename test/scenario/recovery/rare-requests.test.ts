@@ -110,6 +110,18 @@ describe("a warm-up that follows a small baseline", () => {
     );
   });
 
+  it.each([
+    ["nodes: 1, think: 2s", "for: 1h, from: 2%", 20],
+    ["nodes: 1, think: 2s", "for: 1000s, from: 2%", 20],
+    ["nodes: 1, think: 2s", "for: 120s, from: 2%", 20],
+    ["rate: 0.3/s", "for: 600s, from: 10%", 20],
+  ])("is no recovery if only a few requests show it: %s, %s", (load, warmUp, seconds) => {
+    const crash = "{ at: 9s, crash: s1, for: 100ms }";
+    expect(verdictOf(service("20ms", warmUp), `c: { calls: s, ${load} }`, crash, seconds)).toMatch(
+      /^Recovery inconclusive: .*Increase run.until$/,
+    );
+  });
+
   // The speed rises linearly, so requests take 3 times as long as usual until it reaches a third.
   it.each([
     ["20ms", 300, 0.3, 400],
