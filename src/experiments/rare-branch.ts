@@ -9,7 +9,16 @@ import {
   type Reaction,
 } from "../cluster/index.ts";
 import { meanUs } from "../kernel/index.ts";
-import { clientGroupsOf, programs, systemsOf, type CycleOptions, type Run } from "../scenario/index.ts";
+import {
+  clientGroupsOf,
+  namesInUse,
+  nodesIn,
+  programs,
+  systemsInUse,
+  systemsOf,
+  type CycleOptions,
+  type Run,
+} from "../scenario/index.ts";
 import { drawsNeeded, MIN_OCCURRENCES, type Estimand } from "./unsampled-tail.ts";
 
 interface Branch {
@@ -81,7 +90,7 @@ export function findRareBranch(
   const { document } = run.scenario;
   const sample = sampleOf(run, estimand, spanUs);
   const [rarest] = [
-    ...systemsOf(document).flatMap((system) => ofSystem(system, sample)),
+    ...systemsInUse(document).flatMap((system) => ofSystem(system, sample)),
     ...clientGroupsOf(document).flatMap((group) => ofClients(group, sample)),
     ...ofNetwork(sample),
     ...ofTails(run.cluster.spec.disk, sample.total - sample.reads, "the disk", sample),
@@ -98,9 +107,11 @@ export function findRareBranch(
  * Describes a reaction that occurred, but too few times to be represented. Its rate depends on the state of the system, so the scenario
  * does not give it. A reaction during the warm-up counts, because it can recur: a service that scales to zero starts again after every idle period.
  */
-export function findRareReaction({ cluster }: Run): string | undefined {
+export function findRareReaction(run: Run): string | undefined {
+  const { cluster } = run;
+  const nodes = new Set(nodesInUse(run));
   const counts = new Map<string, number>();
-  for (const node of cluster.nodes)
+  for (const node of nodes)
     for (const reaction of reactionsAt(node)) {
       const key = `${reaction.name} at ${node.name}`;
       counts.set(key, (counts.get(key) ?? 0) + reaction.count);
@@ -108,8 +119,9 @@ export function findRareReaction({ cluster }: Run): string | undefined {
   const servingUs = valuesOf(cluster.history).find(({ type }) => type === "ok")?.timeUs ?? Infinity;
   for (const { kind, node, timeUs } of valuesOf(cluster.notes)) {
     const reaction = NOTED_REACTIONS[kind];
+    if (reaction === undefined || !nodes.has(cluster.nodes[node]!)) continue;
     // The first election is part of every startup.
-    if (reaction === undefined || (kind === "elected" && timeUs <= servingUs)) continue;
+    if (kind === "elected" && timeUs <= servingUs) continue;
     const { description, perNote } = reaction;
     const key = `${description} "${cluster.spec.nodes[node]!.group ?? "cluster"}"`;
     counts.set(key, (counts.get(key) ?? 0) + perNote);
@@ -127,9 +139,9 @@ export function findRareReaction({ cluster }: Run): string | undefined {
  *
  * @param stressed - A run under stress. A reaction that has no cause in either run is out of reach.
  */
-export function findUnseenOutage({ cluster }: Run, stressed: Run, maxFraction: number): string | undefined {
-  const { untilUs } = cluster.spec;
-  for (const node of cluster.nodes) {
+export function findUnseenOutage(run: Run, stressed: Run, maxFraction: number): string | undefined {
+  const { untilUs } = run.cluster.spec;
+  for (const node of nodesInUse(run)) {
     const { name } = node;
     const underStress = reactionsAt(stressed.cluster.nodes[node.id]!);
     const unseen = reactionsAt(node).find(
@@ -166,6 +178,10 @@ export function findRareFeedback(run: Run, longer: Run): string | undefined {
     rare &&
     `${rare[0]} occurs ${counted(rare[1], "time")} if the run continues from ${formatDuration(fromUs)} to ${formatDuration(toUs)}; ${MIN_OCCURRENCES} occurrences are needed`
   );
+}
+
+function nodesInUse({ scenario, cluster }: Run): Node[] {
+  return nodesIn(cluster.nodes, namesInUse(scenario.document));
 }
 
 function reactionsAt({ program, state }: Node): readonly Reaction[] {

@@ -1,6 +1,6 @@
 import { formatDuration } from "../base/index.ts";
 import { describeFault, type Distribution, type PlannedFault } from "../cluster/index.ts";
-import { clientGroupsOf, compile, systemsOf, type Scenario } from "../scenario/index.ts";
+import { clientGroupsOf, compile, systemsInUse, type Scenario } from "../scenario/index.ts";
 
 /** The workload options that tie load to a point in time. */
 interface LoadSchedule {
@@ -87,7 +87,9 @@ export function findLateLoad({ document }: Scenario, untilUs: number): string | 
 export function findHeavyTail(scenario: Scenario): string | undefined {
   const { network, disk } = compile(scenario);
   const owners = [
-    ...systemsOf(scenario.document).map(({ name = "cluster", settings }) => [`"${name}"`, settings] as const),
+    ...systemsInUse(scenario.document).map(
+      ({ name = "cluster", settings }) => [`"${name}"`, settings] as const,
+    ),
     ["the network", network] as const,
     ["the disk", disk] as const,
   ];

@@ -17,6 +17,7 @@ import {
   drainingBurst,
   findClosedLoopBeat,
   findFeedback,
+  namesInUse,
   fillingCache,
   spentReserve,
   growingBacklog,
@@ -270,13 +271,14 @@ function findProblem(run: Run, groups: ClientGroups): string | undefined {
   if (cycle !== undefined) return cycle;
   const beat = findClosedLoopBeat(scenario, cluster.spec.untilUs, regularCycles(run, groups));
   if (beat !== undefined) return `the run may not sample every phase of a cycle: ${beat}`;
-  const growth = growingBacklog(cluster) ?? growingInFlight(cluster);
+  const names = namesInUse(scenario.document);
+  const growth = growingBacklog(cluster, names) ?? growingInFlight(cluster);
   if (growth !== undefined) return `the system is overloaded: ${growth}`;
-  const reserve = drainingBurst(cluster) ?? spentReserve(cluster);
+  const reserve = drainingBurst(cluster) ?? spentReserve(cluster, 0, names);
   if (reserve !== undefined) return `the current state will not last: ${reserve}`;
   const filling = fillingCache(cluster);
   if (filling !== undefined) return `the system is still warming up: ${filling}`;
-  const pending = pendingReaction(cluster, 0);
+  const pending = pendingReaction(cluster, 0, names);
   if (pending !== undefined) return `the system has not settled: ${pending}`;
   const tail = findHeavyTail(scenario);
   if (tail !== undefined) return `latency may have no finite mean or variance: ${tail}`;

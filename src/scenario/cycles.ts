@@ -1,9 +1,10 @@
 import { formatDuration, formatTime } from "../base/index.ts";
 import type { Distribution } from "../cluster/index.ts";
 import { meanUs } from "../kernel/index.ts";
+import { connectedVia, systemsInUse } from "./call-graph.ts";
 import type { Path } from "./place-of-path.ts";
 import type { Scenario } from "./scenario.ts";
-import { callsBetween, clientGroupsOf, systemsOf } from "./systems.ts";
+import { callsBetween, clientGroupsOf, type System } from "./systems.ts";
 
 /** A behavior that recurs with its own period. */
 interface Cycle {
@@ -51,10 +52,10 @@ const MIN_PATTERNS_PER_BEAT = 100;
 /** A smaller relative difference between two rates is floating-point error. */
 const RATE_EPSILON = 1e-14;
 
-/** Returns the cycles that the components of a scenario declare, the slowest first. */
-export function cyclesOf({ document }: Scenario): DeclaredCycle[] {
+/** Returns the cycles that some systems declare, the slowest first. */
+export function cyclesOf(systems: readonly System[]): DeclaredCycle[] {
   const cycles: DeclaredCycle[] = [];
-  for (const { name = "cluster", program, settings, optionsAt } of systemsOf(document)) {
+  for (const { name = "cluster", program, settings, optionsAt } of systems) {
     const { pauses, ttl = Infinity } = settings.options as CycleOptions;
     if (pauses !== undefined) {
       const periodUs = Math.round(meanUs(pauses.every));
@@ -71,9 +72,9 @@ export function cyclesOf({ document }: Scenario): DeclaredCycle[] {
   return cycles.sort((a, b) => b.periodUs - a.periodUs);
 }
 
-/** Returns the slowest cycle if it does not average out within `windowUs`. */
+/** Returns the slowest cycle that requests can encounter if it does not average out within `windowUs`. */
 export function findSlowCycle(scenario: Scenario, windowUs: number): Cycle | undefined {
-  return [...cyclesOf(scenario), ...beatsOf(scenario)]
+  return [...cyclesOf(systemsInUse(scenario.document)), ...beatsOf(scenario)]
     .sort((a, b) => b.periodUs - a.periodUs)
     .find(({ periodUs }) => periodUs * MIN_CYCLES > windowUs);
 }
@@ -139,7 +140,7 @@ function periodicSources(document: Scenario["document"]): Source[] {
       ? [{ name: `the arrivals of "${name}"`, systems: [calls, directory ?? calls], perUs, from, until }]
       : [];
   });
-  const pauses = systemsOf(document).flatMap(({ name, settings }) => {
+  const pauses = systemsInUse(document).flatMap(({ name, settings }) => {
     const every = (settings.options as CycleOptions).pauses?.every;
     return every?.kind === "constant"
       ? [
@@ -157,22 +158,9 @@ function periodicSources(document: Scenario["document"]): Source[] {
 }
 
 function overlap(document: Scenario["document"], a: Source, b: Source): boolean {
-  return (
-    Math.max(a.from, b.from) < Math.min(a.until, b.until) && areConnected(document, a.systems, b.systems)
-  );
-}
-
-/** Returns whether calls in either direction link two sets of systems. The unnamed system may be any of them. */
-function areConnected(
-  document: Scenario["document"],
-  one: readonly (string | undefined)[],
-  other: readonly (string | undefined)[],
-): boolean {
-  const calls = callsBetween(document);
-  const reached = new Set(one);
-  for (const name of reached)
-    for (const { from, to } of calls) if (from === name || to === name) reached.add(from).add(to);
-  return reached.has(undefined) || other.some((name) => name === undefined || reached.has(name));
+  if (Math.max(a.from, b.from) >= Math.min(a.until, b.until)) return false;
+  const connected = connectedVia(callsBetween(document))(a.systems);
+  return b.systems.some((name) => connected.has(name));
 }
 
 /** Returns 1 / |q × fast − p × slow| if the ratio of two rates per microsecond is close, but not equal, to a simple fraction p / q. */

@@ -1,7 +1,7 @@
-import { groupBy } from "../base/index.ts";
+import { connectedVia, systemsInUse } from "./call-graph.ts";
 import type { Scenario } from "./scenario.ts";
 import type { ClientGroup, System } from "./systems.ts";
-import { isSystem, settingsOf, Topology, type Edge, type Owner } from "./warnings/topology.ts";
+import { isSystem, settingsOf, Topology, type Edge } from "./warnings/topology.ts";
 
 /** The component options through which load can reduce capacity or add work. */
 interface FeedbackOptions {
@@ -24,26 +24,18 @@ interface FeedbackOptions {
  */
 export function findFeedback(scenario: Scenario, active: readonly ClientGroup[]): (readonly string[])[] {
   const topology = new Topology(scenario);
-  const outgoing = groupBy(topology.edges, ({ from }) => from);
-  const names = new Set(active.map(({ name }) => name));
-  const groups = new Map(topology.groups.map((group) => [group.name, group]));
-  const used = new Set<Owner>(topology.groups.filter(({ name }) => names.has(name)));
-  for (const owner of used) for (const { to } of outgoing.get(owner) ?? []) used.add(to);
-  const edges = topology.edges.filter(({ from }) => used.has(from));
-  const incoming = groupBy(edges, ({ to }): Owner => to);
-  const known = new Map<Owner, readonly string[]>();
+  const used = new Set([...active, ...systemsInUse(scenario.document)].map(({ name }) => name));
+  const edges = topology.edges.filter(({ from }) => used.has(from.name));
+  const connectedTo = connectedVia(edges.map(({ from, to }) => ({ from: from.name, to: to.name })));
+  const known = new Map<string | undefined, readonly string[]>();
   return active.map(({ name }) => {
-    const group = groups.get(name)!;
-    if (known.has(group)) return known.get(group)!;
-    const connected = new Set<Owner>([group]);
-    for (const owner of connected)
-      for (const { from, to } of [...(outgoing.get(owner) ?? []), ...(incoming.get(owner) ?? [])])
-        connected.add(from).add(to);
+    if (known.has(name)) return known.get(name)!;
+    const connected = connectedTo([name]);
     const feedback = describeFeedback(
-      topology.systems.filter((system) => connected.has(system)),
-      edges.filter(({ from }) => connected.has(from)),
+      topology.systems.filter((system) => connected.has(system.name)),
+      edges.filter(({ from }) => connected.has(from.name)),
     );
-    for (const owner of connected) known.set(owner, feedback);
+    for (const other of connected) known.set(other, feedback);
     return feedback;
   });
 }

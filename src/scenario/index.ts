@@ -95,6 +95,8 @@ export { callsBetween, clientGroupsOf, systemsOf } from "./systems.ts";
 export { storeFacts } from "./store-facts.ts";
 export { verify, type Verification } from "./verify.ts";
 export { describeShortRun, findClosedLoopBeat, findSlowCycle, type CycleOptions } from "./cycles.ts";
+export { namesInUse, systemsInUse } from "./call-graph.ts";
+export { nodesIn } from "./metrics/outages.ts";
 export { findFeedback } from "./feedback.ts";
 export { metricWarningsOf } from "./warnings/metric-warnings.ts";
 export { untriggeredSettings, type UntriggeredSetting } from "./warnings/untriggered-settings.ts";

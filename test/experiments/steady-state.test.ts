@@ -254,6 +254,23 @@ it.each(["rate: 0/s", "rate: 5/s, from: 1h, until: 1h"])(
 );
 
 it.each([
+  "work: 'pareto(1ms, 1.5)'",
+  "work: 1ms, pauses: { every: 20s, for: 1s }",
+  "work: 1ms, pauses: { every: 2000.1ms, for: 1ms }",
+  "program: cache, calls: s, ttl: 1h",
+  "program: queue, calls: s, ttl: 1h",
+  "program: balancer, calls: s",
+  "program: raft, nodes: 3",
+  "program: primary-backup, nodes: 3",
+])("gives the same estimate beside an idle system with %s", async (options) => {
+  const base = { service: "slots: 100", client: "rate: 500/s, policy: {}" };
+  const alone = await estimate(base);
+  expect(alone.kind).toBe("found");
+  const idle = { services: `unused: { ${options} }`, clients: "idle: { calls: unused, rate: 0/s }" };
+  expect(await estimate({ ...base, ...idle })).toEqual(alone);
+});
+
+it.each([
   ["0.25ms", "0s"],
   ["0.25ms", "500ms"],
 ])("gives a mean but no interval for constant arrivals that start at %s and %s", async (first, second) => {

@@ -5,7 +5,7 @@ import { cyclesOf } from "../cycles.ts";
 import { formatPath, type Path } from "../place-of-path.ts";
 import { programs } from "../programs.ts";
 import type { Scenario } from "../scenario.ts";
-import { sparesOf, type ClientGroup, type System } from "../systems.ts";
+import { sparesOf, systemsOf, type ClientGroup, type System } from "../systems.ts";
 import { ineffectiveFaults } from "./ineffective-faults.ts";
 import { ineffectiveSettings } from "./ineffective-settings.ts";
 import { metricWarningsOf } from "./metric-warnings.ts";
@@ -73,7 +73,7 @@ function roundedDurations(value: unknown, path: Path): string[] {
 
 /** Warns about periodic settings whose first period ends after the run. */
 function missedCycles(scenario: Scenario): string[] {
-  return cyclesOf(scenario)
+  return cyclesOf(systemsOf(scenario.document))
     .filter(({ periodUs }) => periodUs >= scenario.untilUs)
     .map(
       ({ path, description, mayActEarly }) =>
