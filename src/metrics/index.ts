@@ -87,10 +87,8 @@ export {
   describeImpact,
   isIdleBetween,
   endOfRetries,
-  endsSlowerThanSmallBaseline,
   findHarm,
   findLowBaseline,
-  findSlowSmallGroup,
   findStragglers,
   hasHangingRequest,
   hasUnclassifiedSlowRequests,
@@ -99,5 +97,6 @@ export {
   oldestStartUs,
   usualDurationUs,
 } from "./recovery/requests.ts";
+export { findNormalLatencies, mayHaveSlowSeries } from "./recovery/slow-series.ts";
 export { AFTERMATH_US, formatSpan, isClearlyFewer } from "./recovery/trend.ts";
 export { withWarmUp, type ClientLoadPlan } from "./warm-up.ts";

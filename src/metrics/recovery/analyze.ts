@@ -52,7 +52,6 @@ import {
   findDegradedMembers,
   findSlowdown,
   isBetweenFailures,
-  isMostlySlow,
   requestRate,
 } from "./requests.ts";
 import { BLOCKS, maximum } from "./trend.ts";
@@ -272,7 +271,6 @@ function isRespite(
 ): boolean {
   return (
     !isBetweenFailures(evidence, fromUs, toUs) &&
-    !evidence.groups.some((group) => isMostlySlow(group, evidence, fromUs, toUs)) &&
     symptoms.every(({ isBetterIn }) => isBetterIn?.(fromUs, toUs) ?? true)
   );
 }

@@ -2,6 +2,7 @@ import { counted } from "../../base/index.ts";
 import { mergeSeries, truncateSeries, type RequestSeries } from "../request-log.ts";
 import type { Advice } from "./advice.ts";
 import type { LongTail } from "./long-tail.ts";
+import type { NormalLatency } from "./slow-series.ts";
 
 /**
  * What the recovery analysis knows about one subgraph of a finished run: client groups and systems that are connected by calls. Each
@@ -61,6 +62,8 @@ export interface RecoveryEvidence extends LastingEffects {
   readonly controlSystems?: readonly SystemEvidence[];
   /** For each client group whose latency has a long tail: its requests in the run without the faults. */
   readonly longTails?: ReadonlyMap<string, LongTail> | undefined;
+  /** The latency of each client group in the run without the faults, if a series of slow requests may follow a fault. */
+  readonly normalLatencies?: ReadonlyMap<string, NormalLatency> | undefined;
   /** Describes cached data, a reserve or a delay that can still hide the effect of a fault. */
   readonly mask:
     { readonly description: string; readonly advice?: Advice; readonly isStoppedClient?: true } | undefined;

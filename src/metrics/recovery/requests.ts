@@ -29,6 +29,7 @@ import {
   type ControlRequests,
 } from "./long-tail.ts";
 import type { Stragglers } from "./recovery.ts";
+import { checkSlowSeries, MAX_LATENCY_FACTOR, MIN_REQUESTS, SMALL_BASELINE } from "./slow-series.ts";
 import { checkEndOfTail, checkTail } from "./tail-latency.ts";
 import {
   AFTERMATH_US,
@@ -49,16 +50,10 @@ const MIN_GOODPUT = 0.95;
 const MAX_BASELINE_FAILURES = 0.1;
 /** Under a lasting fault, the goodput of closed-loop clients must reach this fraction of its baseline. */
 const MIN_CLOSED_LOOP_GOODPUT = 2 / 3;
-/** Mean latency must return to within this multiple of the baseline. */
-const MAX_LATENCY_FACTOR = 3;
 /** Under a lasting fault, new and steady failures up to this rate are normal. Above it, they reach the p99 latency. */
 const MAX_LASTING_FAILURES = 0.01;
 /** A failure rate above this multiple of the tolerated one is clearly elevated. */
 const ELEVATED_FACTOR = 1.5;
-/** Fewer requests than this give no usable mean. */
-const MIN_REQUESTS = 10;
-/** A baseline with fewer requests than this can leave single operations without a usable mean. */
-const SMALL_BASELINE = 3 * MIN_REQUESTS;
 /** Fewer slow requests than this can be a coincidence, whatever their latency. */
 const MIN_SLOW_REQUESTS = 3;
 /** Requests that outlast a recovery by this much more than their usual duration are reported, µs. */
@@ -130,11 +125,7 @@ export function checkClientGroup(group: ClientGroupEvidence, evidence: RecoveryE
       : { state: "normal", normalFromUs: Math.min(excess.completedUs, blocked.normalFromUs ?? Infinity) },
     ...checkAll((stream) => checkBaseline(stream, evidence)),
     ...(excess === undefined ? [checkStall(group, evidence)] : []),
-    ...(excess === undefined &&
-    !evidence.isLasting &&
-    streams.every(({ baseline }) => baseline.succeeded < MIN_REQUESTS)
-      ? [checkSlowSeries(group, evidence)]
-      : []),
+    ...checkSlowSeries(group, evidence),
     ...(excess === undefined ? checkAll((stream) => checkHanging(stream, group, evidence)) : []),
     ...(excess === undefined && group.closedLoopClients > 0
       ? [checkClientTime(group, owner, streams, evidence)]
@@ -1106,8 +1097,8 @@ function checkHanging(
 }
 
 /**
- * Returns until when a minority of the requests steadily hangs or is slow, µs: 0 if it never does, and Infinity if it still does.
- * A part of the run can be too short to show this.
+ * Returns until when sparse requests, or a minority of the requests, steadily hang or are slow, µs: 0 if they never do, and Infinity
+ * if they still do. A part of the run can be too short to show this.
  */
 export function endOfSteadyHarm(evidence: RecoveryEvidence): number {
   const endsUs = evidence.groups.flatMap((group) =>
@@ -1118,7 +1109,10 @@ export function endOfSteadyHarm(evidence: RecoveryEvidence): number {
       return state === "degraded" ? Infinity : normalFromUs;
     }),
   );
-  return maximum(endsUs);
+  const seriesEndsUs = evidence.groups
+    .flatMap((group) => checkSlowSeries(group, evidence))
+    .map(({ normalFromUs = Infinity }) => normalFromUs);
+  return maximum([...endsUs, ...seriesEndsUs]);
 }
 
 /** Steady failures that began with a fault are damage, such as a few dead keys or clients, even below the tolerated rate. */
@@ -1274,79 +1268,6 @@ export function hasUnclassifiedSlowRequests({
     meanLatency(sumBins(byStart, faultEndUs, Infinity)) >
       MAX_LATENCY_FACTOR * meanLatency(sumBins(byEnd, baselineStartUs, faultStartUs));
   return successes < SMALL_BASELINE && series.some(isSlow);
-}
-
-/** Whether the requests of an operation end the run much slower than its baseline, which is too small for `checkLatency`. */
-export function endsSlowerThanSmallBaseline(evidence: RecoveryEvidence): boolean {
-  const { groups, faultEndUs, endUs } = evidence;
-  return groups.some((group) =>
-    streamsOf(group, evidence).some(({ bins, baseline }) => {
-      if (baseline.succeeded >= MIN_REQUESTS) return false;
-      const normal =
-        baseline.succeeded > 0 ? baseline : toStream("", allRequestsOf(group), evidence).baseline;
-      const late = sumBins(bins, (faultEndUs + endUs) / 2, Infinity);
-      return (
-        late.succeeded >= MIN_SLOW_REQUESTS && meanLatency(late) > MAX_LATENCY_FACTOR * meanLatency(normal)
-      );
-    }),
-  );
-}
-
-/**
- * Returns the latency limit for all operations of a client group together, from its baseline or from the end of the observation,
- * whichever is slower, µs; Infinity if too few requests succeed at the end.
- */
-function groupLimitUs(group: ClientGroupEvidence, evidence: RecoveryEvidence): number {
-  const { bins, baseline } = toStream("", allRequestsOf(group), evidence);
-  const settled = sumBins(bins, evidence.endUs - (evidence.endUs - evidence.faultEndUs) / 4, Infinity);
-  if (settled.succeeded < MIN_SLOW_REQUESTS) return Infinity;
-  return MAX_LATENCY_FACTOR * Math.max(meanLatency(baseline), meanLatency(settled));
-}
-
-/** Describes a client group with a small baseline whose requests from `fromUs` on mostly take far longer; undefined if there is none. */
-export function findSlowSmallGroup(evidence: RecoveryEvidence, fromUs: number): string | undefined {
-  for (const group of evidence.groups) {
-    const stream = toStream(`requests${formatOwner(group)}`, allRequestsOf(group), evidence);
-    const { baseline } = stream;
-    if (baseline.succeeded === 0 || baseline.succeeded >= SMALL_BASELINE) continue;
-    if (tailOf(group, evidence) !== undefined || isBaselineCensored(allRequestsOf(group), evidence)) continue;
-    if (isMostlySlow(group, evidence, fromUs, Infinity, MAX_LATENCY_FACTOR * meanLatency(baseline)))
-      return describeLatency(stream, fromUs, evidence.endUs);
-  }
-  return undefined;
-}
-
-/** Whether most requests of a client group in a time span exceed `limitUs`. In a span without requests, the next one counts. */
-export function isMostlySlow(
-  group: ClientGroupEvidence,
-  evidence: RecoveryEvidence,
-  fromUs: number,
-  toUs: number,
-  limitUs = groupLimitUs(group, evidence),
-): boolean {
-  const { timesUs, requests, succeeded, latencyUs } = allRequestsOf(group).byStart;
-  const first = countLeading(timesUs.length, (row) => timesUs[row]! < fromUs);
-  let [slow, all] = [0, 0];
-  for (let row = first; row < timesUs.length && (row === first || timesUs[row]! < toUs); row++) {
-    all += requests[row]!;
-    if (latencyUs[row]! > limitUs * succeeded[row]!) slow += succeeded[row]!;
-  }
-  return 2 * slow > all;
-}
-
-/** Finds a long series of slow requests after the fault, as in a warm-up. It is evidence enough even if the baseline is small, and ends when its last request starts. */
-function checkSlowSeries(group: ClientGroupEvidence, evidence: RecoveryEvidence): Finding {
-  const { faultEndUs, endUs } = evidence;
-  const { byStart } = allRequestsOf(group);
-  const untilUs = endOfSlowRequests(byStart, faultEndUs, endUs, groupLimitUs(group, evidence));
-  return sumBins(byStart, faultEndUs, untilUs).succeeded >= MIN_REQUESTS &&
-    isMostlySlow(group, evidence, faultEndUs, untilUs)
-    ? {
-        state: "normal",
-        normalFromUs: untilUs - REQUEST_BIN_US,
-        signal: `the latency of the requests${formatOwner(group)}`,
-      }
-    : { state: "normal" };
 }
 
 /** Whether a span is only a gap between the failures of a rare operation: it has no success in it, and its next request fails. */

@@ -13,6 +13,8 @@ import {
   findHarm,
   findLargeBacklog,
   findLongTails,
+  findNormalLatencies,
+  mayHaveSlowSeries,
   hasSlowOutliers,
   formatOwner,
   formatSpan,
@@ -172,7 +174,8 @@ function hasLostGoodput({ groups, faultEndUs, endUs }: RecoveryEvidence, control
  */
 export function withRandomPeaks(run: CheckedRun, evidence: RecoveryEvidence): RecoveryEvidence | Stop {
   const tailed = withLongTails(run, evidence);
-  return "advice" in tailed ? tailed : withBusyControl(run, tailed);
+  const compared = "advice" in tailed ? tailed : withNormalLatencies(run, tailed);
+  return "advice" in compared ? compared : withBusyControl(run, compared);
 }
 
 /**
@@ -324,7 +327,26 @@ function withLongTails(run: CheckedRun, evidence: RecoveryEvidence): RecoveryEvi
   )
     return evidence;
   const control = controlEvidence(run, evidence);
-  return "advice" in control ? control : withTails(evidence, findLongTails(control));
+  return "advice" in control
+    ? control
+    : withLatencies(evidence, { ...evidence, longTails: findLongTails(control) });
+}
+
+/**
+ * Returns the evidence with the latencies of the control run, if a series of slow requests may follow one of its faults. Returns a
+ * `Stop` if the control run does not finish.
+ */
+function withNormalLatencies(run: CheckedRun, evidence: RecoveryEvidence): RecoveryEvidence | Stop {
+  const { isDisturbed, isWithoutEffect, earlierStages = [] } = evidence;
+  const isNeeded = (stage: RecoveryEvidence): boolean => mayHaveSlowSeries(stage, () => normalSince(stage));
+  if (!isDisturbed || isWithoutEffect || ![evidence, ...earlierStages].some(isNeeded)) return evidence;
+  // A baseline between two faults can itself lie in a series, so the control run lacks the earlier faults, too.
+  const faultStartUs = Math.min(evidence.faultStartUs, evidence.startsUs[0] ?? Infinity);
+  const baselineStartUs = Math.min(evidence.baselineStartUs, faultStartUs);
+  const control = controlEvidence(run, { ...evidence, baselineStartUs, faultStartUs });
+  return "advice" in control
+    ? control
+    : withLatencies(evidence, { ...evidence, normalLatencies: findNormalLatencies(control) });
 }
 
 function hasCensoredBaseline(evidence: RecoveryEvidence): boolean {
@@ -332,31 +354,35 @@ function hasCensoredBaseline(evidence: RecoveryEvidence): boolean {
 }
 
 /**
- * Returns the evidence of a continuation with the latency tails of the shorter run. If the baseline is censored, that run may be too
- * short for its requests as well, so the continuation gets a control run of its own.
+ * Returns the evidence of a continuation with the control latencies of the shorter run. That run may be too short for a censored
+ * baseline or a series of slow requests, so the continuation then gets a control run of its own.
  */
-export function withLaterTails(
+export function withLaterLatencies(
   run: CheckedRun,
   latest: RecoveryEvidence,
   initial: RecoveryEvidence,
 ): RecoveryEvidence {
   const own = hasCensoredBaseline(initial) ? withLongTails(run, latest) : undefined;
   const tails = own === undefined || "advice" in own ? undefined : own.longTails;
-  return withTails(
-    latest,
-    tails === undefined ? initial.longTails : new Map([...(initial.longTails ?? []), ...tails]),
-  );
+  const inherited = withLatencies(latest, {
+    ...initial,
+    ...(tails && { longTails: new Map([...(initial.longTails ?? []), ...tails]) }),
+  });
+  // Under a lasting fault, `harmComparedWithControl` checks the end of the continuation.
+  const compared = latest.isLasting ? inherited : withNormalLatencies(run, inherited);
+  return "advice" in compared ? inherited : compared;
 }
 
-/** Returns the evidence, and that of its earlier stages, with the given latency tails. */
-export function withTails(
+/** Returns the evidence, and that of its earlier stages, with the given latencies of a control run. */
+export function withLatencies(
   evidence: RecoveryEvidence,
-  longTails: RecoveryEvidence["longTails"],
+  { longTails, normalLatencies }: Pick<RecoveryEvidence, "longTails" | "normalLatencies">,
 ): RecoveryEvidence {
   return {
     ...evidence,
     longTails,
-    earlierStages: evidence.earlierStages?.map((stage) => ({ ...stage, longTails })),
+    normalLatencies,
+    earlierStages: evidence.earlierStages?.map((stage) => ({ ...stage, longTails, normalLatencies })),
   };
 }
 
@@ -514,7 +540,10 @@ export function isEverWorse(
         const endUs = Math.min(us + WINDOW_US, toUs);
         const [a, b] = [sumBins(byStart, us, endUs), other && sumBins(other, us, endUs)];
         if (exceeds(a.requests - a.succeeded, b === undefined ? 0 : b.requests - b.succeeded)) return true;
-        if (b !== undefined && exceeds(a.latencyUs * b.succeeded, b.latencyUs * a.succeeded)) return true;
+        if (other === undefined || a.succeeded === 0) continue;
+        // At a low rate, the requests of closed-loop clients fall into different windows in the two runs.
+        const usual = b!.succeeded > 0 ? b! : nearestSuccesses(other, (us + endUs) / 2);
+        if (exceeds(a.latencyUs * usual.succeeded, usual.latencyUs * a.succeeded)) return true;
       }
       return false;
     }),
@@ -538,6 +567,16 @@ export function isEverWorse(
       );
     })
   );
+}
+
+/** Returns the successful requests of the non-empty bin that is closest to a time. */
+function nearestSuccesses(
+  { timesUs, succeeded, latencyUs }: RequestSeries["byStart"],
+  atUs: number,
+): { succeeded: number; latencyUs: number } {
+  const next = countLeading(timesUs.length, (row) => timesUs[row]! < atUs);
+  const row = (timesUs[next] ?? Infinity) - atUs < atUs - (timesUs[next - 1] ?? -Infinity) ? next : next - 1;
+  return { succeeded: succeeded[row] ?? 0, latencyUs: latencyUs[row] ?? 0 };
 }
 
 function symptomsOf(evidence: RecoveryEvidence): Symptoms {

@@ -22,7 +22,7 @@ import {
   evidenceWithout,
   isEverWorse,
   MAX_FACTOR,
-  withTails,
+  withLatencies,
   type CheckedRun,
 } from "./control-run.ts";
 import { disturbancesOf } from "./disturbances.ts";
@@ -66,7 +66,7 @@ export function withoutHarmlessFaults(run: CheckedRun, evidence: RecoveryEvidenc
   return keys.size === 0 || keys.size === groups.length
     ? evidence
     : {
-        ...withTails(recoveryEvidence(run.cluster, names, undefined, endUs, keys)!, evidence.longTails),
+        ...withLatencies(recoveryEvidence(run.cluster, names, undefined, endUs, keys)!, evidence),
         matchesControlUs: evidence.matchesControlUs,
       };
 }

@@ -8,11 +8,9 @@ import {
   describeImpact,
   describeOnset,
   endOfRetries,
-  endsSlowerThanSmallBaseline,
   findAbnormalSignals,
   findGrowingBacklog,
   findLowBaseline,
-  findSlowSmallGroup,
   findStandingBacklog,
   hasBusyQueue,
   hasHangingRequest,
@@ -35,10 +33,10 @@ import {
   createControl,
   harmComparedWithControl,
   MAX_FACTOR,
-  withLaterTails,
+  withLaterLatencies,
   withRandomFailures,
   withRandomPeaks,
-  withTails,
+  withLatencies,
   type CheckedRun,
   type Comparison,
 } from "./control-run.ts";
@@ -303,7 +301,7 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
     }
     // A time span with `from` also measures a degradation that no fault causes.
     const isExplicit = fromUs !== undefined && compared.matchesControlUs?.[0] === fromUs;
-    const evidence = isExplicit ? withTails(subgraph, compared.longTails) : compared;
+    const evidence = isExplicit ? withLatencies(subgraph, compared) : compared;
     const signals = analyzeRecovery(evidence);
     // The run has not recovered while a subgraph without a fault is degraded.
     if (!evidence.isDisturbed && !staysDegraded(run, evidence, signals)) continue;
@@ -486,9 +484,6 @@ function checkVerdict(run: Analysis, evidence: RecoveryEvidence, signals: Recove
       evidence,
       `all signals are within their limits so far${signals.slowdown === undefined ? "" : ` (${signals.slowdown})`}, but further repetitions of a lasting fault can add to its effect`,
     );
-  const slowness = signals.kind === "recovered" ? findRemainingSlowness(run, evidence, signals) : undefined;
-  if (typeof slowness === "object") return unchecked(evidence, signals, slowness);
-  if (slowness !== undefined) return inconclusive(evidence, slowness);
   const undo = signals.kind !== "recovered" && canContinue ? repeatingUndo(cluster, evidence) : undefined;
   if (undo !== undefined)
     return signals.kind === "not-recovered"
@@ -514,22 +509,6 @@ function checkVerdict(run: Analysis, evidence: RecoveryEvidence, signals: Recove
       ? lookAhead(run, evidence, signals)
       : signals;
   return withControlSymptom(checked, controlSymptom);
-}
-
-/** Describes a latency that a small baseline accepts after the recovery, although it is abnormal. Returns a `Stop` if the control run does not finish. */
-function findRemainingSlowness(
-  run: CheckedRun,
-  evidence: RecoveryEvidence,
-  recovery: Recovered,
-): string | Stop | undefined {
-  if (evidence.hasLastingFault) return undefined;
-  const { pendingAction, isLasting } = evidence;
-  const afterward = { ...evidence, faultEndUs: normalUsOf(recovery) };
-  const harm = endsSlowerThanSmallBaseline(afterward) ? harmComparedWithControl(run, afterward) : undefined;
-  if (harm !== undefined || pendingAction === undefined || isLasting) return harm;
-  // A few slow requests are enough if a reaction that is still in progress, such as a warm-up, can explain them.
-  const slow = findSlowSmallGroup(evidence, afterward.faultEndUs);
-  return slow && `${slow}, and ${pendingAction}`;
 }
 
 /** Decides a verdict that only a pending action keeps from being "no recovery", if the continuation outlasts that action. */
@@ -779,7 +758,7 @@ function continueRun(run: Analysis, initial: RecoveryEvidence, recovery: Recover
       if (stop !== undefined && cluster.nowUs <= reached.latest.endUs && !stop.isAtMaxEvents)
         return { ...reached, stop };
       const endUs = stop === undefined ? untilUs : Math.max(cluster.nowUs, reached.latest.endUs);
-      const latest = withLaterTails(
+      const latest = withLaterLatencies(
         { ...run, cluster },
         recoveryEvidence(cluster, initial.names, run.fromUs, endUs)!,
         initial,
@@ -878,10 +857,6 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
         },
       );
     if (countdown !== undefined) return stillCounting(initial, recovery, horizon, countdown);
-    const slowness = findRemainingSlowness({ ...run, cluster }, latest, later);
-    if (typeof slowness === "object") return unchecked(initial, recovery, slowness);
-    if (slowness !== undefined)
-      return inconclusive(initial, `if the run continues to ${horizon}, ${slowness}`);
     const [nowUs, laterUs] = [recovery.recoveryTimeUs, later.recoveryTimeUs];
     // Waves of retries look like random peaks until they have ended.
     const retriesUs = endOfRetries(latest, latest.endUs);

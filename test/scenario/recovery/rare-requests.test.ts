@@ -80,10 +80,22 @@ faults: [{ at: 10s, cut: [p, s], for: ${seconds}s }]`;
     expect(recoveryOf(cut(5), 1, seconds)).toMatchObject({ kind: "recovered", recoveryTimeUs: 2_000_000 });
   });
 
+  it.each([35, 350])("counts a series of retransmitted requests, in a run of %i s", (seconds) => {
+    // The last slow request starts between 21.3 s and 21.4 s.
+    const recovery = recoveryOf(cut(7), 1, seconds);
+    expect(recovery.kind === "recovered" && recovery.recoveryTimeUs).toBeOneOf([4_300_000, 4_400_000]);
+  });
+
   it("gives a range if a longer run finds another slow request abnormal", () => {
-    const longer = recoveryOf(cut(7), 1, 350);
-    expect(longer).toMatchObject({ recoveryTimeUs: 4_400_000 });
-    expect(recoveryOf(cut(7), 1, 35)).toMatchObject({ lookahead: { recoveryTimeUs: 4_400_000 } });
+    const body = `services: { s: { work: exponential(500ms), slots: 20 } }
+network: { latency: 1ms, connections: {} }
+clients: { p: { calls: s, nodes: 5, rate: 1/s, mix: { read: 70, write: 30 }, policy: { timeout: 10s, retry: {} } } }
+faults: [{ at: 10s, crash: s, for: 3s }]`;
+    expect(recoveryOf(body, 51, 350)).toMatchObject({ recoveryTimeUs: 800_000 });
+    expect(recoveryOf(body, 51, 35)).toMatchObject({
+      recoveryTimeUs: 0,
+      lookahead: { recoveryTimeUs: 800_000 },
+    });
   });
 
   it.each([1, 3, 4])("does not hope for a small backlog to end a total outage, with seed %i", (seed) => {

@@ -1,0 +1,79 @@
+import { describe, expect, it } from "vitest";
+import { verdictOf } from "./verdict.ts";
+
+const WORK_MS = 20;
+/** The time that a request and its response spend in the default network. */
+const NETWORK_MS = 2;
+const FIRST_SPEED = 0.02;
+
+const service = (warmUpS: number): string =>
+  `s: { slots: 4, work: ${WORK_MS}ms, warmUp: { for: ${warmUpS}s, from: ${100 * FIRST_SPEED}% } }`;
+const crash = (atS: number): string => `{ at: ${atS}s, crash: s1, for: 1s }`;
+
+/** The speed rises linearly, and latency is normal once it is at most 3 times that at full speed. */
+function expectedRecoveryS(warmUpS: number): number {
+  const speed = WORK_MS / (3 * (WORK_MS + NETWORK_MS) - NETWORK_MS);
+  return (warmUpS * (speed - FIRST_SPEED)) / (1 - FIRST_SPEED);
+}
+
+/** Expects the last slow request to start at most `gapS` before the latency is normal. */
+function expectRecovery(verdict: string, warmUpS: number, gapS: number): void {
+  const recoveryS = Number(/^Recovered after ([\d.]+) s[:,]/.exec(verdict)?.[1]);
+  expect(recoveryS, verdict).toBeGreaterThan(expectedRecoveryS(warmUpS) - gapS - 0.2);
+  expect(recoveryS, verdict).toBeLessThan(expectedRecoveryS(warmUpS) + 0.2);
+}
+
+describe.each([
+  ["nodes: 1, think: 5s", 5],
+  ["nodes: 1, think: 3s, mix: { read: 1 }", 3],
+  ["nodes: 3, think: 10s", 10],
+  ["rate: 0.2/s, arrivals: constant", 5],
+  ["rate: 1/s, arrivals: constant", 1],
+])("a warm-up with %s", (load, gapS) => {
+  const client = `c: { calls: s, ${load}, policy: { timeout: 2s } }`;
+
+  it.each([
+    [120, 3],
+    [120, 22],
+    [300, 12],
+    [300, 300],
+  ])("of %i s counts toward the recovery from a crash at %i s", (warmUpS, atS) => {
+    expectRecovery(verdictOf(service(warmUpS), client, crash(atS), atS + 400), warmUpS, gapS);
+  });
+
+  it("counts beside a lasting change", () => {
+    const faults = `${crash(302)}, { at: 302s, change: s, to: { slots: 5 } }`;
+    expectRecovery(verdictOf(service(300), client, faults, 700), 300, gapS);
+  });
+
+  it("counts before a later fault", () => {
+    const faults = `${crash(3)}, { at: 155s, pause: s, for: 6s }`;
+    expectRecovery(verdictOf(service(300), client, faults, 400), 300, gapS);
+  });
+
+  it("is inconclusive while its requests are slow", () => {
+    expect(verdictOf(service(300), client, crash(22), 80)).toMatch(/^Recovery inconclusive/);
+  });
+});
+
+it("counts a warm-up that only a rare operation of a busy client group meets", () => {
+  const front = "f: { slots: 50, work: 1us, calls: [{ to: s, only: writes }] }";
+  const client = "c: { calls: f, rate: 20/s, mix: { read: 99, write: 1 }, policy: { timeout: 2s } }";
+  const verdict = verdictOf(`${service(300)}, ${front}`, client, crash(22), 300);
+  expect(verdict).toContain('the latency of the write requests of "c" returned to normal last');
+  // Writes are 5 s apart on average, and cross the network twice as often.
+  expectRecovery(verdict, 300, 25);
+});
+
+it.each(["exponential(20ms)", "'lognormal(50ms, 1.2)'"])("finds no series in ordinary work of %s", (work) => {
+  const client = "c: { calls: s, rate: 0.3/s, policy: { timeout: 60s } }";
+  for (let atS = 10; atS < 200; atS += 10) {
+    const verdict = verdictOf(
+      `s: { slots: 20, work: ${work} }`,
+      client,
+      `{ at: ${atS}s, pause: s, for: 1ms }`,
+      400,
+    );
+    expect(verdict).toMatch(/^(Recovered immediately|No fault had an effect)/);
+  }
+});
