@@ -42,12 +42,15 @@ export interface NormalLatency {
   readonly meansUs: ReadonlyMap<string, number>;
   /** The fraction of requests that are slow: they exceed `MAX_LATENCY_FACTOR` times that mean. */
   readonly slowFraction: number;
+  /** The longest duration of a request, µs. */
+  readonly longestUs: number;
 }
 
 /** The successful requests of one operation that started in one time bin. They are not independent, so they count once. */
 interface Observation {
   readonly operation: string;
   readonly startUs: number;
+  readonly meanUs: number;
   readonly isSlow: boolean;
 }
 
@@ -65,7 +68,11 @@ export function findNormalLatencies(control: RecoveryEvidence): Map<string, Norm
   return new Map(
     control.groups.map((group) => {
       const meansUs = meanLatencies(group, ({ byStart }) => sumBins(byStart, fromUs, Infinity));
-      return [group.name, { meansUs, slowFraction: slowFractionOf(observe(group, meansUs, fromUs)) }];
+      const slowFraction = slowFractionOf(observe(group, meansUs, fromUs));
+      return [
+        group.name,
+        { meansUs, slowFraction, longestUs: maximum(allRequestsOf(group).byStart.longestUs) },
+      ];
     }),
   );
 }
@@ -92,7 +99,7 @@ export function mayHaveSlowSeries(evidence: RecoveryEvidence, normalUs: () => nu
         return isSparse(byStart, evidence) && byStart.timesUs.at(-1)! >= faultEndUs ? Infinity : 0;
       const meansUs = meanLatencies(group, baselineOf);
       // About a tenth of the requests of a skewed distribution can be slow.
-      const series = findSeries(group, { meansUs, slowFraction: 0.1 }, evidence);
+      const series = findSeries(group, { meansUs, slowFraction: 0.1, longestUs: 0 }, evidence);
       return maximum(series.map((one) => one.lastUs));
     }),
   );
@@ -142,7 +149,7 @@ function findSeries(group: ClientGroupEvidence, normal: NormalLatency, evidence:
   const names = Array.from(sparse.keys());
   const seriesOf = (operations: readonly string[], afterUs = -Infinity): Series => {
     const observations = all.filter((one) => one.startUs > afterUs && operations.includes(one.operation));
-    return { operations, ...scan(observations, slowFraction) };
+    return { operations, ...scan(observations, { ...normal, slowFraction }) };
   };
   const joint = seriesOf(names.length > 1 && isSparse(allRequestsOf(group).byStart, evidence) ? names : []);
   // A rare operation locates the end of a series less precisely, so it needs evidence of its own to extend the joint one.
@@ -153,9 +160,13 @@ function findSeries(group: ClientGroupEvidence, normal: NormalLatency, evidence:
 
 /**
  * Returns the series that starts with the first observation, by a likelihood test for a change point in a Bernoulli sequence (Hinkley
- * and Hinkley 1970). Its end is the earliest plausible one, so that a request that is slow by chance does not extend it.
+ * and Hinkley 1970). Its end is the earliest plausible one, so that a request that is slow by chance does not extend it. Chance does
+ * not explain one that is slow even compared with the longest normal request.
  */
-function scan(observations: readonly Observation[], slowFraction: number): Omit<Series, "operations"> {
+function scan(
+  observations: readonly Observation[],
+  { slowFraction, longestUs }: NormalLatency,
+): Omit<Series, "operations"> {
   if (slowFraction >= SERIES_FRACTION) return { logLikelihood: 0, lastUs: 0, hasEnded: true };
   const slow = ln(SERIES_FRACTION / slowFraction);
   const fast = ln((1 - SERIES_FRACTION) / (1 - slowFraction));
@@ -166,8 +177,13 @@ function scan(observations: readonly Observation[], slowFraction: number): Omit<
     sums.push((sum += observations[sums.length]!.isSlow ? slow : fast));
     logLikelihood = Math.max(logLikelihood, sum);
   }
-  const last = sums.findIndex((one) => one >= logLikelihood - END_MARGIN);
-  const following = observations.length - 1 - sums.indexOf(logLikelihood);
+  const last = Math.max(
+    sums.findIndex((one) => one >= logLikelihood - END_MARGIN),
+    observations
+      .slice(0, sums.length)
+      .findLastIndex(({ isSlow, meanUs }) => isSlow && meanUs > MAX_LATENCY_FACTOR * longestUs),
+  );
+  const following = observations.length - 1 - Math.max(last, sums.indexOf(logLikelihood));
   return { logLikelihood, lastUs: observations[last]?.startUs ?? 0, hasEnded: following >= MIN_FOLLOWING };
 }
 
@@ -180,15 +196,13 @@ function observe(
   const observations: Observation[] = [];
   for (const [operation, { byStart }] of operations) {
     const { timesUs, succeeded, latencyUs } = byStart;
-    const limitUs = MAX_LATENCY_FACTOR * (meansUs.get(operation) ?? NaN);
-    if (Number.isNaN(limitUs)) continue;
-    for (let row = countLeading(timesUs.length, (at) => timesUs[at]! < fromUs); row < timesUs.length; row++)
-      if (succeeded[row]! > 0)
-        observations.push({
-          operation,
-          startUs: timesUs[row]!,
-          isSlow: latencyUs[row]! > limitUs * succeeded[row]!,
-        });
+    if (!meansUs.has(operation)) continue;
+    const limitUs = MAX_LATENCY_FACTOR * meansUs.get(operation)!;
+    for (let row = countLeading(timesUs.length, (at) => timesUs[at]! < fromUs); row < timesUs.length; row++) {
+      if (succeeded[row] === 0) continue;
+      const meanUs = latencyUs[row]! / succeeded[row]!;
+      observations.push({ operation, startUs: timesUs[row]!, meanUs, isSlow: meanUs > limitUs });
+    }
   }
   return observations.sort((a, b) => a.startUs - b.startUs);
 }

@@ -82,8 +82,7 @@ faults: [{ at: 10s, cut: [p, s], for: ${seconds}s }]`;
 
   it.each([35, 350])("counts a series of retransmitted requests, in a run of %i s", (seconds) => {
     // The last slow request starts between 21.3 s and 21.4 s.
-    const recovery = recoveryOf(cut(7), 1, seconds);
-    expect(recovery.kind === "recovered" && recovery.recoveryTimeUs).toBeOneOf([4_300_000, 4_400_000]);
+    expect(recoveryOf(cut(7), 1, seconds)).toMatchObject({ recoveryTimeUs: 4_400_000 });
   });
 
   it("gives a range if a longer run finds another slow request abnormal", () => {
