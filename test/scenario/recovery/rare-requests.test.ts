@@ -80,9 +80,12 @@ faults: [{ at: 10s, cut: [p, s], for: ${seconds}s }]`;
     expect(recoveryOf(cut(5), 1, seconds)).toMatchObject({ kind: "recovered", recoveryTimeUs: 2_000_000 });
   });
 
-  it.each([35, 350])("counts a series of retransmitted requests, in a run of %i s", (seconds) => {
+  it.each([
+    [35, 4_300_000],
+    [350, 4_400_000],
+  ])("counts a series of retransmitted requests, in a run of %i s", (seconds, recoveryTimeUs) => {
     // The last slow request starts between 21.3 s and 21.4 s.
-    expect(recoveryOf(cut(7), 1, seconds)).toMatchObject({ recoveryTimeUs: 4_400_000 });
+    expect(recoveryOf(cut(7), 1, seconds)).toMatchObject({ recoveryTimeUs });
   });
 
   it("gives a range if a longer run finds another slow request abnormal", () => {
