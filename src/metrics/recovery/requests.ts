@@ -29,7 +29,13 @@ import {
   type ControlRequests,
 } from "./long-tail.ts";
 import type { Stragglers } from "./recovery.ts";
-import { checkSlowSeries, MAX_LATENCY_FACTOR, MIN_REQUESTS, SMALL_BASELINE } from "./slow-series.ts";
+import {
+  checkSlowSeries,
+  endOfSlowSeries,
+  MAX_LATENCY_FACTOR,
+  MIN_REQUESTS,
+  SMALL_BASELINE,
+} from "./slow-series.ts";
 import { checkEndOfTail, checkTail } from "./tail-latency.ts";
 import {
   AFTERMATH_US,
@@ -1109,10 +1115,7 @@ export function endOfSteadyHarm(evidence: RecoveryEvidence): number {
       return state === "degraded" ? Infinity : normalFromUs;
     }),
   );
-  const seriesEndsUs = evidence.groups
-    .flatMap((group) => checkSlowSeries(group, evidence))
-    .map(({ normalFromUs = Infinity }) => normalFromUs);
-  return maximum([...endsUs, ...seriesEndsUs]);
+  return Math.max(maximum(endsUs), endOfSlowSeries(evidence));
 }
 
 /** Steady failures that began with a fault are damage, such as a few dead keys or clients, even below the tolerated rate. */

@@ -3,8 +3,8 @@
  * the batches that the mean latency needs, and the baseline can be too small to define "slow". This test therefore considers each
  * request, and compares it with the control run.
  */
-import { countLeading, formatTime, ln } from "../../base/index.ts";
-import { sumBins, type RequestBins, type RequestSeries, type RequestTotals } from "../request-log.ts";
+import { countLeading, formatTime, groupBy, ln, mean } from "../../base/index.ts";
+import { sumBins, type RequestBins } from "../request-log.ts";
 import {
   allRequestsOf,
   formatOwner,
@@ -22,36 +22,33 @@ export const MIN_REQUESTS = 10;
 export const SMALL_BASELINE = 3 * MIN_REQUESTS;
 /** From this rate on, a batch of `MIN_REQUESTS` is short enough to locate the end of a series. */
 const MAX_RATE_PER_US = MIN_REQUESTS / 1_000_000;
-/** The fraction of slow requests in a series. */
-const SERIES_FRACTION = 0.75;
-/** The lowest fraction of slow requests that counts as normal, so that a single one is never a series. */
-const MIN_NORMAL_FRACTION = 0.01;
+/** The fractions of slow requests that a series is tested for. The lower ones occur if only some replicas or calls are slow. */
+const SERIES_FRACTIONS = [0.75, 0.3, 0.1];
+/** A fraction is tested only if it is at least this multiple of the normal one. */
+const MIN_INCREASE = 2;
 /** The log-likelihood ratios from which a series is significant (odds of about 400 to 1) and plausible (20 to 1). */
 const SIGNIFICANT = 6;
 const PLAUSIBLE = 3;
 /** The ends whose log-likelihood is within this of the maximum form a confidence interval of about 95%. */
 const END_MARGIN = 1.92;
-/** A series has ended if this many fast requests follow it. */
-const MIN_FOLLOWING = 3;
 /** A series that ends at most this long after the other signals are normal does not justify a control run, µs. */
 const MIN_EXTENSION_US = 1_000_000;
 
-/** The latency of a client group without the faults. */
+/** The latency of a client group without the faults. A request is slow if it exceeds `MAX_LATENCY_FACTOR` times its operation's mean. */
 export interface NormalLatency {
-  /** The mean latency of each operation, µs. */
+  /** The mean latency of each operation that has a success, µs. */
   readonly meansUs: ReadonlyMap<string, number>;
-  /** The fraction of requests that are slow: they exceed `MAX_LATENCY_FACTOR` times that mean. */
   readonly slowFraction: number;
-  /** The longest duration of a request, µs. */
+  /** The highest latency of an observation, µs. */
   readonly longestUs: number;
+  readonly observations: number;
 }
 
 /** The successful requests of one operation that started in one time bin. They are not independent, so they count once. */
 interface Observation {
   readonly operation: string;
   readonly startUs: number;
-  readonly meanUs: number;
-  readonly isSlow: boolean;
+  readonly latencyUs: number;
 }
 
 interface Series {
@@ -66,50 +63,49 @@ interface Series {
 export function findNormalLatencies(control: RecoveryEvidence): Map<string, NormalLatency> {
   const fromUs = (control.baselineStartUs + control.faultStartUs) / 2;
   return new Map(
-    control.groups.map((group) => {
-      const meansUs = meanLatencies(group, ({ byStart }) => sumBins(byStart, fromUs, Infinity));
-      const slowFraction = slowFractionOf(observe(group, meansUs, fromUs));
-      return [
-        group.name,
-        { meansUs, slowFraction, longestUs: maximum(allRequestsOf(group).byStart.longestUs) },
-      ];
-    }),
+    control.groups.map(({ name, operations }) => [name, summarize(observe(operations, fromUs))]),
   );
 }
 
-/** Laplace's rule of succession allows for slow requests that a small sample has missed. */
-function slowFractionOf(observations: readonly Observation[]): number {
-  const slow = observations.filter(({ isSlow }) => isSlow).length;
-  return Math.max(MIN_NORMAL_FRACTION, (slow + 1) / (observations.length + 2));
-}
-
 /**
- * Whether the run itself cannot rule out a series that outlasts the other signals, so that it needs `findNormalLatencies`.
+ * Whether the baseline cannot rule out a series that outlasts the other signals, so that the run needs `findNormalLatencies`.
  *
  * @param normalUs - Returns the time from which the other signals are normal, if they are.
  */
 export function mayHaveSlowSeries(evidence: RecoveryEvidence, normalUs: () => number | undefined): boolean {
-  const { groups, baselineStartUs, faultStartUs, faultEndUs, isLoadRaised } = evidence;
-  if (isLoadRaised) return false;
-  const baselineOf = ({ byEnd }: RequestSeries) => sumBins(byEnd, baselineStartUs, faultStartUs);
   const lastUs = maximum(
-    groups.map((group) => {
+    evidence.groups.map((group) => {
+      if (sparseOperations(group, evidence).size === 0) return 0;
+      const baseline = baselineLatency(group, evidence);
       const { byStart } = allRequestsOf(group);
-      if (baselineOf(allRequestsOf(group)).succeeded < SMALL_BASELINE)
-        return isSparse(byStart, evidence) && byStart.timesUs.at(-1)! >= faultEndUs ? Infinity : 0;
-      const meansUs = meanLatencies(group, baselineOf);
-      // About a tenth of the requests of a skewed distribution can be slow.
-      const series = findSeries(group, { meansUs, slowFraction: 0.1, longestUs: 0 }, evidence);
-      return maximum(series.map((one) => one.lastUs));
+      if (baseline.observations < SMALL_BASELINE && isSparse(byStart, evidence))
+        return byStart.timesUs.at(-1)! >= evidence.faultEndUs ? Infinity : 0;
+      return maximum(findSeries(group, baseline, evidence).map((series) => series.lastUs));
     }),
   );
   return lastUs === Infinity || (lastUs > 0 && lastUs > (normalUs() ?? 0) + MIN_EXTENSION_US);
 }
 
-/** Returns a finding for each series of a client group. There is none without `normalLatencies`, or under a raised load. */
+/** Returns the end of the last significant series, µs; 0 if there is none. Without a control run, the baseline is the reference. */
+export function endOfSlowSeries(evidence: RecoveryEvidence): number {
+  return maximum(
+    evidence.groups
+      .filter((group) => sparseOperations(group, evidence).size > 0)
+      .flatMap((group) =>
+        findSeries(
+          group,
+          evidence.normalLatencies?.get(group.name) ?? baselineLatency(group, evidence),
+          evidence,
+        ),
+      )
+      .map(({ logLikelihood, lastUs }) => (logLikelihood < SIGNIFICANT ? 0 : lastUs)),
+  );
+}
+
+/** Returns a finding for each series of a client group; none if the evidence has no `normalLatencies`. */
 export function checkSlowSeries(group: ClientGroupEvidence, evidence: RecoveryEvidence): Finding[] {
-  const { normalLatencies, isLasting, isLoadRaised, faultEndUs, endUs } = evidence;
-  const normal = isLoadRaised ? undefined : normalLatencies?.get(group.name);
+  const { normalLatencies, isLasting, faultEndUs, endUs } = evidence;
+  const normal = normalLatencies?.get(group.name);
   if (normal === undefined) return [];
   return findSeries(group, normal, evidence).flatMap((series): Finding[] => {
     const { operations, logLikelihood, lastUs, hasEnded } = series;
@@ -127,29 +123,27 @@ export function checkSlowSeries(group: ClientGroupEvidence, evidence: RecoveryEv
       foundUs += latencyUs;
       normalUs += succeeded * normal.meansUs.get(operation)!;
     }
-    const description = `the mean latency of ${label} ${formatSpan(faultEndUs, endUs)} is ${formatTime(foundUs / count)}, against ${formatTime(normalUs / count)} without the faults`;
+    const description = `the mean latency of ${label} ${formatSpan(faultEndUs, endUs)} is ${formatTime(foundUs / count)}, against ${formatTime(normalUs / count)} without the faults, and too few have followed the last slow one`;
     return [{ state: "unclear", description }];
   });
 }
 
 /** Returns the plausible series among all requests of a client group, and among those of each operation, if they are sparse. */
 function findSeries(group: ClientGroupEvidence, normal: NormalLatency, evidence: RecoveryEvidence): Series[] {
-  const sparse = new Map(
-    Array.from(group.operations).filter(
-      ([operation, { byStart }]) => normal.meansUs.has(operation) && isSparse(byStart, evidence),
-    ),
-  );
-  const all = observe({ operations: sparse }, normal.meansUs, evidence.faultEndUs);
+  const { faultEndUs, endUs, isLasting } = evidence;
+  const sparse = sparseOperations(group, evidence);
+  const names = Array.from(sparse.keys()).filter((name) => normal.meansUs.has(name));
+  const all = observe(sparse, faultEndUs).filter(({ operation }) => normal.meansUs.has(operation));
   // A lasting fault may make more requests slow than the control run has, and still be tolerated.
-  const lastQuarterUs = evidence.endUs - (evidence.endUs - evidence.faultEndUs) / 4;
-  const slowFraction = Math.max(
-    normal.slowFraction,
-    evidence.isLasting ? slowFractionOf(all.filter(({ startUs }) => startUs >= lastQuarterUs)) : 0,
-  );
-  const names = Array.from(sparse.keys());
+  const settled = all.filter(({ startUs }) => isLasting && startUs >= endUs - (endUs - faultEndUs) / 4);
+  const reference = {
+    ...normal,
+    slowFraction: Math.max(normal.slowFraction, isLasting ? slowFractionOf(settled, normal.meansUs) : 0),
+    longestUs: Math.max(normal.longestUs, maximum(settled.map(({ latencyUs }) => latencyUs))),
+  };
   const seriesOf = (operations: readonly string[], afterUs = -Infinity): Series => {
     const observations = all.filter((one) => one.startUs > afterUs && operations.includes(one.operation));
-    return { operations, ...scan(observations, { ...normal, slowFraction }) };
+    return { operations, ...locateSeries(observations, reference) };
   };
   const joint = seriesOf(names.length > 1 && isSparse(allRequestsOf(group).byStart, evidence) ? names : []);
   // A rare operation locates the end of a series less precisely, so it needs evidence of its own to extend the joint one.
@@ -159,69 +153,121 @@ function findSeries(group: ClientGroupEvidence, normal: NormalLatency, evidence:
 }
 
 /**
- * Returns the series that starts with the first observation, by a likelihood test for a change point in a Bernoulli sequence (Hinkley
- * and Hinkley 1970). Its end is the earliest plausible one, so that a request that is slow by chance does not extend it. Chance does
- * not explain one that is slow even compared with the longest normal request.
+ * Returns the most likely series that starts with the first observation. Its end is the earliest plausible one, so that a request
+ * that is slow by chance does not extend it. Chance does not explain an outlier, which is slow even against the longest normal request.
  */
-function scan(
+function locateSeries(
   observations: readonly Observation[],
-  { slowFraction, longestUs }: NormalLatency,
+  normal: NormalLatency,
 ): Omit<Series, "operations"> {
-  if (slowFraction >= SERIES_FRACTION) return { logLikelihood: 0, lastUs: 0, hasEnded: true };
-  const slow = ln(SERIES_FRACTION / slowFraction);
-  const fast = ln((1 - SERIES_FRACTION) / (1 - slowFraction));
+  const slow = observations.map((one) => isSlow(one, normal.meansUs));
+  const outliers = observations.map(({ latencyUs }) => latencyUs > MAX_LATENCY_FACTOR * normal.longestUs);
+  const scans = SERIES_FRACTIONS.flatMap((fraction) => [
+    scan(slow, normal.slowFraction, fraction),
+    scan(outliers, 1 / (normal.observations + 2), fraction),
+  ]);
+  const best = scans.reduce((a, b) => (b.logLikelihood > a.logLikelihood ? b : a));
+  const length = maximum(
+    scans.map((one) => (one === best || one.logLikelihood >= SIGNIFICANT ? one.length : 0)),
+  );
+  const last = Math.max(best.earliestEnd, outliers.slice(0, length).lastIndexOf(true));
+  const following = observations.length - 1 - Math.max(last, best.likeliestEnd);
+  return {
+    logLikelihood: best.logLikelihood,
+    lastUs: observations[last]?.startUs ?? 0,
+    hasEnded: -following * ln(1 - best.fraction) >= PLAUSIBLE,
+  };
+}
+
+/**
+ * Tests whether a sequence of events starts at a higher frequency than normal, and estimates the index of the change point (Hinkley and
+ * Hinkley 1970). It stops after `length` values if a significant stretch has had the normal frequency.
+ */
+function scan(events: readonly boolean[], normalFraction: number, fraction: number) {
   const sums: number[] = [];
   let [sum, logLikelihood] = [0, 0];
-  // The scan stops at a significant stretch of fast requests.
-  while (sums.length < observations.length && sum > logLikelihood - SIGNIFICANT) {
-    sums.push((sum += observations[sums.length]!.isSlow ? slow : fast));
-    logLikelihood = Math.max(logLikelihood, sum);
-  }
-  const last = Math.max(
-    sums.findIndex((one) => one >= logLikelihood - END_MARGIN),
-    observations
-      .slice(0, sums.length)
-      .findLastIndex(({ isSlow, meanUs }) => isSlow && meanUs > MAX_LATENCY_FACTOR * longestUs),
-  );
-  const following = observations.length - 1 - Math.max(last, sums.indexOf(logLikelihood));
-  return { logLikelihood, lastUs: observations[last]?.startUs ?? 0, hasEnded: following >= MIN_FOLLOWING };
-}
-
-/** Returns the observations from `fromUs` on, in time order, of the operations that have a mean. */
-function observe(
-  { operations }: Pick<ClientGroupEvidence, "operations">,
-  meansUs: ReadonlyMap<string, number>,
-  fromUs: number,
-): Observation[] {
-  const observations: Observation[] = [];
-  for (const [operation, { byStart }] of operations) {
-    const { timesUs, succeeded, latencyUs } = byStart;
-    if (!meansUs.has(operation)) continue;
-    const limitUs = MAX_LATENCY_FACTOR * meansUs.get(operation)!;
-    for (let row = countLeading(timesUs.length, (at) => timesUs[at]! < fromUs); row < timesUs.length; row++) {
-      if (succeeded[row] === 0) continue;
-      const meanUs = latencyUs[row]! / succeeded[row]!;
-      observations.push({ operation, startUs: timesUs[row]!, meanUs, isSlow: meanUs > limitUs });
+  if (fraction >= MIN_INCREASE * normalFraction) {
+    const [ifTrue, ifFalse] = [ln(fraction / normalFraction), ln((1 - fraction) / (1 - normalFraction))];
+    while (sums.length < events.length && sum > logLikelihood - SIGNIFICANT) {
+      sums.push((sum += events[sums.length]! ? ifTrue : ifFalse));
+      logLikelihood = Math.max(logLikelihood, sum);
     }
   }
-  return observations.sort((a, b) => a.startUs - b.startUs);
+  return {
+    fraction,
+    logLikelihood,
+    length: sums.length,
+    likeliestEnd: sums.indexOf(logLikelihood),
+    earliestEnd: sums.findIndex((one) => one >= logLikelihood - END_MARGIN),
+  };
 }
 
-/** Returns the mean latency of each operation that has a success, µs. With few requests, it is at least the mean of the whole group. */
-function meanLatencies(
+/** Returns the operations that are too rare for batches; none under a raised load, which has a higher normal latency. */
+function sparseOperations(
   group: ClientGroupEvidence,
-  totalsOf: (series: RequestSeries) => RequestTotals,
-): Map<string, number> {
-  const all = totalsOf(allRequestsOf(group));
+  evidence: RecoveryEvidence,
+): ClientGroupEvidence["operations"] {
   return new Map(
-    Array.from(group.operations).flatMap(([operation, series]) => {
-      const { succeeded, latencyUs } = totalsOf(series);
-      const floorUs = succeeded < MIN_REQUESTS ? all.latencyUs / all.succeeded : 0;
-      return succeeded === 0 ? [] : [[operation, Math.max(floorUs, latencyUs / succeeded)] as const];
-    }),
+    Array.from(group.operations).filter(
+      ([, { byStart }]) => !evidence.isLoadRaised && isSparse(byStart, evidence),
+    ),
   );
 }
 
 function isSparse(byStart: RequestBins, { faultEndUs, endUs }: RecoveryEvidence): boolean {
   return sumBins(byStart, faultEndUs, endUs).requests < MAX_RATE_PER_US * (endUs - faultEndUs);
+}
+
+function baselineLatency({ operations }: ClientGroupEvidence, evidence: RecoveryEvidence): NormalLatency {
+  return summarize(observe(operations, evidence.baselineStartUs, evidence.faultStartUs));
+}
+
+/** Returns the observations that start and complete within a time span, in time order. */
+function observe(
+  operations: ClientGroupEvidence["operations"],
+  fromUs: number,
+  toUs = Infinity,
+): Observation[] {
+  const observations: Observation[] = [];
+  for (const [operation, { byStart }] of operations) {
+    const { timesUs, succeeded, latencyUs, lastEndUs } = byStart;
+    for (let row = countLeading(timesUs.length, (at) => timesUs[at]! < fromUs); timesUs[row]! < toUs; row++)
+      if (succeeded[row]! > 0 && lastEndUs[row]! < toUs)
+        observations.push({
+          operation,
+          startUs: timesUs[row]!,
+          latencyUs: latencyUs[row]! / succeeded[row]!,
+        });
+  }
+  return observations.sort((a, b) => a.startUs - b.startUs);
+}
+
+/** The mean of an operation with few observations is at least that of all operations. */
+function summarize(observations: readonly Observation[]): NormalLatency {
+  const latenciesOf = (some: readonly Observation[]): number[] => some.map(({ latencyUs }) => latencyUs);
+  const all = latenciesOf(observations);
+  const meansUs = new Map(
+    Array.from(
+      groupBy(observations, ({ operation }) => operation),
+      ([operation, own]) => [
+        operation,
+        Math.max(mean(latenciesOf(own)), own.length < MIN_REQUESTS ? mean(all) : 0),
+      ],
+    ),
+  );
+  return {
+    meansUs,
+    slowFraction: slowFractionOf(observations, meansUs),
+    longestUs: maximum(all),
+    observations: all.length,
+  };
+}
+
+/** Laplace's rule of succession allows for slow requests that a small sample has missed. */
+function slowFractionOf(observations: readonly Observation[], meansUs: NormalLatency["meansUs"]): number {
+  return (observations.filter((one) => isSlow(one, meansUs)).length + 1) / (observations.length + 2);
+}
+
+function isSlow({ operation, latencyUs }: Observation, meansUs: NormalLatency["meansUs"]): boolean {
+  return latencyUs > MAX_LATENCY_FACTOR * meansUs.get(operation)!;
 }

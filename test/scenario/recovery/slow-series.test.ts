@@ -65,6 +65,29 @@ it("counts a warm-up that only a rare operation of a busy client group meets", (
   expectRecovery(verdict, 300, 25);
 });
 
+it.each([
+  [2, 0.2],
+  [3, 0.5],
+  [5, 0.5],
+  [8, 1],
+])("counts the warm-up of one of %i balanced replicas at %f/s", (replicas, rate) => {
+  const services = `b: { program: balancer, calls: s }, ${service(300).replace("slots", `replicas: ${replicas}, slots`)}`;
+  const client = `c: { calls: b, rate: ${rate}/s, arrivals: constant, policy: { timeout: 2s } }`;
+  // The balancer takes turns, and its extra hop raises the limit, which the replica therefore meets 5 s sooner.
+  expectRecovery(verdictOf(services, client, crash(302), 700), 300, replicas / rate + 6);
+});
+
+it.each([300, 303, 306, 309, 312, 315])(
+  "does not take a gap between slow requests for a recovery: crash at %i s",
+  (atS) => {
+    const services = "s: { slots: 64, work: 1s, warmUp: { for: 120s, from: 1% } }";
+    const client = "c: { calls: s, rate: 0.3/s, policy: { timeout: 60s } }";
+    const verdict = verdictOf(services, client, crash(atS), 550);
+    // The speed reaches a third after 39 s.
+    expect(verdict).toMatch(/^Recovered after [23]\d(\.\d+)? s/);
+  },
+);
+
 it.each(["exponential(20ms)", "'lognormal(50ms, 1.2)'"])("finds no series in ordinary work of %s", (work) => {
   const client = "c: { calls: s, rate: 0.3/s, policy: { timeout: 60s } }";
   for (let atS = 10; atS < 200; atS += 10) {
