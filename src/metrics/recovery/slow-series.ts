@@ -133,14 +133,12 @@ function findSeries(group: ClientGroupEvidence, normal: NormalLatency, evidence:
   const { faultEndUs, endUs, isLasting } = evidence;
   const sparse = sparseOperations(group, evidence);
   const names = Array.from(sparse.keys()).filter((name) => normal.meansUs.has(name));
-  const all = observe(sparse, faultEndUs).filter(({ operation }) => normal.meansUs.has(operation));
-  // A lasting fault may make more requests slow than the control run has, and still be tolerated.
-  const settled = all.filter(({ startUs }) => isLasting && startUs >= endUs - (endUs - faultEndUs) / 4);
-  const reference = {
-    ...normal,
-    slowFraction: Math.max(normal.slowFraction, isLasting ? slowFractionOf(settled, normal.meansUs) : 0),
-    longestUs: Math.max(normal.longestUs, maximum(settled.map(({ latencyUs }) => latencyUs))),
-  };
+  const observed = observe(sparse, faultEndUs).filter(({ operation }) => normal.meansUs.has(operation));
+  // A lasting fault may make many requests slow and still be tolerated, so only outliers against its settled state count.
+  const settled = observed.filter(({ startUs }) => startUs >= endUs - (endUs - faultEndUs) / 4);
+  const longestUs = Math.max(normal.longestUs, maximum(settled.map(({ latencyUs }) => latencyUs)));
+  const reference = isLasting ? { ...normal, slowFraction: 1, longestUs } : normal;
+  const all = withoutQueued(observed, reference);
   const seriesOf = (operations: readonly string[], afterUs = -Infinity): Series => {
     const observations = all.filter((one) => one.startUs > afterUs && operations.includes(one.operation));
     return { operations, ...locateSeries(observations, reference) };
@@ -152,6 +150,17 @@ function findSeries(group: ClientGroupEvidence, normal: NormalLatency, evidence:
   return [joint, ...single].filter(({ logLikelihood }) => logLikelihood >= PLAUSIBLE);
 }
 
+/** Leaves out the slow requests, except outliers, that start before an earlier slow one completes. They may only have waited for it. */
+function withoutQueued(observations: readonly Observation[], normal: NormalLatency): Observation[] {
+  let busyUntilUs = 0;
+  return observations.filter((one) => {
+    if (!isSlow(one, normal.meansUs)) return true;
+    const isQueued = one.startUs < busyUntilUs;
+    busyUntilUs = Math.max(busyUntilUs, one.startUs + one.latencyUs);
+    return !isQueued || isOutlier(one, normal);
+  });
+}
+
 /**
  * Returns the most likely series that starts with the first observation. Its end is the earliest plausible one, so that a request
  * that is slow by chance does not extend it. Chance does not explain an outlier, which is slow even against the longest normal request.
@@ -161,7 +170,7 @@ function locateSeries(
   normal: NormalLatency,
 ): Omit<Series, "operations"> {
   const slow = observations.map((one) => isSlow(one, normal.meansUs));
-  const outliers = observations.map(({ latencyUs }) => latencyUs > MAX_LATENCY_FACTOR * normal.longestUs);
+  const outliers = observations.map((one) => isOutlier(one, normal));
   const scans = SERIES_FRACTIONS.flatMap((fraction) => [
     scan(slow, normal.slowFraction, fraction),
     scan(outliers, 1 / (normal.observations + 2), fraction),
@@ -251,23 +260,23 @@ function summarize(observations: readonly Observation[]): NormalLatency {
       groupBy(observations, ({ operation }) => operation),
       ([operation, own]) => [
         operation,
-        Math.max(mean(latenciesOf(own)), own.length < MIN_REQUESTS ? mean(all) : 0),
+        Math.max(mean(latenciesOf(own)), own.length < SMALL_BASELINE ? mean(all) : 0),
       ],
     ),
   );
   return {
     meansUs,
-    slowFraction: slowFractionOf(observations, meansUs),
+    // Laplace's rule of succession allows for slow requests that a small sample has missed.
+    slowFraction: (observations.filter((one) => isSlow(one, meansUs)).length + 1) / (all.length + 2),
     longestUs: maximum(all),
     observations: all.length,
   };
 }
 
-/** Laplace's rule of succession allows for slow requests that a small sample has missed. */
-function slowFractionOf(observations: readonly Observation[], meansUs: NormalLatency["meansUs"]): number {
-  return (observations.filter((one) => isSlow(one, meansUs)).length + 1) / (observations.length + 2);
-}
-
 function isSlow({ operation, latencyUs }: Observation, meansUs: NormalLatency["meansUs"]): boolean {
   return latencyUs > MAX_LATENCY_FACTOR * meansUs.get(operation)!;
+}
+
+function isOutlier({ latencyUs }: Observation, { longestUs }: NormalLatency): boolean {
+  return latencyUs > MAX_LATENCY_FACTOR * longestUs;
 }

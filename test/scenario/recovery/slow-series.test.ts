@@ -1,4 +1,6 @@
 import { describe, expect, it } from "vitest";
+import { createRun } from "../../../src/scenario/index.ts";
+import { open } from "../open.ts";
 import { verdictOf } from "./verdict.ts";
 
 const WORK_MS = 20;
@@ -87,6 +89,22 @@ it.each([300, 303, 306, 309, 312, 315])(
     expect(verdict).toMatch(/^Recovered after [23]\d(\.\d+)? s/);
   },
 );
+
+it.each([
+  [394, "{ at: 10s, slow-node: s, factor: 1.3 }"],
+  [832, "{ at: 100s, crash: s, for: 1s }"],
+])("does not take a busy period for a series, with seed %i", (seed, fault) => {
+  const text = `lightcone: 1
+title: T
+seed: ${seed}
+services: { s: { work: 'lognormal(50ms, 1)', slots: 1 } }
+clients: { p: { calls: s, rate: 3/s, policy: { timeout: 10s } } }
+faults: [${fault}]
+run: { until: 210s }`;
+  const run = createRun(open(text), { record: "least", analyzesRecovery: true });
+  run.advance();
+  expect(run.result().recovery).toMatchObject({ kind: "recovered", recoveryTimeUs: 0 });
+});
 
 it.each(["exponential(20ms)", "'lognormal(50ms, 1.2)'"])("finds no series in ordinary work of %s", (work) => {
   const client = "c: { calls: s, rate: 0.3/s, policy: { timeout: 60s } }";
