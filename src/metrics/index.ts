@@ -30,6 +30,7 @@ export {
   blockedByOutage,
   findSignalNormalAt,
   describeOnset,
+  describeRespite,
   findSilence,
   inconclusive,
   normalSince,

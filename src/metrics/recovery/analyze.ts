@@ -54,7 +54,7 @@ import {
   isBetweenFailures,
   requestRate,
 } from "./requests.ts";
-import { BLOCKS, maximum } from "./trend.ts";
+import { BLOCKS, formatSpan, maximum, nextBinUs } from "./trend.ts";
 
 /** The time for which a system must be observed before it is called down, or healthy under a lasting fault, µs. */
 const MIN_OBSERVATION_US = 5_000_000;
@@ -65,6 +65,10 @@ export const MIN_LASTING_SUCCESSES = 20;
 
 /** A system that is normal for this long has gotten over the fault, so a later degradation may have another cause, µs. */
 const MIN_HEALTHY_US = 4_000_000;
+/** A healthy period of this length contradicts "no recovery" even if the system is degraded again later, µs. */
+const MIN_RESPITE_US = 10_000_000;
+/** The number of windows of an observation in which a healthy period is looked for. */
+const MAX_WINDOWS = 64;
 /** Samples of the backlogs after the fault that are needed to see a trend in their second half. */
 const MIN_SAMPLES = 2 * BLOCKS;
 /** A fault can catch the requests that started up to this long before it, µs. */
@@ -277,25 +281,55 @@ function isRespite(
 
 /** Whether the system is healthy for a while in the last quarter of the observation. */
 function isIntermittent(evidence: RecoveryEvidence, symptoms: readonly Finding[]): boolean {
+  const stepUs = (evidence.endUs - evidence.faultEndUs) / MAX_WINDOWS;
+  const spanUs = Math.max(MIN_OBSERVATION_US, Math.min(evidence.cycleUs ?? 0, (MAX_WINDOWS / 2) * stepUs));
+  const endsUs = Array.from({ length: MAX_WINDOWS / 4 }, (_, index) => evidence.endUs - index * stepUs);
+  return findHealthyWindow(evidence, symptoms, endsUs, spanUs) !== undefined;
+}
+
+/**
+ * Describes a long healthy period that starts at or after `fromUs` in a system that has not recovered; undefined if there is none.
+ * Under a lasting fault, there is none: outages that keep recurring show that the system does not tolerate it.
+ *
+ * @param observedUs - The length of the observation that the period must be long for.
+ */
+export function describeRespite(
+  evidence: RecoveryEvidence,
+  fromUs: number,
+  observedUs: number,
+): string | undefined {
+  if (evidence.isLasting) return undefined;
+  const spanUs = Math.max(MIN_RESPITE_US, observedUs / BLOCKS, evidence.cycleUs ?? 0);
+  const stepUs = Math.max(spanUs / 2, (evidence.endUs - fromUs) / MAX_WINDOWS);
+  const endsUs = [];
+  for (let us = fromUs + spanUs; us <= evidence.endUs; us += stepUs) endsUs.push(nextBinUs(us));
+  const toUs = findHealthyWindow(evidence, checkSignals(evidence), endsUs, spanUs);
+  return toUs === undefined
+    ? undefined
+    : `all signals are within their limits ${formatSpan(toUs - spanUs, toUs)}`;
+}
+
+/** Returns the first of some times that ends a window of `spanUs` without the symptoms of a system that has not recovered. */
+function findHealthyWindow(
+  evidence: RecoveryEvidence,
+  symptoms: readonly Finding[],
+  endsUs: readonly number[],
+  spanUs: number,
+): number | undefined {
   // A short window may not show that a signal keeps growing.
   const trends = [
     ...symptoms,
     ...evidence.systems.flatMap((system) => checkWaits(system, evidence)),
     ...evidence.groups.flatMap((group) => checkClientBacklog(group, evidence)),
   ];
-  if (trends.some(({ state }) => state === "growing")) return false;
-  const stepUs = (evidence.endUs - evidence.faultEndUs) / 64;
-  const spanUs = Math.max(MIN_OBSERVATION_US, Math.min(evidence.cycleUs ?? 0, 32 * stepUs));
+  if (trends.some(({ state }) => state === "growing")) return undefined;
   // A window has too few requests to find the degraded group of a pool again, so that group must look healthy on its own.
   const groups = evidence.groups.flatMap((group) => [group, ...findDegradedMembers(group, evidence)]);
   const separated = { ...evidence, groups };
-  return Array.from({ length: 16 }, (_, index) => evidence.endUs - index * stepUs).some((toUs) => {
+  return endsUs.find((toUs) => {
+    if (!isRespite(separated, symptoms, toUs - spanUs, toUs)) return false;
     const window = analyzeSignals({ ...truncate(separated, toUs), faultEndUs: toUs - spanUs });
-    return (
-      window.kind === "recovered" &&
-      window.recoveryTimeUs === 0 &&
-      isRespite(separated, symptoms, toUs - spanUs, toUs)
-    );
+    return window.kind === "recovered" && window.recoveryTimeUs === 0;
   });
 }
 

@@ -32,7 +32,8 @@ export function withBusyPeriod(evidence: RecoveryEvidence, recovery: Recovered):
   if (recoveryTimeUs === 0 || evidence.isLasting) return recovery;
   const { lullFromUs = Infinity, matchesControlUs } = evidence;
   const normalUs = faultEndUs + recoveryTimeUs;
-  if (lullFromUs >= faultEndUs && normalUs - lullFromUs >= MIN_UNCERTAIN_US && !hasBusyQueue(evidence)) {
+  const isLull = lullFromUs >= faultEndUs && normalUs - lullFromUs >= MIN_UNCERTAIN_US;
+  if (isLull && !hasBusyQueue(evidence) && !hasFailures(evidence, lullFromUs, normalUs)) {
     const signal = recovery.lastSignal ?? "the latency";
     return { ...recovery, busyPeriod: { signal, fromUs: lullFromUs, toUs: normalUs } };
   }

@@ -73,6 +73,8 @@ export interface CheckedRun {
 export interface Comparison {
   /** Whether the system is as degraded without its faults, for example by pauses that the baseline was too short to contain. */
   readonly isAsDegraded: boolean;
+  /** Whether the signals of the control run are within their limits throughout the observation. */
+  readonly isHealthy?: boolean;
   /** A lasting symptom of the control run, as a clause. If it is as degraded: its failure rate, if that is high. */
   readonly symptom?: string | undefined;
   /** If it is as degraded: describes a backlog of the run with the faults that grows in the control run, too. */
@@ -88,7 +90,7 @@ export function compareWithControl(run: CheckedRun, evidence: RecoveryEvidence):
   const control = controlEvidence(run, evidence);
   if ("advice" in control) return control;
   const recovery = analyzeRecovery(control);
-  if (recovery.kind === "recovered") return { isAsDegraded: false };
+  if (recovery.kind === "recovered") return { isAsDegraded: false, isHealthy: recovery.recoveryTimeUs === 0 };
   const [found, without] = [symptomsOf(evidence), symptomsOf(control)];
   // Requests that are only in flight are no sign of failure, unless the control run has a lasting symptom.
   const failing = Array.from(without).filter(

@@ -7,6 +7,7 @@ import {
   countRequests,
   describeImpact,
   describeOnset,
+  describeRespite,
   endOfRetries,
   findAbnormalSignals,
   findGrowingBacklog,
@@ -497,6 +498,14 @@ function checkVerdict(run: Analysis, evidence: RecoveryEvidence, signals: Recove
     if ("advice" in control) return unchecked(evidence, signals, control);
     if (control.isAsDegraded) return notCausedByFault(evidence, signals.reason, control);
     controlSymptom = control.symptom;
+    const { faultEndUs, endUs } = evidence;
+    const respite = control.isHealthy ? undefined : describeRespite(evidence, faultEndUs, endUs - faultEndUs);
+    if (respite !== undefined)
+      return inconclusive(
+        evidence,
+        `${signals.reason}, but ${respite}, and the system also degrades without the fault`,
+        { text: "Remove that cause to get a healthy baseline", needsLongerRun: false },
+      );
   }
   // For a plateau, the lookahead only improves the advice. That is not worth its cost in the many runs of an experiment, unless
   // the load has ended: only the lookahead can then tell whether more time helps.
@@ -516,7 +525,8 @@ function awaitPendingAction(run: Analysis, evidence: RecoveryEvidence, signals: 
   const settled = { ...evidence, pendingAction: undefined };
   const presumed = analyzeRecovery(settled);
   if (presumed.kind !== "not-recovered") return signals;
-  const { cluster, latest, later, countdown, stop } = continueRun(run, evidence, presumed);
+  const continuation = continueRun(run, evidence, presumed);
+  const { cluster, latest, later, countdown, stop } = continuation;
   if (stop !== undefined || latest.endUs < LOOKAHEAD_FACTORS.at(-1)! * evidence.endUs) return signals;
   if (later.kind === "not-recovered" && laterRateChange(cluster, latest) === undefined) {
     const control = compareWithControl(run, settled);
@@ -524,7 +534,7 @@ function awaitPendingAction(run: Analysis, evidence: RecoveryEvidence, signals: 
     if (control.isAsDegraded) return notCausedByFault(evidence, presumed.reason, control);
     if (countdown !== undefined)
       return stillCounting(evidence, presumed, formatHorizon(cluster, latest.endUs), countdown);
-    return withControlSymptom(presumed, control.symptom);
+    return withControlSymptom(withoutLaterRespite(evidence, presumed, continuation), control.symptom);
   }
   if (later.kind !== "inconclusive") return signals;
   const isStillPending = analyzeRecovery({ ...latest, pendingAction: undefined }).kind === "not-recovered";
@@ -545,6 +555,22 @@ function awaitPendingAction(run: Analysis, evidence: RecoveryEvidence, signals: 
         faultEndUs: evidence.faultEndUs,
         reason: `${presumed.reason}; if the run continues to ${formatHorizon(cluster, latest.endUs)}, ${later.reason}`,
       };
+}
+
+/** Withdraws "no recovery" if the continuation ends in another outage, which it reaches only after a healthy period. */
+function withoutLaterRespite(
+  initial: RecoveryEvidence,
+  recovery: Recovery,
+  { latest, later }: Continuation,
+): Recovery {
+  if (recovery.kind !== "not-recovered" || later.kind !== "not-recovered") return recovery;
+  const respite = describeRespite(latest, initial.endUs, initial.endUs - initial.faultEndUs);
+  return respite === undefined
+    ? recovery
+    : inconclusive(
+        initial,
+        `${recovery.reason}, but if the run continues, ${respite}, before the system degrades again`,
+      );
 }
 
 function withControlSymptom(recovery: Recovery, symptom: string | undefined): Recovery {
@@ -904,7 +930,7 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
     later === recovery ||
     (isConfirmed && !(later.kind === "not-recovered" && mayHaveDrained(initial, latest)))
   )
-    return recovery;
+    return withoutLaterRespite(initial, recovery, continuation);
   const now =
     recovery.kind === "inconclusive"
       ? recovery.plateau!
@@ -922,7 +948,10 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
         control,
         `${recovery.kind === "inconclusive" ? "" : `${now}; `}if the run continues to ${horizon}, `,
       );
-    if (isConfirmed) return "advice" in control ? unchecked(initial, recovery, control) : recovery;
+    if (isConfirmed)
+      return "advice" in control
+        ? unchecked(initial, recovery, control)
+        : withoutLaterRespite(initial, recovery, continuation);
   }
   const isReversal = recovery.kind !== "inconclusive" || later.kind === "recovered";
   const hasContrast = [now, later.kind === "recovered" ? "" : later.reason].some((text) =>

@@ -1,0 +1,48 @@
+import { expect, it } from "vitest";
+import { createRun } from "../../../src/scenario/index.ts";
+import { open } from "../open.ts";
+
+/** One timeout ejects a replica for 30 s. The other one is then at 80% load, so it soon times out too. This also happens without a fault. */
+function resultOf(seed: number, seconds: number, claim: string) {
+  const text = `lightcone: 1
+title: Ejections
+seed: ${seed}
+network: { latency: 1ms }
+services:
+  b: { program: balancer, calls: s, ejects: { failures: 1, for: 30s }, timeout: 200ms }
+  s: { replicas: 2, work: exponential(20ms) }
+clients: { c: { calls: b, rate: 40/s, policy: { timeout: 1s } } }
+faults: [{ at: 10s, pause: s1, for: 1s }]
+checks: []
+claims: [{ say: C, expect: "${claim}" }]
+run: { until: ${seconds}s }`;
+  const run = createRun(open(text), { record: "full" });
+  run.advance();
+  return run.result();
+}
+
+it.each([
+  [13, 42, 150],
+  [3, 80, 89],
+])("does not report no recovery if seed %i is healthy from %i s to %i s", (seed, fromS, toS) => {
+  const longer = resultOf(seed, 160, `metric(answered from ${fromS}s to ${toS}s) == 1`);
+  expect(longer.claims[0]!.verdict).toBe("valid");
+  expect(resultOf(seed, 40, "true").recovery).toMatchObject({
+    kind: "inconclusive",
+    reason: expect.stringContaining("if the run continues, all signals are within their limits") as string,
+  });
+});
+
+it("does not report no recovery for a run that ends in an unrelated outage", () => {
+  expect(resultOf(13, 400, "true").recovery).toMatchObject({
+    kind: "inconclusive",
+    reason: expect.stringContaining("the system also degrades without the fault") as string,
+  });
+});
+
+it("does not take an outage for a random peak", () => {
+  const { claims, recovery } = resultOf(2, 300, "metric(answered from 12s to 72s) < 0.1");
+  expect(claims[0]!.verdict).toBe("valid");
+  expect(recovery).toMatchObject({ kind: "recovered", recoveryTimeUs: 61_100_000 });
+  expect(recovery).not.toHaveProperty("busyPeriod");
+});
