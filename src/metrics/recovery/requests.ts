@@ -1430,14 +1430,15 @@ function checkClosedLoopRate(
 }
 
 /**
- * Describes a mean or tail latency, or a goodput of closed-loop clients, that is beyond its tolerance in the second half of the observation
+ * Describes a mean or tail latency, or a goodput of closed-loop clients, that is beyond its tolerance in a time span
  * when compared with the same clients in a run without the faults; undefined if there is none.
  */
 export function findHarm(
-  { groups, faultEndUs, endUs }: RecoveryEvidence,
+  groups: readonly ClientGroupEvidence[],
   control: readonly ClientGroupEvidence[],
+  fromUs: number,
+  endUs: number,
 ): string | undefined {
-  const fromUs = (faultEndUs + endUs) / 2;
   const controlByName = new Map(control.map((group) => [group.name, group]));
   for (const group of groups)
     for (const [operation, series] of group.operations) {

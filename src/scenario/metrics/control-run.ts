@@ -473,17 +473,38 @@ function signalsOf(control: Cluster, run: CheckedRun, evidence: RecoveryEvidence
 /**
  * Describes how the clients fare worse than in a control run under the same load; undefined if they do not. A baseline can hide
  * this if it has few requests, or if a cold start or a pause has inflated it. Returns a `Stop` if the control run does not finish.
+ *
+ * @param spansUs - The time spans to compare; by default the second half of the observation.
  */
 export function harmComparedWithControl(
   run: CheckedRun,
   evidence: RecoveryEvidence,
+  spansUs: readonly (readonly [fromUs: number, toUs: number])[] = [
+    [(evidence.faultEndUs + evidence.endUs) / 2, evidence.endUs],
+  ],
 ): string | Stop | undefined {
-  const { endUs } = evidence;
+  const { endUs, groups, names } = evidence;
   const control = controlOf(run, `only load changes to ${endUs}`, withOnlyLoadChanges(run.cluster));
-  return (
-    runExtra("control run", control, run.options, endUs) ??
-    findHarm(evidence, poolGroups(run.cluster, clientGroups(control, endUs, evidence.names)))
-  );
+  const stop = runExtra("control run", control, run.options, endUs);
+  if (stop !== undefined) return stop;
+  const normal = poolGroups(run.cluster, clientGroups(control, endUs, names));
+  return spansUs.map((span) => findHarm(groups, normal, ...span)).find((harm) => harm !== undefined);
+}
+
+/**
+ * Describes how the clients fare worse after `normalUs` than with the load changes alone. A lasting rise of the load, however small,
+ * exempts latency from its baseline, and so can hide the effect of another fault. Returns a `Stop` if the control run does not finish.
+ */
+export function harmHiddenByLoad(
+  run: CheckedRun,
+  evidence: RecoveryEvidence,
+  normalUs: number,
+): string | Stop | undefined {
+  const { isLoadRaised, hasLastingFault, intervals, endUs } = evidence;
+  if (!isLoadRaised || hasLastingFault || intervals.every(({ isLoad }) => isLoad)) return undefined;
+  const spansUs: [number, number][] = [[normalUs, endUs]];
+  for (let us = AFTERMATH_US; normalUs + us < endUs; us *= 2) spansUs.push([normalUs, normalUs + us]);
+  return harmComparedWithControl(run, evidence, spansUs);
 }
 
 /** Returns the run of a spec with the seed of another run, and creates it on first use. */

@@ -33,6 +33,7 @@ import {
   compareWithControl,
   createControl,
   harmComparedWithControl,
+  harmHiddenByLoad,
   MAX_FACTOR,
   withLaterLatencies,
   withRandomFailures,
@@ -73,6 +74,11 @@ const CRITERIA =
   "and tail latency are within 3 times their baselines, and every backlog is back near its baseline or, under a lasting fault, steady (see recovery.md). `from` replaces the end of the last fault. A later fault counts toward the time if it starts within 1 s or before the system is back to normal";
 
 const RUN_LONGER_ADVICE = /(increase) run\.until$/i;
+
+const CONSTANT_LOAD = {
+  text: "Change the load well before the first fault, or keep it constant",
+  needsLongerRun: false,
+};
 
 const common = {
   hasWindow: true,
@@ -412,6 +418,10 @@ function withUncertainty(run: Analysis, evidence: RecoveryEvidence, verdict: Rec
   const needsBaseline = verdict.recoveryTimeUs > 0 || verdict.slowdown !== undefined;
   const low = needsBaseline ? findLowBaseline(evidence, normalUsOf(verdict)) : undefined;
   if (low !== undefined) return inconclusive(evidence, low, LATER_FAULT);
+  const hidden = harmHiddenByLoad(run, evidence, verdict.lastRecoveryUs ?? normalUsOf(verdict));
+  if (typeof hidden === "object") return unchecked(evidence, verdict, hidden);
+  if (hidden !== undefined)
+    return inconclusive(evidence, `${hidden}, but the baseline has a different load`, CONSTANT_LOAD);
   const bounded = withBusyPeriod(evidence, withSamplingBound(evidence, verdict));
   if (bounded.kind !== "recovered") return bounded;
   const checked = withRandomFailures(run, evidence, bounded);
@@ -875,12 +885,9 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
       return inconclusive(
         initial,
         `in a run of ${horizon}, ${harm}, but the baseline ${latest.isLoadChanged ? "has a different load" : "does not confirm this"}`,
-        {
-          text: latest.isLoadChanged
-            ? "Change the load well before the first fault, or keep it constant"
-            : "Start the first fault later to get a better baseline",
-          needsLongerRun: false,
-        },
+        latest.isLoadChanged
+          ? CONSTANT_LOAD
+          : { text: "Start the first fault later to get a better baseline", needsLongerRun: false },
       );
     if (countdown !== undefined) return stillCounting(initial, recovery, horizon, countdown);
     const [nowUs, laterUs] = [recovery.recoveryTimeUs, later.recoveryTimeUs];
